@@ -6,6 +6,8 @@ with P = 1 - a a' across the axis a of a member and P = a a' along it at an end 
 References
 ----------
 L. E. Borgman, Random hydrodynamic forces on objects, Annals of Mathematical Statistics 38 (1967).
+T. S. Atalik and S. Utku, Stochastic linearization of multi-degree-of-freedom non-linear systems,
+Earthquake Engineering and Structural Dynamics 4 (1976).
 """
 
 from __future__ import annotations
@@ -18,12 +20,10 @@ from numpy.typing import NDArray
 from model.conventions import freeze, point_motion
 from model.describe import brief_repr
 
-# quadrature over the direction of the velocity, and in two dimensions over the velocity itself
+# quadrature over the direction of the velocity
 _ANGLES = (np.arange(12) + 0.5) * np.pi / 12
 _SQUARES = np.stack([np.cos(_ANGLES) ** 2, np.sin(_ANGLES) ** 2])
-_ROOTS, _ROOT_WEIGHTS = np.polynomial.hermite_e.hermegauss(16)
-_HERMITE = np.stack(np.meshgrid(_ROOTS, _ROOTS, indexing="ij"), axis=-1).reshape(-1, 2)
-_HERMITE_WEIGHT = np.outer(_ROOT_WEIGHTS, _ROOT_WEIGHTS).ravel() / (2 * np.pi)
+_NODES, _WEIGHTS = np.polynomial.legendre.leggauss(24)  # over half a turn, with a mean flow
 # times the mean of |cos|^3 over the angles: sqrt(8/pi)
 _CUBE_MEAN = 3 * np.sqrt(np.pi / 2)
 
@@ -148,9 +148,10 @@ def borgman_coefficients(covariance: NDArray) -> NDArray:
 def mean_flow_coefficients(covariance: NDArray, mean: NDArray) -> NDArray:
     """Return the linear coefficients of |v| v for a Gaussian velocity u with a mean flow.
 
-    With v = mean + u they multiply u and are E[|v| v u'] times the inverse covariance, by
-    Gauss-Hermite quadrature. Without a mean they are those of `borgman_coefficients`; with a mean
-    alone they are d(|v| v)/dv.
+    With v = mean + u, the least-squares coefficients of u are the expected Jacobian
+    E[|v| I + v v'/|v|] (Atalik and Utku 1976), which exists for a singular covariance too.
+    The Jacobian is 3/2 of the integral of |n'v| n n' over half a turn of the unit vector n,
+    and E|n'v| is the mean of a folded normal distribution.
 
     Parameters
     ----------
@@ -164,12 +165,18 @@ def mean_flow_coefficients(covariance: NDArray, mean: NDArray) -> NDArray:
     (..., 2, 2) array
         [m/s]
     """
-    size = np.trace(covariance, axis1=-2, axis2=-1) + 1e-3 * np.sum(mean**2, axis=-1) + 1e-12
-    root = np.linalg.cholesky(covariance + 1e-6 * size[..., None, None] * np.eye(2))
-    v = mean[..., None, :] + np.einsum("...ij,kj->...ki", root, _HERMITE)
-    force = np.linalg.norm(v, axis=-1, keepdims=True) * v
-    moment = np.einsum("k,...ki,kj->...ij", _HERMITE_WEIGHT, force, _HERMITE)
-    return moment @ np.linalg.inv(root)
+    from scipy.special import erf
+
+    # The integrand can have a kink only on the minor axis of E[v v'], so the half turn ends there.
+    moment = covariance + mean[..., :, None] * mean[..., None, :]
+    major = np.arctan2(2 * moment[..., 0, 1], moment[..., 0, 0] - moment[..., 1, 1]) / 2
+    angle = major[..., None] + np.pi / 2 * _NODES
+    n = np.stack([np.cos(angle), np.sin(angle)], axis=-2)
+    steady = (mean[..., None] * n).sum(axis=-2)
+    width = np.sqrt(2 * np.maximum((covariance @ n * n).sum(axis=-2), 0.0))
+    ratio = steady / np.maximum(width, 1e-100)
+    speed = width * np.exp(-(ratio**2)) / np.sqrt(np.pi) + steady * erf(ratio)
+    return 3 * np.pi / 4 * (n * (_WEIGHTS * speed)[..., None, :]) @ n.swapaxes(-1, -2)
 
 
 def steady_drag(members: DragMembers, velocity: NDArray) -> NDArray:

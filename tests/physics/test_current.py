@@ -2,6 +2,7 @@
 
 import numpy as np
 import pytest
+from scipy import integrate, stats
 
 import fowtio
 from model.environment.current import Current, current_velocity
@@ -26,10 +27,10 @@ def test_profiles():
 
 
 def test_without_a_mean_it_is_borgman():
-    """16-point Gauss-Hermite of a function with a kink at zero: 0.3 %."""
+    """Both quadratures converge exponentially for a covariance of full rank."""
     covariance = np.array([[2.0, 0.3], [0.3, 1.0]])
     np.testing.assert_allclose(
-        mean_flow_coefficients(covariance, np.zeros(2)), borgman_coefficients(covariance), rtol=5e-3
+        mean_flow_coefficients(covariance, np.zeros(2)), borgman_coefficients(covariance), rtol=1e-6
     )
 
 
@@ -37,6 +38,38 @@ def test_with_a_mean_alone_it_is_the_derivative():
     """d(|v| v)/dv at (U, 0) is diag(2 U, U)."""
     found = mean_flow_coefficients(1e-10 * np.eye(2), np.array([3.0, 0.0]))
     np.testing.assert_allclose(found, np.diag([6.0, 3.0]), rtol=1e-4, atol=1e-6)
+
+
+@pytest.mark.parametrize("mean", [(0.0, 0.0), (0.2, 0.0), (0.2, 0.05), (0.0, 0.3), (2.0, -1.0)])
+@pytest.mark.parametrize("angle", [0.0, 0.7])
+def test_long_crested_waves_against_adaptive_quadrature(mean, angle):
+    """The covariance is singular. The tolerance is that of the drag iteration."""
+    along = np.array([np.cos(angle), np.sin(angle)])
+
+    def weighted_jacobian(u):
+        v = mean + u * along
+        speed = np.linalg.norm(v)
+        return (speed * np.eye(2) + np.outer(v, v) / speed) * stats.norm.pdf(u)
+
+    expected, _ = integrate.quad_vec(weighted_jacobian, -9, 9, points=[-along @ mean])
+    found = mean_flow_coefficients(np.outer(along, along), np.array(mean))
+    np.testing.assert_allclose(found, expected, atol=1e-4 * expected.max())
+
+
+def test_no_drag_without_flow():
+    assert not mean_flow_coefficients(np.zeros((3, 2, 2)), np.zeros((3, 2))).any()
+
+
+def test_waves_with_a_current_and_no_wind_converge(trial):
+    study = trial()
+    rows = [
+        f"hs{height}_current{speed} {height} {period} {speed}"
+        for height, period in ((2, 7), (4, 9), (8, 12))
+        for speed in (0.05, 0.2, 0.5, 1.0, 1.5)
+    ]
+    head = ["--- FOWTIO STUDY FILE ---", "Current", "input/oc4.fst Deck", "---", "15 NStates"]
+    study.write_text("\n".join([*head, "Name Hs Tp Current", "(-) (m) (s) (m/s)", *rows, "END"]))
+    assert len(fowtio.run_study(study).loads) == len(rows)
 
 
 def test_in_between_against_sampling():
