@@ -51,6 +51,13 @@ def turbulence_intensity(state: StateEntry | Operation, options: Options) -> flo
     return state.turbulence or 0.0
 
 
+def shear_exponent(state: StateEntry, inflow: InflowWind | None) -> float:
+    """Return the power-law exponent of a load case; the default is that of the deck."""
+    if state.shear is not None:
+        return state.shear
+    return 0.0 if inflow is None else inflow.shear
+
+
 def mean_turbulence(
     structure: TurbineStructure, options: Options, states: Sequence[StateEntry], speed: float
 ) -> WindState | None:

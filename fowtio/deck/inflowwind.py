@@ -36,6 +36,8 @@ class InflowWind:
         TurbSim file, which need not exist.
     direction : float
         Of propagation [deg] from +x.
+    shear : float
+        Power-law exponent PLexp of the steady wind.
     """
 
     path: Path
@@ -43,6 +45,7 @@ class InflowWind:
     speed: float | None
     turbsim: Path | None
     direction: float
+    shear: float
 
 
 def read_inflowwind(path: str | Path) -> InflowWind:
@@ -74,6 +77,7 @@ def read_inflowwind(path: str | Path) -> InflowWind:
         speed=deck.number("HWindSpeed") if kind == _STEADY else None,
         turbsim=turbsim,
         direction=deck.number("PropagationDir", 0.0),
+        shear=deck.number("PLexp", 0.0),
     )
 
 

@@ -26,7 +26,8 @@ from model.conventions import PLATFORM_DOFS
 from model.environment.sea import SeaState
 
 MAIN, WIND, WIND_FIELD, WIND_LOG = "main.fst", "wind.inp", "wind.bts", "turbsim.log"
-STEP = 0.25  # s, of the records
+STEP = 0.25  # s, default output step
+_MINIMUM_PERIOD = 200.0  # s; shorter realisations do not resolve the wave spectrum
 _FASTEST_WAVE = 3.0  # rad/s; shorter waves have less than 0.5 % of a sea's variance at Tp 8 s
 _MOTIONS = ("PtfmSurge", "PtfmSway", "PtfmHeave", "PtfmRoll", "PtfmPitch", "PtfmYaw")
 _FREE = dict(
@@ -40,8 +41,9 @@ _FREE |= {
 }
 _STRUCTURE = (
     *_MOTIONS,
-    *("TTDspFA", "TTDspSS", "NcIMUTAxs", "NcIMUTAys"),
-    *("TwrBsFxt", "TwrBsFyt", "TwrBsMxt", "TwrBsMyt", "RootMyb1", "RotSpeed", "BldPitch1"),
+    *("TTDspFA", "TTDspSS", "NcIMUTAxs", "NcIMUTAys", "NcIMUTAzs"),
+    *("TwrBsFxt", "TwrBsFyt", "TwrBsFzt", "TwrBsMxt", "TwrBsMyt", "TwrBsMzt"),
+    *("YawBrMxp", "YawBrMyp", "YawBrMzp", "RootMxb1", "RootMyb1", "RotSpeed", "BldPitch1"),
 )
 _CHANNELS = {
     "EDFile": _STRUCTURE,
@@ -70,6 +72,10 @@ class Run:
         Of waves and turbulence.
     duration : float
         With the transient [s].
+    transient, step : float
+        Discarded initial part and output step [s].
+    shear : float
+        Power-law exponent of the wind profile.
     intensity : float
         Of the turbulence at the hub [-]; 0 in steady wind.
     """
@@ -77,7 +83,18 @@ class Run:
     state: StateEntry
     seed: int
     duration: float
+    transient: float = 0.0
+    step: float = STEP
+    shear: float = 0.0
     intensity: float = 0.0
+
+    @property
+    def period(self) -> float:
+        """Repeat period of waves and wind [s].
+
+        A record of exactly one period contains the full variance of every Fourier component.
+        """
+        return max(self.duration - self.transient, _MINIMUM_PERIOD)
 
     @property
     def name(self) -> str:
@@ -113,10 +130,12 @@ def write_input(
     wind, controlled = run.state.wind_speed > 0, point.controlled is not None
     changes = {"EDFile": _structure(run, point, pitch)}
     if wind:
-        inflow = _wind(run.state, deck, run.intensity > 0)
+        inflow = _wind(run, deck)
         changes |= {"AeroFile": _air(run.state, primary), "InflowFile": inflow}
-    if controlled or (deck.servodyn is not None and deck.servodyn.controls):
-        changes["ServoFile"] = _control(controlled, library)
+    if deck.servodyn is not None:
+        control = _control(controlled, library, pitch) | {"YawNeut": _yaw(run.state)}
+        servodyn = read_input(deck.servodyn.path)
+        changes["ServoFile"] = {k: v for k, v in control.items() if servodyn.has(k)}
     values = _length(run, primary.positive("DT")) | {
         "CompInflow": str(int(wind)),
         "CompAero": ("2" if primary.text("CompAero") == "0" else primary.text("CompAero"))
@@ -173,14 +192,13 @@ def _length(run: Run, step: float) -> dict[str, str]:
     """
     return {
         "TMax": f"{run.duration:g}",
-        "DT_Out": f"{max(round(STEP / step), 1) * step:g}",
+        "DT_Out": f"{max(round(run.step / step), 1) * step:g}",
         "TStart": "0",
         "OutFileFmt": "2",
         "Linearize": "False",
         "WrVTK": "0",
         "SumPrint": "False",
         "ChkptTime": "1E+6",
-        "ConvTol": "1E-6",  # 1E-4 leaves constant forces: a spar floated 0.09 m too high
     }
 
 
@@ -189,29 +207,35 @@ def _structure(run: Run, point: OperatingPoint, pitch: float) -> dict[str, str]:
     mean = dict(zip(point.outputs.names, point.outputs.mean, strict=True))
     controlled, parked = point.controlled is not None, run.state.parked
     pitch = float(mean["BldPitch1"]) if controlled else pitch
-    yaw = run.state.wind_heading - (parked.yaw_error if parked else 0.0)
-    yaw = np.pi - (np.pi - yaw) % (2 * np.pi)  # OpenFAST takes angles above -180 to 180 deg
     values = {_FREE[d]: "True" for d in point.system.dofs if d in _FREE}
     values |= {
         "GenDOF": str(controlled or (parked is not None and parked.idling)),
-        "YawDOF": "False",  # fixed in the model; free, the explicit spring of ServoDyn diverges
         "RotSpeed": f"{point.turbine.rotor_speed * 30 / np.pi:.2f}",
     }
     if parked is not None:
         azimuth = parked.azimuth if point.blade_root is None else point.blade_root.azimuth
         values["Azimuth"] = f"{np.degrees(azimuth or 0.0) % 360:.2f}"
     values |= {f"BlPitch({k})": f"{np.degrees(pitch):.2f}" for k in (1, 2, 3)}
-    values |= {"NacYaw": f"{np.degrees(yaw):.2f}", "TTDspFA": "0", "TTDspSS": "0"}
+    values |= {"NacYaw": _yaw(run.state), "TTDspFA": "0", "TTDspSS": "0"}
     for name in _MOTIONS:
         value = mean.get(name, 0.0)
         values[name] = f"{value if name in _MOTIONS[:3] else np.degrees(value):.2f}"
     return values
 
 
-def _control(controlled: bool, library: Path | None) -> dict[str, str]:
+def _yaw(state: StateEntry) -> str:
+    """Return the nacelle yaw angle in the range that OpenFAST accepts, (-180, 180] deg."""
+    yaw = np.degrees(state.wind_heading - (state.parked or state).yaw_error)
+    return f"{180 - (180 - yaw) % 360:.2f}"
+
+
+def _control(controlled: bool, library: Path | None, pitch: float) -> dict[str, str]:
     """Values of ServoDyn: the library by its whole path, or no control."""
     if not controlled:
-        return {"PCMode": "0", "VSContrl": "0"}
+        # Without pitch control, ServoDyn of OpenFAST 5 moves the blades to PitNeut.
+        held = {f"PitNeut({k})": f"{np.degrees(pitch):.2f}" for k in (1, 2, 3)}
+        generator_off = {"GenModel": "3", "GenTiStr": "True", "TimGenOn": "1E+6"}
+        return {"PCMode": "0", "VSContrl": "0"} | held | generator_off
     return {} if library is None else {"DLL_FileName": f'"{library}"'}
 
 
@@ -224,11 +248,11 @@ def _air(state: StateEntry, primary: InputFile) -> dict[str, str]:
     return {name: value for name, value in still.items() if source.has(name)}
 
 
-def _wind(state: StateEntry, deck: Deck, turbulent: bool) -> dict[str, str]:
-    """Values of InflowWind: steady wind without shear, or the field of TurbSim."""
-    hub = f"{deck.elastodyn.structure.hub_height:.2f}"
+def _wind(run: Run, deck: Deck) -> dict[str, str]:
+    """Values of InflowWind: steady wind, or the field of TurbSim."""
+    state, hub = run.state, f"{deck.elastodyn.structure.hub_height:.2f}"
     return {
-        "WindType": "3" if turbulent else "1",
+        "WindType": "3" if run.intensity else "1",
         "PropagationDir": f"{0.0 - np.degrees(state.wind_heading):g}",
         "NWindVel": "1",
         "WindVxiList": "0",
@@ -236,7 +260,7 @@ def _wind(state: StateEntry, deck: Deck, turbulent: bool) -> dict[str, str]:
         "WindVziList": hub,
         "HWindSpeed": f"{state.wind_speed:g}",
         "RefHt": hub,
-        "PLexp": "0",
+        "PLexp": f"{run.shear:g}",
         "FileName_BTS": f'"{WIND_FIELD}"',
     }
 
@@ -248,7 +272,7 @@ def _waves(run: Run, deck: Deck) -> Mapping[str, str]:
         what = "several seas at a time" if run.state.more_seas else f"a {sea.kind} spectrum"
         raise ModelError(f"state {run.state.name!r}: OpenFAST has no waves of {what}")
     values = {"WaveMod": _SPECTRA[sea.kind], "NWaveElev": "1", "WaveElevxi": "0", "WaveElevyi": "0"}
-    values |= {"WaveTMax": f"{run.duration:g}", "WaveSeed(1)": str(run.seed)}
+    values |= {"WaveTMax": f"{run.period:g}", "WaveSeed(1)": str(run.seed)}
     values |= {"WaveDir": f"{np.degrees(sea.heading):g}", "WaveDirMod": "0", "ConstWaveMod": "0"}
     if sea.kind != "still":
         values |= _spectrum(sea)

@@ -14,13 +14,13 @@ from pathlib import Path
 import numpy as np
 
 from fowtio.analysis.system import Model, OperatingPoint, build
-from fowtio.analysis.wind import turbulence_intensity
+from fowtio.analysis.wind import shear_exponent, turbulence_intensity
 from fowtio.deck.deck import Deck, read_deck
 from fowtio.errors import ModelError
 from fowtio.fmu.discon import rosco_library
 from fowtio.formats.openfast_input import read_input
 from fowtio.formats.text import find_file
-from fowtio.openfast.input_files import MAIN, WIND, WIND_FIELD, WIND_LOG, Run, write_input
+from fowtio.openfast.input_files import MAIN, STEP, WIND, WIND_FIELD, WIND_LOG, Run, write_input
 from fowtio.openfast.version5 import is_version_5, write_version_5
 from fowtio.parallel import claim_folder, workers
 from fowtio.study.case import STUDY_FILE, Case
@@ -45,6 +45,10 @@ class Plan:
         Names of states; empty for all.
     seeds : int
         Runs of each state.
+    first_seed : int
+        The seeds are consecutive numbers from this one.
+    step : float
+        Output step [s].
     duration, transient : float
         Of a record [s]; the run has both.
     library : Path or None
@@ -55,6 +59,8 @@ class Plan:
 
     states: Sequence[str] = ()
     seeds: int = 1
+    first_seed: int = 1
+    step: float = STEP
     duration: float = 3600.0
     transient: float = 600.0
     library: Path | None = None
@@ -100,10 +106,13 @@ def write_runs(
             state=state,
             seed=seed,
             duration=length,
+            transient=plan.transient,
+            step=plan.step,
+            shear=shear_exponent(state, model.deck.inflow),
             intensity=turbulence_intensity(state, case.options) if state.wind_speed else 0.0,
         )
         for state in states
-        for seed in range(1, plan.seeds + 1)
+        for seed in range(plan.first_seed, plan.first_seed + plan.seeds)
     ]
     deck = model.deck
     if not plan.as_is and not is_version_5(deck):
@@ -316,7 +325,8 @@ def _description(run: Run, deck: Deck) -> str:
     seas = "; ".join(repr(sea) for sea in state.seas)
     return (
         f"sea {seas}\nwind {wind}\nseed {run.seed}\nduration {run.duration:g} s\n"
-        f"deck {contents.hexdigest()}\n"
+        f"period {run.period:g} s\nstep {run.step:g} s\n"
+        f"shear {run.shear:g}\nyaw error {state.yaw_error:g}\ndeck {contents.hexdigest()}\n"
     )
 
 

@@ -19,7 +19,7 @@ _STEP = 0.25  # s
 def turbsim_input(state: StateEntry, structure: TurbineStructure, run: Run) -> str:
     """Return the input of TurbSim for the wind of a state.
 
-    Kaimal's spectrum and the coherence of IEC 61400-1, without shear. The standard has no coherence
+    Kaimal's spectrum and the coherence of IEC 61400-1. The standard has no coherence
     of lateral and vertical gusts, and without it they cancel over a rotor: they have that of the
     longitudinal wind.
 
@@ -36,14 +36,14 @@ def turbsim_input(state: StateEntry, structure: TurbineStructure, run: Run) -> s
     hub = structure.hub_height
     height = min(_MARGIN * structure.rotor.diameter, 1.98 * hub)
     width = max(_MARGIN * structure.rotor.diameter, structure.rotor.diameter + 2 * _SIDEWAYS)
-    crossing = width / state.wind_speed  # the field moves with the wind past the rotor
     scale = 8.1 * 0.7 * min(hub, 60.0)  # m, IEC 61400-1, equation 5 and annex B
     return _FORM.format(
         title=f"{state.name}: {state.wind_speed:g} m/s, turbulence {run.intensity:.2%}",
         seed=run.seed,
         points=_POINTS,
-        step=_STEP,
-        duration=f"{run.duration + 2 * crossing:.0f}",
+        step=min(_STEP, 2 * run.step),
+        duration=f"{run.period:g}",
+        shear=f"{run.shear:g}",
         hub=f"{hub:.2f}",
         height=f"{height:.1f}",
         width=f"{width:.1f}",
@@ -94,7 +94,7 @@ False         WrACT           - coherent events
 {hub}         RefHt           - height of the mean speed (m)
 {speed}       URef            - mean speed (m/s)
 "default"     ZJetMax         - height of a jet (m)
-0             PLExp           - exponent of the power law: no shear
+{shear}       PLExp           - exponent of the power law
 "default"     Z0              - roughness length (m)
 
 ---------Wind of other models (unused)-------------------------------------------

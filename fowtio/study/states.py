@@ -54,6 +54,10 @@ class StateEntry:
         Steady current; None for that of the deck.
     wind_heading : float
         Direction that the wind goes [rad]; the nacelle turns with it, the floater does not.
+    yaw_error : float
+        Angle from the nacelle axis to the wind direction for an operating turbine [rad].
+    shear : float or None
+        Power-law exponent of the wind profile; None for that of the deck.
     hours : float
         In a year.
     safety : float
@@ -72,6 +76,8 @@ class StateEntry:
     parked: Parked | None = None
     current: Current | None = None
     wind_heading: float = 0.0
+    yaw_error: float = 0.0
+    shear: float | None = None
     hours: float = 0.0
     safety: float = 1.0
     design_case: str = ""
@@ -235,7 +241,18 @@ _LOAD_CASE = (
         0.0,
     ),
     Value(
-        "YawError", "yaw_error", number("deg"), "of a parked or idling turbine, from the wind", 0.0
+        "YawError",
+        "yaw_error",
+        number("deg"),
+        "angle from the nacelle axis to the wind; in operation, only OpenFAST runs apply it",
+        0.0,
+    ),
+    Value(
+        "Shear",
+        "shear",
+        number(least=-1, most=1),
+        "power-law exponent of the wind profile; only OpenFAST runs apply it; -: that of the deck",
+        None,
     ),
     Value("BladePitch", "blade_pitch", number("deg"), "of a parked or idling turbine", np.pi / 2),
     Value(
@@ -301,6 +318,8 @@ def state_row(state: StateEntry) -> dict[str, Any]:
         "gamma": sea.gamma,
         "heading": sea.heading,
         "wind_heading": state.wind_heading,
+        **({"yaw_error": state.yaw_error} if state.yaw_error else {}),
+        **({} if state.shear is None else {"shear": state.shear}),
         "turbine": "operating" if parked is None else "idling" if parked.idling else "parked",
         **({} if parked is None else {key: getattr(parked, key) for key in _PARKED}),
         **(
@@ -337,8 +356,6 @@ def read_states(contents: Contents) -> tuple[StateEntry, ...]:
             sea["band"] = band
         turbine = more.get("turbine", "operating")
         parked = turbine != "operating" and wind_speed > 0
-        if turbine == "operating" and wind_speed > 0 and more.get("yaw_error"):
-            raise ValueError("YawError is that of a parked or idling turbine; this one operates")
         return StateEntry(
             name=name or f"line {line}",
             wind_speed=wind_speed,
@@ -347,6 +364,7 @@ def read_states(contents: Contents) -> tuple[StateEntry, ...]:
             parked=Parked(idling=turbine == "idling", **{key: more[key] for key in _PARKED})
             if parked
             else None,
+            yaw_error=more.get("yaw_error", 0.0) if wind_speed > 0 and not parked else 0.0,
             current=Current(
                 sub_surface=more["current"], sub_surface_heading=more["current_heading"]
             )
@@ -354,7 +372,7 @@ def read_states(contents: Contents) -> tuple[StateEntry, ...]:
             else None,
             **{
                 key: more[key]
-                for key in ("wind_heading", "hours", "safety", "design_case")
+                for key in ("wind_heading", "shear", "hours", "safety", "design_case")
                 if key in more
             },
             line=line,
@@ -363,7 +381,7 @@ def read_states(contents: Contents) -> tuple[StateEntry, ...]:
     out: dict[str, StateEntry] = {}
     for row in contents.rows("states", state):
         first = out.setdefault(row.name, row)
-        if first.operation != row.operation:
+        if any(getattr(first, k) != getattr(row, k) for k in ("operation", "yaw_error", "shear")):
             text = f"two rows are named {row.name!r} but have different winds"
             contents.problem("states", f"{text}; seas of one state share its wind", row.line)
         if first is not row:

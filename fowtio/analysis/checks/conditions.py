@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Any
 import numpy as np
 
 from fowtio.analysis.checks.registry import Finding, check
+from fowtio.analysis.wind import shear_exponent
 from fowtio.deck.deck import Deck
 from fowtio.formats.rotor_table import RotorTable, read_rotor_table
 from fowtio.report.alerts import ERROR, WARNING
@@ -57,6 +58,21 @@ def _options(model: Model) -> Iterator[Finding]:
         yield f"Expected extremes are those of {options.duration:g} s."
     if options.drag_model == "none" and model.deck.has_drag:
         yield "The drag of the deck is left out (DragModel none)."
+
+
+@check("state", "inflow", WARNING, "Verify blade and tower loads with fowtio openfast.")
+def _inflow(model: Model, state: Any) -> Iterator[Finding]:
+    """Wind shear and the yaw error of an operating rotor are not modelled."""
+    if state.wind_speed and (shear := shear_exponent(state, model.deck.inflow)):
+        yield (
+            f"Wind shear (exponent {shear:g}) is not modelled. The mean tower moments and the 1P "
+            "blade loads are those of a uniform wind."
+        )
+    if state.yaw_error:
+        yield (
+            f"The yaw error of {np.degrees(state.yaw_error):g}° is not modelled in operation. "
+            "The results are those of a rotor that is aligned with the wind."
+        )
 
 
 @check("state", "sea", WARNING, "Check Hs and Tp of the state.")
