@@ -1,0 +1,1 @@
+"""The scorecard: `fowtio run` against stored OpenFAST statistics, for every channel."""
