@@ -19,7 +19,7 @@ from fowtio.errors import ModelError
 from fowtio.formats.openfast_edit import moved, set_channels, set_values
 from fowtio.formats.openfast_input import InputFile, read_input
 from fowtio.formats.text import find_file
-from fowtio.openfast.turbsim import turbsim_input
+from fowtio.openfast.turbsim import CLEARANCE, turbsim_input
 from fowtio.resources import case_folder
 from fowtio.study.states import StateEntry
 from model.conventions import PLATFORM_DOFS
@@ -74,6 +74,8 @@ class Run:
         With the transient [s].
     transient, step : float
         Discarded initial part and output step [s].
+    clearance : float
+        Width of the wind field on each side of the rotor [m].
     shear : float
         Power-law exponent of the wind profile.
     intensity : float
@@ -85,6 +87,7 @@ class Run:
     duration: float
     transient: float = 0.0
     step: float = STEP
+    clearance: float = CLEARANCE
     shear: float = 0.0
     intensity: float = 0.0
 

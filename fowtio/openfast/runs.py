@@ -21,6 +21,7 @@ from fowtio.fmu.discon import rosco_library
 from fowtio.formats.openfast_input import read_input
 from fowtio.formats.text import find_file
 from fowtio.openfast.input_files import MAIN, STEP, WIND, WIND_FIELD, WIND_LOG, Run, write_input
+from fowtio.openfast.turbsim import CLEARANCE
 from fowtio.openfast.version5 import is_version_5, write_version_5
 from fowtio.parallel import claim_folder, workers
 from fowtio.study.case import STUDY_FILE, Case
@@ -47,6 +48,8 @@ class Plan:
         Runs of each state.
     first_seed : int
         The seeds are consecutive numbers from this one.
+    clearance : float
+        Width of the wind field on each side of the rotor [m].
     step : float
         Output step [s].
     duration, transient : float
@@ -60,6 +63,7 @@ class Plan:
     states: Sequence[str] = ()
     seeds: int = 1
     first_seed: int = 1
+    clearance: float = CLEARANCE
     step: float = STEP
     duration: float = 3600.0
     transient: float = 600.0
@@ -108,6 +112,7 @@ def write_runs(
             duration=length,
             transient=plan.transient,
             step=plan.step,
+            clearance=plan.clearance,
             shear=shear_exponent(state, model.deck.inflow),
             intensity=turbulence_intensity(state, case.options) if state.wind_speed else 0.0,
         )

@@ -12,7 +12,7 @@ if TYPE_CHECKING:
 
 _POINTS = 17  # along each side of the field
 _MARGIN = 1.15  # height of the field over the rotor's diameter
-_SIDEWAYS = 30.0  # m beside the rotor: floaters on soft lines sway and yaw
+CLEARANCE = 30.0  # m; default width of the field on each side of the rotor, for sway and roll
 _STEP = 0.25  # s
 
 
@@ -35,12 +35,14 @@ def turbsim_input(state: StateEntry, structure: TurbineStructure, run: Run) -> s
     """
     hub = structure.hub_height
     height = min(_MARGIN * structure.rotor.diameter, 1.98 * hub)
-    width = max(_MARGIN * structure.rotor.diameter, structure.rotor.diameter + 2 * _SIDEWAYS)
+    width = structure.rotor.diameter + 2 * run.clearance
+    widening = width / (structure.rotor.diameter + 2 * CLEARANCE)
     scale = 8.1 * 0.7 * min(hub, 60.0)  # m, IEC 61400-1, equation 5 and annex B
     return _FORM.format(
         title=f"{state.name}: {state.wind_speed:g} m/s, turbulence {run.intensity:.2%}",
         seed=run.seed,
         points=_POINTS,
+        lateral_points=2 * round(_POINTS // 2 * widening) + 1,
         step=min(_STEP, 2 * run.step),
         duration=f"{run.period:g}",
         shear=f"{run.shear:g}",
@@ -72,7 +74,7 @@ False         WrACT           - coherent events
 
 ---------Field-------------------------------------------------------------------
 {points}      NumGrid_Z       - points in z
-{points}      NumGrid_Y       - points in y
+{lateral_points}      NumGrid_Y       - points in y
 {step}        TimeStep        - time step (s)
 {duration}    AnalysisTime    - length (s)
 "ALL"         UsableTime      - all of it is used, periodically

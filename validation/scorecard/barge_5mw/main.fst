@@ -46,7 +46,7 @@ NREL 5 MW on the ITI Energy barge
 "../turbines/nrel5mw_AeroDyn.dat"   AeroFile       - AeroDyn
 "../turbines/nrel5mw_ServoDyn.dat"   ServoFile      - ServoDyn
                       "SeaState.dat"   SeaStFile      - SeaState
-"../../iti_barge/input/HydroDyn.dat"   HydroFile      - HydroDyn
+"HydroDyn.dat"   HydroFile      - HydroDyn
       "unused"   SubFile        - SubDyn
      "../../iti_barge/input/MAP.dat"   MooringFile    - moorings
       "unused"   IceFile        - ice
