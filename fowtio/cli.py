@@ -786,7 +786,7 @@ def contour(
     ] = None,
     channel: Annotated[
         str, typer.Option(help="channel of the worst state, with --case")
-    ] = "TwrBsMyt",
+    ] = "TwrBsMxyt",
     figures: Annotated[bool, typer.Option(help="draw figures")] = True,
     out: OUT = None,
     json: JSON = False,

@@ -30,6 +30,7 @@ from fowtio.report.document import Card, Pictures, Section, bullet_list, paragra
 from fowtio.report.netcdf import write_netcdf
 from fowtio.report.quantities import display_unit, dof_label, tension_channels
 from fowtio.report.table import Table, columns, number
+from model.response.resultants import BASE_MOMENT, HEEL, OFFSET
 
 if TYPE_CHECKING:
     from fowtio.report.style import Drawing
@@ -270,31 +271,15 @@ def _cards(model: Model, loads: Sequence[StateLoads]) -> list[Card]:
     if "tower_fa1" in hertz:
         frequency = f"{hertz['tower_fa1']:.3f} Hz"
         out.append(Card(label="Tower, natural frequency", value=frequency, note=where))
-    channels = loads[0].channels
-    shown = {"surge": ["PtfmSurge"], "pitch": ["PtfmPitch"], "tower-base moment": ["TwrBsMyt"]}
+    channels, vectors = loads[0].channels, loads[0].resultants
+    units = dict(zip(channels.names + vectors.names, channels.units + vectors.units, strict=True))
+    shown = {"offset": [OFFSET], "heel": [HEEL], "tower-base moment": [BASE_MOMENT]}
     shown["tension"] = [channels.names[k] for k in tension_channels(channels.names)]
     for label, names in shown.items():
-        extremes = [
-            (
-                float(
-                    max(
-                        abs(figures.mean[k] + figures.extreme[k]),
-                        abs(figures.mean[k] - figures.extreme_below[k]),
-                    )
-                ),
-                name,
-                item.state.name,
-                item.channels.units[k],
-            )
-            for item in loads
-            for figures in [item.statistics]
-            for name in names
-            if name in item.channels.names
-            for k in [item.channels.index(name)]
-        ]
+        extremes = [(i.largest[n], n, i.state.name) for i in loads for n in names if n in units]
         if extremes:
-            value, name, state, si_unit = max(extremes)
-            unit, factor = display_unit(si_unit)
+            value, name, state = max(extremes)
+            unit, factor = display_unit(units[name])
             line = f"line {name[2:-1]}, " if label == "tension" else ""
             value_text = f"{number(value * factor, unit, 0 if label == 'tension' else 1)} {unit}"
             out.append(Card(label=f"Largest expected {label}", value=value_text, note=line + state))

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
+from functools import cached_property
 from typing import TYPE_CHECKING
 
 import numpy as np
@@ -25,6 +26,7 @@ from model.response.controlled import RotorStatistics
 from model.response.fatigue import wohler_exponents
 from model.response.inputs import InputSpectra, input_spectra
 from model.response.loads import ROTOR_CHANNELS, ChannelResponse, channel_response, response_spectra
+from model.response.resultants import Resultants, response_resultants
 from model.response.shape import channel_shape
 from model.response.slow_drift import with_drift_of, with_wave_drift
 from model.response.solve import HydroOnGrid, Response, prepare, solve
@@ -71,6 +73,18 @@ class StateLoads(Labelled):
     def solved_states(self) -> tuple[StateLoads, ...]:
         """Return these results."""
         return (self,)
+
+    @cached_property
+    def resultants(self) -> Resultants:
+        """Offset, heel, nacelle acceleration and tower-base loads in their worst directions."""
+        return response_resultants(self.point.outputs, self.response, self.statistics.duration)
+
+    @cached_property
+    def largest(self) -> dict[str, float]:
+        """Expected maxima of the absolute values of all channels and resultants, in SI units."""
+        s, vectors = self.statistics, self.resultants
+        values = [*np.maximum(s.mean + s.extreme, s.extreme_below - s.mean), *vectors.maximum]
+        return dict(zip((*self.channels.names, *vectors.names), map(float, values), strict=True))
 
     def time_series(self, duration: float = 3600.0, step: float = 0.5, seed: int = 1) -> TimeSeries:
         """Return one realisation of all channels, with OpenFAST's names and units.

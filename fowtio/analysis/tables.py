@@ -11,6 +11,7 @@ from fowtio.analysis.system import Model, OperatingPoint
 from fowtio.report.quantities import (
     EQUIVALENT_RANGES,
     LOAD_UNITS,
+    WORST_DIRECTION,
     at_rest,
     channel_label,
     display_unit,
@@ -24,6 +25,7 @@ from fowtio.study.states import StateEntry
 from model.conventions import DOF_UNITS
 from model.response.assemble import all_parts, natural_modes
 from model.response.loads import spectra_by_cause
+from model.response.resultants import BASE_MOMENT, HEEL, NACELLE_ACCELERATION, OFFSET
 from model.response.statistics import statistics
 from model.system.contributions import Contribution
 from model.system.rotor_signals import ROTOR_DOFS, ROTOR_SIGNALS
@@ -211,42 +213,38 @@ def summary(loads: Sequence[StateLoads]) -> Table:
     -------
     Table
     """
-    channels = loads[0].channels
-    shown = [
-        (name, figure)
-        for name, figures in (
-            ("PtfmSurge", ("mean", "std")),
-            ("PtfmHeave", ("std",)),
-            ("PtfmPitch", ("mean", "std")),
-            ("TTDspFA", ("std",)),
-            ("TwrBsMyt", ("std",)),
-        )
-        for figure in figures
-        if name in channels.names
-    ]
-    headings, factors = [], []
-    for name, figure in shown:
-        unit, factor = display_unit(channels.units[channels.index(name)])
-        headings.append(f"{channel_label(name)}, {figure} [{unit}]")
-        factors.append(factor)
-    lines = tension_channels(channels.names)
-    rows = []
-    for item in loads:
-        figures = item.statistics
-        row = [
-            float(getattr(figures, figure)[item.channels.index(name)]) * factor
-            for (name, figure), factor in zip(shown, factors, strict=True)
-        ]
-        if lines:
-            row.append(float((figures.mean + figures.extreme)[lines].max()) * 1e-3)
-        rows.append((item.state.name, *row))
+    figures = [_key_figures(item) for item in loads]
     return Table(
         name="summary",
         title="Key figures",
-        columns=columns("State", *headings, *(["Largest expected tension [kN]"] if lines else [])),
-        rows=tuple(rows),
-        note=_extremes(loads[0]),
+        columns=columns("State", *figures[0]),
+        rows=tuple((i.state.name, *f.values()) for i, f in zip(loads, figures, strict=True)),
+        note=f"{WORST_DIRECTION} {_extremes(loads[0])}",
     )
+
+
+def _key_figures(item: StateLoads) -> dict[str, float]:
+    """Return one row of `summary` by column heading, in engineering units."""
+    out = {}
+    for name, figure in (
+        (OFFSET, "mean"),
+        (OFFSET, "std"),
+        ("PtfmHeave", "std"),
+        (HEEL, "mean"),
+        (HEEL, "std"),
+        (NACELLE_ACCELERATION, "std"),
+        (BASE_MOMENT, "std"),
+    ):
+        for channels, values in ((item.channels, item.statistics), (item.resultants,) * 2):
+            if name in channels.names:
+                k = channels.names.index(name)
+                unit, factor = display_unit(channels.units[k])
+                heading = f"{channel_label(name)}, {figure} [{unit}]"
+                out[heading] = float(getattr(values, figure)[k]) * factor
+    if lines := tension_channels(item.channels.names):
+        highest = (item.statistics.mean + item.statistics.extreme)[lines].max()
+        out["Largest expected tension [kN]"] = float(highest) * 1e-3
+    return out
 
 
 def natural_periods(model: Model) -> Table:

@@ -27,13 +27,20 @@ from model.response.fatigue import (
     wohler_exponents,
 )
 from model.response.inputs import wave_headings
-from model.response.lifetime import channel_moments, combined, combined_spectra, joint_moments
-from model.response.loads import ROTOR_CHANNELS, channel_growth, channel_mean, join_outputs
+from model.response.lifetime import channel_moments, combined_spectra
+from model.response.loads import ROTOR_CHANNELS, channel_growth, channel_mean
+from model.response.resultants import (
+    BASE_MOMENT,
+    COMPONENTS,
+    directional_ranges,
+    resultant_statistics,
+    resultant_units,
+    with_projections,
+)
 from model.response.shape import channel_shape
 from model.response.solve import Response, prepare
 from model.response.statistics import expected_deviations
 
-TOWER = ("TwrBsMxt", "TwrBsMyt")
 _MOST_SPEEDS = 40  # different wind speeds; more are brought to whole ones
 _PART = 256  # states solved at once: bounds the memory
 
@@ -47,7 +54,8 @@ class TableLoads:
     model : Model
     states : tuple of StateEntry
     channels, units : tuple of str
-        Of the c channels.
+        Of the c channels. The last v are horizontal vectors with the statistics of
+        `model.response.resultants.Resultants`; their lowest value is 0.
     mean : (s, c) array
     moments : (s, c, 4) array
         Spectral moments m0, m1, m2 and m4 in Hz.
@@ -55,8 +63,8 @@ class TableLoads:
         See `model.response.loads.channel_growth`.
     highest, lowest : (s, c) array
         Expected extremes in the duration of a state.
-    tower : (s, 4, 2, 2) array
-        Cross-spectral moments of the tower-base moments about x and y.
+    cross_moments : (s, v, 4, 2, 2) array
+        Cross-spectral moments of the components of the vectors.
     duration : float
         Of a state, for its extremes [s].
     notes : tuple of str
@@ -72,7 +80,7 @@ class TableLoads:
     growth: np.ndarray
     highest: np.ndarray
     lowest: np.ndarray
-    tower: np.ndarray
+    cross_moments: np.ndarray
     duration: float = 3600.0
     notes: tuple[str, ...] = ()
 
@@ -92,11 +100,36 @@ class TableLoads:
         hours = np.array([state.hours for state in self.states])
         return hours / max(HOURS_PER_YEAR, hours.sum())
 
+    @property
+    def tower(self) -> np.ndarray:
+        """Cross-spectral moments (s, 4, 2, 2) of the tower-base moments about x and y."""
+        return self.cross_moments[:, self.index(BASE_MOMENT) - len(self.channels)]
+
     @cached_property
     def equivalent(self) -> np.ndarray:
-        """Damage-equivalent ranges (s, c) at 1 Hz, with the exponents of `wohler_exponents`."""
-        exponents = wohler_exponents(self.channels)
-        return equivalent_range(range_distribution(self.moments, growth=self.growth), exponents)
+        """DELs (s, c) at 1 Hz; of a vector, in the worst direction of each load case."""
+        return np.stack([ranges.max(axis=1) for ranges, _ in self._ranges()], axis=1)
+
+    @cached_property
+    def relative_damage(self) -> np.ndarray:
+        """Hours times DEL to the power of the Wöhler exponent (s, c).
+
+        Damage accumulates at fixed points of a section. A vector therefore has one direction for
+        all load cases, that with the largest sum.
+        """
+        hours = np.array([[state.hours] for state in self.states])
+        damages = (hours * ranges**exponent for ranges, exponent in self._ranges())
+        return np.stack([d[:, d.sum(axis=0).argmax()] for d in damages], axis=1)
+
+    def _ranges(self) -> Iterator[tuple[np.ndarray, float]]:
+        """Yield each channel's DELs (s, p) in p directions, 1 for a scalar, and its exponent."""
+        for k, exponent in enumerate(wohler_exponents(self.channels)):
+            if self.channels[k] in COMPONENTS:
+                cross = self.cross_moments[:, k - len(self.channels)]
+                yield directional_ranges(cross, exponent), exponent
+            else:
+                ranges = range_distribution(self.moments[:, [k]], growth=self.growth[:, [k]])
+                yield equivalent_range(ranges, exponent), exponent
 
     @property
     def extreme(self) -> np.ndarray:
@@ -120,7 +153,7 @@ class TableLoads:
             growth=self.growth[rows],
             highest=self.highest[rows],
             lowest=self.lowest[rows],
-            tower=self.tower[rows],
+            cross_moments=self.cross_moments[rows],
         )
 
 
@@ -170,49 +203,51 @@ def loads_of_states(
 ) -> TableLoads:
     """Return the loads in states at the operating points of a model; see `table_loads`."""
     outputs = model.points[0].all_outputs
-    s, c = len(states), len(outputs.names)
-    mean, growth, highest, lowest = np.zeros((4, s, c))
-    moments, tower = np.zeros((s, c, 4)), np.zeros((s, 4, 2, 2))
-    has_tower = set(TOWER) <= set(outputs.names)
-    signals = [outputs.names.index(n) for n in ROTOR_CHANNELS if n in outputs.names]
-    done = 0
-    for part, point, response, rotor in responses(model, states):
-        progress(f"{done} of {s} states solved")
-        mean[part] = channel_mean(point.all_outputs, response)
-        growth[part] = channel_growth(point.all_outputs, response)
-        if has_tower:  # with the sum of both moments, whose variance holds their covariance
-            both = join_outputs([combined(point.outputs, TOWER, (1, 1)), point.all_outputs])
-            total, own = np.split(channel_moments(both, response), [1], axis=1)
-            tower[part] = joint_moments(
-                *(own[:, outputs.names.index(n)] for n in TOWER), total[:, 0]
-            )
-        else:
-            own = channel_moments(point.all_outputs, response)
-        if point.blade_root is not None:
-            turning = stress_moments(point.blade_root.turning_spectrum(model.omega), model.omega)
-            own[:, outputs.names.index(BLADE_ROOT)] += turning
-        std, rate = np.sqrt(own[..., 0]), upcrossing_rate(own[..., 0], own[..., 2])
-        shape = channel_shape(point.all_outputs, response, own[..., 0])
-        above, below = expected_deviations(std, rate, duration, growth[part], shape)
-        if rotor is not None:  # limited by the controller
-            own[:, signals] *= (rotor.std / np.maximum(std[:, signals], 1e-300))[..., None] ** 2
-            above[:, signals] = rotor.highest - rotor.mean
-            below[:, signals] = rotor.mean - rotor.lowest
-        moments[part], highest[part], lowest[part] = own, mean[part] + above, mean[part] - below
-        done += len(part)
+    vectors = resultant_units(outputs)
+    solved, parts = [], []
+    for indices, point, response, rotor in responses(model, states):
+        progress(f"{len(solved)} of {len(states)} states solved")
+        parts.append(_statistics(point, response, rotor, duration))
+        solved.extend(indices)
+    order = np.argsort(solved)
     return TableLoads(
         model=model,
         states=tuple(states),
-        channels=outputs.names,
-        units=outputs.units,
-        mean=mean,
-        moments=moments,
-        growth=growth,
-        highest=highest,
-        lowest=lowest,
-        tower=tower,
+        channels=(*outputs.names, *vectors),
+        units=(*outputs.units, *vectors.values()),
         duration=duration,
+        **{key: np.concatenate([part[key] for part in parts])[order] for key in parts[0]},
     )
+
+
+def _statistics(
+    point: OperatingPoint, response: Response, rotor: RotorStatistics | None, duration: float
+) -> dict[str, np.ndarray]:
+    """Return the arrays of `TableLoads` for load cases that were solved together."""
+    outputs, omega = with_projections(point.all_outputs), response.excitation.omega
+    mean, growth = channel_mean(outputs, response), channel_growth(outputs, response)
+    moments = np.maximum(channel_moments(outputs, response), 0.0, dtype=float)
+    if point.blade_root is not None:
+        turning = stress_moments(point.blade_root.turning_spectrum(omega), omega)
+        moments[:, outputs.names.index(BLADE_ROOT)] += turning
+    std, rate = np.sqrt(moments[..., 0]), upcrossing_rate(moments[..., 0], moments[..., 2])
+    shape = channel_shape(outputs, response, moments[..., 0])
+    above, below = expected_deviations(std, rate, duration, growth, shape)
+    if rotor is not None:  # limited by the controller
+        signals = [outputs.names.index(n) for n in ROTOR_CHANNELS if n in outputs.names]
+        moments[:, signals] *= (rotor.std / np.maximum(std[:, signals], 1e-300))[..., None] ** 2
+        above[:, signals] = rotor.highest - rotor.mean
+        below[:, signals] = rotor.mean - rotor.lowest
+    vectors = resultant_statistics(outputs, mean, moments, shape, duration)
+    c = len(point.all_outputs.names)
+    return {
+        "mean": np.hstack([mean[:, :c], vectors.mean]),
+        "moments": np.hstack([moments[:, :c], vectors.moments]),
+        "growth": np.hstack([growth[:, :c], np.ones_like(vectors.mean)]),
+        "highest": np.hstack([(mean + above)[:, :c], vectors.maximum]),
+        "lowest": np.hstack([(mean - below)[:, :c], np.zeros_like(vectors.mean)]),
+        "cross_moments": vectors.cross_moments,
+    }
 
 
 def _one_of_each(notes: Iterable[str]) -> list[str]:
@@ -271,7 +306,7 @@ def stress_spectra(loads: TableLoads, places: Sequence[int], row: np.ndarray) ->
     solved, _ = _at_operating_points(loads.model.case, loads.states)
     out = np.empty((len(places), len(loads.model.omega)))
     for part, point, response, _ in responses(loads.model, [solved[k] for k in places]):
-        out[part] = combined_spectra(point.outputs, response, TOWER, row)
+        out[part] = combined_spectra(point.outputs, response, COMPONENTS[BASE_MOMENT], row)
     return out
 
 

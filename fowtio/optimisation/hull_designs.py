@@ -22,7 +22,7 @@ from fowtio.floater.from_hull import NewStudy, in_depth, write_study
 from fowtio.floater.site_states import start_states
 from fowtio.floater.turbine import read_turbine
 from fowtio.lifetime.fatigue.study import FatigueStudy, fatigue_study
-from fowtio.lifetime.state_loads import TOWER, TableLoads, table_loads
+from fowtio.lifetime.state_loads import TableLoads, table_loads
 from fowtio.optimisation.design_basis import Reference, cost_rules
 from fowtio.study.case import Case, load
 from fowtio.study.hull import changed_hull, read_hull
@@ -43,16 +43,11 @@ from model.design.quantities import (
     split_name,
 )
 from model.design.space import DesignSpace
-from model.response.fatigue import (
-    equivalent_range,
-    moments_around,
-    range_distribution,
-    wohler_exponents,
-)
+from model.response.fatigue import wohler_exponents
+from model.response.resultants import BASE_MOMENT, HEEL, NACELLE_ACCELERATION, OFFSET
 from model.response.sections import ExtraOutputs
 from model.system.mooring import MooringState, line_profiles, mooring_state
 
-_AROUND = np.radians(np.arange(0.0, 180.0, 15.0))  # directions of the tower-base moment
 _UNSOUND = 1e5  # violation of a design that cannot be built or solved
 
 
@@ -191,34 +186,19 @@ class HullDesign:
     def _of(self, values: np.ndarray, channel: str, state: str) -> float:
         return float(values[self.row(state), self.loads.index(channel)])
 
-    def _level(self, values: np.ndarray, along: str, across: str, state: str) -> float:
-        """Return values of a motion or moment along x; in wind from the side, of both axes."""
-        turned = abs(np.sin(self.basis.states[self.row(state)].wind_heading)) > 1e-6
-        first = self._of(values, along, state)
-        return float(np.hypot(first, self._of(values, across, state))) if turned else first
-
     def _lines(self, values: np.ndarray) -> np.ndarray:
         """Return values (s, l) of the fairleads' tensions."""
         return values[:, [k for k, c in enumerate(self.loads.channels) if c.startswith("T[")]]
 
 
-def _motion(kind: str, along: str, across: str) -> Callable[[HullDesign, str], float]:
-    """Return mean, standard deviation or extreme of a motion or moment."""
-
-    def value(design: HullDesign, state: str) -> float:
-        return abs(design._level(getattr(design.loads, kind), along, across, state))
-
-    return value
+def _motion(kind: str, resultant: str) -> Callable[[HullDesign, str], float]:
+    """Return the mean, standard deviation or extreme of a vector in its worst direction."""
+    return lambda design, state: design._of(getattr(design.loads, kind), resultant, state)
 
 
 def _tension(kind: str) -> Callable[[HullDesign, str], float]:
-    """Return the same of the tension of the line with the largest mean."""
-
-    def value(design: HullDesign, state: str) -> float:
-        row, line = design.row(state), design._lines(design.loads.mean)[design.row(state)].argmax()
-        return float(design._lines(getattr(design.loads, kind))[row, line])
-
-    return value
+    """Return the largest mean, standard deviation or extreme of all fairlead tensions."""
+    return lambda d, state: float(d._lines(getattr(d.loads, kind))[d.row(state)].max())
 
 
 def _period(dof: str) -> Callable[[HullDesign, str], float]:
@@ -242,23 +222,18 @@ def _air_gap(design: HullDesign, state: str) -> float:
     return float(np.min(edges[:, 2] - highest))
 
 
-def _lifelong(ranges: np.ndarray, power: float, states: Sequence[StateEntry]) -> float:
-    """Return the largest range (s, k) at 1 Hz that does the damage of all states in a year."""
-    share = np.array([state.hours for state in states]) / HOURS_PER_YEAR
-    return float(np.max(share @ ranges**power) ** (1 / power))
+def _lifetime_ranges(loads: TableLoads) -> np.ndarray:
+    """Return the DELs (c,) at 1 Hz that do the damage of all load cases in a year."""
+    damage = loads.relative_damage.sum(axis=0) / HOURS_PER_YEAR
+    return damage ** (1 / wohler_exponents(loads.channels))
 
 
 def _equivalent_moment(design: HullDesign, _: str) -> float:
-    """Return the range of the tower-base moment in its worst direction."""
-    rows = np.stack([np.sin(_AROUND), np.cos(_AROUND)], axis=1)
-    power = float(wohler_exponents(TOWER[:1])[0])
-    ranges = range_distribution(moments_around(rows, design.loads.tower))
-    return _lifelong(equivalent_range(ranges, power), power, design.basis.states)
+    return float(_lifetime_ranges(design.loads)[design.loads.index(BASE_MOMENT)])
 
 
 def _equivalent_tension(design: HullDesign, _: str) -> float:
-    power = float(wohler_exponents(["T[1]"])[0])
-    return _lifelong(design._lines(design.loads.equivalent), power, design.basis.states)
+    return float(design._lines(_lifetime_ranges(design.loads)[None]).max())
 
 
 def _energy_cost(design: HullDesign, _: str) -> float:
@@ -270,8 +245,6 @@ def _energy_cost(design: HullDesign, _: str) -> float:
     return float(levelised_cost(design.quantity("cost", ""), energy, rules.finance, basis.years))
 
 
-_SURGE, _PITCH = ("PtfmSurge", "PtfmSway"), ("PtfmPitch", "PtfmRoll")
-_MOMENT = ("TwrBsMyt", "TwrBsMxt")
 HULL_QUANTITIES: Mapping[str, Callable[[HullDesign, str], float]] = {
     "platform_mass": lambda d, _: d.new.platform.body.mass,
     "total_mass": lambda d, _: (
@@ -284,9 +257,9 @@ HULL_QUANTITIES: Mapping[str, Callable[[HullDesign, str], float]] = {
     "centre_of_mass": lambda d, _: float(d.new.platform.body.centre[2]),
     "line_slack": _slack,
     "mooring_stiffness": lambda d, _: float(d.mooring_at(None).stiffness[0, 0]),
-    "mean_surge": _motion("mean", *_SURGE),
+    "mean_surge": _motion("mean", OFFSET),
     "mean_heave": lambda d, s: d._of(d.loads.mean, "PtfmHeave", s),
-    "mean_pitch": _motion("mean", *_PITCH),
+    "mean_pitch": _motion("mean", HEEL),
     "offset_ratio": lambda d, s: d.quantity("mean_surge", s) / d.basis.depth,
     "mean_tension": _tension("mean"),
     "anchor_tension": lambda d, s: float(d.mooring_at(s).anchor_tension.max()),
@@ -294,20 +267,20 @@ HULL_QUANTITIES: Mapping[str, Callable[[HullDesign, str], float]] = {
     "heave_period": _period("heave"),
     "pitch_period": _period("pitch"),
     "cost": lambda d, _: float(total_cost(d.account())),
-    "surge_std": _motion("std", *_SURGE),
+    "surge_std": _motion("std", OFFSET),
     "heave_std": lambda d, s: d._of(d.loads.std, "PtfmHeave", s),
-    "pitch_std": _motion("std", *_PITCH),
+    "pitch_std": _motion("std", HEEL),
     "tower_moment": lambda d, s: (
         d.quantity("tower_moment_mean", s) + d.quantity("tower_moment_std", s)
     ),
-    "tower_moment_mean": _motion("mean", *_MOMENT),
-    "tower_moment_std": _motion("std", *_MOMENT),
-    "extreme_tower_moment": _motion("extreme", *_MOMENT),
-    "nacelle_acceleration_std": lambda d, s: d._of(d.loads.std, "NcIMUTAxs", s),
+    "tower_moment_mean": _motion("mean", BASE_MOMENT),
+    "tower_moment_std": _motion("std", BASE_MOMENT),
+    "extreme_tower_moment": _motion("extreme", BASE_MOMENT),
+    "nacelle_acceleration_std": _motion("std", NACELLE_ACCELERATION),
     "tension_std": _tension("std"),
     "extreme_tension": _tension("extreme"),
-    "extreme_surge": _motion("extreme", *_SURGE),
-    "extreme_pitch": _motion("extreme", *_PITCH),
+    "extreme_surge": _motion("extreme", OFFSET),
+    "extreme_pitch": _motion("extreme", HEEL),
     "tension_use": lambda d, s: d.quantity("extreme_tension", s) / d.new.moorings.breaking_load,
     "air_gap": _air_gap,
     "equivalent_moment": _equivalent_moment,

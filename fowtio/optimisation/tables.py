@@ -19,6 +19,7 @@ from fowtio.optimisation.sensitivity import (
 from fowtio.report.table import ROW, Table, columns, number, table_of
 from model.design.quantities import QUANTITIES, split_name
 from model.design.space import DIMENSIONS
+from model.response.resultants import BASE_MOMENT, HEEL, NACELLE_ACCELERATION, OFFSET
 
 DIMENSION_LABELS = {
     "diameter": "Column diameter",
@@ -53,13 +54,13 @@ _LABELS = {
     "equivalent_tension": "Tension, equivalent range",
 }
 _DESIGN_LOADS = (  # text, channel, what of DesignLoads, unit, factor from SI
-    ("Tower-base moment, equivalent range", "TwrBsMyt", "equivalent", "MN m", 1e-6),
-    ("Tower-base moment, largest", "TwrBsMyt", "extreme", "MN m", 1e-6),
+    ("Tower-base moment, equivalent range", BASE_MOMENT, "equivalent", "MN m", 1e-6),
+    ("Tower-base moment, largest", BASE_MOMENT, "extreme", "MN m", 1e-6),
     ("Fairlead tension, equivalent range", "T[", "equivalent", "kN", 1e-3),
     ("Fairlead tension, largest", "T[", "extreme", "kN", 1e-3),
-    ("Surge, largest", "PtfmSurge", "extreme", "m", 1.0),
-    ("Pitch, largest", "PtfmPitch", "extreme", "deg", 180 / np.pi),
-    ("Nacelle acceleration, largest", "NcIMUTAxs", "extreme", "m/s²", 1.0),
+    ("Offset, largest", OFFSET, "extreme", "m", 1.0),
+    ("Heel, largest", HEEL, "extreme", "deg", 180 / np.pi),
+    ("Nacelle acceleration, largest", NACELLE_ACCELERATION, "extreme", "m/s²", 1.0),
 )
 _UNITS = {"MEUR": "M€", "m2": "m²", "m/s2": "m/s²", "-": ""}
 _SIGNS = {"<=": "≤", ">=": "≥"}

@@ -38,6 +38,9 @@ _CHANNELS = {  # label, short label
     "TwrBsFyt": ("Tower-base shear side-side", "Base shear y"),
     "TwrBsMyt": ("Tower-base moment fore-aft", "Base moment y"),
     "TwrBsMxt": ("Tower-base moment side-side", "Base moment x"),
+    "NcIMUTAxys": ("Nacelle acceleration", "Nacelle acc."),
+    "TwrBsFxyt": ("Tower-base shear", "Base shear"),
+    "TwrBsMxyt": ("Tower-base moment", "Base moment"),
 }
 MOTIONS = tuple(CHANNEL_DOFS)
 TOWER_BASE = ("TwrBsFxt", "TwrBsFyt", "TwrBsMyt", "TwrBsMxt")
@@ -53,6 +56,10 @@ LOAD_UNITS = ("N", "N m")
 EQUIVALENT_RANGES = (
     f"Damage-equivalent ranges of loads at 1 Hz, Wöhler exponent {STEEL_EXPONENT:g}, of blades "
     f"{BLADE_EXPONENT:g} (Dirlik)."
+)
+WORST_DIRECTION = (
+    "Resultants (offset, heel, and accelerations and tower-base loads without a named direction) "
+    "have the magnitude of the mean, and all other values in the worst horizontal direction."
 )
 _AT_REST = {"m": 5e-4, "deg": 5e-4, "kN": 5e-2, "MN m": 5e-4, "m/s²": 5e-5}
 _NEGLIGIBLE = 0.02  # of the largest channel of its kind

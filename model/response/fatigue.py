@@ -277,7 +277,7 @@ def stress_rows(section: TubeSection, angles: np.ndarray) -> np.ndarray:
     ----------
     section : TubeSection
     angles : (p,) array
-        Points on the outside, from downwind counter-clockwise [rad].
+        Points on the outside, from +x counter-clockwise [rad].
 
     Returns
     -------

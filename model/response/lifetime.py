@@ -57,15 +57,6 @@ def channel_moments(outputs: LinearOutputs, response: Response) -> np.ndarray:
     return np.concatenate(parts)
 
 
-def joint_moments(one: np.ndarray, other: np.ndarray, total: np.ndarray) -> np.ndarray:
-    """Return the real cross-spectral moments (..., 4, 2, 2) of two channels.
-
-    From the moments (..., 4) of both and of their sum.
-    """
-    across = (total - one - other) / 2
-    return np.stack([one, across, across, other], axis=-1).reshape(*total.shape, 2, 2)
-
-
 def _moments(outputs: LinearOutputs, response: Response, spectra: np.ndarray) -> np.ndarray:
     """Return the moments (..., c, 4) of channels for the spectra (..., r, n) of all inputs."""
     transfer, omega = channel_transfer(outputs, response), response.excitation.omega
@@ -114,13 +105,15 @@ def _incoherent_moments(outputs: LinearOutputs, response: Response) -> np.ndarra
     return out / (2 * np.pi) ** np.array(ORDERS)[:, None]
 
 
-def combined(outputs: LinearOutputs, names: Sequence[str], row: ArrayLike) -> LinearOutputs:
+def combined(
+    outputs: LinearOutputs, names: Sequence[str], row: ArrayLike, name: str = "combination"
+) -> LinearOutputs:
     """Return a linear combination `row` (c,) of channels as a channel; of loads, not of tensions."""
     some, row = outputs.select(names), np.asarray(row, dtype=float)[None]
     return replace(
         some,
-        names=("combination",),
-        units=("",),
+        names=(name,),
+        units=some.units[:1],
         position=row @ some.position,
         velocity=row @ some.velocity,
         acceleration=row @ some.acceleration,

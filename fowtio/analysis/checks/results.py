@@ -16,6 +16,7 @@ from model.environment.sea import moments
 from model.response.assemble import natural_modes
 from model.response.extremes import exceedance, gaussian_amplitude
 from model.response.limit_cycle import limit_amplitude
+from model.response.resultants import HEEL, OFFSET
 from model.system.mooring import mooring_state
 from model.system.rotor_signals import ROTOR_SIGNALS
 
@@ -169,29 +170,18 @@ _MOTIONS = {
 @check("loads", "large_motion", WARNING, "The model is linear: reduce the sea, or simulate it.")
 def _large_motions(model: Model, item: StateLoads) -> Iterator[Finding]:
     """Beyond 15° the restoring moment of usual hulls leaves its tangent; beyond 60° they capsize."""
-    names, s, state = item.channels.names, item.statistics, item.state.name
-    largest = {
-        dof: abs(float(s.mean[names.index(c)])) + float(s.extreme[names.index(c)])
-        for dof, c in _MOTIONS.items()
-        if c in names
-    }
-    for dof in ("roll", "pitch", "yaw"):
-        angle = np.degrees(largest.get(dof, 0.0))
+    largest, state = item.largest, item.state.name
+    for label, channel in (("heel", HEEL), ("yaw", "PtfmYaw")):
+        angle = np.degrees(largest.get(channel, 0.0))
         if angle > 15:
             severity = ERROR if angle > 60 else WARNING
-            yield severity, f"The largest expected {dof} in {state!r} is {angle:.0f}°."
+            yield severity, f"The largest expected {label} in {state!r} is {angle:.0f}°."
     depth = model.deck.depth
-    for dof in ("surge", "sway"):
-        if (way := largest.get(dof, 0.0)) > 0.25 * depth:
-            severity = ERROR if way > depth else WARNING
-            yield (
-                severity,
-                (
-                    f"The largest expected {dof} in {state!r} is {way:.0f} m in {depth:g} m of water."
-                ),
-            )
+    if (offset := largest.get(OFFSET, 0.0)) > 0.25 * depth:
+        text = f"The largest expected offset in {state!r} is {offset:.0f} m"
+        yield ERROR if offset > depth else WARNING, f"{text} in {depth:g} m of water."
     size = max(draft(model.deck, model.hydro), cube_side(model.hydro))
-    if (way := largest.get("heave", 0.0)) > size:
+    if (way := largest.get("PtfmHeave", 0.0)) > size:
         yield ERROR, f"The largest expected heave in {state!r} is {way:.0f} m, more than the hull."
 
 
@@ -248,14 +238,15 @@ def _stiffening_moorings(model: Model, item: StateLoads) -> Iterator[Finding]:
     places, rows = platform_places(response.dofs)
     at = moorings.offset.copy()
     at[rows] += response.offset[places]
-    std = np.zeros(6)
-    std[rows] = np.sqrt(np.diagonal(response.covariance)[places])
-    for k, dof in enumerate(PLATFORM_DOFS[:2]):
-        sides = at + std[k] * np.array([-1.0, 1.0])[:, None] * np.eye(6)[k]
-        low, high = sorted(mooring_state(item.point.system.mooring, sides).stiffness[:, k, k])
+    covariance = np.zeros((6, 6))
+    covariance[np.ix_(rows, rows)] = response.covariance[np.ix_(places, places)]
+    variances, axes = np.linalg.eigh(covariance[:2, :2])  # principal axes of the horizontal motion
+    for std, axis in zip(np.sqrt(np.abs(variances)), axes.T @ np.eye(2, 6), strict=True):
+        sides = mooring_state(item.point.system.mooring, at + np.outer([-std, std], axis))
+        low, high = sorted(sides.stiffness @ axis @ axis)
         if high > _STIFFENING * low:
             yield (
-                f"Within one standard deviation of {dof} in {item.state.name!r}, {std[k]:.1f} m, the "
-                f"stiffness of the moorings grows from {low / 1e3:.0f} to {high / 1e3:.0f} kN/m: "
-                f"{dof} and tensions are less certain than in other states."
+                f"Within one standard deviation of the offset in {item.state.name!r}, {std:.1f} m, "
+                f"the mooring stiffness grows from {low / 1e3:.0f} to {high / 1e3:.0f} kN/m: "
+                "offset and tensions are less certain than in other states."
             )

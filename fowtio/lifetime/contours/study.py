@@ -27,6 +27,7 @@ from model.environment.contours import iform_surface
 from model.environment.distribution_fit import bootstrap
 from model.environment.joint_distribution import JointDistribution
 from model.environment.marginal import marginal_mean, marginal_return_value
+from model.response.resultants import BASE_MOMENT
 
 REFERENCE_PERIOD = 1.0  # years: of the isolines beside those of the return period
 
@@ -101,7 +102,7 @@ def open_contours(
     speeds: Sequence[float] | None = None,
     *,
     case: str | Path | None = None,
-    channel: str = "TwrBsMyt",
+    channel: str = BASE_MOMENT,
     wind: str = "exponentiated",
     method: str = "likelihood",
     progress: Callable[[str], None] = lambda text: None,
@@ -155,7 +156,7 @@ def contour_study(
     replicates: int = 100,
     block_days: float = 30.0,
     case: Case | None = None,
-    channel: str = "TwrBsMyt",
+    channel: str = BASE_MOMENT,
     progress: Callable[[str], None] = lambda text: None,
 ) -> ContourStudy:
     """Contour surface of a site.

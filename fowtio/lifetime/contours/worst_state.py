@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import partial
 
 import numpy as np
@@ -16,6 +16,7 @@ from fowtio.study.site import Site
 from fowtio.study.states import StateEntry
 from model.environment.contours import isoline
 from model.environment.sea import SeaState
+from model.response.resultants import BASE_MOMENT
 
 SHORTEST_PERIOD = 3.0  # s: shorter waves carry no load at the heights that go with them
 
@@ -30,7 +31,7 @@ class WorstState:
     state : (3,) array
         Hub wind speed [m/s], Hs [m], Tp [s].
     value : float
-        Expected largest value of the channel in that state.
+        Expected largest value of the channel in that state, in the worst direction of the site.
     by_speed, values : (k, 3) and (k,) arrays
         The worst state at each operating point, and the value there.
     """
@@ -47,7 +48,7 @@ def find_worst_state(
     case: Case,
     site: Site,
     return_period: float,
-    channel: str = "TwrBsMyt",
+    channel: str = BASE_MOMENT,
     *,
     around: int = 24,
     refinements: int = 2,
@@ -98,10 +99,12 @@ def find_worst_state(
         states = np.stack(
             [_on_isoline(site, beta, s, a) for s, a in zip(speeds, angles, strict=True)]
         )
-        entries = [_entry(state, site) for state in states.reshape(-1, 3)]
+        entries = [entry for state in states.reshape(-1, 3) for entry in _entries(state, site)]
         loads = solve(entries, duration=3600 * site.state_duration, progress=progress)
         solve = partial(loads_of_states, loads.model)
-        largest = loads.extreme[:, loads.index(channel)].reshape(len(speeds), around)
+        extremes = loads.extreme[:, loads.index(channel)].reshape(len(speeds), around, -1)
+        direction = np.abs(extremes).argmax(axis=-1, keepdims=True)
+        largest = np.take_along_axis(extremes, direction, axis=-1)[..., 0]
         best = np.abs(largest).argmax(axis=1)
         better = np.abs(largest[rows, best]) > np.abs(value)
         value = np.where(better, largest[rows, best], value)
@@ -125,10 +128,19 @@ def _on_isoline(site: Site, beta: float, speed: float, angles: np.ndarray) -> np
     return states
 
 
-def _entry(state: np.ndarray, site: Site) -> StateEntry:
-    """Load case of hub wind speed, Hs and Tp."""
+def _entries(state: np.ndarray, site: Site) -> list[StateEntry]:
+    """Load cases of hub wind speed, Hs and Tp in each direction of the site."""
     speed, height, period = map(float, state)
     sea = SeaState(
         significant_height=height, peak_period=max(period, SHORTEST_PERIOD), gamma=site.gamma
     )
-    return StateEntry(name="contour", wind_speed=speed, turbulence=site.turbulence, sea=sea)
+    return [
+        StateEntry(
+            name="contour",
+            wind_speed=speed,
+            turbulence=site.turbulence,
+            sea=replace(sea, heading=float(np.angle(np.exp(1j * (wind + misalignment))))),
+            wind_heading=wind,
+        )
+        for misalignment, _, wind in site.directions
+    ]

@@ -81,7 +81,7 @@ def design_loads(
     """
     exponent = wohler_exponents(loads.channels)
     hours = np.array([state.hours for state in loads.states])
-    damage = hours[:, None] * loads.equivalent**exponent
+    damage = loads.relative_damage
     total = damage.sum(axis=0)
     names = dict.fromkeys(s.design_case for s in loads.states if s.safety > 0)
     rows = {

@@ -19,10 +19,10 @@ from fowtio.report.chart import AMBER, BLUE, COLOURS, GREY, INK, ORANGE
 from fowtio.report.quantities import panel_label
 from fowtio.report.style import Drawing, grid, legend
 from model.conventions import HOURS_PER_YEAR
+from model.response.resultants import BASE_MOMENT, COMPONENTS, HEEL, NACELLE_ACCELERATION, OFFSET
 
-_DESIGN = ("PtfmSurge", "PtfmPitch", "NcIMUTAxs", "RotSpeed", "TwrBsMyt", "TwrBsMxt", "RootMyb1")
+_DESIGN = (OFFSET, HEEL, NACELLE_ACCELERATION, BASE_MOMENT, "RotSpeed", "RootMyb1")
 _MARKERS = "osD^vP"
-SHOWN = ("PtfmSurge", "PtfmPitch", "NcIMUTAxs", "TwrBsFxt", "TwrBsMyt")
 
 
 def drawings(study: FatigueStudy) -> Iterator[Drawing]:
@@ -91,7 +91,7 @@ def _tired(design: DesignLoads, shown: list[int]) -> list[int]:
     """Return the places of tower-base moment, most loaded line and blade root, with fatigue."""
     lines = [k for k in shown if design.channels[k].startswith("T[")]
     worst = [max(lines, key=lambda k: design.equivalent[k])] if lines else []
-    others = [k for k in shown if design.channels[k] in ("TwrBsMyt", "RootMyb1")]
+    others = [k for k in shown if design.channels[k] in (BASE_MOMENT, "RootMyb1")]
     return [k for k in (*others, *worst) if design.equivalent[k] > 0]
 
 
@@ -106,7 +106,7 @@ def _damage_around(study: FatigueStudy) -> Drawing:
     ax.plot(angle, damage, color=BLUE)
     ax.fill(angle, damage, color=BLUE, alpha=0.15)
     ax.plot(angle[study.worst], damage[study.worst], color=ORANGE, marker="o", ms=5)
-    ax.set_xticks(np.radians([0, 90, 180, 270]), ["downwind", "90°", "upwind", "270°"])
+    ax.set_xticks(np.radians([0, 90, 180, 270]), ["+x", "+y", "−x", "−y"])
     ax.set_rlabel_position(45)
     ax.tick_params(labelsize=8)
     ax.tick_params(axis="x", pad=6)
@@ -196,7 +196,7 @@ def _scatter(axes: np.ndarray, loads: TableLoads, shown, **style) -> None:
 
 def _ultimate(loads: UltimateLoads) -> Drawing:
     """Ultimate loads relative to the long-term value."""
-    shown = [k for k, n in enumerate(loads.channels) if n in SHOWN or n.startswith("T[")]
+    shown = [k for k, n in enumerate(loads.channels) if n in COMPONENTS or n.startswith("T[")]
     figure, axes = grid(1, 1, width=9.0, height=2.6, top=0.55)
     ax, x = axes[0, 0], np.arange(len(shown))
     series = {

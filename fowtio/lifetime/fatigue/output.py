@@ -20,6 +20,7 @@ from fowtio.report.quantities import display_unit
 from fowtio.report.serialise import document
 from fowtio.report.table import Table
 from fowtio.report.terminal import show_files, show_notes, show_rows, show_table
+from model.response.resultants import BASE_MOMENT, COMPONENTS, HEEL, NACELLE_ACCELERATION, OFFSET
 
 
 def write_fatigue(
@@ -255,7 +256,7 @@ def _tables(study: FatigueStudy) -> dict[str, Table]:
 
 
 def _extreme_cards(design: DesignLoads) -> list[Card]:
-    """Extremes of tower base, blade root and the most loaded line, and what governs them."""
+    """Design extremes of the main loads and motions, with their governing load cases."""
     if not design.design_cases:
         return []
     largest = np.abs(design.extreme).max(axis=0)
@@ -263,9 +264,12 @@ def _extreme_cards(design: DesignLoads) -> list[Card]:
     highest = max(lines, key=lambda name: largest[design.channels.index(name)], default="")
     cards = []
     for name, label in (
-        ("TwrBsMyt", "Tower-base moment"),
+        (BASE_MOMENT, "Tower-base moment"),
         ("RootMyb1", "Blade-root moment"),
         (highest, f"Tension of line {highest}"),
+        (OFFSET, "Offset"),
+        (HEEL, "Heel"),
+        (NACELLE_ACCELERATION, "Nacelle acceleration"),
     ):
         if name not in design.channels:
             continue
@@ -274,6 +278,8 @@ def _extreme_cards(design: DesignLoads) -> list[Card]:
         note = f"{state_label(design.states[row][k])}; safety factor {design.safety[row, k]:.3g}"
         if design.design_cases[row]:
             note = f"DLC {design.design_cases[row]}, {note}"
+        if name in COMPONENTS:
+            note = f"worst direction, {note}"
         cards.append(Card(label=label, value=f"{largest[k] * factor:.4g} {unit}", note=note))
     return cards
 
@@ -286,14 +292,14 @@ def _cards(study: FatigueStudy) -> list[Card]:
         study.tower,
         study.design,
     )
-    cards, k = _extreme_cards(design), design.channels.index("TwrBsMyt")
+    cards, k = _extreme_cards(design), design.channels.index(BASE_MOMENT)
     if not tower.total.any():
         return cards
     cards += [
         Card(
             label="Tower-base equivalent moment",
             value=f"{design.equivalent[k] * tables.MEGA:.1f} MN m",
-            note=f"range at 1 Hz, m = {design.exponent[k]:g}",
+            note=f"worst direction, range at 1 Hz, m = {design.exponent[k]:g}",
         ),
         Card(
             label="Tower base, damage",

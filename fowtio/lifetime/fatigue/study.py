@@ -34,6 +34,7 @@ from model.response.endurance import (
 )
 from model.response.fatigue import TubeSection, moments_around, range_distribution, stress_rows
 from model.response.lifetime import Damage, lifetime_damage
+from model.response.resultants import BASE_MOMENT
 from model.system.tower import Tower
 
 STEEL_MODULUS = 210e9  # Pa
@@ -137,7 +138,7 @@ class FatigueStudy:
     factor : float
         On stress, by concentration and thickness.
     angles : (p,) array
-        Points around the tower base [rad], from downwind.
+        Points around the tower base [rad], from the platform's +x axis.
     tower : Damage
         Damage there.
     lines : LineFatigue, or None
@@ -240,7 +241,7 @@ def fatigue_study(
         raise ModelError(f"{case.path}: no load cases; name a site or a table of load cases")
     duration = case.options.duration if site is None else 3600 * site.state_duration
     loads = table_loads(case, states, duration=duration, progress=progress)
-    if not loads.tower.any():
+    if BASE_MOMENT not in loads.channels or not loads.tower.any():
         raise ModelError(f"{case.path}: no tower-base moments; the study has no turbine")
     section, notes = settings.section, loads.notes
     if section is None:

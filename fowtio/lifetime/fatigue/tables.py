@@ -12,10 +12,17 @@ from fowtio.lifetime.fatigue.study import FatigueStudy, LineFatigue
 from fowtio.lifetime.fatigue.ultimate import UltimateLoads
 from fowtio.lifetime.fatigue.verdicts import LifeCheck
 from fowtio.lifetime.load_cases import operation_label, state_label
-from fowtio.report.quantities import EQUIVALENT_RANGES, LOAD_UNITS, channel_label, display_unit
+from fowtio.report.quantities import (
+    EQUIVALENT_RANGES,
+    LOAD_UNITS,
+    WORST_DIRECTION,
+    channel_label,
+    display_unit,
+)
 from fowtio.report.table import ROW, Table, columns, table_of
 from model.conventions import HOURS_PER_YEAR
 from model.response.lifetime import Damage
+from model.response.resultants import BASE_MOMENT
 
 MEGA = 1e-6
 _DAMAGE = "Damage [:.3e] | Life [years:.1f] | Equivalent stress range [MPa:.2f] | Design life"
@@ -56,7 +63,7 @@ def tower_table(study: FatigueStudy) -> Table:
     values = np.degrees(study.angles), damage.total, damage.life, damage.equivalent * MEGA
     rows = zip(np.transpose(values).tolist(), _verdicts(damage, factor), strict=True)
     note = (
-        "Angles from downwind, counter-clockwise seen from above. "
+        "Angles from the platform's +x axis, counter-clockwise seen from above. "
         f"Damage in {damage.years:g} years without design factor; {_VERDICT} {factor:g}."
     )
     return Table(
@@ -109,7 +116,7 @@ def _verdicts(damage: Damage, factor: float) -> list[str]:
 
 def speed_table(study: FatigueStudy) -> Table:
     """Return the share of every operating point in time and damage."""
-    k = study.loads.index("TwrBsMyt")
+    k = study.loads.index(BASE_MOMENT)
     loads = study.loads
     damage, probability = study.tower.by_state[:, study.worst], loads.probability
     speeds = np.array([0.0 if s.parked else s.wind_speed for s in loads.states])
@@ -132,7 +139,7 @@ def speed_table(study: FatigueStudy) -> Table:
         title="Damage by operating point",
         columns=columns(
             "Operating point | Hours per year [:.1f] | Damage [:.3e] | Share of damage [%:.1f]",
-            "σ of fore-aft moment [MN m:.2f]",
+            "σ of tower-base moment [MN m:.2f]",
         ),
         rows=tuple(rows),
     )
@@ -140,7 +147,7 @@ def speed_table(study: FatigueStudy) -> Table:
 
 def state_table(study: FatigueStudy) -> Table:
     """Return all load cases with the tower-base moment, its equivalent range and damage."""
-    loads, states, k = study.loads, study.loads.states, study.loads.index("TwrBsMyt")
+    loads, states, k = study.loads, study.loads.states, study.loads.index(BASE_MOMENT)
     damage = study.tower.by_state[:, study.worst]
     cells = {
         "Load case": lambda i: states[i].name,
@@ -158,7 +165,7 @@ def state_table(study: FatigueStudy) -> Table:
         "Expected extreme [MN m:.2f]": lambda i: float(loads.extreme[i, k] * MEGA),
         "Damage [:.3e]": lambda i: float(damage[i]),
     }
-    note = f"Fore-aft moment and damage at the tower base. {EQUIVALENT_RANGES}"
+    note = f"Tower-base moment. {WORST_DIRECTION} {EQUIVALENT_RANGES}"
     return table_of("states", "Load cases", range(len(states)), cells, note)
 
 
@@ -181,7 +188,7 @@ def design_table(design: DesignLoads) -> Table:
         cells[f"Lifetime equivalent range [{ROW}]"] = lambda k: (
             shown(k, float(design.equivalent[k])) if design.units[k] in LOAD_UNITS else None
         )
-    note = EQUIVALENT_RANGES
+    note = f"{WORST_DIRECTION} {EQUIVALENT_RANGES}"
     if design.design_cases:
         cells |= {
             f"Design extreme [{ROW}]": governing(
@@ -243,7 +250,8 @@ def ultimate_table(loads: UltimateLoads) -> Table:
     note = (
         "Largest in a state's duration, with the sign of the mean; without safety factors (IEC "
         "61400-3: 1.35 on normal design situations). The value of all states extrapolates Gaussian responses: "
-        "too high where the controller limits the thrust that causes them."
+        "too high where the controller limits the thrust that causes them. For a resultant it "
+        "takes the mean and the largest σ in the same direction, which is conservative."
     )
     title = "Ultimate loads by several definitions"
     return table_of("ultimate", title, range(len(loads.channels)), cells, note)

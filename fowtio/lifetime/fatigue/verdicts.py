@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING
 
 from fowtio.lifetime.load_cases import load_case_label
 from fowtio.report.alerts import FAILED, PASSED, Verdict
+from model.response.resultants import BASE_MOMENT
 
 if TYPE_CHECKING:
     from fowtio.lifetime.fatigue.study import FatigueStudy
@@ -76,7 +77,7 @@ def life_checks(study: FatigueStudy) -> Iterator[LifeCheck]:
     settings, tower, lines = study.settings, study.tower, study.lines
     if not tower.total.any():
         return
-    parts = [("Tower base", "TwrBsMyt", tower, study.worst, settings.design_factor)]
+    parts = [("Tower base", BASE_MOMENT, tower, study.worst, settings.design_factor)]
     if lines is not None:
         parts += [
             (f"Mooring line {name}", name, lines.damage, k, settings.mooring_factor)
