@@ -57,6 +57,7 @@ def _kind(path: Path) -> tuple[str, Callable[[Path], Rows]] | None:
 
 
 def _load_cases(path: Path) -> Rows:
+    from fowtio.lifetime.fatigue.basis import basis_alerts, total_hours, turbulence_summary
     from fowtio.study.load_cases import read_load_cases
 
     states = read_load_cases(path)
@@ -66,7 +67,9 @@ def _load_cases(path: Path) -> Rows:
         ("load cases", str(len(states))),
         ("design load cases", ", ".join(names) or "none named"),
         ("wind speeds", f"{min(speeds):g} to {max(speeds):g} m/s"),
-        ("hours in a year", f"{sum(state.hours for state in states):g}"),
+        ("hours in a year", f"{total_hours(states):g}"),
+        ("turbulence", turbulence_summary(states)),
+        *((alert.severity, str(alert)) for alert in basis_alerts(states)),
     ]
 
 

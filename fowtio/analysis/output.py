@@ -69,7 +69,7 @@ def run_json(results: StudyResults, folder: Path, files: Sequence[Path]) -> dict
     }
     if not loads:
         return document(common)
-    channels = loads[0].channels
+    channels, vectors = loads[0].channels, loads[0].resultants
     units = {
         "mean_offset": {d: DOF_UNITS.get(d, "m") for d in loads[0].point.system.dofs},
         "mooring.stiffness": "N/m, N, N m",
@@ -78,6 +78,7 @@ def run_json(results: StudyResults, folder: Path, files: Sequence[Path]) -> dict
         "wind_speed": "m/s",
         "zero_crossing_period": "s",
         "statistics": dict(zip(channels.names, channels.units, strict=True)),
+        "resultants": dict(zip(vectors.names, vectors.units, strict=True)),
     }
     return document(
         states[loads[0].state.name],
@@ -264,11 +265,15 @@ def _modes(point: OperatingPoint) -> list[NaturalMode]:
 
 def _state(item: StateLoads) -> dict[str, Any]:
     """Return the mean position and the statistics of one state."""
-    point = item.point
+    point, v = item.point, item.resultants
     out = {
         "wind_speed": item.state.wind_speed,
         "mean_offset": dict(zip(point.system.dofs, point.mean.offset, strict=True)),
         "statistics": channel_statistics(item),
+        "resultants": {
+            name: {"mean": v.mean[k], "std": v.std[k], "expected_maximum": v.maximum[k]}
+            for k, name in enumerate(v.names)
+        },
         "drag_iterations": item.response.iterations,
     }
     if point.mean.mooring is not None:

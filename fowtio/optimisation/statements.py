@@ -209,7 +209,8 @@ def _of_hulls(result: OptimisationResult) -> list[str]:
         "Ballast, moorings and legs follow from its dimensions where the hull file does not give them.",
         f"Load cases over the life: {sum(s.hours > 0 for s in result.basis.states)} winds and seas with their share of the time. "
         "`fowtio loads` on the study of an optimum evaluates all design load cases.",
-        "The equivalent tower-base moment is that of the worst direction.",
+        "Surge, pitch, nacelle acceleration and tower-base moment are those of the worst "
+        "horizontal direction, and tensions are the largest of all lines.",
         f"Anchors are sized by {costs.safety:g} times the mean load in state {study.cost_state}; prices are those of {costs.path.name}.",
         *map(str, reference.new.notes),
     ]
@@ -233,6 +234,11 @@ def _of_parametric(result: OptimisationResult) -> list[str]:
         )
         kinds = sorted({str(s.turbulence) for s in study.states if s.turbulence is not None})
         out.append(f"Turbulence (class of IEC 61400-1, or intensity): {', '.join(kinds)}.")
+    if oblique := [s.name for s in basis.states if abs(np.sin(s.heading)) > 1e-6]:
+        out.append(
+            f"The waves of {', '.join(oblique)} are oblique, but objectives and constraints have "
+            "only the fore-aft components. Give a HullFile to evaluate the worst direction."
+        )
     if any("tower_moment" in n for n in names):
         out.append(
             f"The tower-base moment sums the loads above the tower base{theirs('from the modal stiffness of the tower')}."

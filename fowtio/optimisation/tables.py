@@ -292,8 +292,9 @@ def load_case_table(result: OptimisationResult, findings: Findings) -> Table | N
             found = getattr(load, kind)[..., columns_of]
             values.append(float(np.abs(found).max()) * factor)
         rows.append((text, shown, *values, percent(values[-1], values[0])))
-    years = [next(iter(study.checks)).life for study in studies]
-    rows.append(("Tower base, fatigue life", "years", *years, percent(years[-1], years[0])))
+    if all(study.has_verdict for study in studies):
+        years = [study.checks[0].life for study in studies]
+        rows.append(("Tower base, fatigue life", "years", *years, percent(years[-1], years[0])))
     heads = columns(
         "Quantity | Unit",
         *(f"{d.label} [{ROW}]" for d in findings.designs),

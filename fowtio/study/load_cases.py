@@ -12,7 +12,7 @@ from fowtio.formats.text import read_lines
 from fowtio.study.form import REQUIRED, Form, read_table
 from fowtio.study.states import NOISE_BAND, STATES, StateEntry, read_states
 
-_LEAP_YEAR = 8784  # h
+LEAP_YEAR_HOURS = 8784
 _COLUMNS = {
     "Name": {"default": None, "help": "name; -: the line of the row"},
     "WindSpeed": {"default": REQUIRED},
@@ -56,15 +56,25 @@ def read_load_cases(path: str | Path) -> tuple[StateEntry, ...]:
     rows = _workbook(path) if path.suffix.lower() in (".xlsx", ".xlsm") else _text(path)
     if len(rows) < 2:
         raise FormatError(path, expected="headings and a load case in each row below them")
-    count = len(rows[0][1])
+    line, headings = rows[0]
+    if sum(bool(re.match(r"\d", heading)) for heading in headings) > 1:
+        raise FormatError(
+            path,
+            line,
+            expected="column names, such as WindSpeed, Turbulence, Hs, Tp, Hours",
+            found=", ".join(headings),
+            hint="Scatter matrices are not read; write one load case in each row",
+        )
+    count = len(headings)
     for at, cells in rows[1:]:
         if any(cells[count:]):
             raise FormatError(path, at, expected=f"{count} columns", found=", ".join(cells))
     contents = read_table(LOAD_CASES, path, rows)
     states = read_states(contents)
     hours = sum(state.hours for state in states)
-    if hours > _LEAP_YEAR:
-        contents.problem("states", f"Hours add up to {hours:g}; a year has {_LEAP_YEAR}")
+    if hours > LEAP_YEAR_HOURS:
+        text = f"Hours add up to {hours:g}; a year has {LEAP_YEAR_HOURS} at most"
+        contents.problem("states", f"{text}. Divide the hours of a lifetime by its years")
     contents.raise_problems()
     return states
 

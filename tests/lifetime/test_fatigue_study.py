@@ -70,15 +70,16 @@ def study(case):
 def test_many_states_at_once_are_those_of_the_main_job(case, three):
     """Every channel against the main job, state by state."""
     for k, item in enumerate(channel_loads(solve_states(three.model, STATES))):
-        at = [item.channels.names.index(n) for n in three.channels]
+        c, expected = len(item.channels.names), item.statistics
+        assert three.channels == item.channels.names + item.resultants.names
         # the same iteration: what is left is rounding, single precision in the third-order terms
-        assert three.std[k] == pytest.approx(item.statistics.std[at], rel=1e-6)
-        assert three.mean[k] == pytest.approx(item.statistics.mean[at], rel=1e-9, abs=1e-12)
-        period = item.statistics.zero_crossing_period[at]
-        assert 1 / three.rate[k] == pytest.approx(period, rel=1e-6)
-        highest = item.statistics.mean + item.statistics.extreme
-        assert three.highest[k] == pytest.approx(highest[at], rel=1e-5, abs=1e-9)
-        assert three.equivalent[k] == pytest.approx(item.statistics.equivalent[at], rel=1e-5)
+        assert three.std[k] == pytest.approx([*expected.std, *item.resultants.std], rel=1e-6)
+        mean = [*expected.mean, *item.resultants.mean]
+        assert three.mean[k] == pytest.approx(mean, rel=1e-9, abs=1e-12)
+        assert 1 / three.rate[k, :c] == pytest.approx(expected.zero_crossing_period, rel=1e-6)
+        highest = [*(expected.mean + expected.extreme), *item.resultants.maximum]
+        assert three.highest[k] == pytest.approx(highest, rel=1e-5, abs=1e-9)
+        assert three.equivalent[k, :c] == pytest.approx(expected.equivalent, rel=1e-5)
 
 
 def test_the_stress_spectrum_of_a_point_has_the_moments_of_the_damage(three):
@@ -192,6 +193,18 @@ def test_the_search_on_the_contour_is_worse_than_its_crest(case):
         find_worst_state(case, SITE, 50.0, "Nonsense", around=4, refinements=0)
 
 
+def test_the_search_on_the_contour_covers_the_directions_of_the_site(case):
+    """Beam seas govern sway."""
+
+    def sway(*headings):
+        site = replace(SITE, cut_out=9.0, directions=tuple((h, 0.5, 0.0) for h in headings))
+        return abs(find_worst_state(case, site, 50.0, "PtfmSway", around=4, refinements=0).value)
+
+    both = sway(0.0, np.pi / 2)
+    assert both == pytest.approx(sway(np.pi / 2))
+    assert both > sway(0.0)
+
+
 # --- tables of states
 
 
@@ -272,6 +285,9 @@ def test_directions_of_wind_and_waves_share_the_hours():
     [
         ({"detail": "Z"}, "B1, B2"),
         ({"years": -1.0}, "life is -1"),
+        ({"mooring_diameter": 76.0}, "in metres"),
+        ({"section": TubeSection(diameter=6500, thickness=27)}, "in metres"),
+        ({"section": TubeSection(diameter=6.5, thickness=2.7)}, "in metres"),
         ({"method": "guess"}, "dirlik"),
         ({"mooring": "rope"}, "studless_chain"),
     ],
@@ -305,6 +321,7 @@ def test_the_command_writes_report_workbook_and_json(oc4_folder, tmp_path):
     assert result.exit_code == 0, result.output
     document = json.loads(result.stdout)
     assert document["life_years"] == 20
+    assert document["total_hours"] == pytest.approx(HOURS_PER_YEAR)
     assert len(document["tower"]["damage"]) == 36
     assert document["tower"]["worst_damage"] == max(document["tower"]["damage"])
     assert set(document["moorings"]["damage"]) == {"T[1]", "T[2]", "T[3]"}

@@ -2,9 +2,11 @@
 
 import csv
 import json
+import re
 from dataclasses import replace
 
 import numpy as np
+import openpyxl
 import pytest
 from typer.testing import CliRunner
 
@@ -16,14 +18,15 @@ from fowtio.errors import CaseError, ModelError
 from fowtio.lifetime import state_loads
 from fowtio.lifetime.fatigue.design_loads import design_loads
 from fowtio.lifetime.fatigue.governing import alike_alerts
+from fowtio.lifetime.fatigue.output import fatigue_json, show_fatigue, write_fatigue
 from fowtio.lifetime.fatigue.study import FatigueSettings, fatigue_study
 from fowtio.lifetime.fatigue.tables import design_table, tower_table, verdict_table
 from fowtio.report.alerts import Alert
 from fowtio.study.load_cases import read_load_cases
 
 TABLE = """Name,DLC,WindSpeed,Turbulence,Hs,Tp,Gamma,Hours,Safety,Turbine
-op12,1.2,12,B,2.1,9,1.5,3000,0,
-op18,1.2,18,B,3.6,10.5,1.5,1000,0,
+op12,1.2,12,B,2.1,9,1.5,6570,0,
+op18,1.2,18,B,3.6,10.5,1.5,2190,0,
 gusts,1.3,12,ETM-B,2.1,9,1.5,,1.35,
 storm,6.1,42,11,9.9,13.6,,,1.35,parked
 """
@@ -69,7 +72,7 @@ def test_few_frequencies_are_enough(study, monkeypatch):
 
 def test_equivalent_loads_of_the_life_weigh_the_hours(study):
     k = study.loads.index("TwrBsMyt")
-    hours, ranges = np.array([3000, 1000]), study.loads.equivalent[:2, k]
+    hours, ranges = np.array([6570, 2190]), study.loads.equivalent[:2, k]
     assert study.design.exponent[k] == 4
     assert study.design.equivalent[k] == pytest.approx(np.average(ranges**4, weights=hours) ** 0.25)
     assert study.design.share[:, k].sum() == pytest.approx(1)
@@ -134,7 +137,7 @@ def test_alike_warnings_are_one(study):
 
 def test_a_life_below_the_design_life_fails(study):
     """The factor that makes the damage of the worst point exactly one, a little less and more."""
-    case, states = study.loads.model.case, study.loads.states[:1]
+    case, states = study.loads.model.case, [replace(study.loads.states[0], hours=8760)]
     worst = fatigue_study(case, states=states).tower.total.max()
     for factor, verdict in ((0.99 / worst, "reached"), (1.01 / worst, "not reached")):
         found = fatigue_study(case, states=states, settings=FatigueSettings(design_factor=factor))
@@ -152,13 +155,65 @@ def test_the_verdict_of_a_line_says_that_its_strength_is_assumed(study):
     assert "--mooring-diameter" in study.checks[1].reason
     assert "assumed" not in study.checks[0].verdict.title
     diameter = study.lines.diameter[0]
-    case, states = study.loads.model.case, study.loads.states[:1]
+    case, states = study.loads.model.case, [replace(study.loads.states[0], hours=8760)]
     lives = []
     for size in (diameter, 2 * diameter):
         found = fatigue_study(case, states=states, settings=FatigueSettings(mooring_diameter=size))
         assert "ssumed" not in str(found.checks[1].verdict.title + found.checks[1].reason)
         lives.append(found.checks[1].life)
     assert lives[1] == pytest.approx(4**3 * lives[0])  # stress over the area, slope 3 of chains
+
+
+def with_states(study, **changes):
+    """The study with changed fatigue load cases, without solving again."""
+    states = tuple(replace(s, **changes) if s.hours else s for s in study.loads.states)
+    return replace(study, loads=replace(study.loads, states=states))
+
+
+@pytest.mark.parametrize(
+    ("changes", "stated"), [({"hours": 0.5}, "1 h"), ({"turbulence": None}, "none in 2 load cases")]
+)
+def test_no_output_has_a_life_without_a_verdict(study, changes, stated, tmp_path, capsys):
+    wrong = with_states(study, **changes)
+    write_fatigue(wrong, tmp_path, figures=False)
+    show_fatigue(wrong, [])
+    book = str([list(sheet.values) for sheet in openpyxl.load_workbook(tmp_path / "loads.xlsx")])
+    for text in (capsys.readouterr().out, (tmp_path / "loads.html").read_text("utf-8"), book):
+        assert "No fatigue verdict" in text
+        assert stated in text
+        assert not re.search(r"[Ff]atigue life|[✓:] passed|reached", text)
+    document = fatigue_json(wrong, [])
+    assert document["verdicts"] == []
+    assert document["tower"]["fatigue_life_years"] is None
+
+
+def test_an_error_in_a_fatigue_load_case_prevents_the_verdict(study, monkeypatch):
+    for name, expected in (("op12", False), ("storm", True)):
+        error = Alert(severity="error", code="unstable", message="", states=(name,))
+        monkeypatch.setattr(
+            "fowtio.lifetime.fatigue.study.lifetime_alerts", lambda _, e=error: (e,)
+        )
+        assert bool(replace(study).checks) is expected
+
+
+def test_a_pass_must_not_depend_on_missing_hours(study):
+    """The hours cover 85 % of the year."""
+    short = with_states(study, hours=0.85 * 8760 / 2)
+    for utilisation, word in ((0.84, "passed"), (0.86, "inconclusive"), (1.01, "failed")):
+        settings = FatigueSettings(design_factor=utilisation / study.tower.total.max())
+        assert replace(short, settings=settings).checks[0].verdict.title == f"Tower base: {word}"
+
+
+def test_unconservative_settings_are_named(oc4_folder, study):
+    case = fowtio.load(oc4_folder / "oc4.fowt")
+    year = replace(study.loads.states[1], hours=8760)
+    found = fatigue_study(
+        replace(case, dofs=case.dofs[:6]),
+        states=[year, replace(year, name="blank", hours=0)],
+        settings=FatigueSettings(concentration=0.5),
+    )
+    text = " ".join(a.message for a in found.alerts if a.code == "fatigue_assumption")
+    assert re.search(r"tower is rigid.*--concentration is 0.5.*\(blank\)", text)
 
 
 def test_the_command_names_the_governing_case(oc4_folder, table, tmp_path):

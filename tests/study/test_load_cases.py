@@ -56,6 +56,12 @@ def test_semicolons_with_decimal_commas_and_workbooks(tmp_path):
         ("DLC,WindSpeed [m/s]", "DLC,Spectrum", r"no column WindSpeed"),
         ("1.35,parked,8", "1.35,parked,8,9", r"line 4: expected 10 columns"),
         ("30,1200", "30,12000", r"Hours add up to 12000; a year has 8784"),
+        (TABLE, "Hs/Tp,6,8\n1,10,20\n", r"Scatter matrices are not read"),
+        (
+            TABLE,
+            "Name,WindSpeed,Hs,Tp,Hours\na,8,1,7,900\na,8,3,9,50\n",
+            r"line 3: .*different Hours",
+        ),
         (TABLE.partition("\n")[2], "", r"expected headings and a load case in each row"),
     ],
 )
@@ -71,6 +77,8 @@ def test_check_describes_a_table(tmp_path):
     assert rows["load cases"] == "3"
     assert rows["design load cases"] == "1.2, 1.3, 6.1"
     assert rows["hours in a year"] == "1200"
+    assert rows["turbulence"] == "IEC class B"
+    assert "Hours add up to 1200" in rows["warning"]
 
 
 def test_files_that_are_no_table(tmp_path):

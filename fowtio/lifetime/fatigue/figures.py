@@ -28,7 +28,7 @@ _MARKERS = "osD^vP"
 def drawings(study: FatigueStudy) -> Iterator[Drawing]:
     """Draw all figures of a lifetime."""
     yield _design(study)
-    if study.tower.total.any():
+    if study.has_verdict:
         yield _damage_around(study)
         yield _damage_by_state(study)
     if study.ultimate is not None:

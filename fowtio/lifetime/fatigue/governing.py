@@ -8,10 +8,13 @@ from collections.abc import Iterable, Iterator
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
+import numpy as np
+
 from fowtio.analysis.checks import loads_alerts
 from fowtio.analysis.states import channel_loads, solve_states
+from fowtio.lifetime.fatigue.basis import some_names
 from fowtio.lifetime.load_cases import load_case_label
-from fowtio.report.alerts import INFO, Alert, by_severity, counted, without_values
+from fowtio.report.alerts import INFO, WARNING, Alert, by_severity, counted, without_values
 from fowtio.study.states import StateEntry
 
 if TYPE_CHECKING:
@@ -52,6 +55,29 @@ def lifetime_alerts(study: FatigueStudy) -> tuple[Alert, ...]:
     results = channel_loads(solve_states(model, solved), study.loads.duration)
     found = [a for a in (*model.alerts, *loads_alerts(model, results)) if a.severity != INFO]
     return tuple(by_severity([*study.site_alerts, *alike_alerts(found, governing)]))
+
+
+def assumption_alerts(study: FatigueStudy) -> Iterator[Alert]:
+    """Yield warnings about settings that make a reported fatigue life too long."""
+    for message, remedy in _unconservative(study) if study.has_verdict else ():
+        yield Alert(severity=WARNING, code="fatigue_assumption", message=message, remedy=remedy)
+
+
+def _unconservative(study: FatigueStudy) -> Iterator[tuple[str, str]]:
+    model, modes = study.loads.model, study.loads.model.points[0].modes
+    tower = dict(zip(modes.names, modes.frequency, strict=True)).get("tower_fa1", 0.0)
+    if "tower_fa1" not in model.points[0].system.dofs:
+        yield "The tower is rigid, so its resonance does no damage.", "Set DOFs to 7 or more."
+    elif tower > model.omega[-1]:
+        text = f"The tower mode at {tower / (2 * np.pi):.2f} Hz lies above the frequency grid"
+        yield f"{text}, so its resonance does no damage.", "Raise FreqMax."
+    for name in ("design_factor", "mooring_factor", "concentration"):
+        if (value := getattr(study.settings, name)) is not None and value < 1:
+            text = f"--{name.replace('_', '-')} is {value:g}, which lengthens the fatigue life."
+            yield text, "Give a factor of 1 or more."
+    if unused := [s for s in study.loads.states if not s.hours and not s.safety]:
+        text = f"Neither fatigue nor extremes include {some_names(unused)}."
+        yield text, "Give Hours or Safety, or remove the rows."
 
 
 def alike_alerts(alerts: Iterable[Alert], governing: dict[str, StateEntry]) -> Iterator[Alert]:

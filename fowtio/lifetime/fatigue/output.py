@@ -8,19 +8,24 @@ from pathlib import Path
 import numpy as np
 
 from fowtio.lifetime.fatigue import tables
+from fowtio.lifetime.fatigue.basis import total_hours, turbulence_summary
 from fowtio.lifetime.fatigue.design_loads import DesignLoads
 from fowtio.lifetime.fatigue.rainflow import RainflowCheck
 from fowtio.lifetime.fatigue.study import FatigueStudy
 from fowtio.lifetime.fatigue.ultimate import UltimateLoads
 from fowtio.lifetime.fatigue.verdicts import LifeCheck
 from fowtio.lifetime.load_cases import state_label
-from fowtio.report.alerts import notes_of, show_alerts
+from fowtio.report.alerts import ATTENTION, Verdict, notes_of, show_alerts
 from fowtio.report.document import Card, Pictures, Section, bullet_list, write_document
 from fowtio.report.quantities import display_unit
 from fowtio.report.serialise import document
 from fowtio.report.table import Table
 from fowtio.report.terminal import show_files, show_notes, show_rows, show_table
 from model.response.resultants import BASE_MOMENT, COMPONENTS, HEEL, NACELLE_ACCELERATION, OFFSET
+
+_NO_VERDICT = Verdict(
+    result=ATTENTION, title="Fatigue: no verdict", reason="The alerts below say what to correct."
+)
 
 
 def write_fatigue(
@@ -87,7 +92,7 @@ def write_fatigue(
         title=(case.title or case.path.stem) + (f" · {study.site.title}" if study.site else ""),
         origin=f"Study {case.path.name}, {len(study.loads.states)} load cases",
         commission=case.commission,
-        verdicts=[check.verdict for check in study.checks],
+        verdicts=[_NO_VERDICT] if study.objections else [c.verdict for c in study.checks],
         alerts=study.alerts,
         cards=_cards(study),
         drawings=drawings,
@@ -113,7 +118,7 @@ def show_fatigue(study: FatigueStudy, files: Sequence[Path]) -> None:
 def fatigue_json(study: FatigueStudy, files: Sequence[Path]) -> dict:
     """Return fatigue and ultimate loads as JSON data."""
     optional: dict = {}
-    if study.lines is not None:
+    if study.lines is not None and study.has_verdict:
         damage = dict(zip(study.lines.names, study.lines.damage.total, strict=True))
         optional["moorings"] = {"curve": study.lines.curve.name, "damage": damage}
     if study.check is not None:
@@ -131,6 +136,8 @@ def fatigue_json(study: FatigueStudy, files: Sequence[Path]) -> dict:
         verdicts=[_verdict(check) for check in study.checks],
         curve=study.curve.name,
         states=len(study.loads.states),
+        total_hours=total_hours(study.loads.states),
+        turbulence=turbulence_summary(study.loads.states),
         design={name: _design(study.design, k) for k, name in enumerate(study.design.channels)},
         tower=_tower(study),
         alerts=study.alerts,
@@ -148,6 +155,7 @@ _UNITS = {
     "worst_angle": "rad",
     "diameter": "m",
     "wall": "m",
+    "total_hours": "h",
     "return_period": "years",
     "ultimate": "that of each channel",
     "design": "that of each channel",
@@ -192,15 +200,18 @@ def _ultimate(ultimate: UltimateLoads) -> dict:
 
 
 def _tower(study: FatigueStudy) -> dict:
-    """Return the fatigue around the tower base as JSON data."""
+    """Return the fatigue around the tower base as JSON data; results are None without a verdict."""
     tower, worst = study.tower, study.worst
-    return {
-        "angle": study.angles,
+    results = {
         "damage": tower.total,
         "equivalent_range": tower.equivalent,
         "worst_angle": study.angles[worst],
         "worst_damage": tower.total[worst],
         "fatigue_life_years": tower.life[worst] / study.settings.design_factor,
+    }
+    return {
+        "angle": study.angles,
+        **(results if study.has_verdict else dict.fromkeys(results)),
         "slope": tower.power,
         "cycles": tower.cycles,
         "diameter": study.section.diameter,
@@ -240,12 +251,14 @@ def _tables(study: FatigueStudy) -> dict[str, Table]:
     if study.design.design_cases:
         sheets["Extremes"] = tables.extremes_table(study.design)
     sheets["Basis"] = tables.basis_table(study)
-    if study.tower.total.any():
+    if study.has_verdict:
         sheets = {"Verdicts": tables.verdict_table(study), **sheets}
         sheets["Tower"] = tables.tower_table(study)
         sheets["By wind speed"] = tables.speed_table(study)
         if study.lines is not None:
-            sheets["Moorings"] = tables.line_table(study.lines, study.settings.mooring_factor)
+            sheets["Moorings"] = tables.line_table(
+                study.lines, study.settings.mooring_factor, study.coverage
+            )
     if study.ultimate is not None:
         sheets["Ultimate loads"] = tables.ultimate_table(study.ultimate)
     if study.check is not None:
@@ -293,7 +306,10 @@ def _cards(study: FatigueStudy) -> list[Card]:
         study.design,
     )
     cards, k = _extreme_cards(design), design.channels.index(BASE_MOMENT)
-    if not tower.total.any():
+    if hours := total_hours(study.loads.states):
+        note = f"turbulence: {turbulence_summary(study.loads.states)}"
+        cards.append(Card(label="Total hours", value=f"{hours:g} h", note=note))
+    if not study.has_verdict:
         return cards
     cards += [
         Card(

@@ -12,14 +12,15 @@ from fowtio.analysis.checks import site_alerts
 from fowtio.deck.deck import read_deck
 from fowtio.deck.hydro import deck_hydro
 from fowtio.errors import ModelError
+from fowtio.lifetime.fatigue.basis import basis_alerts, no_verdict, some_names, total_hours
 from fowtio.lifetime.fatigue.design_loads import DesignLoads, design_loads
-from fowtio.lifetime.fatigue.governing import lifetime_alerts
+from fowtio.lifetime.fatigue.governing import assumption_alerts, lifetime_alerts
 from fowtio.lifetime.fatigue.rainflow import RainflowCheck, rainflow_check
 from fowtio.lifetime.fatigue.ultimate import UltimateLoads, ultimate_loads
 from fowtio.lifetime.fatigue.verdicts import LifeCheck, life_checks
 from fowtio.lifetime.load_cases import FATIGUE, FATIGUE_PARKED, site_load_cases
 from fowtio.lifetime.state_loads import TableLoads, table_loads
-from fowtio.report.alerts import Alert
+from fowtio.report.alerts import Alert, alerts_html, by_severity, has_errors
 from fowtio.study.case import Case
 from fowtio.study.site import Site
 from fowtio.study.states import StateEntry
@@ -41,6 +42,8 @@ STEEL_MODULUS = 210e9  # Pa
 TOWER_DENSITY = 8500.0  # kg/m³, with paint and bolts, as in the towers of NREL and DTU
 LINE_MASS = {"studless_chain": 19.9e3, "studlink_chain": 21.9e3}  # kg/m over diameter squared
 ROPE_MASS = 5.2e3
+# Several times the largest that are built; larger values are in mm or cm and give false passes
+MAX_TOWER_DIAMETER, MAX_WALL, MAX_LINE_DIAMETER = 50.0, 1.0, 1.0  # m
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -71,7 +74,7 @@ class FatigueSettings:
     Raises
     ------
     ModelError
-        A number is not positive, or a name is not known.
+        A number is not positive, a dimension is not in metres, or a name is not known.
     """
 
     detail: str = "D"
@@ -93,6 +96,13 @@ class FatigueSettings:
             if value is not None and not value > 0:
                 label = {"years": "life"}.get(name, name.replace("_", " "))
                 raise ModelError(f"the {label} is {value:g}; it must be positive")
+        for label, size, limit in (
+            ("tower diameter", self.section and self.section.diameter, MAX_TOWER_DIAMETER),
+            ("tower wall", self.section and self.section.thickness, MAX_WALL),
+            ("mooring diameter", self.mooring_diameter, MAX_LINE_DIAMETER),
+        ):
+            if size and size > limit:
+                raise ModelError(f"the {label} is {size:g} m; give it in metres, up to {limit:g}")
         try:
             sn_curve(self.detail, self.environment)
             mooring_stress_curve(self.mooring)
@@ -140,7 +150,7 @@ class FatigueStudy:
     angles : (p,) array
         Points around the tower base [rad], from the platform's +x axis.
     tower : Damage
-        Damage there.
+        Damage there in the given load cases. It is that of a lifetime only if `has_verdict`.
     lines : LineFatigue, or None
     ultimate : UltimateLoads, or None
         By other definitions; None without a site.
@@ -171,7 +181,8 @@ class FatigueStudy:
         """Return design loads and the damage of the tower base as HTML, for notebooks."""
         from fowtio.lifetime.fatigue.tables import design_table, tower_table
 
-        return design_table(self.design)._repr_html_() + tower_table(self)._repr_html_()
+        tables = [design_table(self.design), *([tower_table(self)] if self.has_verdict else [])]
+        return alerts_html(self.objections) + "".join(table._repr_html_() for table in tables)
 
     @property
     def worst(self) -> int:
@@ -179,14 +190,38 @@ class FatigueStudy:
         return int(np.argmax(self.tower.total))
 
     @cached_property
-    def alerts(self) -> tuple[Alert, ...]:
-        """What is wrong or doubtful in the load cases that govern, errors first."""
+    def _governing_alerts(self) -> tuple[Alert, ...]:
         return lifetime_alerts(self)
+
+    @cached_property
+    def objections(self) -> tuple[Alert, ...]:
+        """Reasons why there is no fatigue verdict although load cases have hours."""
+        states, found = self.loads.states, basis_alerts(self.loads.states)
+        if invalid := [s for s in states if s.hours and has_errors(self._governing_alerts, s.name)]:
+            reason = f"the results of {some_names(invalid)} have errors"
+            return (*found, no_verdict("fatigue_errors", reason, "Correct them first.", invalid))
+        return found
+
+    @cached_property
+    def alerts(self) -> tuple[Alert, ...]:
+        """What is wrong or doubtful in the table and the governing load cases, errors first."""
+        found = [*self.objections, *assumption_alerts(self), *self._governing_alerts]
+        return tuple(by_severity(found))
+
+    @property
+    def has_verdict(self) -> bool:
+        """Whether the damage is that of a lifetime, so that fatigue lives are reported."""
+        return bool(self.tower.total.any()) and not self.objections
+
+    @property
+    def coverage(self) -> float:
+        """Fraction of a year of 365 days that the load cases cover, at most 1."""
+        return min(total_hours(self.loads.states) / (365 * 24), 1.0)
 
     @property
     def checks(self) -> tuple[LifeCheck, ...]:
-        """Whether tower base and mooring lines reach the design life."""
-        return tuple(life_checks(self))
+        """Whether tower base and mooring lines reach the design life; empty without a verdict."""
+        return tuple(life_checks(self)) if self.has_verdict else ()
 
 
 def fatigue_study(
@@ -240,7 +275,12 @@ def fatigue_study(
     if not any(state.hours or state.safety for state in states):
         raise ModelError(f"{case.path}: no load cases; name a site or a table of load cases")
     duration = case.options.duration if site is None else 3600 * site.state_duration
-    loads = table_loads(case, states, duration=duration, progress=progress)
+    try:
+        loads = table_loads(case, states, duration=duration, progress=progress)
+    except ModelError as error:
+        if causes := basis_alerts(states):  # nearly steady wind can prevent convergence
+            raise ModelError("\n".join(map(str, (error, *causes)))) from error
+        raise
     if BASE_MOMENT not in loads.channels or not loads.tower.any():
         raise ModelError(f"{case.path}: no tower-base moments; the study has no turbine")
     section, notes = settings.section, loads.notes
@@ -261,7 +301,7 @@ def fatigue_study(
     if site is not None and life.states and severe.states:
         ultimate = ultimate_loads(life, severe, return_period)
     check = None
-    if verify:
+    if verify and tower.total.any():
         worst = int(np.argmax(tower.total))
         check = rainflow_check(
             loads, tower, worst, rows[worst], hours=verify, seed=seed, progress=progress

@@ -6,12 +6,15 @@ from collections.abc import Callable
 
 import numpy as np
 
+from fowtio.analysis.wind import turbulence_intensity
+from fowtio.lifetime.fatigue.basis import total_hours, turbulence_summary
 from fowtio.lifetime.fatigue.design_loads import DesignLoads
 from fowtio.lifetime.fatigue.rainflow import RainflowCheck
 from fowtio.lifetime.fatigue.study import FatigueStudy, LineFatigue
 from fowtio.lifetime.fatigue.ultimate import UltimateLoads
-from fowtio.lifetime.fatigue.verdicts import LifeCheck
+from fowtio.lifetime.fatigue.verdicts import LifeCheck, fatigue_result
 from fowtio.lifetime.load_cases import operation_label, state_label
+from fowtio.report.alerts import ATTENTION, FAILED, PASSED
 from fowtio.report.quantities import (
     EQUIVALENT_RANGES,
     LOAD_UNITS,
@@ -31,7 +34,7 @@ _VERDICT = "the design life is judged with the design factor of"
 
 def basis_table(study: FatigueStudy) -> Table:
     """Return the settings and data that the fatigue is based on."""
-    curve, section, probability = study.curve, study.section, study.loads.probability
+    curve, section, states = study.curve, study.section, study.loads.states
     slopes = f"{curve.slope:g}"
     if curve.knee:
         slopes += f", {curve.second_slope:g} below {curve.knee * MEGA:.1f} MPa"
@@ -45,8 +48,17 @@ def basis_table(study: FatigueStudy) -> Table:
         ),
         ("Factor on stress", f"{study.factor:.3f}: concentration and thickness"),
         ("Cycles", study.settings.method.replace("_", " ")),
-        ("Load cases", f"{len(probability)}, {100 * probability.sum():.2f} % of the time"),
+        ("Load cases", str(len(states))),
     )
+    if hours := total_hours(states):
+        rows += (
+            ("Total hours", f"{hours:g} h, {100 * hours / HOURS_PER_YEAR:.4g} % of a year"),
+            ("Turbulence", turbulence_summary(states)),
+        )
+    if study.lines is not None:
+        dynamic = study.loads.model.deck.mooring.dynamics is not None
+        static = "quasi-static, which can underestimate tension ranges (option LineDynamics)"
+        rows += (("Mooring lines", "dynamic" if dynamic else static),)
     return Table(name="basis", title="Basis", columns=columns("Quantity | Value"), rows=rows)
 
 
@@ -61,7 +73,9 @@ def tower_table(study: FatigueStudy) -> Table:
     """Return the damage at every point around the tower base."""
     damage, factor = study.tower, study.settings.design_factor
     values = np.degrees(study.angles), damage.total, damage.life, damage.equivalent * MEGA
-    rows = zip(np.transpose(values).tolist(), _verdicts(damage, factor), strict=True)
+    rows = zip(
+        np.transpose(values).tolist(), _verdicts(damage, factor, study.coverage), strict=True
+    )
     note = (
         "Angles from the platform's +x axis, counter-clockwise seen from above. "
         f"Damage in {damage.years:g} years without design factor; {_VERDICT} {factor:g}."
@@ -75,11 +89,11 @@ def tower_table(study: FatigueStudy) -> Table:
     )
 
 
-def line_table(lines: LineFatigue, factor: float) -> Table:
+def line_table(lines: LineFatigue, factor: float, coverage: float) -> Table:
     """Return the damage of the mooring lines at their fairleads, judged with a design factor."""
     damage = lines.damage
     values = 1e3 * lines.diameter, damage.total, damage.life, damage.equivalent * MEGA
-    verdicts = _verdicts(damage, factor)
+    verdicts = _verdicts(damage, factor, coverage)
     rows = zip(lines.names, np.transpose(values).tolist(), verdicts, strict=True)
     note = (
         f"{lines.curve.name}; tension at the fairlead on the nominal area; {_VERDICT} {factor:g}."
@@ -109,9 +123,10 @@ def verdict_table(study: FatigueStudy) -> Table:
     return table_of("verdicts", "Verdicts", study.checks, cells, note)
 
 
-def _verdicts(damage: Damage, factor: float) -> list[str]:
+def _verdicts(damage: Damage, factor: float, coverage: float) -> list[str]:
     """Return whether each point reaches the design life."""
-    return ["reached" if total * factor <= 1 else "not reached" for total in damage.total]
+    words = {PASSED: "reached", ATTENTION: "inconclusive", FAILED: "not reached"}
+    return [words[fatigue_result(total * factor, coverage)] for total in damage.total]
 
 
 def speed_table(study: FatigueStudy) -> Table:
@@ -148,11 +163,14 @@ def speed_table(study: FatigueStudy) -> Table:
 def state_table(study: FatigueStudy) -> Table:
     """Return all load cases with the tower-base moment, its equivalent range and damage."""
     loads, states, k = study.loads, study.loads.states, study.loads.index(BASE_MOMENT)
-    damage = study.tower.by_state[:, study.worst]
+    damage, options = study.tower.by_state[:, study.worst], loads.model.case.options
     cells = {
         "Load case": lambda i: states[i].name,
         "DLC": lambda i: states[i].design_case,
         "Wind speed [m/s:.2f]": lambda i: float(states[i].wind_speed),
+        "Turbulence [%:.1f]": lambda i: (
+            100 * float(turbulence_intensity(states[i], options)) if states[i].wind_speed else None
+        ),
         "Hs [m:.2f]": lambda i: states[i].sea.significant_height,
         "Tp [s]": lambda i: states[i].sea.peak_period,
         "Wave heading [deg:.0f]": lambda i: float(np.degrees(states[i].sea.heading)),
@@ -163,8 +181,9 @@ def state_table(study: FatigueStudy) -> Table:
         "σ of moment [MN m:.2f]": lambda i: float(loads.std[i, k] * MEGA),
         "Equivalent range [MN m:.2f]": lambda i: float(loads.equivalent[i, k] * MEGA),
         "Expected extreme [MN m:.2f]": lambda i: float(loads.extreme[i, k] * MEGA),
-        "Damage [:.3e]": lambda i: float(damage[i]),
     }
+    if study.has_verdict:
+        cells["Damage [:.3e]"] = lambda i: float(damage[i])
     note = f"Tower-base moment. {WORST_DIRECTION} {EQUIVALENT_RANGES}"
     return table_of("states", "Load cases", range(len(states)), cells, note)
 

@@ -7,11 +7,22 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 from fowtio.lifetime.load_cases import load_case_label
-from fowtio.report.alerts import FAILED, PASSED, Verdict
+from fowtio.report.alerts import ATTENTION, FAILED, PASSED, Verdict
 from model.response.resultants import BASE_MOMENT
 
 if TYPE_CHECKING:
     from fowtio.lifetime.fatigue.study import FatigueStudy
+
+
+def fatigue_result(utilisation: float, coverage: float) -> str:
+    """Return PASSED, FAILED, or ATTENTION if the result depends on hours that are not listed.
+
+    The utilisation is the damage times the design fatigue factor, and the coverage is the listed
+    fraction of a year. A part must also pass if the other hours do damage at the mean rate.
+    """
+    if utilisation <= coverage:
+        return PASSED
+    return ATTENTION if utilisation <= 1 else FAILED
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -29,6 +40,8 @@ class LifeCheck:
         Design fatigue factor.
     years : float
         Design life.
+    coverage : float
+        Fraction of a year that the load cases cover.
     worst : str
         Load case that does most damage, with its share.
     assumption : str
@@ -40,31 +53,43 @@ class LifeCheck:
     life: float
     factor: float
     years: float
+    coverage: float
     worst: str
     assumption: str = ""
 
     @property
+    def result(self) -> str:
+        """See `fatigue_result`."""
+        return fatigue_result(self.years * self.factor / self.life, self.coverage)
+
+    @property
     def passed(self) -> bool:
         """Whether the life with the design factor reaches the design life."""
-        return self.life >= self.years * self.factor
+        return self.result == PASSED
 
     @property
     def reason(self) -> str:
         """Both lives in words, and what they rest on."""
-        relation = "reaches" if self.passed else "is below"
+        relation = "is below" if self.result == FAILED else "reaches"
+        condition = ""
+        if self.result == ATTENTION:
+            condition = (
+                f", but not if the {100 * (1 - self.coverage):.2g} % of the year without load "
+                "cases does damage at the same rate. Add these hours"
+            )
         text = (
             f"The fatigue life of {self.life / self.factor:.3g} years, with the design factor of "
-            f"{self.factor:g}, {relation} the design life of {self.years:g} years. {self.worst} "
-            f"{self.assumption}"
+            f"{self.factor:g}, {relation} the design life of {self.years:g} years{condition}. "
+            f"{self.worst} {self.assumption}"
         )
         return text.strip()
 
     @property
     def verdict(self) -> Verdict:
         """The judgement for a report."""
-        result = PASSED if self.passed else FAILED
+        result = "inconclusive" if self.result == ATTENTION else self.result
         title = f"{self.part}: {result}" + ", strength assumed" * bool(self.assumption)
-        return Verdict(result=result, title=title, reason=self.reason)
+        return Verdict(result=self.result, title=title, reason=self.reason)
 
 
 def life_checks(study: FatigueStudy) -> Iterator[LifeCheck]:
@@ -75,8 +100,6 @@ def life_checks(study: FatigueStudy) -> Iterator[LifeCheck]:
     study : FatigueStudy
     """
     settings, tower, lines = study.settings, study.tower, study.lines
-    if not tower.total.any():
-        return
     parts = [("Tower base", BASE_MOMENT, tower, study.worst, settings.design_factor)]
     if lines is not None:
         parts += [
@@ -92,6 +115,7 @@ def life_checks(study: FatigueStudy) -> Iterator[LifeCheck]:
             life=float(damage.life[k]),
             factor=factor,
             years=settings.years,
+            coverage=study.coverage,
             worst=f"Load case {load_case_label(state)} does {100 * share.max():.0f} % of the damage.",
             assumption="" if damage is tower else _assumed_line(study, k),
         )

@@ -1,0 +1,118 @@
+"""Whether load cases describe a year of turbulent wind and waves, as a fatigue verdict requires."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Sequence
+
+import numpy as np
+
+from fowtio.analysis.wind import turbulence_intensity
+from fowtio.report.alerts import WARNING, Alert, counted
+from fowtio.study.case import Options
+from fowtio.study.load_cases import LEAP_YEAR_HOURS
+from fowtio.study.states import StateEntry
+from model.conventions import HOURS_PER_YEAR
+
+MIN_COVERAGE = 0.8  # of a year; 4 to 25 m/s is 80 % of a Rayleigh wind with a mean of 7.5 m/s
+MAX_MISREAD_INTENSITY = 0.01  # any fraction that is read as per cent gives at most this
+MIN_MEAN_INTENSITY = 0.04  # offshore means are 5 % and more; σ in m/s read as per cent is 1 to 3 %
+CUT_IN = 4.0  # m/s; slower wind causes no fatigue of a parked turbine
+MAX_INACTIVE = 0.5  # of the hours; wind is this often below cut-in only for means below 4.3 m/s
+
+
+def total_hours(states: Iterable[StateEntry]) -> float:
+    """Return the hours per year that load cases stand for."""
+    return float(sum(state.hours for state in states))
+
+
+def turbulence_summary(states: Sequence[StateEntry]) -> str:
+    """Return the turbulence of the load cases with hours and wind, such as "IEC class B"."""
+    values = [s.turbulence for s in states if s.hours and s.wind_speed]
+    parts = [f"IEC class {name}" for name in sorted({v for v in values if isinstance(v, str)})]
+    if intensities := [100 * v for v in values if v and not isinstance(v, str)]:
+        ends = dict.fromkeys(f"{end(intensities):.3g}" for end in (min, max))
+        parts.append(f"intensity {' to '.join(ends)} %")
+    if steady := sum(not v for v in values):
+        parts.append(f"none in {counted(steady, 'load case')}")
+    return "; ".join(parts) or "no wind"
+
+
+def basis_alerts(states: Sequence[StateEntry]) -> tuple[Alert, ...]:
+    """Return the reasons why load cases allow no fatigue verdict.
+
+    Load cases without hours count for extremes only and are not checked.
+    """
+    fatigue = [state for state in states if state.hours]
+    if not fatigue:
+        return ()
+    return (*_hours(fatigue), *_turbulence(fatigue), *_conditions(fatigue))
+
+
+def no_verdict(code: str, reason: str, remedy: str, states: Iterable[StateEntry] = ()) -> Alert:
+    """Return the warning that the fatigue verdict is withheld for a reason."""
+    return Alert(
+        severity=WARNING,
+        code=code,
+        message=f"No fatigue verdict: {reason}.",
+        remedy=remedy,
+        states=tuple(state.name for state in states),
+    )
+
+
+def some_names(states: Sequence[StateEntry]) -> str:
+    """Return the number of load cases with the first three names."""
+    names = ", ".join(state.name for state in states[:3]) + ", ..." * (len(states) > 3)
+    return f"{counted(len(states), 'load case')} ({names})"
+
+
+def _hours(states: Sequence[StateEntry]) -> Iterator[Alert]:
+    hours, year = total_hours(states), HOURS_PER_YEAR
+    if MIN_COVERAGE * year <= hours <= LEAP_YEAR_HOURS:
+        return
+    if hours > year:
+        remedy = "Give hours per year: divide the hours of a lifetime or a record by its years."
+    elif hours <= 1.1:
+        remedy = f"If the values are probabilities, multiply them by {year:g}."
+    elif hours <= 110:
+        remedy = f"If the values are per cent, multiply them by {year / 100:g}."
+    else:
+        remedy = (
+            "Give hours per year and add the missing load cases, idling included, until they cover "
+            f"at least {100 * MIN_COVERAGE:g} % of the year."
+        )
+    yield no_verdict("fatigue_hours", f"Hours add up to {hours:g}, but a year has {year:g}", remedy)
+
+
+def _turbulence(states: Sequence[StateEntry]) -> Iterator[Alert]:
+    code = "fatigue_turbulence"
+    remedy = (
+        "In the column Turbulence, give an IEC class (A+, A, B, C) or the intensity in per cent: "
+        "14, not 0.14 or a cell formatted as 14%."
+    )
+    windy = [s for s in states if s.wind_speed > (0.0 if s.parked is None else CUT_IN)]
+    intensity = {s: turbulence_intensity(s, Options()) for s in windy}
+    if steady := [s for s in windy if not intensity[s]]:
+        yield no_verdict(code, f"there is no turbulence in {some_names(steady)}", remedy, steady)
+    if weak := [s for s in windy if 0 < intensity[s] <= MAX_MISREAD_INTENSITY]:
+        largest = 100 * max(intensity[s] for s in weak)
+        reason = f"the turbulence intensity is at most {largest:.2g} % in {some_names(weak)}"
+        yield no_verdict(code, reason, remedy, weak)
+    if windy and not steady and not weak:
+        mean = np.average([intensity[s] for s in windy], weights=[s.hours for s in windy])
+        if mean < MIN_MEAN_INTENSITY:
+            reason = f"the mean turbulence intensity is only {100 * mean:.2g} %"
+            yield no_verdict(code, reason, f"{remedy} It is not the standard deviation in m/s.")
+
+
+def _conditions(states: Sequence[StateEntry]) -> Iterator[Alert]:
+    stopped = [s for s in states if s.parked is not None or not s.wind_speed]
+    still = [
+        s for s in states if all(x.kind == "still" or x.significant_height == 0 for x in s.seas)
+    ]
+    for found, text, columns in (
+        (stopped, "the turbine does not operate", "WindSpeed and Turbine"),
+        (still, "there are no waves", "Hs and Spectrum"),
+    ):
+        if (fraction := total_hours(found) / total_hours(states)) > MAX_INACTIVE:
+            reason = f"{text} in {100 * fraction:.0f} % of the hours"
+            yield no_verdict("fatigue_conditions", reason, f"Check the columns {columns}.", found)

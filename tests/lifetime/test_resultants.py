@@ -1,0 +1,93 @@
+"""Headline loads and motions do not depend on the direction of the x axis."""
+
+from dataclasses import replace
+
+import numpy as np
+import pytest
+
+import fowtio
+from fowtio.analysis.checks import loads_alerts
+from fowtio.analysis.tables import summary
+from fowtio.lifetime.fatigue.design_loads import design_loads
+from fowtio.lifetime.state_loads import table_loads
+from fowtio.study.states import StateEntry
+from model.environment.sea import SeaState
+from model.response.extremes import upcrossing_rate
+from model.response.lifetime import channel_moments, combined
+from model.response.loads import channel_mean, join_outputs
+from model.response.resultants import BASE_MOMENT, COMPONENTS, OFFSET, response_resultants
+from model.response.shape import channel_shape
+from model.response.statistics import expected_deviations
+
+
+def weather(degrees):
+    """Wind in a direction, with waves misaligned by 30 degrees."""
+    sea = SeaState(significant_height=4.0, peak_period=11.0, heading=np.radians(degrees + 30))
+    return StateEntry(
+        name=f"at {degrees}",
+        wind_speed=14.0,
+        turbulence="B",
+        sea=sea,
+        wind_heading=np.radians(degrees),
+        hours=1.0,
+    )
+
+
+@pytest.fixture(scope="module")
+def loads(oc4_folder):
+    case = fowtio.load(oc4_folder / "oc4_operating.fowt")
+    return table_loads(case, [weather(angle) for angle in (10, 130, -110)])
+
+
+@pytest.fixture(scope="module")
+def results(loads):
+    return fowtio.channel_loads(fowtio.solve(loads.model))
+
+
+def test_headlines_have_the_symmetry_of_the_floater(loads, results):
+    """2 %: the panels and drag elements of OC4 are not exactly symmetric under 120 degrees."""
+    vectors = [loads.index(name) for name in COMPONENTS]
+    designs = [design_loads(loads.some(lambda s, one=one: s is one)) for one in loads.states]
+    for values in (
+        [design.extreme[0, vectors] for design in designs],
+        [design.equivalent[vectors] for design in designs],
+        [row[1:] for row in summary(results).rows],
+    ):
+        np.testing.assert_allclose(values[1:], [values[0]] * 2, rtol=0.02)
+
+
+def test_five_directions_give_the_maximum_of_all(results):
+    """Against 360 projections, each with its own skewness and kurtosis."""
+    item, angles = results[1], np.radians(np.arange(360))
+    rows = np.stack([np.cos(angles), np.sin(angles)], axis=1)
+    for name, pair in COMPONENTS.items():
+        outputs = join_outputs([combined(item.point.outputs, pair, row) for row in rows])
+        m0, _, m2, _ = channel_moments(outputs, item.response).T
+        shape = channel_shape(outputs, item.response, m0)
+        above, _ = expected_deviations(np.sqrt(m0), upcrossing_rate(m0, m2), 3600.0, shape=shape)
+        expected = (channel_mean(outputs, item.response) + above).max()
+        assert item.largest[name] == pytest.approx(expected, rel=2e-4)  # 1 - cos 1°
+
+
+def test_a_vector_with_one_component_is_that_component(results):
+    item = results[1]
+    found = response_resultants(item.point.outputs.select(["PtfmSway"]), item.response, 3600.0)
+    assert found.names == (OFFSET,)
+    assert found.maximum[0] == pytest.approx(item.largest["PtfmSway"], rel=1e-5)  # float32
+
+
+def test_damage_accumulates_at_fixed_points_of_the_section(loads):
+    """Equal uniaxial loads 120 degrees apart: the mean of cos⁴ is 3/8 at every point."""
+    angles, k = np.radians([10, 130, 250]), loads.index("TwrBsMyt")
+    axes = np.stack([np.cos(angles), np.sin(angles)], axis=1)
+    cross = np.einsum("si,sj,v,m->svmij", axes, axes, np.ones(5), loads.moments[0, k])
+    found = design_loads(replace(loads, cross_moments=cross)).equivalent[loads.index(BASE_MOMENT)]
+    assert found == pytest.approx((3 / 8) ** 0.25 * loads.equivalent[0, k])
+
+
+def test_a_diagonal_offset_raises_the_alert(loads, results):
+    """The limit, a quarter of the depth, is 10 % above both surge and sway."""
+    item, model = results[1], loads.model
+    depth = 4.4 * max(item.largest["PtfmSurge"], item.largest["PtfmSway"])
+    shallow = replace(model, deck=replace(model.deck, depth=depth))
+    assert "large_motion" in {alert.code for alert in loads_alerts(shallow, [item])}
