@@ -8,18 +8,24 @@ from pathlib import Path
 import numpy as np
 
 from fowtio.lifetime.fatigue import tables
+from fowtio.lifetime.fatigue.basis import total_hours, turbulence_summary
 from fowtio.lifetime.fatigue.design_loads import DesignLoads
 from fowtio.lifetime.fatigue.rainflow import RainflowCheck
 from fowtio.lifetime.fatigue.study import FatigueStudy
 from fowtio.lifetime.fatigue.ultimate import UltimateLoads
 from fowtio.lifetime.fatigue.verdicts import LifeCheck
 from fowtio.lifetime.load_cases import state_label
-from fowtio.report.alerts import notes_of, show_alerts
+from fowtio.report.alerts import ATTENTION, Verdict, notes_of, show_alerts
 from fowtio.report.document import Card, Pictures, Section, bullet_list, write_document
 from fowtio.report.quantities import display_unit
 from fowtio.report.serialise import document
 from fowtio.report.table import Table
 from fowtio.report.terminal import show_files, show_notes, show_rows, show_table
+from model.response.resultants import BASE_MOMENT, COMPONENTS, HEEL, NACELLE_ACCELERATION, OFFSET
+
+_NO_VERDICT = Verdict(
+    result=ATTENTION, title="Fatigue: no verdict", reason="The alerts below say what to correct."
+)
 
 
 def write_fatigue(
@@ -86,7 +92,7 @@ def write_fatigue(
         title=(case.title or case.path.stem) + (f" · {study.site.title}" if study.site else ""),
         origin=f"Study {case.path.name}, {len(study.loads.states)} load cases",
         commission=case.commission,
-        verdicts=[check.verdict for check in study.checks],
+        verdicts=[_NO_VERDICT] if study.objections else [c.verdict for c in study.checks],
         alerts=study.alerts,
         cards=_cards(study),
         drawings=drawings,
@@ -112,7 +118,7 @@ def show_fatigue(study: FatigueStudy, files: Sequence[Path]) -> None:
 def fatigue_json(study: FatigueStudy, files: Sequence[Path]) -> dict:
     """Return fatigue and ultimate loads as JSON data."""
     optional: dict = {}
-    if study.lines is not None:
+    if study.lines is not None and study.has_verdict:
         damage = dict(zip(study.lines.names, study.lines.damage.total, strict=True))
         optional["moorings"] = {"curve": study.lines.curve.name, "damage": damage}
     if study.check is not None:
@@ -130,6 +136,8 @@ def fatigue_json(study: FatigueStudy, files: Sequence[Path]) -> dict:
         verdicts=[_verdict(check) for check in study.checks],
         curve=study.curve.name,
         states=len(study.loads.states),
+        total_hours=total_hours(study.loads.states),
+        turbulence=turbulence_summary(study.loads.states),
         design={name: _design(study.design, k) for k, name in enumerate(study.design.channels)},
         tower=_tower(study),
         alerts=study.alerts,
@@ -147,6 +155,7 @@ _UNITS = {
     "worst_angle": "rad",
     "diameter": "m",
     "wall": "m",
+    "total_hours": "h",
     "return_period": "years",
     "ultimate": "that of each channel",
     "design": "that of each channel",
@@ -191,15 +200,18 @@ def _ultimate(ultimate: UltimateLoads) -> dict:
 
 
 def _tower(study: FatigueStudy) -> dict:
-    """Return the fatigue around the tower base as JSON data."""
+    """Return the fatigue around the tower base as JSON data; results are None without a verdict."""
     tower, worst = study.tower, study.worst
-    return {
-        "angle": study.angles,
+    results = {
         "damage": tower.total,
         "equivalent_range": tower.equivalent,
         "worst_angle": study.angles[worst],
         "worst_damage": tower.total[worst],
         "fatigue_life_years": tower.life[worst] / study.settings.design_factor,
+    }
+    return {
+        "angle": study.angles,
+        **(results if study.has_verdict else dict.fromkeys(results)),
         "slope": tower.power,
         "cycles": tower.cycles,
         "diameter": study.section.diameter,
@@ -239,12 +251,14 @@ def _tables(study: FatigueStudy) -> dict[str, Table]:
     if study.design.design_cases:
         sheets["Extremes"] = tables.extremes_table(study.design)
     sheets["Basis"] = tables.basis_table(study)
-    if study.tower.total.any():
+    if study.has_verdict:
         sheets = {"Verdicts": tables.verdict_table(study), **sheets}
         sheets["Tower"] = tables.tower_table(study)
         sheets["By wind speed"] = tables.speed_table(study)
         if study.lines is not None:
-            sheets["Moorings"] = tables.line_table(study.lines, study.settings.mooring_factor)
+            sheets["Moorings"] = tables.line_table(
+                study.lines, study.settings.mooring_factor, study.coverage
+            )
     if study.ultimate is not None:
         sheets["Ultimate loads"] = tables.ultimate_table(study.ultimate)
     if study.check is not None:
@@ -255,7 +269,7 @@ def _tables(study: FatigueStudy) -> dict[str, Table]:
 
 
 def _extreme_cards(design: DesignLoads) -> list[Card]:
-    """Extremes of tower base, blade root and the most loaded line, and what governs them."""
+    """Design extremes of the main loads and motions, with their governing load cases."""
     if not design.design_cases:
         return []
     largest = np.abs(design.extreme).max(axis=0)
@@ -263,9 +277,12 @@ def _extreme_cards(design: DesignLoads) -> list[Card]:
     highest = max(lines, key=lambda name: largest[design.channels.index(name)], default="")
     cards = []
     for name, label in (
-        ("TwrBsMyt", "Tower-base moment"),
+        (BASE_MOMENT, "Tower-base moment"),
         ("RootMyb1", "Blade-root moment"),
         (highest, f"Tension of line {highest}"),
+        (OFFSET, "Offset"),
+        (HEEL, "Heel"),
+        (NACELLE_ACCELERATION, "Nacelle acceleration"),
     ):
         if name not in design.channels:
             continue
@@ -274,6 +291,8 @@ def _extreme_cards(design: DesignLoads) -> list[Card]:
         note = f"{state_label(design.states[row][k])}; safety factor {design.safety[row, k]:.3g}"
         if design.design_cases[row]:
             note = f"DLC {design.design_cases[row]}, {note}"
+        if name in COMPONENTS:
+            note = f"worst direction, {note}"
         cards.append(Card(label=label, value=f"{largest[k] * factor:.4g} {unit}", note=note))
     return cards
 
@@ -286,14 +305,17 @@ def _cards(study: FatigueStudy) -> list[Card]:
         study.tower,
         study.design,
     )
-    cards, k = _extreme_cards(design), design.channels.index("TwrBsMyt")
-    if not tower.total.any():
+    cards, k = _extreme_cards(design), design.channels.index(BASE_MOMENT)
+    if hours := total_hours(study.loads.states):
+        note = f"turbulence: {turbulence_summary(study.loads.states)}"
+        cards.append(Card(label="Total hours", value=f"{hours:g} h", note=note))
+    if not study.has_verdict:
         return cards
     cards += [
         Card(
             label="Tower-base equivalent moment",
             value=f"{design.equivalent[k] * tables.MEGA:.1f} MN m",
-            note=f"range at 1 Hz, m = {design.exponent[k]:g}",
+            note=f"worst direction, range at 1 Hz, m = {design.exponent[k]:g}",
         ),
         Card(
             label="Tower base, damage",
