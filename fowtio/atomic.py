@@ -1,20 +1,34 @@
-"""Results appear whole or not at all.
+"""Writing, moving and deleting files: inside the output folder, and whole or not at all.
 
-Files are written into a hidden workspace in the folder of the results and moved to their places when
-all of them are complete. A workspace is locked while it is in use: one without a lock was left by a
-killed process, and the next writer in that folder removes it.
+A path that the user gives is trusted and may lead through symbolic links. The contents of that folder
+and the names in input files are not trusted, because both can come with a downloaded deck. Therefore:
+
+- A name from an input file becomes a file name through `safe_name`.
+- A folder that fowtio adds to the user's path comes from `inside`, `output_folder` or `work_folder`.
+- An existing file is replaced and never opened for writing, so the target of a symbolic or hard link
+  does not change.
+
+Files are written into a hidden workspace in the output folder and moved into place when all of them
+are complete. A workspace is locked while it is in use: one without a lock was left by a killed
+process, and the next writer in that folder removes it.
+
+The checks do not protect against a process that changes the folder while fowtio writes to it.
 """
 
 from __future__ import annotations
 
+import hashlib
 import json
 import os
 import re
 import shutil
+import stat
 import tempfile
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import ExitStack, contextmanager, suppress
 from pathlib import Path
+
+from fowtio.errors import OutputError
 
 try:
     import fcntl
@@ -22,6 +36,109 @@ except ImportError:  # Windows has no locks of folders: abandoned workspaces sta
     fcntl = None  # type: ignore[assignment]
 
 _PREFIX = ".fowtio-"
+_JUNCTION = 0xA0000003  # IO_REPARSE_TAG_MOUNT_POINT: a link to a folder on Windows
+_MAX_NAME_BYTES = 120  # file systems allow 255; callers add prefixes and suffixes
+_UNSAFE = re.compile(
+    r'[\x00-\x1f/\\:<>"|?*\[\]]'  # separators, wildcards and what Windows forbids
+    r"|^[. ]+|[. ]+$"
+    r"|^(?=(con|prn|aux|nul|com\d|lpt\d) *(\.|$))",  # device names of Windows
+    re.IGNORECASE,
+)
+
+
+def safe_name(name: str) -> str:
+    """Return a name from an input file as one component of a path, valid on every system.
+
+    An ordinary name such as "DLC 1.6" is unchanged. In any other, underscores replace the unsafe
+    characters, and a checksum is appended so that different names give different files.
+    """
+    encoded = _UNSAFE.sub("_", name).encode(errors="ignore")
+    safe = encoded[:_MAX_NAME_BYTES].decode(errors="ignore")
+    if name and safe == name:
+        return name
+    return f"{safe}_{hashlib.sha256(name.encode(errors='backslashreplace')).hexdigest()[:8]}"
+
+
+def inside(folder: str | Path, *names: str | Path) -> Path:
+    """Join relative paths to a trusted folder and verify that the result lies in it.
+
+    Nothing is created.
+
+    Raises
+    ------
+    OutputError
+        A name is absolute or contains "..", or a component below `folder` is a symbolic link.
+    """
+    path, relative = Path(folder), Path(*names)
+    if relative.anchor or any(not part.strip(". ") or "\0" in part for part in relative.parts):
+        raise OutputError(
+            f"{str(relative)!r} is not a path inside the output folder {folder}; "
+            "change the name in the input or name another folder with -o"
+        )
+    for part in relative.parts:
+        path /= part
+        if _is_link(path):
+            raise OutputError(
+                f"{path} is a symbolic link to {os.readlink(path)!r}, and fowtio writes only through "
+                "links that you name; remove the link or name the output folder with -o"
+            )
+    return path
+
+
+def output_folder(given: str | Path | None, name: str) -> Path:
+    """Return the folder that the user gave, or else results/`name`, verified by `inside`."""
+    return inside(".", "results", safe_name(name)) if given is None else Path(given)
+
+
+def work_folder(folder: str | Path, *names: str | Path) -> Path:
+    """Create or reuse a subfolder of a trusted folder, in which an external program can write.
+
+    Such a program opens existing files and follows links, so the subfolder must contain none.
+    Regular files are kept, which lets an interrupted run continue.
+
+    Raises
+    ------
+    OutputError
+        As in `inside`, or with all symbolic links, hard links and special files in the subfolder.
+    """
+    path = inside(folder, *names)
+    path.mkdir(parents=True, exist_ok=True)
+    found = {str(file): (path / file).lstat() for file in _files(path)}
+    if links := [f for f, s in found.items() if not stat.S_ISREG(s.st_mode) or s.st_nlink > 1]:
+        raise OutputError(
+            f"{path} contains links or special files, through which a program could write "
+            f"elsewhere: {', '.join(links)}; remove them or name another folder with -o"
+        )
+    return path
+
+
+def write_file(path: str | Path, content: str | bytes | memoryview) -> Path:
+    """Write text (as UTF-8) or bytes through `atomic_file` and return the path."""
+    with atomic_file(path) as temporary:
+        if isinstance(content, str):
+            temporary.write_text(content, encoding="utf-8")
+        else:
+            temporary.write_bytes(content)
+    return Path(path)
+
+
+def copy_path(source: Path, target: Path) -> Path:
+    """Copy a file, or all files below a folder, without their permissions; return `target`."""
+    if not source.is_dir():
+        return write_file(target, source.read_bytes())
+    for file in _files(source):
+        write_file(inside(target, file), (source / file).read_bytes())
+    return target
+
+
+def move_file(folder: Path, source: str | Path, target: str | Path) -> None:
+    """Move a file within a trusted folder; both paths are relative to it, as in `inside`."""
+    _move(_entry(folder, source), _entry(folder, target))
+
+
+def remove_file(folder: Path, name: str | Path) -> None:
+    """Delete a file, if it exists, by its path relative to a trusted folder, as in `inside`."""
+    _entry(folder, name).unlink(missing_ok=True)
 
 
 @contextmanager
@@ -76,6 +193,8 @@ def atomic_folder(
     ------
     OSError
         With the name of the file, also when the disk is full.
+    OutputError
+        A subfolder that would change is a symbolic link.
     """
     folder = Path(folder)
     with _workspace(folder) as workspace:
@@ -108,7 +227,7 @@ def _workspace(folder: Path) -> Iterator[Path]:
 def _named(error: Exception, workspace: Path, folder: Path) -> OSError | None:
     """Return a failure to write with the name of the result, None for any other error.
 
-    Python does not name the file of a full disk, and `shutil.copytree` has the number in its text.
+    Python does not name the file of a full disk, and some libraries have the number in their text.
     """
     text = re.search(r"errno\W+(\d+)", str(error), re.IGNORECASE)
     number = getattr(error, "errno", None) or (int(text[1]) if text else None)
@@ -129,14 +248,17 @@ def _exchange(workspace: Path, folder: Path, outdated: Iterable[Path]) -> None:
     """
     new, old, journal = (workspace / name for name in ("new", "old", "journal"))
     files, outdated = _files(new), list(outdated)
-    (workspace / "list").write_text(json.dumps([str(p) for p in files]), encoding="utf-8")
+    targets = {path: _entry(folder, path) for path in [*outdated, *files]}
+    (workspace / "stamp").touch()
+    entries = {"stamp": _stamp(workspace), "files": [str(p) for p in files]}
+    (workspace / "list").write_text(json.dumps(entries), encoding="utf-8")
     os.replace(workspace / "list", journal)
     try:
-        for path in dict.fromkeys([*outdated, *files]):
-            if (folder / path).is_file():
-                _move(folder / path, old / path)
+        for path, target in targets.items():
+            if target.is_symlink() or target.is_file():
+                _move(target, old / path)
         for path in files:
-            _move(new / path, folder / path)
+            _move(new / path, targets[path])
         journal.unlink()
     except BaseException:
         _restore(workspace, folder)
@@ -144,17 +266,42 @@ def _exchange(workspace: Path, folder: Path, outdated: Iterable[Path]) -> None:
     _remove_empty([folder / p.parent for p in outdated if p.parent.parts])
 
 
+def _stamp(workspace: Path) -> list[int]:
+    """Return the inode and change time of a workspace's stamp file.
+
+    The system sets both, so an archive or a repository cannot supply a journal that matches them.
+    """
+    status = (workspace / "stamp").lstat()
+    return [status.st_ino, status.st_ctime_ns]
+
+
+def _is_own(workspace: Path) -> bool:
+    """Tell whether a workspace belongs to this user and its journal, if any, was written in it."""
+    try:
+        journal = inside(workspace, "journal")
+        return workspace.lstat().st_uid == os.geteuid() and (
+            not journal.exists()
+            or (
+                journal.is_file() and json.loads(journal.read_bytes())["stamp"] == _stamp(workspace)
+            )
+        )
+    except (OutputError, OSError, ValueError, TypeError, KeyError, RecursionError):
+        return False
+
+
 def _restore(workspace: Path, folder: Path) -> None:
     """Move files back that an unfinished exchange has moved; it can itself be interrupted."""
-    new, old, journal = (workspace / name for name in ("new", "old", "journal"))
+    journal = workspace / "journal"
     if not journal.exists():
         return
-    files = [Path(name) for name in json.loads(journal.read_text(encoding="utf-8"))]
+    new, old = inside(workspace, "new"), inside(workspace, "old")
+    files = [Path(name) for name in json.loads(journal.read_bytes())["files"]]
     for path in files:
-        if not (new / path).exists() and (folder / path).exists():
-            _move(folder / path, new / path)
+        staged, target = _entry(new, path), _entry(folder, path)
+        if not staged.exists() and target.is_file():
+            _move(target, staged)
     for path in _files(old):
-        _move(old / path, folder / path)
+        _move(old / path, _entry(folder, path))
     _remove_empty([folder / p.parent for p in files if p.parent.parts])
     journal.unlink()
 
@@ -163,9 +310,9 @@ def _restore(workspace: Path, folder: Path) -> None:
 def _exclusive(folder: Path) -> Iterator[None]:
     """Keep other writers out of a folder, and remove the workspaces of killed processes."""
     with _locked(folder):
-        for workspace in folder.glob(f"{_PREFIX}*"):
+        for workspace in filter(_is_folder, folder.glob(f"{_PREFIX}*")):
             with _locked(workspace, wait=False) as abandoned:
-                if abandoned:
+                if abandoned and _is_own(workspace):
                     _restore(workspace, folder)
                     shutil.rmtree(workspace, ignore_errors=True)
         yield
@@ -185,9 +332,29 @@ def _locked(folder: Path, *, wait: bool = True) -> Iterator[bool]:
             yield True
 
 
+def _is_link(path: Path) -> bool:
+    try:
+        status = path.lstat()
+    except (FileNotFoundError, NotADirectoryError):
+        return False
+    return stat.S_ISLNK(status.st_mode) or getattr(status, "st_reparse_tag", 0) == _JUNCTION
+
+
+def _is_folder(path: Path) -> bool:
+    return not _is_link(path) and path.is_dir()
+
+
+def _entry(folder: Path, name: str | Path) -> Path:
+    """Return a file in a folder to move or delete. It may be a link, which neither follows."""
+    return inside(folder, Path(name).parent) / Path(name).name
+
+
 def _files(folder: Path) -> list[Path]:
-    """Return all files below a folder, relative to it."""
-    return sorted(p.relative_to(folder) for p in folder.rglob("*") if not p.is_dir())
+    """Return all files and links below a folder, relative to it; links are not followed."""
+    found = []
+    for path in sorted(folder.iterdir()) if folder.is_dir() else ():
+        found += [path.name / p for p in _files(path)] if _is_folder(path) else [Path(path.name)]
+    return found
 
 
 def _move(source: Path, target: Path) -> None:

@@ -72,6 +72,10 @@ class ModelError(FowtioError):
     """The input is readable but describes something that cannot be (a line too short, a floater that sinks)."""
 
 
+class OutputError(FowtioError):
+    """A write is refused because it could change a file outside the output folder."""
+
+
 class OperatingPointError(ModelError):
     """The turbine has no operating point at a wind speed [m/s]."""
 
