@@ -16,6 +16,7 @@ from fowtio.errors import CheckError as CheckError
 from fowtio.errors import FormatError as FormatError
 from fowtio.errors import FowtioError as FowtioError
 from fowtio.errors import ModelError as ModelError
+from fowtio.errors import OutputError as OutputError
 from fowtio.explorer.page import write_explorer as write_explorer
 from fowtio.files import read as read
 from fowtio.floater.from_hull import new_study as new_study

@@ -12,6 +12,8 @@ from typing import Annotated
 
 import typer
 
+from fowtio.atomic import inside, output_folder
+
 # Threads slow down the linear algebra of many small matrices. Set before numpy is imported.
 for _name in ("OPENBLAS_NUM_THREADS", "MKL_NUM_THREADS"):
     os.environ.setdefault(_name, "1")
@@ -267,7 +269,7 @@ def compare(
     from fowtio.comparison.output import comparison_json, show_comparison, write_comparison
     from fowtio.report.terminal import Progress, present
 
-    folder = out or Path("results") / "comparison"
+    folder = output_folder(out, "comparison")
     with Progress(quiet=quiet or json) as say:
         found = compare(sources, state=state, discard=discard, progress=say)
         files = write_comparison(found, folder, figures=figures, progress=say)
@@ -364,7 +366,7 @@ def validate(
     from fowtio.validation.report import write_validation
     from fowtio.validation.study import validate_study
 
-    folder = out or Path("results") / f"{case.stem}_validation"
+    folder = output_folder(out, f"{case.stem}_validation")
     with Progress(quiet=quiet or json) as say:
         study = validate_study(
             load(case), quadratic_drag=quadratic_drag, choices=choices, progress=say
@@ -430,7 +432,7 @@ def openfast(
     from fowtio.validation.report import write_validation
     from fowtio.validation.study import validate_study
 
-    folder = out or Path("results") / f"{case.stem}_openfast"
+    folder = output_folder(out, f"{case.stem}_openfast")
     plan = runs.Plan(
         states=state or (),
         seeds=seeds,
@@ -486,7 +488,7 @@ def history(
     from fowtio.report.terminal import Progress, present
     from fowtio.study.case import load
 
-    folder = out or Path("results") / case.stem
+    folder = output_folder(out, case.stem)
     with Progress(quiet=quiet or json) as say:
         history = write_history(load(case), folder, state, duration, step, seed, progress=say)
     present(json, quiet, lambda: history_json(history), lambda: show_history(history))
@@ -569,9 +571,9 @@ def database_build(
     out: Annotated[Path, typer.Option("-o", "--out", help="file to write")] = Path(
         "semi_database.nc"
     ),
-    folder: Annotated[Path, typer.Option(help="folder for the solutions of single hulls")] = Path(
-        "database_work"
-    ),
+    folder: Annotated[
+        Path | None, _help("folder for the solutions of single hulls; default: database_work")
+    ] = None,
     jobs: Annotated[int, typer.Option(help="number of processes")] = 2,
     dask: Annotated[
         str | None, typer.Option(help="address of a Dask scheduler (host:port)")
@@ -593,6 +595,7 @@ def database_build(
     from fowtio.report.terminal import Progress, present
 
     with Progress(quiet=quiet or json) as say:
+        folder = folder or inside(".", "database_work")
         spent = build_database(out, folder, plan=plan, jobs=jobs, dask=dask, progress=say)
     present(json, quiet, lambda: built_json(out, spent), lambda: show_built(out, spent))
 
@@ -1103,7 +1106,7 @@ def simulate(
             start=start_values(start or []),
             discard=discard,
         )
-        files = write_simulation(simulation, out or Path("results") / path.stem, figures=figures)
+        files = write_simulation(simulation, output_folder(out, path.stem), figures=figures)
     present(
         json,
         quiet,

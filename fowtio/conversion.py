@@ -9,7 +9,7 @@ from typing import Any
 
 import numpy as np
 
-from fowtio.atomic import atomic_folder
+from fowtio.atomic import atomic_file, atomic_folder, safe_name
 from fowtio.errors import FormatError
 from fowtio.files import recognise
 from fowtio.formats.hydro import hydro_options, is_hydro, read_hydro
@@ -241,7 +241,8 @@ def _convert_results(source: Path, target: Path, to: str, options: dict[str, Any
         for name in data.data_vars:
             table = data[[name]].reset_coords(drop=True)
             table = table if data[name].ndim else table.expand_dims("value")
-            table.to_dataframe().reset_index().to_csv(folder / f"{name}.csv", index=False)
+            with atomic_file(folder / f"{safe_name(str(name))}.csv") as temporary:
+                table.to_dataframe().reset_index().to_csv(temporary, index=False)
         names = sorted(p.name for p in folder.iterdir())
     return [target / name for name in names], []
 

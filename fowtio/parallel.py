@@ -11,7 +11,7 @@ from typing import Any
 
 import numpy as np
 
-from fowtio.atomic import atomic_file
+from fowtio.atomic import atomic_file, inside, write_file
 from fowtio.errors import ModelError
 
 
@@ -104,7 +104,7 @@ def _run_piece(number: int, function, piece, file: Path | None) -> tuple[int, An
 
 
 def _load(file: Path) -> dict[str, np.ndarray]:
-    with np.load(file) as arrays:
+    with np.load(file, allow_pickle=False) as arrays:
         return dict(arrays)
 
 
@@ -125,13 +125,12 @@ def claim_folder(folder: Path, name: str, text: str) -> None:
     ModelError
         When the folder holds results of another description.
     """
-    mark = folder / name
+    mark = inside(folder, name)
     if mark.exists() and mark.read_text(encoding="utf-8") != text:
         raise ModelError(
             f"{folder} holds results of other input or settings; give another folder or remove it"
         )
-    with atomic_file(mark) as temporary:
-        temporary.write_text(text, encoding="utf-8")
+    write_file(mark, text)
 
 
 @contextmanager

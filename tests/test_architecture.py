@@ -105,6 +105,87 @@ def test_no_traps_in_the_source(path):
             assert node.func.id != "breakpoint", f"line {node.lineno}"
 
 
+WRITERS = re.compile(
+    r"shutil\.(copy\w*|move|rmtree|\w+_archive)"
+    r"|os\.(open|replace|renames?|remove\w*|makedirs|link|symlink|truncate)|numpy\.save\w*"
+    r"|.*\.(write_text|write_bytes|touch|mkdir|rmdir|unlink|chmod|\w+link_to|extractall"
+    r"|savefig|print_png|tofile|to_csv|to_excel|to_netcdf|to_pickle)"
+)
+RAW_WRITES = {
+    "fowtio/fmu/check.py": ["archive.extractall"],  # into a new temporary folder
+    "fowtio/fmu/runner.py": ["shutil.rmtree"],  # the temporary folder of FMPy
+}
+
+
+def changes_files(call: ast.Call, function: str) -> bool:
+    """Tell whether a call of a function, given with its module, writes, moves or deletes."""
+    method = function.rpartition(".")[2]
+    if method in ("open", "ZipFile", "File", "Dataset"):
+        modes = [*call.args[:2], *(k.value for k in call.keywords if k.arg == "mode")]
+        if any(re.fullmatch(r"'([wax][bt+]*|r[bt]?\+b?)'", ast.unparse(m)) for m in modes):
+            return True
+    if method in ("replace", "rename") and len(call.args) == 1 and not call.keywords:
+        return not isinstance(call.args[0], ast.Dict | ast.DictComp)  # not xarray's rename
+    return bool(WRITERS.fullmatch(function) or (function.endswith(".save") and call.args))
+
+
+def raw_writes(source: str) -> list[str]:
+    """Calls that change a file other than that of an enclosing `atomic_file` or an open stream."""
+    nodes, aliases, confined = list(ast.walk(ast.parse(source))), {}, set()
+    for node in nodes:
+        if isinstance(node, ast.Import | ast.ImportFrom):
+            prefix = f"{node.module}." if isinstance(node, ast.ImportFrom) else ""
+            aliases |= {a.asname or a.name: prefix + a.name for a in node.names}
+        for item in node.items if isinstance(node, ast.With) else ():
+            if ast.unparse(item.context_expr).startswith("atomic_file("):
+                confined |= {(n, ast.unparse(item.optional_vars)) for n in ast.walk(node)}
+    found = []
+    for call in (n for n in nodes if isinstance(n, ast.Call)):
+        head, dot, rest = ast.unparse(call.func).partition(".")
+        function = aliases.get(head, head) + dot + rest
+        targets = [ast.unparse(call.func).rpartition(".")[0], *map(ast.unparse, call.args[:1])]
+        safe = any(t in ("stream", "image") for t in targets[1:]) or function.startswith("fowtio.")
+        if (
+            changes_files(call, function)
+            and not safe
+            and not {(call, t) for t in targets} & confined
+        ):
+            found.append(function)
+    return found
+
+
+def test_files_change_only_through_atomic():
+    """Use `write_file`, `copy_path`, `move_file`, `remove_file`, `work_folder` or `atomic_file`."""
+    exempt = ("fowtio/atomic.py", "fowtio/openfast/")
+    found = {name(p): raw_writes(p.read_text()) for p in SOURCES if not name(p).startswith(exempt)}
+    assert {file: calls for file, calls in found.items() if calls} == RAW_WRITES
+
+
+@pytest.mark.parametrize(
+    "source",
+    [
+        "(folder / name).write_text('')",
+        "open(path, 'ab')",
+        "path.open(mode='r+')",
+        "path.replace(other)",
+        "from shutil import rmtree as clear; clear(path)",
+        "import numpy as np; np.savez(path)",
+        "with atomic_file(path) as temporary: figure.savefig(path)",
+    ],
+)
+def test_raw_writes_are_recognised(source):
+    assert raw_writes(source)
+
+
+def test_no_pickles_are_loaded():
+    """Loading a pickle that came with a deck would run its author's code."""
+    pattern = re.compile(
+        r"(import|from) (\w*pickle|shelve|marshal|dill)\b|allow_pickle=(?!False)|read_pickle"
+        r"|joblib.*\b(load|Memory)\b"
+    )
+    assert not [name(path) for path in SOURCES if pattern.search(path.read_text())]
+
+
 def test_data_between_rooms_is_frozen():
     """Dataclasses of the physics cannot be changed after they are made."""
     for path in SOURCES:

@@ -1,14 +1,17 @@
 """Writers of results when the disk is full, the process is stopped, or another one writes too."""
 
+import json
 import os
+import shutil
 import signal
 import threading
-from pathlib import Path
+from pathlib import Path, PureWindowsPath
 
 import pytest
 
 from fowtio import atomic
 from fowtio.atomic import atomic_file, atomic_folder
+from fowtio.errors import OutputError
 
 OLD = {"a": "old", "sub/b": "old", "report": "old", "mine": "kept", "sub/mine": "kept"}
 NEW = {"a": "new", "sub/b": "new", "new/c": "new", "mine": "kept", "sub/mine": "kept"}
@@ -178,3 +181,83 @@ def test_termination_leaves_nothing(cli, trial, monkeypatch):
     found = cli("run", study, "-o", study.parent / "out", "--no-figures")
     assert found.code == 143
     assert contents(study.parent / "out") == before
+
+
+class TestConfinement:
+    @pytest.fixture
+    def out(self, tmp_path):
+        """Give an output folder with a link `up` to a folder that must stay unchanged."""
+        fill(tmp_path, {"private/b": "mine", "out/mine": "kept"})
+        (tmp_path / "out" / "up").symlink_to(tmp_path / "private")
+        yield tmp_path / "out"
+        assert contents(tmp_path / "private") == {"b": "mine"}
+        assert (tmp_path / "out" / "mine").read_text() == "kept"
+
+    def test_unsafe_names_become_distinct_files(self, tmp_path):
+        names = ["", ".", "..", ".. ", "../a", "..\\a", "/a", "C:a", "a/b", "a_b", "a\0", "a*"]
+        names += ["NUL", "com1.txt", "ä" * 300, "ä" * 301]
+        for safe in map(atomic.safe_name, names):
+            assert PureWindowsPath(safe).name == safe == safe.strip(". ")
+            assert safe.split(".")[0] not in ("NUL", "com1")
+            (tmp_path / safe).touch()
+        assert len(list(tmp_path.iterdir())) == len(names)
+
+    @pytest.mark.parametrize("name", ["DLC 1.6", "op_08", "Böe-30°", "control"])
+    def test_ordinary_names_are_unchanged(self, name):
+        assert atomic.safe_name(name) == name
+
+    @pytest.mark.parametrize("name", ["../private/b", "up/b", "{parent}/private/b"])
+    def test_paths_that_leave_the_folder(self, out, name):
+        name = name.format(parent=out.parent)
+        for function in (atomic.inside, atomic.work_folder, atomic.remove_file):
+            with pytest.raises(OutputError):
+                function(out, name)
+        for pair in ((name, "mine"), ("mine", name)):
+            with pytest.raises(OutputError):
+                atomic.move_file(out, *pair)
+
+    @pytest.mark.parametrize("link", [os.symlink, os.link])
+    def test_linked_files_are_replaced(self, out, link):
+        for name in ("a", "single", "report"):
+            link(out.parent / "private" / "b", out / name)
+        rewrite(out)
+        atomic.write_file(out / "single", "new")
+        assert (out / "a").read_text() == (out / "single").read_text() == "new"
+
+    def test_linked_subfolder_is_refused_before_any_file_moves(self, out):
+        (out / "sub").symlink_to("up")
+        with pytest.raises(OutputError, match="sub is a symbolic link"):
+            rewrite(out)
+        assert sorted(p.name for p in out.iterdir()) == ["mine", "sub", "up"]
+
+    def test_link_that_the_user_names_is_followed(self, out):
+        (out.parent / "link").symlink_to(out)
+        rewrite(atomic.output_folder(out.parent / "link", "unused"))
+        assert (out / "sub" / "b").read_text() == "new"
+
+    @pytest.mark.parametrize("plant", [os.symlink, os.link, lambda _, path: os.mkfifo(path)])
+    def test_work_folder_has_only_regular_files(self, out, plant):
+        fill(out, {"run/wind/field": "old"})
+        assert contents(atomic.work_folder(out, "run")) == {"wind/field": "old"}
+        plant(out.parent / "private" / "b", out / "run" / "wind" / "log")
+        with pytest.raises(OutputError, match="wind/log"):
+            atomic.work_folder(out, "run")
+
+    @pytest.mark.parametrize("journal", ['["../private/b", "mine"]', "{}", "no JSON", None])
+    def test_planted_journal_is_ignored(self, out, journal):
+        """Without a text, the journal is valid where it was made and is then copied."""
+        made = out.parent / "made"
+        fill(made, {"stamp": "", "old/mine": "planted", "old/up/b": "planted"})
+        valid = json.dumps({"stamp": atomic._stamp(made), "files": ["mine"]})
+        fill(made, {"journal": journal or valid})
+        shutil.copytree(made, out / ".fowtio-x")
+        rewrite(out)
+        assert (out / "a").read_text() == "new"
+
+    def test_planted_workspaces_are_not_followed(self, out):
+        (out / ".fowtio-link").symlink_to("up")
+        os.mkfifo(out / ".fowtio-pipe")
+        (out / ".fowtio-x").mkdir()
+        (out / ".fowtio-x" / "old").symlink_to("../up")
+        rewrite(out)
+        assert not (out / ".fowtio-x").exists()

@@ -12,6 +12,7 @@ from fowtio.analysis.output import run_json, show_run
 from fowtio.analysis.report import write_study
 from fowtio.analysis.study import StudyResults, run_study
 from fowtio.analysis.system import Model
+from fowtio.atomic import inside, safe_name
 from fowtio.errors import CaseError, FowtioError, Problem
 from fowtio.report.alerts import show_alerts
 from fowtio.report.quantities import unique_labels
@@ -109,14 +110,19 @@ def run_studies(
     runs: list[StudyRun] = []
     for label, case in zip(labels, cases, strict=True):
         say = _prefixed(progress, label) if len(cases) > 1 else progress
-        folder = out if out is not None and len(cases) == 1 else (out or Path("results")) / label
         try:
+            folder = out if out is not None and len(cases) == 1 else _subfolder(out, label)
             runs.append(_run(case, label, folder, figures, pages or {}, say))
         except FowtioError as error:
             errors.append(error)
     if not runs:
         _raise_together(errors)
     return Batch(runs=tuple(runs), errors=tuple(errors))
+
+
+def _subfolder(out: Path | None, label: str) -> Path:
+    """Return the folder of one study; its label can hold folder names, including ".."."""
+    return inside(out or inside(".", "results"), *map(safe_name, label.split("/")))
 
 
 def _run(

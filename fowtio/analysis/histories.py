@@ -10,6 +10,7 @@ import numpy as np
 
 from fowtio.analysis.states import StateLoads, channel_loads, solve_states
 from fowtio.analysis.system import build
+from fowtio.atomic import safe_name
 from fowtio.errors import ModelError
 from fowtio.formats.channel_units import openfast_unit
 from fowtio.formats.openfast_out import TimeSeries
@@ -78,7 +79,7 @@ def write_history(
     require_plausible(model.alerts, chosen.name)
     item = channel_loads(solve_states(model, [chosen], progress=progress))[0]
     series = state_series(item, duration, step, seed)
-    file = Path(folder) / f"history_{chosen.name}_seed{seed}.csv"
+    file = Path(folder) / f"history_{safe_name(chosen.name)}_seed{seed}.csv"
     return HistoryFile(file=write_series_csv(series, file), item=item, series=series)
 
 

@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Any
 
 import numpy as np
 
+from fowtio.atomic import write_file
 from fowtio.deck.deck import Deck, read_deck
 from fowtio.deck.elastodyn import read_elastodyn
 from fowtio.deck.hydro import deck_hydro
@@ -426,7 +427,7 @@ def write_tower(report: TowerReport, folder: str | Path) -> list[Path]:
         ],
         drawings=lambda: [_shapes_drawing(report)],
         files={
-            name: lambda path, text=text: path.write_text(f"{text}\n", encoding="utf-8")
+            name: lambda path, text=text: write_file(path, f"{text}\n")
             for name, text in texts.items()
         },
         inputs=[report.path],

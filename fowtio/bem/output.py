@@ -9,7 +9,7 @@ import numpy as np
 from matplotlib.figure import Figure
 from mpl_toolkits.mplot3d.art3d import Poly3DCollection
 
-from fowtio.atomic import atomic_file, atomic_folder
+from fowtio.atomic import atomic_file, atomic_folder, output_folder, safe_name
 from fowtio.bem.compare import Difference, compare
 from fowtio.bem.database import read_plan, write_database
 from fowtio.bem.family import DatabasePlan, solve_plan
@@ -62,7 +62,7 @@ def solve_hull_file(
     list of Path
         Files written.
     """
-    hull, folder = read_hull(path), folder or Path("results") / f"{path.stem}_bem"
+    hull, folder = read_hull(path), output_folder(folder, f"{path.stem}_bem")
     other = None if reference is None else _reference_hydro(hull, reference)
     solution = solve_hull(hull, folder, jobs=jobs, progress=progress)
     pictures = [folder / "mesh.png", folder / "comparison.png"]
@@ -88,7 +88,7 @@ def write_hull_hydro(solution: BemSolution, folder: Path) -> list[Path]:
     -------
     list of Path
     """
-    stem, name = folder / solution.hull.path.stem, solution.hull.path.stem
+    stem, name = folder / safe_name(solution.hull.path.stem), solution.hull.path.stem
     return [
         write_capytaine(solution.hydro, stem.with_suffix(".nc"), body_name=name),
         *write_wamit(solution.hydro, stem),

@@ -13,6 +13,7 @@ from pathlib import Path
 
 import numpy as np
 
+from fowtio.atomic import inside
 from fowtio.bem.mesh import mesh_hydrostatics, whole
 from fowtio.bem.shapes import hull_meshes
 from fowtio.bem.solver import (
@@ -90,7 +91,7 @@ def solve_hull(
     ModelError
         When Capytaine is not installed, or the folder holds solutions of another hull.
     """
-    solved, omega = Path(folder) / "solved", _frequencies(hull.bem)
+    solved, omega = inside(folder, "solved"), _frequencies(hull.bem)
     claim_folder(solved, "hull.json", _description(hull))
     progress("loading the Green function (its table is computed once, for a minute or more)")
     green_function()

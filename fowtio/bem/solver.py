@@ -10,8 +10,6 @@ number, with three to four times the error.
 
 from __future__ import annotations
 
-import os
-import shutil
 import zipfile
 import zlib
 from dataclasses import dataclass
@@ -21,6 +19,7 @@ from tempfile import TemporaryDirectory
 
 import numpy as np
 
+from fowtio.atomic import copy_path, move_file, remove_file
 from fowtio.bem.mesh import HullMesh
 from fowtio.errors import ModelError
 from model.system.haskind import far_field_damping, sector_headings
@@ -89,18 +88,18 @@ def green_function(**table):
     cpt = load_capytaine()
     from capytaine.tools.cache_on_disk import cache_directory
 
-    folder = Path(cache_directory())
+    folder = Path(cache_directory()).resolve()
     with TemporaryDirectory(dir=folder, prefix=".") as private:
         for file in folder.glob("tabulation_*.npz"):
-            shutil.copy(file, private)
+            copy_path(file, Path(private, file.name))
         try:
             out = cpt.Delhommeau(tabulation_cache_dir=private, **table)
         except (zipfile.BadZipFile, zlib.error):
             for file in Path(private).iterdir():
-                file.unlink()
+                remove_file(file.parent, file.name)
             out = cpt.Delhommeau(tabulation_cache_dir=private, **table)
         for file in Path(private).iterdir():
-            os.replace(file, folder / file.name)
+            move_file(folder, file.relative_to(folder), file.name)
     return out
 
 

@@ -13,7 +13,7 @@ import numpy as np
 
 from fowtio import __version__
 from fowtio.analysis.system import Model
-from fowtio.atomic import atomic_file
+from fowtio.atomic import write_file
 from fowtio.explorer.data import design_data
 from fowtio.explorer.surface import DEGREES, HEIGHTS, PERIODS, STEEPEST
 from fowtio.report.alerts import require_plausible
@@ -78,8 +78,7 @@ def write_explorer(
         report=_REPORT if brief else "",
         data=json.dumps(plain(data), separators=(",", ":")).replace("<", "\\u003c"),
     )
-    with atomic_file(path) as temporary:
-        temporary.write_text(text, encoding="utf-8")
+    write_file(path, text)
     return Path(path)
 
 

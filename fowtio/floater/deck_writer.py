@@ -7,7 +7,6 @@ The files of the embedded case serve as the form; values and tables are replaced
 from __future__ import annotations
 
 import os
-import shutil
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
@@ -15,6 +14,7 @@ from typing import Any
 
 import numpy as np
 
+from fowtio.atomic import copy_path, inside, write_file
 from fowtio.floater.turbine import MATRICES, TURBINES, read_turbine
 from fowtio.formats.map import write_map
 from fowtio.formats.openfast_edit import set_matrix, set_table, set_values
@@ -102,9 +102,8 @@ def write_deck(plan: DeckPlan, folder: str | Path) -> Path:
         The study file.
     """
     folder = Path(folder)
-    inputs = folder / "input"
-    (inputs / "hydro").mkdir(parents=True, exist_ok=True)
-    write_wamit(plan.hydro, inputs / "hydro" / plan.name)
+    inputs = inside(folder, "input")
+    write_wamit(plan.hydro, inside(inputs, "hydro", plan.name))
     form = case_folder("oc4_deepcwind") / "input"
     own = case_folder(TURBINES[plan.turbine][0]) / "input"
     patterns = (
@@ -113,14 +112,14 @@ def write_deck(plan: DeckPlan, folder: str | Path) -> Path:
         *(OPERATION if plan.operating else ()),
     )
     for file in (file for pattern in patterns for file in own.glob(pattern)):
-        shutil.copyfile(file, inputs / file.name)
+        copy_path(file, inputs / file.name)
     for name in ("SeaState.dat", "InflowWind.dat"):
-        shutil.copyfile(form / name, inputs / name)
+        copy_path(form / name, inputs / name)
     if plan.tower_modes is not None:
         tower = (own / "ElastoDyn_Tower.dat").read_text()
-        _write(inputs / "ElastoDyn_Tower.dat", _with_modes(tower, plan.tower_modes))
-    _write(inputs / "ElastoDyn.dat", _elastodyn(plan, (own / "ElastoDyn.dat").read_text()))
-    _write(inputs / "HydroDyn.dat", _hydrodyn(plan, (form / "HydroDyn.dat").read_text()))
+        write_file(inputs / "ElastoDyn_Tower.dat", _with_modes(tower, plan.tower_modes))
+    write_file(inputs / "ElastoDyn.dat", _elastodyn(plan, (own / "ElastoDyn.dat").read_text()))
+    write_file(inputs / "HydroDyn.dat", _hydrodyn(plan, (form / "HydroDyn.dat").read_text()))
     write_map(plan.mooring, inputs / "MAP.dat")
     main = (form / ("operating.fst" if plan.operating else "oc4.fst")).read_text()
     water = {"WtrDpth": plan.mooring.depth, "WtrDens": plan.mooring.density}
@@ -128,9 +127,9 @@ def write_deck(plan: DeckPlan, folder: str | Path) -> Path:
     main = set_values(main, values | {"EDFile": '"ElastoDyn.dat"'})
     turbine = "with its controller" if plan.operating else "parked"
     title = f"{TURBINES[plan.turbine][1]} on {plan.title}, {turbine}, JONSWAP sea"
-    _write(inputs / f"{plan.name}.fst", _titled(main, title))
+    write_file(inputs / f"{plan.name}.fst", _titled(main, title))
     study = folder / f"{plan.name}.fowt"
-    _write(study, _study(plan, folder))
+    write_file(study, _study(plan, folder))
     return study
 
 
@@ -152,10 +151,6 @@ def plain(value: float) -> str:
 def _digits(value: float) -> str:
     """Return a number with ten significant digits."""
     return plain(float(f"{value:.10g}"))
-
-
-def _write(path: Path, text: str) -> None:
-    path.write_text(text, encoding="utf-8")
 
 
 def _titled(text: str, title: str) -> str:
@@ -295,7 +290,6 @@ def _at_hand(data: str, folder: Path, place: str) -> str:
     root = case_folder("").resolve()
     if folder.resolve().is_relative_to(root):
         return Path(os.path.relpath(root / data, folder.resolve())).as_posix()
-    copy = shutil.copytree if (root / data).is_dir() else shutil.copyfile
     if not (folder / place).exists():
-        copy(root / data, folder / place)
+        copy_path(root / data, inside(folder, place))
     return place

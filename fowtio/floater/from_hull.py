@@ -9,7 +9,7 @@ from typing import Any
 
 import numpy as np
 
-from fowtio.atomic import atomic_folder
+from fowtio.atomic import atomic_folder, inside, safe_name
 from fowtio.bem.quick import quick_coefficients, slender_elements
 from fowtio.bem.solution import solve_hull
 from fowtio.errors import FowtioError, ModelError
@@ -123,8 +123,9 @@ def new_study(
     """
     if coefficients not in COEFFICIENTS:
         raise ModelError(f"coefficients is {coefficients!r}; use {' or '.join(COEFFICIENTS)}")
-    folder = Path(folder) if folder is not None else Path(Path(path).stem)
-    if folder.exists() and (not folder.is_dir() or any(folder.iterdir())):
+    folder = Path(folder) if folder is not None else inside(".", safe_name(Path(path).stem))
+    resumable = {folder / "solved"}  # of an interrupted run with Capytaine
+    if folder.exists() and (not folder.is_dir() or set(folder.iterdir()) - resumable):
         raise FowtioError(f"{folder} exists and is not empty; name a new folder with -o")
     place = None if site is None else load_site(site)
     hull = in_depth(read_hull(path), depth or (place.depth if place else None))
@@ -297,8 +298,7 @@ def _coefficients(
 ) -> HydroCoefficients:
     """Return the hull's coefficients with the buoyancy of all its members."""
     if method == "bem":
-        kept = folder.with_name(f"{folder.name}_bem")
-        hydro = solve_hull(hull, kept, jobs=jobs, progress=progress).hydro
+        hydro = solve_hull(hull, folder, jobs=jobs, progress=progress).hydro
         pontoons = slender_elements(platform.members, hydro.density)
         if pontoons is not None and not hull.braced:
             hydro = tabulated(with_members(hydro, pontoons))

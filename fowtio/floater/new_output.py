@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-import shutil
 from pathlib import Path
 
 import numpy as np
 
+from fowtio.atomic import copy_path
 from fowtio.errors import FowtioError
 from fowtio.floater.from_hull import NewStudy
 from fowtio.floater.turbine import TURBINES
@@ -36,9 +36,8 @@ def write_examples(folder: str | Path = ".") -> list[Path]:
     files = [folder / f"{family}.toml" for family in FAMILIES]
     if present := [str(file) for file in files if file.exists()]:
         raise FowtioError(f"{', '.join(present)} exists already; name another folder with -o")
-    folder.mkdir(parents=True, exist_ok=True)
     for file in files:
-        shutil.copyfile(template_folder("hulls") / file.name, file)
+        copy_path(template_folder("hulls") / file.name, file)
     return files
 
 

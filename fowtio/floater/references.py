@@ -8,13 +8,12 @@ embedded case.
 
 from __future__ import annotations
 
-import shutil
 from dataclasses import replace
 from pathlib import Path
 
 import numpy as np
 
-from fowtio.atomic import atomic_folder
+from fowtio.atomic import atomic_folder, copy_path, write_file
 from fowtio.deck.deck import read_deck
 from fowtio.deck.hydro import deck_hydro
 from fowtio.errors import FowtioError, ModelError
@@ -333,12 +332,12 @@ def _copy_embedded_case(folder: Path) -> Path:
     source, study = case_folder("oc4_deepcwind"), folder / "oc4.fowt"
     for name in ("input", "linearisation", "reference"):
         if (source / name).is_dir():
-            shutil.copytree(source / name, folder / name)
+            copy_path(source / name, folder / name)
     for name in ("oc4.fowt", "README.md"):
-        shutil.copy(source / name, folder)
+        copy_path(source / name, folder / name)
     if not any(folder.glob("reference/*")):  # an installed package has no time series
         head, rule, _ = study.read_text().partition("---------------------- REFERENCE TIME SERIES")
-        study.write_text(head + "END of study\n" if rule else head)
+        write_file(study, head + "END of study\n" if rule else head)
     return study
 
 

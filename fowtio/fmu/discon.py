@@ -10,17 +10,16 @@ from __future__ import annotations
 
 import ctypes
 import os
-import shutil
 import sys
 import tempfile
 from pathlib import Path
 
 import numpy as np
 
+from fowtio.atomic import copy_path
 from fowtio.errors import ModelError
 
 SIZE, TEXT = 2000, 1025  # of avrSWAP and of the messages
-OUTPUT_NAME = b"fowtio\0\0"  # of files that a controller writes
 READS = {
     "Rotor.BladePitch": (4, 33, 34),
     "Generator.Torque": (23,),
@@ -60,12 +59,14 @@ class Discon:
         self._folder = tempfile.TemporaryDirectory()  # a controller's variables belong to its file
         try:
             ctypes.CDLL(str(self.path.absolute()))  # brings the libraries beside it
-            copy = shutil.copy(self.path, self._folder.name)
-            self.function = ctypes.CDLL(copy).DISCON
+            copy = copy_path(self.path, Path(self._folder.name, self.path.name))
+            self.function = ctypes.CDLL(str(copy)).DISCON
         except (OSError, AttributeError) as error:
             raise ModelError(
                 f"{self.path}: no controller with a Bladed interface: {error}"
             ) from None
+        # A relative name would let the controller write its logs into the working directory.
+        self._log_root = os.fsencode(Path(self._folder.name, "fowtio")) + b"\0\0"
         self.swap = np.zeros(SIZE, dtype=np.float32)
         self.failed, self.message = ctypes.c_int(0), ctypes.create_string_buffer(TEXT)
 
@@ -88,7 +89,7 @@ class Discon:
             3: step,
             49: TEXT,  # most characters of the message
             50: len(file),
-            51: len(OUTPUT_NAME),
+            51: len(self._log_root),
             61: 3,  # blades
             62: SIZE,  # most values to log
             64: TEXT,  # most characters of the output name
@@ -101,7 +102,7 @@ class Discon:
             swap.ctypes.data_as(ctypes.POINTER(ctypes.c_float)),
             ctypes.byref(self.failed),
             file,
-            OUTPUT_NAME,
+            self._log_root,
             self.message,
         )
         if self.failed.value < 0:

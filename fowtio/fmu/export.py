@@ -17,7 +17,7 @@ from pathlib import Path
 import numpy as np
 
 from fowtio.analysis.system import Model, OperatingPoint, build
-from fowtio.atomic import atomic_file
+from fowtio.atomic import atomic_file, inside, remove_file, work_folder
 from fowtio.errors import ModelError
 from fowtio.fmu.description import GROUPS, Description, OperatingRange, describe
 from fowtio.fmu.linear_model import Linearised, jonswap_sea, linearise
@@ -198,7 +198,7 @@ def export_study(case: Path, path: Path | None = None, **options) -> Exported:
         Of `export_fmu`.
     """
     model = build(load(case), progress=options.get("progress", lambda text: None))
-    return export_fmu(model, path or Path(f"{case.stem}.fmu"), **options)
+    return export_fmu(model, path or inside(".", f"{case.stem}.fmu"), **options)
 
 
 def parse_options(
@@ -276,12 +276,11 @@ def write_fmu(
         write_sources(description, version, folder)
         for name, compiler in compilers.items():
             folder_2, folder_3, suffix, *_ = PLATFORMS[name]
-            binaries = folder / "binaries" / (folder_2 if version == "2.0" else folder_3)
-            binaries.mkdir(parents=True)
+            binaries = work_folder(folder, "binaries", folder_2 if version == "2.0" else folder_3)
             library = binaries / (description.identifier + suffix)
             compile_library(folder / "sources", library, compiler)
             for other in set(binaries.iterdir()) - {library}:  # import libraries
-                other.unlink()
+                remove_file(binaries, other.name)
             if name == _this_platform():
                 write_reference(description, version, library, folder / "documentation")
         _pack(folder, temporary)
@@ -539,7 +538,10 @@ def _rotor_gain(model: Model, linearised: Linearised) -> dict:
 
 def _pack(folder: Path, path: Path) -> None:
     """Write the archive with sorted files and without times, so that equal FMUs are equal files."""
-    with zipfile.ZipFile(path, "w", zipfile.ZIP_DEFLATED, compresslevel=9) as archive:
+    with (
+        atomic_file(path) as temporary,
+        zipfile.ZipFile(temporary, "w", zipfile.ZIP_DEFLATED, compresslevel=9) as archive,
+    ):
         for file in sorted(p for p in folder.rglob("*") if p.is_file()):
             info = zipfile.ZipInfo(file.relative_to(folder).as_posix(), (1980, 1, 1, 0, 0, 0))
             info.compress_type = zipfile.ZIP_DEFLATED

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 
 import numpy as np
 
-from fowtio.atomic import atomic_folder
+from fowtio.atomic import atomic_file, atomic_folder, write_file
 from fowtio.fmu.check import Finding
 from fowtio.fmu.export import Exported
 from fowtio.fmu.linear_model import Linearised
@@ -82,9 +82,10 @@ def write_simulation(
     table = np.column_stack([simulation.time, simulation.values])
     optional = [folder / name for name in ("comparison.csv", "series.png", "series.svg")]
     with atomic_folder(folder, lambda: optional) as temporary:
-        np.savetxt(temporary / "series.csv", table, "%.9g", ",", header=header, comments="")
+        with atomic_file(temporary / "series.csv") as file:
+            np.savetxt(file, table, "%.9g", ",", header=header, comments="")
         if simulation.matches:
-            (temporary / "comparison.csv").write_text(_comparison_csv(simulation.matches))
+            write_file(temporary / "comparison.csv", _comparison_csv(simulation.matches))
         if figures:
             from fowtio.report.style import save
 

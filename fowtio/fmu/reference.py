@@ -18,6 +18,7 @@ from pathlib import Path
 
 import numpy as np
 
+from fowtio.atomic import atomic_file, write_file
 from fowtio.errors import ModelError
 from fowtio.fmu.description import DEFAULT_STOP, LARGEST_PART, Description
 from fowtio.fmu.names import NOMINAL
@@ -56,9 +57,8 @@ def write_reference(d: Description, version: str, library: Path, folder: Path) -
     moving = np.flatnonzero(np.ptp(table, axis=0) > 1e-9 * np.abs(table).max(axis=0, initial=0.0))
     names = [outputs[k].name for k in moving[:COLUMNS]]
     time = np.arange(len(table)) * INTERVAL
-    folder.mkdir(parents=True, exist_ok=True)
     _write(folder / f"{d.identifier}_ref.csv", names, time, table[:, moving[:COLUMNS]])
-    (folder / f"{d.identifier}_ref.opt").write_text(OPTIONS)
+    write_file(folder / f"{d.identifier}_ref.opt", OPTIONS)
     if inputs:
         drive = np.tile(list(values.values()), (2, 1))
         _write(folder / f"{d.identifier}_in.csv", [inputs[0].name], [0.0, DEFAULT_STOP], drive)
@@ -67,7 +67,8 @@ def write_reference(d: Description, version: str, library: Path, folder: Path) -
 def _write(path: Path, names: list[str], time, values: np.ndarray) -> None:
     header = ",".join(f'"{name}"' for name in ("time", *names))
     table = np.column_stack([time, values])
-    np.savetxt(path, table, f"%.{DIGITS}g", ",", header=header, comments="")
+    with atomic_file(path) as temporary:
+        np.savetxt(temporary, table, f"%.{DIGITS}g", ",", header=header, comments="")
 
 
 def _simulate(

@@ -10,6 +10,7 @@ import jinja2
 import numpy as np
 
 import fowtio
+from fowtio.atomic import write_file
 from fowtio.fmu.c_arrays import c_array, scaled_arrays, sparse_table
 from fowtio.fmu.description import (
     LARGEST_PART,
@@ -95,8 +96,7 @@ def write_sources(d: Description, version: str, folder: Path) -> None:
         files[place] = environment.get_template(name).render(values).encode()
     files["resources/fowtio.json"] = json.dumps(_about(d), indent=1, allow_nan=False).encode()
     for place, content in files.items():
-        (folder / place).parent.mkdir(parents=True, exist_ok=True)
-        (folder / place).write_bytes(content)
+        write_file(folder / place, content)
 
 
 def _about(d: Description) -> dict:

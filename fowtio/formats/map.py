@@ -11,7 +11,7 @@ from pathlib import Path
 
 import numpy as np
 
-from fowtio.atomic import atomic_file
+from fowtio.atomic import write_file
 from fowtio.errors import FormatError
 from fowtio.formats.format import Format, head_lines
 from fowtio.formats.mooring_common import (
@@ -146,8 +146,7 @@ def write_map(system: MooringSystem, path: str | Path) -> Path:
         length = row_text([system.length[j]])
         text.append(f"{j + 1}  type{kind + 1}  {length}  {ends}  tension_fair tension_anch")
     text += [rule("SOLVER OPTIONS"), "Option", "(-)", "outer_tol 1e-6"]
-    with atomic_file(path) as temporary:
-        temporary.write_text("\n".join(text) + "\n", encoding="utf-8")
+    write_file(path, "\n".join(text) + "\n")
     return Path(path)
 
 

@@ -15,7 +15,7 @@ from pathlib import Path
 
 import numpy as np
 
-from fowtio.atomic import atomic_file
+from fowtio.atomic import write_file
 from fowtio.errors import FormatError, ModelError, Problem
 from fowtio.formats.format import Format, head_lines
 from fowtio.formats.mooring_common import (
@@ -250,8 +250,7 @@ def write_moordyn(
         text.append(f"{row_text([friction])}  MU_KA  - axial friction of the seabed (-)")
     text += [rule("OUTPUTS"), *(f"FairTen{j + 1}" for j in range(len(type_of_line))), "END"]
     text += [rule("need this line")]
-    with atomic_file(path) as temporary:
-        temporary.write_text("\n".join(text) + "\n", encoding="utf-8")
+    write_file(path, "\n".join(text) + "\n")
     return Path(path)
 
 

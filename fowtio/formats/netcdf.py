@@ -7,7 +7,7 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from fowtio.atomic import atomic_file
+from fowtio.atomic import write_file
 
 if TYPE_CHECKING:
     import xarray as xr
@@ -37,6 +37,5 @@ def write_dataset(
     path, image = Path(path), io.BytesIO()
     with h5netcdf.File(image, "w") as file:
         data.dump_to_store(H5NetCDFStore(file), encoding=encoding)
-    with atomic_file(path) as temporary:
-        temporary.write_bytes(image.getbuffer())
+    write_file(path, image.getbuffer())
     return path

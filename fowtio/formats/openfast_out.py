@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING
 
 import numpy as np
 
-from fowtio.atomic import atomic_file
+from fowtio.atomic import atomic_file, write_file
 from fowtio.errors import FormatError, ModelError
 from fowtio.formats.format import Format, head_lines
 from fowtio.formats.text import number_table, numbers, read_bytes, read_lines
@@ -352,8 +352,7 @@ def write_outb(series: TimeSeries, path: str | Path) -> Path:
     ModelError
         No form of the format fits.
     """
-    with atomic_file(path) as temporary:
-        temporary.write_bytes(outb_bytes(series))
+    write_file(path, outb_bytes(series))
     return Path(path)
 
 

@@ -14,7 +14,7 @@ from pathlib import Path
 
 import numpy as np
 
-from fowtio.atomic import atomic_file
+from fowtio.atomic import write_file
 from fowtio.errors import FormatError
 from fowtio.formats.format import Format, span
 from fowtio.formats.text import number_table, numbers, read_lines
@@ -133,8 +133,7 @@ def write_rotor_table(path: str | Path, rotor: RotorPerformance, title: str) -> 
         *rows("Thrust coefficient", rotor.thrust),
         *rows("Torque coefficient", rotor.power / ratio[:, None]),
     ]
-    with atomic_file(path) as temporary:
-        temporary.write_text("\n".join(lines), encoding="utf-8")
+    write_file(path, "\n".join(lines))
 
 
 def _blocks(path: Path) -> dict[str, tuple[int, str, list[tuple[int, str]]]]:

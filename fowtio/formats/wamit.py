@@ -15,7 +15,7 @@ from pathlib import Path
 import numpy as np
 import scipy
 
-from fowtio.atomic import atomic_folder
+from fowtio.atomic import atomic_folder, write_file
 from fowtio.errors import FormatError
 from fowtio.formats.format import Format, SeveralBodies, span
 from fowtio.formats.hydro_common import (
@@ -587,7 +587,7 @@ def write_wamit(hydro: HydroCoefficients, stem: str | Path, *, length: float = 1
     paths = [stem.with_name(stem.name + suffix) for suffix in files]
     with atomic_folder(stem.parent) as folder:
         for path, rows in zip(paths, files.values(), strict=True):
-            (folder / path.name).write_text("\n".join(rows) + "\n", encoding="ascii")
+            write_file(folder / path.name, "\n".join(rows) + "\n")
     return paths
 
 

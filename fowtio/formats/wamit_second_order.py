@@ -11,7 +11,7 @@ from pathlib import Path
 
 import numpy as np
 
-from fowtio.atomic import atomic_file
+from fowtio.atomic import write_file
 from fowtio.errors import FormatError
 from fowtio.formats.format import Format, span
 from fowtio.formats.wamit import as_period, check_polar, numeric_head, wamit_table
@@ -199,8 +199,7 @@ def write_wamit_second_order(
 
 
 def _write_rows(path: Path, rows: list[str]) -> Path:
-    with atomic_file(path) as temporary:
-        temporary.write_text("\n".join(rows) + "\n", encoding="ascii")
+    write_file(path, "\n".join(rows) + "\n")
     return path
 
 

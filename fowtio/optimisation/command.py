@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from pathlib import Path
 
+from fowtio.atomic import inside, output_folder, safe_name
 from fowtio.lifetime.fatigue.output import write_fatigue
 from fowtio.optimisation.export import export_design
 from fowtio.optimisation.report import write_optimisation
@@ -58,7 +59,7 @@ def run_optimisation(
         Study of the optimum of every stage with one objective.
     """
     study = load_optimisation(name)
-    folder = folder or Path("results") / study.path.stem
+    folder = output_folder(folder, study.path.stem)
     with workers(jobs, cluster, threads=study.hull is None) as mapper:
         result = optimise_study(
             study, folder, stages=stages or None, fresh=fresh, mapper=mapper, progress=progress
@@ -78,7 +79,7 @@ def _write_loads(
     for name, study in designs.items():
         lifetime = getattr(findings.shown[name].batch, "lifetime", None)
         if lifetime is not None:
-            place = study.parent / "loads"
+            place = inside(study.parent, "loads")
             files += write_fatigue(lifetime, place, figures=figures, progress=progress)
     return files
 
@@ -91,7 +92,8 @@ def _export_optima(
     for name, stage in result.stages.items():
         if stage.best is not None:
             progress(f"writing the design of stage {name}")
-            out[name] = export_design(result, name, stage.optimum, folder / "designs" / name)
+            target = inside(folder, "designs", safe_name(name))
+            out[name] = export_design(result, name, stage.optimum, target)
             if fmu:
                 _export_fmu(out[name], progress)
     return out
@@ -103,4 +105,5 @@ def _export_fmu(study: Path, progress: Callable[[str], None]) -> None:
     from fowtio.study.case import load
 
     progress(f"building the FMU of {study.stem}")
-    export_fmu(build(load(study), controlled=False), study.with_suffix(".fmu"), progress=progress)
+    target = inside(study.parent, f"{study.stem}.fmu")
+    export_fmu(build(load(study), controlled=False), target, progress=progress)

@@ -2,12 +2,11 @@
 
 from __future__ import annotations
 
-import shutil
 from pathlib import Path
 
 import numpy as np
 
-from fowtio.atomic import atomic_folder
+from fowtio.atomic import atomic_folder, copy_path, safe_name, write_file
 from fowtio.floater.deck_writer import STORM, plain, write_deck
 from fowtio.floater.semisubmersible import HEADINGS, semi_hydro, semi_plan
 from fowtio.floater.turbine import turbine_folder
@@ -27,6 +26,7 @@ def export_design(
     The deck of a parametric semisubmersible has platform values, members, WAMIT coefficients (seven digits) and moorings; the study names coefficients in double
     precision, the turbine's matrices, the states and frequencies of the search, so that `fowtio run` gives the search's numbers.
     """
+    name = safe_name(name)
     if result.study.hull is not None:
         return result.model.export(name, design, Path(folder))
     basis, folder = result.basis, Path(folder)
@@ -34,16 +34,16 @@ def export_design(
     semi = basis.moor(basis.hulls(diameter, radius, draft), anchor_radius, length)
     hydro = semi_hydro(semi, database=basis.database, omega=basis.omega, heading=HEADINGS[::2])
     plan = semi_plan(semi, name, f"{name}, found by fowtio optimise", hydro, (STORM,))
-    with atomic_folder(folder) as inside:
-        study = write_deck(plan, inside)
-        shutil.copyfile(turbine_folder() / "turbine.json", inside / "input" / "turbine.json")
-        write_capytaine(hydro, inside / "input" / "hydro" / f"{name}.nc", body_name=name)
+    with atomic_folder(folder) as temporary:
+        study = write_deck(plan, temporary)
+        copy_path(turbine_folder() / "turbine.json", temporary / "input" / "turbine.json")
+        write_capytaine(hydro, temporary / "input" / "hydro" / f"{name}.nc", body_name=name)
         hertz = "\n".join(plain(f) for f in basis.omega / (2 * np.pi))
-        (inside / "input" / "frequencies.txt").write_text(
-            f"! frequencies of the search [Hz]\n{hertz}\n", encoding="utf-8"
+        write_file(
+            temporary / "input" / "frequencies.txt", f"! frequencies of the search [Hz]\n{hertz}\n"
         )
-        study.write_text(_study(result, name, semi), encoding="utf-8")
-        (inside / "hull.toml").write_text(_hull_file(name, semi), encoding="utf-8")
+        write_file(study, _study(result, name, semi))
+        write_file(temporary / "hull.toml", _hull_file(name, semi))
     return folder / f"{name}.fowt"
 
 

@@ -6,7 +6,6 @@ from __future__ import annotations
 
 import hashlib
 import re
-import shutil
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import cached_property
@@ -17,6 +16,7 @@ from typing import Any
 import numpy as np
 
 from fowtio import __version__
+from fowtio.atomic import copy_path, write_file
 from fowtio.errors import FowtioError, ModelError
 from fowtio.floater.from_hull import NewStudy, in_depth, write_study
 from fowtio.floater.site_states import start_states
@@ -86,7 +86,7 @@ class HullBasis:
     ) -> NewStudy:
         """Write a design (d) as a hull file and a study, with further states."""
         values = dict(zip(self.names, map(float, design), strict=True))
-        hull_file.write_text(changed_hull(self.hull, values), encoding="utf-8")
+        write_file(hull_file, changed_hull(self.hull, values))
         turbine = read_turbine(self.turbine)
         start = start_states(turbine.rated_wind, turbine.structure.hub_height, self.site)
         hull = in_depth(read_hull(hull_file), self.depth)
@@ -416,5 +416,5 @@ class HullModel:
         with TemporaryDirectory() as place:
             hull_file = Path(place) / f"{name}.toml"
             new = self.basis.write(design, hull_file, folder, rows)
-            shutil.copyfile(hull_file, folder / "hull.toml")
+            copy_path(hull_file, folder / "hull.toml")
         return new.study

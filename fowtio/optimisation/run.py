@@ -11,6 +11,7 @@ from typing import Any
 
 import numpy as np
 
+from fowtio.atomic import inside, remove_file, safe_name
 from fowtio.errors import ModelError
 from fowtio.optimisation.archive import Archive, failed_constraints, in_chunks
 from fowtio.optimisation.design_model import DesignModel, Reference, design_model
@@ -180,9 +181,9 @@ def _history(folder: Path | None, stage: Stage, fresh: bool) -> Path | None:
     """Return the file that keeps the designs of a stage, removed for a fresh start."""
     if folder is None:
         return None
-    path = Path(folder) / "history" / f"{stage.name}.nc"
+    path = inside(folder, "history", f"{safe_name(stage.name)}.nc")
     if fresh:
-        path.unlink(missing_ok=True)
+        remove_file(path.parent, path.name)
     return path
 
 

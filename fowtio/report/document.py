@@ -6,15 +6,17 @@ import base64
 import datetime
 import re
 from collections.abc import Callable, Mapping, Sequence
+from contextlib import suppress
 from dataclasses import dataclass, replace
 from html import escape, unescape
-from pathlib import Path, PurePath
+from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from fowtio import __version__
-from fowtio.atomic import atomic_folder
+from fowtio.atomic import atomic_folder, inside, write_file
+from fowtio.errors import OutputError
 from fowtio.report.alerts import Alert, Verdict, alerts_html
-from fowtio.report.provenance import input_table, versions
+from fowtio.report.provenance import input_table, sha256, versions
 from fowtio.report.table import Table
 from fowtio.report.terminal import EXPLORER
 from fowtio.resources import template_folder
@@ -144,7 +146,7 @@ def write_document(
         if sheets or files:
             progress("writing tables")
         for file, write in (files or {}).items():
-            write(temporary / file)
+            write(inside(temporary, file))
         if sheets:
             from fowtio.report.workbook import write_workbook
 
@@ -167,9 +169,9 @@ def write_document(
                 cards=cards,
                 summary=summary,
                 sections=[*sections(pictures), _provenance(inputs, command)],
-                files="|".join(p.as_posix() for p in sorted(written)),
+                files="|".join(f"{sha256(temporary / p)} {p.as_posix()}" for p in sorted(written)),
             )
-            (temporary / report).write_text(page, encoding="utf-8")
+            write_file(temporary / report, page)
         written = sorted(p.relative_to(temporary) for p in temporary.rglob("*") if p.is_file())
     return [folder / p for p in written]
 
@@ -207,16 +209,23 @@ def bullet_list(items: Sequence[str]) -> str:
 
 
 def _earlier_files(report: Path) -> list[Path]:
-    """Return a report and the files written with it, which its head lists."""
+    """Return a report and the unchanged files that were written with it.
+
+    Its head lists them with their SHA-256. A report that came with a deck cannot list the user's own
+    files, because their contents are unknown to its author.
+    """
     if not report.is_file():
         return []
     text = report.read_text(encoding="utf-8", errors="replace")
     found = re.search(r'<meta name="files" content="([^"]*)">', text)
-    names = [PurePath(name) for name in unescape(found[1]).split("|")] if found else []
-    return [
-        report,
-        *(report.parent / n for n in names if not n.is_absolute() and ".." not in n.parts),
-    ]
+    files = [report]
+    for entry in unescape(found[1]).split("|") if found else ():
+        digest, _, name = entry.partition(" ")
+        with suppress(OutputError, OSError):
+            file = inside(report.parent, name)
+            if file.is_file() and sha256(file) == digest:
+                files.append(file)
+    return files
 
 
 def _render(*, sections: Sequence[Section], **content: Any) -> str:
@@ -274,7 +283,6 @@ def _draw(
 
     from fowtio.report.style import RC, save
 
-    folder.mkdir()
     pictures = {}
     with mpl.rc_context(RC):
         for drawing in drawings():

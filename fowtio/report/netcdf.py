@@ -12,6 +12,8 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 
 import numpy as np
 
+from fowtio.atomic import write_file
+
 if TYPE_CHECKING:
     import h5py
     import xarray as xr
@@ -73,7 +75,7 @@ def write_netcdf(
         for name, item in parts.items():
             for k, dimension in enumerate(item.dims.split() if name not in sizes else ()):
                 h5py.h5ds.attach_scale(written[name].id, written[dimension].id, k)
-    Path(path).write_bytes(image.getbuffer())
+    write_file(path, image.getbuffer())
 
 
 def to_dataset(variables: Mapping[str, Variable], attributes: Mapping[str, Any]) -> xr.Dataset:

@@ -16,6 +16,7 @@ from matplotlib.path import Path as Line
 from matplotlib.transforms import Affine2D, Bbox
 from PIL import Image, ImageDraw, ImageFont
 
+from fowtio.atomic import atomic_file
 from fowtio.report.chart import paths_of
 
 _DPI = 150
@@ -49,7 +50,8 @@ def write_png(svg: str, path: Path) -> None:
     drawing = ImageDraw.Draw(image)
     for text in texts:
         drawing.text(**text)
-    image.save(path, compress_level=4, dpi=(_DPI, _DPI))
+    with atomic_file(path) as temporary:
+        image.save(temporary, compress_level=4, dpi=(_DPI, _DPI))
 
 
 def _draw(

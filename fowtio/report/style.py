@@ -20,6 +20,7 @@ from matplotlib.backends.backend_svg import FigureCanvasSVG
 from matplotlib.figure import Figure
 from matplotlib.ticker import FixedLocator, FuncFormatter, LogLocator, NullFormatter, NullLocator
 
+from fowtio.atomic import atomic_file, safe_name, write_file
 from fowtio.report.chart import COLOURS, GREY, GRID, INK, Axis, Chart, chart_html, chart_svg, plain
 
 DASHES = ("-", "--", "-.", ":")
@@ -214,15 +215,16 @@ def save(drawing: Drawing, folder: Path) -> Picture:
     -------
     Picture
     """
+    name = safe_name(drawing.name)
     if isinstance(drawing.figure, Chart):
         from fowtio.report.raster import write_png
 
         svg, page = chart_svg(drawing.figure), chart_html(drawing.figure)
-        write_png(svg, folder / f"{drawing.name}.png")
+        write_png(svg, folder / f"{name}.png")
     else:
-        svg = _write_figure(drawing.figure, folder / f"{drawing.name}.png")
+        svg = _write_figure(drawing.figure, folder / f"{name}.png")
         page = f'<div class="paper" role="img" aria-label="{escape(drawing.title)}">{svg}</div>'
-    (folder / f"{drawing.name}.svg").write_text(svg, encoding="utf-8")
+    write_file(folder / f"{name}.svg", svg)
     texts = {key: getattr(drawing, key) for key in ("name", "group", "title", "caption")}
     return Picture(**texts, html=themed(page))
 
@@ -234,9 +236,9 @@ def themed(page: str) -> str:
 
 def _write_figure(figure: Figure, path: Path) -> str:
     """Write a figure as PNG and return it as SVG."""
-    with mpl.rc_context({**RC, "svg.hashsalt": path.stem}):
+    with mpl.rc_context({**RC, "svg.hashsalt": path.stem}), atomic_file(path) as temporary:
         figure.set_dpi(DPI)
-        FigureCanvasAgg(figure).print_png(path, pil_kwargs={"compress_level": 4})
+        FigureCanvasAgg(figure).print_png(temporary, pil_kwargs={"compress_level": 4})
         return _svg(figure)
 
 

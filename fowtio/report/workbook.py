@@ -16,6 +16,7 @@ from zipfile import ZIP_DEFLATED, ZipFile
 
 import numpy as np
 
+from fowtio.atomic import atomic_file
 from fowtio.report.table import Table, excel_format
 
 _WIDEST, _NUMBER_WIDTH = 60, 13  # characters of a column
@@ -69,7 +70,10 @@ def write_workbook(
             parts.append(_number_sheet(content, styles))
         else:
             parts.append(_table_sheet(content, styles, "" if parts else title))
-    with ZipFile(path, "w", ZIP_DEFLATED, compresslevel=1) as file:
+    with (
+        atomic_file(path) as temporary,
+        ZipFile(temporary, "w", ZIP_DEFLATED, compresslevel=1) as file,
+    ):
         for name, text in _package(names, styles).items():
             file.writestr(name, _XML + text)
         for k, text in enumerate(parts, start=1):

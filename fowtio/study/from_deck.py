@@ -10,7 +10,7 @@ from typing import Any
 
 import numpy as np
 
-from fowtio.atomic import atomic_file
+from fowtio.atomic import write_file
 from fowtio.deck.deck import Deck, read_deck
 from fowtio.errors import FormatError, FowtioError
 from fowtio.formats.rotor_table import read_rotor_table
@@ -83,8 +83,7 @@ def write_deck_study(deck: str | Path, folder: str | Path) -> tuple[Path, list[s
     values |= more | {"linearisations": linearisations} if linearisations else more
     values["states"] = [{**wind, **sea} for wind in _winds(model, speeds, notes)]
     text = form_text(STUDY_FILE, model.title or model.path.stem, values)
-    with atomic_file(path) as temporary:
-        temporary.write_text(text, encoding="utf-8")
+    write_file(path, text)
     return path, notes + note
 
 

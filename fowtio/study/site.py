@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from pathlib import Path
 
-from fowtio.atomic import atomic_file
+from fowtio.atomic import write_file
 from fowtio.formats.metocean import MetoceanReport
 from fowtio.study.form import Contents, Form, Table, Value, entries, entry, read_form
 from fowtio.study.kinds import TEXT, choice, number
@@ -164,8 +164,7 @@ def write_site(site: Site, path: str | Path) -> Path:
     -------
     Path
     """
-    with atomic_file(path) as temporary:
-        temporary.write_text(site_text(site), encoding="utf-8")
+    write_file(path, site_text(site))
     return Path(path)
 
 

@@ -12,6 +12,7 @@ import numpy as np
 
 from fowtio.analysis.inputs import input_files, repeat_command
 from fowtio.analysis.tables import state_label
+from fowtio.atomic import atomic_file
 from fowtio.report.alerts import ATTENTION, FAILED, PASSED, Verdict
 from fowtio.report.document import Card, Pictures, Section, bullet_list, paragraph, write_document
 from fowtio.report.provenance import input_table, versions
@@ -335,7 +336,10 @@ def _inputs(study: StudyValidation) -> list[Path]:
 
 def _write_csv(numbers: Numbers, path: Path) -> None:
     header = ",".join(numbers.headings)
-    np.savetxt(path, numbers.values, "%.6g", ",", header=header, comments="", encoding="utf-8")
+    with atomic_file(path) as temporary:
+        np.savetxt(
+            temporary, numbers.values, "%.6g", ",", header=header, comments="", encoding="utf-8"
+        )
 
 
 def _signed(fraction: float, decimals: int) -> str:

@@ -1,8 +1,12 @@
-"""Every command that writes, with a disk that is full and with an interrupt: all of it or nothing."""
+"""Every command that writes, with a full disk, an interrupt, and links planted among its results."""
 
+import hashlib
 import resource
 import shutil
+import stat
+import subprocess
 import tempfile
+import zipfile
 from collections.abc import Callable
 from contextlib import contextmanager
 from pathlib import Path
@@ -132,3 +136,99 @@ def test_stopped_while_writing(cli, places, tmp_path, monkeypatch, name, error, 
     assert found.code == code
     assert "internal error" not in found.err
     assert not (tmp_path / "new").exists()
+
+
+@pytest.fixture
+def private(tmp_path, monkeypatch):
+    """Work in a downloaded folder, and verify afterwards that a folder beside it is unchanged."""
+    for name in ("download", "private"):
+        (tmp_path / name).mkdir()
+    monkeypatch.chdir(tmp_path / "download")
+    folder = tmp_path / "private"
+    (folder / "ultimate.nc").write_bytes(b"mine")
+    yield folder
+    assert {p.name: p.read_bytes() for p in folder.iterdir()} == {"ultimate.nc": b"mine"}
+
+
+@pytest.mark.parametrize(
+    ("command", "link"),
+    [
+        ("run {study}", "results"),
+        ("run {study}", "results/trial"),
+        ("history {study}", "results/trial"),
+        ("openfast {study} --input-only", "results/trial_openfast"),
+        ("validate {study}", "results"),
+        ("bem {hull}", "results/spar_bem"),
+        ("bem {hull} -o out", "out/solved"),
+        ("new {hull} --depth 200", "spar"),
+        ("fmu {study}", "trial.fmu"),
+        ("database build", "database_work"),
+        ("optimise {search}", "results/small"),
+        ("optimise {search} --stage ultimate --fresh --jobs 1 -o out", "out/history"),
+    ],
+)
+def test_linked_folder_is_refused(cli, places, private, command, link):
+    Path(link).parent.mkdir(exist_ok=True)
+    Path(link).symlink_to(private)
+    found = cli(*words(command, places))
+    assert found.code == 1
+    assert f"{link} is a symbolic link" in found.err
+
+
+def test_examples_do_not_follow_a_dangling_link(cli, private):
+    Path("spar.toml").symlink_to(private / "new")
+    assert cli("new").code == 0
+
+
+def test_load_case_name_stays_in_the_folder(cli, trial, private):
+    study = trial()
+    study.write_text(study.read_text().replace("\nsea ", "\nx/../../../private/a "))
+    assert cli("history", study, "--duration", 100, "-o", "out").code == 0
+    assert [p.suffix for p in Path("out").iterdir()] == [".csv"]
+
+
+def test_planted_report_deletes_nothing(cli, private):
+    """It lists a known file outside the output folder and an unknown file in it."""
+    digest = hashlib.sha256(b"mine").hexdigest()
+    names = ["up/ultimate.nc", "../private/ultimate.nc", f"{private}/ultimate.nc", "notes.txt"]
+    listed = "|".join([*names, *(f"{digest} {name}" for name in [*names, "earlier.csv"])])
+    Path("cost.html").write_text(f'<meta name="files" content="{listed}">')
+    Path("up").symlink_to(private)
+    Path("notes.txt").write_text("my notes")
+    Path("earlier.csv").write_text("mine")
+    assert cli("cost", "sardinia", "--no-figures", "-o", ".").code == 0
+    assert Path("notes.txt").exists()
+    assert not Path("earlier.csv").exists()
+
+
+def test_members_of_an_fmu_stay_in_the_temporary_folder(places, private, monkeypatch):
+    from fowtio.fmu.runner import Runner
+
+    fmu = places("fmu")
+    monkeypatch.setattr(tempfile, "tempdir", str(private.parent))
+    link = zipfile.ZipInfo("up")
+    link.external_attr = (stat.S_IFLNK | 0o777) << 16
+    with zipfile.ZipFile(fmu, "a") as archive:
+        archive.writestr("../private/ultimate.nc", "planted")
+        archive.writestr(link, str(private))
+    with Runner(fmu) as runner:
+        assert Path(runner.folder, "up").is_file()
+
+
+def test_controller_log_does_not_follow_a_link(private):
+    """The controller appends a suffix to avcOUTNAME and opens that file, as ROSCO does."""
+    from fowtio.fmu.discon import Discon
+
+    if shutil.which("gcc") is None:
+        pytest.skip("no C compiler is installed")
+    source, library = private.parent / "log.c", private.parent / "log.so"
+    source.write_text(
+        "#include <stdio.h>\n"
+        "void DISCON(float *swap, int *fail, char *input, char *root, char *text) {"
+        ' sprintf(text, "%s.dbg", root); fclose(fopen(text, "w")); }'
+    )
+    subprocess.run(["gcc", "-shared", "-fPIC", "-o", library, source], check=True)
+    Path("fowtio.dbg").symlink_to(private / "ultimate.nc")
+    controller = Discon(source, library)
+    controller(0.0, 0.1, {})
+    assert Path(controller.message.value.decode()).is_file()

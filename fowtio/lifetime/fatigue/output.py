@@ -7,6 +7,7 @@ from pathlib import Path
 
 import numpy as np
 
+from fowtio.atomic import output_folder
 from fowtio.lifetime.fatigue import tables
 from fowtio.lifetime.fatigue.basis import total_hours, turbulence_summary
 from fowtio.lifetime.fatigue.design_loads import DesignLoads
@@ -56,7 +57,7 @@ def write_fatigue(
     case, sheets = study.loads.model.case, _tables(study)
     if folder is None:
         place = f"_{study.site.path.stem}" if study.site else ""
-        folder = Path("results") / f"{case.path.stem}{place}_loads"
+        folder = output_folder(None, f"{case.path.stem}{place}_loads")
 
     def sections(pictures: Pictures) -> list[Section]:
         def shown(name: str, *drawn: str) -> tuple:
