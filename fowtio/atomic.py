@@ -164,8 +164,10 @@ def atomic_file(path: str | Path) -> Iterator[Path]:
     """
     path = Path(path)
     with _workspace(path.parent) as workspace:
-        yield workspace / path.name
-        os.replace(workspace / path.name, path)
+        new = workspace / "new"  # not locked, so that a nested writer does not wait for this one
+        new.mkdir()
+        yield new / path.name
+        os.replace(new / path.name, path)
 
 
 @contextmanager

@@ -86,6 +86,11 @@ class TestWriting:
         assert contents(tmp_path) == {"b": "new", "mine": "kept"}
         assert not (tmp_path / "figures").exists()
 
+    def test_writers_can_be_nested(self, tmp_path):
+        with atomic_file(tmp_path / "a") as temporary:
+            atomic.write_file(temporary, "new")
+        assert contents(tmp_path) == {"a": "new"}
+
     def test_current_folder(self, tmp_path, monkeypatch):
         monkeypatch.chdir(tmp_path)
         with atomic_folder(".") as temporary:
