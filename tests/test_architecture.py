@@ -120,9 +120,9 @@ RAW_WRITES = {
 def changes_files(call: ast.Call, function: str) -> bool:
     """Tell whether a call of a function, given with its module, writes, moves or deletes."""
     method = function.rpartition(".")[2]
-    if method in ("open", "ZipFile", "File", "Dataset"):
+    if method in ("open", "ZipFile", "File", "Dataset"):  # mode "x" never follows a link
         modes = [*call.args[:2], *(k.value for k in call.keywords if k.arg == "mode")]
-        if any(re.fullmatch(r"'([wax][bt+]*|r[bt]?\+b?)'", ast.unparse(m)) for m in modes):
+        if any(re.fullmatch(r"'([wa][bt+]*|r[bt]?\+b?)'", ast.unparse(m)) for m in modes):
             return True
     if method in ("replace", "rename") and len(call.args) == 1 and not call.keywords:
         return not isinstance(call.args[0], ast.Dict | ast.DictComp)  # not xarray's rename
@@ -144,7 +144,7 @@ def raw_writes(source: str) -> list[str]:
         head, dot, rest = ast.unparse(call.func).partition(".")
         function = aliases.get(head, head) + dot + rest
         targets = [ast.unparse(call.func).rpartition(".")[0], *map(ast.unparse, call.args[:1])]
-        safe = any(t in ("stream", "image") for t in targets[1:]) or function.startswith("fowtio.")
+        safe = any(t == "stream" for t in targets[1:]) or function.startswith("fowtio.")
         if (
             changes_files(call, function)
             and not safe
