@@ -143,13 +143,11 @@ def raw_writes(source: str) -> list[str]:
     for call in (n for n in nodes if isinstance(n, ast.Call)):
         head, dot, rest = ast.unparse(call.func).partition(".")
         function = aliases.get(head, head) + dot + rest
-        targets = [ast.unparse(call.func).rpartition(".")[0], *map(ast.unparse, call.args[:1])]
-        safe = any(t == "stream" for t in targets[1:]) or function.startswith("fowtio.")
-        if (
-            changes_files(call, function)
-            and not safe
-            and not {(call, t) for t in targets} & confined
-        ):
+        if function.startswith("fowtio.") or not changes_files(call, function):
+            continue
+        first = ast.unparse(call.args[0]) if call.args else ""
+        targets = {(call, first), (call, ast.unparse(call.func).rpartition(".")[0])}
+        if first not in ("stream", "image") and not targets & confined:  # names of file objects
             found.append(function)
     return found
 
