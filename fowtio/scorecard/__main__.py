@@ -1,0 +1,108 @@
+"""The commands behind `make scorecard` and `make references`; run them in the root of a clone."""
+
+import os
+import sys
+from pathlib import Path
+from typing import Annotated
+
+import typer
+
+from fowtio.atomic import atomic_folder, output_folder, write_file
+from fowtio.errors import CheckError, FowtioError, ModelError
+from fowtio.openfast.runs import find_program
+from fowtio.report.terminal import Progress, show_files, show_list, show_table, show_text
+from fowtio.scorecard import tables
+from fowtio.scorecard.draw import SEVERE_HS, study_text
+from fowtio.scorecard.report import BASELINE, FOLDER, publish, write_report
+from fowtio.scorecard.score import (
+    STUDY,
+    all_scores,
+    changes,
+    find_studies,
+    read_scores,
+    score_study,
+    scores_csv,
+)
+from fowtio.scorecard.simulate import complete_reference
+
+app = typer.Typer(help=__doc__, no_args_is_help=True, add_completion=False, rich_markup_mode=None)
+STUDIES = Annotated[Path, typer.Argument(help="folder of study files, or of their folders")]
+OUT = Annotated[Path | None, typer.Option("-o", "--out", help="output folder; default: in results")]
+
+
+@app.command()
+def score(
+    folder: STUDIES = FOLDER,
+    out: OUT = None,
+    baseline: Annotated[Path | None, typer.Option(help="scores that must not change (CSV)")] = None,
+    accept: Annotated[bool, typer.Option("--accept", help="replace the baseline")] = False,
+) -> None:
+    """Compare fowtio run with the references and write the report."""
+    bundled = baseline is not None and baseline.resolve() == BASELINE.resolve()
+    if accept and (baseline is None or (bundled and folder.resolve() != FOLDER.resolve())):
+        raise typer.BadParameter("--accept needs the --baseline that belongs to this folder")
+    expected = None if accept or baseline is None else read_scores(baseline)
+    out, cases = output_folder(out, folder.resolve().name), []
+    with Progress(quiet=False) as say:
+        for name, study in find_studies(folder).items():
+            say(f"analysing {name}")
+            cases += score_study(name, study)
+        say("writing the report")
+        files = write_report(cases, out)
+    scores = all_scores(cases)
+    show_text(f"{tables.headline(scores)} {tables.best_and_worst(scores)}")
+    show_table(tables.channel_summary(scores))
+    show_table(tables.case_summary(scores))
+    show_files(files)
+    if accept:
+        write_file(baseline, scores_csv(scores))
+        if bundled:
+            publish(Path(), out, cases)
+    elif expected is not None and (found := changes(expected, scores)):
+        show_list("Changes", found)
+        raise CheckError(
+            f"{len(found)} scores differ from {baseline}. If that is intended, repeat the command "
+            "with --accept (make scorecard ACCEPT=1) and commit the changed files."
+        )
+
+
+@app.command()
+def references(
+    folder: STUDIES = FOLDER,
+    out: OUT = None,
+    seeds: Annotated[int, typer.Option(min=1, max=99, help="seeds of each load case")] = 2,
+    jobs: Annotated[int, typer.Option(min=1, help="simultaneous runs")] = 2,
+) -> None:
+    """Run OpenFAST for the seeds that are not stored yet, and store their statistics."""
+    out, program, failures = output_folder(out, "references"), find_program(None), []
+    for name, study in find_studies(folder).items():
+        for state in study.states:
+            print(f"{name}/{state.name}", flush=True)
+            try:
+                complete_reference(
+                    study, state, out, program, seeds=seeds, jobs=jobs, progress=print
+                )
+            except ModelError as error:
+                failures.append(f"{name}: {error}")
+    if failures:
+        raise ModelError("\n".join(failures))
+
+
+@app.command()
+def draw(seed: int, folder: Annotated[Path, typer.Argument(help="new folder")]) -> None:
+    """Write studies of the same floaters with the load cases of another seed."""
+    if folder.exists() or not FOLDER.is_dir():
+        raise ModelError(f"{folder}: name a new folder, and run the command in the root of a clone")
+    with atomic_folder(folder) as temporary:
+        for floater in SEVERE_HS:
+            deck = os.path.relpath(FOLDER / floater / "main.fst", (folder / floater).resolve())
+            write_file(temporary / floater / STUDY, study_text(floater, Path(deck), seed))
+    print(f"next: python -m fowtio.scorecard references {folder} -o {folder / 'runs'}")
+
+
+if __name__ == "__main__":
+    try:
+        app()
+    except (FowtioError, OSError) as failure:
+        print(f"error: {failure}", file=sys.stderr)
+        sys.exit(3 if isinstance(failure, CheckError) else 1)

@@ -1,0 +1,187 @@
+"""Reference statistics: reduced from OpenFAST records, stored by seed, and pooled."""
+
+from __future__ import annotations
+
+import hashlib
+import re
+from collections.abc import Sequence
+from pathlib import Path
+
+import numpy as np
+import pandas as pd
+import xarray as xr
+
+from fowtio.analysis.rainflow import counted_equivalent
+from fowtio.atomic import inside, safe_name
+from fowtio.errors import ModelError
+from fowtio.formats.openfast_out import TimeSeries, read_timeseries
+from fowtio.study.case import Case
+from fowtio.study.states import StateEntry, state_row
+from fowtio.validation.records import ERROR, Finding, find_channel, in_si
+from model.response import sampling
+from model.response.fatigue import wohler_exponents
+
+CHANNELS = {
+    **dict.fromkeys(("PtfmSurge", "PtfmSway", "PtfmHeave"), "m"),
+    **dict.fromkeys(("PtfmRoll", "PtfmPitch", "PtfmYaw"), "rad"),
+    **dict.fromkeys(("TTDspFA", "TTDspSS"), "m"),
+    **dict.fromkeys(("NcIMUTAxs", "NcIMUTAys", "NcIMUTAzs"), "m/s^2"),
+    **dict.fromkeys(("TwrBsFxt", "TwrBsFyt", "TwrBsFzt"), "N"),
+    **dict.fromkeys(("TwrBsMxt", "TwrBsMyt", "TwrBsMzt"), "N m"),
+    **dict.fromkeys(("YawBrMxp", "YawBrMyp", "YawBrMzp", "RootMyb1", "RootMxb1"), "N m"),
+    "RotSpeed": "rad/s",
+    "BldPitch1": "rad",
+    "GenPwr": "W",
+}
+"""SI units of the scored channels, to which the fairlead and anchor tensions are added."""
+
+BATCH = 300.0  # s; longer than the surge periods of the floaters
+_PRESCRIBED_AT_STANDSTILL = ("BldPitch1", "GenPwr")
+_VALUE = re.compile(r"[-+]?[\d.]+(e[-+]?\d+)?|true|false|default")
+
+
+def reference_path(case: Case, state: StateEntry) -> Path:
+    """Return the file of the stored statistics of a load case, beside its study file."""
+    return inside(case.path.parent, f"{safe_name(state.name)}.nc")
+
+
+def read_reference(case: Case, state: StateEntry) -> xr.Dataset:
+    """Return the statistics of a load case from the study's own records, or else the stored ones.
+
+    Raises
+    ------
+    ModelError
+        There is no reference, or the deck or the load case has changed since it was made.
+    """
+    records = [(f, r.discard) for r in case.references if r.state == state.name for f in r.files]
+    if records:
+        return join_seeds([reduce_record(read_timeseries(f), state, t) for f, t in records])
+    path = reference_path(case, state)
+    if not path.is_file():
+        raise ModelError(f"{path}: the reference does not exist. Create it with make references.")
+    stored = xr.load_dataset(path, engine="h5netcdf")
+    if stored.attrs["fingerprint"] != fingerprint(case, state):
+        raise ModelError(
+            f"{path}: the deck or the load case has changed since OpenFAST was run. Undo the "
+            "change, or delete this file and its runs and repeat them with make references."
+        )
+    return stored
+
+
+def reduce_record(series: TimeSeries, state: StateEntry, transient: float) -> xr.Dataset:
+    """Return the statistics of one record after its transient [s], in SI units.
+
+    Raises
+    ------
+    ModelError
+        The record is too short, lacks a channel, or has a wrong unit or a non-finite value.
+    """
+    step = float(np.diff(series.time).mean())
+    units, data = _scored_channels(series, state)
+    data = data[series.time > transient + step / 2]
+    count = round(len(data) * step / BATCH)
+    if count < 2 or not np.isfinite(data).all():
+        raise ModelError(f"{series.source}: expected {2 * BATCH:g} s or more of finite values")
+    batches, exponent = np.array_split(data, count), wohler_exponents(list(units))
+    edges, variances = sampling.band_variances(data, step)
+    by_batch = {
+        "batch_mean": [b.mean(axis=0) for b in batches],
+        "batch_variance": [((b - data.mean(axis=0)) ** 2).mean(axis=0) for b in batches],
+        "batch_del": [counted_equivalent([b], step, exponent) for b in batches],
+        "batch_maximum": [b.max(axis=0) for b in batches],
+        "batch_minimum": [b.min(axis=0) for b in batches],
+    }
+    return xr.Dataset(
+        {name: (("batch", "channel"), values) for name, values in by_batch.items()}
+        | {"record_del": ("channel", counted_equivalent([data], step, exponent))}
+        | {"band_variance": (("band", "channel"), variances.astype(np.float32))},
+        coords={
+            "channel": list(units),
+            "unit": ("channel", list(units.values())),
+            "wohler_exponent": ("channel", exponent),
+            "band_edge_hz": edges.round(8),
+        },
+        attrs={"duration_s": round(len(data) * step), "transient_s": transient},
+    ).expand_dims(seed=[Path(series.source).stem])
+
+
+def join_seeds(parts: Sequence[xr.Dataset]) -> xr.Dataset:
+    """Join the statistics of records; raise ModelError unless length and channels are equal."""
+    try:
+        return xr.concat(parts, "seed", coords="minimal", compat="equals", join="exact")
+    except ValueError:
+        names = ", ".join(str(seed) for part in parts for seed in part.seed.values)
+        raise ModelError(f"{names}: expected equal lengths, time steps and channels") from None
+
+
+def pooled_statistics(reference: xr.Dataset, duration: float) -> pd.DataFrame:
+    """Return the statistics of all seeds by channel, with extremes expected in a duration [s].
+
+    The columns `*_interval` are half-widths of 95 % intervals in the unit of the channel.
+    """
+    m, bands = reference.wohler_exponent.values, reference.band_variance.values.astype(float)
+    means, variances = reference.batch_mean.values, reference.batch_variance.values
+    std = np.sqrt(variances.mean(axis=(0, 1)))
+    equivalent = (reference.record_del.values**m).mean(axis=0) ** (1 / m)
+    damage = sampling.ratio(reference.batch_del.values, equivalent) ** m
+    records = duration / reference.attrs["duration_s"]
+
+    def relative_interval(batches: np.ndarray) -> np.ndarray:
+        factor = sampling.fixed_amplitude_factor(batches, variances, bands)
+        return sampling.ratio(sampling.half_width(batches, factor), batches.mean(axis=(0, 1)))
+
+    columns = {
+        "unit": reference.unit.values,
+        "mean": means.mean(axis=(0, 1)),
+        "std": std,
+        "del": equivalent,
+        "maximum": sampling.expected_maximum(reference.batch_maximum.values, records),
+        "minimum": -sampling.expected_maximum(-reference.batch_minimum.values, records),
+        "mean_interval": sampling.half_width(means),
+        "std_interval": std * relative_interval(variances) / 2,
+        "del_interval": equivalent * relative_interval(damage) / m,
+    }
+    return pd.DataFrame(columns, index=pd.Index(reference.channel.values, name="channel"))
+
+
+def fingerprint(case: Case, state: StateEntry) -> str:
+    """Return a checksum of a load case and of the numbers and flags in all files of its deck.
+
+    Comments and file names do not enter it, so they can be edited without repeating the runs.
+    """
+    row = state_row(state) | {"spreading": state.sea.spreading, "seas": len(state.more_seas)}
+    values = [f"{v:.6g}" if isinstance(v, float) else str(v) for _, v in sorted(row.items())]
+    files = [case.deck.resolve()]
+    for file in files:  # the list grows by the files that each one names
+        lines = file.read_text(encoding="latin-1").splitlines()
+        for line in lines[2:] if lines and lines[0].startswith("---") else lines:
+            text = re.split(r"\s-\s+[A-Za-z\d]|!|^#|^---|^===", line)[0]
+            values += filter(_VALUE.fullmatch, re.split(r'[\s,"]+', text.lower()))
+            for name in re.findall(r'"([^"]+)"', text):
+                named = (file.parent / name).resolve()
+                found = [named, *sorted(named.parent.glob(f"{named.name}.*"))]
+                files += [f for f in found if _is_input(f) and f not in files]
+    return hashlib.sha256(" ".join(values).encode()).hexdigest()
+
+
+def _is_input(file: Path) -> bool:
+    """Exclude the hull description and OpenFAST's own output, which may share a file stem."""
+    return file.is_file() and file.suffix not in (".toml", ".sum", ".ech")
+
+
+def _scored_channels(series: TimeSeries, state: StateEntry) -> tuple[dict[str, str], np.ndarray]:
+    """Return the SI units and the values (t, c) of the channels that are scored in a load case."""
+    operating = state.wind_speed > 0 and state.parked is None
+    units = {n: u for n, u in CHANNELS.items() if operating or n not in _PRESCRIBED_AT_STANDSTILL}
+    tensions = (f"{end}[{k + 1}]" for end in ("T", "T_a") for k in range(len(series.names)))
+    units |= {name: "N" for name in tensions if find_channel(name, series.names)}
+    found = {name: find_channel(name, series.names) for name in units}
+    findings: list[Finding] = []
+    data = [in_si(series, found[n], unit, findings) for n, unit in units.items() if found[n]]
+    problems = [f"{name} is missing" for name in units if not found[name]]
+    problems += [f"{f.subject}: {f.text}" for f in findings if f.severity == ERROR]
+    if problems:
+        raise ModelError(
+            f"{series.source}: {'; '.join(problems)}. Records of fowtio openfast have all channels."
+        )
+    return units, np.stack(data, axis=1).astype(float)

@@ -1,0 +1,168 @@
+"""Errors of `run` against the references, the verdict of each channel, and changes in both."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from pathlib import Path
+
+import numpy as np
+import pandas as pd
+import xarray as xr
+
+from fowtio.analysis.states import StateLoads
+from fowtio.analysis.study import run_study
+from fowtio.errors import ModelError
+from fowtio.report.alerts import INFO
+from fowtio.scorecard.references import pooled_statistics, read_reference
+from fowtio.study.case import Case, load
+from fowtio.study.states import StateEntry
+
+TOLERANCES = {"mean": 3.0, "std": 5.0, "del": 5.0}  # per cent
+STATISTICS = (*TOLERANCES, "maximum", "minimum")
+HOLDS, FAILS, MISSING = "holds", "fails", "missing"
+STUDY = "study.fowt"
+_RESOLUTION = 1e-5  # of |mean| + 1 in SI units; a smaller σ is rounding in single precision
+_NOISE = 0.2  # per cent of a statistic; allows for rounding in iterations on other processors
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class CaseScore:
+    """One scored load case.
+
+    Attributes
+    ----------
+    loads : StateLoads or None
+        None when `run` gives no result; all channels are then missing.
+    alerts : tuple of str
+        Warnings and errors of `run`.
+    channels : DataFrame
+        From `score_channels`.
+    """
+
+    name: str
+    state: StateEntry
+    reference: xr.Dataset
+    loads: StateLoads | None
+    alerts: tuple[str, ...]
+    channels: pd.DataFrame
+
+
+def find_studies(folder: Path) -> dict[str, Case]:
+    """Return the studies NAME/study.fowt and NAME.fowt of a folder; raise ModelError for none."""
+    files = [*folder.glob(f"*/{STUDY}"), *folder.glob("*.fowt")]
+    if not files:
+        raise ModelError(f"{folder}: expected study files (.fowt), or subfolders with {STUDY}")
+    named = {f.resolve().parent.name if f.name == STUDY else f.stem: f for f in files}
+    return {name: load(named[name]) for name in sorted(named)}
+
+
+def score_study(name: str, case: Case) -> list[CaseScore]:
+    """Analyse a study as `fowtio run` does, and score each of its load cases."""
+    references = [read_reference(case, state) for state in case.states]
+    try:
+        results = run_study(case)
+        solved = {item.state.name: item for item in results.loads}
+        alerts = [(a.states, a.message) for a in results.alerts if a.severity != INFO]
+    except ModelError as error:
+        solved, alerts = {}, [((), str(error))]
+    return [
+        CaseScore(
+            name=f"{name}/{state.name}",
+            state=state,
+            reference=reference,
+            loads=solved.get(state.name),
+            alerts=tuple(text for states, text in alerts if not states or state.name in states),
+            channels=score_channels(
+                _predicted(solved.get(state.name)),
+                pooled_statistics(reference, case.options.duration),
+            ),
+        )
+        for state, reference in zip(case.states, references, strict=True)
+    ]
+
+
+def score_channels(model: pd.DataFrame, reference: pd.DataFrame) -> pd.DataFrame:
+    """Return values (SI), errors and intervals (per cent) and the verdict of each reference channel.
+
+    The error of the mean refers to |mean| + σ of the reference, and those of the extremes to the
+    larger magnitude of both. The columns of both arguments are named as in `pooled_statistics`.
+    """
+    model = model.reindex(reference.index)
+    extreme = reference[["maximum", "minimum"]].abs().max(axis=1)
+    scales = reference[["std", "del"]].assign(
+        mean=reference["mean"].abs() + reference["std"], maximum=extreme, minimum=extreme
+    )
+    scales = scales.clip(lower=_RESOLUTION * (reference["mean"].abs() + 1), axis=0) / 100
+    out = reference[["unit"]].copy()
+    for key in STATISTICS:
+        out[f"{key}_openfast"], out[f"{key}_fowtio"] = reference[key], model[key]
+        out[f"{key}_error"] = (model[key] - reference[key]) / scales[key]
+        if key in TOLERANCES:
+            out[f"{key}_interval"] = reference[f"{key}_interval"] / scales[key]
+    excess = exceedance(out)
+    verdict = np.select(
+        [excess.isna().any(axis=1), (excess > 0).any(axis=1)], [MISSING, FAILS], HOLDS
+    )
+    out.insert(1, "verdict", verdict)
+    return out
+
+
+def exceedance(scores: pd.DataFrame, *, interval: bool = True) -> pd.DataFrame:
+    """Return the percentage points by which each judged statistic exceeds its allowed error."""
+    return pd.DataFrame(
+        {
+            key: scores[f"{key}_error"].abs() - limit - interval * scores[f"{key}_interval"]
+            for key, limit in TOLERANCES.items()
+        }
+    )
+
+
+def all_scores(cases: Sequence[CaseScore]) -> pd.DataFrame:
+    """Return one table that is indexed by load case and channel."""
+    return pd.concat({case.name: case.channels for case in cases}, names=["case"])
+
+
+def scores_csv(scores: pd.DataFrame) -> str:
+    """Return the table of `all_scores` as CSV, with percentages rounded to two decimals."""
+    percentages = dict.fromkeys(scores.filter(regex="_error|_interval"), 2)
+    return scores.round(percentages).to_csv(float_format="%.5g", lineterminator="\n")
+
+
+def read_scores(path: Path) -> pd.DataFrame:
+    """Read a file of `scores_csv`; raise ModelError if it is another table."""
+    try:
+        return pd.read_csv(path, index_col=["case", "channel"])
+    except ValueError as error:
+        raise ModelError(f"{path}: expected a table of scores ({error})") from None
+
+
+def changes(baseline: pd.DataFrame, scores: pd.DataFrame) -> list[str]:
+    """List the channels whose verdict, errors or intervals differ from the baseline, worse first.
+
+    Improvements are listed too: unless they enter the baseline, they could be lost unnoticed.
+    """
+    old, new = baseline.align(scores, axis=0)
+    rank = {HOLDS: 0, FAILS: 1, MISSING: 2, "not scored": 3}
+    found = []
+    before, after = (table["verdict"].fillna("not scored") for table in (old, new))
+    for row in old.index[before != after]:
+        found.append((rank[after[row]] > rank[before[row]], row, f"{before[row]} → {after[row]}"))
+    for key in scores.filter(regex="_error|_interval"):
+        a, b = old[key], new[key]
+        moved = (b - a).abs() > _NOISE * (1 + a.abs() / 100)
+        for row in old.index[moved | ((before == after) & (a.isna() != b.isna()))]:
+            text = f"{key} {a[row]:.1f} → {b[row]:.1f} %"
+            found.append((not abs(b[row]) <= abs(a[row]), row, text))
+    return [
+        f"{'worse' if worse else 'better'}: {' '.join(row)}: {text}"
+        for worse, row, text in sorted(found, key=lambda item: (not item[0], item[1]))
+    ]
+
+
+def _predicted(loads: StateLoads | None) -> pd.DataFrame:
+    if loads is None:
+        return pd.DataFrame(columns=list(STATISTICS), dtype=float)
+    s = loads.statistics
+    values = (s.mean, s.std, s.equivalent, s.mean + s.extreme, s.mean - s.extreme_below)
+    return pd.DataFrame(dict(zip(STATISTICS, values, strict=True)), list(loads.channels.names))

@@ -1,0 +1,83 @@
+"""OpenFAST runs for the references of the scorecard."""
+
+from __future__ import annotations
+
+import zlib
+from collections.abc import Callable
+from dataclasses import replace
+from pathlib import Path
+
+from fowtio.atomic import atomic_file, work_folder
+from fowtio.formats.openfast_out import read_timeseries
+from fowtio.openfast.runs import Plan, record, run_all, write_runs
+from fowtio.scorecard.references import (
+    fingerprint,
+    join_seeds,
+    read_reference,
+    reduce_record,
+    reference_path,
+)
+from fowtio.study.case import Case
+from fowtio.study.states import StateEntry
+
+TRANSIENT = 200.0  # s; the runs start near the mean position
+OUTPUT_STEP = 0.05  # s; resolves the second tower and blade modes
+_CLEARANCE = {"barge_5mw": 75.0}  # m; this rotor leaves a wind field of the default width
+
+
+def reference_plan(floater: str, state: StateEntry, stored: int, seeds: int) -> Plan:
+    """Return the runs that bring a load case from the stored to the requested number of seeds.
+
+    No two load cases share a seed. A periodic record of length T lacks the turbulence below
+    1/(2T). For 1800 s this is the model's default FreqMin. The time scale of turbulence decreases
+    with wind speed, so the shorter records lack less than 1.5 % of the variance of the model's wind.
+    """
+    return Plan(
+        seeds=seeds - stored,
+        first_seed=100 * (zlib.crc32(f"{floater}/{state.name}".encode()) % 10_000) + 1 + stored,
+        duration=1800.0 if state.wind_speed < 12 else 1200.0 if state.wind_speed < 30 else 900.0,
+        transient=TRANSIENT,
+        step=OUTPUT_STEP,
+        clearance=_CLEARANCE.get(floater, Plan.clearance),
+    )
+
+
+def complete_reference(
+    case: Case,
+    state: StateEntry,
+    folder: Path,
+    program: Path,
+    *,
+    seeds: int,
+    jobs: int,
+    progress: Callable[[str], None],
+) -> None:
+    """Run the seeds that the reference of a load case lacks, below `folder`, and store them.
+
+    Raises
+    ------
+    ModelError
+        A run fails, or the stored seeds belong to another input.
+    """
+    floater = case.path.resolve().parent.name
+    stored = read_reference(case, state).seed.size if reference_path(case, state).exists() else 0
+    if stored >= seeds:
+        return
+    folder = work_folder(folder, floater)
+    plan = reference_plan(floater, state, stored, seeds)
+    _, runs = write_runs(replace(case, states=(state,)), folder, plan)
+    for library in runs[0].libraries:
+        progress(f"OpenFAST loads {library.path}")
+    run_all(runs, folder, program, jobs=jobs, progress=progress)
+    for run in runs:
+        store_record(case, state, record(folder, run))
+
+
+def store_record(case: Case, state: StateEntry, file: Path) -> None:
+    """Append the statistics of a record to the reference of a load case."""
+    path, series = reference_path(case, state), read_timeseries(file)
+    stored = [read_reference(case, state)] if path.exists() else []
+    reference = join_seeds([*stored, reduce_record(series, state, TRANSIENT)])
+    reference.attrs |= {"fingerprint": fingerprint(case, state), "source": series.description}
+    with atomic_file(path) as temporary:
+        reference.drop_encoding().to_netcdf(temporary, engine="h5netcdf")

@@ -1,0 +1,140 @@
+"""Tables and the accuracy statement of the scorecard."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+
+import numpy as np
+import pandas as pd
+
+from fowtio.report.quantities import display_unit
+from fowtio.report.table import ROW, Table, columns
+from fowtio.scorecard.references import CHANNELS
+from fowtio.scorecard.score import HOLDS, MISSING, CaseScore, exceedance
+
+CRITERION = (
+    "A channel holds when its mean is within 3 % of |mean| + σ and its standard deviation σ and "
+    "damage-equivalent load (DEL) are within 5 %, each plus the 95 % sampling interval of the "
+    "reference. A missing channel does not hold."
+)
+_LINE_ENDS = {"T": "Fairlead tensions", "T_a": "Anchor tensions"}
+
+
+def headline(scores: pd.DataFrame) -> str:
+    """Return the totals of the table of `all_scores` as sentences."""
+    held, missing = ((scores["verdict"] == v).sum() for v in (HOLDS, MISSING))
+    strict = (exceedance(scores, interval=False) <= 0).all(axis=1).sum()
+    return (
+        f"In {len(scores.index.unique('case'))} load cases, {held} of {len(scores)} channels "
+        f"({100 * held / len(scores):.0f} %) hold against OpenFAST, {len(scores) - held - missing} "
+        f"fail and {missing} are missing. The median sampling interval of σ is "
+        f"±{scores['std_interval'].median():.1f} %; without the intervals, {strict} channels hold."
+    )
+
+
+def best_and_worst(scores: pd.DataFrame) -> str:
+    """Name the channels with the smallest and largest median DEL error, and the missing ones."""
+    groups = _by_channel(scores)
+    errors = {name: rows["del_error"].abs().dropna() for name, rows in groups}
+    ranked = sorted((e.median(), name) for name, e in errors.items() if len(e))
+    best, worst = (
+        ", ".join(f"{name} ({error:.0f} %)" for error, name in part)
+        for part in (ranked[:3], ranked[::-1][:4])
+    )
+    absent = ", ".join(name for name, e in errors.items() if e.empty)
+    text = f"The median DEL error is smallest for {best} and largest for {worst}. " if best else ""
+    return (text + (f"These channels are not computed: {absent}." if absent else "")).strip()
+
+
+def channel_summary(scores: pd.DataFrame) -> Table:
+    """Summarise each channel over all load cases; tensions are pooled over the mooring lines."""
+    return _summary("Channel", _by_channel(scores))
+
+
+def case_summary(scores: pd.DataFrame) -> Table:
+    """Summarise each load case over all channels."""
+    return _summary("Load case", scores.groupby("case", sort=False))
+
+
+def conditions(cases: Sequence[CaseScore]) -> Table:
+    """List the environment and the length of the reference of each load case."""
+    return Table(
+        name="conditions",
+        title="Load cases",
+        columns=columns(
+            "Load case | Rotor | Wind [m/s:.0f] | Turbulence | Shear [:.2f] | Wind dir. [deg:.0f]",
+            "Yaw error [deg:.0f] | Hs [m:.1f] | Tp [s:.1f] | Wave dir. [deg:.0f] | Current [m/s]",
+            "Records [s]",
+        ),
+        rows=tuple(_conditions(case) for case in cases),
+    )
+
+
+def case_details(case: CaseScore) -> Table:
+    """List the statistics of OpenFAST and the errors of fowtio for every channel of a load case."""
+    rows = []
+    for name, row in case.channels.iterrows():
+        unit, factor = display_unit(row["unit"])
+        cells = [name, row["verdict"], unit]
+        for key in ("mean", "std", "del", "maximum", "minimum"):
+            error, interval = row[f"{key}_error"], row.get(f"{key}_interval")
+            text = f"{error:+.1f}" + ("" if interval is None else f" ± {interval:.1f}")
+            cells += [row[f"{key}_openfast"] * factor, "" if np.isnan(error) else text]
+        rows.append(tuple(cells))
+    labels = ("Mean", "σ", "DEL", "Maximum", "Minimum")
+    return Table(
+        name="details",
+        title=f"{case.name}: statistics of OpenFAST and errors of fowtio",
+        columns=columns("Channel | Verdict | Unit", *(f"{n} [{ROW}] | Error [%]" for n in labels)),
+        rows=tuple(rows),
+    )
+
+
+def channel_order(scores: pd.DataFrame) -> list[str]:
+    """Return the channels of all load cases, with fairleads and anchors last."""
+    order = [*CHANNELS, *_LINE_ENDS]
+    return sorted(scores.index.unique("channel"), key=lambda n: order.index(n.split("[")[0]))
+
+
+def _by_channel(scores: pd.DataFrame) -> list[tuple[str, pd.DataFrame]]:
+    kinds = scores.index.get_level_values("channel").str.split("[").str[0]
+    return [(_LINE_ENDS.get(k, k), scores[kinds == k]) for k in CHANNELS | _LINE_ENDS if k in kinds]
+
+
+def _summary(label: str, groups: Iterable[tuple[str, pd.DataFrame]]) -> Table:
+    rows = []
+    for name, scores in groups:
+        given = scores[scores["verdict"] != MISSING]
+        cells = [name, f"{(scores['verdict'] == HOLDS).sum()} of {len(scores)}"]
+        cells.append(len(scores) - len(given))
+        for key in ("mean", "std", "del", "maximum"):
+            error = given[f"{key}_error"]
+            cells += [error.abs().median(), max(error, key=abs)] if len(given) else [None, None]
+        rows.append((*cells, scores["std_interval"].median()))
+    statistics = (f"{n} median [%:.1f] | {n} worst [%:.0f]" for n in ("Mean", "σ", "DEL", "Max."))
+    return Table(
+        name="scores",
+        title=f"Errors by {label.lower()}",
+        columns=columns(label, "Hold | Missing [:.0f]", *statistics, "σ interval [%:.1f]"),
+        rows=tuple(rows),
+        note="The medians are those of the absolute errors and of the 95 % sampling intervals.",
+    )
+
+
+def _conditions(case: CaseScore) -> tuple:
+    state, parked, turbulence = case.state, case.state.parked, case.state.turbulence or 0.0
+    operating = state.wind_speed and not parked
+    return (
+        case.name,
+        "operating" if operating else "idling" if parked and parked.idling else "parked",
+        state.wind_speed,
+        turbulence if isinstance(turbulence, str) else f"{100 * turbulence:g} %",
+        state.shear,
+        np.degrees(state.wind_heading),
+        np.degrees((parked or state).yaw_error),
+        state.sea.significant_height,
+        state.sea.peak_period,
+        np.degrees(state.sea.heading),
+        state.current.sub_surface if state.current else 0.0,
+        f"{case.reference.seed.size} × {case.reference.attrs['duration_s']}",
+    )

@@ -1,0 +1,59 @@
+"""Sampling intervals against ensembles of Gaussian records whose statistics are known."""
+
+import numpy as np
+import pytest
+
+from model.response import sampling
+
+STEP, COUNT, TRIALS = 1.0, 1200, 600
+FREQUENCY = np.fft.rfftfreq(COUNT, STEP)
+
+
+def records(seeds, centre, random_fraction):
+    """Return records (s, t, trials) of unit variance, a fraction of it with random amplitudes."""
+    generator = np.random.default_rng(1)
+    power = np.exp(-(((FREQUENCY - centre) / (0.3 * centre)) ** 2))[:, None]
+    shape = (seeds, len(FREQUENCY), TRIALS)
+    fixed, other = np.exp(2j * np.pi * generator.random((2, *shape)))
+    amplitude = np.sqrt(1 - random_fraction) * fixed
+    amplitude += np.sqrt(random_fraction * generator.exponential(size=shape)) * other
+    return COUNT * np.fft.irfft(amplitude * np.sqrt(power / power.sum() / 2), axis=1)
+
+
+def moment_interval(series, order):
+    batches = series.reshape(len(series), 4, -1, TRIALS)
+    moment, variance = (batches**order).mean(axis=2), (batches**2).mean(axis=2)
+    bands = np.array([sampling.band_variances(one, STEP)[1] for one in series])
+    factor = sampling.fixed_amplitude_factor(moment, variance, bands)
+    return moment.mean(axis=(0, 1)), sampling.half_width(moment, factor)
+
+
+@pytest.mark.parametrize("seeds", [1, 2, 6])
+@pytest.mark.parametrize("centre", [0.02, 0.1])
+@pytest.mark.parametrize("random_fraction", [0.05, 1.0])
+def test_the_interval_covers_the_true_variance(seeds, centre, random_fraction):
+    """The smaller of two 95 % intervals covers at least 90 %; 600 trials scatter by ±2.4 %."""
+    estimate, width = moment_interval(records(seeds, centre, random_fraction), 2)
+    assert np.mean(abs(estimate - 1) <= width) > 0.876
+
+
+@pytest.mark.parametrize("order", [2, 4])
+@pytest.mark.parametrize("random_fraction", [0.05, 1.0])
+def test_two_seeds_give_the_width_of_the_ensemble(order, random_fraction):
+    """The fourth moment stands for damage. Student's factor for 8 batches adds 21 % to the width."""
+    estimate, width = moment_interval(records(2, 0.1, random_fraction), order)
+    assert 0.9 < np.median(width) / (1.96 * estimate.std()) < 1.5
+
+
+def test_a_sine_has_its_variance_in_one_band():
+    series = 5 + 3 * np.sin(2 * np.pi * 0.1 * STEP * np.arange(COUNT))
+    edges, variances = sampling.band_variances(series[:, None], STEP)
+    assert variances[np.searchsorted(edges, 0.1) - 1, 0] == pytest.approx(4.5)
+    assert variances.sum() == pytest.approx(4.5)
+
+
+def test_gumbel_maxima_are_extrapolated():
+    """The largest of 12 standard Gumbel variables has the mean γ + ln 12; 0.07 is 3 standard errors."""
+    maxima = np.random.default_rng(1).gumbel(size=(5000, 3, 1))
+    expected = np.euler_gamma + np.log(12)
+    assert sampling.expected_maximum(maxima, 4) == pytest.approx(expected, abs=0.07)

@@ -1,0 +1,161 @@
+"""The scorecard: its criterion, its references, and its command from records to report."""
+
+import shutil
+import subprocess
+import sys
+from dataclasses import replace
+from pathlib import Path
+
+import numpy as np
+import pandas as pd
+import pytest
+
+from fowtio.errors import ModelError
+from fowtio.formats.openfast_input import read_input
+from fowtio.formats.openfast_out import TimeSeries, write_outb
+from fowtio.scorecard import draw, references, report, score, simulate
+from fowtio.study.case import load
+
+ROOT = Path(__file__).parents[2]
+FOLDER = ROOT / report.FOLDER
+REFERENCE = {"mean": -8.0, "std": 2.0, "del": 4.0, "maximum": 0.0, "minimum": -16.0}
+
+
+def scored(interval=0.0, channel="PtfmSurge", **model):
+    intervals = {f"{key}_interval": interval for key in score.TOLERANCES}
+    reference = pd.DataFrame([REFERENCE | intervals | {"unit": "m"}], ["PtfmSurge"])
+    channels = score.score_channels(pd.DataFrame([REFERENCE | model], [channel]), reference)
+    return pd.concat({"a": channels}, names=["case", "channel"])
+
+
+def sine_record(source="sine"):
+    """Return 3 + 2 sin(2π 0.1 Hz t) in every channel, after a transient of another size."""
+    time = np.arange(0, 1100.1, 0.25)
+    units = references.CHANNELS | {"PtfmPitch": "deg", "FAIRTEN1": "kN", "ANCHTEN1": "N"}
+    signal = 3 + np.where(time > 200, 2, 9) * np.sin(2 * np.pi * 0.1 * time)
+    data = np.tile(signal[:, None], len(units))
+    return TimeSeries(
+        time=time, data=data, names=tuple(units), units=tuple(units.values()), source=source
+    )
+
+
+@pytest.fixture
+def spar(tmp_path):
+    """A copy of the spar's study with all files of its deck."""
+    for name in ("scorecard/spar_5mw", "scorecard/turbines", "oc3_spar", "oc4_deepcwind/input"):
+        shutil.copytree(ROOT / "validation" / name, tmp_path / name)
+    return tmp_path / "scorecard/spar_5mw/study.fowt"
+
+
+@pytest.mark.parametrize(
+    ("change", "verdict"),
+    [
+        ({"mean": -8.29}, "holds"),  # 3 % of 8 + 2
+        ({"mean": -7.69}, "fails"),
+        ({"std": 2.09}, "holds"),
+        ({"std": 1.89}, "fails"),
+        ({"del": 4.21}, "fails"),
+        ({"del": 4.29, "interval": 0.1}, "holds"),
+        ({"del": 4.31, "interval": 0.1}, "fails"),
+        ({"maximum": 50.0}, "holds"),
+        ({"std": np.inf}, "fails"),
+        ({"del": np.nan}, "missing"),
+        ({"channel": "PtfmSway"}, "missing"),
+    ],
+)
+def test_the_criterion(change, verdict):
+    assert scored(**change)["verdict"].item() == verdict
+
+
+@pytest.mark.parametrize(
+    ("change", "expected"),
+    [
+        ({"std": 2.06}, "worse: a PtfmSurge: std_error 2.0 → 3.0 %"),
+        ({"std": 2.02}, "better: a PtfmSurge: std_error 2.0 → 1.0 %"),
+        ({"channel": "PtfmSway"}, "worse: a PtfmSurge: holds → missing"),
+        ({"std": 2.04, "maximum": 1.6}, "worse: a PtfmSurge: maximum_error 0.0 → 10.0 %"),
+        ({"std": 2.04, "maximum": np.nan}, "worse: a PtfmSurge: maximum_error 0.0 → nan %"),
+    ],
+)
+def test_every_change_from_the_baseline_is_listed(change, expected):
+    assert score.changes(scored(std=2.04), scored(**change)) == [expected]
+
+
+def test_a_removed_load_case_is_a_change():
+    both = pd.concat([scored(), scored().rename(index={"a": "b"})])
+    assert score.changes(both, scored()) == ["worse: b PtfmSurge: holds → not scored"]
+
+
+def test_stored_statistics_of_a_sine(spar, tmp_path):
+    """The tolerance is the width of one of the 256 rainflow classes."""
+    case = load(spar)
+    storm = case.states[2]
+    spar.with_name("storm.nc").unlink()
+    for seed in ("s1", "seed2"):
+        simulate.store_record(case, storm, write_outb(sine_record(), tmp_path / f"{seed}.outb"))
+    stored = references.read_reference(case, storm)
+    assert list(stored.seed.values) == ["s1", "seed2"]
+    found = references.pooled_statistics(stored, 3600)[list(score.STATISTICS)]
+    for name, factor, m in (("PtfmPitch", np.pi / 180, 4), ("T[1]", 1e3, 4), ("RootMxb1", 1, 10)):
+        expected = factor * np.array([3, np.sqrt(2), 4 * 0.1 ** (1 / m), 5, 1])
+        assert found.loc[name].values == pytest.approx(expected, rel=1 / 256)
+    assert "T_a[1]" in found.index
+    assert "GenPwr" not in found.index
+
+
+def test_a_record_without_a_channel_is_refused():
+    series, state = sine_record(), load(FOLDER / "spar_5mw/study.fowt").states[0]
+    with pytest.raises(ModelError, match="PtfmSurge is missing"):
+        references.reduce_record(replace(series, names=("x", *series.names[1:])), state, 200)
+
+
+@pytest.mark.parametrize(
+    ("file", "old", "new"),
+    [
+        ("study.fowt", "8.2", "8.3"),
+        ("ElastoDyn.dat", "True   EdgeDOF", "False  EdgeDOF"),
+        ("../../oc3_spar/input/MAP.dat", "902.2", "903.2"),
+        ("../../oc3_spar/input/hydro/oc3.3", "7", "8"),
+        ("../../oc4_deepcwind/input/DISCON.IN", "-700.0", "-600.0"),
+    ],
+)
+def test_a_changed_input_invalidates_the_reference(spar, file, old, new):
+    main, path = spar.with_name("main.fst"), spar.parent / file
+    main.write_text(main.read_text().replace("- time step", "- comment 2 on the time step"))
+    assert references.read_reference(load(spar), load(spar).states[0]).seed.size
+    path.write_text(path.read_text().replace(old, new))
+    with pytest.raises(ModelError, match="has changed since OpenFAST was run"):
+        references.read_reference(load(spar), load(spar).states[0])
+
+
+@pytest.mark.parametrize("floater", draw.SEVERE_HS)
+def test_studies_are_as_drawn_with_all_degrees_of_freedom(floater):
+    text = (FOLDER / floater / score.STUDY).read_text()
+    assert text == draw.study_text(floater, Path("main.fst"))
+    assert draw.draw_load_cases(1)[floater] != draw.draw_load_cases()[floater]
+    elastodyn = read_input(FOLDER / floater / "ElastoDyn.dat")
+    locked = {name for name in elastodyn.entries if "dof" in name and not elastodyn.flag(name)}
+    assert locked == {"teetdof", "pitchdof"}
+
+
+def test_the_documentation_has_the_figures_of_the_baseline():
+    for name, text in report.generated_pages(ROOT).items():
+        assert (ROOT / name).read_text(encoding="utf-8") == text, "run make scorecard ACCEPT=1"
+
+
+def test_the_command_reports_a_channel_that_became_worse(tmp_path):
+    baseline = score.read_scores(ROOT / report.BASELINE).filter(like="spar_5mw", axis=0)
+    baseline.loc[("spar_5mw/high", "NcIMUTAys"), "del_error"] = 0.0
+    (tmp_path / "baseline.csv").write_text(score.scores_csv(baseline))
+    command = ["score", FOLDER / "spar_5mw", "--baseline", "baseline.csv", "-o", "out"]
+    done = subprocess.run(
+        [sys.executable, "-m", "fowtio.scorecard", *command],
+        cwd=tmp_path,
+        capture_output=True,
+        text=True,
+    )
+    assert done.returncode == 3, done.stderr
+    assert "worse: spar_5mw/high NcIMUTAys: del_error 0.0" in done.stdout
+    assert done.stdout.count("worse:") == 1
+    assert "spar_5mw/storm" in (tmp_path / "out/scorecard.html").read_text(encoding="utf-8")
+    assert score.read_scores(tmp_path / "out/scorecard.csv").index.equals(baseline.index)
