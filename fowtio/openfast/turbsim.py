@@ -13,6 +13,7 @@ if TYPE_CHECKING:
 _POINTS = 17  # along each side of the field
 _MARGIN = 1.15  # height of the field over the rotor's diameter
 CLEARANCE = 30.0  # m; default width of the field on each side of the rotor, for sway and roll
+_HEAVE = 7.0  # m; downward motion of the tower base that the field must allow
 _STEP = 0.25  # s
 
 
@@ -34,7 +35,7 @@ def turbsim_input(state: StateEntry, structure: TurbineStructure, run: Run) -> s
     str
     """
     hub = structure.hub_height
-    height = min(_MARGIN * structure.rotor.diameter, 1.98 * hub)
+    height = _field_height(structure)
     width = structure.rotor.diameter + 2 * run.clearance
     widening = width / (structure.rotor.diameter + 2 * CLEARANCE)
     scale = 8.1 * 0.7 * min(hub, 60.0)  # m, IEC 61400-1, equation 5 and annex B
@@ -53,6 +54,19 @@ def turbsim_input(state: StateEntry, structure: TurbineStructure, run: Run) -> s
         speed=f"{state.wind_speed:g}",
         decay=f'"12 {0.12 / scale:.3g}"',
     )
+
+
+def _field_height(structure: TurbineStructure) -> float:
+    """Return the height [m] of a field that is centred on the hub.
+
+    TurbSim adds tower points below the field only if a whole grid step fits there. Without them,
+    OpenFAST aborts when the tower base leaves the field, so the field is extended downwards.
+    """
+    height, maximum = _MARGIN * structure.rotor.diameter, 1.98 * structure.hub_height
+    bottom = structure.hub_height - height / 2
+    if structure.tower.base_height - _HEAVE < bottom <= height / (_POINTS - 1):
+        return maximum
+    return min(height, maximum)
 
 
 _FORM = """---------TurbSim input (version 2)-----------------------------------------------
