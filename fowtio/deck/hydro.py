@@ -83,11 +83,8 @@ def _placed(body: PotentialBody, water: dict[str, float]) -> HydroCoefficients:
     hydro = read_wamit(body.coefficients, length=body.length_scale, **water)
     if not np.any(body.place):
         return hydro
-    if body.phase_at_body and hydro.excitation is not None:
-        x, y, _ = body.place
-        way = x * np.cos(hydro.heading) + y * np.sin(hydro.heading)
-        k = wavenumber(hydro.omega, hydro.depth, hydro.gravity)
-        phase = np.exp(-1j * way[:, None] * k)
+    if hydro.excitation is not None:
+        phase = body.wave_phase(wavenumber(hydro.omega, hydro.depth, hydro.gravity), hydro.heading)
         hydro = replace(hydro, excitation=hydro.excitation * phase[..., None])
     moved = move_coefficients(replace(hydro, volume=body.volume), -body.place)
     return replace(moved, volume=None)

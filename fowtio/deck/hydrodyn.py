@@ -39,7 +39,7 @@ class PotentialBody:
     volume : float
         [m³]
     centre_of_buoyancy : (2,) array
-        From the reference point [m].
+        PtfmCOBxt and PtfmCOByt, which HydroDyn measures from the global origin [m].
     """
 
     coefficients: Path
@@ -48,6 +48,14 @@ class PotentialBody:
     phase_at_body: bool
     volume: float
     centre_of_buoyancy: np.ndarray
+
+    def wave_phase(self, wavenumber: np.ndarray, heading: np.ndarray) -> np.ndarray:
+        """Return the factors (m, n) that refer the wave phase of its files to the origin.
+
+        The n wavenumbers are in 1/m and the m headings in rad.
+        """
+        x, y = self.place[:2] if self.phase_at_body else (0.0, 0.0)
+        return np.exp(-1j * np.outer(x * np.cos(heading) + y * np.sin(heading), wavenumber))
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -107,7 +115,7 @@ class HydroDyn:
         """Horizontal place (2,) of the buoyancy of all bodies [m]."""
         if not self.volume:
             return np.zeros(2)
-        moments = [b.volume * (b.place[:2] + b.centre_of_buoyancy) for b in self.bodies]
+        moments = [b.volume * b.centre_of_buoyancy for b in self.bodies]
         return sum(moments, np.zeros(2)) / self.volume
 
     @property

@@ -15,6 +15,7 @@ from fowtio.formats.aqwa_qtf import read_aqwa_qtf
 from fowtio.formats.text import find_file
 from fowtio.formats.wamit_second_order import read_wamit_drift, read_wamit_second_order
 from model.conventions import move_force
+from model.environment.airy import wavenumber
 from model.system.wave_drift import WaveDrift
 
 DRIFT_USES = ("full", "newman", "mean", "none")
@@ -55,13 +56,14 @@ def deck_drift(deck: Deck, path: Path | None = None, use: str = "full") -> WaveD
     """
     if deck.hydrodyn is None or use == "none":
         return None
-    asked = "full"
     if path is None:
         asked, path = _asked_file(deck)
         if path is None:
             return None
+        drift = _about_origin(deck, _read(deck, path))
+    else:
+        asked, drift = "full", _read(deck, path)
     use = max(use, asked, key=DRIFT_USES.index)
-    drift = _read(deck, path)
     if use == "full" and drift.transfer is None:
         use = "newman"
     water = deck.sea.input if deck.sea is not None else deck.hydrodyn.input
@@ -136,14 +138,13 @@ def deck_sum_forces(deck: Deck, path: Path | None = None, use: str = "full") -> 
         expected = "SumQTF 0, 10, 11 or 12"
         raise FormatError(deck.hydrodyn.path, hydrodyn.line("SumQTF"), expected, str(kind))
     path = _file_beside(deck, f".{kind}s", "SumQTF")
-    forces = _read(deck, path)
+    forces = _about_origin(deck, replace(_read(deck, path), sums=True))
     water = deck.sea.input if deck.sea is not None else hydrodyn
     return replace(
         forces,
         mean=np.zeros_like(forces.mean),
         band=(water.number("WvLowCOffS", 0.0), water.number("WvHiCOffS", np.inf)),
         source=f"{path.name}, full sum-frequency transfer functions",
-        sums=True,
     )
 
 
@@ -174,6 +175,17 @@ def _file_beside(deck: Deck, suffix: str, name: str) -> Path:
         expected = f"a file {stem.name}{suffix}"
         raise NoSecondOrderFile(deck.hydrodyn.path, line, expected, "none", hint)
     return path
+
+
+def _about_origin(deck: Deck, forces: WaveDrift) -> WaveDrift:
+    """Move the forces of the deck's first body from its reference point to the origin."""
+    body, transfer = deck.hydrodyn.bodies[0], forces.transfer
+    if transfer is not None:
+        first = body.wave_phase(wavenumber(forces.omega, deck.depth, deck.gravity), forces.heading)
+        second = first if forces.sums else first.conj()
+        phase = first[:, :, None] * second[:, None, :]
+        transfer = move_force(transfer * phase[..., None], -body.place)
+    return replace(forces, mean=move_force(forces.mean, -body.place), transfer=transfer)
 
 
 def _read(deck: Deck, path: Path) -> WaveDrift:

@@ -200,8 +200,8 @@ def put_bodies(fst, mode: int, stems, places, volume: float) -> None:
     for k, axis in enumerate("xyz"):
         samples.set_value(hydro, f"PtfmRef{axis}t", " ".join(str(p[k]) for p in places))
     # the moment of the whole buoyancy about the tower axis is zero
-    for k, axis in enumerate("xy"):
-        samples.set_value(hydro, f"PtfmCOB{axis}t", " ".join(str(-p[k]) for p in places))
+    for axis in "xy":
+        samples.set_value(hydro, f"PtfmCOB{axis}t", "0 " * n)
     for name, value in (
         ("NBody", n),
         ("NBodyMod", mode),
