@@ -85,3 +85,4 @@ nav:
       - The embedded case: validation.md
       - Results of the source: source_results.md
       - Other programs: peers.md
+      - Invariance tests: invariance.md

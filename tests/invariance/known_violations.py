@@ -1,0 +1,106 @@
+"""Invariances that do not hold yet, by the name of the test.
+
+Each is a strict expected failure: when its cause is removed, the test fails until the entry is
+deleted. `pytest tests/invariance --runxfail` prints the errors of all channels.
+"""
+
+from typing import NamedTuple
+
+
+class Violation(NamedTuple):
+    percent: float  # the largest error that was measured
+    channels: str  # regular expression for the beginning of their names; all others must hold
+    cause: str
+
+
+ALL = ".*"
+TOWER = "TTDsp|NcIMU|TwrBs"
+LINES = r"T(_a)?\["
+HORIZONTAL = "PtfmSurge|PtfmSway|PtfmYaw"
+
+CAUSES = {
+    # Solver and discretisation
+    "load cases of one wind share a rotor simulation in the median sea of the table": {
+        "test_among_other_seas[operating]": (
+            3.9,
+            f"PtfmSurge|PtfmPitch|TTDspFA|TwrBsFx|TwrBsMy|{LINES}|Ro|Bld|Gen|RtAero",
+        )
+    },
+    "the QTF of the members uses the motions in the highest sea of the table": {
+        "test_among_other_seas[qtf]": (1.2, f"Ptfm(Heave|Roll|Pitch|Yaw)|{TOWER}")
+    },
+    "the frequency grid depends on all load cases and does not resolve lightly damped modes": {
+        "test_among_other_winds_and_currents[waves-oc4_deepcwind]": (0.62, TOWER),
+        "test_among_other_winds_and_currents[waves-mit_tlp]": (
+            63,
+            rf"{HORIZONTAL}|PtfmHeave|NcIMUTAys|T\[",
+        ),
+    },
+    "any current switches third-order drag off": {
+        "test_vanishing_current[waves-third_order]": (1.8, ALL),
+        "test_vanishing_current[qtf-third_order]": (2.0, ALL),
+    },
+    "third-order drag with slow drift depends on the axes; linearised drag does not": {
+        "test_third_of_a_turn[qtf]": (0.75, "PtfmYaw"),
+        "test_third_of_a_turn[qtf_file]": (0.68, "PtfmHeave"),
+    },
+    "the quadrature that averages the moorings over the motion depends on the axes": {
+        "test_quarter_turn[parked+current+dynamic_mooring-iti_barge]": (
+            0.70,
+            f"{HORIZONTAL}|{LINES}",
+        ),
+        "test_quarter_turn[parked+current+dynamic_mooring-mit_tlp]": (0.27, "PtfmHeave"),
+        "test_spar_rotated_with_its_moorings[-150]": (2.9, r"PtfmYaw|T_a\[1"),
+    },
+    "the number of drag elements of a member follows from its length in metres": {
+        "test_froude_scaling[linear_drag-0.02]": (1.7, TOWER),
+        "test_froude_scaling[linear_drag-2.0]": (0.41, TOWER),
+        "test_froude_scaling[current-0.02]": (1.9, TOWER),
+        "test_froude_scaling[current-2.0]": (0.42, TOWER),
+    },
+    "the number of drag elements depends on the scale, and so does third-order drag": {
+        "test_froude_scaling[waves-0.02]": (1.4, f"{HORIZONTAL}|{TOWER}|{LINES}"),
+        "test_froude_scaling[waves-2.0]": (0.20, TOWER),
+        "test_froude_scaling[default_grid-2.0]": (0.20, TOWER),
+    },
+    "the default frequency grid ends at 1 Hz at any scale": {
+        "test_froude_scaling[default_grid-0.02]": (37, ALL)
+    },
+    "the spectrum and skewness of slow drift are integrated in fixed steps of frequency": {
+        "test_froude_scaling[qtf_file-0.02]": (8.1, ALL),
+        "test_froude_scaling[qtf_file-2.0]": (12, "(?!PtfmHeave)"),
+        "test_froude_scaling[qtf-2.0]": (14, "(?!PtfmHeave)"),
+    },
+    "the QTF of the members ends at 2 rad/s at any scale": {
+        "test_froude_scaling[qtf-0.02]": (73, ALL)
+    },
+    "dynamic mooring lines are solved at fixed frequencies up to 6.5 rad/s": {
+        "test_froude_scaling[dynamic_mooring-0.02]": (20, f"{HORIZONTAL}|{TOWER}|{LINES}"),
+        "test_froude_scaling[dynamic_mooring-2.0]": (0.69, f"{TOWER}|{LINES}"),
+    },
+    # Inputs of the deck
+    "the wave excitation is interpolated linearly between headings 30° apart": {
+        "test_spar_rotated_with_its_moorings[45]": (3.8, f"Ptfm|{TOWER}|{LINES}")
+    },
+    "translations are given at the origin, not at ElastoDyn's reference point": {
+        "test_elastodyn_reference_point": (32, "PtfmSurge|PtfmSway")
+    },
+    # Turbine
+    "the tower modes rotate with the wind direction": {
+        "test_tower_deflection_is_in_platform_axes": (90, "TTDsp")
+    },
+    # Moorings
+    "extreme tensions include the nonlinearity of the catenary at end B only": {
+        "test_order_of_line_ends[plain-2-quasi_static]": (2.9, f"{LINES}2"),
+        "test_order_of_line_ends[plain-2-dynamic]": (2.8, f"{LINES}2"),
+        "test_order_of_line_ends[clump_weight-2-quasi_static]": (2.3, f"{LINES}2"),
+        "test_order_of_line_ends[clump_weight-2-dynamic]": (2.2, f"{LINES}2"),
+        "test_order_of_line_ends[clump_weight-4-quasi_static]": (2.6, f"{LINES}4"),
+        "test_order_of_line_ends[clump_weight-4-dynamic]": (2.6, f"{LINES}4"),
+    },
+}
+KNOWN = {
+    test: Violation(*error, cause)
+    for cause, tests in CAUSES.items()
+    for test, error in tests.items()
+}

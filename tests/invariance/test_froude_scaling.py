@@ -1,0 +1,85 @@
+"""OC4 at another scale, in the same water and gravity, gives the same scaled results.
+
+There is no wind, because the turbulence models of IEC 61400-1 have fixed length scales.
+"""
+
+from functools import partial
+from operator import mul
+
+import numpy as np
+import pytest
+from floaters import STATISTICS, load_case
+
+# Inputs by the exponent of the length scale
+VALUES = {
+    "main.fst": {1: "WtrDpth"},
+    "SeaState.dat": {-0.5: "WvLowCOff WvHiCOff WvHiCOffD", 0.5: "WaveTp WaveDT", 1: "WaveHs"},
+    "HydroDyn.dat": {0.5: "RdtnTMax", 1: "WAMITULEN", 3: "PtfmVol0"},
+    "MoorDyn.dat": {-0.5: "cBot", 0.5: "dtM"},
+    "ElastoDyn.dat": {
+        1: "TipRad HubRad OverHang NacCMxn NacCMzn NcIMUxn NcIMUzn Twr2Shft TowerHt TowerBsHt "
+        "PtfmCMzt",
+        3: "HubMass NacMass PtfmMass",
+        5: "HubIner HubIner_Teeter GenIner NacYIner PtfmRIner PtfmPIner PtfmYIner",
+    },
+}
+COLUMNS = {
+    "HydroDyn.dat": {1: "Jointxi Jointyi Jointzi PropD PropThck MDivSize"},
+    "MoorDyn.dat": {1: "Diam X Y Z UnstrLen", 2: "MassDen", 3: "EA"},
+    "ElastoDyn_Tower.dat": {2: "TMassDen", 5: "TwFAStif TwSSStif"},
+    "ElastoDyn_Blade.dat": {2: "BMassDen", 5: "FlpStff EdgStff"},
+}
+PERIOD_COLUMNS = {"hydro/oc4.1": 1, "hydro/oc4.3": 1, "hydro/oc4.12d": 2}
+STUDY = {"Hs": 1, "Tp": 0.5, "Current": 0.5, "Duration": 0.5, "FreqMin": -0.5, "FreqMax": -0.5}
+UNITS = {"m": 1, "rad": 0, "m/s^2": 0, "N": 3, "N m": 4}
+
+GRID = {"FreqMin": 0.0003, "FreqMax": 1.0}
+QUASI_STATIC = {"WaveDrift": "none", "LineDynamics": "quasi_static", "Duration": 3600.0}
+CASES = {
+    "linear_drag": QUASI_STATIC | GRID | load_case("waves", DragModel="relative"),
+    "default_grid": QUASI_STATIC | load_case("waves"),
+    "qtf_file": QUASI_STATIC | GRID | load_case("waves", WaveDrift="full"),
+    **{
+        name: QUASI_STATIC | GRID | load_case(name)
+        for name in ("waves", "current", "qtf", "dynamic_mooring")
+    },
+}
+
+
+def factors(inputs, scale):
+    for file, groups in inputs.items():
+        for exponent, names in groups.items():
+            yield from ((file, name, scale**exponent) for name in names.split())
+
+
+def scale_deck(deck, scale):
+    for file, name, factor in factors(VALUES, scale):
+        deck.set(file, **{name: partial(mul, factor)})
+    for file, name, factor in factors(COLUMNS, scale):
+        with deck.table(file, name) as table:
+            table[name] *= factor
+    for file, count in PERIOD_COLUMNS.items():  # the other columns are non-dimensional
+        rows = [line.split() for line in (deck.folder / file).read_text().splitlines()]
+        for row in rows:
+            row[:count] = [str(p * scale**0.5 if p > 0 else p) for p in map(float, row[:count])]
+        (deck.folder / file).write_text("".join(" ".join(row) + "\n" for row in rows))
+
+
+def scaled_statistics(statistics, scale):
+    out = statistics.copy()
+    out[STATISTICS] = out[STATISTICS].mul(scale ** out.unit.map(UNITS.__getitem__), axis=0)
+    out["equivalent_range"] /= np.sqrt(scale) ** (1 / out.wohler_exponent)  # 1 Hz at any scale
+    return out
+
+
+@pytest.mark.parametrize("scale", [0.02, pytest.param(2.0, marks=pytest.mark.extended)])
+@pytest.mark.parametrize("name", CASES)
+def test_froude_scaling(floater, assert_same, name, scale):
+    deck, case = floater(), CASES[name]
+    deck.set("main.fst", CompAero=0, CompServo=0, CompMooring=3, MooringFile="MoorDyn.dat")
+    (deck.folder / "second_order.12d").rename(deck.folder / "hydro/oc4.12d")
+    deck.set("HydroDyn.dat", DiffQTF=12 if name == "qtf_file" else 0)
+    expected = scaled_statistics(deck.run(case), scale)
+    scale_deck(deck, scale)
+    scaled = {key: case[key] * scale**exponent for key, exponent in STUDY.items() if key in case}
+    assert_same(deck.run(case | scaled), expected)
