@@ -55,10 +55,12 @@ def solve_moored(
     first = equations.rounded()
     if is_rough(tolerance):
         equations, lines, first = first, lines and lines.rounded(), first.thinned()
-    found = _settled(first.driven(), moorings, lines, limit)
+    found, converged = _settled(first.driven(), moorings, lines, limit)
     held = _held(equations, found.restoring, lines, found.line_drag)
     solution = solve_platform(held, tolerance, limit, found.drag)
-    solution = replace(solution, restoring=found.restoring)
+    solution = replace(
+        solution, restoring=found.restoring, converged=solution.converged & converged
+    )
     if lines is None:
         return solution
     assert found.line_drag is not None
@@ -110,22 +112,24 @@ def _settled(
     moorings: MooringsInMotion | None,
     lines: PlatformLines | None,
     limit: int,
-) -> _Moored:
-    """Return moorings that have settled; each item is solved by itself."""
+) -> tuple[_Moored, np.ndarray]:
+    """Iterate the moorings of each item by itself; also return which items (s,) converged."""
     linear = replace(equations.drag, model=linear_drag_model(equations.drag.model))
     equations = replace(equations, drag=linear)
     lines, index = lines and lines.rounded(), np.arange(len(equations.amplitude))
     every = before = None
+    converged = np.zeros(len(index), dtype=bool)
     for turn in range(_MOST):
         now, change = _turn(equations, moorings, lines, before, turn, limit)
         every = now if every is None else every.put(index, now)
+        converged[index] = change < _SETTLED
         left = np.flatnonzero((change >= _SETTLED) | (lines is not None and turn == 0))
         if not len(left):
             break
         index, before, equations = index[left], now.some(left), equations.some(left)
         moorings, lines = moorings and moorings.some(left), lines and lines.some(left)
     assert every is not None
-    return every
+    return every, converged
 
 
 def _turn(

@@ -9,6 +9,12 @@ import fowtio
 
 PAIRED = ["current", "parked", "operating", "spreading", "qtf", "dynamic_mooring"]
 PAIRS = [pair for pair in combinations(PAIRED, 2) if pair != ("parked", "operating")]
+UNDAMPED_DRIFT = pytest.mark.xfail(
+    strict=True,
+    raises=fowtio.ModelError,
+    reason="the frequency grid does not resolve the almost undamped surge resonance, so that σ "
+    "varies from 2 to 91 m between the iterations of the mooring stiffness",
+)
 
 
 def matrix():
@@ -20,6 +26,8 @@ def matrix():
             marks = [pytest.mark.extended] if expensive or name != "oc4_deepcwind" else []
             if name == "iti_barge":  # it has no members for a QTF, so it takes the file of OC4
                 features = features.replace("qtf", "qtf_file")
+                if features in ("current+qtf_file", "spreading+qtf_file"):
+                    marks.append(UNDAMPED_DRIFT)
             yield pytest.param(name, features, marks=marks)
 
 
@@ -46,6 +54,12 @@ def test_pair_converges(floater, name, features):
 )
 def test_barge_above_rated_wind_speed(floater):
     floater("iti_barge").run(load_case("operating"))
+
+
+def test_moorings_that_do_not_converge_give_an_error(floater):
+    """The barge has no viscous damping in surge; see UNDAMPED_DRIFT."""
+    with pytest.raises(fowtio.ModelError, match="did not converge"):
+        floater("iti_barge").run(load_case("qtf_file"))
 
 
 @pytest.mark.parametrize("feature", [name for name in FEATURES if name != "waves"])
