@@ -45,8 +45,9 @@ from model.system.platform_lines import PlatformLines, platform_lines
 from model.system.rotor_signals import ROTOR_SIGNALS, RotorResponse
 
 NOT_CONVERGED = (
-    "the linearisation of drag and moorings did not converge. Check that every platform motion "
-    "has viscous damping (drag members, AddBLin or AddBQuad), or set LineDynamics to dynamic."
+    "the linearisation of drag and moorings did not converge. Check the size of the wave "
+    "forces and that every platform motion has viscous damping (drag members, AddBLin or "
+    "AddBQuad), or set LineDynamics to dynamic."
 )
 _EQUATIONS = 16384  # solved together, so that they stay in the processor's memory
 _SAME_PLACE = 0.1  # m, least step of the mean drift that moving lines are solved at
