@@ -5,21 +5,26 @@ BIN = $(VENV)/bin
 # The pip of PYTHON installs into the environment. Only where there is none, or an old one, the environment gets its own.
 HAS_PIP = $(shell $(PYTHON) -m pip --python $(PYTHON) --version 2>/dev/null)
 PIP = $(if $(HAS_PIP),$(PYTHON) -m pip --python $(BIN)/python,$(BIN)/python -m pip)
+INSTALL = $(PIP) install --quiet --disable-pip-version-check --no-compile -c requirements.lock
 OUT ?= results
+EXTRAS ?= test
+CONDA ?= $(shell command -v micromamba || command -v mamba || command -v conda)
+OPENFAST_VERSION = 5.0.0
+ROSCO_VERSION = 2.10.6
 
 export NO_MKDOCS_2_WARNING = 1  # an advertisement of its successor
 unexport PYTHONDONTWRITEBYTECODE  # dependencies are compiled when they are first used; most never are
 
-.PHONY: demo test oldest docs bench clean
+.PHONY: demo test openfast lock oldest docs bench clean
 
-$(VENV)/.installed: pyproject.toml
+$(VENV)/.installed: pyproject.toml requirements.lock
 	@test -x $(BIN)/python || $(PYTHON) -m venv $(if $(HAS_PIP),--without-pip) $(VENV)
-	@$(PIP) install --quiet --disable-pip-version-check --no-compile -e .
+	@$(INSTALL) -e .
 	@$(BIN)/python -m compileall -q fowtio model
 	@touch $@
 
 $(VENV)/.tested: $(VENV)/.installed
-	@$(PIP) install --quiet --disable-pip-version-check --no-compile -e ".[test]"
+	@$(INSTALL) -e ".[$(EXTRAS)]"
 	@touch $@
 
 demo: $(VENV)/.installed
@@ -31,7 +36,28 @@ test: $(VENV)/.tested
 	$(BIN)/lint-imports
 	$(BIN)/mypy
 	$(BIN)/mkdocs build --quiet
-	$(BIN)/pytest -n 2
+	PATH="$(abspath $(BIN)):$$PATH" $(BIN)/pytest -n 2 $(PYTEST_OPTIONS)
+
+$(VENV)/openfast/.version-$(OPENFAST_VERSION): | $(VENV)/.installed
+	$(if $(CONDA),,$(error OpenFAST is installed from conda-forge, but none of micromamba, mamba and \
+	    conda is on PATH. Install one of them, or give its path: make openfast CONDA=/path/to/conda))
+	rm -rf $(@D)
+	"$(CONDA)" create --yes --quiet --prefix "$(abspath $(@D))" --override-channels \
+	    --channel conda-forge openfast=$(OPENFAST_VERSION)
+	@touch $@
+
+# Only the controller library of ROSCO is used, so the dependencies of its toolbox are left out.
+openfast: $(VENV)/openfast/.version-$(OPENFAST_VERSION)
+	@ln -sf ../openfast/bin/openfast ../openfast/bin/turbsim $(BIN)
+	@$(INSTALL) --no-deps rosco==$(ROSCO_VERSION)
+	@echo "OpenFAST $(OPENFAST_VERSION) and ROSCO $(ROSCO_VERSION) are installed. Activate them with: . $(BIN)/activate"
+
+# One lock file for all platforms and supported versions of Python; see CONTRIBUTING.md.
+lock:
+	$(PYTHON) -m venv build/lock
+	build/lock/bin/pip install --quiet --disable-pip-version-check uv
+	build/lock/bin/uv pip compile pyproject.toml --quiet --all-extras --universal --python-version 3.11 \
+	    --no-annotate --custom-compile-command "make lock" -o requirements.lock $(if $(UPGRADE),--upgrade)
 
 # The oldest dependencies that pyproject.toml allows, in an environment of their own
 oldest:

@@ -1,9 +1,12 @@
 """The experiments behind docs/validation.md on the embedded case.
 
-python benchmarks/validation_experiments.py drag      third-order drag against the drag force itself
-on made waves python benchmarks/validation_experiments.py memory    linear and third-order drag with
-HydroDyn's radiation memory, late by 0 to 1.5 steps python benchmarks/validation_experiments.py
-thrust    slope of the thrust over the hub's wind in the turbulent records
+    python benchmarks/validation_experiments.py NAME
+
+drag      third-order drag against quadratic drag in synthetic waves
+memory    linear and third-order drag with HydroDyn's radiation memory, delayed by 0 to 1.5 steps
+moorings  surge RAO error with the tangent and with the statistically linearised mooring stiffness
+thrust    slope of the thrust over the hub-height wind speed in the turbulent records
+tower     tower-base loads from the tower-top deflection of the reference
 """
 
 from __future__ import annotations
@@ -52,7 +55,13 @@ def drag(model: Model, records: int = 40, count: int = 16000, step: float = 0.5)
         for d in ("relative", "third_order")
     }
     ready = record_model(
-        point.system, point.mean, count, step, 0.0, answers["relative"].drag_damping
+        point.system,
+        point.mean,
+        count,
+        step,
+        0.0,
+        answers["relative"].drag_damping,
+        restoring=answers["third_order"].restoring,
     )
     hz = ready.omega / (2 * np.pi)
     inside = (hz > 0.005) & (hz < 0.2)
@@ -126,6 +135,19 @@ def memory(model: Model) -> None:
                         f"{100 * c.rao_error:5.2f}  bands {bands}  same waves "
                         f"{100 * c.rao_error_same_waves:5.2f}"
                     )
+
+
+def moorings(model: Model) -> None:
+    """Print surge RAO errors in white noise for two linearisations of the mooring stiffness."""
+    points = tuple(replace(p, mean=replace(p.mean, mooring=None)) for p in model.points)
+    for name, changed in (("tangent", replace(model, points=points)), ("statistical", model)):
+        found = validate(changed, model.case.references[0])
+        surge = next(c for c in found.channels if c.name == "PtfmSurge")
+        print(
+            f"{name:12s} prediction {surge.rao_error:.2%}  replay {surge.rao_error_same_waves:.2%}"
+            f"  replay with quadratic drag {surge.rao_error_quadratic_drag:.2%}"
+            f"  sampling error {surge.estimator_error:.2%}"
+        )
 
 
 def thrust(model: Model) -> None:
@@ -206,5 +228,5 @@ def tower(model: Model) -> None:
 
 
 if __name__ == "__main__":
-    experiments = {"drag": drag, "memory": memory, "thrust": thrust, "tower": tower}
+    experiments = {f.__name__: f for f in (drag, memory, moorings, thrust, tower)}
     experiments[sys.argv[1]](fowtio.build(fowtio.load(CASE)))

@@ -48,7 +48,7 @@ def looked_at(page: Path, script: str, folder: Path) -> dict[int, dict]:
         ],
         capture_output=True,
         text=True,
-        timeout=120,
+        timeout=1800,  # only ends a browser that hangs; a page takes seconds
     )
     assert not re.findall(r"CONSOLE.*", done.stderr)
     out = re.search(r'<pre id="out">(.*?)</pre>', done.stdout, re.DOTALL)

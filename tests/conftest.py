@@ -12,7 +12,7 @@ os.environ.setdefault("OPENBLAS_NUM_THREADS", "1")  # as the commands have it; b
 
 import numpy as np
 import pytest
-from hypothesis import settings
+from hypothesis import HealthCheck, settings
 
 import fowtio
 from model.conventions import PLATFORM_DOFS
@@ -22,7 +22,8 @@ from model.system.drag import DragMembers, no_drag
 from model.system.hydro import HydroCoefficients
 from model.system.turbine import TurbineMatrices
 
-settings.register_profile("fowtio", deadline=None)  # a loaded machine must not fail a property
+# No test may depend on the speed of the machine.
+settings.register_profile("fowtio", deadline=None, suppress_health_check=[HealthCheck.too_slow])
 settings.load_profile("fowtio")
 
 OC4 = Path(__file__).resolve().parent.parent / "validation" / "oc4_deepcwind"
@@ -139,6 +140,9 @@ def plate():
 def cli(monkeypatch, capsys):
     """Return a runner of the command line in this process; its result has code, out and err."""
     from fowtio.cli import main
+
+    # Otherwise progress lines appear on standard error when the machine is slow.
+    monkeypatch.setattr("fowtio.report.terminal._FIRST_LINE", np.inf)
 
     def run(*arguments):
         monkeypatch.setattr(sys, "argv", ["fowtio", *map(str, arguments)])

@@ -2,8 +2,8 @@
 
 import io
 import json
+import os
 import re
-import resource
 import subprocess
 import sys
 from pathlib import Path
@@ -31,7 +31,6 @@ def program(*arguments, **options):
         [sys.executable, "-m", "fowtio", *map(str, arguments)],
         capture_output=True,
         text=True,
-        timeout=60,
         **options,
     )
 
@@ -39,23 +38,12 @@ def program(*arguments, **options):
 # --- help and usage --------------------------------------------------------------------------------------------------
 
 
-def processor_time():
-    """Processor time of all finished child processes [s]; other programs on the machine do not change it much."""
-    used = resource.getrusage(resource.RUSAGE_CHILDREN)
-    return used.ru_utime + used.ru_stime
-
-
-def test_help_is_quick():
-    """Below half a second (best of five): no numerical library is imported for it."""
-    best = float("inf")
-    for _ in range(5):
-        start = processor_time()
-        done = program("--help")
-        best = min(best, processor_time() - start)
-        if best < 0.4:
-            break
+def test_help_imports_no_numerical_library():
+    done = program("--help", env=os.environ | {"PYTHONPROFILEIMPORTTIME": "1"})
     assert done.returncode == 0
-    assert best < 0.5
+    imported = set(re.findall(r"\| +(\w+)", done.stderr))
+    assert "typer" in imported
+    assert not imported & {"numpy", "scipy", "pandas", "matplotlib", "xarray"}
     for name in COMMANDS:
         assert name in done.stdout
 
@@ -148,7 +136,7 @@ def test_modes_for_people(cli, oc4_folder):
     assert found.code == 0
     for word in ("Surge", "Heave", "Tower fore-aft 1", "17.07", "11 m/s"):
         assert word in found.out
-    assert found.err == ""  # nothing to say below two seconds
+    assert found.err == ""
 
 
 # --- run -------------------------------------------------------------------------------------------------------------

@@ -98,15 +98,14 @@ def test_stopped_and_gone_on(small_study, tmp_path):
     whole = start(tmp_path / "whole")
     stopped = start(tmp_path / "stopped")
     history = tmp_path / "stopped" / "history" / "ultimate.nc"
-    deadline = time.monotonic() + 60
-    while not history.is_file() and time.monotonic() < deadline:
+    while not history.is_file() and stopped.poll() is None:
         time.sleep(0.01)
     stopped.send_signal(signal.SIGTERM)
-    _, error = stopped.communicate(timeout=60)
+    _, error = stopped.communicate()
     assert stopped.returncode == 143
     assert "continues from what is finished" in error
-    again, _ = start(tmp_path / "stopped").communicate(timeout=120)
-    undisturbed, _ = whole.communicate(timeout=120)
+    again, _ = start(tmp_path / "stopped").communicate()
+    undisturbed, _ = whole.communicate()
     a, b = (json.loads(text)["stages"]["ultimate"] for text in (again, undisturbed))
     assert a["optimum"] == b["optimum"]
     assert a["values"] == b["values"]

@@ -170,7 +170,7 @@ def test_a_ramp_of_the_wind(oc4_folder, tmp_path):
         assert np.allclose(found[end - 10000 : end].mean(axis=0), known, rtol=0.03)
 
 
-@pytest.mark.slow
+@pytest.mark.extended
 @pytest.mark.skipif(importlib.util.find_spec("rosco") is None, reason="ROSCO is not installed")
 def test_rosco_beside_openfast(oc4_folder, tmp_path):
     """OpenFAST's own waves, and the wind that its rotor felt: standard deviations and equivalent

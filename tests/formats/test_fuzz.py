@@ -222,8 +222,6 @@ def test_deck(tmp_path, name):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("name", [*TEXTS, *BYTES, *DECK])
-def test_many_more(tmp_path, name, request):
-    if "slow" not in request.config.option.markexpr:
-        pytest.skip("takes minutes; run with -m slow")
+def test_many_more(tmp_path, name):
     fuzz = fuzz_text if name in TEXTS else fuzz_bytes if name in BYTES else fuzz_deck
     fuzz(tmp_path, name, 3000, slow=True)

@@ -292,12 +292,12 @@ def test_real_files():
     system = moordyn_mooring(read_moordyn(folder / "nautilus_moordyn_v1.dat"), depth=130.0)
     tension = mooring_state(system, np.zeros(6)).fairlead_tension
     assert np.ptp(tension) < 1e-6 * tension.mean()  # four equal lines on a square
-    for name, words in (
-        ("semi_taut_v2.dat", "Viscoelastic"),
-        ("shared_mooring.dat", "one turbine"),
-    ):
-        with pytest.raises(FormatError, match=words):
-            moordyn_mooring(read_moordyn(folder / name))
+    semi_taut = read_moordyn(folder / "semi_taut_v2.dat")
+    # Line 7 of the file gives the rope a static and a dynamic stiffness, 1.424e8|1.586e8 N.
+    assert moordyn_mooring(semi_taut).axial_stiffness.tolist() == [2.058e9, 1.424e8] * 3
+    assert [n.line for n in moordyn_notes(semi_taut) if "viscoelastic" in n.text] == [7]
+    with pytest.raises(FormatError, match="one turbine"):
+        moordyn_mooring(read_moordyn(folder / "shared_mooring.dat"))
 
 
 @pytest.mark.parametrize(("water", "moves"), [("", False), ("SEASTATE  WaterKin  - waves\n", True)])

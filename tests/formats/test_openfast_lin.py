@@ -1,7 +1,6 @@
 """OpenFAST linearisation files of several versions: what is written comes back, what is cut short is refused."""
 
 import os
-import time
 from pathlib import Path
 
 import numpy as np
@@ -226,24 +225,6 @@ def test_embedded_files_hold_second_order_systems():
     np.testing.assert_allclose(
         rotated, 1, atol=1e-6
     )  # rows of rotation matrices, written with eight digits
-
-
-def test_speed(tmp_path):
-    """A file of 300 kB is read in less than 30 ms of processor time (best of five, the target on two cores)."""
-    states = [
-        (f"{'First time derivative of ' if k >= 70 else ''}state {k % 70}, m", 0.0, False, 2)
-        for k in range(140)
-    ]
-    path = tmp_path / "big.lin"
-    path.write_text(lin_text({"A": RNG.normal(size=(140, 140))}, states, [], []))
-    assert path.stat().st_size > 300_000
-
-    def once():
-        start = time.process_time()
-        read_linearisation(path)
-        return time.process_time() - start
-
-    assert min(once() for _ in range(5)) < 0.03
 
 
 @pytest.mark.reference

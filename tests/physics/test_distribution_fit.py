@@ -146,9 +146,16 @@ def test_goodness_agrees_with_scipy():
     assert ours.aic == pytest.approx(2 * 2 - 2 * total)
 
 
-@pytest.mark.parametrize("kind", ["two_parameter", "exponentiated"])
-@pytest.mark.parametrize(("ours", "theirs"), [("likelihood", "mle"), ("least_squares", "wlsq")])
+@pytest.mark.parametrize(
+    ("kind", "ours", "theirs"),
+    [
+        ("two_parameter", "likelihood", "mle"),
+        ("exponentiated", "likelihood", "mle"),
+        ("exponentiated", "least_squares", "wlsq"),
+    ],
+)
 def test_virocon_fits_the_same_wind(kind, ours, theirs, record):
+    """virocon has weighted least squares for the exponentiated Weibull distribution only."""
     virocon = pytest.importorskip("virocon", reason="virocon is not installed")
     x = record[WIND][:8766]
     if kind == "exponentiated":
@@ -159,8 +166,6 @@ def test_virocon_fits_the_same_wind(kind, ours, theirs, record):
         distribution.fit(x, method=theirs, **({"weights": "quadratic"} if theirs == "wlsq" else {}))
     else:
         distribution, names = virocon.WeibullDistribution(f_gamma=0), ("scale", "shape")
-        if theirs == "wlsq":
-            pytest.skip("virocon has weighted least squares for the exponentiated Weibull only")
         distribution.fit(x, method=theirs)
     found = fit_variable(site_forms(kind)[0], x, method=ours).variable
     for name, value in zip(names, distribution.parameters.values(), strict=False):

@@ -1,6 +1,5 @@
 """Mooring systems against MAP++ and MoorPy, closed forms of symmetric systems, and finite differences."""
 
-import time
 from dataclasses import replace
 
 import numpy as np
@@ -629,18 +628,6 @@ def test_uplift_angle_at_the_anchor():
     assert np.all(up > 0)
     np.testing.assert_allclose(s.anchor_vertical, up, rtol=1e-9)
     np.testing.assert_allclose(np.tan(s.anchor_uplift_angle), up / s.fairlead_horizontal, rtol=1e-9)
-
-
-def test_one_offset_is_quick():
-    """Below half a millisecond on an idle machine; the bound leaves room for a busy one."""
-    mooring_state(OC4, REST)
-    best = np.inf
-    for _ in range(5):
-        start = time.perf_counter()
-        for _ in range(20):
-            mooring_state(OC4, OPERATING)
-        best = min(best, (time.perf_counter() - start) / 20)
-    assert best < 2e-3
 
 
 def test_a_state_nearby_is_a_start():
