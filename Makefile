@@ -2,10 +2,8 @@
 PYTHON ?= python3
 VENV ?= .venv
 BIN = $(VENV)/bin
-# The pip of PYTHON installs into the environment. Only where there is none, or an old one, the environment gets its own.
-HAS_PIP = $(shell $(PYTHON) -m pip --python $(PYTHON) --version 2>/dev/null)
-PIP = $(if $(HAS_PIP),$(PYTHON) -m pip --python $(BIN)/python,$(BIN)/python -m pip)
-INSTALL = $(PIP) install --quiet --disable-pip-version-check --no-compile -c requirements.lock
+INSTALL = $(BIN)/python -m pip install --quiet --disable-pip-version-check --no-compile --no-warn-conflicts \
+    -c requirements.lock
 OUT ?= results
 EXTRAS ?= test
 CONDA ?= $(shell command -v micromamba || command -v mamba || command -v conda)
@@ -18,7 +16,7 @@ unexport PYTHONDONTWRITEBYTECODE  # dependencies are compiled when they are firs
 .PHONY: demo test openfast lock oldest docs bench clean
 
 $(VENV)/.installed: pyproject.toml requirements.lock
-	@test -x $(BIN)/python || $(PYTHON) -m venv $(if $(HAS_PIP),--without-pip) $(VENV)
+	@test -x $(BIN)/pip || $(PYTHON) -m venv $(VENV)
 	@$(INSTALL) -e .
 	@$(BIN)/python -m compileall -q fowtio model
 	@touch $@

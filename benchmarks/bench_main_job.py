@@ -7,9 +7,10 @@ import subprocess
 import sys
 import tempfile
 import time
+from dataclasses import replace
 from pathlib import Path
 
-import fowtio.cli  # noqa: F401  one thread of linear algebra, as the commands have; before numpy
+import fowtio.cli
 import numpy as np
 
 from fowtio.analysis.timing import time_case
@@ -72,6 +73,15 @@ def _many_states(drag: str, count: int = 1000) -> float:
     return best
 
 
+def _operating_case(study: Path) -> float:
+    """Return the processor time [s] of the study's first load case in wind, set-up included."""
+    start = time.process_time()
+    case = load(study)
+    state = next(state for state in case.states if state.wind_speed > 0)
+    fowtio.channel_loads(fowtio.solve(build(replace(case, states=(state,)))))
+    return time.process_time() - start
+
+
 def main() -> None:
     """Print the timings."""
     print(f"{'':44}{'measured':>12}{'wanted':>12}")
@@ -81,6 +91,8 @@ def main() -> None:
     for drag, wanted in (("relative", "1 s"), ("third_order", "2 s")):
         name = f"1,000 sea states, {drag.replace('_', ' ')} drag"
         print(f"{name:44}{_many_states(drag):9.2f} s {wanted:>12}")
+    seconds = _operating_case(STUDY.parents[1] / "iea15_semi" / "semi.fowt")
+    print(f"{'IEA 15 MW in closed loop, with set-up':44}{seconds:9.2f} s")
     with tempfile.TemporaryDirectory() as folder:
         runs = [
             _wall("run", str(STUDY), "-o", str(Path(folder) / str(k)), "--no-figures", "--quiet")

@@ -104,3 +104,8 @@ class CheckError(FowtioError):
 def _shorten(text: str, width: int = 80) -> str:
     text = " ".join(str(text).split())
     return repr(text if len(text) <= width else text[: width - 1] + "…")
+
+
+def install_hint(extra: str) -> str:
+    """Return how to install an optional extra. fowtio is not on PyPI, so it names the clone."""
+    return f'run pip install -e ".[{extra}]" in your clone of fowtio'

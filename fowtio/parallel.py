@@ -12,7 +12,7 @@ from typing import Any
 import numpy as np
 
 from fowtio.atomic import atomic_file, inside, write_file
-from fowtio.errors import ModelError
+from fowtio.errors import ModelError, install_hint
 
 
 @contextmanager
@@ -41,7 +41,7 @@ def workers(
         from threadpoolctl import threadpool_limits
     except ImportError as error:
         raise ModelError(
-            f'parallel work needs joblib and threadpoolctl ({error}): pip install "fowtio[all]"'
+            f"parallel work needs joblib and threadpoolctl ({error}): {install_hint('all')}"
         ) from None
     if cluster is not None:
         with _dask_client(cluster), parallel_config("dask"):
@@ -138,9 +138,7 @@ def _dask_client(address: str) -> Iterator[None]:
     try:
         from dask.distributed import Client
     except ImportError:
-        raise ModelError(
-            'a Dask cluster needs dask; install it with: pip install "fowtio[cluster]"'
-        ) from None
+        raise ModelError(f"a Dask cluster needs dask: {install_hint('cluster')}") from None
     try:
         client = Client(address, timeout=5)
     except (OSError, ValueError) as error:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 import shlex
+import shutil
 from pathlib import Path
 
 import pytest
@@ -37,6 +38,33 @@ def test_tutorial_runs(name, cli, tmp_path, monkeypatch):
     assert list(Path("results").glob("*/results.xlsx"))
 
 
+def test_readme_runs_in_order(cli, oc4_folder, tmp_path, monkeypatch):
+    """The folder contains only a deck, so every step must find its input from an earlier one."""
+    monkeypatch.chdir(shutil.copytree(oc4_folder / "input", tmp_path / "deck"))
+    Path("oc4.fst").rename("main.fst")
+    text = PAGES["README"].read_text(encoding="utf-8")
+    assert text.index(". .venv/bin/activate") < text.index("    fowtio ")
+    targets = re.findall(r"^(\w+):", (ROOT / "Makefile").read_text(), re.M)
+    assert set(re.findall(r"^    make (\w+)", text, re.M)) <= set(targets)
+    shorter = {"run": ["--no-figures"], "openfast": ["--input-only"]}
+    for line, code in re.findall(r"^    fowtio (.+?)$|^```python\n(.*?)^```", text, re.M | re.S):
+        if code:
+            exec(code, {})
+        else:
+            arguments = shlex.split(line, comments=True)
+            result = cli(*arguments, *shorter.get(arguments[0], []))
+            assert result.code == 0, result.err
+
+
+def test_no_text_installs_fowtio_by_name():
+    """fowtio is not on PyPI, so that command would install someone else's package."""
+    by_name = re.compile(r"""fowtio\[|(pip[3x]?|conda|uv) (install|add)( +-\S+)*[ "'\\]+fowtio\b""")
+    folders = ("benchmarks", "docs", "fowtio", "model", "templates", "tests", "validation")
+    files = [*ROOT.glob("*.md"), *(path for name in folders for path in (ROOT / name).rglob("*"))]
+    texts = [path for path in files if path.suffix in (".md", ".py", ".ipynb", ".j2", ".html")]
+    assert not [path for path in texts if by_name.search(path.read_text(encoding="utf-8"))]
+
+
 def _write(path: Path, text: str) -> None:
     """Write a file, or add the lines to an input file above its last line."""
     *lines, end = path.read_text(encoding="utf-8").splitlines(True) if path.exists() else [""]
@@ -48,7 +76,7 @@ def _write(path: Path, text: str) -> None:
     [
         pytest.param(name, marks=pytest.mark.slow if name in ("couple", "optimisation") else ())
         for name, path in PAGES.items()
-        if "```python" in path.read_text("utf-8")
+        if "```python" in path.read_text("utf-8") and name != "README"
     ],
 )
 def test_python_examples_run(name, tmp_path, monkeypatch):

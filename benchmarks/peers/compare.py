@@ -14,6 +14,7 @@ import subprocess
 import time
 import venv
 from collections.abc import Sequence
+from dataclasses import replace
 from pathlib import Path
 
 import numpy as np
@@ -31,6 +32,7 @@ CASE = ROOT / "validation" / "oc4_deepcwind"
 MOTIONS = {"surge": "PtfmSurge", "heave": "PtfmHeave", "pitch": "PtfmPitch"}
 BAND = (0.005, 0.2)  # Hz, of the white noise
 STEP = 1.25e-4  # Hz, of the frequencies on which transfer functions are compared
+FREQUENCIES = (80, 400)  # as in the example designs of RAFT, and the default of fowtio
 MARK = "<!-- written by benchmarks/peers/compare.py -->"
 
 
@@ -39,17 +41,20 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__.partition("\n")[0])
     parser.add_argument("--environments", type=Path, default=ROOT / "build" / "peers")
     parser.add_argument("--page", type=Path, default=ROOT / "docs" / "peers.md")
-    parser.add_argument("--repeat", type=int, default=5, help="runs of each program")
+    parser.add_argument("--repeat", type=int, default=3, help="runs of each program")
     options = parser.parse_args()
     model = fowtio.build(fowtio.load(CASE / "oc4_rigid_tower.fowt"))
     estimate, sample = openfast(model)
     rows = [openfast_row(estimate)]
-    rows.append(row("fowtio", own_run(model, options.repeat), estimate, sample))
-    for name, arguments in {
-        "openraft, OpenFAST's coefficients": ["--coefficients", str(CASE / "input/hydro/oc4")],
-        "openraft, strip theory": [],
-    }.items():
-        arguments = [*arguments, "--repeat", str(options.repeat)]
+    for count in FREQUENCIES:
+        case = replace(model.case, options=replace(model.case.options, frequency_count=count))
+        rows.append(row("fowtio", own_run(case, options.repeat), estimate, sample))
+    coefficients = ["--coefficients", str(CASE / "input/hydro/oc4")]
+    for name, count, arguments in (
+        *(("openraft, OpenFAST's coefficients", count, coefficients) for count in FREQUENCIES),
+        ("openraft, strip theory", FREQUENCIES[0], []),
+    ):
+        arguments = [*arguments, "--frequencies", str(count), "--repeat", str(options.repeat)]
         found = run_peer("openraft", options.environments, arguments)
         rows.append(row(name, found, estimate, sample))
     tables = [motion_table(rows), mooring_table(options.environments)]
@@ -80,13 +85,16 @@ def openfast_row(estimate: Estimate) -> tuple:
     model = fowtio.build(case)
     decays = {d.channel: compare_decay(model, d).period_reference for d in case.decays}
     periods = [decays[name] for name in MOTIONS.values()]
-    return ("OpenFAST", None, *periods, *shown_std(estimate.std), *[None] * 3)
+    return ("OpenFAST", *[None] * 3, *periods, *shown_std(estimate.std), *[None] * 3)
 
 
-def own_run(model: fowtio.Model, repeat: int) -> dict:
+def own_run(case: fowtio.Case, repeat: int) -> dict:
     """Return fowtio's results in the form of the peers' scripts."""
-    seconds = []
-    for _ in range(max(repeat, 5)):
+    setup, seconds = [], []
+    for _ in range(repeat):
+        start = time.process_time()
+        model = fowtio.build(case)
+        setup.append(time.process_time() - start)
         start = time.process_time()
         (item,) = fowtio.channel_loads(fowtio.solve(model))
         seconds.append(time.process_time() - start)
@@ -94,6 +102,7 @@ def own_run(model: fowtio.Model, repeat: int) -> dict:
     rao = {dof: channels.to_wave[0][:, channels.index(n)] for dof, n in MOTIONS.items()}
     modes = model.points[0].modes
     return {
+        "setup_s": statistics.median(setup),
         "case_s": statistics.median(seconds),
         "natural_period_s": dict(zip(modes.names, 2 * np.pi / modes.frequency, strict=True)),
         "frequency_hz": omega / (2 * np.pi),
@@ -132,7 +141,15 @@ def row(name: str, found: dict, estimate: Estimate, sample: float) -> tuple:
         estimate.frequency[inside],
     )
     periods = [found["natural_period_s"][dof] for dof in MOTIONS]
-    return (name, found["case_s"], *periods, *shown_std(std), *(100 * errors))
+    return (
+        name,
+        len(frequency),
+        found["setup_s"],
+        found["case_s"],
+        *periods,
+        *shown_std(std),
+        *(100 * errors),
+    )
 
 
 def shown_std(std: np.ndarray) -> tuple[float, float, float]:
@@ -146,7 +163,8 @@ def motion_table(rows: Sequence[tuple]) -> Table:
         name="peers",
         title="Parked turbine in white noise",
         columns=columns(
-            "Program | One case [s:.3f] | Surge period [s:.1f] | Heave period [s:.2f] | "
+            "Program | Frequencies [:.0f] | Set-up [s:.2f] | One case [s:.3f] | "
+            "Surge period [s:.1f] | Heave period [s:.2f] | "
             "Pitch period [s:.2f] | Surge σ [m:.3f] | Heave σ [m:.4f] | Pitch σ [deg:.4f] | "
             "Surge RAO error [%:.1f] | Heave RAO error [%:.1f] | Pitch RAO error [%:.1f]"
         ),

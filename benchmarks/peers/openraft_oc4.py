@@ -29,7 +29,7 @@ def main() -> None:
     parser.add_argument(
         "--coefficients", type=Path, help="stem of WAMIT files; default: strip theory"
     )
-    parser.add_argument("--frequencies", type=int, default=400, help="up to 0.2 Hz")
+    parser.add_argument("--frequencies", type=int, default=80, help="up to 0.2 Hz")
     parser.add_argument("--repeat", type=int, default=5)
     options = parser.parse_args()
     with contextlib.redirect_stdout(io.StringIO()):

@@ -12,7 +12,7 @@ import numpy as np
 
 from fowtio.bem.mesh import WATERLINE_POWER, HullMesh, box, box_lid, lid_disc, revolved, tube
 from fowtio.bem.solver import load_capytaine
-from fowtio.errors import FormatError
+from fowtio.errors import FormatError, install_hint
 from fowtio.study.hull import HullFile
 from model.design.floating import displaced, waterplane
 from model.design.hull import Semisubmersible, wetted_members
@@ -89,7 +89,7 @@ def _file_mesh(path: Path, scale: float = 1.0) -> HullMesh:
         mesh = cpt.load_mesh(_gmsh(path) if path.suffix.lower() == ".msh" else str(path))
     except Exception as error:
         lacking = path.suffix.lower() in (".stl", ".msh") and find_spec("meshio") is None
-        remedy = 'STL and MSH need meshio: pip install "fowtio[bem]"'
+        remedy = f"STL and MSH need meshio: {install_hint('bem')}"
         raise FormatError(
             path,
             expected="a mesh that Capytaine reads",

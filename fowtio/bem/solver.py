@@ -21,7 +21,7 @@ import numpy as np
 
 from fowtio.atomic import copy_path, move_file, remove_file
 from fowtio.bem.mesh import HullMesh
-from fowtio.errors import ModelError
+from fowtio.errors import ModelError, install_hint
 from model.system.haskind import far_field_damping, sector_headings
 
 EXTRAPOLATION = 0.77
@@ -66,7 +66,7 @@ def load_capytaine():
     except ImportError as error:
         raise ModelError(
             "the boundary-element solver needs Capytaine, which is not installed: "
-            'pip install "fowtio[bem]"'
+            + install_hint("bem")
         ) from error
     capytaine.set_logging("ERROR")
     return capytaine

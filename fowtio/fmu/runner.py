@@ -12,7 +12,7 @@ from pathlib import Path
 
 import numpy as np
 
-from fowtio.errors import FormatError, ModelError
+from fowtio.errors import FormatError, ModelError, install_hint
 from fowtio.fmu.discon import READS, Discon
 
 CONTROLLED = ("Rotor.BladePitch", "Generator.Torque")
@@ -31,7 +31,7 @@ def need_fmpy():
         import fmpy
     except ModuleNotFoundError:
         raise ModelError(
-            "simulating and checking an FMU needs FMPy: pip install 'fowtio[fmu]'"
+            f"simulating and checking an FMU needs FMPy: {install_hint('fmu')}"
         ) from None
     return fmpy
 

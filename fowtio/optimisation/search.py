@@ -6,7 +6,7 @@ from collections.abc import Callable, Sequence
 
 import numpy as np
 
-from fowtio.errors import ModelError
+from fowtio.errors import ModelError, install_hint
 from fowtio.optimisation.archive import Archive
 
 _GRID_PART = 500
@@ -37,9 +37,7 @@ def search(
     try:
         from fowtio.optimisation.genetic import algorithm_of, evolve
     except ImportError as error:
-        raise ModelError(
-            f'the search needs pymoo ({error}); install it with: pip install "fowtio[design]"'
-        ) from None
+        raise ModelError(f"the search needs pymoo ({error}): {install_hint('design')}") from None
 
     def judge(places):
         rows = archive.rows(places)

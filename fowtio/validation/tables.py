@@ -75,7 +75,8 @@ def overview(comparisons: Sequence[Validation], decays: Sequence[DecayComparison
     note = (
         "Errors of the model relative to the reference. Within: inside the tolerance of the study. "
         "Within scatter: outside, but the 95 % interval reaches into it. Not judged: without a "
-        "tolerance, or records too short for it."
+        "tolerance, or records too short for it. σ error is that of a replay in the waves and "
+        "wind of the records; the column for the state alone is the prediction of fowtio run."
     )
     headings = columns(
         "Comparison | Channel | Verdict | σ error [%] | σ allowed [%:.1f]",

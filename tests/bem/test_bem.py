@@ -12,7 +12,7 @@ import numpy as np
 import pytest
 from scipy.special import h1vp
 
-pytest.importorskip("capytaine", reason="Capytaine is not installed: pip install fowtio[bem]")
+pytest.importorskip("capytaine", reason="Capytaine is not installed")
 
 from fowtio.bem.database import database_plan, read_database, read_plan, write_database
 from fowtio.bem.family import DatabasePlan, solve_plan
@@ -349,9 +349,7 @@ def test_bem_command_reports_as_json(tmp_path):
 
 @pytest.mark.slow
 def test_a_dask_cluster_gives_the_same_file_to_the_bit(tmp_path):
-    distributed = pytest.importorskip(
-        "distributed", reason="Dask is not installed: pip install fowtio[cluster]"
-    )
+    distributed = pytest.importorskip("distributed", reason="Dask is not installed")
     plan = DatabasePlan(
         diameter=(14.0, 20.0, 2),
         radius=(30.0, 45.0, 1),

@@ -7,7 +7,7 @@ import pytest
 from scipy.optimize import brentq
 from scipy.special import h1vp, hankel1, ive, jvp, kve
 
-pytest.importorskip("capytaine", reason="Capytaine is not installed: pip install fowtio[bem]")
+pytest.importorskip("capytaine", reason="Capytaine is not installed")
 
 from fowtio.bem.shapes import barge_mesh, spar_mesh
 from fowtio.bem.solution import solve_hull

@@ -7,7 +7,7 @@ import json
 import numpy as np
 import pytest
 
-pytest.importorskip("capytaine", reason="Capytaine is not installed: pip install fowtio[bem]")
+pytest.importorskip("capytaine", reason="Capytaine is not installed")
 
 from typer.testing import CliRunner
 
@@ -85,10 +85,7 @@ def native():
 )
 def test_a_mesh_file_gives_the_coefficients_of_its_mesh(tmp_path, native, suffix, text, limit):
     if suffix != "gdf":
-        pytest.importorskip(
-            "meshio",
-            reason="meshio, which reads STL and MSH, is not installed: pip install fowtio[bem]",
-        )
+        pytest.importorskip("meshio", reason="meshio, which reads STL and MSH, is not installed")
     (tmp_path / f"spar.{suffix}").write_text(text(whole(spar())))
     (tmp_path / "spar.toml").write_text(f'kind = "mesh"\nfile = "spar.{suffix}"\n{WATER}')
     result = CliRunner().invoke(

@@ -415,6 +415,7 @@ def test_gradient_arm_against_openfast(linearised):
         )
 
 
+@pytest.mark.reference
 @pytest.mark.skipif(
     "FOWTIO_FORMATS" not in os.environ, reason="FOWTIO_FORMATS names no folder of sample files"
 )
@@ -443,6 +444,7 @@ def test_a_real_table_against_openfast(linearised, speed):
     )
 
 
+@pytest.mark.reference
 @pytest.mark.skipif(
     "FOWTIO_FORMATS" not in os.environ, reason="FOWTIO_FORMATS names no folder of sample files"
 )
