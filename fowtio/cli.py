@@ -358,7 +358,8 @@ def validate(
     """Compare a study with time series of OpenFAST.
 
     RAOs, spectra, statistics and decay tests of the reference data that the study names, with a
-    report and a workbook. Exit status 3: a tolerance is exceeded.
+    report and a workbook. Errors are given for a replay of the recorded waves and wind, and from
+    the state alone, which is the prediction of fowtio run. Exit status 3: a tolerance is exceeded.
     """
     from fowtio.report.terminal import Progress, present
     from fowtio.study.case import load
@@ -496,7 +497,10 @@ def history(
 
 @app.command(epilog=_examples("bench my_study/oc4.fowt"))
 def bench(case: CASE, json: JSON = False, quiet: QUIET = False, verbose: VERBOSE = False) -> None:
-    """Time the parts of an analysis on this machine."""
+    """Time the parts of an analysis on this machine.
+
+    The evaluation of the first load case does not include the closed-loop simulation of the rotor.
+    """
     from fowtio.analysis.timing import time_case
     from fowtio.report.terminal import present, show_rows
 

@@ -33,6 +33,7 @@ MOTIONS = {"surge": "PtfmSurge", "heave": "PtfmHeave", "pitch": "PtfmPitch"}
 BAND = (0.005, 0.2)  # Hz, of the white noise
 STEP = 1.25e-4  # Hz, of the frequencies on which transfer functions are compared
 FREQUENCIES = (80, 400)  # as in the example designs of RAFT, and the default of fowtio
+VERSIONS = {"openraft": "2.0.4", "moorpy": "1.3.0"}
 MARK = "<!-- written by benchmarks/peers/compare.py -->"
 
 
@@ -115,9 +116,13 @@ def run_peer(name: str, folder: Path, arguments: Sequence[str]) -> dict:
     python = folder / name / "bin" / "python"
     if not python.is_file():
         venv.create(folder / name, with_pip=True)
-        subprocess.run([python, "-m", "pip", "install", "-q", name], check=True)
+        subprocess.run(
+            [python, "-m", "pip", "install", "-q", f"{name}=={VERSIONS[name]}"], check=True
+        )
     script = HERE / f"{name}_oc4.py"
-    done = subprocess.run([python, script, *arguments], check=True, capture_output=True, text=True)
+    done = subprocess.run(
+        [python, script, *arguments], check=True, stdout=subprocess.PIPE, text=True
+    )
     return json.loads(done.stdout.splitlines()[-1])
 
 

@@ -56,7 +56,7 @@ def measure(frequencies: int, repeat: int, coefficients: Path | None) -> dict:
     found = model.results["case_metrics"][0][0]
     waves = np.sqrt(2 * np.squeeze(found["wave_PSD"]) * (model.w[1] - model.w[0]))
     rao = {name: found[f"{name}_RA"][0] / waves for name in ("surge", "heave", "pitch")}
-    rao["pitch"] = np.radians(rao["pitch"])
+    rao["pitch"] *= np.pi / 180  # np.radians refuses complex amplitudes
     return {
         "import_s": imported,
         "setup_s": statistics.median(setup),

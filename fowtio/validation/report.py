@@ -54,7 +54,8 @@ _CHECKS = (
 _LEGEND = (
     "Errors in per cent, followed by the tolerance. ✓ within the tolerance of the study, ▲ outside, but "
     "the length of the records does not allow to tell, ✕ outside; no sign: without a tolerance. In wind, σ "
-    "is judged in the waves and wind of the records, and from the state alone."
+    "is judged in a replay of the waves and wind of the records, and from the state alone, which "
+    "is the prediction of fowtio run."
 )
 _SIGNS = {  # sign, and its colour by that of verdicts
     WITHIN: ("✓", PASSED),
@@ -176,7 +177,9 @@ def cards(study: StudyValidation) -> list[Card]:
         field = "mean_error" if comparison.kind == MEAN else "std_error"
         errors = {c.name: getattr(c, field) for c in comparison.channels if c.verdicts}
         if errors:
-            out.append(_largest(f"Largest error of {quantity}, {comparison.state}", errors, 1))
+            replay = "" if comparison.kind == MEAN else " (replay)"
+            label = f"Largest error of {quantity}, {comparison.state}{replay}"
+            out.append(_largest(label, errors, 1))
     if study.decays:
         errors = {d.channel: d.period_error for d in study.decays}
         out.append(_largest("Largest error of a decay period", errors, 2))

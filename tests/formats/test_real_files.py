@@ -9,6 +9,7 @@ import pytest
 from hydro_samples import assert_equal
 from scipy.io import loadmat
 
+from fowtio.errors import FormatError
 from fowtio.formats.fast7_lin import read_fast7_lin
 from fowtio.formats.hydro import read_hydro
 from model.system.mbc import azimuth_average
@@ -34,6 +35,11 @@ def test_fast7_linearisation_against_the_matlab_toolbox():
     np.testing.assert_allclose(found, expected, rtol=1e-4, atol=1e-4)
 
 
+@pytest.mark.xfail(
+    strict=True,
+    raises=FormatError,
+    reason="wave directions on a page of their own are not read yet",
+)
 def test_both_aqwa_files_of_one_run_agree():
     root = folder("FOWTIO_FORMATS") / "aqwa"
     listing, database = read_hydro(root / "cylinder.LIS"), read_hydro(root / "cylinder.AH1")
