@@ -5,6 +5,7 @@ BIN = $(VENV)/bin
 INSTALL = $(BIN)/python -m pip install --quiet --disable-pip-version-check --no-compile --no-warn-conflicts \
     -c requirements.lock
 OUT ?= results
+SEEDS ?= 2
 EXTRAS ?= test
 CONDA ?= $(shell command -v micromamba || command -v mamba || command -v conda)
 OPENFAST_VERSION = 5.0.0
@@ -13,7 +14,7 @@ ROSCO_VERSION = 2.10.6
 export NO_MKDOCS_2_WARNING = 1  # an advertisement of its successor
 unexport PYTHONDONTWRITEBYTECODE  # dependencies are compiled when they are first used; most never are
 
-.PHONY: demo test openfast lock oldest docs bench clean
+.PHONY: demo test openfast scorecard references lock oldest docs bench clean
 
 $(VENV)/.installed: pyproject.toml requirements.lock
 	@test -x $(BIN)/pip || $(PYTHON) -m venv $(VENV)
@@ -49,6 +50,15 @@ openfast: $(VENV)/openfast/.version-$(OPENFAST_VERSION)
 	@ln -sf ../openfast/bin/openfast ../openfast/bin/turbsim $(BIN)
 	@$(INSTALL) --no-deps rosco==$(ROSCO_VERSION)
 	@echo "OpenFAST $(OPENFAST_VERSION) and ROSCO $(ROSCO_VERSION) are installed. Activate them with: . $(BIN)/activate"
+
+# fowtio run against stored OpenFAST statistics; see docs/validation.md.
+SCORE = OPENBLAS_NUM_THREADS=1 $(BIN)/python -m fowtio.scorecard score $(if $(filter 1,$(ACCEPT)),--accept)
+scorecard: $(VENV)/.installed
+	$(if $(PUBLIC),$(SCORE) "$(PUBLIC)" --baseline validation/scorecard/public_decks.csv -o $(OUT)/public_decks)
+	$(SCORE) --baseline validation/scorecard/baseline.csv -o $(OUT)/scorecard
+
+references: openfast
+	$(BIN)/python -m fowtio.scorecard references --seeds $(SEEDS) -o $(OUT)/references
 
 # One lock file for all platforms and supported versions of Python; see CONTRIBUTING.md.
 lock:

@@ -82,7 +82,8 @@ nav:
       - Inside the FMU: fmu_model.md
       - Architecture: architecture.md
   - Validation:
-      - The embedded case: validation.md
+      - Scorecard: validation.md
+      - Detailed comparisons: validation_examples.md
       - Results of the source: source_results.md
       - Other programs: peers.md
       - Invariance tests: invariance.md

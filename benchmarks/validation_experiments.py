@@ -1,4 +1,4 @@
-"""The experiments behind docs/validation.md on the embedded case.
+"""The experiments behind docs/validation_examples.md on the embedded case.
 
     python benchmarks/validation_experiments.py NAME
 

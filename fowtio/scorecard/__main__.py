@@ -21,7 +21,7 @@ from fowtio.scorecard.score import (
     find_studies,
     read_scores,
     score_study,
-    scores_csv,
+    write_scores,
 )
 from fowtio.scorecard.simulate import complete_reference
 
@@ -55,7 +55,7 @@ def score(
     show_table(tables.case_summary(scores))
     show_files(files)
     if accept:
-        write_file(baseline, scores_csv(scores))
+        write_scores(scores, baseline)
         if bundled:
             publish(Path(), out, cases)
     elif expected is not None and (found := changes(expected, scores)):

@@ -12,7 +12,7 @@ from fowtio.errors import ModelError
 from fowtio.report.document import Pictures, Section, bullet_list, write_document
 from fowtio.report.table import Table
 from fowtio.scorecard import figures, tables
-from fowtio.scorecard.score import CaseScore, all_scores, read_scores, scores_csv
+from fowtio.scorecard.score import CaseScore, all_scores, read_scores, write_scores
 
 FOLDER = Path("validation/scorecard")
 BASELINE, PUBLIC_BASELINE = FOLDER / "baseline.csv", FOLDER / "public_decks.csv"
@@ -43,7 +43,7 @@ def write_report(cases: Sequence[CaseScore], folder: Path) -> list[Path]:
             figures.heat_map(scores),
             *(figures.spectra(c) for c in cases if c.loads),
         ],
-        files={"scorecard.csv": lambda path: write_file(path, scores_csv(scores))},
+        files={"scorecard.csv": lambda path: write_scores(scores, path)},
     )
 
 

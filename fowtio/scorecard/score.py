@@ -12,6 +12,7 @@ import xarray as xr
 
 from fowtio.analysis.states import StateLoads
 from fowtio.analysis.study import run_study
+from fowtio.atomic import atomic_file
 from fowtio.errors import ModelError
 from fowtio.report.alerts import INFO
 from fowtio.scorecard.references import pooled_statistics, read_reference
@@ -123,14 +124,15 @@ def all_scores(cases: Sequence[CaseScore]) -> pd.DataFrame:
     return pd.concat({case.name: case.channels for case in cases}, names=["case"])
 
 
-def scores_csv(scores: pd.DataFrame) -> str:
-    """Return the table of `all_scores` as CSV, with percentages rounded to two decimals."""
+def write_scores(scores: pd.DataFrame, path: Path) -> None:
+    """Write the table of `all_scores` as CSV, with percentages rounded to two decimals."""
     percentages = dict.fromkeys(scores.filter(regex="_error|_interval"), 2)
-    return scores.round(percentages).to_csv(float_format="%.5g", lineterminator="\n")
+    with atomic_file(path) as temporary:
+        scores.round(percentages).to_csv(temporary, float_format="%.5g", lineterminator="\n")
 
 
 def read_scores(path: Path) -> pd.DataFrame:
-    """Read a file of `scores_csv`; raise ModelError if it is another table."""
+    """Read a file of `write_scores`; raise ModelError if it is another table."""
     try:
         return pd.read_csv(path, index_col=["case", "channel"])
     except ValueError as error:

@@ -1,4 +1,4 @@
-"""Error measures for a model and a reference; docs/validation.md explains them."""
+"""Error measures for a model and a reference; docs/validation_examples.md explains them."""
 
 from __future__ import annotations
 

@@ -23,7 +23,7 @@ from model.system.platform_lines import PlatformLines
 
 _TOLERANCE = 0.05  # of drag in the turns
 _TURNS = 0.3, 0.1  # tolerances of the drag of lines in the first turns
-_MOST = 10  # turns
+_MOST = 30  # iterations; OC4 needs 2 or 3, and a load case that needs more than this is refused
 _SETTLED = 0.01  # last change of the stiffness of the moorings over the total one
 
 

@@ -20,7 +20,7 @@ from numpy.typing import NDArray
 
 from model.system.hydro import HydroCoefficients, excitation_at, infinite_added_mass, radiation_at
 
-# Steps by which the memory force of HydroDyn in OpenFAST 5 is late, see docs/validation.md
+# Steps by which the memory force of HydroDyn in OpenFAST 5 is late, see docs/validation_examples.md
 HYDRODYN_LAG = 1.5
 
 

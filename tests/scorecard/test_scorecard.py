@@ -146,7 +146,7 @@ def test_the_documentation_has_the_figures_of_the_baseline():
 def test_the_command_reports_a_channel_that_became_worse(tmp_path):
     baseline = score.read_scores(ROOT / report.BASELINE).filter(like="spar_5mw", axis=0)
     baseline.loc[("spar_5mw/high", "NcIMUTAys"), "del_error"] = 0.0
-    (tmp_path / "baseline.csv").write_text(score.scores_csv(baseline))
+    score.write_scores(baseline, tmp_path / "baseline.csv")
     command = ["score", FOLDER / "spar_5mw", "--baseline", "baseline.csv", "-o", "out"]
     done = subprocess.run(
         [sys.executable, "-m", "fowtio.scorecard", *command],
