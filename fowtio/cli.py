@@ -39,6 +39,10 @@ app = typer.Typer(
 CASE = Annotated[Path, typer.Argument(help="study file (.fowt) or OpenFAST primary file (.fst)")]
 OUT = Annotated[Path | None, _folder("none, nothing is written")]
 JSON = Annotated[bool, typer.Option("--json", help="print one JSON document and nothing else")]
+DECK_LIBRARIES = Annotated[
+    bool,
+    typer.Option("--allow-deck-libraries", help="load native libraries that the input files name"),
+]
 QUIET = Annotated[bool, typer.Option("--quiet", help="print no progress and no summary")]
 VERBOSE = Annotated[bool, typer.Option("--verbose", help="print tracebacks of internal errors")]
 
@@ -1077,6 +1081,7 @@ def simulate(
     library: Annotated[
         Path | None, _help("another controller with a Bladed interface; default: package rosco")
     ] = None,
+    allow_deck_libraries: DECK_LIBRARIES = False,
     duration: Annotated[
         float | None, _help("duration [s]; default: 600, or that of the OpenFAST output")
     ] = None,
@@ -1105,6 +1110,8 @@ def simulate(
             library=library,
             start=start_values(start or []),
             discard=discard,
+            allow_deck_libraries=allow_deck_libraries,
+            note=say.note,
         )
         files = write_simulation(simulation, output_folder(out, path.stem), figures=figures)
     present(

@@ -33,6 +33,9 @@ _OPTIMAL = 2.332287  # N m/(rad/s)²
 _POWER, _EFFICIENCY = 5296610.0, 0.944  # W, of the generator's shaft
 _DOUBLED = 0.1099965  # rad, pitch at which the power's sensitivity to pitch has doubled
 _SLIP = 0.1  # of region 2½
+_CORNER = 1.570796  # rad/s, of the speed filter
+_MAX_TORQUE, _TORQUE_RATE = 47402.91, 15000.0  # N m, N m/s
+_MAX_PITCH, _PITCH_RATE, _SWITCH_PITCH = np.radians([90.0, 8.0, 1.0]).tolist()  # rad, rad/s, rad
 _PLATFORM = re.compile(r"[-_]?(win32|win64|x64|glin32|glin64)$")
 
 
@@ -46,8 +49,7 @@ def baseline_control(library: str, deck: Path) -> Discon | None:
     deck : Path
         ServoDyn's file.
     """
-    stem = Path(library.replace("\\", "/")).stem.lower()
-    gains = _LIBRARIES.get(_PLATFORM.sub("", stem))
+    gains = _LIBRARIES.get(_stem(library))
     if gains is None:
         return None
     proportional, integral, constant_power = gains
@@ -60,14 +62,14 @@ def baseline_control(library: str, deck: Path) -> Discon | None:
         proportional=proportional * falling,
         integral=integral * falling,
         lowest=0.0,
-        highest=np.pi / 2,
+        highest=_MAX_PITCH,
         fine=0.0,
-        rate=np.radians(8.0),
+        rate=_PITCH_RATE,
         minimum_wind=np.zeros(0),
         minimum_pitch=np.zeros(0),
     )
     controller = RotorController(
-        speed_filter=low_pass(1.570796),
+        speed_filter=low_pass(_CORNER),
         pitch=control,
         held_pitch=0.0,
         torque=_torque_control(constant_power),
@@ -80,6 +82,34 @@ def baseline_control(library: str, deck: Path) -> Discon | None:
         shutdown_speed=None,
         not_modelled=(),
     )
+
+
+def baseline_constants(library: str) -> dict[str, float]:
+    """Return the macros of templates/openfast/baseline_controller.c for a known library name."""
+    proportional, integral, constant_power = _LIBRARIES[_stem(library)]
+    return {
+        "KP": proportional,
+        "KI": integral,
+        "CONSTANT_POWER": int(constant_power),
+        "REFERENCE_SPEED": _REFERENCE,
+        "RATED_SPEED": _RATED,
+        "RAMP_START": _RAMP[0],
+        "RAMP_END": _RAMP[1],
+        "OPTIMAL_GAIN": _OPTIMAL,
+        "POWER": _POWER,
+        "DOUBLING_PITCH": _DOUBLED,
+        "SLIP": _SLIP,
+        "CORNER": _CORNER,
+        "MAX_TORQUE": _MAX_TORQUE,
+        "TORQUE_RATE": _TORQUE_RATE,
+        "MAX_PITCH": _MAX_PITCH,
+        "PITCH_RATE": _PITCH_RATE,
+        "SWITCH_PITCH": _SWITCH_PITCH,
+    }
+
+
+def _stem(library: str) -> str:
+    return _PLATFORM.sub("", Path(library.replace("\\", "/")).stem.lower())
 
 
 def _torque_control(constant_power: bool) -> TorqueControl:
@@ -95,14 +125,14 @@ def _torque_control(constant_power: bool) -> TorqueControl:
         minimum_speed=_RAMP[0] / _RATIO,
         rated_torque=rated * _RATIO,
         lowest=0.0,
-        highest=47402.91 * _RATIO,
+        highest=_MAX_TORQUE * _RATIO,
         transition=rated * _RATIO,
-        rate=15000.0 * _RATIO,
+        rate=_TORQUE_RATE * _RATIO,
         proportional=0.0,
         integral=0.0,
         optimal_gain=_OPTIMAL * _RATIO**3,
         tip_speed_ratio=7.55,
-        switch_pitch=np.radians(1.0),
+        switch_pitch=_SWITCH_PITCH,
         constant_power=constant_power,
         rated_power=_POWER * _EFFICIENCY,
         efficiency=_EFFICIENCY,

@@ -98,5 +98,5 @@ def coefficient_columns(prefix: str, ends: bool = False) -> str:
 STRUCTURAL_CONTROL = """
 Echo StC_DOF_MODE StC_X_DOF StC_Y_DOF StC_Z_DOF StC_P_X StC_P_Y StC_P_Z StC_X_DSP StC_Y_DSP StC_Z_DSP?
 StC_Z_PreLd? StC_X_PSP StC_X_NSP StC_Y_PSP StC_Y_NSP StC_Z_PSP? StC_Z_NSP? StC_X_M StC_Y_M StC_Z_M?
-StC_XY_M StC_X_K StC_Y_K StC_Z_K? StC_X_C StC_Y_C StC_Z_C?
+StC_Omni_M=StC_XY_M StC_X_K StC_Y_K StC_Z_K? StC_X_C StC_Y_C StC_Z_C?
 """

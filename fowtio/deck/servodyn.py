@@ -18,7 +18,7 @@ from model.conventions import freeze
 
 _PARTS = {"S": "platform", "T": "tower", "N": "nacelle", "B": "blade"}
 _OLD_PARTS = {"N": "nacelle", "T": "tower"}  # CompNTMD and CompTTMD, up to OpenFAST 2.5
-_INDEPENDENT, _OMNIDIRECTIONAL, _LIQUID = 1, 2, 3  # StC_DOF_MODE
+_INDEPENDENT, _OMNI_XY, _OMNI_XYZ, _LIQUID = 1, 2, 3, 5  # StC_DOF_MODE of OpenFAST 5
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -156,7 +156,7 @@ def read_servodyn(path: str | Path) -> ServoDyn:
         path=deck.path,
         controls=tuple(
             control
-            for file, part in _control_files(deck)
+            for file, part in control_files(deck)
             if (control := read_structural_control(file, part)) is not None
         ),
         controller=controller,
@@ -188,7 +188,7 @@ def _variable_speed(deck: InputFile) -> VariableSpeed:
     )
 
 
-def _control_files(deck: InputFile) -> list[tuple[Path, str]]:
+def control_files(deck: InputFile) -> list[tuple[Path, str]]:
     """Return the files of structural control and the parts they belong to."""
     files = []
     for letter, part in _PARTS.items():
@@ -223,7 +223,7 @@ def read_structural_control(path: str | Path, part: str = "platform") -> Structu
     Returns
     -------
     StructuralControl or None
-        None when the file has no mass (StC_DOF_MODE 0, 4 and 5).
+        None when the file has no mass (it is switched off or prescribes a force).
 
     Raises
     ------
@@ -236,13 +236,13 @@ def read_structural_control(path: str | Path, part: str = "platform") -> Structu
     def value(name: str) -> float:
         return deck.number(f"{prefix}_{name}", 0.0)
 
-    mode = deck.integer(f"{prefix}_DOF_MODE")
+    mode = dof_mode(deck)
     axes = [k for k, c in enumerate("XYZ") if deck.flag(f"{prefix}_{c}_DOF", False)]
     if mode == _INDEPENDENT:
         total, free = sum(value(f"{c}_M") for c in "XYZ"), [value(f"{c}_M") for c in "XYZ"]
-    elif mode == _OMNIDIRECTIONAL:
-        axes, total = [0, 1], value("XY_M") or value("X_M")
-        free = [total, total, 0.0]
+    elif mode in (_OMNI_XY, _OMNI_XYZ):
+        axes, total = [0, 1, 2], value("XY_M") or value("X_M")
+        free = [total, total, total if mode == _OMNI_XYZ else 0.0]
     elif mode == _LIQUID:
         axes, total, free = [], _liquid_mass(deck), [0.0] * 3
     else:
@@ -261,6 +261,12 @@ def read_structural_control(path: str | Path, part: str = "platform") -> Structu
         damping=[value(f"{'XYZ'[k]}_C") for k in axes],
         liquid=mode == _LIQUID,
     )
+
+
+def dof_mode(deck: InputFile) -> int:
+    """Return StC_DOF_MODE as numbered in OpenFAST 5, which moved modes 3 to 5 up by two."""
+    mode = deck.integer("TMD_DOF_MODE" if deck.has("TMD_DOF_MODE") else "StC_DOF_MODE")
+    return mode if deck.has("StC_Omni_M") or mode <= _OMNI_XY else mode + 2
 
 
 def _liquid_mass(deck: InputFile) -> float:

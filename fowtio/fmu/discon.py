@@ -12,12 +12,15 @@ import ctypes
 import os
 import sys
 import tempfile
+from collections.abc import Callable
 from pathlib import Path
 
 import numpy as np
 
 from fowtio.atomic import copy_path
 from fowtio.errors import ModelError
+from fowtio.formats.discon import external_controllers, write_parameters
+from fowtio.formats.native import NativeLibrary, require_permission
 
 SIZE, TEXT = 2000, 1025  # of avrSWAP and of the messages
 READS = {
@@ -44,19 +47,37 @@ class Discon:
         Input file of the controller, such as DISCON.IN.
     library : str or Path, optional
         By default that of the package rosco.
+    allowed : bool
+        Whether ROSCO may load an external controller that the input file names.
+    announce : callable
+        Receives every library before it is loaded.
 
     Raises
     ------
     ModelError
-        There is no library, or it is none of this interface.
+        The library is missing or has another interface, or an external controller is not allowed.
     """
 
-    def __init__(self, parameters: str | Path, library: str | Path | None = None):
+    def __init__(
+        self,
+        parameters: str | Path,
+        library: str | Path | None = None,
+        *,
+        allowed: bool = False,
+        announce: Callable[[NativeLibrary], None] = lambda library: None,
+    ):
         self.parameters = Path(parameters).absolute()
         if not self.parameters.is_file():
             raise ModelError(f"{parameters}: no such controller input file")
-        self.path = Path(library) if library is not None else rosco_library()
+        chosen = given_or_rosco(library)
+        self.path = chosen.path
         self._folder = tempfile.TemporaryDirectory()  # a controller's variables belong to its file
+        if is_current_rosco(self.path):
+            self.parameters = write_parameters(self.parameters, Path(self._folder.name))
+        external = external_controllers(self.parameters)
+        require_permission(external, allowed)
+        for loaded in (chosen, *external):
+            announce(loaded)
         try:
             ctypes.CDLL(str(self.path.absolute()))  # brings the libraries beside it
             copy = copy_path(self.path, Path(self._folder.name, self.path.name))
@@ -110,17 +131,35 @@ class Discon:
         return float(swap[PITCH - 1]), float(swap[TORQUE - 1])
 
 
-def rosco_library() -> Path:
-    """Return the library of the installed package rosco.
+def given_or_rosco(library: str | Path | None) -> NativeLibrary:
+    """Return the library that the user named, by default that of the installed package rosco.
 
     Raises
     ------
     ModelError
-        It is not installed.
+        It does not exist.
     """
+    if library is not None:
+        if not Path(library).is_file():
+            raise ModelError(f"{library}: no such library; expected one with a Bladed interface")
+        return NativeLibrary(Path(library).resolve(), "given with --library")
+    path = installed_rosco()
+    if path is None:
+        raise ModelError(
+            "ROSCO is not installed: run make openfast in the clone of fowtio, or name the "
+            "controller's library with --library"
+        )
+    return NativeLibrary(path, "installed package rosco")
+
+
+def installed_rosco() -> Path | None:
+    """Return the library of the package rosco; the working folder may be a deck and is left out."""
     name = {"win32": "libdiscon.dll", "darwin": "libdiscon.dylib"}.get(sys.platform, "libdiscon.so")
-    for folder in sys.path:
-        path = Path(folder or os.curdir) / "rosco" / "lib" / name
-        if path.is_file():
-            return path
-    raise ModelError("ROSCO is not installed: pip install rosco, or name the controller's library")
+    folders = [folder for entry in sys.path if (folder := Path(entry).resolve()) != Path.cwd()]
+    paths = (folder / "rosco" / "lib" / name for folder in folders)
+    return next((path.resolve() for path in paths if path.is_file()), None)
+
+
+def is_current_rosco(library: Path) -> bool:
+    """Tell, without loading it, whether a library reads an input that ROSCO 2.10 introduced."""
+    return b"F_VSRefSpdCornerFreq" in library.read_bytes()

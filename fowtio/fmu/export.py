@@ -281,7 +281,7 @@ def write_fmu(
             compile_library(folder / "sources", library, compiler)
             for other in set(binaries.iterdir()) - {library}:  # import libraries
                 remove_file(binaries, other.name)
-            if name == _this_platform():
+            if name == this_platform():
                 write_reference(description, version, library, folder / "documentation")
         _pack(folder, temporary)
     return path
@@ -331,7 +331,7 @@ def find_compilers(platform: str) -> dict[str, Sequence[str]]:
     return {name: _compiler(name, zig) for name in (PLATFORMS if platform == "all" else [platform])}
 
 
-def _this_platform() -> str:
+def this_platform() -> str:
     """Platform of this computer, of PLATFORMS; empty for another."""
     arm = host.machine().lower() in ("arm64", "aarch64")
     known = {"linux": ("linux64", "aarch64"), "darwin": ("darwin64", "darwin_arm")}

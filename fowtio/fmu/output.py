@@ -116,6 +116,7 @@ def simulation_json(simulation: Simulation, files: Sequence[Path]) -> dict:
         statistics={name: {"mean": v.mean(), "std": v.std()} for name, v in values},
         comparison={m.name: m for m in simulation.matches},
         driven_by=simulation.driven_by,
+        native_libraries=simulation.libraries,
         files=files,
         units={
             "duration": "s",

@@ -14,6 +14,7 @@ import numpy as np
 
 from fowtio.errors import FormatError, ModelError
 from fowtio.fmu.discon import READS, Discon
+from fowtio.formats.native import NativeLibrary
 
 CONTROLLED = ("Rotor.BladePitch", "Generator.Torque")
 INTERPOLATION = "Settings.InputInterpolation"
@@ -68,6 +69,15 @@ class Runner:
 
     def __exit__(self, *_):
         shutil.rmtree(self.folder, ignore_errors=True)
+
+    @property
+    def library(self) -> NativeLibrary:
+        """The binary for this computer, as a path that leads through the FMU archive."""
+        fmpy, model = need_fmpy(), self.description
+        platform = fmpy.platform_tuple if model.fmiVersion.startswith("3") else fmpy.platform
+        name = (model.coSimulation or model.modelExchange).modelIdentifier
+        file = self.path / "binaries" / platform / f"{name}{fmpy.sharedLibraryExtension}"
+        return NativeLibrary(file, "inside the FMU that you named")
 
     @cached_property
     def about(self) -> dict:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 
@@ -12,6 +12,7 @@ from fowtio.errors import FormatError, ModelError
 from fowtio.fmu.discon import Discon
 from fowtio.fmu.runner import Runner
 from fowtio.formats.channel_units import channel_unit
+from fowtio.formats.native import NativeLibrary
 from fowtio.formats.openfast_out import TimeSeries, read_timeseries
 from fowtio.formats.text import is_number, number
 from model.describe import brief_repr, internal
@@ -76,6 +77,8 @@ class Simulation:
     matches : tuple of ChannelMatch
     driven_by : dict of str to str
         Channel of the record behind each input of the FMU.
+    libraries : tuple of NativeLibrary
+        Native code that was loaded.
     """
 
     path: Path
@@ -87,6 +90,7 @@ class Simulation:
     discard: float
     matches: tuple[ChannelMatch, ...]
     driven_by: dict[str, str]
+    libraries: tuple[NativeLibrary, ...] = ()
 
     __repr__ = brief_repr
 
@@ -102,6 +106,8 @@ def simulate_fmu(
     start: Mapping[str, float] | None = None,
     outputs: Sequence[str] | None = None,
     discard: float | None = None,
+    allow_deck_libraries: bool = False,
+    note: Callable[[str], None] = lambda text: None,
 ) -> Simulation:
     """Simulate an FMU in co-simulation.
 
@@ -124,6 +130,10 @@ def simulate_fmu(
         By default all.
     discard : float, optional
         Start of the comparison with the record, by default 2000 s, or half of a shorter record.
+    allow_deck_libraries : bool
+        Let ROSCO load an external controller that its input file names (Ext_Mode).
+    note : callable
+        Receives a line for every native library before it is loaded.
 
     Returns
     -------
@@ -140,11 +150,20 @@ def simulate_fmu(
         if value is not None and not (0 < value < np.inf or (value == 0 and name == "discard")):
             raise ModelError(f"the {name} is {value:g} s; expected a positive number")
     record = None if elevation is None else read_timeseries(elevation)
+    libraries = []
+
+    def announce(loaded: NativeLibrary) -> None:
+        libraries.append(loaded)
+        note(f"Loading the native library {loaded}")
+
     with Runner(path) as runner:
         step, steps = _steps(runner, record, duration, step)
         drive = _Drive() if record is None else _drive(runner, record, step, steps)
         names = outputs or [n for n in runner.names("output") if runner.varies(n)]
-        control = None if controller is None else Discon(controller, library)
+        control = None
+        if controller is not None:
+            control = Discon(controller, library, allowed=allow_deck_libraries, announce=announce)
+        announce(runner.library)
         parameters = drive.start | dict(start or {})
         values = runner.run(steps, step, drive.inputs, names, parameters, controller=control)
         units = tuple(runner.variables[n].unit or "1" for n in names)
@@ -159,6 +178,7 @@ def simulate_fmu(
         discard=min(DISCARD, steps * step / 2) if discard is None else discard,
         matches=(),
         driven_by=drive.driven_by,
+        libraries=tuple(libraries),
     )
     return simulation if record is None else _with_matches(simulation, record, channels)
 

@@ -1,8 +1,8 @@
-"""ROSCO's input file (DISCON.IN), versions 2.4 to 2.10.
+"""ROSCO's input file (DISCON.IN), versions 1 to 2.10.
 
 Each line is `value ! Name - description`. Values are found by name, so the order and the number of
 lines do not matter. Where the meaning of a value changed between versions, the names that a file
-has tell its version.
+has tell its version, and `read_parameters` translates it to version 2.10.
 
 References
 ----------
@@ -13,13 +13,16 @@ https://rosco.readthedocs.io/en/latest/source/api_change.html
 from __future__ import annotations
 
 import re
+from collections.abc import Mapping
 from dataclasses import dataclass
 from pathlib import Path
 
 import numpy as np
 
+from fowtio.atomic import copy_path, inside, write_file
 from fowtio.errors import FormatError
 from fowtio.formats.format import Format
+from fowtio.formats.native import NativeLibrary
 from fowtio.formats.openfast_input import InputFile, tokens
 from fowtio.formats.text import find_file, number, read_lines
 from model.system.rotor_controller import (
@@ -38,6 +41,13 @@ from model.system.rotor_controller import (
 
 _NAMED = re.compile(r"([^!]*)!\s*([A-Za-z]\w*)")
 _SCHEDULE_SHARE, _SCHEDULE_DAMPING = 0.25, 0.7  # ROSCO: filters of pitch and torque
+_NEW_WITH_MODE = {
+    "PRC_Mode": {"PRC_Comm": 0},
+    "OL_Mode": {"OL_BP_Mode": 0, "OL_BP_FiltFreq": 0},
+    "AWC_Mode": {"AWC_phaseoffset": 0},
+    "CC_Mode": {"Ext_Interface": 1},
+    "StC_Mode": {"Ext_Interface": 1},
+}
 _NOT_MODELLED = {
     "IPC_ControlMode": ("individual pitch control", "blade loads at 1P are not reduced"),
     "Y_ControlMode": ("yaw control of ROSCO", "the nacelle is fixed in yaw"),
@@ -93,7 +103,7 @@ def read_discon(path: str | Path) -> Discon:
     ------
     FormatError
     """
-    file = _read(Path(path))
+    file = read_parameters(Path(path))
     ratio = file.number("WE_GearboxRatio", 1.0)
     pitch = _pitch_control(file, ratio)
     smoother = None
@@ -128,16 +138,129 @@ def read_discon(path: str | Path) -> Discon:
     )
 
 
-def _read(path: Path) -> InputFile:
+def read_parameters(path: Path) -> InputFile:
+    """Return the values of a DISCON.IN file with the names and meanings of ROSCO 2.10.
+
+    Existing lines keep their numbers, and new inputs are appended.
+
+    Raises
+    ------
+    FormatError
+    """
+    file = _parsed(path, read_lines(path))
+    if not file.has("PC_GS_KP"):
+        raise FormatError(path, None, "an input file of ROSCO (DISCON.IN)", "no PC_GS_KP")
+    new = {name: value for name, value in _new_inputs(file).items() if not file.has(name)}
+    return _with_values(file, new | _redefined_inputs(file) | _notch_inputs(file))
+
+
+def write_parameters(path: Path, folder: Path) -> Path:
+    """Write a DISCON.IN file for ROSCO 2.10 into a folder and return its path.
+
+    Its tables are copied beside it, because ROSCO cannot read paths that are long or contain blanks.
+
+    Raises
+    ------
+    FormatError
+        Also when a table that the controller needs is missing.
+    """
+    file, values = read_parameters(path), {}
+    for name, mode in (("PerfFileName", "WE_Mode"), ("OL_Filename", "OL_Mode")):
+        if file.integer(mode, 0) or file.optional_file(name):
+            copy_path(file.file(name), inside(folder, f"{name}.txt"))
+            values[name] = f'"{name}.txt"'
+    for name in ("DLL_FileName", "DLL_InFile"):
+        if found := file.optional_file(name):
+            values[name] = f'"{found.resolve()}"' if file.integer("Ext_Mode", 0) else '"unused"'
+    text = "\n".join(_with_values(file, values).lines)
+    return write_file(inside(folder, "DISCON.IN"), text + "\n")
+
+
+def external_controllers(path: Path) -> list[NativeLibrary]:
+    """Return the library that ROSCO would load for Ext_Mode, which need not be an existing path.
+
+    As in ROSCO, the name of an input is the second word of a line, and its last line counts.
+    """
+    rows = [re.findall(r"[^\s,;!'\"]+", line) for line in read_lines(path)]
+    values = {row[1].lower(): row[0] for row in rows if len(row) > 1}
+    if values.get("ext_mode", "0") == "0":
+        return []
+    return [NativeLibrary(Path(values.get("dll_filename", "")), f"Ext_Mode in {path.name}")]
+
+
+def _parsed(path: Path, lines: list[str]) -> InputFile:
     """Return the file with its values by name, the first where a name is repeated."""
-    out = InputFile(path, read_lines(path))
-    for i, line in enumerate(out.lines, start=1):
+    out = InputFile(path, lines)
+    for i, line in enumerate(lines, start=1):
         named = _NAMED.match(line)
         if named and named[1].strip():
             out.entries.setdefault(named[2].lower(), (i, tokens(named[1]), named[2]))
-    if not out.has("PC_GS_KP"):
-        raise FormatError(path, None, "an input file of ROSCO (DISCON.IN)", "no PC_GS_KP")
     return out
+
+
+def _with_values(file: InputFile, values: Mapping[str, object]) -> InputFile:
+    lines = list(file.lines)
+    for name, value in values.items():
+        at = file.line(name) - 1 if file.has(name) else len(lines)
+        lines[at : at + 1] = [f"{value}   ! {name}"]
+    return _parsed(file.path, lines)
+
+
+def _new_inputs(file: InputFile) -> dict[str, object]:
+    """Return inputs that ROSCO 2.10 requires, with the values that act as earlier versions did."""
+    corner = file.text("F_WECornerFreq", "0.20944")  # rad/s, a constant in early versions
+    values: dict[str, object] = {"F_WECornerFreq": corner, "F_VSRefSpdCornerFreq": corner}
+    if file.integer("Fl_Mode", 0):
+        values["F_FlHighPassFreq"] = 0.01
+    if file.has("F_NotchType") and file.number("FA_KI", 0.0) > 0:  # -1 switched the damper off
+        values |= {"TD_Mode": 1, "FA_HPFCornerFreq": file.text("FA_HPF_CornerFreq", "0")}
+    if file.integer("IPC_ControlMode", 0):  # active at all wind speeds
+        values |= {"IPC_Vramp": "0 0.1", "IPC_SatMode": 0, "IPC_KP": "0 0"}
+    if file.integer("SD_Mode", 0) and file.has("SD_CornerFreq"):  # triggered by the pitch alone
+        corners = (f"SD_{signal}CornerFreq" for signal in ("Pitch", "YawError", "GenSpd"))
+        values |= dict.fromkeys(corners, file.text("SD_CornerFreq"))
+        off = "TimeActivate EnableYawError EnableGenSpeed EnableTime MaxYawError MaxGenSpd Time"
+        values |= {f"SD_{name}": 0 for name in off.split()}
+        values |= {"SD_EnablePitch": 1, "SD_Method": 1, "SD_Stage_N": 1, "SD_StageTime": 1e6}
+        values["SD_MaxPitchRate"] = file.text("PC_MaxRat")
+        values["SD_MaxTorqueRate"] = file.text("VS_MaxRat")
+    for mode, inputs in _NEW_WITH_MODE.items():
+        values |= inputs if file.integer(mode, 0) else {}
+    return values
+
+
+def _redefined_inputs(file: InputFile) -> dict[str, object]:
+    """Return the inputs whose meaning has changed."""
+    values: dict[str, object] = {}
+    if not file.has("VS_ConstPower"):  # before 2.9 the odd modes held the power constant
+        mode = file.integer("VS_ControlMode")
+        if mode not in range(4):
+            expected = "a VS_ControlMode of 0, 1, 2, 3"
+            raise FormatError(file.path, file.line("VS_ControlMode"), expected, str(mode))
+        values = {"VS_ControlMode": 1 + mode // 2, "VS_ConstPower": mode % 2}
+    if file.has("F_NotchType") and not file.has("F_FlHighPassFreq") and file.integer("Fl_Mode", 0):
+        values["Fl_Mode"] = 2  # the first versions had only the feedback of the rotational velocity
+    if len(_numbers(file, "Ind_BldPitch")) == 1:
+        values["Ind_BldPitch"] = " ".join(3 * file.values("Ind_BldPitch"))
+    return values
+
+
+def _notch_inputs(file: InputFile) -> dict[str, object]:
+    """Translate F_NotchType of versions before 2.9: 1 generator speed, 2 tower top, 3 both."""
+    kind = file.integer("F_NotchType", 0)
+    if not kind or file.number("F_NotchCornerFreq") <= 0:
+        return {}
+    numerator, denominator = file.array("F_NotchBetaNumDen", 1, 2)[0]
+    return {
+        "F_NumNotchFilts": 1,
+        "F_NotchFreqs": file.text("F_NotchCornerFreq"),
+        "F_NotchBetaNum": numerator,
+        "F_NotchBetaDen": denominator,
+        "F_GenSpdNotch_N": kind % 2,
+        "F_GenSpdNotch_Ind": 1,
+        "F_TwrTopNotch_N": kind // 2,
+        "F_TwrTopNotch_Ind": 1,
+    }
 
 
 def _numbers(file: InputFile, name: str) -> np.ndarray:
@@ -176,22 +299,15 @@ def _speed_filter(file: InputFile) -> Filter:
 
 def _notches(file: InputFile, signal: str) -> list[Filter]:
     """Return the notch filters of the generator speed ('GenSpd') or the tower top ('TwrTop')."""
-    if file.has("F_NotchType"):  # before 2.9: 1 speed, 2 tower top, 3 both
-        if file.integer("F_NotchType") not in ((1, 3) if signal == "GenSpd" else (2, 3)):
-            return []
-        frequency = file.number("F_NotchCornerFreq")
-        values = [(frequency, *_numbers(file, "F_NotchBetaNumDen"))]
-    else:
-        count = file.integer(f"F_{signal}Notch_N", 0)
-        index = _numbers(file, f"F_{signal}Notch_Ind")[:count].astype(int) - 1
-        rows = np.array(_table(file, "F_NotchFreqs", "F_NotchBetaNum", "F_NotchBetaDen")).T
-        if count and (len(index) < count or index.min() < 0 or index.max() >= len(rows)):
-            name = f"F_{signal}Notch_Ind"
-            expected = f"{count} indices of the {len(rows)} notch filters"
-            found = " ".join(file.values(name)) if file.has(name) else "none"
-            raise FormatError(file.path, file.line(f"F_{signal}Notch_N"), expected, found)
-        values = [tuple(rows[k]) for k in index]
-    return [notch(*row) for row in values if row[0] > 0]
+    count = file.integer(f"F_{signal}Notch_N", 0)
+    index = _numbers(file, f"F_{signal}Notch_Ind")[:count].astype(int) - 1
+    rows = np.array(_table(file, "F_NotchFreqs", "F_NotchBetaNum", "F_NotchBetaDen")).T
+    if count and (len(index) < count or index.min() < 0 or index.max() >= len(rows)):
+        name = f"F_{signal}Notch_Ind"
+        expected = f"{count} indices of the {len(rows)} notch filters"
+        found = " ".join(file.values(name)) if file.has(name) else "none"
+        raise FormatError(file.path, file.line(f"F_{signal}Notch_N"), expected, found)
+    return [notch(*rows[k]) for k in index if rows[k, 0] > 0]
 
 
 def _pitch_control(file: InputFile, ratio: float) -> PitchControl:
@@ -224,21 +340,16 @@ def _pitch_control(file: InputFile, ratio: float) -> PitchControl:
 def _torque_mode(file: InputFile) -> tuple[str, bool]:
     """Return the mode of the torque control and whether it holds the power above rated wind."""
     mode = file.integer("VS_ControlMode")
-    if file.has("VS_ConstPower"):  # from 2.9
-        names = {0: "none", 1: "optimal", 2: "wind_estimate", 3: "power", 4: "torque"}
-        constant = bool(file.integer("VS_ConstPower"))
-    else:
-        names = {0: "optimal", 1: "optimal", 2: "wind_estimate", 3: "wind_estimate"}
-        constant = mode in (1, 3)
+    names = {0: "none", 1: "optimal", 2: "wind_estimate", 3: "power", 4: "torque"}
     if mode not in names:
         expected = f"a VS_ControlMode of {', '.join(map(str, names))}"
         raise FormatError(file.path, file.line("VS_ControlMode"), expected, str(mode))
-    return names[mode], constant
+    return names[mode], bool(file.integer("VS_ConstPower"))
 
 
 def _torque_control(file: InputFile, ratio: float) -> TorqueControl:
     mode, constant = _torque_mode(file)
-    corner = file.number("F_VSRefSpdCornerFreq", file.number("F_WECornerFreq", 0.0))
+    corner = file.number("F_VSRefSpdCornerFreq")
     return TorqueControl(
         mode=mode,
         rated_speed=file.number("VS_RefSpd") / ratio,
@@ -263,7 +374,7 @@ def _torque_control(file: InputFile, ratio: float) -> TorqueControl:
 
 
 def _estimator(file: InputFile) -> WindEstimator:
-    corner = file.number("F_WECornerFreq", 2 * np.pi / 30)  # a constant before 2.5
+    corner = file.number("F_WECornerFreq")
     wind, pole = _table(file, "WE_FOPoles_v", "WE_FOPoles")
     return WindEstimator(
         kind={1: "immersion", 2: "kalman"}.get(file.integer("WE_Mode", 0), "filter"),
@@ -283,7 +394,7 @@ def _feedback(file: InputFile) -> tuple[MotionFeedback, ...]:
     if mode:
         corner = _numbers(file, "F_FlCornerFreq")
         damping = corner[1] if len(corner) > 1 else 1.0
-        high = high_pass(file.number("F_FlHighPassFreq", 0.01))
+        high = high_pass(file.number("F_FlHighPassFreq"))
         filters = [low_pass(corner[0], damping), high, *_notches(file, "TwrTop")]
         gain, wind = _numbers(file, "Fl_Kp"), _numbers(file, "Fl_U")
         if len(wind) != len(gain):

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import glob
 import os
 import re
 from collections.abc import Mapping, Sequence
@@ -10,10 +11,14 @@ from pathlib import Path
 import numpy as np
 
 from fowtio.formats.openfast_input import TOKEN, input_of_lines, unquote
-from fowtio.formats.text import find_paths
+from fowtio.formats.text import find_file, find_paths
 
-_QUOTED = re.compile(r"\"[^\"]*\"|'[^']*'")
-_ROOTS = re.compile(r"\b(PotFile|WAMITFile|WvKinFile|GHWvFile|FileNameRoot)\b")  # of several files
+_PATH = re.compile(  # quoted anywhere, or unquoted before the name of a file input
+    r"\"[^\"]*\"|'[^']*'|^\s*[^\s\"'!]+(?=\s+\w*File)", re.IGNORECASE
+)
+_ROOTS = re.compile(  # inputs that give the common stem of several files
+    r"\b(PotFile|WAMITFile|WvKinFile|GHWvFile|FileNameRoot)\b", re.IGNORECASE
+)
 _CHANNELS = re.compile(r"\bOutList\b|^-.*\bCHANNELS\b", re.IGNORECASE)
 
 
@@ -49,7 +54,7 @@ def set_values(text: str, values: Mapping[str, str], layout: str = "") -> str:
     return "\n".join(lines)
 
 
-def set_matrix(text: str, name: str, matrix: np.ndarray) -> str:
+def set_matrix(text: str, name: str, matrix: np.ndarray, digits: int = 5) -> str:
     """Return the text of an input file with another matrix.
 
     Parameters
@@ -58,6 +63,8 @@ def set_matrix(text: str, name: str, matrix: np.ndarray) -> str:
     name : str
         In the line of the first row.
     matrix : (r, c) array
+    digits : int
+        After the decimal point.
 
     Returns
     -------
@@ -67,7 +74,9 @@ def set_matrix(text: str, name: str, matrix: np.ndarray) -> str:
     at = next(i for i, line in enumerate(lines) if f" {name} " in line and "- " in line)
     tail = lines[at][lines[at].index(name) :]
     for k, row in enumerate(matrix):
-        lines[at + k] = " ".join(f"{v:12.5E}" for v in row) + (f"   {tail}" if k == 0 else "")
+        lines[at + k] = " ".join(f"{v:12.{digits}E}" for v in row) + (
+            f"   {tail}" if k == 0 else ""
+        )
     return "\n".join(lines)
 
 
@@ -129,21 +138,24 @@ def moved(text: str, source: Path, target: Path) -> str:
     """
     target = target.resolve()
 
-    def name(match: re.Match, root: bool) -> str:
-        written = unquote(match[0]).replace("\\", "/")
-        files = [p for p in find_paths(source, written) if p.is_file()]
-        if files:
-            return f'"{_relative(files[0], target)}"'
-        files = find_paths(source, f"{written}.*") if root and written else ()
-        if not files:
-            return match[0]
-        stem = files[0].with_name(files[0].name[: len(Path(written).name)])
-        return f'"{_relative(stem, target)}"'
+    def adapted(match: re.Match) -> str:
+        path = named_path(source, unquote(match[0].strip()), match.string)
+        return match[0] if path is None else f'"{_relative(path, target)}"'
 
-    return "\n".join(
-        _QUOTED.sub(lambda m, root=bool(_ROOTS.search(line)): name(m, root), line)
-        for line in text.split("\n")
-    )
+    return "\n".join(_PATH.sub(adapted, line) for line in text.split("\n"))
+
+
+def named_path(folder: Path, value: str, name: str) -> Path | None:
+    """Return the existing file, or stem of files, that a value gives; otherwise None.
+
+    `name` is the name of the input or its whole line. It tells whether a stem is meant.
+    """
+    value = value.replace("\\", "/")
+    file = find_file(folder, value)
+    if file is not None or not value or not _ROOTS.search(name):
+        return file
+    files = find_paths(folder, f"{glob.escape(value)}.*")
+    return files[0].with_name(files[0].name[: len(Path(value).name)]) if files else None
 
 
 def _relative(path: Path, folder: Path) -> str:

@@ -126,6 +126,10 @@ class InputFile:
             )
         return path
 
+    def optional_file(self, name: str) -> Path | None:
+        """Return the file that a name gives; None when the name or the file is missing."""
+        return find_file(self.path.parent, self.text(name)) if self.text(name, "") else None
+
     def is_default(self, name: str) -> bool:
         """Tell whether a name is absent or its value is DEFAULT."""
         return not self.has(name) or self.text(name).lower() == "default"

@@ -13,7 +13,7 @@ import numpy as np
 from fowtio.analysis.inputs import input_files, repeat_command
 from fowtio.analysis.tables import state_label
 from fowtio.atomic import atomic_file
-from fowtio.report.alerts import ATTENTION, FAILED, PASSED, Verdict
+from fowtio.report.alerts import ATTENTION, FAILED, PASSED, Alert, Verdict
 from fowtio.report.document import Card, Pictures, Section, bullet_list, paragraph, write_document
 from fowtio.report.provenance import input_table, versions
 from fowtio.report.quantities import slug
@@ -70,6 +70,8 @@ def write_validation(
     *,
     figures: bool = True,
     progress: Callable[[str], None] = lambda text: None,
+    appendix: Sequence[Section] = (),
+    alerts: Sequence[Alert] = (),
 ) -> list[Path]:
     """Write the comparisons of a study into a folder; all files appear or none.
 
@@ -82,6 +84,8 @@ def write_validation(
         Whether figures are drawn.
     progress : callable
         Receives a line of text before every step.
+    appendix, alerts : sequence
+        Further sections and alerts about the origin of the references.
 
     Returns
     -------
@@ -105,7 +109,8 @@ def write_validation(
         lead=_lead(study),
         verdicts=[_verdict(study)],
         cards=cards(study),
-        sections=partial(_sections, study),
+        alerts=alerts,
+        sections=lambda pictures: [*_sections(study, pictures), *appendix],
         drawings=drawings,
         sheets=_sheets(study, inputs),
         files={

@@ -1,0 +1,143 @@
+"""What `fowtio openfast` reports about its input: changes, native libraries and alerts."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import asdict, dataclass
+from pathlib import Path
+
+from fowtio.deck.deck import Deck, read_deck
+from fowtio.formats.native import NativeLibrary
+from fowtio.openfast.changes import Change, compare_decks
+from fowtio.openfast.input_files import MAIN, Run
+from fowtio.openfast.missing import missing_files
+from fowtio.report.alerts import WARNING, Alert, show_alerts
+from fowtio.report.document import Section, bullet_list, paragraph, write_document
+from fowtio.report.serialise import plain
+from fowtio.report.table import Table, table_of
+from fowtio.report.terminal import show_list, show_rows
+from fowtio.study.case import Case
+
+_CONVERSION = "conversion to OpenFAST 5"
+_METHOD = (
+    "The lists come from a comparison of the deck with the files that OpenFAST reads. "
+    "Output settings and channel lists are not compared."
+)
+
+
+@dataclass(frozen=True, kw_only=True)
+class InputSummary:
+    """How the input of the runs differs from the deck.
+
+    Attributes
+    ----------
+    changes : dict
+        By scope: the conversion, all runs, or the name of one run.
+    libraries, alerts : tuple
+    """
+
+    changes: dict[str, Sequence[Change]]
+    libraries: tuple[NativeLibrary, ...]
+    alerts: tuple[Alert, ...]
+
+
+def summarise(case: Case, runs: Sequence[Run], folder: Path) -> InputSummary:
+    """Compare the input files that `write_runs` wrote into a folder with the deck of a study."""
+    base = runs[0].deck
+    own = {run.name: compare_decks(base, folder / run.name / MAIN) for run in runs}
+    common = [c for c in own[runs[0].name] if all(c in found for found in own.values())]
+    changes = {_CONVERSION: compare_decks(case.deck, base), "all runs": common}
+    changes |= {name: [c for c in found if c not in common] for name, found in own.items()}
+    return InputSummary(
+        changes={scope: found for scope, found in changes.items() if found},
+        libraries=tuple(dict.fromkeys(library for run in runs for library in run.libraries)),
+        alerts=tuple(dict.fromkeys(_alerts(read_deck(case.deck), runs))),
+    )
+
+
+def _alerts(deck: Deck, runs: Sequence[Run]) -> Iterator[Alert]:
+    for missing in missing_files(deck):
+        if missing.name != "StC_CMODE" or not all(run.libraries for run in runs):
+            text = f"The deck lacks {missing.file} ({missing.name})."
+            yield Alert(severity=WARNING, code="missing_file", message=text, remedy=missing.effect)
+    if deck.aerodynamics and not any(run.state.wind_speed for run in runs):
+        yield Alert(
+            severity=WARNING,
+            code="no_wind",
+            message="The deck has aerodynamics, but no load case has wind.",
+            remedy="Give the wind speed in a study file; fowtio init DECK writes one.",
+        )
+
+
+def show_summary(summary: InputSummary) -> None:
+    """Print the changes, one line per file, then the libraries and the alerts."""
+    for scope, changes in summary.changes.items():
+        print()
+        show_rows(f"Changes to the deck: {scope}", list(_by_file(changes)))
+    show_list("Native libraries that OpenFAST will load", _libraries(summary))
+    show_alerts(summary.alerts)
+    print(end="", flush=True)
+
+
+def summary_json(summary: InputSummary) -> dict:
+    """Return the entries `deck_changes`, `native_libraries` and `alerts` of the JSON document."""
+    changes = summary.changes.items()
+    return {
+        "deck_changes": [{"scope": scope, **asdict(c)} for scope, found in changes for c in found],
+        "native_libraries": plain(summary.libraries),
+        "alerts": plain(summary.alerts),
+    }
+
+
+def summary_section(summary: InputSummary) -> Section:
+    """Return the section of the report; inputs that only one version has are folded away."""
+    changed, others = [], []
+    for scope, changes in summary.changes.items():
+        both = [c for c in changes if None not in (c.old, c.new)]
+        changed.append(_table(f"Changed values: {scope}", both))
+        rest = [c for c in changes if c not in both]
+        others.append(_table(f"Added and removed inputs: {scope}", rest))
+    libraries = paragraph("Native libraries:") + bullet_list(_libraries(summary))
+    return Section(
+        title="Changes to the deck",
+        content=(paragraph(_METHOD), libraries, *(table for table in changed if table.rows)),
+        fold=tuple(table for table in others if table.rows),
+    )
+
+
+def write_summary(summary: InputSummary, case: Case, folder: Path, lead: str) -> list[Path]:
+    """Write the report openfast.html, for runs that are not compared with the model."""
+    return write_document(
+        folder,
+        name="openfast",
+        kind="OpenFAST input",
+        title=case.title or case.path.stem,
+        origin=f"OpenFAST deck {case.deck.name}",
+        commission=case.commission,
+        lead=lead,
+        alerts=summary.alerts,
+        sections=lambda pictures: [summary_section(summary)],
+        figures=False,
+    )
+
+
+def _libraries(summary: InputSummary) -> list[str]:
+    return [str(library) for library in summary.libraries] or ["none"]
+
+
+def _by_file(changes: Sequence[Change]) -> Iterator[tuple[str, str]]:
+    """Yield the kind of change and the text for each file, changed values first."""
+    for kind, text in {
+        "changed": lambda c: None not in (c.old, c.new) and f"{c.name} {c.old} → {c.new}",
+        "removed": lambda c: c.new is None and f"{c.name} {c.old}",
+        "added": lambda c: c.old is None and f"{c.name} {c.new}",
+    }.items():
+        for file in dict.fromkeys(c.file for c in changes):
+            if texts := [text(c) for c in changes if c.file == file and text(c)]:
+                yield kind, f"{file}: {'; '.join(texts)}"
+
+
+def _table(title: str, changes: Sequence[Change]) -> Table:
+    cells = {"File": lambda c: c.file, "Input": lambda c: c.name}
+    cells |= {"Before": lambda c: c.old, "After": lambda c: c.new}
+    return table_of("deck_changes", title, changes, cells)
