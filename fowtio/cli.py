@@ -390,7 +390,7 @@ def validate(
     epilog=_examples(
         "openfast my_study/oc4.fowt",
         "openfast my_study/oc4.fowt --state storm --seeds 3 --jobs 3",
-        "openfast main.fst --input-only",
+        "openfast main.fst --duration 10",
     )
 )
 def openfast(
@@ -403,18 +403,25 @@ def openfast(
         list[str] | None, typer.Option(help="state to run, also several times; default: all")
     ] = None,
     seeds: Annotated[int, typer.Option(min=1, help="runs of each state")] = 1,
-    duration: Annotated[float, typer.Option(min=60, help="length of each record [s]")] = 3600.0,
+    duration: Annotated[
+        float, typer.Option(min=1, help="length of each record [s]; below 60: a test run")
+    ] = 3600.0,
     transient: Annotated[
-        float, typer.Option(min=0, help="time before it, which is left out [s]")
-    ] = 600.0,
+        float | None,
+        typer.Option(min=0, help="discarded time before it [s]; default: 600, test run: 0"),
+    ] = None,
     jobs: Annotated[int, typer.Option(min=1, help="runs at a time")] = 2,
     program: Annotated[
-        Path | None, typer.Option(help="OpenFAST, with TurbSim beside it; default: on PATH")
+        Path | None,
+        typer.Option(
+            help="OpenFAST, with TurbSim beside it; default: on PATH, or of make openfast"
+        ),
     ] = None,
     library: Annotated[
         Path | None,
         typer.Option(help="the controller's library; default: the deck's, else the package rosco"),
     ] = None,
+    allow_deck_libraries: DECK_LIBRARIES = False,
     as_is: Annotated[
         bool,
         typer.Option("--as-is", help="for OpenFAST before version 5: keep the form of the deck"),
@@ -426,52 +433,43 @@ def openfast(
 ) -> None:
     """Run the states of a study in OpenFAST, and compare.
 
-    The input files are those of the deck with the sea and wind of each state. Runs that are done
-    are kept when the command is repeated. The report is that of fowtio validate.
+    The input files are those of the deck with the sea and wind of each load case; every change is
+    listed. Completed runs are kept when the command is repeated. The report is that of fowtio validate.
     """
-    from fowtio.openfast import runs
+    from fowtio.openfast import output, runs
     from fowtio.report.terminal import Progress, present
     from fowtio.study.case import load
-    from fowtio.validation import output
-    from fowtio.validation.report import write_validation
-    from fowtio.validation.study import validate_study
 
     folder = output_folder(out, f"{case.stem}_openfast")
+    if transient is None:
+        transient = runs.Plan.transient if duration >= runs.TEST_RUN else 0.0
     plan = runs.Plan(
         states=state or (),
         seeds=seeds,
         duration=duration,
         transient=transient,
         library=library,
+        allow_deck_libraries=allow_deck_libraries,
         as_is=as_is,
     )
     with Progress(quiet=quiet or json) as say:
         tool = None if input_only else runs.find_program(program)
         study, planned = runs.write_runs(load(case), folder, plan, say, say.note)
-        table = runs.reference_table(study, case.parent)
-        if tool is not None:
+        summary = output.summarise(study, planned, folder)
+    if not (quiet or json):
+        output.show_summary(summary)
+    with Progress(quiet=quiet or json) as say:
+        if tool is None:
+            outcome = output.report_input(study, planned, summary, folder, "OpenFAST was not run.")
+        else:
             runs.run_all(planned, folder, tool, jobs=jobs, progress=say)
-            compared = validate_study(study, progress=say)
-            files = write_validation(compared, folder, figures=figures, progress=say)
-    if tool is None:
-        mains = [folder / run.name / runs.MAIN for run in planned]
-        present(
-            json,
-            quiet,
-            lambda: {"input": [str(m) for m in mains], "references": table},
-            lambda: print("\n".join(map(str, mains))),
-        )
-        return
-    present(
-        json,
-        quiet,
-        lambda: output.validation_json(compared, files) | {"reference_table": table},
-        lambda: (
-            output.show_validation(compared, files),
-            print(f"\nTo keep the records as references of {case.name}:\n{table}"),
-        ),
-    )
-    if not compared.passed:
+            if reason := runs.why_not_compared(planned, plan):
+                text = f"OpenFAST completed all runs of {planned[0].duration:g} s. {reason}"
+                outcome = output.report_input(study, planned, summary, folder, text)
+            else:
+                outcome = output.report_comparison(study, summary, folder, figures, say)
+    present(json, quiet, lambda: outcome.document | output.summary_json(summary), outcome.show)
+    if not outcome.passed:
         raise typer.Exit(EXIT_CHECK)
 
 

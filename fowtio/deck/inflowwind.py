@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 
 from fowtio.deck.layouts import INFLOW
@@ -64,6 +64,8 @@ def read_inflowwind(path: str | Path) -> InflowWind:
     FormatError
     """
     deck = read_input(path, INFLOW)
+    if not deck.has("FileName_BTS"):  # early versions repeat names; the steady wind comes first
+        deck = replace(deck, repeated={})
     kind = deck.integer("WindType")
     if kind not in _KINDS:
         known = ", ".join(f"{k} ({name})" for k, name in _KINDS.items())

@@ -141,7 +141,7 @@ def given_or_rosco(library: str | Path | None) -> NativeLibrary:
     """
     if library is not None:
         if not Path(library).is_file():
-            raise ModelError(f"{library}: no such library; expected one with a Bladed interface")
+            raise ModelError(f"{library}: no controller with a Bladed interface: no such file")
         return NativeLibrary(Path(library).resolve(), "given with --library")
     path = installed_rosco()
     if path is None:

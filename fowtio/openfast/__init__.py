@@ -1,4 +1,5 @@
-"""Runs of OpenFAST for the states of a study, from the deck of the study.
+"""Runs of OpenFAST for the load cases of a study, from the deck of the study.
 
-`input_files` writes the input of one run, `runs` all of them, and runs OpenFAST.
+`version5` converts an earlier deck, `input_files` writes the input of one run, `runs` writes all of
+them and starts OpenFAST, and `changes` finds how the written input differs from the deck.
 """

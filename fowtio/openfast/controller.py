@@ -61,7 +61,7 @@ def choose_controller(deck: Deck, given: Path | None, allowed: bool, folder: Pat
         return Controller(given_or_rosco(given), parameters)
     source = read_input(servodyn.path)
     name = source.text("DLL_FileName")
-    if servodyn.discon is None:
+    if not deck.has_controller:
         raise ModelError(
             f"{source.path}, line {source.line('DLL_FileName')}: the controller {name} is missing or "
             "was built for another system, and it is not ROSCO; name its library with --library"

@@ -5,6 +5,7 @@ Each public function writes the file of one module and returns its quoted path.
 
 from __future__ import annotations
 
+import re
 from pathlib import Path
 
 import numpy as np
@@ -16,11 +17,15 @@ from fowtio.deck.morison import coefficient_tables
 from fowtio.errors import FormatError
 from fowtio.formats.moordyn import read_moordyn
 from fowtio.formats.mooring_common import MooringFile, rule
-from fowtio.formats.openfast_edit import set_matrix, set_table
-from fowtio.formats.text import number, read_lines
+from fowtio.formats.openfast_edit import moved, set_matrix, set_table
+from fowtio.formats.openfast_input import unquote
+from fowtio.formats.text import is_number, number, read_lines
 from fowtio.openfast.forms import filled, form, row_text, with_rows, write_moved
 
 _GRID_MARGIN = 10.0  # m around the members
+_CONNECT = re.compile(
+    r"^([ \t]*\d+\s+)con(nect)?(?=\s)", re.IGNORECASE | re.MULTILINE
+)  # now "Free"
 _MOORDYN_COLUMNS = {  # of version 2, by their index in version 1; None is the new column EI
     "line types": (0, 1, 2, 3, 4, None, 7, 5, 8, 6),
     "points": (0, 1, 2, 3, 4, 5, 6, 10, 11),
@@ -86,30 +91,46 @@ def _grid(deck: Deck) -> dict[str, str]:
 
 
 def convert_moordyn(path: Path, folder: Path) -> str:
-    """Convert a MoorDyn 1 file by reordering its columns; a MoorDyn 2 file is used as it is.
+    """Convert a MoorDyn file; its output channels become the tensions at both ends of all lines.
 
     Raises
     ------
     FormatError
-        The file has point forces or line control, for which version 2 has no column.
+        A file of version 1 has point forces or line control, for which version 2 has no column.
     """
     file = read_moordyn(path)
-    if "fx" not in file.columns["points"]:
-        return f'"{path.resolve().as_posix()}"'
+    lines = _reordered(file) if "fx" in file.columns["points"] else _without_outputs(file, folder)
+    tensions = [f"{end}Ten{row[0]}" for end in ("Fair", "Anch") for _, row in file.rows["lines"]]
+    lines += [rule("OUTPUTS"), *tensions, "END", rule("need this line")]
+    return write_moved(_CONNECT.sub(r"\1Free", "\n".join(lines)), path, folder, "MoorDyn.dat")
+
+
+def _without_outputs(file: MooringFile, folder: Path) -> list[str]:
+    """Return the lines of a MoorDyn 2 file, with its unquoted paths adapted to another folder."""
+    lines = read_lines(file.path)
+    stiffnesses = [(k, row[3]) for k, row in file.rows["line types"]]
+    for k, cell in (*stiffnesses, *file.options.values()):
+        if not is_number(cell):
+            adapted = unquote(moved(f'"{cell}"', file.path.parent, folder))
+            lines[k - 1] = lines[k - 1].replace(cell, adapted, 1)
+    last = max(k for rows in (*file.rows.values(), file.options.values()) for k, _ in rows)
+    return lines[:last]
+
+
+def _reordered(file: MooringFile) -> list[str]:
+    """Return the lines of a MoorDyn 1 file with the columns of version 2."""
     _require_zero(file, "points", slice(7, 10), "FX, FY and FZ")
     if "ctrlchan" in file.columns["lines"]:
         _require_zero(file, "lines", slice(7, 8), "CtrlChan")
-    lines = [rule("MoorDyn v2 input"), f"Converted from {path.name}"]
+    lines = [rule("MoorDyn v2 input"), f"Converted from {file.path.name}"]
     for section, order in _MOORDYN_COLUMNS.items():
         rows = [(file.columns[section], "EI"), (file.units[section], "(N-m^2)")]
         lines.append(rule(section.upper()))
         for row, new in rows + [(row, "0") for _, row in file.rows[section]]:
             cells = dict(enumerate(row))
             lines.append("  ".join(new if k is None else cells.get(k, "-") for k in order))
-    lines += [rule("OPTIONS"), *(read_lines(path)[k - 1] for k, _ in file.options.values())]
-    tensions = [f"{end}Ten{row[0]}" for end in ("Fair", "Anch") for _, row in file.rows["lines"]]
-    lines += [rule("OUTPUTS"), *tensions, "END", rule("need this line")]
-    return write_moved("\n".join(lines), path, folder, "MoorDyn.dat")
+    original = read_lines(file.path)
+    return [*lines, rule("OPTIONS"), *(original[k - 1] for k, _ in file.options.values())]
 
 
 def _require_zero(file: MooringFile, section: str, columns: slice, names: str) -> None:

@@ -118,9 +118,12 @@ def convert_inflowwind(path: Path, folder: Path) -> str:
     return write_moved(text, path, folder, "InflowWind.dat")
 
 
-def convert_servodyn(path: Path, folder: Path) -> str:
+def convert_servodyn(path: Path, folder: Path, elastodyn: Path) -> str:
     """Convert ServoDyn's file and its structural controls, including the earlier TMD files."""
     source, values = read_input(path, SERVO), {}
+    if not source.has("PitNeut(1)") and source.integer("PCMode") == 0:  # the initial pitch is held
+        initial = read_input(elastodyn, ELASTODYN_MAIN)
+        values = {f"PitNeut({k})": initial.text(f"BlPitch({k})") for k in (1, 2, 3)}
     for part, letter in _PARTS.items():
         files = [file for file, carrier in control_files(source) if carrier == part]
         names = [

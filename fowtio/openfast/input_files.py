@@ -6,21 +6,25 @@ OpenFAST. Files without a change stay where they are.
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Mapping
 from dataclasses import dataclass
 from pathlib import Path
 
 import numpy as np
 
 from fowtio.analysis.system import OperatingPoint
+from fowtio.atomic import inside, remove_file, safe_name, write_file
 from fowtio.deck.deck import Deck
 from fowtio.deck.layouts import ELASTODYN_MAIN, HYDRODYN_FILE, INFLOW, PRIMARY, SEASTATE_FILE
 from fowtio.errors import ModelError
+from fowtio.formats.native import NativeLibrary
 from fowtio.formats.openfast_edit import moved, set_channels, set_values
-from fowtio.formats.openfast_input import InputFile, read_input
+from fowtio.formats.openfast_input import InputFile, read_input, unquote
 from fowtio.formats.text import find_file
+from fowtio.openfast.controller import Controller
+from fowtio.openfast.forms import FORMS, with_distinct_names
+from fowtio.openfast.missing import LIBRARY_MODE, active_controls, missing_hydrodynamics
 from fowtio.openfast.turbsim import CLEARANCE, turbsim_input
-from fowtio.resources import case_folder
 from fowtio.study.states import StateEntry
 from model.conventions import PLATFORM_DOFS
 from model.environment.sea import SeaState
@@ -51,13 +55,17 @@ _CHANNELS = {
     "ServoFile": ("GenTq", "GenPwr"),
     "InflowFile": ("Wind1VelX",),
 }
+_NO_WAKE = {"Wake_Mod": "0", "WakeMod": "0", "UA_Mod": "0", "AFAeroMod": "1"}
+"""For a parked rotor, whose angles of attack are outside the range of these models."""
+_LIBRARY_SWITCHES = ("YCMode", "HSSBrMode", "AfCmode", "CCmode")
+_MAX_GRID_SAMPLES = 4e7  # points times steps; eight single-precision fields take 1.3 GB
+_MIN_GRID_COUNT = 7  # NX and NY: a spacing of 10 m on a semisubmersible
 _SPECTRA = {"still": "0", "jonswap": "2", "pierson_moskowitz": "2", "white_noise": "3"}
 _LAYOUTS = {
     "EDFile": ELASTODYN_MAIN,
     "InflowFile": INFLOW,
     "HydroFile": HYDRODYN_FILE,
     "SeaStFile": SEASTATE_FILE,
-    "SeaStateFile": SEASTATE_FILE,
 }
 
 
@@ -80,6 +88,12 @@ class Run:
         Power-law exponent of the wind profile.
     intensity : float
         Of the turbulence at the hub [-]; 0 in steady wind.
+    deck : Path or None
+        Main file from which the input is made: the study's, or its conversion to OpenFAST 5.
+    keeps_waves, keeps_turbine : bool
+        Whether the waves, or the wind and the operation of the turbine, stay as the deck has them.
+    libraries : tuple of NativeLibrary
+        Native code that OpenFAST loads.
     """
 
     state: StateEntry
@@ -90,6 +104,10 @@ class Run:
     clearance: float = CLEARANCE
     shear: float = 0.0
     intensity: float = 0.0
+    deck: Path | None = None
+    keeps_waves: bool = False
+    keeps_turbine: bool = False
+    libraries: tuple[NativeLibrary, ...] = ()
 
     @property
     def period(self) -> float:
@@ -102,11 +120,16 @@ class Run:
     @property
     def name(self) -> str:
         """Name of its files."""
-        return f"{self.state.name.replace(' ', '_')}_s{self.seed}"
+        return f"{safe_name(self.state.name.replace(' ', '_'))}_s{self.seed}"
 
 
 def write_input(
-    run: Run, deck: Deck, point: OperatingPoint, pitch: float, folder: Path, library: Path | None
+    run: Run,
+    deck: Deck,
+    point: OperatingPoint,
+    pitch: float,
+    folder: Path,
+    controller: Controller | None,
 ) -> None:
     """Write the input files of a run.
 
@@ -120,72 +143,83 @@ def write_input(
         Blade pitch without a controller [rad].
     folder : Path
         Receives the main file `MAIN` and the changed files beside it.
-    library : Path or None
-        Of the controller, where the deck's is not there.
+    controller : Controller or None
+        None if the run loads no library.
 
     Raises
     ------
     ModelError
         OpenFAST cannot run the state.
     """
-    folder.mkdir(parents=True, exist_ok=True)
     primary = read_input(deck.path, PRIMARY)
-    wind, controlled = run.state.wind_speed > 0, point.controlled is not None
-    changes = {"EDFile": _structure(run, point, pitch)}
-    if wind:
-        inflow = _wind(run, deck)
-        changes |= {"AeroFile": _air(run.state, primary), "InflowFile": inflow}
+    if run.keeps_turbine:
+        modules: dict[str, dict[str, str]] = {"EDFile": {}, "AeroFile": {}, "InflowFile": {}}
+    else:
+        modules = _turbine(run, deck, point, pitch)
     if deck.servodyn is not None:
-        control = _control(controlled, library, pitch) | {"YawNeut": _yaw(run.state)}
-        servodyn = read_input(deck.servodyn.path)
-        changes["ServoFile"] = {k: v for k, v in control.items() if servodyn.has(k)}
-    values = _length(run, primary.positive("DT")) | {
-        "CompInflow": str(int(wind)),
-        "CompAero": ("2" if primary.text("CompAero") == "0" else primary.text("CompAero"))
-        if wind
-        else "0",
-        "CompServo": str(int("ServoFile" in changes)),
-    }
-    for name, own in changes.items():
-        source = read_input(_source(primary, name))
-        values[name] = _changed(source, name, own, _CHANNELS[name], folder)
+        library = controller.servodyn_values(folder) if controller else _no_library(deck, folder)
+        modules["ServoFile"] = modules.get("ServoFile", {}) | library
+    if switches := {missing.name: missing.value for missing in missing_hydrodynamics(deck)}:
+        modules["HydroFile"] = switches
+    channels = dict(_CHANNELS)
     if deck.sea is not None:
-        old = deck.hydrodyn is not None and deck.sea.input.path == deck.hydrodyn.path
-        name = "HydroFile" if old else "SeaStFile" if primary.has("SeaStFile") else "SeaStateFile"
-        own = {k: v for k, v in _waves(run, deck).items() if deck.sea.input.has(k)}
-        values[name] = _changed(deck.sea.input, name, own, ("Wave1Elev",), folder)
+        name = "HydroFile" if deck.sea.input.path == deck.hydrodyn.path else "SeaStFile"
+        modules[name], channels[name] = modules.get(name, {}) | _waves(run, deck), ("Wave1Elev",)
+    values = _length(run, primary.positive("DT")) | {"ServoFile": '"unused"'}
+    for module, on in (("Inflow", "1"), ("Aero", primary.text("CompAero")), ("Servo", "1")):
+        values[f"Comp{module}"] = on.replace("0", "2") if f"{module}File" in modules else "0"
+    for name, own in modules.items():
+        source = _source(primary, name)
+        text = _changed(source, own, folder, _LAYOUTS.get(name, ""))
+        text = set_channels(text, channels[name]) if name in channels else text
+        values[name] = _write(folder, f"{name.removesuffix('File')}.dat", text)
     if run.intensity:
-        _write_wind(run, deck, folder / WIND)
-    values = {k: v for k, v in values.items() if primary.has(k)}
-    text = moved("\n".join(primary.lines), primary.path.parent, folder)
-    (folder / MAIN).write_text(set_values(text, values, PRIMARY), encoding="utf-8")
+        _write_wind(run, deck, folder)
+    _write(folder, MAIN, _changed(primary, values, folder, PRIMARY))
 
 
-def _changed(
-    source: InputFile, name: str, values: Mapping[str, str], channels: Sequence[str], folder: Path
-) -> str:
-    """Write the file of a module with other values and return its quoted name."""
+def _turbine(
+    run: Run, deck: Deck, point: OperatingPoint, pitch: float
+) -> dict[str, dict[str, str]]:
+    """Return the values of the load case for the turbine, by the file input of each module."""
+    modules = {"EDFile": _structure(run, point, pitch)}
+    if run.state.wind_speed > 0:
+        modules |= {
+            "AeroFile": _NO_WAKE if run.state.parked else {},
+            "InflowFile": _wind(run, deck),
+        }
+    if deck.servodyn is not None:
+        control = _no_control(pitch) if point.controlled is None else {}
+        modules["ServoFile"] = control | {"YawNeut": _yaw(run.state)}
+    return modules
+
+
+def _changed(source: InputFile, values: Mapping[str, str], folder: Path, layout: str = "") -> str:
+    """Return the text of a file for the run folder, with those values that its version has."""
     text = moved("\n".join(source.lines), source.path.parent, folder)
-    text = set_channels(set_values(text, values, _LAYOUTS.get(name, "")), channels)
-    file = f"{name.removesuffix('File')}.dat"
-    (folder / file).write_text(text, encoding="utf-8")
-    return f'"{file}"'
+    return set_values(text, {k: v for k, v in values.items() if source.has(k)}, layout)
 
 
-def _write_wind(run: Run, deck: Deck, path: Path) -> None:
+def _write(folder: Path, name: str, text: str) -> str:
+    """Write a file into the run folder and return its quoted name."""
+    write_file(inside(folder, name), text + "\n")
+    return f'"{name}"'
+
+
+def _write_wind(run: Run, deck: Deck, folder: Path) -> None:
     """Write the input of TurbSim; a field of another input is made again."""
-    text = turbsim_input(run.state, deck.elastodyn.structure, run)
+    text, path = turbsim_input(run.state, deck.elastodyn.structure, run), inside(folder, WIND)
     if not path.exists() or path.read_text(encoding="utf-8") != text:
-        path.with_name(WIND_LOG).unlink(missing_ok=True)
-    path.write_text(text, encoding="utf-8")
+        remove_file(folder, WIND_LOG)
+    write_file(path, text)
 
 
-def _source(primary: InputFile, name: str) -> Path:
-    """Return the deck's file of a module; without one of the wind, a steady one."""
-    path = find_file(primary.path.parent, primary.text(name, ""))
-    if name == "InflowFile" and (path is None or not read_input(path).has("FileName_BTS")):
-        return case_folder("oc4_deepcwind") / "input" / "InflowWind.dat"
-    return path if path is not None else primary.file(name)
+def _source(primary: InputFile, name: str) -> InputFile:
+    """Return the deck's file of a module; a deck without InflowWind gets the bundled file."""
+    if name != "InflowFile":
+        return read_input(primary.file(name), _LAYOUTS.get(name, ""))
+    path = primary.optional_file(name) or FORMS / "InflowWind.dat"
+    return with_distinct_names(read_input(path, INFLOW))
 
 
 def _length(run: Run, step: float) -> dict[str, str]:
@@ -232,23 +266,27 @@ def _yaw(state: StateEntry) -> str:
     return f"{180 - (180 - yaw) % 360:.2f}"
 
 
-def _control(controlled: bool, library: Path | None, pitch: float) -> dict[str, str]:
-    """Values of ServoDyn: the library by its whole path, or no control."""
-    if not controlled:
-        # Without pitch control, ServoDyn of OpenFAST 5 moves the blades to PitNeut.
-        held = {f"PitNeut({k})": f"{np.degrees(pitch):.2f}" for k in (1, 2, 3)}
-        generator_off = {"GenModel": "3", "GenTiStr": "True", "TimGenOn": "1E+6"}
-        return {"PCMode": "0", "VSContrl": "0"} | held | generator_off
-    return {} if library is None else {"DLL_FileName": f'"{library}"'}
+def _no_control(pitch: float) -> dict[str, str]:
+    """Values of ServoDyn that hold the blade pitch [rad] and switch the generator off."""
+    # Without pitch control, ServoDyn of OpenFAST 5 moves the blades to PitNeut.
+    held = {f"PitNeut({k})": f"{np.degrees(pitch):.2f}" for k in (1, 2, 3)}
+    generator_off = {"GenModel": "3", "GenTiStr": "True", "TimGenOn": "1E+6"}
+    return {"PCMode": "0", "VSContrl": "0"} | held | generator_off
 
 
-def _air(state: StateEntry, primary: InputFile) -> dict[str, str]:
-    """Values of AeroDyn: a rotor at rest has no wake, and steady polars at all angles of attack."""
-    if state.parked is None:
-        return {}
-    still = {"Wake_Mod": "0", "WakeMod": "0", "UA_Mod": "0", "AFAeroMod": "1"}
-    source = read_input(_source(primary, "AeroFile"))
-    return {name: value for name, value in still.items() if source.has(name)}
+def _no_library(deck: Deck, folder: Path) -> dict[str, str]:
+    """Values of ServoDyn that switch off whatever the library commands."""
+    source, active = read_input(deck.servodyn.path), active_controls(deck)
+    values = {name: "0" for name in _LIBRARY_SWITCHES if source.integer(name, 0) == LIBRARY_MODE}
+    values |= {n: '"unused"' for n in ("DLL_FileName", "DLL_InFile") if source.optional_file(n)}
+    for part in "BNTS" if active else "":
+        name, copies = f"{part}StCfiles", []
+        for k, cell in enumerate(source.values(name)[: source.integer(f"Num{part}StC")], 1):
+            file = find_file(source.path.parent, unquote(cell))
+            text = _changed(read_input(file), {"StC_CMODE": "0"} if file in active else {}, folder)
+            copies.append(_write(folder, f"{part}StC{k}.dat", text))
+        values |= {name: " ".join(copies)} if copies else {}
+    return values
 
 
 def _wind(run: Run, deck: Deck) -> dict[str, str]:
@@ -264,37 +302,44 @@ def _wind(run: Run, deck: Deck) -> dict[str, str]:
         "HWindSpeed": f"{state.wind_speed:g}",
         "RefHt": hub,
         "PLexp": f"{run.shear:g}",
-        "FileName_BTS": f'"{WIND_FIELD}"',
-    }
+    } | ({"FileName_BTS": f'"{WIND_FIELD}"'} if run.intensity else {})
 
 
-def _waves(run: Run, deck: Deck) -> Mapping[str, str]:
+def _waves(run: Run, deck: Deck) -> dict[str, str]:
     """Values of the waves section."""
-    sea = run.state.sea
+    sea, values = run.state.sea, {"NWaveElev": "1", "WaveElevxi": "0", "WaveElevyi": "0"}
+    if not (run.keeps_waves and deck.sea.wave_model[0] in "156"):  # regular, or from a file
+        values |= {"WaveTMax": f"{run.period:g}", "WaveSeed(1)": str(run.seed)}
+    if sea.kind != "still" and (sea.heading or sea.spreading is not None):
+        values |= _square_grid(deck.sea.input, run.period)
+    if run.keeps_waves:
+        return values
     if run.state.more_seas or sea.kind not in _SPECTRA:
         what = "several seas at a time" if run.state.more_seas else f"a {sea.kind} spectrum"
         raise ModelError(f"state {run.state.name!r}: OpenFAST has no waves of {what}")
-    values = {"WaveMod": _SPECTRA[sea.kind], "NWaveElev": "1", "WaveElevxi": "0", "WaveElevyi": "0"}
-    values |= {"WaveTMax": f"{run.period:g}", "WaveSeed(1)": str(run.seed)}
+    values["WaveMod"] = _SPECTRA[sea.kind]
     values |= {"WaveDir": f"{np.degrees(sea.heading):g}", "WaveDirMod": "0", "ConstWaveMod": "0"}
     if sea.kind != "still":
-        values |= _spectrum(sea)
+        values |= _spectrum(sea, deck)
     if sea.spreading is not None:
         values |= {"WaveDirMod": "1", "WaveDirSpread": f"{sea.spreading:g}"}
         values |= {"WaveNDir": "31", "WaveDirRange": "360"}
-    if sea.heading or sea.spreading is not None:
-        values |= _square_grid(deck)
     if run.state.current is not None:
         current = run.state.current
         values |= {"CurrMod": "1", "CurrSSV0": f"{current.sub_surface:g}"}
+        values |= {"CurrNSV0": "0", "CurrDIV": "0"}  # it replaces the current of the deck
         values["CurrSSDir"] = f"{np.degrees(current.sub_surface_heading):g}"
     return values
 
 
-def _spectrum(sea: SeaState) -> dict[str, str]:
-    low, high = (0.0, _FASTEST_WAVE) if sea.band is None else 2 * np.pi * np.array(sea.band)
-    values = {"WaveHs": f"{sea.significant_height:g}", "WvLowCOff": f"{low:.6g}"}
-    values["WvHiCOff"] = f"{high:.6g}"
+def _spectrum(sea: SeaState, deck: Deck) -> dict[str, str]:
+    """Values of the wave spectrum; a deck with a JONSWAP spectrum keeps its cut-off frequencies."""
+    values = {"WaveHs": f"{sea.significant_height:g}"}
+    if sea.band is not None or deck.sea.wave_model != _SPECTRA["jonswap"]:
+        low, high = (0.0, _FASTEST_WAVE) if sea.band is None else 2 * np.pi * np.array(sea.band)
+        values |= {"WvLowCOff": f"{low:.6g}", "WvHiCOff": f"{high:.6g}"}
+        if deck.sea.input.number("WaveDT") * high > np.pi:  # the step would cut the spectrum off
+            values["WaveDT"] = f"{min(STEP, np.pi / high):g}"
     if sea.peak_period is not None:
         gamma = 1.0 if sea.kind == "pierson_moskowitz" else sea.gamma
         values["WaveTp"] = f"{sea.peak_period:g}"
@@ -302,10 +347,18 @@ def _spectrum(sea: SeaState) -> dict[str, str]:
     return values
 
 
-def _square_grid(deck: Deck) -> dict[str, str]:
-    """Grid of the kinematics for waves that do not run along x."""
-    source = deck.sea.input
+def _square_grid(source: InputFile, period: float) -> dict[str, str]:
+    """Refine a kinematics grid in y for waves that do not run along x.
+
+    If the grid exceeds the memory limit, first its time step and then its spacing are increased.
+    """
     if not source.has("NY") or source.integer("NY") >= source.integer("NX"):
         return {}
-    width = source.text("X_HalfWidth")
-    return {"Y_HalfWidth": width, "NX": "7", "NY": "7", "NZ": "8", "WaveDT": f"{STEP:g}"}
+    count, step = source.integer("NX"), source.positive("WaveDT")
+    points_per_step = _MAX_GRID_SAMPLES / (source.integer("NZ") * period)
+    if (2 * count - 1) ** 2 > points_per_step * step:
+        step = max(step, STEP)
+        affordable = int(np.sqrt(points_per_step * step) + 1) // 2
+        count = min(count, max(affordable, source.integer("NY"), _MIN_GRID_COUNT))
+    width = max(source.number("X_HalfWidth"), source.number("Y_HalfWidth"))
+    return {"Y_HalfWidth": f"{width:g}", "NX": str(count), "NY": str(count), "WaveDT": str(step)}

@@ -1,22 +1,27 @@
-"""What `fowtio openfast` reports about its input: changes, native libraries and alerts."""
+"""What `fowtio openfast` reports: changes to the deck, native libraries, and the comparison."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from dataclasses import asdict, dataclass
 from pathlib import Path
+from typing import NamedTuple
 
 from fowtio.deck.deck import Deck, read_deck
 from fowtio.formats.native import NativeLibrary
 from fowtio.openfast.changes import Change, compare_decks
 from fowtio.openfast.input_files import MAIN, Run
 from fowtio.openfast.missing import missing_files
+from fowtio.openfast.runs import record, reference_table
 from fowtio.report.alerts import WARNING, Alert, show_alerts
 from fowtio.report.document import Section, bullet_list, paragraph, write_document
 from fowtio.report.serialise import plain
 from fowtio.report.table import Table, table_of
 from fowtio.report.terminal import show_list, show_rows
 from fowtio.study.case import Case
+from fowtio.validation.output import show_validation, validation_json
+from fowtio.validation.report import write_validation
+from fowtio.validation.study import validate_study
 
 _CONVERSION = "conversion to OpenFAST 5"
 _METHOD = (
@@ -41,6 +46,14 @@ class InputSummary:
     alerts: tuple[Alert, ...]
 
 
+class Outcome(NamedTuple):
+    """JSON document and terminal output of the command, and whether its checks were met."""
+
+    document: dict
+    show: Callable[[], None]
+    passed: bool = True
+
+
 def summarise(case: Case, runs: Sequence[Run], folder: Path) -> InputSummary:
     """Compare the input files that `write_runs` wrote into a folder with the deck of a study."""
     base = runs[0].deck
@@ -60,13 +73,12 @@ def _alerts(deck: Deck, runs: Sequence[Run]) -> Iterator[Alert]:
         if missing.name != "StC_CMODE" or not all(run.libraries for run in runs):
             text = f"The deck lacks {missing.file} ({missing.name})."
             yield Alert(severity=WARNING, code="missing_file", message=text, remedy=missing.effect)
-    if deck.aerodynamics and not any(run.state.wind_speed for run in runs):
-        yield Alert(
-            severity=WARNING,
-            code="no_wind",
-            message="The deck has aerodynamics, but no load case has wind.",
-            remedy="Give the wind speed in a study file; fowtio init DECK writes one.",
-        )
+    if deck.aerodynamics and not any(r.state.wind_speed or r.keeps_turbine for r in runs):
+        text = "The deck has aerodynamics, but the runs have no wind."
+        remedy = "Give a wind speed in a study file; fowtio init FOLDER --deck DECK writes one."
+        if deck.blades is None:
+            remedy = "The deck lacks the files of AeroDyn 15; OpenFAST 5 has no AeroDyn 14."
+        yield Alert(severity=WARNING, code="no_wind", message=text, remedy=remedy)
 
 
 def show_summary(summary: InputSummary) -> None:
@@ -89,7 +101,7 @@ def summary_json(summary: InputSummary) -> dict:
     }
 
 
-def summary_section(summary: InputSummary) -> Section:
+def _section(summary: InputSummary) -> Section:
     """Return the section of the report; inputs that only one version has are folded away."""
     changed, others = [], []
     for scope, changes in summary.changes.items():
@@ -105,9 +117,37 @@ def summary_section(summary: InputSummary) -> Section:
     )
 
 
-def write_summary(summary: InputSummary, case: Case, folder: Path, lead: str) -> list[Path]:
-    """Write the report openfast.html, for runs that are not compared with the model."""
-    return write_document(
+def report_comparison(
+    case: Case, summary: InputSummary, folder: Path, figures: bool, progress: Callable[[str], None]
+) -> Outcome:
+    """Compare the records with the model and write validation.html with the changes."""
+    compared, table = (
+        validate_study(case, progress=progress),
+        reference_table(case, case.path.parent),
+    )
+    files = write_validation(
+        compared,
+        folder,
+        figures=figures,
+        progress=progress,
+        appendix=[_section(summary)],
+        alerts=summary.alerts,
+    )
+
+    def show() -> None:
+        show_validation(compared, files)
+        print(f"\nTo keep the records as references of {case.path.name}:\n{table}")
+
+    return Outcome(
+        validation_json(compared, files) | {"reference_table": table}, show, compared.passed
+    )
+
+
+def report_input(
+    case: Case, runs: Sequence[Run], summary: InputSummary, folder: Path, lead: str
+) -> Outcome:
+    """Write openfast.html for runs that are not compared with the model; `lead` says why."""
+    files = write_document(
         folder,
         name="openfast",
         kind="OpenFAST input",
@@ -116,9 +156,14 @@ def write_summary(summary: InputSummary, case: Case, folder: Path, lead: str) ->
         commission=case.commission,
         lead=lead,
         alerts=summary.alerts,
-        sections=lambda pictures: [summary_section(summary)],
+        sections=lambda pictures: [_section(summary)],
         figures=False,
     )
+    mains = [folder / run.name / MAIN for run in runs]
+    records = [record(folder, run) for run in runs if record(folder, run).exists()]
+    entries = {"status": lead, "input": mains, "records": records, "files": files}
+    entries["references"] = reference_table(case, case.path.parent)
+    return Outcome(plain(entries), lambda: print("", lead, *mains, *records, *files, sep="\n"))
 
 
 def _libraries(summary: InputSummary) -> list[str]:

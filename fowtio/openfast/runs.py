@@ -7,6 +7,7 @@ import os
 import re
 import shutil
 import subprocess
+import sys
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path
@@ -15,12 +16,15 @@ import numpy as np
 
 from fowtio.analysis.system import Model, OperatingPoint, build
 from fowtio.analysis.wind import shear_exponent, turbulence_intensity
+from fowtio.atomic import inside, move_file, remove_file, work_folder, write_file
 from fowtio.deck.deck import Deck, read_deck
 from fowtio.errors import ModelError
-from fowtio.fmu.discon import rosco_library
-from fowtio.formats.openfast_input import read_input
-from fowtio.formats.text import find_file
+from fowtio.formats.discon import external_controllers
+from fowtio.formats.native import NativeLibrary, named_libraries, require_permission
+from fowtio.formats.turbsim import read_turbsim
+from fowtio.openfast.controller import Controller, choose_controller, deck_library
 from fowtio.openfast.input_files import MAIN, STEP, WIND, WIND_FIELD, WIND_LOG, Run, write_input
+from fowtio.openfast.missing import active_controls, missing_files
 from fowtio.openfast.turbsim import CLEARANCE
 from fowtio.openfast.version5 import is_version_5, write_version_5
 from fowtio.parallel import claim_folder, workers
@@ -31,7 +35,7 @@ from fowtio.study.writing import form_text
 from fowtio.validation.record_checks import LEAST_PERIODS
 from fowtio.validation.state_model import slowest_period
 
-INSTALL = "conda install -c conda-forge openfast"
+TEST_RUN = 60.0  # s; a shorter record only shows that the deck runs
 TOLERANCE = 0.1  # of standard deviations, in the table of references
 _ENDED = "terminated normally"
 
@@ -56,6 +60,8 @@ class Plan:
         Of a record [s]; the run has both.
     library : Path or None
         Library of the controller; by default the deck's, else that of the package rosco.
+    allow_deck_libraries : bool
+        Let OpenFAST load native libraries that the deck names.
     as_is : bool
         Leave a deck for an earlier version than OpenFAST 5 in its form.
     """
@@ -68,6 +74,7 @@ class Plan:
     duration: float = 3600.0
     transient: float = 600.0
     library: Path | None = None
+    allow_deck_libraries: bool = False
     as_is: bool = False
 
 
@@ -99,45 +106,117 @@ def write_runs(
     Raises
     ------
     ModelError
-        A state cannot be run, or the folder has records of another input.
+        A state cannot be run, the deck names a library that is not allowed, or the folder has
+        records of another input.
     """
     model = build(case, progress=progress)
     states = _chosen(model, plan.states)
-    _note_short_records(model, states, plan.duration, note)
-    length = plan.duration + plan.transient
+    if plan.duration >= TEST_RUN:
+        _note_short_records(model, states, plan.duration, note)
+    deck = model.deck
+    if not plan.as_is and not is_version_5(deck):
+        if deck.blades is None and any(state.wind_speed for state in states):
+            raise ModelError(
+                f"{deck.path}: OpenFAST 5 needs the files of AeroDyn 15 for a load case with wind. "
+                "Run a deck with AeroDyn 14 in its own version, with --as-is and --program."
+            )
+        progress("converting the deck to OpenFAST 5")
+        deck = read_deck(write_version_5(deck, work_folder(folder, "deck")))
     runs = [
-        Run(
-            state=state,
-            seed=seed,
-            duration=length,
-            transient=plan.transient,
-            step=plan.step,
-            clearance=plan.clearance,
-            shear=shear_exponent(state, model.deck.inflow),
-            intensity=turbulence_intensity(state, case.options) if state.wind_speed else 0.0,
-        )
+        _write_run(_planned(model, state, seed, plan), model, deck, folder, plan)
         for state in states
         for seed in range(plan.first_seed, plan.first_seed + plan.seeds)
     ]
-    deck = model.deck
-    if not plan.as_is and not is_version_5(deck):
-        progress("the deck in the form of OpenFAST 5")
-        deck = read_deck(write_version_5(deck, folder / "deck"))
-    for run in runs:
-        point, place = model.at_state(run.state), folder / run.name
-        if record(folder, run).exists():
-            claim_folder(place, "description.txt", _description(run, model.deck))
-            continue
-        library = None if point.controlled is None else _library(deck, plan.library)
-        pitch = _held_pitch(case, deck, run.state, point)
-        write_input(run, deck, point, pitch, place, library)
-        (place / "description.txt").write_text(_description(run, model.deck), encoding="utf-8")
     return _with_references(case, model, runs, folder, plan.transient), tuple(runs)
+
+
+def _planned(model: Model, state: StateEntry, seed: int, plan: Plan) -> Run:
+    """Return a run. Without load cases, a deck keeps a wind that the model cannot represent."""
+    deck, own = model.deck, not model.case.states
+    has_wind = deck.aerodynamics and deck.blades is not None and deck.inflow is not None
+    has_wind &= all(missing.name != "FileName_BTS" for missing in missing_files(deck))
+    return Run(
+        state=state,
+        seed=seed,
+        duration=plan.duration + plan.transient,
+        transient=plan.transient,
+        step=plan.step,
+        clearance=plan.clearance,
+        shear=_shear(state, deck),
+        intensity=turbulence_intensity(state, model.case.options) if state.wind_speed else 0.0,
+        keeps_waves=own and deck.sea is not None and state.sea is deck.sea.sea,
+        keeps_turbine=own and has_wind and not state.wind_speed and deck.inflow.speed != 0,
+    )
+
+
+def _shear(state: StateEntry, deck: Deck) -> float:
+    """Return the shear exponent; that of a deck with a TurbSim field is fitted to its profile."""
+    file = deck.inflow and deck.inflow.turbsim
+    if state.shear is not None or not state.wind_speed or not file or not file.is_file():
+        return shear_exponent(state, deck.inflow)
+    field = read_turbsim(file)
+    profile = field.velocity[..., 0].mean(axis=(0, 2), dtype=float)
+    return round(float(np.polyfit(np.log(field.z), np.log(profile), 1)[0]), 3)
+
+
+def _write_run(run: Run, model: Model, deck: Deck, folder: Path, plan: Plan) -> Run:
+    """Write the input of a run, unless it has a record; return it with its deck and libraries."""
+    point, place = model.at_state(run.state), work_folder(folder, run.name)
+    description, done = _description(run, model.deck), record(folder, run).exists()
+    if plan.library is not None and plan.library.is_file():
+        description += f"library {hashlib.sha256(plan.library.read_bytes()).hexdigest()}\n"
+    if done:
+        claim_folder(place, "description.txt", description)
+    operating = run.keeps_turbine or point.controlled is not None
+    controller = _controller(model.deck, operating, plan, folder)
+    if not done or not (place / MAIN).exists():
+        pitch = _held_pitch(model.case, deck, run.state, point)
+        write_input(run, deck, point, pitch, place, controller)
+        write_file(place / "description.txt", description)
+    libraries = _libraries(place, controller, done or plan.allow_deck_libraries)
+    return replace(run, deck=deck.path, libraries=libraries)
+
+
+def _controller(deck: Deck, operating: bool, plan: Plan, folder: Path) -> Controller | None:
+    """Return the library of a run; active structural control alone uses one only if it exists."""
+    if deck.servodyn is None:
+        return None
+    needed = operating and deck.servodyn.controller == "Bladed-style library"
+    if needed or (active_controls(deck) and (plan.library or deck_library(deck))):
+        return choose_controller(deck, plan.library, plan.allow_deck_libraries, folder)
+    return None
+
+
+def _libraries(
+    place: Path, controller: Controller | None, allowed: bool
+) -> tuple[NativeLibrary, ...]:
+    """Return all libraries that the written input names; those beside the controller need consent."""
+    chosen = [controller.library] if controller else []
+    others = named_libraries(place / MAIN, [place / WIND_FIELD, *(c.path for c in chosen)])
+    if controller is not None and controller.parameters is not None:
+        known = {library.path.name for library in others}
+        others += [
+            e for e in external_controllers(controller.parameters) if e.path.name not in known
+        ]
+    require_permission(others, allowed)
+    return (*chosen, *others)
+
+
+def why_not_compared(runs: Sequence[Run], plan: Plan) -> str:
+    """Return why the records cannot be compared with the model; empty if they can."""
+    if plan.duration < TEST_RUN:
+        return f"Records shorter than {TEST_RUN:g} s are not compared with the model."
+    if any(run.keeps_turbine for run in runs):
+        return (
+            "The records are not compared with the model, which cannot represent the wind or the "
+            "controller of this deck. Define load cases in a study file to compare them."
+        )
+    return ""
 
 
 def record(folder: Path, run: Run) -> Path:
     """Return the file of a run's record."""
-    return folder / f"{run.name}.outb"
+    return inside(folder, f"{run.name}.outb")
 
 
 def run_all(
@@ -210,7 +289,8 @@ def find_program(program: str | Path | None) -> Path:
     Parameters
     ----------
     program : str or Path, optional
-        Program, or folder with it; by default searched on PATH.
+        Program, or folder with it; by default searched on PATH, then where `make openfast`
+        installs it.
 
     Raises
     ------
@@ -219,23 +299,27 @@ def find_program(program: str | Path | None) -> Path:
     """
     if program is not None and Path(program).is_dir():
         program = Path(program) / "openfast"
-    found = shutil.which(str(program or "openfast"))
+    folders = [*os.get_exec_path(), str(Path(sys.prefix, "openfast", "bin"))]
+    found = shutil.which(str(program or "openfast"), path=os.pathsep.join(folders))
     if found is None:
         where = f"{program}: no such program" if program else "OpenFAST is not on PATH"
-        raise ModelError(f"{where}. Install it with {INSTALL}, or name it with --program")
+        raise ModelError(
+            f"{where}. Run make openfast in the clone of fowtio, or name it with --program"
+        )
     return Path(found).absolute()
 
 
 def _run(run: Run, folder: Path, program: Path) -> str | None:
     """Run TurbSim and OpenFAST, and return what went wrong."""
-    place = folder / run.name
+    place = work_folder(folder, run.name)
     steps = [(program, MAIN)]
     if run.intensity and not _ended(place / WIND_LOG):
         steps.insert(0, (program.with_name(f"turbsim{program.suffix}"), WIND))
     for tool, file in steps:
         log = place / f"{tool.stem}.log"
+        remove_file(place, log.name)
         try:
-            with log.open("wb") as stream:
+            with log.open("xb") as stream:
                 subprocess.run(
                     [tool, file], cwd=place, stdout=stream, stderr=subprocess.STDOUT, check=False
                 )
@@ -244,7 +328,7 @@ def _run(run: Run, folder: Path, program: Path) -> str | None:
         if not _ended(log):
             text = log.read_text(encoding="utf-8", errors="replace")
             return f"{run.name}: {tool.stem} failed, see {log}\n{_reason(text)}\n{_remedy(text)}"
-    os.replace((place / MAIN).with_suffix(".outb"), record(folder, run))
+    move_file(folder, Path(run.name, MAIN).with_suffix(".outb"), record(folder, run).name)
     return None
 
 
@@ -252,10 +336,12 @@ def _remedy(log: str) -> str:
     """Return what helps against the usual reasons of a failed run."""
     if "ROSCO:SetParameters" in log:
         return (
-            "The controller's input file belongs to another version of ROSCO. Install the version that "
-            "its second line names, such as pip install rosco==2.9.4, or name its library with --library."
+            "The controller's input file may belong to another version of ROSCO. It is converted "
+            "for ROSCO 2.10, which make openfast installs; name another version with --library."
         )
-    return "OpenFAST before version 5 needs a deck of its own version and --as-is."
+    if re.search(r"OpenFAST-v?[1-4]\.", log):
+        return "OpenFAST before version 5 needs a deck of its own version and --as-is."
+    return "To run an earlier deck without conversion, give --as-is and --program."
 
 
 def _ended(log: Path) -> bool:
@@ -333,26 +419,6 @@ def _description(run: Run, deck: Deck) -> str:
         f"period {run.period:g} s\nstep {run.step:g} s\n"
         f"shear {run.shear:g}\nyaw error {state.yaw_error:g}\ndeck {contents.hexdigest()}\n"
     )
-
-
-def _library(deck: Deck, library: Path | None) -> Path | None:
-    """Return the controller's library: the given one, the deck's (None), or that of ROSCO."""
-    if library is not None:
-        if not library.is_file():
-            raise ModelError(f"{library}: no such library")
-        return library.absolute()
-    if deck.servodyn is None or deck.servodyn.controller != "Bladed-style library":
-        return None
-    written = read_input(deck.servodyn.path).text("DLL_FileName")
-    found = find_file(deck.servodyn.path.parent, written)
-    if found is not None:
-        return found.absolute()
-    if deck.servodyn.discon is None or deck.servodyn.discon.path == deck.servodyn.path:
-        raise ModelError(
-            f"{deck.servodyn.path}: the controller {written} is not there and is not ROSCO; name its "
-            "library with --library"
-        )
-    return rosco_library()
 
 
 def _held_pitch(case: Case, deck: Deck, state: StateEntry, point: OperatingPoint) -> float:

@@ -71,7 +71,9 @@ def _turbine_files(
     if path := main.optional_file("InflowFile"):
         files["InflowFile"] = turbine.convert_inflowwind(path, folder)
     if deck.servodyn is not None:
-        files["ServoFile"] = turbine.convert_servodyn(deck.servodyn.path, folder)
+        files["ServoFile"] = turbine.convert_servodyn(
+            deck.servodyn.path, folder, deck.elastodyn.path
+        )
     return files
 
 
