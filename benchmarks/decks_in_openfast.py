@@ -2,8 +2,9 @@
 
     python benchmarks/decks_in_openfast.py FOLDER OUT [PART OF A NAME ...]
 
-FOLDER holds `decks.txt`, with one main file in each line. OUT must be new. `make openfast` installs
-OpenFAST and ROSCO. The exit status is 1 if a wind-turbine deck does not reach 10 s with finite values.
+FOLDER holds `decks.txt`, with one main file in each line. Records that exist in OUT are reused.
+`make openfast` installs OpenFAST and ROSCO. The exit status is 1 if a wind-turbine deck does not
+reach 10 s with finite values.
 """
 
 import json
@@ -31,7 +32,7 @@ def run_deck(deck: Path, out: Path) -> tuple[bool, list[str]]:
         return False, [f"FAILED: {' '.join(done.stderr.split())}", "", "", ""]
     result = json.loads(done.stdout)
     record = read_timeseries(result["records"][0])
-    passed = record.time[-1] > DURATION - STEP and bool(np.isfinite(record.values).all())
+    passed = record.time[-1] > DURATION - STEP and bool(np.isfinite(record.data).all())
     texts = " ".join(f"{alert['message']} {alert['remedy']}" for alert in result["alerts"])
     return passed, [
         f"ran {record.time[-1]:.0f} s" if passed else "FAILED: incomplete record",
@@ -43,7 +44,6 @@ def run_deck(deck: Path, out: Path) -> tuple[bool, list[str]]:
 
 def main(folder: str, out: str, *parts: str) -> int:
     """Print the table and return the exit status."""
-    Path(out).mkdir(parents=True)  # earlier records would be reused
     print("| deck | result | wind | library | the deck lacks |\n|---|---|---|---|---|")
     failed = False
     for deck in map(Path, Path(folder, "decks.txt").read_text().split()):

@@ -1,6 +1,6 @@
 """Wave loads of decks by HydroDyn and by fowtio: `public_decks.py FOLDER [PATTERN]`.
 
-FOLDER holds `decks.txt`, a primary file in each line. HydroDyn's driver (`hydrodyn_driver`, `conda install -c conda-forge openfast`)
+FOLDER holds `decks.txt`, a primary file in each line. HydroDyn's driver (`hydrodyn_driver`, `make openfast`)
 moves the hull of each deck, and holds it in white noise. The table has the largest differences in per cent of the largest value of
 the same kind.
 """
@@ -73,7 +73,8 @@ def by_hydrodyn(deck: Deck, folder: Path) -> WaveLoads:
     """Return the loads that HydroDyn computes, without ballast in members."""
     write_version_5(deck, folder)
     hydrodyn = folder / "HydroDyn.dat"
-    text = set_table(set_values(hydrodyn.read_text(), HYDRODYN), "NFillGroups", [])
+    values = HYDRODYN | {"ExctnMod": str(min(deck.hydrodyn.excitation_model, 1))}
+    text = set_table(set_values(hydrodyn.read_text(), values), "NFillGroups", [])
     hydrodyn.write_text(set_channels(text, FORCES), encoding="utf-8")
     motions, steps = _motions(), round(LENGTH / STEP)
     np.savetxt(folder / "motion.dat", motions, fmt="%.6f")

@@ -152,7 +152,7 @@ def test_a_controller_file_of_another_version_is_named(written, tmp_path):
 
 
 def test_a_missing_program_names_its_installation():
-    with pytest.raises(ModelError, match="conda install -c conda-forge openfast"):
+    with pytest.raises(ModelError, match="make openfast"):
         find_program("/nowhere/openfast")
 
 
