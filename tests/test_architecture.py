@@ -154,7 +154,7 @@ def raw_writes(source: str) -> list[str]:
 
 def test_files_change_only_through_atomic():
     """Use `write_file`, `copy_path`, `move_file`, `remove_file`, `work_folder` or `atomic_file`."""
-    exempt = ("fowtio/atomic.py", "fowtio/openfast/")
+    exempt = "fowtio/atomic.py"
     found = {name(p): raw_writes(p.read_text()) for p in SOURCES if not name(p).startswith(exempt)}
     assert {file: calls for file, calls in found.items() if calls} == RAW_WRITES
 
