@@ -18,7 +18,7 @@ from fowtio.errors import FormatError
 from fowtio.formats.moordyn import read_moordyn
 from fowtio.formats.mooring_common import MooringFile, rule
 from fowtio.formats.openfast_edit import moved, set_matrix, set_table
-from fowtio.formats.openfast_input import unquote
+from fowtio.formats.openfast_input import read_input, unquote
 from fowtio.formats.text import is_number, number, read_lines
 from fowtio.openfast.forms import filled, form, row_text, with_rows, write_moved
 
@@ -39,6 +39,8 @@ def convert_hydrodyn(deck: Deck, folder: Path) -> str:
     values = {"PotMod": str(int(hydro.potential_flow))}
     if not source.has("HstMod"):  # earlier versions follow the free surface if waves are stretched
         values["HstMod"] = str(min(deck.sea.input.integer("WaveStMod", 0), 1))
+    if source.number("RdtnDT", None) not in (None, read_input(deck.path).number("DT")):
+        values["RdtnDT"] = '"DEFAULT"'  # OpenFAST 5 accepts only the main time step
     text = filled(form("HydroDyn.dat"), source, values)
     for name, matrix in _added_loads(hydro).items():
         text = set_matrix(text, name, matrix, digits=9)

@@ -41,7 +41,7 @@ _PARTS = {"blade": "B", "nacelle": "N", "tower": "T", "platform": "S"}
 
 def convert_elastodyn(path: Path, folder: Path, aerodyn: InputFile | None) -> str:
     """Convert ElastoDyn's files. Before FAST 8.12, `aerodyn` gives the number of blade nodes."""
-    source, values = read_input(path, ELASTODYN_MAIN), {}
+    source, values = read_input(path, ELASTODYN_MAIN), {"NBlGages": "0"}
     blades = source.integer("NumBl")
     if not source.has("HubIner_Teeter"):
         values["HubIner_Teeter"] = source.text("HubIner") if blades == 2 else "0"

@@ -11,6 +11,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 import numpy as np
+import scipy
 
 from fowtio.analysis.system import OperatingPoint
 from fowtio.atomic import inside, remove_file, safe_name, write_file
@@ -60,6 +61,7 @@ _NO_WAKE = {"Wake_Mod": "0", "WakeMod": "0", "UA_Mod": "0", "AFAeroMod": "1"}
 _LIBRARY_SWITCHES = ("YCMode", "HSSBrMode", "AfCmode", "CCmode")
 _MAX_GRID_SAMPLES = 4e7  # points times steps; eight single-precision fields take 1.3 GB
 _MIN_GRID_COUNT = 7  # NX and NY: a spacing of 10 m on a semisubmersible
+_WAVE_DIRECTIONS = 31  # at least, in a short-crested sea
 _SPECTRA = {"still": "0", "jonswap": "2", "pierson_moskowitz": "2", "white_noise": "3"}
 _LAYOUTS = {
     "EDFile": ELASTODYN_MAIN,
@@ -312,18 +314,41 @@ def _waves(run: Run, deck: Deck) -> dict[str, str]:
         values |= {"WaveTMax": f"{run.period:g}", "WaveSeed(1)": str(run.seed)}
     if sea.kind != "still" and (sea.heading or sea.spreading is not None):
         values |= _square_grid(deck.sea.input, run.period)
-    if run.keeps_waves:
-        return values
+    if not run.keeps_waves:
+        values |= _sea_state(run, deck)
+    if sea.kind != "still" and sea.spreading is not None:
+        step = float(values.get("WaveDT", deck.sea.input.number("WaveDT")))
+        count = deck.sea.input.integer("WaveNDir") if run.keeps_waves else _WAVE_DIRECTIONS
+        values |= _directions(count, run.period, step)
+    return values
+
+
+def _directions(minimum: int, period: float, step: float) -> dict[str, str]:
+    """Return WaveNDir, and a WaveTMax that SeaState rounds up to the period or slightly more.
+
+    SeaState needs an odd number of directions that divides the number of frequencies. It rounds
+    the latter up to a product of small primes.
+    """
+    needed, candidates = round(period / step / 2), range(minimum | 1, 2 * minimum + 1, 2)
+    frequencies = scipy.fft.next_fast_len(needed)
+    while not (counts := [n for n in candidates if frequencies % n == 0]):
+        frequencies = scipy.fft.next_fast_len(frequencies + 1)
+    return {"WaveNDir": str(counts[0]), "WaveTMax": f"{(2 * frequencies - 0.5) * step:.10g}"}
+
+
+def _sea_state(run: Run, deck: Deck) -> dict[str, str]:
+    """Values of the waves and the current of a load case."""
+    sea = run.state.sea
     if run.state.more_seas or sea.kind not in _SPECTRA:
         what = "several seas at a time" if run.state.more_seas else f"a {sea.kind} spectrum"
         raise ModelError(f"state {run.state.name!r}: OpenFAST has no waves of {what}")
-    values["WaveMod"] = _SPECTRA[sea.kind]
+    values = {"WaveMod": _SPECTRA[sea.kind]}
     values |= {"WaveDir": f"{np.degrees(sea.heading):g}", "WaveDirMod": "0", "ConstWaveMod": "0"}
     if sea.kind != "still":
         values |= _spectrum(sea, deck)
     if sea.spreading is not None:
         values |= {"WaveDirMod": "1", "WaveDirSpread": f"{sea.spreading:g}"}
-        values |= {"WaveNDir": "31", "WaveDirRange": "360"}
+        values["WaveDirRange"] = "360"
     if run.state.current is not None:
         current = run.state.current
         values |= {"CurrMod": "1", "CurrSSV0": f"{current.sub_surface:g}"}

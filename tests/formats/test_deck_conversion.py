@@ -80,7 +80,9 @@ def test_conversion_changes_no_value(fst, version):
     samples.to_version(fst, version)
     new = converted(fst, "HydroDyn.dat")
     assert changed(fst, Path("new/main.fst")) == {}
-    assert {c.name for c in compare_decks(fst, Path("new/main.fst")) if not c.new} == {"PitchAxis"}
+    removed = {c.name for c in compare_decks(fst, Path("new/main.fst")) if not c.new}
+    force_flags = {f"Ptfm{dof}F" for dof in ("Sg", "Sw", "Hv", "R", "P", "Y")}  # until version 2.5
+    assert removed - force_flags == {"PitchAxis"}
     assert new.integer("DiffQTF") == 12
     assert not list(missing_hydrodynamics(read_deck("new/main.fst")))
     assert new.table("NMGDepths").numbers("MGThck").tolist() == [0.1, 0.05]
@@ -145,7 +147,7 @@ def test_wake_models_of_aerodyn(fst, wake, expected):
 
 @pytest.mark.parametrize(("old", "new"), [(0, (1, 0)), (1, (1, 1)), (2, (2, 0)), (3, (2, 1))])
 def test_torque_modes_of_rosco_before_2_9(tmp_path, old, new):
-    (path := tmp_path / "DISCON.IN").write_text(discon_text(old=True, VS_ControlMode=old))
+    (path := tmp_path / "DISCON.IN").write_text(discon_text(old=True, VS_ControlMode=str(old)))
     file = read_parameters(path)
     assert (file.integer("VS_ControlMode"), file.integer("VS_ConstPower")) == new
 
