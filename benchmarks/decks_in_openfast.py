@@ -3,7 +3,7 @@
     python benchmarks/decks_in_openfast.py FOLDER OUT [PART OF A NAME ...]
 
 FOLDER holds `decks.txt`, with one main file in each line. Records that exist in OUT are reused.
-`make openfast` installs OpenFAST and ROSCO. The exit status is 1 if a wind-turbine deck does not
+`make openfast` installs OpenFAST and ROSCO. The exit status is 1 if a complete deck does not
 reach 10 s with finite values.
 """
 
@@ -19,6 +19,7 @@ from fowtio.formats.openfast_input import read_input
 from fowtio.formats.openfast_out import read_timeseries
 
 DURATION = 10.0  # s
+LACKS = re.compile(r"deck lacks (.+?)(?: \(|;)")
 STEP = 0.3  # s; the last output precedes the end by less than this
 
 
@@ -28,6 +29,8 @@ def run_deck(deck: Path, out: Path) -> tuple[bool, list[str]]:
         return True, ["not run: marine turbine", "", "", ""]
     command = [sys.executable, "-m", "fowtio", "openfast", deck, "-o", out, "--json"]
     done = subprocess.run([*command, f"--duration={DURATION}"], capture_output=True, text=True)
+    if done.returncode and (lacking := LACKS.findall(" ".join(done.stderr.split()))):
+        return True, ["not run: incomplete", "", "", ", ".join(lacking)]
     if done.returncode:
         return False, [f"FAILED: {' '.join(done.stderr.split())}", "", "", ""]
     result = json.loads(done.stdout)
@@ -38,7 +41,7 @@ def run_deck(deck: Path, out: Path) -> tuple[bool, list[str]]:
         f"ran {record.time[-1]:.0f} s" if passed else "FAILED: incomplete record",
         "yes" if "Wind1VelX" in record.names else "no",
         ", ".join(Path(library["path"]).stem for library in result["native_libraries"]),
-        ", ".join(re.findall(r"lacks (.+?)(?: \(|;)", texts)) or "nothing",
+        ", ".join(LACKS.findall(texts)) or "nothing",
     ]
 
 

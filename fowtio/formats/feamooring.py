@@ -33,7 +33,7 @@ class FeaMooringFile:
     path : Path
     lines : tuple of dict
         Value by name: LEAStiff [N], LMassDen and LDMassDen [kg/m], LUnstrLen [m], and radius [m],
-        angle [deg] and depth [m] of anchor and fairlead.
+        angle [deg] and depth [m] of anchor and fairlead; if given, LineCI [kg/m] and LineCD [kg/m²].
     """
 
     path: Path
@@ -66,7 +66,7 @@ def read_feamooring(path: str | Path) -> FeaMooringFile:
             continue
         parts = tokens(text)
         for value, name in pairwise(parts):
-            if lines and name in _NAMES and is_number(value):
+            if lines and name in (*_NAMES, "LineCI", "LineCD") and is_number(value):
                 lines[-1][name] = number(value)
     for i, line in zip(starts, lines, strict=True):
         if missing := [name for name in _NAMES if name not in line]:

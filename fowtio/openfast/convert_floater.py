@@ -1,4 +1,4 @@
-"""Conversion of the HydroDyn, SeaState and MoorDyn input files to OpenFAST 5.
+"""Conversion of the HydroDyn, SeaState and mooring input files to OpenFAST 5.
 
 Each public function writes the file of one module and returns its quoted path.
 """
@@ -6,23 +6,28 @@ Each public function writes the file of one module and returns its quoted path.
 from __future__ import annotations
 
 import re
+from dataclasses import replace
 from pathlib import Path
 
 import numpy as np
 
+from fowtio.atomic import inside, write_file
 from fowtio.deck.deck import Deck
 from fowtio.deck.hydrodyn import HydroDyn
 from fowtio.deck.layouts import AXIAL, JOINTS, MEMBERS, SECTIONS, coefficient_columns
 from fowtio.deck.morison import coefficient_tables
 from fowtio.errors import FormatError
-from fowtio.formats.moordyn import read_moordyn
+from fowtio.formats.feamooring import read_feamooring
+from fowtio.formats.moordyn import read_moordyn, write_moordyn
 from fowtio.formats.mooring_common import MooringFile, rule
-from fowtio.formats.openfast_edit import moved, set_matrix, set_table
+from fowtio.formats.openfast_edit import moved, set_matrix, set_table, set_values
 from fowtio.formats.openfast_input import read_input, unquote
-from fowtio.formats.text import is_number, number, read_lines
+from fowtio.formats.text import is_number, number, read_lines, read_text
 from fowtio.openfast.forms import filled, form, row_text, with_rows, write_moved
+from model.system.mooring import LineDynamics
 
 _GRID_MARGIN = 10.0  # m around the members
+_COURANT = 0.15  # time step of MoorDyn over the travel time of an axial wave in one segment
 _CONNECT = re.compile(
     r"^([ \t]*\d+\s+)con(nect)?(?=\s)", re.IGNORECASE | re.MULTILINE
 )  # now "Free"
@@ -90,6 +95,29 @@ def _grid(deck: Deck) -> dict[str, str]:
     names = ("X_HalfWidth", "Y_HalfWidth", "Z_Depth", "NX", "NY", "NZ")
     values = (x, y, min(z, deck.depth), 11, 2, 20)
     return {name: f"{value:g}" for name, value in zip(names, values, strict=True)}
+
+
+def convert_feamooring(deck: Deck, folder: Path) -> str:
+    """Write the lines of FEAMooring for MoorDyn, because FEAMooring fails in OpenFAST 5.0.0.
+
+    Number of elements, drag and inertia are kept. MoorDyn's segments are critically damped.
+    """
+    system, lines = deck.mooring, read_feamooring(deck.mooring_path).lines
+    inertia, drag = (np.array([line.get(n, 0.0) for line in lines]) for n in ("LineCI", "LineCD"))
+    displaced, zero = np.array([line["LDMassDen"] for line in lines]), np.zeros(len(lines))
+    dynamics = LineDynamics(
+        drag=2 * drag / (system.density * system.diameter),
+        axial_drag=zero,
+        added_mass=np.maximum(inertia / displaced - 1, 0),
+        axial_added_mass=zero,
+        damping=zero - 1,  # a negative value is a damping ratio
+    )
+    count, path = read_input(deck.mooring_path).integer("NumElem"), inside(folder, "MoorDyn.dat")
+    write_moordyn(replace(system, dynamics=dynamics), path, segments=count)
+    speed = np.sqrt(system.axial_stiffness / system.mass_per_length)
+    step = _COURANT * np.min(system.length / count / speed)
+    write_file(path, set_values(read_text(path), {"dtM": f"{step:.2g}"}))
+    return convert_moordyn(path, folder)
 
 
 def convert_moordyn(path: Path, folder: Path) -> str:

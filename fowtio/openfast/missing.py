@@ -8,6 +8,7 @@ from pathlib import Path
 
 from fowtio.deck.deck import Deck
 from fowtio.deck.servodyn import control_files
+from fowtio.errors import ModelError
 from fowtio.formats.openfast_input import read_input
 from fowtio.formats.text import find_file
 from fowtio.openfast.controller import deck_library
@@ -37,6 +38,19 @@ class Missing:
     value: str = ""
 
 
+def require_coefficients(deck: Deck) -> None:
+    """Raise ModelError for missing first-order WAMIT files; HydroDyn reads them in still water too."""
+    stems = [body.coefficients for body in deck.hydrodyn.bodies] if deck.hydrodyn else []
+    if names := [
+        f"{s.name}.{end}" for s in stems for end in ("1", "3", "hst") if not _exists(s, end)
+    ]:
+        raise ModelError(
+            f"{deck.hydrodyn.path}, line {deck.hydrodyn.input.line('PotFile')}: the deck lacks "
+            f"{', '.join(names)} (PotFile). OpenFAST needs the .1, .3 and .hst files; add them to "
+            f"{stems[0].parent}."
+        )
+
+
 def missing_files(deck: Deck) -> Iterator[Missing]:
     """Yield the missing files without which OpenFAST can still run."""
     yield from missing_hydrodynamics(deck)
@@ -53,16 +67,14 @@ def missing_files(deck: Deck) -> Iterator[Missing]:
 
 
 def missing_hydrodynamics(deck: Deck) -> Iterator[Missing]:
-    """Yield the potential-flow files that HydroDyn's switches require in vain."""
+    """Yield the potential-flow files that HydroDyn's switches require and the deck lacks."""
     for body in deck.hydrodyn.bodies if deck.hydrodyn else ():
         stem, source = body.coefficients, deck.hydrodyn.input
-        excitation, needs = deck.hydrodyn.excitation_model, []
+        needs = []
         if deck.hydrodyn.radiation_model == 2:
             needs.append(("ss", "RdtnMod", "Radiation is computed by convolution.", "1"))
-        if excitation == 2:
+        if deck.hydrodyn.excitation_model == 2:
             needs.append(("ssexctn", "ExctnMod", "Wave excitation comes from the .3 file.", "1"))
-        if excitation == 1 or (excitation and not _exists(stem, "ssexctn")):
-            needs.append(("3", "ExctnMod", "Potential-flow wave excitation is switched off.", "0"))
         for name, letter in _SECOND_ORDER.items():
             if number := source.integer(name, 0):
                 suffix = f"{number}{letter if number >= _FIRST_QTF else ''}"

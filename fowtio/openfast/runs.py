@@ -24,7 +24,7 @@ from fowtio.formats.native import NativeLibrary, named_libraries, require_permis
 from fowtio.formats.turbsim import read_turbsim
 from fowtio.openfast.controller import Controller, choose_controller, deck_library
 from fowtio.openfast.input_files import MAIN, STEP, WIND, WIND_FIELD, WIND_LOG, Run, write_input
-from fowtio.openfast.missing import active_controls, missing_files
+from fowtio.openfast.missing import active_controls, missing_files, require_coefficients
 from fowtio.openfast.turbsim import CLEARANCE
 from fowtio.openfast.version5 import is_version_5, write_version_5
 from fowtio.parallel import claim_folder, workers
@@ -114,6 +114,7 @@ def write_runs(
     if plan.duration >= TEST_RUN:
         _note_short_records(model, states, plan.duration, note)
     deck = model.deck
+    require_coefficients(deck)
     if not plan.as_is and not is_version_5(deck):
         if deck.blades is None and any(state.wind_speed for state in states):
             raise ModelError(

@@ -14,7 +14,8 @@ from fowtio.openfast import convert_floater as floater
 from fowtio.openfast import convert_turbine as turbine
 from fowtio.openfast.forms import filled, form, write_moved
 
-_BEAMDYN, _MOORDYN = 2, 3  # CompElast, CompMooring
+_BEAMDYN = 2  # CompElast
+_FEAMOORING, _MOORDYN = 2, 3  # CompMooring
 _AIR = ("AirDens", "KinVisc", "SpdSound", "Patm", "Pvap")
 
 
@@ -84,4 +85,7 @@ def _floater_files(deck: Deck, main: InputFile, folder: Path) -> dict[str, str]:
         files["SeaStFile"] = floater.convert_seastate(deck, folder)
     if main.integer("CompMooring", 0) == _MOORDYN:
         files["MooringFile"] = floater.convert_moordyn(deck.mooring_path, folder)
+    elif main.integer("CompMooring", 0) == _FEAMOORING:
+        files["MooringFile"] = floater.convert_feamooring(deck, folder)
+        files["CompMooring"] = str(_MOORDYN)
     return files
