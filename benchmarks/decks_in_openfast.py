@@ -4,7 +4,7 @@
 
 FOLDER holds `decks.txt`, with one main file in each line. Records that exist in OUT are reused.
 `make openfast` installs OpenFAST and ROSCO. The exit status is 1 if a complete deck does not
-reach 10 s with finite values.
+reach 10 s afloat and with finite values.
 """
 
 import json
@@ -20,6 +20,7 @@ from fowtio.formats.openfast_out import read_timeseries
 
 DURATION = 10.0  # s
 LACKS = re.compile(r"deck lacks (.+?)(?: \(|;)")
+MAX_HEAVE = 5.0  # m; above the wave crests of these decks, so the floater is out of equilibrium
 STEP = 0.3  # s; the last output precedes the end by less than this
 
 
@@ -36,9 +37,10 @@ def run_deck(deck: Path, out: Path) -> tuple[bool, list[str]]:
     result = json.loads(done.stdout)
     record = read_timeseries(result["records"][0])
     passed = record.time[-1] > DURATION - STEP and bool(np.isfinite(record.data).all())
+    passed &= bool(np.abs(record.channel("PtfmHeave")).max() < MAX_HEAVE)
     texts = " ".join(f"{alert['message']} {alert['remedy']}" for alert in result["alerts"])
     return passed, [
-        f"ran {record.time[-1]:.0f} s" if passed else "FAILED: incomplete record",
+        f"ran {record.time[-1]:.0f} s" if passed else "FAILED: incomplete or implausible record",
         "yes" if "Wind1VelX" in record.names else "no",
         ", ".join(Path(library["path"]).stem for library in result["native_libraries"]),
         ", ".join(LACKS.findall(texts)) or "nothing",

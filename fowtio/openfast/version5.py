@@ -39,10 +39,13 @@ def write_version_5(deck: Deck, folder: Path) -> Path:
 
 
 def _solver(main: InputFile) -> dict[str, str]:
-    """Return the coupling that the deck was written for; RhoInf came with tight coupling."""
-    if main.has("RhoInf"):
-        return {"ModCoupling": "3"}
-    return {"ModCoupling": "1", "ConvTol": "1e-4"}  # the tolerance of OpenFAST's regression tests
+    """Return the solver settings that a deck lacks, as in OpenFAST's floating regression tests.
+
+    Earlier versions coupled loosely. In 5.0.0, ModCoupling 1 gives wrong loads from structural
+    control: a semisubmersible with three mass dampers sank 13 m in 3 s.
+    """
+    defaults = {"ModCoupling": "3", "RhoInf": "0", "ConvTol": "1e-4"}
+    return {name: value for name, value in defaults.items() if not main.has(name)}
 
 
 def _environment(deck: Deck, main: InputFile, aerodyn: InputFile | None) -> dict[str, str]:

@@ -130,6 +130,7 @@ def test_structural_control_modes_are_renumbered(fst, old, new):
     samples.to_version(fst, 4)
     control = converted(fst, "StC_nacelle1.dat")
     assert (control.integer("StC_DOF_MODE"), control.number("StC_Omni_M")) == (new, 2e4)
+    assert read_input("new/main.fst").integer("ModCoupling") == 3
     assert read_input("new/ServoDyn.dat").number("PitNeut(2)") == 18
 
 
