@@ -2,6 +2,7 @@
 
 import json
 import shutil
+import zipfile
 
 import numpy as np
 import pytest
@@ -27,6 +28,8 @@ def test_simulate_writes_series_and_figure(cli, spring, tmp_path):
     document = json.loads(done.out)
     assert document["duration"] == 20.0
     assert document["step"] == 0.5
+    (library,) = document["native_libraries"]
+    assert zipfile.Path(spring["3.0"], library["path"].split(".fmu/")[1]).exists()
     table = np.loadtxt(tmp_path / "out" / "series.csv", delimiter=",", skiprows=1)
     assert table.shape == (41, 4)
     assert table[0, 1] == 3.0  # the mean of 2 m and the metre asked for
