@@ -1,6 +1,7 @@
 """Wave loads of decks by HydroDyn and by fowtio: `public_decks.py FOLDER [PATTERN]`.
 
-FOLDER holds `decks.txt`, a primary file in each line. HydroDyn's driver (`hydrodyn_driver`, `make openfast`)
+FOLDER holds `decks.txt`, a primary file in each line.
+HydroDyn's driver (`hydrodyn_driver`, `make openfast`)
 moves the hull of each deck, and holds it in white noise. The table has the largest differences in per cent of the largest value of
 the same kind.
 """

@@ -434,7 +434,8 @@ def openfast(
     """Run the states of a study in OpenFAST, and compare.
 
     The input files are those of the deck with the sea and wind of each load case; every change is
-    listed. Completed runs are kept when the command is repeated. The report is that of fowtio validate.
+    listed. Completed runs are kept when the command is repeated. The report is that of
+    fowtio validate.
     """
     from fowtio.openfast import output, runs
     from fowtio.report.terminal import Progress, present

@@ -157,7 +157,7 @@ def read_parameters(path: Path) -> InputFile:
 def write_parameters(path: Path, folder: Path) -> Path:
     """Write a DISCON.IN file for ROSCO 2.10 into a folder and return its path.
 
-    Its tables are copied beside it, because ROSCO cannot read paths that are long or contain blanks.
+    Its tables are copied beside it: ROSCO cannot read paths that are long or contain blanks.
 
     Raises
     ------

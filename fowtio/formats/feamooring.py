@@ -33,7 +33,8 @@ class FeaMooringFile:
     path : Path
     lines : tuple of dict
         Value by name: LEAStiff [N], LMassDen and LDMassDen [kg/m], LUnstrLen [m], and radius [m],
-        angle [deg] and depth [m] of anchor and fairlead; if given, LineCI [kg/m] and LineCD [kg/m²].
+        angle [deg] and depth [m] of anchor and fairlead.
+        If given, also LineCI [kg/m] and LineCD [kg/m²].
     """
 
     path: Path

@@ -69,7 +69,7 @@ def require_permission(libraries: Sequence[NativeLibrary], allowed: bool) -> Non
         listed = "".join(f"\n  {library}" for library in libraries)
         raise ModelError(
             f"The input names native code, which would run with your rights:{listed}\n"
-            f"Give {OPTION} if you trust its source, or name a controller of your own with --library."
+            f"Give {OPTION} if you trust its source, or name your own controller with --library."
         )
 
 

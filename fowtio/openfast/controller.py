@@ -63,8 +63,8 @@ def choose_controller(deck: Deck, given: Path | None, allowed: bool, folder: Pat
     name = source.text("DLL_FileName")
     if not deck.has_controller:
         raise ModelError(
-            f"{source.path}, line {source.line('DLL_FileName')}: the controller {name} is missing or "
-            "was built for another system, and it is not ROSCO; name its library with --library"
+            f"{source.path}, line {source.line('DLL_FileName')}: the controller {name} is missing "
+            "or was built for another system, and it is not ROSCO; name its library with --library"
         )
     origin = "NREL 5 MW baseline controller, compiled from fowtio's source"
     return Controller(NativeLibrary(compile_baseline(name, folder), origin), None)

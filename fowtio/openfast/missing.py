@@ -39,7 +39,7 @@ class Missing:
 
 
 def require_coefficients(deck: Deck) -> None:
-    """Raise ModelError for missing first-order WAMIT files; HydroDyn reads them in still water too."""
+    """Raise ModelError for missing first-order WAMIT files; HydroDyn always reads them."""
     stems = [body.coefficients for body in deck.hydrodyn.bodies] if deck.hydrodyn else []
     if names := [
         f"{s.name}.{end}" for s in stems for end in ("1", "3", "hst") if not _exists(s, end)

@@ -191,7 +191,7 @@ def _controller(deck: Deck, operating: bool, plan: Plan, folder: Path) -> Contro
 def _libraries(
     place: Path, controller: Controller | None, allowed: bool
 ) -> tuple[NativeLibrary, ...]:
-    """Return all libraries that the written input names; those beside the controller need consent."""
+    """Return the libraries that the written input names; all but the controller need consent."""
     chosen = [controller.library] if controller else []
     others = named_libraries(place / MAIN, [place / WIND_FIELD, *(c.path for c in chosen)])
     if controller is not None and controller.parameters is not None:

@@ -27,7 +27,7 @@ def is_version_5(deck: Deck) -> bool:
 def write_version_5(deck: Deck, folder: Path) -> Path:
     """Write a deck in the format of OpenFAST 5 and return its main file.
 
-    Files that OpenFAST 5 can read stay where they are. AeroDyn 14 and SubDyn files are not converted.
+    Files that OpenFAST 5 can read stay where they are. AeroDyn 14 and SubDyn are not converted.
     """
     main = read_input(deck.path, PRIMARY)
     path = main.optional_file("AeroFile")

@@ -1,4 +1,4 @@
-"""Conversion of earlier decks to OpenFAST 5 and ROSCO 2.10, and the comparison that lists changes."""
+"""Conversion of earlier decks to OpenFAST 5 and ROSCO 2.10, and the list of changes."""
 
 from pathlib import Path
 
