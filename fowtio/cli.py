@@ -411,6 +411,9 @@ def openfast(
         float | None,
         typer.Option(min=0, help="discarded time before it [s]; default: 600, test run: 0"),
     ] = None,
+    clearance: Annotated[
+        float, typer.Option(min=10, help="width of the wind field on each side of the rotor [m]")
+    ] = 30.0,
     jobs: Annotated[int, typer.Option(min=1, help="runs at a time")] = 2,
     program: Annotated[
         Path | None,
@@ -450,6 +453,7 @@ def openfast(
         seeds=seeds,
         duration=duration,
         transient=transient,
+        clearance=clearance,
         library=library,
         allow_deck_libraries=allow_deck_libraries,
         as_is=as_is,

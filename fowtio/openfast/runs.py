@@ -340,6 +340,8 @@ def _remedy(log: str) -> str:
             "The controller's input file may belong to another version of ROSCO. It is converted "
             "for ROSCO 2.10, which make openfast installs; name another version with --library."
         )
+    if "Grid too small in Y" in " ".join(log.split()):
+        return "The rotor left the wind field sideways. Increase --clearance."
     if re.search(r"OpenFAST-v?[1-4]\.", log):
         return "OpenFAST before version 5 needs a deck of its own version and --as-is."
     return "To run an earlier deck without conversion, give --as-is and --program."
