@@ -36,13 +36,9 @@ def workers(
     ModelError
         When a library is not installed or the scheduler does not answer.
     """
-    try:
-        from joblib import parallel_config
-        from threadpoolctl import threadpool_limits
-    except ImportError as error:
-        raise ModelError(
-            f"parallel work needs joblib and threadpoolctl ({error}): {install_hint('all')}"
-        ) from None
+    from joblib import parallel_config
+    from threadpoolctl import threadpool_limits
+
     if cluster is not None:
         with _dask_client(cluster), parallel_config("dask"):
             yield run_pieces

@@ -23,6 +23,7 @@ from fowtio.formats.discon import external_controllers
 from fowtio.formats.native import NativeLibrary, named_libraries, require_permission
 from fowtio.formats.turbsim import read_turbsim
 from fowtio.openfast.controller import Controller, choose_controller, deck_library
+from fowtio.openfast.deck_values import deck_values
 from fowtio.openfast.input_files import MAIN, STEP, WIND, WIND_FIELD, WIND_LOG, Run, write_input
 from fowtio.openfast.missing import active_controls, missing_files, require_coefficients
 from fowtio.openfast.turbsim import CLEARANCE
@@ -411,7 +412,7 @@ def _wind_fields(runs: Sequence[Run], folder: Path) -> tuple[Path, ...]:
 
 def _description(run: Run, deck: Deck) -> str:
     """Return what a record depends on: the run and the contents of the deck."""
-    contents = hashlib.sha256()
+    contents = hashlib.sha256(" ".join(deck_values(deck.path)).encode())
     for file in sorted(deck.files):
         contents.update(file.read_bytes())
     state = run.state

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import hashlib
-import re
 from collections.abc import Sequence
 from pathlib import Path
 
@@ -15,6 +14,7 @@ from fowtio.analysis.rainflow import counted_equivalent
 from fowtio.atomic import inside, safe_name
 from fowtio.errors import ModelError
 from fowtio.formats.openfast_out import TimeSeries, read_timeseries
+from fowtio.openfast.deck_values import deck_values
 from fowtio.study.case import Case
 from fowtio.study.states import StateEntry, state_row
 from fowtio.validation.records import ERROR, Finding, find_channel, in_si
@@ -37,7 +37,6 @@ CHANNELS = {
 
 BATCH = 300.0  # s; longer than the surge periods of the floaters
 _PRESCRIBED_AT_STANDSTILL = ("BldPitch1", "GenPwr")
-_VALUE = re.compile(r"[-+]?[\d.]+(e[-+]?\d+)?|true|false|default")
 
 
 def reference_path(case: Case, state: StateEntry) -> Path:
@@ -151,22 +150,7 @@ def fingerprint(case: Case, state: StateEntry) -> str:
     """
     row = state_row(state) | {"spreading": state.sea.spreading, "seas": len(state.more_seas)}
     values = [f"{v:.6g}" if isinstance(v, float) else str(v) for _, v in sorted(row.items())]
-    files = [case.deck.resolve()]
-    for file in files:  # the list grows by the files that each one names
-        lines = file.read_text(encoding="latin-1").splitlines()
-        for line in lines[2:] if lines and lines[0].startswith("---") else lines:
-            text = re.split(r"\s-\s+[A-Za-z\d]|!|^#|^---|^===", line)[0]
-            values += filter(_VALUE.fullmatch, re.split(r'[\s,"]+', text.lower()))
-            for name in re.findall(r'"([^"]+)"', text):
-                named = (file.parent / name).resolve()
-                found = [named, *sorted(named.parent.glob(f"{named.name}.*"))]
-                files += [f for f in found if _is_input(f) and f not in files]
-    return hashlib.sha256(" ".join(values).encode()).hexdigest()
-
-
-def _is_input(file: Path) -> bool:
-    """Exclude the hull description and OpenFAST's own output, which may share a file stem."""
-    return file.is_file() and file.suffix not in (".toml", ".sum", ".ech")
+    return hashlib.sha256(" ".join(values + deck_values(case.deck)).encode()).hexdigest()
 
 
 def _scored_channels(series: TimeSeries, state: StateEntry) -> tuple[dict[str, str], np.ndarray]:

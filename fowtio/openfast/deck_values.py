@@ -1,0 +1,35 @@
+"""The values on which an OpenFAST result depends, for checksums that detect a changed deck."""
+
+from __future__ import annotations
+
+import glob
+import os
+import re
+from pathlib import Path
+
+_VALUE = re.compile(r"[-+]?[\d.]+([ed][-+]?\d+)?|true|false|default")
+_COMMENT = re.compile(r"\s-\s+[A-Za-z\d]|!|^#|^---|^===")
+_NO_INPUT = (".toml", ".sum", ".ech", ".out")  # such files may share the stem of an input
+
+
+def deck_values(main: Path) -> list[str]:
+    """Return the numbers and flags in a primary file and in all text files that it leads to.
+
+    Quoted file names and stems are followed. Titles, comments and the names themselves are omitted.
+    """
+    files, values = [main.resolve()], []
+    for file in files:  # the list grows by the files that each one names
+        content = file.read_text(encoding="latin-1")
+        lines = [] if "\0" in content else content.splitlines()
+        for line in lines[2:] if content.startswith("---") else lines:
+            text = _COMMENT.split(line)[0]
+            values += filter(_VALUE.fullmatch, re.split(r'[\s,"]+', text.lower()))
+            for name in re.findall(r'"([^"]+)"', text):
+                files += [f for f in _named(file.parent, name) if f not in files]
+    return values
+
+
+def _named(folder: Path, name: str) -> list[Path]:
+    path = os.path.realpath(folder / name.replace("\\", "/"))
+    found = [path, *sorted(glob.glob(f"{glob.escape(path)}.*"))]
+    return [Path(f) for f in found if os.path.isfile(f) and not f.endswith(_NO_INPUT)]
