@@ -109,15 +109,16 @@ def _wind_of_field(
 ) -> tuple[np.ndarray, float]:
     """Return the mean wind over the turning blades (t,) in a record, and that within the disk."""
     field, time = read_turbsim(path), np.arange(len(records.waves[k])) * records.step
-    start, _ = place_in_field(
-        field, None if records.wind is None else records.wind[k], records.step
-    )
+    hub = None if records.wind is None else records.wind[k]
+    start, _ = place_in_field(field, hub, records.step, point.operation.wind_heading)
     speed = records.rotor["RotSpeed"][k] if "RotSpeed" in records.rotor else point.rotor.rotor_speed
     azimuth = np.cumsum(np.broadcast_to(speed, len(time))) * records.step
-    wind = wind_over_rotor(field, point.rotor, np.interp(field.time - start, time, azimuth))
-    felt = np.interp(time + start, field.time, wind, period=field.time[-1] + field.time[1])
+    step = field.time[1]  # the samples cover the whole field, and a record that outlasts it
+    samples = step * np.arange(max(len(field.time), np.ceil((start + time[-1]) / step) + 1))
+    wind = wind_over_rotor(field, point.rotor, samples, np.interp(samples - start, time, azimuth))
+    felt = np.interp(time + start, samples, wind)
     felt *= point.system.rotor.nacelle.facing(point.system.dofs, point.mean.offset)
-    return felt, _within(hub_wind(field)[:, 0], wind)
+    return felt, _within(hub_wind(field)[:, 0], wind[-len(field.time) :])
 
 
 def _wind_of_load(

@@ -10,15 +10,19 @@ from model.environment.rotor_wind import RotorSensitivity
 SAME = 0.99  # least correlation of the winds at the hub when a record was made with a field
 
 
-def wind_over_rotor(field: WindField, rotor: RotorSensitivity, azimuth: np.ndarray) -> np.ndarray:
+def wind_over_rotor(
+    field: WindField, rotor: RotorSensitivity, time: np.ndarray, azimuth: np.ndarray
+) -> np.ndarray:
     """Return the mean wind over the blades of a rotor, weighted as the thrust is.
 
     Parameters
     ----------
     field : WindField
     rotor : RotorSensitivity
+    time : (t,) array
+        Times in the field, which repeats after its end [s]. The nearest sample is taken.
     azimuth : (t,) array
-        Of the first blade at each time of the field [rad].
+        Of the first blade at these times [rad].
 
     Returns
     -------
@@ -28,14 +32,17 @@ def wind_over_rotor(field: WindField, rotor: RotorSensitivity, azimuth: np.ndarr
     angle = azimuth[:, None] + 2 * np.pi * np.arange(rotor.blades) / rotor.blades
     arms = rotor.radius * np.stack([np.cos(angle), np.sin(angle)])[..., None]
     (i, x), (j, y) = _cells(field.z, field.hub_height + arms[0]), _cells(field.y, arms[1])
-    wind, now = field.velocity[..., 0], np.arange(len(field.time))[:, None, None]
+    wind = field.velocity[..., 0]
+    now = np.rint(time / field.time[1]).astype(int)[:, None, None] % len(field.time)
     below = (1 - y) * wind[now, i, j] + y * wind[now, i, j + 1]
     above = (1 - y) * wind[now, i + 1, j] + y * wind[now, i + 1, j + 1]
     share = rotor.weight * rotor.step / (rotor.weight @ rotor.step)
     return ((1 - x) * below + x * above).mean(axis=1) @ share
 
 
-def place_in_field(field: WindField, hub: np.ndarray | None, step: float) -> tuple[float, float]:
+def place_in_field(
+    field: WindField, hub: np.ndarray | None, step: float, heading: float = 0.0
+) -> tuple[float, float]:
     """Return the time in a wind field at which a record begins, and how well they agree.
 
     Parameters
@@ -46,6 +53,8 @@ def place_in_field(field: WindField, hub: np.ndarray | None, step: float) -> tup
         field that does not repeat is half its width before the rotor then.
     step : float
         Time step of the record [s].
+    heading : float
+        Direction that the wind goes [rad]. `hub` is the component along the global x axis.
 
     Returns
     -------
@@ -56,7 +65,8 @@ def place_in_field(field: WindField, hub: np.ndarray | None, step: float) -> tup
     """
     if hub is None:
         return (0.0 if field.periodic else float(field.y[-1] / field.mean_speed)), 0.0
-    known, apart = hub_wind(field)[:, 0], float(field.time[1])
+    known = hub_wind(field) @ [np.cos(heading), -np.sin(heading), 0.0]
+    apart = float(field.time[1])
     time = np.arange(len(hub)) * step
     recorded = np.interp(np.arange(min(int(time[-1] / apart), len(known))) * apart, time, hub)
     recorded = recorded - recorded.mean()

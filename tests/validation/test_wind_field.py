@@ -1,9 +1,13 @@
 """Wind over a rotor in a wind field."""
 
+from dataclasses import replace
+from types import SimpleNamespace
+
 import numpy as np
 import pytest
 
 from fowtio.formats.turbsim import WindField
+from fowtio.validation import rotor_wind
 from fowtio.validation.wind_field import place_in_field, wind_over_rotor
 from model.environment.rotor_wind import rotor_sensitivity
 
@@ -27,7 +31,7 @@ def test_a_gradient_cancels_over_three_blades(made):
     """What all blades feel is the gust; a linear shear has no mean over equally spaced blades."""
     field = made(lambda t, y, z: 10 + np.sin(0.3 * t) + 0.01 * (z - 90) + 0.02 * y)
     rotor = rotor_sensitivity(126.0, 3, 1.2, 10.0)
-    found = wind_over_rotor(field, rotor, 1.2 * field.time)
+    found = wind_over_rotor(field, rotor, field.time, 1.2 * field.time)
     np.testing.assert_allclose(found, 10 + np.sin(0.3 * field.time), atol=1e-9)
 
 
@@ -38,3 +42,26 @@ def test_the_beginning_of_a_record_is_found(made):
     assert start == pytest.approx(15.0)
     assert agreement == pytest.approx(1.0)
     assert place_in_field(field, 10 + noise[::-1][:240], 0.25)[1] < 0.5  # of another field
+
+
+@pytest.mark.parametrize("degrees", [0, 90, 180])
+def test_a_record_may_outlast_its_field_in_any_direction(made, monkeypatch, degrees):
+    """One blade in a linear shear feels the gust plus cos(azimuth), also after the field repeats."""
+    u, v = np.random.default_rng(1).normal(size=(2, 480))
+    field = made(lambda t, y, z: 10 + u[:, None, None] + 0 * y + 0.01 * (z - 90))
+    field = replace(field, velocity=field.velocity + v[:, None, None, None] * [0, 1, 0])
+    monkeypatch.setattr(rotor_wind, "read_turbsim", lambda path: field)
+    heading, samples = np.radians(degrees), (60 + np.arange(800)) % 480
+    hub = ((10 + u + 1j * v) * np.exp(1j * heading)).real[samples]
+    rotor, nacelle = rotor_sensitivity(126.0, 1, 1.2, 10.0), SimpleNamespace(facing=lambda *_: 1.0)
+    point = SimpleNamespace(
+        rotor=rotor,
+        operation=SimpleNamespace(wind_heading=heading),
+        system=SimpleNamespace(rotor=SimpleNamespace(nacelle=nacelle), dofs=()),
+        mean=SimpleNamespace(offset=None),
+    )
+    records = SimpleNamespace(waves=[0 * hub], wind=[hub], step=0.25, rotor={})
+    (found,) = rotor_wind.recorded_rotor_wind(point, records, None, ["wind.bts"]).series
+    arm = np.average(rotor.radius, weights=rotor.weight * rotor.step)
+    shear = 0.01 * arm * np.cos(1.2 * 0.25 * np.arange(1, 801))
+    np.testing.assert_allclose(found, 10 + u[samples] + shear, atol=1e-9)
