@@ -20,7 +20,7 @@ from fowtio.atomic import inside, move_file, remove_file, work_folder, write_fil
 from fowtio.deck.deck import Deck, read_deck
 from fowtio.errors import ModelError
 from fowtio.formats.discon import external_controllers
-from fowtio.formats.native import NativeLibrary, named_libraries, require_permission
+from fowtio.formats.native import NativeLibrary, is_library, named_libraries, require_permission
 from fowtio.formats.turbsim import read_turbsim
 from fowtio.openfast.controller import Controller, choose_controller, deck_library
 from fowtio.openfast.deck_values import deck_values
@@ -194,7 +194,8 @@ def _libraries(
 ) -> tuple[NativeLibrary, ...]:
     """Return the libraries that the written input names; all but the controller need consent."""
     chosen = [controller.library] if controller else []
-    others = named_libraries(place / MAIN, [place / WIND_FIELD, *(c.path for c in chosen)])
+    fields = [file for file in place.glob(WIND_FIELD) if not is_library(file)]  # slow to search
+    others = named_libraries(place / MAIN, [*fields, *(c.path for c in chosen)])
     if controller is not None and controller.parameters is not None:
         known = {library.path.name for library in others}
         others += [

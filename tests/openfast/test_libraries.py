@@ -61,6 +61,16 @@ def test_a_soil_library_needs_the_option(deck, tmp_path):
         write_runs(load(deck / "oc4.fst"), tmp_path / "out", Plan(duration=10.0))
 
 
+def test_a_library_in_the_place_of_the_wind_field_needs_the_option(deck, library):
+    """The default output folder can come with a downloaded deck."""
+    (place := deck / "results" / "deck_s1").mkdir(parents=True)
+    shutil.copy(library, place / "wind.bts")
+    (deck / "Soil.dat").write_text('"results/deck_s1/wind.bts" DLL_FileName')
+    edit(deck / "oc4.fst", CompSoil="1", SoilFile="Soil.dat")
+    with pytest.raises(ModelError, match=r"wind.bts \(named in Soil.dat"):
+        write_runs(load(deck / "oc4.fst"), place.parent, Plan(duration=10.0))
+
+
 @pytest.mark.parametrize("line", ["DLL_FileName own.dat", "'.\\own.dat' Misnamed", "@hydro/more"])
 def test_libraries_are_found_however_they_are_named(deck, line):
     (deck / "hydro" / "more").write_text('"own.dat" DLL_FileName')
