@@ -474,7 +474,7 @@ def openfast(
                 outcome = output.report_input(study, planned, summary, folder, text)
             else:
                 outcome = output.report_comparison(study, summary, folder, figures, say)
-    present(json, quiet, lambda: outcome.document | output.summary_json(summary), outcome.show)
+    present(json, quiet, lambda: output.summary_json(summary, outcome), outcome.show)
     if not outcome.passed:
         raise typer.Exit(EXIT_CHECK)
 

@@ -8,6 +8,7 @@ from pathlib import Path
 
 import numpy as np
 
+from fowtio.analysis.checks import all_alerts
 from fowtio.analysis.states import StateLoads, channel_loads, solve_states
 from fowtio.analysis.system import build
 from fowtio.atomic import safe_name
@@ -15,7 +16,7 @@ from fowtio.errors import ModelError
 from fowtio.formats.channel_units import openfast_unit
 from fowtio.formats.openfast_out import TimeSeries
 from fowtio.formats.series_table import write_series_csv
-from fowtio.report.alerts import require_plausible
+from fowtio.report.alerts import Alert, concerning, require_plausible, show_alerts
 from fowtio.report.serialise import document
 from fowtio.study.case import Case
 from model.response.histories import synthesise
@@ -31,11 +32,14 @@ class HistoryFile:
     item : StateLoads
         The state and its responses.
     series : TimeSeries
+    alerts : tuple of Alert
+        Warnings about the load case.
     """
 
     file: Path
     item: StateLoads
     series: TimeSeries
+    alerts: tuple[Alert, ...] = ()
 
 
 def write_history(
@@ -78,9 +82,11 @@ def write_history(
         raise ModelError(f"no state {state!r}; there are {', '.join(s.name for s in model.states)}")
     require_plausible(model.alerts, chosen.name)
     item = channel_loads(solve_states(model, [chosen], progress=progress))[0]
+    alerts = concerning(all_alerts(model, [item]), [chosen.name])
+    require_plausible(alerts)
     series = state_series(item, duration, step, seed)
     file = Path(folder) / f"history_{safe_name(chosen.name)}_seed{seed}.csv"
-    return HistoryFile(file=write_series_csv(series, file), item=item, series=series)
+    return HistoryFile(file=write_series_csv(series, file), item=item, series=series, alerts=alerts)
 
 
 def state_series(
@@ -135,17 +141,21 @@ def history_json(history: HistoryFile) -> dict:
     units = dict(zip(channels.names, channels.units, strict=True))
     std = {n: np.std(series.channel(n)) / openfast_unit(n, unit)[1] for n, unit in units.items()}
     return document(
-        {"file": history.file, "state": history.item.state.name}, units={"std": units}, std=std
+        {"file": history.file, "state": history.item.state.name},
+        units={"std": units},
+        std=std,
+        alerts=history.alerts,
     )
 
 
 def show_history(history: HistoryFile) -> None:
-    """Print the file and its size.
+    """Print the warnings, the file and its size.
 
     Parameters
     ----------
     history : HistoryFile
     """
+    show_alerts(history.alerts)
     series = history.series
     step = series.time[1] - series.time[0]
     samples = f"{len(series.time)} samples of {step:g} s"

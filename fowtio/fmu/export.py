@@ -34,6 +34,7 @@ from fowtio.fmu.tables import (
     turbulence_table,
 )
 from fowtio.formats.text import is_number, number
+from fowtio.report.alerts import Alert, concerning
 from fowtio.study.case import load
 from model.describe import brief_repr
 from model.environment.sea import SeaState
@@ -82,11 +83,14 @@ class Exported:
     description : Description
     linearised : Linearised
         The model behind.
+    alerts : tuple of Alert
+        Warnings about the model in the exported load case.
     """
 
     files: dict[str, Path]
     description: Description
     linearised: Linearised
+    alerts: tuple[Alert, ...] = ()
 
     __repr__ = brief_repr
 
@@ -175,7 +179,8 @@ def export_fmu(
         progress(f"compiling for FMI {version}")
         target = path if len(versions) == 1 else path.with_name(f"{path.stem}_fmi{version[0]}.fmu")
         files[version] = write_fmu(description, target, version=version, platform=platform)
-    return Exported(files=files, description=description, linearised=linearised)
+    alerts = concerning(model.alerts, [linearised.state.name])
+    return Exported(files=files, description=description, linearised=linearised, alerts=alerts)
 
 
 def _target(path: Path, name: str) -> Path:

@@ -13,6 +13,7 @@ from fowtio.fmu.check import Finding
 from fowtio.fmu.export import Exported
 from fowtio.fmu.linear_model import Linearised
 from fowtio.fmu.simulate import ChannelMatch, Simulation, reference_series
+from fowtio.report.alerts import show_alerts
 from fowtio.report.quantities import display_unit
 from fowtio.report.serialise import document
 from fowtio.report.table import ROW, Table, table_of
@@ -31,6 +32,7 @@ _FMI_UNITS = {"N.m": "N m", "m/s2": "m/s^2", "rad/s2": "rad/s²"}  # as written 
 
 def show_export(exported: Exported, findings: Sequence[Finding] = ()) -> None:
     """Print the files, inputs and fits of an exported FMU, and the results of its checks."""
+    show_alerts(exported.alerts)
     show_rows(exported.description.title, list(_export_rows(exported, bool(findings))))
     if findings:
         rows = [(f.name, ("ok: " if f.passed else "NOT MET: ") + f.text) for f in findings]
@@ -54,6 +56,7 @@ def export_json(exported: Exported, findings: Sequence[Finding] = ()) -> dict:
         time_shift=description.time_shift,
         notes=description.notes,
         checks=findings,
+        alerts=exported.alerts,
         units={"time_shift": "s"},
     )
 

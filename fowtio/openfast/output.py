@@ -91,13 +91,13 @@ def show_summary(summary: InputSummary) -> None:
     print(end="", flush=True)
 
 
-def summary_json(summary: InputSummary) -> dict:
-    """Return the entries `deck_changes`, `native_libraries` and `alerts` of the JSON document."""
+def summary_json(summary: InputSummary, outcome: Outcome) -> dict:
+    """Return the JSON document of an outcome with the changes, the libraries and all alerts."""
     changes = summary.changes.items()
-    return {
+    return outcome.document | {
         "deck_changes": [{"scope": scope, **asdict(c)} for scope, found in changes for c in found],
         "native_libraries": plain(summary.libraries),
-        "alerts": plain(summary.alerts),
+        "alerts": [*plain(summary.alerts), *outcome.document.get("alerts", ())],
     }
 
 

@@ -125,6 +125,13 @@ def has_errors(alerts: Iterable[Alert], state: str | None = None) -> bool:
     )
 
 
+def concerning(alerts: Iterable[Alert], states: Iterable[str]) -> tuple[Alert, ...]:
+    """Return the errors and warnings that apply to at least one of the named load cases."""
+    names = set(states)
+    serious = (a for a in alerts if a.severity != INFO)
+    return tuple(a for a in serious if not a.states or names.intersection(a.states))
+
+
 def require_plausible(
     alerts: Iterable[Alert], state: str | None = None, path: Path | None = None
 ) -> None:

@@ -311,9 +311,7 @@ def load_optimisation(name: str | Path) -> OptimisationStudy:
         The file does not exist or is no optimisation file.
     """
     contents = read_form(OPTIMISATION_FILE, name)
-    states = read_states(contents)
-    if not states and contents.sound("states"):
-        contents.problem("states", "the file names no states (NStates)")
+    states = _states(contents)
     shares = {r["name"]: r["share"] for r in contents["states"] if r["share"] is not None}
     if contents.sound("site") and contents["site"] is not None:
         of_site = site_states(contents["site"], all_round=contents["hull"] is not None)
@@ -419,6 +417,18 @@ def site_states(site: Site, *, all_round: bool = False) -> list[tuple[StateEntry
                 )
                 out.append((state, float(share * part)))
     return out
+
+
+def _states(contents: Contents) -> tuple[StateEntry, ...]:
+    """Read the load cases and refuse inflow that would have no effect on the designs."""
+    states = read_states(contents)
+    if not states and contents.sound("states"):
+        contents.problem("states", "the file names no states (NStates)")
+    for state in states:
+        if state.yaw_error or (state.shear and state.wind_speed):
+            text = "an optimisation models neither Shear nor the YawError of an operating turbine"
+            contents.problem("states", f"{text}; set them to 0", state.line)
+    return states
 
 
 def _band(low: float, high: float, count: int, line: int) -> FrequencyBand:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from pathlib import Path
 
+from fowtio.report.alerts import show_alerts
 from fowtio.report.serialise import document
 from fowtio.report.terminal import show_files, show_table, show_text
 from fowtio.validation import tables
@@ -24,6 +25,7 @@ MEANING = {
 
 def show_validation(study: StudyValidation, files: Sequence[Path]) -> None:
     """Print the figures of all comparisons and decay tests, and the remarks."""
+    show_alerts(study.alerts)
     for comparison in study.comparisons:
         for table in (*tables.channel_tables(comparison), tables.unmodelled(comparison)):
             show_table(table)
@@ -45,6 +47,7 @@ def validation_json(study: StudyValidation, files: Sequence[Path]) -> dict:
         meaning=MEANING,
         channels=references[0]["channels"] if references else {},
         passed=study.passed,
+        alerts=study.alerts,
         references=references,
         decays={d.channel: d for d in study.decays},
         files=files,

@@ -110,7 +110,7 @@ def write_validation(
         lead=_lead(study),
         verdicts=[_verdict(study)],
         cards=cards(study),
-        alerts=alerts,
+        alerts=[*alerts, *study.alerts],
         sections=lambda pictures: [*_sections(study, pictures), *appendix],
         drawings=drawings,
         sheets=_sheets(study, inputs),

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 
 from fowtio.analysis.system import Model, build
 from fowtio.errors import CaseError, Problem
-from fowtio.report.alerts import require_plausible
+from fowtio.report.alerts import Alert, concerning, require_plausible
 from fowtio.report.table import Table
 from fowtio.study.case import Case
 from fowtio.validation.choices import (
@@ -49,6 +49,11 @@ class StudyValidation:
     def passed(self) -> bool:
         """Whether everything is within its tolerance and the reference data have no error."""
         return all(c.passed for c in (*self.comparisons, *self.decays))
+
+    @property
+    def alerts(self) -> tuple[Alert, ...]:
+        """Warnings about the model in the compared load cases."""
+        return concerning(self.model.alerts, (c.state for c in self.comparisons))
 
     @property
     def choice_tables(self) -> tuple[Table, ...]:

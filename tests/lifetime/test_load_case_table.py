@@ -133,6 +133,8 @@ def test_alike_warnings_are_one(study):
     assert one.message.startswith("A blade vibrates at 30° in 'storm'. This concerns 2 of 2")
     (note,) = alike_alerts(found[:2], {"gusts": gusts})
     assert note.severity == "info"
+    (neglected,) = alike_alerts([replace(found[0], code="inflow")], {"gusts": gusts})
+    assert neglected.severity == "warning"
 
 
 def test_a_life_below_the_design_life_fails(study):

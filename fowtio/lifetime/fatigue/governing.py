@@ -87,7 +87,8 @@ def alike_alerts(alerts: Iterable[Alert], governing: dict[str, StateEntry]) -> I
     ----------
     alerts : iterable of Alert
     governing : dict of str to StateEntry
-        The load cases that govern, by name. Alerts that concern none of them become notes.
+        The load cases that govern, by name. Alerts that concern none of them become notes,
+        except for neglected inflow, with which another load case might govern.
     """
     groups = defaultdict(list)
     for alert in alerts:
@@ -99,6 +100,8 @@ def alike_alerts(alerts: Iterable[Alert], governing: dict[str, StateEntry]) -> I
         worst = max(shown, key=lambda a: _numbers(a.message))
         if not names:
             yield worst
+        elif not concerned and worst.code == "inflow":
+            yield replace(worst, states=names)
         elif not concerned:
             text = f"{worst.message} This concerns no governing load case."
             yield replace(worst, severity=INFO, message=text, states=names)

@@ -1,0 +1,44 @@
+"""No command neglects wind shear or the yaw error of an operating turbine without saying so."""
+
+import json
+from dataclasses import replace
+
+import pytest
+
+from fowtio.validation.output import show_validation, validation_json
+from fowtio.validation.study import StudyValidation
+
+
+def add_column(study, name, unit, value):
+    lines = study.read_text().split("\n")
+    at = next(k for k, line in enumerate(lines) if "NStates" in line)
+    for k, cell in enumerate([name, unit, *[value] * int(lines[at].split()[0])], at + 1):
+        lines[k] += f"  {cell}"
+    study.write_text("\n".join(lines))
+
+
+@pytest.mark.parametrize("command", ["history --duration 100", "fmu --inputs wind"])
+def test_shear_is_reported(cli, trial, tmp_path, command):
+    add_column(study := trial(wind=30.0), "Turbine Shear", "(-) (-)", "parked 0.2")
+    study.write_text(study.read_text().replace("oc4.fst", "operating.fst"))
+    result = cli(*command.split(), study, "-o", tmp_path / "out", "--json")
+    assert result.code == 0, result.err
+    assert "inflow" in [alert["code"] for alert in json.loads(result.out)["alerts"]]
+
+
+@pytest.mark.parametrize("compared", ["operating", "storm"])
+def test_validate_warns_about_the_compared_load_cases(oc4, oc4_validation, capsys, compared):
+    states = [replace(s, yaw_error=0.3) if s.wind_speed else s for s in oc4.states]
+    model = replace(oc4, states=tuple(states))
+    study = StudyValidation(model=model, comparisons=(replace(oc4_validation, state=compared),))
+    show_validation(study, [])
+    for text in (capsys.readouterr().out, str(validation_json(study, [])["alerts"])):
+        assert ("yaw error" in text) == (compared == "operating")
+
+
+@pytest.mark.parametrize("column", [("YawError", "(deg)", 20), ("Shear", "(-)", 0.2)])
+def test_optimise_refuses_it(cli, small_study, tmp_path, column):
+    add_column(small_study, *column)
+    result = cli("optimise", small_study, "-o", tmp_path / "out")
+    assert result.code == 1
+    assert "neither Shear" in result.err
