@@ -384,8 +384,8 @@ def read_states(contents: Contents) -> tuple[StateEntry, ...]:
         if any(getattr(first, k) != getattr(row, k) for k in ("operation", "yaw_error", "shear")):
             text = f"two rows are named {row.name!r} but have different winds"
             contents.problem("states", f"{text}; seas of one state share its wind", row.line)
-        if row.hours not in (0.0, first.hours):
-            text = f"two rows are named {row.name!r} but have different Hours"
+        if row.hours not in (0.0, first.hours) or row.safety not in (0.0, 1.0, first.safety):
+            text = f"two rows are named {row.name!r} but have different Hours or Safety"
             contents.problem("states", f"{text}; give each load case its own name", row.line)
         if first is not row:
             out[row.name] = replace(first, more_seas=(*first.more_seas, row.sea))

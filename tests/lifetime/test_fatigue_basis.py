@@ -49,6 +49,7 @@ def test_one_load_case_without_turbulence_is_named(year, turbulence):
     [
         ({"turbulence": 0.021}, "standard deviation in m/s"),
         ({"wind_speed": 0.0}, "does not operate"),
+        ({"wind_speed": 1.0}, "does not operate"),
         ({"sea": SeaState(kind="still")}, "no waves"),
     ],
 )

@@ -120,6 +120,12 @@ def test_warnings_of_governing_load_cases_stand_on_top(study):
     assert "gusts (12.0 m/s, Hs 2.10 m, Tp 9.0 s)" in alert.message
 
 
+def test_a_safety_factor_below_one_gets_a_warning(study):
+    states = tuple(replace(s, safety=0.35) for s in study.loads.states)
+    reduced = replace(study, loads=replace(study.loads, states=states))
+    assert "safety_factor" in [alert.code for alert in reduced.alerts]
+
+
 def test_alike_warnings_are_one(study):
     gusts, storm = study.loads.states[2:]
 

@@ -4,7 +4,7 @@ import numpy as np
 import openpyxl
 import pytest
 
-from fowtio.errors import FowtioError
+from fowtio.errors import CaseError, FowtioError
 from fowtio.input_files import inspect_input
 from fowtio.study.load_cases import read_load_cases
 from fowtio.study.states import Operation, Parked
@@ -88,3 +88,10 @@ def test_files_that_are_no_table(tmp_path):
     for name in ("none.csv", "none.xlsx"):
         with pytest.raises(FowtioError, match="does not exist"):
             read_load_cases(tmp_path / name)
+
+
+def test_a_repeated_name_does_not_lose_its_safety_factor(tmp_path):
+    path = tmp_path / "cases.csv"
+    path.write_text("Name,WindSpeed,Hs,Tp,Hours,Safety\nu11,11,3,8,8760,0\nu11,11,9,13,0,1.35\n")
+    with pytest.raises(CaseError, match="Safety"):
+        read_load_cases(path)

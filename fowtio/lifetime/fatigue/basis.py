@@ -105,7 +105,7 @@ def _turbulence(states: Sequence[StateEntry]) -> Iterator[Alert]:
 
 
 def _conditions(states: Sequence[StateEntry]) -> Iterator[Alert]:
-    stopped = [s for s in states if s.parked is not None or not s.wind_speed]
+    stopped = [s for s in states if s.parked is not None or s.wind_speed < CUT_IN]
     still = [
         s for s in states if all(x.kind == "still" or x.significant_height == 0 for x in s.seas)
     ]

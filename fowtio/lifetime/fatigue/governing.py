@@ -58,7 +58,11 @@ def lifetime_alerts(study: FatigueStudy) -> tuple[Alert, ...]:
 
 
 def assumption_alerts(study: FatigueStudy) -> Iterator[Alert]:
-    """Yield warnings about settings that make a reported fatigue life too long."""
+    """Yield warnings about settings that make a design load too small or a life too long."""
+    if reduced := [s for s in study.loads.states if 0 < s.safety < 1]:
+        text = f"Safety is below 1 in {some_names(reduced)}, which reduces the design loads."
+        remedy = "Give the whole factor, such as 1.35, or 0 for fatigue only."
+        yield Alert(severity=WARNING, code="safety_factor", message=text, remedy=remedy)
     for message, remedy in _unconservative(study) if study.has_verdict else ():
         yield Alert(severity=WARNING, code="fatigue_assumption", message=message, remedy=remedy)
 
