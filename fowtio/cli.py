@@ -464,6 +464,9 @@ def openfast(
         summary = output.summarise(study, planned, folder)
     if not (quiet or json):
         output.show_summary(summary)
+    elif tool is not None:
+        for loaded in summary.libraries:
+            print(f"OpenFAST will load the native library {loaded}", file=sys.stderr)
     with Progress(quiet=quiet or json) as say:
         if tool is None:
             outcome = output.report_input(study, planned, summary, folder, "OpenFAST was not run.")

@@ -55,7 +55,7 @@ def shear_exponent(state: StateEntry, inflow: InflowWind | None) -> float:
     """Return the power-law exponent of a load case; the default is that of the deck."""
     if state.shear is not None:
         return state.shear
-    return 0.0 if inflow is None else inflow.shear
+    return 0.0 if inflow is None or not state.wind_speed else inflow.shear
 
 
 def mean_turbulence(

@@ -3,12 +3,16 @@
 from __future__ import annotations
 
 from dataclasses import dataclass, replace
+from functools import cached_property
 from pathlib import Path
+
+import numpy as np
 
 from fowtio.deck.layouts import INFLOW
 from fowtio.errors import FormatError
 from fowtio.formats.format import Format
 from fowtio.formats.openfast_input import InputFile, gives, is_rule, read_input, tokens, unquote
+from fowtio.formats.turbsim import read_turbsim
 
 _STEADY, _TURBSIM = 1, 3
 _KINDS = {
@@ -36,7 +40,7 @@ class InflowWind:
         TurbSim file, which need not exist.
     direction : float
         Of propagation [deg] from +x.
-    shear : float
+    steady_shear : float
         Power-law exponent PLexp of the steady wind.
     """
 
@@ -45,7 +49,16 @@ class InflowWind:
     speed: float | None
     turbsim: Path | None
     direction: float
-    shear: float
+    steady_shear: float
+
+    @cached_property
+    def shear(self) -> float:
+        """Power-law exponent: fitted to the TurbSim field if there is one, else PLexp."""
+        if self.turbsim is None or not self.turbsim.is_file():
+            return self.steady_shear
+        field = read_turbsim(self.turbsim)
+        profile = field.velocity[..., 0].mean(axis=(0, 2), dtype=float)
+        return round(float(np.polyfit(np.log(field.z), np.log(profile), 1)[0]), 3)
 
 
 def read_inflowwind(path: str | Path) -> InflowWind:
@@ -79,7 +92,7 @@ def read_inflowwind(path: str | Path) -> InflowWind:
         speed=deck.number("HWindSpeed") if kind == _STEADY else None,
         turbsim=turbsim,
         direction=deck.number("PropagationDir", 0.0),
-        shear=deck.number("PLexp", 0.0),
+        steady_shear=deck.number("PLexp", 0.0),
     )
 
 

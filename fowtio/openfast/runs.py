@@ -21,7 +21,6 @@ from fowtio.deck.deck import Deck, read_deck
 from fowtio.errors import ModelError
 from fowtio.formats.discon import external_controllers
 from fowtio.formats.native import NativeLibrary, is_library, named_libraries, require_permission
-from fowtio.formats.turbsim import read_turbsim
 from fowtio.openfast.controller import Controller, choose_controller, deck_library
 from fowtio.openfast.deck_values import deck_values
 from fowtio.openfast.input_files import MAIN, STEP, WIND, WIND_FIELD, WIND_LOG, Run, write_input
@@ -144,21 +143,11 @@ def _planned(model: Model, state: StateEntry, seed: int, plan: Plan) -> Run:
         transient=plan.transient,
         step=plan.step,
         clearance=plan.clearance,
-        shear=_shear(state, deck),
+        shear=shear_exponent(state, deck.inflow),
         intensity=turbulence_intensity(state, model.case.options) if state.wind_speed else 0.0,
         keeps_waves=own and deck.sea is not None and state.sea is deck.sea.sea,
         keeps_turbine=own and has_wind and not state.wind_speed and deck.inflow.speed != 0,
     )
-
-
-def _shear(state: StateEntry, deck: Deck) -> float:
-    """Return the shear exponent; that of a deck with a TurbSim field is fitted to its profile."""
-    file = deck.inflow and deck.inflow.turbsim
-    if state.shear is not None or not state.wind_speed or not file or not file.is_file():
-        return shear_exponent(state, deck.inflow)
-    field = read_turbsim(file)
-    profile = field.velocity[..., 0].mean(axis=(0, 2), dtype=float)
-    return round(float(np.polyfit(np.log(field.z), np.log(profile), 1)[0]), 3)
 
 
 def _write_run(run: Run, model: Model, deck: Deck, folder: Path, plan: Plan) -> Run:

@@ -13,7 +13,7 @@ import xarray as xr
 from fowtio.analysis.states import StateLoads
 from fowtio.analysis.study import run_study
 from fowtio.atomic import atomic_file
-from fowtio.errors import ModelError
+from fowtio.errors import CheckError, ModelError
 from fowtio.report.alerts import INFO
 from fowtio.scorecard.references import pooled_statistics, read_reference
 from fowtio.study.case import Case, load
@@ -65,7 +65,7 @@ def score_study(name: str, case: Case) -> list[CaseScore]:
         results = run_study(case)
         solved = {item.state.name: item for item in results.loads}
         alerts = [(a.states, a.message) for a in results.alerts if a.severity != INFO]
-    except ModelError as error:
+    except (ModelError, CheckError) as error:
         solved, alerts = {}, [((), str(error))]
     return [
         CaseScore(

@@ -63,7 +63,7 @@ def _options(model: Model) -> Iterator[Finding]:
 @check("state", "inflow", WARNING, "Verify blade and tower loads with fowtio openfast.")
 def _inflow(model: Model, state: Any) -> Iterator[Finding]:
     """Wind shear and the yaw error of an operating rotor are not modelled."""
-    if state.wind_speed and (shear := shear_exponent(state, model.deck.inflow)):
+    if shear := shear_exponent(state, model.deck.inflow):
         yield (
             f"Wind shear (exponent {shear:g}) is not modelled. The mean tower moments and the 1P "
             "blade loads are those of a uniform wind."
