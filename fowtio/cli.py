@@ -1121,7 +1121,7 @@ def simulate(
             start=start_values(start or []),
             discard=discard,
             allow_deck_libraries=allow_deck_libraries,
-            note=say.note,
+            note=Progress(quiet=False).note,
         )
         files = write_simulation(simulation, output_folder(out, path.stem), figures=figures)
     present(

@@ -11,10 +11,12 @@ import pandas as pd
 import pytest
 
 from fowtio.errors import ModelError
+from fowtio.formats.openfast_edit import set_values
 from fowtio.formats.openfast_input import read_input
 from fowtio.formats.openfast_out import TimeSeries, write_outb
 from fowtio.scorecard import draw, references, report, score, simulate
-from fowtio.study.case import load
+from fowtio.study.case import STUDY_FILE, load
+from fowtio.study.writing import form_text
 
 ROOT = Path(__file__).parents[2]
 FOLDER = ROOT / report.FOLDER
@@ -159,3 +161,23 @@ def test_the_command_reports_a_channel_that_became_worse(tmp_path):
     assert done.stdout.count("worse:") == 1
     assert "spar_5mw/storm" in (tmp_path / "out/scorecard.html").read_text(encoding="utf-8")
     assert score.read_scores(tmp_path / "out/scorecard.csv").index.equals(baseline.index)
+
+
+@pytest.mark.extended
+@pytest.mark.skipif(shutil.which("openfast") is None, reason="OpenFAST is not installed")
+def test_a_reference_is_made_with_openfast(tmp_path, monkeypatch):
+    """Heave of the barge without wind or drag is linear, so σ must agree without the interval."""
+    shutil.copytree(ROOT / "validation/iti_barge/input", tmp_path / "input")
+    deck, study = tmp_path / "input/iti.fst", tmp_path / score.STUDY
+    deck.write_text(set_values(deck.read_text(), {"DT": "0.1"}))
+    row = {"name": "sea", "significant_height": 1.0, "peak_period": 14.0}
+    study.write_text(form_text(STUDY_FILE, "Barge", {"deck": deck, "states": [row]}))
+    plan = simulate.reference_plan
+    monkeypatch.setattr(simulate, "reference_plan", lambda *a: replace(plan(*a), duration=600.0))
+    case = load(study)
+    for program in (Path(shutil.which("openfast")), Path("not needed for a stored seed")):
+        simulate.complete_reference(
+            case, case.states[0], tmp_path / "runs", program, seeds=1, jobs=1, progress=print
+        )
+    (found,) = score.score_study("barge", case)
+    assert abs(found.channels.loc["PtfmHeave", "std_error"]) < score.TOLERANCES["std"]
