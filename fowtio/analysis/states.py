@@ -29,7 +29,7 @@ from model.response.loads import ROTOR_CHANNELS, ChannelResponse, channel_respon
 from model.response.resultants import Resultants, response_resultants
 from model.response.shape import channel_shape
 from model.response.slow_drift import with_drift_of, with_wave_drift
-from model.response.solve import NOT_CONVERGED, HydroOnGrid, Response, prepare, solve
+from model.response.solve import HydroOnGrid, Response, prepare, solve
 from model.response.statistics import Statistics, statistics
 
 if TYPE_CHECKING:
@@ -129,7 +129,9 @@ def solve_states(
             grids[key] = _prepare(point.system, drive, model)
         response, rotor = state_response(model, point, drive, grids[key])
         if not response.converged:
-            raise ModelError(f"state {state.name!r}: {NOT_CONVERGED}")
+            raise ModelError(
+                f"state {state.name!r}: drag did not converge in {response.iterations} iterations"
+            )
         out.append(StateResponse(state=state, point=point, response=response, rotor=rotor))
     return tuple(out)
 

@@ -46,7 +46,7 @@ from model.response.drag_linearisation import linear_drag_model
 from model.response.drift_damping import damped
 from model.response.inputs import InputSpectra
 from model.response.loads import MOTION_CHANNELS
-from model.response.solve import NOT_CONVERGED, Response, prepare, solve
+from model.response.solve import Response, prepare, solve
 from model.system.hydro import HydroCoefficients, headings_cover
 from model.system.rotor_signals import ROTOR_SIGNALS
 from model.system.wave_drift import WaveDrift
@@ -438,7 +438,9 @@ def _respond(
         drag = linear_drag_model(options.drag_model)
         response = solve(point.system, point.mean, spectra, grid=grid, drag=drag)
         if not np.all(response.converged):
-            raise ModelError(f"state {entry.name!r}: {NOT_CONVERGED}")
+            raise ModelError(
+                f"state {entry.name!r}: drag did not converge in {response.iterations} iterations"
+            )
         return response
 
     response, height = solve_in(wide), _height(entry)

@@ -38,7 +38,7 @@ from model.response.resultants import (
     with_projections,
 )
 from model.response.shape import channel_shape
-from model.response.solve import NOT_CONVERGED, Response, prepare
+from model.response.solve import Response, prepare
 from model.response.statistics import expected_deviations
 
 _MOST_SPEEDS = 40  # different wind speeds; more are brought to whole ones
@@ -283,7 +283,7 @@ def responses(
             response, rotor = state_response(model, point, drive, grid)
             if not np.all(response.converged):
                 failed = states[part[np.flatnonzero(~response.converged)[0]]]
-                raise ModelError(f"state {failed.name!r}: {NOT_CONVERGED}")
+                raise ModelError(f"state {failed.name!r}: drag did not converge")
             yield part, point, response, rotor
 
 

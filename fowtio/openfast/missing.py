@@ -56,12 +56,12 @@ def missing_files(deck: Deck) -> Iterator[Missing]:
     yield from missing_hydrodynamics(deck)
     field = deck.inflow and deck.inflow.turbsim
     if field and find_file(field.parent, field.name) is None:
-        yield Missing(field.name, "FileName_BTS", "The wind is that of the load case.")
+        yield Missing(field.name, "FileName_BTS", "Only load cases of a study file have wind.")
     if deck.servodyn is None or deck_library(deck) is not None:
         return
     name = Path(read_input(deck.servodyn.path).text("DLL_FileName", "").replace("\\", "/")).name
     if deck.servodyn.controller == "Bladed-style library":
-        yield Missing(name, "DLL_FileName", "Operating load cases use the library that is listed.")
+        yield Missing(name, "DLL_FileName", "Operating load cases, if any, use a substitute.")
     elif active_controls(deck):
         yield Missing(name, "StC_CMODE", "The structural control is passive.")
 

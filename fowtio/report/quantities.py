@@ -58,8 +58,8 @@ EQUIVALENT_RANGES = (
     f"{BLADE_EXPONENT:g} (Dirlik)."
 )
 WORST_DIRECTION = (
-    "Resultants (offset, heel, and accelerations and tower-base loads without a named direction) "
-    "have the magnitude of the mean, and all other values in the worst horizontal direction."
+    "For resultants (offset, heel, and accelerations and tower-base loads without a named direction), "
+    "the mean is a vector magnitude. All other values refer to the worst horizontal direction."
 )
 _AT_REST = {"m": 5e-4, "deg": 5e-4, "kN": 5e-2, "MN m": 5e-4, "m/s²": 5e-5}
 _NEGLIGIBLE = 0.02  # of the largest channel of its kind

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import re
+
 import numpy as np
 import pandas as pd
 from matplotlib.colors import ListedColormap
@@ -32,7 +34,7 @@ def heat_map(scores: pd.DataFrame) -> Drawing:
     size = (max(7.5, 1.5 + 0.52 * len(cases)), 1.5 + 0.23 * len(channels))
     figure = Figure(figsize=size, layout="constrained")
     ax, classes = figure.subplots(), np.full((len(channels), len(cases)), np.nan)
-    governing = exceedance(scores).fillna(0).idxmax(axis=1)
+    governing = _governing_statistic(scores)
     for (case, channel), row in scores.iterrows():
         x, y, key = cases.index(case), channels.index(channel), governing[case, channel]
         error = row[f"{key}_error"]
@@ -41,13 +43,13 @@ def heat_map(scores: pd.DataFrame) -> Drawing:
         if row["verdict"] != MISSING:
             value = f"{round(error):+d}".replace("-", "−") if abs(error) < 999 else ">999"
             text = f"{_SYMBOLS[key]} {value}"
-            ax.text(x, y, text, ha="center", va="center", size=7, color="black", in_layout=False)
+            ax.text(x, y, text, ha="center", va="center", size=7.5, color="black", in_layout=False)
     colours = ListedColormap(list(_CLASSES.values()))
     centres = range(len(cases)), range(len(channels))
     edges = (np.arange(len(c) + 1) - 0.5 for c in centres)
     ax.pcolormesh(*edges, classes, cmap=colours, vmin=-0.5, vmax=4.5, edgecolors="white", lw=0.8)
     ax.xaxis.tick_top()
-    ax.set_xticks(centres[0], cases, rotation=50, ha="left", rotation_mode="anchor")
+    ax.set_xticks(centres[0], [re.sub("[_/]", "\n", case) for case in cases])
     ax.set_yticks(centres[1], channels)
     ax.invert_yaxis()
     ax.grid(False)
@@ -56,9 +58,10 @@ def heat_map(scores: pd.DataFrame) -> Drawing:
     handles = [Patch(color=colour, label=label) for label, colour in _CLASSES.items()]
     figure.legend(handles=handles, loc="outside lower center", ncols=len(handles))
     caption = (
-        "Each cell gives the error in per cent of the statistic with the smallest margin to its "
-        "limit: mean (m), standard deviation (σ) or DEL (D). T and T_a are fairlead and anchor "
-        "tensions. Empty cells do not apply."
+        "Each cell gives the largest error in per cent, among the statistics that fail if any "
+        "do: mean (m), standard deviation (σ) or DEL (D). T and T_a are fairlead and anchor "
+        "tensions. Empty cells do not apply. A blue cell with a large error has a wide sampling "
+        "interval; it does not demonstrate agreement within 5 %."
     )
     return Drawing(name="scorecard", group="", title="Scorecard", caption=caption, figure=figure)
 
@@ -88,6 +91,13 @@ def spectra(case: CaseScore) -> Drawing:
         caption="Both spectra are averaged over the same frequency bands.",
         figure=Chart(panels=panels),
     )
+
+
+def _governing_statistic(scores: pd.DataFrame) -> pd.Series:
+    """Return the statistic with the largest error, among those that fail if there are any."""
+    failed = exceedance(scores) > 0
+    errors = pd.DataFrame({key: scores[f"{key}_error"].abs() for key in failed}).fillna(0)
+    return (errors * failed).idxmax(axis=1).where(failed.any(axis=1), errors.idxmax(axis=1))
 
 
 def _band_variances(case: CaseScore, channel: str, edges: np.ndarray) -> np.ndarray:

@@ -56,13 +56,14 @@ def read_reference(case: Case, state: StateEntry) -> xr.Dataset:
     if records:
         return join_seeds([reduce_record(read_timeseries(f), state, t) for f, t in records])
     path = reference_path(case, state)
+    remake = f"python -m fowtio.scorecard references {path.parent}"
     if not path.is_file():
-        raise ModelError(f"{path}: the reference does not exist. Create it with make references.")
+        raise ModelError(f"{path}: the reference does not exist. Create it with: {remake}")
     stored = xr.load_dataset(path, engine="h5netcdf")
     if stored.attrs["fingerprint"] != fingerprint(case, state):
         raise ModelError(
             f"{path}: the deck or the load case has changed since OpenFAST was run. Undo the "
-            "change, or delete this file and its runs and repeat them with make references."
+            "change, or delete this file and its runs and repeat them with: " + remake
         )
     return stored
 

@@ -37,7 +37,7 @@ def write_report(cases: Sequence[CaseScore], folder: Path) -> list[Path]:
         kind="Validation",
         title="Scorecard against OpenFAST",
         origin="fowtio run",
-        lead=f"{tables.headline(scores)} {tables.CRITERION}",
+        lead=f"{tables.CRITERION} {tables.headline(scores)}",
         sections=sections,
         drawings=lambda: [
             figures.heat_map(scores),
@@ -59,7 +59,7 @@ def publish(root: Path, report: Path, cases: Sequence[CaseScore]) -> None:
 def generated_pages(root: Path) -> dict[str, str]:
     """Return README and the validation page of a clone with the figures of its baselines."""
     scores, public = (read_scores(root / name) for name in (BASELINE, PUBLIC_BASELINE))
-    paragraphs = (f"{tables.headline(scores)} {tables.CRITERION}", tables.best_and_worst(scores))
+    paragraphs = (f"{tables.CRITERION} {tables.headline(scores)}", tables.best_and_worst(scores))
     statement = "\n\n".join(textwrap.fill(text, 120) for text in paragraphs)
     blocks = [
         ("README.md", "statement", statement),

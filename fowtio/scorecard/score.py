@@ -120,15 +120,15 @@ def exceedance(scores: pd.DataFrame, *, interval: bool = True) -> pd.DataFrame:
 
 
 def all_scores(cases: Sequence[CaseScore]) -> pd.DataFrame:
-    """Return one table that is indexed by load case and channel."""
-    return pd.concat({case.name: case.channels for case in cases}, names=["case"])
+    """Return one table that is indexed by load case and channel, with percentages to two decimals."""
+    scores = pd.concat({case.name: case.channels for case in cases}, names=["case"])
+    return scores.round(dict.fromkeys(scores.filter(regex="_error|_interval"), 2))
 
 
 def write_scores(scores: pd.DataFrame, path: Path) -> None:
-    """Write the table of `all_scores` as CSV, with percentages rounded to two decimals."""
-    percentages = dict.fromkeys(scores.filter(regex="_error|_interval"), 2)
+    """Write the table of `all_scores` as CSV."""
     with atomic_file(path) as temporary:
-        scores.round(percentages).to_csv(temporary, float_format="%.5g", lineterminator="\n")
+        scores.to_csv(temporary, float_format="%.5g", lineterminator="\n")
 
 
 def read_scores(path: Path) -> pd.DataFrame:

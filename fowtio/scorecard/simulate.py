@@ -8,6 +8,7 @@ from dataclasses import replace
 from pathlib import Path
 
 from fowtio.atomic import atomic_file, work_folder
+from fowtio.errors import ModelError
 from fowtio.formats.openfast_out import read_timeseries
 from fowtio.openfast.runs import Plan, record, run_all, write_runs
 from fowtio.scorecard.references import (
@@ -22,6 +23,7 @@ from fowtio.study.states import StateEntry
 
 TRANSIENT = 200.0  # s; the runs start near the mean position
 OUTPUT_STEP = 0.05  # s; resolves the second tower and blade modes
+_MAX_STD_RATIO = 5.0  # between batches; stable records of the scorecard stay below 2
 _CLEARANCE = {"barge_5mw": 75.0}  # m; this rotor leaves a wind field of the default width
 
 
@@ -74,10 +76,23 @@ def complete_reference(
 
 
 def store_record(case: Case, state: StateEntry, file: Path) -> None:
-    """Append the statistics of a record to the reference of a load case."""
+    """Append the statistics of a record to the reference of a load case.
+
+    Raises
+    ------
+    ModelError
+        The record is not stationary. OpenFAST can end normally despite a numerical instability.
+    """
     path, series = reference_path(case, state), read_timeseries(file)
     stored = [read_reference(case, state)] if path.exists() else []
     reference = join_seeds([*stored, reduce_record(series, state, TRANSIENT)])
     reference.attrs |= {"fingerprint": fingerprint(case, state), "source": series.description}
+    std = reference.batch_variance.sel(channel=["NcIMUTAxs", "NcIMUTAys"]).sum("channel") ** 0.5
+    if std.max() > _MAX_STD_RATIO * std.min():
+        raise ModelError(
+            f"{file}: σ of the nacelle acceleration varies from {std.min():.2g} to {std.max():.2g} "
+            "m/s² between batches, which indicates an instability. Inspect the record; if the "
+            "instability is numerical, reduce DT or RhoInf."
+        )
     with atomic_file(path) as temporary:
         reference.drop_encoding().to_netcdf(temporary, engine="h5netcdf")

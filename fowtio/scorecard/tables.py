@@ -13,9 +13,9 @@ from fowtio.scorecard.references import CHANNELS
 from fowtio.scorecard.score import HOLDS, MISSING, CaseScore, exceedance
 
 CRITERION = (
-    "A channel holds when its mean is within 3 % of |mean| + σ and its standard deviation σ and "
-    "damage-equivalent load (DEL) are within 5 %, each plus the 95 % sampling interval of the "
-    "reference. A missing channel does not hold."
+    "A channel holds when its standard deviation σ and its damage-equivalent load (DEL) are within "
+    "5 % of OpenFAST, and the error of its mean is below 3 % of (|mean| + σ). Each limit is widened "
+    "by the 95 % sampling interval of the reference. A missing channel does not hold."
 )
 _LINE_ENDS = {"T": "Fairlead tensions", "T_a": "Anchor tensions"}
 
@@ -43,7 +43,9 @@ def best_and_worst(scores: pd.DataFrame) -> str:
     )
     absent = ", ".join(name for name, e in errors.items() if e.empty)
     text = f"The median DEL error is smallest for {best} and largest for {worst}. " if best else ""
-    return (text + (f"These channels are not computed: {absent}." if absent else "")).strip()
+    return (
+        text + (f"Default settings do not give these channels: {absent}." if absent else "")
+    ).strip()
 
 
 def channel_summary(scores: pd.DataFrame) -> Table:
@@ -107,17 +109,19 @@ def _summary(label: str, groups: Iterable[tuple[str, pd.DataFrame]]) -> Table:
         given = scores[scores["verdict"] != MISSING]
         cells = [name, f"{(scores['verdict'] == HOLDS).sum()} of {len(scores)}"]
         cells.append(len(scores) - len(given))
-        for key in ("mean", "std", "del", "maximum"):
-            error = given[f"{key}_error"]
+        positive = given["maximum_openfast"] >= -given["minimum_openfast"]
+        extreme = given["maximum_error"].where(positive, -given["minimum_error"])
+        for error in (given["mean_error"], given["std_error"], given["del_error"], extreme):
             cells += [error.abs().median(), max(error, key=abs)] if len(given) else [None, None]
         rows.append((*cells, scores["std_interval"].median()))
-    statistics = (f"{n} median [%:.1f] | {n} worst [%:.0f]" for n in ("Mean", "σ", "DEL", "Max."))
+    statistics = (f"{n}: median [%:.1f] | {n}: worst [%:.0f]" for n in ("Mean", "σ", "DEL", "Peak"))
     return Table(
         name="scores",
         title=f"Errors by {label.lower()}",
         columns=columns(label, "Hold | Missing [:.0f]", *statistics, "σ interval [%:.1f]"),
         rows=tuple(rows),
-        note="The medians are those of the absolute errors and of the 95 % sampling intervals.",
+        note="The medians are those of the absolute errors and of the 95 % sampling intervals. "
+        "The peak is the magnitude of the larger extreme, maximum or minimum.",
     )
 
 

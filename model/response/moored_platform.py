@@ -23,8 +23,8 @@ from model.system.platform_lines import PlatformLines
 
 _TOLERANCE = 0.05  # of drag in the turns
 _TURNS = 0.3, 0.1  # tolerances of the drag of lines in the first turns
-_MOST = 30  # iterations; OC4 needs 2 or 3, and a load case that needs more than this is refused
-_SETTLED = 0.01  # last change of the stiffness of the moorings over the total one
+_MOST = 30  # iterations; OC4 needs 2 or 3
+MOORING_STIFFNESS_RTOL = 0.01  # last change of the stiffness of the moorings over the total one
 
 
 def solve_moored(
@@ -55,12 +55,10 @@ def solve_moored(
     first = equations.rounded()
     if is_rough(tolerance):
         equations, lines, first = first, lines and lines.rounded(), first.thinned()
-    found, converged = _settled(first.driven(), moorings, lines, limit)
+    found = _settled(first.driven(), moorings, lines, limit)
     held = _held(equations, found.restoring, lines, found.line_drag)
     solution = solve_platform(held, tolerance, limit, found.drag)
-    solution = replace(
-        solution, restoring=found.restoring, converged=solution.converged & converged
-    )
+    solution = replace(solution, restoring=found.restoring)
     if lines is None:
         return solution
     assert found.line_drag is not None
@@ -112,24 +110,24 @@ def _settled(
     moorings: MooringsInMotion | None,
     lines: PlatformLines | None,
     limit: int,
-) -> tuple[_Moored, np.ndarray]:
-    """Iterate the moorings of each item by itself; also return which items (s,) converged."""
+) -> _Moored:
+    """Return moorings that have settled; each item is solved by itself."""
     linear = replace(equations.drag, model=linear_drag_model(equations.drag.model))
     equations = replace(equations, drag=linear)
     lines, index = lines and lines.rounded(), np.arange(len(equations.amplitude))
     every = before = None
-    converged = np.zeros(len(index), dtype=bool)
     for turn in range(_MOST):
         now, change = _turn(equations, moorings, lines, before, turn, limit)
         every = now if every is None else every.put(index, now)
-        converged[index] = change < _SETTLED
-        left = np.flatnonzero((change >= _SETTLED) | (lines is not None and turn == 0))
+        left = np.flatnonzero(
+            (change >= MOORING_STIFFNESS_RTOL) | (lines is not None and turn == 0)
+        )
         if not len(left):
             break
         index, before, equations = index[left], now.some(left), equations.some(left)
         moorings, lines = moorings and moorings.some(left), lines and lines.some(left)
     assert every is not None
-    return every, converged
+    return every
 
 
 def _turn(
@@ -154,7 +152,8 @@ def _turn(
         line_drag = settled_drag(lines, spectra, line_drag, _TURNS[min(turn, 1)])
     if moorings is not None:
         new = moorings.averaged(covariance, restoring)
-        restoring, change = new, moorings.change(restoring, new)
+        change = moorings.change(restoring, new)
+        restoring = replace(new, residual=change)
     now = _Moored(
         drag=solution.coefficients, covariance=covariance, restoring=restoring, line_drag=line_drag
     )

@@ -42,12 +42,15 @@ class MeanRestoring:
         Mean tension at fairleads, then at anchors [N].
     gradient : (s, 2 l, p) array
         Its mean derivative [N/m, N/rad].
+    residual : (s,) array
+        Relative change of the stiffness in the last iteration.
     """
 
     offset: np.ndarray
     stiffening: np.ndarray
     tension: np.ndarray
     gradient: np.ndarray
+    residual: np.ndarray
 
     def some(self, index: int | np.ndarray | slice) -> MeanRestoring:
         """Return the moorings of some floaters."""
@@ -203,6 +206,7 @@ class MooringsInMotion:
         left -= (self.stiffness @ offset[..., None])[..., 0]
         step = np.linalg.solve(self.stiffness + stiffness, left[..., None])
         return MeanRestoring(
+            residual=np.zeros(len(step)),
             offset=offset + step[..., 0],
             stiffening=stiffness - self._own,
             tension=mean(ends) + (gradient @ step)[..., 0],

@@ -44,11 +44,6 @@ from model.system.mooring import MooringSystem, mooring_state
 from model.system.platform_lines import PlatformLines, platform_lines
 from model.system.rotor_signals import ROTOR_SIGNALS, RotorResponse
 
-NOT_CONVERGED = (
-    "the linearisation of drag and moorings did not converge. Check the size of the wave "
-    "forces and that every platform motion has viscous damping (drag members, AddBLin or "
-    "AddBQuad), or set LineDynamics to dynamic."
-)
 _EQUATIONS = 16384  # solved together, so that they stay in the processor's memory
 _SAME_PLACE = 0.1  # m, least step of the mean drift that moving lines are solved at
 _PLACES = 12  # largest number of steps in surge and in sway
@@ -143,7 +138,7 @@ class Response:
         Linearised drag damping of the platform.
     iterations : int or (...) array
     converged : bool or (...) array
-        Whether drag, its third-order terms and the mooring stiffness have converged.
+        Whether the linearisation and the third-order terms of drag have settled.
     undamped : (q, q, a, n) complex array
         Dynamic stiffness without drag, with the moorings at rest.
     memory_damping : (..., 6, 6, n) complex array or None
@@ -530,7 +525,8 @@ def _about_mean_position(response: Response, matrices: MotionMatrices) -> Respon
     if response.drift_drag is not None:
         force = moorings.force + response.drift_drag.mean_force[..., moorings.rows]
         moved = response.covariance[..., places[:, None], places]
-        restoring = replace(moorings, force=force).averaged(moved, restoring)
+        drifted = replace(moorings, force=force).averaged(moved, restoring)
+        restoring = replace(drifted, residual=restoring.residual)
     follow = np.linalg.inv(matrices.stiffness)[..., places]
     force = np.linalg.solve(follow[..., places, :], restoring.offset[..., None])
     return replace(response, restoring=restoring, offset=(follow @ force)[..., 0])

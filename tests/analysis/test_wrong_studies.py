@@ -273,7 +273,7 @@ oc4.1 | 5 5 | 34 x 0.001 | added_mass radiation_damping
 oc4.1 | 1 1 | 4 x 0 | radiation_damping
 oc4.3 | * | 356 x 2 | another_hull haskind
 oc4.3 | * | 46 x -1 | another_hull
-oc4.3 | * | 356 x 1000 | refused
+oc4.3 | * | 356 x 1000 | air_gap another_hull haskind
 operating | RotorPower | 5300 | operation
 operating | RotorPower | 0.0053 | operation
 operating | RotorPower | 15 | operation

@@ -1,7 +1,6 @@
 """Bad input: one clear message with file and line, exit status 1, no traceback, nothing written, existing results untouched."""
 
 import re
-import shutil
 import warnings
 from pathlib import Path
 
@@ -358,7 +357,7 @@ def test_interrupted_init_leaves_nothing(cli, tmp_path, monkeypatch):
         Path(target).mkdir(parents=True)
         raise KeyboardInterrupt
 
-    monkeypatch.setattr(shutil, "copytree", fail)
+    monkeypatch.setattr("fowtio.floater.references.copy_path", fail)
     assert cli("init", tmp_path / "new").code == 130
     assert copied
     assert list(tmp_path.iterdir()) == []

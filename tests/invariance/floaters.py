@@ -120,7 +120,9 @@ class Floater:
         study = self.folder / "study.fowt"
         study.write_text("\n".join(lines) + "\n")
         results = fowtio.run_study(study)
-        if errors := [alert.message for alert in results.alerts if alert.severity == "error"]:
+        errors = [a.message for a in results.alerts if a.severity == "error"]
+        errors += [a.message for a in results.alerts if a.code == "mooring_convergence"]
+        if errors:
             raise fowtio.ModelError(" ".join(errors))
         statistics = results.to_pandas().loc["case"]
         assert np.isfinite(statistics[STATISTICS]).all(axis=None), statistics

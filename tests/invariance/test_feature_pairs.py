@@ -56,7 +56,7 @@ def test_barge_above_rated_wind_speed(floater):
     floater("iti_barge").run(load_case("operating"))
 
 
-def test_moorings_that_do_not_converge_give_an_error(floater):
+def test_moorings_that_do_not_converge_give_an_alert(floater):
     """The barge has no viscous damping in surge; see UNDAMPED_DRIFT."""
     with pytest.raises(fowtio.ModelError, match="did not converge"):
         floater("iti_barge").run(load_case("qtf_file"))

@@ -30,15 +30,13 @@ def scored(interval=0.0, channel="PtfmSurge", **model):
     return pd.concat({"a": channels}, names=["case", "channel"])
 
 
-def sine_record(source="sine"):
+def sine_record():
     """Return 3 + 2 sin(2π 0.1 Hz t) in every channel, after a transient of another size."""
     time = np.arange(0, 1100.1, 0.25)
     units = references.CHANNELS | {"PtfmPitch": "deg", "FAIRTEN1": "kN", "ANCHTEN1": "N"}
     signal = 3 + np.where(time > 200, 2, 9) * np.sin(2 * np.pi * 0.1 * time)
     data = np.tile(signal[:, None], len(units))
-    return TimeSeries(
-        time=time, data=data, names=tuple(units), units=tuple(units.values()), source=source
-    )
+    return TimeSeries(time=time, data=data, names=tuple(units), units=tuple(units.values()))
 
 
 @pytest.fixture
@@ -103,6 +101,15 @@ def test_stored_statistics_of_a_sine(spar, tmp_path):
         assert found.loc[name].values == pytest.approx(expected, rel=1 / 256)
     assert "T_a[1]" in found.index
     assert "GenPwr" not in found.index
+
+
+def test_an_unstable_record_is_not_stored(spar, tmp_path):
+    case, series = load(spar), sine_record()
+    spar.with_name("storm.nc").unlink()
+    growing = replace(series, data=(series.data - 3) * np.exp(series.time[:, None] / 200))
+    with pytest.raises(ModelError, match="indicates an instability"):
+        simulate.store_record(case, case.states[2], write_outb(growing, tmp_path / "s1.outb"))
+    assert not spar.with_name("storm.nc").exists()
 
 
 def test_a_record_without_a_channel_is_refused():

@@ -16,6 +16,7 @@ from model.environment.sea import moments
 from model.response.assemble import natural_modes
 from model.response.extremes import exceedance, gaussian_amplitude
 from model.response.limit_cycle import limit_amplitude
+from model.response.moored_platform import MOORING_STIFFNESS_RTOL
 from model.response.resultants import HEEL, OFFSET
 from model.system.mooring import mooring_state
 from model.system.rotor_signals import ROTOR_SIGNALS
@@ -30,6 +31,23 @@ _MARGIN = 0.003
 """Damping ratio within which the sign is uncertain: a hundredth of the damping that the wind gives
 pitch and yaw (up to 0.36 for a 15 MW spar). The slopes of rotor tables are not known better."""
 _STIFFENING = 2.5  # ratio of stiffnesses; 1.5 at most in studies that agree with OpenFAST
+
+
+@check(
+    "loads",
+    "mooring_convergence",
+    WARNING,
+    "Give every platform motion viscous damping (drag members, AddBLin or AddBQuad), or set "
+    "LineDynamics to dynamic.",
+)
+def _mooring_convergence(model: Model, item: StateLoads) -> Iterator[Finding]:
+    """The iteration moves an almost undamped resonance between the frequencies of the grid."""
+    restoring = item.response.restoring
+    if restoring is not None and restoring.residual >= MOORING_STIFFNESS_RTOL:
+        yield (
+            f"The mooring stiffness did not converge in {item.state.name!r} (residual "
+            f"{100 * restoring.residual:.0f} %). Low-frequency motions and tensions are unreliable."
+        )
 
 
 @check("loads", "unstable", ERROR, "Check the damping.")

@@ -8,7 +8,7 @@ IEA 15 MW on a semisubmersible with pontoons
              3   ModCoupling    - coupling: 3 = tight, Jacobian renewed when needed
              2   InterpOrder    - order of the input extrapolation
              0   NumCrctn       - extra correction steps (loose coupling)
-           1.0   RhoInf         - spectral radius of the integrator at infinite frequency
+           0.6   RhoInf         - spectral radius of the integrator at infinite frequency
           1e-4   ConvTol        - tolerance of the coupled iteration
             20   MaxConvIter    - most iterations a step
          99999   DT_UJac        - interval of Jacobian renewal (s)
