@@ -13,10 +13,10 @@ import time
 
 import numpy as np
 
-from fowtio.bem.database import read_database
-from fowtio.bem.family import DIMENSIONS, DatabasePlan, plan_axes
 from fowtio.errors import FowtioError
-from model.system.hydro_database import HydroDatabase, interpolate
+from fowtio.floater.bem.database import read_database
+from fowtio.floater.bem.family import DIMENSIONS, DatabasePlan, plan_axes
+from model.hydro.database import HydroDatabase, interpolate
 
 
 def random_database(plan: DatabasePlan) -> HydroDatabase:

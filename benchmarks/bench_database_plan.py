@@ -18,8 +18,8 @@ from functools import partial
 
 import numpy as np
 
-from fowtio.bem.family import DatabasePlan, assemble_database, plan_sizes, solve_size
 from fowtio.floater.accuracy import HullErrors, interpolation_errors, plan_between, random_sizes
+from fowtio.floater.bem.family import DatabasePlan, assemble_database, plan_sizes, solve_size
 from fowtio.parallel import workers
 
 PLAN = replace(DatabasePlan(), depths=(np.inf,))

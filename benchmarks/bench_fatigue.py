@@ -14,11 +14,7 @@ from concurrent.futures import ThreadPoolExecutor
 import numpy as np
 
 from fowtio.study.site import load_site
-from model.environment.contours import iform_surface, reliability_index
-from model.environment.distribution_fit import fit_joint, site_forms
-from model.environment.joint_distribution import sample, to_standard
-from model.response.endurance import sn_curve
-from model.response.fatigue import (
+from model.loads.fatigue import (
     TubeSection,
     cross_moments,
     damage_rate,
@@ -26,6 +22,10 @@ from model.response.fatigue import (
     range_distribution,
     stress_rows,
 )
+from model.loads.sn_curves import sn_curve
+from model.metocean.contours import iform_surface, reliability_index
+from model.metocean.fit import fit_joint, site_forms
+from model.metocean.joint_distribution import sample, to_standard
 
 ROWS = stress_rows(
     TubeSection(diameter=6.5, thickness=0.027), np.linspace(0, 2 * np.pi, 36, endpoint=False)

@@ -13,9 +13,9 @@ import time
 from pathlib import Path
 
 from fowtio.errors import FowtioError
-from fowtio.formats.capytaine import write_capytaine
-from fowtio.formats.hydro import read_hydro
-from fowtio.formats.wamit import read_wamit, write_wamit
+from fowtio.formats.hydro.capytaine import write_capytaine
+from fowtio.formats.hydro.read import read_hydro
+from fowtio.formats.hydro.wamit import read_wamit, write_wamit
 
 OC4 = Path(__file__).parents[1] / "validation/oc4_deepcwind/input/hydro/oc4"
 

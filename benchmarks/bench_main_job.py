@@ -13,15 +13,15 @@ from pathlib import Path
 import fowtio.cli
 import numpy as np
 
-from fowtio.analysis.timing import time_case
+from fowtio.results.timing import time_case
 from fowtio.study.case import load
-from fowtio.analysis.states import as_tables_do
+from fowtio.analysis.analyse import as_tables_do
 from fowtio.resources import case_folder
-from fowtio.analysis.system import build
+from fowtio.analysis.assembly import build
 from model.environment.sea import SeaState, wave_spectrum
-from model.response.inputs import InputSpectra
-from model.response.lifetime import channel_moments
-from model.response.solve import prepare, solve
+from model.dynamics.excitation import InputSpectra
+from model.loads.lifetime import channel_moments
+from model.system.response import prepare, solve
 
 STUDY = case_folder("oc4_deepcwind") / "oc4.fowt"
 

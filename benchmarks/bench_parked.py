@@ -17,7 +17,7 @@ from time import process_time
 import numpy as np
 
 import fowtio
-from fowtio.formats.wamit_second_order import write_wamit_drift
+from fowtio.formats.hydro.wamit_qtf import write_wamit_drift
 from fowtio.lifetime.state_loads import table_loads
 
 STUDY = Path(__file__).parent.parent / "validation/oc4_deepcwind/oc4.fowt"

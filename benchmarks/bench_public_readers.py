@@ -19,8 +19,8 @@ from pathlib import Path
 
 from bench_readers import OC4, best_time, generated
 
-from fowtio.formats.capytaine import write_capytaine
-from fowtio.formats.hydro import read_hydro
+from fowtio.formats.hydro.capytaine import write_capytaine
+from fowtio.formats.hydro.read import read_hydro
 
 OTHERS = {  # suffix: (package, statements that define read(path))
     ".lin": (

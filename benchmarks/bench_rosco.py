@@ -23,10 +23,10 @@ from pathlib import Path
 
 import numpy as np
 
-from fowtio.formats.discon import read_discon
-from fowtio.formats.rotor_table import read_rotor_table
-from model.system.aero import rotor_performance
-from model.system.rotor_simulation import PITCH, SPEED, TORQUE, ControlledRotor, RotorStep
+from fowtio.formats.openfast.discon import read_discon
+from fowtio.formats.openfast.rotor_table import read_rotor_table
+from model.aero.performance import rotor_performance
+from model.rotor.simulation import PITCH, SPEED, TORQUE, ControlledRotor, RotorStep
 
 OWN = Path(__file__).parent.parent / "validation/oc4_deepcwind/input/DISCON.IN"
 STEP, SETTLING = 0.0125, 300.0  # s

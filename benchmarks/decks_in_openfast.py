@@ -15,8 +15,8 @@ from pathlib import Path
 
 import numpy as np
 
-from fowtio.formats.openfast_input import read_input
-from fowtio.formats.openfast_out import read_timeseries
+from fowtio.formats.openfast.input import read_input
+from fowtio.formats.openfast.output import read_timeseries
 
 DURATION = 10.0  # s
 LACKS = re.compile(r"deck lacks (.+?)(?: \(|;)")

@@ -14,9 +14,9 @@ from pathlib import Path
 
 import numpy as np
 
-from fowtio.openfast.runs import Plan, find_program, run_all, write_runs
 from fowtio.study.case import load
-from fowtio.study.states import StateEntry
+from fowtio.study.load_cases import StateEntry
+from fowtio.validation.openfast.runs import Plan, find_program, run_all, write_runs
 from fowtio.validation.results import ChannelComparison
 from fowtio.validation.study import validate_study
 from model.environment.sea import SeaState

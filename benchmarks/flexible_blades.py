@@ -20,7 +20,7 @@ from scipy.signal import welch
 
 import fowtio
 from fowtio.analysis.rainflow import counted_equivalent
-from fowtio.formats.openfast_out import TimeSeries, read_timeseries
+from fowtio.formats.openfast.output import TimeSeries, read_timeseries
 from fowtio.report.chart import BLUE, INK
 from fowtio.report.style import RC
 from fowtio.validation.results import Validation

@@ -14,12 +14,12 @@ import moorpy
 import numpy as np
 
 import fowtio
-from fowtio.analysis.states import channel_loads, solve_states
+from fowtio.analysis.analyse import channel_loads, solve_states
 from fowtio.resources import case_folder
 from model.conventions import point_motion
 from model.environment.sea import wave_spectrum
-from model.response.line_response import growth_factor
-from model.system.mooring import MooringSystem
+from model.mooring.dynamic import growth_factor
+from model.mooring.system import MooringSystem
 
 LINE = 1
 OMEGA = np.linspace(0.2, 2.2, 101)

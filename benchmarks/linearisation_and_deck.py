@@ -11,7 +11,7 @@ from pathlib import Path
 
 import numpy as np
 
-from fowtio.analysis.system import OperatingPoint, build
+from fowtio.analysis.assembly import OperatingPoint, build
 from fowtio.study.case import LinearisationEntry, load
 
 

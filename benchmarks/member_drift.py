@@ -14,7 +14,7 @@ from dataclasses import replace
 from pathlib import Path
 
 import fowtio
-from fowtio.analysis.states import StateLoads, channel_loads, solve_states
+from fowtio.analysis.analyse import StateLoads, channel_loads, solve_states
 from fowtio.study.case import Case
 
 CHANNELS = "PtfmSurge", "PtfmHeave", "PtfmPitch", "TwrBsMyt", "T[2]"

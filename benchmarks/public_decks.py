@@ -20,9 +20,9 @@ import numpy as np
 from fowtio.deck.deck import Deck, read_deck
 from fowtio.deck.hydro import deck_hydro
 from fowtio.errors import FormatError
-from fowtio.formats.openfast_edit import set_channels, set_table, set_values
-from fowtio.openfast.version5 import write_version_5
-from model.system.hydro import HydroCoefficients, excitation_at, infinite_added_mass
+from fowtio.formats.openfast.edit import set_channels, set_table, set_values
+from fowtio.validation.openfast.version5 import write_version_5
+from model.hydro.coefficients import HydroCoefficients, excitation_at, infinite_added_mass
 
 FORCES = [f"Hydro{kind}{axis}i" for kind in "FM" for axis in "xyz"]
 LENGTH, STEP = 400.0, 0.25  # s

@@ -5,12 +5,12 @@ Largest difference up to 0.7 rad/s over the largest value there, heading 0, for 
 
 import numpy as np
 
-from fowtio.bem.quick import quick_coefficients
 from fowtio.deck.deck import read_deck
 from fowtio.deck.hydro import deck_hydro
+from fowtio.floater.bem.quick import quick_coefficients
 from fowtio.resources import case_folder
 from fowtio.study.hull import read_hull
-from model.system.hydro import excitation_at, radiation_at
+from model.hydro.coefficients import excitation_at, radiation_at
 
 HULLS = {
     "oc3_spar": "oc3_spar/input/oc3.fst",

@@ -14,8 +14,8 @@ import numpy as np
 
 from fowtio.deck.aerodyn import read_rotor
 from fowtio.deck.deck import read_deck
-from fowtio.formats.rotor_table import write_rotor_table
-from model.system.blade_element import blade_performance
+from fowtio.formats.openfast.rotor_table import write_rotor_table
+from model.aero.blade_element import blade_performance
 
 if __name__ == "__main__":
     parser = argparse.ArgumentParser(description=__doc__)

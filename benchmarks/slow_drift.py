@@ -16,11 +16,11 @@ from dataclasses import replace
 import numpy as np
 
 import fowtio
-from fowtio.analysis.states import channel_loads, solve_states
+from fowtio.analysis.analyse import channel_loads, solve_states
 from model.environment.sea import wave_spectrum
-from model.response.loads import about_mean
-from model.response.quadratic_drag import record_channels, record_model, solve_record
-from model.response.slow_drift import force_in_record
+from model.hydro.slow_drift import force_in_record
+from model.loads.channels import about_mean
+from model.timeseries.harmonic_balance import record_channels, record_model, solve_record
 
 STEP, COUNT = 0.5, 16384
 CHANNELS = ("PtfmSurge", "PtfmHeave", "PtfmPitch", "TTDspFA", "TwrBsMyt")

@@ -18,7 +18,7 @@ import numpy as np
 from matplotlib.figure import Figure
 
 import fowtio
-from fowtio.bem.database import read_database
+from fowtio.floater.bem.database import read_database
 from fowtio.optimisation.design_basis import reference_design, study_basis
 from fowtio.resources import case_folder
 from fowtio.study.optimisation import load_optimisation
@@ -28,7 +28,7 @@ from model.design.quantities import quantity_value
 from model.environment.airy import wavenumber
 from model.environment.sea import SeaState, wave_spectrum
 from model.environment.wind import WindState, wind_spectrum
-from model.system.hydro_database import interpolate
+from model.hydro.database import interpolate
 
 TABLE_11 = {  # diameter, radius, draft [m]; peak of the surge RAO [m/m]
     "surge": (14.0, 39.0, 22.5, 20.53),

@@ -13,11 +13,11 @@ import sys
 import numpy as np
 
 import fowtio
-from fowtio.analysis.system import Model
+from fowtio.analysis.assembly import Model
 from model.conventions import PLATFORM_DOFS
-from model.response.inputs import input_spectra
-from model.response.solve import solve
-from model.system.wave_drift import STEP
+from model.dynamics.excitation import input_spectra
+from model.hydro.qtf import STEP
+from model.system.response import solve
 
 CHANNELS = {"PtfmSurge": "surge", "PtfmPitch": "pitch", "TTDspFA": "tower_fa1"}
 SETTLED = 200.0  # s

@@ -8,15 +8,16 @@ from __future__ import annotations
 
 import numpy as np
 
-from fowtio.analysis.states import state_spectra
-from fowtio.analysis.system import Model, OperatingPoint, build
+from fowtio.analysis.analyse import state_spectra
+from fowtio.analysis.assembly import Model, OperatingPoint, build
 from fowtio.resources import case_folder
 from fowtio.study.case import load
-from fowtio.study.states import StateEntry
+from fowtio.study.load_cases import StateEntry
+from model.drag import third_order as third_order_drag
+from model.dynamics.excitation import InputSpectra, input_spectra
 from model.environment.sea import SeaState
-from model.response import drag_iteration, third_order_drag
-from model.response.inputs import InputSpectra, input_spectra
-from model.response.solve import prepare, solve
+from model.system import drag_iteration
+from model.system.response import prepare, solve
 
 STUDIES = ("oc4_deepcwind/oc4", "semi_10mw/semi_10mw", "oc3_spar/oc3", "mit_tlp/tlp")
 SEAS = ((1.0, 5.0), (8.0, 7.0), (3.0, 9.0), (7.0, 12.0), (5.0, 15.0))  # Hs [m], Tp [s]

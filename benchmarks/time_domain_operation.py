@@ -20,28 +20,28 @@ import numpy as np
 from numpy.polynomial.chebyshev import chebvander
 
 import fowtio
-from fowtio.analysis.states import channel_loads, solve_states, state_spectra, state_wind
-from fowtio.analysis.system import Model, OperatingPoint
-from fowtio.formats.openfast_out import read_timeseries
-from fowtio.study.states import StateEntry
+from fowtio.analysis.analyse import channel_loads, solve_states, state_spectra, state_wind
+from fowtio.analysis.assembly import Model, OperatingPoint
+from fowtio.formats.openfast.output import read_timeseries
+from fowtio.study.load_cases import StateEntry
 from fowtio.validation.channel_statistics import counted
 from fowtio.validation.operation import inputs_of_records
 from fowtio.validation.records import reference_records
 from fowtio.validation.rotor_wind import recorded_rotor_wind
 from fowtio.validation.state_model import state_model
-from model.response.controlled import (
+from model.hydro.coefficients import infinite_added_mass
+from model.hydro.radiation import retardation_transform
+from model.mooring.system import MooringSystem, mooring_state
+from model.rotor.closed_loop import (
     ControlledResponse,
     Floater,
     Records,
     RotorInWind,
     solve_controlled,
 )
-from model.response.cummins import retardation_transform
-from model.response.solve import prepare, solve
-from model.system.hydro import infinite_added_mass
-from model.system.mooring import MooringSystem, mooring_state
-from model.system.rotor_signals import ROTOR_SIGNALS, THRUST
-from model.system.rotor_simulation import OUTPUTS, RotorStep
+from model.rotor.response import ROTOR_SIGNALS, THRUST
+from model.rotor.simulation import OUTPUTS, RotorStep
+from model.system.response import prepare, solve
 
 STUDY = Path(__file__).parent.parent / "validation/oc4_deepcwind/oc4_records.fowt"
 SETTLED = 600.0  # s after which surge has forgotten where it began

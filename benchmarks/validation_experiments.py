@@ -18,19 +18,19 @@ from pathlib import Path
 import numpy as np
 
 import fowtio
-from fowtio.analysis.states import state_spectra, state_wind
-from fowtio.analysis.system import Model
-from fowtio.formats.openfast_out import read_timeseries
+from fowtio.analysis.analyse import state_spectra, state_wind
+from fowtio.analysis.assembly import Model
+from fowtio.formats.openfast.output import read_timeseries
 from fowtio.validation.choices import compare_tower_loads
 from fowtio.validation.comparison import validate
 from fowtio.validation.prediction import felt_wind
 from fowtio.validation.records import reference_records
 from fowtio.validation.state_model import state_model
 from model.environment.wind import coherence_rate, wind_spectrum
-from model.response.identify import estimate
-from model.response.quadratic_drag import record_model, solve_record
-from model.response.solve import prepare, solve
-from model.system.convolution import convolved_radiation
+from model.hydro.convolution import convolved_radiation
+from model.system.response import prepare, solve
+from model.timeseries.estimation import estimate
+from model.timeseries.harmonic_balance import record_model, solve_record
 
 CASE = Path(__file__).resolve().parents[1] / "validation" / "oc4_deepcwind" / "oc4.fowt"
 SHOWN = {"PtfmSurge": "surge", "PtfmHeave": "heave", "PtfmPitch": "pitch", "TTDspFA": "tower_fa1"}

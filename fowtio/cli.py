@@ -193,12 +193,12 @@ def run(
 
     The folder of each study gets a report, a workbook, a netCDF file and figures.
     """
-    from fowtio.analysis.batch import batch_json, run_studies, show_batch
     from fowtio.report.terminal import EXPLORER, Progress, present
+    from fowtio.results.batch import batch_json, run_studies, show_batch
 
     pages = {}
     if figures:
-        from fowtio.explorer.page import write_beside_report
+        from fowtio.results.explorer.page import write_beside_report
 
         pages[EXPLORER] = write_beside_report
     with Progress(quiet=quiet or json) as say:
@@ -227,9 +227,9 @@ def explore(
     One HTML file that needs no network. It shows spectra, loads and the moving floater; two designs
     side by side.
     """
-    from fowtio.analysis.system import build
-    from fowtio.explorer.page import write_explorer
+    from fowtio.analysis.assembly import build
     from fowtio.report.terminal import Progress, present
+    from fowtio.results.explorer.page import write_explorer
     from fowtio.study.case import load
 
     with Progress(quiet=quiet or json) as say:
@@ -269,9 +269,9 @@ def compare(
     verbose: VERBOSE = False,
 ) -> None:
     """Compare designs, versions of a deck, or programs."""
-    from fowtio.comparison.comparison import compare
-    from fowtio.comparison.output import comparison_json, show_comparison, write_comparison
     from fowtio.report.terminal import Progress, present
+    from fowtio.validation.compare.comparison import compare
+    from fowtio.validation.compare.output import comparison_json, show_comparison, write_comparison
 
     folder = output_folder(out, "comparison")
     with Progress(quiet=quiet or json) as say:
@@ -297,8 +297,8 @@ def check(
     from fowtio.report.terminal import Progress, present
 
     if path.suffix.lower() in (".fowt", ".fst"):
-        from fowtio.analysis.output import check_json, show_check
-        from fowtio.analysis.study import check_study
+        from fowtio.results.output import check_json, show_check
+        from fowtio.results.study_results import check_study
 
         with Progress(quiet=quiet or json) as say:
             model = check_study(path, progress=say)
@@ -324,9 +324,9 @@ def modes(
     ] = None,
 ) -> None:
     """Natural periods, damping and shapes about the mean offset."""
-    from fowtio.analysis.output import modes_json, show_modes
-    from fowtio.analysis.system import build
+    from fowtio.analysis.assembly import build
     from fowtio.report.terminal import Progress, present
+    from fowtio.results.output import modes_json, show_modes
     from fowtio.study.case import load
 
     speeds = None if wind_speed is None else [wind_speed]
@@ -441,9 +441,9 @@ def openfast(
     listed. Completed runs are kept when the command is repeated. The report is that of
     fowtio validate.
     """
-    from fowtio.openfast import output, runs
     from fowtio.report.terminal import Progress, present
     from fowtio.study.case import load
+    from fowtio.validation.openfast import output, runs
 
     folder = output_folder(out, f"{case.stem}_openfast")
     if transient is None:
@@ -495,8 +495,8 @@ def history(
     seed: Annotated[int, typer.Option(help="seed of the random phases")] = 1,
 ) -> None:
     """Synthesise time histories of a state as a CSV file."""
-    from fowtio.analysis.histories import history_json, show_history, write_history
     from fowtio.report.terminal import Progress, present
+    from fowtio.results.histories import history_json, show_history, write_history
     from fowtio.study.case import load
 
     folder = output_folder(out, case.stem)
@@ -511,8 +511,8 @@ def bench(case: CASE, json: JSON = False, quiet: QUIET = False, verbose: VERBOSE
 
     The evaluation of the first load case does not include the closed-loop simulation of the rotor.
     """
-    from fowtio.analysis.timing import time_case
     from fowtio.report.terminal import present, show_rows
+    from fowtio.results.timing import time_case
 
     timings = time_case(case)
     rows = [(name, f"{seconds * 1e3:9.2f} ms") for name, seconds in timings.items()]
@@ -536,8 +536,8 @@ def tower(
 
     By finite elements, with the polynomials for ElastoDyn's tower file.
     """
-    from fowtio.analysis.tower import show_tower, tower_json, tower_report, write_tower
     from fowtio.report.terminal import present
+    from fowtio.results.tower import show_tower, tower_json, tower_report, write_tower
 
     report = tower_report(deck)
     files = write_tower(report, out) if out is not None else []
@@ -563,7 +563,7 @@ def bem(
     By the boundary-element method of Capytaine (extra "bem"). The same command continues an
     interrupted run.
     """
-    from fowtio.bem.output import bem_json, show_bem, solve_hull_file
+    from fowtio.floater.bem.output import bem_json, show_bem, solve_hull_file
     from fowtio.report.terminal import Progress, present
 
     with Progress(quiet=quiet or json) as say:
@@ -605,7 +605,7 @@ def database_build(
     Needs the extra "bem" and about an hour on two cores. The same command continues an interrupted
     run.
     """
-    from fowtio.bem.output import build_database, built_json, show_built
+    from fowtio.floater.bem.output import build_database, built_json, show_built
     from fowtio.report.terminal import Progress, present
 
     with Progress(quiet=quiet or json) as say:
@@ -654,7 +654,7 @@ def database_info(
     path: DATABASE = None, json: JSON = False, quiet: QUIET = False, verbose: VERBOSE = False
 ) -> None:
     """Describe a database and verify its checksum."""
-    from fowtio.bem.database import describe_database
+    from fowtio.floater.bem.database import describe_database
     from fowtio.report.terminal import present, show_rows
 
     rows = describe_database(path)
@@ -910,7 +910,7 @@ def loads(
     from fowtio.lifetime.fatigue.study import FatigueSettings, fatigue_study, tower_section
     from fowtio.report.terminal import Progress, present
     from fowtio.study.case import load
-    from fowtio.study.load_cases import read_load_cases
+    from fowtio.study.load_case_table import read_load_cases
     from fowtio.study.site import load_site
 
     if site is not None and cases is not None:
@@ -1134,7 +1134,7 @@ def simulate(
 
 def _exit_on_errors(alerts) -> None:
     """Exit with status 3 when alerts hold an error."""
-    from fowtio.report.alerts import has_errors
+    from fowtio.alerts import has_errors
 
     if has_errors(alerts):
         raise typer.Exit(EXIT_CHECK)

@@ -12,19 +12,14 @@ import numpy as np
 from fowtio.atomic import atomic_file, atomic_folder, safe_name
 from fowtio.errors import FormatError
 from fowtio.files import recognise
-from fowtio.formats.hydro import hydro_options, is_hydro, read_hydro
-from fowtio.formats.map import MAP, map_mooring, read_map, write_map
-from fowtio.formats.metocean import METOCEAN, metocean_problems, write_metocean
-from fowtio.formats.moordyn import MOORDYN, moordyn_mooring, read_moordyn, write_moordyn
-from fowtio.formats.openfast_out import OPENFAST_OUT, write_out, write_outb
+from fowtio.formats.hydro.read import hydro_options, is_hydro, read_hydro
+from fowtio.formats.hydro.wamit import wamit_stem, write_wamit
+from fowtio.formats.metocean.record import METOCEAN, metocean_problems, write_metocean
+from fowtio.formats.mooring.map import MAP, map_mooring, read_map, write_map
+from fowtio.formats.mooring.moordyn import MOORDYN, moordyn_mooring, read_moordyn, write_moordyn
+from fowtio.formats.openfast.output import OPENFAST_OUT, write_out, write_outb
 from fowtio.formats.results import RESULTS, without_complex
-from fowtio.formats.series_table import (
-    SERIES_CSV,
-    SERIES_NETCDF,
-    write_series_csv,
-    write_series_netcdf,
-)
-from fowtio.formats.wamit import wamit_stem, write_wamit
+from fowtio.formats.series import SERIES_CSV, SERIES_NETCDF, write_series_csv, write_series_netcdf
 
 _WATER = {"density": (1025.0, "kg/m3"), "gravity": (9.80665, "m/s2"), "depth": (np.inf, "m")}
 _Written = tuple[list[Path], list[str]]
@@ -155,7 +150,9 @@ def _convert_hydro(source: Path, target: Path, to: str, options: dict[str, Any])
     if "length" in assumed:
         notes.append("length scale (ULEN) taken as 1 m, which the file does not say")
     if to == "capytaine":
-        from fowtio.formats.capytaine import write_capytaine  # its libraries are slow to import
+        from fowtio.formats.hydro.capytaine import (
+            write_capytaine,  # its libraries are slow to import
+        )
 
         return [write_capytaine(hydro, target)], notes
     length, stem = length or 1.0, wamit_stem(target)

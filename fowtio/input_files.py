@@ -58,7 +58,7 @@ def _kind(path: Path) -> tuple[str, Callable[[Path], Rows]] | None:
 
 def _load_cases(path: Path) -> Rows:
     from fowtio.lifetime.fatigue.basis import basis_alerts, total_hours, turbulence_summary
-    from fowtio.study.load_cases import read_load_cases
+    from fowtio.study.load_case_table import read_load_cases
 
     states = read_load_cases(path)
     speeds = [state.wind_speed for state in states]
@@ -109,8 +109,8 @@ def _optimisation(path: Path) -> Rows:
 def _hull(path: Path) -> Rows:
     import tomllib
 
-    from fowtio.bem.database import read_plan
-    from fowtio.bem.shapes import hull_meshes
+    from fowtio.floater.bem.database import read_plan
+    from fowtio.floater.bem.shapes import hull_meshes
     from fowtio.study.hull import read_hull
 
     if path.suffix.lower() == ".toml":

@@ -16,11 +16,11 @@ from hypothesis import HealthCheck, settings
 
 import fowtio
 from model.conventions import PLATFORM_DOFS
-from model.response.assemble import assemble
-from model.system.contributions import contribution
-from model.system.drag import DragMembers, no_drag
-from model.system.hydro import HydroCoefficients
-from model.system.turbine import TurbineMatrices
+from model.drag.elements import DragMembers, no_drag
+from model.hydro.coefficients import HydroCoefficients
+from model.structure.contributions import contribution
+from model.structure.turbine import TurbineMatrices
+from model.system.assemble import assemble
 
 # No test may depend on the speed of the machine.
 settings.register_profile("fowtio", deadline=None, suppress_health_check=[HealthCheck.too_slow])

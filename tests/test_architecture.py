@@ -276,6 +276,6 @@ def test_checking_a_study_loads_no_slow_library():
     `import scipy` and `scipy.special.gamma(x)` in a function load it when the function is called.
     """
     slow = ["scipy.special", "scipy.linalg", "scipy.sparse", "pandas", "xarray", "matplotlib"]
-    code = f"import sys, fowtio.analysis.output; print(*({set(slow)} & set(sys.modules)))"
+    code = f"import sys, fowtio.results.output; print(*({set(slow)} & set(sys.modules)))"
     loaded = subprocess.run([sys.executable, "-c", code], capture_output=True, text=True, cwd=ROOT)
     assert loaded.stdout.split() == [], loaded.stderr

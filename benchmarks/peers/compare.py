@@ -22,9 +22,9 @@ import numpy as np
 import fowtio
 from fowtio.report.table import Table, columns
 from fowtio.validation.decay import compare_decay
-from model.response.identify import Estimate, smooth_like_welch
-from model.response.measures import rao_error
-from model.system.mooring import mooring_state
+from model.mooring.system import mooring_state
+from model.timeseries.errors import rao_error
+from model.timeseries.estimation import Estimate, smooth_like_welch
 
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parent.parent

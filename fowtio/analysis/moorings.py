@@ -7,7 +7,7 @@ from dataclasses import replace
 import numpy as np
 
 from fowtio.deck.deck import Deck
-from model.system.mooring import MooringSystem, usual_dynamics
+from model.mooring.system import MooringSystem, usual_dynamics
 
 
 def with_line_dynamics(deck: Deck, choice: str) -> tuple[Deck, list[str]]:

@@ -8,11 +8,11 @@ from dataclasses import replace
 import numpy as np
 
 from fowtio.deck.inflowwind import InflowWind
-from fowtio.formats.turbsim import hub_wind, read_turbsim
+from fowtio.formats.openfast.turbsim import hub_wind, read_turbsim
 from fowtio.study.case import Options
-from fowtio.study.states import EXTREME, SAME_SPEED, Operation, StateEntry
+from fowtio.study.load_cases import EXTREME, SAME_SPEED, Operation, StateEntry
 from model.environment.wind import WindState, standard_deviation, turbulence_sigma
-from model.system.turbine import TurbineStructure
+from model.structure.turbine import TurbineStructure
 
 
 def turbulent_wind(

@@ -9,11 +9,11 @@ import numpy as np
 
 from fowtio.deck.deck import Deck
 from fowtio.errors import FormatError
-from fowtio.formats.openfast_input import InputFile, is_comment, read_input, tokens, unquote
+from fowtio.formats.openfast.input import InputFile, is_comment, read_input, tokens, unquote
 from fowtio.formats.text import find_file, number
-from model.system.blade_element import BladeElementRotor, BladeSections, WakeModel
-from model.system.dynamic_inflow import DynamicInflow
-from model.system.parked import TowerDrag
+from model.aero.blade_element import BladeElementRotor, BladeSections, WakeModel
+from model.aero.dynamic_inflow import DynamicInflow
+from model.aero.parked import TowerDrag
 
 _ANGLE = np.radians(np.arange(-720, 721) / 4)  # to which all polars are brought
 _COLUMNS = ("InCol_Alfa", "InCol_Cl", "InCol_Cd")

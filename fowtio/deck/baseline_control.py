@@ -16,8 +16,8 @@ from pathlib import Path
 
 import numpy as np
 
-from fowtio.formats.discon import Discon
-from model.system.rotor_controller import PitchControl, RotorController, TorqueControl, low_pass
+from fowtio.formats.openfast.discon import Discon
+from model.rotor.controller import PitchControl, RotorController, TorqueControl, low_pass
 
 # Library, with its proportional gain [s] and integral gain [-] at zero pitch, and whether the power is
 # constant above rated wind. Otherwise the torque is.

@@ -8,11 +8,11 @@ import numpy as np
 
 from fowtio.deck.elastodyn import ElastoDyn
 from fowtio.deck.layouts import BLADE, ELASTODYN_MAIN
-from fowtio.formats.openfast_input import read_input
-from model.system.edgewise import EdgeMode
-from model.system.flapping import FlapMode
-from model.system.flexible_structure import FlexibleStructure, blade_modes
-from model.system.tower import polynomial
+from fowtio.formats.openfast.input import read_input
+from model.aero.edgewise import EdgeMode
+from model.aero.flap import FlapMode
+from model.structure.flexible import FlexibleStructure, blade_modes
+from model.structure.tower import polynomial
 
 
 def edge_mode(elastodyn: ElastoDyn) -> EdgeMode:

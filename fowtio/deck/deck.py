@@ -20,15 +20,15 @@ from fowtio.deck.seastate import SEASTATE, DeckSea, deck_sea, read_seastate
 from fowtio.deck.servodyn import SERVODYN, ServoDyn, read_servodyn
 from fowtio.deck.subdyn import read_subdyn
 from fowtio.errors import FormatError, Problem
-from fowtio.formats.feamooring import feamooring_mooring, read_feamooring
 from fowtio.formats.format import Format
-from fowtio.formats.map import map_mooring, read_map
-from fowtio.formats.moordyn import moordyn_mooring, moordyn_notes, read_moordyn
-from fowtio.formats.openfast_input import InputFile, gives, read_input
+from fowtio.formats.mooring.feamooring import feamooring_mooring, read_feamooring
+from fowtio.formats.mooring.map import map_mooring, read_map
+from fowtio.formats.mooring.moordyn import moordyn_mooring, moordyn_notes, read_moordyn
+from fowtio.formats.openfast.input import InputFile, gives, read_input
 from model.conventions import weight_stiffness
 from model.describe import brief_repr
-from model.system.mooring import MooringSystem
-from model.system.turbine import RigidBody
+from model.mooring.system import MooringSystem
+from model.structure.turbine import RigidBody
 
 _REFUSED = {
     "NRotors": ({}, (1,)),

@@ -11,12 +11,12 @@ import numpy as np
 from fowtio.deck.layouts import BLADE, ELASTODYN_MAIN, TOWER
 from fowtio.errors import FormatError, Problem
 from fowtio.formats.format import Format
-from fowtio.formats.openfast_input import InputFile, Table, gives, read_input
+from fowtio.formats.openfast.input import InputFile, Table, gives, read_input
 from fowtio.formats.text import numbers
 from model.conventions import PLATFORM_DOFS
 from model.describe import brief_repr
-from model.system.tower import TOWER_MODES, Tower
-from model.system.turbine import RigidBody, Rotor, TurbineStructure
+from model.structure.tower import TOWER_MODES, Tower
+from model.structure.turbine import RigidBody, Rotor, TurbineStructure
 
 _PLATFORM_FLAGS = ("PtfmSgDOF", "PtfmSwDOF", "PtfmHvDOF", "PtfmRDOF", "PtfmPDOF", "PtfmYDOF")
 _TOWER_FLAGS = ("TwFADOF1", "TwFADOF2", "TwSSDOF1", "TwSSDOF2")

@@ -12,7 +12,7 @@ from fowtio.deck.layouts import HYDRODYN_FILE
 from fowtio.deck.morison import Filling, Members, read_fillings, read_members
 from fowtio.errors import FormatError
 from fowtio.formats.format import Format
-from fowtio.formats.openfast_input import InputFile, gives, read_input, unquote
+from fowtio.formats.openfast.input import InputFile, gives, read_input, unquote
 from fowtio.formats.text import find_file
 from model.conventions import move_force, move_matrix
 from model.describe import brief_repr

@@ -11,8 +11,8 @@ import numpy as np
 from fowtio.deck.layouts import INFLOW
 from fowtio.errors import FormatError
 from fowtio.formats.format import Format
-from fowtio.formats.openfast_input import InputFile, gives, is_rule, read_input, tokens, unquote
-from fowtio.formats.turbsim import read_turbsim
+from fowtio.formats.openfast.input import InputFile, gives, is_rule, read_input, tokens, unquote
+from fowtio.formats.openfast.turbsim import read_turbsim
 
 _STEADY, _TURBSIM = 1, 3
 _KINDS = {

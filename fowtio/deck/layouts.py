@@ -1,6 +1,6 @@
 """Names of OpenFAST's input files in the order in which OpenFAST reads them.
 
-The form is that of `fowtio.formats.openfast_input.by_position`: a question mark marks a name that only
+The form is that of `fowtio.formats.openfast.input.by_position`: a question mark marks a name that only
 some versions have, an equals sign an alias. Versions: FAST 8.08 to 8.17 and OpenFAST 1 to 5. Names
 behind the last one that a model needs are left out.
 """

@@ -8,8 +8,8 @@ from dataclasses import replace
 import numpy as np
 
 from fowtio.deck.servodyn import StructuralControl
-from model.system.tower import Tower
-from model.system.turbine import RigidBody, Rotor, TurbineStructure
+from model.structure.tower import Tower
+from model.structure.turbine import RigidBody, Rotor, TurbineStructure
 
 
 def joined(bodies: Sequence[RigidBody]) -> RigidBody:

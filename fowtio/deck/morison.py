@@ -8,7 +8,7 @@ import numpy as np
 
 from fowtio.deck.layouts import AXIAL, JOINTS, MEMBERS, SECTIONS, coefficient_columns
 from fowtio.errors import FormatError
-from fowtio.formats.openfast_input import InputFile, Table, unquote
+from fowtio.formats.openfast.input import InputFile, Table, unquote
 from fowtio.formats.text import number
 from model.conventions import freeze
 

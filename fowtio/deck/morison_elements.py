@@ -10,12 +10,12 @@ from __future__ import annotations
 import numpy as np
 
 from fowtio.deck.morison import Filling, Members
-from model.system.drag import DragMembers, no_drag
-from model.system.hydro import HydroCoefficients
-from model.system.member_drift import DriftMembers
-from model.system.morison import InertiaElements, buoyancy, joint_end, strips
-from model.system.turbine import RigidBody
-from model.system.wave_drift import SurfaceDrag
+from model.drag.elements import DragMembers, no_drag
+from model.hydro.coefficients import HydroCoefficients
+from model.hydro.member_qtf import DriftMembers
+from model.hydro.morison import InertiaElements, buoyancy, joint_end, strips
+from model.hydro.qtf import SurfaceDrag
+from model.structure.turbine import RigidBody
 
 _WHOLE = (
     0.15  # most that the members' volume may differ from the hull's for forces of the whole hull

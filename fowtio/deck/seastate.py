@@ -11,7 +11,7 @@ import numpy as np
 from fowtio.deck.layouts import SEASTATE_FILE
 from fowtio.errors import FormatError, Problem
 from fowtio.formats.format import Format
-from fowtio.formats.openfast_input import InputFile, gives, read_input
+from fowtio.formats.openfast.input import InputFile, gives, read_input
 from fowtio.formats.text import find_file, number_rows, read_lines
 from model.environment.current import Current
 from model.environment.sea import SeaState, default_gamma

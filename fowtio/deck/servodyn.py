@@ -10,9 +10,9 @@ import numpy as np
 from fowtio.deck.baseline_control import baseline_control
 from fowtio.deck.layouts import SERVO, STRUCTURAL_CONTROL
 from fowtio.errors import FormatError
-from fowtio.formats.discon import Discon, read_discon
 from fowtio.formats.format import Format
-from fowtio.formats.openfast_input import InputFile, gives, read_input, unquote
+from fowtio.formats.openfast.discon import Discon, read_discon
+from fowtio.formats.openfast.input import InputFile, gives, read_input, unquote
 from fowtio.formats.text import find_file
 from model.conventions import freeze
 

@@ -10,8 +10,8 @@ import numpy as np
 from fowtio.deck.masses import joined
 from fowtio.errors import FormatError
 from fowtio.formats.format import Format
-from fowtio.formats.openfast_input import InputFile, Table, gives, read_input
-from model.system.turbine import RigidBody
+from fowtio.formats.openfast.input import InputFile, Table, gives, read_input
+from model.structure.turbine import RigidBody
 
 _MEMBERS = "MemberID MJointID1 MJointID2 MPropSetID1 MPropSetID2 MType? MSpin=COSMID?"
 

@@ -12,8 +12,8 @@ from pathlib import Path
 import numpy as np
 from matplotlib.figure import Figure
 
-from fowtio.bem.database import database_plan, read_database
-from fowtio.bem.family import (
+from fowtio.floater.bem.database import database_plan, read_database
+from fowtio.floater.bem.family import (
     DIMENSIONS,
     DatabasePlan,
     fingerprint,
@@ -22,8 +22,8 @@ from fowtio.bem.family import (
     reduced,
     solve_size,
 )
-from fowtio.bem.output import save_figure
-from fowtio.bem.solver import green_function
+from fowtio.floater.bem.output import save_figure
+from fowtio.floater.bem.solver import green_function
 from fowtio.floater.semisubmersible import semisubmersible
 from fowtio.floater.turbine import ten_megawatt
 from fowtio.parallel import workers
@@ -32,8 +32,8 @@ from fowtio.report.terminal import show_rows
 from model.describe import internal, quantity, reported
 from model.design.floating import hydrostatic_stiffness, platform_body
 from model.design.hull import Semisubmersible
-from model.system.contributions import platform_contribution, turbine_contribution
-from model.system.hydro_database import HydroDatabase, full_matrix, interpolate
+from model.hydro.database import HydroDatabase, full_matrix, interpolate
+from model.structure.contributions import platform_contribution, turbine_contribution
 
 NAMES = (
     *("A11", "A33", "A55", "A66", "A15", "B11", "B33", "B55", "B66", "B15"),

@@ -16,16 +16,16 @@ import numpy as np
 
 from fowtio.atomic import copy_path, inside, write_file
 from fowtio.floater.turbine import MATRICES, TURBINES, read_turbine
-from fowtio.formats.map import write_map
-from fowtio.formats.openfast_edit import set_matrix, set_table, set_values
-from fowtio.formats.wamit import write_wamit
+from fowtio.formats.hydro.wamit import write_wamit
+from fowtio.formats.mooring.map import write_map
+from fowtio.formats.openfast.edit import set_matrix, set_table, set_values
 from fowtio.resources import case_folder
 from fowtio.study.case import STUDY_FILE
 from fowtio.study.writing import form_text
 from model.design.hull import HullMember
-from model.system.hydro import HydroCoefficients
-from model.system.mooring import MooringSystem
-from model.system.turbine import RigidBody
+from model.hydro.coefficients import HydroCoefficients
+from model.mooring.system import MooringSystem
+from model.structure.turbine import RigidBody
 
 STORM = ("storm", 0.0, None, "jonswap", 7.0, 12.0)
 WHITE_NOISE = ("white_noise", 0.0, None, "white_noise", 1.766352, None)  # 2 m²/Hz over 0.195 Hz

@@ -10,9 +10,9 @@ from typing import Any
 import numpy as np
 
 from fowtio.atomic import atomic_folder, inside, safe_name
-from fowtio.bem.quick import quick_coefficients, slender_elements
-from fowtio.bem.solution import solve_hull
 from fowtio.errors import FowtioError, ModelError
+from fowtio.floater.bem.quick import quick_coefficients, slender_elements
+from fowtio.floater.bem.solution import solve_hull
 from fowtio.floater.deck_writer import DeckPlan, write_deck
 from fowtio.floater.hull_moorings import (
     hull_draft,
@@ -30,10 +30,10 @@ from model.conventions import weight_stiffness
 from model.design.hull import wetted
 from model.design.members import ClosedMember, FloatingPlatform
 from model.design.station_keeping import YAW_MARGIN, StationKeeping, yaw_stiffness_in_wind
-from model.system.hydro import HydroCoefficients, infinite_added_mass, tabulated, with_members
-from model.system.mooring import mooring_state
-from model.system.tower_fe import bending_modes, fit_polynomials, with_modes
-from model.system.turbine import platform_matrices, rotor_nacelle
+from model.hydro.coefficients import HydroCoefficients, infinite_added_mass, tabulated, with_members
+from model.mooring.system import mooring_state
+from model.structure.tower_fe import bending_modes, fit_polynomials, with_modes
+from model.structure.turbine import platform_matrices, rotor_nacelle
 
 COEFFICIENTS = ("quick", "bem")
 _LARGEST_HEEL = np.radians(10.0)

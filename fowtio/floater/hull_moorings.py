@@ -6,8 +6,8 @@ from collections.abc import Sequence
 
 import numpy as np
 
-from fowtio.bem.quick import hull_columns
 from fowtio.errors import ModelError
+from fowtio.floater.bem.quick import hull_columns
 from fowtio.floater.turbine import Turbine
 from fowtio.study.hull import HullFile
 from model.design.hull import wetted
@@ -18,7 +18,7 @@ from model.design.station_keeping import (
     given_mooring,
     tendon_mooring,
 )
-from model.system.mooring import mooring_state
+from model.mooring.system import mooring_state
 
 
 def hull_draft(hull: HullFile) -> float:

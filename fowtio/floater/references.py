@@ -23,9 +23,9 @@ from fowtio.resources import case_folder
 from fowtio.study.from_deck import write_deck_study
 from model.design.hull import OC4, HullMember, Semisubmersible, upscaled
 from model.design.moored import LineType, MooredHull, length_for_stiffness, mooring_lines
-from model.system.hydro import HydroCoefficients
-from model.system.mooring import MooringSystem
-from model.system.turbine import RigidBody
+from model.hydro.coefficients import HydroCoefficients
+from model.mooring.system import MooringSystem
+from model.structure.turbine import RigidBody
 
 LINEARISATIONS = (
     (8.0, "U08"),

@@ -9,8 +9,8 @@ from pathlib import Path
 import numpy as np
 
 from fowtio.deck.deck import Deck
-from model.system.mooring import MooringSystem, line_profiles, mooring_state
-from model.system.turbine import TurbineStructure
+from model.mooring.system import MooringSystem, line_profiles, mooring_state
+from model.structure.turbine import TurbineStructure
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -63,8 +63,8 @@ def deck_scene(deck: Deck, hull: Path | None = None) -> Scene:
     """
     panels = np.zeros((0, 4, 3))
     if hull is not None:  # the modules take long to import
-        from fowtio.bem.mesh import whole
-        from fowtio.bem.shapes import hull_meshes
+        from fowtio.floater.bem.mesh import whole
+        from fowtio.floater.bem.shapes import hull_meshes
         from fowtio.study.hull import read_hull
 
         mesh = hull_meshes(read_hull(hull))[0]

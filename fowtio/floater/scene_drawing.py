@@ -10,7 +10,7 @@ from mpl_toolkits.mplot3d.art3d import Poly3DCollection
 from fowtio.floater.scene import Scene
 from fowtio.report.chart import BLUE, INK, SKY
 from fowtio.report.style import Drawing
-from model.system.turbine import TurbineStructure
+from model.structure.turbine import TurbineStructure
 
 STEEL, TOWER, LINE = np.array([0.82, 0.71, 0.30]), "#6c7177", BLUE
 LIGHT = np.array([0.4, -0.8, 0.45])

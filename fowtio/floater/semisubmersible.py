@@ -8,15 +8,15 @@ from pathlib import Path
 
 import numpy as np
 
-from fowtio.bem.database import read_database
 from fowtio.errors import ModelError
+from fowtio.floater.bem.database import read_database
 from fowtio.floater.deck_writer import STORM, DeckPlan, write_deck
 from fowtio.floater.turbine import ten_megawatt, turbine_mass
 from model.design.floating import hydrostatic_stiffness, platform_body
 from model.design.hull import Semisubmersible, hull_members
 from model.design.moored import LineType, MooredHull, moor_hull
-from model.system.hydro import HydroCoefficients
-from model.system.hydro_database import HydroDatabase, interpolate
+from model.hydro.coefficients import HydroCoefficients
+from model.hydro.database import HydroDatabase, interpolate
 
 CHAIN = LineType(mass_per_length=226.7, diameter=0.1083, axial_stiffness=1.507e9)
 """OC4's chain with twice its section, as the thrust is twice that of 5 MW."""

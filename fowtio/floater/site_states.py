@@ -7,9 +7,9 @@ from dataclasses import replace
 import numpy as np
 
 from fowtio.study.site import Site
-from model.design.load_cases import expected_sea
-from model.environment.contours import highest_sea, level_range, reliability_index
 from model.environment.sea import shortest_period
+from model.metocean.bins import expected_sea
+from model.metocean.contours import highest_sea, level_range, reliability_index
 
 RETURN_PERIOD = 50.0  # years
 _OPERATION = {"below_rated": 0.7, "rated": 1.05, "above_rated": 1.6}  # wind over rated wind

@@ -9,7 +9,7 @@ from pathlib import Path
 import numpy as np
 
 from fowtio.atomic import atomic_folder
-from fowtio.bem.output import save_figure
+from fowtio.floater.bem.output import save_figure
 from fowtio.floater.scene import Scene
 from fowtio.floater.scene_drawing import draw_scene
 from fowtio.floater.semisubmersible import CHAIN, WIRE, semisubmersible, write_semi

@@ -10,13 +10,11 @@ import numpy as np
 
 from fowtio.deck.elastodyn import read_elastodyn
 from fowtio.errors import ModelError
-from fowtio.formats.discon import Discon, read_discon
-from fowtio.formats.rotor_table import read_rotor_table
+from fowtio.formats.openfast.discon import Discon, read_discon
+from fowtio.formats.openfast.rotor_table import read_rotor_table
 from fowtio.formats.turbine_table import read_turbine_table
 from fowtio.resources import case_folder
-from model.conventions import STANDARD_GRAVITY
-from model.design.floating import TurbineMass
-from model.system.aero import (
+from model.aero.performance import (
     OperatingSchedule,
     RotorPerformance,
     operating_schedule,
@@ -24,8 +22,10 @@ from model.system.aero import (
     rotor_derivatives,
     rotor_performance,
 )
-from model.system.turbine import TurbineMatrices, TurbineStructure, rotor_nacelle
-from model.system.turbine_table import TurbineTable, turbine_at
+from model.conventions import STANDARD_GRAVITY
+from model.design.floating import TurbineMass
+from model.linearisation.table import TurbineTable, turbine_at
+from model.structure.turbine import TurbineMatrices, TurbineStructure, rotor_nacelle
 
 _AIR_DENSITY = 1.225  # kg/m³
 MATRICES = "turbine.json"

@@ -19,8 +19,8 @@ import numpy as np
 
 from fowtio.atomic import copy_path
 from fowtio.errors import ModelError
-from fowtio.formats.discon import external_controllers, write_parameters
-from fowtio.formats.native import NativeLibrary, require_permission
+from fowtio.formats.openfast.discon import external_controllers, write_parameters
+from fowtio.formats.openfast.native import NativeLibrary, require_permission
 
 SIZE, TEXT = 2000, 1025  # of avrSWAP and of the messages
 READS = {

@@ -16,7 +16,8 @@ from pathlib import Path
 
 import numpy as np
 
-from fowtio.analysis.system import Model, OperatingPoint, build
+from fowtio.alerts import Alert, concerning
+from fowtio.analysis.assembly import Model, OperatingPoint, build
 from fowtio.atomic import atomic_file, inside, remove_file, work_folder
 from fowtio.errors import ModelError
 from fowtio.fmu.description import GROUPS, Description, OperatingRange, describe
@@ -34,7 +35,6 @@ from fowtio.fmu.tables import (
     turbulence_table,
 )
 from fowtio.formats.text import is_number, number
-from fowtio.report.alerts import Alert, concerning
 from fowtio.study.case import load
 from model.describe import brief_repr
 from model.environment.sea import SeaState

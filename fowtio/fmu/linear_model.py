@@ -8,15 +8,21 @@ from dataclasses import dataclass, replace
 
 import numpy as np
 
-from fowtio.analysis.checks import require_stable
-from fowtio.analysis.states import state_spectra
-from fowtio.analysis.system import Model, OperatingPoint, build
+from fowtio.alerts import require_plausible
+from fowtio.analysis.analyse import state_spectra
+from fowtio.analysis.assembly import Model, OperatingPoint, build
+from fowtio.checks import require_stable
 from fowtio.errors import ModelError
 from fowtio.fmu.description import GROUPS, SEAS
 from fowtio.fmu.tables import DragTable
-from fowtio.report.alerts import require_plausible
-from fowtio.study.states import SAME_SPEED, StateEntry
+from fowtio.study.load_cases import SAME_SPEED, StateEntry
+from model.drag.drift_damping import damped
+from model.drag.linearisation import linear_drag_model
+from model.dynamics.excitation import InputSpectra
 from model.environment.sea import SeaState, wave_spectrum
+from model.hydro.coefficients import HydroCoefficients, headings_cover
+from model.hydro.qtf import WaveDrift
+from model.loads.channels import MOTION_CHANNELS
 from model.reduce.excitation import (
     ExcitationFit,
     WaveForce,
@@ -42,14 +48,8 @@ from model.reduce.state_space import (
     reduce_balanced,
 )
 from model.reduce.tension_table import TensionTable, tension_table
-from model.response.drag_linearisation import linear_drag_model
-from model.response.drift_damping import damped
-from model.response.inputs import InputSpectra
-from model.response.loads import MOTION_CHANNELS
-from model.response.solve import Response, prepare, solve
-from model.system.hydro import HydroCoefficients, headings_cover
-from model.system.rotor_signals import ROTOR_SIGNALS
-from model.system.wave_drift import WaveDrift
+from model.rotor.response import ROTOR_SIGNALS
+from model.system.response import Response, prepare, solve
 
 BAND = (2 * np.pi * 0.005, 2 * np.pi * 0.5)  # rad/s in which the responses weight the fits
 FINE_STEP = 0.003  # rad/s between the frequencies at which the wave force is fitted

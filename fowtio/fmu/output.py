@@ -8,12 +8,12 @@ from typing import TYPE_CHECKING
 
 import numpy as np
 
+from fowtio.alerts import show_alerts
 from fowtio.atomic import atomic_file, atomic_folder, write_file
 from fowtio.fmu.check import Finding
 from fowtio.fmu.export import Exported
 from fowtio.fmu.linear_model import Linearised
 from fowtio.fmu.simulate import ChannelMatch, Simulation, reference_series
-from fowtio.report.alerts import show_alerts
 from fowtio.report.quantities import display_unit
 from fowtio.report.serialise import document
 from fowtio.report.table import ROW, Table, table_of

@@ -7,7 +7,7 @@ import numpy as np
 from fowtio.fmu.c_arrays import braces, c_array, scaled_arrays
 from fowtio.fmu.description import Description
 from fowtio.fmu.tables import CONTROL_STEP, RotorTable
-from model.system.rotor_simulation import RotorStep, kalman_gains
+from model.rotor.simulation import RotorStep, kalman_gains
 
 _COLUMNS = {
     "SPEED": "rotor_speed",

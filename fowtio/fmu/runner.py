@@ -14,7 +14,7 @@ import numpy as np
 
 from fowtio.errors import FormatError, ModelError, install_hint
 from fowtio.fmu.discon import READS, Discon
-from fowtio.formats.native import NativeLibrary
+from fowtio.formats.openfast.native import NativeLibrary
 
 CONTROLLED = ("Rotor.BladePitch", "Generator.Torque")
 INTERPOLATION = "Settings.InputInterpolation"

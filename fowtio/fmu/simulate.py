@@ -11,12 +11,12 @@ import numpy as np
 from fowtio.errors import FormatError, ModelError
 from fowtio.fmu.discon import Discon
 from fowtio.fmu.runner import Runner
-from fowtio.formats.channel_units import channel_unit
-from fowtio.formats.native import NativeLibrary
-from fowtio.formats.openfast_out import TimeSeries, read_timeseries
+from fowtio.formats.openfast.native import NativeLibrary
+from fowtio.formats.openfast.output import TimeSeries, read_timeseries
 from fowtio.formats.text import is_number, number
+from fowtio.formats.units import channel_unit
+from model.aero.performance import RotorPerformance, wind_from_load
 from model.describe import brief_repr, internal
-from model.system.aero import RotorPerformance, wind_from_load
 
 WAVE = "Wave1Elev"
 ROTOR = (

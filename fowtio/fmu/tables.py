@@ -7,15 +7,15 @@ from dataclasses import dataclass, replace
 
 import numpy as np
 
+from model.aero.performance import RotorPerformance
 from model.conventions import frozen, turn_about_z
 from model.environment.rotor_wind import RotorSensitivity, rotor_spectra
 from model.environment.sea import SeaState
 from model.environment.wind import WindState
+from model.hydro.qtf import WaveDrift
 from model.reduce.excitation import WaveForce
 from model.reduce.tension_table import TensionTable
-from model.system.aero import RotorPerformance
-from model.system.rotor_simulation import ControlledRotor, RotorStep, settle
-from model.system.wave_drift import WaveDrift
+from model.rotor.simulation import ControlledRotor, RotorStep, settle
 
 DRIFT_STEP, DRIFT_TOP = 0.05, 2.5  # rad/s, of the table of slow drift
 REPEAT_PERIOD = 3600.0  # s, after which internal sea and wind repeat

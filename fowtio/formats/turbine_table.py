@@ -20,7 +20,7 @@ from fowtio.errors import FormatError
 from fowtio.formats.format import Format
 from fowtio.formats.text import read_lines
 from model.conventions import PLATFORM_DOFS
-from model.system.turbine_table import TurbineTable
+from model.linearisation.table import TurbineTable
 
 _KEYS = (
     "wind_speed",

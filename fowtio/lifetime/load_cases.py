@@ -14,15 +14,15 @@ import numpy as np
 
 from fowtio.lifetime.contours.isolines import hub_wind_range, site_isolines, site_reliability_index
 from fowtio.report.quantities import parked_label
+from fowtio.study.load_cases import StateEntry
 from fowtio.study.site import Site
-from fowtio.study.states import StateEntry
+from model.aero.parked import Parked
 from model.conventions import HOURS_PER_YEAR
-from model.design.load_cases import binned_states, expected_sea
-from model.environment.contours import highest_sea
-from model.environment.marginal import marginal_mean
 from model.environment.sea import SeaState, shortest_period
 from model.environment.wind import REFERENCE_SPEED, turbulence_sigma
-from model.system.parked import Parked
+from model.metocean.bins import binned_states, expected_sea
+from model.metocean.contours import highest_sea
+from model.metocean.marginal import marginal_mean
 
 NORMAL, ABNORMAL = 1.35, 1.1  # partial safety factors on loads, IEC 61400-1, table 3
 FATIGUE, FATIGUE_PARKED = "1.2", "6.4"

@@ -9,27 +9,27 @@ from functools import cached_property
 
 import numpy as np
 
-from fowtio.analysis.blade_root import BLADE_ROOT
-from fowtio.analysis.states import as_tables_do, spectra_of_states, state_response
-from fowtio.analysis.system import Model, OperatingPoint, build
+from fowtio.alerts import notes_of, require_plausible, without_values
+from fowtio.analysis.analyse import as_tables_do, spectra_of_states, state_response
+from fowtio.analysis.assembly import Model, OperatingPoint, build
+from fowtio.analysis.turbine.blade_root import BLADE_ROOT
 from fowtio.analysis.wind import turbulence_intensity
 from fowtio.errors import ModelError
-from fowtio.report.alerts import notes_of, require_plausible, without_values
 from fowtio.study.case import Case, Options
-from fowtio.study.states import StateEntry
+from fowtio.study.load_cases import StateEntry
 from model.conventions import HOURS_PER_YEAR
-from model.response.controlled import RotorStatistics
-from model.response.extremes import upcrossing_rate
-from model.response.fatigue import (
+from model.dynamics.excitation import wave_headings
+from model.loads.channels import ROTOR_CHANNELS, channel_growth, channel_mean
+from model.loads.extremes import upcrossing_rate
+from model.loads.fatigue import (
     equivalent_range,
     range_distribution,
     stress_moments,
     wohler_exponents,
 )
-from model.response.inputs import wave_headings
-from model.response.lifetime import channel_moments, combined_spectra
-from model.response.loads import ROTOR_CHANNELS, channel_growth, channel_mean
-from model.response.resultants import (
+from model.loads.lifetime import channel_moments, combined_spectra
+from model.loads.non_gaussian import channel_shape
+from model.loads.resultants import (
     BASE_MOMENT,
     COMPONENTS,
     directional_ranges,
@@ -37,9 +37,9 @@ from model.response.resultants import (
     resultant_units,
     with_projections,
 )
-from model.response.shape import channel_shape
-from model.response.solve import Response, prepare
-from model.response.statistics import expected_deviations
+from model.loads.statistics import expected_deviations
+from model.rotor.closed_loop import RotorStatistics
+from model.system.response import Response, prepare
 
 _MOST_SPEEDS = 40  # different wind speeds; more are brought to whole ones
 _PART = 256  # states solved at once: bounds the memory
@@ -55,12 +55,12 @@ class TableLoads:
     states : tuple of StateEntry
     channels, units : tuple of str
         Of the c channels. The last v are horizontal vectors with the statistics of
-        `model.response.resultants.Resultants`; their lowest value is 0.
+        `model.loads.resultants.Resultants`; their lowest value is 0.
     mean : (s, c) array
     moments : (s, c, 4) array
         Spectral moments m0, m1, m2 and m4 in Hz.
     growth : (s, c) array
-        See `model.response.loads.channel_growth`.
+        See `model.loads.channels.channel_growth`.
     highest, lowest : (s, c) array
         Expected extremes in the duration of a state.
     cross_moments : (s, v, 4, 2, 2) array

@@ -100,7 +100,7 @@ def _export_optima(
 
 
 def _export_fmu(study: Path, progress: Callable[[str], None]) -> None:
-    from fowtio.analysis.system import build
+    from fowtio.analysis.assembly import build
     from fowtio.fmu.export import export_fmu
     from fowtio.study.case import load
 

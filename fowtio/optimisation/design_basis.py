@@ -7,31 +7,31 @@ from typing import Any
 
 import numpy as np
 
-from fowtio.analysis.turbine import with_gradients
+from fowtio.analysis.turbine.matrices import with_gradients
 from fowtio.analysis.wind import turbulent_wind
-from fowtio.bem.database import read_database
 from fowtio.errors import ModelError
+from fowtio.floater.bem.database import read_database
 from fowtio.floater.references import OC4_SURGE_STIFFNESS
 from fowtio.floater.turbine import read_turbine, ten_megawatt, ten_megawatt_structure, turbine_mass
-from fowtio.formats.hydro import read_hydro
+from fowtio.formats.hydro.read import read_hydro
 from fowtio.lifetime.fatigue.study import equal_tube
 from fowtio.resources import case_folder
 from fowtio.study.case import Options
+from fowtio.study.load_cases import StateEntry
 from fowtio.study.optimisation import OptimisationStudy
-from fowtio.study.states import StateEntry
 from model.conventions import PLATFORM_DOFS
 from model.design.energy import PowerCurve
 from model.design.evaluate import Batch, CostRules, DesignBasis, DesignState, FatigueRules
 from model.design.hull import OC4, upscaled
 from model.design.moored import length_for_stiffness, straight_distance
 from model.design.space import DIMENSIONS, DesignSpace
-from model.response.endurance import sn_curve, thickness_factor, weld_concentration
-from model.response.fatigue import TubeSection
-from model.response.inputs import input_spectra
-from model.system.hydro import HydroCoefficients, excitation_at, radiation_at
-from model.system.hydro_database import HydroBatch
-from model.system.tower import TOWER_MODES
-from model.system.turbine import TurbineStructure, tower_top_motion
+from model.dynamics.excitation import input_spectra
+from model.hydro.coefficients import HydroCoefficients, excitation_at, radiation_at
+from model.hydro.database import HydroBatch
+from model.loads.fatigue import TubeSection
+from model.loads.sn_curves import sn_curve, thickness_factor, weld_concentration
+from model.structure.tower import TOWER_MODES
+from model.structure.turbine import TurbineStructure, tower_top_motion
 
 CONCRETE = 2400.0  # kg/m3
 REFERENCE_HYDRO = ("semi_10mw", "input/hydro/semi_10mw")

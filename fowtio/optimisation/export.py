@@ -10,10 +10,10 @@ from fowtio.atomic import atomic_folder, copy_path, safe_name, write_file
 from fowtio.floater.deck_writer import STORM, plain, write_deck
 from fowtio.floater.semisubmersible import HEADINGS, semi_hydro, semi_plan
 from fowtio.floater.turbine import turbine_folder
-from fowtio.formats.capytaine import write_capytaine
+from fowtio.formats.hydro.capytaine import write_capytaine
 from fowtio.optimisation.run import OptimisationResult
 from fowtio.study.case import STUDY_FILE
-from fowtio.study.states import state_row
+from fowtio.study.load_cases import state_row
 from fowtio.study.writing import form_text
 from model.design.moored import MooredHull
 

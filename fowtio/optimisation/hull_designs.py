@@ -26,9 +26,9 @@ from fowtio.lifetime.state_loads import TableLoads, table_loads
 from fowtio.optimisation.design_basis import Reference, cost_rules
 from fowtio.study.case import Case, load
 from fowtio.study.hull import changed_hull, read_hull
+from fowtio.study.load_cases import StateEntry, state_row
 from fowtio.study.optimisation import OptimisationStudy, site_states
 from fowtio.study.site import Site, site_text
-from fowtio.study.states import StateEntry, state_row
 from model.conventions import HOURS_PER_YEAR, PLATFORM_DOFS
 from model.design.cost import CostItem, total_cost
 from model.design.energy import levelised_cost, yearly_energy
@@ -43,10 +43,10 @@ from model.design.quantities import (
     split_name,
 )
 from model.design.space import DesignSpace
-from model.response.fatigue import wohler_exponents
-from model.response.resultants import BASE_MOMENT, HEEL, NACELLE_ACCELERATION, OFFSET
-from model.response.sections import ExtraOutputs
-from model.system.mooring import MooringState, line_profiles, mooring_state
+from model.loads.fatigue import wohler_exponents
+from model.loads.resultants import BASE_MOMENT, HEEL, NACELLE_ACCELERATION, OFFSET
+from model.loads.sections import ExtraOutputs
+from model.mooring.system import MooringState, line_profiles, mooring_state
 
 _UNSOUND = 1e5  # violation of a design that cannot be built or solved
 

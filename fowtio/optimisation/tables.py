@@ -19,7 +19,7 @@ from fowtio.optimisation.sensitivity import (
 from fowtio.report.table import ROW, Table, columns, number, table_of
 from model.design.quantities import QUANTITIES, split_name
 from model.design.space import DIMENSIONS
-from model.response.resultants import BASE_MOMENT, HEEL, NACELLE_ACCELERATION, OFFSET
+from model.loads.resultants import BASE_MOMENT, HEEL, NACELLE_ACCELERATION, OFFSET
 
 DIMENSION_LABELS = {
     "diameter": "Column diameter",

@@ -13,9 +13,9 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from fowtio import __version__
+from fowtio.alerts import Alert, Verdict, alerts_html
 from fowtio.atomic import atomic_folder, inside, write_file
 from fowtio.errors import OutputError
-from fowtio.report.alerts import Alert, Verdict, alerts_html
 from fowtio.report.provenance import input_table, sha256, versions
 from fowtio.report.table import Table
 from fowtio.report.terminal import EXPLORER

@@ -9,9 +9,9 @@ from pathlib import Path
 import numpy as np
 from numpy.typing import ArrayLike
 
-from model.response.fatigue import BLADE_EXPONENT, STEEL_EXPONENT
-from model.system.parked import Parked
-from model.system.rotor_signals import ROTOR_DOFS
+from model.aero.parked import Parked
+from model.loads.fatigue import BLADE_EXPONENT, STEEL_EXPONENT
+from model.rotor.response import ROTOR_DOFS
 
 CHANNEL_DOFS = {
     "PtfmSurge": "surge",

@@ -9,7 +9,6 @@ import typer
 
 from fowtio.atomic import atomic_folder, output_folder, write_file
 from fowtio.errors import CheckError, FowtioError, ModelError
-from fowtio.openfast.runs import find_program
 from fowtio.report.terminal import Progress, show_files, show_list, show_table, show_text
 from fowtio.scorecard import tables
 from fowtio.scorecard.draw import SEVERE_HS, study_text
@@ -24,6 +23,7 @@ from fowtio.scorecard.score import (
     write_scores,
 )
 from fowtio.scorecard.simulate import complete_reference
+from fowtio.validation.openfast.runs import find_program
 
 app = typer.Typer(help=__doc__, no_args_is_help=True, add_completion=False, rich_markup_mode=None)
 STUDIES = Annotated[Path, typer.Argument(help="folder of study files, or of their folders")]

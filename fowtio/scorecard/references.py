@@ -13,13 +13,13 @@ import xarray as xr
 from fowtio.analysis.rainflow import counted_equivalent
 from fowtio.atomic import inside, safe_name
 from fowtio.errors import ModelError
-from fowtio.formats.openfast_out import TimeSeries, read_timeseries
-from fowtio.openfast.deck_values import deck_values
+from fowtio.formats.openfast.output import TimeSeries, read_timeseries
 from fowtio.study.case import Case
-from fowtio.study.states import StateEntry, state_row
+from fowtio.study.load_cases import StateEntry, state_row
+from fowtio.validation.openfast.deck_values import deck_values
 from fowtio.validation.records import ERROR, Finding, find_channel, in_si
-from model.response import sampling
-from model.response.fatigue import wohler_exponents
+from model.loads.fatigue import wohler_exponents
+from model.timeseries import sampling
 
 CHANNELS = {
     **dict.fromkeys(("PtfmSurge", "PtfmSway", "PtfmHeave"), "m"),

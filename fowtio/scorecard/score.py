@@ -10,14 +10,14 @@ import numpy as np
 import pandas as pd
 import xarray as xr
 
-from fowtio.analysis.states import StateLoads
-from fowtio.analysis.study import run_study
+from fowtio.alerts import INFO
+from fowtio.analysis.analyse import StateLoads
 from fowtio.atomic import atomic_file
 from fowtio.errors import CheckError, ModelError
-from fowtio.report.alerts import INFO
+from fowtio.results.study_results import run_study
 from fowtio.scorecard.references import pooled_statistics, read_reference
 from fowtio.study.case import Case, load
-from fowtio.study.states import StateEntry
+from fowtio.study.load_cases import StateEntry
 
 TOLERANCES = {"mean": 3.0, "std": 5.0, "del": 5.0}  # per cent
 STATISTICS = (*TOLERANCES, "maximum", "minimum")

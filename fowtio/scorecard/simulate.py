@@ -9,8 +9,7 @@ from pathlib import Path
 
 from fowtio.atomic import atomic_file, work_folder
 from fowtio.errors import ModelError
-from fowtio.formats.openfast_out import read_timeseries
-from fowtio.openfast.runs import Plan, record, run_all, write_runs
+from fowtio.formats.openfast.output import read_timeseries
 from fowtio.scorecard.references import (
     fingerprint,
     join_seeds,
@@ -19,7 +18,8 @@ from fowtio.scorecard.references import (
     reference_path,
 )
 from fowtio.study.case import Case
-from fowtio.study.states import StateEntry
+from fowtio.study.load_cases import StateEntry
+from fowtio.validation.openfast.runs import Plan, record, run_all, write_runs
 
 TRANSIENT = 200.0  # s; the runs start near the mean position
 OUTPUT_STEP = 0.05  # s; resolves the second tower and blade modes

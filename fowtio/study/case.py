@@ -11,9 +11,9 @@ from pathlib import Path
 import numpy as np
 
 from fowtio.deck.deck import read_deck
-from fowtio.deck.wave_drift import DRIFT_USES, SURFACE_DRAG
+from fowtio.deck.qtf import DRIFT_USES, SURFACE_DRAG
 from fowtio.errors import FormatError
-from fowtio.formats.openfast_lin import has_free_generator
+from fowtio.formats.openfast.linearisation import has_free_generator
 from fowtio.formats.text import find_paths
 from fowtio.formats.turbine_table import read_turbine_table
 from fowtio.study.form import Contents, Form, Table, Value, defaults_of, entries, entry, read_form
@@ -29,14 +29,7 @@ from fowtio.study.kinds import (
     numbers,
     opened,
 )
-from fowtio.study.reference_tables import (
-    REFERENCE_TABLES,
-    DecayReference,
-    Reference,
-    read_references,
-)
-from fowtio.study.rotor import ROTOR, RotorEntry, rotor_entry
-from fowtio.study.states import (
+from fowtio.study.load_cases import (
     NOISE_BAND,
     SAME_SPEED,
     STATES,
@@ -44,13 +37,15 @@ from fowtio.study.states import (
     read_columns,
     read_states,
 )
+from fowtio.study.references import REFERENCE_TABLES, DecayReference, Reference, read_references
+from fowtio.study.rotor import ROTOR, RotorEntry, rotor_entry
 from model.conventions import PLATFORM_DOFS
 from model.describe import brief_repr
-from model.response.drag_linearisation import DRAG_MODELS
-from model.response.sections import ExtraOutputs
-from model.system.hydro import LOW_FREQUENCY
-from model.system.tower import TOWER_MODES
-from model.system.turbine_table import TurbineTable
+from model.drag.linearisation import DRAG_MODELS
+from model.hydro.coefficients import LOW_FREQUENCY
+from model.linearisation.table import TurbineTable
+from model.loads.sections import ExtraOutputs
+from model.structure.tower import TOWER_MODES
 
 MASS_SOURCES = ("auto", "lin", "deck")
 WIND_SPECTRA = ("kaimal", "von_karman", "api")

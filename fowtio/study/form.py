@@ -13,7 +13,7 @@ from pathlib import Path
 from typing import Any, TypeVar
 
 from fowtio.errors import CaseError, FormatError, FowtioError, Problem
-from fowtio.formats.openfast_input import is_comment, is_rule, named_value, tokens, unquote
+from fowtio.formats.openfast.input import is_comment, is_rule, named_value, tokens, unquote
 from fowtio.formats.text import is_number, read_lines
 from fowtio.resources import case_folder
 from fowtio.study.kinds import Kind, nearest, number

@@ -13,14 +13,14 @@ import numpy as np
 from fowtio.atomic import write_file
 from fowtio.deck.deck import Deck, read_deck
 from fowtio.errors import FormatError, FowtioError
-from fowtio.formats.rotor_table import read_rotor_table
+from fowtio.formats.openfast.rotor_table import read_rotor_table
+from fowtio.formats.openfast.turbsim import hub_wind, read_turbsim
 from fowtio.formats.text import find_file, find_paths, read_lines
-from fowtio.formats.turbsim import hub_wind, read_turbsim
 from fowtio.study.case import STUDY_FILE
-from fowtio.study.states import SAME_SPEED
+from fowtio.study.load_cases import SAME_SPEED
 from fowtio.study.writing import form_text
+from model.aero.performance import operating_schedule, rotor_performance
 from model.environment.sea import SeaState
-from model.system.aero import operating_schedule, rotor_performance
 
 _USUAL_POWER = 0.45  # coefficient of a rotor at rated wind
 TURBULENCE = "B"  # IEC class of states whose turbulence the deck does not give

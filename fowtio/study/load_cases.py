@@ -1,108 +1,392 @@
-"""Tables of load cases: comma-separated text or the first sheet of a workbook, a state in each row."""
+"""States of sea and wind, as study files (.fowt) and optimisation files (.opt) name them."""
 
 from __future__ import annotations
 
-import csv
-import re
-from dataclasses import replace
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
 from pathlib import Path
+from typing import Any, NamedTuple
+
+import numpy as np
 
 from fowtio.errors import FormatError
+from fowtio.formats.text import number as read_number
 from fowtio.formats.text import read_lines
-from fowtio.study.form import REQUIRED, Form, read_table
-from fowtio.study.states import NOISE_BAND, STATES, StateEntry, read_states
+from fowtio.study.form import Contents, Table, Value
+from fowtio.study.kinds import TEXT, Kind, choice, number, opened
+from model.aero.parked import Parked
+from model.environment.current import Current
+from model.environment.sea import KINDS, SeaState
 
-LEAP_YEAR_HOURS = 8784
-_COLUMNS = {
-    "Name": {"default": None, "help": "name; -: the line of the row"},
-    "WindSpeed": {"default": REQUIRED},
-}
-LOAD_CASES = Form(
-    what="table of load cases",
-    sections={
-        "": (
-            replace(
-                STATES,
-                name="load cases",
-                columns=tuple(replace(c, **_COLUMNS.get(c.name, {})) for c in STATES.columns),
-                least=1,
-            ),
-            *NOISE_BAND,
-        )
-    },
-)
+EXTREME = "ETM-"  # before a turbulence class: the extreme turbulence model of IEC 61400-1
+TURBULENCE_CLASSES = ("A+", "A", "B", "C")
+SAME_SPEED = 0.05  # m/s: closer wind speeds are one operating point
 
 
-def read_load_cases(path: str | Path) -> tuple[StateEntry, ...]:
-    """Load cases of a table.
+class Operation(NamedTuple):
+    """All but the sea: states that share it share an operating point."""
+
+    wind_speed: float
+    turbulence: str | float | None = None
+    parked: Parked | None = None
+    current: Current | None = None
+    wind_heading: float = 0.0
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class StateEntry:
+    """One sea and wind.
+
+    Attributes
+    ----------
+    name : str
+    wind_speed : float
+        Mean at hub height [m/s]; 0 is calm, with the turbine parked.
+    turbulence : str, float or None
+        IEC class, with `EXTREME` before it for the extreme turbulence model; intensity as a
+        fraction; None in steady wind.
+    sea : SeaState
+    more_seas : tuple of SeaState
+        Further seas at the same time, such as swell.
+    parked : Parked or None
+        None for a turbine in operation.
+    current : Current or None
+        Steady current; None for that of the deck.
+    wind_heading : float
+        Direction that the wind goes [rad]; the nacelle turns with it, the floater does not.
+    yaw_error : float
+        Angle from the nacelle axis to the wind direction for an operating turbine [rad].
+    shear : float or None
+        Power-law exponent of the wind profile; None for that of the deck.
+    hours : float
+        In a year.
+    safety : float
+        Partial safety factor on the extremes; 0 for a state that counts for fatigue only.
+    design_case : str
+        Design load case of IEC 61400-3-2 that the state belongs to.
+    line : int
+        Line in the file.
+    """
+
+    name: str
+    wind_speed: float
+    turbulence: str | float | None
+    sea: SeaState
+    more_seas: tuple[SeaState, ...] = ()
+    parked: Parked | None = None
+    current: Current | None = None
+    wind_heading: float = 0.0
+    yaw_error: float = 0.0
+    shear: float | None = None
+    hours: float = 0.0
+    safety: float = 1.0
+    design_case: str = ""
+    line: int = 0
+
+    @property
+    def seas(self) -> tuple[SeaState, ...]:
+        """All seas of the state."""
+        return (self.sea, *self.more_seas)
+
+    @property
+    def operation(self) -> Operation:
+        """All but the sea: states that share it share an operating point."""
+        heading = self.wind_heading if self.wind_speed else 0.0
+        return Operation(self.wind_speed, self.turbulence, self.parked, self.current, heading)
+
+
+def turbulence_kind(classes: Sequence[str], intensity: Kind) -> Kind:
+    """Turbulence as a class or an intensity.
 
     Parameters
     ----------
-    path : str or Path
-        Text with commas, semicolons or tabs between the columns (.csv), or a workbook (.xlsx).
+    classes : sequence of str
+        Names of the classes.
+    intensity : Kind
+        Type of the intensity.
+
+    Returns
+    -------
+    Kind
+    """
+
+    def read(written, folder):
+        word = str(written).upper()
+        return word if word in classes else intensity.read(written, folder)
+
+    return Kind(
+        expected=f"a class ({', '.join(classes)}) or an intensity in per cent",
+        read=read,
+        write=lambda value: value if isinstance(value, str) else intensity.write(value),
+    )
+
+
+def read_columns(path: Path, expected: str, count: int) -> np.ndarray:
+    """Columns of numbers of a text file.
+
+    Parameters
+    ----------
+    path : Path
+        File with blanks, commas or semicolons between the numbers; comments begin with # or !,
+        and headings are allowed above the numbers.
+    expected : str
+        What a line holds, for messages.
+    count : int
+        Number of columns.
+
+    Returns
+    -------
+    (count, n) array
+
+    Raises
+    ------
+    FormatError
+        A line holds something else.
+    """
+    rows: list[list[float]] = []
+    for line, text in enumerate(read_lines(path), start=1):
+        parts = text.split("#")[0].split("!")[0].replace(",", " ").replace(";", " ").split()
+        if not parts or (not rows and parts[0][0] not in "0123456789.+-"):
+            continue
+        try:
+            rows.append([read_number(part) for part in parts])
+        except ValueError:
+            rows.append([])
+        if len(rows[-1]) != count:
+            raise FormatError(path, line, expected=expected, found=text.strip())
+    return np.array(rows).reshape(-1, count).T
+
+
+def _read_spectrum(path: Path) -> dict[str, np.ndarray]:
+    """Frequencies [rad/s] and spectrum [m²/(rad/s)] of a file in Hz and m²/Hz."""
+    expected = "two numbers, frequency in Hz and spectrum in m2/Hz"
+    frequency, density = read_columns(path, expected, 2)
+    return {"omega": 2 * np.pi * frequency, "spectrum": density / (2 * np.pi)}
+
+
+_FILE = opened(_read_spectrum)
+_NAMED = choice([k for k in KINDS if k != "table"], {"pm": "pierson_moskowitz"})
+_SPECTRUM = Kind(
+    expected=f"{_NAMED.expected}, or a file with frequency (Hz) and spectrum (m2/Hz)",
+    read=lambda written, folder: (_FILE if "." in written else _NAMED).read(written, folder),
+)
+_CLASSES = (*TURBULENCE_CLASSES, *(EXTREME + c for c in TURBULENCE_CLASSES))
+_TURBULENCE = turbulence_kind(_CLASSES, number("%", least=0, most=100))
+_PARKED = ("yaw_error", "blade_pitch", "azimuth")
+_SEA = {  # what a spectrum takes from the table
+    "jonswap": ("significant_height", "peak_period", "gamma"),
+    "pierson_moskowitz": ("significant_height", "peak_period"),
+    "torsethaugen": ("significant_height", "peak_period"),
+    "ochi_hubble": ("significant_height",),
+    "white_noise": ("significant_height",),
+    "still": (),
+}
+_COLUMNS = (
+    Value("Name", "name", TEXT, "name; rows of one name are seas at the same time in one wind"),
+    Value(
+        "WindSpeed",
+        "wind_speed",
+        number("m/s", least=0),
+        "mean wind speed at hub height; 0: parked",
+        0.0,
+    ),
+    Value(
+        "Turbulence",
+        "turbulence",
+        _TURBULENCE,
+        "IEC class or intensity; ETM: extreme turbulence model",
+        None,
+    ),
+    Value("Spectrum", "spectrum", _SPECTRUM, "wave spectrum", "jonswap"),
+    Value("Hs", "significant_height", number("m", least=0), "significant wave height", None),
+    Value("Tp", "peak_period", number("s", above=0), "peak period", None),
+    Value(
+        "Gamma", "gamma", number(), "JONSWAP peak factor; -: by Hs and Tp after IEC 61400-3", None
+    ),
+    Value(
+        "WaveDir",
+        "heading",
+        number("deg"),
+        "direction of propagation, counter-clockwise from +x",
+        0.0,
+    ),
+    Value(
+        "Spreading",
+        "spreading",
+        number(above=0),
+        "exponent s of cos-2s spreading; -: long-crested",
+        None,
+    ),
+)
+_SHARE = Value(
+    "Share",
+    "share",
+    number(least=0, most=1),
+    "fraction of the time, for the fatigue of designs",
+    None,
+)
+_LOAD_CASE = (
+    Value(
+        "Turbine",
+        "turbine",
+        choice(("operating", "parked", "idling")),
+        "operating, parked with the rotor locked, or idling",
+        "operating",
+    ),
+    Value(
+        "WindDir",
+        "wind_heading",
+        number("deg"),
+        "direction that the wind goes, counter-clockwise from +x; the nacelle turns with it",
+        0.0,
+    ),
+    Value(
+        "YawError",
+        "yaw_error",
+        number("deg"),
+        "angle from the nacelle axis to the wind; in operation, only OpenFAST runs apply it",
+        0.0,
+    ),
+    Value(
+        "Shear",
+        "shear",
+        number(least=-1, most=1),
+        "power-law exponent of the wind profile; only OpenFAST runs apply it; -: that of the deck",
+        None,
+    ),
+    Value("BladePitch", "blade_pitch", number("deg"), "of a parked or idling turbine", np.pi / 2),
+    Value(
+        "Azimuth",
+        "azimuth",
+        number("deg"),
+        "of blade 1 of a parked turbine, from the top; -: any",
+        None,
+    ),
+    Value(
+        "Current",
+        "current",
+        number("m/s", least=0),
+        "steady current at the surface, by the 1/7 power law below; 0: that of the deck",
+        0.0,
+    ),
+    Value("CurrentDir", "current_heading", number("deg"), "direction that the current goes", 0.0),
+    Value("Hours", "hours", number("h", least=0), "hours in a year, for fatigue", 0.0),
+    Value(
+        "Safety",
+        "safety",
+        number(least=0),
+        "partial safety factor on extremes; 0: fatigue only",
+        1.0,
+    ),
+    Value("DLC", "design_case", TEXT, "design load case that the state belongs to", ""),
+)
+STATES = Table("NStates", "states", "states of sea and wind", (*_COLUMNS, *_LOAD_CASE))
+DESIGN_STATES = replace(
+    STATES,
+    columns=(
+        *_COLUMNS,
+        *(c for c in _LOAD_CASE if c.key not in ("hours", "safety", "design_case")),
+        _SHARE,
+    ),
+)
+NOISE_BAND = (
+    Value("NoiseLow", "noise_low", number("Hz"), "lowest frequency of white noise", 0.005),
+    Value("NoiseHigh", "noise_high", number("Hz"), "highest frequency of white noise", 0.2),
+)
+
+
+def state_row(state: StateEntry) -> dict[str, Any]:
+    """Row of a study file for a state of one sea.
+
+    Parameters
+    ----------
+    state : StateEntry
+
+    Returns
+    -------
+    dict
+        Values by key.
+    """
+    sea, parked, current = state.sea, state.parked, state.current
+    return {
+        "name": state.name,
+        "wind_speed": state.wind_speed,
+        "turbulence": state.turbulence,
+        "spectrum": sea.kind,
+        "significant_height": sea.significant_height,
+        "peak_period": sea.peak_period,
+        "gamma": sea.gamma,
+        "heading": sea.heading,
+        "wind_heading": state.wind_heading,
+        **({"yaw_error": state.yaw_error} if state.yaw_error else {}),
+        **({} if state.shear is None else {"shear": state.shear}),
+        "turbine": "operating" if parked is None else "idling" if parked.idling else "parked",
+        **({} if parked is None else {key: getattr(parked, key) for key in _PARKED}),
+        **(
+            {}
+            if current is None
+            else {"current": current.sub_surface, "current_heading": current.sub_surface_heading}
+        ),
+    }
+
+
+def read_states(contents: Contents) -> tuple[StateEntry, ...]:
+    """States of a file; problems are added to its contents.
+
+    Parameters
+    ----------
+    contents : Contents
+        With the table `STATES` and the values `NOISE_BAND`.
 
     Returns
     -------
     tuple of StateEntry
-
-    Raises
-    ------
-    CaseError
-        With all problems of the table.
-    FormatError
-        The file does not exist or is no table.
     """
-    path = Path(path)
-    rows = _workbook(path) if path.suffix.lower() in (".xlsx", ".xlsm") else _text(path)
-    if len(rows) < 2:
-        raise FormatError(path, expected="headings and a load case in each row below them")
-    line, headings = rows[0]
-    if sum(bool(re.match(r"\d", heading)) for heading in headings) > 1:
-        raise FormatError(
-            path,
-            line,
-            expected="column names, such as WindSpeed, Turbulence, Hs, Tp, Hours",
-            found=", ".join(headings),
-            hint="Scatter matrices are not read; write one load case in each row",
+    band = (contents["noise_low"], contents["noise_high"])
+
+    def state(name, wind_speed, turbulence, spectrum, heading, spreading, line, **more):
+        if isinstance(spectrum, dict):
+            sea = {"kind": "table", **spectrum}
+        else:
+            sea = {"kind": spectrum, **{key: more[key] for key in _SEA[spectrum]}}
+            for column in (c for c in _COLUMNS if c.key in sea and c.key != "gamma"):
+                if sea[column.key] is None:
+                    raise ValueError(f"{column.name} is missing")
+        if spectrum == "white_noise":
+            sea["band"] = band
+        turbine = more.get("turbine", "operating")
+        parked = turbine != "operating" and wind_speed > 0
+        return StateEntry(
+            name=name or f"line {line}",
+            wind_speed=wind_speed,
+            turbulence=turbulence or None,
+            sea=SeaState(heading=heading, spreading=spreading, **sea),
+            parked=Parked(idling=turbine == "idling", **{key: more[key] for key in _PARKED})
+            if parked
+            else None,
+            yaw_error=more.get("yaw_error", 0.0) if wind_speed > 0 and not parked else 0.0,
+            current=Current(
+                sub_surface=more["current"], sub_surface_heading=more["current_heading"]
+            )
+            if more.get("current")
+            else None,
+            **{
+                key: more[key]
+                for key in ("wind_heading", "shear", "hours", "safety", "design_case")
+                if key in more
+            },
+            line=line,
         )
-    count = len(headings)
-    for at, cells in rows[1:]:
-        if any(cells[count:]):
-            raise FormatError(path, at, expected=f"{count} columns", found=", ".join(cells))
-    contents = read_table(LOAD_CASES, path, rows)
-    states = read_states(contents)
-    hours = sum(state.hours for state in states)
-    if hours > LEAP_YEAR_HOURS:
-        text = f"Hours add up to {hours:g}; a year has {LEAP_YEAR_HOURS} at most"
-        contents.problem("states", f"{text}. Divide the hours of a lifetime by its years")
-    contents.raise_problems()
-    return states
 
-
-def _text(path: Path) -> list[tuple[int, list[str]]]:
-    """Line and cells of every row; with semicolons a comma is the decimal sign."""
-    lines = read_lines(path)
-    heading = next((line for line in lines if not line.startswith("#")), "")
-    separator = next((s for s in "\t;," if s in heading), ",")
-    rows = []
-    for line, text in enumerate(lines, start=1):
-        cells = [cell.strip() for cell in next(csv.reader([text], delimiter=separator), [])]
-        if separator == ";":
-            cells = [re.sub(r"^([-+]?\d+),(\d+)$", r"\1.\2", cell) for cell in cells]
-        if any(cells) and not text.startswith("#"):
-            rows.append((line, cells))
-    return rows
-
-
-def _workbook(path: Path) -> list[tuple[int, list[str]]]:
-    """Row number and cells of every row of the first sheet."""
-    import openpyxl  # here, because it takes long
-
-    try:
-        sheet = openpyxl.load_workbook(path, read_only=True, data_only=True).worksheets[0]
-        values = [["" if v is None else str(v) for v in row] for row in sheet.values]
-    except FileNotFoundError:
-        raise FormatError(path, hint="The file does not exist; check its name and folder") from None
-    except Exception as error:  # openpyxl has no common class of errors for damaged files
-        raise FormatError(path, expected="a readable workbook", found=str(error)) from None
-    return [(line, cells) for line, cells in enumerate(values, start=1) if any(cells)]
+    out: dict[str, StateEntry] = {}
+    for row in contents.rows("states", state):
+        first = out.setdefault(row.name, row)
+        if any(getattr(first, k) != getattr(row, k) for k in ("operation", "yaw_error", "shear")):
+            text = f"two rows are named {row.name!r} but have different winds"
+            contents.problem("states", f"{text}; seas of one state share its wind", row.line)
+        if row.hours not in (0.0, first.hours) or row.safety not in (0.0, 1.0, first.safety):
+            text = f"two rows are named {row.name!r} but have different Hours or Safety"
+            contents.problem("states", f"{text}; give each load case its own name", row.line)
+        if first is not row:
+            out[row.name] = replace(first, more_seas=(*first.more_seas, row.sea))
+    return tuple(out.values())

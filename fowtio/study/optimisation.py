@@ -16,15 +16,15 @@ from fowtio.study.cost import CostFile, read_cost
 from fowtio.study.form import Contents, Form, Table, Value, entries, entry, read_form
 from fowtio.study.hull import hull_dimensions
 from fowtio.study.kinds import FILE, FLAG, TEXT, WORDS, Kind, choice, nearest, number, numbers
+from fowtio.study.load_cases import DESIGN_STATES, NOISE_BAND, StateEntry, read_states
 from fowtio.study.site import Site, load_site
-from fowtio.study.states import DESIGN_STATES, NOISE_BAND, StateEntry, read_states
 from model.describe import brief_repr
-from model.design.load_cases import binned_states
 from model.design.quantities import LIFE, check_name, level_of
 from model.design.space import DIMENSIONS, DesignVariable
+from model.drag.linearisation import DRAG_MODELS
 from model.environment.sea import SeaState, shortest_period
-from model.response.drag_linearisation import DRAG_MODELS
-from model.response.endurance import ENVIRONMENTS
+from model.loads.sn_curves import ENVIRONMENTS
+from model.metocean.bins import binned_states
 
 METHODS = ("ga", "nsga2", "grid")
 TURBINES = ("dtu10mw", "nrel5mw", "iea15mw", "iea22mw")

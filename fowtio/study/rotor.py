@@ -7,7 +7,7 @@ from pathlib import Path
 
 from fowtio.study.form import Contents, entries, entry
 from fowtio.study.kinds import FILE, choice, number
-from model.system.controller import TORQUE_LAWS
+from model.rotor.linear_controller import TORQUE_LAWS
 
 _MEGAWATT, _RPM = number("MW", above=0), number("rpm", above=0)
 _OMEGA, _GAIN = number("rad/s", above=0), number("deg/(m/s)")

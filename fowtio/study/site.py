@@ -6,14 +6,14 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from fowtio.atomic import write_file
-from fowtio.formats.metocean import MetoceanReport
+from fowtio.formats.metocean.record import MetoceanReport
 from fowtio.study.form import Contents, Form, Table, Value, entries, entry, read_form
 from fowtio.study.kinds import TEXT, choice, number
-from fowtio.study.states import TURBULENCE_CLASSES, turbulence_kind
+from fowtio.study.load_cases import TURBULENCE_CLASSES, turbulence_kind
 from fowtio.study.writing import form_text
 from model.describe import brief_repr
-from model.environment.contours import wind_factor
-from model.environment.joint_distribution import (
+from model.metocean.contours import wind_factor
+from model.metocean.joint_distribution import (
     FAMILIES,
     FORMS,
     WIND,

@@ -9,11 +9,11 @@ import numpy as np
 
 from fowtio.analysis.rainflow import counted_equivalent
 from fowtio.validation.state_model import StateModel
-from model.response.fatigue import wohler_exponents
-from model.response.loads import ROTOR_CHANNELS, channel_growth
-from model.response.measures import seen_by_record
-from model.response.shape import channel_shape
-from model.response.statistics import statistics
+from model.loads.channels import ROTOR_CHANNELS, channel_growth
+from model.loads.fatigue import wohler_exponents
+from model.loads.non_gaussian import channel_shape
+from model.loads.statistics import statistics
+from model.timeseries.errors import seen_by_record
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)

@@ -7,13 +7,13 @@ from dataclasses import dataclass, replace
 
 import numpy as np
 
-from fowtio.analysis.system import Model
+from fowtio.analysis.assembly import Model
 from fowtio.report.document import Section
 from fowtio.report.table import Table, table_of
-from fowtio.study.reference_tables import Reference
+from fowtio.study.references import Reference
 from fowtio.validation.comparison import validate
 from fowtio.validation.results import Validation
-from model.response.measures import amplitude_error, rao_error
+from model.timeseries.errors import amplitude_error, rao_error
 
 DRAG_MODELS = {
     "third_order": "relative velocity, to third order",

@@ -10,16 +10,16 @@ from typing import Any
 import numpy as np
 from scipy.stats import kurtosis
 
-from fowtio.analysis.blade_root import BLADE_ROOT
-from fowtio.analysis.states import solve_states, state_wind
-from fowtio.analysis.system import Model
+from fowtio.analysis.analyse import solve_states, state_wind
+from fowtio.analysis.assembly import Model
+from fowtio.analysis.turbine.blade_root import BLADE_ROOT
 from fowtio.deck.deck import Deck
 from fowtio.errors import FormatError, ModelError
-from fowtio.formats.openfast_input import read_input
-from fowtio.formats.openfast_out import TimeSeries, read_timeseries
-from fowtio.formats.turbsim import read_turbsim
-from fowtio.study.reference_tables import Reference, Tolerance
-from fowtio.study.states import StateEntry
+from fowtio.formats.openfast.input import read_input
+from fowtio.formats.openfast.output import TimeSeries, read_timeseries
+from fowtio.formats.openfast.turbsim import read_turbsim
+from fowtio.study.load_cases import StateEntry
+from fowtio.study.references import Reference, Tolerance
 from fowtio.validation.channel_statistics import (
     ChannelStatistics,
     counted,
@@ -56,10 +56,9 @@ from fowtio.validation.rotor_wind import recorded_rotor_wind
 from fowtio.validation.state_model import StateModel, slowest_period, state_model
 from fowtio.validation.unmodelled import unmodelled_terms
 from fowtio.validation.wind_field import SAME, place_in_field
-from model.response.assemble import Modes
-from model.response.identify import FEWEST, SEGMENT, Estimate, choose_segment, estimate
-from model.response.loads import ROTOR_CHANNELS, LinearOutputs, about_mean
-from model.response.measures import (
+from model.loads.channels import ROTOR_CHANNELS, LinearOutputs, about_mean
+from model.system.assemble import Modes
+from model.timeseries.errors import (
     BANDS,
     WHOLE_BAND,
     amplitude_error,
@@ -70,7 +69,8 @@ from model.response.measures import (
     seed_interval,
     seen_by_record,
 )
-from model.response.reconstruct import correlation, with_phases_of
+from model.timeseries.estimation import FEWEST, SEGMENT, Estimate, choose_segment, estimate
+from model.timeseries.reconstruct import correlation, with_phases_of
 
 HIGHEST = 0.45  # Hz, of reconstructed time histories
 LEAST_DAMPING = 0.02  # damping ratio that drag gives a resonance at least

@@ -7,14 +7,14 @@ from dataclasses import dataclass
 
 import numpy as np
 
-from fowtio.analysis.system import Model
+from fowtio.analysis.assembly import Model
 from fowtio.errors import ModelError
-from fowtio.formats.openfast_out import read_timeseries
-from fowtio.study.reference_tables import DecayReference
+from fowtio.formats.openfast.output import read_timeseries
+from fowtio.study.references import DecayReference
 from fowtio.validation.records import Finding, find_channel, in_si
 from model.describe import internal, quantity, reported
-from model.response.decay import Decay, ModelDecay, free_decay, model_decay
-from model.response.loads import MOTION_CHANNELS
+from model.loads.channels import MOTION_CHANNELS
+from model.timeseries.decay import Decay, ModelDecay, free_decay, model_decay
 
 AMPLITUDES = 6  # at which the model is evaluated
 

@@ -28,8 +28,8 @@ from fowtio.report.quantities import display_unit, panel_label, slug, squared, t
 from fowtio.report.style import Drawing, unwrapped
 from fowtio.validation.decay import DecayComparison
 from fowtio.validation.results import HISTOGRAM_EDGES, MEAN, WAVES, Validation
-from model.response.decay import amplitude_history
-from model.response.measures import WHOLE_BAND
+from model.timeseries.decay import amplitude_history
+from model.timeseries.errors import WHOLE_BAND
 
 MOTIONS = ("PtfmSurge", "PtfmHeave", "PtfmPitch")
 ROTOR = ("TwrBsMyt", "RotSpeed", "BldPitch1", "GenPwr")  # beside them in histories

@@ -11,21 +11,21 @@ from dataclasses import dataclass, replace
 
 import numpy as np
 
-from fowtio.analysis.states import state_spectra, state_wind
-from fowtio.analysis.system import Model
-from fowtio.study.states import StateEntry
+from fowtio.analysis.analyse import state_spectra, state_wind
+from fowtio.analysis.assembly import Model
+from fowtio.study.load_cases import StateEntry
 from fowtio.validation.recorded_drift import recorded_drift
 from fowtio.validation.records import Records
 from fowtio.validation.rotor_wind import RotorWind
 from fowtio.validation.state_model import StateModel, interpolated, with_response
+from model.dynamics.excitation import InputSpectra
 from model.environment.rotor_wind import RotorSensitivity, rotor_spectra
 from model.environment.wind import WindState
-from model.response import controlled
-from model.response.assemble import Modes
-from model.response.inputs import InputSpectra
-from model.response.loads import ROTOR_CHANNELS
-from model.response.solve import Response, prepare, solve
-from model.system.rotor_signals import ROTOR_SIGNALS, RotorResponse
+from model.loads.channels import ROTOR_CHANNELS
+from model.rotor import closed_loop as controlled
+from model.rotor.response import ROTOR_SIGNALS, RotorResponse
+from model.system.assemble import Modes
+from model.system.response import Response, prepare, solve
 
 SETTLING = 200.0  # s, at least a period of surge, in which the model settles
 _BRIDGE = 60.0  # s from the end of a record to its beginning, at least a period of surge

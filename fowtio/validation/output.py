@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from pathlib import Path
 
-from fowtio.report.alerts import show_alerts
+from fowtio.alerts import show_alerts
 from fowtio.report.serialise import document
 from fowtio.report.terminal import show_files, show_table, show_text
 from fowtio.validation import tables

@@ -15,12 +15,12 @@ from fowtio.validation.recorded_drift import whole, with_drift_of_records
 from fowtio.validation.records import Records
 from fowtio.validation.rotor_wind import RotorWind
 from fowtio.validation.state_model import StateModel
-from model.response.identify import Estimate, estimate
-from model.response.measures import WHOLE_BAND, seen_by_record
-from model.response.quadratic_drag import record_channels, record_model, solve_record
-from model.response.reconstruct import driven_by
-from model.response.slow_drift import force_in_record
-from model.system.convolution import convolved_radiation
+from model.hydro.convolution import convolved_radiation
+from model.hydro.slow_drift import force_in_record
+from model.timeseries.errors import WHOLE_BAND, seen_by_record
+from model.timeseries.estimation import Estimate, estimate
+from model.timeseries.harmonic_balance import record_channels, record_model, solve_record
+from model.timeseries.reconstruct import driven_by
 
 THRUST_TOP = 0.2  # Hz: below the passing of the blades
 WORKERS = 2
@@ -308,7 +308,7 @@ def respond_with_quadratic_drag(
         Model of one long-crested sea.
     records : Records
     low_frequency : str
-        Excitation below the data, as in `model.system.hydro.excitation_at`.
+        Excitation below the data, as in `model.hydro.coefficients.excitation_at`.
     radiation_memory : tuple of float, or None
         Length and step [s] of HydroDyn's radiation kernel.
     progress : callable

@@ -10,9 +10,9 @@ from scipy.integrate import trapezoid
 from fowtio.validation.records import ERROR, NOTE, WAVE, Finding, Records, file_name
 from fowtio.validation.state_model import StateModel, slowest_period
 from model.environment.airy import wavenumber
-from model.response.identify import Estimate, estimate
-from model.response.loads import ROTOR_CHANNELS, channel_response, response_spectra
-from model.response.statistics import statistics
+from model.loads.channels import ROTOR_CHANNELS, channel_response, response_spectra
+from model.loads.statistics import statistics
+from model.timeseries.estimation import Estimate, estimate
 
 FACTORS = {
     180 / np.pi: "degrees taken for radians",

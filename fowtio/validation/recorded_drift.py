@@ -12,9 +12,9 @@ import numpy as np
 
 from fowtio.validation.records import Records
 from fowtio.validation.state_model import StateModel, interpolated
-from model.response.drift_damping import damped
-from model.response.reconstruct import driven_by
-from model.response.slow_drift import force_in_record, with_drift_of
+from model.drag.drift_damping import damped
+from model.hydro.slow_drift import force_in_record, with_drift_of
+from model.timeseries.reconstruct import driven_by
 
 
 def recorded_drift(model: StateModel, records: Records) -> tuple[np.ndarray, list[np.ndarray]]:

@@ -11,10 +11,10 @@ from typing import NamedTuple
 import numpy as np
 
 from fowtio.errors import ModelError
-from fowtio.formats.channel_units import channel_unit
-from fowtio.formats.openfast_out import TimeSeries
-from fowtio.study.reference_tables import Reference
-from model.response.loads import ROTOR_CHANNELS
+from fowtio.formats.openfast.output import TimeSeries
+from fowtio.formats.units import channel_unit
+from fowtio.study.references import Reference
+from model.loads.channels import ROTOR_CHANNELS
 
 WAVE, WIND, THRUST = "Wave1Elev", "Wind1VelX", "RtAeroFxh"
 ROTOR = {"RotSpeed": "rad/s", "BldPitch1": "rad", "RtAeroMxh": "N m", "GenTq": "N m"}

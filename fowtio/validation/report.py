@@ -10,15 +10,15 @@ from typing import NamedTuple
 
 import numpy as np
 
-from fowtio.analysis.inputs import input_files, repeat_command
-from fowtio.analysis.tables import state_label
+from fowtio.alerts import ATTENTION, FAILED, PASSED, Alert, Verdict
 from fowtio.atomic import atomic_file
-from fowtio.report.alerts import ATTENTION, FAILED, PASSED, Alert, Verdict
 from fowtio.report.document import Card, Pictures, Section, bullet_list, paragraph, write_document
 from fowtio.report.provenance import input_table, versions
 from fowtio.report.quantities import slug
 from fowtio.report.table import Table
 from fowtio.report.workbook import Numbers
+from fowtio.results.inputs import input_files, repeat_command
+from fowtio.results.tables import state_label
 from fowtio.validation import tables
 from fowtio.validation.choices import choices_section
 from fowtio.validation.records import ERROR

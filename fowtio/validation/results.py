@@ -6,12 +6,12 @@ from dataclasses import dataclass, fields
 
 import numpy as np
 
-from fowtio.study.reference_tables import Tolerance
+from fowtio.study.references import Tolerance
 from fowtio.validation.prediction import Prediction
 from fowtio.validation.records import ERROR, Finding
 from fowtio.validation.unmodelled import UnmodelledTerms
 from model.describe import brief_repr, internal, quantity, reported
-from model.response.identify import Estimate
+from model.timeseries.estimation import Estimate
 
 WITHIN, SCATTER, OUTSIDE, NOT_JUDGED = "within", "within scatter", "outside", "not judged"
 WAVES, SPECTRA, MEAN = "waves", "spectra", "mean"  # kinds of comparison
@@ -85,7 +85,7 @@ class ChannelComparison(ChannelErrors):
     rao_error_same_waves, rao_error_quadratic_drag, rao_error_memory : float
         As for the standard deviation.
     rao_error_bands : tuple of float
-        The same in each of `model.response.measures.BANDS`.
+        The same in each of `model.timeseries.errors.BANDS`.
     estimator_error : float
         The `rao_error` that a perfect model would have.
     log_error : float

@@ -9,18 +9,18 @@ from pathlib import Path
 import numpy as np
 from scipy.interpolate import CubicSpline
 
-from fowtio.analysis.controlled import ControlledTurbine
-from fowtio.analysis.system import OperatingPoint
-from fowtio.formats.turbsim import hub_wind, read_turbsim
+from fowtio.analysis.assembly import OperatingPoint
+from fowtio.analysis.turbine.controlled import ControlledTurbine
+from fowtio.formats.openfast.turbsim import hub_wind, read_turbsim
 from fowtio.validation.records import Records
 from fowtio.validation.wind_field import place_in_field, wind_over_rotor
+from model.aero.performance import wind_from_load
 from model.conventions import PLATFORM_DOFS
 from model.environment.rotor_wind import RotorSensitivity, rotor_spectra
 from model.environment.wind import WindState, coherence_rate, wind_spectrum
-from model.response.loads import MOTION_CHANNELS
-from model.system.aero import wind_from_load
-from model.system.rotor_signals import flapping_translation
-from model.system.tower import TOWER_MODES
+from model.loads.channels import MOTION_CHANNELS
+from model.rotor.response import flapping_translation
+from model.structure.tower import TOWER_MODES
 
 FIELD, AERODYNAMIC, THRUST, GENERATOR, HUB = (
     "the wind field",

@@ -8,19 +8,19 @@ from typing import Any
 
 import numpy as np
 
-from fowtio.analysis.states import state_channels, state_response, state_spectra, state_wind
-from fowtio.analysis.system import Model, OperatingPoint
-from fowtio.study.states import StateEntry
+from fowtio.analysis.analyse import state_channels, state_response, state_spectra, state_wind
+from fowtio.analysis.assembly import Model, OperatingPoint
+from fowtio.study.load_cases import StateEntry
 from model.conventions import platform_places
 from model.environment.wind import wind_spectrum
 from model.frequencies import frequency_grid
-from model.response.assemble import Modes, natural_modes
-from model.response.controlled import RotorStatistics
-from model.response.identify import smooth_like_welch
-from model.response.loads import MOTION_CHANNELS, LinearOutputs, about_mean, channel_rows
-from model.response.solve import Response, prepare, solve
-from model.system.turbine import TurbineStructure
-from model.system.wave_drift import WaveDrift
+from model.hydro.qtf import WaveDrift
+from model.loads.channels import MOTION_CHANNELS, LinearOutputs, about_mean, channel_rows
+from model.rotor.closed_loop import RotorStatistics
+from model.structure.turbine import TurbineStructure
+from model.system.assemble import Modes, natural_modes
+from model.system.response import Response, prepare, solve
+from model.timeseries.estimation import smooth_like_welch
 
 POINTS = 1500  # frequencies at which the model is solved
 PER_WINDOW = 10  # uniform frequencies per frequency of the estimate

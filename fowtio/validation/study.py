@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Callable
 from dataclasses import dataclass
 
-from fowtio.analysis.system import Model, build
+from fowtio.alerts import Alert, concerning, require_plausible
+from fowtio.analysis.assembly import Model, build
 from fowtio.errors import CaseError, Problem
-from fowtio.report.alerts import Alert, concerning, require_plausible
 from fowtio.report.table import Table
 from fowtio.study.case import Case
 from fowtio.validation.choices import (

@@ -24,7 +24,7 @@ from fowtio.validation.results import (
     ChannelErrors,
     Validation,
 )
-from model.response.measures import BANDS, WHOLE_BAND
+from model.timeseries.errors import BANDS, WHOLE_BAND
 
 KINDS = {WAVES: "RAOs", SPECTRA: "spectra", MEAN: "means"}
 Cells = Mapping[str, Callable[[Any], Any]]  # heading of a column, and its cell for an item

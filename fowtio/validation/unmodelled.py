@@ -10,10 +10,10 @@ from scipy.signal import get_window
 from fowtio.validation.records import Records
 from fowtio.validation.state_model import StateModel, interpolated
 from model.describe import internal, quantity
-from model.response.identify import Estimate
-from model.response.loads import MOTION_CHANNELS
-from model.response.solve import Response
-from model.response.unmodelled import missing_terms
+from model.loads.channels import MOTION_CHANNELS
+from model.system.response import Response
+from model.timeseries.estimation import Estimate
+from model.timeseries.missing_terms import missing_terms
 
 FITTED = ("surge", "sway", "heave", "roll", "pitch", "yaw")
 FITTED_IN_WIND = ("surge", "heave", "pitch")

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import numpy as np
 
-from fowtio.formats.turbsim import WindField, hub_wind
+from fowtio.formats.openfast.turbsim import WindField, hub_wind
 from model.environment.rotor_wind import RotorSensitivity
 
 SAME = 0.99  # least correlation of the winds at the hub when a record was made with a field

@@ -29,18 +29,11 @@ from model.design.hull import HullMember, Semisubmersible, drag_elements, hull_m
 from model.design.moored import LineType, MooredHull, moor_hull
 from model.design.population import mean_positions, platform_mass, population_matrices
 from model.design.station_keeping import breaking_load
-from model.response.drag_linearisation import elements_in_waves
-from model.response.endurance import EnduranceCurve
-from model.response.fatigue import (
-    SECONDS_PER_YEAR,
-    damage_rate,
-    equivalent_range,
-    range_distribution,
-    stress_moments,
-    wohler_exponents,
-)
-from model.response.inputs import InputSpectra
-from model.response.loads import (
+from model.drag.linearisation import elements_in_waves
+from model.dynamics.equilibrium import MeanPosition
+from model.dynamics.excitation import InputSpectra
+from model.hydro.database import HydroBatch, HydroDatabase, interpolate
+from model.loads.channels import (
     ChannelResponse,
     LinearOutputs,
     channel_response,
@@ -48,12 +41,19 @@ from model.response.loads import (
     response_spectra,
     tower_base_loads,
 )
-from model.response.mean_position import MeanPosition
-from model.response.solve import HydroOnGrid, Response, hydro_on_grid, respond
-from model.system.hydro_database import HydroBatch, HydroDatabase, interpolate
-from model.system.mooring import MooringState, line_profiles, usual_dynamics
-from model.system.platform_lines import PlatformLines, platform_lines
-from model.system.turbine import TurbineMatrices
+from model.loads.fatigue import (
+    SECONDS_PER_YEAR,
+    damage_rate,
+    equivalent_range,
+    range_distribution,
+    stress_moments,
+    wohler_exponents,
+)
+from model.loads.sn_curves import EnduranceCurve
+from model.mooring.coupling import PlatformLines, platform_lines
+from model.mooring.system import MooringState, line_profiles, usual_dynamics
+from model.structure.turbine import TurbineMatrices
+from model.system.response import HydroOnGrid, Response, hydro_on_grid, respond
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)

@@ -19,7 +19,7 @@ from model.design.hull import (
     reasons,
     wetted_members,
 )
-from model.system.turbine import RigidBody
+from model.structure.turbine import RigidBody
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -14,7 +14,7 @@ from typing import Any, TypeVar
 
 import numpy as np
 
-from model.system.drag import DragMembers
+from model.drag.elements import DragMembers
 
 Dimension = Any  # a number or an array (...), kept as an array
 STEEL_DENSITY = 7850.0  # kg/m³

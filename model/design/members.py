@@ -13,7 +13,7 @@ from model.conventions import weight_stiffness
 from model.design.cost import Plating
 from model.design.floating import TurbineMass
 from model.design.hull import STEEL_DENSITY, HullMember, wetted
-from model.system.turbine import RigidBody
+from model.structure.turbine import RigidBody
 
 _POINT, _WEIGHT = np.polynomial.legendre.leggauss(3)  # exact for cones: degree 4
 

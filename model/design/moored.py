@@ -11,7 +11,7 @@ from scipy.optimize import brentq
 
 from model.design.floating import FloatingHull, TurbineMass, float_hull
 from model.design.hull import Semisubmersible, around_columns, fairleads
-from model.system.mooring import MooringState, MooringSystem, mooring_state
+from model.mooring.system import MooringState, MooringSystem, mooring_state
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -7,10 +7,10 @@ import numpy as np
 from model.conventions import PLATFORM_DOFS
 from model.design.floating import hydrostatic_stiffness
 from model.design.moored import MooredHull
-from model.response.mean_position import MeanPosition, balance
-from model.response.mooring_linearisation import moorings_in_motion
-from model.response.solve import MotionMatrices
-from model.system.turbine import TurbineMatrices
+from model.dynamics.equilibrium import MeanPosition, balance
+from model.mooring.quasi_static import moorings_in_motion
+from model.structure.turbine import TurbineMatrices
+from model.system.response import MotionMatrices
 
 
 def platform_mass(population: MooredHull) -> np.ndarray:

@@ -18,7 +18,7 @@ from numpy.typing import ArrayLike, NDArray
 from scipy.optimize import brentq
 
 from model.design.moored import LineType, mooring_lines, state_under_thrust
-from model.system.mooring import MooringSystem, mooring_state
+from model.mooring.system import MooringSystem, mooring_state
 
 SAFETY = 1.67
 DYNAMICS = 2.0  # greatest load in waves and gusts over the steady one

@@ -22,6 +22,7 @@ from scipy.linalg import cho_factor, cho_solve
 
 from model.conventions import freeze, platform_places
 from model.frequencies import integration_weights
+from model.hydro.coefficients import HydroCoefficients, excitation_at
 from model.reduce.rational import (
     frequency_response,
     normal_equations,
@@ -32,8 +33,7 @@ from model.reduce.rational import (
     realisation,
 )
 from model.reduce.sensitivity import PHASE_WEIGHT, ForceTargets
-from model.response.solve import Response
-from model.system.hydro import HydroCoefficients, excitation_at
+from model.system.response import Response
 
 _TARGET = 0.0135  # largest relative error of any response, phases weighted by PHASE_WEIGHT
 _SHIFTS = ((20.0, 48), (40.0, 72), (60.0, 108))  # s, and orders of the memory, tried in turn

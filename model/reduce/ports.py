@@ -18,15 +18,15 @@ import numpy as np
 from numpy.typing import NDArray
 
 from model.conventions import PLATFORM_DOFS, freeze, point_motion
+from model.dynamics.equilibrium import MeanPosition
+from model.loads.channels import LinearOutputs, join_outputs, make_outputs, of_platform
+from model.loads.sections import anchor_tensions
+from model.mooring.system import MooringState, MooringSystem, mooring_state
 from model.reduce.state_space import StateSpace, mechanical_dofs
-from model.response.assemble import System
-from model.response.loads import LinearOutputs, join_outputs, make_outputs, of_platform
-from model.response.mean_position import MeanPosition
-from model.response.sections import anchor_tensions
-from model.system.mooring import MooringState, MooringSystem, mooring_state
-from model.system.rotor_signals import ROTOR_SIGNALS
-from model.system.tower import TOWER_MODES, polynomial
-from model.system.turbine import TurbineStructure, tower_top_motion
+from model.rotor.response import ROTOR_SIGNALS
+from model.structure.tower import TOWER_MODES, polynomial
+from model.structure.turbine import TurbineStructure, tower_top_motion
+from model.system.assemble import System
 
 GROUPS = ("wave_force", "wind", "rotor", "platform_force", "tower_force", "points")
 AXES = ("x", "y", "z", "xx", "yy", "zz")

@@ -23,6 +23,8 @@ from scipy.sparse import coo_array
 from scipy.sparse.csgraph import connected_components
 
 from model.conventions import PLATFORM_DOFS, freeze
+from model.hydro.coefficients import HydroCoefficients, infinite_added_mass
+from model.hydro.radiation import retardation_transform
 from model.reduce.passivity import DampingCheck, check_grid, nearest_passive, realise, symmetric
 from model.reduce.radiation_refinement import KnownRadiation, refine_radiation
 from model.reduce.rational import (
@@ -34,8 +36,6 @@ from model.reduce.rational import (
     starting_poles,
 )
 from model.reduce.sensitivity import ResponseSensitivity
-from model.response.cummins import retardation_transform
-from model.system.hydro import HydroCoefficients, infinite_added_mass
 
 # A diagonal term below this part of the largest translation or rotation is rounding, for example
 # the yaw of a body of revolution.

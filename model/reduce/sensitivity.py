@@ -14,11 +14,11 @@ import numpy as np
 from numpy.typing import ArrayLike, NDArray
 
 from model.conventions import freeze, platform_places
-from model.response.assemble import System
-from model.response.cummins import retardation_transform
-from model.response.loads import LinearOutputs
-from model.response.mean_position import MeanPosition
-from model.system.hydro import infinite_added_mass
+from model.dynamics.equilibrium import MeanPosition
+from model.hydro.coefficients import infinite_added_mass
+from model.hydro.radiation import retardation_transform
+from model.loads.channels import LinearOutputs
+from model.system.assemble import System
 
 # A phase error of 2 degrees counts as much as a relative error of 2 % in the magnitude.
 PHASE_WEIGHT = 0.02 / np.radians(2.0)

@@ -14,12 +14,12 @@ from numpy.typing import ArrayLike, NDArray
 from scipy.linalg import cholesky, matrix_balance, solve_continuous_lyapunov, svd
 
 from model.conventions import PLATFORM_DOFS, freeze, platform_places
+from model.dynamics.equilibrium import MeanPosition
+from model.hydro.coefficients import infinite_added_mass
 from model.reduce.excitation import ExcitationFit
 from model.reduce.radiation import RadiationFit
-from model.response.assemble import System
-from model.response.mean_position import MeanPosition
-from model.system.hydro import infinite_added_mass
-from model.system.rotor_signals import ROTOR_DOFS
+from model.rotor.response import ROTOR_DOFS
+from model.system.assemble import System
 
 _RATE = {"m": "m/s", "rad": "rad/s", "m/s": "m/s^2", "rad/s": "rad/s^2"}
 _WORST_CONDITION = 1e9  # of the eigenvectors

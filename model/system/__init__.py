@@ -1,1 +1,1 @@
-"""The parts of a floating turbine: hydrodynamics, drag, moorings, turbine, tower, platform."""
+"""The floating turbine as a set of forces at one operating point."""

@@ -8,12 +8,12 @@ import numpy as np
 import pytest
 
 import fowtio
-from fowtio.analysis.checks import all_alerts
-from fowtio.analysis.checks.registry import CHECKS, run_checks
+from fowtio.alerts import alerts_html
+from fowtio.checks import all_alerts
+from fowtio.checks.registry import CHECKS, run_checks
 from fowtio.deck.deck import read_deck
 from fowtio.errors import CheckError
-from fowtio.formats.moordyn import write_moordyn
-from fowtio.report.alerts import alerts_html
+from fowtio.formats.mooring.moordyn import write_moordyn
 from model.environment.sea import breaking_height
 
 

@@ -5,10 +5,10 @@ from dataclasses import replace
 import numpy as np
 import pytest
 
-from fowtio.analysis.controlled import deck_rotor
+from fowtio.analysis.turbine.controlled import deck_rotor
 from fowtio.deck.baseline_control import baseline_control
 from fowtio.deck.deck import read_deck
-from model.system.rotor_simulation import settle
+from model.rotor.simulation import settle
 
 
 def test_steady_operation_is_the_published_one(oc4_folder):

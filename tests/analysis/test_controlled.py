@@ -7,18 +7,18 @@ import numpy as np
 import pytest
 
 import fowtio
-from fowtio.analysis.checks import loads_alerts, results
-from fowtio.analysis.controlled import deck_rotor
-from fowtio.analysis.linearised import linearised_rotor
-from fowtio.analysis.states import channel_loads, solve_states, state_spectra
+from fowtio.analysis.analyse import channel_loads, solve_states, state_spectra
+from fowtio.analysis.turbine.controlled import deck_rotor
+from fowtio.analysis.turbine.linearised import linearised_rotor
+from fowtio.checks import loads_alerts, results
 from fowtio.deck.deck import read_deck
 from fowtio.deck.servodyn import VariableSpeed
+from model.aero.performance import rotor_derivatives
 from model.environment.sea import SeaState
-from model.response.solve import solve
-from model.system.aero import rotor_derivatives
-from model.system.linearised_rotor import performance_through
-from model.system.rotor_signals import ROTOR_SIGNALS, RotorResponse
-from model.system.rotor_simulation import settle
+from model.linearisation.rotor import performance_through
+from model.rotor.response import ROTOR_SIGNALS, RotorResponse
+from model.rotor.simulation import settle
+from model.system.response import solve
 
 
 @pytest.fixture(scope="module")

@@ -8,10 +8,10 @@ import pytest
 
 import fowtio
 from fowtio.fmu.linear_model import linearise
-from fowtio.formats.openfast_lin import read_linearisation
+from fowtio.formats.openfast.linearisation import read_linearisation
 from model.conventions import PLATFORM_DOFS
-from model.response.direct import direct_transfer, wave_input
-from model.response.loads import channel_response
+from model.linearisation.transfer import direct_transfer, wave_input
+from model.loads.channels import channel_response
 
 WAVE = "HD Extended input: wave elevation at platform ref point, m"
 

@@ -5,19 +5,19 @@ from dataclasses import replace
 import pytest
 
 import fowtio
-from fowtio.analysis.flexible_rotor import (
+from fowtio.deck.aerodyn import read_rotor
+from fowtio.deck.blade import flap_mode
+from fowtio.deck.deck import read_deck
+from fowtio.results.rotor_comparison import (
     compare_flexible_rotor,
     comparison_table,
     rotor_drawing,
     whirl_table,
 )
-from fowtio.deck.aerodyn import read_rotor
-from fowtio.deck.blade import flap_mode
-from fowtio.deck.deck import read_deck
+from model.aero.blade_element import blade_performance, wind_sensitivity
+from model.aero.flap import with_flapping
+from model.aero.performance import operating_turbine, rotor_derivatives, rotor_frame
 from model.conventions import PLATFORM_DOFS
-from model.system.aero import operating_turbine, rotor_derivatives, rotor_frame
-from model.system.blade_element import blade_performance, wind_sensitivity
-from model.system.flapping import with_flapping
 
 
 @pytest.fixture(scope="module")

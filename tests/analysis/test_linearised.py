@@ -10,17 +10,17 @@ import numpy as np
 import pytest
 from fast7_samples import fast7_text
 
-from fowtio.analysis.linearised import linearised_turbine, with_locked_dofs
-from fowtio.analysis.system import build
+from fowtio.analysis.assembly import build
+from fowtio.analysis.turbine.linearised import linearised_turbine, with_locked_dofs
 from fowtio.deck.blade import flexible_structure
 from fowtio.deck.deck import read_deck
 from fowtio.errors import FormatError
-from fowtio.formats.openfast_lin import read_linearisation
+from fowtio.formats.openfast.linearisation import read_linearisation
 from fowtio.study.case import LinearisationEntry, load
 from model.conventions import PLATFORM_DOFS
-from model.system.flexible_structure import mass_and_weight
-from model.system.linearised_turbine import mechanical_dofs
-from model.system.turbine import structural_matrices
+from model.linearisation.turbine import mechanical_dofs
+from model.structure.flexible import mass_and_weight
+from model.structure.turbine import structural_matrices
 
 OC4 = Path(__file__).resolve().parents[2] / "validation" / "oc4_deepcwind"
 DOFS = (*PLATFORM_DOFS, "tower_fa1")

@@ -7,15 +7,15 @@ import numpy as np
 import pytest
 
 import fowtio
-from fowtio.analysis import tables
-from fowtio.analysis.states import channel_loads, solve_states, state_spectra
+from fowtio.analysis.analyse import channel_loads, solve_states, state_spectra
 from fowtio.resources import case_folder
+from fowtio.results import tables
 from model.frequencies import integration_weights
-from model.response.assemble import equilibrium
-from model.response.line_response import growth_factor
-from model.response.line_tension import tension_along
-from model.response.solve import solve
-from model.system.contributions import contribution, widen
+from model.loads.line_tension import tension_along
+from model.mooring.dynamic import growth_factor
+from model.structure.contributions import contribution, widen
+from model.system.assemble import equilibrium
+from model.system.response import solve
 
 STUDY = case_folder("oc4_deepcwind") / "oc4_moordyn.fowt"
 NAMES = {f"T[{k}]": f"FAIRTEN{k}" for k in (1, 2)} | {f"T_a[{k}]": f"ANCHTEN{k}" for k in (1, 2)}

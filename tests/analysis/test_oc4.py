@@ -7,21 +7,21 @@ import pytest
 from scipy.integrate import trapezoid
 
 import fowtio
-from fowtio.analysis.states import channel_loads, solve_states
-from fowtio.analysis.system import build
-from fowtio.formats.openfast_lin import read_linearisation
-from fowtio.study.states import StateEntry
+from fowtio.analysis.analyse import channel_loads, solve_states
+from fowtio.analysis.assembly import build
+from fowtio.formats.openfast.linearisation import read_linearisation
+from fowtio.study.load_cases import StateEntry
 from model.conventions import rotation
+from model.drag.linearisation import DRAG_MODELS
 from model.environment.sea import SeaState
-from model.response.drag_linearisation import DRAG_MODELS
-from model.system.contributions import (
+from model.linearisation.turbine import perturbation_error, second_order
+from model.mooring.system import mooring_state
+from model.structure.contributions import (
     hydrostatic_contribution,
     mooring_contribution,
     platform_contribution,
 )
-from model.system.linearised_turbine import perturbation_error, second_order
-from model.system.mooring import mooring_state
-from model.system.turbine import structural_matrices
+from model.structure.turbine import structural_matrices
 
 
 def period(point, name, kind="frequency"):

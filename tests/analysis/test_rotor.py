@@ -5,7 +5,7 @@ from dataclasses import replace
 import numpy as np
 import pytest
 
-from fowtio.analysis.turbine import rotor_turbine
+from fowtio.analysis.turbine.matrices import rotor_turbine
 from fowtio.deck.deck import read_deck
 from fowtio.errors import CaseError, ModelError
 from fowtio.study.case import STUDY_FILE
@@ -13,8 +13,8 @@ from fowtio.study.form import read_form
 from fowtio.study.rotor import rotor_entry
 from model.conventions import PLATFORM_DOFS
 from model.environment.rotor_wind import rotor_sensitivity
-from model.system.controller import ROTOR_AZIMUTH
-from model.system.turbine import gradient_forces
+from model.rotor.linear_controller import ROTOR_AZIMUTH
+from model.structure.turbine import gradient_forces
 
 DOFS = (*PLATFORM_DOFS, "tower_fa1")
 PITCH, RATIO = np.arange(-4.0, 30.0), np.arange(2.0, 15.0, 0.5)

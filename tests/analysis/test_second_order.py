@@ -11,16 +11,16 @@ sys.path.insert(0, str(Path(__file__).parents[1] / "formats"))
 import openfast_samples as samples
 
 import fowtio
-from fowtio.analysis.member_drift import write_member_drift
-from fowtio.analysis.states import channel_loads, solve_states
-from fowtio.formats.wamit_second_order import write_wamit_drift
+from fowtio.analysis.analyse import channel_loads, solve_states
+from fowtio.analysis.member_qtf import write_member_drift
+from fowtio.formats.hydro.wamit_qtf import write_wamit_drift
+from model.dynamics.excitation import input_spectra
 from model.environment.sea import SeaState, moments, wave_spectrum
-from model.response.assemble import equilibrium
-from model.response.inputs import input_spectra
-from model.response.loads import channel_mean
-from model.response.solve import solve
-from model.system.contributions import contribution, widen
-from model.system.mooring import mooring_state
+from model.loads.channels import channel_mean
+from model.mooring.system import mooring_state
+from model.structure.contributions import contribution, widen
+from model.system.assemble import equilibrium
+from model.system.response import solve
 
 STUDY = """------- FOWTIO STUDY FILE -----
 storm with mean drift

@@ -4,7 +4,7 @@ import numpy as np
 import pytest
 
 import fowtio
-from fowtio.analysis.states import state_wind
+from fowtio.analysis.analyse import state_wind
 from fowtio.errors import CaseError
 from model.environment.sea import SeaState, wave_spectrum
 from model.environment.wind import standard_deviation

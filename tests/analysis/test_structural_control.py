@@ -11,10 +11,10 @@ import deck_builder as builder
 import openfast_samples as samples
 
 import fowtio
-from fowtio.analysis.structural_control import damper_contributions
+from fowtio.analysis.turbine.structural_control import damper_contributions
 from fowtio.deck.deck import read_deck
 from model.conventions import PLATFORM_DOFS, point_motion
-from model.system.tower import TOWER_MODES
+from model.structure.tower import TOWER_MODES
 
 MASS, STIFFNESS, DAMPING = 7e5, 3e4, 6e4
 PLACE = (25.0, -40.0, -7.0)

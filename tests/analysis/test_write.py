@@ -20,13 +20,6 @@ from hypothesis import strategies as st
 from PIL import Image
 
 import fowtio
-from fowtio.analysis import tables
-from fowtio.analysis.inputs import input_files
-from fowtio.analysis.netcdf import attributes, variables
-from fowtio.analysis.report import write_results
-from fowtio.analysis.study import StudyResults
-from fowtio.analysis.tables import split_spectra
-from fowtio.analysis.workbook import sheets
 from fowtio.report.chart import COLOURS
 from fowtio.report.document import Section, write_document
 from fowtio.report.netcdf import write_netcdf
@@ -35,11 +28,18 @@ from fowtio.report.style import Picture
 from fowtio.report.table import ROW, Column, Table, columns, joined, number
 from fowtio.report.workbook import write_workbook
 from fowtio.resources import template_folder
-from fowtio.study.states import StateEntry
+from fowtio.results import tables
+from fowtio.results.dataset import attributes, variables
+from fowtio.results.inputs import input_files
+from fowtio.results.report import write_results
+from fowtio.results.study_results import StudyResults
+from fowtio.results.tables import split_spectra
+from fowtio.results.workbook import sheets
+from fowtio.study.load_cases import StateEntry
 from model.environment.sea import SeaState
 from model.frequencies import integration_weights
-from model.response.histories import synthesise
-from model.system.hydro import infinite_added_mass
+from model.hydro.coefficients import infinite_added_mass
+from model.timeseries.synthesis import synthesise
 
 
 @pytest.fixture(scope="module")

@@ -7,8 +7,8 @@ from dataclasses import replace
 import pytest
 
 import fowtio
-from fowtio.analysis.study import run_study
 from fowtio.errors import CheckError, FowtioError, ModelError
+from fowtio.results.study_results import run_study
 
 STUDY = """------- FOWTIO STUDY FILE -------
 Wrong

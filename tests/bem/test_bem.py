@@ -14,16 +14,29 @@ from scipy.special import h1vp
 
 pytest.importorskip("capytaine", reason="Capytaine is not installed")
 
-from fowtio.bem.database import database_plan, read_database, read_plan, write_database
-from fowtio.bem.family import DatabasePlan, solve_plan
-from fowtio.bem.mesh import HullMesh, mesh_hydrostatics, revolved
-from fowtio.bem.output import write_hull_hydro
-from fowtio.bem.shapes import barge_mesh, closed_form, hull_meshes, semi_mesh, spar_mesh, tlp_mesh
-from fowtio.bem.solution import full_circle, solve_hull
-from fowtio.bem.solver import BemSettings, capytaine_body, extrapolated, far_field, solve_frequency
 from fowtio.errors import FormatError, ModelError
-from fowtio.formats.wamit import read_wamit
-from fowtio.formats.wamit_second_order import read_wamit_drift
+from fowtio.floater.bem.database import database_plan, read_database, read_plan, write_database
+from fowtio.floater.bem.family import DatabasePlan, solve_plan
+from fowtio.floater.bem.mesh import HullMesh, mesh_hydrostatics, revolved
+from fowtio.floater.bem.output import write_hull_hydro
+from fowtio.floater.bem.shapes import (
+    barge_mesh,
+    closed_form,
+    hull_meshes,
+    semi_mesh,
+    spar_mesh,
+    tlp_mesh,
+)
+from fowtio.floater.bem.solution import full_circle, solve_hull
+from fowtio.floater.bem.solver import (
+    BemSettings,
+    capytaine_body,
+    extrapolated,
+    far_field,
+    solve_frequency,
+)
+from fowtio.formats.hydro.wamit import read_wamit
+from fowtio.formats.hydro.wamit_qtf import read_wamit_drift
 from fowtio.study.hull import read_hull
 from model.design.floating import displaced
 from model.design.hull import OC4, Semisubmersible
@@ -201,7 +214,7 @@ def test_a_stopped_run_goes_on_and_files_read_back(tmp_path):
 
 
 SMALL_TABLE = """
-from fowtio.bem.solver import green_function
+from fowtio.floater.bem.solver import green_function
 function = green_function(tabulation_nr=30, tabulation_nz=20, tabulation_nb_integration_points=21)
 print(function.tabulated_integrals.sum())
 """

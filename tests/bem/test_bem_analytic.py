@@ -9,9 +9,9 @@ from scipy.special import h1vp, hankel1, ive, jvp, kve
 
 pytest.importorskip("capytaine", reason="Capytaine is not installed")
 
-from fowtio.bem.shapes import barge_mesh, spar_mesh
-from fowtio.bem.solution import solve_hull
-from fowtio.bem.solver import (
+from fowtio.floater.bem.shapes import barge_mesh, spar_mesh
+from fowtio.floater.bem.solution import solve_hull
+from fowtio.floater.bem.solver import (
     FAR_FIELD,
     BemSettings,
     capytaine_body,
@@ -20,7 +20,7 @@ from fowtio.bem.solver import (
     solve_frequency,
 )
 from fowtio.study.hull import read_hull
-from model.system.mean_drift import far_field_drift
+from model.hydro.mean_drift import far_field_drift
 
 
 def coefficients(meshes, omega, settings):

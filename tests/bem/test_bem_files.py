@@ -11,11 +11,11 @@ pytest.importorskip("capytaine", reason="Capytaine is not installed")
 
 from typer.testing import CliRunner
 
-from fowtio.bem.mesh import whole
-from fowtio.bem.shapes import spar_mesh
-from fowtio.bem.solution import solve_hull
-from fowtio.bem.solver import BemSettings, capytaine_body, far_field, solve_frequency
 from fowtio.cli import app
+from fowtio.floater.bem.mesh import whole
+from fowtio.floater.bem.shapes import spar_mesh
+from fowtio.floater.bem.solution import solve_hull
+from fowtio.floater.bem.solver import BemSettings, capytaine_body, far_field, solve_frequency
 from fowtio.study.hull import read_hull
 
 OMEGAS = (0.6, 1.0)

@@ -14,7 +14,7 @@ import openfast_samples as samples
 from every_format import every_format
 from hydro_samples import put, synthetic
 
-from fowtio.formats.capytaine import write_capytaine
+from fowtio.formats.hydro.capytaine import write_capytaine
 
 DECK = ".fst"  # a deck is built as a study, not described as a file
 

@@ -16,16 +16,16 @@ from hydro_samples import assert_equal, put, synthetic
 from hydro_writers import ah1_text, write_nemoh
 
 import fowtio
-from fowtio.analysis.netcdf import attributes, variables
 from fowtio.deck.deck import read_deck
 from fowtio.deck.hydro import deck_hydro
 from fowtio.errors import FormatError
-from fowtio.formats.capytaine import write_capytaine
-from fowtio.formats.hydro import read_hydro
-from fowtio.formats.map import map_mooring, read_map
-from fowtio.formats.moordyn import moordyn_mooring, read_moordyn
-from fowtio.formats.openfast_out import read_timeseries
+from fowtio.formats.hydro.capytaine import write_capytaine
+from fowtio.formats.hydro.read import read_hydro
+from fowtio.formats.mooring.map import map_mooring, read_map
+from fowtio.formats.mooring.moordyn import moordyn_mooring, read_moordyn
+from fowtio.formats.openfast.output import read_timeseries
 from fowtio.report.netcdf import write_netcdf
+from fowtio.results.dataset import attributes, variables
 
 WATER = {"density": 1025.0, "gravity": 9.80665, "depth": 200.0}
 OPTIONS = ("--density", 1025, "--gravity", 9.80665, "--depth", 200)

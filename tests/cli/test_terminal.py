@@ -11,11 +11,11 @@ from hypothesis import strategies as st
 from typer.main import get_command
 
 from fowtio import __version__
-from fowtio.analysis import output
-from fowtio.analysis.study import StudyResults
+from fowtio.alerts import WARNING, Alert
 from fowtio.cli import app
-from fowtio.report.alerts import WARNING, Alert
 from fowtio.report.table import Column, Table
+from fowtio.results import output
+from fowtio.results.study_results import StudyResults
 
 
 def commands():

@@ -8,11 +8,11 @@ import numpy as np
 import pytest
 
 import fowtio
-from fowtio.analysis.netcdf import attributes, variables
-from fowtio.comparison.output import period_table, state_table
 from fowtio.formats.raft import read_raft_spectra
-from fowtio.formats.series_table import write_series_csv
+from fowtio.formats.series import write_series_csv
 from fowtio.report.netcdf import write_netcdf
+from fowtio.results.dataset import attributes, variables
+from fowtio.validation.compare.output import period_table, state_table
 
 OMEGA = np.arange(0.3, 1.5, 0.01)
 

@@ -12,13 +12,13 @@ import quickjs
 from browser import FITS, looked_at, needs_chromium
 
 import fowtio
-from fowtio.analysis.states import channel_loads, solve_states
-from fowtio.explorer import data
-from fowtio.explorer.page import write_explorer
+from fowtio.analysis.analyse import channel_loads, solve_states
 from fowtio.report.quantities import display_unit
-from fowtio.study.states import StateEntry
+from fowtio.results.explorer import data
+from fowtio.results.explorer.page import write_explorer
+from fowtio.study.load_cases import StateEntry
 from model.environment.sea import SeaState
-from model.response.loads import ROTOR_CHANNELS
+from model.loads.channels import ROTOR_CHANNELS
 
 
 @pytest.fixture(scope="module")

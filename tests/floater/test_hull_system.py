@@ -8,8 +8,8 @@ import numpy as np
 import pytest
 
 import fowtio
-from fowtio.bem.database import embedded_path, read_database
 from fowtio.errors import CaseError, FowtioError, ModelError
+from fowtio.floater.bem.database import embedded_path, read_database
 from fowtio.floater.references import reference_semi, start_study
 from fowtio.floater.semisubmersible import semi_hydro, semisubmersible, write_semi
 from fowtio.floater.turbine import (
@@ -19,19 +19,19 @@ from fowtio.floater.turbine import (
     turbine_folder,
     turbine_mass,
 )
-from fowtio.formats.openfast_edit import set_values
+from fowtio.formats.openfast.edit import set_values
 from model.conventions import PLATFORM_DOFS, STANDARD_GRAVITY, TOWER_FORE_AFT
 from model.design.floating import platform_body
 from model.design.hull import Semisubmersible, drag_elements
 from model.environment.airy import wavenumber
-from model.response.assemble import assemble, equilibrium, natural_modes
-from model.system.contributions import (
+from model.hydro.database import interpolate
+from model.structure.contributions import (
     hydrostatic_contribution,
     platform_contribution,
     turbine_contribution,
 )
-from model.system.hydro_database import interpolate
-from model.system.turbine import structural_matrices
+from model.structure.turbine import structural_matrices
+from model.system.assemble import assemble, equilibrium, natural_modes
 
 
 @pytest.fixture(scope="module")

@@ -4,24 +4,24 @@ import numpy as np
 import pytest
 
 import fowtio
-from fowtio.analysis.study import check_study
-from fowtio.bem.quick import quick_coefficients
 from fowtio.deck.deck import read_deck
 from fowtio.deck.hydro import deck_hydro
 from fowtio.errors import CaseError, ModelError
+from fowtio.floater.bem.quick import quick_coefficients
 from fowtio.floater.from_hull import new_study
 from fowtio.floater.new_output import write_examples
 from fowtio.floater.platform import closed_members, float_platform
 from fowtio.floater.turbine import read_turbine
-from fowtio.formats.rotor_table import read_rotor_table
+from fowtio.formats.openfast.rotor_table import read_rotor_table
 from fowtio.resources import case_folder
+from fowtio.results.study_results import check_study
 from fowtio.study.hull import read_hull
+from model.aero.performance import rotor_derivatives, rotor_performance
 from model.design.floating import TurbineMass, float_hull
 from model.design.hull import OC4
 from model.design.moored import state_under_thrust
 from model.design.station_keeping import DYNAMICS, catenary_mooring
-from model.system.aero import rotor_derivatives, rotor_performance
-from model.system.hydro import excitation_at, radiation_at
+from model.hydro.coefficients import excitation_at, radiation_at
 
 DEPTHS = {"spar": 320.0, "semi": 200.0, "semi_pontoons": 200.0, "barge": 150.0, "tlp": 200.0}
 TURBINES = {"semi_pontoons": "iea15mw"}

@@ -19,13 +19,13 @@ from fowtio.fmu.tables import Inside, turbulence_table
 from model.conventions import PLATFORM_DOFS
 from model.environment.sea import SeaState, directional_spectrum, wave_spectrum
 from model.environment.wind import WindState
+from model.hydro.qtf import WaveDrift
+from model.hydro.slow_drift import force_in_record
+from model.mooring.system import mooring_state
 from model.reduce.ports import floater_ports
 from model.reduce.sensitivity import excited, force_gain
 from model.reduce.state_space import floater_state_space, modal_form
-from model.response.assemble import natural_modes
-from model.response.slow_drift import force_in_record
-from model.system.mooring import mooring_state
-from model.system.wave_drift import WaveDrift
+from model.system.assemble import natural_modes
 
 STILL = {"Wave.ForceY": 1e-9}  # a wave from outside, however small, ends the internal sea
 MOTIONS = [f"Platform.{d.capitalize()}" for d in PLATFORM_DOFS]

@@ -7,6 +7,8 @@ from hypothesis import strategies as st
 
 from model.environment.rotor_wind import rotor_sensitivity
 from model.environment.wind import WindState
+from model.hydro.coefficients import HydroCoefficients
+from model.hydro.radiation import retardation_transform
 from model.reduce.excitation import fit_excitation
 from model.reduce.passivity import least_damping
 from model.reduce.radiation import fit_radiation, least_error
@@ -21,8 +23,6 @@ from model.reduce.rational import (
 from model.reduce.sensitivity import ForceTargets
 from model.reduce.state_space import StateSpace, modal_form, reduce_balanced, transfer_functions
 from model.reduce.wind_filter import averaging_filter, filter_response, rotor_gain
-from model.response.cummins import retardation_transform
-from model.system.hydro import HydroCoefficients
 
 POLES = np.array([-0.3 + 0j, -0.1 + 0.7j, -0.2 + 1.6j])
 

@@ -10,7 +10,7 @@ import pytest
 from fmu_samples import make
 
 import fowtio
-from fowtio.analysis.controlled import deck_rotor
+from fowtio.analysis.turbine.controlled import deck_rotor
 from fowtio.deck.deck import read_deck
 from fowtio.errors import ModelError
 from fowtio.fmu.description import OperatingRange
@@ -22,8 +22,8 @@ from fowtio.fmu.tables import CONTROL_STEP, Inside, rotor_table
 from model.reduce.ports import plain_ports
 from model.reduce.state_space import StateSpace
 from model.reduce.wind_filter import filter_response
-from model.system.rotor_signals import ROTOR_SIGNALS
-from model.system.rotor_simulation import settle, simulate
+from model.rotor.response import ROTOR_SIGNALS
+from model.rotor.simulation import settle, simulate
 
 WIND = 14.0  # m/s
 FILTER = (100.0, 80.0, 5.0)  # s

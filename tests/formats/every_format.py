@@ -15,9 +15,9 @@ from test_rotor_table import text as rotor_text
 from test_turbine_table import text as turbine_text
 from test_wamit_second_order import out_text
 
-from fowtio.formats.capytaine import write_capytaine
-from fowtio.formats.openfast_out import TimeSeries
-from fowtio.formats.series_table import write_series_netcdf
+from fowtio.formats.hydro.capytaine import write_capytaine
+from fowtio.formats.openfast.output import TimeSeries
+from fowtio.formats.series import write_series_netcdf
 
 OUT_TEXT = "Time\tPtfmSurge\n(s)\t(m)\n0.0\t1.5\n0.1\t1.6\n"
 CSV = "time,Hs (m),wind speed (m/s)\n2020-01-01 00:00,1.5,8\n2020-01-01 01:00,1.6,9\n"

@@ -6,7 +6,7 @@ import numpy as np
 
 from model.conventions import skew
 from model.environment.airy import wavenumber
-from model.system.hydro import HydroCoefficients
+from model.hydro.coefficients import HydroCoefficients
 
 
 def synthetic(

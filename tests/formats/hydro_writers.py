@@ -9,7 +9,7 @@ import numpy as np
 
 from model.conventions import weight_stiffness
 from model.environment.airy import wavenumber
-from model.system.hydro import HydroCoefficients, move_coefficients
+from model.hydro.coefficients import HydroCoefficients, move_coefficients
 
 LABELS = ("X", "Y", "Z", "RX", "RY", "RZ")
 

@@ -10,9 +10,9 @@ from hydro_samples import FIELDS, assert_equal, flips, put, synthetic, truncatio
 from hydro_writers import ah1_text, lis_text
 
 from fowtio.errors import FormatError
-from fowtio.formats.aqwa import AQWA_AH1, read_aqwa_ah1
-from fowtio.formats.aqwa_lis import AQWA_LIS, read_aqwa_lis
-from fowtio.formats.hydro import read_hydro
+from fowtio.formats.hydro.aqwa_ah1 import AQWA_AH1, read_aqwa_ah1
+from fowtio.formats.hydro.aqwa_lis import AQWA_LIS, read_aqwa_lis
+from fowtio.formats.hydro.read import read_hydro
 
 CENTRE = (1.5, -2.5, -8.25)
 AH1 = {"excitation": 2e-4}  # phases to a hundredth of a degree

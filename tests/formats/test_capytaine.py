@@ -10,9 +10,9 @@ import xarray as xr
 from hydro_samples import assert_equal, put, synthetic
 
 from fowtio.errors import FormatError
-from fowtio.formats.capytaine import CAPYTAINE, read_capytaine, write_capytaine
+from fowtio.formats.hydro.capytaine import CAPYTAINE, read_capytaine, write_capytaine
 from model.conventions import weight_stiffness
-from model.system.hydro import move_coefficients
+from model.hydro.coefficients import move_coefficients
 
 ROUNDING = 1e-13  # double precision, a few operations
 

@@ -340,7 +340,7 @@ def test_fillings_that_do_not_fit(fst, row):
 
 
 def test_moordyn_instead_of_map(fst):
-    from fowtio.formats.moordyn import write_moordyn
+    from fowtio.formats.mooring.moordyn import write_moordyn
 
     with_map = read_deck(fst).mooring
     write_moordyn(with_map, fst.parent / "MoorDyn.dat")

@@ -15,15 +15,15 @@ from fowtio.deck.deck import read_deck
 from fowtio.deck.hydro import deck_hydro
 from fowtio.deck.seastate import read_seastate
 from fowtio.errors import FormatError
-from fowtio.formats.openfast_input import read_input
-from fowtio.formats.wamit import write_wamit
-from fowtio.openfast.version5 import is_version_5, write_version_5
+from fowtio.formats.hydro.wamit import write_wamit
+from fowtio.formats.openfast.input import read_input
+from fowtio.validation.openfast.version5 import is_version_5, write_version_5
 from model.conventions import rigid_mass, weight_stiffness
 from model.environment.airy import wavenumber
 from model.environment.sea import wave_spectrum
-from model.system.hydro import move_coefficients
-from model.system.mooring import mooring_state
-from model.system.tower import tower_modes
+from model.hydro.coefficients import move_coefficients
+from model.mooring.system import mooring_state
+from model.structure.tower import tower_modes
 
 
 @pytest.fixture

@@ -4,7 +4,7 @@ import numpy as np
 import pytest
 
 from fowtio.errors import FormatError
-from fowtio.formats.discon import read_discon
+from fowtio.formats.openfast.discon import read_discon
 
 RATIO = 97.0
 _COMMON = {

@@ -5,7 +5,7 @@ import pytest
 from fast7_samples import fast7_text
 
 from fowtio.errors import FormatError
-from fowtio.formats.fast7_lin import read_fast7_lin
+from fowtio.formats.openfast.fast7 import read_fast7_lin
 
 RNG = np.random.default_rng(11)
 Q, AZIMUTHS = 3, 2

@@ -100,7 +100,7 @@ def test_missing_files_and_folders(tmp_path):
 
 def test_importing_the_package_is_cheap():
     """No reader and none of the large libraries is imported before it is needed."""
-    code = "import sys, fowtio.files; print(*[m for m in ('pandas', 'xarray', 'scipy', 'numpy', 'fowtio.formats.openfast_lin') if m in sys.modules])"
+    code = "import sys, fowtio.files; print(*[m for m in ('pandas', 'xarray', 'scipy', 'numpy', 'fowtio.formats.openfast.linearisation') if m in sys.modules])"
     assert (
         subprocess.run(
             [sys.executable, "-c", code], capture_output=True, text=True, check=True

@@ -23,14 +23,14 @@ from test_rotor_table import text as rotor_text
 
 from fowtio.deck.deck import read_deck
 from fowtio.errors import FowtioError
-from fowtio.formats.fast7_lin import read_fast7_lin
-from fowtio.formats.map import map_mooring, read_map
-from fowtio.formats.metocean import read_metocean
-from fowtio.formats.moordyn import moordyn_mooring, read_moordyn
-from fowtio.formats.openfast_lin import read_linearisation
-from fowtio.formats.openfast_out import read_timeseries
-from fowtio.formats.rotor_table import read_rotor_table
-from fowtio.formats.turbsim import read_turbsim
+from fowtio.formats.metocean.record import read_metocean
+from fowtio.formats.mooring.map import map_mooring, read_map
+from fowtio.formats.mooring.moordyn import moordyn_mooring, read_moordyn
+from fowtio.formats.openfast.fast7 import read_fast7_lin
+from fowtio.formats.openfast.linearisation import read_linearisation
+from fowtio.formats.openfast.output import read_timeseries
+from fowtio.formats.openfast.rotor_table import read_rotor_table
+from fowtio.formats.openfast.turbsim import read_turbsim
 
 DECK = (
     "oc4.fst",

@@ -9,10 +9,10 @@ from hydro_samples import assert_equal, put, synthetic
 from hydro_writers import ah1_text, lis_text, orcaflex_text, write_nemoh
 
 from fowtio.errors import FormatError
-from fowtio.formats.capytaine import write_capytaine
-from fowtio.formats.hydro import HYDRO_FORMATS, read_hydro
-from fowtio.formats.wamit import read_wamit, write_wamit
-from model.system.hydro import HydroCoefficients
+from fowtio.formats.hydro.capytaine import write_capytaine
+from fowtio.formats.hydro.read import HYDRO_FORMATS, read_hydro
+from fowtio.formats.hydro.wamit import read_wamit, write_wamit
+from model.hydro.coefficients import HydroCoefficients
 
 OC4 = Path(__file__).parents[2] / "validation/oc4_deepcwind/input/hydro/oc4"
 CENTRE = (1.5, -2.5, -8.25)  # of gravity: exact in the digits of every format

@@ -7,8 +7,8 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from fowtio.errors import FormatError, ModelError
-from fowtio.formats.map import map_mooring, read_map, write_map
-from model.system.mooring import MooringSystem
+from fowtio.formats.mooring.map import map_mooring, read_map, write_map
+from model.mooring.system import MooringSystem
 
 WATER = {"depth": 200.0, "gravity": 9.80665, "density": 1025.0}
 SAMPLE = """\

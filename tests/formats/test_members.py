@@ -11,8 +11,8 @@ from fowtio.deck.deck import read_deck
 from fowtio.deck.hydro import deck_hydro
 from fowtio.deck.morison_elements import drag_members, inertia_elements
 from fowtio.errors import FormatError
-from fowtio.formats.wamit import read_wamit, write_wamit
-from model.system.hydro import excitation_at, radiation_at
+from fowtio.formats.hydro.wamit import read_wamit, write_wamit
+from model.hydro.coefficients import excitation_at, radiation_at
 
 BRACES = tuple(str(n) for n in (11, 12, 13, 17, 18, 19, 20, 21, 22))
 

@@ -8,8 +8,8 @@ import pandas as pd
 import pytest
 
 from fowtio.errors import FormatError
-from fowtio.formats.metocean import read_metocean
-from fowtio.formats.metocean_columns import KNOT
+from fowtio.formats.metocean.columns import KNOT
+from fowtio.formats.metocean.record import read_metocean
 
 N = 30
 RNG = np.random.default_rng(5)

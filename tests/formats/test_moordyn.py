@@ -9,10 +9,15 @@ from test_map import WATER, equal
 from test_map import mooring as map_sample
 
 from fowtio.errors import FormatError, ModelError
-from fowtio.formats.moordyn import moordyn_mooring, moordyn_notes, read_moordyn, write_moordyn
-from fowtio.formats.mooring_common import DYNAMICS
+from fowtio.formats.mooring.common import DYNAMICS
+from fowtio.formats.mooring.moordyn import (
+    moordyn_mooring,
+    moordyn_notes,
+    read_moordyn,
+    write_moordyn,
+)
 from fowtio.resources import case_folder
-from model.system.mooring import MooringSystem, mooring_state
+from model.mooring.system import MooringSystem, mooring_state
 
 V1 = """\
 --------------------- MoorDyn sample of version 1 --------------------------

@@ -10,8 +10,8 @@ from hydro_samples import assert_equal, flips, put, synthetic, truncations, vari
 from hydro_writers import write_nemoh
 
 from fowtio.errors import FormatError
-from fowtio.formats.nemoh import NEMOH, read_nemoh
-from fowtio.formats.wamit import read_wamit
+from fowtio.formats.hydro.nemoh import NEMOH, read_nemoh
+from fowtio.formats.hydro.wamit import read_wamit
 
 SEVEN = (
     2e-7  # seven digits after the point of a leading digit: half a unit, twice for parts and arms

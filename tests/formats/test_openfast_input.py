@@ -4,7 +4,7 @@ import numpy as np
 import pytest
 
 from fowtio.errors import FormatError
-from fowtio.formats.openfast_input import read_input, tokens, unquote
+from fowtio.formats.openfast.input import read_input, tokens, unquote
 
 TEXT = """\
 ------- a file -----------------------

@@ -8,7 +8,7 @@ import pytest
 from openfast_samples import LIN_FILE, OC4, lin_text
 
 from fowtio.errors import FormatError
-from fowtio.formats.openfast_lin import read_linearisation
+from fowtio.formats.openfast.linearisation import read_linearisation
 
 RNG = np.random.default_rng(7)
 STATES = [

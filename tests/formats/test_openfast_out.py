@@ -11,7 +11,7 @@ from hypothesis import strategies as st
 from openfast_samples import outb_bytes
 
 from fowtio.errors import FormatError
-from fowtio.formats.openfast_out import read_timeseries
+from fowtio.formats.openfast.output import read_timeseries
 
 NAMES, UNITS = ("PtfmSurge", "TwrBsMyt", "T[1]"), ("m", "kN-m", "N")
 TIME = np.arange(200) * 0.05

@@ -9,7 +9,7 @@ from hydro_samples import assert_equal, flips, put, synthetic, truncations
 from hydro_writers import orcaflex_text
 
 from fowtio.errors import FormatError
-from fowtio.formats.orcaflex import ORCAFLEX, read_orcaflex
+from fowtio.formats.hydro.orcaflex import ORCAFLEX, read_orcaflex
 
 # seventeen digits in the file; the arms of the move and the weight taken off are rounded in double precision
 ROUNDING = 1e-13

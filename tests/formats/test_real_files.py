@@ -10,9 +10,9 @@ from hydro_samples import assert_equal
 from scipy.io import loadmat
 
 from fowtio.errors import FormatError
-from fowtio.formats.fast7_lin import read_fast7_lin
-from fowtio.formats.hydro import read_hydro
-from model.system.mbc import azimuth_average
+from fowtio.formats.hydro.read import read_hydro
+from fowtio.formats.openfast.fast7 import read_fast7_lin
+from model.linearisation.mbc import azimuth_average
 
 pytestmark = pytest.mark.reference
 

@@ -7,7 +7,7 @@ import numpy as np
 import pytest
 
 from fowtio.errors import FormatError
-from fowtio.formats.rotor_table import read_rotor_table
+from fowtio.formats.openfast.rotor_table import read_rotor_table
 
 PITCH, RATIO = np.arange(-2.0, 6.0), np.arange(2.0, 12.0, 0.5)
 

@@ -9,8 +9,8 @@ from hydro_samples import flips, put, truncations, variants
 
 from fowtio.errors import FormatError, FowtioError, ModelError
 from fowtio.files import read, recognise
-from fowtio.formats.metocean import read_metocean, write_metocean
-from fowtio.formats.openfast_out import (
+from fowtio.formats.metocean.record import read_metocean, write_metocean
+from fowtio.formats.openfast.output import (
     TimeSeries,
     outb_bytes,
     read_timeseries,
@@ -18,7 +18,7 @@ from fowtio.formats.openfast_out import (
     write_out,
     write_outb,
 )
-from fowtio.formats.series_table import (
+from fowtio.formats.series import (
     read_series_csv,
     read_series_netcdf,
     write_series_csv,

@@ -8,7 +8,7 @@ import pytest
 from openfast_samples import bts_bytes
 
 from fowtio.errors import FormatError
-from fowtio.formats.turbsim import hub_wind, read_turbsim
+from fowtio.formats.openfast.turbsim import hub_wind, read_turbsim
 
 RNG = np.random.default_rng(3)
 

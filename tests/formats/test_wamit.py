@@ -9,7 +9,7 @@ import pytest
 from hydro_samples import assert_equal, flips, put, synthetic, truncations, variants
 
 from fowtio.errors import FormatError
-from fowtio.formats.wamit import (
+from fowtio.formats.hydro.wamit import (
     WAMIT_EXCITATION,
     WAMIT_HYDROSTATICS,
     WAMIT_RADIATION,

@@ -8,9 +8,9 @@ import pytest
 from hydro_samples import assert_equal, flips, put, synthetic, truncations
 
 from fowtio.errors import FormatError
-from fowtio.formats.wamit import read_wamit
-from fowtio.formats.wamit_out import WAMIT_OUTPUT, read_wamit_out
-from fowtio.formats.wamit_second_order import (
+from fowtio.formats.hydro.wamit import read_wamit
+from fowtio.formats.hydro.wamit_out import WAMIT_OUTPUT, read_wamit_out
+from fowtio.formats.hydro.wamit_qtf import (
     WAMIT_DRIFT,
     WAMIT_SECOND_ORDER,
     read_wamit_drift,

@@ -8,10 +8,10 @@ from hydro_writers import lis_text, qtf_text
 from test_wamit_second_order import polar
 
 from fowtio.deck.deck import read_deck
-from fowtio.deck.wave_drift import deck_drift, deck_sum_forces
+from fowtio.deck.qtf import deck_drift, deck_sum_forces
 from fowtio.errors import FormatError
-from fowtio.formats.aqwa_qtf import read_aqwa_qtf
-from model.system.wave_drift import WaveDrift
+from fowtio.formats.hydro.aqwa_qtf import read_aqwa_qtf
+from model.hydro.qtf import WaveDrift
 
 PERIODS = (12.0, 9.0, 6.0)
 

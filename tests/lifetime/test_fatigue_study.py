@@ -10,8 +10,8 @@ import pytest
 from typer.testing import CliRunner
 
 import fowtio
-from fowtio.analysis.checks import site_alerts
-from fowtio.analysis.states import channel_loads, solve_states
+from fowtio.analysis.analyse import channel_loads, solve_states
+from fowtio.checks import site_alerts
 from fowtio.cli import app
 from fowtio.errors import CheckError, ModelError
 from fowtio.lifetime.contours.isolines import site_isolines
@@ -19,15 +19,15 @@ from fowtio.lifetime.contours.worst_state import find_worst_state
 from fowtio.lifetime.fatigue.study import FatigueSettings, fatigue_study, tower_section
 from fowtio.lifetime.load_cases import site_load_cases
 from fowtio.lifetime.state_loads import stress_spectra, table_loads
+from fowtio.study.load_cases import Parked, StateEntry
 from fowtio.study.site import load_site
-from fowtio.study.states import Parked, StateEntry
 from model.conventions import HOURS_PER_YEAR
-from model.design.load_cases import binned_states
-from model.environment.joint_distribution import sample
 from model.environment.sea import SeaState, breaking_height, moments
-from model.response.endurance import sn_curve
-from model.response.fatigue import TubeSection, moments_around, stress_rows
-from model.response.lifetime import lifetime_damage
+from model.loads.fatigue import TubeSection, moments_around, stress_rows
+from model.loads.lifetime import lifetime_damage
+from model.loads.sn_curves import sn_curve
+from model.metocean.bins import binned_states
+from model.metocean.joint_distribution import sample
 
 SITE = load_site("sardinia")
 

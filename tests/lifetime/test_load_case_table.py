@@ -11,8 +11,9 @@ import pytest
 from typer.testing import CliRunner
 
 import fowtio
-from fowtio.analysis import states as analysis_states
-from fowtio.analysis.states import channel_loads, solve_states
+from fowtio.alerts import Alert
+from fowtio.analysis import analyse as analysis_states
+from fowtio.analysis.analyse import channel_loads, solve_states
 from fowtio.cli import app
 from fowtio.errors import CaseError, ModelError
 from fowtio.lifetime import state_loads
@@ -21,8 +22,7 @@ from fowtio.lifetime.fatigue.governing import alike_alerts
 from fowtio.lifetime.fatigue.output import fatigue_json, show_fatigue, write_fatigue
 from fowtio.lifetime.fatigue.study import FatigueSettings, fatigue_study
 from fowtio.lifetime.fatigue.tables import design_table, tower_table, verdict_table
-from fowtio.report.alerts import Alert
-from fowtio.study.load_cases import read_load_cases
+from fowtio.study.load_case_table import read_load_cases
 
 TABLE = """Name,DLC,WindSpeed,Turbulence,Hs,Tp,Gamma,Hours,Safety,Turbine
 op12,1.2,12,B,2.1,9,1.5,6570,0,

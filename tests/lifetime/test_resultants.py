@@ -6,18 +6,18 @@ import numpy as np
 import pytest
 
 import fowtio
-from fowtio.analysis.checks import loads_alerts
-from fowtio.analysis.tables import summary
+from fowtio.checks import loads_alerts
 from fowtio.lifetime.fatigue.design_loads import design_loads
 from fowtio.lifetime.state_loads import table_loads
-from fowtio.study.states import StateEntry
+from fowtio.results.tables import summary
+from fowtio.study.load_cases import StateEntry
 from model.environment.sea import SeaState
-from model.response.extremes import upcrossing_rate
-from model.response.lifetime import channel_moments, combined
-from model.response.loads import channel_mean, join_outputs
-from model.response.resultants import BASE_MOMENT, COMPONENTS, OFFSET, response_resultants
-from model.response.shape import channel_shape
-from model.response.statistics import expected_deviations
+from model.loads.channels import channel_mean, join_outputs
+from model.loads.extremes import upcrossing_rate
+from model.loads.lifetime import channel_moments, combined
+from model.loads.non_gaussian import channel_shape
+from model.loads.resultants import BASE_MOMENT, COMPONENTS, OFFSET, response_resultants
+from model.loads.statistics import expected_deviations
 
 
 def weather(degrees):

@@ -9,14 +9,14 @@ from typer.testing import CliRunner
 
 from fowtio.cli import app
 from fowtio.errors import CaseError, FormatError, ModelError
-from fowtio.formats.metocean import read_metocean
+from fowtio.formats.metocean.record import read_metocean
 from fowtio.lifetime.contours.record_fit import describe_report, site_of_record
 from fowtio.lifetime.contours.source import open_site
 from fowtio.lifetime.contours.study import contour_study
 from fowtio.lifetime.cost.study import cost_study
 from fowtio.study.form import shipped_files
 from fowtio.study.site import load_site, site_text, write_site
-from model.environment.joint_distribution import HEIGHT, PERIOD, WIND, sample
+from model.metocean.joint_distribution import HEIGHT, PERIOD, WIND, sample
 
 TABLE_26 = {
     9: (8.62, 4.17),

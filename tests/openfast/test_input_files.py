@@ -10,13 +10,13 @@ import pytest
 
 from fowtio.deck.deck import read_deck
 from fowtio.errors import ModelError
-from fowtio.formats.openfast_edit import moved, set_channels
-from fowtio.formats.openfast_input import read_input
-from fowtio.openfast.runs import Plan, find_program, reference_table, run_all, write_runs
+from fowtio.formats.openfast.edit import moved, set_channels
+from fowtio.formats.openfast.input import read_input
 from fowtio.resources import case_folder
 from fowtio.study.case import load
-from model.system.mooring import mooring_state
-from model.system.parked import Parked
+from fowtio.validation.openfast.runs import Plan, find_program, reference_table, run_all, write_runs
+from model.aero.parked import Parked
+from model.mooring.system import mooring_state
 
 # What OpenFAST 5.0 reads in this order: registry of AeroDyn (AeroDyn_IO) and ServoDyn (ServoDyn_IO)
 AERODYN = """

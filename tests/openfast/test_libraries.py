@@ -13,13 +13,13 @@ import pytest
 
 from fowtio.errors import ModelError, OutputError
 from fowtio.fmu.discon import Discon, installed_rosco
-from fowtio.formats.discon import read_parameters
-from fowtio.formats.native import named_libraries
-from fowtio.formats.openfast_edit import set_values
-from fowtio.openfast.controller import compile_baseline
-from fowtio.openfast.runs import Plan, find_program, write_runs
+from fowtio.formats.openfast.discon import read_parameters
+from fowtio.formats.openfast.edit import set_values
+from fowtio.formats.openfast.native import named_libraries
 from fowtio.resources import case_folder
 from fowtio.study.case import load
+from fowtio.validation.openfast.controller import compile_baseline
+from fowtio.validation.openfast.runs import Plan, find_program, write_runs
 
 needs_rosco = pytest.mark.skipif(installed_rosco() is None, reason="ROSCO is not installed")
 

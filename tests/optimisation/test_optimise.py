@@ -22,7 +22,7 @@ from fowtio.study.optimisation import FrequencyBand, load_optimisation
 from model.design.evaluate import make_batch
 from model.design.quantities import Evaluation, quantity_value
 from model.design.space import DesignSpace, DesignVariable
-from model.environment.joint_distribution import variable_to_normal
+from model.metocean.joint_distribution import variable_to_normal
 
 SITES = Path(__file__).resolve().parents[2] / "validation" / "sites"
 FEW = (FrequencyBand(low=0.003, high=0.07, count=24), FrequencyBand(low=0.08, high=0.6, count=16))

@@ -2,7 +2,7 @@
 
 import numpy as np
 
-from model.system.catenary import LineState, solve_lines
+from model.mooring.catenary import LineState, solve_lines
 
 
 def catenary(

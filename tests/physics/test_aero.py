@@ -14,10 +14,8 @@ from hypothesis import strategies as st
 
 import fowtio
 from fowtio.deck.elastodyn import read_elastodyn
-from fowtio.formats.rotor_table import read_rotor_table
-from model.conventions import rotation, skew
-from model.environment.rotor_wind import rotor_sensitivity
-from model.system.aero import (
+from fowtio.formats.openfast.rotor_table import read_rotor_table
+from model.aero.performance import (
     RotorDerivatives,
     RotorFrame,
     RotorPerformance,
@@ -33,8 +31,10 @@ from model.system.aero import (
     spinning_inertia,
     wind_from_load,
 )
-from model.system.tower import tower_modes
-from model.system.turbine import structural_matrices
+from model.conventions import rotation, skew
+from model.environment.rotor_wind import rotor_sensitivity
+from model.structure.tower import tower_modes
+from model.structure.turbine import structural_matrices
 
 VALIDATION = Path(__file__).resolve().parents[2] / "validation"
 TURBINE = VALIDATION / "oc4_deepcwind" / "linearisation" / "turbine"

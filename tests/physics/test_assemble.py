@@ -10,7 +10,10 @@ from scipy.linalg import eigh
 from scipy.optimize import linear_sum_assignment
 
 from model.conventions import PLATFORM_DOFS, rigid_mass, rotation
-from model.response.assemble import (
+from model.dynamics.assignment import paired_columns
+from model.hydro.coefficients import HydroCoefficients, radiation_at
+from model.structure.contributions import contribution, widen
+from model.system.assemble import (
     all_parts,
     assemble,
     equilibrium,
@@ -18,9 +21,6 @@ from model.response.assemble import (
     natural_modes,
     to_platform,
 )
-from model.response.assignment import paired_columns
-from model.system.contributions import contribution, widen
-from model.system.hydro import HydroCoefficients, radiation_at
 
 
 def test_parts_add_up_in_the_order_asked_for(simple_body):
@@ -72,8 +72,8 @@ def test_linear_equilibrium(seed):
 
 
 def _system(parts, hydro=None):
-    from model.system.drag import no_drag
-    from model.system.turbine import TurbineMatrices
+    from model.drag.elements import no_drag
+    from model.structure.turbine import TurbineMatrices
 
     zero, line = np.zeros((6, 6)), np.zeros(6)
     none = TurbineMatrices(

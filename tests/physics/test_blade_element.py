@@ -7,15 +7,15 @@ import pytest
 
 from fowtio.deck.aerodyn import read_rotor
 from fowtio.deck.deck import read_deck
-from fowtio.formats.rotor_table import read_rotor_table, write_rotor_table
-from model.system.aero import operating_turbine, rotor_derivatives
-from model.system.blade_element import (
+from fowtio.formats.openfast.rotor_table import read_rotor_table, write_rotor_table
+from model.aero.blade_element import (
     BladeElementRotor,
     BladeSections,
     WakeModel,
     blade_performance,
     rotor_loads,
 )
+from model.aero.performance import operating_turbine, rotor_derivatives
 
 ANGLE = np.radians(np.arange(-720, 721) / 4)
 

@@ -7,11 +7,11 @@ import pytest
 
 import fowtio
 from fowtio.errors import ModelError
-from fowtio.formats.openfast_lin import read_linearisation
+from fowtio.formats.openfast.linearisation import read_linearisation
 from model.environment.rotor_wind import rotor_sensitivity
-from model.system.blade_inputs import has_blade_inputs, sensitivity, wind_from_blade_inputs
-from model.system.linearisation import Linearisation
-from model.system.linearised_turbine import SecondOrder, second_order
+from model.linearisation.blade_inputs import has_blade_inputs, sensitivity, wind_from_blade_inputs
+from model.linearisation.state_space import Linearisation
+from model.linearisation.turbine import SecondOrder, second_order
 
 MASS = np.diag([2e6, 3e9])
 HUB, RADII, SHARE = 90.0, np.array([10.0, 30.0, 55.0]), np.array([1e4, 3e4, 2e4])

@@ -6,13 +6,13 @@ import numpy as np
 import pytest
 
 import fowtio
-from fowtio.analysis.states import channel_loads, solve_states
-from fowtio.analysis.tables import state_statistics
+from fowtio.analysis.analyse import channel_loads, solve_states
+from fowtio.results.tables import state_statistics
 from model.environment.rotor_wind import blade_spectrum, rotor_sensitivity, rotor_spectra
 from model.environment.sea import SeaState
 from model.environment.wind import WindState, coherence_rate, wind_spectrum
-from model.response.fatigue import equivalent_range, range_distribution, stress_moments
-from model.system.rotor_signals import ROTOR_SIGNALS
+from model.loads.fatigue import equivalent_range, range_distribution, stress_moments
+from model.rotor.response import ROTOR_SIGNALS
 
 OMEGA = np.linspace(2e-4, 25.0, 60_000)
 # OpenFAST 5.0.0 with ROSCO 2.10.6, flexible blades, an hour of each state: mean, standard deviation

@@ -6,8 +6,8 @@ from hypothesis import assume, given, settings
 from hypothesis import strategies as st
 from line_samples import catenary
 
-from model.system import catenary as module
-from model.system.catenary import line_profile
+from model.mooring import catenary as module
+from model.mooring.catenary import line_profile
 
 # The OC4 semi-submersible's line (Robertson et al., NREL/TP-5000-60601, 2014).
 WEIGHT = (113.35 - 1025 * np.pi / 4 * 0.0766**2) * 9.80665

@@ -7,7 +7,7 @@ from hypothesis import strategies as st
 from matplotlib.path import Path
 from scipy import stats
 
-from model.environment.contours import (
+from model.metocean.contours import (
     crest,
     exceedance_probability,
     highest_density_contour,
@@ -20,7 +20,7 @@ from model.environment.contours import (
     sampled_contour,
     wind_factor,
 )
-from model.environment.joint_distribution import (
+from model.metocean.joint_distribution import (
     HEIGHT,
     PERIOD,
     WIND,

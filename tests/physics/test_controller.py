@@ -7,19 +7,19 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
+from model.aero.performance import RotorDerivatives, operating_turbine, spinning_inertia
 from model.conventions import PLATFORM_DOFS
-from model.response.assemble import assemble, equilibrium, natural_modes
-from model.response.inputs import InputSpectra
-from model.response.solve import solve
-from model.system.aero import RotorDerivatives, operating_turbine, spinning_inertia
-from model.system.contributions import turbine_contribution
-from model.system.controller import (
+from model.dynamics.excitation import InputSpectra
+from model.rotor.linear_controller import (
     ROTOR_AZIMUTH,
     Controller,
     controlled_turbine,
     pitch_gains,
     torque_slope,
 )
+from model.structure.contributions import turbine_contribution
+from model.system.assemble import assemble, equilibrium, natural_modes
+from model.system.response import solve
 
 GENERATOR = 97**2 * 534.116
 RATED = 12.1 * np.pi / 30

@@ -3,8 +3,8 @@
 import numpy as np
 import pytest
 
-from model.system.convolution import convolved_radiation, memory_kernel
-from model.system.hydro import HydroCoefficients
+from model.hydro.coefficients import HydroCoefficients
+from model.hydro.convolution import convolved_radiation, memory_kernel
 
 RATE, LEVEL = (
     0.5,

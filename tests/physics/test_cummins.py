@@ -9,13 +9,13 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 from scipy.integrate import quad
 
-from model.response.cummins import (
+from model.hydro.coefficients import HydroCoefficients
+from model.hydro.radiation import (
     added_mass_of_damping,
     consistency_text,
     radiation_consistency,
     zero_added_mass_of_damping,
 )
-from model.system.hydro import HydroCoefficients
 
 C1, C2 = 0.4, 1.1  # 1/s
 

@@ -5,8 +5,13 @@ import pytest
 from scipy import integrate, stats
 
 import fowtio
+from model.drag.elements import (
+    DragMembers,
+    borgman_coefficients,
+    mean_flow_coefficients,
+    steady_drag,
+)
 from model.environment.current import Current, current_velocity
-from model.system.drag import DragMembers, borgman_coefficients, mean_flow_coefficients, steady_drag
 
 
 def test_profiles():

@@ -6,15 +6,9 @@ import numpy as np
 import pytest
 from scipy import stats
 
-from model.environment.contours import crest, reliability_index
-from model.environment.distribution_fit import (
-    VariableForm,
-    bootstrap,
-    fit_joint,
-    fit_variable,
-    site_forms,
-)
-from model.environment.joint_distribution import (
+from model.metocean.contours import crest, reliability_index
+from model.metocean.fit import VariableForm, bootstrap, fit_joint, fit_variable, site_forms
+from model.metocean.joint_distribution import (
     HEIGHT,
     PERIOD,
     WIND,

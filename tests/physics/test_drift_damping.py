@@ -5,14 +5,14 @@ from dataclasses import replace
 import numpy as np
 import pytest
 
+from model.dynamics.excitation import input_spectra
 from model.environment.sea import SeaState, wave_spectrum
 from model.frequencies import frequency_grid, integration_weights
-from model.response.assemble import equilibrium
-from model.response.inputs import input_spectra
-from model.response.quadratic_drag import record_model, solve_record
-from model.response.slow_drift import force_in_record, with_drift_of, with_wave_drift
-from model.response.solve import solve
-from model.system.wave_drift import SurfaceDrag, WaveDrift
+from model.hydro.qtf import SurfaceDrag, WaveDrift
+from model.hydro.slow_drift import force_in_record, with_drift_of, with_wave_drift
+from model.system.assemble import equilibrium
+from model.system.response import solve
+from model.timeseries.harmonic_balance import record_model, solve_record
 
 MASS, NATURAL, DRAG = 1000.0, 0.15, 20.0  # kg, rad/s, kg/m
 BAND = (0.5, 1.1)  # rad/s, of the waves

@@ -3,7 +3,7 @@
 import numpy as np
 import pytest
 
-from model.system.dynamic_inflow import DynamicInflow, settled_wake
+from model.aero.dynamic_inflow import DynamicInflow, settled_wake
 
 RADIUS, STEP, WIND = 89.2, 0.05, 16.0
 # d(induced wind)/d(wind) that gives the ratio of OpenFAST's slopes of the thrust with a frozen wake and

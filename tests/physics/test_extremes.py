@@ -6,7 +6,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from model.environment.sea import SeaState, wave_spectrum
-from model.response.extremes import (
+from model.loads.extremes import (
     contributions,
     exceedance,
     expected_largest,
@@ -18,7 +18,7 @@ from model.response.extremes import (
     short_term_fractile,
     upcrossing_rate,
 )
-from model.response.fatigue import gaussian_histories, stress_moments
+from model.loads.fatigue import gaussian_histories, stress_moments
 
 
 def test_the_objective_of_the_thesis():

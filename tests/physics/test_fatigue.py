@@ -9,16 +9,7 @@ from scipy.integrate import quad
 from scipy.special import gamma
 
 from model.environment.sea import SeaState, wave_spectrum
-from model.response.endurance import (
-    ENVIRONMENTS,
-    EnduranceCurve,
-    mooring_area,
-    mooring_stress_curve,
-    sn_curve,
-    thickness_factor,
-    weld_concentration,
-)
-from model.response.fatigue import (
+from model.loads.fatigue import (
     RANGE_METHODS,
     TubeSection,
     cross_moments,
@@ -30,6 +21,15 @@ from model.response.fatigue import (
     range_moment,
     stress_moments,
     stress_rows,
+)
+from model.loads.sn_curves import (
+    ENVIRONMENTS,
+    EnduranceCurve,
+    mooring_area,
+    mooring_stress_curve,
+    sn_curve,
+    thickness_factor,
+    weld_concentration,
 )
 
 OMEGA = np.linspace(0.002, 6.0, 6000)

@@ -4,15 +4,15 @@ import numpy as np
 import pytest
 
 from model.conventions import PLATFORM_DOFS
-from model.system.flexible_structure import (
+from model.structure.flexible import (
     ROTATION_STEP,
     FlexibleStructure,
     blade_modes,
     finite_step_stiffness,
     mass_and_weight,
 )
-from model.system.tower import TOWER_MODES, Tower
-from model.system.turbine import (
+from model.structure.tower import TOWER_MODES, Tower
+from model.structure.turbine import (
     RigidBody,
     Rotor,
     TurbineStructure,

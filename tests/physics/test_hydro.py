@@ -9,9 +9,9 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 from scipy.interpolate import CubicSpline
 
-from fowtio.formats.wamit import read_wamit
+from fowtio.formats.hydro.wamit import read_wamit
 from model.conventions import move_force, point_motion, rigid_mass
-from model.system.hydro import (
+from model.hydro.coefficients import (
     HydroCoefficients,
     excitation_at,
     headings_cover,
@@ -20,7 +20,7 @@ from model.system.hydro import (
     radiation_at,
     refined,
 )
-from model.system.interpolation import spline_weights
+from model.hydro.interpolation import spline_weights
 
 OC4 = Path(__file__).parents[2] / "validation/oc4_deepcwind/input/hydro/oc4"
 EXACT = 1e-12  # a few operations in double precision

@@ -6,13 +6,13 @@ import numpy as np
 import pytest
 from scipy.signal import freqz, lfilter, welch
 
-from model.response.identify import (
+from model.timeseries.errors import BANDS, peak, rao_error
+from model.timeseries.estimation import (
     choose_segment,
     estimate,
     independent_segments,
     smooth_like_welch,
 )
-from model.response.measures import BANDS, peak, rao_error
 
 STEP, SEGMENT = 0.5, 250.0
 

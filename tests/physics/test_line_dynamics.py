@@ -10,16 +10,16 @@ from scipy.optimize import brentq
 from fowtio.deck.deck import read_deck
 from fowtio.resources import case_folder
 from model.environment.airy import wavenumber
-from model.response.line_response import (
+from model.mooring.coupling import GRID, platform_lines
+from model.mooring.dynamic import (
     at_frequencies,
     element_tension,
     growth_factor,
     in_bands,
     line_response,
 )
-from model.system.line_dynamics import ACROSS, ENDS, IN_PLANE, line_shapes
-from model.system.mooring import LineDynamics, MooringSystem, mooring_state, solved_lines
-from model.system.platform_lines import GRID, platform_lines
+from model.mooring.line_model import ACROSS, ENDS, IN_PLANE, line_shapes
+from model.mooring.system import LineDynamics, MooringSystem, mooring_state, solved_lines
 
 CHAIN = {"mass": 113.35, "diameter": 0.0766, "stiffness": 7.536e8}  # of the OC4 semisubmersible
 

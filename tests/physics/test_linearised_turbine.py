@@ -7,13 +7,12 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from fowtio.analysis.system import build
+from fowtio.analysis.assembly import build
 from fowtio.deck.deck import read_deck
-from fowtio.formats.openfast_lin import read_linearisation
+from fowtio.formats.openfast.linearisation import read_linearisation
 from model.conventions import PLATFORM_DOFS, rigid_mass, rotation
-from model.system.contributions import contribution
-from model.system.linearisation import Linearisation
-from model.system.linearised_turbine import (
+from model.linearisation.state_space import Linearisation
+from model.linearisation.turbine import (
     PLATFORM_LOADS,
     WIND_INPUTS,
     has_load_inputs,
@@ -23,7 +22,8 @@ from model.system.linearised_turbine import (
     turbine_of_linearisation,
     with_mass,
 )
-from model.system.turbine import structural_matrices
+from model.structure.contributions import contribution
+from model.structure.turbine import structural_matrices
 
 DOFS = (*PLATFORM_DOFS, "tower_fa1")
 G, TOP = 9.80665, (0.0, 0.0, 87.6)
@@ -222,7 +222,7 @@ def test_closed_form_of_a_tall_rigid_body():
 
 
 def test_error_falls_with_the_square_of_the_step(monkeypatch):
-    import model.system.linearised_turbine as module
+    import model.linearisation.turbine as module
 
     mass = rigid_mass(6e5, [0, 0, 70.0], 5e8 * np.eye(3))
     coarse = perturbation_error(mass, PLATFORM_DOFS, G)[4, 4]

@@ -5,12 +5,12 @@ from dataclasses import replace
 import numpy as np
 import pytest
 
+from model.dynamics.excitation import input_spectra
 from model.environment.sea import SeaState
 from model.environment.wind import WindState
-from model.response.inputs import input_spectra
-from model.response.loads import channel_response, linear_outputs, response_spectra
-from model.response.solve import solve
-from model.system.mooring import mooring_state
+from model.loads.channels import channel_response, linear_outputs, response_spectra
+from model.mooring.system import mooring_state
+from model.system.response import solve
 
 G = 9.80665
 # Tower and rotor-nacelle assembly of the embedded turbine as OpenFAST 5.0 has them: mass, first and second moment about the
@@ -102,7 +102,7 @@ def test_the_tower_base_carries_what_the_platform_needs(oc4, point):
         + 1j * omega[:, None, None] * turbine.damping
     )
     rest = np.einsum("nij,nj->ni", response.dynamic_stiffness - own, motions)
-    from model.system.hydro import excitation_at
+    from model.hydro.coefficients import excitation_at
 
     gap = rest[:, :6] - excitation_at(point.system.hydro, omega, np.array([0.6]))[0]
     weight = MASS * G

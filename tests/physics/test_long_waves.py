@@ -4,9 +4,9 @@ import numpy as np
 import pytest
 from scipy.special import h2vp
 
-from fowtio.bem.mesh import revolved
-from model.design.long_waves import hull_flow, still_added_mass, wave_force
+from fowtio.floater.bem.mesh import revolved
 from model.environment.airy import wavenumber
+from model.hydro.long_waves import hull_flow, still_added_mass, wave_force
 
 WATER = {"depth": 200.0, "density": 1025.0, "gravity": 9.81}
 

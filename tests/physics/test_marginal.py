@@ -5,9 +5,9 @@ import pytest
 from scipy.special import gamma, ndtr
 
 from fowtio.study.site import load_site
-from model.environment.contours import reliability_index
-from model.environment.joint_distribution import sample
-from model.environment.marginal import marginal_mean, marginal_return_value
+from model.metocean.contours import reliability_index
+from model.metocean.joint_distribution import sample
+from model.metocean.marginal import marginal_mean, marginal_return_value
 
 
 def test_the_first_variable_is_a_weibull_distribution_in_closed_form():

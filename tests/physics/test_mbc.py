@@ -3,14 +3,14 @@
 import numpy as np
 import pytest
 
-from model.system.linearisation import Linearisation
-from model.system.mbc import (
+from model.linearisation.mbc import (
     azimuth_average,
     blade_groups,
     blade_matrices,
     coordinate_labels,
     to_fixed_frame,
 )
+from model.linearisation.state_space import Linearisation
 
 
 def rotor(

@@ -6,7 +6,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 from scipy.signal import lfilter
 
-from model.response.measures import (
+from model.timeseries.errors import (
     amplitude_error,
     log_error,
     rao_error,

@@ -9,7 +9,7 @@ from hypothesis import strategies as st
 from line_samples import catenary
 
 from model.conventions import rotation, rotation_rate
-from model.system.mooring import MooringSystem, force_offset_curve, line_profiles, mooring_state
+from model.mooring.system import MooringSystem, force_offset_curve, line_profiles, mooring_state
 
 REST = np.zeros(6)
 

@@ -5,11 +5,11 @@ from dataclasses import replace
 import numpy as np
 import pytest
 
+from model.dynamics.excitation import input_spectra
 from model.environment.sea import SeaState
-from model.response.inputs import input_spectra
-from model.response.mooring_linearisation import MooringsInMotion
-from model.response.solve import solve
-from model.system.mooring import mooring_state
+from model.mooring.quasi_static import MooringsInMotion
+from model.mooring.system import mooring_state
+from model.system.response import solve
 
 MOTION = np.array([2.0, 0.6, 0.09, 2.6e-3, 1.1e-2, 2.1e-2])  # standard deviations [m, rad]
 

@@ -7,8 +7,8 @@ from hypothesis import strategies as st
 
 from model.conventions import point_motion, rotation
 from model.environment.airy import wavenumber
-from model.system.hydro import excitation_at, of_members, with_members
-from model.system.morison import (
+from model.hydro.coefficients import excitation_at, of_members, with_members
+from model.hydro.morison import (
     InertiaElements,
     added_mass_of,
     buoyancy,

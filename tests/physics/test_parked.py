@@ -8,14 +8,14 @@ import pytest
 from fowtio.deck.aerodyn import read_air_shape
 from fowtio.deck.blade import edge_mode
 from fowtio.deck.deck import read_deck
+from model.aero.blade_element import BladeSections
+from model.aero.edgewise import EdgeMode, edgewise_damping
+from model.aero.parked import Parked, TowerDrag, _with_slope, parked_turbine, with_tower_drag
 from model.conventions import PLATFORM_DOFS
 from model.environment.rotor_wind import rotor_spectra
 from model.environment.wind import WindState
-from model.system.blade_element import BladeSections
-from model.system.blade_root import parked_blade_root
-from model.system.edgewise import EdgeMode, edgewise_damping
-from model.system.parked import Parked, TowerDrag, _with_slope, parked_turbine, with_tower_drag
-from model.system.turbine import structural_matrices
+from model.rotor.blade_root import parked_blade_root
+from model.structure.turbine import structural_matrices
 
 MODES = ("tower_fa1",)
 _BLADES = (0, 120, 240)

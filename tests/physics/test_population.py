@@ -5,8 +5,8 @@ from dataclasses import replace
 import numpy as np
 import pytest
 
-from fowtio.analysis.turbine import with_gradients
-from fowtio.bem.database import read_database
+from fowtio.analysis.turbine.matrices import with_gradients
+from fowtio.floater.bem.database import read_database
 from fowtio.floater.semisubmersible import CHAIN, semi_hydro, semisubmersible
 from fowtio.floater.turbine import ten_megawatt, ten_megawatt_structure, turbine_mass
 from fowtio.optimisation.design_basis import design_state
@@ -17,19 +17,19 @@ from model.design.hull import Semisubmersible, drag_elements
 from model.design.moored import length_for_stiffness, straight_distance
 from model.design.quantities import QUANTITIES, Constraint, check_name, evaluate, quantity_value
 from model.design.space import DesignSpace, DesignVariable
+from model.dynamics.equilibrium import balance
+from model.dynamics.excitation import input_spectra
 from model.environment.sea import SeaState
 from model.frequencies import integration_weights
-from model.response.assemble import assemble, equilibrium, natural_modes
-from model.response.inputs import input_spectra
-from model.response.loads import channel_response, linear_outputs, response_spectra
-from model.response.mean_position import balance
-from model.response.solve import prepare, solve
-from model.system.contributions import (
+from model.loads.channels import channel_response, linear_outputs, response_spectra
+from model.mooring.system import mooring_state
+from model.structure.contributions import (
     hydrostatic_contribution,
     platform_contribution,
     turbine_contribution,
 )
-from model.system.mooring import mooring_state
+from model.system.assemble import assemble, equilibrium, natural_modes
+from model.system.response import prepare, solve
 
 OMEGA = 2 * np.pi * np.geomspace(0.003, 0.6, 70)
 DESIGNS = np.array(
@@ -52,7 +52,7 @@ def hulls(designs):
 def basis():
     structure = ten_megawatt_structure()
     entries = (("parked", 0.0, None), ("rated", 11.0, "B"))
-    from fowtio.study.states import StateEntry
+    from fowtio.study.load_cases import StateEntry
 
     states = tuple(
         design_state(StateEntry(name=n, wind_speed=u, turbulence=t, sea=SEA), structure, OMEGA, 0.0)

@@ -6,10 +6,10 @@ import numpy as np
 import pytest
 from scipy.integrate import solve_ivp
 
-from model.response.assemble import equilibrium
-from model.response.loads import linear_outputs
-from model.response.quadratic_drag import record_channels, record_model, solve_record
-from model.system.drag import no_drag
+from model.drag.elements import no_drag
+from model.loads.channels import linear_outputs
+from model.system.assemble import equilibrium
+from model.timeseries.harmonic_balance import record_channels, record_model, solve_record
 
 MASS, STIFFNESS, LINEAR, PUSH, FACTOR = 2.0e6, 8.0e4, 1.2e4, 3.0e4, 4.0e4
 STEP, COUNT = 0.5, 2000

@@ -5,8 +5,8 @@ from dataclasses import replace
 import numpy as np
 import pytest
 
-from model.system.aero import RotorPerformance, rotor_derivatives
-from model.system.rotor_controller import (
+from model.aero.performance import RotorPerformance, rotor_derivatives
+from model.rotor.controller import (
     MotionFeedback,
     PitchControl,
     RotorController,
@@ -15,13 +15,7 @@ from model.system.rotor_controller import (
     WindEstimator,
     low_pass,
 )
-from model.system.rotor_simulation import (
-    OUTPUTS,
-    ControlledRotor,
-    linear_response,
-    settle,
-    simulate,
-)
+from model.rotor.simulation import OUTPUTS, ControlledRotor, linear_response, settle, simulate
 
 RADIUS, INERTIA, SPEED, TORQUE = 63.0, 4.4e7, 1.267, 4.18e6
 NOTHING = np.zeros(0)

@@ -3,7 +3,7 @@
 import numpy as np
 import pytest
 
-from model.response import sampling
+from model.timeseries import sampling
 
 STEP, COUNT, TRIALS = 1.0, 1200, 600
 FREQUENCY = np.fft.rfftfreq(COUNT, STEP)

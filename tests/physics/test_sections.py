@@ -5,11 +5,11 @@ from dataclasses import replace
 import numpy as np
 import pytest
 
-from model.response.histories import synthesise
-from model.response.loads import channel_response, linear_outputs, response_spectra
-from model.response.sections import ExtraOutputs, with_extras
-from model.response.statistics import statistics
-from model.system.turbine import into_wind, turned_turbine
+from model.loads.channels import channel_response, linear_outputs, response_spectra
+from model.loads.sections import ExtraOutputs, with_extras
+from model.loads.statistics import statistics
+from model.structure.turbine import into_wind, turned_turbine
+from model.timeseries.synthesis import synthesise
 
 
 def extended(model, point, **wanted):
@@ -38,7 +38,7 @@ def test_just_below_the_top_only_the_head_is_left(oc4):
 
     At 1 mm below the top no tower is left above; the head's mass is that of `rotor_nacelle`, tested on its own.
     """
-    from model.system.turbine import rotor_nacelle
+    from model.structure.turbine import rotor_nacelle
 
     structure = oc4.deck.elastodyn.structure
     outputs = extended(oc4, oc4.at(0.0), tower_sections=(87.599,))

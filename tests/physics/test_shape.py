@@ -5,15 +5,15 @@ from dataclasses import replace
 import numpy as np
 import pytest
 
+from model.dynamics.excitation import FeltWind, input_spectra
 from model.environment.sea import SeaState, moments
-from model.response.assemble import equilibrium
-from model.response.extremes import hermite_ratio
-from model.response.inputs import FeltWind, input_spectra
-from model.response.loads import channel_response, make_outputs, response_spectra
-from model.response.shape import channel_shape
-from model.response.slow_drift import with_wave_drift
-from model.response.solve import solve
-from model.system.wave_drift import WaveDrift
+from model.hydro.qtf import WaveDrift
+from model.hydro.slow_drift import with_wave_drift
+from model.loads.channels import channel_response, make_outputs, response_spectra
+from model.loads.extremes import hermite_ratio
+from model.loads.non_gaussian import channel_shape
+from model.system.assemble import equilibrium
+from model.system.response import solve
 
 SEA = SeaState(kind="jonswap", significant_height=8.0, peak_period=11.0, gamma=2.0)
 DATA = np.linspace(0.25, 1.6, 28)

@@ -3,12 +3,12 @@
 import numpy as np
 import pytest
 
+from model.dynamics.excitation import input_spectra
 from model.environment.airy import wave_kinematics, wavenumber
 from model.environment.sea import SeaState, wave_spectrum
-from model.response.assemble import equilibrium
-from model.response.inputs import input_spectra
-from model.response.solve import solve
-from model.system.rotor_signals import NacelleMotion
+from model.rotor.response import NacelleMotion
+from model.system.assemble import equilibrium
+from model.system.response import solve
 
 STILL = SeaState(kind="still")
 

@@ -10,23 +10,23 @@ from scipy.integrate import trapezoid
 from scipy.optimize import brentq
 
 from model.conventions import PLATFORM_DOFS, rigid_mass, rotation
+from model.dynamics.excitation import input_spectra
+from model.dynamics.linalg import semidefinite_factor
 from model.environment.sea import SeaState
 from model.environment.wind import WindState
 from model.frequencies import frequency_grid
-from model.response.assemble import assemble, equilibrium, to_platform
-from model.response.fatigue import stress_moments
-from model.response.inputs import input_spectra
-from model.response.lifetime import channel_moments
-from model.response.linear_equations import semidefinite_factor
-from model.response.loads import about_mean, channel_response, response_spectra
-from model.response.solve import prepare, solve
-from model.system.contributions import (
+from model.loads.channels import about_mean, channel_response, response_spectra
+from model.loads.fatigue import stress_moments
+from model.loads.lifetime import channel_moments
+from model.mooring.system import mooring_state
+from model.structure.contributions import (
     hydrostatic_contribution,
     platform_contribution,
     turbine_contribution,
 )
-from model.system.mooring import mooring_state
-from model.system.turbine import RigidBody, TurbineMatrices, platform_matrices
+from model.structure.turbine import RigidBody, TurbineMatrices, platform_matrices
+from model.system.assemble import assemble, equilibrium, to_platform
+from model.system.response import prepare, solve
 
 STILL = SeaState(kind="still")
 G = 9.80665
@@ -390,7 +390,7 @@ def test_more_frequencies_than_are_solved_together(oc4, monkeypatch):
     seas = [SeaState(kind="jonswap", significant_height=h, peak_period=12.0) for h in (2.0, 6.0)]
     spectra = many_spectra([input_spectra(omega, sea) for sea in seas])
     together = solve(point.system, point.mean, spectra, drag="third_order")
-    monkeypatch.setattr("model.response.solve._EQUATIONS", len(omega) // 2)
+    monkeypatch.setattr("model.system.response._EQUATIONS", len(omega) // 2)
     apart = solve(point.system, point.mean, spectra, drag="third_order")
     size = np.abs(together.motion).max()
     np.testing.assert_allclose(apart.motion, together.motion, rtol=1e-7, atol=1e-9 * size)

@@ -5,7 +5,7 @@ import pytest
 from scipy.integrate import quad
 from scipy.special import gamma
 
-from model.response.statistics import statistics
+from model.loads.statistics import statistics
 
 
 def narrow(peak=0.5, width=0.002, variance=4.0):

@@ -5,14 +5,14 @@ from dataclasses import replace
 import numpy as np
 import pytest
 
+from model.drag.elements import DragMembers, no_drag
+from model.drag.third_order import C3, PlatformRates, group_elements, third_order_terms
+from model.dynamics.excitation import input_spectra
 from model.environment.sea import SeaState
 from model.frequencies import frequency_grid, integration_weights
-from model.response.assemble import equilibrium
-from model.response.inputs import input_spectra
-from model.response.quadratic_drag import record_model, solve_record
-from model.response.solve import prepare, solve
-from model.response.third_order_drag import C3, PlatformRates, group_elements, third_order_terms
-from model.system.drag import DragMembers, no_drag
+from model.system.assemble import equilibrium
+from model.system.response import prepare, solve
+from model.timeseries.harmonic_balance import record_model, solve_record
 
 MASS, OMEGA = 1000.0, 1.0  # kg, rad/s
 BAND = (0.02, 0.45)  # Hz, of the white noise: 0.13 to 2.8 times the natural frequency

@@ -6,9 +6,9 @@ import numpy as np
 import pytest
 
 import fowtio
-from model.system.aero import RotorPerformance
-from model.system.thrust_linearisation import linearise_thrust, with_turbulent_thrust
-from model.system.turbine import TurbineMatrices
+from model.aero.performance import RotorPerformance
+from model.aero.turbulent_thrust import linearise_thrust, with_turbulent_thrust
+from model.structure.turbine import TurbineMatrices
 
 VALIDATION = Path(__file__).resolve().parents[2] / "validation"
 RATIO, PITCH = np.linspace(2.0, 14.0, 49), np.radians(np.linspace(-5.0, 25.0, 31))

@@ -11,16 +11,16 @@ from scipy.optimize import brentq
 
 from fowtio.deck.elastodyn import read_elastodyn
 from model.conventions import rigid_mass
-from model.system.hydro import infinite_added_mass
-from model.system.tower import TOWER_MODES, Tower
-from model.system.tower_fe import (
+from model.hydro.coefficients import infinite_added_mass
+from model.structure.tower import TOWER_MODES, Tower
+from model.structure.tower_fe import (
     bending_modes,
     clamped_frequencies,
     fit_polynomials,
     tower_matrices,
     with_modes,
 )
-from model.system.turbine import RigidBody, platform_matrices, rotor_nacelle, structural_matrices
+from model.structure.turbine import RigidBody, platform_matrices, rotor_nacelle, structural_matrices
 
 VALIDATION = Path(__file__).resolve().parents[2] / "validation"
 G = 9.80665

@@ -9,8 +9,8 @@ from hypothesis import strategies as st
 from numpy.polynomial import Polynomial
 
 from model.conventions import PLATFORM_DOFS, rigid_mass, weight_stiffness
-from model.system.tower import TOWER_MODES, Tower, polynomial, tower_modes
-from model.system.turbine import (
+from model.structure.tower import TOWER_MODES, Tower, polynomial, tower_modes
+from model.structure.turbine import (
     RigidBody,
     Rotor,
     TurbineStructure,

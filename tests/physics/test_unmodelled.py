@@ -3,7 +3,7 @@
 import numpy as np
 import pytest
 
-from model.response.unmodelled import missing_terms
+from model.timeseries.missing_terms import missing_terms
 
 OMEGA = 2 * np.pi * np.arange(1, 2001) * 1e-4
 M = np.array([[2.0e7, -1.0e8], [-1.0e8, 1.6e10]])

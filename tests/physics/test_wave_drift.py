@@ -5,10 +5,10 @@ from dataclasses import replace
 import numpy as np
 import pytest
 
+from model.dynamics.excitation import input_spectra
 from model.environment.sea import SeaState
-from model.response.inputs import input_spectra
-from model.response.slow_drift import force_in_record, with_drift_of, with_wave_drift
-from model.system.wave_drift import WaveDrift
+from model.hydro.qtf import WaveDrift
+from model.hydro.slow_drift import force_in_record, with_drift_of, with_wave_drift
 
 OMEGA = np.linspace(0.002, 1.0, 300)
 DATA = np.linspace(0.2, 1.8, 17)  # rad/s

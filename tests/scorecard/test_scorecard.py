@@ -11,9 +11,9 @@ import pandas as pd
 import pytest
 
 from fowtio.errors import ModelError
-from fowtio.formats.openfast_edit import set_values
-from fowtio.formats.openfast_input import read_input
-from fowtio.formats.openfast_out import TimeSeries, write_outb
+from fowtio.formats.openfast.edit import set_values
+from fowtio.formats.openfast.input import read_input
+from fowtio.formats.openfast.output import TimeSeries, write_outb
 from fowtio.scorecard import draw, references, report, score, simulate
 from fowtio.study.case import STUDY_FILE, load
 from fowtio.study.writing import form_text

@@ -9,7 +9,7 @@ import numpy as np
 import pytest
 from typer.testing import CliRunner
 
-from fowtio.analysis.system import build
+from fowtio.analysis.assembly import build
 from fowtio.cli import app
 from fowtio.errors import FowtioError
 from fowtio.study.case import load

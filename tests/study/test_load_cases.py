@@ -6,8 +6,8 @@ import pytest
 
 from fowtio.errors import CaseError, FowtioError
 from fowtio.input_files import inspect_input
-from fowtio.study.load_cases import read_load_cases
-from fowtio.study.states import Operation, Parked
+from fowtio.study.load_case_table import read_load_cases
+from fowtio.study.load_cases import Operation, Parked
 
 TABLE = """DLC,WindSpeed [m/s],Turbulence,Hs (m),Tp,WaveDir,Hours,Safety,Turbine,YawError
 1.2,8,B,1.5,7.5,30,1200,0,,

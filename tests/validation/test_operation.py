@@ -6,8 +6,8 @@ import numpy as np
 import pytest
 
 import fowtio
-from fowtio.analysis.states import state_wind
-from fowtio.formats.openfast_out import read_timeseries
+from fowtio.analysis.analyse import state_wind
+from fowtio.formats.openfast.output import read_timeseries
 from fowtio.resources import case_folder
 from fowtio.validation.records import reference_records
 from fowtio.validation.rotor_wind import AERODYNAMIC, GENERATOR, HUB, THRUST, recorded_rotor_wind

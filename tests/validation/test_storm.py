@@ -7,11 +7,11 @@ import numpy as np
 import pytest
 
 import fowtio
-from fowtio.formats.openfast_out import TimeSeries
-from fowtio.study.reference_tables import Reference
-from fowtio.study.states import Parked
+from fowtio.formats.openfast.output import TimeSeries
+from fowtio.study.load_cases import Parked
+from fowtio.study.references import Reference
 from model.environment.sea import wave_spectrum
-from model.response.quadratic_drag import record_channels, record_model, solve_record
+from model.timeseries.harmonic_balance import record_channels, record_model, solve_record
 
 STEP, COUNT = 0.5, 8000
 CHANNELS = {"PtfmSurge": "m", "PtfmHeave": "m", "PtfmPitch": "rad"}

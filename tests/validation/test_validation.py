@@ -7,12 +7,12 @@ import pytest
 
 import fowtio
 from fowtio.errors import ModelError
-from fowtio.formats.openfast_out import TimeSeries
-from fowtio.study.reference_tables import Reference, Tolerance
+from fowtio.formats.openfast.output import TimeSeries
+from fowtio.study.references import Reference, Tolerance
 from fowtio.validation import state_model
 from fowtio.validation.records import find_channel
 from model.environment.airy import wavenumber
-from model.response.reconstruct import driven_by
+from model.timeseries.reconstruct import driven_by
 
 STEP, SECONDS, DISCARD = 0.5, 3000.0, 500.0
 CHANNELS = {

@@ -10,7 +10,7 @@ from PIL import Image
 
 import fowtio
 from fowtio.errors import CaseError
-from fowtio.study.reference_tables import matches
+from fowtio.study.references import matches
 from fowtio.validation import tables
 from fowtio.validation.comparison import validate
 from fowtio.validation.decay import compare_decay

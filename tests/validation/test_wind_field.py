@@ -6,7 +6,7 @@ from types import SimpleNamespace
 import numpy as np
 import pytest
 
-from fowtio.formats.turbsim import WindField
+from fowtio.formats.openfast.turbsim import WindField
 from fowtio.validation import rotor_wind
 from fowtio.validation.wind_field import place_in_field, wind_over_rotor
 from model.environment.rotor_wind import rotor_sensitivity

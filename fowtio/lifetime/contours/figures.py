@@ -29,7 +29,7 @@ from fowtio.report.chart import (
     linear_axis,
 )
 from fowtio.report.style import Drawing, grid
-from model.environment.joint_distribution import (
+from model.metocean.joint_distribution import (
     UNITS,
     Variable,
     log_density,

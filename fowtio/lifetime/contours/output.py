@@ -14,7 +14,7 @@ from fowtio.report.serialise import document, plain
 from fowtio.report.table import Table, number
 from fowtio.report.terminal import show_files, show_notes, show_rows, show_table
 from fowtio.study.site import SITE_FILE, write_site
-from model.environment.joint_distribution import UNITS, JointDistribution
+from model.metocean.joint_distribution import UNITS, JointDistribution
 
 
 def write_contours(

@@ -8,17 +8,17 @@ from dataclasses import dataclass
 import numpy as np
 
 from fowtio.errors import ModelError
-from fowtio.formats.metocean import Metocean
+from fowtio.formats.metocean.record import Metocean
 from fowtio.lifetime.contours.record_fit import RecordFit, fit_record, record_notes
-from model.environment.contours import (
+from model.metocean.contours import (
     exceedance_probability,
     highest_density_contour,
     iform_contour,
     reliability_index,
     sampled_contour,
 )
-from model.environment.distribution_fit import VariableForm, site_forms
-from model.environment.joint_distribution import HEIGHT, WIND
+from model.metocean.fit import VariableForm, site_forms
+from model.metocean.joint_distribution import HEIGHT, WIND
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)

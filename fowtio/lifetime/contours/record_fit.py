@@ -9,9 +9,9 @@ from pathlib import Path
 import numpy as np
 
 from fowtio.errors import ModelError
-from fowtio.formats.metocean import Metocean, MetoceanReport
+from fowtio.formats.metocean.record import Metocean, MetoceanReport
 from fowtio.study.site import Site
-from model.environment.distribution_fit import Fit, VariableForm, fit_joint, site_forms
+from model.metocean.fit import Fit, VariableForm, fit_joint, site_forms
 
 FEWEST_STATES = 500
 

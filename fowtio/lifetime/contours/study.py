@@ -23,11 +23,11 @@ from fowtio.lifetime.contours.worst_state import WorstState, find_worst_state
 from fowtio.study.case import Case, load
 from fowtio.study.site import Site
 from model.describe import brief_repr
-from model.environment.contours import iform_surface
-from model.environment.distribution_fit import bootstrap
-from model.environment.joint_distribution import JointDistribution
-from model.environment.marginal import marginal_mean, marginal_return_value
-from model.response.resultants import BASE_MOMENT
+from model.loads.resultants import BASE_MOMENT
+from model.metocean.contours import iform_surface
+from model.metocean.fit import bootstrap
+from model.metocean.joint_distribution import JointDistribution
+from model.metocean.marginal import marginal_mean, marginal_return_value
 
 REFERENCE_PERIOD = 1.0  # years: of the isolines beside those of the return period
 

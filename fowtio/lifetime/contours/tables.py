@@ -13,7 +13,7 @@ from fowtio.lifetime.contours.study import ContourStudy
 from fowtio.lifetime.contours.worst_state import WorstState
 from fowtio.report.quantities import display_unit
 from fowtio.report.table import Table, columns, table_of
-from model.environment.joint_distribution import UNITS, JointDistribution
+from model.metocean.joint_distribution import UNITS, JointDistribution
 
 LABELS = {
     "wind_speed": "Wind speed",

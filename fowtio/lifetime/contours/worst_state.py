@@ -12,11 +12,11 @@ from fowtio.errors import ModelError
 from fowtio.lifetime.contours.isolines import hub_wind_range, site_reliability_index
 from fowtio.lifetime.state_loads import loads_of_states, table_loads
 from fowtio.study.case import Case
+from fowtio.study.load_cases import StateEntry
 from fowtio.study.site import Site
-from fowtio.study.states import StateEntry
-from model.environment.contours import isoline
 from model.environment.sea import SeaState
-from model.response.resultants import BASE_MOMENT
+from model.loads.resultants import BASE_MOMENT
+from model.metocean.contours import isoline
 
 SHORTEST_PERIOD = 3.0  # s: shorter waves carry no load at the heights that go with them
 

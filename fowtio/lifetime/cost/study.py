@@ -14,7 +14,7 @@ from model.design.cost import CostItem, Plating, cost_items, hull_plating, total
 from model.design.floating import displaced
 from model.design.hull import Semisubmersible, geometry_problems
 from model.design.moored import spread_mooring, state_under_thrust
-from model.system.mooring import MooringState, MooringSystem
+from model.mooring.system import MooringState, MooringSystem
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)

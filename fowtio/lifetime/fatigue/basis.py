@@ -6,11 +6,11 @@ from collections.abc import Iterable, Iterator, Sequence
 
 import numpy as np
 
+from fowtio.alerts import WARNING, Alert, counted
 from fowtio.analysis.wind import turbulence_intensity
-from fowtio.report.alerts import WARNING, Alert, counted
 from fowtio.study.case import Options
-from fowtio.study.load_cases import LEAP_YEAR_HOURS
-from fowtio.study.states import StateEntry
+from fowtio.study.load_case_table import LEAP_YEAR_HOURS
+from fowtio.study.load_cases import StateEntry
 from model.conventions import HOURS_PER_YEAR
 
 MIN_COVERAGE = 0.8  # of a year; 4 to 25 m/s is 80 % of a Rayleigh wind with a mean of 7.5 m/s

@@ -6,13 +6,13 @@ from dataclasses import dataclass
 
 import numpy as np
 
-from fowtio.analysis.blade_root import BLADE_ROOT
+from fowtio.analysis.turbine.blade_root import BLADE_ROOT
 from fowtio.lifetime.load_cases import FATIGUE, NORMAL
 from fowtio.lifetime.state_loads import TableLoads
 from fowtio.report.quantities import LOAD_UNITS
-from fowtio.study.states import StateEntry
-from model.response.extremes import contributions, long_term_extreme
-from model.response.fatigue import wohler_exponents
+from fowtio.study.load_cases import StateEntry
+from model.loads.extremes import contributions, long_term_extreme
+from model.loads.fatigue import wohler_exponents
 
 EXTRAPOLATED, EXTRAPOLATION_FACTOR = "1.1", 1.25  # IEC 61400-1, 7.6.2
 MOORING_FACTORS = (1.3, 1.75)  # on mean and dynamic tension, DNV-ST-0119, consequence class 1

@@ -19,7 +19,7 @@ from fowtio.report.chart import AMBER, BLUE, COLOURS, GREY, INK, ORANGE
 from fowtio.report.quantities import panel_label
 from fowtio.report.style import Drawing, grid, legend
 from model.conventions import HOURS_PER_YEAR
-from model.response.resultants import BASE_MOMENT, COMPONENTS, HEEL, NACELLE_ACCELERATION, OFFSET
+from model.loads.resultants import BASE_MOMENT, COMPONENTS, HEEL, NACELLE_ACCELERATION, OFFSET
 
 _DESIGN = (OFFSET, HEEL, NACELLE_ACCELERATION, BASE_MOMENT, "RotSpeed", "RootMyb1")
 _MARKERS = "osD^vP"

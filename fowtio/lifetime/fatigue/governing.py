@@ -10,12 +10,12 @@ from typing import TYPE_CHECKING
 
 import numpy as np
 
-from fowtio.analysis.checks import loads_alerts
-from fowtio.analysis.states import channel_loads, solve_states
+from fowtio.alerts import INFO, WARNING, Alert, by_severity, counted, without_values
+from fowtio.analysis.analyse import channel_loads, solve_states
+from fowtio.checks import loads_alerts
 from fowtio.lifetime.fatigue.basis import some_names
 from fowtio.lifetime.load_cases import load_case_label
-from fowtio.report.alerts import INFO, WARNING, Alert, by_severity, counted, without_values
-from fowtio.study.states import StateEntry
+from fowtio.study.load_cases import StateEntry
 
 if TYPE_CHECKING:
     from fowtio.lifetime.fatigue.study import FatigueStudy

@@ -7,6 +7,7 @@ from pathlib import Path
 
 import numpy as np
 
+from fowtio.alerts import ATTENTION, Verdict, notes_of, show_alerts
 from fowtio.atomic import output_folder
 from fowtio.lifetime.fatigue import tables
 from fowtio.lifetime.fatigue.basis import total_hours, turbulence_summary
@@ -16,13 +17,12 @@ from fowtio.lifetime.fatigue.study import FatigueStudy
 from fowtio.lifetime.fatigue.ultimate import UltimateLoads
 from fowtio.lifetime.fatigue.verdicts import LifeCheck
 from fowtio.lifetime.load_cases import state_label
-from fowtio.report.alerts import ATTENTION, Verdict, notes_of, show_alerts
 from fowtio.report.document import Card, Pictures, Section, bullet_list, write_document
 from fowtio.report.quantities import display_unit
 from fowtio.report.serialise import document
 from fowtio.report.table import Table
 from fowtio.report.terminal import show_files, show_notes, show_rows, show_table
-from model.response.resultants import BASE_MOMENT, COMPONENTS, HEEL, NACELLE_ACCELERATION, OFFSET
+from model.loads.resultants import BASE_MOMENT, COMPONENTS, HEEL, NACELLE_ACCELERATION, OFFSET
 
 _NO_VERDICT = Verdict(
     result=ATTENTION, title="Fatigue: no verdict", reason="The alerts below say what to correct."

@@ -9,9 +9,9 @@ import numpy as np
 
 from fowtio.analysis.rainflow import counted_equivalent
 from fowtio.lifetime.state_loads import TableLoads, stress_spectra
-from fowtio.study.states import StateEntry
-from model.response.fatigue import equivalent_range, gaussian_histories, range_distribution
-from model.response.lifetime import Damage
+from fowtio.study.load_cases import StateEntry
+from model.loads.fatigue import equivalent_range, gaussian_histories, range_distribution
+from model.loads.lifetime import Damage
 
 SLOPES = (3.0, 4.0, 5.0)  # of the damage-equivalent ranges
 MOST_STATES = 10

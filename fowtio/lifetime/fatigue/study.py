@@ -8,7 +8,8 @@ from functools import cached_property
 
 import numpy as np
 
-from fowtio.analysis.checks import site_alerts
+from fowtio.alerts import Alert, alerts_html, by_severity, has_errors
+from fowtio.checks import site_alerts
 from fowtio.deck.deck import read_deck
 from fowtio.deck.hydro import deck_hydro
 from fowtio.errors import ModelError
@@ -20,12 +21,14 @@ from fowtio.lifetime.fatigue.ultimate import UltimateLoads, ultimate_loads
 from fowtio.lifetime.fatigue.verdicts import LifeCheck, life_checks
 from fowtio.lifetime.load_cases import FATIGUE, FATIGUE_PARKED, site_load_cases
 from fowtio.lifetime.state_loads import TableLoads, table_loads
-from fowtio.report.alerts import Alert, alerts_html, by_severity, has_errors
 from fowtio.study.case import Case
+from fowtio.study.load_cases import StateEntry
 from fowtio.study.site import Site
-from fowtio.study.states import StateEntry
 from model.describe import brief_repr
-from model.response.endurance import (
+from model.loads.fatigue import TubeSection, moments_around, range_distribution, stress_rows
+from model.loads.lifetime import Damage, lifetime_damage
+from model.loads.resultants import BASE_MOMENT
+from model.loads.sn_curves import (
     EnduranceCurve,
     mooring_area,
     mooring_stress_curve,
@@ -33,10 +36,7 @@ from model.response.endurance import (
     thickness_factor,
     weld_concentration,
 )
-from model.response.fatigue import TubeSection, moments_around, range_distribution, stress_rows
-from model.response.lifetime import Damage, lifetime_damage
-from model.response.resultants import BASE_MOMENT
-from model.system.tower import Tower
+from model.structure.tower import Tower
 
 STEEL_MODULUS = 210e9  # Pa
 TOWER_DENSITY = 8500.0  # kg/m³, with paint and bolts, as in the towers of NREL and DTU
@@ -65,7 +65,7 @@ class FatigueSettings:
     points : int
         Around the tower.
     method : str
-        Of `model.response.fatigue.range_distribution`.
+        Of `model.loads.fatigue.range_distribution`.
     mooring : str
         Component of DNV-OS-E301.
     mooring_diameter : float, or None

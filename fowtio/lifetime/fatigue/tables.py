@@ -6,6 +6,7 @@ from collections.abc import Callable
 
 import numpy as np
 
+from fowtio.alerts import ATTENTION, FAILED, PASSED
 from fowtio.analysis.wind import turbulence_intensity
 from fowtio.lifetime.fatigue.basis import total_hours, turbulence_summary
 from fowtio.lifetime.fatigue.design_loads import DesignLoads
@@ -14,7 +15,6 @@ from fowtio.lifetime.fatigue.study import FatigueStudy, LineFatigue
 from fowtio.lifetime.fatigue.ultimate import UltimateLoads
 from fowtio.lifetime.fatigue.verdicts import LifeCheck, fatigue_result
 from fowtio.lifetime.load_cases import operation_label, state_label
-from fowtio.report.alerts import ATTENTION, FAILED, PASSED
 from fowtio.report.quantities import (
     EQUIVALENT_RANGES,
     LOAD_UNITS,
@@ -24,8 +24,8 @@ from fowtio.report.quantities import (
 )
 from fowtio.report.table import ROW, Table, columns, table_of
 from model.conventions import HOURS_PER_YEAR
-from model.response.lifetime import Damage
-from model.response.resultants import BASE_MOMENT
+from model.loads.lifetime import Damage
+from model.loads.resultants import BASE_MOMENT
 
 MEGA = 1e-6
 _DAMAGE = "Damage [:.3e] | Life [years:.1f] | Equivalent stress range [MPa:.2f] | Design life"

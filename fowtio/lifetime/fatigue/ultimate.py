@@ -7,8 +7,8 @@ from dataclasses import dataclass
 import numpy as np
 
 from fowtio.lifetime.state_loads import TableLoads
-from fowtio.study.states import StateEntry
-from model.response.extremes import (
+from fowtio.study.load_cases import StateEntry
+from model.loads.extremes import (
     expected_largest,
     long_term_extreme,
     mean_plus_deviation,

@@ -6,9 +6,9 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
+from fowtio.alerts import ATTENTION, FAILED, PASSED, Verdict
 from fowtio.lifetime.load_cases import load_case_label
-from fowtio.report.alerts import ATTENTION, FAILED, PASSED, Verdict
-from model.response.resultants import BASE_MOMENT
+from model.loads.resultants import BASE_MOMENT
 
 if TYPE_CHECKING:
     from fowtio.lifetime.fatigue.study import FatigueStudy

@@ -1,0 +1,305 @@
+"""Responses and loads of the states of a study."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass, replace
+from functools import cached_property
+from typing import TYPE_CHECKING
+
+import numpy as np
+
+from fowtio.analysis.assembly import Model, OperatingPoint
+from fowtio.analysis.turbine.blade_root import BLADE_ROOT
+from fowtio.analysis.turbine.controlled import RotorAtWork, rotors_at_work
+from fowtio.analysis.wind import turbulent_wind
+from fowtio.errors import ModelError
+from fowtio.results.labelled import Labelled
+from fowtio.study.case import Case
+from fowtio.study.load_cases import StateEntry
+from model.describe import brief_repr
+from model.dynamics.excitation import InputSpectra, input_spectra
+from model.environment.sea import directional_spectrum, moments
+from model.environment.wind import WindState
+from model.frequencies import integration_weights
+from model.hydro.slow_drift import with_drift_of, with_wave_drift
+from model.loads.channels import ROTOR_CHANNELS, ChannelResponse, channel_response, response_spectra
+from model.loads.fatigue import wohler_exponents
+from model.loads.non_gaussian import channel_shape
+from model.loads.resultants import Resultants, response_resultants
+from model.loads.statistics import Statistics, statistics
+from model.rotor.closed_loop import RotorStatistics
+from model.system.assemble import System
+from model.system.response import HydroOnGrid, Response, prepare, solve
+
+if TYPE_CHECKING:
+    from fowtio.formats.openfast.output import TimeSeries
+
+
+TABLE_TOLERANCE = 1e-2  # of the drag coefficients; standard deviations change by up to 0.4 %
+TABLE_FREQUENCIES = 200  # standard deviations and equivalent loads are within 1 % of those of 3,200
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class StateResponse(Labelled):
+    """The response to one state about its operating point; with a controller at work, the statistics of the rotor."""
+
+    state: StateEntry
+    point: OperatingPoint
+    response: Response
+    rotor: RotorStatistics | None = None
+
+    __repr__ = brief_repr
+
+    def solved_states(self) -> tuple[StateLoads, ...]:
+        """Return channels, spectra and statistics of the response."""
+        return channel_loads([self])
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class StateLoads(Labelled):
+    """Channels of one state: transfer functions, response spectra (n, c) and statistics."""
+
+    state: StateEntry
+    point: OperatingPoint
+    response: Response
+    channels: ChannelResponse
+    spectra: np.ndarray
+    statistics: Statistics
+    rotor: RotorStatistics | None = None
+
+    __repr__ = brief_repr
+
+    def solved_states(self) -> tuple[StateLoads, ...]:
+        """Return these results."""
+        return (self,)
+
+    @cached_property
+    def resultants(self) -> Resultants:
+        """Offset, heel, nacelle acceleration and tower-base loads in their worst directions."""
+        return response_resultants(self.point.outputs, self.response, self.statistics.duration)
+
+    @cached_property
+    def largest(self) -> dict[str, float]:
+        """Expected maxima of the absolute values of all channels and resultants, in SI units."""
+        s, vectors = self.statistics, self.resultants
+        values = [*np.maximum(s.mean + s.extreme, s.extreme_below - s.mean), *vectors.maximum]
+        return dict(zip((*self.channels.names, *vectors.names), map(float, values), strict=True))
+
+    def time_series(self, duration: float = 3600.0, step: float = 0.5, seed: int = 1) -> TimeSeries:
+        """Return one realisation of all channels, with OpenFAST's names and units.
+
+        Parameters
+        ----------
+        duration, step : float
+            [s]
+        seed : int
+            Seed of the random phases.
+
+        Returns
+        -------
+        TimeSeries
+        """
+        from fowtio.results.histories import state_series
+
+        return state_series(self, duration, step, seed)
+
+    def _repr_html_(self) -> str:
+        """Return the statistics as HTML, for notebooks."""
+        from fowtio.results.tables import state_statistics
+
+        return state_statistics(self)._repr_html_()
+
+
+def solve_states(
+    model: Model,
+    states: Sequence[StateEntry] | None = None,
+    *,
+    progress: Callable[[str], None] = lambda text: None,
+) -> tuple[StateResponse, ...]:
+    """Return the responses to the states, by default those of the study; raise ModelError when drag does not converge."""
+    grids: dict[tuple, HydroOnGrid] = {}
+    out = []
+    for state in model.states if states is None else states:
+        progress(f"solving {state.name}")
+        point = model.at_state(state)
+        drive = state_spectra(model, state)
+        key = tuple(drive.heading), state.current
+        if key not in grids:
+            grids[key] = _prepare(point.system, drive, model)
+        response, rotor = state_response(model, point, drive, grids[key])
+        if not response.converged:
+            raise ModelError(
+                f"state {state.name!r}: drag did not converge in {response.iterations} iterations"
+            )
+        out.append(StateResponse(state=state, point=point, response=response, rotor=rotor))
+    return tuple(out)
+
+
+def state_response(
+    model: Model, point: OperatingPoint, drive: InputSpectra, grid: HydroOnGrid
+) -> tuple[Response, RotorStatistics | None]:
+    """Response to the spectra of a state, with the controller at work if there is one.
+
+    Parameters
+    ----------
+    model : Model
+    point : OperatingPoint
+    drive : InputSpectra
+    grid : HydroOnGrid
+
+    Returns
+    -------
+    response : Response
+    rotor : RotorStatistics or None
+        None without a controller at work.
+
+    Raises
+    ------
+    ModelError
+        The moorings cannot follow the motion.
+    """
+    options, system, rotor = model.case.options, point.system, None
+    if point.controlled is not None and np.any(drive.wind_spectrum):
+        rotor = model.rotors[model.points.index(point)]
+        system = replace(system, rotor=rotor.response)
+        drive = replace(drive, felt_wind=rotor.felt_wind)
+    try:
+        response = solve(
+            system,
+            point.mean,
+            drive,
+            grid=grid,
+            drag=options.drag_model,
+            tolerance=options.drag_tolerance,
+        )
+    except ValueError as error:
+        height = 4 * np.sqrt(
+            np.max(drive.wave_spectrum.sum(axis=-2) @ integration_weights(drive.omega))
+        )
+        raise ModelError(
+            f"{point.label}, significant wave height up to {height:.3g} m: the moorings cannot follow "
+            f"the motion; check the state and the lines: {error}"
+        ) from None
+    return response, None if rotor is None else rotor.statistics(response)
+
+
+def simulated_rotors(model: Model) -> tuple[RotorAtWork | None, ...]:
+    """Rotor with its controller on the moving floater at each operating point, None without one in turbulence."""
+    places = {}
+    for k, point in enumerate(model.points):
+        near = [s for s in model.states if model.at_state(s) is point and s.turbulence is not None]
+        if point.controlled is not None and near:
+            typical = sorted(near, key=lambda s: s.sea.significant_height)[len(near) // 2]
+            drive = state_spectra(model, typical)
+            places[k] = (point.controlled, point.system, point.mean, drive)
+    if not places:
+        return (None,) * len(model.points)
+    found = rotors_at_work(list(places.values()), model.case.options.low_frequency_excitation)
+    return tuple(dict(zip(places, found, strict=True)).get(k) for k in range(len(model.points)))
+
+
+def as_tables_do(case: Case) -> Case:
+    """Return a study with the frequencies and the tolerance of drag that tables of states take."""
+    count = min(case.options.frequency_count, TABLE_FREQUENCIES)
+    return replace(
+        case, options=replace(case.options, frequency_count=count, drag_tolerance=TABLE_TOLERANCE)
+    )
+
+
+def channel_loads(
+    responses: Sequence[StateResponse], duration: float = 3600.0
+) -> tuple[StateLoads, ...]:
+    """Return channels, spectra and statistics of responses; duration [s] is that of the expected extremes."""
+    out = []
+    for item in responses:
+        channels = state_channels(item.point, item.response)
+        omega, exponents = item.response.excitation.omega, wohler_exponents(channels.names)
+        spectra = response_spectra(channels, item.response)
+        shape = channel_shape(item.point.all_outputs, item.response, moments(spectra.T, omega, 0))
+        figures = statistics(
+            spectra, omega, channels.mean, duration, exponents, channels.growth, shape
+        )
+        if item.rotor is not None:
+            figures = _with_rotor(figures, channels, item.rotor)
+        out.append(
+            StateLoads(
+                state=item.state,
+                point=item.point,
+                response=item.response,
+                channels=channels,
+                spectra=spectra,
+                statistics=figures,
+                rotor=item.rotor,
+            )
+        )
+    return tuple(out)
+
+
+def state_channels(point: OperatingPoint, response: Response) -> ChannelResponse:
+    """Return all channels of a response about its operating point."""
+    channels = channel_response(point.all_outputs, response)
+    if point.blade_root is None:
+        return channels
+    turning = np.zeros_like(channels.incoherent)
+    spectrum = point.blade_root.turning_spectrum(response.excitation.omega)
+    turning[:, channels.index(BLADE_ROOT)] = spectrum
+    return replace(channels, turning=turning)
+
+
+def _with_rotor(
+    figures: Statistics, channels: ChannelResponse, rotor: RotorStatistics
+) -> Statistics:
+    """Return statistics in which the rotor's channels have those of the simulation."""
+    index = [channels.index(name) for name in ROTOR_CHANNELS]
+    std, extreme, below = (a.copy() for a in (figures.std, figures.extreme, figures.extreme_below))
+    std[index] = rotor.std
+    extreme[index], below[index] = rotor.highest - rotor.mean, rotor.mean - rotor.lowest
+    return replace(figures, std=std, extreme=extreme, extreme_below=below)
+
+
+def state_spectra(model: Model, state: StateEntry, omega=None) -> InputSpectra:
+    """Return the spectra of a state on the model's frequencies, or on others (n) [rad/s]."""
+    wind, rotor = state_wind(model, state), model.at_state(state).rotor
+    omega = model.omega if omega is None else omega
+    spectra = input_spectra(omega, state.seas, wind, rotor=rotor)
+    for forces in (model.drift, model.sum_forces):
+        if forces is not None:
+            spectra = with_wave_drift(spectra, forces, state.seas)
+    return spectra
+
+
+def spectra_of_states(model: Model, states: Sequence[StateEntry]) -> InputSpectra:
+    """Return the spectra (s, ...) of states with one operating point and the same wave headings."""
+    wind, rotor = state_wind(model, states[0]), model.at_state(states[0]).rotor
+    one = input_spectra(model.omega, states[0].seas, wind, rotor=rotor)
+
+    def waves(omega: np.ndarray) -> np.ndarray:
+        return np.array([directional_spectrum(s.seas, omega, one.heading) for s in states])
+
+    shape = (len(states), len(one.omega))
+    many = replace(
+        one,
+        wave_spectrum=waves(one.omega),
+        wind_spectrum=np.broadcast_to(one.wind_spectrum, shape),
+        lateral_spectrum=np.broadcast_to(one.lateral_spectrum, shape),
+        gradient_spectrum=np.broadcast_to(one.gradient_spectrum, shape),
+    )
+    for forces in (model.drift, model.sum_forces):
+        if forces is not None:
+            many = with_drift_of(many, forces, waves(forces.grid))
+    return many
+
+
+def state_wind(model: Model, state: StateEntry) -> WindState | None:
+    """Return the turbulent wind of a state, None when it is calm or steady."""
+    return turbulent_wind(state, model.deck.elastodyn.structure, model.case.options)
+
+
+def _prepare(system: System, drive: InputSpectra, model: Model) -> HydroOnGrid:
+    return prepare(
+        system,
+        drive.omega,
+        drive.heading,
+        low_frequency=model.case.options.low_frequency_excitation,
+    )

@@ -1,0 +1,1 @@
+"""The turbine at an operating point."""

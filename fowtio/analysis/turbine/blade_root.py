@@ -1,0 +1,126 @@
+"""The flapwise moment at the blade root as a channel of decks with AeroDyn's files."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+import numpy as np
+
+from fowtio.analysis.wind import turbulent_wind
+from fowtio.deck.aerodyn import read_air_shape, read_rotor
+from fowtio.deck.blade import flap_mode
+from fowtio.deck.deck import Deck
+from fowtio.errors import FormatError
+from fowtio.formats.openfast.input import read_input
+from fowtio.study.case import Options
+from fowtio.study.load_cases import Operation
+from model.aero.flap import FLAP_MOTIONS
+from model.aero.parked import Parked
+from model.environment.wind import WindState
+from model.loads.channels import LinearOutputs, make_outputs
+from model.rotor.blade_root import BladeRoot, blade_root, parked_blade_root
+from model.structure.tower import TOWER_MODES
+from model.structure.turbine import TurbineMatrices, into_wind
+from model.system.assemble import MeanPosition, System
+
+BLADE_ROOT = "RootMyb1"
+
+
+def blade_root_channel(
+    system: System,
+    turbine: TurbineMatrices,
+    mean: MeanPosition,
+    deck: Deck,
+    operation: Operation,
+    options: Options,
+) -> tuple[LinearOutputs | None, BladeRoot | None]:
+    """The flapwise moment at the root of a blade as a linear channel, and its other parts.
+
+    Parameters
+    ----------
+    system : System
+    turbine : TurbineMatrices
+    mean : MeanPosition
+    deck : Deck
+    operation : Operation
+    options : Options
+
+    Returns
+    -------
+    channel : LinearOutputs or None
+    root : BladeRoot or None
+        Both None without AeroDyn's files.
+    """
+    wind = turbulent_wind(operation, deck.elastodyn.structure, options)
+    make = _at_rest if system.rotor is None else _in_operation
+    try:
+        root = make(system, turbine, deck, operation, wind)
+    except FormatError:
+        return None, None
+    point = dict(zip(turbine.dofs, turbine.point, strict=True))
+    moved = mean.offset - [point.get(dof, 0.0) for dof in system.dofs]
+    channel = make_outputs(
+        [BLADE_ROOT],
+        ["N m"],
+        system.dofs,
+        position=root.position[None],
+        velocity=root.velocity[None],
+        acceleration=root.acceleration[None],
+        wind=root.wind[None],
+        mean=root.mean + root.position @ moved,
+    )
+    return channel, root
+
+
+def _in_operation(
+    system: System,
+    turbine: TurbineMatrices,
+    deck: Deck,
+    operation: Operation,
+    wind: WindState | None,
+) -> BladeRoot:
+    """The moment of a turbine with its controller."""
+    assert system.rotor is not None
+    means = dict(zip(turbine.dofs, turbine.point, strict=True))
+    return blade_root(
+        deck.elastodyn.structure,
+        read_rotor(deck),
+        system.dofs,
+        system.rotor.nacelle,
+        wind_speed=operation.wind_speed,
+        rotor_speed=means["rotor_speed"],
+        pitch=means["blade_pitch"],
+        thrust=means["rotor_thrust"],
+        air_density=deck.air_density,
+        wind=wind,
+        flap=flap_mode(deck.elastodyn) if FLAP_MOTIONS[0] in means else None,
+        deflection=means.get(FLAP_MOTIONS[0], 0.0),
+    )
+
+
+def _at_rest(
+    system: System,
+    turbine: TurbineMatrices,
+    deck: Deck,
+    operation: Operation,
+    wind: WindState | None,
+) -> BladeRoot:
+    """The moment of a parked or idling turbine; in calm air its blades stand as in the deck."""
+    parked = operation.parked
+    if parked is None:
+        azimuth = np.radians(read_input(deck.elastodyn.path).number("Azimuth", 0.0))
+        parked = Parked(blade_pitch=deck.elastodyn.blade_pitch, azimuth=azimuth)
+    root = parked_blade_root(
+        deck.elastodyn.structure,
+        read_air_shape(deck)[0],
+        parked,
+        system.dofs,
+        [x for d, x in zip(turbine.dofs, turbine.point, strict=True) if d in TOWER_MODES],
+        wind_speed=operation.wind_speed,
+        air_density=deck.air_density,
+        wind=wind,
+        common=turbine.sampling,
+    )
+    turn = into_wind(system.dofs, turbine.heading)
+    rows = {name: getattr(root, name) @ turn for name in ("position", "velocity", "acceleration")}
+    return replace(root, **rows)

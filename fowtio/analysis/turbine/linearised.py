@@ -1,0 +1,620 @@
+"""Turbine of linearisation files: what they hold less what their deck held beside the turbine."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+from pathlib import Path
+
+import numpy as np
+
+from fowtio.alerts import WARNING, Alert
+from fowtio.analysis.turbine.subtracted_parts import has_ballast, subtracted_parts
+from fowtio.deck.blade import flexible_structure
+from fowtio.deck.deck import Deck, read_deck
+from fowtio.errors import FormatError, ModelError
+from fowtio.formats.openfast.input import read_input
+from fowtio.formats.openfast.linearisation import read_linearisation
+from fowtio.study.case import LinearisationEntry
+from model.aero.performance import RotorDerivatives, rotor_frame
+from model.conventions import PLATFORM_DOFS
+from model.linearisation.blade_inputs import sensitivity, wind_from_blade_inputs
+from model.linearisation.rotor import linearised_rotor_point
+from model.linearisation.state_space import Linearisation
+from model.linearisation.turbine import (
+    SecondOrder,
+    has_load_inputs,
+    in_model_axes,
+    mechanical_dofs,
+    second_order,
+    turbine_of_linearisation,
+    with_mass,
+)
+from model.structure.contributions import (
+    Contribution,
+    platform_contribution,
+    turbine_contribution,
+    widen,
+)
+from model.structure.flexible import finite_step_stiffness, mass_and_weight
+from model.structure.tower import TOWER_MODES, top_place
+from model.structure.turbine import (
+    TurbineMatrices,
+    TurbineStructure,
+    condense,
+    structural_matrices,
+    tower_top_motion,
+)
+
+FAST7 = "FAST v7"
+WIND_TOLERANCE = 0.1  # m/s between a file's header and the study; headers have four decimals
+SPEED_TOLERANCE = 0.02  # of the rotor's speed; trimming leaves less
+PITCH_TOLERANCE = 0.5  # deg
+MASS_TOLERANCE = 0.01
+TOWER_TOLERANCE = 0.1  # of its stiffness; gravity and air change it by up to 5 %
+SLOWEST_HELD = 0.5  # rad/s; a softer degree of freedom does not follow waves statically
+
+
+def linearised_turbine(
+    entry: LinearisationEntry, deck: Deck, dofs: Sequence[str] | None, by_blades: bool = False
+) -> tuple[TurbineMatrices, tuple[Contribution, ...], list[str]]:
+    """Turbine of a linearisation.
+
+    Parameters
+    ----------
+    entry : LinearisationEntry
+        Files of one wind speed, of OpenFAST or of FAST v7.
+    deck : Deck
+        The study's, used where the entry names none.
+    dofs : sequence of str or None
+        Blades and drivetrain follow statically unless they are among them; None keeps all.
+    by_blades : bool
+        Take the wind's gradients and the sampling of the rotor from the linearisation's node
+        inputs.
+
+    Returns
+    -------
+    turbine : TurbineMatrices
+    subtracted_parts : tuple of Contribution
+        What the linearised deck held beside the turbine.
+    notes : list of str
+        What was assumed.
+
+    Raises
+    ------
+    FormatError
+        For files that do not fit the study or the deck.
+    ModelError
+        When the matrices cannot be recovered.
+    """
+    records, made_by, parts, notes = _checked_records(entry, deck)
+    try:
+        turbine, more = _turbine_alone(entry, records, made_by, parts, by_blades)
+        turbine, free = _without_free_dofs(turbine)
+        turbine = keep_dofs(turbine, dofs)
+        more += _check_tower(entry, turbine, made_by)
+        turbine, missing = with_locked_dofs(turbine, made_by.elastodyn.structure, dofs or ())
+    except ValueError as error:
+        raise ModelError(str(error)) from None
+    more += [f"{', '.join(free)} held, nothing restores it"] if free else []
+    if missing:
+        more.append(f"{', '.join(missing)} locked there: from the structure, rotor at rest")
+    notes += [n if isinstance(n, Alert) else f"{_span(entry.files)}: {n}" for n in more]
+    return replace(turbine, wind_speed=entry.wind_speed), parts, notes
+
+
+def linearised_rotor(entry: LinearisationEntry, deck: Deck) -> RotorDerivatives:
+    """Thrust and torque of the rotor in a linearisation whose generator turns freely.
+
+    Parameters
+    ----------
+    entry : LinearisationEntry
+    deck : Deck
+        The study's, used where the entry names none.
+
+    Returns
+    -------
+    RotorDerivatives
+
+    Raises
+    ------
+    FormatError
+        For files that do not fit the study or the deck, or lack the inputs.
+    ModelError
+        When the matrices cannot be recovered.
+    """
+    records, made_by, parts, _ = _checked_records(entry, deck)
+    structure, record = made_by.elastodyn.structure, records[0]
+    gear_ratio = read_input(made_by.elastodyn.path).number("GBRatio", 1.0)
+    inputs = zip(record.input_names, record.input_point, strict=True)
+    torque = next((v for name, v in inputs if name.startswith("ED Generator torque")), None)
+    try:
+        linearised, _ = _in_second_order(entry, records, made_by, parts)
+    except ValueError as error:
+        raise ModelError(str(error)) from None
+    if linearised.pitch_force is None or linearised.wind_force is None or torque is None:
+        raise FormatError(
+            record.source,
+            expected="inputs for wind, collective blade pitch and generator torque",
+            found=f"{len(record.input_names)} inputs, not all of these",
+            hint="Linearise with LinInputs 1",
+        )
+    turbine = turbine_of_linearisation(linearised, parts, source=_span(entry.files))
+    modes = [d for d in turbine.dofs if d in TOWER_MODES]
+    bent = [turbine.point[turbine.dofs.index(d)] for d in modes]
+    return linearised_rotor_point(
+        replace(turbine, wind_speed=entry.wind_speed),
+        linearised.pitch_force,
+        rotor_frame(structure, modes, bent).axis,
+        pitch=_pitch(record, made_by),
+        torque=float(torque) * gear_ratio,
+    )
+
+
+def _checked_records(
+    entry: LinearisationEntry, deck: Deck
+) -> tuple[list[Linearisation], Deck, tuple[Contribution, ...], list[str]]:
+    """Records in the model's axes, the deck that made them, its parts beside the turbine, and notes."""
+    records = _records(entry)
+    made_by, notes = _deck_of(entry, deck, records[0])
+    _check_modules(records[0], made_by)
+    notes += _check_operating_point(entry, records, made_by)
+    euler_angles = FAST7 not in records[0].modules and read_input(made_by.path).has("CompSeaSt")
+    records = [in_model_axes(record, euler_angles) for record in records]
+    return records, made_by, subtracted_parts(made_by, _platform_offset(records)), notes
+
+
+def _in_second_order(
+    entry: LinearisationEntry,
+    records: list[Linearisation],
+    made_by: Deck,
+    parts: Sequence[Contribution],
+) -> tuple[SecondOrder, bool]:
+    """Second-order form of records, and whether its mass comes from the deck."""
+    from_deck = _takes_mass_from_deck(entry, records[0], made_by)
+    if from_deck:
+        records = _with_deck_mass(records, made_by, parts)
+    structure = made_by.elastodyn.structure
+    return second_order(records, _top_place(structure, records), structure.rotor.blades), from_deck
+
+
+def _turbine_alone(
+    entry: LinearisationEntry,
+    records: list[Linearisation],
+    made_by: Deck,
+    parts: Sequence[Contribution],
+    by_blades: bool,
+) -> tuple[TurbineMatrices, list[str]]:
+    """Turbine of records less the other parts of their deck, and notes."""
+    structure, notes = made_by.elastodyn.structure, []
+    linearised, from_deck = _in_second_order(entry, records, made_by, parts)
+    if from_deck and entry.deck is None:
+        notes.append(f"mass matrix from the structural data of {made_by.path.name}")
+    turbine = turbine_of_linearisation(
+        linearised,
+        parts,
+        source=_span(entry.files),
+        gravity=None if from_deck else made_by.gravity,
+        rigid_mass=_rigid_mass(made_by, linearised.dofs, linearised.point),
+        hub_motion=hub_motion(structure, linearised.dofs),
+    )
+    if linearised.wind_force is None and entry.wind_speed > 0:
+        notes.append("no wind input; the wind's force is that of the damping in surge")
+    if has_ballast(made_by):
+        turbine = _with_structural_weight(turbine, structure)
+        notes.append(
+            "HydroDyn linearises the restoring of filled members wrongly; "
+            "the turbine's stiffness in the platform's motions is that of its weight"
+        )
+    if by_blades:
+        wind = wind_from_blade_inputs(records, linearised, structure.rotor.blades)
+        sampling = sensitivity(wind, linearised.rotor_speed)
+        turbine = replace(turbine, gradient_force=wind.gradient_force, sampling=sampling)
+        notes.append(
+            f"wind's gradients and sampling from the inputs of {len(wind.radius)} nodes per blade"
+        )
+    return turbine, notes
+
+
+def keep_dofs(turbine: TurbineMatrices, dofs: Sequence[str] | None) -> TurbineMatrices:
+    """Turbine whose blades and drivetrain follow statically.
+
+    Parameters
+    ----------
+    turbine : TurbineMatrices
+    dofs : sequence of str or None
+        Those that are kept beside platform motions and tower modes; None keeps all.
+
+    Returns
+    -------
+    TurbineMatrices
+    """
+    if dofs is None:
+        return turbine
+    return condense(
+        turbine, [d for d in turbine.dofs if d in dofs or d in PLATFORM_DOFS + TOWER_MODES]
+    )
+
+
+def hub_motion(structure: TurbineStructure, dofs: Sequence[str]) -> np.ndarray:
+    """Translation of the hub in platform motions and tower modes.
+
+    Parameters
+    ----------
+    structure : TurbineStructure
+    dofs : sequence of str
+        Others than platform motions and tower modes are passed over.
+
+    Returns
+    -------
+    (3, r) array
+    """
+    rigid = [d for d in dofs if d in PLATFORM_DOFS + TOWER_MODES]
+    return tower_top_motion(structure, rigid, structure.rotor.apex)[:3]
+
+
+# --- files and the deck that made them ------------------------------------------------------------
+
+
+def _records(entry: LinearisationEntry) -> list[Linearisation]:
+    """Records of all files, one per azimuth; a FAST v7 file holds several."""
+    if not _is_fast7(entry.files[0]):
+        return [read_linearisation(path) for path in entry.files]
+    from fowtio.formats.openfast.fast7 import read_fast7_lin
+
+    return [record for path in entry.files for record in read_fast7_lin(path)]
+
+
+def _is_fast7(path: Path) -> bool:
+    with path.open("rb") as file:
+        return b"Linearized model:" not in file.read(1000)
+
+
+def _deck_of(
+    entry: LinearisationEntry, deck: Deck, record: Linearisation
+) -> tuple[Deck, list[str]]:
+    """Deck that made a linearisation: the one named, the one beside it, or the study's own."""
+    if entry.deck is not None:
+        return read_deck(entry.deck), []
+    source = _span(entry.files)
+    if FAST7 in record.modules:
+        dry = replace(deck, hydrodyn=None, mooring=None, mooring_path=None)
+        return dry, [
+            f"{source}: no LinDeck named, taken as made with the study's turbine and platform, "
+            "without water and moorings"
+        ]
+    beside = entry.files[0].with_name(entry.files[0].name.split(".")[0] + ".fst")
+    if beside.is_file():
+        return read_deck(beside), [f"{source}: made by the deck beside it, {beside.name}"]
+    return deck, [f"{source}: no LinDeck named, taken as made by the study's own deck"]
+
+
+def _check_modules(record: Linearisation, made_by: Deck) -> None:
+    """Check that the modules that were linked are those of the deck."""
+    linked = {name.lower().split()[0] for name in record.modules}
+    if "beamdyn" in linked:
+        raise FormatError(
+            record.source,
+            expected="blades of ElastoDyn",
+            found="BeamDyn",
+            hint="Linearise with CompElast 1",
+        )
+    if not linked or FAST7 in record.modules:
+        return
+    wanted = (
+        (("HydroDyn",), made_by.hydrodyn is not None),
+        (("MAP++", "MoorDyn"), made_by.mooring is not None),
+    )
+    for names, present in wanted:
+        there = any(name.lower() in linked for name in names)
+        if there != present:
+            has, not_ = ("was", "does not use it") if there else ("was not", "does")
+            raise FormatError(
+                record.source,
+                expected=f"the modules of {made_by.path}",
+                found=", ".join(record.modules),
+                hint=f"{' or '.join(names)} {has} linked, but the deck {not_}; "
+                "name in LinDeck the deck that made the file",
+            )
+
+
+def _check_operating_point(
+    entry: LinearisationEntry, records: Sequence[Linearisation], made_by: Deck
+) -> list[str]:
+    """Notes on rotor speed and pitch that differ from the deck's.
+
+    Another wind speed, or a mixture of rotor speeds, is an error: thrust and damping of another
+    wind speed are wrong by tens of per cent, and the remedy is one number.
+    """
+    first = records[0]
+    for record in records:
+        known = record.wind_speed is not None
+        if known and abs(record.wind_speed - entry.wind_speed) > WIND_TOLERANCE:
+            raise FormatError(
+                record.source,
+                expected=f"a linearisation at {entry.wind_speed:g} m/s, as in the study",
+                found=f"{record.wind_speed:g} m/s in its header",
+                hint="Change WindSpeed or LinFiles in the table of NLin",
+            )
+        if abs(record.rotor_speed - first.rotor_speed) > SPEED_TOLERANCE * first.rotor_speed:
+            raise FormatError(
+                record.source,
+                expected=f"{first.rotor_speed:g} rad/s, the rotor speed of {Path(first.source).name}",
+                found=f"{record.rotor_speed:g} rad/s",
+                hint="LinFiles must match the files of one operating point only",
+            )
+    deck = made_by.elastodyn
+    notes = _check_azimuths(entry, records, deck.structure.rotor.blades)
+    if entry.deck is None or "generator_azimuth" in first.state_dof:
+        return notes
+    turns = [x * 30 / np.pi for x in (first.rotor_speed, deck.rotor_speed)]
+    pitch = np.degrees([_pitch(first, made_by), deck.blade_pitch])
+    for differs, name, unit, (found, expected) in (
+        (
+            abs(turns[0] - turns[1]) > SPEED_TOLERANCE * max(turns[1], 1.0),
+            "rotor speed",
+            "rpm",
+            turns,
+        ),
+        (abs(pitch[0] - pitch[1]) > PITCH_TOLERANCE, "blade pitch", "deg", pitch),
+    ):
+        if differs:
+            text = f"{name} {found:.4g} {unit}, in {deck.path.name} at {expected:.4g} {unit}"
+            notes.append(
+                Alert(
+                    severity=WARNING,
+                    code="linearisation",
+                    message=f"{_span(entry.files)}: {text}.",
+                    remedy="Name in LinDeck the deck that made the files.",
+                )
+            )
+    return notes
+
+
+def _check_tower(entry: LinearisationEntry, turbine: TurbineMatrices, made_by: Deck) -> list[Alert]:
+    """Alert when the tower of a linearisation is not that of its deck."""
+    name = TOWER_MODES[0]
+    if name not in turbine.dofs:
+        return []
+    parked = structural_matrices(made_by.elastodyn.structure, (name,))
+    own, expected = (float(np.diag(t.stiffness)[t.dofs.index(name)]) for t in (turbine, parked))
+    if abs(own / expected - 1) < TOWER_TOLERANCE:
+        return []
+    return [
+        Alert(
+            severity=WARNING,
+            code="linearisation",
+            message=f"{_span(entry.files)}: the tower's fore-aft stiffness is {own / expected:.1f} "
+            f"times that of {made_by.path.name}.",
+            remedy="Name in LinDeck the deck that made the files.",
+        )
+    ]
+
+
+def _check_azimuths(
+    entry: LinearisationEntry, records: Sequence[Linearisation], blades: int
+) -> list[Alert]:
+    """Alert when the azimuths do not average out what the passing blades change.
+
+    They do at equal steps of a revolution, or of the angle between blades.
+    """
+    if records[0].rotor_speed < 0.01:
+        return []
+    left = abs(np.mean([np.exp(1j * blades * r.azimuth) for r in records]))
+    if left < 0.02:  # one file of 36 is missing: 0.028
+        return []
+    what = "there is one azimuth" if len(records) == 1 else "azimuths are not equally spaced"
+    return [
+        Alert(
+            severity=WARNING,
+            code="azimuths",
+            message=f"{_span(entry.files)}: {what}, so the effect of the passing blades remains.",
+            remedy="Linearise at equal steps over a revolution, and name all files in LinFiles.",
+        )
+    ]
+
+
+def _pitch(record: Linearisation, made_by: Deck) -> float:
+    """Blade pitch [rad] at the operating point: of an input or an output, else the deck's."""
+    for name, value in zip(record.input_names, record.input_point, strict=True):
+        if name.startswith(
+            ("ED Blade 1 pitch", "rotor collective blade pitch", "individual pitch")
+        ):
+            return float(value)
+    for name, value in zip(record.output_names, record.output_point, strict=True):
+        if name.startswith(("ED BldPitch1,", "ED BlPitch1,")):
+            return float(np.radians(value))
+    return made_by.elastodyn.blade_pitch
+
+
+def _span(files: Sequence[Path]) -> str:
+    """Short name of one or several files."""
+    return (
+        files[0].name
+        if len(files) == 1
+        else f"{files[0].parent.name}/{files[0].name} to {files[-1].name} ({len(files)} azimuths)"
+    )
+
+
+# --- mass -----------------------------------------------------------------------------------------
+
+
+def _takes_mass_from_deck(entry: LinearisationEntry, record: Linearisation, made_by: Deck) -> bool:
+    """Whether the mass matrix comes from the deck.
+
+    Load inputs give it where each degree of freedom that moves freely has a load of its own and all
+    of the platform's mass is ElastoDyn's.
+    """
+    if entry.mass != "auto":
+        return entry.mass == "deck"
+    without_load = {"tower_fa2", "tower_ss2", "nacelle_yaw", "generator_azimuth"}
+    return (
+        not has_load_inputs(record)
+        or not without_load.isdisjoint(record.state_dof)
+        or has_ballast(made_by)
+    )
+
+
+def _with_deck_mass(
+    records: Sequence[Linearisation], made_by: Deck, subtracted_parts: Sequence[Contribution]
+) -> list[Linearisation]:
+    """Records with generalised forces of the deck's structure, free of ElastoDyn's finite steps."""
+    alone = flexible_structure(made_by.elastodyn, _pitch(records[0], made_by))
+    loaded = replace(alone, structure=made_by.elastodyn.structure)
+    own = loaded if FAST7 in records[0].modules else alone
+    dofs, places, rates = mechanical_dofs(records[0])
+    point = np.stack([record.state_point[places] for record in records])
+    azimuth = np.array([record.azimuth for record in records])
+    acceleration = np.stack(
+        [
+            np.zeros(len(dofs)) if r.state_derivative is None else r.state_derivative[rates]
+            for r in records
+        ]
+    )
+    added = sum(widen(p, dofs).mass for p in subtracted_parts if "added mass" in p.name)
+    masses = mass_and_weight(loaded, dofs, point, azimuth)[0]
+    errors = finite_step_stiffness(own, dofs, point, azimuth, acceleration)
+    return [
+        with_mass(record, _mass_of_file(record, dofs, mass) + added, error)
+        for record, mass, error in zip(records, masses, errors, strict=True)
+    ]
+
+
+def _mass_of_file(record: Linearisation, dofs: Sequence[str], expected: np.ndarray) -> np.ndarray:
+    """Mass matrix of the deck, or of a second-order FAST v7 file; FormatError when they differ."""
+    if "M" not in record.jacobians:
+        return expected
+    sign = np.array([-1.0 if d.startswith("tower_ss") else 1.0 for d in dofs])
+    mass = sign[:, None] * record.jacobians["M"] * sign
+    for k, dof in enumerate(dofs):
+        if dof in PLATFORM_DOFS[:3] and abs(mass[k, k] / expected[k, k] - 1) > MASS_TOLERANCE:
+            raise FormatError(
+                record.source,
+                expected=f"the deck's mass in {dof}, {expected[k, k]:.5g} kg",
+                found=f"{mass[k, k]:.5g} kg",
+                hint="Name in LinDeck an OpenFAST deck with the masses of the FAST v7 model",
+            )
+    return mass
+
+
+def _platform_offset(records: Sequence[Linearisation]) -> list[float]:
+    """Mean position (6) of the platform at the operating point."""
+    dofs, places, _ = mechanical_dofs(records[0])
+    mean = dict(zip(dofs, np.mean([r.state_point[places] for r in records], axis=0), strict=True))
+    return [float(mean.get(d, 0.0)) for d in PLATFORM_DOFS]
+
+
+def _top_place(structure: TurbineStructure, records: Sequence[Linearisation]) -> np.ndarray:
+    """Place (3) of the tower top at the operating point."""
+    dofs, places, _ = mechanical_dofs(records[0])
+    modes = [(d, k) for d, k in zip(dofs, places, strict=True) if d in TOWER_MODES]
+    bent = np.mean([[r.state_point[k] for _, k in modes] for r in records], axis=0)
+    return top_place(structure.tower, tuple(d for d, _ in modes), bent)
+
+
+def _rigid_mass(made_by: Deck, dofs: Sequence[str], point: np.ndarray) -> np.ndarray:
+    """Structural mass (r, r) of a deck in platform motions and tower modes."""
+    rigid = [d for d in dofs if d in PLATFORM_DOFS + TOWER_MODES]
+    modes = tuple(d for d in rigid if d in TOWER_MODES)
+    turbine = structural_matrices(
+        made_by.elastodyn.structure, modes, [point[list(dofs).index(m)] for m in modes]
+    )
+    parts = (
+        turbine_contribution(turbine),
+        platform_contribution(made_by.elastodyn.structure.platform, made_by.gravity, ""),
+    )
+    return sum(widen(p, rigid).mass for p in parts)
+
+
+# --- degrees of freedom ---------------------------------------------------------------------------
+
+
+def _with_structural_weight(
+    turbine: TurbineMatrices, structure: TurbineStructure
+) -> TurbineMatrices:
+    """Turbine whose stiffness in the platform's motions is that of its weight."""
+    modes = tuple(d for d in turbine.dofs if d in TOWER_MODES)
+    parked = structural_matrices(
+        structure, modes, [turbine.point[turbine.dofs.index(m)] for m in modes]
+    )
+    places = [k for k, d in enumerate(turbine.dofs) if d in PLATFORM_DOFS]
+    known = [PLATFORM_DOFS.index(turbine.dofs[k]) for k in places]
+    stiffness = np.array(turbine.stiffness)
+    stiffness[np.ix_(places, places)] = parked.stiffness[np.ix_(known, known)]
+    return replace(turbine, stiffness=stiffness)
+
+
+def with_locked_dofs(
+    turbine: TurbineMatrices, structure: TurbineStructure, dofs: Sequence[str]
+) -> tuple[TurbineMatrices, list[str]]:
+    """Turbine with platform motions and tower modes that its linearisation did not have.
+
+    Their rows and columns are those of the parked turbine, so they have no aerodynamic damping.
+
+    Parameters
+    ----------
+    turbine : TurbineMatrices
+    structure : TurbineStructure
+    dofs : sequence of str
+        Those that are wanted.
+
+    Returns
+    -------
+    turbine : TurbineMatrices
+        With the missing ones behind its own.
+    missing : list of str
+    """
+    rigid = [d for d in PLATFORM_DOFS + TOWER_MODES if d in (*dofs, *turbine.dofs)]
+    missing = [d for d in rigid if d not in turbine.dofs]
+    if not missing:
+        return turbine, []
+    modes = tuple(d for d in rigid if d in TOWER_MODES)
+    bent = dict(zip(turbine.dofs, turbine.point, strict=True))
+    still = structural_matrices(structure, modes)
+    own = dict(zip(still.dofs, still.point, strict=True))
+    parked = structural_matrices(structure, modes, [bent.get(m, own[m]) for m in modes])
+    names = (*turbine.dofs, *missing)
+    wide = widen(turbine_contribution(parked), names)
+    known = len(turbine.dofs)
+    values = {"mass": wide.mass, "damping": wide.damping, "stiffness": wide.stiffness}
+    for name, matrix in values.items():
+        values[name] = np.array(matrix)
+        values[name][:known, :known] = getattr(turbine, name)
+    blank = np.zeros(len(missing))
+    return replace(
+        turbine,
+        **values,
+        dofs=names,
+        force=np.append(turbine.force, wide.force[known:]),
+        point=np.append(turbine.point, wide.point[known:]),
+        wind_force=np.append(turbine.wind_force, blank),
+        gradient_force=np.hstack([turbine.gradient_force, np.zeros((2, len(missing)))]),
+    ), missing
+
+
+def _without_free_dofs(turbine: TurbineMatrices) -> tuple[TurbineMatrices, list[str]]:
+    """Turbine with rotor and nacelle held where nothing restores them, and what is held.
+
+    Such a degree of freedom has no static position that it could follow.
+    """
+    own = np.diag(turbine.stiffness) / np.diag(turbine.mass)
+    free = [
+        d
+        for d, square in zip(turbine.dofs, own, strict=True)
+        if d not in PLATFORM_DOFS + TOWER_MODES and square < SLOWEST_HELD**2
+    ]
+    if not free:
+        return turbine, []
+    keep = [k for k, d in enumerate(turbine.dofs) if d not in free]
+    square = np.ix_(keep, keep)
+    return replace(
+        turbine,
+        dofs=tuple(turbine.dofs[k] for k in keep),
+        mass=turbine.mass[square],
+        damping=turbine.damping[square],
+        stiffness=turbine.stiffness[square],
+        force=turbine.force[keep],
+        point=turbine.point[keep],
+        wind_force=turbine.wind_force[keep],
+        gradient_force=turbine.gradient_force[:, keep],
+    ), free

@@ -1,0 +1,107 @@
+"""Parts of a linearised deck beside its turbine, as OpenFAST's linearisation has them."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+import numpy as np
+
+from fowtio.deck.deck import Deck
+from fowtio.deck.hydro import deck_hydro
+from fowtio.deck.morison_elements import drag_members
+from model.drag.elements import element_motion, linear_drag, resisted_directions
+from model.structure.contributions import (
+    Contribution,
+    added_mass_contribution,
+    additional_contribution,
+    contribution,
+    hydrostatic_contribution,
+    mooring_contribution,
+    platform_contribution,
+)
+from model.structure.flexible import ROTATION_STEP
+
+
+def subtracted_parts(made_by: Deck, offset: Sequence[float]) -> tuple[Contribution, ...]:
+    """Parts of a linearised deck beside its turbine.
+
+    Parameters
+    ----------
+    made_by : Deck
+        The deck that was linearised.
+    offset : (6,) sequence
+        Position of the platform at the operating point [m, rad].
+
+    Returns
+    -------
+    tuple of Contribution
+        Platform, hydrostatics, infinite-frequency added mass, additional springs and dampers,
+        moorings, and what HydroDyn's linearisation adds.
+    """
+    platform, hydrodyn = made_by.elastodyn.structure.platform, made_by.hydrodyn
+    out = [platform_contribution(platform, made_by.gravity, made_by.elastodyn.path.name)]
+    if hydrodyn is not None:
+        name = hydrodyn.path.name
+        if hydrodyn.floats:
+            hydro = deck_hydro(made_by)
+            out += [hydrostatic_contribution(hydro, name), added_mass_contribution(hydro, name)]
+        springs = (hydrodyn.preload, hydrodyn.stiffness, hydrodyn.damping)
+        out.append(additional_contribution(*springs, name))
+        if made_by.has_drag:
+            out.append(_drag_of_finite_steps(made_by))
+        if has_ballast(made_by) and not hydrodyn.input.has("NPropSetsCyl"):
+            out.append(_early_ballast(made_by))
+    if made_by.mooring is not None:
+        out.append(mooring_contribution(made_by.mooring, offset, made_by.mooring_path.name))
+    return tuple(out)
+
+
+def has_ballast(made_by: Deck) -> bool:
+    """Whether HydroDyn carries ballast in filled members.
+
+    Parameters
+    ----------
+    made_by : Deck
+
+    Returns
+    -------
+    bool
+    """
+    return made_by.hydrodyn is not None and bool(made_by.hydrodyn.fillings)
+
+
+def _drag_of_finite_steps(made_by: Deck) -> Contribution:
+    """Damping that HydroDyn's finite velocity steps make of quadratic drag in still water."""
+    hydrodyn = made_by.hydrodyn
+    members = drag_members(hydrodyn.members, made_by.density)
+    step = np.radians(0.02) * max(made_by.depth, 1.0) if np.isfinite(made_by.depth) else 0.0
+    damping = hydrodyn.quadratic_damping * np.repeat([step, ROTATION_STEP], 3)
+    if len(members):
+        motion = element_motion(members, resisted_directions(members))
+        damping = damping + linear_drag(members, motion, step * np.eye(2))[0]
+    return contribution("drag at HydroDyn's velocity step", hydrodyn.path.name, damping=damping)
+
+
+def _early_ballast(made_by: Deck) -> Contribution:
+    """What HydroDyn before OpenFAST 4.1 adds to the mass of filled members.
+
+    The inertia of each element about its own centre has the opposite sign there (corrected in
+    OpenFAST pull request 2646). Input files of those versions have no NPropSetsCyl.
+    """
+    members, inertia = made_by.hydrodyn.members, np.zeros((3, 3))
+    for filling in made_by.hydrodyn.fillings:
+        for i in filling.members:
+            low, high = sorted((members.start[i], members.end[i]), key=lambda place: place[2])
+            length = np.linalg.norm(high - low)
+            axis = (high - low) / length
+            if axis[2] > 0:
+                length = min(length, max(filling.level - low[2], 0.0) / axis[2])
+            diameter = np.mean(members.diameter[i] - 2 * members.thickness[i])
+            density = made_by.density if filling.density is None else filling.density
+            mass = density * np.pi / 4 * diameter**2 * length
+            inertia += mass * diameter**2 / 16 * (np.eye(3) + np.outer(axis, axis))
+    out = np.zeros((6, 6))
+    out[3:, 3:] = -2 * inertia
+    return contribution(
+        "ballast's own inertia (as added mass)", made_by.hydrodyn.path.name, mass=out
+    )

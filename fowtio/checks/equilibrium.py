@@ -1,0 +1,141 @@
+"""Checks of the mean position and of the natural modes."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import TYPE_CHECKING
+
+import numpy as np
+
+from fowtio.alerts import ERROR, INFO, WARNING
+from fowtio.checks.hull import draft
+from fowtio.checks.registry import Finding, check
+from fowtio.report.quantities import dof_label
+from model.conventions import PLATFORM_DOFS
+from model.rotor.response import THRUST
+
+if TYPE_CHECKING:
+    from fowtio.analysis.assembly import Model, OperatingPoint
+
+
+@check("model", "balance", WARNING, "Check whether a mass is missing or counted twice.")
+def _balance(model: Model) -> Iterator[Finding]:
+    """Weight and moorings against the buoyancy at rest; 1 % is within what ballast adjusts."""
+    point = min(model.points, key=lambda p: p.wind_speed)
+    hydro, dofs = point.system.hydro, point.system.dofs
+    if "heave" not in dofs or not hydro.volume:
+        return
+    rise = point.mean.offset[dofs.index("heave")]
+    stiffness = point.mean.stiffness[dofs.index("heave"), dofs.index("heave")]
+    share = rise * stiffness / (hydro.density * hydro.gravity * hydro.volume)
+    tendons = stiffness > 2 * hydro.hydrostatic_stiffness[2, 2]  # which take up more
+    if abs(share) > (0.03 if tendons else 0.01):
+        direction = "rises" if rise > 0 else "sinks"
+        yield (
+            f"Weight and moorings differ from the buoyancy at rest by {100 * abs(share):.1f} %: the "
+            f"floater {direction} by {abs(rise):.2f} m."
+        )
+
+
+@check("point", "offset", WARNING, "Check masses, moorings and thrust; the model is linear.")
+def _offset(model: Model, point: OperatingPoint) -> Iterator[Finding]:
+    """Beyond a tenth of the draft the water-plane and the volume change, beyond 10° the axes."""
+    offset = dict(zip(point.system.dofs, point.mean.offset, strict=True))
+    where = point.label.lower()
+    tilt = np.degrees(np.hypot(offset.get("roll", 0.0), offset.get("pitch", 0.0)))
+    if tilt > 10:
+        severity = ERROR if tilt > 30 else WARNING
+        yield severity, f"The mean tilt is {tilt:.1f}° ({where})."
+    depth, keel = model.deck.depth, draft(model.deck, model.hydro)
+    heave = abs(offset.get("heave", 0.0))
+    if keel > 0 and heave > 0.1 * keel:
+        severity = ERROR if heave > 0.5 * keel else WARNING
+        yield (
+            severity,
+            (f"The mean heave is {offset['heave']:.2f} m with a draft of {keel:.3g} m ({where})."),
+        )
+    drift = np.hypot(offset.get("surge", 0.0), offset.get("sway", 0.0))
+    if drift > 0.2 * depth:
+        severity = ERROR if drift > depth else WARNING
+        yield (
+            severity,
+            (
+                f"The mean offset is {drift:.1f} m, {100 * drift / depth:.0f} % of the depth ({where})."
+            ),
+        )
+    if (turn := abs(np.degrees(offset.get("yaw", 0.0)))) > 10:
+        yield f"The mean yaw is {turn:.1f}° ({where})."
+
+
+_PERIODS = {
+    "surge": (20, 600),
+    "sway": (20, 600),
+    "heave": (1, 60),
+    "roll": (1, 100),
+    "pitch": (1, 100),
+    "yaw": (2, 600),
+}
+"""Natural periods [s] of floaters after DNV-RP-C205, table 7-1 (heave and tilt of tension-leg
+platforms below 5 s, heave up to 50 s, tilt up to 90 s), and of the reference floaters (surge 60 to
+285 s, yaw from 8 s)."""
+
+
+@check("point", "natural_period", WARNING, "Check masses, stiffness and moorings.")
+def _natural_periods(model: Model, point: OperatingPoint) -> Iterator[Finding]:
+    where = point.label.lower()
+    for name, w in zip(point.modes.names, point.modes.frequency, strict=True):
+        low, high = _PERIODS.get(name, (0, np.inf))
+        if name == "tower_fa1":
+            low, high = 0.8, 10.0  # floating: 0.35 to 0.8 Hz for 5 to 22 MW
+        if not low < 2 * np.pi / w < high:
+            yield (
+                f"The natural period in {dof_label(name).lower()} is {2 * np.pi / w:.3g} s; "
+                f"floating turbines have {low:g} to {high:g} s ({where})."
+            )
+
+
+@check("model", "published_period", WARNING, "Check what the mode depends on, or its row (NPub).")
+def _published(model: Model) -> Iterator[Finding]:
+    """The reference studies are within 8 % of what is published, which holds without wind."""
+    if model.points[0].wind_speed > 0:
+        return
+    modes = model.points[0].modes
+    for name, period in model.case.published:
+        if name not in modes.names:
+            yield f"The study's published natural period in {name} belongs to no mode of the model."
+            continue
+        k = modes.names.index(name)
+        ours = 2 * np.pi / np.array([modes.frequency[k], modes.frequency_infinite[k]])
+        if np.abs(ours / period - 1).min() > 0.1:
+            yield f"The natural period in {name} is {ours[0]:.4g} s, the published one {period:g} s."
+
+
+@check("point", "damping", WARNING, "Drag adds damping: each state is checked again with its own.")
+def _damping(model: Model, point: OperatingPoint) -> Iterator[Finding]:
+    """Drag can make up for a small negative damping; with each state's drag it is checked again."""
+    where = point.label.lower()
+    modes = point.modes
+    for name, omega, ratio in zip(modes.names, modes.frequency, modes.damping_ratio, strict=True):
+        if ratio < -0.001:
+            severity = ERROR if ratio < -0.1 else WARNING if ratio < -0.03 else INFO
+            text = f"{dof_label(name)} has a damping of {100 * ratio:.1f} % without drag"
+            cause = "it gains energy"
+            if name == "roll" and point.wind_speed > 0:
+                cause = "thrust that turns with the platform drives it"
+            elif _thrust_drives(
+                point, omega
+            ):  # usual near rated wind, where drag holds the floater
+                severity, cause = INFO, "the controller drives it"
+            yield severity, f"{text}: {cause} ({where})."
+        elif ratio > 0.6 and name in PLATFORM_DOFS and (name != "yaw" or point.wind_speed == 0):
+            # a large rotor in wind damps the yaw of a slender hull as much
+            text = f"{dof_label(name)} has a damping of {100 * ratio:.0f} % without drag ({where})."
+            yield WARNING, text, "Check AddBLin in HydroDyn's file, linearisation and rotor table."
+
+
+def _thrust_drives(point: OperatingPoint, omega: float) -> bool:
+    """Whether the thrust of a controlled rotor grows as the hub moves downwind, at omega [rad/s]."""
+    if point.system.rotor is None:
+        return False
+    thrust = point.system.rotor.to_velocity(np.array([omega]), ("surge",))[THRUST]
+    return bool(thrust[0, 0].real > 0)

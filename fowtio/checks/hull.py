@@ -1,0 +1,244 @@
+"""Checks of the hull: hydrodynamic coefficients, members, drag."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import replace
+
+import numpy as np
+
+from fowtio.alerts import ERROR, INFO, WARNING
+from fowtio.checks.registry import Finding, check
+from fowtio.deck.deck import Deck
+from model.conventions import PLATFORM_DOFS
+from model.hydro.checks import asymmetry, haskind_ratio, least_eigenvalue, surge_force_ratio
+from model.hydro.coefficients import HydroCoefficients, infinite_added_mass
+from model.hydro.morison import buoyancy
+from model.hydro.radiation import radiation_consistency
+
+SHORT_WAVES = 3.0  # rad/s: 2 s, 7 m; shorter ones do not load a floater
+
+
+@check("input", "switched_off", INFO, "Results differ from OpenFAST's with this deck.")
+def _switched_off(deck: Deck, hydro: HydroCoefficients) -> Iterator[Finding]:
+    hydrodyn = deck.hydrodyn
+    if hydrodyn.potential_flow and hydrodyn.excitation_model == 0:
+        yield "HydroDyn has no wave excitation (ExctnMod 0); the model has it."
+    if hydrodyn.potential_flow and hydrodyn.radiation_model == 0:
+        yield "HydroDyn has no radiation memory (RdtnMod 0); the model has it."
+
+
+@check("input", "draft_and_depth", ERROR, "Check the depth of the water and the members.")
+def _depth(deck: Deck, hydro: HydroCoefficients) -> Iterator[Finding]:
+    if draft(deck, hydro) >= deck.depth:
+        yield f"The hull reaches {draft(deck, hydro):.4g} m down in {deck.depth:g} m of water."
+
+
+@check("input", "drag_coefficient", WARNING, "Check Cd and AxCd of the members, and AddBQuad.")
+def _drag_coefficients(deck: Deck, hydro: HydroCoefficients) -> Iterator[Finding]:
+    """Cylinders have 0.4 to 2; the heave plates of the OC4 hull have 9.6."""
+    members = deck.hydrodyn.members
+    for name, values, most in (
+        ("A drag coefficient", members.drag_coefficient, 5.0),
+        ("The drag coefficient of an end plate", members.plate_coefficient, 20.0),
+    ):
+        values = np.ravel(values)
+        if values.size and values.min() < 0:
+            yield ERROR, f"{name} is {values.min():g}, which adds energy."
+        if values.size and values.max() > most:
+            yield f"{name} is {values.max():g}."
+        if np.any((values > 0) & (values < 0.1)):
+            yield f"{name} is {values[values > 0].min():g}."
+    quadratic = np.diag(deck.hydrodyn.quadratic_damping)
+    if quadratic.min() < 0:
+        yield ERROR, f"Additional quadratic damping is {quadratic.min():.4g}, which adds energy."
+    side = cube_side(hydro)  # that of the IEA 15 MW floater is 2 to 6 times this
+    cube = hydro.density / 2 * np.repeat([side**2, side**5], 3)
+    for name, own, usual in zip(PLATFORM_DOFS, quadratic, cube, strict=True):
+        if own > 100 * usual > 0:
+            yield (
+                f"Additional quadratic damping in {name} is {own:.3g}, {own / usual:.2g} times the drag "
+                "of a cube with the hull's volume."
+            )
+
+
+def _in_waves(hydro: HydroCoefficients) -> HydroCoefficients:
+    """Return the radiation data without frequencies above those of waves.
+
+    Published data have irregular frequencies there, with large values of either sign.
+    """
+    inside = hydro.omega <= SHORT_WAVES
+    if inside.sum() < 10:
+        return hydro
+    return replace(
+        hydro,
+        omega=hydro.omega[inside],
+        added_mass=hydro.added_mass[inside],
+        radiation_damping=hydro.radiation_damping[inside],
+        excitation=None if hydro.excitation is None else hydro.excitation[:, inside],
+    )
+
+
+@check("input", "added_mass", WARNING, "Check the radiation data (.1) and their length scale.")
+def _added_mass(deck: Deck, hydro: HydroCoefficients) -> Iterator[Finding]:
+    """Published WAMIT data are symmetric within 3 %; a negative added mass can be true in places."""
+    infinite = infinite_added_mass(hydro)
+    if (least := least_eigenvalue(infinite[None])) < -0.02:
+        yield ERROR, f"The added mass at infinite frequency is negative ({100 * least:.0f} %)."
+    elif (least := least_eigenvalue(_in_waves(hydro).added_mass)) < -0.05:
+        yield (
+            f"The added mass is negative at some frequencies, by up to {-100 * least:.0f} % of its "
+            "largest value; irregular frequencies and moonpools do that."
+        )
+    if (difference := asymmetry(hydro.added_mass)) > 0.05:
+        yield f"The added mass is not symmetric: values differ by {100 * difference:.0f} %."
+    if hydro.volume and hydro.volume > 0:
+        ratio = np.diag(infinite)[:3] / (hydro.density * hydro.volume)
+        if not (0.01 < ratio.max() < 10):  # spars 0.9, barges 3, heave plates 1.3
+            yield f"The largest added mass is {ratio.max():.3g} times the displaced mass."
+
+
+@check("input", "radiation_damping", WARNING, "Check the radiation data (.1).")
+def _radiation_damping(deck: Deck, hydro: HydroCoefficients) -> Iterator[Finding]:
+    """Rounding and panels leave up to 1 % in published data."""
+    damping = hydro.radiation_damping
+    if not np.any(damping):
+        if hydro.members is None:
+            yield "The data have no radiation damping."
+        return
+    if (least := least_eigenvalue(damping)) < -0.03:
+        severity = ERROR if least < -0.3 else WARNING
+        yield (
+            severity,
+            "The radiation damping is negative at some frequencies, by up to "
+            f"{-100 * least:.0f} % of its largest value.",
+        )
+    if (difference := asymmetry(damping)) > 0.05:
+        yield f"The radiation damping is not symmetric: values differ by {100 * difference:.0f} %."
+
+
+@check("input", "haskind", WARNING, "Check that .1 and .3 are of one hull, with one length scale.")
+def _haskind(deck: Deck, hydro: HydroCoefficients) -> Iterator[Finding]:
+    """Published data meet the relation within 20 %."""
+    ratio = haskind_ratio(hydro)
+    if ratio is None:
+        return
+    bad = [k for k in range(5) if np.isfinite(ratio[k]) and not 0.8 < ratio[k] < 1.25]
+    if bad:
+        worst = max(bad, key=lambda k: abs(np.log(max(ratio[k], 1e-9))))
+        yield (
+            f"The excitation implies {ratio[worst]:.3g} times the radiation damping of the data in "
+            f"{PLATFORM_DOFS[worst]} (Haskind's relation)."
+        )
+
+
+@check("input", "kramers_kronig", WARNING, "Check that added mass and damping are of one run.")
+def _causality(deck: Deck, hydro: HydroCoefficients) -> Iterator[Finding]:
+    """Published data agree within 30 %, also where they end early."""
+    if not np.any(hydro.radiation_damping) or len(hydro.omega) < 10:
+        return
+    hydro = _in_waves(hydro)
+    found = radiation_consistency(hydro)
+    mean = np.mean(hydro.added_mass, axis=0)
+    change = np.sqrt(np.mean((hydro.added_mass - mean) ** 2, axis=0))
+    share = np.diag(found.spread / np.maximum(change, 1e-300))
+    bad = [k for k in range(5) if np.isfinite(found.misfit[k, k]) and share[k] > 0.5]
+    if bad:
+        worst = max(bad, key=lambda k: share[k])
+        yield (
+            f"Added mass and radiation damping in {PLATFORM_DOFS[worst]} do not belong together: "
+            f"{100 * share[worst]:.0f} % of the added mass's variation disagrees with the damping "
+            "(Kramers-Kronig relation)."
+        )
+
+
+@check("input", "another_hull", WARNING, "Check HydroFile, PotFile, WAMITULEN and PtfmVol0.")
+def _another_hull(deck: Deck, hydro: HydroCoefficients) -> Iterator[Finding]:
+    """Members that pierce the water describe the hull: volume and water-plane must be theirs."""
+    members = deck.hydrodyn.members
+    weight = hydro.density * hydro.gravity
+    plane, volume = hydro.hydrostatic_stiffness[2, 2] / weight, hydro.volume or 0.0
+    if volume <= 0:
+        yield ERROR, f"The displaced volume is {volume:g} m³."
+        return
+    if plane < 0:
+        yield ERROR, f"The water-plane area is {plane:.4g} m²."
+    stiffness, displaced = _of_members(deck)
+    area = stiffness[2, 2]
+    if area > 0:
+        turning = (hydro.hydrostatic_stiffness / weight - stiffness)[[3, 4], [3, 4]]
+        if np.abs(turning).max() > 0.03 * volume * max(draft(deck, hydro), 1.0):
+            yield (
+                "The hydrostatic stiffness in roll and pitch differs from that of the members by "
+                f"{np.abs(turning).max() * weight:.3g} N m/rad."
+            )
+        for name, ours, theirs, unit in (
+            ("displaced volume", displaced, volume, "m³"),
+            ("water-plane area", area, plane, "m²"),
+        ):
+            if (
+                theirs <= 0 or abs(ours / theirs - 1) > 0.1
+            ):  # braces in or out, panels: 1 % in reference decks
+                yield (
+                    f"The {name} of the coefficients is {theirs:.5g} {unit}, that of the members "
+                    f"{ours:.5g} {unit}."
+                )
+    yield from _long_waves(deck, hydro)
+    if len(members.names) and not np.all(members.diameter > 0):
+        yield ERROR, f"A member has a diameter of {members.diameter.min():g} m."
+
+
+def _long_waves(deck: Deck, hydro: HydroCoefficients) -> Iterator[Finding]:
+    """In long waves a hull moves with the water, so the forces follow from mass and stiffness."""
+    if hydro.excitation is None or hydro.members is not None or not np.any(hydro.excitation):
+        return
+    stiffness, deep = hydro.hydrostatic_stiffness[2, 2], draft(deck, hydro)
+    if hydro.omega[0] ** 2 / hydro.gravity * deep < 0.1 and stiffness > 0:  # as exp(-k draft)
+        force = float(np.median(np.abs(hydro.excitation[:, 0, 2])))
+        if not 0.7 < force / stiffness < 1.3:
+            yield (
+                f"In long waves the heave force is {force / 1e3:.4g} kN per metre, but the hydrostatic "
+                f"stiffness is {stiffness / 1e3:.4g} kN/m; they must be the same."
+            )
+    share = surge_force_ratio(hydro, deep)
+    if share is not None and not 0.5 < share.real < 1.5:  # reference hulls: 0.79 to 0.99
+        yield (
+            f"In long waves the horizontal force is {abs(share):.2g} times that on the displaced water "
+            f"and its added mass, {np.degrees(np.angle(share)):.0f}° out of phase; headings, order of "
+            "motions or the sign of the phases are wrong."
+        )
+
+
+def _of_members(deck: Deck) -> tuple[np.ndarray, float]:
+    """Return hydrostatic stiffness (6, 6) over the weight of water, and volume [m³], of members."""
+    members = deck.hydrodyn.members
+    parts = [
+        buoyancy(*place, density=1.0, gravity=1.0)
+        for place in zip(members.start, members.end, members.diameter, strict=True)
+    ]
+    return sum((p[2] for p in parts), np.zeros((6, 6))), sum(float(p[0]) for p in parts)
+
+
+def cube_side(hydro: HydroCoefficients) -> float:
+    """Return the side [m] of a cube with the displaced volume."""
+    return max(hydro.volume or 0.0, 0.0) ** (1 / 3)
+
+
+def draft(deck: Deck, hydro: HydroCoefficients) -> float:
+    """Return the draft of the members, or of a hull with vertical walls.
+
+    Parameters
+    ----------
+    deck : Deck
+    hydro : HydroCoefficients
+
+    Returns
+    -------
+    float
+        [m]
+    """
+    members = deck.hydrodyn.members
+    if len(members.names):
+        return -float(min(members.start[:, 2].min(), members.end[:, 2].min(), 0.0))
+    plane = hydro.hydrostatic_stiffness[2, 2] / (hydro.density * hydro.gravity)
+    return (hydro.volume or 0.0) / plane if plane > 0 else 0.0

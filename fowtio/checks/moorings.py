@@ -1,0 +1,144 @@
+"""Checks of the moorings."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import TYPE_CHECKING
+
+import numpy as np
+
+from fowtio.alerts import ERROR, WARNING
+from fowtio.checks.hull import cube_side, draft
+from fowtio.checks.registry import Finding, check
+from fowtio.deck.deck import Deck
+from model.hydro.coefficients import HydroCoefficients
+from model.mooring.system import mooring_state
+
+if TYPE_CHECKING:
+    from fowtio.analysis.assembly import Model, OperatingPoint
+
+
+@check("input", "anchors", WARNING, "Check the depth and the coordinates of the anchors.")
+def _anchors(deck: Deck, hydro: HydroCoefficients) -> Iterator[Finding]:
+    mooring = deck.mooring
+    if mooring is None:
+        return
+    height = mooring.position[:, 2] + mooring.depth
+    for name, kind, above, z in zip(
+        mooring.point_names, mooring.point_kind, height, mooring.position[:, 2], strict=True
+    ):
+        if kind == "fixed" and above > max(1.0, 0.01 * mooring.depth):
+            severity = ERROR if z >= 0 else WARNING
+            yield severity, f"Anchor {name} is {above:.4g} m above the seabed (z = {z:.4g} m)."
+
+
+@check("input", "mooring_depth", WARNING, "Check WtrDpth of the deck and of its mooring file.")
+def _depth(deck: Deck, hydro: HydroCoefficients) -> Iterator[Finding]:
+    """MoorDyn's files can have a depth of their own; 1 % is a sloping seabed or the tide."""
+    depth = deck.depth if deck.mooring is None else deck.mooring.depth
+    if abs(depth - deck.depth) > 0.01 * deck.depth:
+        yield f"The moorings are in {depth:g} m of water, the hull in {deck.depth:g} m."
+
+
+@check("input", "fairleads", WARNING, "Check the coordinates of the fairleads.")
+def _fairleads(deck: Deck, hydro: HydroCoefficients) -> Iterator[Finding]:
+    """Fairleads are on the hull; those of reference floaters are within two cube roots of volume."""
+    mooring, members = deck.mooring, deck.hydrodyn.members
+    if mooring is None:
+        return
+    side, keel = cube_side(hydro), draft(deck, hydro) if len(members.names) else 0.0
+    freeboard = max(deck.elastodyn.structure.tower.base_height, 0.0)
+    for name, kind, (x, y, z) in zip(
+        mooring.point_names, mooring.point_kind, mooring.position, strict=True
+    ):
+        if kind != "vessel":
+            continue
+        if z > freeboard + 0.01 or (keel > 0 and z < -1.2 * keel):
+            where = f"the hull reaches from {-keel:.3g} m to {freeboard:.3g} m"
+            yield f"Fairlead {name} is at z = {z:.4g} m; {where}."
+        if side > 0 and np.hypot(x, y) > 5 * side:
+            yield f"Fairlead {name} is {np.hypot(x, y):.4g} m from the tower axis."
+
+
+@check("input", "asymmetric_moorings", WARNING, "Check for a missing line or a wrong property.")
+def _asymmetric(deck: Deck, hydro: HydroCoefficients) -> Iterator[Finding]:
+    """Spread moorings of floating turbines balance; a missing one of eight lines leaves 12 %."""
+    mooring = deck.mooring
+    if mooring is None:
+        return
+    try:
+        state = mooring_state(mooring, np.zeros(6))
+    except ValueError:  # the mean position reports it
+        return
+    total = max(float(state.fairlead_horizontal.sum()), 0.01 * float(state.fairlead_tension.sum()))
+    pull = float(np.hypot(*state.force[:2]))
+    if pull > 0.03 * total:
+        yield (
+            f"The moorings pull the platform at rest aside with {pull / 1e3:.4g} kN, "
+            f"{100 * pull / total:.0f} % of the lines' horizontal tensions."
+        )
+    units = {"length": "m", "mass_per_length": "kg/m", "diameter": "m", "axial_stiffness": "N"}
+    for name, unit in units.items():
+        values = getattr(mooring, name)
+        fairlead = [mooring.point_kind[k] == "vessel" for k in mooring.end_b]
+        values = np.asarray(values)[fairlead] if any(fairlead) else values
+        if len(values) > 1 and values.max() > 1.005 * values.min() and pull > 0.003 * total:
+            words = name.replace("_", " ")
+            yield f"The lines differ in {words}: {values.min():.4g} to {values.max():.4g} {unit}."
+
+
+@check("input", "line_properties", WARNING, "Check mass, diameter, EA and length of the lines.")
+def _line_properties(deck: Deck, hydro: HydroCoefficients) -> Iterator[Finding]:
+    """Mooring lines are between fibre rope and steel; EA over mass is that of the material."""
+    mooring = deck.mooring
+    if mooring is None:
+        return
+    mass, stiffness = mooring.mass_per_length, mooring.axial_stiffness
+    area, friction = np.pi / 4 * mooring.diameter**2, mooring.seabed_friction
+    area = np.where(mooring.diameter > 0, area, 0.0)
+    sound = (mass > 0) & (area > 0) & (stiffness > 0)
+    density = np.where(sound, mass / np.where(area > 0, area, 1.0), 7850)
+    ratio = np.where(sound, stiffness / np.where(mass > 0, mass, 1.0), 1e7)
+    for severity, bad, text, values, unit in (
+        (ERROR, mass <= 0, "a mass of", mass, "kg/m"),
+        (ERROR, area <= 0, "a diameter of", mooring.diameter, "m"),
+        (ERROR, stiffness <= 0, "an axial stiffness EA of", stiffness, "N"),
+        # polyester 1000, steel 7850, chain with the diameter of its bar 25,000
+        (WARNING, (density < 700) | (density > 40e3), "a density of", density, "kg/m³"),
+        # chain 4e6, steel 2.7e7, synthetic ropes up to 1e8
+        (WARNING, (ratio < 5e5) | (ratio > 2e8), "EA over mass of", ratio, "N m/kg"),
+        (WARNING, (friction < 0) | (friction > 3), "a seabed friction of", friction, ""),
+    ):
+        if np.any(bad):
+            k = np.flatnonzero(bad)
+            lines = ", ".join(str(mooring.line_names[i]) for i in k)
+            yield severity, f"Line {lines} has {text} {values[k[0]]:.4g} {unit}".rstrip() + "."
+
+
+@check("point", "mooring_lines", WARNING, "Check length and mass of the lines, and the anchors.")
+def _lines(model: Model, point: OperatingPoint) -> Iterator[Finding]:
+    """Chain and wire break below 2 % strain; drag anchors are laid for little or no uplift."""
+    state, mooring = point.mean.mooring, point.system.mooring
+    if state is None:
+        return
+    where = point.label.lower()
+    strain = state.fairlead_tension / mooring.axial_stiffness
+    weight = mooring.weight_per_length * mooring.length
+    hangs = weight > 0.1 * state.fairlead_tension  # unlike tendons and taut ropes
+    slack = state.fairlead_horizontal < 0.02 * state.fairlead_tension
+    anchored = np.array([mooring.point_kind[k] == "fixed" for k in mooring.end_a])
+    uplift = np.where(anchored, np.degrees(state.anchor_uplift_angle), 0.0)
+    for bad, text in (
+        (strain > 0.02, f"stretched by {100 * strain.max():.1f} %"),
+        (slack & hangs, "slack: nothing but its weight"),
+        (hangs & (uplift > 10), f"lifted off the seabed, {uplift.max():.0f}° at the anchor"),
+    ):
+        if np.any(bad):
+            names = ", ".join(str(mooring.line_names[k]) for k in np.flatnonzero(bad))
+            yield f"Line {names} is {text} ({where})."
+
+
+@check("input", "no_moorings", WARNING, "Name the mooring file in the deck (CompMooring).")
+def _no_moorings(deck: Deck, hydro: HydroCoefficients) -> Iterator[Finding]:
+    if deck.mooring is None:
+        yield "The deck has no moorings: the floater drifts freely in surge, sway and yaw."

@@ -1,0 +1,270 @@
+"""Checks of the responses to the states."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import TYPE_CHECKING
+
+import numpy as np
+
+from fowtio.alerts import ERROR, INFO, WARNING, Alert, require_plausible
+from fowtio.checks.hull import cube_side, draft
+from fowtio.checks.registry import Finding, check
+from fowtio.report.quantities import dof_label, tension_channels
+from model.conventions import DOF_UNITS, PLATFORM_DOFS, platform_places
+from model.environment.sea import moments
+from model.loads.extremes import exceedance, gaussian_amplitude
+from model.loads.resultants import HEEL, OFFSET
+from model.mooring.system import mooring_state
+from model.rotor.response import ROTOR_SIGNALS
+from model.system.assemble import natural_modes
+from model.system.limit_cycle import limit_amplitude
+from model.system.moored_platform import MOORING_STIFFNESS_RTOL
+
+if TYPE_CHECKING:
+    from fowtio.analysis.analyse import StateLoads
+    from fowtio.analysis.assembly import Model, OperatingPoint
+    from model.system.response import Response
+
+
+_MARGIN = 0.003
+"""Damping ratio within which the sign is uncertain: a hundredth of the damping that the wind gives
+pitch and yaw (up to 0.36 for a 15 MW spar). The slopes of rotor tables are not known better."""
+_STIFFENING = 2.5  # ratio of stiffnesses; 1.5 at most in studies that agree with OpenFAST
+
+
+@check(
+    "loads",
+    "mooring_convergence",
+    WARNING,
+    "Give every platform motion viscous damping (drag members, AddBLin or AddBQuad), or set "
+    "LineDynamics to dynamic.",
+)
+def _mooring_convergence(model: Model, item: StateLoads) -> Iterator[Finding]:
+    """The iteration moves an almost undamped resonance between the frequencies of the grid."""
+    restoring = item.response.restoring
+    if restoring is not None and restoring.residual >= MOORING_STIFFNESS_RTOL:
+        yield (
+            f"The mooring stiffness did not converge in {item.state.name!r} (residual "
+            f"{100 * restoring.residual:.0f} %). Low-frequency motions and tensions are unreliable."
+        )
+
+
+@check("loads", "unstable", ERROR, "Check the damping.")
+def _unstable(model: Model, item: StateLoads) -> Iterator[Finding]:
+    """Drag ends the growth of a motion; a small one matters little beside that in waves."""
+    system, modes = item.point.system, item.point.modes
+    for name, ratio, text in _unstable_modes(item.point, item.response, item.state.name):
+        remedy = _more_damping(item.point, name)
+        amplitude = limit_amplitude(system, modes, modes.names.index(name))
+        turns = DOF_UNITS.get(name) == "rad"
+        if amplitude < (np.radians(2) if turns else 0.1 * cube_side(model.hydro)):
+            size = f"{np.degrees(amplitude):.2g}°" if turns else f"{amplitude:.2g} m"
+            text = f"{text} It grows until drag balances it, at an amplitude of {size}."
+            if ratio > -_MARGIN:
+                yield INFO, text, "This is within the accuracy of the damping by the wind."
+            else:
+                yield WARNING, text, remedy
+        else:
+            yield ERROR, text, remedy
+
+
+def _more_damping(point: OperatingPoint, mode: str) -> str:
+    """What a person can do about a mode whose damping is negative.
+
+    Thrust turns with the platform's yaw and then pushes sideways, which drives roll where yaw is soft.
+    """
+    if mode == "roll" and point.wind_speed > 0:
+        return (
+            "Thrust that turns with the platform drives roll: stiffen the moorings in yaw (delta of a "
+            "hull file, AddCLin in HydroDyn's file), or add damping (AddBLin)."
+        )
+    if point.controlled is not None:
+        cause = "gains and floating feedback of the controller"
+    elif point.subtracted_parts:
+        cause = "the linearisation"
+    else:
+        cause = "the rotor table, if there is wind"
+    return f"Check AddBLin and the drag in HydroDyn's file, and {cause}."
+
+
+def require_stable(point: OperatingPoint, response: Response, state: str) -> None:
+    """Raise CheckError when a mode gains energy, with the drag of a state.
+
+    Parameters
+    ----------
+    point : OperatingPoint
+    response : Response
+    state : str
+        Name of the state.
+
+    Raises
+    ------
+    CheckError
+    """
+    require_plausible(
+        Alert(
+            severity=ERROR,
+            code="unstable",
+            message=text,
+            remedy=_more_damping(point, name),
+            states=(state,),
+        )
+        for name, _, text in _unstable_modes(point, response, state)
+    )
+
+
+def _unstable_modes(
+    point: OperatingPoint, response: Response, state: str
+) -> Iterator[tuple[str, float, str]]:
+    """Yield name, damping ratio and a sentence for each mode that gains energy, with the drag of a state."""
+    modes = natural_modes(point.system, point.mean, response.drag_damping)
+    for name, ratio in zip(modes.names, modes.damping_ratio, strict=True):
+        if ratio < -1e-4:
+            text = f"{dof_label(name)} is unstable in {state!r}"
+            yield (
+                name,
+                ratio,
+                f"{text}: its damping is {100 * ratio:.2g} % of critical, drag included.",
+            )
+
+
+_SHUTDOWN = 1.2
+"""Of the rated speed, as SD_MaxGenSpd in ROSCO's file of the MHK RM1 turbine."""
+
+
+@check("loads", "overspeed", WARNING, "Check gains and floating feedback of the controller.")
+def _overspeed(model: Model, item: StateLoads) -> Iterator[Finding]:
+    """A turbine that shuts down has other loads than one that runs on."""
+    if item.rotor is None or item.point.controlled is None:
+        return
+    own = model.deck.servodyn.discon if model.deck.has_controller else None
+    rated = item.point.controlled.rotor.controller.torque.rated_speed
+    limit = (own and own.shutdown_speed) or _SHUTDOWN * rated
+    highest = float(np.max(item.rotor.highest[..., ROTOR_SIGNALS.index("rotor_speed")]))
+    if highest > limit:
+        rpm = 30 / np.pi
+        yield (
+            f"The rotor is expected to reach {highest * rpm:.3g} rpm in {item.state.name!r}, "
+            f"{highest / rated:.2f} times its rated speed. Turbines shut down at about "
+            f"{limit * rpm:.3g} rpm; the model runs on."
+        )
+
+
+@check("loads", "undamped", WARNING, "Add drag: members with Cd, or AddBQuad in HydroDyn's file.")
+def _undamped(model: Model, item: StateLoads) -> Iterator[Finding]:
+    """Without drag a resonance has radiation damping alone, which is near zero for slow motions."""
+    system = item.point.system
+    dragless = not len(system.drag) and not np.any(system.quadratic_damping)
+    if not dragless and model.case.options.drag_model != "none":
+        return
+    modes, omega = item.point.modes, item.response.excitation.omega
+    ringing = []
+    for name, w, ratio in zip(modes.names, modes.frequency, modes.damping_ratio, strict=True):
+        if (channel := _MOTIONS.get(name)) not in item.channels.names or ratio > 0.02:
+            continue
+        k = item.channels.names.index(channel)
+        near = np.where(np.abs(np.log(omega / w)) < 0.2, item.spectra[:, k], 0)
+        seen = item.statistics.std[k] > (0.5 if name in PLATFORM_DOFS[:3] else np.radians(1))
+        if seen and moments(near, omega, 0) > 0.5 * item.statistics.std[k] ** 2:
+            ringing.append(f"{name} ({100 * ratio:.2g} %)")
+    if ringing:
+        yield (
+            f"There is no drag, and resonance with next to no damping makes most of "
+            f"{', '.join(ringing)} in {item.state.name!r}."
+        )
+
+
+_MOTIONS = {
+    "surge": "PtfmSurge",
+    "sway": "PtfmSway",
+    "heave": "PtfmHeave",
+    "roll": "PtfmRoll",
+    "pitch": "PtfmPitch",
+    "yaw": "PtfmYaw",
+}
+
+
+@check("loads", "large_motion", WARNING, "The model is linear: reduce the sea, or simulate it.")
+def _large_motions(model: Model, item: StateLoads) -> Iterator[Finding]:
+    """Beyond 15° the restoring moment of usual hulls leaves its tangent; beyond 60° they capsize."""
+    largest, state = item.largest, item.state.name
+    for label, channel in (("heel", HEEL), ("yaw", "PtfmYaw")):
+        angle = np.degrees(largest.get(channel, 0.0))
+        if angle > 15:
+            severity = ERROR if angle > 60 else WARNING
+            yield severity, f"The largest expected {label} in {state!r} is {angle:.0f}°."
+    depth = model.deck.depth
+    if (offset := largest.get(OFFSET, 0.0)) > 0.25 * depth:
+        text = f"The largest expected offset in {state!r} is {offset:.0f} m"
+        yield ERROR if offset > depth else WARNING, f"{text} in {depth:g} m of water."
+    size = max(draft(model.deck, model.hydro), cube_side(model.hydro))
+    if (way := largest.get("PtfmHeave", 0.0)) > size:
+        yield ERROR, f"The largest expected heave in {state!r} is {way:.0f} m, more than the hull."
+
+
+@check("loads", "air_gap", WARNING, "Raise the tower base, or leave the state out.")
+def _air_gap(model: Model, item: StateLoads) -> Iterator[Finding]:
+    """Crest against the tower base and trough against the keel, both in the moving hull's axes."""
+    response, dofs = item.response, item.response.dofs
+    if "heave" not in dofs:
+        return
+    drive = response.excitation
+    gap = np.abs(1 - response.to_wave[:, :, dofs.index("heave")]) ** 2 * drive.wave_spectrum
+    sigma = float(np.sqrt(moments(gap.sum(axis=0), drive.omega, 0)))
+    crest = 3.7 * sigma  # expected in an hour of waves of 10 s
+    mean = float(item.point.mean.offset[dofs.index("heave")])
+    height, keel = (
+        model.deck.elastodyn.structure.tower.base_height + mean,
+        draft(model.deck, model.hydro) - mean,
+    )
+    state = item.state.name
+    if crest > height > 1:  # a lower base stands for the whole platform
+        text = f"A crest of {crest:.1f} m reaches the tower base"
+        yield f"{text}, {height:.1f} m above still water, in {state!r}."
+    if 0 < keel < crest:
+        yield f"The keel, {keel:.1f} m deep, leaves the water in {state!r}."
+
+
+@check("loads", "slack_line", WARNING, "Simulate the state in time: slack lines snap.")
+def _slack_lines(model: Model, item: StateLoads) -> Iterator[Finding]:
+    """Lines snap when they are taut again; one state in twenty is worth a simulation."""
+    lines, s = tension_channels(item.channels.names), item.statistics
+    mean, std, period = s.mean[lines], s.std[lines], s.zero_crossing_period[lines]
+    if not np.any(std > 0):
+        return
+    deepest = gaussian_amplitude(np.maximum(mean, 0.0), std, item.channels.growth[lines])
+    chance = exceedance(deepest, 0.0, std, 1 / np.where(std > 0, period, np.inf), s.duration)
+    worst = int(np.argmax(chance))
+    if chance[worst] > 0.05:
+        yield (
+            f"Line {worst + 1} goes slack in {item.state.name!r} with a probability of "
+            f"{100 * chance[worst]:.0f} % in {s.duration:g} s."
+        )
+
+
+@check("loads", "stiffening", WARNING, "Simulate the state in time (fowtio openfast).")
+def _stiffening_moorings(model: Model, item: StateLoads) -> Iterator[Finding]:
+    """A linear model gives the floater one natural period, whatever its offset.
+
+    The DTU 10 MW turbine of the validation has moorings that are three times as stiff one standard
+    deviation downwind as one upwind: surge and the upwind tension are 7 % larger than in OpenFAST.
+    """
+    moorings, response = item.point.mean.mooring, item.response
+    if moorings is None or response.restoring is None or item.point.system.mooring is None:
+        return
+    places, rows = platform_places(response.dofs)
+    at = moorings.offset.copy()
+    at[rows] += response.offset[places]
+    covariance = np.zeros((6, 6))
+    covariance[np.ix_(rows, rows)] = response.covariance[np.ix_(places, places)]
+    variances, axes = np.linalg.eigh(covariance[:2, :2])  # principal axes of the horizontal motion
+    for std, axis in zip(np.sqrt(np.abs(variances)), axes.T @ np.eye(2, 6), strict=True):
+        sides = mooring_state(item.point.system.mooring, at + np.outer([-std, std], axis))
+        low, high = sorted(sides.stiffness @ axis @ axis)
+        if high > _STIFFENING * low:
+            yield (
+                f"Within one standard deviation of the offset in {item.state.name!r}, {std:.1f} m, "
+                f"the mooring stiffness grows from {low / 1e3:.0f} to {high / 1e3:.0f} kN/m: "
+                "offset and tensions are less certain than in other states."
+            )

@@ -1,0 +1,126 @@
+"""A solution against coefficients of the same hull from elsewhere: added mass, damping peaks and
+excitation.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+import numpy as np
+
+from model.describe import quantity
+from model.hydro.coefficients import HydroCoefficients, excitation_at
+
+ENTRIES = (*((k, k) for k in range(6)), (0, 4), (1, 3))
+NEGLIGIBLE = 1e-6  # of the largest entries for the same kinds of motion
+
+
+@dataclass(frozen=True, kw_only=True)
+class Difference:
+    """The difference of one coefficient from its reference.
+
+    Attributes
+    ----------
+    name : str
+        A11, B33, X5, ...
+    mean, largest : float
+        Over the frequencies [-].
+    frequency : float
+        Of the largest [rad/s].
+    share_of : str
+        What the differences are divided by.
+    """
+
+    name: str
+    mean: float = quantity("-")
+    largest: float = quantity("-")
+    frequency: float = quantity("rad/s")
+    share_of: str
+
+    def __str__(self) -> str:
+        mean = "" if self.share_of == "the peak" else f", mean {100 * self.mean:+.2f} %"
+        return (
+            f"{100 * self.largest:+6.2f} % at {self.frequency:.2f} rad/s{mean} (of {self.share_of})"
+        )
+
+
+def compare(hydro: HydroCoefficients, reference: HydroCoefficients) -> list[Difference]:
+    """Return the differences of coefficients from a reference at their frequencies within the
+    reference's.
+
+    Added mass of the diagonal is compared with its value there, coupling and excitation with the
+    largest value, damping at the reference's peaks with the peak.
+
+    Parameters
+    ----------
+    hydro, reference : HydroCoefficients
+
+    Returns
+    -------
+    list of Difference
+        Without coefficients that are zero in the reference.
+    """
+    omega = hydro.omega
+    inside = (omega >= reference.omega[0]) & (omega <= reference.omega[-1])
+    omega, out = omega[inside], []
+    for i, j in ENTRIES:
+        value = np.interp(omega, reference.omega, reference.added_mass[:, i, j])
+        if not _negligible(value, reference.added_mass, (i, j)):
+            scale, share_of = (
+                (value, "its value") if i == j else (np.abs(value).max(), "its largest value")
+            )
+            gap = (hydro.added_mass[inside, i, j] - value) / scale
+            out.append(_difference(f"A{i + 1}{j + 1}", omega, gap, share_of))
+    for i in range(6):
+        value = np.interp(omega, reference.omega, reference.radiation_damping[:, i, i])
+        if not _negligible(value, reference.radiation_damping, (i, i)):
+            for peak in _peaks(value):
+                gap = hydro.radiation_damping[inside, i, i][peak] / value[peak] - 1
+                name = f"B{i + 1}{i + 1}"
+                out.append(_difference(name, omega[[peak]], np.array([gap]), "the peak"))
+    if hydro.heading is None or reference.heading is None:
+        return out
+    return out + _excitation(hydro, reference, omega, inside)
+
+
+def _difference(name: str, omega: np.ndarray, gap: np.ndarray, share_of: str) -> Difference:
+    """Return a difference from those (..., n) at all frequencies."""
+    largest = np.unravel_index(np.abs(gap).argmax(), gap.shape)
+    return Difference(
+        name=name,
+        mean=float(gap.mean()),
+        largest=float(gap[largest]),
+        frequency=float(omega[largest[-1]]),
+        share_of=share_of,
+    )
+
+
+def _negligible(values, matrices, entry) -> bool:
+    """Tell whether an entry is zero beside the largest diagonal ones of its kinds of motion
+    (translations, rotations).
+    """
+    diagonal = np.abs(np.diagonal(matrices, axis1=-2, axis2=-1))
+    kinds = [slice(0, 3) if k < 3 else slice(3, 6) for k in entry]
+    scale = np.sqrt(np.prod([diagonal[..., kind].max() for kind in kinds]))
+    return bool(np.abs(values).max() <= NEGLIGIBLE * scale)
+
+
+def _peaks(values: np.ndarray) -> np.ndarray:
+    """Return the indices of the local maxima that reach half of the largest, the largest always."""
+    inner = np.flatnonzero((values[1:-1] >= values[:-2]) & (values[1:-1] > values[2:])) + 1
+    high = inner[values[inner] >= 0.5 * values.max()]
+    return np.unique(np.append(high, values.argmax()))
+
+
+def _excitation(hydro, reference, omega, inside) -> list[Difference]:
+    low = max(hydro.heading[0], reference.heading[0])
+    high = min(hydro.heading[-1], reference.heading[-1])
+    common = (hydro.heading >= low - 1e-9) & (hydro.heading <= high + 1e-9)
+    value = excitation_at(reference, omega, hydro.heading[common])
+    gap = np.abs(hydro.excitation[common][:, inside] - value)
+    scale = np.abs(value).max(axis=(0, 1))
+    return [
+        _difference(f"X{k + 1}", omega, gap[..., k] / scale[k], "its largest value, all headings")
+        for k in range(6)
+        if scale[k] > NEGLIGIBLE * (scale[:3] if k < 3 else scale[3:]).max()
+    ]

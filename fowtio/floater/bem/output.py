@@ -1,0 +1,340 @@
+"""What the commands `bem`, `database build` and `database info` write and print."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from pathlib import Path
+
+import numpy as np
+from matplotlib.figure import Figure
+from mpl_toolkits.mplot3d.art3d import Poly3DCollection
+
+from fowtio.atomic import atomic_file, atomic_folder, output_folder, safe_name
+from fowtio.floater.bem.compare import Difference, compare
+from fowtio.floater.bem.database import read_plan, write_database
+from fowtio.floater.bem.family import DatabasePlan, solve_plan
+from fowtio.floater.bem.mesh import whole
+from fowtio.floater.bem.shapes import closed_form, hull_meshes
+from fowtio.floater.bem.solution import BemSolution, solve_hull
+from fowtio.formats.hydro.capytaine import write_capytaine
+from fowtio.formats.hydro.read import hydro_options, read_hydro
+from fowtio.formats.hydro.wamit import write_wamit
+from fowtio.formats.hydro.wamit_qtf import write_wamit_drift
+from fowtio.report.chart import INK
+from fowtio.report.serialise import document
+from fowtio.report.terminal import show_rows
+from fowtio.study.hull import HullFile, read_hull
+from model.hydro.coefficients import HydroCoefficients
+
+
+def solve_hull_file(
+    path: Path,
+    folder: Path | None = None,
+    *,
+    jobs: int = 2,
+    reference: Path | None = None,
+    figures: bool = True,
+    progress: Callable[[str], None] = lambda text: None,
+) -> tuple[BemSolution, list[Difference], list[Path]]:
+    """Solve a hull and write its coefficients: netCDF and WAMIT files (.1, .3, .hst for OpenFAST),
+    and figures.
+
+    Parameters
+    ----------
+    path : Path
+        Hull file or mesh file.
+    folder : Path, optional
+        By default results/NAME_bem.
+    jobs : int
+        Number of processes.
+    reference : Path, optional
+        Coefficients of the same hull to compare with: file, folder or stem.
+    figures : bool
+        Draw the mesh, and the comparison.
+    progress : callable
+        Receives a line of text before every step.
+
+    Returns
+    -------
+    BemSolution
+    list of Difference
+        From the reference.
+    list of Path
+        Files written.
+    """
+    hull, folder = read_hull(path), output_folder(folder, f"{path.stem}_bem")
+    other = None if reference is None else _reference_hydro(hull, reference)
+    solution = solve_hull(hull, folder, jobs=jobs, progress=progress)
+    pictures = [folder / "mesh.png", folder / "comparison.png"]
+    with atomic_folder(folder, lambda: pictures) as temporary:
+        files = write_hull_hydro(solution, temporary)
+        if figures:
+            files.append(_draw_mesh(hull, temporary / "mesh.png"))
+            if other is not None:
+                files.append(_draw_comparison(solution, other, temporary / "comparison.png"))
+    written = [folder / file.name for file in files]
+    return solution, [] if other is None else compare(solution.hydro, other), written
+
+
+def write_hull_hydro(solution: BemSolution, folder: Path) -> list[Path]:
+    """Write the coefficients of a hull as netCDF and WAMIT files.
+
+    Parameters
+    ----------
+    solution : BemSolution
+    folder : Path
+
+    Returns
+    -------
+    list of Path
+    """
+    stem, name = folder / safe_name(solution.hull.path.stem), solution.hull.path.stem
+    return [
+        write_capytaine(solution.hydro, stem.with_suffix(".nc"), body_name=name),
+        *write_wamit(solution.hydro, stem),
+        write_wamit_drift(
+            stem.with_suffix(".8"),
+            solution.hydro.omega,
+            solution.hydro.heading,
+            solution.drift / (solution.hydro.density * solution.hydro.gravity),
+        ),
+    ]
+
+
+def _reference_hydro(hull: HullFile, path: Path) -> HydroCoefficients:
+    """Return coefficients to compare with; water that their file lacks is the hull's."""
+    stated = hydro_options(path)
+    water = {name: hull.bem[name] for name in ("density", "gravity", "depth") if name in stated}
+    return read_hydro(path, **water)
+
+
+def bem_json(
+    solution: BemSolution, differences: Sequence[Difference], files: Sequence[Path]
+) -> dict:
+    """Return the summary of a solution for programs.
+
+    Parameters
+    ----------
+    solution, differences, files
+        From `solve_hull_file`.
+
+    Returns
+    -------
+    dict
+    """
+    hydro = solution.hydro
+    entries = {"comparison": differences} if differences else {}
+    return document(
+        {
+            "title": solution.hull.title,
+            "volume": hydro.volume,
+            "heave_stiffness": hydro.hydrostatic_stiffness[2, 2],
+            "pitch_stiffness": hydro.hydrostatic_stiffness[4, 4],
+            "closed_form": closed_form(solution.hull),
+            "quality": solution.quality,
+        },
+        files=files,
+        units={"volume": "m3", "heave_stiffness": "N/m", "pitch_stiffness": "N m/rad"},
+        **entries,
+    )
+
+
+def show_bem(
+    solution: BemSolution, differences: Sequence[Difference], files: Sequence[Path]
+) -> None:
+    """Print meshes, hydrostatics and convergence of a solution, and its differences.
+
+    Parameters
+    ----------
+    solution, differences, files
+        From `solve_hull_file`.
+    """
+    show_rows(solution.hull.title, [*_summary(solution), ("files", ", ".join(map(str, files)))])
+    if differences:
+        show_rows("Differences from the reference", [(d.name, str(d)) for d in differences])
+
+
+def _summary(solution: BemSolution) -> list[tuple[str, str]]:
+    hydro, quality, exact = solution.hydro, solution.quality, closed_form(solution.hull)
+    stiffness, gap = hydro.hydrostatic_stiffness, quality["zero_frequency_gap"]
+    bottom = quality["bottom_at_infinite_frequency"]
+
+    def with_exact(text: str, name: str, digits: str) -> str:
+        return f"{text} (closed form {exact[name]:{digits}})" if exact else text
+
+    pressure = ", ".join(
+        f"{100 * quality['pressure_damping_gap'][k]:.1f} % in B{k + 1}{k + 1}" for k in (0, 2, 4)
+    )
+    rows = [
+        ("panels", " and ".join(map(str, quality["panels"]))),
+        ("volume", with_exact(f"{hydro.volume:.2f} m³", "volume", ".2f")),
+        ("heave stiffness", with_exact(f"{stiffness[2, 2]:.5g} N/m", "C33", ".5g")),
+        (
+            "pitch stiffness",
+            with_exact(f"{stiffness[4, 4]:.5g} N m/rad, buoyancy alone", "C55", ".5g"),
+        ),
+        (
+            "asymmetry of A",
+            f"{100 * quality['asymmetry']:.2f} % of its largest element, coarse mesh",
+        ),
+        (
+            "zero frequency",
+            "deep water; the added mass of the lowest frequency differs by "
+            f"{100 * gap[0]:.2f} % in surge, {100 * gap[2]:.2f} % in heave",
+        ),
+        (
+            "infinite frequency",
+            f"deep water; the bottom would change heave by about {100 * bottom:.2g} %",
+        ),
+        (
+            "damping",
+            "from the excitation (Haskind); that from the pressure on the hull differs by "
+            f"{pressure} of the peak",
+        ),
+    ]
+    largest, held = np.abs(solution.drift).max(), solution.hull.bem["gyration"] is None
+    rows.append(
+        (
+            "mean drift",
+            f"up to {largest / 1e3:.3g} kN/m² of the hull {'held in' if held else 'floating in'} "
+            "waves; HydroDyn's NewmanApp 8 uses it",
+        )
+    )
+    for name, (coarse, fine, limit) in quality.get("mesh_change", {}).items():
+        if name in ("A11", "A33", "A55", "B11", "B33", "B55"):
+            place = "infinite frequency" if name[0] == "A" else "peak"
+            rows.append(
+                (name, f"{place}: coarse {coarse:.5g}, fine {fine:.5g}, extrapolated {limit:.5g}")
+            )
+    return rows
+
+
+def _draw_comparison(solution: BemSolution, reference: HydroCoefficients, path: Path) -> Path:
+    """Draw added mass and damping of a solution and of its reference; return the path."""
+    figure = Figure(figsize=(11, 5.6), layout="constrained")
+    figure.suptitle(solution.hull.title, fontsize=10)
+    grid = figure.subplots(2, 3, sharex=True)
+    shown = reference.omega <= solution.hydro.omega[-1]
+    for column, k in zip(grid.T, (0, 2, 4), strict=True):
+        for axes, name, letter in zip(
+            column, ("added_mass", "radiation_damping"), "AB", strict=True
+        ):
+            theirs, ours = (getattr(h, name)[:, k, k] for h in (reference, solution.hydro))
+            axes.plot(reference.omega[shown], theirs[shown], color=INK, lw=1.0, label="reference")
+            axes.plot(solution.hydro.omega, ours, ".", color="C3", ms=4, label="fowtio")
+            unit = ("kg" if k < 3 else "kg m²") + ("/s" if letter == "B" else "")
+            axes.set_title(f"{letter}{k + 1}{k + 1} ({unit})", fontsize=9)
+            axes.tick_params(labelsize=7)
+            axes.grid(alpha=0.25)
+    grid[0, 0].legend(fontsize=8)
+    for axes in grid[1]:
+        axes.set_xlabel("frequency (rad/s)", fontsize=8)
+    return save_figure(figure, path)
+
+
+def _draw_mesh(hull: HullFile, path: Path) -> Path:
+    """Draw the fine mesh of a hull; return the path."""
+    panels = whole(hull_meshes(hull)[-1])
+    figure = Figure(figsize=(6, 5))
+    axes = figure.add_subplot(projection="3d", proj_type="ortho")
+    axes.add_collection3d(
+        Poly3DCollection(panels, facecolors="#d8c46a", edgecolors="#6b6130", linewidths=0.2)
+    )
+    low, high = panels.reshape(-1, 3).min(axis=0), panels.reshape(-1, 3).max(axis=0)
+    axes.set(xlim=(low[0], high[0]), ylim=(low[1], high[1]), zlim=(low[2], high[2]))
+    axes.set_title(hull.title, fontsize=9)
+    axes.tick_params(labelsize=7)
+    axes.locator_params(axis="z", nbins=4)
+    axes.set_box_aspect(high - low)
+    return save_figure(figure, path)
+
+
+def save_figure(figure: Figure, path: Path) -> Path:
+    """Write a figure.
+
+    Parameters
+    ----------
+    figure : Figure
+    path : Path
+
+    Returns
+    -------
+    Path
+    """
+    with atomic_file(path) as temporary:
+        figure.savefig(temporary, dpi=140)
+    return path
+
+
+def build_database(
+    path: Path,
+    folder: Path,
+    *,
+    plan: Path | None = None,
+    jobs: int = 2,
+    dask: str | None = None,
+    progress: Callable[[str], None] = lambda text: None,
+) -> float:
+    """Solve a family of hulls and write its database.
+
+    Parameters
+    ----------
+    path : Path
+        File to write.
+    folder : Path
+        Keeps the solutions.
+    plan : Path, optional
+        TOML file of another plan than the standard one.
+    jobs, dask
+        As in `solve_plan`.
+    progress : callable
+        Receives a line of text before every step.
+
+    Returns
+    -------
+    float
+        Processor time [s].
+    """
+    family = DatabasePlan() if plan is None else read_plan(plan)
+    progress("loading the Green function (its table is computed once, for a minute or more)")
+    database, spent = solve_plan(
+        family,
+        folder,
+        jobs=jobs,
+        dask=dask,
+        progress=lambda done, total: progress(f"hull {done} of {total}"),
+    )
+    write_database(database, path, family)
+    return spent
+
+
+def built_json(path: Path, spent: float) -> dict:
+    """Return the size of a database that was built and the processor time.
+
+    Parameters
+    ----------
+    path : Path
+    spent : float
+        [s]
+
+    Returns
+    -------
+    dict
+    """
+    units = {"size": "byte", "processor_time": "s"}
+    return document(
+        {"database": path, "size": path.stat().st_size, "processor_time": spent}, units=units
+    )
+
+
+def show_built(path: Path, spent: float) -> None:
+    """Print the size of a database that was built and the processor time.
+
+    Parameters
+    ----------
+    path : Path
+    spent : float
+        [s]
+    """
+    size = f"{path.stat().st_size / 1e6:.1f} MB"
+    print(f"{path} ({size}, {spent:.0f} s of processor time)\nnext: fowtio database check {path}")

@@ -1,0 +1,202 @@
+"""Hydrodynamic coefficients of a hull in seconds, without Capytaine."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+
+import numpy as np
+
+from fowtio.errors import ModelError
+from fowtio.floater.bem.mesh import HullMesh, mesh_hydrostatics, whole
+from fowtio.floater.bem.shapes import hull_meshes
+from fowtio.floater.bem.solution import full_circle
+from fowtio.floater.bem.solver import extrapolated
+from fowtio.study.hull import HullFile
+from model.design.hull import around_columns
+from model.design.members import ClosedMember
+from model.hydro.coefficients import HydroCoefficients
+from model.hydro.haskind import far_field_damping
+from model.hydro.long_waves import (
+    SHORTEST,
+    HullFlow,
+    hull_flow,
+    panel_radius,
+    still_added_mass,
+    wave_force,
+)
+from model.hydro.morison import InertiaElements, added_mass_of, strips, wave_force_on
+from model.hydro.radiation import added_mass_of_damping, zero_added_mass_of_damping
+
+OMEGA = np.concatenate([np.arange(2, 21) * 0.025, 0.5 + np.arange(1, 51) * 0.05])  # rad/s
+HEADING = np.radians(np.arange(0.0, 181.0, 10.0))
+_PANELS = 200  # of the coarse mesh at most
+_RATIO = np.array([0.1, 0.2, 0.5, 1.0, 2.0, 5.0, 10.0])  # of a rectangle's sides
+_COEFFICIENT = np.array([2.23, 1.98, 1.70, 1.51, 1.36, 1.21, 1.14])  # over π/4 side²
+_AROUND = 12  # panels on a circle of the coarse mesh
+
+
+def quick_coefficients(hull: HullFile, members: Sequence[ClosedMember] = ()) -> HydroCoefficients:
+    """Return the coefficients of a hull in the approximation of `model.hydro.long_waves`.
+
+    Parameters
+    ----------
+    hull : HullFile
+        With a depth, density and gravity in its settings.
+    members : sequence of ClosedMember
+        Of the hull; its pontoons and braces get Morison's inertia.
+
+    Returns
+    -------
+    HydroCoefficients
+        Up to 3 rad/s, at headings all around.
+
+    Raises
+    ------
+    ModelError
+        For a mesh file.
+    """
+    if hull.kind == "mesh":
+        raise ModelError(f"{hull.path}: a mesh file needs the boundary-element method; use bem")
+    meshes, columns = _meshes(hull), hull_columns(hull)
+    water = {name: float(hull.bem[name]) for name in ("depth", "density", "gravity")}
+    sunk = _meshes(hull, np.inf) if hull.shape.get("moonpool_cap") == 0 else (None, None)
+    flows = [
+        hull_flow(whole(mesh), None if deck is None else whole(deck))
+        for mesh, deck in zip(meshes, sunk, strict=True)
+    ]
+    force = extrapolated(*(_wave_force(hull, flow, columns, water) for flow in flows))
+    added = (still_added_mass(flow, water["density"]) for flow in flows)
+    zero, infinite = (extrapolated(*pair) for pair in zip(*added, strict=True))
+    if (slender := slender_elements(members, water["density"])) is not None:
+        force = force + wave_force_on(slender, OMEGA, HEADING, **water)
+        zero, infinite = (matrix + added_mass_of(slender) for matrix in (zero, infinite))
+    damping = [far_field_damping(force[:, n], "xz", w, **water) for n, w in enumerate(OMEGA)]
+    heading, force = full_circle(HEADING, force, "xz")
+    stiffness, volume, centre = mesh_hydrostatics(meshes[-1], water["density"], water["gravity"])
+    hydro = HydroCoefficients(
+        omega=OMEGA,
+        added_mass=np.broadcast_to(infinite, (len(OMEGA), 6, 6)),
+        radiation_damping=damping,
+        added_mass_zero=zero,
+        heading=heading,
+        excitation=force,
+        hydrostatic_stiffness=stiffness,
+        volume=volume,
+        centre_of_buoyancy=centre,
+        **water,
+    )
+    heave = np.arange(6) == 2  # its force has the flow of infinite frequency
+    infinite = np.where(heave | heave[:, None], infinite, zero - zero_added_mass_of_damping(hydro))
+    added_mass = infinite + added_mass_of_damping(hydro, OMEGA)
+    return replace(hydro, added_mass=added_mass, added_mass_infinite=infinite)
+
+
+def _wave_force(hull: HullFile, flow: HullFlow, columns, water: dict) -> np.ndarray:
+    """Return the wave force at OMEGA and HEADING, falling as ω⁻³ beyond the shortest waves.
+
+    So does MacCamy and Fuchs's force on a column.
+    """
+    widest = max(radius for *_, radius in columns)
+    shortest = np.sqrt(water["gravity"] * SHORTEST / widest)
+    omega = OMEGA[shortest >= OMEGA]
+    radius = panel_radius(flow.centre, columns) * (hull.kind != "barge")
+    force = wave_force(flow, omega, HEADING, radius, **water)
+    beyond = (omega[-1] / OMEGA[len(omega) :])[:, None] ** 3
+    return np.concatenate([force, force[:, -1:] * beyond], axis=1)
+
+
+def slender_elements(members: Sequence[ClosedMember], density: float) -> InertiaElements | None:
+    """Return the inertia of pontoons and braces, without their buoyancy.
+
+    Parameters
+    ----------
+    members : sequence of ClosedMember
+        Of the hull; upright ones are left out.
+    density : float
+        Of the water [kg/m³].
+
+    Returns
+    -------
+    InertiaElements or None
+        None without any.
+    """
+    slender = [m for m in members if not m.upright and m.start[2] < 0]
+    if not slender:
+        return None
+    ones, none = np.ones(2), np.zeros(2)
+    parts = [
+        strips(
+            m.start,
+            m.end,
+            np.full(2, float(m.diameter)),
+            added=ones,
+            pressure=ones,
+            axial_added=none,
+            axial_pressure=none,
+            density=density,
+        )
+        for m in slender
+    ]
+    position, added_mass, inertia, area = map(np.concatenate, zip(*parts, strict=True))
+    counts = [len(part[0]) for part in parts]
+    shape = np.repeat([_section_factor(m) for m in slender], counts, axis=0)
+    rectangular = shape @ added_mass @ shape
+    inertia = inertia + rectangular - added_mass
+    return InertiaElements(
+        position=position,
+        added_mass=rectangular,
+        inertia=inertia,
+        pressure_area=area,
+        names=tuple(m.name for m in slender),
+        volume=0.0,
+        centre=np.zeros(3),
+        stiffness=np.zeros((6, 6)),
+    )
+
+
+def _section_factor(member: ClosedMember) -> np.ndarray:
+    """Return the matrix (3, 3) that turns the added mass of a circle into that of the section.
+
+    Of a rectangle of equal area, by DNV-RP-C205, table D-1.
+    """
+    if member.sides is None:
+        return np.eye(3)
+    level, up = member.sides
+    axis = (member.end - member.start) / member.length
+    side = np.array([-axis[1], axis[0], 0.0]) / np.hypot(*axis[:2])
+    moves = ((up, level, side), (level, up, np.cross(axis, side)))  # across the motion, along it
+    out = np.outer(axis, axis)
+    for across, along, direction in moves:
+        coefficient = np.interp(np.log(across / along), np.log(_RATIO), _COEFFICIENT)
+        added = coefficient * np.pi / 4 * across**2 / (level * up)
+        out += np.sqrt(added) * np.outer(direction, direction)
+    return out
+
+
+def hull_columns(hull: HullFile) -> list[tuple[float, float, float]]:
+    """Return x, y and radius at still water [m] of the columns of a hull, or of a circle as wide."""
+    shape = hull.shape
+    if hull.kind == "spar":
+        return [(0.0, 0.0, shape["profile"][0][0])]
+    if hull.kind == "tlp":
+        return [(0.0, 0.0, shape["diameter"] / 2)]
+    if hull.kind == "barge":
+        return [(0.0, 0.0, max(shape["length"], shape["width"]) / 2)]
+    semi = hull.semi
+    places = around_columns(semi, semi.radius, 0.0)[:, :2]
+    return [
+        (0.0, 0.0, float(semi.central_diameter) / 2),
+        *((*place, float(semi.diameter) / 2) for place in places),
+    ]
+
+
+def _meshes(hull: HullFile, omega: float = 1.0) -> list[HullMesh]:
+    """Return a coarse and a fine mesh of a hull without its pontoons and braces."""
+    size = 1.0
+    while True:
+        panels = {"panel_size": size, "around": _AROUND, "braces": False}
+        meshes = hull_meshes(replace(hull, bem=hull.bem | panels), omega)
+        if len(whole(meshes[0])) <= _PANELS:
+            return meshes
+        size *= 1.25

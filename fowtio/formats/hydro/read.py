@@ -1,0 +1,128 @@
+"""Hydrodynamic coefficients of any supported format, found by content."""
+
+from __future__ import annotations
+
+from inspect import signature
+from pathlib import Path
+
+from fowtio.errors import FormatError
+from fowtio.formats.format import Format
+from fowtio.formats.hydro.aqwa_ah1 import AQWA_AH1
+from fowtio.formats.hydro.aqwa_lis import AQWA_LIS
+from fowtio.formats.hydro.capytaine import CAPYTAINE
+from fowtio.formats.hydro.nemoh import NEMOH
+from fowtio.formats.hydro.orcaflex import ORCAFLEX
+from fowtio.formats.hydro.wamit import (
+    WAMIT_EXCITATION,
+    WAMIT_HYDROSTATICS,
+    WAMIT_RADIATION,
+    WAMIT_SET,
+    read_wamit,
+)
+from fowtio.formats.hydro.wamit_out import WAMIT_OUTPUT
+from model.hydro.coefficients import HydroCoefficients
+
+HYDRO_FORMATS: tuple[Format, ...] = (
+    WAMIT_OUTPUT,
+    AQWA_AH1,
+    AQWA_LIS,
+    CAPYTAINE,
+    ORCAFLEX,
+    NEMOH,
+    WAMIT_SET,
+)
+_MEMBERS = (WAMIT_RADIATION, WAMIT_EXCITATION, WAMIT_HYDROSTATICS)
+
+
+def read_hydro(path: str | Path, **options) -> HydroCoefficients:
+    """Return the hydrodynamic coefficients of a file, folder or stem of any supported format.
+
+    Parameters
+    ----------
+    path : path
+        WAMIT set (its stem or .1, .3, .hst) or .out, AQWA .AH1 or .LIS, Capytaine netCDF, Nemoh
+        folder or OrcaFlex .yml.
+    **options
+        Of the format's own reader: `body` for all; `density` for WAMIT; `length`, `gravity`,
+        `depth`, `frequency`, `weight` for a WAMIT set. The other formats hold their water
+        themselves.
+
+    Returns
+    -------
+    HydroCoefficients
+        Dimensional, about the origin.
+
+    Raises
+    ------
+    FormatError
+        Also for an option that the format does not take.
+    """
+    path = Path(path)
+    read, name = _reader(path)
+    known = hydro_options(path)
+    unknown = [option for option in options if option not in known]
+    if unknown:
+        hint = f"It takes {', '.join(known)}; water and gravity are in the file unless named here"
+        raise FormatError(
+            path,
+            expected=f"no option {', '.join(unknown)} for {name}",
+            found=", ".join(unknown),
+            hint=hint,
+        )
+    return read(path, **options)
+
+
+def hydro_options(path: str | Path) -> list[str]:
+    """Return the names of the options that the reader of a file takes.
+
+    Parameters
+    ----------
+    path : path
+
+    Returns
+    -------
+    list of str
+
+    Raises
+    ------
+    FormatError
+    """
+    return [p for p in signature(_reader(Path(path))[0]).parameters if p != "path"]
+
+
+def is_hydro(path: str | Path) -> bool:
+    """Return whether a file, folder or stem holds hydrodynamic coefficients.
+
+    Parameters
+    ----------
+    path : path
+
+    Returns
+    -------
+    bool
+    """
+    try:
+        _reader(Path(path))
+    except FormatError:
+        return False
+    return True
+
+
+def _reader(path: Path):
+    """Return the reader of a path and the name of its format."""
+    head = b""
+    if path.is_file():
+        with open(path, "rb") as file:
+            head = file.read(65536)
+        if any(f.recognises(path, head) for f in _MEMBERS):
+            return read_wamit, WAMIT_SET.name
+    elif not path.exists() and not WAMIT_SET.recognises(path, b""):
+        raise FormatError(
+            path,
+            hint="The file does not exist, nor a WAMIT set of that stem; check name and folder",
+        )
+    for own in HYDRO_FORMATS:
+        if own.recognises(path, head):
+            return own.read, own.name
+    names = "; ".join(f.name for f in HYDRO_FORMATS)
+    raise FormatError(path, expected=f"one of: {names}", found="none of these")

@@ -1,0 +1,291 @@
+"""WAMIT's mean drift (.7, .8, .9) and second-order forces (.10 to .12, d and s), non-dimensional.
+
+Source of the formats: WAMIT User Manual v7, chapters 5 and 11. Forces are divided by ρ g ULEN^k
+(k = 1 forces, 2 moments) and the amplitude squared, e^{+iωt}.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from pathlib import Path
+
+import numpy as np
+
+from fowtio.atomic import write_file
+from fowtio.errors import FormatError
+from fowtio.formats.format import Format, span
+from fowtio.formats.hydro.wamit import as_period, check_polar, numeric_head, wamit_table
+
+_LEAST = 1e-4  # of the largest force or moment: what is below is zero by symmetry
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class WamitDrift:
+    """Mean drift forces of a .7 (control surface), .8 (momentum) or .9 (pressure) file.
+
+    Attributes
+    ----------
+    period : (n,) array
+        [s]
+    headings : (p, 2) array
+        Of the two waves [deg].
+    modes : tuple of int
+        As numbered in the file.
+    force : (p, n, k) array
+        Complex.
+    """
+
+    period: np.ndarray
+    headings: np.ndarray
+    modes: tuple[int, ...]
+    force: np.ndarray
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class WamitSecondOrder:
+    """Quadratic transfer functions of a .10d to .12d (difference) or .10s to .12s (sum) file.
+
+    Attributes
+    ----------
+    kind : str
+        "difference" or "sum".
+    period : (n,) array
+        [s]
+    headings : (p, 2) array
+        Of the two waves [deg].
+    modes : tuple of int
+        As numbered in the file.
+    force : (p, n, n, k) array
+        Complex; NaN where the file has neither the element nor its mirror. With the headings
+        exchanged `force[j, i]` is the conjugate of `force[i, j]` for a difference and equal to it
+        for a sum.
+    """
+
+    kind: str
+    period: np.ndarray
+    headings: np.ndarray
+    modes: tuple[int, ...]
+    force: np.ndarray
+
+
+def read_wamit_drift(path: str | Path, *, frequency: str = "period") -> WamitDrift:
+    """Return the mean drift forces of a .7, .8 or .9 file.
+
+    Parameters
+    ----------
+    path : path
+    frequency : str
+        First column: "period" [s] or "omega" [rad/s].
+
+    Returns
+    -------
+    WamitDrift
+
+    Raises
+    ------
+    FormatError
+    """
+    table, lines = wamit_table(
+        path, (8,), "a drift row: period, heading, heading, i, modulus, phase, real, imaginary"
+    )
+    period, n = np.unique(as_period(path, table[:, 0], frequency), return_inverse=True)
+    headings, p = np.unique(table[:, 1:3], axis=0, return_inverse=True)
+    modes, k = _modes(path, table[:, 3], lines)
+    check_polar(path, table[:, 4:], np.zeros(len(table), dtype=int), lines)
+    force = _scatter(path, (len(headings), len(period), len(modes)), (p.ravel(), n, k), table)
+    _complete(path, force, "period, pair of headings and mode")
+    return WamitDrift(period=period, headings=headings, modes=modes, force=force)
+
+
+def read_wamit_second_order(path: str | Path, *, frequency: str = "period") -> WamitSecondOrder:
+    """Return the second-order forces of a file whose suffix ends in d (difference) or s (sum).
+
+    Parameters
+    ----------
+    path : path
+    frequency : str
+        First two columns: "period" [s] or "omega" [rad/s].
+
+    Returns
+    -------
+    WamitSecondOrder
+
+    Raises
+    ------
+    FormatError
+    """
+    kind = {"d": "difference", "s": "sum"}.get(Path(path).suffix.lower()[-1:])
+    if kind is None:
+        raise FormatError(
+            path,
+            expected="a name that ends in .12d (difference) or .12s (sum)",
+            found=Path(path).name,
+        )
+    table, lines = wamit_table(
+        path,
+        (9,),
+        "a .12 row: period, period, heading, heading, i, modulus, phase, real, imaginary",
+    )
+    period, pair = np.unique(as_period(path, table[:, :2], frequency), return_inverse=True)
+    headings, p = np.unique(table[:, 2:4], axis=0, return_inverse=True)
+    modes, k = _modes(path, table[:, 4], lines)
+    check_polar(path, table[:, 5:], np.zeros(len(table), dtype=int), lines)
+    i, j = pair.reshape(-1, 2).T
+    force = _scatter(
+        path, (len(headings), len(period), len(period), len(modes)), (p.ravel(), i, j, k), table
+    )
+    return WamitSecondOrder(
+        kind=kind,
+        period=period,
+        headings=headings,
+        modes=modes,
+        force=_mirrored(force, headings, kind),
+    )
+
+
+def write_wamit_drift(
+    path: str | Path, omega: np.ndarray, heading: np.ndarray, force: np.ndarray
+) -> Path:
+    """Write mean drift forces in surge and sway as a WAMIT .8 file, for ULEN 1 m.
+
+    Parameters
+    ----------
+    path : path
+    omega : (n,) array
+        [rad/s]
+    heading : (m,) array
+        [rad]
+    force : (m, n, 2) array
+        Over density, gravity and amplitude squared [m].
+    """
+    rows = [
+        f" {2 * np.pi / w:13.6E} {beta:13.6E} {beta:13.6E} {mode + 1:5d} {abs(value):13.6E} "
+        f"{0.0 if value >= 0 else 180.0:13.6E} {value:13.6E} {0.0:13.6E}"
+        for n, w in enumerate(omega)
+        for m, beta in enumerate(np.degrees(heading))
+        for mode, value in enumerate(force[m, n])
+    ]
+    return _write_rows(Path(path), rows)
+
+
+def write_wamit_second_order(
+    path: str | Path, omega: np.ndarray, heading: np.ndarray, force: np.ndarray
+) -> Path:
+    """Write difference-frequency transfer functions as a WAMIT .12d file, for ULEN 1 m.
+
+    Parameters
+    ----------
+    path : path
+    omega : (n,) array
+        [rad/s]
+    heading : (m,) array
+        Of both waves [rad].
+    force : (m, n, n, 6) complex array
+        Over density, gravity and amplitudes [m, m²]. The mirror half is left out, and motions
+        without a force.
+    """
+    size = np.abs(force).max(axis=(0, 1, 2))
+    modes = [k for k in range(6) if size[k] > _LEAST * size[3 * (k // 3) :][:3].max()]
+    rows = [
+        f"{2 * np.pi / omega[i]:12.5E}{2 * np.pi / omega[j]:12.5E}{beta:9.3f}{beta:9.3f}{mode + 1:3d}"
+        f"{abs(value):13.5E}{np.degrees(np.angle(value)):9.3f}{value.real:13.5E}{value.imag:13.5E}"
+        for m, beta in enumerate(np.degrees(heading))
+        for i in range(len(omega))
+        for j in range(i, len(omega))
+        for mode in modes
+        for value in [complex(force[m, i, j, mode])]
+    ]
+    return _write_rows(Path(path), rows)
+
+
+def _write_rows(path: Path, rows: list[str]) -> Path:
+    write_file(path, "\n".join(rows) + "\n")
+    return path
+
+
+def _mirrored(force: np.ndarray, headings: np.ndarray, kind: str) -> np.ndarray:
+    """Return the transfer functions with what only the mirror element gives."""
+    order = {tuple(pair): n for n, pair in enumerate(headings)}
+    swapped = [order.get((b, a)) for a, b in headings]
+    out = force.copy()
+    for n, other in enumerate(swapped):
+        if other is not None:
+            mirror = np.swapaxes(force[other], 0, 1)
+            mirror = np.conj(mirror) if kind == "difference" else mirror
+            out[n] = np.where(np.isnan(out[n]), mirror, out[n])
+    return out
+
+
+def _modes(path, column: np.ndarray, lines) -> tuple[tuple[int, ...], np.ndarray]:
+    wrong = (column != np.round(column)) | (column == 0) | (np.abs(column) > 999)
+    if np.any(wrong):
+        raise FormatError(
+            path,
+            lines[np.argmax(wrong)],
+            expected="a mode number",
+            found=f"{column[np.argmax(wrong)]:g}",
+        )
+    modes, index = np.unique(column.astype(int), return_inverse=True)
+    return tuple(int(m) for m in modes), index
+
+
+def _scatter(path, shape, index, table) -> np.ndarray:
+    """Return the complex numbers of the last two columns in their places, NaN elsewhere.
+
+    Refuse a repetition.
+    """
+    count = np.zeros(shape, dtype=int)
+    np.add.at(count, index, 1)
+    if count.max() > 1:
+        raise FormatError(
+            path,
+            expected="each element once",
+            found=f"{np.count_nonzero(count > 1)} more than once",
+        )
+    out = np.full(shape, complex(np.nan, np.nan))
+    out[index] = table[:, -2] + 1j * table[:, -1]
+    return out
+
+
+def _complete(path, values: np.ndarray, what: str) -> None:
+    lacking = np.count_nonzero(np.isnan(values))
+    if lacking:
+        raise FormatError(
+            path,
+            expected=f"a row for every {what}",
+            found=f"{lacking} fewer",
+            hint="Is the file complete?",
+        )
+
+
+def _describe(data) -> list[tuple[str, str]]:
+    rows = [
+        ("periods", f"{len(data.period)}, {span(data.period, 's')}"),
+        ("modes", ", ".join(map(str, data.modes))),
+        ("convention", "non-dimensional, e^{+i omega t}, crest at the origin"),
+    ]
+    rows.append(("pairs of headings", f"{len(data.headings)}"))
+    if isinstance(data, WamitSecondOrder):
+        given = np.count_nonzero(~np.isnan(data.force)) / data.force.size
+        rows.append(("frequencies", f"{data.kind}, {100 * given:.0f} % of the pairs of periods"))
+    return rows
+
+
+def _by_suffix(suffixes, width: int, integer: int):
+    return lambda path, head: (
+        Path(path).suffix.lower() in suffixes and numeric_head(head, (width,), (integer,))
+    )
+
+
+WAMIT_DRIFT = Format(
+    name="WAMIT .7, .8, .9 (mean drift)",
+    recognises=_by_suffix((".7", ".8", ".9"), 8, 3),
+    read=read_wamit_drift,
+    describe=_describe,
+)
+WAMIT_SECOND_ORDER = Format(
+    name="WAMIT .10, .11, .12 (second-order forces)",
+    recognises=_by_suffix([f".{k}{kind}" for k in (10, 11, 12) for kind in "ds"], 9, 4),
+    read=read_wamit_second_order,
+    describe=_describe,
+)

@@ -1,0 +1,1 @@
+"""Records of wind and waves."""

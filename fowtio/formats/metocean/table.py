@@ -1,0 +1,354 @@
+"""Tables and times of metocean records in text files, spreadsheets and netCDF."""
+
+from __future__ import annotations
+
+import re
+from pathlib import Path
+
+import numpy as np
+
+from fowtio.errors import FormatError
+from fowtio.formats.metocean.columns import quantities_of, split_heading
+from fowtio.formats.text import read_bytes, read_lines
+
+_TIME_NAMES = (
+    "time",
+    "date",
+    "datetime",
+    "timestamp",
+    "date time",
+    "valid time",
+    "time utc",
+    "zeit",
+)
+TIME_PARTS = {
+    "year": ("year", "yyyy", "yy", "yr"),
+    "month": ("month", "mm", "mo", "mon"),
+    "day": ("day", "dd", "dy"),
+    "hour": ("hour", "hh", "hr"),
+    "minute": ("minute", "mn", "min", "mm"),
+}
+
+
+def read_table(path: Path) -> tuple:
+    """Return a table of text or numbers with its headings.
+
+    Parameters
+    ----------
+    path : Path
+
+    Returns
+    -------
+    table : pandas.DataFrame
+    units : dict of str
+        Unit by heading where the file has them as attributes.
+
+    Raises
+    ------
+    FormatError
+    """
+    head = read_bytes(path)[:8]
+    if head[:4] == b"PK\x03\x04":
+        return _spreadsheet(path), {}
+    if head[:3] == b"CDF" or head[:4] == b"\x89HDF":
+        return _netcdf(path)
+    return _text(path), {}
+
+
+def _text(path: Path):
+    """Return the table of a text file.
+
+    Separator, heading and line of units are found by looking.
+    """
+    import pandas as pd
+
+    lines = read_lines(path)
+    start = next((i for i, line in enumerate(lines) if is_heading(line)), None)
+    if start is None or start + 1 >= len(lines):
+        raise FormatError(path, 1, expected="a line of headings and rows below it", found=lines[0])
+    separator = next((s for s in ("\t", ";", ",") if s in lines[start]), None)
+    headings = split_line(lines[start].lstrip("# "), separator)
+    body = start + 1
+    while (
+        body < len(lines)
+        and (lines[body].startswith("#") or not re.search(r"\d", lines[body]))
+        and lines[body].strip()
+    ):
+        body += 1
+    rows = []
+    for i, line in enumerate(lines[body:], start=body + 1):
+        if not line.strip() or line.startswith("#"):
+            continue
+        row = split_line(line, separator)
+        if len(row) != len(headings):
+            raise FormatError(path, i, expected=f"{len(headings)} columns", found=line)
+        rows.append(row)
+    if not rows:
+        raise FormatError(path, start + 1, expected="rows below the headings", found="none")
+    if len(set(headings)) < len(headings):
+        raise FormatError(path, start + 1, expected="different headings", found=lines[start])
+    table = pd.DataFrame(rows, columns=headings, dtype=object)
+    if separator == ";":
+        table = table.map(lambda t: t.replace(",", ".") if re.fullmatch(r"[-+]?\d+,\d+", t) else t)
+    return table
+
+
+def is_heading(line: str) -> bool:
+    """Return whether a line is a heading: two words or more that mean a time or a quantity.
+
+    Parameters
+    ----------
+    line : str
+
+    Returns
+    -------
+    bool
+    """
+    separator = next((s for s in ("\t", ";", ",") if s in line), None)
+    parts = split_line(line.lstrip("# "), separator)
+    known = [
+        p
+        for p in parts
+        if quantities_of(p) or is_time(p) or split_heading(p)[0] in TIME_PARTS["year"]
+    ]
+    return len(parts) > 1 and bool(known) and not re.match(r"\s*[-+]?\d", line.lstrip("#"))
+
+
+def split_line(line: str, separator: str | None) -> list[str]:
+    """Return the parts of a line without quotation marks.
+
+    Parameters
+    ----------
+    line : str
+    separator : str or None
+        None for blanks.
+
+    Returns
+    -------
+    list of str
+    """
+    parts = line.split(separator) if separator else line.split()
+    return [p.strip().strip('"').strip() for p in parts]
+
+
+def _spreadsheet(path: Path):
+    import pandas as pd
+
+    try:
+        table = pd.read_excel(path, dtype=object)
+    except Exception as error:  # openpyxl has no common class of errors for damaged files
+        raise FormatError(path, expected="a readable spreadsheet", found=str(error)) from None
+    if table.empty:
+        raise FormatError(path, expected="rows in the first sheet", found="none")
+    return table.rename(columns=str)
+
+
+def _netcdf(path: Path) -> tuple:
+    import xarray as xr
+
+    try:
+        with xr.open_dataset(path) as source:
+            data = source.load().squeeze(drop=True)
+    except Exception as error:  # the back ends raise errors of many kinds for damaged files
+        raise FormatError(path, expected="a readable netCDF file", found=str(error)) from None
+    time = next((n for n in data.variables if is_time(n) or data[n].dtype.kind == "M"), None)
+    if time is None:
+        raise FormatError(
+            path, expected="a variable of time", found=", ".join(map(str, data.variables))
+        )
+    wide = [str(n) for n in data.data_vars if data[n].ndim > 1 and quantities_of(str(n))]
+    if wide:
+        dims = ", ".join(f"{d} ({s})" for d, s in data.sizes.items())
+        raise FormatError(
+            path,
+            expected="one place",
+            found=f"{', '.join(wide)} over {dims}",
+            hint="Select one point first",
+        )
+    keep = [n for n in data.data_vars if data[n].dims == data[time].dims and n != time]
+    units = {str(n): str(data[n].attrs.get("units", "")).lower() for n in keep}
+    table = data[[*keep]].to_dataframe().reset_index().rename(columns=str)
+    return table, units
+
+
+def is_time(heading: str) -> bool:
+    """Return whether a heading means a time or date.
+
+    Parameters
+    ----------
+    heading : str
+
+    Returns
+    -------
+    bool
+    """
+    name = split_heading(heading)[0]
+    return name in _TIME_NAMES or name.startswith(("time", "date"))
+
+
+def times(
+    path: Path, table, given: str | None, zone: str, day_first: bool | None, notes: list[str]
+) -> np.ndarray:
+    """Return the times of the rows of a table.
+
+    Parameters
+    ----------
+    path : Path
+    table : pandas.DataFrame
+    given : str or None
+        Heading of the column of time, None to find it.
+    zone : str
+        Time zone of times without their own.
+    day_first : bool or None
+        Whether 01/02/2020 is 1 February.
+    notes : list of str
+        Receives what was assumed.
+
+    Returns
+    -------
+    (n,) array of datetime64[ns]
+        UTC, NaT where a time cannot be read.
+
+    Raises
+    ------
+    FormatError
+    """
+    import pandas as pd
+
+    parts = time_parts(table)
+    if given is None and "year" in parts:
+        frame = pd.DataFrame(
+            {k: pd.to_numeric(table[h], errors="coerce") for k, h in parts.items()}
+        )
+        frame["year"] = frame["year"].where(
+            frame["year"] > 99, frame["year"] + np.where(frame["year"] < 70, 2000, 1900)
+        )
+        stamps = pd.to_datetime(frame, errors="coerce")
+    else:
+        found = [h for h in table if is_time(h)]
+        heading = given or (found[0] if found else None)
+        if heading is None:
+            raise FormatError(
+                path,
+                expected="a column of time",
+                found=", ".join(table),
+                hint="Name it with columns={'time': ...}",
+            )
+        stamps = _stamps(path, table[heading], day_first, notes)
+    if getattr(stamps.dtype, "tz", None) is None:
+        try:
+            local = stamps.dt.tz_localize(zone, ambiguous="NaT", nonexistent="NaT")
+        except Exception as error:  # pandas passes on the errors of the library of time zones
+            raise FormatError(
+                path,
+                expected="a time zone such as 'UTC' or 'Europe/Oslo'",
+                found=zone,
+                hint=str(error),
+            ) from None
+    else:
+        local = stamps
+    return local.dt.tz_convert("UTC").dt.tz_localize(None).to_numpy(dtype="datetime64[ns]")
+
+
+def time_parts(table) -> dict[str, str]:
+    """Return the headings of year, month, day, hour and minute where each has a column.
+
+    Parameters
+    ----------
+    table : pandas.DataFrame
+
+    Returns
+    -------
+    dict of str
+        Heading by part, empty without them.
+    """
+    plain = {}
+    for heading in table:
+        plain.setdefault(heading.strip("# "), heading)
+    exact = {"YY": "year", "YYYY": "year", "MM": "month", "DD": "day", "hh": "hour", "mm": "minute"}
+    out = {part: plain[name] for name, part in exact.items() if name in plain}
+    if {"year", "month", "day"} <= set(out):
+        return out
+    lower = {split_heading(h)[0]: h for h in table}
+    out = {
+        part: next((lower[n] for n in names if n in lower), None)
+        for part, names in TIME_PARTS.items()
+    }
+    return (
+        {k: v for k, v in out.items() if v is not None}
+        if out["year"] and out["month"] and out["day"]
+        else {}
+    )
+
+
+def _stamps(path: Path, column, day_first: bool | None, notes: list[str]):
+    """Return a column of times as pandas timestamps."""
+    import pandas as pd
+
+    if column.dtype.kind == "M" or not all(isinstance(t, str) for t in column.head(20)):
+        stamps = pd.to_datetime(
+            column,
+            errors="coerce",
+            utc=column.map(lambda t: getattr(t, "tzinfo", None) is not None).any(),
+        )
+        if (
+            pd.api.types.is_numeric_dtype(pd.to_numeric(column, errors="coerce"))
+            and column.dtype.kind in "if"
+        ):
+            raise FormatError(
+                path,
+                expected="dates",
+                found=f"numbers such as {column.iloc[0]}",
+                hint="Write times as year-month-day hour:minute",
+            )
+        return stamps
+    text = column.str.strip()
+    first = text.iloc[0]
+    if re.fullmatch(r"-?\d+ days?.*", first):
+        notes.append("times count from 1970-01-01: the file gives durations")
+        return pd.Timestamp(0) + pd.to_timedelta(text, errors="coerce")
+    if re.fullmatch(r"\d{4}-\d{2}-\d{2}-\d{2}", first):
+        return pd.to_datetime(text, format="%Y-%m-%d-%H", errors="coerce")
+    if re.match(r"\d{1,2}[/.-]\d{1,2}[/.-]\d{2,4}", first):
+        return _day_and_month(path, text, day_first)
+    if re.fullmatch(r"[-+]?\d+(\.\d*)?", first) and len(first.split(".")[0]) not in (8, 10, 12, 14):
+        raise FormatError(
+            path,
+            expected="dates",
+            found=f"numbers such as {first}",
+            hint="Write times as year-month-day hour:minute",
+        )
+    form = (
+        {8: "%Y%m%d", 10: "%Y%m%d%H", 12: "%Y%m%d%H%M", 14: "%Y%m%d%H%M%S"}.get(len(first))
+        if first.isdigit()
+        else "ISO8601"
+    )
+    zoned = text.str.contains(r"(?:Z|[+-]\d{2}:?\d{2})$")
+    stamps = pd.to_datetime(text, format=form, errors="coerce", utc=True)
+    return stamps.where(zoned) if zoned.any() else stamps.dt.tz_localize(None)
+
+
+def _day_and_month(path: Path, text, day_first: bool | None):
+    """Return dates of the form 01/02/2020.
+
+    Raise FormatError where both readings are possible and none is chosen.
+    """
+    import pandas as pd
+
+    if day_first is None:
+        first, second = (
+            pd.to_numeric(text.str.split(r"[/.-]", regex=True).str[k], errors="coerce")
+            for k in (0, 1)
+        )
+        if first.max() > 12:
+            day_first = True
+        elif second.max() > 12:
+            day_first = False
+        else:
+            raise FormatError(
+                path,
+                expected="dates that can be read in one way",
+                found=text.iloc[0],
+                hint="Say day_first=True or False",
+            )
+    return pd.to_datetime(text, dayfirst=day_first, errors="coerce", format="mixed")

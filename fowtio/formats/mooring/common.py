@@ -1,0 +1,252 @@
+"""Shared by the readers and writers of mooring files: sections with tables, line types, numbers."""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from pathlib import Path
+
+import numpy as np
+
+from fowtio.errors import FormatError, ModelError
+from fowtio.formats.openfast.input import tokens
+from fowtio.formats.text import read_lines
+from model.mooring.system import LineDynamics, MooringSystem
+
+_RULE_WIDTH = 80
+_COUNT = re.compile(r"\s*(\d+)\s+N[A-Za-z]+(\s+-|\s*$)")
+DYNAMICS = ("drag", "axial_drag", "added_mass", "axial_added_mass", "damping", "bending_stiffness")
+_PER_LINE = ("length", "mass_per_length", "diameter", "axial_stiffness", "seabed_friction")
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class MooringFile:
+    """A mooring file as it stands.
+
+    Attributes
+    ----------
+    path : Path
+    columns : dict of list of str
+        Column names in lower case by section.
+    units : dict of list of str
+        Units in lower case by section.
+    rows : dict of list of (int, list of str)
+        Line number and tokens of each row by section.
+    options : dict of (int, str)
+        Line number and value by lower-case name.
+    """
+
+    path: Path
+    columns: dict[str, list[str]]
+    units: dict[str, list[str]]
+    rows: dict[str, list[tuple[int, list[str]]]]
+    options: dict[str, tuple[int, str]] = field(default_factory=dict)
+
+    def identifiers(self, section: str) -> list[str]:
+        """Return the first column of a section, in which every entry must be different.
+
+        Parameters
+        ----------
+        section : str
+
+        Returns
+        -------
+        list of str
+
+        Raises
+        ------
+        FormatError
+        """
+        names = [row[0] for _, row in self.rows[section]]
+        count = Counter(name.lower() for name in names)
+        for line, row in reversed(self.rows[section]):
+            if (times := count[row[0].lower()]) > 1:
+                expected = f"every entry of the section of {section} once"
+                raise FormatError(self.path, line, expected, f"{row[0]} {times} times")
+        return names
+
+
+def read_sections(
+    path: str | Path, titles: Mapping[str, str], comment: str
+) -> dict[str, list[tuple[int, str]]]:
+    """Return the lines of each known section of a mooring file.
+
+    Parameters
+    ----------
+    path : path
+    titles : mapping of str
+        Name of the section by the lower-case title that begins its rule (`--- TITLE ---`).
+    comment : str
+        Characters that begin a comment.
+
+    Returns
+    -------
+    dict of list of (int, str)
+        Line numbers and texts without comments and blank lines.
+
+    Raises
+    ------
+    FormatError
+        A section is there twice.
+    """
+    sections: dict[str, list[tuple[int, str]]] = {}
+    name = None
+    for i, line in enumerate(read_lines(path), start=1):
+        if line.strip().startswith("---"):
+            name = section_name(line, titles)
+            if name in sections:
+                raise FormatError(path, i, "every section once", line)
+            if name:
+                sections[name] = []
+            continue
+        text = line if line.lstrip().startswith("(") else re.split(f"[{comment}]", line)[0]
+        if name and text.strip():
+            sections[name].append((i, text))
+    return sections
+
+
+def section_name(rule: str, titles: Mapping[str, str]) -> str | None:
+    """Return the section that a rule begins.
+
+    Parameters
+    ----------
+    rule : str
+        Such as '--- LINE TYPES ---'.
+    titles : mapping of str
+        As of `read_sections`.
+
+    Returns
+    -------
+    str or None
+    """
+    title = " ".join(rule.strip("- \t").lower().split())
+    if title in titles:
+        return titles[title]
+    return next((name for text, name in titles.items() if title.startswith(text + " ")), None)
+
+
+def read_table(
+    path: str | Path, name: str, lines: list[tuple[int, str]]
+) -> tuple[list[str], list[str], list[tuple[int, list[str]]]]:
+    """Return a section that is a table; a line with the number of rows above it is checked.
+
+    Parameters
+    ----------
+    path : path
+    name : str
+        Name of the section, for messages.
+    lines : list of (int, str)
+
+    Returns
+    -------
+    columns, units : list of str
+        In lower case.
+    rows : list of (int, list of str)
+        Line number and tokens.
+
+    Raises
+    ------
+    FormatError
+    """
+    if not lines:
+        return [], [], []
+    count = _COUNT.match(lines[0][1])
+    table = lines[1:] if count else lines
+    if count and not table:
+        return [], [], []
+    if len(table) < 2 or not table[1][1].lstrip().startswith("("):
+        line, text = table[min(1, len(table) - 1)]
+        expected = f"column names and units in brackets in the section of {name}"
+        raise FormatError(path, line, expected, text)
+    rows = [(i, tokens(text)) for i, text in table[2:]]
+    if count and int(count[1]) != len(rows):
+        expected = f"{count[1]} rows in the section of {name}"
+        raise FormatError(path, lines[0][0], expected, f"{len(rows)} rows")
+    return table[0][1].lower().split(), table[1][1].lower().split(), rows
+
+
+def check_width(file: MooringFile, widths: Mapping[str, int]) -> None:
+    """Check that sections are there and their rows long enough.
+
+    Parameters
+    ----------
+    file : MooringFile
+    widths : mapping of int
+        Least number of columns by section.
+
+    Raises
+    ------
+    FormatError
+    """
+    for name, width in widths.items():
+        if not file.rows.get(name):
+            raise FormatError(file.path, None, f"a section of {name} with rows", "none")
+        for i, row in file.rows[name]:
+            if len(row) < width:
+                expected = f"at least {width} columns in the section of {name}"
+                raise FormatError(file.path, i, expected, " ".join(row))
+
+
+def line_types(
+    system: MooringSystem, dynamics: LineDynamics | None = None
+) -> tuple[np.ndarray, np.ndarray]:
+    """Return the different line types of a mooring system.
+
+    Parameters
+    ----------
+    system : MooringSystem
+    dynamics : LineDynamics, optional
+        Of the lines, in which types can differ too.
+
+    Returns
+    -------
+    types : (k, 4 or 10) array
+        Diameter [m], mass per length [kg/m], axial stiffness [N], seabed friction [-], and the
+        values of `dynamics`.
+    type_of_line : (n,) array of int
+
+    Raises
+    ------
+    ModelError
+        The system is a stack of designs.
+    """
+    if system.position.ndim != 2 or any(getattr(system, name).ndim != 1 for name in _PER_LINE):
+        raise ModelError("a mooring file holds one design; this system is a stack of several")
+    columns = ("diameter", "mass_per_length", "axial_stiffness", "seabed_friction")
+    values = [getattr(system, name) for name in columns]
+    if dynamics is not None:
+        values += [getattr(dynamics, name) for name in DYNAMICS]
+    table = np.stack(values, axis=1)
+    _, first, type_of_line = np.unique(table, axis=0, return_index=True, return_inverse=True)
+    order = np.argsort(first)
+    return table[first[order]], np.argsort(order)[type_of_line.ravel()]
+
+
+def rule(title: str) -> str:
+    """Return the rule that begins a section.
+
+    Parameters
+    ----------
+    title : str
+
+    Returns
+    -------
+    str
+    """
+    return f"{f' {title} ':-^{_RULE_WIDTH}}"
+
+
+def row_text(values) -> str:
+    """Return numbers as the shortest texts that read back as the same numbers.
+
+    Parameters
+    ----------
+    values : iterable of float
+
+    Returns
+    -------
+    str
+    """
+    return "  ".join(repr(float(v)) for v in values)

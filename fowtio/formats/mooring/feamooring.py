@@ -1,0 +1,151 @@
+"""FEAMooring input files: lines between an anchor and a fairlead, as quasi-static catenaries.
+
+Source of the format: the files of the FAST v8 certification tests. A line is given by radius, angle and
+depth of both ends.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from itertools import pairwise
+from pathlib import Path
+
+import numpy as np
+
+from fowtio.errors import FormatError
+from fowtio.formats.format import Format, head_lines
+from fowtio.formats.openfast.input import is_rule, tokens
+from fowtio.formats.text import is_number, number, read_lines
+from model.mooring.system import MooringSystem
+
+_NAMES = (
+    *("LEAStiff", "LMassDen", "LDMassDen", "LUnstrLen", "LRadAnch", "LAngAnch", "LDpthAnch"),
+    *("LRadFair", "LAngFair", "LDrftFair"),
+)
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class FeaMooringFile:
+    """Lines of a FEAMooring file.
+
+    Attributes
+    ----------
+    path : Path
+    lines : tuple of dict
+        Value by name: LEAStiff [N], LMassDen and LDMassDen [kg/m], LUnstrLen [m], and radius [m],
+        angle [deg] and depth [m] of anchor and fairlead.
+        If given, also LineCI [kg/m] and LineCD [kg/m²].
+    """
+
+    path: Path
+    lines: tuple[dict[str, float], ...]
+
+
+def read_feamooring(path: str | Path) -> FeaMooringFile:
+    """Return the lines of a FEAMooring input file.
+
+    Parameters
+    ----------
+    path : path
+
+    Returns
+    -------
+    FeaMooringFile
+
+    Raises
+    ------
+    FormatError
+    """
+    path = Path(path)
+    lines: list[dict[str, float]] = []
+    starts: list[int] = []
+    for i, text in enumerate(read_lines(path), start=1):
+        if is_rule(text):
+            if "mooring lines" in text.lower():
+                lines.append({})
+                starts.append(i)
+            continue
+        parts = tokens(text)
+        for value, name in pairwise(parts):
+            if lines and name in (*_NAMES, "LineCI", "LineCD") and is_number(value):
+                lines[-1][name] = number(value)
+    for i, line in zip(starts, lines, strict=True):
+        if missing := [name for name in _NAMES if name not in line]:
+            raise FormatError(path, i, f"{', '.join(missing)} of this line", "none")
+    if not lines:
+        raise FormatError(path, None, "sections 'MOORING LINES n'", "none")
+    return FeaMooringFile(path=path, lines=tuple(lines))
+
+
+def feamooring_mooring(
+    file: FeaMooringFile, *, depth: float, gravity: float, density: float
+) -> MooringSystem:
+    """Return the mooring system of a FEAMooring file.
+
+    Parameters
+    ----------
+    file : FeaMooringFile
+    depth : float
+        Water depth [m].
+    gravity : float
+        [m/s²]
+    density : float
+        Water density [kg/m³].
+
+    Returns
+    -------
+    MooringSystem
+
+    Raises
+    ------
+    FormatError
+    """
+    column = {name: np.array([line[name] for line in file.lines]) for name in _NAMES}
+    count = len(file.lines)
+
+    def ends(radius: str, angle: str, below: str) -> np.ndarray:
+        turn = np.radians(column[angle])
+        along = column[radius]
+        return np.stack([along * np.cos(turn), along * np.sin(turn), -column[below]], axis=1)
+
+    anchors = ends("LRadAnch", "LAngAnch", "LDpthAnch")
+    fairleads = ends("LRadFair", "LAngFair", "LDrftFair")
+    try:
+        return MooringSystem(
+            point_names=tuple(str(k + 1) for k in range(2 * count)),
+            point_kind=("fixed",) * count + ("vessel",) * count,
+            position=np.concatenate([anchors, fairleads]),
+            point_mass=np.zeros(2 * count),
+            point_volume=np.zeros(2 * count),
+            point_force=np.zeros((2 * count, 3)),
+            line_names=tuple(str(k + 1) for k in range(count)),
+            end_a=np.arange(count),
+            end_b=np.arange(count) + count,
+            length=column["LUnstrLen"],
+            mass_per_length=column["LMassDen"],
+            diameter=np.sqrt(4 / np.pi * column["LDMassDen"] / density),
+            axial_stiffness=column["LEAStiff"],
+            seabed_friction=np.zeros(count),
+            depth=depth,
+            gravity=gravity,
+            density=density,
+        )
+    except ValueError as error:
+        raise FormatError(
+            file.path, expected="a possible mooring system", hint=str(error)
+        ) from None
+
+
+def _describe(file: FeaMooringFile) -> list[tuple[str, str]]:
+    lengths = ", ".join(f"{line['LUnstrLen']:g}" for line in file.lines)
+    return [("lines", f"{len(file.lines)}, {lengths} m long")]
+
+
+FEAMOORING = Format(
+    name="FEAMooring input file",
+    recognises=lambda path, head: any(
+        is_rule(line) and "mooring lines 1" in line.lower() for line in head_lines(head)
+    ),
+    read=read_feamooring,
+    describe=_describe,
+)

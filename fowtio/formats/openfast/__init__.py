@@ -1,0 +1,1 @@
+"""Input and output files of OpenFAST, TurbSim and ROSCO."""

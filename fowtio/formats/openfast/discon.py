@@ -1,0 +1,440 @@
+"""ROSCO's input file (DISCON.IN), versions 1 to 2.10.
+
+Each line is `value ! Name - description`. Values are found by name, so the order and the number of
+lines do not matter. Where the meaning of a value changed between versions, the names that a file
+has tell its version, and `read_parameters` translates it to version 2.10.
+
+References
+----------
+ROSCO documentation, API changes between versions,
+https://rosco.readthedocs.io/en/latest/source/api_change.html
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping
+from dataclasses import dataclass
+from pathlib import Path
+
+import numpy as np
+
+from fowtio.atomic import copy_path, inside, write_file
+from fowtio.errors import FormatError
+from fowtio.formats.format import Format
+from fowtio.formats.openfast.input import InputFile, tokens
+from fowtio.formats.openfast.native import NativeLibrary
+from fowtio.formats.text import find_file, number, read_lines
+from model.rotor.controller import (
+    PASS,
+    Filter,
+    MotionFeedback,
+    PitchControl,
+    RotorController,
+    SetPointSmoother,
+    TorqueControl,
+    WindEstimator,
+    high_pass,
+    low_pass,
+    notch,
+)
+
+_NAMED = re.compile(r"([^!]*)!\s*([A-Za-z]\w*)")
+_SCHEDULE_SHARE, _SCHEDULE_DAMPING = 0.25, 0.7  # ROSCO: filters of pitch and torque
+_NEW_WITH_MODE = {
+    "PRC_Mode": {"PRC_Comm": 0},
+    "OL_Mode": {"OL_BP_Mode": 0, "OL_BP_FiltFreq": 0},
+    "AWC_Mode": {"AWC_phaseoffset": 0},
+    "CC_Mode": {"Ext_Interface": 1},
+    "StC_Mode": {"Ext_Interface": 1},
+}
+_NOT_MODELLED = {
+    "IPC_ControlMode": ("individual pitch control", "blade loads at 1P are not reduced"),
+    "Y_ControlMode": ("yaw control of ROSCO", "the nacelle is fixed in yaw"),
+    "PRC_Mode": ("power reference control", "the turbine runs at its rated power and speed"),
+    "TRA_Mode": ("speed exclusion", "the rotor runs at the speeds to be avoided, too"),
+    "VS_FBP": ("control with fixed blade pitch", "the blades pitch above rated wind"),
+    "Flp_Mode": ("flap control", "flaps are fixed"),
+    "OL_Mode": ("open-loop control", "the controller's own commands are used"),
+    "PF_Mode": ("pitch faults", "all blades pitch as commanded"),
+    "AWC_Mode": ("active wake control", "its pitch commands are missing"),
+    "Ext_Mode": ("external controller", "its commands are missing"),
+    "ZMQ_Mode": ("ZeroMQ interface", "its commands are missing"),
+    "CC_Mode": ("cable control", "line lengths are constant"),
+    "StC_Mode": ("active structural control", "its forces are missing"),
+}
+
+
+@dataclass(frozen=True, kw_only=True)
+class Discon:
+    """Content of a DISCON.IN file.
+
+    Attributes
+    ----------
+    path : Path
+    controller : RotorController
+    performance_file : Path or None
+        Rotor performance table; None when it does not exist.
+    shutdown_speed : float or None
+        Of the rotor, at which the turbine shuts down [rad/s]; None when the file has none.
+    not_modelled : tuple of (str, str, int)
+        Name, effect and line of each mode that the controller leaves out.
+    """
+
+    path: Path
+    controller: RotorController
+    performance_file: Path | None
+    shutdown_speed: float | None
+    not_modelled: tuple[tuple[str, str, int], ...]
+
+
+def read_discon(path: str | Path) -> Discon:
+    """Return the controller of a DISCON.IN file.
+
+    Parameters
+    ----------
+    path : path
+
+    Returns
+    -------
+    Discon
+
+    Raises
+    ------
+    FormatError
+    """
+    file = read_parameters(Path(path))
+    ratio = file.number("WE_GearboxRatio", 1.0)
+    pitch = _pitch_control(file, ratio)
+    smoother = None
+    if file.integer("SS_Mode", 0):
+        smoother = SetPointSmoother(
+            torque_gain=file.number("SS_VSGain"),
+            pitch_gain=file.number("SS_PCGain"),
+            filter=low_pass(file.number("F_SSCornerFreq")),
+        )
+    controller = RotorController(
+        speed_filter=_speed_filter(file),
+        notches=_in_series(_notches(file, "GenSpd")),
+        pitch=pitch if file.integer("PC_ControlMode", 1) else None,
+        held_pitch=pitch.fine,
+        torque=_torque_control(file, ratio),
+        smoother=smoother,
+        estimator=_estimator(file),
+        feedback=_feedback(file),
+        source=str(path),
+    )
+    name = file.text("PerfFileName", "")
+    return Discon(
+        path=file.path,
+        controller=controller,
+        performance_file=find_file(file.path.parent, name) if name else None,
+        shutdown_speed=file.number("SD_MaxGenSpd", 0.0) / ratio or None,
+        not_modelled=tuple(
+            (what, effect, file.line(key))
+            for key, (what, effect) in _NOT_MODELLED.items()
+            if file.has(key) and file.integer(key)
+        ),
+    )
+
+
+def read_parameters(path: Path) -> InputFile:
+    """Return the values of a DISCON.IN file with the names and meanings of ROSCO 2.10.
+
+    Existing lines keep their numbers, and new inputs are appended.
+
+    Raises
+    ------
+    FormatError
+    """
+    file = _parsed(path, read_lines(path))
+    if not file.has("PC_GS_KP"):
+        raise FormatError(path, None, "an input file of ROSCO (DISCON.IN)", "no PC_GS_KP")
+    new = {name: value for name, value in _new_inputs(file).items() if not file.has(name)}
+    return _with_values(file, new | _redefined_inputs(file) | _notch_inputs(file))
+
+
+def write_parameters(path: Path, folder: Path) -> Path:
+    """Write a DISCON.IN file for ROSCO 2.10 into a folder and return its path.
+
+    Its tables are copied beside it: ROSCO cannot read paths that are long or contain blanks.
+
+    Raises
+    ------
+    FormatError
+        Also when a table that the controller needs is missing.
+    """
+    file, values = read_parameters(path), {}
+    for name, mode in (("PerfFileName", "WE_Mode"), ("OL_Filename", "OL_Mode")):
+        if file.integer(mode, 0) or file.optional_file(name):
+            copy_path(file.file(name), inside(folder, f"{name}.txt"))
+            values[name] = f'"{name}.txt"'
+    for name in ("DLL_FileName", "DLL_InFile"):
+        if found := file.optional_file(name):
+            values[name] = f'"{found.resolve()}"' if file.integer("Ext_Mode", 0) else '"unused"'
+    text = "\n".join(_with_values(file, values).lines)
+    return write_file(inside(folder, "DISCON.IN"), text + "\n")
+
+
+def external_controllers(path: Path) -> list[NativeLibrary]:
+    """Return the library that ROSCO would load for Ext_Mode, which need not be an existing path.
+
+    As in ROSCO, the name of an input is the second word of a line, and its last line counts.
+    """
+    rows = [re.findall(r"[^\s,;!'\"]+", line) for line in read_lines(path)]
+    values = {row[1].lower(): row[0] for row in rows if len(row) > 1}
+    if values.get("ext_mode", "0") == "0":
+        return []
+    return [NativeLibrary(Path(values.get("dll_filename", "")), f"Ext_Mode in {path.name}")]
+
+
+def _parsed(path: Path, lines: list[str]) -> InputFile:
+    """Return the file with its values by name, the first where a name is repeated."""
+    out = InputFile(path, lines)
+    for i, line in enumerate(lines, start=1):
+        named = _NAMED.match(line)
+        if named and named[1].strip():
+            out.entries.setdefault(named[2].lower(), (i, tokens(named[1]), named[2]))
+    return out
+
+
+def _with_values(file: InputFile, values: Mapping[str, object]) -> InputFile:
+    lines = list(file.lines)
+    for name, value in values.items():
+        at = file.line(name) - 1 if file.has(name) else len(lines)
+        lines[at : at + 1] = [f"{value}   ! {name}"]
+    return _parsed(file.path, lines)
+
+
+def _new_inputs(file: InputFile) -> dict[str, object]:
+    """Return inputs that ROSCO 2.10 requires, with the values that act as earlier versions did."""
+    corner = file.text("F_WECornerFreq", "0.20944")  # rad/s, a constant in early versions
+    values: dict[str, object] = {"F_WECornerFreq": corner, "F_VSRefSpdCornerFreq": corner}
+    if file.integer("Fl_Mode", 0):
+        values["F_FlHighPassFreq"] = 0.01
+    if file.has("F_NotchType") and file.number("FA_KI", 0.0) > 0:  # -1 switched the damper off
+        values |= {"TD_Mode": 1, "FA_HPFCornerFreq": file.text("FA_HPF_CornerFreq", "0")}
+    if file.integer("IPC_ControlMode", 0):  # active at all wind speeds
+        values |= {"IPC_Vramp": "0 0.1", "IPC_SatMode": 0, "IPC_KP": "0 0"}
+    if file.integer("SD_Mode", 0) and file.has("SD_CornerFreq"):  # triggered by the pitch alone
+        corners = (f"SD_{signal}CornerFreq" for signal in ("Pitch", "YawError", "GenSpd"))
+        values |= dict.fromkeys(corners, file.text("SD_CornerFreq"))
+        off = "TimeActivate EnableYawError EnableGenSpeed EnableTime MaxYawError MaxGenSpd Time"
+        values |= {f"SD_{name}": 0 for name in off.split()}
+        values |= {"SD_EnablePitch": 1, "SD_Method": 1, "SD_Stage_N": 1, "SD_StageTime": 1e6}
+        values["SD_MaxPitchRate"] = file.text("PC_MaxRat")
+        values["SD_MaxTorqueRate"] = file.text("VS_MaxRat")
+    for mode, inputs in _NEW_WITH_MODE.items():
+        values |= inputs if file.integer(mode, 0) else {}
+    return values
+
+
+def _redefined_inputs(file: InputFile) -> dict[str, object]:
+    """Return the inputs whose meaning has changed."""
+    values: dict[str, object] = {}
+    if not file.has("VS_ConstPower"):  # before 2.9 the odd modes held the power constant
+        mode = file.integer("VS_ControlMode")
+        if mode not in range(4):
+            expected = "a VS_ControlMode of 0, 1, 2, 3"
+            raise FormatError(file.path, file.line("VS_ControlMode"), expected, str(mode))
+        values = {"VS_ControlMode": 1 + mode // 2, "VS_ConstPower": mode % 2}
+    if file.has("F_NotchType") and not file.has("F_FlHighPassFreq") and file.integer("Fl_Mode", 0):
+        values["Fl_Mode"] = 2  # the first versions had only the feedback of the rotational velocity
+    if len(_numbers(file, "Ind_BldPitch")) == 1:
+        values["Ind_BldPitch"] = " ".join(3 * file.values("Ind_BldPitch"))
+    return values
+
+
+def _notch_inputs(file: InputFile) -> dict[str, object]:
+    """Translate F_NotchType of versions before 2.9: 1 generator speed, 2 tower top, 3 both."""
+    kind = file.integer("F_NotchType", 0)
+    if not kind or file.number("F_NotchCornerFreq") <= 0:
+        return {}
+    numerator, denominator = file.array("F_NotchBetaNumDen", 1, 2)[0]
+    return {
+        "F_NumNotchFilts": 1,
+        "F_NotchFreqs": file.text("F_NotchCornerFreq"),
+        "F_NotchBetaNum": numerator,
+        "F_NotchBetaDen": denominator,
+        "F_GenSpdNotch_N": kind % 2,
+        "F_GenSpdNotch_Ind": 1,
+        "F_TwrTopNotch_N": kind // 2,
+        "F_TwrTopNotch_Ind": 1,
+    }
+
+
+def _numbers(file: InputFile, name: str) -> np.ndarray:
+    """Return all numbers of a name, an empty array when it is absent."""
+    if not file.has(name):
+        return np.zeros(0)
+    try:
+        return np.array([number(token) for token in file.values(name)])
+    except ValueError:
+        found = " ".join(file.values(name))
+        raise FormatError(file.path, file.line(name), f"numbers for {name}", found) from None
+
+
+def _table(file: InputFile, *names: str) -> tuple[np.ndarray, ...]:
+    """Return columns of equal length."""
+    columns = tuple(_numbers(file, name) for name in names)
+    for name, column in zip(names[1:], columns[1:], strict=True):
+        if len(column) != len(columns[0]):
+            expected = f"{len(columns[0])} numbers for {name}, as many as for {names[0]}"
+            line = file.line(name) if file.has(name) else None
+            raise FormatError(file.path, line, expected, f"{len(column)}")
+    return columns
+
+
+def _in_series(filters: list[Filter]) -> Filter:
+    out = PASS
+    for part in filters:
+        out = out.then(part)
+    return out
+
+
+def _speed_filter(file: InputFile) -> Filter:
+    second = file.integer("F_LPFType", 1) == 2
+    return low_pass(file.number("F_LPFCornerFreq"), file.number("F_LPFDamping") if second else None)
+
+
+def _notches(file: InputFile, signal: str) -> list[Filter]:
+    """Return the notch filters of the generator speed ('GenSpd') or the tower top ('TwrTop')."""
+    count = file.integer(f"F_{signal}Notch_N", 0)
+    index = _numbers(file, f"F_{signal}Notch_Ind")[:count].astype(int) - 1
+    rows = np.array(_table(file, "F_NotchFreqs", "F_NotchBetaNum", "F_NotchBetaDen")).T
+    if count and (len(index) < count or index.min() < 0 or index.max() >= len(rows)):
+        name = f"F_{signal}Notch_Ind"
+        expected = f"{count} indices of the {len(rows)} notch filters"
+        found = " ".join(file.values(name)) if file.has(name) else "none"
+        raise FormatError(file.path, file.line(f"F_{signal}Notch_N"), expected, found)
+    return [notch(*rows[k]) for k in index if rows[k, 0] > 0]
+
+
+def _pitch_control(file: InputFile, ratio: float) -> PitchControl:
+    schedule, proportional, integral = _table(file, "PC_GS_angles", "PC_GS_KP", "PC_GS_KI")
+    wind, least = np.zeros((2, 0))
+    if file.integer("PS_Mode", 0):
+        wind, least = _table(file, "PS_WindSpeeds", "PS_BldPitchMin")
+    order = file.integer("PA_Mode", 0)
+    actuator = PASS
+    if order:
+        damping = file.number("PA_Damping") if order == 2 else None
+        actuator = low_pass(file.number("PA_CornerFreq"), damping)
+    corner = _SCHEDULE_SHARE * file.number("F_LPFCornerFreq")
+    return PitchControl(
+        speed=file.number("PC_RefSpd") / ratio,
+        schedule=schedule,
+        proportional=proportional * ratio,
+        integral=integral * ratio,
+        schedule_filter=low_pass(corner, _SCHEDULE_DAMPING),
+        lowest=file.number("PC_MinPit"),
+        highest=file.number("PC_MaxPit"),
+        fine=file.number("PC_FinePit"),
+        rate=file.number("PC_MaxRat"),
+        minimum_wind=wind,
+        minimum_pitch=least,
+        actuator=actuator,
+    )
+
+
+def _torque_mode(file: InputFile) -> tuple[str, bool]:
+    """Return the mode of the torque control and whether it holds the power above rated wind."""
+    mode = file.integer("VS_ControlMode")
+    names = {0: "none", 1: "optimal", 2: "wind_estimate", 3: "power", 4: "torque"}
+    if mode not in names:
+        expected = f"a VS_ControlMode of {', '.join(map(str, names))}"
+        raise FormatError(file.path, file.line("VS_ControlMode"), expected, str(mode))
+    return names[mode], bool(file.integer("VS_ConstPower"))
+
+
+def _torque_control(file: InputFile, ratio: float) -> TorqueControl:
+    mode, constant = _torque_mode(file)
+    corner = file.number("F_VSRefSpdCornerFreq")
+    return TorqueControl(
+        mode=mode,
+        rated_speed=file.number("VS_RefSpd") / ratio,
+        minimum_speed=file.number("VS_MinOMSpd") / ratio,
+        rated_torque=file.number("VS_RtTq") * ratio,
+        lowest=file.number("VS_MinTq", 0.0) * ratio,
+        highest=file.number("VS_MaxTq") * ratio,
+        transition=file.number("VS_ArSatTq", file.number("VS_RtTq")) * ratio,
+        rate=file.number("VS_MaxRat") * ratio,
+        proportional=_numbers(file, "VS_KP")[0] * ratio**2,
+        integral=_numbers(file, "VS_KI")[0] * ratio**2,
+        optimal_gain=file.number("VS_Rgn2K") * ratio**3,
+        tip_speed_ratio=file.number("VS_TSRopt", 0.0),
+        reference_filter=low_pass(corner),
+        switch_pitch=file.number("PC_Switch", 0.0),
+        constant_power=constant,
+        rated_power=file.number("VS_RtPwr"),
+        efficiency=file.number("VS_GenEff", 100.0) / 100,
+        curve_speed=np.zeros(0),
+        curve_torque=np.zeros(0),
+    )
+
+
+def _estimator(file: InputFile) -> WindEstimator:
+    corner = file.number("F_WECornerFreq")
+    wind, pole = _table(file, "WE_FOPoles_v", "WE_FOPoles")
+    return WindEstimator(
+        kind={1: "immersion", 2: "kalman"}.get(file.integer("WE_Mode", 0), "filter"),
+        gain=file.number("WE_Gamma", 0.0),
+        measured=low_pass(corner),
+        output=low_pass(corner),
+        torque=low_pass(file.number("F_LPFCornerFreq"), _SCHEDULE_DAMPING),
+        pole_wind=wind,
+        pole=pole,
+    )
+
+
+def _feedback(file: InputFile) -> tuple[MotionFeedback, ...]:
+    """Return floating feedback and tower damper."""
+    out = []
+    mode = file.integer("Fl_Mode", 0)
+    if mode:
+        corner = _numbers(file, "F_FlCornerFreq")
+        damping = corner[1] if len(corner) > 1 else 1.0
+        high = high_pass(file.number("F_FlHighPassFreq"))
+        filters = [low_pass(corner[0], damping), high, *_notches(file, "TwrTop")]
+        gain, wind = _numbers(file, "Fl_Kp"), _numbers(file, "Fl_U")
+        if len(wind) != len(gain):
+            wind = np.zeros(1)
+        out.append(
+            MotionFeedback(
+                rotational=mode == 2, wind=wind, gain=-gain[: len(wind)], filter=_in_series(filters)
+            )
+        )
+    if file.integer("TD_Mode", 0):
+        gain = np.array([file.number("FA_KI")])
+        high = high_pass(file.number("FA_HPFCornerFreq"))
+        out.append(MotionFeedback(rotational=False, wind=np.zeros(1), gain=gain, filter=high))
+    return tuple(out)
+
+
+def _recognises(path: Path, head: bytes) -> bool:
+    return b"PC_GS_KP" in head and b"VS_ControlMode" in head
+
+
+def _describe(content: Discon) -> list[tuple[str, str]]:
+    controller = content.controller
+    torque, pitch = controller.torque, controller.pitch
+    law = torque.mode.replace("_", " ")
+    above = "constant power" if torque.constant_power else "constant torque"
+    speed = torque.rated_speed * 30 / np.pi
+    table = content.performance_file.name if content.performance_file else "not found"
+    return [
+        ("rated", f"{torque.rated_power / 1e6:.4g} MW at {speed:.4g} rpm of the rotor"),
+        ("torque", f"{law} below rated wind, {above} above"),
+        ("pitch", f"PI, {len(pitch.schedule)} gains" if pitch else "fixed"),
+        ("feedback of the nacelle's motion", str(len(controller.feedback)) or "none"),
+        ("rotor performance table", table),
+        *(("not modelled", f"{name}: {effect}") for name, effect, _ in content.not_modelled),
+    ]
+
+
+DISCON = Format(
+    name="ROSCO input file (DISCON.IN)",
+    recognises=_recognises,
+    read=read_discon,
+    describe=_describe,
+)

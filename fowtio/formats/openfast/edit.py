@@ -1,0 +1,166 @@
+"""Changes in OpenFAST-style input files, which keep their layout and version."""
+
+from __future__ import annotations
+
+import glob
+import os
+import re
+from collections.abc import Mapping, Sequence
+from pathlib import Path
+
+import numpy as np
+
+from fowtio.formats.openfast.input import TOKEN, input_of_lines, unquote
+from fowtio.formats.text import find_file, find_paths
+
+_PATH = re.compile(  # quoted anywhere, or unquoted before the name of a file input
+    r"\"[^\"]*\"|'[^']*'|^\s*[^\s\"'!]+(?=\s+\w*File)", re.IGNORECASE
+)
+_ROOTS = re.compile(  # inputs that give the common stem of several files
+    r"\b(PotFile|WAMITFile|WvKinFile|GHWvFile|FileNameRoot)\b", re.IGNORECASE
+)
+_CHANNELS = re.compile(r"\bOutList\b|^-.*\bCHANNELS\b", re.IGNORECASE)
+
+
+def set_values(text: str, values: Mapping[str, str], layout: str = "") -> str:
+    """Return the text of an input file with other values.
+
+    Parameters
+    ----------
+    text : str
+    values : mapping
+        Values by name.
+    layout : str
+        Names in the order of the file, as of `read_input`.
+
+    Returns
+    -------
+    str
+
+    Raises
+    ------
+    KeyError
+        For a name that the file does not have.
+    """
+    lines = text.split("\n")
+    source = input_of_lines(Path(), list(lines), layout)
+    for name, value in values.items():
+        if not source.has(name):
+            raise KeyError(f"no value named {name} in the file")
+        number, old, _ = source.entries[name.lower()]
+        line = lines[number - 1]
+        end = [m.end() for m in TOKEN.finditer(line)][len(old) - 1] if old else 0
+        lines[number - 1] = f"{value:>{end}}{'' if old else ' '}{line[end:]}"
+    return "\n".join(lines)
+
+
+def set_matrix(text: str, name: str, matrix: np.ndarray, digits: int = 5) -> str:
+    """Return the text of an input file with another matrix.
+
+    Parameters
+    ----------
+    text : str
+    name : str
+        In the line of the first row.
+    matrix : (r, c) array
+    digits : int
+        After the decimal point.
+
+    Returns
+    -------
+    str
+    """
+    lines = text.split("\n")
+    at = next(i for i, line in enumerate(lines) if f" {name} " in line and "- " in line)
+    tail = lines[at][lines[at].index(name) :]
+    for k, row in enumerate(matrix):
+        lines[at + k] = " ".join(f"{v:12.{digits}E}" for v in row) + (
+            f"   {tail}" if k == 0 else ""
+        )
+    return "\n".join(lines)
+
+
+def set_table(text: str, count: str, rows: Sequence[str]) -> str:
+    """Return the text of an input file with other rows below a count and two lines of headings.
+
+    Parameters
+    ----------
+    text : str
+    count : str
+        Name of the number of rows.
+    rows : sequence of str
+
+    Returns
+    -------
+    str
+    """
+    lines = text.split("\n")
+    at = next(i for i, line in enumerate(lines) if re.search(rf"\b{count}\b\s+-", line))
+    old = int(lines[at].split()[0])
+    lines[at] = re.sub(r"^(\s*)\d+", lambda m: f"{len(rows):>{len(m.group(0))}}", lines[at])
+    return "\n".join([*lines[: at + 3], *rows, *lines[at + 3 + old :]])
+
+
+def set_channels(text: str, names: Sequence[str]) -> str:
+    """Return the text of an input file with another list of output channels.
+
+    Parameters
+    ----------
+    text : str
+    names : sequence of str
+
+    Returns
+    -------
+    str
+        As it was when the file has no such list.
+    """
+    lines = text.split("\n")
+    first = next((k for k, line in enumerate(lines, 1) if _CHANNELS.search(line)), len(lines))
+    ends = (k for k, line in enumerate(lines[first:], first) if line[:3].upper() == "END")
+    last = next(ends, None)
+    if last is None:
+        return text
+    return "\n".join([*lines[:first], *(f'"{name}"' for name in names), *lines[last:]])
+
+
+def moved(text: str, source: Path, target: Path) -> str:
+    """Return the text of an input file for another folder: the files that it names stay.
+
+    Parameters
+    ----------
+    text : str
+    source, target : Path
+        Folders of the file and of its copy.
+
+    Returns
+    -------
+    str
+    """
+    target = target.resolve()
+
+    def adapted(match: re.Match) -> str:
+        path = named_path(source, unquote(match[0].strip()), match.string)
+        return match[0] if path is None else f'"{_relative(path, target)}"'
+
+    return "\n".join(_PATH.sub(adapted, line) for line in text.split("\n"))
+
+
+def named_path(folder: Path, value: str, name: str) -> Path | None:
+    """Return the existing file, or stem of files, that a value gives; otherwise None.
+
+    `name` is the name of the input or its whole line. It tells whether a stem is meant.
+    """
+    value = value.replace("\\", "/")
+    file = find_file(folder, value)
+    if file is not None or not value or not _ROOTS.search(name):
+        return file
+    files = find_paths(folder, f"{glob.escape(value)}.*")
+    return files[0].with_name(files[0].name[: len(Path(value).name)]) if files else None
+
+
+def _relative(path: Path, folder: Path) -> str:
+    """Path from a folder, absolute when they are on different drives."""
+    try:
+        return Path(os.path.relpath(path.resolve(), folder)).as_posix()
+    except ValueError:
+        return path.resolve().as_posix()

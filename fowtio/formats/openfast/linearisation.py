@@ -1,0 +1,396 @@
+"""OpenFAST linearisation files (.lin).
+
+State matrices with the names and operating points of their rows and columns.
+
+Source of the format: the files that OpenFAST's glue code writes (FAST_Lin.f90), versions 2 to 5.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+from pathlib import Path
+
+import numpy as np
+
+from fowtio.errors import FormatError
+from fowtio.formats.format import Format, head_lines
+from fowtio.formats.text import fixed_width_table, number, number_table, numbers, read_lines
+from model.linearisation.state_space import Linearisation
+
+_COUNTS = {
+    "states": "Number of continuous states:",
+    "discrete": "Number of discrete states:",
+    "constraints": "Number of constraint states:",
+    "inputs": "Number of inputs:",
+    "outputs": "Number of outputs:",
+}
+_SHAPES = {
+    "A": ("states", "states"),
+    "B": ("states", "inputs"),
+    "C": ("outputs", "states"),
+    "D": ("outputs", "inputs"),
+}
+_JACOBIANS = {
+    "dXdx": ("states", "states"),
+    "dXdu": ("states", "inputs"),
+    "dYdx": ("outputs", "states"),
+    "dYdu": ("outputs", "inputs"),
+    "dUdu": ("inputs", "inputs"),
+    "dUdy": ("inputs", "outputs"),
+}
+_SIZE = re.compile(r"^\s*(\w+)\s*:\s*(\d+)\s*x\s*(\d+)\s*$")
+_DOF_INDEX = re.compile(r"internal DOF index = (DOF_\w+(?:\((\d+),\s*(\d+)\))?)\)")
+_DOF_NAMES = {
+    "DOF_Sg": "surge",
+    "DOF_Sw": "sway",
+    "DOF_Hv": "heave",
+    "DOF_R": "roll",
+    "DOF_P": "pitch",
+    "DOF_Y": "yaw",
+    "DOF_TFA1": "tower_fa1",
+    "DOF_TFA2": "tower_fa2",
+    "DOF_TSS1": "tower_ss1",
+    "DOF_TSS2": "tower_ss2",
+    "DOF_Yaw": "nacelle_yaw",
+    "DOF_GeAz": "generator_azimuth",
+    "DOF_DrTr": "drivetrain",
+    "DOF_Teet": "teeter",
+    "DOF_RFrl": "rotor_furl",
+    "DOF_TFrl": "tail_furl",
+}
+_BLADE_NAMES = {"DOF_BF": "flap", "DOF_BE": "edge"}
+_RATE = "First time derivative of "
+_ROW = re.compile(r"^\s*(\d+)\s+(.*?)\s+([TF])\s+(.*)$")
+_ABBREVIATION = re.compile(r"^[A-Z][A-Za-z]{1,5}(_\d+)? (?=[A-Z0-9])")
+
+
+def has_free_generator(path: Path) -> bool:
+    """Return whether the generator turns freely in a linearisation file (GenDOF).
+
+    Parameters
+    ----------
+    path : Path
+
+    Returns
+    -------
+    bool
+    """
+    with path.open(errors="replace") as file:
+        for line in file:
+            if line.startswith("Order of inputs"):
+                return False
+            if "= DOF_GeAz)" in line:
+                return True
+    return False
+
+
+def read_linearisation(path: str | Path) -> Linearisation:
+    """Return one OpenFAST linearisation record, of the whole system or of one module.
+
+    Without inputs (LinInputs 0) or outputs (LinOutputs 0) the matrices have no columns or rows. The
+    operating point of an orientation is three numbers.
+
+    Parameters
+    ----------
+    path : path
+
+    Returns
+    -------
+    Linearisation
+        Matrices besides A, B, C and D (LinOutJac: dUdu, dUdy, dXdx, ...; StateRotation) are in
+        `jacobians` by name.
+
+    Raises
+    ------
+    FormatError
+        Also for a file that is cut short, or whose counts, lists and matrices do not agree.
+    """
+    path = Path(path)
+    lines = read_lines(path)
+    if not any(line.strip().startswith("Linearized model") for line in lines[:5]):
+        raise FormatError(
+            path, 1, expected="'Linearized model: ...' of an OpenFAST .lin file", found=lines[0]
+        )
+    counts = {name: _count(path, lines, label) for name, label in _COUNTS.items()}
+    states = _signals(path, lines, "Order of continuous states:", counts["states"])
+    inputs = _signals(path, lines, "Order of inputs:", counts["inputs"])
+    outputs = _signals(path, lines, "Order of outputs:", counts["outputs"])
+    matrices = _checked(path, lines, _matrices(path, lines), counts)
+    return Linearisation(
+        **{name: matrices.pop(name) for name in _SHAPES},
+        state_names=states[0],
+        input_names=inputs[0],
+        output_names=outputs[0],
+        state_point=[p if np.isscalar(p) else p[0] for p in states[1]],
+        input_point=inputs[1],
+        output_point=outputs[1],
+        state_rotating=states[2],
+        input_rotating=inputs[2],
+        output_rotating=outputs[2],
+        state_order=_orders(path, states),
+        state_dof=tuple(state_dof(name) for name in states[0]),
+        state_rate=[_RATE in name for name in states[0]],
+        state_derivative=_derivatives(path, lines, counts["states"]),
+        azimuth=_header(path, lines, "Azimuth:"),
+        rotor_speed=_header(path, lines, "Rotor Speed:"),
+        wind_speed=_header(path, lines, "Wind Speed:", required=False),
+        modules=_modules(lines),
+        source=str(path),
+        jacobians=matrices,
+    )
+
+
+def _derivatives(path: Path, lines: list[str], count: int) -> list[float] | None:
+    """Return the states' derivatives at the operating point, None when not in the file."""
+    title = "Order of continuous state derivatives:"
+    if count == 0 or not any(line.strip() == title for line in lines[: 20 + 2 * count]):
+        return None
+    return [p if np.isscalar(p) else p[0] for p in _signals(path, lines, title, count)[1]]
+
+
+def _count(path: Path, lines: list[str], label: str) -> int:
+    """Return a whole number of the header."""
+    value = _header(path, lines, label)
+    if value != int(value) or value < 0:
+        raise FormatError(path, expected=f"a whole number after '{label}'", found=f"{value:g}")
+    return int(value)
+
+
+def _checked(
+    path: Path, lines: list[str], matrices: dict[str, np.ndarray], counts: dict[str, int]
+) -> dict[str, np.ndarray]:
+    """Return the matrices after checking their sizes against the header's counts."""
+    for name, (row, column) in (_SHAPES | _JACOBIANS).items():
+        shape = (counts[row], counts[column])
+        if name not in matrices and name in _SHAPES:
+            if 0 not in shape:
+                raise FormatError(
+                    path,
+                    len(lines),
+                    expected=f"matrix {name} ({shape[0]} x {shape[1]})",
+                    found="end of file",
+                    hint="Is the file complete?",
+                )
+            matrices[name] = np.zeros(shape)
+        if name in matrices and matrices[name].shape != shape:
+            raise FormatError(
+                path,
+                expected=f"matrix {name} of {shape[0]} x {shape[1]}",
+                found=f"{matrices[name].shape}",
+            )
+    return matrices
+
+
+def state_dof(name: str) -> str:
+    """Return the degree of freedom behind a state of ElastoDyn.
+
+    Parameters
+    ----------
+    name : str
+        Description of the state in the file.
+
+    Returns
+    -------
+    str
+        Name as in `model.conventions`, "" for a state of another module.
+    """
+    match = _DOF_INDEX.search(name)
+    if match is None:
+        return ""
+    if match[2]:
+        kind = _BLADE_NAMES.get(match[1].split("(")[0])
+        return f"blade{match[2]}_{kind}{match[3]}" if kind else ""
+    return _DOF_NAMES.get(match[1], "")
+
+
+def _header(path: Path, lines: list[str], label: str, required: bool = True) -> float | None:
+    """Return the number behind a label of the 'Simulation information' block."""
+    for i, line in enumerate(lines[:60], start=1):
+        if line.strip().startswith(label):
+            text = line.strip()[len(label) :].split()
+            try:
+                return number(text[0])
+            except (ValueError, IndexError):
+                raise FormatError(
+                    path, i, expected=f"a number after '{label}'", found=line
+                ) from None
+    if not required:
+        return None
+    raise FormatError(path, expected=f"a line '{label}'", found="none in the first 60 lines")
+
+
+def _modules(lines: list[str]) -> tuple[str, ...]:
+    """Return the names of the modules that the header says were linked."""
+    for line in lines[:6]:
+        text = line.strip()
+        if text.startswith("linked with"):
+            names = [
+                re.sub(r"\(.*?\)", "", part).strip()
+                for part in text[len("linked with") :].split(";")
+            ]
+            return tuple(name for name in names if name)
+    return ()
+
+
+def _signals(
+    path: Path, lines: list[str], title: str, count: int
+) -> tuple[tuple, tuple, list, list]:
+    """Return names, operating points, rotating-frame flags and derivative orders."""
+    if count == 0:
+        return (), (), [], []
+    start = next((i for i, line in enumerate(lines) if line.strip() == title), None)
+    if start is None:
+        raise FormatError(path, expected=f"'{title}'", found="none")
+    heading = lines[start + 1] if start + 1 < len(lines) else ""
+    first, rows = start + 4, lines[start + 3 : start + 3 + count]
+    found = [_row(row) for row in rows]
+    for k in range(count):
+        if k >= len(found) or found[k] is None or int(found[k][0]) != k + 1:
+            line = rows[k] if k < len(rows) else "end of file"
+            raise FormatError(
+                path, first + k, expected=f"row {k + 1} of {count} under '{title}'", found=line
+            )
+    _, points, rotating, names = zip(*found, strict=True)
+    orders: Sequence[str | None] = [None] * count
+    if "Derivative Order" in heading:
+        parts = [name.split(None, 1) for name in names]
+        for k, part in enumerate(parts):
+            if len(part) < 2:
+                raise FormatError(
+                    path, first + k, expected="a derivative order and a description", found=rows[k]
+                )
+        orders, names = zip(*parts, strict=True)
+    return (
+        tuple(name.strip() for name in names),
+        tuple(_point(path, first + k, point) for k, point in enumerate(points)),
+        [flag == "T" for flag in rotating],
+        list(orders),
+    )
+
+
+def _row(line: str) -> Sequence[str] | None:
+    """Return number, operating point, rotating-frame flag and description, None for other lines."""
+    parts = line.split(None, 3)
+    if len(parts) == 4 and parts[2] in ("T", "F") and parts[0].isdecimal():
+        return parts
+    match = _ROW.match(line)  # an orientation has three numbers
+    return None if match is None else match.groups()
+
+
+def _point(path: Path, line: int, text: str) -> float | tuple[float, ...]:
+    """Return an operating point: one number, or three for an orientation."""
+    try:
+        return number(text)
+    except ValueError:
+        pass
+    try:
+        values = numbers(text)
+    except ValueError as error:
+        raise FormatError(
+            path, line, expected="an operating point", found=text, hint=str(error)
+        ) from None
+    if len(values) not in (1, 3):
+        raise FormatError(
+            path,
+            line,
+            expected="an operating point of one number, or three of an orientation",
+            found=text,
+        )
+    return values[0] if len(values) == 1 else tuple(values)
+
+
+def _orders(path: Path, states: tuple) -> list[int]:
+    """Return the derivative order of each state.
+
+    Without a column of it, 2 for a position and its rate, else 1.
+    """
+    names, _, _, orders = states
+    if orders and orders[0] is not None:
+        if any(order not in ("0", "1", "2") for order in orders):
+            bad = next(order for order in orders if order not in ("0", "1", "2"))
+            raise FormatError(path, expected="a derivative order 1 or 2 for each state", found=bad)
+        return [int(order) for order in orders]
+    plain = [_ABBREVIATION.sub("", name.split(",")[0]) for name in names]
+    rates = {name.replace(_RATE, "") for name in plain if _RATE in name}
+    return [2 if name.replace(_RATE, "") in rates else 1 for name in plain]
+
+
+def _matrices(path: Path, lines: list[str]) -> dict[str, np.ndarray]:
+    """Return every matrix of the file by name, of which a name, a size and as many lines of numbers
+    are read.
+    """
+    out = {}
+    i = 0
+    while i < len(lines):
+        match = _SIZE.match(lines[i]) if ":" in lines[i] else None
+        i += 1
+        if not match:
+            continue
+        name, rows, columns = match[1], int(match[2]), int(match[3])
+        if name in out:
+            raise FormatError(path, i, expected=f"matrix {name} once", found=lines[i - 1])
+        out[name] = _matrix(path, lines[i : i + rows], i + 1, (rows, columns), name)
+        i += rows
+    return out
+
+
+def _matrix(
+    path: Path, block: list[str], first: int, shape: tuple[int, int], name: str
+) -> np.ndarray:
+    """Return one matrix of consecutive lines.
+
+    A line that is not a row of it is named in the error.
+    """
+    what = f"a row of {name}, {shape[1]} finite numbers"
+    if 0 in shape:
+        return np.zeros(shape)
+    table = fixed_width_table(block, shape)
+    if table is not None:
+        return table
+    for k, line in enumerate(block):
+        if not line.strip():
+            raise FormatError(path, first + k, expected=what, found="a blank line")
+    table, _ = number_table(path, block, first, (shape[1],), what)
+    if len(table) != shape[0]:
+        raise FormatError(
+            path,
+            first + len(table),
+            expected=what,
+            found="end of file",
+            hint="Is the file complete?",
+        )
+    return table
+
+
+def _recognises(path, head: bytes) -> bool:
+    return any(line.strip().startswith("Linearized model:") for line in head_lines(head)[:5])
+
+
+def _describe(lin: Linearisation) -> list[tuple[str, str]]:
+    first = int(np.sum(lin.state_order == 1))
+    dofs = ", ".join(dict.fromkeys(d for d in lin.state_dof if d))
+    more = ", ".join(f"{name} {m.shape[0]} x {m.shape[1]}" for name, m in lin.jacobians.items())
+    return [
+        ("modules", ", ".join(lin.modules) or "not said"),
+        (
+            "states",
+            f"{len(lin.state_names)}, {first} of first order; "
+            f"degrees of freedom {dofs or 'not known'}",
+        ),
+        ("inputs, outputs", f"{len(lin.input_names)}, {len(lin.output_names)}"),
+        (
+            "operating point",
+            f"wind {'not said' if lin.wind_speed is None else f'{lin.wind_speed:g} m/s'}, "
+            f"rotor {lin.rotor_speed:g} rad/s, azimuth {np.degrees(lin.azimuth):.4g} deg",
+        ),
+        ("other matrices", more or "none"),
+    ]
+
+
+OPENFAST_LIN = Format(
+    name="OpenFAST linearisation (.lin)",
+    recognises=_recognises,
+    read=read_linearisation,
+    describe=_describe,
+)

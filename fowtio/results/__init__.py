@@ -1,0 +1,1 @@
+"""Results of a study as datasets, tables, figures and reports."""

@@ -1,0 +1,171 @@
+"""Transfer functions of a linearisation of the whole system and of the assembled model."""
+
+from __future__ import annotations
+
+import re
+from dataclasses import dataclass
+from typing import TYPE_CHECKING
+
+import numpy as np
+
+from fowtio.analysis.analyse import StateResponse
+from fowtio.analysis.assembly import Model
+from fowtio.errors import ModelError
+from fowtio.formats.openfast.linearisation import read_linearisation
+from fowtio.report.quantities import display_unit
+from fowtio.report.table import Table, columns
+from model.describe import brief_repr
+from model.linearisation.mbc import azimuth_average
+from model.linearisation.transfer import direct_transfer, wave_input
+from model.loads.channels import channel_response
+
+if TYPE_CHECKING:
+    from fowtio.report.style import Drawing
+
+_NAME = re.compile(r"^\w+ (.+?),\s*[\[(](.*)[\])]$")
+_TO_SI = {"deg": np.pi / 180, "kN": 1e3, "kN-m": 1e3}
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class DirectComparison:
+    """Transfer functions to wave elevation of a linearisation and of the assembled model.
+
+    Attributes
+    ----------
+    omega : (n) array
+        [rad/s]
+    names, units : (c) tuple of str
+        Channels and their SI units.
+    direct, assembled : (n, c) complex array
+        Transfer functions of both.
+    error : (c) array
+        Difference, weighted by the wave spectrum of the state.
+    source : str
+        File of the linearisation.
+    """
+
+    omega: np.ndarray
+    names: tuple[str, ...]
+    units: tuple[str, ...]
+    direct: np.ndarray
+    assembled: np.ndarray
+    error: np.ndarray
+    source: str
+
+    __repr__ = brief_repr
+
+
+def compare_direct(model: Model, item: StateResponse) -> DirectComparison:
+    """Compare a linearisation of the whole system with the response to one state.
+
+    A linearisation has no quadratic drag: compare with a state without drag or with small waves.
+
+    Parameters
+    ----------
+    model : Model
+        Model of a study that names such a linearisation (DirectLin).
+    item : StateResponse
+        Response to the state.
+
+    Returns
+    -------
+    DirectComparison
+
+    Raises
+    ------
+    ModelError
+        When the files have no wave elevation among their inputs or no channel of the model.
+    """
+    records = [read_linearisation(path) for path in model.case.direct]
+    try:
+        record = azimuth_average(records, model.deck.elastodyn.structure.rotor.blades)
+        column = wave_input(record)
+    except ValueError as error:
+        raise ModelError(str(error)) from None
+    channels = channel_response(item.point.outputs, item.response)
+    found = [(k, *_parsed(name)) for k, name in enumerate(record.output_names)]
+    shared = [(k, name, unit) for k, name, unit in found if name in channels.names]
+    if not shared:
+        raise ModelError(f"{record.source} has none of the model's channels among its outputs")
+    drive = item.response.excitation
+    direct = direct_transfer(record, drive.omega, column, [k for k, _, _ in shared])
+    direct = direct * [_TO_SI.get(unit, 1.0) for _, _, unit in shared]
+    index = [channels.index(name) for _, name, _ in shared]
+    assembled = channels.to_wave[0][:, index]
+    weight = (drive.wave_spectrum[0] * np.gradient(drive.omega))[:, None]
+    size = (np.abs(assembled) ** 2 * weight).sum(axis=0)
+    error = np.sqrt(
+        (np.abs(direct - assembled) ** 2 * weight).sum(axis=0) / np.maximum(size, 1e-300)
+    )
+    return DirectComparison(
+        omega=drive.omega,
+        names=tuple(name for _, name, _ in shared),
+        units=tuple(channels.units[i] for i in index),
+        direct=direct,
+        assembled=assembled,
+        error=error,
+        source=record.source,
+    )
+
+
+def direct_table(comparison: DirectComparison) -> Table:
+    """Return the difference of every channel.
+
+    Parameters
+    ----------
+    comparison : DirectComparison
+
+    Returns
+    -------
+    Table
+    """
+    shares = (100 * comparison.error).tolist()
+    return Table(
+        name="direct_route",
+        title="Linearisation of the whole system and assembled model",
+        columns=columns("Channel | Unit | Difference [%:.2f]"),
+        rows=tuple(zip(comparison.names, comparison.units, shares, strict=True)),
+        note="Difference of the complex transfer functions, weighted by the wave spectrum of the "
+        "state. "
+        "The linearisation has no quadratic drag.",
+    )
+
+
+def direct_drawing(comparison: DirectComparison) -> Drawing:
+    """Return the figure of the transfer functions.
+
+    Parameters
+    ----------
+    comparison : DirectComparison
+
+    Returns
+    -------
+    Drawing
+    """
+    from fowtio.report.chart import BLUE, INK
+    from fowtio.report.style import Drawing, frequency_axis, legend, panels
+
+    hertz = comparison.omega / (2 * np.pi)
+    figure, axes = panels(len(comparison.names), columns=3)
+    for k, ax in enumerate(axes):
+        unit, factor = display_unit(comparison.units[k])
+        direct = ax.plot(hertz, np.abs(comparison.direct[:, k]) * factor, color=INK, lw=1.0)[0]
+        assembled = ax.plot(
+            hertz, np.abs(comparison.assembled[:, k]) * factor, color=BLUE, ls="--"
+        )[0]
+        ax.set_title(f"{comparison.names[k]} [{unit}/m]")
+        frequency_axis(ax, max(hertz[0], 1e-3), hertz[-1])
+    legend(figure, [direct, assembled], ["linearisation", "assembled model"])
+    return Drawing(
+        name="direct_route",
+        group="direct_route",
+        title="Transfer functions of the linearisation and of the assembled model",
+        caption=f"Magnitude per metre of wave amplitude; {comparison.source.rsplit('/', 1)[-1]}.",
+        figure=figure,
+    )
+
+
+def _parsed(name: str) -> tuple[str, str]:
+    """Return the channel name and unit of an output, 'ED PtfmPitch, (deg)'."""
+    match = _NAME.match(name)
+    return (match[1], match[2]) if match else (name, "")

@@ -1,0 +1,412 @@
+"""Figures of a study: transfer functions, spectra, hull coefficients, moorings."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+import numpy as np
+
+from fowtio.analysis.analyse import StateLoads
+from fowtio.analysis.assembly import Model
+from fowtio.floater.scene import deck_scene
+from fowtio.floater.scene_drawing import draw_scene
+from fowtio.report.chart import (
+    BLUE,
+    DASHED,
+    GREY,
+    INK,
+    ORANGE,
+    SKY,
+    Axis,
+    Chart,
+    Curve,
+    Panel,
+    Plot,
+    line_style,
+    linear_axis,
+    log_axis,
+)
+from fowtio.report.curves import Curves, phase_of
+from fowtio.report.quantities import (
+    CHANNEL_DOFS,
+    MOTIONS,
+    TOWER_BASE,
+    channel_label,
+    display_unit,
+    panel_label,
+    slug,
+    squared,
+    tension_channels,
+    worth_drawing,
+)
+from fowtio.report.style import Drawing
+from fowtio.results.labelled import wave_transfers, wind_transfers
+from fowtio.results.tables import has_wind, split_spectra, state_label
+from model.hydro.coefficients import excitation_at, infinite_added_mass, radiation_at
+from model.loads.channels import ChannelResponse
+from model.mooring.system import force_offset_curve, line_profiles
+
+_NACELLE = ("NcIMUTAxs", "NcIMUTAys")
+_WIND_LOADS = ("PtfmSurge", "PtfmPitch", "PtfmYaw", "TTDspFA", "TwrBsFxt", "TwrBsMyt", "NcIMUTAxs")
+_HULL = (("surge", 0), ("heave", 2), ("pitch", 4))
+_TOGETHER = 8  # curves in one panel; with more, a figure for every operating point
+_PERIODS = 3.0, 35.0  # s, of linear transfer functions
+_DECADES = 4.5  # of spectra
+_SEABED = "#8C6D46"
+_PALE = "#D3D6DB"
+_MOORING_WIDTH = 372.0  # of plots that are beside each other in pairs [px]
+_PHASE = Axis(low=-190, high=190, step=180)
+
+
+def drawings(model: Model, loads: Sequence[StateLoads]) -> Iterator[Drawing]:
+    """Give all figures of a study, one after the other.
+
+    Parameters
+    ----------
+    model : Model
+        Model of the study.
+    loads : sequence of StateLoads
+        Results of its states.
+
+    Yields
+    ------
+    Drawing
+    """
+    tensions = _tensions(loads[0].channels.names)
+    for where, transfers in _in_waves(loads):
+        yield _linear(where, transfers, (*MOTIONS, "TwrBsMyt", "TwrBsMxt", *tensions))
+        yield _logarithmic(where, transfers, MOTIONS, "motions")
+        yield _logarithmic(where, transfers, (*TOWER_BASE, *_NACELLE, *tensions), "loads")
+    if any(has_wind(item) for item in loads):
+        yield _rao_wind(loads)
+    for item in loads:
+        yield _spectra(item)
+    yield draw_scene(deck_scene(model.deck, model.case.hull))
+    yield _hull(model)
+    if model.deck.mooring is not None:
+        yield _mooring_layout(model)
+        yield _mooring_curve(model)
+
+
+def _in_waves(loads: Sequence[StateLoads]) -> list[tuple[str, list[Curves]]]:
+    """Return transfer functions from waves, all together or by operating point."""
+    together = wave_transfers(loads)
+    if len(together) <= _TOGETHER:
+        return [("", together)]
+    groups: dict[str, list[StateLoads]] = {}
+    for item in loads:
+        groups.setdefault(item.point.label, []).append(item)
+    return [(where, wave_transfers(items)) for where, items in groups.items()]
+
+
+def _tensions(names: Sequence[str]) -> tuple[str, ...]:
+    return tuple(names[k] for k in tension_channels(names))
+
+
+def _linear(where: str, transfers: Sequence[Curves], channels: Sequence[str]) -> Drawing:
+    """Return magnitudes over wave period on linear axes."""
+    period = [2 * np.pi / t.omega for t in transfers]
+    inside = [(p >= _PERIODS[0]) & (p <= _PERIODS[1]) for p in period]
+    size = [np.abs(t.values[rows]).max(axis=0) for t, rows in zip(transfers, inside, strict=True)]
+    panels, x = [], Axis(low=_PERIODS[0], high=_PERIODS[1], label="Period [s]")
+    for name in _shown(transfers[0], channels, np.max(size, axis=0)):
+        curves = [
+            Curve(x=p[rows], y=np.abs(t.channel(name)[rows]), label=t.label, **line_style(n))
+            for n, (t, p, rows) in enumerate(zip(transfers, period, inside, strict=True))
+        ]
+        plot = Plot(curves=curves, y=linear_axis(np.concatenate([c.y for c in curves])))
+        panels.append(Panel(title=_title(transfers[0], name, "m"), x=x, plots=[plot]))
+    return Drawing(
+        name=f"rao_period{_suffix(where)}",
+        group="rao",
+        title=f"Response amplitude operators{_at(where)}",
+        caption="Per metre of wave amplitude over the period of the waves, with the drag "
+        "linearised for each state.",
+        figure=Chart(panels=panels),
+    )
+
+
+def _logarithmic(
+    where: str, transfers: Sequence[Curves], channels: Sequence[str], kind: str
+) -> Drawing:
+    """Return magnitude and phase of channels per metre of wave amplitude."""
+    chart, omitted = _bode(transfers, channels, "m")
+    return Drawing(
+        name=f"rao_{kind}{_suffix(where)}",
+        group="rao",
+        title=f"{kind.capitalize()} in waves, magnitude and phase{_at(where)}",
+        caption="Per metre of wave amplitude. Vertical lines: natural frequencies in the state "
+        f"{transfers[0].label}, dark for that of the motion.{omitted}",
+        figure=chart,
+    )
+
+
+def _rao_wind(loads: Sequence[StateLoads]) -> Drawing:
+    """Return magnitude and phase of motions and loads per m/s of the wind over the rotor."""
+    transfers = wind_transfers(loads)
+    first = next(item for item in loads if has_wind(item))
+    std = dict(zip(first.channels.names, first.statistics.std, strict=True))
+    tensions = sorted(_tensions(first.channels.names), key=lambda name: -std[name])
+    chart, omitted = _bode(transfers, (*_WIND_LOADS, *tensions[:1]), "(m/s)")
+    return Drawing(
+        name="rao_wind",
+        group="rao",
+        title="Motions and loads from wind",
+        caption=f"Per m/s of the wind over the whole rotor, without its gradients.{omitted}",
+        figure=chart,
+    )
+
+
+def _at(where: str) -> str:
+    return f": {where}" if where else ""
+
+
+def _suffix(where: str) -> str:
+    return f"_{slug(where)}" if where else ""
+
+
+def _shown(item: Curves | ChannelResponse, channels: Sequence[str], size: np.ndarray) -> list[str]:
+    """Return those channels whose size (all c) is worth drawing."""
+    wanted = [k for k, name in enumerate(item.names) if name in channels]
+    names, units = ([values[k] for k in wanted] for values in (item.names, item.units))
+    return [names[i] for i in worth_drawing(names, units, size[wanted])]
+
+
+def _title(item: Curves, name: str, per: str) -> str:
+    unit = display_unit(item.units[item.names.index(name)])[0]
+    return f"{panel_label(name)} [{unit}/{per}]"
+
+
+def _bode(transfers: Sequence[Curves], channels: Sequence[str], per: str) -> tuple[Chart, str]:
+    """Return magnitudes above phases over frequency, and a sentence on omitted channels."""
+    first = transfers[0]
+    shown = _shown(
+        first, channels, np.max([np.abs(t.values).max(axis=0) for t in transfers], axis=0)
+    )
+    omitted = [channel_label(c).lower() for c in channels if c in first.names and c not in shown]
+    note = f" Not drawn, below 2 % of the largest: {', '.join(omitted)}." if omitted else ""
+    return Chart(panels=[_bode_panel(transfers, name, per) for name in shown]), note
+
+
+def _bode_panel(transfers: Sequence[Curves], name: str, per: str) -> Panel:
+    """Return magnitude and phase of a channel."""
+    upper, lower = [], []
+    for n, transfer in enumerate(transfers):
+        values, style = transfer.channel(name), {"label": transfer.label, **line_style(n)}
+        hertz, size = transfer.omega / (2 * np.pi), np.abs(values)
+        upper.append(Curve(x=hertz, y=size, **style))
+        lower.append(Curve(x=hertz, y=phase_of(values), width=1.1, **style))
+    first = transfers[0]
+    natural = {dof: omega / (2 * np.pi) for dof, omega in first.natural.items()}
+    hertz = first.omega / (2 * np.pi)
+    return Panel(
+        title=_title(first, name, per),
+        x=_hertz(max(hertz[0], 0.1 * min(natural.values())), hertz[-1]),
+        plots=[
+            Plot(curves=upper, y=log_axis([c.y.max() for c in upper])),
+            Plot(curves=lower, y=_PHASE, height=50),
+        ],
+        marks=[(f, GREY if dof == CHANNEL_DOFS.get(name) else _PALE) for dof, f in natural.items()],
+    )
+
+
+def _hertz(low: float, high: float) -> Axis:
+    return Axis(low=low, high=high, log=True, label="Frequency [Hz]")
+
+
+def _spectra(item: StateLoads) -> Drawing:
+    """Return the response spectra of a state with the parts that waves and wind cause."""
+    drive, std, windy = item.response.excitation, item.statistics.std, has_wind(item)
+    per_hertz = 2 * np.pi
+    hertz = drive.omega / per_hertz
+    waves, wind = split_spectra(item)
+    shown = [("Wave elevation", "m", drive.wave_spectrum.sum(axis=0) * per_hertz, None, None)]
+    if windy:
+        shown.append(("Wind at the rotor", "m/s", None, drive.wind_spectrum * per_hertz, None))
+    names = item.channels.names
+    wanted = (*MOTIONS, *_NACELLE, *TOWER_BASE, *_tensions(names))
+    for k in map(names.index, _shown(item.channels, wanted, std)):
+        unit, factor = display_unit(item.channels.units[k])
+        scale = factor**2 * per_hertz
+        from_wind = wind[:, k] * scale if windy else None
+        label = panel_label(names[k])
+        shown.append((label, unit, waves[:, k] * scale, from_wind, std[k] * factor))
+    x = _content(hertz, shown)
+    return Drawing(
+        name=f"spectra_{slug(item.state.name)}",
+        group=f"spectra {item.state.name}",
+        title=f"Response spectra: {item.state.name}",
+        caption=f"{state_label(item.state)}. One-sided spectra; σ is the standard deviation.",
+        figure=Chart(panels=[_spectrum(x, hertz, *panel) for panel in shown]),
+    )
+
+
+def _content(hertz: np.ndarray, shown: Sequence[tuple]) -> Axis:
+    """Return the axis of those frequencies at which the spectra of panels are not negligible."""
+    inside = np.zeros(len(hertz), dtype=bool)
+    for _, _, *parts, _ in shown:
+        total = sum(p for p in parts if p is not None)
+        inside |= total > total.max() * 10**-_DECADES
+    drawn = hertz[inside] if np.any(inside) else hertz
+    return _hertz(max(drawn[0] * 0.8, hertz[0]), min(drawn[-1] * 1.1, hertz[-1]))
+
+
+def _spectrum(
+    x: Axis,
+    hertz: np.ndarray,
+    label: str,
+    unit: str,
+    waves: np.ndarray | None,
+    wind: np.ndarray | None,
+    std: float | None,
+) -> Panel:
+    """Return one spectrum with its two parts."""
+    parts = [(waves, BLUE, "from waves"), (wind, ORANGE, "from wind")]
+    parts = [part for part in parts if part[0] is not None and np.any(part[0])]
+    total = sum(values for values, _, _ in parts)
+    curves = [
+        Curve(x=hertz, y=values, colour=colour, label=name, width=1.3)
+        for values, colour, name in parts
+    ]
+    if len(parts) == 2:
+        curves.insert(0, Curve(x=hertz, y=total, colour=GREY, label="total", width=3.6))
+    note = "" if std is None else f"σ = {std:.3g} {unit}"
+    plot = Plot(curves=curves, y=log_axis(total, _DECADES, headroom=20), note=note)
+    return Panel(title=f"{label} [{squared(unit)}/Hz]", x=x, plots=[plot])
+
+
+def _hull(model: Model) -> Drawing:
+    """Return added mass, radiation damping and excitation of the hull in surge, heave and pitch."""
+    hydro = model.hydro
+    omega = np.linspace(hydro.omega[0], min(hydro.omega[-1], 2 * np.pi * 0.35), 400)
+    hertz = omega / (2 * np.pi)
+    added, damping = radiation_at(hydro, omega)
+    infinite = infinite_added_mass(hydro)
+    headings = sorted(
+        {float(s.sea.heading) for s in model.states if s.sea.kind != "still"} or {0.0}
+    )
+    force = np.abs(excitation_at(hydro, omega, np.array(headings)))
+    x = Axis(low=0.0, high=hertz[-1], label="Frequency [Hz]")
+    rows: list[list[Panel]] = [[], [], []]
+    for dof, k in _HULL:
+        units, scale, force_scale = ("t", "kN s/m", "kN/m"), 1e-3, 1e-3
+        if dof == "pitch":
+            units, scale, force_scale = ("10⁶ t m²", "GN m s", "MN m/m"), 1e-9, 1e-6
+        limit = np.full(len(hertz), infinite[k, k] * scale)
+        contents = (
+            [
+                Curve(x=hertz, y=added[:, k, k] * scale, colour=INK),
+                Curve(x=hertz, y=limit, colour=GREY, dash=DASHED, label="infinite frequency"),
+            ],
+            [Curve(x=hertz, y=damping[:, k, k] * scale, colour=INK)],
+            [
+                Curve(
+                    x=hertz,
+                    y=f[:, k] * force_scale,
+                    label=f"waves {np.degrees(h):g}°",
+                    **line_style(n),
+                )
+                for n, (f, h) in enumerate(zip(force, headings, strict=True))
+            ],
+        )
+        titles = ("added mass", "radiation damping", "excitation")
+        for row, curves, title, unit in zip(rows, contents, titles, units, strict=True):
+            y = linear_axis(np.concatenate([c.y for c in curves]))
+            title = f"{dof.capitalize()} {title} [{unit}]"
+            row.append(Panel(title=title, x=x, plots=[Plot(curves=curves, y=y)]))
+    return Drawing(
+        name="hull",
+        group="hull",
+        title="Hull: added mass, radiation damping, excitation",
+        caption="About the reference point. Excitation per metre of wave amplitude.",
+        figure=Chart(panels=[panel for row in rows for panel in row], columns=3),
+    )
+
+
+def _mooring_layout(model: Model) -> Drawing:
+    """Return the moorings from the side and from above at every mean offset."""
+    system = model.deck.mooring
+    depth, size = system.depth, 240.0
+    curves: dict[int, list[Curve]] = {1: [], 2: []}  # by the coordinate upwards
+    for n, point in enumerate(model.points):
+        state, label, style = point.mean.mooring, point.label, line_style(n)
+        place = state.offset[:3]
+        for k, drawn in curves.items():
+            for line, shape in enumerate(line_profiles(system, state)[0]):
+                drawn.append(Curve(x=shape[:, 0], y=shape[:, k], label=label, width=1.3, **style))
+                if system.point_kind[system.end_b[line]] == "vessel":
+                    ends = np.stack([shape[-1], place])
+                    drawn.append(Curve(x=ends[:, 0], y=ends[:, k], width=0.7, **style))
+            drawn.append(
+                Curve(x=place[:1], y=place[k : k + 1], width=5, dots=True, colour=style["colour"])
+            )
+    across = np.concatenate([c.x for c in curves[1]])
+    up = np.concatenate([c.y for c in curves[1]])
+    middle, half = (
+        (across.min() + across.max()) / 2,
+        0.54 * max(np.ptp(across), np.ptp(up) * _MOORING_WIDTH / size),
+    )
+    x = Axis(low=middle - half, high=middle + half, label="x [m]")
+    ends = np.array([x.low, x.high])
+    levels = ((0.0, SKY), (-depth, _SEABED))
+    side = [Curve(x=ends, y=np.full(2, z), colour=c, width=1.2) for z, c in levels] + curves[2]
+    centre = (up.min() + up.max()) / 2
+    reach = half * size / _MOORING_WIDTH
+    views = (
+        ("From the side, z [m], enlarged", side, Axis(low=-1.08 * depth, high=0.15 * depth)),
+        ("From above, y [m]", curves[1], Axis(low=centre - reach, high=centre + reach)),
+    )
+    return Drawing(
+        name="moorings",
+        group="moorings",
+        title="Moorings at the mean offsets",
+        caption="Lines at the mean offset of each operating point; thin lines lead from the "
+        "fairleads to the reference point.",
+        figure=_pair([(title, x, drawn, y) for title, drawn, y in views], size),
+    )
+
+
+def _pair(views: Sequence[tuple[str, Axis, Sequence[Curve], Axis]], height: float) -> Chart:
+    """Return two wide panels."""
+    return Chart(
+        columns=2,
+        panels=[
+            Panel(
+                title=title,
+                x=x,
+                width=_MOORING_WIDTH + 48,
+                plots=[Plot(curves=curves, y=y, height=height)],
+            )
+            for title, x, curves, y in views
+        ],
+    )
+
+
+def _mooring_curve(model: Model) -> Drawing:
+    """Return the restoring force and the tensions of the moorings against horizontal offsets."""
+    system = model.deck.mooring
+    mean_offsets = [p.mean.mooring.offset for p in model.points]
+    forces, tensions = [], []
+    for name, heading, colour in (("x", 0.0, BLUE), ("y", np.pi / 2, ORANGE)):
+        offsets, force, state = force_offset_curve(system, heading, mean_offsets)
+        forces.append(Curve(x=offsets, y=force * 1e-3, colour=colour, label=f"force along {name}"))
+        for k, line in enumerate(system.line_names if name == "x" else ()):
+            tension = state.fairlead_tension[:, k] * 1e-3
+            tensions.append(Curve(x=offsets, y=tension, label=f"line {line}", **line_style(k + 2)))
+    for n, point in enumerate(model.points):
+        at = point.mean.mooring.offset[:1], -point.mean.mooring.force[:1] * 1e-3
+        label = f"mean at {point.label}"
+        dot = Curve(x=at[0], y=at[1], colour=(INK, GREY)[n % 2], dots=True, width=6, label=label)
+        forces.append(dot)
+    views = []
+    for title, curves in (("Restoring force [kN]", forces), ("Line tension [kN]", tensions)):
+        across = np.concatenate([c.x for c in curves])
+        x = Axis(low=across.min(), high=across.max(), label="Offset [m]")
+        views.append((title, x, curves, linear_axis(np.concatenate([c.y for c in curves]))))
+    return Drawing(
+        name="mooring_curve",
+        group="moorings",
+        title="Moorings: force and tension against offset",
+        caption="Platform moved horizontally without rotation, for the tensions along x.",
+        figure=_pair(views, 170),
+    )

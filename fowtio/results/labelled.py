@@ -1,0 +1,257 @@
+"""Results with labels: datasets of xarray, tables of pandas, figures."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from typing import TYPE_CHECKING, Any
+
+import numpy as np
+
+if TYPE_CHECKING:
+    import pandas as pd
+    import xarray as xr
+    from matplotlib.figure import Figure
+
+    from fowtio.analysis.analyse import StateLoads
+    from fowtio.report.curves import Curves
+
+
+class Labelled:
+    """What the results of one state and of a whole study have in common."""
+
+    def solved_states(self) -> Sequence[StateLoads]:
+        """Return the results of every state."""
+        raise NotImplementedError
+
+    def to_xarray(self) -> xr.Dataset:
+        """Return transfer functions, spectra and statistics as a dataset in SI units.
+
+        Returns
+        -------
+        xarray.Dataset
+            Dimensions state, heading, frequency, channel, dof; names and units are those of the
+            file results.nc.
+
+        Examples
+        --------
+        >>> data = results.to_xarray()
+        >>> rao = abs(data.channel_to_wave.sel(channel="PtfmPitch").isel(heading=0))
+        """
+        from fowtio.report.netcdf import to_dataset
+        from fowtio.results.dataset import state_attributes, state_variables
+
+        loads = self.solved_states()
+        return to_dataset(state_variables(loads), state_attributes(loads))
+
+    def to_pandas(self) -> pd.DataFrame:
+        """Return the statistics of every channel in SI units.
+
+        Returns
+        -------
+        pandas.DataFrame
+            A row for every state and channel; columns unit, mean, std, expected_maximum,
+            expected_minimum, skewness, kurtosis, zero_crossing_period [s], equivalent_range and its
+            wohler_exponent.
+
+        Examples
+        --------
+        >>> results.to_pandas().loc[("white_noise", "PtfmPitch"), "std"]
+        """
+        import pandas as pd
+
+        rows = {
+            (item.state.name, name): row
+            for item in self.solved_states()
+            for name, row in channel_statistics(item).items()
+        }
+        index = pd.MultiIndex.from_tuples(rows, names=["state", "channel"])
+        return pd.DataFrame(list(rows.values()), index=index)
+
+    @property
+    def plot(self) -> Plots:
+        """Figures of the results: `plot.rao()` and `plot.spectrum()`."""
+        loads = self.solved_states()
+        return Plots(
+            waves=lambda: wave_transfers(loads),
+            wind=lambda: wind_transfers(loads),
+            spectra=lambda: response_curves(loads),
+        )
+
+
+class Plots:
+    """Figures of results, which notebooks show and `savefig` writes.
+
+    Parameters
+    ----------
+    waves, wind, spectra : callable
+        Return transfer functions to waves and wind, and response spectra, a line for each result.
+    """
+
+    def __init__(
+        self,
+        *,
+        waves: Callable[[], Sequence[Curves]],
+        wind: Callable[[], Sequence[Curves]],
+        spectra: Callable[[], Sequence[Curves]],
+    ):
+        self._transfers, self._spectra = {"waves": waves, "wind": wind}, spectra
+
+    def rao(
+        self,
+        channels: Sequence[str] | str = (),
+        *,
+        to: str = "waves",
+        over: str = "Hz",
+        log: bool = True,
+    ) -> Figure:
+        """Draw magnitude and phase of transfer functions.
+
+        Parameters
+        ----------
+        channels : sequence of str, or str
+            OpenFAST's names, such as "PtfmPitch"; by default the main motions and loads.
+        to : str
+            "waves" (per metre of amplitude, for the main headings) or "wind" (per m/s).
+        over : str
+            Horizontal axis: "Hz", "rad/s" or "s" (period).
+        log : bool
+            Whether the axes are logarithmic.
+
+        Returns
+        -------
+        matplotlib.figure.Figure
+        """
+        from fowtio.report.curves import draw_transfer
+
+        if to not in self._transfers:
+            raise ValueError(f"to={to!r}: expected 'waves' or 'wind'")
+        per = {"waves": "m", "wind": "(m/s)"}[to]
+        return draw_transfer(self._transfers[to](), channels, per=per, over=over, log=log)
+
+    def spectrum(
+        self, channels: Sequence[str] | str = (), *, over: str = "Hz", log: bool = True
+    ) -> Figure:
+        """Draw response spectra.
+
+        Parameters
+        ----------
+        channels, over, log
+            As in `rao`.
+
+        Returns
+        -------
+        matplotlib.figure.Figure
+        """
+        from fowtio.report.curves import draw_spectra
+
+        return draw_spectra(self._spectra(), channels, over=over, log=log)
+
+
+def channel_statistics(item: StateLoads) -> dict[str, dict[str, Any]]:
+    """Return the statistics of every channel of a state by their names, in SI units.
+
+    Parameters
+    ----------
+    item : StateLoads
+
+    Returns
+    -------
+    dict of str to dict
+    """
+    figures, channels = item.statistics, item.channels
+    return {
+        name: {
+            "unit": channels.units[k],
+            "mean": figures.mean[k],
+            "std": figures.std[k],
+            "expected_maximum": figures.mean[k] + figures.extreme[k],
+            "expected_minimum": figures.mean[k] - figures.extreme_below[k],
+            "skewness": figures.skewness[k],
+            "kurtosis": figures.kurtosis[k],
+            "zero_crossing_period": figures.zero_crossing_period[k],
+            "equivalent_range": figures.equivalent[k],
+            "wohler_exponent": figures.exponent[k],
+        }
+        for k, name in enumerate(channels.names)
+    }
+
+
+def wave_transfers(loads: Sequence[StateLoads]) -> list[Curves]:
+    """Return the transfer functions of states to their main wave headings.
+
+    Parameters
+    ----------
+    loads : sequence of StateLoads
+
+    Returns
+    -------
+    list of Curves
+    """
+    from fowtio.results.tables import main_headings
+
+    headings = {
+        (n, k): float(np.degrees(item.response.excitation.heading[k]))
+        for n, item in enumerate(loads)
+        for k in main_headings(item)
+    }
+    several = len({round(value, 3) for value in headings.values()}) > 1
+    return [
+        _curves(
+            loads[n],
+            loads[n].channels.to_wave[k],
+            f"{loads[n].state.name}, {heading:g}°" if several else "",
+        )
+        for (n, k), heading in headings.items()
+    ]
+
+
+def wind_transfers(loads: Sequence[StateLoads]) -> list[Curves]:
+    """Return the transfer functions to the wind of the states that have turbulence.
+
+    Parameters
+    ----------
+    loads : sequence of StateLoads
+
+    Returns
+    -------
+    list of Curves
+
+    Raises
+    ------
+    ValueError
+        No state has turbulence.
+    """
+    from fowtio.results.tables import has_wind
+
+    windy = [item for item in loads if has_wind(item)]
+    if not windy:
+        raise ValueError("no state has turbulence, so there is no transfer function to the wind")
+    return [_curves(item, item.channels.to_wind) for item in windy]
+
+
+def response_curves(loads: Sequence[StateLoads]) -> list[Curves]:
+    """Return the response spectra of states.
+
+    Parameters
+    ----------
+    loads : sequence of StateLoads
+
+    Returns
+    -------
+    list of Curves
+    """
+    return [_curves(item, item.spectra) for item in loads]
+
+
+def _curves(item: StateLoads, values: np.ndarray, label: str = "") -> Curves:
+    from fowtio.report.curves import Curves
+
+    modes = item.point.modes
+    return Curves(
+        label=label or item.state.name,
+        omega=item.response.excitation.omega,
+        names=tuple(item.channels.names),
+        units=tuple(item.channels.units),
+        values=values,
+        natural=dict(zip(modes.names, map(float, modes.frequency), strict=True)),
+    )

@@ -1,0 +1,736 @@
+"""Results of a study as tables for the terminal, the report and the workbook."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+import numpy as np
+
+from fowtio.analysis.analyse import StateLoads
+from fowtio.analysis.assembly import Model, OperatingPoint
+from fowtio.report.quantities import (
+    EQUIVALENT_RANGES,
+    LOAD_UNITS,
+    WORST_DIRECTION,
+    at_rest,
+    channel_label,
+    display_unit,
+    dof_label,
+    point_label,
+    slug,
+    tension_channels,
+)
+from fowtio.report.table import ROW, Column, Table, columns
+from fowtio.study.load_cases import StateEntry
+from model.conventions import DOF_UNITS
+from model.loads.channels import spectra_by_cause
+from model.loads.resultants import BASE_MOMENT, HEEL, NACELLE_ACCELERATION, OFFSET
+from model.loads.statistics import statistics
+from model.rotor.response import ROTOR_DOFS, ROTOR_SIGNALS
+from model.structure.contributions import Contribution
+from model.system.assemble import all_parts, natural_modes
+
+_SEAS = {
+    "jonswap": "JONSWAP",
+    "pierson_moskowitz": "Pierson–Moskowitz",
+    "white_noise": "white noise",
+    "torsethaugen": "Torsethaugen",
+    "ochi_hubble": "Ochi–Hubble",
+    "table": "given spectrum",
+    "still": "still water",
+}
+_ENDS = {"fixed": "anchor", "connect": "junction", "vessel": "fairlead"}
+_WINDS = {"kaimal": "Kaimal", "von_karman": "von Kármán", "api": "API"}
+_GAUSSIAN_DRAG = (
+    "Drag is linearised for the Gaussian relative velocity of water and body, "
+    "iterated in each state"
+)
+_DRAG = {
+    "relative": f"{_GAUSSIAN_DRAG}.",
+    "third_order": f"{_GAUSSIAN_DRAG}; the remainder is included to third order.",
+    "body": "Drag is linearised for the body's velocity alone; the drag force of the waves is "
+    "neglected.",
+    "global": "Drag is linearised for one velocity of all strips and one of all end plates; "
+    "the drag force of the waves is neglected.",
+    "none": "Drag is neglected.",
+}
+_LOW_FREQUENCY = {
+    "hold": "Below the lowest frequency of the coefficients the excitation keeps its lowest "
+    "value, as in HydroDyn.",
+    "hydrostatic": "Below the lowest frequency of the coefficients the excitation approaches its "
+    "hydrostatic limit.",
+}
+_CONTRIBUTIONS = (  # entries of matrices and forces that the table shows, with their factors
+    ("mass", "surge", "M11 [t]", 1e-3),
+    ("mass", "heave", "M33 [t]", 1e-3),
+    ("mass", "pitch", "M55 [10⁶ t m²]", 1e-9),
+    ("stiffness", "surge", "C11 [kN/m]", 1e-3),
+    ("stiffness", "heave", "C33 [kN/m]", 1e-3),
+    ("stiffness", "pitch", "C55 [MN m/rad]", 1e-6),
+    ("force", "surge", "Fx [kN]", 1e-3),
+    ("force", "heave", "Fz [kN]", 1e-3),
+    ("force", "pitch", "My [MN m]", 1e-6),
+)
+
+
+def has_wind(item: StateLoads) -> bool:
+    """Tell whether turbulence drives a state.
+
+    Parameters
+    ----------
+    item : StateLoads
+        Results of one state.
+
+    Returns
+    -------
+    bool
+    """
+    return bool(np.any(item.response.excitation.wind_spectrum))
+
+
+def main_headings(item: StateLoads) -> list[int]:
+    """Return the indices of the headings with the most wave energy, several if they are equal.
+
+    Parameters
+    ----------
+    item : StateLoads
+        Results of one state.
+
+    Returns
+    -------
+    list of int
+    """
+    energy = item.response.excitation.wave_spectrum.max(axis=1)
+    largest = np.flatnonzero(energy >= 0.999 * energy.max()) if np.any(energy) else [0]
+    return [int(k) for k in largest]
+
+
+def split_spectra(item: StateLoads) -> tuple[np.ndarray, np.ndarray]:
+    """Return the parts of the response spectra that waves and wind cause.
+
+    The weight of turning blades counts with the wind.
+
+    Parameters
+    ----------
+    item : StateLoads
+        Results of one state.
+
+    Returns
+    -------
+    waves, wind : (n, c) array
+        [unit²/(rad/s)]
+    """
+    return spectra_by_cause(item.channels, item.response)
+
+
+def state_label(state: StateEntry) -> str:
+    """Return the sea and the wind of a state in one line.
+
+    Parameters
+    ----------
+    state : StateEntry
+
+    Returns
+    -------
+    str
+    """
+    sea = state.sea
+    kind = _SEAS.get(sea.kind, sea.kind)
+    parts = [kind[0].upper() + kind[1:]]
+    if sea.significant_height is not None:
+        parts.append(f"Hs {sea.significant_height:.4g} m")
+    if sea.peak_period is not None:
+        parts.append(f"Tp {sea.peak_period:.4g} s")
+    if sea.band is not None:
+        parts.append(f"{sea.band[0]:g} to {sea.band[1]:g} Hz")
+    if sea.kind != "still":
+        parts.append(f"heading {np.degrees(sea.heading):g}°")
+    wind = "no wind, parked"
+    if state.wind_speed:
+        wind = f"wind {point_label(state.wind_speed, state.parked)}, {_turbulence(state)}"
+    return f"{', '.join(parts)}; {wind}"
+
+
+def _turbulence(state: StateEntry) -> str:
+    if not state.wind_speed:
+        return "–"
+    if state.turbulence is None:
+        return "steady"
+    if isinstance(state.turbulence, str):
+        return f"class {state.turbulence.replace('ETM-', 'extreme, ')}"
+    return f"{100 * state.turbulence:g} %"
+
+
+def conditions(model: Model) -> Table:
+    """Return the sea and wind states of a study.
+
+    Parameters
+    ----------
+    model : Model
+        Model of the study.
+
+    Returns
+    -------
+    Table
+    """
+    rows = []
+    for state in model.states:
+        sea, still = state.sea, state.sea.kind == "still"
+        spreading = "long-crested" if sea.spreading is None else f"cos²ˢ, s = {sea.spreading:g}"
+        rows.append(
+            (
+                state.name,
+                float(state.wind_speed) or None,
+                _turbulence(state),
+                _SEAS.get(sea.kind, sea.kind),
+                sea.significant_height,
+                sea.peak_period,
+                sea.gamma,
+                None if still else float(np.degrees(sea.heading)),
+                "–" if still else spreading,
+            )
+        )
+    return Table(
+        name="conditions",
+        title="Sea and wind states",
+        columns=columns(
+            "State | Wind [m/s] | Turbulence | Sea | Hs [m] | Tp [s] | Gamma | "
+            "Heading [deg:.1f] | Spreading"
+        ),
+        rows=tuple(rows),
+    )
+
+
+def summary(loads: Sequence[StateLoads]) -> Table:
+    """Return main motions, tower-base moment and largest tension of every state.
+
+    Parameters
+    ----------
+    loads : sequence of StateLoads
+        Results of its states.
+
+    Returns
+    -------
+    Table
+    """
+    figures = [_key_figures(item) for item in loads]
+    return Table(
+        name="summary",
+        title="Key figures",
+        columns=columns("State", *figures[0]),
+        rows=tuple((i.state.name, *f.values()) for i, f in zip(loads, figures, strict=True)),
+        note=f"{WORST_DIRECTION} {_extremes(loads[0])}",
+    )
+
+
+def _key_figures(item: StateLoads) -> dict[str, float]:
+    """Return one row of `summary` by column heading, in engineering units."""
+    out = {}
+    for name, figure in (
+        (OFFSET, "mean"),
+        (OFFSET, "std"),
+        ("PtfmHeave", "std"),
+        (HEEL, "mean"),
+        (HEEL, "std"),
+        (NACELLE_ACCELERATION, "std"),
+        (BASE_MOMENT, "std"),
+    ):
+        for channels, values in ((item.channels, item.statistics), (item.resultants,) * 2):
+            if name in channels.names:
+                k = channels.names.index(name)
+                unit, factor = display_unit(channels.units[k])
+                heading = f"{channel_label(name)}, {figure} [{unit}]"
+                out[heading] = float(getattr(values, figure)[k]) * factor
+    if lines := tension_channels(item.channels.names):
+        highest = (item.statistics.mean + item.statistics.extreme)[lines].max()
+        out["Largest expected tension [kN]"] = float(highest) * 1e-3
+    return out
+
+
+def natural_periods(model: Model) -> Table:
+    """Return the natural modes of every operating point about its mean offset.
+
+    Parameters
+    ----------
+    model : Model
+        Model of the study.
+
+    Returns
+    -------
+    Table
+    """
+    rows = [
+        (
+            point.label,
+            dof_label(name),
+            _period(frequency),
+            float(frequency) / (2 * np.pi),
+            100 * float(damping),
+            _period(infinite),
+        )
+        for point in model.points
+        for name, frequency, damping, infinite in zip(
+            point.modes.names,
+            point.modes.frequency,
+            point.modes.damping_ratio,
+            point.modes.frequency_infinite,
+            strict=True,
+        )
+    ]
+    return Table(
+        name="natural_periods",
+        title="Natural periods",
+        columns=columns(
+            "Operating point | Mode | Period [s] | Frequency [Hz] | Damping without drag [%] | "
+            "Period with infinite-frequency added mass [s]"
+        ),
+        rows=tuple(rows),
+        note="Undamped natural periods, with the added mass at the frequency of each mode. "
+        "Damping of radiation, structure and aerodynamics, per cent of critical.",
+    )
+
+
+def published_periods(model: Model) -> Table | None:
+    """Return the natural periods and the published ones; None without any.
+
+    Parameters
+    ----------
+    model : Model
+        Model of the study.
+
+    Returns
+    -------
+    Table or None
+    """
+    point = model.points[0]
+    periods = {
+        name: (2 * np.pi / float(frequency), 2 * np.pi / float(infinite))
+        for name, frequency, infinite in zip(
+            point.modes.names, point.modes.frequency, point.modes.frequency_infinite, strict=True
+        )
+    }
+    rows = tuple(
+        (
+            dof_label(name),
+            published,
+            *(v for p in periods[name] for v in (p, 100 * (p / published - 1))),
+        )
+        for name, published in model.case.published
+        if name in periods
+    )
+    if not rows:
+        return None
+    return Table(
+        name="published_periods",
+        title="Natural periods and published values",
+        columns=columns(
+            "Mode | Published [s] | Period [s] | Difference [%:.1f] | "
+            "With infinite-frequency added mass [s] | Its difference [%:.1f]"
+        ),
+        rows=rows,
+        note=f"{point.label}. Published periods from a linearisation without "
+        "radiation "
+        "memory contain the infinite-frequency added mass, those from decay tests the added mass "
+        "at "
+        "the frequency of the mode.",
+    )
+
+
+def damping_with_drag(loads: Sequence[StateLoads]) -> Table:
+    """Return the damping ratios of the natural modes with the drag linearised for each state.
+
+    Parameters
+    ----------
+    loads : sequence of StateLoads
+        Results of its states.
+
+    Returns
+    -------
+    Table
+    """
+    names = tuple(dict.fromkeys(n for item in loads for n in item.point.modes.names))
+    rows = []
+    for item in loads:
+        modes = natural_modes(item.point.system, item.point.mean, item.response.drag_damping)
+        ratios = dict(zip(modes.names, 100 * modes.damping_ratio, strict=True))
+        rows.append((item.state.name, *(float(ratios[n]) if n in ratios else None for n in names)))
+    return Table(
+        name="damping_with_drag",
+        title="Damping ratios with drag",
+        columns=columns("State", *(f"{dof_label(n)} [%]" for n in names)),
+        rows=tuple(rows),
+        note="Per cent of critical. Drag is linearised for the motions of each state.",
+    )
+
+
+def mean_offsets(model: Model) -> Table:
+    """Return the mean position of every operating point.
+
+    Parameters
+    ----------
+    model : Model
+        Model of the study.
+
+    Returns
+    -------
+    Table
+    """
+    dofs = [d for d in model.points[0].system.dofs if d not in ROTOR_DOFS]
+    units, factors = zip(*(display_unit(DOF_UNITS.get(d, "m")) for d in dofs), strict=True)
+    return Table(
+        name="mean_offsets",
+        title="Mean offsets",
+        columns=columns(
+            "Operating point", *(f"{dof_label(d)} [{u}]" for d, u in zip(dofs, units, strict=True))
+        ),
+        rows=tuple(
+            (p.label, *(p.mean.offset[: len(dofs)] * factors).tolist()) for p in model.points
+        ),
+    )
+
+
+def rotor_operation(loads: Sequence[StateLoads]) -> Table | None:
+    """Return speed, pitch, torque, power and thrust of a rotor with its controller at work.
+
+    Parameters
+    ----------
+    loads : sequence of StateLoads
+
+    Returns
+    -------
+    Table or None
+        None when the deck's controller is not at work in any state.
+    """
+    rows = []
+    for item in (item for item in loads if item.rotor is not None):
+        figures = item.rotor
+        for k, dof in enumerate(ROTOR_SIGNALS):
+            unit, factor = display_unit(DOF_UNITS[dof])
+            values = (figures.mean, figures.std, figures.lowest, figures.highest)
+            label = f"{dof_label(dof)} [{unit}]"
+            rows.append((item.state.name, label, *(float(v[k]) * factor for v in values)))
+    if not rows:
+        return None
+    duration = next(item.rotor.duration for item in loads if item.rotor is not None)
+    return Table(
+        name="rotor_operation",
+        title="Rotor in operation",
+        columns=columns("State", "Signal", "Mean", "Std", "Expected min", "Expected max"),
+        rows=tuple(rows),
+        note="Simulated with the deck's controller and the motion of the hub; torque on the "
+        f"generator's shaft. Extremes in {duration:.0f} s.",
+    )
+
+
+def mooring_tensions(model: Model, loads: Sequence[StateLoads]) -> Table | None:
+    """Return the statistics of the mooring tensions; None without moorings.
+
+    Parameters
+    ----------
+    model : Model
+        Model of the study.
+    loads : sequence of StateLoads
+        Results of its states.
+
+    Returns
+    -------
+    Table or None
+    """
+    system = model.deck.mooring
+    if system is None:
+        return None
+    kinds = [[system.point_kind[k] for k in end] for end in (system.end_a, system.end_b)]
+    rows = []
+    for item in loads:
+        state, figures = item.point.mean.mooring, item.statistics
+        for line, k in enumerate(tension_channels(item.channels.names)):
+            mean = figures.mean[k]
+            tensions = (
+                mean,
+                figures.std[k],
+                mean + figures.extreme[k],
+                mean - figures.extreme_below[k],
+                state.anchor_tension[line],
+            )
+            rows.append(
+                (
+                    item.state.name,
+                    str(system.line_names[line]),
+                    *(_ENDS[kind[line]] for kind in kinds),
+                    *(1e-3 * float(v) for v in tensions),
+                    float(np.degrees(state.anchor_uplift_angle[line]))
+                    if kinds[0][line] == "fixed"
+                    else None,
+                    float(state.grounded_length[line]),
+                )
+            )
+    return Table(
+        name="mooring_tensions",
+        title="Mooring tensions",
+        columns=columns(
+            "State | Line | End A | End B | Mean [kN] | Std [kN] | Expected max [kN] | "
+            "Expected min [kN] | Mean at A [kN] | Anchor uplift [deg:.1f] | On seabed [m:.1f]"
+        ),
+        rows=tuple(rows),
+        note="Tension at end B. Tension at end A, uplift and length on the seabed at the mean "
+        f"offset. {_extremes(loads[0])}",
+    )
+
+
+def mooring_lines(model: Model) -> Table | None:
+    """Return the mooring lines of the deck; None without moorings.
+
+    Parameters
+    ----------
+    model : Model
+        Model of the study.
+
+    Returns
+    -------
+    Table or None
+    """
+    system = model.deck.mooring
+    if system is None:
+        return None
+    ends = system.position[np.stack([system.end_a, system.end_b], axis=1)].reshape(-1, 6)
+    rows = np.column_stack(
+        [
+            system.length,
+            1e3 * system.diameter,
+            system.mass_per_length,
+            1e-6 * system.axial_stiffness,
+            ends,
+        ]
+    )
+    return Table(
+        name="mooring_lines",
+        title="Mooring lines",
+        columns=columns(
+            "Line",
+            "Length [m]",
+            "Diameter [mm]",
+            "Mass in air [kg/m]",
+            "EA [MN]",
+            *(f"{end} {axis} [m]" for end in ("End A", "End B") for axis in "xyz"),
+        ),
+        rows=tuple((str(n), *row) for n, row in zip(system.line_names, rows.tolist(), strict=True)),
+        note="Platform at zero offset.",
+    )
+
+
+def state_statistics(item: StateLoads) -> Table:
+    """Return the statistics of every channel, in turbulence also by cause.
+
+    Parameters
+    ----------
+    item : StateLoads
+        Results of one state.
+
+    Returns
+    -------
+    Table
+    """
+    figures, omega = item.statistics, item.response.excitation.omega
+    parts = split_spectra(item) if has_wind(item) else ()
+    deviations = [statistics(p, omega, figures.mean, figures.duration).std for p in parts]
+    rows = []
+    for k, name in enumerate(item.channels.names):
+        unit, factor = display_unit(item.channels.units[k])
+        mean, std, above, below, *of_parts = (
+            float(v[k]) * factor
+            for v in (
+                *(figures.mean, figures.std, figures.extreme, figures.extreme_below),
+                *deviations,
+            )
+        )
+        periods = (float(figures.zero_crossing_period[k]), _peak(figures.peak_period[k], omega))
+        is_load = item.channels.units[k] in LOAD_UNITS
+        rows.append(
+            (
+                name,
+                channel_label(name),
+                unit,
+                mean,
+                std,
+                mean + above,
+                mean - below,
+                *((None, None) if at_rest(std, unit) else periods),
+                *of_parts,
+                float(figures.equivalent[k]) * factor if is_load else None,
+            )
+        )
+    headings = [f"{name} [{ROW}]" for name in ("Mean", "Std", "Expected max", "Expected min")]
+    turning = np.any(item.channels.turning)
+    causes = ("waves", "wind and rotation" if turning else "wind") if parts else ()
+    by_cause = [f"Std, {cause} [{ROW}]" for cause in causes]
+    rotation = " Rotation: weight of the turning blade, at the blade root." if turning else ""
+    return Table(
+        name=f"statistics_{slug(item.state.name)}",
+        title=f"Statistics, {item.state.name}",
+        columns=columns(
+            "Channel",
+            "Quantity",
+            "Unit",
+            *headings,
+            "Zero-crossing period [s]",
+            "Spectrum peak period [s]",
+            *by_cause,
+            f"Equivalent range [{ROW}]",
+        ),
+        rows=tuple(rows),
+        note=f"{_extremes(item)} {EQUIVALENT_RANGES} No peak period is given for a channel at rest "
+        f"or a spectrum that still rises at the lowest frequency.{rotation}",
+    )
+
+
+def matrices(point: OperatingPoint) -> list[Table]:
+    """Return the matrices of the equation of motion, and the stiffness of every part.
+
+    Parameters
+    ----------
+    point : OperatingPoint
+
+    Returns
+    -------
+    list of Table
+    """
+    parts = all_parts(point.system, point.mean)
+    added = [p.mass for p in parts if "added mass" in p.name]
+    values = {"Mass without added mass": point.system.mass}
+    if added:
+        values["Added mass at infinite frequency"] = sum(added)
+    values |= {f"Stiffness of {p.name}": p.stiffness for p in parts if np.any(p.stiffness)}
+    values["Total stiffness"] = point.mean.stiffness
+    values["Damping without radiation and drag"] = point.system.damping
+    return [_matrix(title, matrix, point) for title, matrix in values.items()]
+
+
+def contributions(point: OperatingPoint) -> Table:
+    """Return mass, stiffness and force of all parts of the equation of motion.
+
+    Parameters
+    ----------
+    point : OperatingPoint
+
+    Returns
+    -------
+    Table
+    """
+    parts = all_parts(point.system, point.mean)
+    rows = [_contribution(p, p.force - p.stiffness @ (point.mean.offset - p.point)) for p in parts]
+    total = [sum(row[k] for row in rows) for k in range(1, 10)]
+    where = point.label
+    return Table(
+        name=f"contributions_{slug(where)}",
+        title=f"Contributions to the equation of motion, {where}",
+        columns=_contribution_columns(),
+        rows=(*rows, ("Sum", *total, "equilibrium at the mean offset")),
+        note="About the platform reference point; forces at the mean offset.",
+    )
+
+
+def subtracted_parts(point: OperatingPoint) -> Table | None:
+    """Return the parts subtracted from the linearisation; None without any.
+
+    Parameters
+    ----------
+    point : OperatingPoint
+
+    Returns
+    -------
+    Table or None
+    """
+    if not point.subtracted_parts:
+        return None
+    where = point.label
+    return Table(
+        name=f"subtracted_parts_{slug(where)}",
+        title=f"Subtracted from the linearisation to obtain the turbine, {where}",
+        columns=_contribution_columns(),
+        rows=tuple(
+            _contribution(p, p.force)
+            for p in point.subtracted_parts
+            if any(np.any(a) for a in (p.mass, p.stiffness, p.force))
+        ),
+        note="Forces at the operating point of the linearisation.",
+    )
+
+
+def assumptions(model: Model) -> list[str]:
+    """Return the assumptions of a model and of its options.
+
+    Parameters
+    ----------
+    model : Model
+        Model of the study.
+
+    Returns
+    -------
+    list of str
+    """
+    options = model.case.options
+    seen = "as the rotating blades see it" if options.wind_averaging == "rotor" else "at one point"
+    turbulent = any(s.turbulence is not None for s in model.states)
+    wind = [f"Turbulence: {_WINDS[options.wind_spectrum]} spectrum, {seen}."] if turbulent else []
+    return [
+        "Responses are linear about the mean offset and Gaussian; waves and wind are uncorrelated.",
+        _DRAG[options.drag_model],
+        _LOW_FREQUENCY[options.low_frequency_excitation],
+        *wind,
+        *_moorings(model),
+    ]
+
+
+def _moorings(model: Model) -> list[str]:
+    mooring = model.deck.mooring
+    if mooring is None:
+        return []
+    if mooring.dynamics is None:
+        return ["Moorings are quasi-static, with their exact stiffness at the mean offset."]
+    return ["Mooring lines move about the catenaries at the mean offset; their drag is linearised."]
+
+
+def _extremes(item: StateLoads) -> str:
+    duration, thrust = item.statistics.duration, "" if item.rotor is None else ", simulated thrust"
+    return (
+        f"Expected maximum and minimum in {duration:g} s (Davenport 1964), with skewness and kurtosis "
+        f"of slow drift{thrust} and stiffening moorings (Winterstein 1994)."
+    )
+
+
+def _period(omega: float) -> float | None:
+    """Return a period [s]; None for a motion without stiffness."""
+    return 2 * np.pi / float(omega) if omega > 1e-6 else None
+
+
+def _peak(period: float, omega: np.ndarray) -> float | None:
+    """Return a peak period [s]; None for a spectrum that rises at the lowest frequency."""
+    return float(period) if 2 * np.pi / period > 1.0001 * omega[0] else None
+
+
+def _matrix(title: str, values: np.ndarray, point: OperatingPoint) -> Table:
+    """Return a matrix, with values below 1e-12 of the largest in their row and column as zero."""
+    labels, where = [dof_label(d) for d in point.system.dofs], point.label
+    size = np.sqrt(np.abs(values).max(axis=1))
+    values = np.where(np.abs(values) > 1e-12 * size[:, None] * size, values, 0.0)
+    return Table(
+        name=slug(f"{title}_{where}"),
+        title=f"{title}, {where}",
+        columns=(Column(name=""), *(Column(name=label, scientific=4) for label in labels)),
+        rows=tuple((label, *row) for label, row in zip(labels, values.tolist(), strict=True)),
+        note="SI units: kg, m, rad, N.",
+    )
+
+
+def _contribution_columns() -> tuple[Column, ...]:
+    return columns("Contribution", *(heading for *_, heading, _ in _CONTRIBUTIONS), "Source")
+
+
+def _contribution(part: Contribution, force: np.ndarray) -> tuple:
+    """Return the row of one part of the equation of motion, with its force (q)."""
+    values = {"mass": np.diag(part.mass), "stiffness": np.diag(part.stiffness), "force": force}
+    entries = (
+        float(values[kind][part.dofs.index(dof)]) * factor if dof in part.dofs else 0.0
+        for kind, dof, _, factor in _CONTRIBUTIONS
+    )
+    return (part.name, *entries, part.source)

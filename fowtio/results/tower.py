@@ -1,0 +1,463 @@
+"""Natural frequencies and mode shapes of a tower from an OpenFAST deck: the command `tower`."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
+from pathlib import Path
+from typing import TYPE_CHECKING, Any
+
+import numpy as np
+
+from fowtio.atomic import write_file
+from fowtio.deck.deck import Deck, read_deck
+from fowtio.deck.elastodyn import read_elastodyn
+from fowtio.deck.hydro import deck_hydro
+from fowtio.errors import FormatError, ModelError
+from fowtio.formats.openfast.input import read_input
+from fowtio.report.document import Section, bullet_list, write_document
+from fowtio.report.serialise import document
+from fowtio.report.table import ROW, Table, columns
+from fowtio.report.terminal import show_files, show_notes, show_table, show_text
+from model.conventions import STANDARD_GRAVITY
+from model.describe import brief_repr
+from model.hydro.coefficients import infinite_added_mass
+from model.mooring.system import mooring_state
+from model.structure.tower import TOWER_MODES, polynomial
+from model.structure.tower_fe import (
+    PolynomialFit,
+    TowerShapes,
+    bending_modes,
+    clamped_frequencies,
+    fit_polynomials,
+    with_modes,
+)
+from model.structure.turbine import RigidBody, TurbineStructure, platform_matrices, rotor_nacelle
+
+if TYPE_CHECKING:
+    from fowtio.report.style import Drawing
+
+_MODES = {  # label, and name of the polynomial in ElastoDyn's tower file
+    "tower_fa1": ("fore-aft 1", "TwFAM1Sh"),
+    "tower_fa2": ("fore-aft 2", "TwFAM2Sh"),
+    "tower_ss1": ("side-side 1", "TwSSM1Sh"),
+    "tower_ss2": ("side-side 2", "TwSSM2Sh"),
+}
+_UNITS = {
+    "frequency_hz": "Hz",
+    "mass": "kg",
+    "centre": "m from the tower top",
+    "inertia": "kg m2 about the centre",
+    "hub_height": "m",
+    "modal_mass": "kg",
+    "modal_stiffness": "N/m",
+    "gravity_stiffness": "N/m",
+    "mass_coupling": "kg, kg m",
+    "gravity_coupling": "N/m, N/rad",
+    "height": "m",
+    "residual": "-",
+}
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class TowerModes:
+    """Bending modes of a tower on one base.
+
+    Attributes
+    ----------
+    shapes : TowerShapes
+        By finite elements.
+    fit : PolynomialFit
+        Polynomials for ElastoDyn.
+    fitted_frequency : (4) array
+        Natural frequencies of the polynomials on a clamped base [rad/s].
+    """
+
+    shapes: TowerShapes
+    fit: PolynomialFit
+    fitted_frequency: np.ndarray
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class TowerReport:
+    """Modes of a tower and the mass that it carries.
+
+    Attributes
+    ----------
+    path : Path
+        File of the deck.
+    structure : TurbineStructure
+    head : RigidBody
+        Rotor-nacelle assembly about the tower top.
+    clamped : TowerModes
+    floating : TowerModes or None
+        On the platform of a floating deck.
+    deck_frequency : (4) array
+        Natural frequencies of the polynomials of the deck on a clamped base [rad/s].
+    deck_first_alone : (2) array
+        Of its first polynomials without the second ones [rad/s].
+    notes : tuple of str
+    """
+
+    path: Path
+    structure: TurbineStructure
+    head: RigidBody
+    clamped: TowerModes
+    floating: TowerModes | None
+    deck_frequency: np.ndarray
+    deck_first_alone: np.ndarray
+    notes: tuple[str, ...]
+
+    __repr__ = brief_repr
+
+
+def tower_report(path: str | Path) -> TowerReport:
+    """Compute the natural modes of a tower.
+
+    Parameters
+    ----------
+    path : str or Path
+        OpenFAST primary file (.fst) or ElastoDyn file. A primary file with HydroDyn coefficients
+        gives the modes on the floating platform too.
+
+    Returns
+    -------
+    TowerReport
+
+    Raises
+    ------
+    FormatError
+        For any other file.
+    ModelError
+        When the tower has no natural modes, such as one that buckles.
+    """
+    path = Path(path)
+    deck, structure, notes = _read(path)
+    head = rotor_nacelle(structure)
+    if np.any(structure.tower.stiffness_tuner != 1):
+        notes.append("the stiffness tuners of the file apply to its polynomials only")
+    try:
+        clamped = _modes(structure, bending_modes(structure.tower, head, structure.gravity))
+        floating, floating_notes = _floating(structure, head, deck)
+    except ValueError as error:
+        raise ModelError(f"{path}: {error}") from None
+    pairs = [clamped_frequencies(structure, TOWER_MODES[k : k + 2]) for k in (0, 2)]
+    alone = [clamped_frequencies(structure, (name,))[0] for name in ("tower_fa1", "tower_ss1")]
+    return TowerReport(
+        path=path,
+        structure=structure,
+        head=head,
+        clamped=clamped,
+        floating=floating,
+        deck_frequency=np.concatenate(pairs),
+        deck_first_alone=np.array(alone),
+        notes=(*notes, *floating_notes),
+    )
+
+
+def _read(path: Path) -> tuple[Deck | None, TurbineStructure, list[str]]:
+    """Return the deck of a primary file, the structure, and what was assumed."""
+    source = read_input(path)
+    if source.has("EDFile"):
+        deck = read_deck(path)
+        return deck, deck.elastodyn.structure, []
+    if not source.has("TwrFile"):
+        raise FormatError(
+            path,
+            expected="an OpenFAST primary file (EDFile) or an ElastoDyn file (TwrFile)",
+            found="neither",
+        )
+    structure = read_elastodyn(path, source.number("Gravity", STANDARD_GRAVITY)).structure
+    assumed = f"gravity of {STANDARD_GRAVITY} m/s² assumed; the primary file (.fst) names it"
+    return None, structure, [] if source.has("Gravity") else [assumed]
+
+
+def _modes(structure: TurbineStructure, shapes: TowerShapes) -> TowerModes:
+    fit = fit_polynomials(shapes)
+    fitted = replace(structure, tower=with_modes(structure.tower, fit))
+    pairs = [clamped_frequencies(fitted, TOWER_MODES[k : k + 2]) for k in (0, 2)]
+    return TowerModes(shapes=shapes, fit=fit, fitted_frequency=np.concatenate(pairs))
+
+
+def _floating(
+    structure: TurbineStructure, head: RigidBody, deck: Deck | None
+) -> tuple[TowerModes | None, list[str]]:
+    """Return the modes on the platform of the deck, and notes."""
+    if deck is None or deck.hydrodyn is None or not deck.hydrodyn.floats:
+        return None, []
+    hydro = deck_hydro(deck)
+    if hydro.hydrostatic_stiffness is None:
+        return None, ["no modes on the floating platform: the coefficients have no hydrostatics"]
+    mass, stiffness, _ = platform_matrices(structure.platform, structure.gravity)
+    mass = mass + infinite_added_mass(hydro)
+    stiffness = stiffness + hydro.hydrostatic_stiffness + deck.hydrodyn.stiffness
+    if deck.mooring is not None:
+        stiffness = stiffness + mooring_state(deck.mooring, np.zeros(6)).stiffness
+    shapes = bending_modes(
+        structure.tower, head, structure.gravity, platform_mass=mass, platform_stiffness=stiffness
+    )
+    return _modes(structure, shapes), [
+        "floating: platform with infinite-frequency added mass, hydrostatics and moorings at rest"
+    ]
+
+
+def _frequency_table(report: TowerReport) -> Table:
+    """Return the natural frequencies by base and kind of shape."""
+    values = {
+        "Clamped": report.clamped.shapes.frequency,
+        "Polynomials of the deck, clamped": report.deck_frequency,
+        "Fitted polynomials, clamped": report.clamped.fitted_frequency,
+    }
+    if report.floating is not None:
+        values["On the platform"] = report.floating.shapes.frequency
+    hertz = np.stack(list(values.values()), axis=1) / (2 * np.pi)
+    fore_aft, side_side = report.deck_first_alone / (2 * np.pi)
+    return Table(
+        name="frequencies",
+        title="Tower natural frequencies",
+        columns=columns("Mode", *(f"{name} [Hz]" for name in values)),
+        rows=tuple(
+            (_MODES[n][0], *row)
+            for n, row in zip(report.clamped.shapes.names, hertz.tolist(), strict=True)
+        ),
+        note=f"With the first polynomials of the deck alone: {fore_aft:.4f} Hz (TwFADOF1) and "
+        f"{side_side:.4f} Hz (TwSSDOF1). Rigid blades, no aerodynamics.",
+    )
+
+
+def _head_table(report: TowerReport) -> Table:
+    """Return the mass properties of the rotor-nacelle assembly."""
+    body, top = report.head, report.structure.tower.top_height
+    centre = body.centre
+    about_top = body.inertia + body.mass * (centre @ centre * np.eye(3) - np.outer(centre, centre))
+    rows = [("Mass", "t", body.mass / 1e3)]
+    rows += [
+        (f"Centre of mass, {axis} from the tower top", "m", float(x))
+        for axis, x in zip(("downwind", "lateral", "up"), centre, strict=True)
+    ]
+    rows.append(("Centre of mass above still water", "m", float(top + centre[2])))
+    rows.append(("Hub height", "m", report.structure.hub_height))
+    rows += [
+        (f"Inertia about {point}, {axis}", "10⁶ t m²", float(inertia[k, k]) / 1e9)
+        for point, inertia in (("its centre", body.inertia), ("the tower top", about_top))
+        for k, axis in enumerate(("roll", "pitch", "yaw"))
+    ]
+    return Table(
+        name="rotor_nacelle",
+        title="Rotor-nacelle assembly",
+        columns=columns(f"Quantity | Unit | Value [{ROW}]"),
+        rows=tuple(rows),
+    )
+
+
+def _modal_table(modes: TowerModes, title: str) -> Table:
+    """Return modal mass, stiffness and coupling with the platform motions."""
+    shapes, rows = modes.shapes, []
+    for k, name in enumerate(shapes.names):
+        translation, rotation, sign = (0, 4, 1.0) if "_fa" in name else (1, 3, -1.0)
+        values = (
+            shapes.modal_mass[k],
+            shapes.modal_stiffness[k],
+            shapes.gravity_stiffness[k],
+            shapes.mass_coupling[translation, k],
+            shapes.mass_coupling[2, k],
+            sign * shapes.mass_coupling[rotation, k],
+            sign * shapes.gravity_coupling[rotation, k],
+        )
+        rows.append((_MODES[name][0], *(float(v) / 1e3 for v in values)))
+    return Table(
+        name="modal",
+        title=title,
+        columns=columns(
+            "Mode | Mass [t:.1f] | Elastic stiffness [kN/m] | Stiffness of the weight [kN/m] | "
+            "With surge or sway [t:.1f] | With heave [t:.1f] | With pitch or −roll [t m:.0f] | "
+            "Weight, with pitch or −roll [kN/rad:.0f]"
+        ),
+        rows=tuple(rows),
+        note="Shapes are 1 at the tower top. Coupling about the platform reference point.",
+    )
+
+
+def _polynomial_text(fit: PolynomialFit) -> str:
+    """Return fitted polynomials as lines of an ElastoDyn tower file."""
+    lines = []
+    for name, row in zip(fit.names, fit.coefficients, strict=True):
+        if name.endswith("1"):
+            direction = "FORE-AFT" if "_fa" in name else "SIDE-SIDE"
+            lines.append(f"---------------------- MODE SHAPES, {direction} ".ljust(80, "-"))
+        rounded = np.round(row, 6)
+        rounded[-1] = np.round(1 - rounded[:-1].sum(), 6)
+        lines += [
+            f"{c:14.6f}   {_MODES[name][1]}({p})    - mode {name[-1]}, x^{p}"
+            for p, c in enumerate(rounded, start=2)
+        ]
+    return "\n".join(lines)
+
+
+def _shapes_drawing(report: TowerReport) -> Drawing:
+    """Return the figure of mode shapes: finite elements and polynomials."""
+    from fowtio.report.chart import BLUE, GREY, INK, ORANGE
+    from fowtio.report.style import Drawing, legend, panels
+
+    modes = report.floating or report.clamped
+    shapes, base = modes.shapes, "on the platform" if report.floating else "clamped"
+    station, height = shapes.station, shapes.height
+    lines = {
+        f"finite elements, {base}": (shapes.shape, {"color": BLUE, "lw": 2.2}),
+        "fitted polynomial": (
+            polynomial(modes.fit.coefficients, station),
+            {"color": INK, "ls": "--", "lw": 1.0},
+        ),
+        "polynomial of the deck": (
+            polynomial(report.structure.tower.modes, station),
+            {"color": ORANGE, "ls": ":", "lw": 1.6},
+        ),
+    }
+    if report.floating is not None:
+        clamped = (report.clamped.shapes.shape, {"color": GREY, "lw": 1.2})
+        lines = {"finite elements, clamped": clamped} | lines
+    figure, axes = panels(len(shapes.names), height=3.4, between=0.45)
+    for k, (ax, name) in enumerate(zip(axes, shapes.names, strict=True)):
+        ax.axvline(0, color=GREY, lw=0.7)
+        handles = [ax.plot(shape[:, k], height, **style)[0] for shape, style in lines.values()]
+        ax.set_title(f"{_MODES[name][0]}, {shapes.frequency[k] / (2 * np.pi):.3f} Hz")
+        ax.set_xlabel("Deflection [-]")
+        ax.set_ylim(height[0], height[-1])
+    axes[0].set_ylabel("Height above still water [m]")
+    legend(figure, handles, list(lines))
+    return Drawing(
+        name="tower_modes",
+        group="tower",
+        title="Tower mode shapes",
+        caption="Deflection relative to the tower base, 1 at the top. Rigid rotor-nacelle "
+        "assembly, weight included.",
+        figure=figure,
+    )
+
+
+def tower_json(report: TowerReport, files: Sequence[Path] = ()) -> dict:
+    """Return the modes and the rotor-nacelle assembly as JSON data.
+
+    Parameters
+    ----------
+    report : TowerReport
+    files : sequence of Path
+        Files written.
+
+    Returns
+    -------
+    dict
+    """
+    hertz = report.deck_frequency / (2 * np.pi)
+    alone = report.deck_first_alone / (2 * np.pi)
+    return document(
+        {"file": report.path},
+        units=_UNITS,
+        clamped=_modes_json(report.clamped),
+        floating=None if report.floating is None else _modes_json(report.floating),
+        deck_polynomials={
+            "frequency_hz": dict(zip(TOWER_MODES, hertz, strict=True)),
+            "first_alone_hz": dict(zip(("tower_fa1", "tower_ss1"), alone, strict=True)),
+        },
+        rotor_nacelle={
+            "mass": report.head.mass,
+            "centre": report.head.centre,
+            "inertia": report.head.inertia,
+            "hub_height": report.structure.hub_height,
+        },
+        notes=report.notes,
+        files=files,
+    )
+
+
+def _modes_json(modes: TowerModes) -> dict[str, Any]:
+    shapes, hertz = modes.shapes, modes.shapes.frequency / (2 * np.pi)
+    by_mode = ("modal_mass", "modal_stiffness", "gravity_stiffness")
+    columns_of = ("mass_coupling", "gravity_coupling", "shape", "slope")
+    return {
+        "frequency_hz": dict(zip(shapes.names, hertz, strict=True)),
+        "modes": [
+            {
+                "name": name,
+                "frequency_hz": hertz[k],
+                "fitted_polynomial_clamped_hz": modes.fitted_frequency[k] / (2 * np.pi),
+                "polynomial": modes.fit.coefficients[k],
+                "residual": modes.fit.residual[k],
+                **{key: getattr(shapes, key)[k] for key in by_mode},
+                **{key: getattr(shapes, key)[:, k] for key in columns_of},
+            }
+            for k, name in enumerate(shapes.names)
+        ],
+        "height": shapes.height,
+    }
+
+
+def write_tower(report: TowerReport, folder: str | Path) -> list[Path]:
+    """Write report, figure, polynomials and JSON document of a tower; all files appear or none.
+
+    Parameters
+    ----------
+    report : TowerReport
+    folder : str or Path
+
+    Returns
+    -------
+    list of Path
+        Files written.
+    """
+    modes = {"clamped": report.clamped, "floating": report.floating}
+    texts = {
+        f"polynomials_{base}.dat": _polynomial_text(found.fit)
+        for base, found in modes.items()
+        if found is not None
+    }
+    texts["tower.json"] = json.dumps(tower_json(report), indent=1, allow_nan=False)
+    tables = (_frequency_table(report), _head_table(report), _clamped_table(report))
+    return write_document(
+        folder,
+        name="tower",
+        kind="Natural modes of a tower",
+        title=f"Tower of {report.path.name}",
+        origin=f"Deck {report.path.name}",
+        sections=lambda pictures: [
+            Section(title="Natural modes", content=(tables[0], *pictures.values())),
+            Section(title="Masses", content=tables[1:]),
+            Section(title="Notes", content=(bullet_list(report.notes),)),
+        ],
+        drawings=lambda: [_shapes_drawing(report)],
+        files={
+            name: lambda path, text=text: write_file(path, f"{text}\n")
+            for name, text in texts.items()
+        },
+        inputs=[report.path],
+        command=f"fowtio tower {report.path.name} -o results",
+    )
+
+
+def show_tower(report: TowerReport, files: Sequence[Path] = ()) -> None:
+    """Print tables and polynomials of a tower.
+
+    Parameters
+    ----------
+    report : TowerReport
+    files : sequence of Path
+        Files written.
+    """
+    modes, base = report.clamped, "clamped base"
+    if report.floating is not None:
+        modes, base = report.floating, "on the floating platform"
+    for table in (_frequency_table(report), _head_table(report), _clamped_table(report)):
+        show_table(table)
+    print(f"\nPolynomials for ElastoDyn's tower file ({base})\n{_polynomial_text(modes.fit)}")
+    errors = ", ".join(
+        f"{_MODES[n][0]} {100 * r:.3f} %"
+        for n, r in zip(modes.fit.names, modes.fit.residual, strict=True)
+    )
+    show_text(f"largest error of the polynomials, of the largest deflection: {errors}")
+    show_notes(report.notes)
+    show_files(files)
+
+
+def _clamped_table(report: TowerReport) -> Table:
+    return _modal_table(report.clamped, "Modal quantities of the clamped modes")

@@ -1,0 +1,136 @@
+"""Results of a study as sheets of a workbook, in engineering units with all digits."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+import numpy as np
+
+from fowtio import __version__
+from fowtio.alerts import Alert
+from fowtio.analysis.analyse import StateLoads
+from fowtio.analysis.assembly import Model
+from fowtio.report.quantities import display_unit, squared
+from fowtio.report.table import Table, columns, joined
+from fowtio.report.workbook import Numbers
+from fowtio.results import tables
+from fowtio.results.dataset import CONVENTIONS
+from fowtio.results.inputs import repeat_command
+from fowtio.results.tables import has_wind, main_headings, split_spectra, state_label
+
+
+def sheets(
+    model: Model, loads: Sequence[StateLoads], alerts: Sequence[Alert] = ()
+) -> list[tuple[str, Sequence[Table] | Numbers]]:
+    """Return the sheets of the workbook of a study.
+
+    Parameters
+    ----------
+    model : Model
+        Model of the study.
+    loads : sequence of StateLoads
+        Results of its states.
+    alerts : sequence of Alert
+        Of the model and its results.
+
+    Returns
+    -------
+    list of (str, tables or Numbers)
+        Name and content of every sheet.
+    """
+    numbers = [
+        (f"{kind} {item.state.name}", content(item))
+        for item in loads
+        for kind, content in (("RAO", _rao), ("Spectra", _spectra))
+    ]
+    return [*_first_sheets(model, loads), *numbers, *_last_sheets(model, loads, alerts)]
+
+
+def _first_sheets(model: Model, loads: Sequence[StateLoads]) -> list[tuple[str, list[Table]]]:
+    """Return the sheets before the plain numbers."""
+    by_state = [(item.state.name, tables.state_statistics(item)) for item in loads]
+    sheets = {
+        "Summary": tables.summary(loads),
+        "States": tables.conditions(model),
+        "Natural periods": tables.natural_periods(model),
+        "Damping with drag": tables.damping_with_drag(loads),
+        "Mean offsets": tables.mean_offsets(model),
+        "Rotor": tables.rotor_operation(loads),
+        "Mooring tensions": tables.mooring_tensions(model, loads),
+        "Mooring lines": tables.mooring_lines(model),
+        "Statistics": joined("statistics", "Statistics", "State", by_state),
+    }
+    return [(name, [table]) for name, table in sheets.items() if table is not None]
+
+
+def _last_sheets(
+    model: Model, loads: Sequence[StateLoads], alerts: Sequence[Alert] = ()
+) -> list[tuple[str, list[Table]]]:
+    """Return the sheets after the plain numbers."""
+    sheets = [("Matrices", [table for p in model.points for table in tables.matrices(p)])]
+    for name, title, table_of in (
+        ("Contributions", "Contributions to the equation of motion", tables.contributions),
+        ("Subtracted", "Subtracted from the linearisations", tables.subtracted_parts),
+    ):
+        by_point = [(p.label, table_of(p)) for p in model.points]
+        by_point = [(label, table) for label, table in by_point if table is not None]
+        if by_point:
+            sheets.append((name, [joined(name.lower(), title, "Operating point", by_point)]))
+    return [*sheets, ("Notes", [_notes(model, loads, alerts)])]
+
+
+def _rao(item: StateLoads) -> Numbers:
+    """Return magnitudes and phases of all channels per wave amplitude and per wind speed."""
+    channels, drive = item.channels, item.response.excitation
+    main = main_headings(item)
+    degrees = np.degrees(drive.heading)
+    blocks = [(f"{degrees[k]:g}°" if len(main) > 1 else "", "m", channels.to_wave[k]) for k in main]
+    blocks += [("wind", "(m/s)", channels.to_wind)] if has_wind(item) else []
+    headings, values = ["Frequency [Hz]"], [drive.omega / (2 * np.pi)]
+    for label, per, transfer in blocks:
+        phases = np.degrees(np.angle(transfer))
+        for k, name in enumerate(channels.names):
+            unit, factor = display_unit(channels.units[k])
+            place = f" {label}" if label else ""
+            headings += [f"{name}{place} [{unit}/{per}]", f"{name}{place} phase [deg]"]
+            values += [np.abs(transfer[:, k]) * factor, phases[:, k]]
+    formats = ["0.00000", *(["0.0000E+00", "0.0"] * ((len(headings) - 1) // 2))]
+    return Numbers(headings=headings, values=np.stack(values, axis=1), formats=formats)
+
+
+def _spectra(item: StateLoads) -> Numbers:
+    """Return the spectra of waves, wind and all channels, and the part of each that wind causes."""
+    drive, channels = item.response.excitation, item.channels
+    per_hertz = 2 * np.pi
+    headings = ["Frequency [Hz]", "Waves [m²/Hz]"]
+    values = [drive.omega / per_hertz, drive.wave_spectrum.sum(axis=0) * per_hertz]
+    wind = split_spectra(item)[1] if has_wind(item) else None
+    if wind is not None:
+        headings.append("Wind [(m/s)²/Hz]")
+        values.append(drive.wind_spectrum * per_hertz)
+    for k, name in enumerate(channels.names):
+        unit, factor = display_unit(channels.units[k])
+        for label, spectra in ((name, item.spectra), (f"{name} of wind", wind)):
+            if spectra is not None:
+                headings.append(f"{label} [{squared(unit)}/Hz]")
+                values.append(spectra[:, k] * factor**2 * per_hertz)
+    formats = ["0.00000", *(["0.0000E+00"] * (len(headings) - 1))]
+    return Numbers(headings=headings, values=np.stack(values, axis=1), formats=formats)
+
+
+def _notes(model: Model, loads: Sequence[StateLoads], alerts: Sequence[Alert] = ()) -> Table:
+    """Return origin, states, assumptions and conventions."""
+    rows = [
+        ("Study", f"{model.case.path.name}: {model.case.title}"),
+        ("Deck", f"{model.deck.path.name}: {model.deck.title}"),
+        ("Software", f"fowtio {__version__}"),
+        ("Command", repeat_command(model)),
+        *((f"State {item.state.name}", state_label(item.state)) for item in loads),
+        *((alert.severity.capitalize(), str(alert)) for alert in alerts),
+        *(("Assumption", text) for text in tables.assumptions(model)),
+        *(("Convention", f"{text.rstrip('.')}.") for text in CONVENTIONS.split(". ")),
+        ("Units", "Rotations in deg, forces in kN, moments in MN m; matrices in SI units."),
+        ("Phases", "In deg; positive phases lead the wave crest."),
+        ("Transfer functions", "For the main wave heading; the netCDF file has all headings."),
+    ]
+    return Table(name="notes", title="Notes", columns=columns("Subject | Text"), rows=tuple(rows))

@@ -1,0 +1,404 @@
+"""Comparisons as tables, figures, a report and JSON."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Sequence
+from dataclasses import replace
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+import numpy as np
+
+from fowtio.alerts import show_alerts
+from fowtio.report.chart import Axis, Chart, Curve, Panel, Plot, line_style, log_axis
+from fowtio.report.document import Pictures, Section, write_document
+from fowtio.report.quantities import (
+    EQUIVALENT_RANGES,
+    LOAD_UNITS,
+    at_rest,
+    channel_label,
+    display_unit,
+    dof_label,
+    panel_label,
+    slug,
+    squared,
+)
+from fowtio.report.serialise import document
+from fowtio.report.table import ROW, Column, Table
+from fowtio.report.terminal import show_files, show_table
+from fowtio.validation.compare.comparison import Comparison, StateComparison
+from fowtio.validation.compare.sources import FIGURES
+
+if TYPE_CHECKING:
+    from fowtio.report.curves import Curves
+    from fowtio.report.style import Drawing
+
+_HEADINGS = {
+    "mean": "Mean",
+    "std": "Std",
+    "maximum": "Largest",
+    "minimum": "Smallest",
+    "equivalent": "Equivalent range",
+}
+_AVERAGED = (
+    " Narrow peaks of time series are lower and wider than those of models: their spectra are "
+    "averages over segments of at most 1000 s."
+)
+_SHOWN = ("mean", "std", "maximum", "equivalent")  # on the terminal
+_MAIN = ("PtfmSurge", "PtfmHeave", "PtfmPitch", "TTDspFA", "NcIMUTAxs", "TwrBsMyt")
+
+
+def source_table(comparison: Comparison) -> Table:
+    """Return what is compared, with sea and wind of every state."""
+    rows = [
+        (source.label, source.kind, side.state, side.wind_speed, side.wave_height, side.wave_period)
+        for state in comparison.states
+        for source, side in zip(comparison.sources, state.sides, strict=True)
+    ]
+    names = ("Source", "Kind", "State")
+    quantities = (("Wind", "m/s"), ("Hs", "m"), ("Te", "s"))
+    return Table(
+        name="sources",
+        title="Compared",
+        columns=(
+            *(Column(name=n) for n in names),
+            *(Column(name=n, unit=u, decimals=2) for n, u in quantities),
+        ),
+        rows=tuple(rows),
+        note="Te: energy period of the waves.",
+    )
+
+
+def period_table(comparison: Comparison) -> Table | None:
+    """Return the natural periods of the sources that have them; None without two."""
+    sources = [s for s in comparison.sources if s.periods]
+    modes = dict.fromkeys(mode for s in sources for mode in s.periods)
+    if len(sources) < 2:
+        return None
+    return Table(
+        name="periods",
+        title="Natural periods",
+        columns=_columns("Mode", [s.label for s in sources], "s"),
+        rows=tuple(
+            (dof_label(mode), *_with_differences([s.periods.get(mode) for s in sources]))
+            for mode in modes
+        ),
+        note="Differences from the first source.",
+    )
+
+
+def state_table(
+    comparison: Comparison,
+    state: StateComparison,
+    channels: Sequence[str] = (),
+    figures: Sequence[str] = FIGURES,
+) -> Table:
+    """Return the figures of channels in one state.
+
+    Parameters
+    ----------
+    comparison : Comparison
+    state : StateComparison
+    channels : sequence of str
+        By default all channels that two sources have.
+    figures : sequence of str
+        Of `FIGURES`.
+
+    Returns
+    -------
+    Table
+    """
+    units = {n: u for side in state.sides for n, u in zip(side.names, side.units, strict=True)}
+    shared = [name for name in units if sum(name in side.names for side in state.sides) > 1]
+    rows = []
+    for figure in figures:
+        for name in channels or shared:
+            unit, factor = display_unit(units[name])
+            values = [side.value(name, figure) for side in state.sides]
+            shown = [None if v is None else v * factor for v in values]
+            std = (state.sides[0].value(name, "std") or 0.0) * factor
+            moving = [v for v in shown if v is not None and not at_rest(v, unit)]
+            if moving and (figure != "equivalent" or units[name] in LOAD_UNITS):
+                label = f"{channel_label(name)}, {_HEADINGS[figure].lower()}"
+                rows.append((label, unit, *_with_differences(shown, std)))
+    times = ", ".join(
+        f"{label} {side.duration:.0f} s"
+        for label, side in zip(comparison.labels, state.sides, strict=True)
+    )
+    return Table(
+        name=f"state_{slug(state.name)}",
+        title=f"Statistics, {state.name}",
+        columns=_columns("Quantity", comparison.labels, ROW, Column(name="Unit")),
+        rows=tuple(rows),
+        note=f"Largest and smallest values in {times}: expected ones of models, those found in time "
+        f"series. {EQUIVALENT_RANGES} Differences from the first source, per cent of its value or of its "
+        "standard deviation where that is larger.",
+    )
+
+
+def _columns(first: str, labels: Sequence[str], unit: str, *more: Column) -> tuple[Column, ...]:
+    """Return the columns of values, and of their differences from the first ones."""
+    pairs = [(Column(name=labels[0], unit=unit),)]
+    pairs += [
+        (Column(name=label, unit=unit), Column(name="Diff.", unit="%", decimals=1))
+        for label in labels[1:]
+    ]
+    return (Column(name=first), *more, *(column for pair in pairs for column in pair))
+
+
+def _with_differences(values: Sequence[float | None], scale: float = 0.0) -> list[float | None]:
+    """Return values, each but the first followed by its difference from the first [%].
+
+    Per cent of the first value, or of the scale where that is larger; none for what is at rest.
+    """
+    first = values[0]
+    out = [first]
+    for value in values[1:]:
+        known = value and first is not None and max(abs(first), scale) > 0
+        out += [value, 100 * (value - first) / max(abs(first), scale) if known else None]
+    return out
+
+
+def drawings(comparison: Comparison) -> Iterator[Drawing]:
+    """Yield transfer functions and spectra of every state, a line for each source.
+
+    Parameters
+    ----------
+    comparison : Comparison
+
+    Yields
+    ------
+    Drawing
+    """
+    from fowtio.report.style import Drawing
+
+    for state in comparison.states:
+        transfers = [side.transfer for side in state.sides if side.transfer is not None]
+        if len(transfers) > 1:
+            yield Drawing(
+                name=f"rao_{slug(state.name)}",
+                group=state.name,
+                title=f"Motions and loads in waves: {state.name}",
+                caption="Per metre of wave amplitude, in the main heading. Of time series where "
+                f"half of the response or more is coherent with the waves.{_AVERAGED}",
+                figure=_transfer_chart(transfers),
+            )
+        yield Drawing(
+            name=f"spectra_{slug(state.name)}",
+            group=state.name,
+            title=f"Response spectra: {state.name}",
+            caption=f"One-sided spectra.{_AVERAGED}",
+            figure=_spectrum_chart([side.spectra for side in state.sides]),
+        )
+
+
+def _transfer_chart(curves: Sequence[Curves]) -> Chart:
+    """Return magnitudes above phases, a line for each source."""
+    from fowtio.report.curves import phase_of, unit_of
+
+    def plots(name: str) -> list[Plot]:
+        phases = _lines(curves, [phase_of(c.channel(name)) for c in curves], width=1.1)
+        return [
+            _magnitudes(curves, [np.abs(c.channel(name)) for c in curves]),
+            Plot(curves=phases, y=Axis(low=-190, high=190, step=180), height=50),
+        ]
+
+    return _chart(curves, "transfer", plots, lambda name: f"{unit_of(curves, name)[0]}/m")
+
+
+def _spectrum_chart(curves: Sequence[Curves]) -> Chart:
+    """Return spectra per Hz, a line for each source."""
+    from fowtio.report.curves import unit_of
+
+    def plots(name: str) -> list[Plot]:
+        factor = 2 * np.pi * unit_of(curves, name)[1]  # the channel has its unit once
+        return [_magnitudes(curves, [c.channel(name) * factor for c in curves], 4.5)]
+
+    return _chart(curves, "spectrum", plots, lambda name: f"{squared(unit_of(curves, name)[0])}/Hz")
+
+
+def _chart(
+    curves: Sequence[Curves],
+    kind: str,
+    plots: Callable[[str], list[Plot]],
+    unit: Callable[[str], str],
+) -> Chart:
+    """Return a panel for every channel worth drawing, over frequency."""
+    from fowtio.report.curves import frequency_span, shown_channels
+
+    shown = shown_channels(curves, (), "Hz", kind)
+    low, high = frequency_span(curves, shown, "Hz", True, kind)
+    x = Axis(low=low, high=high, log=True, label="Frequency [Hz]")
+    return Chart(
+        panels=[
+            Panel(title=f"{panel_label(name)} [{unit(name)}]", x=x, plots=plots(name))
+            for name in shown
+        ]
+    )
+
+
+def _magnitudes(
+    curves: Sequence[Curves], values: Sequence[np.ndarray], decades: float = 3.5
+) -> Plot:
+    return Plot(curves=_lines(curves, values), y=log_axis(np.concatenate(values), decades))
+
+
+def _lines(curves: Sequence[Curves], values: Sequence[np.ndarray], **look: float) -> list[Curve]:
+    """Return a line for each source, without those that lack the channel."""
+    return [
+        Curve(x=c.omega / (2 * np.pi), y=y, label=c.label, **line_style(n), **look)
+        for n, (c, y) in enumerate(zip(curves, values, strict=True))
+        if np.any(np.isfinite(y))
+    ]
+
+
+def write_comparison(
+    comparison: Comparison,
+    folder: str | Path,
+    *,
+    figures: bool = True,
+    progress: Callable[[str], None] = lambda text: None,
+) -> list[Path]:
+    """Write a comparison into a folder; all files appear or none.
+
+    Parameters
+    ----------
+    comparison : Comparison
+    folder : str or Path
+        Folder for `comparison.html`, `comparison.xlsx` and `figures/`.
+    figures : bool
+        Whether figures are drawn.
+    progress : callable
+        Receives a line of text before every step.
+
+    Returns
+    -------
+    list of Path
+        Files written.
+    """
+    periods = period_table(comparison)
+    sources = [source_table(comparison), *([periods] if periods else [])]
+    tables = {state.name: state_table(comparison, state) for state in comparison.states}
+
+    def sections(pictures: Pictures) -> list[Section]:
+        return [
+            Section(title=name, content=(table, *(p for p in pictures.values() if p.group == name)))
+            for name, table in tables.items()
+        ]
+
+    paths = [source.path for source in comparison.sources]
+    return write_document(
+        folder,
+        name="comparison",
+        kind="Comparison",
+        title=" – ".join(comparison.labels),
+        origin=", ".join(map(str, paths)),
+        alerts=comparison.alerts,
+        summary=tuple(sources),
+        sections=sections,
+        drawings=lambda: drawings(comparison),
+        sheets=[("Sources", sources), *((name, [table]) for name, table in tables.items())],
+        inputs=[p for p in paths if p.is_file()],
+        command=f"fowtio compare {' '.join(map(str, paths))}",
+        figures=figures,
+        progress=progress,
+    )
+
+
+def show_comparison(comparison: Comparison, files: Sequence[Path]) -> None:
+    """Print natural periods and the main channels of every state.
+
+    Parameters
+    ----------
+    comparison : Comparison
+    files : sequence of Path
+        Files written.
+    """
+    show_alerts(comparison.alerts)
+    tables = all_tables(comparison)
+    for table in tables:
+        show_table(replace(table, note=table.note if table is tables[-1] else ""))
+    show_files(files)
+
+
+def all_tables(comparison: Comparison) -> list[Table]:
+    """Return sources, natural periods and the main channels of every state.
+
+    Parameters
+    ----------
+    comparison : Comparison
+
+    Returns
+    -------
+    list of Table
+    """
+    found = [source_table(comparison), period_table(comparison)]
+    found += [state_table(comparison, s, _main_channels(s), _SHOWN) for s in comparison.states]
+    return [table for table in found if table is not None]
+
+
+def _main_channels(state: StateComparison) -> list[str]:
+    """Return the main motions and loads, and the line with the largest tension."""
+    shared = [
+        name
+        for name in dict.fromkeys(n for side in state.sides for n in side.names)
+        if sum(name in side.names for side in state.sides) > 1
+    ]
+    lines = [name for name in shared if name.startswith("T[")]
+    lines.sort(key=lambda name: -max(side.value(name, "std") or 0.0 for side in state.sides))
+    return [name for name in _MAIN if name in shared] + lines[:1]
+
+
+def comparison_json(comparison: Comparison, files: Sequence[Path]) -> dict:
+    """Return a comparison as JSON data in SI units.
+
+    Parameters
+    ----------
+    comparison : Comparison
+    files : sequence of Path
+        Files written.
+
+    Returns
+    -------
+    dict
+        `sources` with their natural periods, `states` with the figures of every channel by source.
+    """
+    states = {
+        state.name: {
+            "conditions": {
+                label: {k: getattr(side, k) for k in ("wind_speed", "wave_height", "wave_period")}
+                for label, side in zip(comparison.labels, state.sides, strict=True)
+            },
+            "channels": {
+                name: {
+                    label: {figure: side.value(name, figure) for figure in FIGURES}
+                    for label, side in zip(comparison.labels, state.sides, strict=True)
+                    if name in side.names
+                }
+                for name in dict.fromkeys(n for side in state.sides for n in side.names)
+            },
+        }
+        for state in comparison.states
+    }
+    units = {
+        n: u
+        for s in comparison.states
+        for d in s.sides
+        for n, u in zip(d.names, d.units, strict=True)
+    }
+    return document(
+        {"states": states},
+        units={
+            "periods": "s",
+            "wind_speed": "m/s",
+            "wave_height": "m",
+            "wave_period": "s",
+            "channels": units,
+        },
+        sources=[
+            {"label": s.label, "path": s.path, "kind": s.kind, "periods": s.periods}
+            for s in comparison.sources
+        ],
+        alerts=comparison.alerts,
+        files=files,
+    )

@@ -1,0 +1,304 @@
+"""What can be compared: studies, decks, results of fowtio, time series, spectra of RAFT."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping
+from dataclasses import dataclass, field
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+import numpy as np
+
+from fowtio.analysis.rainflow import counted_equivalent
+from fowtio.errors import FormatError, ModelError
+from fowtio.files import recognise
+from fowtio.formats.openfast.output import OPENFAST_OUT, TimeSeries
+from fowtio.formats.raft import RAFT_SPECTRA, ResponseSpectra
+from fowtio.formats.results import RESULTS
+from fowtio.formats.series import SERIES_CSV, SERIES_NETCDF
+from fowtio.report.curves import Curves
+from fowtio.results.study_results import run_study
+from fowtio.validation.records import WAVE, WIND, find_channel, in_si
+from model.describe import brief_repr
+from model.environment.sea import moments
+from model.loads.fatigue import wohler_exponents
+from model.loads.statistics import statistics
+from model.timeseries.estimation import choose_segment, estimate
+
+if TYPE_CHECKING:
+    import xarray as xr
+
+FIGURES = ("mean", "std", "maximum", "minimum", "equivalent")
+DISCARD = 600.0  # s, in which a simulation from rest settles
+_COHERENT = 0.5  # squared coherence below which an estimated transfer function is noise
+_SEA_BAND = (0.03, 0.5)  # Hz, of the frequencies that describe a sea
+_UNITS = {
+    **dict.fromkeys(("PtfmSurge", "PtfmSway", "PtfmHeave", "TTDspFA", "TTDspSS"), "m"),
+    **dict.fromkeys(("PtfmRoll", "PtfmPitch", "PtfmYaw", "BldPitch1"), "rad"),
+    **dict.fromkeys(("NcIMUTAxs", "NcIMUTAys"), "m/s^2"),
+    **dict.fromkeys(("TwrBsFxt", "TwrBsFyt", "RtAeroFxh"), "N"),
+    **dict.fromkeys(("TwrBsMyt", "TwrBsMxt", "RootMyb1", "GenTq"), "N m"),
+    "RotSpeed": "rad/s",
+    "GenPwr": "W",
+    **{f"T[{k}]": "N" for k in range(1, 25)},
+}
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class Side:
+    """The results of one source in one state, in SI units.
+
+    Attributes
+    ----------
+    state : str
+    wave_height, wave_period, wind_speed : float or None
+        Significant wave height [m], energy period [s], mean wind [m/s]; None when unknown.
+    names, units : (c) tuple of str
+        Channels by OpenFAST's names.
+    figures : mapping of str to (c) array
+        `FIGURES` of every channel, not-a-number when unknown.
+    duration : float
+        Time of the largest and smallest values [s].
+    spectra : Curves
+        Response spectra.
+    transfer, wind_transfer : Curves or None
+        Transfer functions to the waves and to the wind.
+    """
+
+    state: str
+    wave_height: float | None
+    wave_period: float | None
+    wind_speed: float | None
+    names: tuple[str, ...]
+    units: tuple[str, ...]
+    figures: Mapping[str, np.ndarray]
+    duration: float
+    spectra: Curves
+    transfer: Curves | None = None
+    wind_transfer: Curves | None = None
+
+    __repr__ = brief_repr
+
+    def value(self, channel: str, figure: str) -> float | None:
+        """Return one of `FIGURES` of a channel; None when unknown."""
+        if channel not in self.names:
+            return None
+        value = float(self.figures[figure][self.names.index(channel)])
+        return value if np.isfinite(value) else None
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class Source:
+    """One of the things to compare.
+
+    Attributes
+    ----------
+    label : str
+        Name in tables and figures.
+    path : Path
+    kind : str
+        What it is.
+    sides : tuple of Side
+        Results of every state.
+    periods : mapping of str to float
+        Natural periods [s] by mode, empty when unknown.
+    named_states : bool
+        Whether its states have names that others can share.
+    """
+
+    label: str
+    path: Path
+    kind: str
+    sides: tuple[Side, ...]
+    periods: Mapping[str, float] = field(default_factory=dict)
+    named_states: bool = False
+
+    __repr__ = brief_repr
+
+
+def read_source(
+    path: str | Path,
+    label: str,
+    *,
+    discard: float | None = None,
+    progress: Callable[[str], None] = lambda text: None,
+) -> Source:
+    """Return the results of a study or file; studies and decks are analysed.
+
+    Parameters
+    ----------
+    path : str or Path
+        Study (.fowt), deck (.fst), folder of results, results.nc, time series, or spectra that RAFT
+        saved.
+    label : str
+        Name in tables and figures.
+    discard : float, optional
+        Start of time series that is left out [s]; by default `DISCARD`, at most a quarter.
+    progress : callable
+        Receives a line of text before every step.
+
+    Returns
+    -------
+    Source
+
+    Raises
+    ------
+    FowtioError
+        The file cannot be read or holds no results.
+    """
+    path = Path(path)
+    if path.suffix.lower() in (".fowt", ".fst"):
+        results = run_study(path, progress=lambda text: progress(f"{label}: {text}"))
+        if not results.loads:
+            raise ModelError(f"{path}: no state can be solved; fowtio check {path} says why")
+        return _of_results(results.to_xarray(), label, path, "analysed now")
+    progress(f"reading {path}")
+    file = path / "results.nc" if (path / "results.nc").is_file() else path
+    found = recognise(file)
+    if found is RESULTS:
+        return _of_results(found.read(file), label, path, "results of fowtio")
+    if found in (OPENFAST_OUT, SERIES_CSV, SERIES_NETCDF):
+        side = _of_series(found.read(file), label, discard)
+        return Source(label=label, path=path, kind="time series", sides=(side,))
+    if found is RAFT_SPECTRA:
+        side = _of_spectra(found.read(file), label)
+        return Source(label=label, path=path, kind="spectra of RAFT", sides=(side,))
+    expected = (
+        "a study, a deck, results of fowtio, a time series, or spectra of RAFT (saveResponses)"
+    )
+    raise FormatError(file, None, expected, found.name)
+
+
+def _of_results(data: xr.Dataset, label: str, path: Path, kind: str) -> Source:
+    """Return the states of a dataset of fowtio."""
+    shown = data.isel(operating_point=0).natural_frequency
+    periods = {
+        str(mode): 2 * np.pi / float(omega)
+        for mode, omega in zip(data.mode.values, shown.values, strict=True)
+        if omega > 1e-6
+    }
+    sides = tuple(_of_state(data.sel(state=name), label) for name in data.state.values)
+    return Source(
+        label=label, path=path, kind=kind, sides=sides, periods=periods, named_states=True
+    )
+
+
+def _of_state(data: xr.Dataset, label: str) -> Side:
+    names, units = (tuple(map(str, data[k].values)) for k in ("channel", "channel_unit"))
+    omega, waves = data.omega.values, np.nan_to_num(data.wave_spectrum.values)
+    mean = data["mean"].values
+    near = int(np.argmin(np.abs(data.operating_point.values - float(data.state_wind_speed))))
+    natural = data.natural_frequency.values[near]
+    of_state = {
+        "label": label,
+        "omega": omega,
+        "names": names,
+        "units": units,
+        "natural": {
+            str(m): float(w) for m, w in zip(data.mode.values, natural, strict=True) if w > 1e-6
+        },
+    }
+    heading = int(np.argmax(waves.max(axis=1)))
+    to_wave = data.channel_to_wave.values[heading]
+    return Side(
+        state=str(data.state.values),
+        **_sea(omega, waves.sum(axis=0)),
+        wind_speed=float(data.state_wind_speed),
+        names=names,
+        units=units,
+        figures={
+            "mean": mean,
+            "std": data["std"].values,
+            "maximum": mean + data.extreme.values,
+            "minimum": mean - data.extreme_below.values,
+            "equivalent": data.equivalent.values,
+        },
+        duration=float(data.attrs["statistics_duration"]),
+        spectra=Curves(values=data.spectrum.values, **of_state),
+        transfer=Curves(values=to_wave, **of_state),
+        wind_transfer=Curves(values=data.channel_to_wind.values, **of_state)
+        if np.any(data.wind_spectrum.values)
+        else None,
+    )
+
+
+def _of_series(series: TimeSeries, label: str, discard: float | None) -> Side:
+    """Return the channels of a time series without its start."""
+    duration = float(series.time[-1] - series.time[0])
+    start = min(DISCARD, duration / 4) if discard is None else discard
+    kept = series.time >= series.time[0] + start
+    units = {name: unit for name, unit in _UNITS.items() if find_channel(name, series.names)}
+    if not units or kept.sum() < 100:
+        found = ", ".join(series.names[:8]) if not units else f"{duration:g} s"
+        expected = "channels of platform, tower or moorings" if not units else "a longer record"
+        raise FormatError(series.source, None, expected, found)
+
+    def channel(name: str, unit: str) -> np.ndarray | None:
+        place = find_channel(name, series.names)
+        return None if place is None else in_si(series, place, unit, [])[kept]
+
+    data = np.stack([channel(name, unit) for name, unit in units.items()], axis=1)
+    wave, wind = channel(WAVE, "m"), channel(WIND, "m/s")
+    step = float(np.median(np.diff(series.time)))
+    names = tuple(units)
+    try:
+        segment = choose_segment(len(data) * step)
+    except ValueError as error:
+        raise FormatError(series.source, None, "a record for spectra", str(error)) from None
+    found = estimate([data[:, 0] if wave is None else wave], [data], step, segment)
+    omega = 2 * np.pi * found.frequency[1:]
+    same = {"label": label, "omega": omega, "names": names, "units": tuple(units.values())}
+    density = found.input_spectrum[1:] / (2 * np.pi)
+    rao = np.where(found.coherence > _COHERENT, found.coherent_rao, np.nan)[1:]
+    waves = wave is not None and np.any(wave)
+    return Side(
+        state=Path(series.source).stem,
+        **(_sea(omega, density) if waves else {"wave_height": None, "wave_period": None}),
+        wind_speed=None if wind is None else float(wind.mean()),
+        names=names,
+        units=tuple(units.values()),
+        figures={
+            "mean": data.mean(axis=0),
+            "std": data.std(axis=0),
+            "maximum": data.max(axis=0),
+            "minimum": data.min(axis=0),
+            "equivalent": counted_equivalent([data], step, wohler_exponents(names)),
+        },
+        duration=len(data) * step,
+        spectra=Curves(values=found.output_spectrum[1:] / (2 * np.pi), **same),
+        transfer=Curves(values=rao, **same) if waves else None,
+    )
+
+
+def _of_spectra(content: ResponseSpectra, label: str) -> Side:
+    """Return the channels of a file of spectra, whose means and phases are unknown."""
+    unknown = np.full(len(content.names), np.nan)
+    found = statistics(
+        content.spectra, content.omega, unknown, exponent=wohler_exponents(content.names)
+    )
+    same = {"label": label, "omega": content.omega, "names": content.names, "units": content.units}
+    energy = content.wave > 1e-4 * content.wave.max()
+    wave = np.where(energy, content.wave, np.nan)[:, None]
+    figures = {"std": found.std, "equivalent": found.equivalent}
+    return Side(
+        state=Path(content.source).stem,
+        **_sea(content.omega, content.wave),
+        wind_speed=None,
+        names=content.names,
+        units=content.units,
+        figures={name: figures.get(name, unknown) for name in FIGURES},
+        duration=found.duration,
+        spectra=Curves(values=content.spectra, **same),
+        transfer=Curves(values=np.sqrt(content.spectra / wave), **same),
+    )
+
+
+def _sea(omega: np.ndarray, spectrum: np.ndarray) -> dict[str, float | None]:
+    """Return significant height and energy period of a wave spectrum (n), None in still water."""
+    low, high = (2 * np.pi * f for f in _SEA_BAND)
+    inside = (omega >= low) & (omega <= high)
+    at, density = omega[inside], spectrum[inside]
+    energy, inverse = map(float, moments(density, at, [0, -1]))
+    if not energy > 0:
+        return {"wave_height": 0.0, "wave_period": None}
+    return {"wave_height": 4 * energy**0.5, "wave_period": 2 * np.pi * inverse / energy}

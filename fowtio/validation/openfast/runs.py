@@ -1,0 +1,443 @@
+"""Records of OpenFAST for the states of a study."""
+
+from __future__ import annotations
+
+import hashlib
+import os
+import re
+import shutil
+import subprocess
+import sys
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass, replace
+from pathlib import Path
+
+import numpy as np
+
+from fowtio.analysis.assembly import Model, OperatingPoint, build
+from fowtio.analysis.wind import shear_exponent, turbulence_intensity
+from fowtio.atomic import inside, move_file, remove_file, work_folder, write_file
+from fowtio.deck.deck import Deck, read_deck
+from fowtio.errors import ModelError
+from fowtio.formats.openfast.discon import external_controllers
+from fowtio.formats.openfast.native import (
+    NativeLibrary,
+    is_library,
+    named_libraries,
+    require_permission,
+)
+from fowtio.parallel import claim_folder, workers
+from fowtio.study.case import STUDY_FILE, Case
+from fowtio.study.load_cases import SAME_SPEED, StateEntry
+from fowtio.study.references import Reference
+from fowtio.study.writing import form_text
+from fowtio.validation.openfast.controller import Controller, choose_controller, deck_library
+from fowtio.validation.openfast.deck_values import deck_values
+from fowtio.validation.openfast.input_files import (
+    MAIN,
+    STEP,
+    WIND,
+    WIND_FIELD,
+    WIND_LOG,
+    Run,
+    write_input,
+)
+from fowtio.validation.openfast.missing import active_controls, missing_files, require_coefficients
+from fowtio.validation.openfast.turbsim import CLEARANCE
+from fowtio.validation.openfast.version5 import is_version_5, write_version_5
+from fowtio.validation.record_checks import LEAST_PERIODS
+from fowtio.validation.state_model import slowest_period
+
+TEST_RUN = 60.0  # s; a shorter record only shows that the deck runs
+TOLERANCE = 0.1  # of standard deviations, in the table of references
+_ENDED = "terminated normally"
+
+
+@dataclass(frozen=True, kw_only=True)
+class Plan:
+    """What to run.
+
+    Attributes
+    ----------
+    states : sequence of str
+        Names of states; empty for all.
+    seeds : int
+        Runs of each state.
+    first_seed : int
+        The seeds are consecutive numbers from this one.
+    clearance : float
+        Width of the wind field on each side of the rotor [m].
+    step : float
+        Output step [s].
+    duration, transient : float
+        Of a record [s]; the run has both.
+    library : Path or None
+        Library of the controller; by default the deck's, else that of the package rosco.
+    allow_deck_libraries : bool
+        Let OpenFAST load native libraries that the deck names.
+    as_is : bool
+        Leave a deck for an earlier version than OpenFAST 5 in its form.
+    """
+
+    states: Sequence[str] = ()
+    seeds: int = 1
+    first_seed: int = 1
+    clearance: float = CLEARANCE
+    step: float = STEP
+    duration: float = 3600.0
+    transient: float = 600.0
+    library: Path | None = None
+    allow_deck_libraries: bool = False
+    as_is: bool = False
+
+
+def write_runs(
+    case: Case,
+    folder: Path,
+    plan: Plan,
+    progress: Callable[[str], None] = lambda text: None,
+    note: Callable[[str], None] = lambda text: None,
+) -> tuple[Case, tuple[Run, ...]]:
+    """Write the input files of all runs, each in its folder below `folder`.
+
+    Parameters
+    ----------
+    case : Case
+    folder : Path
+    plan : Plan
+    progress : callable
+        Receives a line of text before every step.
+    note : callable
+        Receives a remark when the records will be too short to be judged.
+
+    Returns
+    -------
+    case : Case
+        With the records of the runs as its only references.
+    runs : tuple of Run
+
+    Raises
+    ------
+    ModelError
+        A state cannot be run, the deck names a library that is not allowed, or the folder has
+        records of another input.
+    """
+    model = build(case, progress=progress)
+    states = _chosen(model, plan.states)
+    if plan.duration >= TEST_RUN:
+        _note_short_records(model, states, plan.duration, note)
+    deck = model.deck
+    require_coefficients(deck)
+    if not plan.as_is and not is_version_5(deck):
+        if deck.blades is None and any(state.wind_speed for state in states):
+            raise ModelError(
+                f"{deck.path}: OpenFAST 5 needs the files of AeroDyn 15 for a load case with wind. "
+                "Run a deck with AeroDyn 14 in its own version, with --as-is and --program."
+            )
+        progress("converting the deck to OpenFAST 5")
+        deck = read_deck(write_version_5(deck, work_folder(folder, "deck")))
+    runs = [
+        _write_run(_planned(model, state, seed, plan), model, deck, folder, plan)
+        for state in states
+        for seed in range(plan.first_seed, plan.first_seed + plan.seeds)
+    ]
+    return _with_references(case, model, runs, folder, plan.transient), tuple(runs)
+
+
+def _planned(model: Model, state: StateEntry, seed: int, plan: Plan) -> Run:
+    """Return a run. Without load cases, a deck keeps a wind that the model cannot represent."""
+    deck, own = model.deck, not model.case.states
+    has_wind = deck.aerodynamics and deck.blades is not None and deck.inflow is not None
+    has_wind &= all(missing.name != "FileName_BTS" for missing in missing_files(deck))
+    return Run(
+        state=state,
+        seed=seed,
+        duration=plan.duration + plan.transient,
+        transient=plan.transient,
+        step=plan.step,
+        clearance=plan.clearance,
+        shear=shear_exponent(state, deck.inflow),
+        intensity=turbulence_intensity(state, model.case.options) if state.wind_speed else 0.0,
+        keeps_waves=own and deck.sea is not None and state.sea is deck.sea.sea,
+        keeps_turbine=own and has_wind and not state.wind_speed and deck.inflow.speed != 0,
+    )
+
+
+def _write_run(run: Run, model: Model, deck: Deck, folder: Path, plan: Plan) -> Run:
+    """Write the input of a run, unless it has a record; return it with its deck and libraries."""
+    point, place = model.at_state(run.state), work_folder(folder, run.name)
+    description, done = _description(run, model.deck), record(folder, run).exists()
+    if plan.library is not None and plan.library.is_file():
+        description += f"library {hashlib.sha256(plan.library.read_bytes()).hexdigest()}\n"
+    if done:
+        claim_folder(place, "description.txt", description)
+    operating = run.keeps_turbine or point.controlled is not None
+    controller = _controller(model.deck, operating, plan, folder)
+    if not done or not (place / MAIN).exists():
+        pitch = _held_pitch(model.case, deck, run.state, point)
+        write_input(run, deck, point, pitch, place, controller)
+        write_file(place / "description.txt", description)
+    libraries = _libraries(place, controller, done or plan.allow_deck_libraries)
+    return replace(run, deck=deck.path, libraries=libraries)
+
+
+def _controller(deck: Deck, operating: bool, plan: Plan, folder: Path) -> Controller | None:
+    """Return the library of a run; active structural control alone uses one only if it exists."""
+    if deck.servodyn is None:
+        return None
+    needed = operating and deck.servodyn.controller == "Bladed-style library"
+    if needed or (active_controls(deck) and (plan.library or deck_library(deck))):
+        return choose_controller(deck, plan.library, plan.allow_deck_libraries, folder)
+    return None
+
+
+def _libraries(
+    place: Path, controller: Controller | None, allowed: bool
+) -> tuple[NativeLibrary, ...]:
+    """Return the libraries that the written input names; all but the controller need consent."""
+    chosen = [controller.library] if controller else []
+    fields = [file for file in place.glob(WIND_FIELD) if not is_library(file)]  # slow to search
+    others = named_libraries(place / MAIN, [*fields, *(c.path for c in chosen)])
+    if controller is not None and controller.parameters is not None:
+        known = {library.path.name for library in others}
+        others += [
+            e for e in external_controllers(controller.parameters) if e.path.name not in known
+        ]
+    require_permission(others, allowed)
+    return (*chosen, *others)
+
+
+def why_not_compared(runs: Sequence[Run], plan: Plan) -> str:
+    """Return why the records cannot be compared with the model; empty if they can."""
+    if plan.duration < TEST_RUN:
+        return f"Records shorter than {TEST_RUN:g} s are not compared with the model."
+    if any(run.keeps_turbine for run in runs):
+        return (
+            "The records are not compared with the model, which cannot represent the wind or the "
+            "controller of this deck. Define load cases in a study file to compare them."
+        )
+    return ""
+
+
+def record(folder: Path, run: Run) -> Path:
+    """Return the file of a run's record."""
+    return inside(folder, f"{run.name}.outb")
+
+
+def run_all(
+    runs: Sequence[Run],
+    folder: Path,
+    program: Path,
+    *,
+    jobs: int = 2,
+    progress: Callable[[str], None] = lambda text: None,
+) -> None:
+    """Run OpenFAST for all runs that have no record yet.
+
+    Parameters
+    ----------
+    runs : sequence of Run
+    folder : Path
+        With their input files.
+    program : Path
+        OpenFAST, with TurbSim beside it.
+    jobs : int
+        Runs at a time.
+    progress : callable
+        Receives a line of text after every run.
+
+    Raises
+    ------
+    ModelError
+        With all runs that failed; the records of the others are kept.
+    """
+    missing = [run for run in runs if not record(folder, run).exists()]
+
+    def tell(done: int, total: int) -> None:
+        progress(f"OpenFAST: {done} of {total} runs done; this takes minutes for each hour")
+
+    if missing:
+        with workers(jobs, threads=True) as on_workers:
+            found = on_workers(lambda run: _run(run, folder, program), missing, progress=tell)
+        if errors := [error for error in found if error]:
+            raise ModelError("\n".join(errors))
+
+
+def reference_table(case: Case, folder: Path) -> str:
+    """Return the table of references for a study file in a folder.
+
+    Parameters
+    ----------
+    case : Case
+        Of `write_runs`.
+    folder : Path
+
+    Returns
+    -------
+    str
+    """
+    rows: list[dict[str, str | float]] = []
+    for r in case.references:
+        every = r.files[0].with_name(re.sub(r"_s\d+$", "_s*", r.files[0].stem)).resolve()
+        place = Path(os.path.relpath(every, folder.resolve())).as_posix()
+        row = {"state": r.state, "files": f"{place}.outb", "discard": r.discard}
+        rows.append(row | {"tolerance": r.tolerance})
+        if r.wind_fields:
+            rows[-1]["wind_fields"] = f"{place}/{WIND_FIELD}"
+    lines = form_text(STUDY_FILE, "", {"references": rows}).split("\n")
+    return "\n".join([*lines[2:-2], ""])
+
+
+def find_program(program: str | Path | None) -> Path:
+    """Return the path of OpenFAST.
+
+    Parameters
+    ----------
+    program : str or Path, optional
+        Program, or folder with it; by default searched on PATH, then where `make openfast`
+        installs it.
+
+    Raises
+    ------
+    ModelError
+        It is not there.
+    """
+    if program is not None and Path(program).is_dir():
+        program = Path(program) / "openfast"
+    folders = [*os.get_exec_path(), str(Path(sys.prefix, "openfast", "bin"))]
+    found = shutil.which(str(program or "openfast"), path=os.pathsep.join(folders))
+    if found is None:
+        where = f"{program}: no such program" if program else "OpenFAST is not on PATH"
+        raise ModelError(
+            f"{where}. Run make openfast in the clone of fowtio, or name it with --program"
+        )
+    return Path(found).absolute()
+
+
+def _run(run: Run, folder: Path, program: Path) -> str | None:
+    """Run TurbSim and OpenFAST, and return what went wrong."""
+    place = work_folder(folder, run.name)
+    steps = [(program, MAIN)]
+    if run.intensity and not _ended(place / WIND_LOG):
+        steps.insert(0, (program.with_name(f"turbsim{program.suffix}"), WIND))
+    for tool, file in steps:
+        log = place / f"{tool.stem}.log"
+        remove_file(place, log.name)
+        try:
+            with log.open("xb") as stream:
+                subprocess.run(
+                    [tool, file], cwd=place, stdout=stream, stderr=subprocess.STDOUT, check=False
+                )
+        except OSError as error:
+            return f"{run.name}: {tool} does not start: {error}"
+        if not _ended(log):
+            text = log.read_text(encoding="utf-8", errors="replace")
+            return f"{run.name}: {tool.stem} failed, see {log}\n{_reason(text)}\n{_remedy(text)}"
+    move_file(folder, Path(run.name, MAIN).with_suffix(".outb"), record(folder, run).name)
+    return None
+
+
+def _remedy(log: str) -> str:
+    """Return what helps against the usual reasons of a failed run."""
+    if "ROSCO:SetParameters" in log:
+        return (
+            "The controller's input file may belong to another version of ROSCO. It is converted "
+            "for ROSCO 2.10, which make openfast installs; name another version with --library."
+        )
+    if "Grid too small in Y" in " ".join(log.split()):
+        return "The rotor left the wind field sideways. Increase --clearance."
+    if re.search(r"OpenFAST-v?[1-4]\.", log):
+        return "OpenFAST before version 5 needs a deck of its own version and --as-is."
+    return "To run an earlier deck without conversion, give --as-is and --program."
+
+
+def _ended(log: Path) -> bool:
+    """Whether a program wrote that it came to its end."""
+    return log.exists() and _ENDED in log.read_text(encoding="utf-8", errors="replace")
+
+
+def _reason(log: str) -> str:
+    """Return the lines of a log that say why a program stopped."""
+    lines = [line.rstrip() for line in log.splitlines() if line.strip()]
+    ends = [k for k, line in enumerate(lines) if re.search("encountered an error|Aborting", line)]
+    last = ends[0] if ends else len(lines)
+    return "\n".join(lines[max(last - 6, 0) : last])
+
+
+def _chosen(model: Model, names: Sequence[str]) -> list[StateEntry]:
+    known = {state.name: state for state in model.states}
+    if unknown := [name for name in names if name not in known]:
+        raise ModelError(f"no state {unknown[0]!r}; states are {', '.join(known)}")
+    return [known[name] for name in names] or list(model.states)
+
+
+def _note_short_records(
+    model: Model, states: Sequence[StateEntry], duration: float, note: Callable[[str], None]
+) -> None:
+    """Say before the runs that their records are too short for the slowest motion."""
+    points = [model.at_state(state) for state in states]
+    slowest = max(slowest_period(p.modes, p.outputs.names) for p in points)
+    if duration < LEAST_PERIODS * slowest:
+        note(
+            f"Records of {duration:.0f} s are too short to be judged: they need {LEAST_PERIODS:.0f} "
+            f"periods of the slowest motion, {np.ceil(LEAST_PERIODS * slowest):.0f} s (--duration)."
+        )
+
+
+def _with_references(
+    case: Case, model: Model, runs: Sequence[Run], folder: Path, transient: float
+) -> Case:
+    """Return a study with the records as references, by the tolerances that it gives already."""
+    given = {r.state: r for r in case.references}
+    of_state: dict[str, list[Run]] = {}
+    for run in runs:
+        of_state.setdefault(run.state.name, []).append(run)
+    references = []
+    for state, own in of_state.items():
+        files, fields = [record(folder, run) for run in own], _wind_fields(own, folder)
+        new = Reference(state=state, files=tuple(files), discard=transient, tolerance=TOLERANCE)
+        new = replace(new, wind_fields=fields)
+        if old := given.get(state):
+            new = replace(new, tolerances=old.tolerances, tolerance=old.tolerance)
+        references.append(new)
+    return replace(case, states=model.states, references=tuple(references), decays=())
+
+
+def _wind_fields(runs: Sequence[Run], folder: Path) -> tuple[Path, ...]:
+    """Return the wind fields of a turbine in operation, none when one is no longer there."""
+    fields = [folder / run.name / WIND_FIELD for run in runs]
+    there = [
+        f.exists() or not record(folder, r).exists() for f, r in zip(fields, runs, strict=True)
+    ]
+    gusty = all(run.intensity and run.state.parked is None for run in runs)
+    return tuple(fields) if gusty and all(there) else ()
+
+
+def _description(run: Run, deck: Deck) -> str:
+    """Return what a record depends on: the run and the contents of the deck."""
+    contents = hashlib.sha256(" ".join(deck_values(deck.path)).encode())
+    for file in sorted(deck.files):
+        contents.update(file.read_bytes())
+    state = run.state
+    wind = (state.wind_speed, run.intensity, state.parked, state.current, state.wind_heading)
+    seas = "; ".join(repr(sea) for sea in state.seas)
+    return (
+        f"sea {seas}\nwind {wind}\nseed {run.seed}\nduration {run.duration:g} s\n"
+        f"period {run.period:g} s\nstep {run.step:g} s\n"
+        f"shear {run.shear:g}\nyaw error {state.yaw_error:g}\ndeck {contents.hexdigest()}\n"
+    )
+
+
+def _held_pitch(case: Case, deck: Deck, state: StateEntry, point: OperatingPoint) -> float:
+    """Return the blade pitch [rad] of a rotor without its controller."""
+    if state.parked is not None:
+        return state.parked.blade_pitch
+    if state.wind_speed == 0 or point.controlled is not None:
+        return deck.elastodyn.blade_pitch
+    for entry in case.linearisations:
+        if abs(entry.wind_speed - state.wind_speed) < SAME_SPEED:
+            return read_deck(entry.deck or deck.path).elastodyn.blade_pitch
+    raise ModelError(
+        f"state {state.name!r}: neither the deck nor a linearisation at {state.wind_speed:g} m/s says "
+        "how the rotor turns; name the controller in ServoDyn's file"
+    )

@@ -1,0 +1,1 @@
+"""Aerodynamic loads on operating and parked rotors."""

@@ -1,0 +1,1 @@
+"""Morison drag and its statistical linearisation."""

@@ -1,0 +1,385 @@
+"""Drag on slow drift in the wave groups that drive it.
+
+In high waves drag resists slow motions more than on average, and the same waves push the floater
+most. Linearised drag leaves this out. On a slow velocity v beside a Gaussian velocity w of standard
+deviation s in the waves, the drag |w + v| (w + v) is 2 |w| v, and in Hermite polynomials
+
+    2 |w| = s sqrt(2 / π) (2 + He2 - He4 / 12 + ...)(w / s).
+
+Where w has the transfer function W, and v is the sum of V(ω, ω') a b* over pairs of waves, the
+product with v contains a sum over pairs again (contractions of Gaussian products, Isserlis):
+
+    sqrt(1 / (2 π)) / s (W(ω) g(ω') + W*(ω') g*(ω)),
+    g(ω') = 2 ∫ S(ω) W*(ω) V(ω, ω') dω - m W*(ω') / (2 s²),
+
+with m half of the mean of w² v. It is a part of the transfer functions of the second-order forces.
+Polynomials above He4 have none. The rest of the product has no coherence with the drift force and
+belongs to `third_order_drag`.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, replace
+from math import pi, sqrt
+
+import numpy as np
+from numpy.lib.stride_tricks import sliding_window_view
+
+from model.describe import brief_repr
+from model.drag.third_order import (
+    C3,
+    ElementGroups,
+    PlatformRates,
+    main_direction,
+    relative_velocity,
+)
+from model.frequencies import integration_weights
+from model.hydro.qtf import STEP, WaveDrift
+
+_COUNT = 32  # frequencies of the waves
+_TAILS = 0.005, 0.98  # of the energy of the waves, that lie outside of these frequencies
+_ROUNDS = 3  # each leaves a fifth to a third of the error of the one before
+_LEAST = 1e-3  # of the relative velocity; motions with less in the waves are left out
+_STILL = 1e-9  # m/s, least deviation of a velocity
+_C1 = sqrt(8 / pi)  # of |u| u, as C3
+_Complex = np.complex64
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class SurfaceWaves:
+    """Waves of s items at the e members that pierce the surface.
+
+    Attributes
+    ----------
+    factor : (e,) array
+        Drag factor K per metre of rise of the water [kg/m²].
+    motion, rise : (2 e, p), (e, p) array
+        Motion along the resisted directions and upwards per unit of platform motion.
+    omega : (w,) array
+        All frequencies of the waves [rad/s].
+    velocity, elevation : (2 e, w), (e, w) complex array
+        Of the water per metre of amplitude, the velocity along the resisted directions [1/s].
+    variance : (s, w) array
+        Of the wave elevation at each frequency [m²].
+    places : (s, k) int array
+        Of the frequencies that slow drift is computed with.
+    """
+
+    factor: np.ndarray
+    motion: np.ndarray
+    rise: np.ndarray
+    omega: np.ndarray
+    velocity: np.ndarray
+    elevation: np.ndarray
+    variance: np.ndarray
+    places: np.ndarray
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class SlowDrift:
+    """Second-order forces on p platform motions in the waves of s items, all of one heading.
+
+    Attributes
+    ----------
+    omega : (s, k) array
+        Uniform frequencies of the waves [rad/s].
+    transfer : (s, k, k, p) complex array
+        Force per product of two wave amplitudes [N/m², N m/m²].
+    variance : (s, k) array
+        Of the wave elevation around each frequency [m²].
+    inputs : int
+        Number of inputs of the equations before the factors of the spectra of these forces.
+    surface : SurfaceWaves or None
+        Where drag above still water acts.
+    """
+
+    omega: np.ndarray
+    transfer: np.ndarray
+    variance: np.ndarray
+    inputs: int
+    surface: SurfaceWaves | None = None
+
+    @property
+    def step(self) -> np.ndarray:
+        """Distance (s,) between the frequencies [rad/s]."""
+        return self.omega[:, 1] - self.omega[:, 0]
+
+
+def slow_drift(
+    drift: WaveDrift, waves: np.ndarray, heading: float, rows: np.ndarray, inputs: int
+) -> SlowDrift:
+    """Return the forces of seas of one heading [rad] on some platform motions.
+
+    Parameters
+    ----------
+    drift : WaveDrift
+    waves : (s, k) array
+        Wave spectra on `drift.grid` [m²/(rad/s)].
+    heading : float
+    rows : (p,) int array
+        Of the platform motions.
+    inputs : int
+        See `SlowDrift`.
+    """
+    kernel, count = drift.kernel(heading), waves.shape[1]
+    below = np.pad(np.cumsum(waves, axis=1) * STEP, [(0, 0), (1, 0)])
+    total = np.maximum(below[:, -1:], np.finfo(float).tiny)
+    first, last = ((below < t * total).sum(axis=1, keepdims=True) - 1 for t in _TAILS)
+    every = np.maximum(-(-(last - first) // (_COUNT - 1)), 1)
+    places = first + every * np.arange(_COUNT)
+    edges = first + every * (np.arange(_COUNT + 1) - 0.5) + 0.5
+    transfer = np.zeros((count, count, 6), dtype=_Complex)
+    transfer[..., kernel.dofs] = kernel.transfer
+    inside = np.minimum(places, count - 1)
+    transfer = transfer[..., rows][inside[:, :, None], inside[:, None]]
+    apart = np.abs(places[:, :, None] - places[:, None]) * STEP
+    transfer[(apart < drift.band[0]) | (apart > drift.band[1])] = 0.0
+    surface = None
+    if drift.surface is not None:
+        velocity, elevation = drift.surface.in_waves(drift.grid, heading)
+        surface = SurfaceWaves(
+            factor=drift.surface.members.factor,
+            motion=drift.surface.motion[:, rows],
+            rise=drift.surface.rise[:, rows],
+            omega=drift.grid,
+            velocity=velocity,
+            elevation=elevation,
+            variance=waves * STEP,
+            places=inside,
+        )
+    return SlowDrift(
+        omega=drift.grid[0] + places * STEP,
+        transfer=transfer,
+        variance=np.diff(_at_places(below, np.clip(edges, 0, count))),
+        inputs=inputs,
+        surface=surface,
+    )
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class DriftDrag:
+    """What drag in wave groups adds to second-order forces, for one item or many (s).
+
+    Attributes
+    ----------
+    omega : (..., k) array
+        Uniform frequencies of the waves [rad/s].
+    force : (..., g, p) array
+        On p platform motions per product of the two velocities of g groups of drag elements.
+    waves : (..., g, k) complex array
+        Relative velocity W per metre of wave amplitude [1/s].
+    slow : (..., g, k) complex array
+        g(ω) of the slow relative velocity [m/s²].
+    mean_force : (..., p) array
+        [N, N m]
+    """
+
+    omega: np.ndarray
+    force: np.ndarray
+    waves: np.ndarray
+    slow: np.ndarray
+    mean_force: np.ndarray
+
+    __repr__ = brief_repr
+
+    @property
+    def transfer(self) -> np.ndarray:
+        """Force (..., k, k, p) per product of two wave amplitudes [N/m², N m/m²]."""
+        pushes = self.slow[..., None] * self.force[..., None, :]
+        k, p = pushes.shape[-2:]
+        half = self.waves.swapaxes(-1, -2) @ pushes.reshape(*pushes.shape[:-2], k * p)
+        half = half.reshape(*half.shape[:-1], k, p)
+        return half + half.conj().swapaxes(-3, -2)
+
+    @property
+    def dofs(self) -> np.ndarray:
+        """Platform motions that have a force, of the last axis of `force`."""
+        size = np.abs(self.force).reshape(-1, 2, 3).max(axis=0)
+        return np.flatnonzero(size > _LEAST * size.max(axis=1, keepdims=True))
+
+    def at(self, omega: np.ndarray) -> DriftDrag:
+        """Return the drag at other frequencies of the waves (k,), zero outside of those it has."""
+        first, step = self.omega[..., :1], self.omega[..., 1:2] - self.omega[..., :1]
+        place, last = (omega - first) / step, self.omega.shape[-1] - 1
+        inside = ((place >= 0) & (place <= last))[..., None, :]
+        place = np.clip(place, 0, last)
+        arrays = {n: inside * _at_places(getattr(self, n), place) for n in ("waves", "slow")}
+        return replace(self, omega=np.broadcast_to(omega, place.shape), **arrays)
+
+    def some(self, index: int | slice) -> DriftDrag:
+        """Return some items."""
+        return DriftDrag(**{name: value[index] for name, value in vars(self).items()})
+
+    def among(self, rows: np.ndarray, count: int) -> DriftDrag:
+        """Return the forces on more platform motions, zero except for some rows."""
+        force = np.zeros((*self.force.shape[:-1], count), self.force.dtype)
+        mean = np.zeros((*self.mean_force.shape[:-1], count))
+        force[..., rows], mean[..., rows] = self.force, self.mean_force
+        return replace(self, force=force, mean_force=mean)
+
+
+def joined_drag(parts: list[DriftDrag]) -> DriftDrag | None:
+    """Return the drag of several parts as one, None without any."""
+    if not parts:
+        return None
+    names = vars(parts[0])
+    return DriftDrag(**{n: np.concatenate([getattr(p, n) for p in parts]) for n in names})
+
+
+def _side_by_side(one: DriftDrag, other: DriftDrag) -> DriftDrag:
+    """Return the drag of the groups of both."""
+    arrays = {
+        n: np.concatenate([getattr(one, n), getattr(other, n)], axis=1)
+        for n in ("force", "waves", "slow")
+    }
+    return replace(one, **arrays, mean_force=one.mean_force + other.mean_force)
+
+
+def damped(drift: WaveDrift, heading: float, drag: DriftDrag) -> WaveDrift:
+    """Return second-order forces of one heading [rad] with the drag that belongs to one item."""
+    transfer = drift.on_grid(heading) + drag.at(drift.grid).transfer
+    return replace(
+        drift,
+        omega=drift.grid,
+        heading=np.array([heading]),
+        mean=np.einsum("kkd->kd", transfer).real[None],
+        transfer=transfer[None],
+    )
+
+
+def drag_at_surface(drift: SlowDrift, rates: PlatformRates) -> DriftDrag:
+    """Return the second-order forces of drag between still water and the waves.
+
+    At a member it is K |u| u η with the relative velocity u and the relative elevation η, both
+    Gaussian. In Hermite polynomials |u| u is s² (c1 He1 + c3 He3 + ...)(u / s), and its products
+    with η contain sums over pairs of waves.
+
+    References
+    ----------
+    Chakrabarti, "Steady drift force on vertical cylinder: viscous vs. potential", Applied Ocean
+    Research 6, 1984.
+    """
+    surface = drift.surface
+    assert surface is not None
+    body = rates.waves[:, :, 0] / np.maximum(rates.amplitude[:, :1], np.finfo(np.float32).tiny)
+    body = _at_places(body, _places(rates.omega, surface.omega)[None])
+    both = surface.velocity - surface.motion @ body
+    elevation = surface.elevation - surface.rise @ (body / (1j * surface.omega))
+    pairs = both.reshape(len(both), -1, 2, both.shape[-1])
+    covariance = np.einsum("seak,sebk,sk->seab", pairs, pairs.conj(), surface.variance).real
+    std, first, second = main_direction(covariance)
+    velocity = first[..., None] * pairs[:, :, 0] + second[..., None] * pairs[:, :, 1]
+    motion = first[..., None] * surface.motion[::2] + second[..., None] * surface.motion[1::2]
+    force, std = surface.factor[:, None] * motion, np.maximum(std, _STILL)[..., None]
+    common = (velocity * elevation.conj()).real @ surface.variance[..., None]
+    velocity, elevation = (
+        np.take_along_axis(a, surface.places[:, None], axis=-1) for a in (velocity, elevation)
+    )
+    slow = _C1 * std / 4 * elevation.conj() + 3 * C3 * common / (4 * std) * velocity.conj()
+    return DriftDrag(
+        omega=drift.omega,
+        force=force,
+        waves=velocity,
+        slow=slow,
+        mean_force=((_C1 * std * common).swapaxes(1, 2) @ force)[:, 0],
+    )
+
+
+def drag_in_groups(
+    drift: SlowDrift, groups: ElementGroups, rates: PlatformRates, receptance: np.ndarray
+) -> DriftDrag:
+    """Return what drag in wave groups adds to the second-order forces of s items.
+
+    Parameters
+    ----------
+    drift : SlowDrift
+    groups : ElementGroups
+        Of drag elements.
+    rates : PlatformRates
+        Platform velocities in the response to the waves.
+    receptance : (s, p, p, n) complex array
+        Platform motions per unit of force on the platform.
+    """
+    waves, std = relative_velocity(groups, rates)
+    waves = waves[:, :, 0] / np.maximum(rates.amplitude[:, :1], np.finfo(np.float32).tiny)
+    waves = _at_places(waves, _places(rates.omega, drift.omega))
+    moving = np.flatnonzero(_share_of_motions(groups, rates, std) > _LEAST)
+    force, motion = groups.force[..., moving], groups.motion[:, :, None, moving]
+    to_slow = _slow_velocity(drift, rates.omega, receptance[:, moving[:, None], moving])
+    weighted = 2 * drift.variance[:, None].astype(np.float32) * waves.conj()
+    found = DriftDrag(
+        omega=drift.omega,
+        force=1.5 * C3 * force / std[..., None],
+        waves=waves,
+        slow=np.zeros_like(waves),
+        mean_force=np.zeros((len(waves), len(moving))),
+    )
+    first = drift.transfer
+    if drift.surface is not None:
+        at_surface = drag_at_surface(drift, rates)
+        first = first + at_surface.transfer
+    first = first[..., moving]
+    k, p = first.shape[2:]
+    for _ in range(_ROUNDS):
+        whole = first + found.transfer
+        velocity = np.einsum("sabij,sijb->sija", to_slow, whole)
+        at_elements = weighted @ velocity.reshape(len(waves), k, k * p)
+        slow = -(at_elements.reshape(*waves.shape, p) * motion).sum(axis=-1)
+        common = (waves * slow).real @ drift.variance[..., None]
+        slow -= common / (4 * std[..., None] ** 2) * waves.conj()
+        found = replace(found, slow=slow)
+    mean = 2 * (common.swapaxes(1, 2) @ found.force)[:, 0]
+    found = replace(found, mean_force=mean).among(moving, groups.force.shape[-1])
+    return found if drift.surface is None else _side_by_side(found, at_surface)
+
+
+def changed_spectra(drift: SlowDrift, drag: DriftDrag, omega: np.ndarray) -> np.ndarray:
+    """Return what drag changes in the force spectra (s, n, p, p) of slow drift."""
+    added = drag.transfer
+    now = drift.transfer + added
+    s, k, _, p = now.shape
+    out = np.zeros((s, k + 1, p, p), dtype=_Complex)
+    density = 8 * drift.variance / drift.step[:, None]
+    for j in range(k):
+        first, second = np.arange(j, k), np.arange(k - j)
+        energy = (density[:, j:] * drift.variance[:, : k - j]).astype(np.float32)[..., None]
+        a, b = now[:, first, second], added[:, first, second]
+        out[:, j] = (a * energy).swapaxes(1, 2) @ b.conj()
+        out[:, j] += (b * energy).swapaxes(1, 2) @ (a - b).conj()
+    place = np.minimum(omega / drift.step[:, None], k)
+    return np.moveaxis(_at_places(np.moveaxis(out, 1, -1), place), -1, 1)
+
+
+def _share_of_motions(groups: ElementGroups, rates: PlatformRates, std: np.ndarray) -> np.ndarray:
+    """Return the largest share (p,) of each platform motion in relative velocities of elements."""
+    size = np.sqrt((np.abs(rates.waves) ** 2).sum(axis=(2, 3)))
+    return (np.abs(groups.motion) * size[:, None] / std[..., None]).max(axis=(0, 1))
+
+
+def _slow_velocity(drift: SlowDrift, omega: np.ndarray, receptance: np.ndarray) -> np.ndarray:
+    """Return velocities (s, p, p, k, k) per force at the differences between wave frequencies.
+
+    Means over steps of the grid, in which narrow resonances count with their area.
+    """
+    (s, k), p, step = drift.omega.shape, receptance.shape[1], drift.step[:, None, None]
+    near = np.maximum(1 - np.abs(omega[:, None] / step - np.arange(k)), 0.0)
+    near *= integration_weights(omega)[:, None] / step
+    velocity = (1j * omega * receptance).reshape(s, p * p, len(omega)).astype(_Complex)
+    velocity = velocity @ near.astype(_Complex)
+    velocity[..., 0] = 2 * velocity[..., 0].real
+    both = np.concatenate([velocity[..., :0:-1].conj(), velocity], axis=-1)
+    return sliding_window_view(both.reshape(s, p, p, 2 * k - 1), k, axis=-1)[..., ::-1]
+
+
+def _places(grid: np.ndarray, wanted: np.ndarray) -> np.ndarray:
+    """Return the places of frequencies (s, k) between those of a grid (n,)."""
+    return np.interp(wanted, grid, np.arange(len(grid)))
+
+
+def _at_places(values: np.ndarray, place: np.ndarray) -> np.ndarray:
+    """Return values (s, ..., n) of each item between its places (s, k), linearly interpolated."""
+    place = np.expand_dims(place, tuple(range(place.ndim - 1, values.ndim - 1)))
+    below = np.minimum(place.astype(int), values.shape[-1] - 2)
+    share = (place - below).astype(values.real.dtype)
+    low, high = (np.take_along_axis(values, below + k, axis=-1) for k in (0, 1))
+    return (1 - share) * low + share * high

@@ -1,0 +1,425 @@
+"""Quadratic drag linearised for the velocities of a response, for one item or many.
+
+The covariance of the relative velocity at a drag element is that of the water, plus that of the
+element, minus their cross-covariances. The first does not change during the iteration.
+
+Items are sea states on one floater, or designs. Arrays with the axis a hold one entry that all
+items share, or one for each item; arrays with the axis s always hold one for each item.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, replace
+
+import numpy as np
+
+from model.drag.elements import (
+    DragMembers,
+    borgman_coefficients,
+    element_motion,
+    mean_flow_coefficients,
+    resisted_directions,
+)
+from model.environment.airy import depth_profiles, phase_factor, wavenumber
+
+DRAG_MODELS = ("relative", "third_order", "body", "global", "none")
+_LEVEL = 1e-12  # component of a unit vector that counts as zero
+_ALIKE = 9  # decimals to which positions and directions are compared
+_BLOCK = 128  # elements whose velocities are computed together, in the processor's memory
+_DESIGNS = 4  # whose water velocities are squared together, in the processor's memory
+_SMALLEST = 1e-13  # of the variance of the water: rounding error where water and body move alike
+_MIXED_STEPS = 2
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class DragElements:
+    """Drag elements of one floater (a = 1) or of a designs with e elements each.
+
+    Attributes
+    ----------
+    factor : (a, e) array
+        K of each element [kg/m]; its drag force is K |u| u.
+    motion : (a, 2 e, p) array
+        Velocity along the two resisted directions per unit of the platform velocities.
+    water : (a, w, m, n) complex array
+        Distinct water velocities per metre of wave amplitude, at m headings and n frequencies
+        [1/s]. Elements on one wave crest share them.
+    selection : (w, 2 e) array
+        1 or -1 where the water velocity along a resisted direction is one of them or its opposite.
+    axial : (a, e) array
+        1 for end plates, 0 for strips.
+    current : (e, 2) array or None
+        Steady current along the resisted directions [m/s].
+    """
+
+    factor: np.ndarray
+    motion: np.ndarray
+    water: np.ndarray
+    selection: np.ndarray
+    axial: np.ndarray
+    current: np.ndarray | None = None
+
+    @property
+    def flat_water(self) -> np.ndarray:
+        """Distinct water velocities (a, w, m n)."""
+        a, w, m, n = self.water.shape
+        return self.water.reshape(a, w, m * n)
+
+    def water_along(self, step: int = 1) -> np.ndarray:
+        """Water velocities (a, 2 e, m, k) along the resisted directions, at every so many
+        frequencies.
+        """
+        water = np.ascontiguousarray(self.water[..., ::step])
+        a, w, m, n = water.shape
+        out = self.selection.T @ as_real(water.reshape(a, w, m * n))
+        return out.view(water.dtype).reshape(a, self.selection.shape[1], m, n)
+
+    def some(self, index: np.ndarray | slice) -> DragElements:
+        """Return the elements of some items."""
+        if len(self.factor) == 1:
+            return self
+        arrays = {n: getattr(self, n)[index] for n in ("factor", "motion", "water", "axial")}
+        return replace(self, **arrays)
+
+    def keep(self, rows: np.ndarray) -> DragElements:
+        """Return the elements for some of the platform motions, the others locked."""
+        return replace(self, motion=np.ascontiguousarray(self.motion[..., rows]))
+
+    def rounded(self) -> DragElements:
+        """Return the elements with velocities in single precision."""
+        return replace(
+            self,
+            motion=self.motion.astype(np.float32),
+            water=self.water.astype(np.complex64),
+            selection=self.selection.astype(np.float32),
+        )
+
+
+def elements_in_waves(
+    members: DragMembers,
+    omega: np.ndarray,
+    heading: np.ndarray,
+    *,
+    depth: float,
+    gravity: float,
+    designs: int = 1,
+    current: np.ndarray | None = None,
+) -> DragElements:
+    """Return drag members with their velocities in unit waves.
+
+    Parameters
+    ----------
+    members : DragMembers
+        Listed design by design, with equally many for each.
+    omega : (n,) array
+        [rad/s]
+    heading : (m,) array
+        Directions of wave propagation [rad].
+    depth, gravity : float
+        [m], [m/s²]
+    designs : int
+    current : (e, 3) array, optional
+        Steady current at the members [m/s].
+    """
+    directions = resisted_directions(members)
+    count = len(members) // designs
+    flat = directions.reshape(designs, 2 * count, 3)
+    position = members.position.reshape(designs, count, 3)
+    places, selection = _distinct_velocities(position.repeat(2, axis=1), flat, heading)
+    points, ways = position[:, places // 2].reshape(-1, 3), flat[:, places].reshape(-1, 3)
+    water = np.empty((len(points), len(heading), len(omega)), dtype=complex)
+    for column, angle in enumerate(heading):
+        _unit_waves(water[:, column], points, ways, omega, depth, gravity, angle)
+    return DragElements(
+        factor=members.factor.reshape(designs, count),
+        motion=element_motion(members, directions).reshape(designs, 2 * count, 6),
+        water=water.reshape(designs, len(places), len(heading), len(omega)),
+        selection=selection,
+        axial=members.axial.reshape(designs, count),
+        current=None if current is None else np.einsum("eak,ek->ea", directions, current),
+    )
+
+
+def _distinct_velocities(
+    position: np.ndarray, direction: np.ndarray, heading: np.ndarray
+) -> tuple[np.ndarray, np.ndarray]:
+    """Return the places (w,) of distinct water velocities among r directions, and the selection.
+
+    Positions and directions (a, r, 3) are those of a designs. Velocities are alike, but for their
+    sign, where distance along the waves, depth and direction are the same in all designs.
+    """
+    across, (designs, count, _) = np.stack([np.cos(heading), np.sin(heading)]), direction.shape
+    points = np.concatenate([position[..., :2] @ across, position[..., 2:]], axis=-1)
+    ways = np.concatenate([direction[..., :2] @ across, direction[..., 2:]], axis=-1)
+    points, ways = (a.swapaxes(0, 1).reshape(count, designs * a.shape[-1]) for a in (points, ways))
+    ways[np.abs(ways) < _LEVEL] = 0.0
+    moving = np.flatnonzero(ways.any(axis=1))
+    sign = np.sign(ways[np.arange(count), (ways != 0).argmax(axis=1)])
+    keys = np.round(np.concatenate([points, sign[:, None] * ways], axis=1), _ALIKE) + 0.0
+    known: dict[bytes, int] = {}
+    index = np.array([known.setdefault(keys[k].tobytes(), len(known)) for k in moving], dtype=int)
+    places = moving[np.unique(index, return_index=True)[1]]
+    selection = np.zeros((len(places), count))
+    selection[index, moving] = sign[moving] * sign[places[index]]
+    return places, selection
+
+
+def _unit_waves(out, position, direction, omega, depth, gravity, heading) -> None:
+    """Write the water velocities (w, n) of unit waves at points (w, 3) along directions (w, 3).
+
+    Points on one wave crest share their phase, and points at one depth the decay with depth.
+    """
+    k = wavenumber(omega, depth, gravity)
+    level = direction[:, 0] * np.cos(heading) + direction[:, 1] * np.sin(heading)
+    distance = position[:, 0] * np.cos(heading) + position[:, 1] * np.sin(heading)
+    distances, phase_of = np.unique(distance, return_inverse=True)
+    heights, depth_of = np.unique(position[:, 2], return_inverse=True)
+    along, upward = depth_profiles(omega, k, depth, heights)
+    phases = phase_factor(distances[:, None] * k)
+    for start in range(0, len(out), _BLOCK):
+        part = slice(start, start + _BLOCK)
+        velocity = np.empty((len(out[part]), len(k)), dtype=complex)
+        np.multiply(level[part, None], along[depth_of[part]], out=velocity.real)
+        np.multiply(direction[part, 2:], upward[depth_of[part]], out=velocity.imag)
+        np.multiply(velocity, phases[phase_of[part]], out=out[part])
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class DragProblem:
+    """What does not change while the drag of s items is iterated.
+
+    Attributes
+    ----------
+    elements : DragElements
+    quadratic : (p, p) array
+        Quadratic damping matrix of the platform [N s²/m²].
+    model : str
+        One of DRAG_MODELS.
+    water_covariance : (s, e, 2, 2) array
+        Covariance of the water velocity along the resisted directions [m²/s²].
+    """
+
+    elements: DragElements
+    quadratic: np.ndarray
+    model: str
+    water_covariance: np.ndarray
+
+    @property
+    def waves_drive(self) -> bool:
+        """Whether drag depends on the velocity of the water."""
+        return follows_water(self.model)
+
+    def some(self, index: np.ndarray | slice) -> DragProblem:
+        """Return the problem of some items."""
+        covariance = self.water_covariance[index]
+        return replace(self, elements=self.elements.some(index), water_covariance=covariance)
+
+    def at(self, index: np.ndarray) -> DragProblem:
+        """Return the problem at some of the frequencies; the others have no energy."""
+        elements = replace(self.elements, water=self.elements.water.take(index, axis=-1))
+        return replace(self, elements=elements)
+
+    def rounded(self) -> DragProblem:
+        """Return the problem with velocities in single precision."""
+        return replace(self, elements=self.elements.rounded())
+
+
+def as_real(numbers: np.ndarray) -> np.ndarray:
+    """Return complex numbers (..., n) as (..., 2 n) real and imaginary parts."""
+    return numbers.view(numbers.real.dtype)
+
+
+def follows_water(model: str) -> bool:
+    """Return whether a drag model takes the relative velocity between water and body."""
+    return model in ("relative", "third_order")
+
+
+def linear_drag_model(model: str) -> str:
+    """Return the drag model with constant coefficients that a drag model builds on."""
+    return "relative" if model == "third_order" else model
+
+
+def drag_problem(
+    elements: DragElements, quadratic: np.ndarray, model: str, variance: np.ndarray
+) -> DragProblem:
+    """Return the drag problem of items.
+
+    Parameters
+    ----------
+    elements : DragElements
+    quadratic : (p, p) array
+    model : str
+    variance : (s, m, n) array
+        Variance of the wave elevation at every heading and frequency [m²].
+    """
+    covariance = np.zeros((len(variance), elements.factor.shape[1], 2, 2))
+    if follows_water(model):
+        energy = variance.reshape(len(variance), -1, 1).repeat(2, axis=1)
+        shared = len(elements.factor) == 1
+        both, first, second, sign = _moving_both_ways(elements.selection)
+        for k in range(0, len(variance), len(variance) if shared else _DESIGNS):
+            part = slice(k, None if shared else k + _DESIGNS)
+            water = elements.flat_water[slice(None) if shared else part].view(float)
+            squares = (water**2 @ energy[part])[..., 0] @ elements.selection**2
+            covariance[part, :, 0, 0] = squares[:, ::2]
+            covariance[part, :, 1, 1] = squares[:, 1::2]
+            cross = (water[:, first] * water[:, second]) @ energy[part]
+            covariance[part, both, 0, 1] = covariance[part, both, 1, 0] = sign * cross[..., 0]
+    return DragProblem(
+        elements=elements, quadratic=quadratic, model=model, water_covariance=covariance
+    )
+
+
+def _moving_both_ways(selection: np.ndarray) -> tuple[np.ndarray, ...]:
+    """Return the elements with water velocity along both directions, which those are and the sign
+    of their product.
+    """
+    sign, place = selection.sum(axis=0), np.zeros(selection.shape[1], dtype=int)
+    moving, place_of = np.nonzero(selection.T)
+    place[moving] = place_of
+    sign = sign[::2] * sign[1::2]
+    both = np.flatnonzero(sign)
+    return both, place[::2][both], place[1::2][both], sign[both]
+
+
+def coefficients_at_rest(problem: DragProblem) -> np.ndarray:
+    """Return the coefficients (s, 4 e + p) for a body at rest in the waves."""
+    linear = _linear_coefficients(problem, problem.water_covariance)
+    speeds = np.zeros((len(linear), problem.elements.motion.shape[-1]))
+    return np.concatenate([linear.reshape(len(linear), -1), speeds], axis=1)
+
+
+def damping_and_force(
+    problem: DragProblem, coefficients: np.ndarray
+) -> tuple[np.ndarray, np.ndarray | None]:
+    """Return the drag damping (s, p, p) and the drag force (s, p, m, n) per metre of the waves.
+
+    The force is None when drag does not depend on the velocity of the water.
+    """
+    elements, s = problem.elements, len(coefficients)
+    p = elements.motion.shape[-1]
+    linear = coefficients[:, :-p].reshape(s, -1, 2, 2) * elements.factor[..., None, None]
+    pairs = elements.motion.reshape(*elements.factor.shape, 2, p)
+    force = linear[..., :1] * pairs[..., :1, :] + linear[..., 1:] * pairs[..., 1:, :]
+    per_velocity = force.reshape(s, -1, p).swapaxes(1, 2)
+    damping = per_velocity @ elements.motion + problem.quadratic * coefficients[:, None, -p:]
+    if not problem.waves_drive:
+        return damping, None
+    water = as_real(elements.flat_water)
+    per_water = per_velocity.astype(water.dtype) @ elements.selection.T
+    wave_force = (per_water @ water).view(elements.water.dtype)
+    return damping, wave_force.reshape(s, p, *elements.water.shape[2:])
+
+
+def drag_coefficients(
+    problem: DragProblem, rate_covariance: np.ndarray, wave_rate: np.ndarray
+) -> np.ndarray:
+    """Return the coefficients for the velocities of a response.
+
+    Parameters
+    ----------
+    problem : DragProblem
+    rate_covariance : (s, p, p) array
+        Covariance of the platform velocities.
+    wave_rate : (s, p, m, n) complex array
+        Platform velocities per metre of wave amplitude times the variance of the elevation.
+
+    Returns
+    -------
+    (s, 4 e + p) array
+        Linear coefficients (2, 2) of every element [m/s], which multiply K, and the speeds
+        [m/s, rad/s] that multiply the columns of the quadratic damping matrix.
+    """
+    covariance = relative_covariance(problem, rate_covariance, wave_rate)
+    linear = _linear_coefficients(problem, covariance).reshape(len(covariance), -1)
+    speeds = np.sqrt(8 / np.pi * np.diagonal(rate_covariance, axis1=1, axis2=2))
+    return np.concatenate([linear, speeds], axis=1)
+
+
+def relative_covariance(
+    problem: DragProblem, rate_covariance: np.ndarray, wave_rate: np.ndarray
+) -> np.ndarray:
+    """Return the covariances (s, e, 2, 2) of the relative velocity; see `drag_coefficients`."""
+    elements, still = problem.elements, problem.water_covariance
+    moved = elements.motion @ rate_covariance
+    if problem.waves_drive:
+        water = as_real(elements.flat_water)
+        driven = as_real(wave_rate.reshape(*wave_rate.shape[:2], -1))
+        if len(water) > 1:
+            together = driven @ water.swapaxes(1, 2) @ elements.selection
+        else:  # in double precision items do not notice which others are solved with them
+            rows = driven.reshape(-1, driven.shape[-1]).astype(float, copy=False)
+            together = rows @ water[0].T.astype(float, copy=False) @ elements.selection
+            together = together.reshape(*driven.shape[:2], elements.selection.shape[1])
+        moved -= 2 * together.swapaxes(1, 2)
+    first, second = elements.motion[:, ::2], elements.motion[:, 1::2]
+    out = np.empty(still.shape)
+    out[..., 0, 0] = (moved[:, ::2] * first).sum(axis=-1)
+    out[..., 1, 1] = (moved[:, 1::2] * second).sum(axis=-1)
+    cross = (moved[:, ::2] * second + moved[:, 1::2] * first).sum(axis=-1) / 2
+    out[..., 0, 1] = out[..., 1, 0] = cross
+    out += still
+    for k in (0, 1):
+        np.maximum(out[..., k, k], _SMALLEST * still[..., k, k], out=out[..., k, k])
+    return out
+
+
+def _linear_coefficients(problem: DragProblem, covariance: np.ndarray) -> np.ndarray:
+    """Return the linear coefficients (s, e, 2, 2) for covariances of the relative velocity."""
+    elements = problem.elements
+    if problem.model == "global":
+        return _global_coefficients(elements, covariance)
+    if elements.current is not None:
+        flow = np.broadcast_to(elements.current, covariance.shape[:-1])
+        return mean_flow_coefficients(covariance, flow)
+    return borgman_coefficients(covariance)
+
+
+def _global_coefficients(elements: DragElements, covariance: np.ndarray) -> np.ndarray:
+    """Return one coefficient for all strips and one for all end plates of each item."""
+    out, axial = np.zeros_like(covariance), elements.axial[0] > 0
+    for group, directions in ((axial, 1), (~axial, 2)):
+        if group.any():
+            factor = elements.factor[:, group]
+            share = factor / factor.sum(axis=1, keepdims=True)
+            square = np.trace(covariance[:, group], axis1=2, axis2=3)
+            variance = (share * square).sum(axis=1) / directions
+            size = np.sqrt(8 / np.pi * variance)[:, None, None, None]
+            out[:, group] = size * np.diag([1.0, directions - 1.0])
+    return out
+
+
+def next_coefficients(history: list[tuple[np.ndarray, np.ndarray]], motions: int) -> np.ndarray:
+    """Return the coefficients to try next, by Anderson mixing of each item's last steps.
+
+    An item whose extrapolation would make a damping coefficient negative takes its last
+    coefficients unmixed.
+
+    Parameters
+    ----------
+    history : list of (old, new)
+        Coefficients (s, 4 e + p) that responses were computed with, and those that follow from
+        the velocities of these responses.
+    motions : int
+        Number p of platform motions.
+
+    References
+    ----------
+    Walker and Ni, "Anderson acceleration for fixed-point iterations", SIAM J. Numer. Anal. 49,
+    2011, https://doi.org/10.1137/10078356X
+    """
+    history = history[-1 - _MIXED_STEPS :]
+    old, new = history[-1]
+    if len(history) == 1:
+        return new
+    residual = new - old
+    steps = np.stack([residual - (b - a) for a, b in history[:-1]], axis=1)
+    moves = np.stack([new - b for _, b in history[:-1]], axis=1)
+    products = steps @ steps.swapaxes(1, 2)
+    size = np.trace(products, axis1=1, axis2=2)[:, None, None] + 1e-300
+    products += 1e-10 * size * np.eye(steps.shape[1])
+    share = np.linalg.solve(products, steps @ residual[..., None])
+    mixed = new - (share * moves).sum(axis=1)
+    linear = mixed[:, :-motions].reshape(len(mixed), -1, 4)
+    negative = (linear[..., ::3] < 0).any(axis=(1, 2)) | (mixed[:, -motions:] < 0).any(axis=1)
+    return np.where(negative[:, None], new, mixed)

@@ -1,0 +1,166 @@
+"""Spectra of waves and wind that a model responds to."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from functools import lru_cache
+
+import numpy as np
+
+from model.describe import brief_repr
+from model.environment.rotor_wind import RotorSensitivity, band_means, rotor_spectra
+from model.environment.sea import SeaState, directional_spectrum, wave_spectrum
+from model.environment.wind import WindState
+from model.hydro.qtf import WaveDrift
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class DriftingSea:
+    """Second-order forces of waves, and the spectra (..., m, k) of these waves on its grid."""
+
+    drift: WaveDrift
+    waves: np.ndarray
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class FeltWind:
+    """A periodic record of the wind that a rotor's thrust would follow linearly.
+
+    Attributes
+    ----------
+    omega : (f,) array
+        Multiples of the lowest frequency, with zero [rad/s].
+    whole, linear : (f,) complex array
+        Fourier amplitudes, and the part of them that is linear in the wind over the rotor [m/s].
+    """
+
+    omega: np.ndarray
+    whole: np.ndarray
+    linear: np.ndarray
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class InputSpectra:
+    """One-sided spectra of the inputs of one state, or of many with leading axes.
+
+    Attributes
+    ----------
+    omega : (n,) array
+        [rad/s]
+    heading : (m,) array
+        Directions of wave propagation [rad].
+    wave_spectrum : (..., m, n) array
+        [m²/(rad/s)]
+    wind_spectrum : (..., n) array
+        Wind speed averaged over the rotor [(m/s)²/(rad/s)], mean over each frequency band.
+    lateral_spectrum : (..., n) array
+        Lateral wind speed averaged over the rotor [(m/s)²/(rad/s)].
+    gradient_spectrum : (..., n) array
+        The vertical and the lateral wind gradient have this spectrum each [(1/s)²/(rad/s)]. With a
+        parked turbine it is that of vertical gusts [(m/s)²/(rad/s)].
+    added_force : (..., n, 6, 6) complex array, optional
+        One-sided cross spectra per rad/s of forces on the platform without coherence with any
+        input, as slow drift.
+    mean_force : (..., 6) array, optional
+        Constant force on the platform that belongs to a state, as mean drift [N, N m].
+    drifting_sea : DriftingSea, optional
+        What the slow drift in `added_force` follows from.
+    felt_wind : FeltWind, optional
+        Of a rotor with its controller, whose thrust is not Gaussian.
+    """
+
+    omega: np.ndarray
+    heading: np.ndarray
+    wave_spectrum: np.ndarray
+    wind_spectrum: np.ndarray
+    lateral_spectrum: np.ndarray
+    gradient_spectrum: np.ndarray
+    added_force: np.ndarray | None = None
+    mean_force: np.ndarray | None = None
+    drifting_sea: DriftingSea | None = None
+    felt_wind: FeltWind | None = None
+
+    __repr__ = brief_repr
+
+    def stacked(self, count: int | None = None) -> np.ndarray:
+        """Return the spectra (..., r, n) of waves and of the four wind inputs.
+
+        These are the wind, the lateral wind, and the vertical and the lateral gradient.
+
+        Parameters
+        ----------
+        count : int, optional
+            Number r of inputs to return, by default all m + 4.
+        """
+        gusts = (self.wind_spectrum, self.lateral_spectrum, *[self.gradient_spectrum] * 2)
+        wind = np.stack(gusts, axis=-2)
+        return np.concatenate([self.wave_spectrum, wind], axis=-2)[..., :count, :]
+
+
+def wave_headings(seas: Sequence[SeaState]) -> list[float]:
+    """Return the directions [rad] that seas are divided into.
+
+    24 around the compass for a short-crested sea; long-crested seas have their own.
+    """
+    if any(sea.spreading is not None for sea in seas):
+        return np.linspace(-np.pi, np.pi, 24, endpoint=False).tolist()
+    return sorted({sea.heading for sea in seas})
+
+
+def input_spectra(
+    omega: np.ndarray,
+    seas: SeaState | Sequence[SeaState],
+    wind: WindState | None = None,
+    *,
+    headings: Sequence[float] | None = None,
+    rotor: RotorSensitivity | None = None,
+) -> InputSpectra:
+    """Return the spectra of a sea and a wind on a frequency grid.
+
+    Parameters
+    ----------
+    omega : (n,) array
+        [rad/s]
+    seas : SeaState or sequence of SeaState
+    wind : WindState, optional
+        None for calm or steady wind.
+    headings : sequence of float, optional
+        Directions [rad] that a short-crested sea is divided into, by default `wave_headings`.
+    rotor : RotorSensitivity, optional
+        How the turning rotor samples the wind; needed with a wind.
+
+    Raises
+    ------
+    ValueError
+        For a wind without a rotor.
+    """
+    omega = np.asarray(omega, dtype=float)
+    seas = [seas] if isinstance(seas, SeaState) else list(seas)
+    directions = np.asarray(wave_headings(seas) if headings is None else headings, dtype=float)
+    if len(seas) == 1 and len(directions) == 1:
+        waves = wave_spectrum(seas[0], omega)[None]
+    else:
+        waves = directional_spectrum(seas, omega, directions)
+    gusts = np.zeros((3, len(omega)))
+    if wind is not None:
+        if rotor is None:
+            raise ValueError("a turbulent wind needs the rotor that samples it")
+        gusts = _rotor_wind(wind, rotor, omega.tobytes())
+    return InputSpectra(
+        omega=omega,
+        heading=directions,
+        wave_spectrum=waves,
+        wind_spectrum=gusts[0],
+        lateral_spectrum=gusts[1],
+        gradient_spectrum=gusts[2],
+    )
+
+
+@lru_cache(maxsize=64)  # many seas have the same wind
+def _rotor_wind(wind: WindState, rotor: RotorSensitivity, frequencies: bytes) -> np.ndarray:
+    """Return the mean spectra (3, n) of wind, lateral wind and gradients in each frequency band."""
+    omega = np.frombuffer(frequencies)
+    out = band_means(lambda w: np.stack(rotor_spectra(wind, rotor, w)), omega)
+    out.flags.writeable = False
+    return out

@@ -1,0 +1,1 @@
+"""Potential flow: radiation, first-order excitation and quadratic transfer functions (QTFs)."""

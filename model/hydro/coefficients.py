@@ -1,0 +1,458 @@
+"""Linear hydrodynamic coefficients of one floating body: interpolation, refinement and reference
+point.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, fields, replace
+from itertools import pairwise
+
+import numpy as np
+from numpy.typing import ArrayLike, NDArray
+
+from model.conventions import freeze, move_force, move_matrix, weight_stiffness
+from model.describe import brief_repr
+from model.hydro.interpolation import (
+    at_heading,
+    bracket,
+    full_turn,
+    interpolate,
+    spline_weights,
+    within_headings,
+)
+from model.hydro.morison import InertiaElements, added_mass_of, wave_force_on
+
+LOW_FREQUENCY = ("hold", "hydrostatic")
+_FADE = 0.1  # rad/s within which the slope of the excitation fades beyond the data
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class HydroCoefficients:
+    """Hydrodynamic coefficients of one body about the origin.
+
+    Attributes
+    ----------
+    omega : (n,) array
+        Ascending frequencies [rad/s] without zero and infinity.
+    added_mass, radiation_damping : (n, 6, 6) array
+    added_mass_zero, added_mass_infinite : (6, 6) array, optional
+        At zero and infinite frequency.
+    heading : (m,) array, optional
+        Ascending directions of propagation [rad].
+    excitation : (m, n, 6) array, optional
+        Complex, per metre of wave amplitude [N/m, N m/m].
+    hydrostatic_stiffness : (6, 6) array, optional
+        Of the buoyancy alone, without the weight.
+    volume : float, optional
+        Displaced at rest [m³].
+    centre_of_buoyancy : (3,) array, optional
+        [m]
+    density : float
+        Of the water [kg/m³].
+    gravity : float
+        [m/s²]
+    depth : float
+        Water depth [m].
+    members : InertiaElements, optional
+        Members outside the potential flow (see `with_members`). All fields but the excitation
+        include them. Their wave force is computed at any frequency and heading.
+
+    Raises
+    ------
+    ValueError
+        If shapes or values are inconsistent.
+    """
+
+    omega: NDArray
+    added_mass: NDArray
+    radiation_damping: NDArray
+    added_mass_zero: NDArray | None = None
+    added_mass_infinite: NDArray | None = None
+    heading: NDArray | None = None
+    excitation: NDArray | None = None
+    hydrostatic_stiffness: NDArray | None = None
+    volume: float | None = None
+    centre_of_buoyancy: NDArray | None = None
+    density: float = 1025.0
+    gravity: float = 9.80665
+    depth: float = np.inf
+    members: InertiaElements | None = None
+
+    __repr__ = brief_repr
+
+    def __post_init__(self) -> None:
+        freeze(
+            self,
+            omega=("n",),
+            heading=("m",),
+            added_mass=("n", 6, 6),
+            radiation_damping=("n", 6, 6),
+            added_mass_zero=(6, 6),
+            added_mass_infinite=(6, 6),
+            excitation=("m", "n", 6),
+            hydrostatic_stiffness=(6, 6),
+            centre_of_buoyancy=(3,),
+        )
+        for name, values in (("omega", self.omega), ("heading", self.heading)):
+            if values is not None and not np.all(np.diff(values) > 0):
+                raise ValueError(f"{name} must ascend without repetition")
+        if np.any(self.omega <= 0) or not np.all(np.isfinite(self.omega)):
+            raise ValueError(
+                f"omega runs from {self.omega.min()} to {self.omega.max()} rad/s; it must be "
+                "positive and finite: zero and infinity have their own fields, added_mass_zero and "
+                "added_mass_infinite"
+            )
+        if (self.excitation is None) != (self.heading is None):
+            raise ValueError("excitation and heading belong together; give both or neither")
+        for field in fields(self):
+            value = getattr(self, field.name)
+            if isinstance(value, np.ndarray) and not np.all(np.isfinite(value)):
+                raise ValueError(f"{field.name} has a value that is not a finite number")
+
+
+def infinite_added_mass(hydro: HydroCoefficients) -> NDArray:
+    """Return the infinite-frequency added mass (6, 6).
+
+    Without it in the data it is that of the highest frequency.
+    """
+    return hydro.added_mass[-1] if hydro.added_mass_infinite is None else hydro.added_mass_infinite
+
+
+def with_members(hydro: HydroCoefficients, members: InertiaElements) -> HydroCoefficients:
+    """Return the coefficients of a body with members outside the potential flow added.
+
+    Their added mass does not depend on frequency. Their buoyancy is added to stiffness, volume and
+    centre.
+
+    Parameters
+    ----------
+    hydro : HydroCoefficients
+        With excitation and without members.
+    members : InertiaElements
+
+    Returns
+    -------
+    HydroCoefficients
+
+    Raises
+    ------
+    ValueError
+        If the body has members already or no excitation.
+    """
+    if hydro.members is not None or hydro.excitation is None:
+        raise ValueError("members are added once, to coefficients with excitation about the origin")
+    mass = added_mass_of(members)
+    volume = (hydro.volume or 0.0) + members.volume
+    own = np.zeros(3) if hydro.centre_of_buoyancy is None else hydro.centre_of_buoyancy
+    centre = (
+        ((hydro.volume or 0.0) * own + members.volume * members.centre) / volume
+        if volume > 0
+        else own
+    )
+
+    def heavier(matrix):
+        return None if matrix is None else matrix + mass
+
+    return replace(
+        hydro,
+        members=members,
+        volume=volume,
+        centre_of_buoyancy=centre,
+        added_mass=heavier(hydro.added_mass),
+        added_mass_zero=heavier(hydro.added_mass_zero),
+        added_mass_infinite=heavier(hydro.added_mass_infinite),
+        hydrostatic_stiffness=None
+        if hydro.hydrostatic_stiffness is None
+        else hydro.hydrostatic_stiffness + members.stiffness,
+    )
+
+
+def of_members(
+    members: InertiaElements, *, density: float, gravity: float, depth: float
+) -> HydroCoefficients:
+    """Return the coefficients of a body of members alone, without potential flow.
+
+    Parameters
+    ----------
+    members : InertiaElements
+    density : float
+        Of the water [kg/m³].
+    gravity : float
+        [m/s²]
+    depth : float
+        Water depth [m].
+
+    Returns
+    -------
+    HydroCoefficients
+        At frequencies from 0.05 to 3.2 rad/s, on which the coefficients do not depend.
+    """
+    omega = np.arange(1, 65) / 20
+    heading = np.radians(np.arange(-180, 181, 30))
+    zero = np.zeros((len(omega), 6, 6))
+    empty = HydroCoefficients(
+        omega=omega,
+        heading=heading,
+        added_mass=zero,
+        radiation_damping=zero,
+        added_mass_zero=zero[0],
+        added_mass_infinite=zero[0],
+        excitation=np.zeros((len(heading), len(omega), 6), dtype=complex),
+        hydrostatic_stiffness=np.zeros((6, 6)),
+        volume=0.0,
+        centre_of_buoyancy=np.zeros(3),
+        density=density,
+        gravity=gravity,
+        depth=depth,
+    )
+    return with_members(empty, members)
+
+
+def tabulated(hydro: HydroCoefficients) -> HydroCoefficients:
+    """Return the coefficients with the wave force of members in the table of the excitation."""
+    if hydro.members is None or hydro.heading is None:
+        return hydro
+    return replace(hydro, members=None, excitation=excitation_at(hydro, hydro.omega, hydro.heading))
+
+
+def radiation_at(hydro: HydroCoefficients, omega: ArrayLike) -> tuple[NDArray, NDArray]:
+    """Return added mass and radiation damping at any frequency.
+
+    They are linear between the data, which keeps symmetry and non-negative damping. Below the data
+    they tend to the zero-frequency added mass and to no damping. Above, the added mass tends to its
+    infinite-frequency value as omega^-2 and the damping falls as omega^-4.
+
+    Parameters
+    ----------
+    hydro : HydroCoefficients
+    omega : (k,) array
+        Angular frequency [rad/s].
+
+    Returns
+    -------
+    added_mass, damping : (k, 6, 6) array
+    """
+    omega = np.asarray(omega, dtype=float)
+    low = hydro.added_mass[0] if hydro.added_mass_zero is None else hydro.added_mass_zero
+    high = infinite_added_mass(hydro)
+    grid = np.concatenate([[0.0], hydro.omega])
+    index, weight = bracket(grid, np.minimum(omega, grid[-1]))
+    beyond = np.minimum(1.0, grid[-1] / np.maximum(omega, 1e-12)) ** 2
+    added = interpolate(np.concatenate([low[None], hydro.added_mass]), index, weight)
+    damping = interpolate(
+        np.concatenate([np.zeros((1, 6, 6)), hydro.radiation_damping]), index, weight
+    )
+    beyond = beyond[:, None, None]
+    return high + (added - high) * beyond, damping * beyond**2
+
+
+def excitation_at(
+    hydro: HydroCoefficients, omega: ArrayLike, heading: ArrayLike, *, low_frequency: str = "hold"
+) -> NDArray:
+    """Return the excitation at any frequency and heading.
+
+    Real and imaginary part are linear in frequency and heading, as in OpenFAST's HydroDyn. Above
+    the data the excitation falls as omega^-2 after its slope there has faded. The wave force of
+    members outside the potential flow is not interpolated.
+
+    Parameters
+    ----------
+    hydro : HydroCoefficients
+    omega : (k,) array
+        Angular frequency [rad/s].
+    heading : (...) array
+        Direction of propagation [rad].
+    low_frequency : {"hold", "hydrostatic"}
+        Below the data, keep the lowest value as HydroDyn does, or go linearly to the hydrostatic
+        limit C[:, 2].
+
+    Returns
+    -------
+    (..., k, 6) array
+        Complex, per metre of wave amplitude [N/m, N m/m].
+
+    Raises
+    ------
+    ValueError
+        If the heading is outside the data or the data have no excitation.
+    """
+    if low_frequency not in LOW_FREQUENCY:
+        raise ValueError(
+            f"low_frequency is {low_frequency!r}, needs one of {', '.join(LOW_FREQUENCY)}"
+        )
+    omega = np.asarray(omega, dtype=float)
+    given = _at_heading(hydro, np.asarray(heading, dtype=float))
+    lowest = given[..., :1, :]
+    if low_frequency == "hydrostatic":
+        if hydro.hydrostatic_stiffness is None:
+            raise ValueError('low_frequency "hydrostatic" needs the hydrostatic stiffness')
+        limit = hydro.hydrostatic_stiffness[:, 2]
+        if hydro.members is not None:
+            limit = limit - hydro.members.stiffness[:, 2]
+        lowest = np.broadcast_to(limit.astype(complex), lowest.shape)
+    values = np.concatenate([lowest, given], axis=-2)
+    grid = np.concatenate([[0.0], hydro.omega])
+    index, weight = bracket(grid, np.minimum(omega, grid[-1]))
+    beyond = np.minimum(1.0, grid[-1] / np.maximum(omega, 1e-12)) ** 2
+    w = weight[:, None]
+    between = (1 - w) * values[..., index, :] + w * values[..., index + 1, :]
+    potential = (between + _run_out(grid, values, omega)) * beyond[:, None]
+    if hydro.members is None:
+        return potential
+    return potential + wave_force_on(
+        hydro.members,
+        omega,
+        heading,
+        density=hydro.density,
+        gravity=hydro.gravity,
+        depth=hydro.depth,
+    )
+
+
+def _run_out(grid, values, omega) -> NDArray | float:
+    """Return what the slope at the last frequency adds beyond it, so that the curve has no bend.
+
+    grid (n) are the frequencies of the values (..., n, 6).
+    """
+    above = np.maximum(omega - grid[-1], 0.0)
+    if not np.any(above) or len(grid) < 3:
+        return 0.0
+    last = values[..., -1, :]
+    slope = (last - values[..., -2, :]) / (grid[-1] - grid[-2]) + 2 * last / grid[-1]
+    return slope[..., None, :] * (_FADE * -np.expm1(-above / _FADE))[:, None]
+
+
+def refined(hydro: HydroCoefficients, step: float = 0.0125) -> HydroCoefficients:
+    """Return the coefficients with more frequencies, interpolated by cubic splines.
+
+    Where columns interfere the coefficients change within a few hundredths of a rad/s, and straight
+    lines between coarse data cut the corners. Negative eigenvalues that a spline gives the damping
+    matrix are removed, so that no motion gains energy.
+
+    Parameters
+    ----------
+    hydro : HydroCoefficients
+    step : float
+        Largest distance between frequencies [rad/s].
+
+    Returns
+    -------
+    HydroCoefficients
+    """
+    omega = hydro.omega
+    if len(omega) < 4 or np.diff(omega).max() <= step:
+        return hydro
+    pieces = [
+        np.linspace(a, b, 1 + int(np.ceil((b - a) / step - 1e-9))) for a, b in pairwise(omega)
+    ]
+    fine = np.unique(np.concatenate(pieces))
+    between = ~np.isin(fine, omega)
+
+    weights = spline_weights(omega, fine)
+    weights[~between] = np.eye(len(omega))
+
+    def spline(matrices: NDArray) -> NDArray:
+        return np.einsum("mn,nij->mij", weights, matrices, optimize=True)
+
+    damping = spline(hydro.radiation_damping)
+    damping[between] = _without_gain(
+        damping[between], np.abs(np.einsum("nii->ni", hydro.radiation_damping)).max(axis=0)
+    )
+    return replace(
+        hydro,
+        omega=fine,
+        added_mass=spline(hydro.added_mass),
+        radiation_damping=damping,
+        excitation=None if hydro.excitation is None else weights @ hydro.excitation,
+    )
+
+
+def _without_gain(damping: NDArray, peak: NDArray) -> NDArray:
+    """Return damping matrices (n, 6, 6) without the negative part of their symmetric part.
+
+    Motions are scaled by the root of the largest damping, peak (6).
+    """
+    scale = np.sqrt(np.where(peak > 0, peak, 1.0))
+    whole = np.outer(scale, scale)
+    values, vectors = np.linalg.eigh((damping + np.swapaxes(damping, 1, 2)) / 2 / whole)
+    return (
+        damping
+        - (vectors * np.minimum(values, 0.0)[:, None, :]) @ np.swapaxes(vectors, 1, 2) * whole
+    )
+
+
+def headings_cover(hydro: HydroCoefficients, heading: ArrayLike) -> NDArray:
+    """Return whether the excitation data include headings (...) [rad].
+
+    Data that span a full turn include all.
+    """
+    return within_headings(_excitation_data(hydro)[0], np.asarray(heading, dtype=float))
+
+
+def move_coefficients(hydro: HydroCoefficients, offset: ArrayLike) -> HydroCoefficients:
+    """Return the coefficients of the same body about another reference point.
+
+    Waves keep their phase origin. The buoyancy acts through the body, so the moment about a point
+    that moves with the body depends on the point: the stiffness changes by that of rho g volume as
+    a negative weight at the old point, besides the congruence of the other matrices.
+
+    Parameters
+    ----------
+    hydro : HydroCoefficients
+        About the old reference point.
+    offset : (3,) array
+        New reference point from the old one [m].
+
+    Returns
+    -------
+    HydroCoefficients
+
+    Raises
+    ------
+    ValueError
+        If there is a hydrostatic stiffness and no volume.
+    """
+
+    def moved(matrix):
+        return None if matrix is None else move_matrix(matrix, offset)
+
+    stiffness = moved(hydro.hydrostatic_stiffness)
+    if stiffness is not None:
+        if hydro.volume is None:
+            raise ValueError(
+                "the hydrostatic stiffness cannot go to another point without the displaced "
+                "volume; "
+                "give it: dataclasses.replace(hydro, volume=...)"
+            )
+        displaced = hydro.density * hydro.volume
+        stiffness = stiffness + weight_stiffness(displaced, offset, hydro.gravity)
+    return replace(
+        hydro,
+        added_mass=moved(hydro.added_mass),
+        radiation_damping=moved(hydro.radiation_damping),
+        added_mass_zero=moved(hydro.added_mass_zero),
+        added_mass_infinite=moved(hydro.added_mass_infinite),
+        excitation=None if hydro.excitation is None else move_force(hydro.excitation, offset),
+        hydrostatic_stiffness=stiffness,
+    )
+
+
+def _at_heading(hydro: HydroCoefficients, heading: NDArray) -> NDArray:
+    """Return the excitation (..., n, 6) at headings of any shape."""
+    grid, values = _excitation_data(hydro)
+    covered = within_headings(grid, heading)
+    if not np.all(covered):
+        raise ValueError(
+            f"heading {np.degrees(heading[~covered]).ravel()[0]:.1f} deg lies outside the "
+            "excitation "
+            f"data ({np.degrees(grid[0]):.1f} to {np.degrees(grid[-1]):.1f} deg); "
+            "compute the coefficients for that heading"
+        )
+    return at_heading(grid, values, heading)
+
+
+def _excitation_data(hydro: HydroCoefficients) -> tuple[NDArray, NDArray]:
+    """Return headings (m) and excitation (m, n, 6), closed to a full turn."""
+    if hydro.heading is None or hydro.excitation is None:
+        raise ValueError("these hydrodynamic coefficients hold no excitation")
+    return full_turn(hydro.heading, hydro.excitation)

@@ -1,0 +1,117 @@
+"""Radiation as a time-domain code computes it: a memory kernel of finite length.
+
+The kernel follows from the damping, K(t) = 2/pi times the integral of B cos(omega t), at the
+frequencies pi/T that a kernel of length T needs. Its transform gives the added mass and damping
+that the time-domain code works with. They agree with the data as far as the data satisfy the
+Kramers-Kronig relations and the kernel is long enough.
+
+References
+----------
+T. F. Ogilvie, Recent progress toward the understanding and prediction of ship motions, Fifth
+Symposium on Naval Hydrodynamics, 1964.
+"""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+import numpy as np
+from numpy.typing import NDArray
+
+from model.hydro.coefficients import (
+    HydroCoefficients,
+    excitation_at,
+    infinite_added_mass,
+    radiation_at,
+)
+
+# Steps by which the memory force of HydroDyn in OpenFAST 5 is late, see docs/validation_examples.md
+HYDRODYN_LAG = 1.5
+
+
+def memory_kernel(hydro: HydroCoefficients, length: float, step: float) -> tuple[NDArray, NDArray]:
+    """Return the radiation kernel at equal time steps.
+
+    The damping is taken as zero above the highest frequency of the data.
+
+    Parameters
+    ----------
+    hydro : HydroCoefficients
+    length, step : float
+        [s]
+
+    Returns
+    -------
+    time : (k,) array
+        [s]
+    kernel : (k, 6, 6) array
+
+    Raises
+    ------
+    ValueError
+        If the step is not below the length.
+    """
+    if not 0 < step < length:
+        raise ValueError(
+            f"a kernel of {length:g} s cannot have steps of {step:g} s; it needs 0 < step < length"
+        )
+    spacing = np.pi / length
+    omega = np.arange(0, int(hydro.omega[-1] / spacing) + 1) * spacing
+    damping = radiation_at(hydro, np.maximum(omega, 1e-9))[1].reshape(len(omega), 36)
+    time = np.arange(0, round(length / step) + 1) * step
+    weight = np.full(len(omega), spacing)
+    weight[0] /= 2
+    return time, (2 / np.pi * np.cos(np.outer(time, omega)) @ (weight[:, None] * damping)).reshape(
+        -1, 6, 6
+    )
+
+
+def convolved_radiation(
+    hydro: HydroCoefficients,
+    length: float,
+    step: float,
+    lag: float = HYDRODYN_LAG,
+    count: int = 600,
+) -> HydroCoefficients:
+    """Return the coefficients that correspond to a convolution in the time domain.
+
+    Parameters
+    ----------
+    hydro : HydroCoefficients
+    length, step : float
+        Of the kernel [s].
+    lag : float
+        Delay of the force in steps.
+    count : int
+        Number of frequencies up to the highest of the data.
+
+    Returns
+    -------
+    HydroCoefficients
+        With the added mass and damping of the convolution, and excitation and hydrostatics of the
+        data.
+
+    Raises
+    ------
+    ValueError
+        If the step is not below the length.
+    """
+    time, kernel = memory_kernel(hydro, length, step)
+    omega = np.linspace(hydro.omega[0] / 5, hydro.omega[-1], count)
+    weight = np.full(len(time), step)
+    weight[[0, -1]] /= 2
+    memory = np.exp(-1j * np.outer(omega, time + lag * step)) @ (
+        weight[:, None] * kernel.reshape(-1, 36)
+    )
+    added = (memory.imag / omega[:, None]).reshape(-1, 6, 6) + infinite_added_mass(hydro)
+    excitation = None
+    if hydro.heading is not None:
+        excitation = excitation_at(replace(hydro, members=None), omega, hydro.heading)
+    return replace(
+        hydro,
+        omega=omega,
+        added_mass=added,
+        radiation_damping=memory.real.reshape(-1, 6, 6),
+        added_mass_zero=added[0],
+        excitation=excitation,
+    )

@@ -1,0 +1,200 @@
+"""Second-order wave forces: mean and slow drift, and forces at sum frequencies.
+
+Two waves of complex amplitudes a and b, frequencies ω and ω' and one heading put the force
+Re{T(ω, ω') a b* exp(i(ω - ω')t)} on the platform, and again with both exchanged; at the sum of the
+frequencies b and ω + ω' take the place of b* and ω - ω'.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from functools import cached_property
+
+import numpy as np
+from numpy.lib.stride_tricks import sliding_window_view
+
+from model.conventions import turn_about_z
+from model.describe import brief_repr
+from model.drag.elements import DragMembers, element_motion, resisted_directions
+from model.environment.airy import wave_kinematics, wavenumber
+from model.hydro.interpolation import at_heading, bracket, full_turn, interpolate, within_headings
+
+STEP = 0.01  # rad/s, of the frequencies on which spectra of drift are integrated
+_NOISE = 1e-4  # of the largest force or moment; what is below is zero by symmetry
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class DriftKernel:
+    """Transfer functions of one heading on uniform frequencies, ready for integration.
+
+    Attributes
+    ----------
+    dofs : (d,) int array
+        Platform motions that have a force.
+    transfer : (k, k, d) complex array
+        T(ω, ω') [N/m², N m/m²].
+    mean : (k, d) array
+        Mean force per amplitude squared [N/m², N m/m²].
+    products : (j, k, d, d) complex array
+        T T* of each two forces at j difference frequencies μ, with T(ω + μ, ω), or at j sum
+        frequencies μ, with T(ω, μ - ω).
+    """
+
+    dofs: np.ndarray
+    transfer: np.ndarray
+    mean: np.ndarray
+    products: np.ndarray
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class SurfaceDrag:
+    """Drag between still water and the waves, at the members that pierce the surface.
+
+    Attributes
+    ----------
+    members : DragMembers
+        At still water, with the drag factor K per metre of rise of the water [kg/m²].
+    depth, gravity : float
+        [m], [m/s²]
+    """
+
+    members: DragMembers
+    depth: float
+    gravity: float
+
+    @cached_property
+    def motion(self) -> np.ndarray:
+        """Motion (2 e, 6) along the resisted directions per unit of platform motion."""
+        return element_motion(self.members, resisted_directions(self.members)).reshape(-1, 6)
+
+    @cached_property
+    def rise(self) -> np.ndarray:
+        """Upward motion (e, 6) per unit of platform motion."""
+        x, y, _ = self.members.position.T
+        return np.stack([0 * x, 0 * x, 0 * x + 1, y, -x, 0 * x], axis=1)
+
+    def in_waves(self, omega: np.ndarray, heading: float) -> tuple[np.ndarray, np.ndarray]:
+        """Return water velocities (2 e, k) along the resisted directions and elevations (e, k).
+
+        Per metre of the amplitude of waves of frequencies (k,) [rad/s] and one heading [rad].
+        """
+        k = wavenumber(omega, self.depth, self.gravity)
+        waves = wave_kinematics(omega, k, self.depth, self.members.position, heading)
+        velocity = np.einsum("eac,ekc->eak", resisted_directions(self.members), waves.velocity)
+        return velocity.reshape(-1, len(omega)), waves.pressure_head
+
+
+def newman_transfer(mean: np.ndarray) -> np.ndarray:
+    """Return the transfer functions (n, n, d) of mean forces (n, d) by Newman's approximation."""
+    up, down = np.sqrt(np.maximum(mean, 0.0)), np.sqrt(np.maximum(-mean, 0.0))
+    return up[:, None] * up - down[:, None] * down
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class WaveDrift:
+    """Second-order forces of waves on the platform at difference or at sum frequencies.
+
+    Attributes
+    ----------
+    omega : (n,) array
+        [rad/s]; the forces are zero outside them.
+    heading : (p,) array
+        Of both waves [rad], ascending.
+    mean : (p, n, 6) array
+        Mean force per amplitude squared [N/m², N m/m²]; zero at sum frequencies.
+    transfer : (p, n, n, 6) complex array or None
+        T(ω, ω') [N/m², N m/m²]. None: by Newman's approximation.
+    band : (float, float)
+        Frequencies with a force [rad/s]; up to zero for the mean force alone.
+    source : str
+        What the forces were read from, and how they are used.
+    sums : bool
+        Whether the forces act at sum frequencies.
+    surface : SurfaceDrag or None
+        Drag above still water, which follows from the motions of each state.
+
+    References
+    ----------
+    Newman, "Second-order, slowly-varying forces on vessels in irregular waves", 1974.
+    Standing, Brendling and Wilson, "Recent developments in the analysis of wave drift forces,
+    low-frequency damping and response", OTC 5456, 1987: both signs of the mean force.
+    """
+
+    omega: np.ndarray
+    heading: np.ndarray
+    mean: np.ndarray
+    transfer: np.ndarray | None
+    band: tuple[float, float]
+    source: str
+    sums: bool = False
+    surface: SurfaceDrag | None = None
+
+    __repr__ = brief_repr
+
+    @cached_property
+    def grid(self) -> np.ndarray:
+        """Uniform frequencies (k,) for integration [rad/s]."""
+        return np.arange(np.ceil(self.omega[0] / STEP), self.omega[-1] / STEP + 1e-9) * STEP
+
+    @cached_property
+    def frequencies(self) -> np.ndarray:
+        """Uniform frequencies (j,) at which the forces act [rad/s]."""
+        low, high = (2 * self.grid[[0, -1]]) if self.sums else (0.0, self.grid[-1] - self.grid[0])
+        first, last = round(low / STEP), np.ceil(min(self.band[1], high) / STEP)
+        return np.arange(first, last + 1 if self.band[1] > low else first) * STEP
+
+    def pairs(self, values: np.ndarray) -> np.ndarray:
+        """Return values (..., k) on the grid at the second waves of all pairs (..., j, k)."""
+        k, j = values.shape[-1], len(self.frequencies)
+        ends = [(0, 0)] * (values.ndim - 1)
+        if self.sums:
+            padded = np.pad(values[..., ::-1], [*ends, (k - 1, k - 1)])
+            return sliding_window_view(padded, k, axis=-1)[..., ::-1, :][..., :j, :]
+        padded = np.pad(values, [*ends, (0, max(j - 1, 0))])
+        return sliding_window_view(padded, k, axis=-1)[..., :j, :]
+
+    @cached_property
+    def _kernels(self) -> dict[float, DriftKernel]:
+        return {}
+
+    def kernel(self, heading: float) -> DriftKernel:
+        """Return the transfer functions of waves of one heading [rad]."""
+        heading = round(float(heading), 6)
+        if heading not in self._kernels:
+            self._kernels[heading] = self._integrand(heading)
+        return self._kernels[heading]
+
+    def covers(self, heading: float) -> bool:
+        """Whether there are data for a heading [rad]; otherwise those of the nearest are turned."""
+        grid, _ = full_turn(self.heading, self.mean)
+        return bool(within_headings(grid, np.asarray(heading)))
+
+    def on_grid(self, heading: float) -> np.ndarray:
+        """Return T(ω, ω') (k, k, 6) of one heading [rad] on the uniform frequencies."""
+        index, weight = bracket(self.omega, self.grid)
+        if self.transfer is not None:
+            rows = interpolate(self._at_heading(self.transfer, heading), index, weight)
+            return interpolate(rows.swapaxes(0, 1), index, weight).swapaxes(0, 1)
+        return newman_transfer(interpolate(self._at_heading(self.mean, heading), index, weight))
+
+    def _at_heading(self, values: np.ndarray, heading: float) -> np.ndarray:
+        """Return values (p, ..., 6) at one heading, interpolated or turned from the nearest."""
+        if self.covers(heading):
+            return at_heading(*full_turn(self.heading, values), np.asarray(heading))
+        nearest = int(np.argmax(np.cos(heading - self.heading)))
+        return values[nearest] @ turn_about_z(heading - self.heading[nearest]).T
+
+    def _integrand(self, heading: float) -> DriftKernel:
+        transfer = self.on_grid(heading)
+        size = np.abs(transfer).max(axis=(0, 1)).reshape(2, 3)
+        dofs = np.flatnonzero(size > _NOISE * size.max(axis=1, keepdims=True))
+        transfer = transfer[..., dofs]
+        count = len(self.grid)
+        second = self.pairs(np.arange(1, count + 1)) - 1  # -1: no such wave
+        apart = np.where(second[..., None] < 0, 0j, transfer[second, np.arange(count)])
+        return DriftKernel(
+            dofs=dofs,
+            transfer=transfer,
+            mean=(0.0 if self.sums else 1.0) * np.einsum("kkd->kd", transfer).real,
+            products=apart[..., :, None] * apart[..., None, :].conj(),
+        )

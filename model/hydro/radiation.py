@@ -1,0 +1,198 @@
+"""Radiation in the time domain: what added mass and damping imply about each other.
+
+Damping is linear between its frequencies, from zero at zero frequency, and falls as ω⁻⁴ beyond the
+last, as everywhere in the model (`radiation_at`); all integrals over it are exact.
+
+References
+----------
+Cummins, "The impulse response function and ship motions", Schiffstechnik 9, 1962.
+Ogilvie, "Recent progress toward the understanding and prediction of ship motions", Fifth Symposium
+on Naval Hydrodynamics, 1964.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+import numpy as np
+
+from model.conventions import PLATFORM_DOFS
+from model.hydro.coefficients import HydroCoefficients, infinite_added_mass, radiation_at
+
+_USUAL = 0.12  # difference of added mass and damping
+_SIGNIFICANT = 1e-3  # variation of added mass, over the added mass itself, that radiation is
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class RadiationConsistency:
+    """How well added mass and damping belong together, by pair of motions.
+
+    Attributes
+    ----------
+    infinite : (6, 6) array
+        Infinite-frequency added mass that added mass and damping imply at the data's frequencies.
+    spread : (6, 6) array
+        Its standard deviation over the frequencies.
+    zero : (6, 6) array
+        Zero-frequency added mass that follows from `given_infinite` and the damping.
+    misfit : (6, 6) array
+        Root mean square of the difference between added mass and what the damping implies, over
+        that of the variation of the added mass; NaN where nothing radiates.
+    given_infinite, given_zero : (6, 6) array or None
+        Those of the data.
+    """
+
+    infinite: np.ndarray
+    spread: np.ndarray
+    zero: np.ndarray
+    misfit: np.ndarray
+    given_infinite: np.ndarray | None
+    given_zero: np.ndarray | None
+
+
+def retardation_transform(hydro: HydroCoefficients, omega: np.ndarray) -> np.ndarray:
+    """Return the transform of the retardation functions, K = B + iω (A - A∞), made symmetric.
+
+    Parameters
+    ----------
+    hydro : HydroCoefficients
+    omega : (n,) array
+        [rad/s]
+
+    Returns
+    -------
+    (n, 6, 6) complex array
+    """
+    added, damping = radiation_at(hydro, omega)
+    k = damping + 1j * np.asarray(omega)[:, None, None] * (added - infinite_added_mass(hydro))
+    return (k + np.swapaxes(k, 1, 2)) / 2
+
+
+def added_mass_of_damping(hydro: HydroCoefficients, omega: np.ndarray) -> np.ndarray:
+    """Return the added mass above its infinite-frequency value that the damping implies.
+
+    Ogilvie's relation: 2/π times the principal value of the integral of B(x) / (x² - ω²).
+
+    Parameters
+    ----------
+    hydro : HydroCoefficients
+    omega : (n,) array
+        Above zero [rad/s].
+
+    Returns
+    -------
+    (n, 6, 6) array
+
+    Raises
+    ------
+    ValueError
+        For a frequency that is not above zero; `zero_added_mass_of_damping` is for zero.
+    """
+    omega = np.asarray(omega, dtype=float)
+    if np.any(omega <= 0):
+        raise ValueError(f"frequencies must be above zero, the lowest is {omega.min():g} rad/s")
+    grid, values = _extended(hydro)
+    slope = np.diff(values, axis=0) / np.diff(grid)[:, None, None]
+    bend = np.concatenate([-slope[:1], slope[:-1] - slope[1:]])
+    w = np.where(
+        np.min(np.abs(grid - omega[:, None]), axis=1) < 1e-9 * omega, omega * (1 + 1e-8), omega
+    )[:, None]
+    minus, plus = w - grid[:-1], w + grid[:-1]
+    weight = (minus * np.log(np.abs(minus)) + plus * np.log(plus)) / (2 * w)
+    out = np.tensordot(weight, bend, axes=1)
+    end, last = grid[-1], values[-1]
+    w = w[:, 0]
+    ratio, log_sum = (
+        np.log(np.abs(end - w) / (end + w)) / (2 * w),
+        np.log(np.abs(end**2 - w**2)) / 2,
+    )
+    start = last - slope[-1] * end
+    out += np.multiply.outer(ratio, start) + np.multiply.outer(log_sum, slope[-1])
+    return 2 / np.pi * (out + np.multiply.outer(_tail_ogilvie(w / end) / end, last))
+
+
+def zero_added_mass_of_damping(hydro: HydroCoefficients) -> np.ndarray:
+    """Return the zero-frequency added mass (6, 6) above its infinite-frequency value.
+
+    2/π times the integral of B(x) / x². Below the data the damping is taken as quadratic. In
+    shallow water the heave damping is linear there, and its added mass has no limit.
+    """
+    grid, values = hydro.omega, hydro.radiation_damping
+    slope = np.diff(values, axis=0) / np.diff(grid)[:, None, None]
+    start = values[:-1] - slope * grid[:-1, None, None]
+    between = np.tensordot(1 / grid[:-1] - 1 / grid[1:], start, axes=1) + np.tensordot(
+        np.log(grid[1:] / grid[:-1]), slope, axes=1
+    )
+    return 2 / np.pi * (values[0] / grid[0] + between + values[-1] / (5 * grid[-1]))
+
+
+def radiation_consistency(hydro: HydroCoefficients) -> RadiationConsistency:
+    """Return how well a set of coefficients agrees with itself.
+
+    Causality binds added mass and damping.
+    """
+    estimate = hydro.added_mass - added_mass_of_damping(hydro, hydro.omega)
+    weight = np.gradient(hydro.omega) / np.gradient(hydro.omega).sum()
+    infinite = np.tensordot(weight, estimate, axes=1)
+    given = hydro.added_mass_infinite
+    reference = infinite if given is None else given
+    gap = _deviation(weight, estimate, reference)
+    mean = np.tensordot(weight, hydro.added_mass, axes=1)
+    change = _deviation(weight, hydro.added_mass, mean)
+    own = np.abs(np.diag(infinite))
+    # The yaw added mass of a body of revolution is rounding error.
+    own = np.maximum(own, 1e-9 * np.repeat([own[:3].max(), own[3:].max()], 3))
+    radiates = change > _SIGNIFICANT * np.sqrt(np.outer(own, own))
+    return RadiationConsistency(
+        infinite=infinite,
+        spread=_deviation(weight, estimate, infinite),
+        zero=reference + zero_added_mass_of_damping(hydro),
+        misfit=np.where(radiates, gap / np.where(radiates, change, 1.0), np.nan),
+        given_infinite=given,
+        given_zero=hydro.added_mass_zero,
+    )
+
+
+def _deviation(weight, values, centre) -> np.ndarray:
+    """Return the weighted root mean square (6, 6) of values (n, 6, 6) about a centre."""
+    return np.sqrt(np.tensordot(weight, (values - centre) ** 2, axes=1))
+
+
+def consistency_text(hydro: HydroCoefficients) -> str:
+    """Return how far added mass and damping differ in the motion where they differ most.
+
+    Empty for data without radiation. Of 16 data sets of OpenFAST's decks and the reference studies
+    11 stay below 12 %.
+    """
+    misfit = np.diag(radiation_consistency(hydro).misfit)
+    if not np.any(np.isfinite(misfit)):
+        return ""
+    worst = int(np.nanargmax(misfit))
+    verdict = (
+        "as usual"
+        if misfit[worst] < _USUAL
+        else (
+            f"usual is up to {100 * _USUAL:.0f} %, and an alert says when they do not belong together"
+        )
+    )
+    return (
+        f"added mass and damping differ by up to {100 * misfit[worst]:.0f} % of the variation of the "
+        f"added mass ({PLATFORM_DOFS[worst]}); {verdict}"
+    )
+
+
+def _extended(hydro: HydroCoefficients) -> tuple[np.ndarray, np.ndarray]:
+    """Return frequencies and damping, with zero damping at zero frequency in front."""
+    damping = np.concatenate([np.zeros((1, 6, 6)), hydro.radiation_damping])
+    return np.concatenate([[0.0], hydro.omega]), damping
+
+
+def _tail_ogilvie(r: np.ndarray) -> np.ndarray:
+    """Return the principal value of the integral of x⁻⁴ / (x² - r²) over x from 1 to infinity."""
+    small = np.minimum(r, 0.2)
+    series = sum(small ** (2 * k) / (2 * k + 5) for k in range(8))
+    big = np.maximum(r, 0.2)
+    closed = (
+        np.log(np.abs(1 + big) / np.abs(1 - big)) / (2 * big**5) - 1 / big**4 - 1 / (3 * big**2)
+    )
+    return np.where(r < 0.2, series, closed)

@@ -1,0 +1,166 @@
+"""Mean and slowly varying forces of an irregular sea from its second-order transfer functions.
+
+With the one-sided wave spectrum S, the mean force is 2 ∫ S(ω) T(ω, ω) dω, and the force spectra at
+the difference frequency μ are 8 ∫ S(ω + μ) S(ω) T(ω + μ, ω) T*(ω + μ, ω) dω. At the sum frequency μ
+they are 4 ∫ S(ω) S(μ - ω) T(ω, μ - ω) T*(ω, μ - ω) dω.
+
+References
+----------
+Pinkster, "Low frequency second order wave exciting forces on floating structures", 1980.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Sequence
+from dataclasses import replace
+
+import numpy as np
+
+from model.dynamics.excitation import DriftingSea, InputSpectra
+from model.environment.sea import SeaState, directional_spectrum
+from model.hydro.qtf import STEP, WaveDrift
+
+_PARTS = 40  # of a step, over which a spectrum with edges is averaged
+_LEAST_ENERGY = 1e-3  # of all waves; headings with less have no slow drift
+
+
+def with_wave_drift(
+    spectra: InputSpectra, drift: WaveDrift, seas: SeaState | Sequence[SeaState]
+) -> InputSpectra:
+    """Return the spectra of one state with the second-order forces of its seas.
+
+    A sea that is narrower than a step of the grid stands for a regular wave, which has no groups:
+    its drift is constant.
+
+    Parameters
+    ----------
+    spectra : InputSpectra
+    drift : WaveDrift
+    seas : SeaState or sequence of SeaState
+    """
+    inside = ((np.arange(_PARTS) + 0.5) / _PARTS - 0.5) * STEP
+    fine = (drift.grid[:, None] + inside).ravel()
+    waves = directional_spectrum(seas, fine, spectra.heading)
+    waves = waves.reshape(len(waves), -1, _PARTS).mean(axis=-1)
+    found = with_drift_of(spectra, drift, waves)
+    regular = np.count_nonzero(waves.sum(axis=0)) <= 2 and not drift.sums
+    return replace(found, added_force=None, drifting_sea=None) if regular else found
+
+
+def with_drift_of(spectra: InputSpectra, drift: WaveDrift, waves: np.ndarray) -> InputSpectra:
+    """Return spectra of one state or of many with the second-order forces of their waves.
+
+    Parameters
+    ----------
+    spectra : InputSpectra
+    drift : WaveDrift
+    waves : (..., m, k) array
+        Wave spectra at the headings of `spectra` and on `drift.grid` [m²/(rad/s)].
+
+    Returns
+    -------
+    InputSpectra
+        With `mean_force` and, unless only the mean force is wanted, `added_force`.
+    """
+    if not np.any(waves):
+        return spectra
+    mean = np.zeros((*waves.shape[:-2], 6))
+    for k, heading in enumerate(spectra.heading):
+        kernel = drift.kernel(heading)
+        mean[..., kernel.dofs] += 2 * STEP * waves[..., k, :] @ kernel.mean
+    force = _force_spectra(drift, spectra.heading, waves, spectra.omega)
+    if drift.sums:
+        before = spectra.added_force
+        both = force if force is None or before is None else force + before
+        return replace(spectra, added_force=before if both is None else both)
+    sea = None if force is None else DriftingSea(drift=drift, waves=waves)
+    return replace(spectra, mean_force=mean, added_force=force, drifting_sea=sea)
+
+
+def _force_spectra(
+    drift: WaveDrift, headings: np.ndarray, waves: np.ndarray, omega: np.ndarray
+) -> np.ndarray | None:
+    """Return the cross spectra (..., n, 6, 6) of the forces at frequencies omega (n,)."""
+    at_pairs, j = drift.frequencies, len(drift.frequencies)
+    if j < 2:
+        return None
+    at = np.clip(np.searchsorted(at_pairs, omega) - 1, 0, j - 2)
+    share = ((omega - at_pairs[at]) / STEP)[:, None, None]
+    inside = (omega >= max(drift.band[0], at_pairs[0])) & (
+        omega <= min(drift.band[1], at_pairs[-1])
+    )
+    out = np.zeros((*waves.shape[:-2], len(omega), 6, 6), dtype=complex)
+    for heading, pairs in _pairs(headings, waves).items():
+        kernel = drift.kernel(heading)
+        d = len(kernel.dofs)
+        if not d:
+            continue
+        energy = np.asarray(
+            sum(drift.pairs(waves[..., a, :]) * waves[..., None, b, :] for a, b in pairs)
+        )
+        products = kernel.products.reshape(j, -1, d * d).view(float)
+        found = np.moveaxis(energy, -2, 0).reshape(j, -1, waves.shape[-1]) @ products
+        found = np.ascontiguousarray(found.swapaxes(0, 1)).view(complex)
+        found *= (4 if drift.sums else 8) * STEP
+        found = found.reshape(*waves.shape[:-2], j, d, d)
+        between = (1 - share) * found[..., at, :, :] + share * found[..., at + 1, :, :]
+        rows = kernel.dofs
+        out[..., rows[:, None], rows] += between * inside[:, None, None]
+    return out
+
+
+def _pairs(headings: np.ndarray, waves: np.ndarray) -> dict[float, list[tuple[int, int]]]:
+    """Return the pairs of wave directions by the direction between them."""
+    energy = waves.sum(axis=-1).reshape(-1, len(headings)).max(axis=0)
+    kept = np.flatnonzero(energy > _LEAST_ENERGY * energy.sum())
+    out = defaultdict(list)
+    for a in kept:
+        for b in kept:
+            between = headings[b] + np.angle(np.exp(1j * (headings[a] - headings[b]))) / 2
+            out[round(float(np.angle(np.exp(1j * between))), 6)].append((int(a), int(b)))
+    return out
+
+
+def force_in_record(
+    drift: WaveDrift, heading: float, elevation: np.ndarray, step: float
+) -> np.ndarray:
+    """Return the second-order force of a wave record with its mean, as HydroDyn has it.
+
+    The sum over all pairs of waves is one over pairs of signals, each of which holds the waves
+    around one frequency of the grid.
+
+    Parameters
+    ----------
+    drift : WaveDrift
+    heading : float
+        [rad]
+    elevation : (t,) array
+        Of a periodic record [m].
+    step : float
+        [s]
+
+    Returns
+    -------
+    (t, 6) array
+        [N, N m]
+    """
+    count = len(elevation)
+    omega = 2 * np.pi * np.fft.rfftfreq(count, step)
+    waves = 2 / count * np.fft.rfft(elevation)
+    waves[(omega < drift.omega[0]) | (omega > drift.omega[-1])] = 0.0
+    share = np.maximum(1 - np.abs(omega - drift.grid[:, None]) / STEP, 0.0)
+    kept = np.flatnonzero(
+        (share * np.abs(waves) ** 2).sum(axis=1) > 1e-9 * np.sum(np.abs(waves) ** 2)
+    )
+    signals = np.zeros((len(kept), count), dtype=complex)
+    signals[:, : len(omega)] = count * share[kept] * waves
+    signals = np.fft.ifft(signals, axis=1)
+    transfer = drift.on_grid(heading)[kept[:, None], kept]
+    force = np.zeros((count, 6))
+    for k in drift.kernel(heading).dofs:
+        force[:, k] = ((transfer[..., k].T @ signals) * signals.conj()).sum(axis=0).real
+    spectrum = np.fft.rfft(force, axis=0)
+    outside = (omega > 0) & ((omega < drift.band[0]) | (omega > drift.band[1]))
+    spectrum[outside] = 0.0
+    return np.fft.irfft(spectrum, count, axis=0)

@@ -1,0 +1,1 @@
+"""Linearisations of other programs, and the multi-blade coordinate transform (MBC)."""

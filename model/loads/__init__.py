@@ -1,0 +1,1 @@
+"""Output channels and their statistics, extremes and fatigue."""

@@ -1,0 +1,524 @@
+"""Linear outputs of a response: motions, tower-top deflection and acceleration, tower-base loads, mooring tensions."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
+
+import numpy as np
+from numpy.typing import ArrayLike
+
+from model.conventions import platform_places
+from model.describe import brief_repr
+from model.drag.linearisation import as_real
+from model.dynamics.excitation import InputSpectra
+from model.environment.airy import wavenumber
+from model.mooring.dynamic import at_frequencies, growth_factor
+from model.mooring.system import MooringState, mooring_state
+from model.rotor.response import ROTOR_SIGNALS
+from model.structure.turbine import TurbineMatrices, TurbineStructure, into_wind, tower_top_motion
+from model.system.assemble import MeanPosition, System, to_platform
+from model.system.response import Response, to_input
+
+MOTION_CHANNELS = {
+    "surge": ("PtfmSurge", "m"),
+    "sway": ("PtfmSway", "m"),
+    "heave": ("PtfmHeave", "m"),
+    "roll": ("PtfmRoll", "rad"),
+    "pitch": ("PtfmPitch", "rad"),
+    "yaw": ("PtfmYaw", "rad"),
+    "tower_fa1": ("TTDspFA", "m"),
+    "tower_ss1": ("TTDspSS", "m"),
+    "rotor_speed": ("RotSpeed", "rad/s"),
+    "blade_pitch": ("BldPitch1", "rad"),
+    "generator_torque": ("GenTq", "N m"),
+    "generator_power": ("GenPwr", "W"),
+    "rotor_thrust": ("RtAeroFxh", "N"),
+}
+ROTOR_CHANNELS = tuple(MOTION_CHANNELS[name][0] for name in ROTOR_SIGNALS)
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class LinearOutputs:
+    """Channels y = mean + P x + V x' + A x'' + w u of motions x about the mean and the wind u.
+
+    Tensions have a second derivative Q.
+
+    Attributes
+    ----------
+    names, units : tuple of str
+        Of the c channels.
+    position, velocity, acceleration : (..., c, q) array
+        P, V and A; leading axes are designs.
+    wind : (c, 4) array
+        w for the rotor-averaged wind, the lateral wind, and the vertical and lateral gradient.
+    mean : (..., c) array
+    wave_point : (..., c, 2) array
+        Place [m] whose undisturbed wave elevation a channel contains, NaN for none.
+    line_end : (c,) int array
+        Line end whose tension a channel is, counted through all fairleads, then all anchors, -1 for
+        none. The rows above hold its quasi-static part.
+    curvature : (c, q, q) array
+        Q
+    depth, gravity : float
+        Of the water for `wave_point` [m], [m/s²].
+    """
+
+    names: tuple[str, ...]
+    units: tuple[str, ...]
+    position: np.ndarray
+    velocity: np.ndarray
+    acceleration: np.ndarray
+    wind: np.ndarray
+    mean: np.ndarray
+    wave_point: np.ndarray
+    line_end: np.ndarray
+    curvature: np.ndarray
+    depth: float = np.inf
+    gravity: float = 9.80665
+
+    __repr__ = brief_repr
+
+    def select(self, names: Sequence[str]) -> LinearOutputs:
+        """Return some of the channels."""
+        index = [self.names.index(name) for name in names]
+        return replace(
+            self,
+            names=tuple(names),
+            units=tuple(self.units[k] for k in index),
+            position=self.position[..., index, :],
+            velocity=self.velocity[..., index, :],
+            acceleration=self.acceleration[..., index, :],
+            wind=self.wind[index],
+            mean=self.mean[..., index],
+            wave_point=self.wave_point[..., index, :],
+            line_end=self.line_end[index],
+            curvature=self.curvature[index],
+        )
+
+    def rows(self, omega: np.ndarray) -> np.ndarray:
+        """Return the channels (..., n, c, q) per unit of motion at frequencies omega (n,) [rad/s]."""
+        iw = 1j * np.asarray(omega)[:, None, None]
+        position, velocity, acceleration = (
+            a[..., None, :, :] for a in (self.position, self.velocity, self.acceleration)
+        )
+        return position + iw * velocity + iw**2 * acceleration
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class ChannelResponse:
+    """Channels of one response, or of many with a leading axis.
+
+    Attributes
+    ----------
+    names, units : tuple of str
+        Of the c channels.
+    transfer : (..., c, r, n) complex array
+        Per unit of each input, as the motions of the `Response`.
+    headings : int
+        Number of inputs that are waves.
+    mean : (..., c) array
+    incoherent : (..., n, c) array
+        One-sided spectra per rad/s that no input causes linearly.
+    growth : (..., c) array
+        Power of the amplitude of the inputs with which that of a channel grows, 1 for linear ones.
+    turning : (..., n, c) array
+        One-sided spectra per rad/s of what turning blades feel alone: their weight and own gusts.
+    """
+
+    names: tuple[str, ...]
+    units: tuple[str, ...]
+    transfer: np.ndarray
+    headings: int
+    mean: np.ndarray
+    incoherent: np.ndarray
+    growth: np.ndarray
+    turning: np.ndarray | float = 0.0
+
+    __repr__ = brief_repr
+
+    @property
+    def to_wave(self) -> np.ndarray:
+        """Transfer functions (..., m, n, c) per metre of wave amplitude at each heading."""
+        return np.moveaxis(self.transfer[..., : self.headings, :], -3, -1)
+
+    @property
+    def to_wind(self) -> np.ndarray:
+        """Transfer functions (..., n, c) per m/s of wind."""
+        return to_input(self.transfer, self.headings)
+
+    @property
+    def to_lateral(self) -> np.ndarray:
+        """Transfer functions (..., n, c) per m/s of lateral wind."""
+        return to_input(self.transfer, self.headings + 1)
+
+    @property
+    def to_gradients(self) -> np.ndarray:
+        """Transfer functions (..., 2, n, c) per 1/s of the vertical and lateral wind gradient."""
+        return np.stack([to_input(self.transfer, self.headings + k) for k in (2, 3)], axis=-3)
+
+    def index(self, name: str) -> int:
+        """Return the place of a channel; raise KeyError with the known names."""
+        if name not in self.names:
+            raise KeyError(f"no channel {name}; there are {', '.join(self.names)}")
+        return self.names.index(name)
+
+
+def linear_outputs(
+    system: System, mean: MeanPosition, structure: TurbineStructure | None
+) -> LinearOutputs:
+    """Return the standard channels of a model about its mean position.
+
+    Motions and tower-top deflections; with a structure the acceleration of the nacelle and the
+    tower-base shear and moment; with moorings the fairlead tension of every line.
+
+    Parameters
+    ----------
+    system, mean : System, MeanPosition
+    structure : TurbineStructure or None
+    """
+    parts = [_motions(system, mean)]
+    if structure is not None:
+        base = structure.tower.base_height
+        parts.append(_nacelle(system, structure))
+        parts.append(tower_base_loads(system.turbine, system.dofs, mean.offset, base))
+    if mean.mooring is not None:
+        parts.append(_tensions(system, mean, mean.mooring))
+    return join_outputs(parts)
+
+
+def make_outputs(
+    names: Sequence[str],
+    units: Sequence[str],
+    dofs: Sequence[str],
+    *,
+    position: ArrayLike = 0.0,
+    velocity: ArrayLike = 0.0,
+    acceleration: ArrayLike = 0.0,
+    wind: ArrayLike = 0.0,
+    mean: ArrayLike = 0.0,
+    wave_point: ArrayLike = np.nan,
+    line_end: ArrayLike = -1,
+    curvature: ArrayLike = 0.0,
+    depth: float = np.inf,
+    gravity: float = 9.80665,
+) -> LinearOutputs:
+    """Return channels from the rows that are not zero; see `LinearOutputs` for their shapes."""
+    c, q = len(names), len(dofs)
+
+    def full(value: ArrayLike, *shape: int) -> np.ndarray:
+        array = np.asarray(value, dtype=float)
+        return array if array.ndim >= len(shape) else np.broadcast_to(array, shape)
+
+    return LinearOutputs(
+        names=tuple(names),
+        units=tuple(units),
+        position=full(position, c, q),
+        velocity=full(velocity, c, q),
+        acceleration=full(acceleration, c, q),
+        wind=full(wind, c, 4),
+        mean=full(mean, c),
+        wave_point=full(wave_point, c, 2),
+        line_end=np.broadcast_to(line_end, c),
+        curvature=full(curvature, c, q, q),
+        depth=depth,
+        gravity=gravity,
+    )
+
+
+def join_outputs(parts: Sequence[LinearOutputs]) -> LinearOutputs:
+    """Return the channels of several parts; the water is that of the last part."""
+
+    def join(name: str, axis: int) -> np.ndarray:
+        return np.concatenate([getattr(part, name) for part in parts], axis=axis)
+
+    return replace(
+        parts[-1],
+        names=tuple(name for part in parts for name in part.names),
+        units=tuple(unit for part in parts for unit in part.units),
+        position=join("position", -2),
+        velocity=join("velocity", -2),
+        acceleration=join("acceleration", -2),
+        wind=join("wind", 0),
+        mean=join("mean", -1),
+        wave_point=join("wave_point", -2),
+        line_end=join("line_end", 0),
+        curvature=join("curvature", 0),
+    )
+
+
+def channel_response(outputs: LinearOutputs, response: Response) -> ChannelResponse:
+    """Return the channels of a response, phases kept."""
+    return ChannelResponse(
+        names=outputs.names,
+        units=outputs.units,
+        transfer=channel_transfer(outputs, response),
+        headings=len(response.excitation.heading),
+        mean=channel_mean(outputs, response),
+        incoherent=_incoherent(outputs, response),
+        growth=channel_growth(outputs, response),
+    )
+
+
+def about_mean(outputs: LinearOutputs, response: Response) -> LinearOutputs:
+    """Return channels about the mean position of a response, tensions averaged over its motion."""
+    restoring = response.restoring
+    if restoring is None:
+        return outputs
+    places, moored = platform_places(response.dofs)[0], np.flatnonzero(outputs.line_end >= 0)
+    items, ends = response.offset.shape[:-1], outputs.line_end[moored]
+    mean = outputs.mean + (outputs.position @ response.offset[..., None])[..., 0]
+    position = outputs.position
+    if len(moored):
+        position = np.array(np.broadcast_to(position, (*items, *position.shape[-2:])))
+        position[..., moored[:, None], places] = restoring.gradient[..., ends, :]
+        mean[..., moored] = restoring.tension[..., ends]
+    return replace(outputs, position=position, mean=mean)
+
+
+def channel_growth(outputs: LinearOutputs, response: Response) -> np.ndarray:
+    """Return the powers (..., c) with which the amplitudes of channels grow with the sea."""
+    out = np.ones((*response.motion.shape[:-3], len(outputs.names)))
+    if response.lines is not None:
+        moored = outputs.line_end >= 0
+        growth = response.lines.growth.reshape(*out.shape[:-1], -1)
+        out[..., moored] = growth[..., outputs.line_end[moored]]
+    return out
+
+
+def _growth_scale(outputs: LinearOutputs, response: Response) -> np.ndarray:
+    """Return factors (..., c) on linear channels that give them the variance of `growth_factor`."""
+    return np.sqrt(growth_factor(channel_growth(outputs, response)))
+
+
+def channel_rows(
+    outputs: LinearOutputs, response: Response, at: np.ndarray | slice = slice(None)
+) -> np.ndarray:
+    """Return the channels (..., n, c, q) per unit of motion, with the dynamics of the lines.
+
+    At all frequencies, or at some of them.
+    """
+    omega = response.excitation.omega[at]
+    rows = about_mean(outputs, response).rows(omega)
+    dynamic = _line_rows(outputs, response, omega)
+    if dynamic is None:
+        return rows
+    out = np.array(np.broadcast_to(rows, (*response.motion.shape[:-3], *rows.shape[-3:])))
+    places = platform_places(response.dofs)[0]
+    moored = np.flatnonzero(outputs.line_end >= 0)[:, None]
+    out[..., moored, places] += np.moveaxis(dynamic[..., : len(places), :], -1, -3)
+    return out * _growth_scale(outputs, response)[..., None, :, None]
+
+
+def _line_rows(outputs: LinearOutputs, response: Response, omega: np.ndarray) -> np.ndarray | None:
+    """Return the dynamic tension (..., k, g, n) of the k channels that are tensions of moving lines,
+    per platform motion, then per metre of wave amplitude where waves move the water around them.
+    """
+    moored = outputs.line_end[outputs.line_end >= 0]
+    if response.lines is None or not len(moored):
+        return None
+    tension = response.lines.tension
+    ends = tension.reshape(*tension.shape[:-4], -1, *tension.shape[-2:])
+    return ends[..., moored, :, :] @ at_frequencies(omega)
+
+
+def channel_mean(outputs: LinearOutputs, response: Response) -> np.ndarray:
+    """Return the means (..., c) of channels, with the change of the mean position in the state."""
+    mean = about_mean(outputs, response).mean
+    return np.broadcast_to(mean, (*response.offset.shape[:-1], len(outputs.names)))
+
+
+def channel_transfer(outputs: LinearOutputs, response: Response) -> np.ndarray:
+    """Return the transfer functions (..., c, r, n) of channels to the inputs of a response."""
+    outputs = about_mean(outputs, response)
+    motion, omega = response.motion, response.excitation.omega
+    numbers, kind = as_real(motion.reshape(*motion.shape[:-2], -1)), motion.real.dtype
+    shape = (*motion.shape[:-3], len(outputs.names), *motion.shape[-2:])
+    out = (outputs.position.astype(kind) @ numbers).view(motion.dtype).reshape(shape)
+    rates = (1j * omega).astype(motion.dtype), (-(omega**2)).astype(kind)
+    for rows, factor in zip((outputs.velocity, outputs.acceleration), rates, strict=True):
+        if np.any(rows):
+            more = (rows.astype(kind) @ numbers).view(motion.dtype).reshape(shape)
+            out += factor * more
+    dynamic = _line_rows(outputs, response, omega)
+    if dynamic is not None:
+        platform = motion[..., platform_places(response.dofs)[0], :, :]
+        p = platform.shape[-3]
+        lines = (dynamic[..., :p, None, :] * platform[..., None, :, :, :]).sum(axis=-3)
+        lines[..., : dynamic.shape[-2] - p, :] += dynamic[..., p:, :]
+        out[..., outputs.line_end >= 0, :, :] += lines
+        out *= _growth_scale(outputs, response)[..., None, None]
+    m = len(response.excitation.heading)
+    out[..., m:, :] += outputs.wind[:, : motion.shape[-2] - m, None]
+    if np.any(np.isfinite(outputs.wave_point)):
+        out[..., :m, :] += _elevation(outputs, response.excitation)
+    return out
+
+
+def _incoherent(outputs: LinearOutputs, response: Response) -> np.ndarray:
+    """Return the spectra (..., n, c) of the channels for the incoherent part of the motions."""
+    if not np.any(response.incoherent):
+        return np.zeros((*response.incoherent.shape[:-2], len(outputs.names)))
+    rows = channel_rows(outputs, response)
+    return ((rows @ response.incoherent) * rows.conj()).sum(axis=-1).real
+
+
+def _elevation(outputs: LinearOutputs, spectra: InputSpectra) -> np.ndarray:
+    """Return the wave elevation (..., c, m, n) in the channels per metre at the origin."""
+    point = outputs.wave_point
+    x, y = np.moveaxis(np.nan_to_num(point), -1, 0)[..., None]
+    along = x * np.cos(spectra.heading) + y * np.sin(spectra.heading)
+    k = wavenumber(spectra.omega, outputs.depth, outputs.gravity)
+    return np.exp(-1j * k * along[..., None]) * np.isfinite(point[..., 0, None, None])
+
+
+def response_spectra(channels: ChannelResponse, response: Response) -> np.ndarray:
+    """Return the one-sided response spectra (..., n, c) [unit²/(rad/s)].
+
+    Waves of all headings, the wind and its gradients are uncorrelated.
+    """
+    waves, wind = spectra_by_cause(channels, response)
+    return waves + wind
+
+
+def spectra_by_cause(
+    channels: ChannelResponse, response: Response
+) -> tuple[np.ndarray, np.ndarray]:
+    """Return the parts (..., n, c) of the response spectra that waves and wind cause.
+
+    The incoherent part of drag counts with the waves, what turning blades feel alone with the wind.
+    """
+    transfer, m = channels.transfer, channels.headings
+    power = transfer.real**2 + transfer.imag**2
+    power *= response.excitation.stacked(transfer.shape[-2])[..., None, :, :]
+    waves, wind = power[..., :m, :].sum(axis=-2), power[..., m:, :].sum(axis=-2)
+    waves, wind = np.moveaxis(waves, -2, -1), np.moveaxis(wind, -2, -1)
+    return waves + channels.incoherent, wind + channels.turning
+
+
+def _motions(system: System, mean: MeanPosition) -> LinearOutputs:
+    """Return platform motions and tower-top deflections, which all modes of a direction make up."""
+    places = [k for k, dof in enumerate(system.dofs) if dof in MOTION_CHANNELS]
+    named = [MOTION_CHANNELS[system.dofs[k]] for k in places]
+    rows = np.eye(len(system.dofs))
+    for first, second in (("tower_fa1", "tower_fa2"), ("tower_ss1", "tower_ss2")):
+        if {first, second} <= set(system.dofs):
+            rows[system.dofs.index(first), system.dofs.index(second)] = 1.0
+    return make_outputs(
+        [name for name, _ in named],
+        [unit for _, unit in named],
+        system.dofs,
+        position=rows[places],
+        mean=rows[places] @ mean.offset,
+    )
+
+
+def _nacelle(system: System, structure: TurbineStructure) -> LinearOutputs:
+    """Return the acceleration of the nacelle along the tilted shaft, downwind, and sideways.
+
+    At the accelerometer, in axes at rest; gravity is not sensed, as in OpenFAST 5.
+    """
+    tilt = structure.rotor.tilt
+    axes = np.array([[np.cos(tilt), 0.0, np.sin(tilt)], [0.0, 1.0, 0.0]])
+    nacelle = structure.nacelle_axes
+    place = nacelle @ structure.accelerometer
+    motion = axes @ nacelle.T @ tower_top_motion(structure, system.dofs, place)[:3]
+    motion = motion @ into_wind(system.dofs, system.turbine.heading)
+    names = ["NcIMUTAxs", "NcIMUTAys"]
+    return make_outputs(names, ["m/s^2"] * 2, system.dofs, acceleration=motion)
+
+
+def tower_base_loads(
+    turbine: TurbineMatrices, dofs: Sequence[str], offset: np.ndarray, base_height: float
+) -> LinearOutputs:
+    """Return shear and moment on the tower base from all that stands above it.
+
+    Inertia, gravity, damping and aerodynamic load. The turbine's own equations give the force on
+    the platform in fixed directions about the reference point. The axes of the section turn with
+    the platform, so that the weight contributes to the shear.
+
+    Parameters
+    ----------
+    turbine : TurbineMatrices
+    dofs : sequence of str
+        The q degrees of freedom of the model.
+    offset : (..., q) array
+        Mean offset, with leading axes for designs.
+    base_height : float
+        Above still water [m].
+    """
+    offset = np.asarray(offset, dtype=float)
+    shared = [(k, dofs.index(d)) for k, d in enumerate(turbine.dofs) if d in dofs]
+    own, places = (list(x) for x in zip(*shared, strict=True))
+    at = np.broadcast_to(turbine.point, (*offset.shape[:-1], len(turbine.dofs))).copy()
+    at[..., own] = offset[..., places]
+    load = turbine.force - (at - turbine.point) @ turbine.stiffness.T
+    weight = -load[..., 2]
+    up = np.zeros((4, 6))  # from force and moment about the reference point to the base
+    up[0, 0] = up[1, 1] = up[2, 4] = up[3, 3] = 1.0
+    up[2, 0], up[3, 1] = -base_height, base_height
+    matrices = np.zeros((3, 4, len(dofs)))
+    above = np.stack([turbine.stiffness, turbine.damping, turbine.mass])[:, :6, own]
+    matrices[..., places] = -up @ above
+    turn = np.zeros((4, len(dofs)))  # of the section, which moves the weight between its axes
+    for k, (axis, sign) in enumerate((("pitch", 1.0), ("roll", -1.0))):
+        if axis in dofs:
+            turn[:, dofs.index(axis)] = sign * up[:, k]
+    return make_outputs(
+        ["TwrBsFxt", "TwrBsFyt", "TwrBsMyt", "TwrBsMxt"],
+        ["N", "N", "N m", "N m"],
+        dofs,
+        position=matrices[0] + weight[..., None, None] * turn,
+        velocity=matrices[1],
+        acceleration=matrices[2],
+        wind=up @ turbine.wind_inputs[:, :6].T,
+        mean=load[..., :6] @ up.T + weight[..., None] * (offset @ turn.T),
+    )
+
+
+def _tensions(system: System, mean: MeanPosition, mooring: MooringState) -> LinearOutputs:
+    """Return the fairlead tension of every line."""
+    names = [f"T[{k}]" for k in range(1, len(mooring.fairlead_tension) + 1)]
+    return make_outputs(
+        names,
+        ["N"] * len(names),
+        system.dofs,
+        position=of_platform(system.dofs, mooring.tension_gradient),
+        mean=mooring.fairlead_tension,
+        line_end=np.arange(len(names)),
+        curvature=_tension_curvature(system, mean),
+    )
+
+
+def _tension_curvature(system: System, mean: MeanPosition) -> np.ndarray:
+    """Return the second derivatives (l, q, q) of the fairlead tensions, by central differences.
+
+    Where lines pull the floater down as it moves aside, heave, roll and pitch follow: tension legs
+    keep their tension.
+    """
+    assert system.mooring is not None
+    assert mean.mooring is not None
+    steps = np.diag(np.repeat([0.1, 0.002], 3))  # m, rad
+    at = to_platform(system, mean.offset)
+    sides = mooring_state(system.mooring, at + np.stack([-steps, steps]))
+    size = 2 * np.diag(steps)[:, None, None]
+    bend = (np.diff(sides.tension_gradient, axis=0)[0] / size).transpose(1, 2, 0)
+    pull = -(np.diff(sides.stiffness, axis=0)[0] / size).transpose(1, 2, 0)
+    places, kept = platform_places(system.dofs)
+    stiff = np.isin(kept, [2, 3, 4])
+    follow, rows = places[stiff], kept[stiff]
+    moved = np.linalg.solve(
+        mean.stiffness[np.ix_(follow, follow)], pull[rows].reshape(len(rows), 36)
+    )
+    bend = bend + np.tensordot(mean.mooring.tension_gradient[:, rows], moved.reshape(-1, 6, 6), 1)
+    out = np.zeros((len(bend), len(system.dofs), len(system.dofs)))
+    out[:, places[:, None], places] = bend[:, kept[:, None], kept]
+    return (out + out.swapaxes(1, 2)) / 2
+
+
+def of_platform(dofs: Sequence[str], rows: np.ndarray) -> np.ndarray:
+    """Return rows (..., 6) on the platform motions as rows (..., q) on degrees of freedom."""
+    places, kept = platform_places(tuple(dofs))
+    out = np.zeros((*np.shape(rows)[:-1], len(dofs)))
+    out[..., places] = np.asarray(rows)[..., kept]
+    return out

@@ -1,0 +1,377 @@
+"""Fatigue in the frequency domain: stress ranges from spectra, and the damage they do.
+
+All spectral methods give the stress range of a cycle as a mixture of Weibull distributions
+(Rayleigh has the shape 2, exponential the shape 1), so that one set of formulas in gamma functions
+gives the damage. Moments are those of the one-sided spectrum in Hz.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+
+import numpy as np
+import scipy
+from numpy.typing import ArrayLike
+
+from model.conventions import HOURS_PER_YEAR
+from model.environment.sea import moments
+from model.frequencies import integration_weights
+from model.loads.sn_curves import MEGAPASCAL, EnduranceCurve
+
+RANGE_METHODS = ("dirlik", "tovo_benasciutti", "zhao_baker", "narrow_band")
+ORDERS = (0, 1, 2, 4)
+STEEL_EXPONENT, BLADE_EXPONENT = 4.0, 10.0  # Wöhler, of welded steel and of glass fibre
+SECONDS_PER_YEAR = 3600 * HOURS_PER_YEAR
+_NARROW = 1e-9  # 1 - irregularity below which a process is narrow-banded
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class RangeDistribution:
+    """Stress ranges of Gaussian processes as mixtures of k Weibull distributions.
+
+    Attributes
+    ----------
+    rate : (...) array
+        Cycles per second [1/s].
+    weight, scale, shape : (..., k) array
+        Of each part; the scale in the unit of the stress.
+    """
+
+    rate: np.ndarray
+    weight: np.ndarray
+    scale: np.ndarray
+    shape: np.ndarray
+
+
+def stress_moments(spectrum: np.ndarray, omega: np.ndarray) -> np.ndarray:
+    """Return the moments m0, m1, m2 and m4 of spectra in Hz.
+
+    Parameters
+    ----------
+    spectrum : (..., n) array
+        One-sided [unit²/(rad/s)].
+    omega : (n,) array
+        [rad/s]
+
+    Returns
+    -------
+    (..., 4) array
+    """
+    return moments(spectrum, omega, np.array(ORDERS)) / (2 * np.pi) ** np.array(ORDERS)
+
+
+def range_distribution(
+    m: np.ndarray, method: str = "dirlik", growth: ArrayLike = 1.0
+) -> RangeDistribution:
+    """Return the distribution of the stress ranges of Gaussian processes, or of powers of them.
+
+    Parameters
+    ----------
+    m : (..., 4) array
+        Moments m0, m1, m2 and m4 in Hz.
+    method : str
+        "dirlik" (1985), "tovo_benasciutti" (2005), "zhao_baker" (1992), or "narrow_band" with
+        Rayleigh-distributed ranges at the rate of upcrossings.
+    growth : float or (...) array
+        Power of the amplitudes of a Gaussian process that the amplitudes of the stress are, with
+        the variance kept. A power of a Weibull variable is one too.
+
+    Returns
+    -------
+    RangeDistribution
+        A process without variance has the rate 0.
+
+    Raises
+    ------
+    ValueError
+        For an unknown method.
+    """
+    if method not in RANGE_METHODS:
+        raise ValueError(f"unknown method {method!r}; use one of {', '.join(RANGE_METHODS)}")
+    m = np.asarray(m, dtype=float)
+    alive = m[..., 0] > 0
+    m0, m1, m2, m4 = (np.where(alive, m[..., k], 1.0) for k in range(4))
+    irregularity = np.clip(m2 / np.sqrt(m0 * m4), 1e-12, 1.0)
+    weight, scale, shape = _PARTS[method](m0, m1, m2, m4, irregularity)
+    rate = np.sqrt(m2 / m0 if method == "narrow_band" else m4 / m2)
+    growth = np.asarray(growth, dtype=float)[..., None]
+    scale = np.sqrt(2 / scipy.special.gamma(1 + growth)) * (scale / np.sqrt(2)) ** growth
+    return RangeDistribution(
+        rate=np.where(alive, rate, 0.0),
+        weight=weight,
+        scale=scale * 2 * np.sqrt(np.where(alive, m[..., 0], 0.0))[..., None],
+        shape=np.broadcast_to(shape / growth, weight.shape),
+    )
+
+
+def _narrow_parts(m0, m1, m2, m4, irregularity):
+    one = np.ones_like(irregularity)[..., None]
+    return one, np.sqrt(2) * one, 2.0 * one
+
+
+def _dirlik_parts(m0, m1, m2, m4, irregularity):
+    """Exponential and two Rayleigh parts; Dirlik, 1985."""
+    g, x = irregularity, m1 / m0 * np.sqrt(m2 / m4)
+    narrow = 1 - g < _NARROW
+    g, x = np.where(narrow, 0.5, g), np.where(narrow, 0.4, x)
+    d1 = 2 * (x - g**2) / (1 + g**2)
+    r = (g - x - d1**2) / (1 - g - d1 + d1**2)
+    gap = np.where(np.abs(1 - r) < 1e-12, 1e-12, 1 - r)
+    d2 = (1 - g - d1 + d1**2) / gap
+    d3 = 1 - d1 - d2
+    q = 1.25 * (g - d3 - d2 * r) / np.where(np.abs(d1) < 1e-14, 1e-14, d1)
+    weight = np.stack(
+        [np.where(narrow, 0.0, d1), np.where(narrow, 0.0, d2), np.where(narrow, 1.0, d3)], axis=-1
+    )
+    scale = np.stack(
+        [np.maximum(q, 0.0), np.sqrt(2) * np.abs(r), np.broadcast_to(np.sqrt(2), g.shape)], axis=-1
+    )
+    return weight, scale, np.array([1.0, 2.0, 2.0])
+
+
+def _tovo_parts(m0, m1, m2, m4, irregularity):
+    """Between level-crossing and range counting; Tovo and Benasciutti, Int. J. Fatigue 27 (2005) 867.
+
+    Of the peaks a fraction a2 are cycles of the narrow-band distribution in level crossing, and all are cycles of a
+    Rayleigh distribution smaller by a2 in range counting; b is how far the one is from the other.
+    """
+    a2 = irregularity
+    a1 = np.clip(m1 / np.sqrt(m0 * m2), 1e-12, 1.0)
+    rest = np.maximum((1 - a2) ** 2, 1e-30)
+    b = (a1 - a2) * (1.112 * (1 + a1 * a2 - (a1 + a2)) * np.exp(2.11 * a2) + (a1 - a2)) / rest
+    b = np.where(1 - a2 < 1e-7, 1.0, b)
+    weight = np.stack([b * a2, 1 - b], axis=-1)
+    return weight, np.sqrt(2) * np.stack([np.ones_like(a2), a2], axis=-1), np.array([2.0, 2.0])
+
+
+def _zhao_parts(m0, m1, m2, m4, irregularity):
+    """Weibull and Rayleigh parts; Zhao and Baker, Int. J. Fatigue 14 (1992) 121."""
+    g = irregularity
+    a, b = 8 - 7 * g, np.where(g < 0.9, 1.1, 1.1 + 9 * (g - 0.9))
+    bottom = 1 - np.sqrt(2 / np.pi) * scipy.special.gamma(1 + 1 / b) * a ** (-1 / b)
+    w = np.clip((1 - g) / bottom, 0.0, 1.0)
+    weight = np.stack([w, 1 - w], axis=-1)
+    scale = np.stack([a ** (-1 / b), np.broadcast_to(np.sqrt(2), g.shape)], axis=-1)
+    return weight, scale, np.stack([b, np.broadcast_to(2.0, g.shape)], axis=-1)
+
+
+_PARTS = {
+    "dirlik": _dirlik_parts,
+    "tovo_benasciutti": _tovo_parts,
+    "zhao_baker": _zhao_parts,
+    "narrow_band": _narrow_parts,
+}
+
+
+def range_moment(ranges: RangeDistribution, power, highest: np.ndarray | None = None) -> np.ndarray:
+    """Return the mean of range^power, of all ranges or of those up to the highest.
+
+    Each Weibull part contributes scale^m Γ(1 + m / shape) P(1 + m / shape, (s / scale)^shape), with
+    the incomplete gamma function P.
+
+    Parameters
+    ----------
+    ranges : RangeDistribution
+        Of processes (...).
+    power : float or (...) array
+    highest : (...) array, optional
+        In the unit of the stress.
+    """
+    power = np.asarray(power, dtype=float)[..., None]
+    order = 1 + power / ranges.shape
+    parts = ranges.weight * ranges.scale**power * scipy.special.gamma(order)
+    if highest is not None:
+        safe = np.where(ranges.scale > 0, ranges.scale, 1.0)
+        reduced = np.minimum(np.asarray(highest)[..., None] / safe, 1e100) ** ranges.shape
+        parts = parts * scipy.special.gammainc(order, reduced)
+    return parts.sum(axis=-1)
+
+
+def damage_rate(
+    ranges: RangeDistribution, curve: EnduranceCurve, factor: float = 1.0
+) -> np.ndarray:
+    """Return the fatigue damage per second after Miner.
+
+    Parameters
+    ----------
+    ranges : RangeDistribution
+        Nominal stress ranges of processes (...) [Pa].
+    curve : EnduranceCurve
+    factor : float
+        On the stress: concentration times thickness effect.
+
+    Returns
+    -------
+    (...) array
+        [1/s]
+    """
+    steep = (factor / MEGAPASCAL) ** curve.slope * 10**-curve.intercept
+    damage = steep * range_moment(ranges, curve.slope)
+    if curve.second_slope is not None and curve.second_intercept is not None:
+        knee = np.broadcast_to(curve.knee / factor, ranges.rate.shape)
+        flat = (factor / MEGAPASCAL) ** curve.second_slope * 10**-curve.second_intercept
+        damage = damage - steep * range_moment(ranges, curve.slope, knee)
+        damage = damage + flat * range_moment(ranges, curve.second_slope, knee)
+    return ranges.rate * damage
+
+
+def equivalent_range(ranges: RangeDistribution, power) -> np.ndarray:
+    """Return the damage-equivalent range (...) of one cycle per second.
+
+    Constant ranges of this size do the same damage under a curve of the slope `power`, a number or
+    one of each process (...).
+    """
+    return (ranges.rate * range_moment(ranges, power)) ** (1 / power)
+
+
+def wohler_exponents(channels: Sequence[str]) -> np.ndarray:
+    """Return the Wöhler exponents (c,) of channels: of glass fibre for blades, else of steel."""
+    return np.array([BLADE_EXPONENT if c.startswith("Root") else STEEL_EXPONENT for c in channels])
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class TubeSection:
+    """Section of a circular tube.
+
+    Attributes
+    ----------
+    diameter, thickness : float
+        Outer diameter and wall thickness [m].
+
+    Raises
+    ------
+    ValueError
+        For a wall thicker than the radius.
+    """
+
+    diameter: float
+    thickness: float
+
+    def __post_init__(self):
+        if not 0 < self.thickness <= self.diameter / 2:
+            raise ValueError(
+                f"a tube of diameter {self.diameter:g} m cannot have a wall of {self.thickness:g} m"
+            )
+
+    @property
+    def area(self) -> float:
+        """Area of the steel [m²]."""
+        return float(np.pi * self.thickness * (self.diameter - self.thickness))
+
+    @property
+    def second_moment(self) -> float:
+        """Second moment of area about a diameter [m⁴]."""
+        return float(np.pi / 64 * (self.diameter**4 - (self.diameter - 2 * self.thickness) ** 4))
+
+    @property
+    def modulus(self) -> float:
+        """Section modulus of the outer fibre [m³]."""
+        return 2 * self.second_moment / self.diameter
+
+
+def stress_rows(section: TubeSection, angles: np.ndarray) -> np.ndarray:
+    """Return the stress at points of a tube per unit of the bending moments.
+
+    Parameters
+    ----------
+    section : TubeSection
+    angles : (p,) array
+        Points on the outside, from +x counter-clockwise [rad].
+
+    Returns
+    -------
+    (p, 2) array
+        Per moment about x and y, which the part above exerts on the part below [1/m³]. Tension is
+        positive.
+    """
+    angles = np.asarray(angles, dtype=float)
+    return np.stack([np.sin(angles), -np.cos(angles)], axis=-1) / section.modulus
+
+
+def moments_around(rows: np.ndarray, cross: np.ndarray) -> np.ndarray:
+    """Return the spectral moments of stresses from those of the loads.
+
+    Parameters
+    ----------
+    rows : (p, c) array
+        Stress at p points per unit of c loads.
+    cross : (..., 4, c, c) array
+        Real cross-spectral moments of the loads.
+
+    Returns
+    -------
+    (..., p, 4) array
+    """
+    out = np.einsum("pi,...kij,pj->...pk", rows, cross, rows, optimize=True)
+    return np.maximum(out, 0.0)
+
+
+def cross_moments(transfers, spectra, omega) -> np.ndarray:
+    """Return the real cross-spectral moments of loads that several inputs cause, phases kept.
+
+    Parameters
+    ----------
+    transfers : (..., c, r, n) complex array
+        Transfer functions of c loads to r uncorrelated inputs.
+    spectra : (..., r, n) array
+        One-sided spectra of the inputs [unit²/(rad/s)].
+    omega : (n,) array
+        [rad/s]
+
+    Returns
+    -------
+    (..., 4, c, c) array
+        Moments m0, m1, m2 and m4 in Hz of the real part of Σ H S H^H.
+    """
+    energy = np.asarray(spectra) * integration_weights(omega)
+    loads = np.asarray(transfers) * np.sqrt(energy)[..., None, :, :]
+    numbers = loads.reshape(*loads.shape[:-2], -1).view(float)
+    powers = (omega / (2 * np.pi)) ** np.array(ORDERS)[:, None]
+    powers = np.tile(powers.repeat(2, axis=-1), loads.shape[-2])
+    return (numbers[..., None, :, :] * powers[:, None]) @ numbers[..., None, :, :].swapaxes(-1, -2)
+
+
+def gaussian_histories(
+    spectrum: np.ndarray,
+    omega: np.ndarray,
+    duration: float,
+    step: float,
+    rng: np.random.Generator,
+    count: int = 1,
+) -> np.ndarray:
+    """Return random histories of a Gaussian process.
+
+    Each harmonic has the variance of its band, so that narrow peaks of the spectrum lose nothing.
+
+    Parameters
+    ----------
+    spectrum : (n,) array
+        One-sided [unit²/(rad/s)].
+    omega : (n,) array
+        [rad/s]
+    duration, step : float
+        [s]
+    rng : numpy.random.Generator
+    count : int
+        Number of histories.
+
+    Returns
+    -------
+    (count, t) array
+    """
+    n = round(duration / step)
+    spectrum, omega = np.asarray(spectrum, dtype=float), np.asarray(omega, dtype=float)
+    total = np.concatenate([[0.0], np.cumsum((spectrum[1:] + spectrum[:-1]) / 2 * np.diff(omega))])
+    edges = 2 * np.pi * (np.arange(n // 2 + 2) - 0.5) / (n * step)
+    variance = np.diff(np.interp(edges, omega, total))
+    variance[0] = 0.0
+    amplitude = (
+        np.sqrt(variance)
+        / np.sqrt(2)
+        * (
+            rng.standard_normal((count, len(variance)))
+            + 1j * rng.standard_normal((count, len(variance)))
+        )
+    )
+    return np.fft.irfft(amplitude * n / np.sqrt(2), n=n, axis=-1)

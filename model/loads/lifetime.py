@@ -1,0 +1,215 @@
+"""Spectral moments of the loads of many states, and fatigue over a life of them."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
+
+import numpy as np
+from numpy.typing import ArrayLike
+
+from model.drag.linearisation import as_real
+from model.frequencies import integration_weights
+from model.loads.channels import (
+    LinearOutputs,
+    about_mean,
+    channel_response,
+    channel_rows,
+    channel_transfer,
+    response_spectra,
+)
+from model.loads.fatigue import (
+    ORDERS,
+    SECONDS_PER_YEAR,
+    damage_rate,
+    equivalent_range,
+    range_distribution,
+)
+from model.loads.sn_curves import EnduranceCurve
+from model.system.response import Response
+
+_STATES = 8  # whose channels are computed together, in the processor's memory
+
+
+def channel_moments(outputs: LinearOutputs, response: Response) -> np.ndarray:
+    """Return the spectral moments m0, m1, m2 and m4 (..., c, 4) of channels in Hz.
+
+    Parameters
+    ----------
+    outputs : LinearOutputs
+    response : Response
+        Of one state, or of many with a leading axis.
+    """
+    spectra, parts = response.excitation.stacked(response.motion.shape[-2]), []
+    if response.motion.ndim == 3:
+        return _moments(outputs, response, spectra)
+    for k in range(0, len(response.motion), _STATES):
+        part = slice(k, k + _STATES)
+        some = replace(
+            response,
+            motion=response.motion[part],
+            incoherent=response.incoherent[part],
+            offset=response.offset[part],
+            restoring=response.restoring and response.restoring.some(part),
+            lines=None if response.lines is None else response.lines.some(part),
+        )
+        parts.append(_moments(outputs, some, spectra[part]))
+    return np.concatenate(parts)
+
+
+def _moments(outputs: LinearOutputs, response: Response, spectra: np.ndarray) -> np.ndarray:
+    """Return the moments (..., c, 4) of channels for the spectra (..., r, n) of all inputs."""
+    transfer, omega = channel_transfer(outputs, response), response.excitation.omega
+    power = (transfer.real**2 + transfer.imag**2).reshape(*transfer.shape[:-2], -1)
+    energy = spectra[..., None, :, :] * _orders(omega)[:, None]
+    out = power @ energy.reshape(*energy.shape[:-2], -1).swapaxes(-2, -1)
+    if np.any(response.incoherent):
+        out += _incoherent_moments(outputs, response).swapaxes(-2, -1)
+    return out
+
+
+def _orders(omega: np.ndarray) -> np.ndarray:
+    """Return the weights (4, n) of frequencies in the moments m0, m1, m2 and m4 in Hz."""
+    return integration_weights(omega) * (omega / (2 * np.pi)) ** np.array(ORDERS)[:, None]
+
+
+def _incoherent_moments(outputs: LinearOutputs, response: Response) -> np.ndarray:
+    """Return the moments (..., 4, c) due to motions that no input causes linearly.
+
+    Channels are real combinations of motions and their derivatives, so their moments follow from
+    the moments of the motions up to the order 4 + 4. Only tensions of moving lines are not.
+    """
+    omega, spectra = response.excitation.omega, response.incoherent
+    moored = np.flatnonzero(outputs.line_end >= 0)
+    if response.lines is not None and len(moored):
+        out = _incoherent_moments(outputs, replace(response, lines=None))
+        rows = channel_rows(outputs.select([outputs.names[k] for k in moored]), response)
+        out[..., moored] = (
+            _orders(omega) @ np.einsum("...ci,...ci->...c", rows @ spectra, rows.conj()).real
+        )
+        return out
+    outputs = about_mean(outputs, response)
+    powers = integration_weights(omega) * omega ** np.arange(ORDERS[-1] + 5)[:, None]
+    flat = spectra.reshape(*spectra.shape[:-2], -1)
+    of_motion = (powers.astype(flat.real.dtype) @ as_real(flat)).view(flat.dtype).astype(complex)
+    of_motion = of_motion.reshape(*flat.shape[:-2], len(powers), *spectra.shape[-2:])
+    given = (outputs.position, outputs.velocity, outputs.acceleration)
+    kinds = np.array([k for k, rows in enumerate(given) if np.any(rows)])  # of derivative
+    rows = np.concatenate([np.broadcast_to(given[k], given[0].shape) for k in kinds], axis=-1)
+    order = np.array(ORDERS)[:, None, None] + kinds[:, None] + kinds
+    turn = 1j ** (kinds[:, None] - kinds)
+    of_rates = (of_motion[..., order, :, :] * turn[..., None, None]).real.swapaxes(-3, -2)
+    of_rates = of_rates.reshape(*of_rates.shape[:-4], *[rows.shape[-1]] * 2)
+    rows = rows[..., None, :, :]
+    out = np.einsum("...ci,...ci->...c", rows @ of_rates, rows)
+    return out / (2 * np.pi) ** np.array(ORDERS)[:, None]
+
+
+def combined(
+    outputs: LinearOutputs, names: Sequence[str], row: ArrayLike, name: str = "combination"
+) -> LinearOutputs:
+    """Return a linear combination `row` (c,) of channels as a channel; of loads, not of tensions."""
+    some, row = outputs.select(names), np.asarray(row, dtype=float)[None]
+    return replace(
+        some,
+        names=(name,),
+        units=some.units[:1],
+        position=row @ some.position,
+        velocity=row @ some.velocity,
+        acceleration=row @ some.acceleration,
+        wind=row @ some.wind,
+        mean=some.mean @ row[0, :, None],
+        wave_point=np.full((1, 2), np.nan),
+        line_end=np.array([-1]),
+        curvature=np.tensordot(row, some.curvature, axes=1),
+    )
+
+
+def combined_spectra(
+    outputs: LinearOutputs, response: Response, names: Sequence[str], row: np.ndarray
+) -> np.ndarray:
+    """Return the one-sided spectra (..., n) of a linear combination `row` (c,) of channels."""
+    one = combined(outputs, names, row)
+    return response_spectra(channel_response(one, response), response)[..., 0]
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class Damage:
+    """Fatigue of p points over a life of s states.
+
+    Attributes
+    ----------
+    years : float
+        Length of the life.
+    by_state : (s, p) array
+        Damage in each state's share of the life.
+    total : (p,) array
+    moments : (s, p, 4) array
+        Of the stress, in Hz.
+    equivalent : (p,) array
+        Damage-equivalent range of the stress [Pa] at `cycles` cycles in the life.
+    power, cycles : float
+        Slope and number of cycles of the damage-equivalent range.
+    """
+
+    years: float
+    by_state: np.ndarray
+    total: np.ndarray
+    moments: np.ndarray
+    equivalent: np.ndarray
+    power: float
+    cycles: float
+
+    @property
+    def life(self) -> np.ndarray:
+        """Years (p,) until the damage is one; infinite without damage."""
+        with np.errstate(divide="ignore"):
+            return self.years / self.total
+
+
+def lifetime_damage(
+    moments: np.ndarray,
+    probability: np.ndarray,
+    curve: EnduranceCurve,
+    *,
+    factor: float = 1.0,
+    years: float = 25.0,
+    method: str = "dirlik",
+    cycles: float = 1e7,
+    power: float | None = None,
+    growth: ArrayLike = 1.0,
+) -> Damage:
+    """Return the fatigue of p points over a life of s states.
+
+    Parameters
+    ----------
+    moments : (s, p, 4) array
+        Moments m0, m1, m2 and m4 of the stress in Hz.
+    probability : (s,) array
+        Share of time of each state.
+    curve : EnduranceCurve
+    factor : float
+        On the stress: concentration times thickness effect.
+    years : float
+        Length of the life.
+    method : str
+        See `range_distribution`.
+    cycles, power : float
+        Of the damage-equivalent range; the power is by default the first slope of the curve.
+    growth : float or (s, p) array
+        As in `range_distribution`.
+    """
+    ranges = range_distribution(moments, method, growth)
+    seconds = np.asarray(probability, dtype=float)[:, None] * years * SECONDS_PER_YEAR
+    by_state = seconds * damage_rate(ranges, curve, factor)
+    power = curve.slope if power is None else power
+    sums = (seconds * equivalent_range(ranges, power) ** power).sum(axis=0)
+    return Damage(
+        years=years,
+        by_state=by_state,
+        total=by_state.sum(axis=0),
+        moments=np.asarray(moments),
+        equivalent=(sums / cycles) ** (1 / power),
+        power=power,
+        cycles=cycles,
+    )

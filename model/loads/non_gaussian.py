@@ -1,0 +1,219 @@
+"""Skewness and kurtosis of responses that are not Gaussian, and what they do to extremes.
+
+A response of first and second order, y = Re{vᵀz} + z*Mz with independent complex Gaussian z, has the
+cumulants κₙ = (n - 1)! tr Mⁿ + n!/4 v*Mⁿ⁻²v (the linear part from n = 2 on). The waves of slow drift
+are such z; so are the motions that a tension depends on by its first and second derivative. The
+cumulants due to a rotor with its controller are those of its simulated thrust.
+
+References
+----------
+Naess, "Statistical analysis of second-order response of marine structures", J. Ship Research 1985.
+Winterstein, Ude and Kleiven, "Springing and slow-drift responses: predicted extremes and fatigue
+vs. simulation", BOSS 1994: Hermite model of extremes.
+"""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+import numpy as np
+
+from model.conventions import platform_places
+from model.drag.linearisation import as_real
+from model.dynamics.excitation import DriftingSea, FeltWind, InputSpectra
+from model.frequencies import integration_weights
+from model.hydro.qtf import STEP
+from model.loads.channels import LinearOutputs, about_mean, channel_rows, channel_transfer
+from model.system.response import Response
+
+_EVERY = 2  # of the frequencies of slow drift: moments need fewer than variances
+_LEAST_ENERGY = 1.5e-2  # of the largest value of the wave spectrum
+
+
+def channel_shape(
+    outputs: LinearOutputs, response: Response, variance: np.ndarray
+) -> tuple[np.ndarray, np.ndarray]:
+    """Return skewness and excess kurtosis (..., c) of channels.
+
+    Of slow drift in waves of one heading, of thrust that does not follow the wind linearly, and of
+    tensions that grow more than linearly with the offset. Drag is left out.
+
+    Parameters
+    ----------
+    outputs : LinearOutputs
+    response : Response
+        Of one state, or of many with a leading axis.
+    variance : (..., c) array
+        Of the channels.
+    """
+    third, fourth = _tension_cumulants(outputs, response)
+    excitation, parts = response.excitation, []
+    sea = excitation.drifting_sea if len(excitation.heading) == 1 else None
+    if sea is not None or excitation.felt_wind is not None:
+        transfer = channel_transfer(outputs, response)
+    if sea is not None:
+        parts.append(_drift_cumulants(outputs, response, sea, transfer[..., 0, :]))
+    if excitation.felt_wind is not None:
+        to_wind = transfer[..., len(excitation.heading), :]
+        parts.append(_thrust_cumulants(to_wind, excitation, excitation.felt_wind))
+    for more in parts:
+        third, fourth = third + more[0], fourth + more[1]
+    alive = variance > 0
+    variance = np.where(alive, variance, 1.0)
+    return (np.where(alive, third / variance**1.5, 0.0), np.where(alive, fourth / variance**2, 0.0))
+
+
+def _tension_cumulants(outputs: LinearOutputs, response: Response) -> tuple[np.ndarray, np.ndarray]:
+    """Return the third and fourth cumulants (..., c) due to the second derivatives of channels."""
+    shape = (*response.motion.shape[:-3], len(outputs.names))
+    curved = np.flatnonzero(outputs.curvature.any(axis=(1, 2)))
+    third, fourth = np.zeros((2, *shape))
+    if len(curved):
+        about = about_mean(outputs, response)
+        covariance = response.covariance[..., None, :, :]
+        slope = about.position[..., curved, :, None]
+        spread = outputs.curvature[curved] @ covariance
+        linear = (covariance @ slope).swapaxes(-2, -1)
+        square = spread @ spread
+        bent = outputs.curvature[curved] @ (covariance @ slope)
+        third[..., curved] = 3 * (linear @ bent)[..., 0, 0] + _trace(square, spread)
+        fourth[..., curved] = 12 * (linear @ (spread @ bent))[..., 0, 0] + 3 * _trace(
+            square, square
+        )
+    return third, fourth
+
+
+def _thrust_cumulants(
+    to_wind: np.ndarray, spectra: InputSpectra, felt: FeltWind
+) -> tuple[np.ndarray, np.ndarray]:
+    """Return the third and fourth cumulants (..., c) due to thrust that does not follow the wind.
+
+    Those of channels (..., c, n) per m/s of wind in the record, less those of the linear part, which
+    is Gaussian but for the record's length. Of many states, the mean transfer function has them, and
+    each state in proportion to the standard deviation that the wind causes.
+    """
+    typical = to_wind.reshape(-1, *to_wind.shape[-2:]).mean(axis=0)
+    at = np.array([np.interp(felt.omega, spectra.omega, row) for row in typical])
+    third, fourth = _record_cumulants(at * felt.whole) - _record_cumulants(at * felt.linear)
+    energy = spectra.wind_spectrum * integration_weights(spectra.omega)
+    own, usual = ((np.abs(w) ** 2 @ energy[..., None])[..., 0] for w in (to_wind, typical))
+    size = np.sqrt(own / np.where(usual > 0, usual, 1.0))
+    return third * size**3, fourth * size**4
+
+
+def _record_cumulants(amplitudes: np.ndarray) -> np.ndarray:
+    """Return the third and fourth cumulants (2, c) of periodic records with Fourier amplitudes (c, f)."""
+    count = 4 * amplitudes.shape[1]  # enough for the mean of the fourth power
+    series = np.fft.irfft(amplitudes * (count / 2), count, axis=1)
+    series -= series.mean(axis=1, keepdims=True)
+    square = series**2
+    third, fourth = (square * series).mean(axis=1), (square**2).mean(axis=1)
+    return np.stack([third, fourth - 3 * square.mean(axis=1) ** 2])
+
+
+def _drift_cumulants(
+    outputs: LinearOutputs, response: Response, sea: DriftingSea, to_waves: np.ndarray
+) -> tuple[np.ndarray, np.ndarray]:
+    """Return the third and fourth cumulants (..., c) due to the slow drift of one heading.
+
+    Each state is computed at the frequencies at which its own waves have energy.
+    """
+    kernel, spectrum = sea.drift.kernel(response.excitation.heading[0]), sea.waves[..., 0, ::_EVERY]
+    spectra = spectrum.reshape(-1, spectrum.shape[-1])
+    bands = [_with_energy(values) for values in spectra]
+    drag, dofs, grid = response.drift_drag, kernel.dofs, sea.drift.grid[::_EVERY]
+    if drag is not None:
+        dofs = np.union1d(dofs, drag.dofs)
+        drag = replace(drag, force=drag.force[..., dofs])
+    transfer = np.zeros((len(grid), len(grid), len(dofs)), dtype=np.complex64)
+    transfer[..., np.searchsorted(dofs, kernel.dofs)] = kernel.transfer[::_EVERY, ::_EVERY]
+    omega, apart = response.excitation.omega, np.arange(max(map(len, bands))) * _EVERY * STEP
+    to_force = _channels_per_force(outputs, response, _nearest(omega, apart), dofs)
+    to_force[..., apart > sea.drift.band[1], :, :] = 0.0
+    waves = to_waves[..., _nearest(omega, grid)]
+    to_force = to_force.reshape(-1, *to_force.shape[-3:])
+    waves, count = waves.reshape(-1, *waves.shape[-2:]), len(outputs.names)
+    out = np.zeros((2, len(spectra), count))
+    moved = np.flatnonzero(to_force.any(axis=(0, 1, 3)))
+    if not len(moved):
+        bands = []
+    to_force, waves = to_force[:, :, moved], waves[:, moved]
+    for k, band in enumerate(bands):
+        forces = transfer[band[0] : band[-1] + 1, band[0] : band[-1] + 1]
+        if drag is not None:
+            own = drag if drag.force.ndim == 2 else drag.some(k)
+            forces = forces + own.at(grid[band]).transfer
+        amplitude = np.sqrt(2 * _EVERY * STEP * spectra[k, band]).astype(np.float32)
+        forces = forces * (amplitude[:, None] * amplitude)[..., None]
+        out[:, k, moved] = _cumulants(to_force[k], forces, waves[k][:, band] * amplitude)
+    third, fourth = out.reshape(2, *spectrum.shape[:-1], count)
+    return third, fourth
+
+
+def _with_energy(spectrum: np.ndarray) -> np.ndarray:
+    """Return the places from the first to the last frequency at which a wave spectrum has energy."""
+    kept = np.flatnonzero(spectrum >= _LEAST_ENERGY * spectrum.max())
+    return np.arange(kept[0], kept[-1] + 1)
+
+
+def _cumulants(
+    to_force: np.ndarray, forces: np.ndarray, waves: np.ndarray
+) -> tuple[np.ndarray, np.ndarray]:
+    """Return the third and fourth cumulants (c,) of the channels of one state.
+
+    Parameters
+    ----------
+    to_force : (n, c, d) complex array
+        Channels per unit of d slow forces at n or more multiples of the step between the waves.
+    forces : (k, k, d) complex array
+        Slow forces of pairs of waves.
+    waves : (c, k) complex array
+        Linear responses to the waves.
+    """
+    k, channels = len(forces), to_force.shape[1]
+    size = np.abs(to_force).max(axis=(0, 2), initial=np.finfo(np.float32).tiny)
+    later = (to_force[:k] / size[:, None]).transpose(1, 2, 0).astype(np.complex64, order="C")
+    both_signs = np.concatenate([later[..., :0:-1].conj(), later], axis=-1)
+    apart = np.lib.stride_tricks.sliding_window_view(both_signs, k, axis=-1)[..., ::-1]
+    largest = np.abs(forces).max(initial=np.finfo(np.float32).tiny)
+    size, forces = (
+        size * largest,
+        np.moveaxis(forces / largest, -1, 0).astype(np.complex64, order="C"),
+    )
+    slow = np.multiply(apart[:, 0], forces[0], order="C")
+    for d in range(1, len(forces)):
+        slow += apart[:, d] * forces[d]
+    square, waves = slow @ slow, waves.astype(np.complex64)
+    moved = (slow @ waves[..., None])[..., 0]
+    one, two = (as_real(m).reshape(channels, -1) for m in (slow, square))
+    third = 2 * size**3 * _products(one, two) + 1.5 * size * _products(waves, moved)
+    fourth = 6 * size**4 * _products(two, two) + 6 * size**2 * _products(moved, moved)
+    return third, fourth
+
+
+def _products(one: np.ndarray, other: np.ndarray) -> np.ndarray:
+    """Return the real parts of the scalar products (c,) of vectors (c, n)."""
+    return np.einsum("cn,cn->c", one.conj(), other).real
+
+
+def _channels_per_force(
+    outputs: LinearOutputs, response: Response, at: np.ndarray, dofs: np.ndarray
+) -> np.ndarray:
+    """Return the channels (..., k, c, d) per unit of d forces on the platform at some frequencies."""
+    places, rows = platform_places(response.dofs)
+    force = np.zeros((len(response.dofs), 6))
+    force[places, rows] = 1.0
+    at, back = np.unique(at, return_inverse=True)
+    motion = np.linalg.solve(response.stiffness_at(at), force[:, dofs])
+    return (channel_rows(outputs, response, at) @ motion)[..., back, :, :]
+
+
+def _nearest(omega: np.ndarray, wanted: np.ndarray) -> np.ndarray:
+    """Return the places of the nearest frequencies."""
+    right = np.clip(np.searchsorted(omega, wanted), 1, len(omega) - 1)
+    return right - (wanted - omega[right - 1] < omega[right] - wanted)
+
+
+def _trace(one: np.ndarray, other: np.ndarray) -> np.ndarray:
+    """Return the real part of the trace (...) of products of matrices."""
+    return (one * other.swapaxes(-2, -1)).sum(axis=(-2, -1)).real

@@ -1,0 +1,1 @@
+"""Long-term distributions of wind and waves, their fits, and environmental contours."""

@@ -1,0 +1,1 @@
+"""Mooring systems: catenary statics, statistical linearisation and line dynamics."""

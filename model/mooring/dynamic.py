@@ -1,0 +1,325 @@
+"""Response of moving mooring lines to a platform in waves, with their drag linearised.
+
+Lines are solved on a coarse grid of frequencies, on which their impedance is smooth. What they add
+to the quasi-static moorings is zero at zero frequency.
+
+Where drag governs the tension, its amplitude grows faster than that of the sea. It is taken as a
+power of it, from a second solution in a higher sea; see `growth_factor`.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, replace
+from functools import lru_cache, partial
+
+import numpy as np
+import scipy
+
+from model.describe import brief_repr
+from model.drag.elements import borgman_coefficients
+from model.drag.linearisation import as_real
+from model.dynamics.linalg import solve_elementwise
+from model.mooring.coupling import GRID, PlatformLines
+from model.mooring.line_model import ACROSS, ENDS, IN_PLANE, LineShapes
+
+_DRAG_GRID = np.array(
+    [0, 2, 4, 5, 6, 7, 8, 9, 11, 13, 16, 20, 25, 29, 34]
+)  # places in GRID, for drag
+_EVERY = np.arange(len(GRID))
+_TOLERANCE = 0.05  # last change of a drag coefficient over the largest one of the line
+_SHARE = (
+    0.75  # of new coefficients in geometric means: alternating errors shrink, also in heavy drag
+)
+_LIMIT = 20
+_STILL = 1e-9  # m²/s², least variance of a velocity
+_HIGHER = 1.6  # amplitude over that of the sea state, of the second solution
+_RATIOS = 1 / _HIGHER, _HIGHER**2  # of variances; quadratic drag alone has the latter
+# Linear coefficient of |u| u over a cycle of amplitude 1, over that of a Gaussian velocity of
+# standard deviation 1.
+_SINE = 8 / (3 * np.pi) / np.sqrt(8 / np.pi)
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class LineResponse:
+    """What moving lines add to quasi-static ones, for one item or for many with a leading axis.
+
+    Per unit of the g motions that drive the lines, see `PlatformLines`, at the c frequencies of
+    `at_frequencies`.
+
+    Attributes
+    ----------
+    force : (..., p, g, c) complex array
+        On the lines, from the platform.
+    tension : (..., 2, l, g, c) complex array
+        At fairleads and anchors.
+    growth : (..., 2, l) array
+        Power of the amplitude of the sea with which that of the tension grows.
+    coefficients : (..., l, 3, e) array
+        Of linearised drag [m/s].
+    """
+
+    force: np.ndarray
+    tension: np.ndarray
+    growth: np.ndarray
+    coefficients: np.ndarray
+
+    __repr__ = brief_repr
+
+    def some(self, index: int | slice) -> LineResponse:
+        """Return some items."""
+        return LineResponse(**{name: value[index] for name, value in vars(self).items()})
+
+    def at(self, line: np.ndarray) -> LineResponse:
+        """Return one line (s,) of each item."""
+        items = np.arange(len(line))
+        return replace(
+            self,
+            tension=self.tension[items, :, line][:, :, None],
+            growth=self.growth[items, :, line][:, :, None],
+            coefficients=self.coefficients[items, line][:, None],
+        )
+
+
+def joined_lines(parts: list[LineResponse]) -> LineResponse | None:
+    """Return the responses of several parts as one, None without any."""
+    if not parts:
+        return None
+    names = vars(parts[0])
+    return LineResponse(**{n: np.concatenate([getattr(p, n) for p in parts]) for n in names})
+
+
+def in_bands(omega: np.ndarray) -> np.ndarray:
+    """Return the weights (c, n) that divide what is at frequencies omega among those of drag."""
+    grid = GRID[_DRAG_GRID]
+    return np.stack([np.interp(omega, grid, unit) for unit in np.eye(len(grid))])
+
+
+def at_frequencies(omega: np.ndarray, at: np.ndarray = _EVERY) -> np.ndarray:
+    """Return the weights (c, n) that interpolate from some or all frequencies of the lines.
+
+    By a spline through forces over frequency, which have a limit at zero.
+    """
+    return _interpolation(np.asarray(omega, dtype=float).tobytes(), tuple(at))
+
+
+@lru_cache(maxsize=16)
+def _interpolation(frequencies: bytes, at: tuple[int, ...]) -> np.ndarray:
+    omega, grid = np.frombuffer(frequencies), GRID[list(at)]
+    spline = scipy.interpolate.CubicSpline(grid, np.diag(1 / grid))
+    return (spline(np.minimum(omega, grid[-1])) * omega[:, None]).T
+
+
+def line_response(
+    lines: PlatformLines, spectra: np.ndarray, start: np.ndarray | None = None
+) -> LineResponse:
+    """Return the response of lines to a moving platform and to waves.
+
+    Parameters
+    ----------
+    lines : PlatformLines
+    spectra : (2, s, c, g, g) complex array
+        Covariance of what drives the lines, and of its rates, in the bands of `in_bands`.
+    start : (s, l, 3, e) array, optional
+        Drag coefficients to start from.
+    """
+    coefficients = settled_drag(lines, spectra, start, _TOLERANCE)
+    force = _end_forces(lines, coefficients)
+    higher = settled_drag(lines, _HIGHER**2 * spectra, _HIGHER * coefficients, _TOLERANCE)
+    growth = _growth(
+        lines, force[:, :, _DRAG_GRID], _end_forces(lines, higher, _DRAG_GRID), spectra[0]
+    )
+    tension = (lines.pull @ force[:, None])[..., 0, :]
+    return LineResponse(
+        force=_on_platform(lines, force),
+        tension=tension.swapaxes(-1, -2),
+        growth=growth,
+        coefficients=coefficients,
+    )
+
+
+def _end_forces(
+    lines: PlatformLines, coefficients: np.ndarray, at: np.ndarray = _EVERY
+) -> np.ndarray:
+    """Return the forces on the ends (s, l, c, 6, g) at some frequencies of the grid."""
+    return _follow_points(lines, _transfer(lines, coefficients, at, ends_only=True)[1], at)[0]
+
+
+def force_on_platform(
+    lines: PlatformLines, coefficients: np.ndarray, omega: np.ndarray, *, rough: bool = False
+) -> np.ndarray:
+    """Return the forces from the platform (s, p, g, n) on lines with drag coefficients (s, l, 3, e).
+
+    At frequencies omega (n,). A rough result is interpolated from fewer frequencies of the lines.
+    """
+    at = _DRAG_GRID if rough else _EVERY
+    weights = at_frequencies(omega, at).astype(omega.dtype)
+    return _on_platform(lines, _end_forces(lines, coefficients, at)) @ weights
+
+
+def _on_platform(lines: PlatformLines, force: np.ndarray) -> np.ndarray:
+    """Return the forces from the platform (s, p, g, c) that act on the ends (s, l, c, 6, g)."""
+    moving = np.flatnonzero(lines.places < ENDS.stop)
+    ends = lines.imposed[:, :, :1, moving, : lines.motions].real
+    on_ends = force[..., lines.places[moving] - ENDS.start, :]
+    return np.moveaxis((ends.swapaxes(-1, -2) @ on_ends).sum(axis=1), 1, -1)
+
+
+def element_tension(lines: PlatformLines, coefficients: np.ndarray) -> np.ndarray:
+    """Return the tension (s, l, e, g, c) between the nodes per unit of what drives the lines.
+
+    For drag coefficients (s, l, 3, e + 1), at the frequencies of `GRID`, with the static part.
+    """
+    motion, force = _transfer(lines, coefficients, _EVERY)
+    imposed = _follow_points(lines, force, _EVERY)[1]
+    tension = lines.shapes.stretch[:, :, None] @ (motion @ imposed)
+    return np.moveaxis(tension, 2, -1)
+
+
+def growth_factor(growth: np.ndarray) -> np.ndarray:
+    """Return the variance of tension over that of its linear part, for powers of the amplitude.
+
+    The amplitudes of the sea have a Rayleigh distribution, and those of the tension are powers of
+    them. They meet the linear response where drag over a cycle has the linear coefficient.
+    """
+    return np.maximum(
+        _SINE ** (2 * growth - 2) * 2 ** (growth - 1) * scipy.special.gamma(1 + growth), 1.0
+    )
+
+
+def settled_drag(
+    lines: PlatformLines, spectra: np.ndarray, coefficients: np.ndarray | None, tolerance: float
+) -> np.ndarray:
+    """Return the drag coefficients (s, l, 3, e) after a change below a tolerance.
+
+    The error that is left is a fifth of the last change.
+    """
+    lines, rates = lines.rounded(), spectra[1][:, None].astype(np.complex64)
+    if coefficients is None:
+        coefficients = np.ones((len(rates), *lines.shapes.drag.shape[1:]))
+    coefficients, left = np.array(coefficients), np.arange(len(rates))
+    for _ in range(_LIMIT):
+        some, before = lines.some(left), coefficients[left]
+        motion, force = _transfer(some, before.astype(np.float32), _DRAG_GRID)
+        imposed = _follow_points(some, force, _DRAG_GRID)[1]
+        new = _coefficients(some.shapes, motion @ imposed, rates[left])
+        change = np.abs(new - before).max(axis=(-1, -2)) / new.max(axis=(-1, -2))
+        coefficients[left] = before ** (1 - _SHARE) * new**_SHARE
+        left = left[change.max(axis=-1) >= tolerance]
+        if not len(left):
+            break
+    return coefficients
+
+
+def _transfer(
+    lines: PlatformLines, coefficients: np.ndarray, at: np.ndarray, *, ends_only: bool = False
+) -> tuple[np.ndarray, np.ndarray]:
+    """Return amplitudes of all shapes (s, l, c, r, d), and forces on the ends (s, l, c, 6, d), per
+    imposed shape at some frequencies of the grid. The forces are those beyond the static ones.
+    The amplitudes take much memory; they are empty where only the forces are wanted.
+    """
+    shapes, omega = lines.shapes, GRID[at].astype(lines.shapes.mass.dtype)
+    r, d, items = shapes.mass.shape[-1], len(lines.places), coefficients.shape[:2]
+    kind = np.result_type(omega, np.complex64)
+    nodes = shapes.motion.reshape(*shapes.motion.shape[:2], -1, r)
+    drag = (shapes.drag * coefficients).reshape(*items, 1, -1)
+    total = shapes.damping + (nodes.swapaxes(-1, -2) * drag) @ nodes
+    mass, damping, stiffness = (
+        m.transpose(2, 3, 0, 1)[..., None] for m in (shapes.mass, total, shapes.stiffness)
+    )
+
+    def dynamic(rows: np.ndarray, columns: np.ndarray, static: int = 1) -> np.ndarray:
+        block = rows[:, None], columns
+        out = np.empty((len(rows), len(columns), *items, len(omega)), dtype=kind)
+        out.real = static * stiffness[block] - omega**2 * mass[block]
+        out.imag = omega * damping[block]
+        return out
+
+    motion = np.zeros((0 if ends_only else r, d, *items, len(omega)), dtype=kind)
+    if not ends_only:
+        motion[lines.places, np.arange(d)] = 1.0
+    force = np.zeros((6, d, *items, len(omega)), dtype=kind)
+    for free, ends in (IN_PLANE, ACROSS):
+        inner, outer = np.arange(free.start, free.stop), np.arange(ends.start, ends.stop)
+        acting = (lines.places >= ends.start) & (lines.places < ends.stop)
+        columns = np.flatnonzero(acting | (lines.places >= ENDS.stop))
+        driven = lines.places[columns]
+        follow = -solve_elementwise(partial(dynamic, inner, np.concatenate([inner, driven])))
+        if not ends_only:
+            motion[inner[:, None], columns] = follow
+        own, coupling = dynamic(outer, driven, 0), dynamic(outer, inner)
+        for k in range(len(inner)):
+            own += coupling[:, k, None] * follow[k]
+        force[(outer - ENDS.start)[:, None], columns] = own
+    return motion.transpose(2, 3, 4, 0, 1).copy(), force.transpose(2, 3, 4, 0, 1).copy()
+
+
+def _follow_points(
+    lines: PlatformLines, force: np.ndarray, at: np.ndarray
+) -> tuple[np.ndarray, np.ndarray]:
+    """Return the forces on the ends (s, l, c, 6, g) and the amplitudes of the imposed shapes
+    (s, l, c, d, g) per unit of what drives the lines, with free points in equilibrium.
+    """
+    imposed = lines.imposed if lines.imposed.shape[2] == 1 else lines.imposed[:, :, at]
+    if lines.free is None:
+        return force @ imposed, imposed
+    free, p, f = lines.free, lines.motions, len(lines.free.mass)
+    ends = lines.places < ENDS.stop
+    own = free.imposed[:, :, None]
+    turned = np.zeros((*own.shape[:3], f, 6))
+    turned[..., lines.places[ends] - ENDS.start] = own[..., ends, :].swapaxes(-1, -2)
+    coupling = (turned @ force @ imposed).sum(axis=1)
+    coupling[..., :p] += free.stiffness[:, None, :, :p]
+    matrix = (turned @ force @ own).sum(axis=1) + free.stiffness[:, None, :, p:]
+    matrix -= GRID[at, None, None] ** 2 * np.diag(free.mass)
+    moved = -np.linalg.solve(matrix, coupling)[:, None]
+    beyond = moved.copy()
+    beyond[..., :p] -= free.follow[:, None, None]
+    static = lines.shapes.stiffness[:, :, None, ENDS, lines.places]
+    imposed = imposed + own @ moved
+    return force @ imposed + static @ own @ beyond, imposed
+
+
+def _coefficients(shapes: LineShapes, motion: np.ndarray, rates: np.ndarray) -> np.ndarray:
+    """Return the drag coefficients (s, l, 3, e) of amplitudes (s, l, c, r, g) of all shapes.
+
+    Per unit of what drives the lines, whose rates have the covariance (s, 1, c, g, g). Each
+    direction has the coefficient that removes the same power from it.
+    """
+
+    def side_by_side(a: np.ndarray) -> np.ndarray:
+        turned = np.moveaxis(a, 2, 3)
+        return as_real(np.ascontiguousarray(turned).reshape(*turned.shape[:3], -1))
+
+    velocity = side_by_side(motion @ rates) @ side_by_side(motion).swapaxes(-1, -2)
+    normal, across, along = np.moveaxis(shapes.motion, -3, 0)
+    covariance = np.empty((*velocity.shape[:2], normal.shape[-2], 2, 2))
+    pairs = {(0, 0): (normal, normal), (0, 1): (normal, across), (1, 1): (across, across)}
+    for (i, j), (one, other) in pairs.items():
+        covariance[..., i, j] = covariance[..., j, i] = ((one @ velocity) * other).sum(axis=-1)
+    for k in (0, 1):
+        np.maximum(covariance[..., k, k], _STILL, out=covariance[..., k, k])
+    linear = borgman_coefficients(covariance)
+    out = np.empty((*covariance.shape[:2], 3, covariance.shape[2]))
+    for k in (0, 1):
+        share = covariance[..., 0, 1] / covariance[..., k, k]
+        out[..., k, :] = linear[..., k, k] + linear[..., 0, 1] * share
+    variance = ((along @ velocity) * along).sum(axis=-1)
+    out[..., 2, :] = np.sqrt(8 / np.pi * np.maximum(variance, _STILL))
+    return out
+
+
+def _growth(
+    lines: PlatformLines, now: np.ndarray, higher: np.ndarray, spectra: np.ndarray
+) -> np.ndarray:
+    """Return the growth of the tensions (s, 2, l).
+
+    From the forces on the ends (s, l, c, 6, g) in the sea state and in a higher sea.
+    """
+
+    def variance(force: np.ndarray) -> np.ndarray:
+        tension = lines.gradient + (lines.pull @ force[:, None])[..., 0, :]
+        rows = (tension[..., None, :] @ spectra[:, None, None])[..., 0, :]
+        return (rows * tension.conj()).sum(axis=(-1, -2)).real
+
+    ratio = variance(higher) / np.maximum(variance(now), 1e-300)
+    return 1 + np.log(np.clip(ratio, *_RATIOS)) / (2 * np.log(_HIGHER))

@@ -1,1 +1,0 @@
-"""From parts to answers: assembly, solution, loads, statistics, identification."""

@@ -1,0 +1,1 @@
+"""The rotor in closed loop with its controller."""

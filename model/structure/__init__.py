@@ -1,0 +1,1 @@
+"""Mass, stiffness and damping of platform, tower and rotor-nacelle assembly."""

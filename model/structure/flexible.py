@@ -1,0 +1,408 @@
+"""Mass matrix and weight of the flexible turbine in every degree of freedom of ElastoDyn.
+
+A linearisation holds accelerations, M⁻¹ K and M⁻¹ B. This module gives M where the file cannot:
+platform, tower, nacelle yaw, generator, drivetrain and flexible blades, with ElastoDyn's own
+discretisation and partial velocities.
+
+References
+----------
+J. M. Jonkman, "Dynamics modeling and loads analysis of an offshore floating wind turbine",
+NREL/TP-500-41958, 2007, section 2 (Kane's equations).
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass
+from functools import partial
+
+import numpy as np
+from numpy.typing import ArrayLike, NDArray
+
+from model.conventions import PLATFORM_DOFS, freeze, rotation
+from model.structure.tower import TOWER_MODES, polynomial, tower_modes
+from model.structure.turbine import RigidBody, Rotor, TurbineStructure
+
+BLADE_MODES = ("flap1", "flap2", "edge1")
+ROTATION_STEP = np.radians(2.0)  # ElastoDyn's perturbation of rotations in a linearisation
+SMALL_STEP = 1e-4  # m or rad, for derivatives; ElastoDyn's other steps are as good as small
+# m, distance of the point masses that stand for a rigid body's inertia; any length is exact
+_ARM = 5.0
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class BladeModes:
+    """Deflection of a blade's nodes in its modes.
+
+    Attributes
+    ----------
+    shape : (n, 2, 3) array
+        Deflection out of the plane of rotation and in it at zero pitch, per unit of `BLADE_MODES`
+        [-].
+    shortening : (n, 3, 3) array
+        Integral of the product of slopes up to the node, by which the axis shortens [1/m].
+    """
+
+    shape: NDArray
+    shortening: NDArray
+
+    def __post_init__(self):
+        freeze(self, shape=("n", 2, 3), shortening=("n", 3, 3))
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class FlexibleStructure:
+    """Structure of a turbine with its flexible blades and its drivetrain.
+
+    Attributes
+    ----------
+    structure : TurbineStructure
+        Platform, tower, nacelle, rotor.
+    blade : BladeModes
+        At the nodes of `structure.rotor`.
+    generator_inertia : float
+        About the low-speed shaft [kg m²].
+    pitch : float
+        Blade pitch [rad].
+    """
+
+    structure: TurbineStructure
+    blade: BladeModes
+    generator_inertia: float = 0.0
+    pitch: float = 0.0
+
+
+def blade_modes(coefficients: ArrayLike, twist: ArrayLike, length: float) -> BladeModes:
+    """Return the modes of a twisted blade at the midpoints of equal elements and at its tip.
+
+    Parameters
+    ----------
+    coefficients : (3, 5) array
+        Polynomial coefficients of x² ... x⁶ in the order of `BLADE_MODES`.
+    twist : (n,) array
+        Structural twist at the elements' midpoints [rad].
+    length : float
+        Flexible length [m].
+
+    Returns
+    -------
+    BladeModes
+        At n + 1 nodes.
+    """
+    twist = np.asarray(twist, dtype=float)
+    step = length / len(twist)
+    curvature = polynomial(coefficients, (np.arange(len(twist)) + 0.5) / len(twist), 2) / length**2
+    along, across = np.cos(twist)[:, None], np.sin(twist)[:, None]
+    flapwise = np.stack([along, -across], axis=1) * curvature[:, None, :2]
+    edgewise = np.stack([across, along], axis=1) * curvature[:, None, 2:]
+
+    def integral(values):
+        total = np.cumsum(values * step, axis=0)
+        return np.concatenate([total - values * step / 2, total[-1:]])
+
+    slope = integral(np.concatenate([flapwise, edgewise], axis=2))
+    return BladeModes(
+        shape=integral(slope[:-1]),
+        shortening=integral(np.einsum("nij,nik->njk", slope[:-1], slope[:-1])),
+    )
+
+
+def mass_and_weight(
+    turbine: FlexibleStructure, dofs: Sequence[str], point: ArrayLike, azimuth: ArrayLike
+) -> tuple[NDArray, NDArray]:
+    """Return the mass matrix and the generalised weight at operating points.
+
+    Parameters
+    ----------
+    turbine : FlexibleStructure
+    dofs : sequence of str
+        q names: platform motions, tower modes, nacelle_yaw, generator_azimuth, drivetrain,
+        blade1_flap1 and so on.
+    point : (..., q) array
+        Their values [m, rad]; that of generator_azimuth is not used.
+    azimuth : (...) array
+        Of blade 1, zero when it points up [rad].
+
+    Returns
+    -------
+    (..., q, q) array, (..., q) array
+
+    Raises
+    ------
+    ValueError
+        If a degree of freedom has no model (teeter, furl).
+    """
+    mass, velocity = _partial_velocities(turbine, dofs, np.asarray(point, dtype=float), azimuth)
+    unknown = [d for d in dofs if d not in velocity]
+    if unknown:
+        raise ValueError(f"the deck gives no mass for {unknown[0]}; linearise with LinInputs = 2")
+    jacobian = np.stack([velocity[d]() for d in dofs], axis=-1)
+    weight = -turbine.structure.gravity * np.einsum("n,...nq->...q", mass, jacobian[..., 2, :])
+    columns = jacobian.reshape(*jacobian.shape[:-3], -1, len(dofs))
+    matrix = np.swapaxes(columns * np.repeat(mass, 3)[:, None], -1, -2) @ columns
+    if "generator_azimuth" in dofs:
+        index = list(dofs).index("generator_azimuth")
+        matrix[..., index, index] += turbine.generator_inertia
+    return matrix, weight
+
+
+def finite_step_stiffness(
+    turbine: FlexibleStructure,
+    dofs: Sequence[str],
+    point: ArrayLike,
+    azimuth: ArrayLike,
+    acceleration: ArrayLike,
+) -> NDArray:
+    """Return the error of a linearised stiffness by ElastoDyn's finite steps.
+
+    ElastoDyn differences the accelerations M(q)⁻¹ f(q) at two positions; rotations are 2 degrees to
+    each side. The result is not M⁻¹ ∂f/∂q, because M turns with the platform. The weight is the
+    force that changes with the position; elastic, centrifugal and applied forces are constant
+    generalised forces.
+
+    Parameters
+    ----------
+    turbine, dofs, azimuth
+        As in `mass_and_weight`; the platform without ballast that another module carries.
+    point : (..., q) array
+    acceleration : (..., q) array
+        At the operating point.
+
+    Returns
+    -------
+    (..., q, q) array
+        To be subtracted from -M A.
+    """
+    point, azimuth = np.asarray(point, dtype=float), np.asarray(azimuth, dtype=float)
+    mass, weight = mass_and_weight(turbine, dofs, point, azimuth)
+    constant = np.einsum("...ij,...j->...i", mass, np.asarray(acceleration, dtype=float)) - weight
+    azimuth_motion = np.array([float(d == "generator_azimuth") for d in dofs])
+
+    rotations = [k for k, d in enumerate(dofs) if d in PLATFORM_DOFS[3:]]
+    steps = np.repeat([SMALL_STEP, ROTATION_STEP], [len(dofs), len(rotations)])
+    moves = steps[:, None] * np.eye(len(dofs))[[*range(len(dofs)), *rotations]]
+    moves = np.stack([moves, -moves])
+    there, force = mass_and_weight(
+        turbine,
+        dofs,
+        point[..., None, None, :] + moves,
+        azimuth[..., None, None] + moves @ azimuth_motion,
+    )
+    total = force + constant[..., None, None, :]
+    accelerations, force = (
+        np.swapaxes(a[..., 0, :, :] - a[..., 1, :, :], -1, -2) / (2 * steps)
+        for a in (np.linalg.solve(there, total[..., None])[..., 0], force)
+    )
+    accelerations[..., rotations] = accelerations[..., len(dofs) :]
+    return force[..., : len(dofs)] - mass @ accelerations[..., : len(dofs)]
+
+
+@dataclass(frozen=True, eq=False)
+class _Bodies:
+    """Point masses of several bodies.
+
+    Attributes
+    ----------
+    mass : (n,) array
+    place : (..., n, 3) array
+    ends : (b + 1,) array
+        Number of the first point of each body, and n.
+    """
+
+    mass: NDArray
+    place: NDArray
+    ends: NDArray
+
+    @classmethod
+    def of(cls, bodies: Sequence[tuple[NDArray, NDArray]]) -> _Bodies:
+        """Join bodies, each with masses and places."""
+        return cls(
+            mass=np.concatenate([mass for mass, _ in bodies]),
+            place=np.concatenate([place for _, place in bodies], axis=-2),
+            ends=np.cumsum([0] + [len(mass) for mass, _ in bodies]),
+        )
+
+    def moving(self, first: int, last: int, velocity: NDArray) -> NDArray:
+        """Return velocities (..., n, 3) that are zero except in the bodies `first` to `last`."""
+        out = np.zeros_like(self.place)
+        out[..., self.ends[first] : self.ends[last], :] = velocity
+        return out
+
+    def turning(self, first: int, axis: NDArray, centre: NDArray) -> NDArray:
+        """Return velocities (..., n, 3) of the bodies from `first` on, turning about an axis."""
+        arm = self.place[..., self.ends[first] :, :] - centre[..., None, :]
+        return self.moving(first, -1, np.cross(axis[..., None, :], arm))
+
+
+def _partial_velocities(
+    turbine: FlexibleStructure, dofs: Sequence[str], point: NDArray, azimuth: ArrayLike
+) -> tuple[NDArray, dict[str, Callable[[], NDArray]]]:
+    """Return point masses (n) and functions of their velocity (..., n, 3) per unit rate of each dof.
+
+    The masses are in the order platform, tower, nacelle, hub, blades.
+    """
+    structure, rotor = turbine.structure, turbine.structure.rotor
+    known = dict(zip(dofs, np.moveaxis(point, -1, 0), strict=True))
+
+    def values(names: Sequence[str]) -> NDArray:
+        return np.stack([known.get(d, np.zeros(point.shape[:-1])) for d in names], axis=-1)
+
+    tower = _bent_tower(structure, values(TOWER_MODES))
+    origin, level = values(PLATFORM_DOFS[:3]), rotation(values(PLATFORM_DOFS[3:]))
+    top = origin + _turned(level, tower.top)
+    nacelle = level @ rotation(values(TOWER_MODES) @ tower.turn.T)
+    yawed = nacelle @ _about_axis(values(["nacelle_yaw"])[..., 0], 2)
+    shaft = yawed @ _about_axis(-rotor.tilt, 1)
+    apex = top + _turned(yawed, rotor.apex)
+    stiff = rotor.blades >= 3 and not any(d.startswith("blade") for d in dofs)
+    blades = [
+        _bent_blade(turbine, shaft, azimuth, b, values([f"blade{b + 1}_{m}" for m in BLADE_MODES]))
+        for b in range(0 if stiff else rotor.blades)
+    ]
+    bodies = _Bodies.of(
+        [
+            _placed(structure.platform, origin, level),
+            (tower.mass, origin[..., None, :] + tower.place @ np.swapaxes(level, -1, -2)),
+            _placed(structure.nacelle, top, yawed),
+            _placed(_stiff_rotor(rotor) if stiff else _hub(rotor), apex, shaft),
+            *((rotor.node_mass, apex[..., None, :] + place) for place, _, _ in blades),
+        ]
+    )
+    moving, turning, axes = bodies.moving, bodies.turning, np.eye(3)
+
+    def bending(k: int) -> NDArray:
+        return (
+            turning(2, _turned(level, tower.turn[:, k]), top)
+            + moving(2, -1, _turned(level, tower.top_motion[..., k])[..., None, :])
+            + moving(1, 2, tower.motion[..., k] @ np.swapaxes(level, -1, -2))
+        )
+
+    def flexing(b: int, k: int) -> NDArray:
+        _, frame, motion = blades[b]
+        return moving(4 + b, 5 + b, motion[..., k] @ np.swapaxes(frame, -1, -2))
+
+    velocity: dict[str, Callable[[], NDArray]]
+    velocity = {d: partial(moving, 0, -1, axes[k]) for k, d in enumerate(PLATFORM_DOFS[:3])}
+    velocity |= {d: partial(turning, 0, axes[k], origin) for k, d in enumerate(PLATFORM_DOFS[3:])}
+    velocity |= {mode: partial(bending, k) for k, mode in enumerate(TOWER_MODES)}
+    velocity["nacelle_yaw"] = partial(turning, 2, nacelle[..., 2], top)
+    velocity["generator_azimuth"] = partial(turning, 3, shaft[..., 0], apex)
+    velocity["drivetrain"] = velocity["generator_azimuth"]
+    velocity |= {
+        f"blade{b + 1}_{mode}": partial(flexing, b, k)
+        for b in range(len(blades))
+        for k, mode in enumerate(BLADE_MODES)
+    }
+    return bodies.mass, velocity
+
+
+def _about_axis(angle: ArrayLike, axis: int) -> NDArray:
+    """Return the rotation matrices (..., 3, 3) of angles (...) [rad] about a coordinate axis."""
+    return rotation(np.asarray(angle)[..., None] * np.eye(3)[axis])
+
+
+def _turned(frame: NDArray, vector) -> NDArray:
+    """Vectors (..., 3) of a body in the fixed axes."""
+    return np.einsum("...ij,...j->...i", frame, vector)
+
+
+def _hub(rotor: Rotor) -> RigidBody:
+    """Hub about the apex, its shaft along x."""
+    return RigidBody(
+        mass=rotor.hub_mass,
+        centre=np.array([rotor.hub_offset, 0.0, 0.0]),
+        inertia=np.diag([rotor.hub_inertia, 0.0, 0.0]),
+    )
+
+
+def _stiff_rotor(rotor: Rotor) -> RigidBody:
+    """Hub and straight blades about the apex; with three blades or more at any azimuth."""
+    moment = rotor.blades * (rotor.node_mass * rotor.node_radius).sum() * np.sin(rotor.cone)
+    square = rotor.blades * (rotor.node_mass * rotor.node_radius**2).sum()
+    mass = rotor.hub_mass + rotor.blades * rotor.node_mass.sum()
+    centre = (rotor.hub_mass * rotor.hub_offset + moment) / mass
+    across = square * (1 - np.cos(rotor.cone) ** 2 / 2) + rotor.hub_mass * rotor.hub_offset**2
+    across -= mass * centre**2
+    polar = rotor.hub_inertia + square * np.cos(rotor.cone) ** 2
+    return RigidBody(
+        mass=mass, centre=np.array([centre, 0.0, 0.0]), inertia=np.diag([polar, across, across])
+    )
+
+
+def _placed(body: RigidBody, origin, frame) -> tuple[NDArray, NDArray]:
+    """Point masses (7) and their places (..., 7, 3) with the inertia of a rigid body in a frame.
+
+    Pairs on the body's axes carry the inertia; the mass left in the centre may be negative.
+    """
+    moments, axes = np.linalg.eigh(np.trace(body.inertia) / 2 * np.eye(3) - body.inertia)
+    pairs = np.repeat(moments / (2 * _ARM**2), 2)
+    arms = np.stack([_ARM * axes.T, -_ARM * axes.T], axis=1).reshape(6, 3)
+    place = body.centre + np.concatenate([np.zeros((1, 3)), arms])
+    mass = np.concatenate([[body.mass - pairs.sum()], pairs])
+    return mass, origin[..., None, :] + place @ np.swapaxes(frame, -1, -2)
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class _BentTower:
+    """Bent tower.
+
+    Attributes
+    ----------
+    mass : (n,) array
+    place, motion : (..., n, 3), (..., n, 3, 4) array
+        Of the nodes; motion per unit of `TOWER_MODES`.
+    top, top_motion : (..., 3), (..., 3, 4) array
+    turn : (3, 4) array
+        Rotation of the top.
+    """
+
+    mass: NDArray
+    place: NDArray
+    motion: NDArray
+    top: NDArray
+    top_motion: NDArray
+    turn: NDArray
+
+
+def _bent_tower(structure: TurbineStructure, bent: NDArray) -> _BentTower:
+    """Tower bent by `bent` (..., 4) [m] in the order of `TOWER_MODES`."""
+    modes = tower_modes(structure.tower, TOWER_MODES)
+    fore_aft = np.array([name.startswith("tower_fa") for name in TOWER_MODES])
+    shape = np.concatenate([modes.shape, np.ones((1, 4))])
+    shortening = np.concatenate([modes.shortening, modes.top_shortening[None]])
+    height = np.append(modes.height, structure.tower.top_height)
+    shortened = np.einsum("nij,...j->...ni", shortening, bent)
+    motion = np.zeros(shortened.shape[:-1] + (3, 4))
+    motion[..., 0, fore_aft], motion[..., 1, ~fore_aft] = shape[:, fore_aft], shape[:, ~fore_aft]
+    place = np.einsum("...nik,...k->...ni", motion, bent)
+    place[..., 2] = height - np.einsum("...ni,...i->...n", shortened, bent) / 2
+    motion[..., 2, :] = -shortened
+    turn = np.zeros((3, 4))
+    turn[1, fore_aft], turn[0, ~fore_aft] = modes.top_slope[fore_aft], -modes.top_slope[~fore_aft]
+    return _BentTower(
+        mass=modes.mass,
+        place=place[..., :-1, :],
+        motion=motion[..., :-1, :, :],
+        top=place[..., -1, :],
+        top_motion=motion[..., -1, :, :],
+        turn=turn,
+    )
+
+
+def _bent_blade(
+    turbine: FlexibleStructure, shaft: NDArray, azimuth: ArrayLike, blade: int, bent: NDArray
+) -> tuple[NDArray, NDArray, NDArray]:
+    """Return places of a blade's nodes from the apex (..., n, 3), its frame and their motion in it.
+
+    The motion (..., n, 3, 3) is per unit of `BLADE_MODES`.
+    """
+    rotor = turbine.structure.rotor
+    frame = shaft @ _about_axis(np.asarray(azimuth) + 2 * np.pi * blade / rotor.blades, 0)
+    frame = frame @ _about_axis(rotor.cone, 1) @ _about_axis(-turbine.pitch, 2)
+    shortened = np.einsum("nij,...j->...ni", turbine.blade.shortening, bent)
+    shape = np.broadcast_to(turbine.blade.shape, shortened.shape[:-1] + (2, 3))
+    place = np.einsum("...nik,...k->...ni", shape, bent)
+    length = rotor.node_radius - np.einsum("...ni,...i->...n", shortened, bent) / 2
+    place = np.concatenate([place, length[..., None]], axis=-1)
+    motion = np.concatenate([shape, -shortened[..., None, :]], axis=-2)
+    return place @ np.swapaxes(frame, -1, -2), frame, motion

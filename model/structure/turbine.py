@@ -1,0 +1,525 @@
+"""The turbine on its tower as matrices in platform motions and tower modes, from structural data."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass, field, replace
+
+import numpy as np
+from numpy.typing import ArrayLike, NDArray
+
+from model.conventions import (
+    PLATFORM_DOFS,
+    freeze,
+    point_motion,
+    rigid_mass,
+    rotation,
+    turn_about_z,
+    weight_stiffness,
+)
+from model.describe import brief_repr
+from model.environment.rotor_wind import GustSensitivity, RotorSensitivity
+from model.structure.tower import TOWER_MODES, Tower, TowerModes, tower_modes
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class RigidBody:
+    """A rigid body.
+
+    Attributes
+    ----------
+    mass : float
+        [kg]
+    centre : (3,) array
+        Centre of mass [m].
+    inertia : (3, 3) array
+        About the centre of mass [kg m²].
+    """
+
+    mass: float
+    centre: NDArray
+    inertia: NDArray
+
+    def __post_init__(self) -> None:
+        freeze(self, centre=(3,), inertia=(3, 3))
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class Rotor:
+    """Geometry and masses of a rotor.
+
+    Attributes
+    ----------
+    blades : int
+    apex : (3,) array
+        From the tower top [m].
+    tilt, cone : float
+        [rad], with the signs of ElastoDyn.
+    hub_mass : float
+        [kg]
+    hub_inertia : float
+        About the shaft [kg m²].
+    hub_offset : float
+        Of the hub mass from the apex [m].
+    node_radius : (b,) array
+        Of the blade nodes from the apex [m].
+    node_mass : (b,) array
+        Tip mass included [kg].
+    diameter : float
+        [m]
+    """
+
+    blades: int
+    apex: NDArray
+    tilt: float
+    cone: float
+    hub_mass: float
+    hub_inertia: float
+    hub_offset: float
+    node_radius: NDArray
+    node_mass: NDArray
+    diameter: float
+
+    def __post_init__(self) -> None:
+        freeze(self, apex=(3,), node_radius=("b",), node_mass=("b",))
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class TurbineStructure:
+    """The structural data of a turbine deck.
+
+    Attributes
+    ----------
+    tower : Tower
+    nacelle : RigidBody
+        From the tower top.
+    rotor : Rotor
+    platform : RigidBody
+        From the platform reference point.
+    accelerometer : (3,) array
+        Of the nacelle, from the tower top [m].
+    gravity : float
+        [m/s²]
+    yaw : float
+        Angle of the nacelle about the tower [rad]. Nacelle, rotor and accelerometer are given in
+        the axes of the nacelle.
+    """
+
+    tower: Tower
+    nacelle: RigidBody
+    rotor: Rotor
+    platform: RigidBody
+    accelerometer: NDArray
+    gravity: float
+    yaw: float = 0.0
+
+    __repr__ = brief_repr
+
+    def __post_init__(self) -> None:
+        freeze(self, accelerometer=(3,))
+
+    @property
+    def hub_height(self) -> float:
+        """Height of the hub above still water [m]."""
+        return self.tower.top_height + float(self.rotor.apex[2])
+
+    @property
+    def nacelle_axes(self) -> NDArray:
+        """Axes of the nacelle as columns (3, 3) in those of the tower top."""
+        return turn_about_z(self.yaw)[:3, :3]
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class TurbineMatrices:
+    """Tower, nacelle and rotor as matrices about the platform reference point.
+
+    Attributes
+    ----------
+    dofs : (q,) tuple of str
+        Names of the degrees of freedom.
+    mass, damping, stiffness : (q, q) array
+    force : (q,) array
+        Of weight and thrust at `point` [N, N m].
+    point : (q,) array
+        Where the matrices hold.
+    wind_force : (q,) array
+        Per m/s of wind over the whole rotor.
+    gradient_force : (2, q) array
+        Per (m/s)/m of the vertical and the lateral gradient of the wind. Of a parked rotor: per m/s
+        of vertical gusts, and zero.
+    wind_speed : float
+        [m/s]
+    rotor_speed : float
+        [rad/s]
+    source : str
+    sampling : RotorSensitivity or GustSensitivity, optional
+        Sensitivity to the wind at each radius of a rotor, or at each point of a parked turbine.
+    heading : float
+        Direction that the nacelle faces, that of the wind [rad]. Tower modes turn with it.
+    tower_drag : float
+        Mean drag of the tower in operation, a part of `force` [N].
+    """
+
+    dofs: tuple[str, ...]
+    mass: NDArray
+    damping: NDArray
+    stiffness: NDArray
+    force: NDArray
+    point: NDArray
+    wind_force: NDArray
+    gradient_force: NDArray = field(default_factory=lambda: np.zeros((2, 0)))
+    wind_speed: float = 0.0
+    rotor_speed: float = 0.0
+    source: str = ""
+    sampling: RotorSensitivity | GustSensitivity | None = None
+    heading: float = 0.0
+    tower_drag: float = 0.0
+
+    __repr__ = brief_repr
+
+    def __post_init__(self) -> None:
+        q = len(self.dofs)
+        if self.gradient_force.size == 0:
+            object.__setattr__(self, "gradient_force", np.zeros((2, q)))
+        freeze(
+            self,
+            mass=(q, q),
+            damping=(q, q),
+            stiffness=(q, q),
+            force=(q,),
+            point=(q,),
+            wind_force=(q,),
+            gradient_force=(2, q),
+        )
+
+    @property
+    def lateral_force(self) -> NDArray:
+        """Force (q,) per m/s of lateral wind, which acts as a sway velocity against it does."""
+        if "sway" not in self.dofs:
+            return np.zeros(len(self.dofs))
+        return self.damping @ into_wind(self.dofs, self.heading)[self.dofs.index("sway")]
+
+    @property
+    def wind_inputs(self) -> NDArray:
+        """Forces (4, q) per unit of wind, lateral wind, and vertical and lateral gradient."""
+        return np.vstack([self.wind_force, self.lateral_force, self.gradient_force])
+
+
+def into_wind(dofs: Sequence[str], heading: float) -> NDArray:
+    """Return the matrix (q, q) from degrees of freedom to those in axes that face the wind.
+
+    Parameters
+    ----------
+    dofs : (q,) sequence of str
+        Platform motions are turned; the others belong to the turbine.
+    heading : float
+        Direction of the wind [rad].
+    """
+    out, turn = np.eye(len(dofs)), turn_about_z(-heading)
+    kept = [(k, PLATFORM_DOFS.index(d)) for k, d in enumerate(dofs) if d in PLATFORM_DOFS]
+    places, rows = (list(x) for x in zip(*kept, strict=True))
+    out[np.ix_(places, places)] = turn[np.ix_(rows, rows)]
+    return out
+
+
+def turned_turbine(turbine: TurbineMatrices, heading: float) -> TurbineMatrices:
+    """Return a turbine that faces a wind of another direction [rad] on the same floater."""
+    if not heading:
+        return turbine
+    turn = into_wind(turbine.dofs, heading)
+    return replace(
+        turbine,
+        mass=turn.T @ turbine.mass @ turn,
+        damping=turn.T @ turbine.damping @ turn,
+        stiffness=turn.T @ turbine.stiffness @ turn,
+        force=turbine.force @ turn,
+        point=turbine.point @ turn,
+        wind_force=turbine.wind_force @ turn,
+        gradient_force=turbine.gradient_force @ turn,
+        heading=heading,
+    )
+
+
+def padded(turbine: TurbineMatrices, dofs: Sequence[str], point: ArrayLike) -> TurbineMatrices:
+    """Return a turbine with more degrees of freedom (k), which have no terms in its equations.
+
+    Parameters
+    ----------
+    turbine : TurbineMatrices
+    dofs : (k,) sequence of str
+    point : (k,) array
+        Their values.
+    """
+    k = len(dofs)
+    pad = ((0, k), (0, k))
+    return replace(
+        turbine,
+        dofs=(*turbine.dofs, *dofs),
+        mass=np.pad(turbine.mass, pad),
+        damping=np.pad(turbine.damping, pad),
+        stiffness=np.pad(turbine.stiffness, pad),
+        force=np.pad(turbine.force, (0, k)),
+        point=np.append(turbine.point, point),
+        wind_force=np.pad(turbine.wind_force, (0, k)),
+        gradient_force=np.pad(turbine.gradient_force, ((0, 0), (0, k))),
+    )
+
+
+def gradient_forces(structure: TurbineStructure, turbine: TurbineMatrices, arm: float) -> NDArray:
+    """Return the generalised forces of the gradients of the wind over the rotor.
+
+    A blade element at radius r and azimuth psi lies r cos(psi) above the hub. Its thrust makes a
+    tilt moment and, in the same way, a yaw moment.
+
+    Parameters
+    ----------
+    structure : TurbineStructure
+    turbine : TurbineMatrices
+    arm : float
+        Moment of a unit gradient over the thrust of a unit wind [m²].
+
+    Returns
+    -------
+    (2, q) array
+        Per (m/s)/m of the vertical and the lateral gradient.
+    """
+    tilt = structure.rotor.tilt
+    thrust = 0.0
+    if "surge" in turbine.dofs:
+        thrust = turbine.wind_force[turbine.dofs.index("surge")] / np.cos(tilt)
+    turn = tower_top_motion(structure, turbine.dofs, structure.rotor.apex)[3:]
+    return thrust * arm * np.stack([turn[1], np.sin(tilt) * turn[0] - np.cos(tilt) * turn[2]])
+
+
+def rotor_nacelle(structure: TurbineStructure) -> RigidBody:
+    """Return nacelle, hub and rigid blades as one body from the tower top.
+
+    It does not depend on the azimuth for three and more blades.
+    """
+    rotor = structure.rotor
+    axis = np.array([np.cos(rotor.tilt), 0.0, np.sin(rotor.tilt)])
+    lateral = np.array([0.0, 1.0, 0.0])
+    upward = np.cross(axis, lateral)
+    azimuth = 2 * np.pi * np.arange(rotor.blades) / max(rotor.blades, 1)
+    radial = np.cos(azimuth)[:, None] * upward + np.sin(azimuth)[:, None] * lateral
+    blade_axis = np.cos(rotor.cone) * radial + np.sin(rotor.cone) * axis
+    nodes = rotor.apex + blade_axis[:, None, :] * rotor.node_radius[:, None]
+    masses = np.concatenate(
+        [np.tile(rotor.node_mass, rotor.blades), [rotor.hub_mass, structure.nacelle.mass]]
+    )
+    hub = rotor.apex + rotor.hub_offset * axis
+    places = np.vstack([nodes.reshape(-1, 3), hub, structure.nacelle.centre])
+    total = masses.sum()
+    centre = masses @ places / total if total > 0 else np.zeros(3)
+    r = places - centre
+    points = np.einsum("n,nk,nk->", masses, r, r) * np.eye(3) - (masses * r.T) @ r
+    spinning = rotor.hub_inertia * np.outer(axis, axis)
+    inertia, turn = points + spinning + structure.nacelle.inertia, structure.nacelle_axes
+    return RigidBody(mass=total, centre=turn @ centre, inertia=turn @ inertia @ turn.T)
+
+
+def platform_matrices(platform: RigidBody, gravity: float) -> tuple[NDArray, NDArray, NDArray]:
+    """Return mass (6, 6), weight stiffness (6, 6) and weight force (6) of the platform body."""
+    weight = np.array([0.0, 0.0, -platform.mass * gravity])
+    force = np.concatenate([weight, np.cross(platform.centre, weight)])
+    mass = rigid_mass(platform.mass, platform.centre, platform.inertia)
+    return mass, weight_stiffness(platform.mass, platform.centre, gravity), force
+
+
+def structural_matrices(
+    structure: TurbineStructure,
+    modes: Sequence[str] = ("tower_fa1",),
+    deflection: ArrayLike | None = None,
+) -> TurbineMatrices:
+    """Return the matrices of the parked turbine from its structure.
+
+    Mass, structural damping, elastic stiffness and gravity. Gravity enters by the second
+    derivatives of the potential: weight times the height lost by rotation, deflection and the
+    shortening of the bent axis. Blades are rigid.
+
+    Parameters
+    ----------
+    structure : TurbineStructure
+    modes : (k,) sequence of str
+        Tower modes beside the six platform motions.
+    deflection : (k,) array, optional
+        Of the tower, where the matrices hold [m]. The default is the static deflection under its
+        own weight.
+
+    Returns
+    -------
+    TurbineMatrices
+
+    References
+    ----------
+    J. M. Jonkman, NREL/TP-500-41958, 2007, section 2 (Kane's equations).
+    """
+    shapes = tower_modes(structure.tower, tuple(modes))
+    if deflection is not None:
+        return _at_deflection(structure, shapes, np.asarray(deflection, dtype=float))
+    straight = _at_deflection(structure, shapes, np.zeros(len(shapes.names)))
+    static = np.linalg.solve(straight.stiffness[6:, 6:], straight.force[6:])
+    return _at_deflection(structure, shapes, static)
+
+
+def top_point_motion(
+    tower: Tower, shapes: TowerModes, deflection: NDArray, arm: ArrayLike
+) -> tuple[NDArray, NDArray]:
+    """Return position and motion of a point that is fixed to the bent tower top.
+
+    Parameters
+    ----------
+    tower : Tower
+    shapes : TowerModes
+        Of that tower, k modes.
+    deflection : (k,) array
+        [m]
+    arm : (3,) array
+        From the tower top, turned with it [m].
+
+    Returns
+    -------
+    position : (3,) array
+        From the platform reference point [m].
+    motion : (6, 6 + k) array
+        Translation and rotation per unit of each platform motion and mode.
+    """
+    position = arm + shapes.top_displacement(deflection) + [0.0, 0.0, tower.top_height]
+    turning = np.cross(shapes.top_rotation, np.reshape(arm, (3, 1)), axis=0)
+    translation = [point_motion(position), shapes.top_translation(deflection) + turning]
+    motion = np.vstack(
+        [np.hstack(translation), np.hstack([np.zeros((3, 3)), np.eye(3), shapes.top_rotation])]
+    )
+    return position, motion
+
+
+def tower_top_motion(
+    structure: TurbineStructure, dofs: Sequence[str], position: ArrayLike
+) -> NDArray:
+    """Return the motion of a point that is fixed to the top of the straight tower.
+
+    Parameters
+    ----------
+    structure : TurbineStructure
+    dofs : (q,) sequence of str
+        Degrees of freedom. Those that are neither platform motions nor tower modes do not move it.
+    position : (3,) array
+        From the tower top [m].
+
+    Returns
+    -------
+    (6, q) array
+        Translation and rotation per unit of each degree of freedom.
+    """
+    modes = tuple(d for d in dofs if d in TOWER_MODES)
+    shapes, known = tower_modes(structure.tower, modes), PLATFORM_DOFS + modes
+    motion = top_point_motion(structure.tower, shapes, np.zeros(len(modes)), position)[1]
+    rigid = [k for k, d in enumerate(dofs) if d in known]
+    out = np.zeros((6, len(dofs)))
+    out[:, rigid] = motion[:, [known.index(dofs[k]) for k in rigid]]
+    return out
+
+
+def condense(turbine: TurbineMatrices, keep: Sequence[str]) -> TurbineMatrices:
+    """Return the turbine with the other degrees of freedom following statically.
+
+    The others move as their own static equations say, and forces on them are passed on. Left and
+    right transformation differ because the stiffness need not be symmetric.
+
+    Parameters
+    ----------
+    turbine : TurbineMatrices
+    keep : sequence of str
+        Degrees of freedom that stay, in their order in the turbine.
+
+    Returns
+    -------
+    TurbineMatrices
+
+    References
+    ----------
+    R. J. Guyan, Reduction of stiffness and mass matrices, AIAA Journal 3 (1965).
+    """
+    kept = [k for k, d in enumerate(turbine.dofs) if d in keep]
+    other = [k for k, d in enumerate(turbine.dofs) if d not in keep]
+    if not other:
+        return turbine
+    c, q = turbine.stiffness, len(turbine.dofs)
+    right, left = np.zeros((q, len(kept))), np.zeros((len(kept), q))
+    right[kept], left[:, kept] = np.eye(len(kept)), np.eye(len(kept))
+    own = c[np.ix_(other, other)]
+    right[other] = -np.linalg.solve(own, c[np.ix_(other, kept)])
+    left[:, other] = -np.linalg.solve(own.T, c[np.ix_(kept, other)].T).T
+    return replace(
+        turbine,
+        dofs=tuple(turbine.dofs[k] for k in kept),
+        mass=left @ turbine.mass @ right,
+        damping=left @ turbine.damping @ right,
+        stiffness=left @ c @ right,
+        force=left @ turbine.force,
+        point=turbine.point[kept],
+        wind_force=left @ turbine.wind_force,
+        gradient_force=turbine.gradient_force @ left.T,
+        source=f"{turbine.source}, {len(other)} degrees of freedom condensed",
+    )
+
+
+def _at_deflection(
+    structure: TurbineStructure, shapes: TowerModes, deflection: NDArray
+) -> TurbineMatrices:
+    """Return the matrices with the tower bent by `deflection` (k) [m]."""
+    head, tower, q = rotor_nacelle(structure), structure.tower, 6 + len(shapes.names)
+    turn = rotation(shapes.top_rotation @ deflection)
+    inertia = turn @ head.inertia @ turn.T
+    centre, motion = top_point_motion(tower, shapes, deflection, turn @ head.centre)
+    nodes, node_motion = tower_node_motion(shapes, deflection)
+    mass = np.einsum("n,nki,nkj->ij", shapes.mass, node_motion, node_motion)
+    mass += motion[:3].T @ motion[:3] * head.mass + motion[3:].T @ inertia @ motion[3:]
+    damping, stiffness = np.zeros((2, q, q))
+    damping[6:, 6:], stiffness[6:, 6:] = shapes.damping, shapes.stiffness
+    # mass times position, its change per unit of each degree of freedom, and its loss of height
+    moment = shapes.mass @ nodes + head.mass * centre
+    change = np.einsum("n,nki->ki", shapes.mass, node_motion) + head.mass * motion[:3]
+    sinking = np.einsum("n,nij->ij", shapes.mass, shapes.shortening)
+    lever = centre[2] - tower.top_height
+    sinking += head.mass * (
+        shapes.top_shortening + lever * shapes.top_rotation.T @ shapes.top_rotation
+    )
+    force = -structure.gravity * change[2]
+    force[6:] -= shapes.stiffness @ deflection
+    return TurbineMatrices(
+        dofs=PLATFORM_DOFS + shapes.names,
+        mass=mass,
+        damping=damping,
+        stiffness=stiffness + structure.gravity * _gravity_terms(moment, change, sinking),
+        force=force,
+        point=np.concatenate([np.zeros(6), deflection]),
+        wind_force=np.zeros(q),
+        source="structural data of the deck",
+    )
+
+
+def tower_node_motion(shapes: TowerModes, deflection: NDArray) -> tuple[NDArray, NDArray]:
+    """Return positions (n, 3) of the nodes of the bent tower and their translation (n, 3, q)."""
+    bending = np.zeros((len(shapes.height), 3, len(shapes.names)))
+    bending[:, 0, shapes.fore_aft] = shapes.shape[:, shapes.fore_aft]
+    bending[:, 1, ~shapes.fore_aft] = shapes.shape[:, ~shapes.fore_aft]
+    position = bending @ deflection
+    position[:, 2] = shapes.height - deflection @ shapes.shortening @ deflection / 2
+    bending[:, 2] = -shapes.shortening @ deflection
+    return position, np.concatenate([point_motion(position), bending], axis=2)
+
+
+def _gravity_terms(moment: NDArray, change: NDArray, sinking: NDArray) -> NDArray:
+    """Return the stiffness (q, q) by weight over gravity.
+
+    moment (3) is mass times position, change (3, q) its derivative, and sinking (k, k) the second
+    derivative of the loss of height by the modes.
+    """
+    out = np.zeros((change.shape[1],) * 2)
+    out[3, 3] = out[4, 4] = -moment[2]
+    out[3, 5], out[4, 5] = moment[0], moment[1]
+    out[3, 6:], out[4, 6:] = change[1, 6:], -change[0, 6:]
+    out[6:, 3:5] = out[3:5, 6:].T
+    out[6:, 6:] = -sinking
+    return out

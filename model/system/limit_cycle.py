@@ -1,0 +1,49 @@
+"""Self-excited motions: modes that gain energy grow until quadratic drag takes it out again."""
+
+from __future__ import annotations
+
+import numpy as np
+
+from model.conventions import platform_places
+from model.drag.elements import element_motion, resisted_directions
+from model.hydro.coefficients import radiation_at
+from model.system.assemble import Modes, System
+
+_POWER = 4 / (3 * np.pi)  # mean of K |u| u u over K U³ for a harmonic velocity of amplitude U
+
+
+def limit_amplitude(system: System, modes: Modes, mode: int) -> float:
+    """Return the amplitude at which quadratic drag in calm water balances a negative damping.
+
+    Parameters
+    ----------
+    system : System
+    modes : Modes
+        Of that system, without drag.
+    mode : int
+        Its number.
+
+    Returns
+    -------
+    float
+        Of the degree of freedom that the mode is named after [m, rad]; zero for a mode that loses
+        energy without drag, infinite for one that drag does not damp.
+    """
+    ratio, omega, shape = modes.damping_ratio[mode], modes.frequency[mode], modes.shape[:, mode]
+    if ratio >= 0:
+        return 0.0
+    places, rows = platform_places(system.dofs)
+    rate = np.zeros(6, dtype=complex)
+    rate[rows] = omega * shape[places]
+    lost = 0.0
+    if len(system.drag):
+        speed = element_motion(system.drag, resisted_directions(system.drag)) @ rate
+        lost = float(system.drag.factor @ np.linalg.norm(speed, axis=1) ** 3)
+    lost += float((rate.conj() @ system.quadratic_damping @ (np.abs(rate) * rate)).real)
+    mass = np.array(system.mass)
+    added = radiation_at(system.hydro, np.array([omega]))[0][0]
+    mass[np.ix_(places, places)] += added[np.ix_(rows, rows)]
+    gained = -ratio * omega**3 * float((shape.conj() @ mass @ shape).real)
+    if not lost > 0:
+        return np.inf
+    return gained / (_POWER * lost) * abs(shape[system.dofs.index(modes.names[mode])])

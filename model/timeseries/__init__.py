@@ -1,0 +1,1 @@
+"""Synthesis of time series, and estimation of spectra and damping from them."""

@@ -1,0 +1,351 @@
+"""Response to a wave record with quadratic drag instead of its linearisation.
+
+The linear parts are solved in the frequency domain. The drag force is evaluated in the time domain
+and transformed back, until both agree (alternating frequency-time harmonic balance [2]). The record
+is periodic, as the waves of OpenFAST are.
+
+References
+----------
+[2] T. M. Cameron and J. H. Griffin, J. Appl. Mech. 56 (1989) 149-154, doi:10.1115/1.3176036
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+import numpy as np
+
+from model.conventions import DOF_UNITS, platform_places
+from model.dynamics.equilibrium import MeanPosition
+from model.loads.channels import LinearOutputs
+from model.mooring.dynamic import LineResponse, at_frequencies, growth_factor
+from model.mooring.quasi_static import MeanRestoring
+from model.system.assemble import System
+from model.system.response import constant_matrices, prepare, undamped_stiffness
+
+NEGLIGIBLE = 1e-4  # of the largest translation or rotation: smaller motions need not converge
+SLOW = 0.9  # ratio of successive changes above which the drag damping is updated
+RELAXATION = 0.6  # share of a step that is taken after such an update
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class RecordModel:
+    """A system prepared for wave records of one length.
+
+    Attributes
+    ----------
+    system : System
+    samples : int
+        Values of each record.
+    step : float
+        Time step [s].
+    omega : (k,) array
+        Angular frequencies that are solved [rad/s].
+    damping : (r, r) array
+        Linearised drag damping of the platform's degrees of freedom, which speeds up the iteration.
+    receptance : (k, q, q) array
+        Motions per unit of force, that damping included.
+    force : (k, q) array
+        Wave force per metre of wave amplitude.
+    water : (2 s, k) array
+        Water velocity per metre along the two directions that each drag element resists.
+    motion : (2 s, r) array
+        Motion of the elements along these directions per unit of platform motion.
+    quadratic : (r, r) array
+        Quadratic damping matrix.
+    lines : LineResponse or None
+        Of moving mooring lines.
+    """
+
+    system: System
+    samples: int
+    step: float
+    omega: np.ndarray
+    damping: np.ndarray
+    receptance: np.ndarray
+    force: np.ndarray
+    water: np.ndarray
+    motion: np.ndarray
+    quadratic: np.ndarray
+    lines: LineResponse | None
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class RecordResponse:
+    """Response to one wave record.
+
+    Attributes
+    ----------
+    omega : (k,) array
+        Angular frequencies [rad/s].
+    amplitude : (k, q) array
+        Complex Fourier sums of the degrees of freedom [m s or rad s over the time step].
+    samples : int
+        Values of the record.
+    step : float
+        Time step [s].
+    iterations : int
+        Evaluations of the drag force.
+    change : float
+        Relative change of the motions in the last iteration.
+    tension : (2 l, k) array or None
+        Complex Fourier sums of the dynamic tension of l moving lines at fairleads, then anchors.
+    tension_scale : (2 l,) array or None
+        Factors on their whole tension, for the variance of `growth_factor`.
+    """
+
+    omega: np.ndarray
+    amplitude: np.ndarray
+    samples: int
+    step: float
+    iterations: int
+    change: float
+    tension: np.ndarray | None = None
+    tension_scale: np.ndarray | None = None
+
+
+def record_model(
+    system: System,
+    mean: MeanPosition,
+    samples: int,
+    step: float,
+    heading: float,
+    drag_damping,
+    *,
+    highest: float = 2 * np.pi * 0.6,
+    low_frequency: str = "hold",
+    restoring: MeanRestoring | None = None,
+    lines: LineResponse | None = None,
+) -> RecordModel:
+    """Prepare a system for wave records of one length.
+
+    Parameters
+    ----------
+    system, mean
+        System and its mean position.
+    samples : int
+        Values of each record.
+    step : float
+        Time step [s].
+    heading : float
+        Direction of the waves [rad].
+    drag_damping : (6, 6) array
+        Linearised drag damping, the start of the iteration.
+    highest : float
+        Frequency above which nothing is solved [rad/s].
+    low_frequency : str
+        As in `model.hydro.coefficients.excitation_at`.
+    restoring : MeanRestoring, optional
+        Of moorings that were linearised over the motion.
+    lines : LineResponse, optional
+        Of moving mooring lines, with the drag of a sea state.
+
+    Returns
+    -------
+    RecordModel
+    """
+    omega = 2 * np.pi * np.fft.rfftfreq(samples, step)
+    omega = omega[1 : int(np.searchsorted(omega, highest))]
+    grid = prepare(system, omega, np.array([heading]), low_frequency=low_frequency)
+    places, rows = platform_places(system.dofs)
+    damping = np.asarray(drag_damping)[np.ix_(rows, rows)]
+    undamped = undamped_stiffness(constant_matrices(system, mean), grid)[:, :, 0]
+    stiffness = np.moveaxis(undamped, -1, 0)
+    force = np.zeros((len(omega), len(system.dofs)), dtype=complex)
+    force[:, places] = grid.wave_force[rows, 0, 0].T
+    if restoring is not None:
+        stiffness[:, places[:, None], places] += restoring.stiffening
+    if lines is not None:
+        moored, p = np.moveaxis(lines.force @ at_frequencies(omega), -1, 0), len(places)
+        stiffness[:, places[:, None], places] += moored[..., :p]
+        force[:, places] -= moored[..., p:].sum(axis=-1)
+    return RecordModel(
+        system=system,
+        samples=samples,
+        step=step,
+        omega=omega,
+        damping=damping,
+        receptance=np.linalg.inv(_with_damping(stiffness, damping, omega, system.platform)),
+        force=force,
+        water=grid.drag.water_along()[0, :, 0],
+        motion=grid.drag.motion[0][:, rows],
+        quadratic=system.quadratic_damping[np.ix_(rows, rows)],
+        lines=lines,
+    )
+
+
+def solve_record(
+    prepared: RecordModel,
+    elevation,
+    *,
+    added_force=None,
+    start=None,
+    tolerance: float = 1e-4,
+    limit: int = 60,
+) -> RecordResponse:
+    """Steady response to a periodic wave record with quadratic drag.
+
+    Parameters
+    ----------
+    prepared : RecordModel
+    elevation : (t,) array
+        Wave elevation [m].
+    added_force : (t, 6) array, optional
+        Further forces on the platform, as those of second order [N, N m].
+    start : (k, q) array, optional
+        Amplitudes to start from, for example those of a similar system.
+    tolerance : float
+        Relative change of the motions at which the iteration ends. Motions smaller than
+        `NEGLIGIBLE` times the largest of their kind are compared with that bound: in head waves
+        sway, roll and yaw are numerical noise.
+    limit : int
+        Largest number of iterations.
+
+    Returns
+    -------
+    RecordResponse
+
+    Raises
+    ------
+    ValueError
+        The record has another length than the prepared one, or the iteration does not converge.
+    """
+    elevation = np.asarray(elevation, dtype=float)
+    if len(elevation) != prepared.samples:
+        raise ValueError(
+            f"the model is prepared for {prepared.samples} samples, the record has {len(elevation)}"
+        )
+    platform, omega = prepared.system.platform, prepared.omega
+    waves = np.fft.rfft(elevation)[1 : 1 + len(omega)]
+    force, water = prepared.force * waves[:, None], _to_time(prepared.water * waves, len(elevation))
+    if added_force is not None:
+        places, rows = platform_places(prepared.system.dofs)
+        force[:, places] += np.fft.rfft(added_force, axis=0)[1 : 1 + len(omega), rows]
+    damping, receptance = prepared.damping, prepared.receptance
+    amplitude = _motions(receptance, force) if start is None else start
+    share, change = 1.0, np.inf
+    for iterations in range(1, limit + 1):
+        velocity = (1j * omega[:, None] * amplitude[:, platform]).T
+        moving = _to_time(velocity, len(elevation))
+        relative = water - prepared.motion @ moving
+        drag = np.fft.rfft(_drag_force(prepared, relative, moving))[:, 1 : 1 + len(omega)]
+        total = force.copy()
+        total[:, platform] += (drag + damping @ velocity).T
+        correction = _motions(receptance, total) - amplitude
+        previous, change = change, _relative_change(prepared.system, amplitude, correction)
+        if change < tolerance:
+            amplitude = amplitude + correction
+            return RecordResponse(
+                omega=omega,
+                amplitude=amplitude,
+                samples=len(elevation),
+                step=prepared.step,
+                iterations=iterations,
+                change=change,
+                tension=_line_tension(prepared, amplitude[:, platform], waves),
+                tension_scale=None
+                if prepared.lines is None
+                else np.sqrt(growth_factor(prepared.lines.growth)).ravel(),
+            )
+        if change <= SLOW * previous:
+            amplitude = amplitude + share * correction
+            continue
+        added = _equivalent_damping(prepared, relative, moving) - damping
+        dynamic = _with_damping(np.linalg.inv(receptance), added, omega, platform)
+        damping, receptance = damping + added, np.linalg.inv(dynamic)
+        amplitude, share, change = _motions(receptance, force), RELAXATION, np.inf
+    raise ValueError(
+        f"drag did not converge on the wave record: change {previous:.2g} after {limit} iterations"
+    )
+
+
+def record_channels(outputs: LinearOutputs, response: RecordResponse, names=None) -> np.ndarray:
+    """Time series of output channels, deviations from the mean.
+
+    Parameters
+    ----------
+    outputs : LinearOutputs
+    response : RecordResponse
+    names : sequence of str, optional
+        Channels (c), by default all.
+
+    Returns
+    -------
+    (t, c) array
+        In the SI units of `outputs`.
+    """
+    index = [outputs.names.index(n) for n in (names or outputs.names)]
+    iw, x = 1j * response.omega[:, None], response.amplitude
+    amplitude = (
+        x @ outputs.position[index].T
+        + iw * (x @ outputs.velocity[index].T)
+        + iw**2 * (x @ outputs.acceleration[index].T)
+    )
+    ends = outputs.line_end[index]
+    if response.tension is not None and response.tension_scale is not None:
+        moored = ends[ends >= 0]
+        amplitude[:, ends >= 0] += response.tension[moored].T
+        amplitude[:, ends >= 0] *= response.tension_scale[moored]
+    return _to_time(amplitude.T, response.samples).T
+
+
+def _line_tension(
+    prepared: RecordModel, motion: np.ndarray, waves: np.ndarray
+) -> np.ndarray | None:
+    """Return the dynamic tension (2 l, k) of moving lines for platform motions (k, r) and waves."""
+    if prepared.lines is None:
+        return None
+    per_drive = prepared.lines.tension @ at_frequencies(prepared.omega)
+    drive = np.column_stack([motion, waves])[:, : per_drive.shape[-2]].T
+    return (per_drive * drive).sum(axis=-2).reshape(-1, len(waves))
+
+
+def _motions(receptance: np.ndarray, force: np.ndarray) -> np.ndarray:
+    return np.einsum("kij,kj->ki", receptance, force)
+
+
+def _with_damping(stiffness, damping, omega, platform) -> np.ndarray:
+    """Dynamic stiffness (k, q, q) with damping (r, r) of the platform added."""
+    out = np.array(stiffness)
+    out[:, np.asarray(platform)[:, None], platform] += 1j * omega[:, None, None] * damping
+    return out
+
+
+def _relative_change(system: System, amplitude: np.ndarray, correction: np.ndarray) -> float:
+    """Largest correction of a degree of freedom relative to its motion."""
+    size = np.linalg.norm(amplitude + correction, axis=0)
+    rotates = np.array([DOF_UNITS.get(d, "m") == "rad" for d in system.dofs])
+    largest = np.where(rotates, size[rotates].max(initial=0.0), size[~rotates].max(initial=0.0))
+    scale = np.maximum(np.maximum(size, NEGLIGIBLE * largest), np.finfo(float).tiny)
+    return float(np.max(np.linalg.norm(correction, axis=0) / scale))
+
+
+def _drag_force(prepared: RecordModel, relative: np.ndarray, moving: np.ndarray) -> np.ndarray:
+    """Drag force (r, t) on the platform.
+
+    Relative velocities (2 s, t) are those of the elements, moving (r, t) those of the platform.
+    """
+    pairs = relative.reshape(len(relative) // 2, 2, relative.shape[1])
+    speed = np.sqrt(pairs[:, 0] ** 2 + pairs[:, 1] ** 2)
+    speed *= prepared.system.drag.factor[:, None]
+    out = prepared.motion.T @ (speed[:, None] * pairs).reshape(relative.shape)
+    return out - prepared.quadratic @ (np.abs(moving) * moving)
+
+
+def _equivalent_damping(
+    prepared: RecordModel, relative: np.ndarray, moving: np.ndarray
+) -> np.ndarray:
+    """Damping (r, r) of the same work: E[|u|^3] / E[|u|^2] of each velocity; see `_drag_force`."""
+    square = (relative.reshape(len(relative) // 2, 2, relative.shape[1]) ** 2).sum(axis=1)
+    coefficient = (square**1.5).mean(axis=1) / np.maximum(square.mean(axis=1), 1e-300)
+    coefficient *= prepared.system.drag.factor
+    out = prepared.motion.T @ (coefficient.repeat(2)[:, None] * prepared.motion)
+    speed = (np.abs(moving) ** 3).mean(axis=1) / np.maximum((moving**2).mean(axis=1), 1e-300)
+    return out + prepared.quadratic * speed
+
+
+def _to_time(amplitude: np.ndarray, samples: int) -> np.ndarray:
+    """Time series (..., t) of Fourier sums (..., k) from the first harmonic on."""
+    spectrum = np.zeros((*amplitude.shape[:-1], samples // 2 + 1), dtype=complex)
+    spectrum[..., 1 : 1 + amplitude.shape[-1]] = amplitude
+    return np.fft.irfft(spectrum, samples)
