@@ -19,7 +19,7 @@ from fowtio.analysis.analyse import as_tables_do
 from fowtio.resources import case_folder
 from fowtio.analysis.assembly import build
 from model.environment.sea import SeaState, wave_spectrum
-from model.dynamics.excitation import InputSpectra
+from model.dynamics.excitation import Excitation
 from model.loads.lifetime import channel_moments
 from model.system.response import prepare, solve
 
@@ -47,7 +47,7 @@ def _many_states(drag: str, count: int = 1000) -> float:
         for h, t in zip(heights, periods, strict=True)
     ]
     calm = np.zeros((count, len(model.omega)))
-    spectra = InputSpectra(
+    spectra = Excitation(
         omega=model.omega,
         heading=np.zeros(1),
         wave_spectrum=np.stack([wave_spectrum(sea, model.omega) for sea in seas])[:, None],

@@ -30,7 +30,7 @@ def write_drift(folder: str) -> Path:
     return write_wamit_drift(Path(folder) / "oc4.8", omega, np.zeros(1), force[None])
 
 
-def parked_states(case: fowtio.Case, heights: int = 25, periods: int = 40) -> list:
+def parked_states(case: fowtio.Study, heights: int = 25, periods: int = 40) -> list:
     """Return sea states of one heading without wind."""
     typical = case.states[2]
     return [

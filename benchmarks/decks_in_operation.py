@@ -15,7 +15,7 @@ from pathlib import Path
 import numpy as np
 
 from fowtio.study.case import load
-from fowtio.study.load_cases import StateEntry
+from fowtio.study.load_cases import LoadCase
 from fowtio.validation.openfast.runs import Plan, find_program, run_all, write_runs
 from fowtio.validation.results import ChannelComparison
 from fowtio.validation.study import validate_study
@@ -35,10 +35,10 @@ CHANNELS = {
 PLAN = Plan(duration=900.0, transient=600.0)
 
 
-def states(speeds: list[float]) -> tuple[StateEntry, ...]:
+def states(speeds: list[float]) -> tuple[LoadCase, ...]:
     """Return states in normal turbulence with a usual sea."""
     return tuple(
-        StateEntry(
+        LoadCase(
             name=f"op{speed:02.0f}",
             wind_speed=speed,
             turbulence="B",

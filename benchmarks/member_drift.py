@@ -15,12 +15,12 @@ from pathlib import Path
 
 import fowtio
 from fowtio.analysis.analyse import StateLoads, channel_loads, solve_states
-from fowtio.study.case import Case
+from fowtio.study.case import Study
 
 CHANNELS = "PtfmSurge", "PtfmHeave", "PtfmPitch", "TwrBsMyt", "T[2]"
 
 
-def solved(case: Case, use: str, drift_file: Path | None) -> tuple[StateLoads, ...]:
+def solved(case: Study, use: str, drift_file: Path | None) -> tuple[StateLoads, ...]:
     """Return the loads with one use of the second-order forces."""
     options = replace(case.options, wave_drift=use)
     return channel_loads(

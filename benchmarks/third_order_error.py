@@ -9,12 +9,12 @@ from __future__ import annotations
 import numpy as np
 
 from fowtio.analysis.analyse import state_spectra
-from fowtio.analysis.assembly import Model, OperatingPoint, build
+from fowtio.analysis.assembly import Assembly, OperatingPoint, build
 from fowtio.resources import case_folder
 from fowtio.study.case import load
-from fowtio.study.load_cases import StateEntry
+from fowtio.study.load_cases import LoadCase
 from model.drag import third_order as third_order_drag
-from model.dynamics.excitation import InputSpectra, input_spectra
+from model.dynamics.excitation import Excitation, input_spectra
 from model.environment.sea import SeaState
 from model.system import drag_iteration
 from model.system.response import prepare, solve
@@ -23,7 +23,7 @@ STUDIES = ("oc4_deepcwind/oc4", "semi_10mw/semi_10mw", "oc3_spar/oc3", "mit_tlp/
 SEAS = ((1.0, 5.0), (8.0, 7.0), (3.0, 9.0), (7.0, 12.0), (5.0, 15.0))  # Hs [m], Tp [s]
 
 
-def change(point: OperatingPoint, spectra: InputSpectra) -> tuple[np.ndarray, np.ndarray]:
+def change(point: OperatingPoint, spectra: Excitation) -> tuple[np.ndarray, np.ndarray]:
     """Return the deviations with third-order over those with linear drag, and whether a motion counts."""
     grid = prepare(point.system, spectra.omega, spectra.heading)
     linear, third = (
@@ -34,10 +34,10 @@ def change(point: OperatingPoint, spectra: InputSpectra) -> tuple[np.ndarray, np
     return third[:6] / np.maximum(linear[:6], 1e-30), size > 0.01 * size.max()
 
 
-def error(model: Model, point: OperatingPoint, entry: StateEntry | SeaState) -> float:
+def error(model: Assembly, point: OperatingPoint, entry: LoadCase | SeaState) -> float:
     """Return the largest error of a motion in a state."""
 
-    def spectra(omega: np.ndarray) -> InputSpectra:
+    def spectra(omega: np.ndarray) -> Excitation:
         if isinstance(entry, SeaState):
             return input_spectra(omega, entry)
         drive = state_spectra(model, entry)
@@ -48,7 +48,7 @@ def error(model: Model, point: OperatingPoint, entry: StateEntry | SeaState) -> 
             )
             for n in names
         }
-        return InputSpectra(omega=omega, heading=drive.heading, **arrays)
+        return Excitation(omega=omega, heading=drive.heading, **arrays)
 
     found, counts = change(point, spectra(model.omega))
     places = np.arange(5 * len(model.omega) - 4) / 5

@@ -21,9 +21,9 @@ from numpy.polynomial.chebyshev import chebvander
 
 import fowtio
 from fowtio.analysis.analyse import channel_loads, solve_states, state_spectra, state_wind
-from fowtio.analysis.assembly import Model, OperatingPoint
+from fowtio.analysis.assembly import Assembly, OperatingPoint
 from fowtio.formats.openfast.output import read_timeseries
-from fowtio.study.load_cases import StateEntry
+from fowtio.study.load_cases import LoadCase
 from fowtio.validation.channel_statistics import counted
 from fowtio.validation.operation import inputs_of_records
 from fowtio.validation.records import reference_records
@@ -79,7 +79,7 @@ def tabulated(system: MooringSystem) -> Moorings:
     return Moorings(np.linalg.lstsq(_polynomials(grid.T), force, rcond=None)[0])
 
 
-def independent_records(model: Model, state: StateEntry) -> Records:
+def independent_records(model: Assembly, state: LoadCase) -> Records:
     """Draw records of one hour with random amplitudes and phases."""
     spectra, count = state_spectra(model, state), round(4 * HOUR)
     omega, rng = 2 * np.pi * np.fft.rfftfreq(count, 0.25), np.random.default_rng(3)
@@ -175,7 +175,7 @@ def _waves(system, records: Records, step: float):
     return series(grid.wave_force[:, 0, 0]), series(grid.drag.water_along()[0, :, 0]), grid.drag
 
 
-def in_frequency_domain(model: Model, state: StateEntry, records: Records) -> ControlledResponse:
+def in_frequency_domain(model: Assembly, state: LoadCase, records: Records) -> ControlledResponse:
     """Return the response of the frequency-domain model in the same records."""
     point, spectra = model.at_state(state), state_spectra(model, state)
     grid = prepare(point.system, spectra.omega, spectra.heading)
@@ -188,7 +188,7 @@ def in_frequency_domain(model: Model, state: StateEntry, records: Records) -> Co
     return solve_controlled(point.controlled.rotor, [wind], [floater], limit=3)[0]
 
 
-def compare(model: Model, state: StateEntry) -> None:
+def compare(model: Assembly, state: LoadCase) -> None:
     """Print the comparison of one state."""
     records, point = independent_records(model, state), model.at_state(state)
     motion, outputs = integrate(point, records)
@@ -209,7 +209,7 @@ def compare(model: Model, state: StateEntry) -> None:
     compare_extremes(model, state, motion[:, [0, 2, 4, 6]].swapaxes(0, 1))
 
 
-def compare_extremes(model: Model, state: StateEntry, series: np.ndarray) -> None:
+def compare_extremes(model: Assembly, state: LoadCase, series: np.ndarray) -> None:
     """Print skewness and extremes of `MOTIONS` (k, t, c) beside those that a run expects."""
     (loads,) = channel_loads(solve_states(model, [state]))
     for name, motion in zip(MOTIONS, series, strict=True):
@@ -224,7 +224,7 @@ def compare_extremes(model: Model, state: StateEntry, series: np.ndarray) -> Non
         )
 
 
-def compare_with_record(model: Model, state: StateEntry) -> None:
+def compare_with_record(model: Assembly, state: LoadCase) -> None:
     """Print the errors of the integration against OpenFAST's record of one state."""
     point = model.at_state(state)
     reference = next(r for r in model.case.references if r.state == state.name)

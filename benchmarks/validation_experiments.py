@@ -19,11 +19,11 @@ import numpy as np
 
 import fowtio
 from fowtio.analysis.analyse import state_spectra, state_wind
-from fowtio.analysis.assembly import Model
+from fowtio.analysis.assembly import Assembly
 from fowtio.formats.openfast.output import read_timeseries
 from fowtio.validation.choices import compare_tower_loads
 from fowtio.validation.comparison import validate
-from fowtio.validation.prediction import felt_wind
+from fowtio.validation.prediction import effective_wind
 from fowtio.validation.records import reference_records
 from fowtio.validation.state_model import state_model
 from model.environment.wind import coherence_rate, wind_spectrum
@@ -36,14 +36,14 @@ CASE = Path(__file__).resolve().parents[1] / "validation" / "oc4_deepcwind" / "o
 SHOWN = {"PtfmSurge": "surge", "PtfmHeave": "heave", "PtfmPitch": "pitch", "TTDspFA": "tower_fa1"}
 
 
-def with_drag(model: Model, drag: str) -> Model:
+def with_drag(model: Assembly, drag: str) -> Assembly:
     """Return the model with another drag model."""
     return replace(
         model, case=replace(model.case, options=replace(model.case.options, drag_model=drag))
     )
 
 
-def drag(model: Model, records: int = 40, count: int = 16000, step: float = 0.5) -> None:
+def drag(model: Assembly, records: int = 40, count: int = 16000, step: float = 0.5) -> None:
     """Print errors of RAOs and coherence against quadratic drag on random waves."""
     point, state = model.at(0.0), model.states[0]
     drive = state_spectra(
@@ -114,7 +114,7 @@ def _error(model, truth, hz) -> float:
     return 100 * np.sqrt(((a - b) ** 2).sum() / (b**2).sum())
 
 
-def memory(model: Model) -> None:
+def memory(model: Assembly) -> None:
     """Print errors in white noise with HydroDyn's radiation memory, late by some steps."""
     for kind in ("relative", "third_order"):
         for lag in (None, 0.5, 1.0, 1.5):
@@ -137,7 +137,7 @@ def memory(model: Model) -> None:
                     )
 
 
-def moorings(model: Model) -> None:
+def moorings(model: Assembly) -> None:
     """Print surge RAO errors in white noise for two linearisations of the mooring stiffness."""
     points = tuple(replace(p, mean=replace(p.mean, mooring=None)) for p in model.points)
     for name, changed in (("tangent", replace(model, points=points)), ("statistical", model)):
@@ -150,7 +150,7 @@ def moorings(model: Model) -> None:
         )
 
 
-def thrust(model: Model) -> None:
+def thrust(model: Assembly) -> None:
     """Print spectrum and slope of the wind that the rotor felt, records over model."""
     reference, state = model.case.references[1], model.states[1]
     steady = fowtio.build(replace(model.case, thrust_table=None))
@@ -162,7 +162,7 @@ def thrust(model: Model) -> None:
         point.outputs.units,
     )
     expected = state_model(steady, state, records.names, 1000.0, records.step)
-    felt = felt_wind(expected, records)
+    felt = effective_wind(expected, records)
     found = estimate(
         records.cut(records.wind), [f[:, None] for f in records.cut(felt)], records.step, 500.0
     )
@@ -207,7 +207,7 @@ def thrust(model: Model) -> None:
     print(*(n for n in model.notes if n.startswith("thrust")), sep="\n")
 
 
-def tower(model: Model) -> None:
+def tower(model: Assembly) -> None:
     """Print errors of tower-base loads that follow from the deflection of the reference."""
     for reference in model.case.references[:2]:
         found = validate(model, reference, quadratic_drag=False)

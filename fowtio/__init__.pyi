@@ -2,7 +2,7 @@
 
 from fowtio.analysis.analyse import channel_loads as channel_loads
 from fowtio.analysis.analyse import solve_states as solve
-from fowtio.analysis.assembly import Model as Model
+from fowtio.analysis.assembly import Assembly as Assembly
 from fowtio.analysis.assembly import build as build
 from fowtio.checks import all_alerts as all_alerts
 from fowtio.conversion import convert as convert
@@ -30,9 +30,9 @@ from fowtio.results.explorer.page import write_explorer as write_explorer
 from fowtio.results.report import write_results as write_results
 from fowtio.results.study_results import StudyResults as StudyResults
 from fowtio.results.study_results import run_study as run_study
-from fowtio.study.case import Case as Case
+from fowtio.study.case import Study as Study
 from fowtio.study.case import load as load
-from fowtio.study.load_cases import StateEntry as StateEntry
+from fowtio.study.load_cases import LoadCase as LoadCase
 from fowtio.study.optimisation import load_optimisation as load_optimisation
 from fowtio.study.site import load_site as load_site
 from fowtio.validation.compare.comparison import compare as compare

@@ -65,7 +65,7 @@ def main() -> None:
     print(*tables, sep="\n\n")
 
 
-def openfast(model: fowtio.Model) -> tuple[Estimate, float]:
+def openfast(model: fowtio.Assembly) -> tuple[Estimate, float]:
     """Return the spectra of OpenFAST's six runs in white noise, and their time step [s]."""
     found = fowtio.validate(model, model.case.references[0], quadratic_drag=False)
     names = [channel.name for channel in found.channels]
@@ -89,7 +89,7 @@ def openfast_row(estimate: Estimate) -> tuple:
     return ("OpenFAST", *[None] * 3, *periods, *shown_std(estimate.std), *[None] * 3)
 
 
-def own_run(case: fowtio.Case, repeat: int) -> dict:
+def own_run(case: fowtio.Study, repeat: int) -> dict:
     """Return fowtio's results in the form of the peers' scripts."""
     setup, seconds = [], []
     for _ in range(repeat):

@@ -9,16 +9,16 @@ from typing import TYPE_CHECKING
 
 import numpy as np
 
-from fowtio.analysis.assembly import Model, OperatingPoint
+from fowtio.analysis.assembly import Assembly, OperatingPoint
 from fowtio.analysis.turbine.blade_root import BLADE_ROOT
-from fowtio.analysis.turbine.controlled import RotorAtWork, rotors_at_work
+from fowtio.analysis.turbine.controlled import ClosedLoopRotor, closed_loop_rotors
 from fowtio.analysis.wind import turbulent_wind
 from fowtio.errors import ModelError
 from fowtio.results.labelled import Labelled
-from fowtio.study.case import Case
-from fowtio.study.load_cases import StateEntry
+from fowtio.study.case import Study
+from fowtio.study.load_cases import LoadCase
 from model.describe import brief_repr
-from model.dynamics.excitation import InputSpectra, input_spectra
+from model.dynamics.excitation import Excitation, input_spectra
 from model.environment.sea import directional_spectrum, moments
 from model.environment.wind import WindState
 from model.frequencies import integration_weights
@@ -44,7 +44,7 @@ TABLE_FREQUENCIES = 200  # standard deviations and equivalent loads are within 1
 class StateResponse(Labelled):
     """The response to one state about its operating point; with a controller at work, the statistics of the rotor."""
 
-    state: StateEntry
+    state: LoadCase
     point: OperatingPoint
     response: Response
     rotor: RotorStatistics | None = None
@@ -60,7 +60,7 @@ class StateResponse(Labelled):
 class StateLoads(Labelled):
     """Channels of one state: transfer functions, response spectra (n, c) and statistics."""
 
-    state: StateEntry
+    state: LoadCase
     point: OperatingPoint
     response: Response
     channels: ChannelResponse
@@ -112,8 +112,8 @@ class StateLoads(Labelled):
 
 
 def solve_states(
-    model: Model,
-    states: Sequence[StateEntry] | None = None,
+    model: Assembly,
+    states: Sequence[LoadCase] | None = None,
     *,
     progress: Callable[[str], None] = lambda text: None,
 ) -> tuple[StateResponse, ...]:
@@ -137,15 +137,15 @@ def solve_states(
 
 
 def state_response(
-    model: Model, point: OperatingPoint, drive: InputSpectra, grid: HydroOnGrid
+    model: Assembly, point: OperatingPoint, drive: Excitation, grid: HydroOnGrid
 ) -> tuple[Response, RotorStatistics | None]:
     """Response to the spectra of a state, with the controller at work if there is one.
 
     Parameters
     ----------
-    model : Model
+    model : Assembly
     point : OperatingPoint
-    drive : InputSpectra
+    drive : Excitation
     grid : HydroOnGrid
 
     Returns
@@ -163,7 +163,7 @@ def state_response(
     if point.controlled is not None and np.any(drive.wind_spectrum):
         rotor = model.rotors[model.points.index(point)]
         system = replace(system, rotor=rotor.response)
-        drive = replace(drive, felt_wind=rotor.felt_wind)
+        drive = replace(drive, effective_wind=rotor.effective_wind)
     try:
         response = solve(
             system,
@@ -184,7 +184,7 @@ def state_response(
     return response, None if rotor is None else rotor.statistics(response)
 
 
-def simulated_rotors(model: Model) -> tuple[RotorAtWork | None, ...]:
+def simulated_rotors(model: Assembly) -> tuple[ClosedLoopRotor | None, ...]:
     """Rotor with its controller on the moving floater at each operating point, None without one in turbulence."""
     places = {}
     for k, point in enumerate(model.points):
@@ -195,11 +195,11 @@ def simulated_rotors(model: Model) -> tuple[RotorAtWork | None, ...]:
             places[k] = (point.controlled, point.system, point.mean, drive)
     if not places:
         return (None,) * len(model.points)
-    found = rotors_at_work(list(places.values()), model.case.options.low_frequency_excitation)
+    found = closed_loop_rotors(list(places.values()), model.case.options.low_frequency_excitation)
     return tuple(dict(zip(places, found, strict=True)).get(k) for k in range(len(model.points)))
 
 
-def as_tables_do(case: Case) -> Case:
+def as_tables_do(case: Study) -> Study:
     """Return a study with the frequencies and the tolerance of drag that tables of states take."""
     count = min(case.options.frequency_count, TABLE_FREQUENCIES)
     return replace(
@@ -258,7 +258,7 @@ def _with_rotor(
     return replace(figures, std=std, extreme=extreme, extreme_below=below)
 
 
-def state_spectra(model: Model, state: StateEntry, omega=None) -> InputSpectra:
+def state_spectra(model: Assembly, state: LoadCase, omega=None) -> Excitation:
     """Return the spectra of a state on the model's frequencies, or on others (n) [rad/s]."""
     wind, rotor = state_wind(model, state), model.at_state(state).rotor
     omega = model.omega if omega is None else omega
@@ -269,7 +269,7 @@ def state_spectra(model: Model, state: StateEntry, omega=None) -> InputSpectra:
     return spectra
 
 
-def spectra_of_states(model: Model, states: Sequence[StateEntry]) -> InputSpectra:
+def spectra_of_states(model: Assembly, states: Sequence[LoadCase]) -> Excitation:
     """Return the spectra (s, ...) of states with one operating point and the same wave headings."""
     wind, rotor = state_wind(model, states[0]), model.at_state(states[0]).rotor
     one = input_spectra(model.omega, states[0].seas, wind, rotor=rotor)
@@ -291,12 +291,12 @@ def spectra_of_states(model: Model, states: Sequence[StateEntry]) -> InputSpectr
     return many
 
 
-def state_wind(model: Model, state: StateEntry) -> WindState | None:
+def state_wind(model: Assembly, state: LoadCase) -> WindState | None:
     """Return the turbulent wind of a state, None when it is calm or steady."""
     return turbulent_wind(state, model.deck.elastodyn.structure, model.case.options)
 
 
-def _prepare(system: System, drive: InputSpectra, model: Model) -> HydroOnGrid:
+def _prepare(system: System, drive: Excitation, model: Assembly) -> HydroOnGrid:
     return prepare(
         system,
         drive.omega,

@@ -15,8 +15,8 @@ from fowtio.analysis.member_qtf import drift_of_members
 from fowtio.analysis.moorings import with_line_dynamics
 from fowtio.analysis.turbine.blade_root import blade_root_channel
 from fowtio.analysis.turbine.controlled import (
+    ClosedLoopRotor,
     ControlledTurbine,
-    RotorAtWork,
     controlled_turbines,
     deck_rotor,
 )
@@ -35,8 +35,8 @@ from fowtio.deck.morison_elements import drag_members
 from fowtio.deck.qtf import NoSecondOrderFile, deck_drift, deck_sum_forces, with_surface_drag
 from fowtio.errors import CaseError, ModelError, OperatingPointError, Problem
 from fowtio.report.quantities import point_label
-from fowtio.study.case import ALL_DOFS, Case, Options
-from fowtio.study.load_cases import SAME_SPEED, Operation, StateEntry
+from fowtio.study.case import ALL_DOFS, Options, Study
+from fowtio.study.load_cases import SAME_SPEED, LoadCase, Operation
 from model.aero.parked import yawed
 from model.describe import brief_repr
 from model.drag.elements import DragMembers, steady_drag
@@ -45,7 +45,7 @@ from model.environment.rotor_wind import RotorSensitivity
 from model.environment.sea import SeaState
 from model.frequencies import frequency_grid
 from model.hydro.coefficients import HydroCoefficients, headings_cover, refined
-from model.hydro.qtf import WaveDrift
+from model.hydro.qtf import QTF
 from model.loads.channels import LinearOutputs, join_outputs, linear_outputs
 from model.loads.sections import with_extras
 from model.rotor.blade_root import BladeRoot
@@ -134,19 +134,19 @@ class OperatingPoint:
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
-class Model:
+class Assembly:
     """A study read and assembled: deck, coefficients, states, the operating points they need, the frequency grid omega (n)
     [rad/s], second-order wave forces at difference and at sum frequencies (None without), and notes on what was assumed.
     """
 
-    case: Case
+    case: Study
     deck: Deck
     hydro: HydroCoefficients
-    states: tuple[StateEntry, ...]
+    states: tuple[LoadCase, ...]
     points: tuple[OperatingPoint, ...]
     omega: np.ndarray
-    drift: WaveDrift | None
-    sum_forces: WaveDrift | None
+    drift: QTF | None
+    sum_forces: QTF | None
     notes: tuple[str, ...]
 
     __repr__ = brief_repr
@@ -163,7 +163,7 @@ class Model:
         return model_alerts(self)
 
     @cached_property
-    def rotors(self) -> tuple[RotorAtWork | None, ...]:
+    def rotors(self) -> tuple[ClosedLoopRotor | None, ...]:
         """Rotor with its controller on the moving floater at each operating point, None without."""
         from fowtio.analysis.analyse import simulated_rotors
 
@@ -182,7 +182,7 @@ class Model:
             f"no operating point at {wind_speed:g} m/s; there are {[p.wind_speed for p in self.points]}"
         )
 
-    def at_state(self, state: StateEntry) -> OperatingPoint:
+    def at_state(self, state: LoadCase) -> OperatingPoint:
         """Return the operating point of a state, if need be in another turbulence; raise ModelError when there is none."""
         wanted = state.operation
         if wanted in self._by_operation:
@@ -200,24 +200,24 @@ class Model:
 
 
 def build(
-    case: Case,
+    case: Study,
     *,
     progress: Callable[[str], None] = lambda text: None,
     speeds: Sequence[float] | None = None,
-    states: Sequence[StateEntry] | None = None,
+    states: Sequence[LoadCase] | None = None,
     controlled: bool = True,
-) -> Model:
+) -> Assembly:
     """Return the assembled model of a study at the operating points that its states need.
 
     Parameters
     ----------
-    case : Case
+    case : Study
     progress : callable
         Receives a line of text before every step.
     speeds : sequence of float, optional
         Wind speeds [m/s] in place of those of the states. The wind is steady where no state in
         operation has this speed.
-    states : sequence of StateEntry, optional
+    states : sequence of LoadCase, optional
         In place of those of the study.
     controlled : bool
         False leaves the deck's controller out.
@@ -272,7 +272,7 @@ def build(
         )
     drift, sum_forces, more = _second_order_forces(case, deck, hydro, points[0], states)
     notes += more
-    return Model(
+    return Assembly(
         case=case,
         deck=deck,
         hydro=hydro,
@@ -286,7 +286,7 @@ def build(
 
 
 @contextmanager
-def _naming_states(states: Sequence[StateEntry]) -> Iterator[None]:
+def _naming_states(states: Sequence[LoadCase]) -> Iterator[None]:
     """Name the first state whose wind has no operating point in the error."""
     try:
         yield
@@ -300,12 +300,12 @@ def _naming_states(states: Sequence[StateEntry]) -> Iterator[None]:
 
 
 def _second_order_forces(
-    case: Case,
+    case: Study,
     deck: Deck,
     hydro: HydroCoefficients,
     point: OperatingPoint,
-    states: Sequence[StateEntry],
-) -> tuple[WaveDrift | None, WaveDrift | None, list[str | Alert]]:
+    states: Sequence[LoadCase],
+) -> tuple[QTF | None, QTF | None, list[str | Alert]]:
     """Return the wave forces at difference and at sum frequencies, and notes.
 
     A deck often travels without the files of these forces, which are large.
@@ -336,8 +336,8 @@ def _second_order_forces(
 
 
 def _from_file(
-    read: Callable[..., WaveDrift | None], deck: Deck, source: Path | None, use: str
-) -> tuple[WaveDrift | None, str]:
+    read: Callable[..., QTF | None], deck: Deck, source: Path | None, use: str
+) -> tuple[QTF | None, str]:
     """Return the second-order forces of a file, and the name of the file where it is missing."""
     try:
         return read(deck, source, use), ""
@@ -346,7 +346,7 @@ def _from_file(
 
 
 def _turbine(
-    case: Case,
+    case: Study,
     deck: Deck,
     dofs: Sequence[str],
     operation: Operation,
@@ -368,7 +368,7 @@ def _turbine(
 
 
 def _kept_dofs(
-    case: Case, turbine: TurbineMatrices, dofs: Sequence[str], parked: bool
+    case: Study, turbine: TurbineMatrices, dofs: Sequence[str], parked: bool
 ) -> tuple[str, ...]:
     """Return the degrees of freedom of platform and turbine; a parked rotor does not turn."""
     held = {*ROTOR_DOFS, *([ROTOR_AZIMUTH] if case.rotor is not None and parked else [])}
@@ -376,7 +376,7 @@ def _kept_dofs(
 
 
 def _operations(
-    states: Sequence[StateEntry], speeds: Sequence[float] | None, by_turbulence: bool
+    states: Sequence[LoadCase], speeds: Sequence[float] | None, by_turbulence: bool
 ) -> list[Operation]:
     """Return the operations that need a point each, by wind speed.
 
@@ -394,10 +394,10 @@ def _operations(
 
 
 def _controlled(
-    case: Case,
+    case: Study,
     deck: Deck,
     operations: Sequence[Operation],
-    states: Sequence[StateEntry],
+    states: Sequence[LoadCase],
     dofs: Sequence[str],
 ) -> dict[Operation, ControlledTurbine]:
     """Return the turbine with the deck's controller for each operation in which it runs."""
@@ -419,8 +419,8 @@ def _controlled(
 
 
 def _waves(
-    case: Case, deck: Deck, hydro: HydroCoefficients, controlled: bool
-) -> tuple[HydroCoefficients, tuple[StateEntry, ...], list[str]]:
+    case: Study, deck: Deck, hydro: HydroCoefficients, controlled: bool
+) -> tuple[HydroCoefficients, tuple[LoadCase, ...], list[str]]:
     """States of the study, or of the deck alone, with coefficients that have exciting forces.
 
     A deck whose waves have no spectrum, or that lacks the exciting forces, gives a state in still
@@ -444,14 +444,14 @@ def _waves(
     if controlled and deck.inflow is not None:
         speed, turbulence, more = deck_wind(deck.inflow)
         notes += more
-    state = StateEntry(
+    state = LoadCase(
         name="deck", wind_speed=speed, turbulence=turbulence, sea=sea or SeaState(kind="still")
     )
     _check_headings(hydro, (state,), case.path)
     return hydro, (state,), notes
 
 
-def _check_headings(hydro: HydroCoefficients, states: Sequence[StateEntry], path: Path) -> None:
+def _check_headings(hydro: HydroCoefficients, states: Sequence[LoadCase], path: Path) -> None:
     """Report every state whose waves come from where the coefficients have no data."""
     if hydro.heading is None:
         text = "the hydrodynamic coefficients hold no excitation (is the .3 file missing?)"
@@ -615,7 +615,7 @@ def _operating_point(
     )
 
 
-def _has_controller(case: Case, deck: Deck) -> bool:
+def _has_controller(case: Study, deck: Deck) -> bool:
     """Whether the turbine runs with the controller of its deck.
 
     A study that gives the turbine in wind comes first; a rotor table alone does not replace
@@ -628,9 +628,7 @@ def _has_controller(case: Case, deck: Deck) -> bool:
     return deck.has_torque_curve and ROTOR_AZIMUTH not in (case.dofs or ())
 
 
-def _omega(
-    case: Case, states: Sequence[StateEntry], points: Sequence[OperatingPoint]
-) -> np.ndarray:
+def _omega(case: Study, states: Sequence[LoadCase], points: Sequence[OperatingPoint]) -> np.ndarray:
     """Return one frequency grid for all states: the study's own, or dense around the natural frequencies of all operating points."""
     if case.options.frequencies:
         return 2 * np.pi * np.array(case.options.frequencies)

@@ -11,13 +11,13 @@ import numpy as np
 from fowtio.deck.deck import Deck
 from fowtio.deck.morison_elements import drift_members
 from fowtio.formats.hydro.wamit_qtf import write_wamit_second_order
-from fowtio.study.load_cases import StateEntry
-from model.conventions import platform_places
-from model.dynamics.excitation import InputSpectra, wave_headings
+from fowtio.study.load_cases import LoadCase
+from model.conventions import platform_indices
+from model.dynamics.excitation import Excitation, wave_headings
 from model.environment.sea import directional_spectrum
 from model.hydro.coefficients import HydroCoefficients
 from model.hydro.member_qtf import member_drift, scattered_drift
-from model.hydro.qtf import WaveDrift, newman_transfer
+from model.hydro.qtf import QTF, newman_transfer
 from model.system.response import solve
 
 if TYPE_CHECKING:
@@ -31,9 +31,9 @@ def drift_of_members(
     deck: Deck,
     hydro: HydroCoefficients,
     point: OperatingPoint,
-    states: Sequence[StateEntry],
-    mean: WaveDrift | None = None,
-) -> WaveDrift | None:
+    states: Sequence[LoadCase],
+    mean: QTF | None = None,
+) -> QTF | None:
     """Return the forces at difference frequencies that the members of a hull give.
 
     The motions are those at an operating point in the highest sea of the states.
@@ -43,13 +43,13 @@ def drift_of_members(
     deck : Deck
     hydro : HydroCoefficients
     point : OperatingPoint
-    states : sequence of StateEntry
-    mean : WaveDrift, optional
+    states : sequence of LoadCase
+    mean : QTF, optional
         Mean horizontal forces, as of `fowtio bem`. Without them the columns scatter waves one by one.
 
     Returns
     -------
-    WaveDrift or None
+    QTF or None
         None in still water, and where the members of the deck do not make up the hull.
     """
     members = drift_members(deck.hydrodyn.members, hydro)
@@ -68,7 +68,7 @@ def drift_of_members(
             _take_horizontal(wanted, mean, heading)
         transfer.append(forces + newman_transfer(wanted - known))
     of_file = "waves scattered by columns" if mean is None else f"the mean forces of {mean.source}"
-    return WaveDrift(
+    return QTF(
         omega=_OMEGA,
         heading=headings,
         mean=np.einsum("pnnk->pnk", transfer).real,
@@ -78,13 +78,13 @@ def drift_of_members(
     )
 
 
-def write_member_drift(drift: WaveDrift, hydro: HydroCoefficients, path: Path) -> None:
+def write_member_drift(drift: QTF, hydro: HydroCoefficients, path: Path) -> None:
     """Write the forces that `drift_of_members` returns as a WAMIT .12d file, at every second frequency."""
     transfer = drift.transfer[:, ::2, ::2] / (hydro.density * hydro.gravity)
     write_wamit_second_order(path, drift.omega[::2], drift.heading, transfer)
 
 
-def _take_horizontal(forces: np.ndarray, mean: WaveDrift, heading: float) -> None:
+def _take_horizontal(forces: np.ndarray, mean: QTF, heading: float) -> None:
     """Replace mean forces (n, 6) in surge, sway and yaw by those that a file has."""
     known = np.einsum("kkd->kd", mean.on_grid(heading)).real
     for d in _HORIZONTAL:
@@ -92,7 +92,7 @@ def _take_horizontal(forces: np.ndarray, mean: WaveDrift, heading: float) -> Non
             forces[:, d] = np.interp(_OMEGA, mean.grid, known[:, d])
 
 
-def _waves(state: StateEntry) -> np.ndarray:
+def _waves(state: LoadCase) -> np.ndarray:
     """Return the wave spectrum (n,) of all headings."""
     return directional_spectrum(state.seas, _OMEGA, np.array(wave_headings(state.seas))).sum(axis=0)
 
@@ -100,7 +100,7 @@ def _waves(state: StateEntry) -> np.ndarray:
 def _motions(point: OperatingPoint, waves: np.ndarray, headings: np.ndarray) -> np.ndarray:
     """Return the platform motions (m, n, 6) per metre of waves of each heading, in seas of one spectrum (n,)."""
     count, calm = len(headings), np.zeros((len(headings), len(_OMEGA)))
-    spectra = InputSpectra(
+    spectra = Excitation(
         omega=_OMEGA,
         heading=headings,
         wave_spectrum=np.eye(count)[:, :, None] * waves,
@@ -109,7 +109,7 @@ def _motions(point: OperatingPoint, waves: np.ndarray, headings: np.ndarray) -> 
         gradient_spectrum=calm,
     )
     response = solve(point.system, point.mean, spectra)
-    places, rows = platform_places(response.dofs)
+    places, rows = platform_indices(response.dofs)
     out = np.zeros((count, len(_OMEGA), 6), dtype=complex)
     for k in range(count):
         out[k][:, rows] = response.motion[k, places, k].T

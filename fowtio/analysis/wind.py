@@ -10,19 +10,19 @@ import numpy as np
 from fowtio.deck.inflowwind import InflowWind
 from fowtio.formats.openfast.turbsim import hub_wind, read_turbsim
 from fowtio.study.case import Options
-from fowtio.study.load_cases import EXTREME, SAME_SPEED, Operation, StateEntry
+from fowtio.study.load_cases import EXTREME, SAME_SPEED, LoadCase, Operation
 from model.environment.wind import WindState, standard_deviation, turbulence_sigma
 from model.structure.turbine import TurbineStructure
 
 
 def turbulent_wind(
-    state: StateEntry | Operation, structure: TurbineStructure, options: Options
+    state: LoadCase | Operation, structure: TurbineStructure, options: Options
 ) -> WindState | None:
     """Turbulent wind of a state at a turbine's rotor.
 
     Parameters
     ----------
-    state : StateEntry or Operation
+    state : LoadCase or Operation
     structure : TurbineStructure
     options : Options
 
@@ -42,7 +42,7 @@ def turbulent_wind(
     )
 
 
-def turbulence_intensity(state: StateEntry | Operation, options: Options) -> float:
+def turbulence_intensity(state: LoadCase | Operation, options: Options) -> float:
     """Standard deviation of a state's wind over its mean, 0 in steady wind."""
     if isinstance(state.turbulence, str):
         model = "ETM" if state.turbulence.startswith(EXTREME) else "NTM"
@@ -51,7 +51,7 @@ def turbulence_intensity(state: StateEntry | Operation, options: Options) -> flo
     return state.turbulence or 0.0
 
 
-def shear_exponent(state: StateEntry, inflow: InflowWind | None) -> float:
+def shear_exponent(state: LoadCase, inflow: InflowWind | None) -> float:
     """Return the power-law exponent of a load case; the default is that of the deck."""
     if state.shear is not None:
         return state.shear
@@ -59,7 +59,7 @@ def shear_exponent(state: StateEntry, inflow: InflowWind | None) -> float:
 
 
 def mean_turbulence(
-    structure: TurbineStructure, options: Options, states: Sequence[StateEntry], speed: float
+    structure: TurbineStructure, options: Options, states: Sequence[LoadCase], speed: float
 ) -> WindState | None:
     """Turbulent wind that stands for the states at a wind speed.
 
@@ -67,7 +67,7 @@ def mean_turbulence(
     ----------
     structure : TurbineStructure
     options : Options
-    states : sequence of StateEntry
+    states : sequence of LoadCase
     speed : float
         [m/s]
 

@@ -20,7 +20,7 @@ from model.hydro.coefficients import HydroCoefficients
 
 if TYPE_CHECKING:
     from fowtio.analysis.analyse import StateLoads
-    from fowtio.analysis.assembly import Model
+    from fowtio.analysis.assembly import Assembly
     from fowtio.study.site import Site
 
 __all__ = [
@@ -74,12 +74,12 @@ def site_alerts(deck: Deck, hydro: HydroCoefficients, site: Site) -> tuple[Alert
     return tuple(found)
 
 
-def model_alerts(model: Model) -> tuple[Alert, ...]:
+def model_alerts(model: Assembly) -> tuple[Alert, ...]:
     """Return what is wrong, doubtful or left out in a model, before it is solved.
 
     Parameters
     ----------
-    model : Model
+    model : Assembly
 
     Returns
     -------
@@ -101,12 +101,12 @@ def model_alerts(model: Model) -> tuple[Alert, ...]:
     return tuple(by_severity([*_merged(out), *_notes(model)]))
 
 
-def loads_alerts(model: Model, loads: Iterable[StateLoads]) -> tuple[Alert, ...]:
+def loads_alerts(model: Assembly, loads: Iterable[StateLoads]) -> tuple[Alert, ...]:
     """Return what is wrong or doubtful in the results of states.
 
     Parameters
     ----------
-    model : Model
+    model : Assembly
     loads : iterable of StateLoads
 
     Returns
@@ -120,12 +120,12 @@ def loads_alerts(model: Model, loads: Iterable[StateLoads]) -> tuple[Alert, ...]
     return tuple(by_severity(_merged(out)))
 
 
-def all_alerts(model: Model, loads: Iterable[StateLoads]) -> tuple[Alert, ...]:
+def all_alerts(model: Assembly, loads: Iterable[StateLoads]) -> tuple[Alert, ...]:
     """Return the alerts of a model and of the results of its states, errors first.
 
     Parameters
     ----------
-    model : Model
+    model : Assembly
     loads : iterable of StateLoads
 
     Returns
@@ -146,7 +146,7 @@ def _merged(alerts: Iterable[Alert]) -> list[Alert]:
     ]
 
 
-def _notes(model: Model) -> list[Alert]:
+def _notes(model: Assembly) -> list[Alert]:
     """Return what was noticed in reading, assumed in assembly, and what is not modelled."""
     deck = model.deck
     notes = [n if isinstance(n, Alert) else _note("assumption", n) for n in model.notes]

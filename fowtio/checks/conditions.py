@@ -19,7 +19,7 @@ from model.frequencies import integration_weights
 from model.hydro.coefficients import HydroCoefficients
 
 if TYPE_CHECKING:
-    from fowtio.analysis.assembly import Model, OperatingPoint
+    from fowtio.analysis.assembly import Assembly, OperatingPoint
 
 _WIDE = np.geomspace(0.01, 30, 250)  # rad/s, all frequencies of a sea
 _WIDE_BANDS = integration_weights(_WIDE)
@@ -37,7 +37,7 @@ def _constants(deck: Deck, hydro: HydroCoefficients) -> Iterator[Finding]:
 
 
 @check("model", "frequency_grid", WARNING, "Check FreqMin, FreqMax, NFreq and FreqFile.")
-def _frequency_grid(model: Model) -> Iterator[Finding]:
+def _frequency_grid(model: Assembly) -> Iterator[Finding]:
     hertz = model.omega / 2 / np.pi
     for point in model.points:
         for name, w in zip(point.modes.names, point.modes.frequency / 2 / np.pi, strict=True):
@@ -49,7 +49,7 @@ def _frequency_grid(model: Model) -> Iterator[Finding]:
 
 
 @check("model", "options", WARNING, "Check the options of the study.")
-def _options(model: Model) -> Iterator[Finding]:
+def _options(model: Assembly) -> Iterator[Finding]:
     """Expected extremes need some waves; states are stationary for hours."""
     options = model.case.options
     if options.drag_tolerance > 0.05:
@@ -61,7 +61,7 @@ def _options(model: Model) -> Iterator[Finding]:
 
 
 @check("state", "inflow", WARNING, "Verify blade and tower loads with fowtio openfast.")
-def _inflow(model: Model, state: Any) -> Iterator[Finding]:
+def _inflow(model: Assembly, state: Any) -> Iterator[Finding]:
     """Wind shear and the yaw error of an operating rotor are not modelled."""
     if shear := shear_exponent(state, model.deck.inflow):
         yield (
@@ -76,7 +76,7 @@ def _inflow(model: Model, state: Any) -> Iterator[Finding]:
 
 
 @check("state", "sea", WARNING, "Check Hs and Tp of the state.")
-def _seas(model: Model, state: Any) -> Iterator[Finding]:
+def _seas(model: Assembly, state: Any) -> Iterator[Finding]:
     """The highest measured Hs is 19 m (WMO, 2013); seas break at 0.6 of the depth."""
     for sea in state.seas:
         height, period = sea.significant_height, sea.peak_period
@@ -104,7 +104,7 @@ def _seas(model: Model, state: Any) -> Iterator[Finding]:
 
 
 @check("state", "sea_spectrum", WARNING, "Extend the data, or FreqMin and FreqMax.")
-def _covered(model: Model, state: Any) -> Iterator[Finding]:
+def _covered(model: Assembly, state: Any) -> Iterator[Finding]:
     """A tenth of the energy above the data matters little; the excitation is small there."""
     omega, grid = model.hydro.omega, model.omega
     every = np.concatenate([_WIDE, grid])
@@ -138,7 +138,7 @@ def _covered(model: Model, state: Any) -> Iterator[Finding]:
 
 
 @check("state", "heading", WARNING, "Compute the coefficients for the state's heading.")
-def _headings(model: Model, state: Any) -> Iterator[Finding]:
+def _headings(model: Assembly, state: Any) -> Iterator[Finding]:
     heading = model.hydro.heading
     if heading is None or len(heading) < 2 or model.hydro.members is not None:
         return
@@ -158,7 +158,7 @@ def _headings(model: Model, state: Any) -> Iterator[Finding]:
 
 
 @check("state", "drift_heading", WARNING, "Compute the second-order forces for this heading too.")
-def _drift_heading(model: Model, state: Any) -> Iterator[Finding]:
+def _drift_heading(model: Assembly, state: Any) -> Iterator[Finding]:
     """Hulls of three or four columns have nearly the same mean drift from every side."""
     for sea in state.seas:
         if model.drift is None or sea.kind == "still" or model.drift.covers(sea.heading):
@@ -170,7 +170,7 @@ def _drift_heading(model: Model, state: Any) -> Iterator[Finding]:
 
 
 @check("state", "wind", WARNING, "Check WindSpeed and Turbulence of the state.")
-def _wind(model: Model, state: Any) -> Iterator[Finding]:
+def _wind(model: Assembly, state: Any) -> Iterator[Finding]:
     """Turbines stop at 25 to 30 m/s; offshore turbulence is 5 to 20 %, and more in slow wind.
 
     The extreme turbulence model of IEC 61400-1 has up to 4 m/s at any wind below the rated one.
@@ -184,7 +184,7 @@ def _wind(model: Model, state: Any) -> Iterator[Finding]:
 
 
 @check("model", "operation", WARNING, "Check the rotor table and the values beside it.")
-def _operation(model: Model) -> Iterator[Finding]:
+def _operation(model: Assembly) -> Iterator[Finding]:
     """Turbines have 200 to 600 W per square metre of the disk and blade tips at 60 to 110 m/s."""
     own = model.deck.servodyn.discon if model.deck.has_controller else None
     radius, entry = model.deck.elastodyn.structure.rotor.diameter / 2, model.case.rotor
@@ -222,7 +222,7 @@ def _rotor_table(table: RotorTable) -> Iterator[str]:
 
 
 @check("point", "data_range", WARNING, "Compute the coefficients for these frequencies too.")
-def _data_cover_resonances(model: Model, point: OperatingPoint) -> Iterator[Finding]:
+def _data_cover_resonances(model: Assembly, point: OperatingPoint) -> Iterator[Finding]:
     """Beyond the data the added mass goes to its value at infinite frequency, if that is known."""
     omega, known = model.hydro.omega, model.hydro.added_mass_infinite is not None
     for name, w in zip(point.modes.names, point.modes.frequency, strict=True):

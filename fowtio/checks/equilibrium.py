@@ -15,11 +15,11 @@ from model.conventions import PLATFORM_DOFS
 from model.rotor.response import THRUST
 
 if TYPE_CHECKING:
-    from fowtio.analysis.assembly import Model, OperatingPoint
+    from fowtio.analysis.assembly import Assembly, OperatingPoint
 
 
 @check("model", "balance", WARNING, "Check whether a mass is missing or counted twice.")
-def _balance(model: Model) -> Iterator[Finding]:
+def _balance(model: Assembly) -> Iterator[Finding]:
     """Weight and moorings against the buoyancy at rest; 1 % is within what ballast adjusts."""
     point = min(model.points, key=lambda p: p.wind_speed)
     hydro, dofs = point.system.hydro, point.system.dofs
@@ -38,7 +38,7 @@ def _balance(model: Model) -> Iterator[Finding]:
 
 
 @check("point", "offset", WARNING, "Check masses, moorings and thrust; the model is linear.")
-def _offset(model: Model, point: OperatingPoint) -> Iterator[Finding]:
+def _offset(model: Assembly, point: OperatingPoint) -> Iterator[Finding]:
     """Beyond a tenth of the draft the water-plane and the volume change, beyond 10° the axes."""
     offset = dict(zip(point.system.dofs, point.mean.offset, strict=True))
     where = point.label.lower()
@@ -81,7 +81,7 @@ platforms below 5 s, heave up to 50 s, tilt up to 90 s), and of the reference fl
 
 
 @check("point", "natural_period", WARNING, "Check masses, stiffness and moorings.")
-def _natural_periods(model: Model, point: OperatingPoint) -> Iterator[Finding]:
+def _natural_periods(model: Assembly, point: OperatingPoint) -> Iterator[Finding]:
     where = point.label.lower()
     for name, w in zip(point.modes.names, point.modes.frequency, strict=True):
         low, high = _PERIODS.get(name, (0, np.inf))
@@ -95,7 +95,7 @@ def _natural_periods(model: Model, point: OperatingPoint) -> Iterator[Finding]:
 
 
 @check("model", "published_period", WARNING, "Check what the mode depends on, or its row (NPub).")
-def _published(model: Model) -> Iterator[Finding]:
+def _published(model: Assembly) -> Iterator[Finding]:
     """The reference studies are within 8 % of what is published, which holds without wind."""
     if model.points[0].wind_speed > 0:
         return
@@ -111,7 +111,7 @@ def _published(model: Model) -> Iterator[Finding]:
 
 
 @check("point", "damping", WARNING, "Drag adds damping: each state is checked again with its own.")
-def _damping(model: Model, point: OperatingPoint) -> Iterator[Finding]:
+def _damping(model: Assembly, point: OperatingPoint) -> Iterator[Finding]:
     """Drag can make up for a small negative damping; with each state's drag it is checked again."""
     where = point.label.lower()
     modes = point.modes

@@ -15,7 +15,7 @@ from model.hydro.coefficients import HydroCoefficients
 from model.mooring.system import mooring_state
 
 if TYPE_CHECKING:
-    from fowtio.analysis.assembly import Model, OperatingPoint
+    from fowtio.analysis.assembly import Assembly, OperatingPoint
 
 
 @check("input", "anchors", WARNING, "Check the depth and the coordinates of the anchors.")
@@ -116,7 +116,7 @@ def _line_properties(deck: Deck, hydro: HydroCoefficients) -> Iterator[Finding]:
 
 
 @check("point", "mooring_lines", WARNING, "Check length and mass of the lines, and the anchors.")
-def _lines(model: Model, point: OperatingPoint) -> Iterator[Finding]:
+def _lines(model: Assembly, point: OperatingPoint) -> Iterator[Finding]:
     """Chain and wire break below 2 % strain; drag anchors are laid for little or no uplift."""
     state, mooring = point.mean.mooring, point.system.mooring
     if state is None:

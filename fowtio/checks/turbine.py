@@ -21,7 +21,7 @@ from model.hydro.coefficients import HydroCoefficients
 from model.structure.turbine import Rotor, TurbineStructure
 
 if TYPE_CHECKING:
-    from fowtio.analysis.assembly import Model, OperatingPoint
+    from fowtio.analysis.assembly import Assembly, OperatingPoint
 
 
 @check("input", "mass", ERROR, "Correct the masses in ElastoDyn's files.")
@@ -211,7 +211,7 @@ def _tower_height(deck: Deck, hydro: HydroCoefficients) -> Iterator[Finding]:
     WARNING,
     "The loads leave this vibration out. Simulate the state, with unsteady aerofoils.",
 )
-def _edgewise(model: Model, point: OperatingPoint) -> Iterator[Finding]:
+def _edgewise(model: Assembly, point: OperatingPoint) -> Iterator[Finding]:
     """Blades at rest vibrate where the air feeds them more than the structure damps."""
     deck, parked = model.deck, point.operation.parked
     if parked is None:

@@ -16,7 +16,7 @@ from fowtio.formats.hydro.wamit_qtf import read_wamit_drift, read_wamit_second_o
 from fowtio.formats.text import find_file
 from model.conventions import move_force
 from model.environment.airy import wavenumber
-from model.hydro.qtf import WaveDrift
+from model.hydro.qtf import QTF
 
 DRIFT_USES = ("full", "newman", "mean", "none")
 SURFACE_DRAG = ("deck", "yes", "no")
@@ -36,7 +36,7 @@ class NoSecondOrderFile(FormatError):
     """A deck asks for second-order forces whose file is not there."""
 
 
-def deck_drift(deck: Deck, path: Path | None = None, use: str = "full") -> WaveDrift | None:
+def deck_drift(deck: Deck, path: Path | None = None, use: str = "full") -> QTF | None:
     """Return the second-order forces at difference frequencies of a deck, None without any.
 
     HydroDyn's rules hold: one of MnDrift, NewmanApp and DiffQTF names the kind of file beside the
@@ -76,12 +76,12 @@ def deck_drift(deck: Deck, path: Path | None = None, use: str = "full") -> WaveD
     )
 
 
-def with_surface_drag(drift: WaveDrift | None, deck: Deck, choice: str) -> WaveDrift | None:
+def with_surface_drag(drift: QTF | None, deck: Deck, choice: str) -> QTF | None:
     """Return second-order forces with the drag between still water and the waves.
 
     Parameters
     ----------
-    drift : WaveDrift or None
+    drift : QTF or None
         Other forces at difference frequencies.
     deck : Deck
     choice : str
@@ -100,7 +100,7 @@ def with_surface_drag(drift: WaveDrift | None, deck: Deck, choice: str) -> WaveD
     if drift is not None:
         return replace(drift, surface=surface, source=f"{drift.source}, and {words}")
     omega, headings = np.linspace(0.1, 3.0, 30), np.radians([-180.0, -60.0, 60.0, 180.0])
-    return WaveDrift(
+    return QTF(
         omega=omega,
         heading=headings,
         mean=np.zeros((len(headings), len(omega), 6)),
@@ -111,7 +111,7 @@ def with_surface_drag(drift: WaveDrift | None, deck: Deck, choice: str) -> WaveD
     )
 
 
-def deck_sum_forces(deck: Deck, path: Path | None = None, use: str = "full") -> WaveDrift | None:
+def deck_sum_forces(deck: Deck, path: Path | None = None, use: str = "full") -> QTF | None:
     """Return the second-order forces at sum frequencies of a deck (SumQTF), None without any.
 
     Parameters
@@ -177,7 +177,7 @@ def _file_beside(deck: Deck, suffix: str, name: str) -> Path:
     return path
 
 
-def _about_origin(deck: Deck, forces: WaveDrift) -> WaveDrift:
+def _about_origin(deck: Deck, forces: QTF) -> QTF:
     """Move the forces of the deck's first body from its reference point to the origin."""
     body, transfer = deck.hydrodyn.bodies[0], forces.transfer
     if transfer is not None:
@@ -188,7 +188,7 @@ def _about_origin(deck: Deck, forces: WaveDrift) -> WaveDrift:
     return replace(forces, mean=move_force(forces.mean, -body.place), transfer=transfer)
 
 
-def _read(deck: Deck, path: Path) -> WaveDrift:
+def _read(deck: Deck, path: Path) -> QTF:
     """Return the forces of a file."""
     if path.suffix.lower() == ".qtf":
         return _aqwa(path)
@@ -205,7 +205,7 @@ def _read(deck: Deck, path: Path) -> WaveDrift:
     if not len(same) or np.any(np.isnan(mean)):
         expected = "forces of equal headings and equal periods for every period"
         raise FormatError(path, None, expected, "fewer", "Is the file complete?")
-    return WaveDrift(
+    return QTF(
         omega=2 * np.pi / data.period[order],
         heading=np.radians(data.headings[same, 0]),
         mean=mean.real * scale,
@@ -215,7 +215,7 @@ def _read(deck: Deck, path: Path) -> WaveDrift:
     )
 
 
-def _aqwa(path: Path, sums: bool = False) -> WaveDrift:
+def _aqwa(path: Path, sums: bool = False) -> QTF:
     """Return the forces of an AQWA file, brought from the centre of gravity in its listing."""
     data = read_aqwa_qtf(path)
     listing = find_file(path.parent, f"{path.stem}.lis")
@@ -223,7 +223,7 @@ def _aqwa(path: Path, sums: bool = False) -> WaveDrift:
         hint = "Its centre of gravity is the reference point of the moments"
         raise FormatError(path, None, f"the listing {path.stem}.LIS beside it", "none", hint)
     force = move_force(data.sum if sums else data.difference, -read_aqwa_centre(listing))
-    return WaveDrift(
+    return QTF(
         omega=data.omega,
         heading=np.radians(data.heading),
         mean=np.einsum("pnnk->pnk", force).real * (not sums),

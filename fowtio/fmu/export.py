@@ -17,7 +17,7 @@ from pathlib import Path
 import numpy as np
 
 from fowtio.alerts import Alert, concerning
-from fowtio.analysis.assembly import Model, OperatingPoint, build
+from fowtio.analysis.assembly import Assembly, OperatingPoint, build
 from fowtio.atomic import atomic_file, inside, remove_file, work_folder
 from fowtio.errors import ModelError
 from fowtio.fmu.description import GROUPS, Description, OperatingRange, describe
@@ -96,7 +96,7 @@ class Exported:
 
 
 def export_fmu(
-    model: Model,
+    model: Assembly,
     path: str | Path,
     *,
     state: str | None = None,
@@ -115,7 +115,7 @@ def export_fmu(
 
     Parameters
     ----------
-    model : Model
+    model : Assembly
     path : str or Path
         File to write, which gets the suffix .fmu, or a folder for one that is named after the
         study; with several versions "_fmi2" and "_fmi3" are added to its stem.
@@ -365,7 +365,7 @@ def _check_names(kind: str, names: Sequence[str], known: Sequence[str]) -> None:
 
 
 def _describe(
-    model: Model,
+    model: Assembly,
     linearised: Linearised,
     path: Path,
     inputs: Sequence[str],
@@ -390,7 +390,7 @@ def _describe(
     )
 
 
-def _title(model: Model, linearised: Linearised) -> str:
+def _title(model: Assembly, linearised: Linearised) -> str:
     speeds = sorted({p.wind_speed for p in (linearised.points[0], linearised.points[-1])})
     wind = " to ".join(f"{s:g}" for s in speeds) + " m/s" if speeds[-1] > 0 else "parked"
     return f"{model.case.title}, state {linearised.state.name}, {wind}"
@@ -409,7 +409,9 @@ def _operating_range(linearised: Linearised) -> OperatingRange:
     )
 
 
-def _inside(model: Model, linearised: Linearised, inputs: Sequence[str], controller: str) -> Inside:
+def _inside(
+    model: Assembly, linearised: Linearised, inputs: Sequence[str], controller: str
+) -> Inside:
     """All that the FMU has inside beside the motions."""
     point, measured, turbulence = linearised.point, None, None
     rotor = _rotor(linearised, controller == "deck")
@@ -444,7 +446,7 @@ def _rotor(linearised: Linearised, controller: bool) -> RotorTable | None:
     )
 
 
-def _notes(model: Model, linearised: Linearised) -> dict:
+def _notes(model: Assembly, linearised: Linearised) -> dict:
     """What the FMU says of its origin and of the errors of its fits."""
     state, radiation = linearised.state, linearised.radiation
     excitation = linearised.excitation.get("elevation")
@@ -493,7 +495,7 @@ def _sea(linearised: Linearised) -> SeaTable:
     return sea_table(waves, headings, omega, start, linearised.drift)
 
 
-def _turbulence(model: Model, linearised: Linearised, inputs: Sequence[str]) -> TurbulenceTable:
+def _turbulence(model: Assembly, linearised: Linearised, inputs: Sequence[str]) -> TurbulenceTable:
     """Table of the internal wind, steady at the start where the wind can come from outside."""
     speed, turbulence = linearised.state.wind_speed, linearised.state.turbulence
     if "wind" in inputs or turbulence is None:
@@ -507,7 +509,7 @@ def _turbulence(model: Model, linearised: Linearised, inputs: Sequence[str]) -> 
     return turbulence_table(winds, [point.rotor for point in points], intensity)
 
 
-def _wind(model: Model, speed: float) -> WindState:
+def _wind(model: Assembly, speed: float) -> WindState:
     """Turbulent wind of a study at a mean speed."""
     options = model.case.options
     return WindState(
@@ -528,7 +530,7 @@ def _coefficients(point: OperatingPoint) -> dict:
     return {"rotor": {name: values[name].round(6).tolist() for name in kept}}
 
 
-def _rotor_gain(model: Model, linearised: Linearised) -> dict:
+def _rotor_gain(model: Assembly, linearised: Linearised) -> dict:
     """Amplitude of the wind over the rotor for that at the hub, by frequency."""
     speed, rotor = linearised.state.wind_speed, linearised.point.rotor
     if speed == 0 or rotor is None:

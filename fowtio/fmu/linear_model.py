@@ -10,18 +10,18 @@ import numpy as np
 
 from fowtio.alerts import require_plausible
 from fowtio.analysis.analyse import state_spectra
-from fowtio.analysis.assembly import Model, OperatingPoint, build
+from fowtio.analysis.assembly import Assembly, OperatingPoint, build
 from fowtio.checks import require_stable
 from fowtio.errors import ModelError
 from fowtio.fmu.description import GROUPS, SEAS
 from fowtio.fmu.tables import DragTable
-from fowtio.study.load_cases import SAME_SPEED, StateEntry
+from fowtio.study.load_cases import SAME_SPEED, LoadCase
 from model.drag.drift_damping import damped
 from model.drag.linearisation import linear_drag_model
-from model.dynamics.excitation import InputSpectra
+from model.dynamics.excitation import Excitation
 from model.environment.sea import SeaState, wave_spectrum
 from model.hydro.coefficients import HydroCoefficients, headings_cover
-from model.hydro.qtf import WaveDrift
+from model.hydro.qtf import QTF
 from model.loads.channels import MOTION_CHANNELS
 from model.reduce.excitation import (
     ExcitationFit,
@@ -68,7 +68,7 @@ class Linearised:
 
     Attributes
     ----------
-    state : StateEntry
+    state : LoadCase
     point : OperatingPoint
     response : Response
         Response of the state, with the headings of the internal sea after its own.
@@ -95,11 +95,11 @@ class Linearised:
         None without drag or without the internal sea.
     reduction_bound : float
         Error bound of the balanced reduction, 0 without.
-    drift : WaveDrift or None
+    drift : QTF or None
         Second-order forces of the internal sea.
     """
 
-    state: StateEntry
+    state: LoadCase
     point: OperatingPoint
     response: Response
     columns: tuple[int, ...]
@@ -114,7 +114,7 @@ class Linearised:
     tension: TensionTable | None
     drag: DragTable | None
     reduction_bound: float
-    drift: WaveDrift | None
+    drift: QTF | None
 
     @property
     def column(self) -> int:
@@ -128,7 +128,7 @@ class Linearised:
 
 
 def linearise(
-    model: Model,
+    model: Assembly,
     state: str | None = None,
     *,
     inputs: Sequence[str] = GROUPS,
@@ -142,7 +142,7 @@ def linearise(
 
     Parameters
     ----------
-    model : Model
+    model : Assembly
     state : str, optional
         Name of the state, by default the first.
     inputs : sequence of str
@@ -208,7 +208,7 @@ def linearise(
 
 
 def _check_request(
-    entry: StateEntry, inputs: Sequence[str], order: int | None, *, alone: bool
+    entry: LoadCase, inputs: Sequence[str], order: int | None, *, alone: bool
 ) -> None:
     """Raise ModelError when no state is kept or nothing acts; alone: without connection points."""
     if order is not None and order < 1:
@@ -233,8 +233,8 @@ def _check_headings(hydro: HydroCoefficients, headings: Sequence[float]) -> None
 
 
 def _fits(
-    model: Model,
-    entry: StateEntry,
+    model: Assembly,
+    entry: LoadCase,
     point: OperatingPoint,
     response: Response,
     waves: WaveForce,
@@ -311,7 +311,7 @@ def _with_static_lines(point: OperatingPoint) -> OperatingPoint:
 
 
 def _operating_points(
-    model: Model, entry: StateEntry, point: OperatingPoint
+    model: Assembly, entry: LoadCase, point: OperatingPoint
 ) -> tuple[OperatingPoint, ...]:
     """Operating points at all wind speeds of a study, the state's own among them."""
     if entry.wind_speed == 0 or entry.parked is not None:
@@ -333,7 +333,7 @@ def _operating_points(
 
 
 def _ports(
-    model: Model,
+    model: Assembly,
     every: Sequence[OperatingPoint],
     reference: OperatingPoint,
     space: StateSpace,
@@ -371,7 +371,7 @@ def _ports(
     return tuple(out)
 
 
-def _drift(model: Model, entry: StateEntry, point: OperatingPoint) -> WaveDrift | None:
+def _drift(model: Assembly, entry: LoadCase, point: OperatingPoint) -> QTF | None:
     """Second-order forces, with what drag in the wave groups of the state takes from them."""
     if model.drift is None:
         return None
@@ -400,7 +400,7 @@ def _connection(name: str, place: Sequence[float]) -> ConnectionPoint:
     return ConnectionPoint(name=name, position=np.array(place, dtype=float), force=np.zeros(3))
 
 
-def named_state(model: Model, name: str | None) -> StateEntry:
+def named_state(model: Assembly, name: str | None) -> LoadCase:
     """Return the state of a name, the first for None; raise ModelError when there is none."""
     if name is None:
         return model.states[0]
@@ -413,7 +413,7 @@ def named_state(model: Model, name: str | None) -> StateEntry:
 
 
 def _respond(
-    model: Model, entry: StateEntry, point: OperatingPoint, headings: Sequence[float]
+    model: Assembly, entry: LoadCase, point: OperatingPoint, headings: Sequence[float]
 ) -> tuple[Response, int, DragTable | None]:
     """Response of a state with headings of no energy after its own, and the position of the first.
 
@@ -428,7 +428,7 @@ def _respond(
         wave_spectrum=np.pad(drive.wave_spectrum, ((0, len(added)), (0, 0))),
     )
 
-    def solve_in(spectra: InputSpectra) -> Response:
+    def solve_in(spectra: Excitation) -> Response:
         grid = prepare(
             point.system,
             spectra.omega,
@@ -460,7 +460,7 @@ def _respond(
     return response, len(drive.heading), table
 
 
-def _height(entry: StateEntry) -> float:
+def _height(entry: LoadCase) -> float:
     """Significant height of all seas of a state that the FMU has inside [m]."""
     heights = [sea.significant_height or 0.0 for sea in entry.seas[: len(SEAS)]]
     return float(np.hypot.reduce(heights))

@@ -12,7 +12,7 @@ from model.conventions import frozen, turn_about_z
 from model.environment.rotor_wind import RotorSensitivity, rotor_spectra
 from model.environment.sea import SeaState
 from model.environment.wind import WindState
-from model.hydro.qtf import WaveDrift
+from model.hydro.qtf import QTF
 from model.reduce.excitation import WaveForce
 from model.reduce.tension_table import TensionTable
 from model.rotor.simulation import ControlledRotor, RotorStep, settle
@@ -164,7 +164,7 @@ def sea_table(
     columns: Sequence[int],
     omega,
     start: Sequence[SeaState],
-    drift: WaveDrift | None = None,
+    drift: QTF | None = None,
 ) -> SeaTable:
     """Table of the wave forces for the sea inside an FMU.
 
@@ -177,7 +177,7 @@ def sea_table(
         Frequencies [rad/s], between which the force is interpolated linearly.
     start : sequence of SeaState
         Seas at the start.
-    drift : WaveDrift, optional
+    drift : QTF, optional
         Slow drift, taken at the heading of the first sea and turned with each.
 
     Returns
@@ -196,7 +196,7 @@ def sea_table(
     )
 
 
-def _drift_table(drift: WaveDrift | None, heading: float) -> np.ndarray:
+def _drift_table(drift: QTF | None, heading: float) -> np.ndarray:
     """Second-order transfer functions (k, k, 6) of waves from one side, turned to waves along x."""
     if drift is None or drift.band[1] <= 0:
         return np.zeros((0, 0, 6), dtype=complex)

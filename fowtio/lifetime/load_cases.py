@@ -14,7 +14,7 @@ import numpy as np
 
 from fowtio.lifetime.contours.isolines import hub_wind_range, site_isolines, site_reliability_index
 from fowtio.report.quantities import parked_label
-from fowtio.study.load_cases import StateEntry
+from fowtio.study.load_cases import LoadCase
 from fowtio.study.site import Site
 from model.aero.parked import Parked
 from model.conventions import HOURS_PER_YEAR
@@ -36,7 +36,7 @@ _LARGE = np.radians([-20.0, 20.0])
 _LEAST = 1e-5  # probability of a bin that counts
 
 
-def site_load_cases(site: Site, return_period: float = 50.0) -> tuple[StateEntry, ...]:
+def site_load_cases(site: Site, return_period: float = 50.0) -> tuple[LoadCase, ...]:
     """Design load cases of a site.
 
     Power production for fatigue (1.2), in extreme turbulence (1.3) and in severe seas (1.6); idling
@@ -51,7 +51,7 @@ def site_load_cases(site: Site, return_period: float = 50.0) -> tuple[StateEntry
 
     Returns
     -------
-    tuple of StateEntry
+    tuple of LoadCase
         Each in all directions of the site.
 
     Raises
@@ -72,14 +72,14 @@ def site_load_cases(site: Site, return_period: float = 50.0) -> tuple[StateEntry
 
 def _state(
     site: Site, name: str, heading: float, share: float, wind_heading: float, **case
-) -> StateEntry:
+) -> LoadCase:
     """Load case in one direction of the wind, and of the waves from it, for its share of the hours."""
     speed, height, period = (float(case.pop(key)) for key in ("speed", "height", "period"))
     period = max(period, 1.001 * shortest_period(height))  # fits also give seas that would break
     goes = float(np.angle(np.exp(1j * (wind_heading + heading))))
     sea = SeaState(significant_height=height, peak_period=period, gamma=site.gamma, heading=goes)
     hours = share * case.pop("hours", 0.0)
-    return StateEntry(
+    return LoadCase(
         name=name, wind_speed=speed, sea=sea, hours=hours, wind_heading=wind_heading, **case
     )
 
@@ -154,12 +154,12 @@ def _parked(site: Site, return_period: float) -> Iterator[dict]:
             }
 
 
-def load_case_label(state: StateEntry) -> str:
+def load_case_label(state: LoadCase) -> str:
     """Return the name of a load case with its wind, sea and operation."""
     return f"{state.name} ({state_label(state)})"
 
 
-def state_label(state: StateEntry) -> str:
+def state_label(state: LoadCase) -> str:
     """Return wind, sea and operation of a load case in a few words."""
     sea, parts = state.sea, [f"{state.wind_speed:.1f} m/s"]
     if sea.significant_height is not None:
@@ -176,7 +176,7 @@ def state_label(state: StateEntry) -> str:
     return ", ".join(parts if operation == "operating" else [*parts, operation])
 
 
-def operation_label(state: StateEntry) -> str:
+def operation_label(state: LoadCase) -> str:
     """Return whether the turbine runs, is parked or idles."""
     if state.parked is None:
         return "operating" if state.wind_speed else "parked"

@@ -11,12 +11,12 @@ import numpy as np
 
 from fowtio.alerts import notes_of, require_plausible, without_values
 from fowtio.analysis.analyse import as_tables_do, spectra_of_states, state_response
-from fowtio.analysis.assembly import Model, OperatingPoint, build
+from fowtio.analysis.assembly import Assembly, OperatingPoint, build
 from fowtio.analysis.turbine.blade_root import BLADE_ROOT
 from fowtio.analysis.wind import turbulence_intensity
 from fowtio.errors import ModelError
-from fowtio.study.case import Case, Options
-from fowtio.study.load_cases import StateEntry
+from fowtio.study.case import Options, Study
+from fowtio.study.load_cases import LoadCase
 from model.conventions import HOURS_PER_YEAR
 from model.dynamics.excitation import wave_headings
 from model.loads.channels import ROTOR_CHANNELS, channel_growth, channel_mean
@@ -51,8 +51,8 @@ class TableLoads:
 
     Attributes
     ----------
-    model : Model
-    states : tuple of StateEntry
+    model : Assembly
+    states : tuple of LoadCase
     channels, units : tuple of str
         Of the c channels. The last v are horizontal vectors with the statistics of
         `model.loads.resultants.Resultants`; their lowest value is 0.
@@ -71,8 +71,8 @@ class TableLoads:
         What was assumed; warnings are in `model.alerts`.
     """
 
-    model: Model
-    states: tuple[StateEntry, ...]
+    model: Assembly
+    states: tuple[LoadCase, ...]
     channels: tuple[str, ...]
     units: tuple[str, ...]
     mean: np.ndarray
@@ -142,7 +142,7 @@ class TableLoads:
             raise ModelError(f"no channel {channel}; there are {', '.join(self.channels)}")
         return self.channels.index(channel)
 
-    def some(self, kept: Callable[[StateEntry], bool]) -> TableLoads:
+    def take(self, kept: Callable[[LoadCase], bool]) -> TableLoads:
         """Return the loads of the states that a function chooses."""
         rows = [k for k, state in enumerate(self.states) if kept(state)]
         return replace(
@@ -158,8 +158,8 @@ class TableLoads:
 
 
 def table_loads(
-    case: Case,
-    states: Sequence[StateEntry],
+    case: Study,
+    states: Sequence[LoadCase],
     *,
     duration: float = 3600.0,
     progress: Callable[[str], None] = lambda text: None,
@@ -168,9 +168,9 @@ def table_loads(
 
     Parameters
     ----------
-    case : Case
+    case : Study
         Study of the turbine.
-    states : sequence of StateEntry
+    states : sequence of LoadCase
         The load cases. Where a study has linearisations, winds beyond them take the nearest one.
     duration : float
         Of a state, for its extremes [s].
@@ -195,8 +195,8 @@ def table_loads(
 
 
 def loads_of_states(
-    model: Model,
-    states: Sequence[StateEntry],
+    model: Assembly,
+    states: Sequence[LoadCase],
     *,
     duration: float = 3600.0,
     progress: Callable[[str], None] = lambda text: None,
@@ -262,7 +262,7 @@ def _one_of_each(notes: Iterable[str]) -> list[str]:
 
 
 def responses(
-    model: Model, states: Sequence[StateEntry]
+    model: Assembly, states: Sequence[LoadCase]
 ) -> Iterator[tuple[np.ndarray, OperatingPoint, Response, RotorStatistics | None]]:
     """Yield places of states, their operating point, responses and rotor statistics, many at once.
 
@@ -311,8 +311,8 @@ def stress_spectra(loads: TableLoads, places: Sequence[int], row: np.ndarray) ->
 
 
 def _at_operating_points(
-    case: Case, states: Sequence[StateEntry]
-) -> tuple[list[StateEntry], list[str]]:
+    case: Study, states: Sequence[LoadCase]
+) -> tuple[list[LoadCase], list[str]]:
     """Return the states with winds for which the study has the turbine, and notes.
 
     Winds slower or faster than the linearisations take the nearest one with their own turbulence,
@@ -341,7 +341,7 @@ def _at_operating_points(
     return out, notes
 
 
-def _nearest(state: StateEntry, options: Options, low: float, high: float) -> StateEntry:
+def _nearest(state: LoadCase, options: Options, low: float, high: float) -> LoadCase:
     """Return a state at the nearest wind speed from low to high, with its own gusts."""
     speed = float(np.clip(state.wind_speed, low, high))
     if state.turbulence is None:

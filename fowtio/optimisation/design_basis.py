@@ -17,7 +17,7 @@ from fowtio.formats.hydro.read import read_hydro
 from fowtio.lifetime.fatigue.study import equal_tube
 from fowtio.resources import case_folder
 from fowtio.study.case import Options
-from fowtio.study.load_cases import StateEntry
+from fowtio.study.load_cases import LoadCase
 from fowtio.study.optimisation import OptimisationStudy
 from model.conventions import PLATFORM_DOFS
 from model.design.energy import PowerCurve
@@ -96,9 +96,7 @@ def study_basis(study: OptimisationStudy) -> DesignBasis:
     )
 
 
-def design_state(
-    entry: StateEntry, structure: TurbineStructure, omega, share: float
-) -> DesignState:
+def design_state(entry: LoadCase, structure: TurbineStructure, omega, share: float) -> DesignState:
     """Return a state of a study with the 10 MW turbine at its wind speed and the spectra on frequencies omega (n) [rad/s]."""
     if len(entry.seas) > 1 or entry.sea.spreading is not None:
         raise ModelError(

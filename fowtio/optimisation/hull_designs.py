@@ -24,9 +24,9 @@ from fowtio.floater.turbine import read_turbine
 from fowtio.lifetime.fatigue.study import FatigueStudy, fatigue_study
 from fowtio.lifetime.state_loads import TableLoads, table_loads
 from fowtio.optimisation.design_basis import Reference, cost_rules
-from fowtio.study.case import Case, load
+from fowtio.study.case import Study, load
 from fowtio.study.hull import changed_hull, read_hull
-from fowtio.study.load_cases import StateEntry, state_row
+from fowtio.study.load_cases import LoadCase, state_row
 from fowtio.study.optimisation import OptimisationStudy, site_states
 from fowtio.study.site import Site, site_text
 from model.conventions import HOURS_PER_YEAR, PLATFORM_DOFS
@@ -62,7 +62,7 @@ class HullBasis:
         Dimensions (d) of a design, numbers of the hull file.
     turbine : str
     site : Site or None
-    states : tuple of StateEntry
+    states : tuple of LoadCase
         With their hours in a year.
     cost : CostRules
     depth, years : float
@@ -75,7 +75,7 @@ class HullBasis:
     names: tuple[str, ...]
     turbine: str
     site: Site | None
-    states: tuple[StateEntry, ...]
+    states: tuple[LoadCase, ...]
     cost: CostRules
     depth: float
     years: float
@@ -121,7 +121,7 @@ class HullDesign:
         return None if self.basis.site is None else fatigue_study(self._case, self.basis.site)
 
     @cached_property
-    def _case(self) -> Case:
+    def _case(self) -> Study:
         return load(self.new.study)
 
     @property

@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import Any
 
 from fowtio.alerts import show_alerts
-from fowtio.analysis.assembly import Model
+from fowtio.analysis.assembly import Assembly
 from fowtio.atomic import inside, safe_name
 from fowtio.errors import CaseError, FowtioError, Problem
 from fowtio.report.quantities import unique_labels
@@ -19,7 +19,7 @@ from fowtio.results import tables
 from fowtio.results.output import run_json, show_run
 from fowtio.results.report import write_study
 from fowtio.results.study_results import StudyResults, run_study
-from fowtio.study.case import Case, load
+from fowtio.study.case import Study, load
 from model.describe import brief_repr
 
 
@@ -71,7 +71,7 @@ def run_studies(
     out: Path | None = None,
     *,
     figures: bool = True,
-    pages: Mapping[str, Callable[[Model, Path], Any]] | None = None,
+    pages: Mapping[str, Callable[[Assembly, Path], Any]] | None = None,
     progress: Callable[[str], None] = lambda text: None,
 ) -> Batch:
     """Analyse studies one after the other and write their results.
@@ -126,11 +126,11 @@ def _subfolder(out: Path | None, label: str) -> Path:
 
 
 def _run(
-    case: Case,
+    case: Study,
     label: str,
     folder: Path,
     figures: bool,
-    pages: Mapping[str, Callable[[Model, Path], Any]],
+    pages: Mapping[str, Callable[[Assembly, Path], Any]],
     progress: Callable[[str], None],
 ) -> StudyRun:
     results, files = run_study(case, progress=progress), []

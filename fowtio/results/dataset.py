@@ -11,7 +11,7 @@ import numpy as np
 from fowtio import __version__
 from fowtio.alerts import Alert
 from fowtio.analysis.analyse import StateLoads
-from fowtio.analysis.assembly import Model
+from fowtio.analysis.assembly import Assembly
 from fowtio.report.netcdf import Variable
 from fowtio.report.quantities import channel_label, display_unit
 from fowtio.results.inputs import repeat_command
@@ -38,13 +38,13 @@ _SPECTRUM = f"({_CHANNEL})2/(rad/s)"
 
 
 def attributes(
-    model: Model, loads: Sequence[StateLoads], alerts: Sequence[Alert] = ()
+    model: Assembly, loads: Sequence[StateLoads], alerts: Sequence[Alert] = ()
 ) -> dict[str, Any]:
     """Return the global attributes of the results of a study.
 
     Parameters
     ----------
-    model : Model
+    model : Assembly
         Model of the study.
     loads : sequence of StateLoads
         Results of its states.
@@ -90,12 +90,12 @@ def state_attributes(loads: Sequence[StateLoads]) -> dict[str, Any]:
     }
 
 
-def variables(model: Model, loads: Sequence[StateLoads]) -> dict[str, Variable]:
+def variables(model: Assembly, loads: Sequence[StateLoads]) -> dict[str, Variable]:
     """Return the results of a study as labelled arrays.
 
     Parameters
     ----------
-    model : Model
+    model : Assembly
         Model of the study.
     loads : sequence of StateLoads
         Results of its states.
@@ -268,7 +268,7 @@ def _statistics(loads: Sequence[StateLoads]) -> dict[str, Variable]:
     }
 
 
-def _points(model: Model) -> dict[str, Variable]:
+def _points(model: Assembly) -> dict[str, Variable]:
     points, names = model.points, _modes(model)
     square, by_mode = "operating_point dof dof_column", "operating_point mode"
     shape = np.full((len(points), len(points[0].system.dofs), len(names)), np.nan, dtype=complex)
@@ -300,7 +300,7 @@ def _points(model: Model) -> dict[str, Variable]:
     }
 
 
-def _contributions(model: Model) -> dict[str, Variable]:
+def _contributions(model: Assembly) -> dict[str, Variable]:
     """Return the parts of the equation of motion, zero where an operating point lacks one."""
     parts = [{p.name: p for p in all_parts(point.system, point.mean)} for point in model.points]
     names = list(dict.fromkeys(n for of_point in parts for n in of_point))
@@ -323,7 +323,7 @@ def _contributions(model: Model) -> dict[str, Variable]:
     return out
 
 
-def _hydro(model: Model) -> dict[str, Variable]:
+def _hydro(model: Assembly) -> dict[str, Variable]:
     hydro = tabulated(model.hydro)
     frequency, heading, square = "hydro_frequency", "hydro_heading", "motion motion_column"
     omega_text = "angular frequency of the hydrodynamic coefficients"
@@ -349,7 +349,7 @@ def _hydro(model: Model) -> dict[str, Variable]:
     return out
 
 
-def _moorings(model: Model) -> dict[str, Variable]:
+def _moorings(model: Assembly) -> dict[str, Variable]:
     system, states = model.deck.mooring, [p.mean.mooring for p in model.points]
     if system is None:
         return {}
@@ -391,7 +391,7 @@ def _moorings(model: Model) -> dict[str, Variable]:
     return out
 
 
-def _moving_lines(model: Model, loads: Sequence[StateLoads]) -> dict[str, Variable]:
+def _moving_lines(model: Assembly, loads: Sequence[StateLoads]) -> dict[str, Variable]:
     """Return the deviation of the tension along moving lines."""
     if model.deck.mooring is None or any(item.response.lines is None for item in loads):
         return {}
@@ -414,5 +414,5 @@ def _padded(arrays: Sequence[np.ndarray]) -> np.ndarray:
     return out
 
 
-def _modes(model: Model) -> list[str]:
+def _modes(model: Assembly) -> list[str]:
     return list(dict.fromkeys(n for p in model.points for n in p.modes.names))

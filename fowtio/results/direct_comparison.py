@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 import numpy as np
 
 from fowtio.analysis.analyse import StateResponse
-from fowtio.analysis.assembly import Model
+from fowtio.analysis.assembly import Assembly
 from fowtio.errors import ModelError
 from fowtio.formats.openfast.linearisation import read_linearisation
 from fowtio.report.quantities import display_unit
@@ -55,14 +55,14 @@ class DirectComparison:
     __repr__ = brief_repr
 
 
-def compare_direct(model: Model, item: StateResponse) -> DirectComparison:
+def compare_direct(model: Assembly, item: StateResponse) -> DirectComparison:
     """Compare a linearisation of the whole system with the response to one state.
 
     A linearisation has no quadratic drag: compare with a state without drag or with small waves.
 
     Parameters
     ----------
-    model : Model
+    model : Assembly
         Model of a study that names such a linearisation (DirectLin).
     item : StateResponse
         Response to the state.

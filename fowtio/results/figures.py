@@ -7,7 +7,7 @@ from collections.abc import Iterator, Sequence
 import numpy as np
 
 from fowtio.analysis.analyse import StateLoads
-from fowtio.analysis.assembly import Model
+from fowtio.analysis.assembly import Assembly
 from fowtio.floater.scene import deck_scene
 from fowtio.floater.scene_drawing import draw_scene
 from fowtio.report.chart import (
@@ -58,12 +58,12 @@ _MOORING_WIDTH = 372.0  # of plots that are beside each other in pairs [px]
 _PHASE = Axis(low=-190, high=190, step=180)
 
 
-def drawings(model: Model, loads: Sequence[StateLoads]) -> Iterator[Drawing]:
+def drawings(model: Assembly, loads: Sequence[StateLoads]) -> Iterator[Drawing]:
     """Give all figures of a study, one after the other.
 
     Parameters
     ----------
-    model : Model
+    model : Assembly
         Model of the study.
     loads : sequence of StateLoads
         Results of its states.
@@ -275,7 +275,7 @@ def _spectrum(
     return Panel(title=f"{label} [{squared(unit)}/Hz]", x=x, plots=[plot])
 
 
-def _hull(model: Model) -> Drawing:
+def _hull(model: Assembly) -> Drawing:
     """Return added mass, radiation damping and excitation of the hull in surge, heave and pitch."""
     hydro = model.hydro
     omega = np.linspace(hydro.omega[0], min(hydro.omega[-1], 2 * np.pi * 0.35), 400)
@@ -323,7 +323,7 @@ def _hull(model: Model) -> Drawing:
     )
 
 
-def _mooring_layout(model: Model) -> Drawing:
+def _mooring_layout(model: Assembly) -> Drawing:
     """Return the moorings from the side and from above at every mean offset."""
     system = model.deck.mooring
     depth, size = system.depth, 240.0
@@ -382,7 +382,7 @@ def _pair(views: Sequence[tuple[str, Axis, Sequence[Curve], Axis]], height: floa
     )
 
 
-def _mooring_curve(model: Model) -> Drawing:
+def _mooring_curve(model: Assembly) -> Drawing:
     """Return the restoring force and the tensions of the moorings against horizontal offsets."""
     system = model.deck.mooring
     mean_offsets = [p.mean.mooring.offset for p in model.points]

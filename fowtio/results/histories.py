@@ -18,7 +18,7 @@ from fowtio.formats.openfast.output import TimeSeries
 from fowtio.formats.series import write_series_csv
 from fowtio.formats.units import openfast_unit
 from fowtio.report.serialise import document
-from fowtio.study.case import Case
+from fowtio.study.case import Study
 from model.timeseries.synthesis import synthesise
 
 
@@ -43,7 +43,7 @@ class HistoryFile:
 
 
 def write_history(
-    case: Case,
+    case: Study,
     folder: str | Path,
     state: str | None = None,
     duration: float = 3600.0,
@@ -56,7 +56,7 @@ def write_history(
 
     Parameters
     ----------
-    case : Case
+    case : Study
         Study.
     folder : str or Path
         Folder for the file.

@@ -5,16 +5,16 @@ from __future__ import annotations
 import os
 from pathlib import Path
 
-from fowtio.analysis.assembly import Model
+from fowtio.analysis.assembly import Assembly
 from fowtio.deck.deck import Deck, read_deck
 
 
-def input_files(model: Model) -> list[Path]:
+def input_files(model: Assembly) -> list[Path]:
     """Return every file that a study reads.
 
     Parameters
     ----------
-    model : Model
+    model : Assembly
         Model of the study.
 
     Returns
@@ -36,12 +36,12 @@ def input_files(model: Model) -> list[Path]:
     return list({Path(os.path.abspath(f)): None for f in files if Path(f).is_file()})
 
 
-def repeat_command(model: Model, command: str = "run", folder: str = "results") -> str:
+def repeat_command(model: Assembly, command: str = "run", folder: str = "results") -> str:
     """Return the command line that repeats an analysis from the folder of the study.
 
     Parameters
     ----------
-    model : Model
+    model : Assembly
         Model of the study.
     command : str
         Name of the command.

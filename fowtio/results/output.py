@@ -11,7 +11,7 @@ import numpy as np
 
 from fowtio.alerts import notes_of, show_alerts
 from fowtio.analysis.analyse import StateLoads
-from fowtio.analysis.assembly import Model, OperatingPoint
+from fowtio.analysis.assembly import Assembly, OperatingPoint
 from fowtio.report.serialise import document
 from fowtio.report.terminal import show_files, show_notes, show_rows, show_table, show_text
 from fowtio.results import tables
@@ -91,12 +91,12 @@ def run_json(results: StudyResults, folder: Path, files: Sequence[Path]) -> dict
     )
 
 
-def modes_json(model: Model) -> dict:
+def modes_json(model: Assembly) -> dict:
     """Return the natural modes as JSON data; `modes` are those of the first operating point.
 
     Parameters
     ----------
-    model : Model
+    model : Assembly
         Model of the study.
 
     Returns
@@ -120,12 +120,12 @@ def modes_json(model: Model) -> dict:
     )
 
 
-def check_json(model: Model) -> dict:
+def check_json(model: Assembly) -> dict:
     """Return the contents of a study and its contributions as JSON data.
 
     Parameters
     ----------
-    model : Model
+    model : Assembly
         Model of the study.
 
     Returns
@@ -179,12 +179,12 @@ def show_run(results: StudyResults, files: Sequence[Path]) -> None:
     show_files(files)
 
 
-def show_modes(model: Model) -> None:
+def show_modes(model: Assembly) -> None:
     """Print the natural modes of every operating point.
 
     Parameters
     ----------
-    model : Model
+    model : Assembly
         Model of the study.
     """
     show_alerts(model.alerts)
@@ -193,12 +193,12 @@ def show_modes(model: Model) -> None:
     show_notes(notes_of(model.alerts))
 
 
-def show_check(model: Model) -> None:
+def show_check(model: Assembly) -> None:
     """Print the contents of a study, and the contributions at every operating point.
 
     Parameters
     ----------
-    model : Model
+    model : Assembly
         Model of the study.
     """
     deck, hydro, system = model.deck, model.hydro, model.points[0].system

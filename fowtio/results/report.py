@@ -11,7 +11,7 @@ import numpy as np
 
 from fowtio.alerts import has_errors, plausibility
 from fowtio.analysis.analyse import StateLoads
-from fowtio.analysis.assembly import Model
+from fowtio.analysis.assembly import Assembly
 from fowtio.analysis.member_qtf import write_member_drift
 from fowtio.checks import all_alerts
 from fowtio.report.document import Card, Pictures, Section, bullet_list, paragraph, write_document
@@ -54,7 +54,7 @@ _CONVENTIONS = (
 
 
 def write_results(
-    model: Model,
+    model: Assembly,
     loads: Sequence[StateLoads],
     folder: str | Path,
     *,
@@ -66,7 +66,7 @@ def write_results(
 
     Parameters
     ----------
-    model : Model
+    model : Assembly
         Model of the study.
     loads : sequence of StateLoads
         Results of its states.
@@ -103,7 +103,7 @@ def write_study(
     *,
     figures: bool = True,
     report: bool = True,
-    pages: Mapping[str, Callable[[Model, Path], Any]] | None = None,
+    pages: Mapping[str, Callable[[Assembly, Path], Any]] | None = None,
     progress: Callable[[str], None] = lambda text: None,
 ) -> list[Path]:
     """Write the results of a study, with its comparisons, as `write_results` does.
@@ -157,7 +157,7 @@ def write_study(
     )
 
 
-def _second_order_file(model: Model) -> dict[str, Callable[[Path], Any]]:
+def _second_order_file(model: Assembly) -> dict[str, Callable[[Path], Any]]:
     """Return the file of the second-order forces that the hull's members give, none without them."""
     if model.case.options.wave_drift != "members" or model.drift is None:
         return {}
@@ -258,7 +258,7 @@ def _sections(results: StudyResults, pictures: Pictures) -> list[Section]:
     ]
 
 
-def _cards(model: Model, loads: Sequence[StateLoads]) -> list[Card]:
+def _cards(model: Assembly, loads: Sequence[StateLoads]) -> list[Card]:
     """Return the key numbers: natural periods, largest expected motions and loads."""
     first = model.points[0]
     where = first.label
@@ -286,7 +286,7 @@ def _cards(model: Model, loads: Sequence[StateLoads]) -> list[Card]:
     return out
 
 
-def _description(model: Model) -> Table:
+def _description(model: Assembly) -> Table:
     """Return the main data of turbine, floater and site."""
     structure, hydro, deck = model.deck.elastodyn.structure, model.hydro, model.deck
     tower, hertz = structure.tower, model.omega / (2 * np.pi)

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 import numpy as np
 
 from fowtio.analysis.analyse import StateLoads
-from fowtio.analysis.assembly import Model, OperatingPoint
+from fowtio.analysis.assembly import Assembly, OperatingPoint
 from fowtio.report.quantities import display_unit, panel_label, point_label, worth_drawing
 from fowtio.report.table import Table, columns
 from model.conventions import PLATFORM_DOFS
@@ -110,12 +110,12 @@ class RotorComparison:
     __repr__ = brief_repr
 
 
-def compare_flexible_rotor(model: Model, loads: Sequence[StateLoads]) -> RotorComparison | None:
+def compare_flexible_rotor(model: Assembly, loads: Sequence[StateLoads]) -> RotorComparison | None:
     """Compare a flexible rotor with a condensed one.
 
     Parameters
     ----------
-    model : Model
+    model : Assembly
         Model of the study.
     loads : sequence of StateLoads
         Results of its states.
@@ -186,7 +186,7 @@ def _rotor_dofs(point: OperatingPoint) -> tuple[str, ...]:
     return tuple(d for d in point.system.dofs if d not in PLATFORM_DOFS + TOWER_MODES + ROTOR_DOFS)
 
 
-def _condensed(model: Model, item: StateLoads) -> tuple[ChannelResponse, np.ndarray]:
+def _condensed(model: Assembly, item: StateLoads) -> tuple[ChannelResponse, np.ndarray]:
     """Return channels and spectra (n, c) of a state with a rotor that follows statically."""
     point, system = item.point, item.point.system
     dofs = tuple(d for d in system.dofs if d not in _rotor_dofs(point))

@@ -9,13 +9,13 @@ from typing import TYPE_CHECKING
 
 from fowtio.alerts import Alert, has_errors
 from fowtio.analysis.analyse import StateLoads, channel_loads, solve_states
-from fowtio.analysis.assembly import Model, build
+from fowtio.analysis.assembly import Assembly, build
 from fowtio.checks import all_alerts
 from fowtio.results.direct_comparison import DirectComparison, compare_direct
 from fowtio.results.labelled import Labelled
 from fowtio.results.rotor_comparison import RotorComparison, compare_flexible_rotor
-from fowtio.study.case import Case, load
-from fowtio.study.load_cases import StateEntry
+from fowtio.study.case import Study, load
+from fowtio.study.load_cases import LoadCase
 from model.describe import brief_repr
 
 if TYPE_CHECKING:
@@ -28,7 +28,7 @@ class StudyResults(Labelled):
 
     Attributes
     ----------
-    model : Model
+    model : Assembly
     loads : tuple of StateLoads
         Results of the states without an error among the alerts.
     alerts : tuple of Alert
@@ -39,7 +39,7 @@ class StudyResults(Labelled):
         Comparison with a linearisation of the whole system, for a study that names one.
     """
 
-    model: Model
+    model: Assembly
     loads: tuple[StateLoads, ...]
     alerts: tuple[Alert, ...]
     flexible_rotor: RotorComparison | None
@@ -76,8 +76,8 @@ class StudyResults(Labelled):
 
 
 def run_study(
-    case: Case | str | Path,
-    states: Sequence[StateEntry] | None = None,
+    case: Study | str | Path,
+    states: Sequence[LoadCase] | None = None,
     *,
     progress: Callable[[str], None] = lambda text: None,
 ) -> StudyResults:
@@ -85,9 +85,9 @@ def run_study(
 
     Parameters
     ----------
-    case : Case, str or Path
+    case : Study, str or Path
         Study to analyse, or its file (.fowt, .fst).
-    states : sequence of StateEntry, optional
+    states : sequence of LoadCase, optional
         Sea and wind in place of those of the study.
     progress : callable
         Receives a line of text before every step.
@@ -106,7 +106,7 @@ def run_study(
     >>> results = fowtio.run_study("my_study/oc4.fowt")
     >>> results.plot.rao("PtfmPitch")
     """
-    case = case if isinstance(case, Case) else load(case)
+    case = case if isinstance(case, Study) else load(case)
     model = build(case, progress=progress, states=states)
     states = [s for s in model.states if not has_errors(model.alerts, s.name)]
     solved = channel_loads(solve_states(model, states, progress=progress), case.options.duration)
@@ -121,7 +121,9 @@ def run_study(
     )
 
 
-def check_study(path: str | Path, *, progress: Callable[[str], None] = lambda text: None) -> Model:
+def check_study(
+    path: str | Path, *, progress: Callable[[str], None] = lambda text: None
+) -> Assembly:
     """Read everything that a study names and build the model at all of its wind speeds.
 
     Parameters

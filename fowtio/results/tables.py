@@ -7,7 +7,7 @@ from collections.abc import Sequence
 import numpy as np
 
 from fowtio.analysis.analyse import StateLoads
-from fowtio.analysis.assembly import Model, OperatingPoint
+from fowtio.analysis.assembly import Assembly, OperatingPoint
 from fowtio.report.quantities import (
     EQUIVALENT_RANGES,
     LOAD_UNITS,
@@ -21,7 +21,7 @@ from fowtio.report.quantities import (
     tension_channels,
 )
 from fowtio.report.table import ROW, Column, Table, columns
-from fowtio.study.load_cases import StateEntry
+from fowtio.study.load_cases import LoadCase
 from model.conventions import DOF_UNITS
 from model.loads.channels import spectra_by_cause
 from model.loads.resultants import BASE_MOMENT, HEEL, NACELLE_ACCELERATION, OFFSET
@@ -123,12 +123,12 @@ def split_spectra(item: StateLoads) -> tuple[np.ndarray, np.ndarray]:
     return spectra_by_cause(item.channels, item.response)
 
 
-def state_label(state: StateEntry) -> str:
+def state_label(state: LoadCase) -> str:
     """Return the sea and the wind of a state in one line.
 
     Parameters
     ----------
-    state : StateEntry
+    state : LoadCase
 
     Returns
     -------
@@ -151,7 +151,7 @@ def state_label(state: StateEntry) -> str:
     return f"{', '.join(parts)}; {wind}"
 
 
-def _turbulence(state: StateEntry) -> str:
+def _turbulence(state: LoadCase) -> str:
     if not state.wind_speed:
         return "–"
     if state.turbulence is None:
@@ -161,12 +161,12 @@ def _turbulence(state: StateEntry) -> str:
     return f"{100 * state.turbulence:g} %"
 
 
-def conditions(model: Model) -> Table:
+def conditions(model: Assembly) -> Table:
     """Return the sea and wind states of a study.
 
     Parameters
     ----------
-    model : Model
+    model : Assembly
         Model of the study.
 
     Returns
@@ -247,12 +247,12 @@ def _key_figures(item: StateLoads) -> dict[str, float]:
     return out
 
 
-def natural_periods(model: Model) -> Table:
+def natural_periods(model: Assembly) -> Table:
     """Return the natural modes of every operating point about its mean offset.
 
     Parameters
     ----------
-    model : Model
+    model : Assembly
         Model of the study.
 
     Returns
@@ -290,12 +290,12 @@ def natural_periods(model: Model) -> Table:
     )
 
 
-def published_periods(model: Model) -> Table | None:
+def published_periods(model: Assembly) -> Table | None:
     """Return the natural periods and the published ones; None without any.
 
     Parameters
     ----------
-    model : Model
+    model : Assembly
         Model of the study.
 
     Returns
@@ -363,12 +363,12 @@ def damping_with_drag(loads: Sequence[StateLoads]) -> Table:
     )
 
 
-def mean_offsets(model: Model) -> Table:
+def mean_offsets(model: Assembly) -> Table:
     """Return the mean position of every operating point.
 
     Parameters
     ----------
-    model : Model
+    model : Assembly
         Model of the study.
 
     Returns
@@ -422,12 +422,12 @@ def rotor_operation(loads: Sequence[StateLoads]) -> Table | None:
     )
 
 
-def mooring_tensions(model: Model, loads: Sequence[StateLoads]) -> Table | None:
+def mooring_tensions(model: Assembly, loads: Sequence[StateLoads]) -> Table | None:
     """Return the statistics of the mooring tensions; None without moorings.
 
     Parameters
     ----------
-    model : Model
+    model : Assembly
         Model of the study.
     loads : sequence of StateLoads
         Results of its states.
@@ -477,12 +477,12 @@ def mooring_tensions(model: Model, loads: Sequence[StateLoads]) -> Table | None:
     )
 
 
-def mooring_lines(model: Model) -> Table | None:
+def mooring_lines(model: Assembly) -> Table | None:
     """Return the mooring lines of the deck; None without moorings.
 
     Parameters
     ----------
-    model : Model
+    model : Assembly
         Model of the study.
 
     Returns
@@ -656,12 +656,12 @@ def subtracted_parts(point: OperatingPoint) -> Table | None:
     )
 
 
-def assumptions(model: Model) -> list[str]:
+def assumptions(model: Assembly) -> list[str]:
     """Return the assumptions of a model and of its options.
 
     Parameters
     ----------
-    model : Model
+    model : Assembly
         Model of the study.
 
     Returns
@@ -681,7 +681,7 @@ def assumptions(model: Model) -> list[str]:
     ]
 
 
-def _moorings(model: Model) -> list[str]:
+def _moorings(model: Assembly) -> list[str]:
     mooring = model.deck.mooring
     if mooring is None:
         return []

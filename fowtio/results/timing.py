@@ -7,7 +7,7 @@ from collections.abc import Callable
 from pathlib import Path
 
 from fowtio.analysis.analyse import state_spectra
-from fowtio.analysis.assembly import Model, build
+from fowtio.analysis.assembly import Assembly, build
 from fowtio.study.case import load
 from model.loads.channels import channel_response, linear_outputs, response_spectra
 from model.loads.statistics import Statistics, statistics
@@ -53,12 +53,12 @@ def time_case(path: str | Path, repeat: int = 20) -> dict[str, float]:
     }
 
 
-def evaluate(model: Model, grid: HydroOnGrid) -> Statistics:
+def evaluate(model: Assembly, grid: HydroOnGrid) -> Statistics:
     """Evaluate the first state of a model: mean offset, drag iteration, motions, loads.
 
     Parameters
     ----------
-    model : Model
+    model : Assembly
     grid : HydroOnGrid
         Coefficients on the frequencies of the model.
 

@@ -9,7 +9,7 @@ import numpy as np
 from fowtio import __version__
 from fowtio.alerts import Alert
 from fowtio.analysis.analyse import StateLoads
-from fowtio.analysis.assembly import Model
+from fowtio.analysis.assembly import Assembly
 from fowtio.report.quantities import display_unit, squared
 from fowtio.report.table import Table, columns, joined
 from fowtio.report.workbook import Numbers
@@ -20,13 +20,13 @@ from fowtio.results.tables import has_wind, main_headings, split_spectra, state_
 
 
 def sheets(
-    model: Model, loads: Sequence[StateLoads], alerts: Sequence[Alert] = ()
+    model: Assembly, loads: Sequence[StateLoads], alerts: Sequence[Alert] = ()
 ) -> list[tuple[str, Sequence[Table] | Numbers]]:
     """Return the sheets of the workbook of a study.
 
     Parameters
     ----------
-    model : Model
+    model : Assembly
         Model of the study.
     loads : sequence of StateLoads
         Results of its states.
@@ -46,7 +46,7 @@ def sheets(
     return [*_first_sheets(model, loads), *numbers, *_last_sheets(model, loads, alerts)]
 
 
-def _first_sheets(model: Model, loads: Sequence[StateLoads]) -> list[tuple[str, list[Table]]]:
+def _first_sheets(model: Assembly, loads: Sequence[StateLoads]) -> list[tuple[str, list[Table]]]:
     """Return the sheets before the plain numbers."""
     by_state = [(item.state.name, tables.state_statistics(item)) for item in loads]
     sheets = {
@@ -64,7 +64,7 @@ def _first_sheets(model: Model, loads: Sequence[StateLoads]) -> list[tuple[str, 
 
 
 def _last_sheets(
-    model: Model, loads: Sequence[StateLoads], alerts: Sequence[Alert] = ()
+    model: Assembly, loads: Sequence[StateLoads], alerts: Sequence[Alert] = ()
 ) -> list[tuple[str, list[Table]]]:
     """Return the sheets after the plain numbers."""
     sheets = [("Matrices", [table for p in model.points for table in tables.matrices(p)])]
@@ -118,7 +118,7 @@ def _spectra(item: StateLoads) -> Numbers:
     return Numbers(headings=headings, values=np.stack(values, axis=1), formats=formats)
 
 
-def _notes(model: Model, loads: Sequence[StateLoads], alerts: Sequence[Alert] = ()) -> Table:
+def _notes(model: Assembly, loads: Sequence[StateLoads], alerts: Sequence[Alert] = ()) -> Table:
     """Return origin, states, assumptions and conventions."""
     rows = [
         ("Study", f"{model.case.path.name}: {model.case.title}"),

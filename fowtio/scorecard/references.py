@@ -14,8 +14,8 @@ from fowtio.analysis.rainflow import counted_equivalent
 from fowtio.atomic import inside, safe_name
 from fowtio.errors import ModelError
 from fowtio.formats.openfast.output import TimeSeries, read_timeseries
-from fowtio.study.case import Case
-from fowtio.study.load_cases import StateEntry, state_row
+from fowtio.study.case import Study
+from fowtio.study.load_cases import LoadCase, state_row
 from fowtio.validation.openfast.deck_values import deck_values
 from fowtio.validation.records import ERROR, Finding, find_channel, in_si
 from model.loads.fatigue import wohler_exponents
@@ -39,12 +39,12 @@ BATCH = 300.0  # s; longer than the surge periods of the floaters
 _PRESCRIBED_AT_STANDSTILL = ("BldPitch1", "GenPwr")
 
 
-def reference_path(case: Case, state: StateEntry) -> Path:
+def reference_path(case: Study, state: LoadCase) -> Path:
     """Return the file of the stored statistics of a load case, beside its study file."""
     return inside(case.path.parent, f"{safe_name(state.name)}.nc")
 
 
-def read_reference(case: Case, state: StateEntry) -> xr.Dataset:
+def read_reference(case: Study, state: LoadCase) -> xr.Dataset:
     """Return the statistics of a load case from the study's own records, or else the stored ones.
 
     Raises
@@ -68,7 +68,7 @@ def read_reference(case: Case, state: StateEntry) -> xr.Dataset:
     return stored
 
 
-def reduce_record(series: TimeSeries, state: StateEntry, transient: float) -> xr.Dataset:
+def reduce_record(series: TimeSeries, state: LoadCase, transient: float) -> xr.Dataset:
     """Return the statistics of one record after its transient [s], in SI units.
 
     Raises
@@ -144,7 +144,7 @@ def pooled_statistics(reference: xr.Dataset, duration: float) -> pd.DataFrame:
     return pd.DataFrame(columns, index=pd.Index(reference.channel.values, name="channel"))
 
 
-def fingerprint(case: Case, state: StateEntry) -> str:
+def fingerprint(case: Study, state: LoadCase) -> str:
     """Return a checksum of a load case and of the numbers and flags in all files of its deck.
 
     Comments and file names do not enter it, so they can be edited without repeating the runs.
@@ -154,7 +154,7 @@ def fingerprint(case: Case, state: StateEntry) -> str:
     return hashlib.sha256(" ".join(values + deck_values(case.deck)).encode()).hexdigest()
 
 
-def _scored_channels(series: TimeSeries, state: StateEntry) -> tuple[dict[str, str], np.ndarray]:
+def _scored_channels(series: TimeSeries, state: LoadCase) -> tuple[dict[str, str], np.ndarray]:
     """Return the SI units and the values (t, c) of the channels that are scored in a load case."""
     operating = state.wind_speed > 0 and state.parked is None
     units = {n: u for n, u in CHANNELS.items() if operating or n not in _PRESCRIBED_AT_STANDSTILL}

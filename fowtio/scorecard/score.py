@@ -16,8 +16,8 @@ from fowtio.atomic import atomic_file
 from fowtio.errors import CheckError, ModelError
 from fowtio.results.study_results import run_study
 from fowtio.scorecard.references import pooled_statistics, read_reference
-from fowtio.study.case import Case, load
-from fowtio.study.load_cases import StateEntry
+from fowtio.study.case import Study, load
+from fowtio.study.load_cases import LoadCase
 
 TOLERANCES = {"mean": 3.0, "std": 5.0, "del": 5.0}  # per cent
 STATISTICS = (*TOLERANCES, "maximum", "minimum")
@@ -42,14 +42,14 @@ class CaseScore:
     """
 
     name: str
-    state: StateEntry
+    state: LoadCase
     reference: xr.Dataset
     loads: StateLoads | None
     alerts: tuple[str, ...]
     channels: pd.DataFrame
 
 
-def find_studies(folder: Path) -> dict[str, Case]:
+def find_studies(folder: Path) -> dict[str, Study]:
     """Return the studies NAME/study.fowt and NAME.fowt of a folder; raise ModelError for none."""
     files = [*folder.glob(f"*/{STUDY}"), *folder.glob("*.fowt")]
     if not files:
@@ -58,7 +58,7 @@ def find_studies(folder: Path) -> dict[str, Case]:
     return {name: load(named[name]) for name in sorted(named)}
 
 
-def score_study(name: str, case: Case) -> list[CaseScore]:
+def score_study(name: str, case: Study) -> list[CaseScore]:
     """Analyse a study as `fowtio run` does, and score each of its load cases."""
     references = [read_reference(case, state) for state in case.states]
     try:

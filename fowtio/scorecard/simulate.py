@@ -17,8 +17,8 @@ from fowtio.scorecard.references import (
     reduce_record,
     reference_path,
 )
-from fowtio.study.case import Case
-from fowtio.study.load_cases import StateEntry
+from fowtio.study.case import Study
+from fowtio.study.load_cases import LoadCase
 from fowtio.validation.openfast.runs import Plan, record, run_all, write_runs
 
 TRANSIENT = 200.0  # s; the runs start near the mean position
@@ -27,7 +27,7 @@ _MAX_STD_RATIO = 5.0  # between batches; stable records of the scorecard stay be
 _CLEARANCE = {"barge_5mw": 75.0}  # m; this rotor leaves a wind field of the default width
 
 
-def reference_plan(floater: str, state: StateEntry, stored: int, seeds: int) -> Plan:
+def reference_plan(floater: str, state: LoadCase, stored: int, seeds: int) -> Plan:
     """Return the runs that bring a load case from the stored to the requested number of seeds.
 
     No two load cases share a seed. A periodic record of length T lacks the turbulence below
@@ -45,8 +45,8 @@ def reference_plan(floater: str, state: StateEntry, stored: int, seeds: int) -> 
 
 
 def complete_reference(
-    case: Case,
-    state: StateEntry,
+    case: Study,
+    state: LoadCase,
     folder: Path,
     program: Path,
     *,
@@ -75,7 +75,7 @@ def complete_reference(
         store_record(case, state, record(folder, run))
 
 
-def store_record(case: Case, state: StateEntry, file: Path) -> None:
+def store_record(case: Study, state: LoadCase, file: Path) -> None:
     """Append the statistics of a record to the reference of a load case.
 
     Raises

@@ -33,7 +33,7 @@ from fowtio.study.load_cases import (
     NOISE_BAND,
     SAME_SPEED,
     STATES,
-    StateEntry,
+    LoadCase,
     read_columns,
     read_states,
 )
@@ -227,7 +227,7 @@ class Commission:
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
-class Case:
+class Study:
     """Study of one floating turbine.
 
     Attributes
@@ -238,7 +238,7 @@ class Case:
     linearisations : tuple of LinearisationEntry
         In ascending order of wind speed.
     rotor : RotorEntry or None
-    states : tuple of StateEntry
+    states : tuple of LoadCase
         Empty: the sea of the deck.
     options : Options
     references, decays : tuple
@@ -274,7 +274,7 @@ class Case:
     )
     linearisations: tuple[LinearisationEntry, ...] = ()
     rotor: RotorEntry | None = None
-    states: tuple[StateEntry, ...] = ()
+    states: tuple[LoadCase, ...] = ()
     options: Options = field(default_factory=Options)
     references: tuple[Reference, ...] = ()
     decays: tuple[DecayReference, ...] = ()
@@ -316,7 +316,7 @@ STUDY_FILE = Form(
     suffix=".fowt",
     hint="An OpenFAST primary file (.fst) is read too; fowtio init DIR writes a study file",
     sections={
-        "MODEL": entries(Case) + ROTOR,
+        "MODEL": entries(Study) + ROTOR,
         "LINEARISATIONS": (_LINEARISATIONS,),
         "SEA AND WIND STATES": (STATES,),
         "OPTIONS": entries(Options) + NOISE_BAND + _EXTRAS,
@@ -327,7 +327,7 @@ STUDY_FILE = Form(
 )
 
 
-def load(path: str | Path) -> Case:
+def load(path: str | Path) -> Study:
     """Study of a file.
 
     Parameters
@@ -348,7 +348,7 @@ def load(path: str | Path) -> Case:
     """
     path = Path(path)
     if path.suffix.lower() == ".fst":
-        return Case(path=path, title=path.stem, deck=path)
+        return Study(path=path, title=path.stem, deck=path)
     contents = read_form(STUDY_FILE, path)
     linearisations = _linearisations(contents)
     states, rotor = read_states(contents), rotor_entry(contents)
@@ -362,7 +362,7 @@ def load(path: str | Path) -> Case:
         contents.problem("path", text)
     contents.raise_problems()
     return contents.make(
-        Case,
+        Study,
         path=path,
         title=contents.title,
         linearisations=linearisations,
@@ -417,7 +417,7 @@ def _free_generator(linearisations: Sequence[LinearisationEntry]) -> bool:
 
 
 def _check_wind_speeds(
-    contents: Contents, states: Sequence[StateEntry], linearisations: Sequence[LinearisationEntry]
+    contents: Contents, states: Sequence[LoadCase], linearisations: Sequence[LinearisationEntry]
 ) -> None:
     """Note states at wind speeds for which the study does not give the turbine."""
     if not contents.sound("linearisations", "turbine", "path"):

@@ -10,7 +10,7 @@ from pathlib import Path
 from fowtio.errors import FormatError
 from fowtio.formats.text import read_lines
 from fowtio.study.form import REQUIRED, Form, read_table
-from fowtio.study.load_cases import NOISE_BAND, STATES, StateEntry, read_states
+from fowtio.study.load_cases import NOISE_BAND, STATES, LoadCase, read_states
 
 LEAP_YEAR_HOURS = 8784
 _COLUMNS = {
@@ -33,7 +33,7 @@ LOAD_CASES = Form(
 )
 
 
-def read_load_cases(path: str | Path) -> tuple[StateEntry, ...]:
+def read_load_cases(path: str | Path) -> tuple[LoadCase, ...]:
     """Load cases of a table.
 
     Parameters
@@ -43,7 +43,7 @@ def read_load_cases(path: str | Path) -> tuple[StateEntry, ...]:
 
     Returns
     -------
-    tuple of StateEntry
+    tuple of LoadCase
 
     Raises
     ------

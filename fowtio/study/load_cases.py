@@ -34,7 +34,7 @@ class Operation(NamedTuple):
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
-class StateEntry:
+class LoadCase:
     """One sea and wind.
 
     Attributes
@@ -295,12 +295,12 @@ NOISE_BAND = (
 )
 
 
-def state_row(state: StateEntry) -> dict[str, Any]:
+def state_row(state: LoadCase) -> dict[str, Any]:
     """Row of a study file for a state of one sea.
 
     Parameters
     ----------
-    state : StateEntry
+    state : LoadCase
 
     Returns
     -------
@@ -330,7 +330,7 @@ def state_row(state: StateEntry) -> dict[str, Any]:
     }
 
 
-def read_states(contents: Contents) -> tuple[StateEntry, ...]:
+def read_states(contents: Contents) -> tuple[LoadCase, ...]:
     """States of a file; problems are added to its contents.
 
     Parameters
@@ -340,7 +340,7 @@ def read_states(contents: Contents) -> tuple[StateEntry, ...]:
 
     Returns
     -------
-    tuple of StateEntry
+    tuple of LoadCase
     """
     band = (contents["noise_low"], contents["noise_high"])
 
@@ -356,7 +356,7 @@ def read_states(contents: Contents) -> tuple[StateEntry, ...]:
             sea["band"] = band
         turbine = more.get("turbine", "operating")
         parked = turbine != "operating" and wind_speed > 0
-        return StateEntry(
+        return LoadCase(
             name=name or f"line {line}",
             wind_speed=wind_speed,
             turbulence=turbulence or None,
@@ -378,7 +378,7 @@ def read_states(contents: Contents) -> tuple[StateEntry, ...]:
             line=line,
         )
 
-    out: dict[str, StateEntry] = {}
+    out: dict[str, LoadCase] = {}
     for row in contents.rows("states", state):
         first = out.setdefault(row.name, row)
         if any(getattr(first, k) != getattr(row, k) for k in ("operation", "yaw_error", "shear")):

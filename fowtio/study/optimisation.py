@@ -16,7 +16,7 @@ from fowtio.study.cost import CostFile, read_cost
 from fowtio.study.form import Contents, Form, Table, Value, entries, entry, read_form
 from fowtio.study.hull import hull_dimensions
 from fowtio.study.kinds import FILE, FLAG, TEXT, WORDS, Kind, choice, nearest, number, numbers
-from fowtio.study.load_cases import DESIGN_STATES, NOISE_BAND, StateEntry, read_states
+from fowtio.study.load_cases import DESIGN_STATES, NOISE_BAND, LoadCase, read_states
 from fowtio.study.site import Site, load_site
 from model.describe import brief_repr
 from model.design.quantities import LIFE, check_name, level_of
@@ -160,7 +160,7 @@ class OptimisationStudy:
     reference : tuple
         Anchor radius and line length [m] of the reference design; a length of None has the surge
         stiffness of OC4's moorings. Without meaning for designs of a hull file.
-    states : tuple of StateEntry
+    states : tuple of LoadCase
     shares : dict
         Fraction of the time by the name of the state.
     spaces : dict
@@ -197,7 +197,7 @@ class OptimisationStudy:
     database: Path | None = entry("Database", FILE, "database of hydrodynamic coefficients", None)
     dimensions: dict[str, tuple[float | None, str]]
     reference: tuple[float | None, float | None]
-    states: tuple[StateEntry, ...]
+    states: tuple[LoadCase, ...]
     shares: dict[str, float]
     spaces: dict[str, tuple[DesignVariable, ...]]
     constraints: tuple[ConstraintEntry, ...]
@@ -374,7 +374,7 @@ def _dimensions(contents: Contents) -> dict[str, tuple[float | None, str]]:
         return {}
 
 
-def site_states(site: Site, *, all_round: bool = False) -> list[tuple[StateEntry, float]]:
+def site_states(site: Site, *, all_round: bool = False) -> list[tuple[LoadCase, float]]:
     """States of the operating turbine at a site, in coarse bins, and their shares of the time.
 
     Parameters
@@ -403,7 +403,7 @@ def site_states(site: Site, *, all_round: bool = False) -> list[tuple[StateEntry
             for k, (heading, part, wind) in enumerate(
                 site.directions if all_round else Site.directions
             ):
-                state = StateEntry(
+                state = LoadCase(
                     name=f"u{speed:.1f}h{height:.1f}" + f"-{k + 1}" * (k > 0),
                     wind_speed=float(speed),
                     wind_heading=wind,
@@ -419,7 +419,7 @@ def site_states(site: Site, *, all_round: bool = False) -> list[tuple[StateEntry
     return out
 
 
-def _states(contents: Contents) -> tuple[StateEntry, ...]:
+def _states(contents: Contents) -> tuple[LoadCase, ...]:
     """Read the load cases and refuse inflow that would have no effect on the designs."""
     states = read_states(contents)
     if not states and contents.sound("states"):

@@ -7,7 +7,7 @@ from dataclasses import dataclass, replace
 
 import numpy as np
 
-from fowtio.analysis.assembly import Model
+from fowtio.analysis.assembly import Assembly
 from fowtio.report.document import Section
 from fowtio.report.table import Table, table_of
 from fowtio.study.references import Reference
@@ -81,13 +81,13 @@ class TowerComparison:
 
 
 def compare_drag_models(
-    model: Model, reference: Reference, *, progress: Callable[[str], None] = lambda text: None
+    model: Assembly, reference: Reference, *, progress: Callable[[str], None] = lambda text: None
 ) -> tuple[DragComparison, ...]:
     """Compare all drag models with time series in waves.
 
     Parameters
     ----------
-    model : Model
+    model : Assembly
     reference : Reference
         Time series of one long-crested sea without wind.
     progress : callable
@@ -126,7 +126,7 @@ def compare_drag_models(
     )
 
 
-def compare_tower_loads(model: Model, comparison: Validation) -> tuple[TowerComparison, ...]:
+def compare_tower_loads(model: Assembly, comparison: Validation) -> tuple[TowerComparison, ...]:
     """Compare two ways to the tower-base loads with a reference.
 
     The loads of the modal stiffness are C77 q7, and that times the length of the tower ([1], eq.
@@ -134,7 +134,7 @@ def compare_tower_loads(model: Model, comparison: Validation) -> tuple[TowerComp
 
     Parameters
     ----------
-    model : Model
+    model : Assembly
     comparison : Validation
 
     Returns

@@ -11,14 +11,14 @@ import numpy as np
 from scipy.stats import kurtosis
 
 from fowtio.analysis.analyse import solve_states, state_wind
-from fowtio.analysis.assembly import Model
+from fowtio.analysis.assembly import Assembly
 from fowtio.analysis.turbine.blade_root import BLADE_ROOT
 from fowtio.deck.deck import Deck
 from fowtio.errors import FormatError, ModelError
 from fowtio.formats.openfast.input import read_input
 from fowtio.formats.openfast.output import TimeSeries, read_timeseries
 from fowtio.formats.openfast.turbsim import read_turbsim
-from fowtio.study.load_cases import StateEntry
+from fowtio.study.load_cases import LoadCase
 from fowtio.study.references import Reference, Tolerance
 from fowtio.validation.channel_statistics import (
     ChannelStatistics,
@@ -77,7 +77,7 @@ LEAST_DAMPING = 0.02  # damping ratio that drag gives a resonance at least
 
 
 def validate(
-    model: Model,
+    model: Assembly,
     reference: Reference,
     *,
     quadratic_drag: bool = True,
@@ -88,7 +88,7 @@ def validate(
 
     Parameters
     ----------
-    model : Model
+    model : Assembly
     reference : Reference
         Row of the study's reference table: state, files, tolerances.
     quadratic_drag : bool
@@ -278,7 +278,7 @@ def _compare(
 
 
 def _compare_short(
-    model: Model, state: StateEntry, reference: Reference, records: Records, slowest: float
+    model: Assembly, state: LoadCase, reference: Reference, records: Records, slowest: float
 ) -> Validation:
     """Compare the means of records too short for spectra, and judge nothing."""
     (solved,) = solve_states(model, [state])

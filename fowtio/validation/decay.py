@@ -7,7 +7,7 @@ from dataclasses import dataclass
 
 import numpy as np
 
-from fowtio.analysis.assembly import Model
+from fowtio.analysis.assembly import Assembly
 from fowtio.errors import ModelError
 from fowtio.formats.openfast.output import read_timeseries
 from fowtio.study.references import DecayReference
@@ -74,13 +74,16 @@ class DecayComparison:
 
 
 def compare_decay(
-    model: Model, reference: DecayReference, *, progress: Callable[[str], None] = lambda text: None
+    model: Assembly,
+    reference: DecayReference,
+    *,
+    progress: Callable[[str], None] = lambda text: None,
 ) -> DecayComparison:
     """Compare a free decay with the model.
 
     Parameters
     ----------
-    model : Model
+    model : Assembly
     reference : DecayReference
         Row of the study's table of decay tests.
     progress : callable

@@ -12,13 +12,13 @@ from dataclasses import dataclass, replace
 import numpy as np
 
 from fowtio.analysis.analyse import state_spectra, state_wind
-from fowtio.analysis.assembly import Model
-from fowtio.study.load_cases import StateEntry
+from fowtio.analysis.assembly import Assembly
+from fowtio.study.load_cases import LoadCase
 from fowtio.validation.recorded_drift import recorded_drift
 from fowtio.validation.records import Records
 from fowtio.validation.rotor_wind import RotorWind
 from fowtio.validation.state_model import StateModel, interpolated, with_response
-from model.dynamics.excitation import InputSpectra
+from model.dynamics.excitation import Excitation
 from model.environment.rotor_wind import RotorSensitivity, rotor_spectra
 from model.environment.wind import WindState
 from model.loads.channels import ROTOR_CHANNELS
@@ -60,14 +60,14 @@ class OperationInRecord:
 
 
 def respond_in_operation(
-    study: Model, state: StateEntry, model: StateModel, records: Records, wind: RotorWind
+    study: Assembly, state: LoadCase, model: StateModel, records: Records, wind: RotorWind
 ) -> list[OperationInRecord]:
     """Simulate a turbine in operation in the waves and wind of each record of a state.
 
     Parameters
     ----------
-    study : Model
-    state : StateEntry
+    study : Assembly
+    state : LoadCase
     model : StateModel
         Of the state, with the channels wanted.
     records : Records
@@ -200,7 +200,7 @@ def _random_phases(shape: tuple[int, ...], seed: int = 0) -> np.ndarray:
 
 
 def _floaters(
-    study: Model, state: StateEntry, model: StateModel, inputs: list[controlled.Records]
+    study: Assembly, state: LoadCase, model: StateModel, inputs: list[controlled.Records]
 ) -> list[controlled.Floater]:
     """Return the floater in the waves and wind of each record."""
     point, options, expected = model.point, study.case.options, state_spectra(study, state)
@@ -213,7 +213,7 @@ def _floaters(
     typical = study.rotors[study.points.index(point)]
     start = point.system.rotor if typical is None else typical.response
 
-    def floater(spectra: InputSpectra) -> controlled.Floater:
+    def floater(spectra: Excitation) -> controlled.Floater:
         def solve_with(rotor: RotorResponse) -> Response:
             system = replace(point.system, rotor=rotor)
             return solve(
@@ -230,7 +230,7 @@ def _floaters(
     return [floater(_spectra_of(record, expected)) for record in inputs]
 
 
-def _spectra_of(record: controlled.Records, expected: InputSpectra) -> InputSpectra:
+def _spectra_of(record: controlled.Records, expected: Excitation) -> Excitation:
     """Return the spectra of a state with those of a record's waves and wind."""
 
     def smooth(amplitudes: np.ndarray) -> np.ndarray:

@@ -172,7 +172,7 @@ def predict_in_wind(model: StateModel, records: Records, reference: Estimate) ->
     Prediction
     """
     model, drift = with_drift_of_records(model, records)
-    rotor_wind = felt_wind(model, records)
+    rotor_wind = effective_wind(model, records)
     waves, wind = _recorded_waves(model, reference), _recorded_wind(model, records, rotor_wind)
     ratio = _hub_wind_ratio(model, records)
     of_waves, of_wind = model.response_spectra(waves, wind, model.gusts)
@@ -252,7 +252,7 @@ def predict_in_operation(
     )
 
 
-def felt_wind(model: StateModel, records: Records) -> list[np.ndarray] | None:
+def effective_wind(model: StateModel, records: Records) -> list[np.ndarray] | None:
     """Wind speed that a rotor of constant speed and pitch felt, from its thrust and motion.
 
     With the model's thrust per wind speed k and the velocity v of the hub, the thrust is

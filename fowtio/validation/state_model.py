@@ -9,12 +9,12 @@ from typing import Any
 import numpy as np
 
 from fowtio.analysis.analyse import state_channels, state_response, state_spectra, state_wind
-from fowtio.analysis.assembly import Model, OperatingPoint
-from fowtio.study.load_cases import StateEntry
-from model.conventions import platform_places
+from fowtio.analysis.assembly import Assembly, OperatingPoint
+from fowtio.study.load_cases import LoadCase
+from model.conventions import platform_indices
 from model.environment.wind import wind_spectrum
 from model.frequencies import frequency_grid
-from model.hydro.qtf import WaveDrift
+from model.hydro.qtf import QTF
 from model.loads.channels import MOTION_CHANNELS, LinearOutputs, about_mean, channel_rows
 from model.rotor.closed_loop import RotorStatistics
 from model.structure.turbine import TurbineStructure
@@ -57,7 +57,7 @@ class StateModel:
     waves, wind, gusts, hub_wind : (m, k), (k,), (3, k) and (k,) arrays
         Spectra of the state per Hz: waves, wind over the rotor, then the lateral wind and the
         vertical and lateral gradient over the rotor, and the wind at the hub.
-    drift : WaveDrift or None
+    drift : QTF or None
         Second-order forces of the waves.
     rotor : RotorStatistics or None
         Of a turbine with its controller at work.
@@ -80,7 +80,7 @@ class StateModel:
     wind: np.ndarray
     gusts: np.ndarray
     hub_wind: np.ndarray
-    drift: WaveDrift | None = None
+    drift: QTF | None = None
     rotor: RotorStatistics | None = None
 
     @property
@@ -159,7 +159,7 @@ class StateModel:
     def to_platform_force(self) -> np.ndarray:
         """Channels (k, c, 6) per unit of force on the platform."""
         system, omega = self.point.system, self.response.excitation.omega
-        places, kept = platform_places(system.dofs)
+        places, kept = platform_indices(system.dofs)
         force = np.zeros((len(system.dofs), 6))
         force[places, kept] = 1.0
         channels = self.per_motion @ np.linalg.solve(self.response.dynamic_stiffness, force)
@@ -202,14 +202,14 @@ def slowest_period(modes: Modes, names: Sequence[str]) -> float:
 
 
 def state_model(
-    model: Model, state: StateEntry, names: Sequence[str], segment: float, step: float
+    model: Assembly, state: LoadCase, names: Sequence[str], segment: float, step: float
 ) -> StateModel:
     """Solve one state for a comparison with records.
 
     Parameters
     ----------
-    model : Model
-    state : StateEntry
+    model : Assembly
+    state : LoadCase
     names : sequence of str
         Channels (c).
     segment, step : float
@@ -313,7 +313,7 @@ def _in_bands(spectra: np.ndarray, omega: np.ndarray, frequency: np.ndarray) -> 
     return np.maximum(means, 0.0)  # rounding
 
 
-def _solved_frequencies(modes: Modes, state: StateEntry, lowest: float, highest: float):
+def _solved_frequencies(modes: Modes, state: LoadCase, lowest: float, highest: float):
     """Frequencies [rad/s] between two [Hz], dense around resonances."""
     least = [LEAST_DAMPING["tower" if n.startswith("tower") else "platform"] for n in modes.names]
     order = np.argsort(modes.frequency)

@@ -6,10 +6,10 @@ from collections.abc import Callable
 from dataclasses import dataclass
 
 from fowtio.alerts import Alert, concerning, require_plausible
-from fowtio.analysis.assembly import Model, build
+from fowtio.analysis.assembly import Assembly, build
 from fowtio.errors import CaseError, Problem
 from fowtio.report.table import Table
-from fowtio.study.case import Case
+from fowtio.study.case import Study
 from fowtio.validation.choices import (
     DragComparison,
     TowerComparison,
@@ -29,7 +29,7 @@ class StudyValidation:
 
     Attributes
     ----------
-    model : Model
+    model : Assembly
     comparisons : tuple of Validation
     decays : tuple of DecayComparison
     drag_models : tuple of DragComparison
@@ -37,7 +37,7 @@ class StudyValidation:
         Both empty unless asked for.
     """
 
-    model: Model
+    model: Assembly
     comparisons: tuple[Validation, ...]
     decays: tuple[DecayComparison, ...] = ()
     drag_models: tuple[DragComparison, ...] = ()
@@ -62,7 +62,7 @@ class StudyValidation:
 
 
 def validate_study(
-    case: Case,
+    case: Study,
     *,
     quadratic_drag: bool = True,
     choices: bool = False,
@@ -72,7 +72,7 @@ def validate_study(
 
     Parameters
     ----------
-    case : Case
+    case : Study
     quadratic_drag : bool
         Also solve every wave record with quadratic drag.
     choices : bool

@@ -31,7 +31,7 @@ from model.design.population import mean_positions, platform_mass, population_ma
 from model.design.station_keeping import breaking_load
 from model.drag.linearisation import elements_in_waves
 from model.dynamics.equilibrium import MeanPosition
-from model.dynamics.excitation import InputSpectra
+from model.dynamics.excitation import Excitation
 from model.hydro.database import HydroBatch, HydroDatabase, interpolate
 from model.loads.channels import (
     ChannelResponse,
@@ -65,7 +65,7 @@ class DesignState:
     name : str
     turbine : TurbineMatrices
         At its operating point.
-    spectra : InputSpectra
+    spectra : Excitation
         Of waves at one heading and of the wind.
     share : float
         Share of the time in a life; 0 for a state that does not count for fatigue.
@@ -73,7 +73,7 @@ class DesignState:
 
     name: str
     turbine: TurbineMatrices
-    spectra: InputSpectra
+    spectra: Excitation
     share: float = 0.0
 
     @property
@@ -246,7 +246,7 @@ class Batch:
         """The hulls."""
         return self.population.hull
 
-    def some(self, index: np.ndarray) -> Batch:
+    def take(self, index: np.ndarray) -> Batch:
         """Return the batch of some of the designs, with the mean positions that are known."""
         p = self.population
         out = Batch(

@@ -488,4 +488,4 @@ class _Screening:
         self.reason[removed] = reasons[bad]
         self.violation[removed] += np.broadcast_to(violation, bad.shape)[bad]
         self.index = self.index[~bad]
-        self.batch = self.batch.some(~bad) if len(self.index) else None
+        self.batch = self.batch.take(~bad) if len(self.index) else None

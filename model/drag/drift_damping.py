@@ -34,7 +34,7 @@ from model.drag.third_order import (
     relative_velocity,
 )
 from model.frequencies import integration_weights
-from model.hydro.qtf import STEP, WaveDrift
+from model.hydro.qtf import QTF, STEP
 
 _COUNT = 32  # frequencies of the waves
 _TAILS = 0.005, 0.98  # of the energy of the waves, that lie outside of these frequencies
@@ -106,13 +106,13 @@ class SlowDrift:
 
 
 def slow_drift(
-    drift: WaveDrift, waves: np.ndarray, heading: float, rows: np.ndarray, inputs: int
+    drift: QTF, waves: np.ndarray, heading: float, rows: np.ndarray, inputs: int
 ) -> SlowDrift:
     """Return the forces of seas of one heading [rad] on some platform motions.
 
     Parameters
     ----------
-    drift : WaveDrift
+    drift : QTF
     waves : (s, k) array
         Wave spectra on `drift.grid` [m²/(rad/s)].
     heading : float
@@ -206,7 +206,7 @@ class DriftDrag:
         arrays = {n: inside * _at_places(getattr(self, n), place) for n in ("waves", "slow")}
         return replace(self, omega=np.broadcast_to(omega, place.shape), **arrays)
 
-    def some(self, index: int | slice) -> DriftDrag:
+    def take(self, index: int | slice) -> DriftDrag:
         """Return some items."""
         return DriftDrag(**{name: value[index] for name, value in vars(self).items()})
 
@@ -235,7 +235,7 @@ def _side_by_side(one: DriftDrag, other: DriftDrag) -> DriftDrag:
     return replace(one, **arrays, mean_force=one.mean_force + other.mean_force)
 
 
-def damped(drift: WaveDrift, heading: float, drag: DriftDrag) -> WaveDrift:
+def damped(drift: QTF, heading: float, drag: DriftDrag) -> QTF:
     """Return second-order forces of one heading [rad] with the drag that belongs to one item."""
     transfer = drift.on_grid(heading) + drag.at(drift.grid).transfer
     return replace(

@@ -74,7 +74,7 @@ class DragElements:
         out = self.selection.T @ as_real(water.reshape(a, w, m * n))
         return out.view(water.dtype).reshape(a, self.selection.shape[1], m, n)
 
-    def some(self, index: np.ndarray | slice) -> DragElements:
+    def take(self, index: np.ndarray | slice) -> DragElements:
         """Return the elements of some items."""
         if len(self.factor) == 1:
             return self
@@ -209,10 +209,10 @@ class DragProblem:
         """Whether drag depends on the velocity of the water."""
         return follows_water(self.model)
 
-    def some(self, index: np.ndarray | slice) -> DragProblem:
+    def take(self, index: np.ndarray | slice) -> DragProblem:
         """Return the problem of some items."""
         covariance = self.water_covariance[index]
-        return replace(self, elements=self.elements.some(index), water_covariance=covariance)
+        return replace(self, elements=self.elements.take(index), water_covariance=covariance)
 
     def at(self, index: np.ndarray) -> DragProblem:
         """Return the problem at some of the frequencies; the others have no energy."""

@@ -114,7 +114,7 @@ class ElementGroups:
     water: np.ndarray
     step: np.ndarray
 
-    def some(self, index: np.ndarray) -> ElementGroups:
+    def take(self, index: np.ndarray) -> ElementGroups:
         """Return the groups of some items."""
         return ElementGroups(**{f.name: getattr(self, f.name)[index] for f in fields(self)})
 

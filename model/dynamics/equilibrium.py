@@ -7,7 +7,7 @@ from dataclasses import dataclass
 
 import numpy as np
 
-from model.conventions import PLATFORM_DOFS, platform_places
+from model.conventions import PLATFORM_DOFS, platform_indices
 from model.describe import brief_repr
 from model.mooring.system import MooringState, MooringSystem, mooring_state
 from model.rotor.response import ROTOR_DOFS
@@ -75,7 +75,7 @@ def balance(
         When a line cannot reach its anchor on the way.
     """
     force, stiffness = np.asarray(force, dtype=float), np.asarray(stiffness, dtype=float)
-    places, rows = platform_places(tuple(dofs))
+    places, rows = platform_indices(tuple(dofs))
     largest = np.array([_LARGEST_STEP[d in PLATFORM_DOFS[3:]] for d in dofs])
     largest[[d in ROTOR_DOFS for d in dofs]] = np.inf
     offset, state = np.zeros(force.shape), None

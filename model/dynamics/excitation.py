@@ -12,19 +12,19 @@ from model.describe import brief_repr
 from model.environment.rotor_wind import RotorSensitivity, band_means, rotor_spectra
 from model.environment.sea import SeaState, directional_spectrum, wave_spectrum
 from model.environment.wind import WindState
-from model.hydro.qtf import WaveDrift
+from model.hydro.qtf import QTF
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
 class DriftingSea:
     """Second-order forces of waves, and the spectra (..., m, k) of these waves on its grid."""
 
-    drift: WaveDrift
+    drift: QTF
     waves: np.ndarray
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
-class FeltWind:
+class EffectiveWind:
     """A periodic record of the wind that a rotor's thrust would follow linearly.
 
     Attributes
@@ -41,7 +41,7 @@ class FeltWind:
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
-class InputSpectra:
+class Excitation:
     """One-sided spectra of the inputs of one state, or of many with leading axes.
 
     Attributes
@@ -66,7 +66,7 @@ class InputSpectra:
         Constant force on the platform that belongs to a state, as mean drift [N, N m].
     drifting_sea : DriftingSea, optional
         What the slow drift in `added_force` follows from.
-    felt_wind : FeltWind, optional
+    effective_wind : EffectiveWind, optional
         Of a rotor with its controller, whose thrust is not Gaussian.
     """
 
@@ -79,7 +79,7 @@ class InputSpectra:
     added_force: np.ndarray | None = None
     mean_force: np.ndarray | None = None
     drifting_sea: DriftingSea | None = None
-    felt_wind: FeltWind | None = None
+    effective_wind: EffectiveWind | None = None
 
     __repr__ = brief_repr
 
@@ -115,7 +115,7 @@ def input_spectra(
     *,
     headings: Sequence[float] | None = None,
     rotor: RotorSensitivity | None = None,
-) -> InputSpectra:
+) -> Excitation:
     """Return the spectra of a sea and a wind on a frequency grid.
 
     Parameters
@@ -147,7 +147,7 @@ def input_spectra(
         if rotor is None:
             raise ValueError("a turbulent wind needs the rotor that samples it")
         gusts = _rotor_wind(wind, rotor, omega.tobytes())
-    return InputSpectra(
+    return Excitation(
         omega=omega,
         heading=directions,
         wave_spectrum=waves,

@@ -91,7 +91,7 @@ def newman_transfer(mean: np.ndarray) -> np.ndarray:
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
-class WaveDrift:
+class QTF:
     """Second-order forces of waves on the platform at difference or at sum frequencies.
 
     Attributes

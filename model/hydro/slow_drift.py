@@ -17,17 +17,17 @@ from dataclasses import replace
 
 import numpy as np
 
-from model.dynamics.excitation import DriftingSea, InputSpectra
+from model.dynamics.excitation import DriftingSea, Excitation
 from model.environment.sea import SeaState, directional_spectrum
-from model.hydro.qtf import STEP, WaveDrift
+from model.hydro.qtf import QTF, STEP
 
 _PARTS = 40  # of a step, over which a spectrum with edges is averaged
 _LEAST_ENERGY = 1e-3  # of all waves; headings with less have no slow drift
 
 
 def with_wave_drift(
-    spectra: InputSpectra, drift: WaveDrift, seas: SeaState | Sequence[SeaState]
-) -> InputSpectra:
+    spectra: Excitation, drift: QTF, seas: SeaState | Sequence[SeaState]
+) -> Excitation:
     """Return the spectra of one state with the second-order forces of its seas.
 
     A sea that is narrower than a step of the grid stands for a regular wave, which has no groups:
@@ -35,8 +35,8 @@ def with_wave_drift(
 
     Parameters
     ----------
-    spectra : InputSpectra
-    drift : WaveDrift
+    spectra : Excitation
+    drift : QTF
     seas : SeaState or sequence of SeaState
     """
     inside = ((np.arange(_PARTS) + 0.5) / _PARTS - 0.5) * STEP
@@ -48,19 +48,19 @@ def with_wave_drift(
     return replace(found, added_force=None, drifting_sea=None) if regular else found
 
 
-def with_drift_of(spectra: InputSpectra, drift: WaveDrift, waves: np.ndarray) -> InputSpectra:
+def with_drift_of(spectra: Excitation, drift: QTF, waves: np.ndarray) -> Excitation:
     """Return spectra of one state or of many with the second-order forces of their waves.
 
     Parameters
     ----------
-    spectra : InputSpectra
-    drift : WaveDrift
+    spectra : Excitation
+    drift : QTF
     waves : (..., m, k) array
         Wave spectra at the headings of `spectra` and on `drift.grid` [m²/(rad/s)].
 
     Returns
     -------
-    InputSpectra
+    Excitation
         With `mean_force` and, unless only the mean force is wanted, `added_force`.
     """
     if not np.any(waves):
@@ -79,7 +79,7 @@ def with_drift_of(spectra: InputSpectra, drift: WaveDrift, waves: np.ndarray) ->
 
 
 def _force_spectra(
-    drift: WaveDrift, headings: np.ndarray, waves: np.ndarray, omega: np.ndarray
+    drift: QTF, headings: np.ndarray, waves: np.ndarray, omega: np.ndarray
 ) -> np.ndarray | None:
     """Return the cross spectra (..., n, 6, 6) of the forces at frequencies omega (n,)."""
     at_pairs, j = drift.frequencies, len(drift.frequencies)
@@ -122,9 +122,7 @@ def _pairs(headings: np.ndarray, waves: np.ndarray) -> dict[float, list[tuple[in
     return out
 
 
-def force_in_record(
-    drift: WaveDrift, heading: float, elevation: np.ndarray, step: float
-) -> np.ndarray:
+def force_in_record(drift: QTF, heading: float, elevation: np.ndarray, step: float) -> np.ndarray:
     """Return the second-order force of a wave record with its mean, as HydroDyn has it.
 
     The sum over all pairs of waves is one over pairs of signals, each of which holds the waves
@@ -132,7 +130,7 @@ def force_in_record(
 
     Parameters
     ----------
-    drift : WaveDrift
+    drift : QTF
     heading : float
         [rad]
     elevation : (t,) array

@@ -8,10 +8,10 @@ from dataclasses import dataclass, replace
 import numpy as np
 from numpy.typing import ArrayLike
 
-from model.conventions import platform_places
+from model.conventions import platform_indices
 from model.describe import brief_repr
 from model.drag.linearisation import as_real
-from model.dynamics.excitation import InputSpectra
+from model.dynamics.excitation import Excitation
 from model.environment.airy import wavenumber
 from model.mooring.dynamic import at_frequencies, growth_factor
 from model.mooring.system import MooringState, mooring_state
@@ -265,7 +265,7 @@ def about_mean(outputs: LinearOutputs, response: Response) -> LinearOutputs:
     restoring = response.restoring
     if restoring is None:
         return outputs
-    places, moored = platform_places(response.dofs)[0], np.flatnonzero(outputs.line_end >= 0)
+    places, moored = platform_indices(response.dofs)[0], np.flatnonzero(outputs.line_end >= 0)
     items, ends = response.offset.shape[:-1], outputs.line_end[moored]
     mean = outputs.mean + (outputs.position @ response.offset[..., None])[..., 0]
     position = outputs.position
@@ -304,7 +304,7 @@ def channel_rows(
     if dynamic is None:
         return rows
     out = np.array(np.broadcast_to(rows, (*response.motion.shape[:-3], *rows.shape[-3:])))
-    places = platform_places(response.dofs)[0]
+    places = platform_indices(response.dofs)[0]
     moored = np.flatnonzero(outputs.line_end >= 0)[:, None]
     out[..., moored, places] += np.moveaxis(dynamic[..., : len(places), :], -1, -3)
     return out * _growth_scale(outputs, response)[..., None, :, None]
@@ -342,7 +342,7 @@ def channel_transfer(outputs: LinearOutputs, response: Response) -> np.ndarray:
             out += factor * more
     dynamic = _line_rows(outputs, response, omega)
     if dynamic is not None:
-        platform = motion[..., platform_places(response.dofs)[0], :, :]
+        platform = motion[..., platform_indices(response.dofs)[0], :, :]
         p = platform.shape[-3]
         lines = (dynamic[..., :p, None, :] * platform[..., None, :, :, :]).sum(axis=-3)
         lines[..., : dynamic.shape[-2] - p, :] += dynamic[..., p:, :]
@@ -363,7 +363,7 @@ def _incoherent(outputs: LinearOutputs, response: Response) -> np.ndarray:
     return ((rows @ response.incoherent) * rows.conj()).sum(axis=-1).real
 
 
-def _elevation(outputs: LinearOutputs, spectra: InputSpectra) -> np.ndarray:
+def _elevation(outputs: LinearOutputs, spectra: Excitation) -> np.ndarray:
     """Return the wave elevation (..., c, m, n) in the channels per metre at the origin."""
     point = outputs.wave_point
     x, y = np.moveaxis(np.nan_to_num(point), -1, 0)[..., None]
@@ -504,7 +504,7 @@ def _tension_curvature(system: System, mean: MeanPosition) -> np.ndarray:
     size = 2 * np.diag(steps)[:, None, None]
     bend = (np.diff(sides.tension_gradient, axis=0)[0] / size).transpose(1, 2, 0)
     pull = -(np.diff(sides.stiffness, axis=0)[0] / size).transpose(1, 2, 0)
-    places, kept = platform_places(system.dofs)
+    places, kept = platform_indices(system.dofs)
     stiff = np.isin(kept, [2, 3, 4])
     follow, rows = places[stiff], kept[stiff]
     moved = np.linalg.solve(
@@ -518,7 +518,7 @@ def _tension_curvature(system: System, mean: MeanPosition) -> np.ndarray:
 
 def of_platform(dofs: Sequence[str], rows: np.ndarray) -> np.ndarray:
     """Return rows (..., 6) on the platform motions as rows (..., q) on degrees of freedom."""
-    places, kept = platform_places(tuple(dofs))
+    places, kept = platform_indices(tuple(dofs))
     out = np.zeros((*np.shape(rows)[:-1], len(dofs)))
     out[..., places] = np.asarray(rows)[..., kept]
     return out

@@ -50,8 +50,8 @@ def channel_moments(outputs: LinearOutputs, response: Response) -> np.ndarray:
             motion=response.motion[part],
             incoherent=response.incoherent[part],
             offset=response.offset[part],
-            restoring=response.restoring and response.restoring.some(part),
-            lines=None if response.lines is None else response.lines.some(part),
+            restoring=response.restoring and response.restoring.take(part),
+            lines=None if response.lines is None else response.lines.take(part),
         )
         parts.append(_moments(outputs, some, spectra[part]))
     return np.concatenate(parts)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import numpy as np
 
-from model.conventions import platform_places
+from model.conventions import platform_indices
 from model.mooring.coupling import platform_lines
 from model.mooring.dynamic import at_frequencies, element_tension
 from model.mooring.system import MooringState, MooringSystem
@@ -33,7 +33,7 @@ def tension_along(
         [N²/(rad/s)]
     """
     assert response.lines is not None
-    (places, rows), drive = platform_places(response.dofs), response.excitation
+    (places, rows), drive = platform_indices(response.dofs), response.excitation
     lines = platform_lines(system, state, drive.heading).keep(rows)
     tension = element_tension(lines, response.lines.coefficients[None])[0]
     static = tension[..., :1]

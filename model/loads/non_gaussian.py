@@ -18,9 +18,9 @@ from dataclasses import replace
 
 import numpy as np
 
-from model.conventions import platform_places
+from model.conventions import platform_indices
 from model.drag.linearisation import as_real
-from model.dynamics.excitation import DriftingSea, FeltWind, InputSpectra
+from model.dynamics.excitation import DriftingSea, EffectiveWind, Excitation
 from model.frequencies import integration_weights
 from model.hydro.qtf import STEP
 from model.loads.channels import LinearOutputs, about_mean, channel_rows, channel_transfer
@@ -49,13 +49,13 @@ def channel_shape(
     third, fourth = _tension_cumulants(outputs, response)
     excitation, parts = response.excitation, []
     sea = excitation.drifting_sea if len(excitation.heading) == 1 else None
-    if sea is not None or excitation.felt_wind is not None:
+    if sea is not None or excitation.effective_wind is not None:
         transfer = channel_transfer(outputs, response)
     if sea is not None:
         parts.append(_drift_cumulants(outputs, response, sea, transfer[..., 0, :]))
-    if excitation.felt_wind is not None:
+    if excitation.effective_wind is not None:
         to_wind = transfer[..., len(excitation.heading), :]
-        parts.append(_thrust_cumulants(to_wind, excitation, excitation.felt_wind))
+        parts.append(_thrust_cumulants(to_wind, excitation, excitation.effective_wind))
     for more in parts:
         third, fourth = third + more[0], fourth + more[1]
     alive = variance > 0
@@ -84,7 +84,7 @@ def _tension_cumulants(outputs: LinearOutputs, response: Response) -> tuple[np.n
 
 
 def _thrust_cumulants(
-    to_wind: np.ndarray, spectra: InputSpectra, felt: FeltWind
+    to_wind: np.ndarray, spectra: Excitation, felt: EffectiveWind
 ) -> tuple[np.ndarray, np.ndarray]:
     """Return the third and fourth cumulants (..., c) due to thrust that does not follow the wind.
 
@@ -141,7 +141,7 @@ def _drift_cumulants(
     for k, band in enumerate(bands):
         forces = transfer[band[0] : band[-1] + 1, band[0] : band[-1] + 1]
         if drag is not None:
-            own = drag if drag.force.ndim == 2 else drag.some(k)
+            own = drag if drag.force.ndim == 2 else drag.take(k)
             forces = forces + own.at(grid[band]).transfer
         amplitude = np.sqrt(2 * _EVERY * STEP * spectra[k, band]).astype(np.float32)
         forces = forces * (amplitude[:, None] * amplitude)[..., None]
@@ -200,7 +200,7 @@ def _channels_per_force(
     outputs: LinearOutputs, response: Response, at: np.ndarray, dofs: np.ndarray
 ) -> np.ndarray:
     """Return the channels (..., k, c, d) per unit of d forces on the platform at some frequencies."""
-    places, rows = platform_places(response.dofs)
+    places, rows = platform_indices(response.dofs)
     force = np.zeros((len(response.dofs), 6))
     force[places, rows] = 1.0
     at, back = np.unique(at, return_inverse=True)

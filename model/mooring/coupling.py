@@ -75,7 +75,7 @@ class PlatformLines:
 
     __repr__ = brief_repr
 
-    def some(self, index: np.ndarray | slice) -> PlatformLines:
+    def take(self, index: np.ndarray | slice) -> PlatformLines:
         """Return the lines of some items."""
         if len(self.imposed) == 1:
             return self
@@ -84,7 +84,7 @@ class PlatformLines:
         if free is not None:
             own = {name: getattr(free, name)[index] for name in ("imposed", "stiffness", "follow")}
             free = replace(free, **own)
-        return replace(self, shapes=self.shapes.some(index), free=free, **arrays)
+        return replace(self, shapes=self.shapes.take(index), free=free, **arrays)
 
     def rounded(self) -> PlatformLines:
         """Return the lines in single precision, with free points in double precision."""

@@ -65,7 +65,7 @@ class LineResponse:
 
     __repr__ = brief_repr
 
-    def some(self, index: int | slice) -> LineResponse:
+    def take(self, index: int | slice) -> LineResponse:
         """Return some items."""
         return LineResponse(**{name: value[index] for name, value in vars(self).items()})
 
@@ -198,7 +198,7 @@ def settled_drag(
         coefficients = np.ones((len(rates), *lines.shapes.drag.shape[1:]))
     coefficients, left = np.array(coefficients), np.arange(len(rates))
     for _ in range(_LIMIT):
-        some, before = lines.some(left), coefficients[left]
+        some, before = lines.take(left), coefficients[left]
         motion, force = _transfer(some, before.astype(np.float32), _DRAG_GRID)
         imposed = _follow_points(some, force, _DRAG_GRID)[1]
         new = _coefficients(some.shapes, motion @ imposed, rates[left])

@@ -75,7 +75,7 @@ class LineShapes:
     directions: NDArray
     stretch: NDArray
 
-    def some(self, index: slice | NDArray | None) -> LineShapes:
+    def take(self, index: slice | NDArray | None) -> LineShapes:
         """Return some along the first axis; None adds an axis."""
         return LineShapes(**{name: value[index] for name, value in vars(self).items()})
 

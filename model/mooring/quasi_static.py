@@ -15,7 +15,7 @@ from dataclasses import dataclass, fields, replace
 
 import numpy as np
 
-from model.conventions import platform_places
+from model.conventions import platform_indices
 from model.describe import brief_repr
 from model.dynamics.equilibrium import MeanPosition
 from model.mooring.system import MooringState, MooringSystem, mooring_state
@@ -52,7 +52,7 @@ class MeanRestoring:
     gradient: np.ndarray
     residual: np.ndarray
 
-    def some(self, index: int | np.ndarray | slice) -> MeanRestoring:
+    def take(self, index: int | np.ndarray | slice) -> MeanRestoring:
         """Return the moorings of some floaters."""
         return MeanRestoring(**{f.name: getattr(self, f.name)[index] for f in fields(self)})
 
@@ -106,14 +106,14 @@ class MooringsInMotion:
 
     __repr__ = brief_repr
 
-    def some(self, index: np.ndarray | slice) -> MooringsInMotion:
+    def take(self, index: np.ndarray | slice) -> MooringsInMotion:
         """Return the moorings of some items."""
         if len(self.force) == 1:
             return self
         return replace(
             self,
-            system=self.system.some(index),
-            rest=self.rest.some(index),
+            system=self.system.take(index),
+            rest=self.rest.take(index),
             stiffness=self.stiffness if self.stiffness.ndim == 2 else self.stiffness[index],
             force=self.force[index],
         )
@@ -142,7 +142,7 @@ class MooringsInMotion:
             offset[index] = new.offset
             if near.all():
                 break
-            index, some = index[~near], some.some(~near)
+            index, some = index[~near], some.take(~near)
         assert found is not None
         return found
 
@@ -234,7 +234,7 @@ def moorings_in_motion(
         Mean forces on the platform in states, beyond those of the mean position.
     """
     assert mean.mooring is not None
-    places, rows = platform_places(dofs)
+    places, rows = platform_indices(dofs)
     total = np.linalg.inv(np.linalg.inv(mean.stiffness)[..., places[:, None], places])
     rest = mean.mooring
     if mean.offset.ndim == 1:

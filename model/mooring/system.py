@@ -183,7 +183,7 @@ class MooringSystem:
             object.__setattr__(self, name, frozen(getattr(self, name), dtype=int))
         _check_system(self)
 
-    def some(self, index: NDArray | slice) -> MooringSystem:
+    def take(self, index: NDArray | slice) -> MooringSystem:
         """Return some designs of the first axis."""
         return self._changed(lambda value: value[index]) if self._designs else self
 
@@ -303,7 +303,7 @@ class MooringState:
         for value in vars(self).values():
             value.setflags(write=False)
 
-    def some(self, index: NDArray | slice) -> MooringState:
+    def take(self, index: NDArray | slice) -> MooringState:
         """Return some items of the first axis; an axis of one is shared by all."""
         if len(self.offset) == 1:
             return self

@@ -20,7 +20,7 @@ from numpy.typing import ArrayLike, NDArray
 from scipy.interpolate import CubicSpline
 from scipy.linalg import cho_factor, cho_solve
 
-from model.conventions import freeze, platform_places
+from model.conventions import freeze, platform_indices
 from model.frequencies import integration_weights
 from model.hydro.coefficients import HydroCoefficients, excitation_at
 from model.reduce.rational import (
@@ -146,7 +146,7 @@ def wave_force(
     -------
     WaveForce
     """
-    places, rows = platform_places(response.dofs)
+    places, rows = platform_indices(response.dofs)
     spectra = response.excitation
     force = np.einsum("nij,mnj->mni", response.dynamic_stiffness, response.to_wave)
     potential = excitation_at(hydro, spectra.omega, spectra.heading, low_frequency=low_frequency)

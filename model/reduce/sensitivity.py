@@ -13,7 +13,7 @@ from itertools import pairwise
 import numpy as np
 from numpy.typing import ArrayLike, NDArray
 
-from model.conventions import freeze, platform_places
+from model.conventions import freeze, platform_indices
 from model.dynamics.equilibrium import MeanPosition
 from model.hydro.coefficients import infinite_added_mass
 from model.hydro.radiation import retardation_transform
@@ -313,7 +313,7 @@ def _output_rows(outputs: LinearOutputs, omega: NDArray) -> NDArray:
 
 def _unit_forces(system: System) -> NDArray:
     """Return unit forces on the platform (q, 6), zero columns where it is not free."""
-    places, rows = platform_places(system.dofs)
+    places, rows = platform_indices(system.dofs)
     unit = np.zeros((len(system.dofs), 6))
     unit[places, rows] = 1.0
     return unit
@@ -326,7 +326,7 @@ def _motion_under(
 
     The radiation is symmetric, as that of the state space.
     """
-    places, rows = platform_places(system.dofs)
+    places, rows = platform_indices(system.dofs)
     iw = 1j * omega[:, None, None]
     stiffness = mean.stiffness + iw * system.damping + iw**2 * system.mass
     water = iw * (retardation_transform(system.hydro, omega) + drag_damping)

@@ -13,7 +13,7 @@ import numpy as np
 from numpy.typing import ArrayLike, NDArray
 from scipy.linalg import cholesky, matrix_balance, solve_continuous_lyapunov, svd
 
-from model.conventions import PLATFORM_DOFS, freeze, platform_places
+from model.conventions import PLATFORM_DOFS, freeze, platform_indices
 from model.dynamics.equilibrium import MeanPosition
 from model.hydro.coefficients import infinite_added_mass
 from model.reduce.excitation import ExcitationFit
@@ -167,7 +167,7 @@ def floater_state_space(
     StateSpace
     """
     dofs = mechanical_dofs(system.dofs)
-    q, (places, rows) = len(dofs), platform_places(dofs)
+    q, (places, rows) = len(dofs), platform_indices(dofs)
     platform_index, inner = np.ix_(places, places), np.ix_(rows, rows)
     mass, damping = system.mass[:q, :q].copy(), system.damping[:q, :q].copy()
     mass[platform_index] += (infinite_added_mass(system.hydro) + radiation.added_mass_change)[inner]

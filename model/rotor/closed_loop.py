@@ -20,7 +20,7 @@ from functools import cached_property
 import numpy as np
 from numpy.typing import NDArray
 
-from model.dynamics.excitation import FeltWind, InputSpectra
+from model.dynamics.excitation import EffectiveWind, Excitation
 from model.frequencies import integration_weights
 from model.rotor.response import ROTOR_SIGNALS, THRUST, NacelleMotion, RotorResponse
 from model.rotor.simulation import OUTPUTS, ControlledRotor, RotorStep, linear_response
@@ -72,7 +72,7 @@ class Records:
 
 
 def random_records(
-    spectra: InputSpectra, *, cases: int, duration: float, step: float, seed: int = 0
+    spectra: Excitation, *, cases: int, duration: float, step: float, seed: int = 0
 ) -> Records:
     """Return records with the spectra of one state and random phases.
 
@@ -81,7 +81,7 @@ def random_records(
 
     Parameters
     ----------
-    spectra : InputSpectra
+    spectra : Excitation
     cases : int
         Even.
     duration, step : float
@@ -205,7 +205,7 @@ class ControlledResponse:
         return np.stack([self.records.series(row) for row in motion])
 
     @property
-    def felt_wind(self) -> FeltWind:
+    def effective_wind(self) -> EffectiveWind:
         """Slow part of the wind that the thrust would follow linearly.
 
         The records follow one another, for a floater in resonance remembers more than one of them.
@@ -220,7 +220,7 @@ class ControlledResponse:
             joined.amplitudes(records.series(wind)[:, in_turn].T.reshape(-1, 1))[:slow, 0]
             for wind in (linear + per_thrust * self.rest, linear)
         )
-        return FeltWind(omega=joined.omega[:slow], whole=whole, linear=linear)
+        return EffectiveWind(omega=joined.omega[:slow], whole=whole, linear=linear)
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)

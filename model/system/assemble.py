@@ -9,7 +9,7 @@ from functools import partial
 import numpy as np
 
 from model.aero.flap import FLAP_MOTIONS
-from model.conventions import PLATFORM_DOFS, freeze, platform_places, rotation
+from model.conventions import PLATFORM_DOFS, freeze, platform_indices, rotation
 from model.describe import brief_repr
 from model.drag.elements import DragMembers
 from model.dynamics.assignment import paired_columns
@@ -226,7 +226,7 @@ def in_mean_position(system: System, mean: MeanPosition) -> System:
     system : System
     mean : MeanPosition
     """
-    places, rows = platform_places(system.dofs)
+    places, rows = platform_indices(system.dofs)
     inner = np.ix_(places, places)
     lean = rotation(to_platform(system, mean.offset)[3:])
     parts = []

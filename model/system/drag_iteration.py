@@ -59,7 +59,7 @@ class ThirdOrderDrag:
     covariance: np.ndarray
     kurtosis: np.ndarray
 
-    def some(self, index: np.ndarray | slice) -> ThirdOrderDrag:
+    def take(self, index: np.ndarray | slice) -> ThirdOrderDrag:
         """Return the terms of some items."""
         return ThirdOrderDrag(**{f.name: getattr(self, f.name)[index] for f in fields(self)})
 
@@ -95,14 +95,14 @@ class PlatformEquations:
     third_order: ThirdOrderDrag | None = None
     drift: SlowDrift | None = None
 
-    def some(self, index: np.ndarray | slice) -> PlatformEquations:
+    def take(self, index: np.ndarray | slice) -> PlatformEquations:
         """Return the equations of some items."""
         return replace(
             self,
             system=self.system[:, :, index] if self.system.shape[2] > 1 else self.system,
             amplitude=self.amplitude[index],
-            drag=self.drag.some(index),
-            third_order=None if self.third_order is None else self.third_order.some(index),
+            drag=self.drag.take(index),
+            third_order=None if self.third_order is None else self.third_order.take(index),
         )
 
     def driven(self) -> PlatformEquations:
@@ -263,7 +263,7 @@ def _first_coefficients(equations: PlatformEquations) -> np.ndarray:
     out = coefficients_at_rest(equations.drag)
     still = np.flatnonzero(~out.any(axis=1))
     if len(still):
-        some = equations.some(still)
+        some = equations.take(still)
         out[still] = _coefficients(some, _motion(some, out[still])[0])
     return out
 
@@ -307,7 +307,7 @@ def _settled(
             return out
         if done.any():
             left = np.flatnonzero(~done)
-            index, equations, coefficients = index[left], equations.some(left), coefficients[left]
+            index, equations, coefficients = index[left], equations.take(left), coefficients[left]
             history = [(a[left], b[left]) for a, b in history]
 
 
@@ -393,7 +393,7 @@ def _with_third_order(
     index, last = np.arange(len(coefficients)), np.full(len(coefficients), 1e-300)
     settled = np.zeros(len(coefficients), dtype=bool)
     while len(index):
-        some = rough.some(index)
+        some = rough.take(index)
         new, groups = _third_order(some, coefficients[index], groups)
         some, before = replace(some, third_order=new), coefficients[index]
         solution = _settled(
@@ -408,7 +408,7 @@ def _with_third_order(
         coefficients[index], iterations[index] = solution.coefficients, solution.iterations
         settled[index], last[index] = change * ratio < max(tolerance, _SETTLED), change
         left = np.flatnonzero(~settled[index] & (iterations[index] < limit - 1))
-        index, groups = index[left], groups.some(left)
+        index, groups = index[left], groups.take(left)
     assert terms is not None
     whole = replace(rough if is_rough(tolerance) else equations, third_order=terms)
     solution = _settled(whole, coefficients, iterations, tolerance, limit)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import numpy as np
 
-from model.conventions import platform_places
+from model.conventions import platform_indices
 from model.drag.elements import element_motion, resisted_directions
 from model.hydro.coefficients import radiation_at
 from model.system.assemble import Modes, System
@@ -32,7 +32,7 @@ def limit_amplitude(system: System, modes: Modes, mode: int) -> float:
     ratio, omega, shape = modes.damping_ratio[mode], modes.frequency[mode], modes.shape[:, mode]
     if ratio >= 0:
         return 0.0
-    places, rows = platform_places(system.dofs)
+    places, rows = platform_indices(system.dofs)
     rate = np.zeros(6, dtype=complex)
     rate[rows] = omega * shape[places]
     lost = 0.0

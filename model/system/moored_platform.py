@@ -86,12 +86,12 @@ class _Moored:
     restoring: MeanRestoring | None
     line_drag: np.ndarray | None
 
-    def some(self, index: np.ndarray) -> _Moored:
+    def take(self, index: np.ndarray) -> _Moored:
         """Return some items."""
         return _Moored(
             drag=self.drag[index],
             covariance=self.covariance[index],
-            restoring=self.restoring and self.restoring.some(index),
+            restoring=self.restoring and self.restoring.take(index),
             line_drag=None if self.line_drag is None else self.line_drag[index],
         )
 
@@ -124,8 +124,8 @@ def _settled(
         )
         if not len(left):
             break
-        index, before, equations = index[left], now.some(left), equations.some(left)
-        moorings, lines = moorings and moorings.some(left), lines and lines.some(left)
+        index, before, equations = index[left], now.take(left), equations.take(left)
+        moorings, lines = moorings and moorings.take(left), lines and lines.take(left)
     assert every is not None
     return every
 

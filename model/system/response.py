@@ -15,7 +15,7 @@ from functools import cache, cached_property, lru_cache
 
 import numpy as np
 
-from model.conventions import PLATFORM_DOFS, platform_places
+from model.conventions import PLATFORM_DOFS, platform_indices
 from model.describe import brief_repr
 from model.drag.drift_damping import DriftDrag, joined_drag, slow_drift
 from model.drag.linearisation import (
@@ -26,7 +26,7 @@ from model.drag.linearisation import (
     elements_in_waves,
 )
 from model.dynamics.equilibrium import MeanPosition
-from model.dynamics.excitation import InputSpectra
+from model.dynamics.excitation import Excitation
 from model.dynamics.linalg import semidefinite_factor, solve_elementwise
 from model.frequencies import integration_weights
 from model.hydro.coefficients import excitation_at, radiation_at
@@ -129,7 +129,7 @@ class Response:
     ----------
     dofs : tuple of str
         The q degrees of freedom.
-    excitation : InputSpectra
+    excitation : Excitation
         What drives the model: m wave headings and the wind.
     motion : (..., q, r, n) complex array
         Motion per unit of each of the r inputs: waves at m headings, then the wind, the
@@ -145,9 +145,9 @@ class Response:
         Damping due to the third-order terms of drag.
     incoherent : (..., n, q, q) complex array
         One-sided spectra per rad/s of the motions without coherence with any input: of
-        `InputSpectra.added_force`, and of what linearised drag leaves out.
+        `Excitation.added_force`, and of what linearised drag leaves out.
     offset : (..., q) array
-        Change of the mean position: by `InputSpectra.mean_force` and `drift_drag`, and because
+        Change of the mean position: by `Excitation.mean_force` and `drift_drag`, and because
         moorings hold a moving floater otherwise than one at rest.
     restoring : MeanRestoring or None
         Of moorings that were linearised over the motion.
@@ -158,7 +158,7 @@ class Response:
     """
 
     dofs: tuple[str, ...]
-    excitation: InputSpectra
+    excitation: Excitation
     motion: np.ndarray
     drag_damping: np.ndarray
     iterations: int | np.ndarray
@@ -215,7 +215,7 @@ class Response:
 
     def stiffness_at(self, index: np.ndarray) -> np.ndarray:
         """Return the dynamic stiffness (..., k, q, q) at some of the frequencies."""
-        places, rows = platform_places(self.dofs)
+        places, rows = platform_indices(self.dofs)
         omega = self.excitation.omega[index]
         damping = self.drag_damping[..., rows[:, None], rows, None]
         if self.memory_damping is not None:
@@ -312,7 +312,7 @@ def hydro_on_grid(
 def solve(
     system: System,
     mean: MeanPosition,
-    spectra: InputSpectra,
+    spectra: Excitation,
     *,
     grid: HydroOnGrid | None = None,
     drag: str = "relative",
@@ -326,7 +326,7 @@ def solve(
     ----------
     system : System
     mean : MeanPosition
-    spectra : InputSpectra
+    spectra : Excitation
         Of one state, or of many with a leading axis.
     grid : HydroOnGrid, optional
         From `prepare`; computed with default settings when it is not given.
@@ -369,9 +369,9 @@ def solve(
         memory_damping=None if many.memory_damping is None else many.memory_damping[0],
         incoherent=many.incoherent[0],
         offset=many.offset[0],
-        restoring=many.restoring and many.restoring.some(0),
-        lines=many.lines and many.lines.some(0),
-        drift_drag=many.drift_drag and many.drift_drag.some(0),
+        restoring=many.restoring and many.restoring.take(0),
+        lines=many.lines and many.lines.take(0),
+        drift_drag=many.drift_drag and many.drift_drag.take(0),
     )
 
 
@@ -393,7 +393,7 @@ def _drifted_lines(
     offset[:, :2] += step * np.rint(shift[:, :2] / step)
     places, item = np.unique(offset, axis=0, return_inverse=True)
     lines = _lines_at(mooring, places.tobytes(), heading)
-    return lines.some(item.ravel()) if len(places) > 1 else lines
+    return lines.take(item.ravel()) if len(places) > 1 else lines
 
 
 @lru_cache(maxsize=32)
@@ -418,7 +418,7 @@ def constant_matrices(system: System, mean: MeanPosition) -> MotionMatrices:
 
 def undamped_stiffness(matrices: MotionMatrices, grid: HydroOnGrid) -> np.ndarray:
     """Return the dynamic stiffness (q, q, a, n) without drag."""
-    places, rows = platform_places(matrices.dofs)
+    places, rows = platform_indices(matrices.dofs)
     mass, damping, stiffness = (
         m.transpose(1, 2, 0)[..., None]
         for m in (matrices.mass, matrices.damping, matrices.stiffness)
@@ -443,7 +443,7 @@ def _signal_places(dofs: tuple[str, ...]) -> list[int]:
 def respond(
     matrices: MotionMatrices,
     grid: HydroOnGrid,
-    spectra: InputSpectra,
+    spectra: Excitation,
     *,
     drag: str = "relative",
     tolerance: float = 1e-4,
@@ -456,7 +456,7 @@ def respond(
     ----------
     matrices, grid : MotionMatrices, HydroOnGrid
         Of one floater, or of a designs.
-    spectra : InputSpectra
+    spectra : Excitation
         Of one state, or of many with a leading axis, one for each design.
     """
     if drag not in DRAG_MODELS:
@@ -467,7 +467,7 @@ def respond(
     size = max(1, _EQUATIONS // each)
     size = math.ceil(count / math.ceil(count / size))  # parts of equal size
     parts = [slice(k, k + size) for k in range(0, count, size)]
-    added, (_, rows) = spectra.added_force, platform_places(matrices.dofs)
+    added, (_, rows) = spectra.added_force, platform_indices(matrices.dofs)
     sea = spectra.drifting_sea if drag == "third_order" and len(grid.heading) == 1 else None
     lines = None if matrices.lines is None else matrices.lines.keep(rows)
     if added is not None:
@@ -476,16 +476,16 @@ def respond(
     found = _arrays(matrices.dofs, equations, spectra.added_force is not None, tolerance)
 
     def solve_part(part: slice) -> _MooredPart:
-        moorings = matrices.moorings and matrices.moorings.some(part)
-        moving = lines and lines.some(part)
+        moorings = matrices.moorings and matrices.moorings.take(part)
+        moving = lines and lines.take(part)
 
         def solve_one(some: PlatformEquations) -> PlatformSolution:
             return solve_moored(some, moorings, moving, tolerance, limit)
 
         if added is None:
-            solution = solve_one(equations.some(part))
+            solution = solve_one(equations.take(part))
         else:
-            some = equations.some(part)
+            some = equations.take(part)
             if sea is not None:
                 inputs, waves = some.amplitude.shape[1], sea.waves.reshape(count, -1)[part]
                 drift = slow_drift(sea.drift, waves, grid.heading[0], rows, inputs)
@@ -519,7 +519,7 @@ def respond(
 def _about_mean_position(response: Response, matrices: MotionMatrices) -> Response:
     """Return a response with the offsets (s, q) of all degrees of freedom, which follow the platform."""
     restoring, moorings = response.restoring, matrices.moorings
-    places = platform_places(response.dofs)[0]
+    places = platform_indices(response.dofs)[0]
     assert restoring is not None
     assert moorings is not None
     if response.drift_drag is not None:
@@ -552,7 +552,7 @@ def _with_added_force(
 
 
 def _platform_equations(
-    matrices: MotionMatrices, grid: HydroOnGrid, spectra: InputSpectra, drag: str
+    matrices: MotionMatrices, grid: HydroOnGrid, spectra: Excitation, drag: str
 ) -> tuple[PlatformEquations, np.ndarray, np.ndarray]:
     """Return the equations, the undamped stiffness (q, q, a, n), and the followers (k, p + r, a, n).
 
@@ -560,7 +560,7 @@ def _platform_equations(
     the followers minus the first p times the platform motions.
     """
     omega = grid.omega
-    places, rows = platform_places(matrices.dofs)
+    places, rows = platform_indices(matrices.dofs)
     rest = _other_places(matrices.dofs)
     undamped = undamped_stiffness(matrices, grid)
     force = _forces(matrices, grid, spectra)
@@ -586,9 +586,9 @@ def _platform_equations(
     return equations, undamped, followers
 
 
-def _forces(matrices: MotionMatrices, grid: HydroOnGrid, spectra: InputSpectra) -> np.ndarray:
+def _forces(matrices: MotionMatrices, grid: HydroOnGrid, spectra: Excitation) -> np.ndarray:
     """Return the forces (q, r, a, n) of waves at every heading and of the wind inputs that act."""
-    places, rows = platform_places(matrices.dofs)
+    places, rows = platform_indices(matrices.dofs)
     m, shape = len(grid.heading), grid.wave_force.shape[2:]
     acts = np.any(matrices.wind_inputs, axis=1)
     acts[1] &= np.any(spectra.lateral_spectrum)
@@ -635,7 +635,7 @@ def _write(
     followers: np.ndarray,
 ) -> None:
     """Write the responses of some items in all degrees of freedom."""
-    (places, rows), rest = platform_places(dofs), _other_places(dofs)
+    (places, rows), rest = platform_indices(dofs), _other_places(dofs)
     p, motion = len(places), out["motion"][part]
     motion[:, places] = solution.motion.transpose(2, 0, 1, 3)
     for row, follow in zip(rest, followers, strict=True):

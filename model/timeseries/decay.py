@@ -17,7 +17,7 @@ import numpy as np
 from scipy.optimize import least_squares
 from scipy.signal import savgol_filter
 
-from model.conventions import platform_places
+from model.conventions import platform_indices
 from model.drag.elements import element_motion, linear_drag, resisted_directions
 from model.system.assemble import MeanPosition, Modes, System, natural_modes
 
@@ -237,7 +237,7 @@ def model_decay(
         raise ValueError(f"the model has no mode led by {dof}; there are {', '.join(modes.names)}")
     place, row = modes.names.index(dof), system.dofs.index(dof)
     shape = modes.shape[:, place] / modes.shape[row, place]
-    places, rows = platform_places(system.dofs)
+    places, rows = platform_indices(system.dofs)
     body = np.zeros(6, dtype=complex)
     body[rows] = shape[places]
     motion = element_motion(system.drag, resisted_directions(system.drag))

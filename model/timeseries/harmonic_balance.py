@@ -15,7 +15,7 @@ from dataclasses import dataclass
 
 import numpy as np
 
-from model.conventions import DOF_UNITS, platform_places
+from model.conventions import DOF_UNITS, platform_indices
 from model.dynamics.equilibrium import MeanPosition
 from model.loads.channels import LinearOutputs
 from model.mooring.dynamic import LineResponse, at_frequencies, growth_factor
@@ -147,7 +147,7 @@ def record_model(
     omega = 2 * np.pi * np.fft.rfftfreq(samples, step)
     omega = omega[1 : int(np.searchsorted(omega, highest))]
     grid = prepare(system, omega, np.array([heading]), low_frequency=low_frequency)
-    places, rows = platform_places(system.dofs)
+    places, rows = platform_indices(system.dofs)
     damping = np.asarray(drag_damping)[np.ix_(rows, rows)]
     undamped = undamped_stiffness(constant_matrices(system, mean), grid)[:, :, 0]
     stiffness = np.moveaxis(undamped, -1, 0)
@@ -219,7 +219,7 @@ def solve_record(
     waves = np.fft.rfft(elevation)[1 : 1 + len(omega)]
     force, water = prepared.force * waves[:, None], _to_time(prepared.water * waves, len(elevation))
     if added_force is not None:
-        places, rows = platform_places(prepared.system.dofs)
+        places, rows = platform_indices(prepared.system.dofs)
         force[:, places] += np.fft.rfft(added_force, axis=0)[1 : 1 + len(omega), rows]
     damping, receptance = prepared.damping, prepared.receptance
     amplitude = _motions(receptance, force) if start is None else start

@@ -10,7 +10,7 @@ import fowtio
 from fowtio.analysis.analyse import channel_loads, solve_states
 from fowtio.analysis.assembly import build
 from fowtio.formats.openfast.linearisation import read_linearisation
-from fowtio.study.load_cases import StateEntry
+from fowtio.study.load_cases import LoadCase
 from model.conventions import rotation
 from model.drag.linearisation import DRAG_MODELS
 from model.environment.sea import SeaState
@@ -444,7 +444,7 @@ def test_low_frequency_limit_of_the_excitation(oc4):
 
 def state(heading, **sea):
     values = {"kind": "jonswap", "significant_height": 5.0, "peak_period": 11.0} | sea
-    return StateEntry(
+    return LoadCase(
         name="trial",
         wind_speed=0.0,
         turbulence=None,

@@ -35,7 +35,7 @@ from fowtio.results.report import write_results
 from fowtio.results.study_results import StudyResults
 from fowtio.results.tables import split_spectra
 from fowtio.results.workbook import sheets
-from fowtio.study.load_cases import StateEntry
+from fowtio.study.load_cases import LoadCase
 from model.environment.sea import SeaState
 from model.frequencies import integration_weights
 from model.hydro.coefficients import infinite_added_mass
@@ -280,8 +280,8 @@ class TestNetcdf:
     def test_short_crested_beside_long_crested(self, oc4, tmp_path):
         spread = SeaState(kind="jonswap", significant_height=2.0, peak_period=10.0, spreading=4.0)
         states = [
-            StateEntry(name="spread", wind_speed=0.0, turbulence=None, sea=spread),
-            StateEntry(
+            LoadCase(name="spread", wind_speed=0.0, turbulence=None, sea=spread),
+            LoadCase(
                 name="one",
                 wind_speed=0.0,
                 turbulence=None,

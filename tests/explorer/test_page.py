@@ -16,7 +16,7 @@ from fowtio.analysis.analyse import channel_loads, solve_states
 from fowtio.report.quantities import display_unit
 from fowtio.results.explorer import data
 from fowtio.results.explorer.page import write_explorer
-from fowtio.study.load_cases import StateEntry
+from fowtio.study.load_cases import LoadCase
 from model.environment.sea import SeaState
 from model.loads.channels import ROTOR_CHANNELS
 
@@ -62,7 +62,7 @@ def test_the_page_shows_the_numbers_of_the_model(page, speed, height, period, he
     sea = SeaState(
         significant_height=height, peak_period=period, gamma=2.0, heading=np.radians(heading)
     )
-    state = StateEntry(name="x", wind_speed=speed, turbulence=state.turbulence, sea=sea)
+    state = LoadCase(name="x", wind_speed=speed, turbulence=state.turbulence, sea=sea)
     exact = channel_loads(solve_states(model, [state]))[0]
     point = next(p for p in model.points if p.wind_speed == speed)
     browser.eval(f"var known = DATA.designs[0].points.find((p) => p.speed === {speed}).turbulence")
@@ -119,7 +119,7 @@ def test_the_page_in_a_browser(page, tmp_path):
     control.value = 9;
     control.dispatchEvent(new window.Event("input", { bubbles: true }));
     const canvas = document.getElementById("scene"), paint = canvas.getContext("2d");
-    const drawn = paint.getImageData(0, 0, canvas.width, canvas.height).data.some((v) => v > 0);
+    const drawn = paint.getImageData(0, 0, canvas.width, canvas.height).data.take((v) => v > 0);
     return { fits, changed: cell() !== before, drawn, curves: document.querySelectorAll("#spectrum path").length };
     """
     (tmp_path / "page.html").write_text(page[1])

@@ -19,7 +19,7 @@ from fowtio.fmu.tables import Inside, turbulence_table
 from model.conventions import PLATFORM_DOFS
 from model.environment.sea import SeaState, directional_spectrum, wave_spectrum
 from model.environment.wind import WindState
-from model.hydro.qtf import WaveDrift
+from model.hydro.qtf import QTF
 from model.hydro.slow_drift import force_in_record
 from model.mooring.system import mooring_state
 from model.reduce.ports import floater_ports
@@ -212,7 +212,7 @@ def test_slow_drift_of_the_internal_sea(oc4, tmp_path):
     data = np.arange(0.1, 3.01, 0.05)
     mean = np.zeros((1, len(data), 6))
     mean[0, :, 0] = 2e4 * data**2
-    drift = WaveDrift(
+    drift = QTF(
         omega=data, heading=np.zeros(1), mean=mean, transfer=None, band=(0.0, 0.5), source=""
     )
     exported = export_fmu(

@@ -11,7 +11,7 @@ from fowtio.deck.deck import read_deck
 from fowtio.deck.qtf import deck_drift, deck_sum_forces
 from fowtio.errors import FormatError
 from fowtio.formats.hydro.aqwa_qtf import read_aqwa_qtf
-from model.hydro.qtf import WaveDrift
+from model.hydro.qtf import QTF
 
 PERIODS = (12.0, 9.0, 6.0)
 
@@ -27,7 +27,7 @@ def full() -> np.ndarray:
     return values + values.conj().swapaxes(0, 1)
 
 
-def write(fst, suffix: str, name: str, kind: str, headings=(0.0,)) -> WaveDrift:
+def write(fst, suffix: str, name: str, kind: str, headings=(0.0,)) -> QTF:
     """Write a WAMIT file beside the coefficients, ask for it and return what the deck gives."""
     values, whole = full(), suffix[-1] in "ds"
     rows = [

@@ -38,7 +38,7 @@ QUASI_STATIC = {"WaveDrift": "none", "LineDynamics": "quasi_static", "Duration":
 CASES = {
     "linear_drag": QUASI_STATIC | GRID | load_case("waves", DragModel="relative"),
     "default_grid": QUASI_STATIC | load_case("waves"),
-    "qtf_file": QUASI_STATIC | GRID | load_case("waves", WaveDrift="full"),
+    "qtf_file": QUASI_STATIC | GRID | load_case("waves", QTF="full"),
     **{
         name: QUASI_STATIC | GRID | load_case(name)
         for name in ("waves", "current", "qtf", "dynamic_mooring")

@@ -19,7 +19,7 @@ from fowtio.lifetime.contours.worst_state import find_worst_state
 from fowtio.lifetime.fatigue.study import FatigueSettings, fatigue_study, tower_section
 from fowtio.lifetime.load_cases import site_load_cases
 from fowtio.lifetime.state_loads import stress_spectra, table_loads
-from fowtio.study.load_cases import Parked, StateEntry
+from fowtio.study.load_cases import LoadCase, Parked
 from fowtio.study.site import load_site
 from model.conventions import HOURS_PER_YEAR
 from model.environment.sea import SeaState, breaking_height, moments
@@ -35,7 +35,7 @@ SITE = load_site("sardinia")
 def entry(speed, height, period, turbulence="B", **more):
     sea = SeaState(significant_height=height, peak_period=period, gamma=2.2)
     name = more.pop("name", f"{speed:g}")
-    return StateEntry(name=name, wind_speed=speed, turbulence=turbulence, sea=sea, **more)
+    return LoadCase(name=name, wind_speed=speed, turbulence=turbulence, sea=sea, **more)
 
 
 STATES = (

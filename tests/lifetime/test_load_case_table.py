@@ -96,7 +96,7 @@ def test_extremes_carry_their_safety_factor_and_case(study):
 def test_only_the_blade_root_is_extrapolated(study):
     """Once in 50 years is more than in an hour; everything else has the extremes of an hour."""
     marked = [replace(s, design_case="1.1", safety=1.25) for s in study.loads.states[:2]]
-    loads = replace(study.loads.some(lambda s: s.hours > 0), states=tuple(marked))
+    loads = replace(study.loads.take(lambda s: s.hours > 0), states=tuple(marked))
     design, root = design_loads(loads), loads.index("RootMyb1")
     assert design.design_cases == ("1.1",)
     hour = np.abs(loads.extreme).max(axis=0) * design.safety[0]
@@ -106,10 +106,10 @@ def test_only_the_blade_root_is_extrapolated(study):
 
 
 def test_states_for_fatigue_only_have_no_extremes(study):
-    design = design_loads(study.loads.some(lambda s: s.safety == 0))
+    design = design_loads(study.loads.take(lambda s: s.safety == 0))
     assert design.design_cases == ()
     assert "Design extreme" not in str(design_table(design).columns)
-    parked = design_loads(study.loads.some(lambda s: s.parked is not None))
+    parked = design_loads(study.loads.take(lambda s: s.parked is not None))
     assert design_table(parked).column("Design extreme")[parked.channels.index("GenTq")] is None
 
 

@@ -10,7 +10,7 @@ from fowtio.checks import loads_alerts
 from fowtio.lifetime.fatigue.design_loads import design_loads
 from fowtio.lifetime.state_loads import table_loads
 from fowtio.results.tables import summary
-from fowtio.study.load_cases import StateEntry
+from fowtio.study.load_cases import LoadCase
 from model.environment.sea import SeaState
 from model.loads.channels import channel_mean, join_outputs
 from model.loads.extremes import upcrossing_rate
@@ -23,7 +23,7 @@ from model.loads.statistics import expected_deviations
 def weather(degrees):
     """Wind in a direction, with waves misaligned by 30 degrees."""
     sea = SeaState(significant_height=4.0, peak_period=11.0, heading=np.radians(degrees + 30))
-    return StateEntry(
+    return LoadCase(
         name=f"at {degrees}",
         wind_speed=14.0,
         turbulence="B",
@@ -47,7 +47,7 @@ def results(loads):
 def test_headlines_have_the_symmetry_of_the_floater(loads, results):
     """2 %: the panels and drag elements of OC4 are not exactly symmetric under 120 degrees."""
     vectors = [loads.index(name) for name in COMPONENTS]
-    designs = [design_loads(loads.some(lambda s, one=one: s is one)) for one in loads.states]
+    designs = [design_loads(loads.take(lambda s, one=one: s is one)) for one in loads.states]
     for values in (
         [design.extreme[0, vectors] for design in designs],
         [design.equivalent[vectors] for design in designs],

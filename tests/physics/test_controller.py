@@ -9,7 +9,7 @@ from hypothesis import strategies as st
 
 from model.aero.performance import RotorDerivatives, operating_turbine, spinning_inertia
 from model.conventions import PLATFORM_DOFS
-from model.dynamics.excitation import InputSpectra
+from model.dynamics.excitation import Excitation
 from model.rotor.linear_controller import (
     ROTOR_AZIMUTH,
     Controller,
@@ -211,7 +211,7 @@ def test_it_joins_the_whole_model(oc4, structure, rotor, controller):
 
 def _waves(oc4):
     omega = np.array([0.05, 0.2, 1.0])
-    return InputSpectra(
+    return Excitation(
         omega=omega,
         heading=[0.0],
         wave_spectrum=np.ones((1, 3)),

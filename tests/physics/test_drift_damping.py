@@ -8,7 +8,7 @@ import pytest
 from model.dynamics.excitation import input_spectra
 from model.environment.sea import SeaState, wave_spectrum
 from model.frequencies import frequency_grid, integration_weights
-from model.hydro.qtf import SurfaceDrag, WaveDrift
+from model.hydro.qtf import QTF, SurfaceDrag
 from model.hydro.slow_drift import force_in_record, with_drift_of, with_wave_drift
 from model.system.assemble import equilibrium
 from model.system.response import solve
@@ -36,7 +36,7 @@ def floater(simple_body, plate):
     )
     force = np.zeros((1, len(DATA), 6))
     force[..., 2] = 10.0
-    drift = WaveDrift(
+    drift = QTF(
         omega=DATA, heading=np.zeros(1), mean=force, transfer=None, band=(0.0, np.inf), source=""
     )
     omega = frequency_grid(0.02, 2.0, 500, [NATURAL], [0.1], edges=list(BAND))
@@ -83,7 +83,7 @@ def column(simple_body, plate):
         stiffness=STIFF * np.eye(6), dofs=("surge",), drag=plate(1e-6, position=(0.0, 0.0, -10.0))
     )
     members = plate(1.0, axial=False)
-    return system, WaveDrift(
+    return system, QTF(
         omega=DATA,
         heading=np.zeros(1),
         mean=np.zeros((1, len(DATA), 6)),

@@ -52,10 +52,10 @@ def hulls(designs):
 def basis():
     structure = ten_megawatt_structure()
     entries = (("parked", 0.0, None), ("rated", 11.0, "B"))
-    from fowtio.study.load_cases import StateEntry
+    from fowtio.study.load_cases import LoadCase
 
     states = tuple(
-        design_state(StateEntry(name=n, wind_speed=u, turbulence=t, sea=SEA), structure, OMEGA, 0.0)
+        design_state(LoadCase(name=n, wind_speed=u, turbulence=t, sea=SEA), structure, OMEGA, 0.0)
         for n, u, t in entries
     )
     return DesignBasis(

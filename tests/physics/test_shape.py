@@ -5,9 +5,9 @@ from dataclasses import replace
 import numpy as np
 import pytest
 
-from model.dynamics.excitation import FeltWind, input_spectra
+from model.dynamics.excitation import EffectiveWind, input_spectra
 from model.environment.sea import SeaState, moments
-from model.hydro.qtf import WaveDrift
+from model.hydro.qtf import QTF
 from model.hydro.slow_drift import with_wave_drift
 from model.loads.channels import channel_response, make_outputs, response_spectra
 from model.loads.extremes import hermite_ratio
@@ -33,7 +33,7 @@ def test_a_stiff_floater_in_slow_drift(simple_body):
     stiffness, force, drift_force = 1e6, 2e5, 3e4
     mean = np.zeros((1, len(DATA), 6))
     mean[0, :, 0] = drift_force
-    drift = WaveDrift(
+    drift = QTF(
         omega=DATA, heading=np.zeros(1), mean=mean, transfer=None, band=(0.0, np.inf), source=""
     )
     system = simple_body(
@@ -88,9 +88,9 @@ def test_a_stiff_floater_whose_thrust_grows_with_the_square_of_the_wind(simple_b
     wind /= wind.std()
     both = (np.fft.rfft(w)[: count // 2] * 2 / count for w in (wind + c * (wind**2 - 1), wind))
     whole, linear = both
-    felt = FeltWind(omega=np.linspace(0, 1.6, count // 2), whole=whole, linear=linear)
+    felt = EffectiveWind(omega=np.linspace(0, 1.6, count // 2), whole=whole, linear=linear)
     spectra = replace(
-        input_spectra(omega, SEA), wind_spectrum=np.full(100, 1 / 1.598), felt_wind=felt
+        input_spectra(omega, SEA), wind_spectrum=np.full(100, 1 / 1.598), effective_wind=felt
     )
     response = solve(system, equilibrium(system), spectra, drag="none")
     outputs = make_outputs(["x"], ["m"], ("surge",), position=np.eye(1))

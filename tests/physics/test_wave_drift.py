@@ -7,7 +7,7 @@ import pytest
 
 from model.dynamics.excitation import input_spectra
 from model.environment.sea import SeaState
-from model.hydro.qtf import WaveDrift
+from model.hydro.qtf import QTF
 from model.hydro.slow_drift import force_in_record, with_drift_of, with_wave_drift
 
 OMEGA = np.linspace(0.002, 1.0, 300)
@@ -20,7 +20,7 @@ STORM = SeaState(kind="jonswap", significant_height=8.0, peak_period=12.0, gamma
 
 def drift(mean, transfer=None, heading=(0.0,), band=(0.0, np.inf)):
     mean = np.broadcast_to(mean, (len(heading), len(DATA), 6))
-    return WaveDrift(
+    return QTF(
         omega=DATA, heading=np.array(heading), mean=mean, transfer=transfer, band=band, source=""
     )
 
@@ -161,7 +161,7 @@ def test_force_in_a_record(full):
     transfer = np.zeros((1, len(data), len(data), 6), dtype=complex)
     transfer[0, ..., 0] = 1 + np.add.outer(data, data) + 1j * np.subtract.outer(data, data)
     mean = np.einsum("pnnk->pnk", transfer).real
-    of = WaveDrift(
+    of = QTF(
         omega=data,
         heading=np.zeros(1),
         mean=mean,

@@ -28,7 +28,7 @@ from model.aero.performance import (
     rotor_performance,
     spinning_inertia,
 )
-from model.dynamics.excitation import FeltWind, InputSpectra
+from model.dynamics.excitation import EffectiveWind, Excitation
 from model.environment.rotor_wind import RotorSensitivity, rotor_sensitivity, rotor_spectra
 from model.environment.wind import WindState, standard_deviation
 from model.linearisation.rotor import performance_through
@@ -302,7 +302,7 @@ def _rotor_in_wind(
     turning = float(np.clip(turning, torque.minimum_speed, torque.rated_speed))
     sampling = rotor_sensitivity(blades.diameter, blades.blades, turning, speed)
     gusts, lateral, gradients = rotor_spectra(wind, sampling, _OMEGA)
-    spectra = InputSpectra(
+    spectra = Excitation(
         omega=_OMEGA,
         heading=np.zeros(0),
         wave_spectrum=np.zeros((0, len(_OMEGA))),
@@ -314,14 +314,14 @@ def _rotor_in_wind(
     return RotorInWind(speed=speed, within=float(within), records=_records(spectra, points))
 
 
-def _records(spectra: InputSpectra, points: int) -> Records:
+def _records(spectra: Excitation, points: int) -> Records:
     """Records of one of several operating points."""
     cases = 2 * round(min(max(_RECORDS / points, _FEWEST), _MOST) / 2)
     return random_records(spectra, cases=cases, duration=_DURATION, step=_STEP)
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
-class RotorAtWork:
+class ClosedLoopRotor:
     """A rotor with its controller on a moving floater.
 
     Attributes
@@ -331,14 +331,14 @@ class RotorAtWork:
         In a typical sea.
     std : (k,) array
         Standard deviations of `ROTOR_SIGNALS` in that sea, from the response.
-    felt_wind : FeltWind
+    effective_wind : EffectiveWind
         In that sea.
     """
 
     response: RotorResponse
     signals: RotorStatistics
     std: np.ndarray
-    felt_wind: FeltWind
+    effective_wind: EffectiveWind
 
     def statistics(self, response: Response) -> RotorStatistics:
         """Statistics of the rotor in other seas: those of the typical one in proportion."""
@@ -353,15 +353,14 @@ class RotorAtWork:
         )
 
 
-def rotors_at_work(
-    places: Sequence[tuple[ControlledTurbine, System, MeanPosition, InputSpectra]],
-    low_frequency: str,
-) -> list[RotorAtWork]:
+def closed_loop_rotors(
+    places: Sequence[tuple[ControlledTurbine, System, MeanPosition, Excitation]], low_frequency: str
+) -> list[ClosedLoopRotor]:
     """Rotors on their floaters, all simulated together.
 
     Parameters
     ----------
-    places : sequence of (ControlledTurbine, System, MeanPosition, InputSpectra)
+    places : sequence of (ControlledTurbine, System, MeanPosition, Excitation)
         The last are the spectra of a typical state.
     low_frequency : str
         See `prepare`.
@@ -381,11 +380,11 @@ def rotors_at_work(
         floaters.append(Floater(solve_with=solve_with, start=system.rotor))
     found = solve_controlled(places[0][0].rotor, winds, floaters, limit=_PASSES)
     return [
-        RotorAtWork(
+        ClosedLoopRotor(
             response=item.rotor,
             signals=rotor_statistics(item.signals, wind.records),
             std=signal_deviations(item.response),
-            felt_wind=item.felt_wind,
+            effective_wind=item.effective_wind,
         )
         for item, wind in zip(found, winds, strict=True)
     ]

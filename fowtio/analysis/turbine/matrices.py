@@ -15,8 +15,8 @@ from fowtio.deck.deck import Deck
 from fowtio.errors import FormatError, ModelError, OperatingPointError
 from fowtio.formats.openfast.input import read_input
 from fowtio.formats.openfast.rotor_table import read_rotor_table
-from fowtio.study.case import Case
-from fowtio.study.load_cases import SAME_SPEED, Operation, StateEntry
+from fowtio.study.case import Study
+from fowtio.study.load_cases import SAME_SPEED, LoadCase, Operation
 from fowtio.study.rotor import RotorEntry
 from model.aero.parked import Parked, parked_turbine, with_tower_drag
 from model.aero.performance import (
@@ -52,17 +52,17 @@ from model.structure.turbine import (
 
 
 def turbine_in_gusts(
-    case: Case, deck: Deck, turbine: TurbineMatrices, states: Sequence[StateEntry], speed: float
+    case: Study, deck: Deck, turbine: TurbineMatrices, states: Sequence[LoadCase], speed: float
 ) -> tuple[TurbineMatrices, list[str]]:
     """Turbine with its thrust in the turbulence of the states at a wind speed.
 
     Parameters
     ----------
-    case : Case
+    case : Study
         With a `thrust_table`.
     deck : Deck
     turbine : TurbineMatrices
-    states : sequence of StateEntry
+    states : sequence of LoadCase
         The root mean square of their turbulence counts.
     speed : float
         Wind speed [m/s].
@@ -94,7 +94,7 @@ def turbine_in_gusts(
 
 
 def turbine_at_speed(
-    case: Case, deck: Deck, dofs: Sequence[str] | None, operation: Operation
+    case: Study, deck: Deck, dofs: Sequence[str] | None, operation: Operation
 ) -> tuple[TurbineMatrices, tuple[Contribution, ...], list[str]]:
     """Turbine without the deck's controller in an operation.
 
@@ -103,7 +103,7 @@ def turbine_at_speed(
 
     Parameters
     ----------
-    case : Case
+    case : Study
     deck : Deck
     dofs : sequence of str or None
         Degrees of freedom to keep; None keeps all.

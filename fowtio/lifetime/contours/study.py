@@ -20,7 +20,7 @@ from fowtio.lifetime.contours.pair import PairStudy, pair_study
 from fowtio.lifetime.contours.record_fit import RecordFit
 from fowtio.lifetime.contours.source import open_site, pair_record
 from fowtio.lifetime.contours.worst_state import WorstState, find_worst_state
-from fowtio.study.case import Case, load
+from fowtio.study.case import Study, load
 from fowtio.study.site import Site
 from model.describe import brief_repr
 from model.loads.resultants import BASE_MOMENT
@@ -155,7 +155,7 @@ def contour_study(
     fitted: RecordFit | None = None,
     replicates: int = 100,
     block_days: float = 30.0,
-    case: Case | None = None,
+    case: Study | None = None,
     channel: str = BASE_MOMENT,
     progress: Callable[[str], None] = lambda text: None,
 ) -> ContourStudy:
@@ -172,7 +172,7 @@ def contour_study(
         Fit that the site comes from, for confidence intervals.
     replicates, block_days : int, float
         Number of bootstrap replicates, and length of their blocks [days].
-    case, channel : Case, str
+    case, channel : Study, str
         Study whose worst state on the contour is searched, and the channel that is to be largest.
     progress : callable
         Receives a line of text before every step.

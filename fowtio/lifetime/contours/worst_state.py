@@ -11,8 +11,8 @@ import numpy as np
 from fowtio.errors import ModelError
 from fowtio.lifetime.contours.isolines import hub_wind_range, site_reliability_index
 from fowtio.lifetime.state_loads import loads_of_states, table_loads
-from fowtio.study.case import Case
-from fowtio.study.load_cases import StateEntry
+from fowtio.study.case import Study
+from fowtio.study.load_cases import LoadCase
 from fowtio.study.site import Site
 from model.environment.sea import SeaState
 from model.loads.resultants import BASE_MOMENT
@@ -45,7 +45,7 @@ class WorstState:
 
 
 def find_worst_state(
-    case: Case,
+    case: Study,
     site: Site,
     return_period: float,
     channel: str = BASE_MOMENT,
@@ -58,7 +58,7 @@ def find_worst_state(
 
     Parameters
     ----------
-    case : Case
+    case : Study
         Study of the turbine.
     site : Site
     return_period : float
@@ -128,14 +128,14 @@ def _on_isoline(site: Site, beta: float, speed: float, angles: np.ndarray) -> np
     return states
 
 
-def _entries(state: np.ndarray, site: Site) -> list[StateEntry]:
+def _entries(state: np.ndarray, site: Site) -> list[LoadCase]:
     """Load cases of hub wind speed, Hs and Tp in each direction of the site."""
     speed, height, period = map(float, state)
     sea = SeaState(
         significant_height=height, peak_period=max(period, SHORTEST_PERIOD), gamma=site.gamma
     )
     return [
-        StateEntry(
+        LoadCase(
             name="contour",
             wind_speed=speed,
             turbulence=site.turbulence,

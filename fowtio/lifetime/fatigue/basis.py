@@ -10,7 +10,7 @@ from fowtio.alerts import WARNING, Alert, counted
 from fowtio.analysis.wind import turbulence_intensity
 from fowtio.study.case import Options
 from fowtio.study.load_case_table import LEAP_YEAR_HOURS
-from fowtio.study.load_cases import StateEntry
+from fowtio.study.load_cases import LoadCase
 from model.conventions import HOURS_PER_YEAR
 
 MIN_COVERAGE = 0.8  # of a year; 4 to 25 m/s is 80 % of a Rayleigh wind with a mean of 7.5 m/s
@@ -20,12 +20,12 @@ CUT_IN = 4.0  # m/s; slower wind causes no fatigue of a parked turbine
 MAX_INACTIVE = 0.5  # of the hours; wind is this often below cut-in only for means below 4.3 m/s
 
 
-def total_hours(states: Iterable[StateEntry]) -> float:
+def total_hours(states: Iterable[LoadCase]) -> float:
     """Return the hours per year that load cases stand for."""
     return float(sum(state.hours for state in states))
 
 
-def turbulence_summary(states: Sequence[StateEntry]) -> str:
+def turbulence_summary(states: Sequence[LoadCase]) -> str:
     """Return the turbulence of the load cases with hours and wind, such as "IEC class B"."""
     values = [s.turbulence for s in states if s.hours and s.wind_speed]
     parts = [f"IEC class {name}" for name in sorted({v for v in values if isinstance(v, str)})]
@@ -37,7 +37,7 @@ def turbulence_summary(states: Sequence[StateEntry]) -> str:
     return "; ".join(parts) or "no wind"
 
 
-def basis_alerts(states: Sequence[StateEntry]) -> tuple[Alert, ...]:
+def basis_alerts(states: Sequence[LoadCase]) -> tuple[Alert, ...]:
     """Return the reasons why load cases allow no fatigue verdict.
 
     Load cases without hours count for extremes only and are not checked.
@@ -48,7 +48,7 @@ def basis_alerts(states: Sequence[StateEntry]) -> tuple[Alert, ...]:
     return (*_hours(fatigue), *_turbulence(fatigue), *_conditions(fatigue))
 
 
-def no_verdict(code: str, reason: str, remedy: str, states: Iterable[StateEntry] = ()) -> Alert:
+def no_verdict(code: str, reason: str, remedy: str, states: Iterable[LoadCase] = ()) -> Alert:
     """Return the warning that the fatigue verdict is withheld for a reason."""
     return Alert(
         severity=WARNING,
@@ -59,13 +59,13 @@ def no_verdict(code: str, reason: str, remedy: str, states: Iterable[StateEntry]
     )
 
 
-def some_names(states: Sequence[StateEntry]) -> str:
+def some_names(states: Sequence[LoadCase]) -> str:
     """Return the number of load cases with the first three names."""
     names = ", ".join(state.name for state in states[:3]) + ", ..." * (len(states) > 3)
     return f"{counted(len(states), 'load case')} ({names})"
 
 
-def _hours(states: Sequence[StateEntry]) -> Iterator[Alert]:
+def _hours(states: Sequence[LoadCase]) -> Iterator[Alert]:
     hours, year = total_hours(states), HOURS_PER_YEAR
     if MIN_COVERAGE * year <= hours <= LEAP_YEAR_HOURS:
         return
@@ -83,7 +83,7 @@ def _hours(states: Sequence[StateEntry]) -> Iterator[Alert]:
     yield no_verdict("fatigue_hours", f"Hours add up to {hours:g}, but a year has {year:g}", remedy)
 
 
-def _turbulence(states: Sequence[StateEntry]) -> Iterator[Alert]:
+def _turbulence(states: Sequence[LoadCase]) -> Iterator[Alert]:
     code = "fatigue_turbulence"
     remedy = (
         "In the column Turbulence, give an IEC class (A+, A, B, C) or the intensity in per cent: "
@@ -104,7 +104,7 @@ def _turbulence(states: Sequence[StateEntry]) -> Iterator[Alert]:
             yield no_verdict(code, reason, f"{remedy} It is not the standard deviation in m/s.")
 
 
-def _conditions(states: Sequence[StateEntry]) -> Iterator[Alert]:
+def _conditions(states: Sequence[LoadCase]) -> Iterator[Alert]:
     stopped = [s for s in states if s.parked is not None or s.wind_speed < CUT_IN]
     still = [
         s for s in states if all(x.kind == "still" or x.significant_height == 0 for x in s.seas)

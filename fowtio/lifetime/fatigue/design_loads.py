@@ -10,7 +10,7 @@ from fowtio.analysis.turbine.blade_root import BLADE_ROOT
 from fowtio.lifetime.load_cases import FATIGUE, NORMAL
 from fowtio.lifetime.state_loads import TableLoads
 from fowtio.report.quantities import LOAD_UNITS
-from fowtio.study.load_cases import StateEntry
+from fowtio.study.load_cases import LoadCase
 from model.loads.extremes import contributions, long_term_extreme
 from model.loads.fatigue import wohler_exponents
 
@@ -37,7 +37,7 @@ class DesignLoads:
         Expected value farthest from zero, of loads times the partial safety factor; 0: none.
     safety : (f, c) array
         The factors; 1 for motions. For mooring lines the factored tension over the plain one.
-    states : (f, c) tuple of tuples of StateEntry
+    states : (f, c) tuple of tuples of LoadCase
         Where the extremes occur, for DLC 1.1 most often.
     """
 
@@ -49,7 +49,7 @@ class DesignLoads:
     design_cases: tuple[str, ...]
     extreme: np.ndarray
     safety: np.ndarray
-    states: tuple[tuple[StateEntry, ...], ...]
+    states: tuple[tuple[LoadCase, ...], ...]
 
     @property
     def governing(self) -> np.ndarray:
@@ -85,10 +85,10 @@ def design_loads(
     total = damage.sum(axis=0)
     names = dict.fromkeys(s.design_case for s in loads.states if s.safety > 0)
     rows = {
-        name: _extremes(loads.some(lambda s, n=name: s.design_case == n and s.safety > 0))
+        name: _extremes(loads.take(lambda s, n=name: s.design_case == n and s.safety > 0))
         for name in names
     }
-    running = loads.some(lambda s: _is_extrapolated(s, from_site))
+    running = loads.take(lambda s: _is_extrapolated(s, from_site))
     if BLADE_ROOT in loads.channels and _covers(running, return_period):
         none = np.zeros(len(exponent)), np.ones(len(exponent)), [running.states[0]] * len(exponent)
         rows = {EXTRAPOLATED: none, **rows}
@@ -111,7 +111,7 @@ def design_loads(
     )
 
 
-def _is_extrapolated(state: StateEntry, from_site: bool) -> bool:
+def _is_extrapolated(state: LoadCase, from_site: bool) -> bool:
     """Whether a state counts for the extrapolation of DLC 1.1."""
     marked = state.design_case == EXTRAPOLATED and state.safety > 0
     runs = state.hours > 0 and state.parked is None and state.wind_speed > 0
@@ -124,7 +124,7 @@ def _covers(running: TableLoads, return_period: float) -> bool:
     return sum(state.hours for state in running.states) > once
 
 
-def _extrapolated(loads: TableLoads, k: int, return_period: float) -> tuple[float, StateEntry]:
+def _extrapolated(loads: TableLoads, k: int, return_period: float) -> tuple[float, LoadCase]:
     """Value of a channel that is exceeded once in the return period, and the state that does most."""
     mean, growth = loads.mean[:, k], loads.growth[:, k]
     sign = -1 if np.average(mean, weights=loads.probability) < 0 else 1
@@ -134,7 +134,7 @@ def _extrapolated(loads: TableLoads, k: int, return_period: float) -> tuple[floa
     return sign * float(value), loads.states[often]
 
 
-def _extremes(loads: TableLoads) -> tuple[np.ndarray, np.ndarray, list[StateEntry]]:
+def _extremes(loads: TableLoads) -> tuple[np.ndarray, np.ndarray, list[LoadCase]]:
     """Extremes (c,) of some states, their safety factors (c,) and the states (c,) where they occur."""
     factored = _factored(loads)
     worst = np.abs(factored).argmax(axis=0)

@@ -15,13 +15,13 @@ from fowtio.analysis.analyse import channel_loads, solve_states
 from fowtio.checks import loads_alerts
 from fowtio.lifetime.fatigue.basis import some_names
 from fowtio.lifetime.load_cases import load_case_label
-from fowtio.study.load_cases import StateEntry
+from fowtio.study.load_cases import LoadCase
 
 if TYPE_CHECKING:
     from fowtio.lifetime.fatigue.study import FatigueStudy
 
 
-def governing_states(study: FatigueStudy) -> dict[str, StateEntry]:
+def governing_states(study: FatigueStudy) -> dict[str, LoadCase]:
     """Return the load cases with a design extreme or with most damage of a part, by name.
 
     Parameters
@@ -84,13 +84,13 @@ def _unconservative(study: FatigueStudy) -> Iterator[tuple[str, str]]:
         yield text, "Give Hours or Safety, or remove the rows."
 
 
-def alike_alerts(alerts: Iterable[Alert], governing: dict[str, StateEntry]) -> Iterator[Alert]:
+def alike_alerts(alerts: Iterable[Alert], governing: dict[str, LoadCase]) -> Iterator[Alert]:
     """Yield one of the alerts that differ in names and numbers only, with the load cases of all.
 
     Parameters
     ----------
     alerts : iterable of Alert
-    governing : dict of str to StateEntry
+    governing : dict of str to LoadCase
         The load cases that govern, by name. Alerts that concern none of them become notes,
         except for neglected inflow, with which another load case might govern.
     """

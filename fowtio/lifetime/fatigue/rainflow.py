@@ -9,7 +9,7 @@ import numpy as np
 
 from fowtio.analysis.rainflow import counted_equivalent
 from fowtio.lifetime.state_loads import TableLoads, stress_spectra
-from fowtio.study.load_cases import StateEntry
+from fowtio.study.load_cases import LoadCase
 from model.loads.fatigue import equivalent_range, gaussian_histories, range_distribution
 from model.loads.lifetime import Damage
 
@@ -24,7 +24,7 @@ class RainflowCheck:
 
     Attributes
     ----------
-    states : (k,) tuple of StateEntry
+    states : (k,) tuple of LoadCase
     slopes : tuple of float
         Slopes (j) of the S-N curves.
     hours : int
@@ -33,7 +33,7 @@ class RainflowCheck:
         Ranges at 1 Hz by the spectral method and by rainflow counting [Pa].
     """
 
-    states: tuple[StateEntry, ...]
+    states: tuple[LoadCase, ...]
     slopes: tuple[float, ...]
     hours: int
     spectral: np.ndarray

@@ -21,8 +21,8 @@ from fowtio.lifetime.fatigue.ultimate import UltimateLoads, ultimate_loads
 from fowtio.lifetime.fatigue.verdicts import LifeCheck, life_checks
 from fowtio.lifetime.load_cases import FATIGUE, FATIGUE_PARKED, site_load_cases
 from fowtio.lifetime.state_loads import TableLoads, table_loads
-from fowtio.study.case import Case
-from fowtio.study.load_cases import StateEntry
+from fowtio.study.case import Study
+from fowtio.study.load_cases import LoadCase
 from fowtio.study.site import Site
 from model.describe import brief_repr
 from model.loads.fatigue import TubeSection, moments_around, range_distribution, stress_rows
@@ -225,11 +225,11 @@ class FatigueStudy:
 
 
 def fatigue_study(
-    case: Case,
+    case: Study,
     site: Site | None = None,
     *,
     settings: FatigueSettings | None = None,
-    states: Sequence[StateEntry] | None = None,
+    states: Sequence[LoadCase] | None = None,
     return_period: float = 50.0,
     verify: int = 0,
     seed: int = 1,
@@ -239,13 +239,13 @@ def fatigue_study(
 
     Parameters
     ----------
-    case : Case
+    case : Study
         Study of the turbine.
     site : Site, optional
         Its design load cases are evaluated, unless others are given. Its wind is taken at the hub of
         the deck.
     settings : FatigueSettings, optional
-    states : sequence of StateEntry, optional
+    states : sequence of LoadCase, optional
         Load cases; without them and without a site those of the study.
     return_period : float
         Of extremes [years].
@@ -295,8 +295,8 @@ def fatigue_study(
     rows = stress_rows(section, angles)
     progress("damage")
     tower = _damage(moments_around(rows, loads.tower), loads, curve, factor, settings)
-    life = loads.some(lambda state: state.design_case in (FATIGUE, FATIGUE_PARKED))
-    severe = loads.some(lambda state: state.design_case == "1.6")
+    life = loads.take(lambda state: state.design_case in (FATIGUE, FATIGUE_PARKED))
+    severe = loads.take(lambda state: state.design_case == "1.6")
     ultimate = None
     if site is not None and life.states and severe.states:
         ultimate = ultimate_loads(life, severe, return_period)
@@ -325,7 +325,7 @@ def fatigue_study(
     )
 
 
-def _under_deck(site: Site, case: Case) -> tuple[Site, tuple[Alert, ...]]:
+def _under_deck(site: Site, case: Study) -> tuple[Site, tuple[Alert, ...]]:
     """Return a site with the hub height of a study's deck, and what else differs between them."""
     deck = read_deck(case.deck)
     found = site_alerts(deck, deck_hydro(deck, case.hydro), site)

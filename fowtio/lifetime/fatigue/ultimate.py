@@ -7,7 +7,7 @@ from dataclasses import dataclass
 import numpy as np
 
 from fowtio.lifetime.state_loads import TableLoads
-from fowtio.study.load_cases import StateEntry
+from fowtio.study.load_cases import LoadCase
 from model.loads.extremes import (
     expected_largest,
     long_term_extreme,
@@ -26,7 +26,7 @@ class UltimateLoads:
     objective, expected, fractile : (c,) arrays
         Mean plus standard deviation, expected largest value and 90 % fractile of a state, the
         largest of all states.
-    governing : (c,) tuple of StateEntry
+    governing : (c,) tuple of LoadCase
         States of `expected`.
     return_period : float
         [years]
@@ -34,7 +34,7 @@ class UltimateLoads:
         Value that is exceeded once in the return period, over all states.
     contour, contour_fractile : (c,) arrays
         Expected largest value and 90 % fractile in the states of the contour.
-    contour_state : (c,) tuple of StateEntry
+    contour_state : (c,) tuple of LoadCase
         States of `contour`.
     """
 
@@ -43,12 +43,12 @@ class UltimateLoads:
     objective: np.ndarray
     expected: np.ndarray
     fractile: np.ndarray
-    governing: tuple[StateEntry, ...]
+    governing: tuple[LoadCase, ...]
     return_period: float
     long_term: np.ndarray
     contour: np.ndarray
     contour_fractile: np.ndarray
-    contour_state: tuple[StateEntry, ...]
+    contour_state: tuple[LoadCase, ...]
 
 
 def ultimate_loads(life: TableLoads, severe: TableLoads, return_period: float) -> UltimateLoads:

@@ -10,8 +10,8 @@ from typing import Any
 import numpy as np
 
 from fowtio.analysis.analyse import as_tables_do, spectra_of_states, state_response, state_wind
-from fowtio.analysis.assembly import Model, OperatingPoint, build
-from fowtio.analysis.turbine.controlled import RotorAtWork
+from fowtio.analysis.assembly import Assembly, OperatingPoint, build
+from fowtio.analysis.turbine.controlled import ClosedLoopRotor
 from fowtio.floater.scene import Scene, deck_scene
 from fowtio.report.quantities import (
     CHANNEL_DOFS,
@@ -29,7 +29,7 @@ from fowtio.results.explorer.surface import (
     node_weights,
     polynomials,
 )
-from fowtio.study.load_cases import StateEntry
+from fowtio.study.load_cases import LoadCase
 from model.conventions import PLATFORM_DOFS
 from model.environment.sea import SeaState, default_gamma, wave_spectrum
 from model.environment.wind import standard_deviation
@@ -84,13 +84,13 @@ def numbers(values: np.ndarray, letters: int = 2) -> dict[str, Any]:
 
 
 def design_data(
-    model: Model, *, brief: bool = False, progress: Callable[[str], None] = lambda text: None
+    model: Assembly, *, brief: bool = False, progress: Callable[[str], None] = lambda text: None
 ) -> dict[str, Any]:
     """Return all that the page needs of one design, in SI units.
 
     Parameters
     ----------
-    model : Model
+    model : Assembly
     brief : bool
         Only the operating points and headings of the study, and not more than four points.
     progress : callable
@@ -126,7 +126,7 @@ def design_data(
     }
 
 
-def further_speeds(model: Model) -> list[float]:
+def further_speeds(model: Assembly) -> list[float]:
     """Return whole wind speeds [m/s] between those of the study, for the page's control."""
     known = [p.wind_speed for p in model.points]
     windy = [*model.case.wind_speeds, *known] if any(known) else []
@@ -136,7 +136,7 @@ def further_speeds(model: Model) -> list[float]:
     return [float(s) for s in speeds if min(abs(s - k) for k in known) > 0.25]
 
 
-def _at_all_speeds(model: Model, progress: Callable[[str], None]) -> Model:
+def _at_all_speeds(model: Assembly, progress: Callable[[str], None]) -> Assembly:
     """Return the model as tables of states have it, also at the further speeds of the control.
 
     There in the wind of the study's first state with wind.
@@ -146,7 +146,7 @@ def _at_all_speeds(model: Model, progress: Callable[[str], None]) -> Model:
     return build(as_tables_do(model.case), states=[*model.states, *states], progress=progress)
 
 
-def _start(states: Sequence[StateEntry]) -> dict[str, float]:
+def _start(states: Sequence[LoadCase]) -> dict[str, float]:
     """Return sea and wind speed of the first state with a spectrum that the controls have."""
     state = next((s for s in states if s.sea.kind in _SPECTRA), states[0])
     sea, out = state.sea, {"speed": state.wind_speed}
@@ -159,7 +159,7 @@ def _start(states: Sequence[StateEntry]) -> dict[str, float]:
 
 
 def _point_data(
-    model: Model, point: OperatingPoint, compass: bool
+    model: Assembly, point: OperatingPoint, compass: bool
 ) -> tuple[dict[str, Any], dict[str, np.ndarray]]:
     """Return mean values, statistics and modes of one operating point, and `_amplitudes`."""
     state = next(s for s in model.states if model.at_state(s) is point)
@@ -199,7 +199,7 @@ def _over_seas(values: np.ndarray) -> dict[str, Any]:
     return numbers(values @ polynomials().T)
 
 
-def _headings(model: Model, point: OperatingPoint, compass: bool) -> np.ndarray:
+def _headings(model: Assembly, point: OperatingPoint, compass: bool) -> np.ndarray:
     """Return headings around the compass where the data have them, or those of the states."""
     if compass and all(headings_cover(model.hydro, heading) for heading in HEADINGS):
         return HEADINGS
@@ -207,9 +207,9 @@ def _headings(model: Model, point: OperatingPoint, compass: bool) -> np.ndarray:
 
 
 def solve_seas(
-    model: Model,
+    model: Assembly,
     point: OperatingPoint,
-    state: StateEntry,
+    state: LoadCase,
     heading: float,
     height: np.ndarray,
     period: np.ndarray,
@@ -226,7 +226,10 @@ def solve_seas(
 
 
 def _deviations(
-    point: OperatingPoint, rotor: RotorAtWork | None, response: Response, channels: ChannelResponse
+    point: OperatingPoint,
+    rotor: ClosedLoopRotor | None,
+    response: Response,
+    channels: ChannelResponse,
 ) -> np.ndarray:
     """Return σ and the largest deviations above and below the mean in an hour (3, c, k).
 
@@ -293,9 +296,9 @@ def _packed(
 
 
 def _errors(
-    model: Model,
+    model: Assembly,
     point: OperatingPoint,
-    state: StateEntry,
+    state: LoadCase,
     heading: float,
     amplitude: dict[str, np.ndarray],
 ) -> list[float]:

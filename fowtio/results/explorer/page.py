@@ -13,7 +13,7 @@ import numpy as np
 
 from fowtio import __version__
 from fowtio.alerts import require_plausible
-from fowtio.analysis.assembly import Model
+from fowtio.analysis.assembly import Assembly
 from fowtio.atomic import write_file
 from fowtio.report.serialise import plain
 from fowtio.resources import template_folder
@@ -24,7 +24,7 @@ _REPORT = "report.html"  # beside which a brief page stands
 
 
 def write_explorer(
-    models: Sequence[Model],
+    models: Sequence[Assembly],
     path: str | Path,
     *,
     brief: bool = False,
@@ -82,7 +82,7 @@ def write_explorer(
     return Path(path)
 
 
-def write_beside_report(model: Model, path: Path) -> Path:
+def write_beside_report(model: Assembly, path: Path) -> Path:
     """Write the explorer of the operating points and headings of a study, beside its report."""
     return write_explorer([model], path, brief=True)
 

@@ -22,7 +22,7 @@ from fowtio.formats.openfast.edit import moved, set_channels, set_values
 from fowtio.formats.openfast.input import InputFile, read_input, unquote
 from fowtio.formats.openfast.native import NativeLibrary
 from fowtio.formats.text import find_file
-from fowtio.study.load_cases import StateEntry
+from fowtio.study.load_cases import LoadCase
 from fowtio.validation.openfast.controller import Controller
 from fowtio.validation.openfast.forms import FORMS, with_distinct_names
 from fowtio.validation.openfast.missing import LIBRARY_MODE, active_controls, missing_hydrodynamics
@@ -77,7 +77,7 @@ class Run:
 
     Attributes
     ----------
-    state : StateEntry
+    state : LoadCase
     seed : int
         Of waves and turbulence.
     duration : float
@@ -98,7 +98,7 @@ class Run:
         Native code that OpenFAST loads.
     """
 
-    state: StateEntry
+    state: LoadCase
     seed: int
     duration: float
     transient: float = 0.0
@@ -262,7 +262,7 @@ def _structure(run: Run, point: OperatingPoint, pitch: float) -> dict[str, str]:
     return values
 
 
-def _yaw(state: StateEntry) -> str:
+def _yaw(state: LoadCase) -> str:
     """Return the nacelle yaw angle in the range that OpenFAST accepts, (-180, 180] deg."""
     yaw = np.degrees(state.wind_heading - (state.parked or state).yaw_error)
     return f"{180 - (180 - yaw) % 360:.2f}"

@@ -14,7 +14,7 @@ from fowtio.report.document import Section, bullet_list, paragraph, write_docume
 from fowtio.report.serialise import plain
 from fowtio.report.table import Table, table_of
 from fowtio.report.terminal import show_list, show_rows
-from fowtio.study.case import Case
+from fowtio.study.case import Study
 from fowtio.validation.openfast.changes import Change, compare_decks
 from fowtio.validation.openfast.input_files import MAIN, Run
 from fowtio.validation.openfast.missing import missing_files
@@ -54,7 +54,7 @@ class Outcome(NamedTuple):
     passed: bool = True
 
 
-def summarise(case: Case, runs: Sequence[Run], folder: Path) -> InputSummary:
+def summarise(case: Study, runs: Sequence[Run], folder: Path) -> InputSummary:
     """Compare the input files that `write_runs` wrote into a folder with the deck of a study."""
     base = runs[0].deck
     own = {run.name: compare_decks(base, folder / run.name / MAIN) for run in runs}
@@ -118,7 +118,7 @@ def _section(summary: InputSummary) -> Section:
 
 
 def report_comparison(
-    case: Case, summary: InputSummary, folder: Path, figures: bool, progress: Callable[[str], None]
+    case: Study, summary: InputSummary, folder: Path, figures: bool, progress: Callable[[str], None]
 ) -> Outcome:
     """Compare the records with the model and write validation.html with the changes."""
     compared, table = (
@@ -144,7 +144,7 @@ def report_comparison(
 
 
 def report_input(
-    case: Case, runs: Sequence[Run], summary: InputSummary, folder: Path, lead: str
+    case: Study, runs: Sequence[Run], summary: InputSummary, folder: Path, lead: str
 ) -> Outcome:
     """Write openfast.html for runs that are not compared with the model; `lead` says why."""
     files = write_document(

@@ -14,7 +14,7 @@ from pathlib import Path
 
 import numpy as np
 
-from fowtio.analysis.assembly import Model, OperatingPoint, build
+from fowtio.analysis.assembly import Assembly, OperatingPoint, build
 from fowtio.analysis.wind import shear_exponent, turbulence_intensity
 from fowtio.atomic import inside, move_file, remove_file, work_folder, write_file
 from fowtio.deck.deck import Deck, read_deck
@@ -27,8 +27,8 @@ from fowtio.formats.openfast.native import (
     require_permission,
 )
 from fowtio.parallel import claim_folder, workers
-from fowtio.study.case import STUDY_FILE, Case
-from fowtio.study.load_cases import SAME_SPEED, StateEntry
+from fowtio.study.case import STUDY_FILE, Study
+from fowtio.study.load_cases import SAME_SPEED, LoadCase
 from fowtio.study.references import Reference
 from fowtio.study.writing import form_text
 from fowtio.validation.openfast.controller import Controller, choose_controller, deck_library
@@ -92,17 +92,17 @@ class Plan:
 
 
 def write_runs(
-    case: Case,
+    case: Study,
     folder: Path,
     plan: Plan,
     progress: Callable[[str], None] = lambda text: None,
     note: Callable[[str], None] = lambda text: None,
-) -> tuple[Case, tuple[Run, ...]]:
+) -> tuple[Study, tuple[Run, ...]]:
     """Write the input files of all runs, each in its folder below `folder`.
 
     Parameters
     ----------
-    case : Case
+    case : Study
     folder : Path
     plan : Plan
     progress : callable
@@ -112,7 +112,7 @@ def write_runs(
 
     Returns
     -------
-    case : Case
+    case : Study
         With the records of the runs as its only references.
     runs : tuple of Run
 
@@ -144,7 +144,7 @@ def write_runs(
     return _with_references(case, model, runs, folder, plan.transient), tuple(runs)
 
 
-def _planned(model: Model, state: StateEntry, seed: int, plan: Plan) -> Run:
+def _planned(model: Assembly, state: LoadCase, seed: int, plan: Plan) -> Run:
     """Return a run. Without load cases, a deck keeps a wind that the model cannot represent."""
     deck, own = model.deck, not model.case.states
     has_wind = deck.aerodynamics and deck.blades is not None and deck.inflow is not None
@@ -163,7 +163,7 @@ def _planned(model: Model, state: StateEntry, seed: int, plan: Plan) -> Run:
     )
 
 
-def _write_run(run: Run, model: Model, deck: Deck, folder: Path, plan: Plan) -> Run:
+def _write_run(run: Run, model: Assembly, deck: Deck, folder: Path, plan: Plan) -> Run:
     """Write the input of a run, unless it has a record; return it with its deck and libraries."""
     point, place = model.at_state(run.state), work_folder(folder, run.name)
     description, done = _description(run, model.deck), record(folder, run).exists()
@@ -263,12 +263,12 @@ def run_all(
             raise ModelError("\n".join(errors))
 
 
-def reference_table(case: Case, folder: Path) -> str:
+def reference_table(case: Study, folder: Path) -> str:
     """Return the table of references for a study file in a folder.
 
     Parameters
     ----------
-    case : Case
+    case : Study
         Of `write_runs`.
     folder : Path
 
@@ -364,7 +364,7 @@ def _reason(log: str) -> str:
     return "\n".join(lines[max(last - 6, 0) : last])
 
 
-def _chosen(model: Model, names: Sequence[str]) -> list[StateEntry]:
+def _chosen(model: Assembly, names: Sequence[str]) -> list[LoadCase]:
     known = {state.name: state for state in model.states}
     if unknown := [name for name in names if name not in known]:
         raise ModelError(f"no state {unknown[0]!r}; states are {', '.join(known)}")
@@ -372,7 +372,7 @@ def _chosen(model: Model, names: Sequence[str]) -> list[StateEntry]:
 
 
 def _note_short_records(
-    model: Model, states: Sequence[StateEntry], duration: float, note: Callable[[str], None]
+    model: Assembly, states: Sequence[LoadCase], duration: float, note: Callable[[str], None]
 ) -> None:
     """Say before the runs that their records are too short for the slowest motion."""
     points = [model.at_state(state) for state in states]
@@ -385,8 +385,8 @@ def _note_short_records(
 
 
 def _with_references(
-    case: Case, model: Model, runs: Sequence[Run], folder: Path, transient: float
-) -> Case:
+    case: Study, model: Assembly, runs: Sequence[Run], folder: Path, transient: float
+) -> Study:
     """Return a study with the records as references, by the tolerances that it gives already."""
     given = {r.state: r for r in case.references}
     of_state: dict[str, list[Run]] = {}
@@ -428,7 +428,7 @@ def _description(run: Run, deck: Deck) -> str:
     )
 
 
-def _held_pitch(case: Case, deck: Deck, state: StateEntry, point: OperatingPoint) -> float:
+def _held_pitch(case: Study, deck: Deck, state: LoadCase, point: OperatingPoint) -> float:
     """Return the blade pitch [rad] of a rotor without its controller."""
     if state.parked is not None:
         return state.parked.blade_pitch

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from fowtio.study.load_cases import StateEntry
+from fowtio.study.load_cases import LoadCase
 from model.structure.turbine import TurbineStructure
 
 if TYPE_CHECKING:
@@ -17,7 +17,7 @@ _HEAVE = 7.0  # m; downward motion of the tower base that the field must allow
 _STEP = 0.25  # s
 
 
-def turbsim_input(state: StateEntry, structure: TurbineStructure, run: Run) -> str:
+def turbsim_input(state: LoadCase, structure: TurbineStructure, run: Run) -> str:
     """Return the input of TurbSim for the wind of a state.
 
     Kaimal's spectrum and the coherence of IEC 61400-1. The standard has no coherence
@@ -26,7 +26,7 @@ def turbsim_input(state: StateEntry, structure: TurbineStructure, run: Run) -> s
 
     Parameters
     ----------
-    state : StateEntry
+    state : LoadCase
     structure : TurbineStructure
     run : Run
 
