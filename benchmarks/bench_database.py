@@ -61,8 +61,9 @@ def main() -> None:
         interpolate(database, designs, omega, heading, depth=200.0)
         times.append((time.perf_counter() - start[0], time.process_time() - start[1]))
     print(
-        f"{args.hulls} hulls, {args.frequencies} frequencies, {args.headings} headings: first {times[0][0]:.3f} s, then {min(t for t, _ in times[1:]):.3f} s"
-        f" (processor time {times[0][1]:.3f} and {min(t for _, t in times[1:]):.3f} s)"
+        f"{args.hulls} hulls, {args.frequencies} frequencies, {args.headings} headings: first"
+        f" {times[0][0]:.3f} s, then {min(t for t, _ in times[1:]):.3f} s (processor time"
+        f" {times[0][1]:.3f} and {min(t for _, t in times[1:]):.3f} s)"
     )
 
 

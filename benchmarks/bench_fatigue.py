@@ -1,8 +1,9 @@
-"""Times fits, contours, sampling and lifetime damage: python benchmarks/bench_fatigue.py [--large] [--study STUDY].
+"""Times fits, contours, sampling and lifetime damage: python benchmarks/bench_fatigue.py [--large]
+[--study STUDY].
 
-Damage: states x 36 points from transfer functions of two correlated moments and one spectrum per state and cause, the
-stress moments, Dirlik's distribution, a two-slope curve. With --study the loads of the study's own states are solved
-too.
+Damage: states x 36 points from transfer functions of two correlated moments and one spectrum per
+state and cause, the stress moments, Dirlik's distribution, a two-slope curve. With --study the
+loads of the study's own states are solved too.
 """
 
 from __future__ import annotations
@@ -45,12 +46,16 @@ def timed(name: str, call, repeat: int = 3):
 
 
 def damage(cross) -> np.ndarray:
-    """Return the damage per second (s, 36) of states from the cross moments of their loads (s, 4, 2, 2)."""
+    """Return the damage per second (s, 36) of states from the cross moments of their loads (s, 4,
+    2, 2).
+    """
     return damage_rate(range_distribution(moments_around(ROWS, cross)), CURVE, 1.3)
 
 
 def lifetime(count: int, frequencies: int = 400) -> float:
-    """Return the mean damage of random states, from transfer functions and spectra, two threads over parts."""
+    """Return the mean damage of random states, from transfer functions and spectra, two threads
+    over parts.
+    """
     omega = np.linspace(0.01, 4.0, frequencies)
     rng = np.random.default_rng(1)
     transfers = 1e6 * (
@@ -117,7 +122,8 @@ def main() -> None:
             "whole lifetime study with ultimate loads", lambda: fatigue_study(case, site), 1
         )
         print(
-            f"{'':4s}{len(found.loads.table)} states, {len(found.loads.model.points)} operating points"
+            f"{'':4s}{len(found.loads.table)} states, {len(found.loads.model.points)} operating"
+            " points"
         )
 
 

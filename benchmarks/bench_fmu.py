@@ -1,9 +1,11 @@
-"""Step cost of the FMU on one core: how many times faster than real time the embedded OC4 case runs at a step of 0.1 s.
+"""Step cost of the FMU on one core: how many times faster than real time the embedded OC4 case runs
+at a step of 0.1 s.
 
     python benchmarks/bench_fmu.py [STUDY]
 
-The FMU is called as a co-simulation master in C would call it: per step one set of its inputs, one step, one get of all outputs.
-A loop in C is compiled for that, so that the interpreter does not count; the same through FMPy is given beside it.
+The FMU is called as a co-simulation master in C would call it: per step one set of its inputs, one
+step, one get of all outputs. A loop in C is compiled for that, so that the interpreter does not
+count; the same through FMPy is given beside it.
 """
 
 from __future__ import annotations
@@ -62,7 +64,9 @@ int main(void)
 
 
 def seconds_per_step(exported, driven: list[str], start: dict[str, float]) -> float:
-    """Return the processor time of one step in C, inputs set and outputs got; the best of three runs."""
+    """Return the processor time of one step in C, inputs set and outputs got; the best of three
+    runs.
+    """
     d = exported.description
     with tempfile.TemporaryDirectory() as scratch:
         folder = Path(scratch)
@@ -107,7 +111,8 @@ def main() -> None:
         model = fowtio.build(fowtio.load(study))
         exported = export_fmu(model, Path(scratch) / "bench.fmu")
         print(
-            f"export {time.perf_counter() - began:.1f} s, {exported.linearised.space.order} states, {exported.files['2.0'].stat().st_size / 1e3:.0f} kB"
+            f"export {time.perf_counter() - began:.1f} s, {exported.linearised.space.order} states,"
+            f" {exported.files['2.0'].stat().st_size / 1e3:.0f} kB"
         )
         forces = [
             f"Wave.{n}" for n in ("ForceX", "ForceY", "ForceZ", "MomentX", "MomentY", "MomentZ")
@@ -119,7 +124,8 @@ def main() -> None:
         ):
             cost = seconds_per_step(exported, driven, start)
             print(
-                f"{label:16s} {cost * 1e6:6.2f} us a step of {STEP} s: {STEP / cost:10,.0f} times real time"
+                f"{label:16s} {cost * 1e6:6.2f} us a step of {STEP} s: {STEP / cost:10,.0f} times"
+                " real time"
             )
         with Runner(exported.files["2.0"]) as runner:
             wave = np.sin(0.1 * np.arange(20001))

@@ -1,4 +1,5 @@
-"""Times to read hydrodynamic coefficients: the committed OC4 set in every format that is written here, and files given.
+"""Times to read hydrodynamic coefficients: the committed OC4 set in every format that is written
+here, and files given.
 
     python benchmarks/bench_hydro_readers.py [path ...]
 
@@ -61,7 +62,8 @@ def main() -> None:
                 continue
             total = size(path)
             print(
-                f"{path.name:<40} {total / 1e3:9.0f} {count:12d} {1e3 * seconds:9.2f} {total / 1e6 / seconds:7.1f}"
+                f"{path.name:<40} {total / 1e3:9.0f} {count:12d} {1e3 * seconds:9.2f}"
+                f" {total / 1e6 / seconds:7.1f}"
             )
 
 

@@ -1,5 +1,7 @@
 # ruff: noqa: I001
-"""The main job's speed on this machine: one evaluation, the whole run without figures, the help text."""
+"""The main job's speed on this machine: one evaluation, the whole run without figures, the help
+text.
+"""
 
 from __future__ import annotations
 

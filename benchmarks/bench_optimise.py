@@ -1,5 +1,6 @@
-"""Speed of the optimisation on this machine: one design among 200 (with --one-design nothing else), stages, whole studies; with
---exhaustive the genetic algorithm against every design of the three-variable space.
+"""Speed of the optimisation on this machine: one design among 200 (with --one-design nothing else),
+stages, whole studies; with --exhaustive the genetic algorithm against every design of the
+three-variable space.
 """
 
 from __future__ import annotations
@@ -25,7 +26,9 @@ PEAKS = ("surge_peak:parked", "heave_peak:parked", "pitch_peak:parked")
 
 
 def one_design(jobs: int, drag: str) -> float:
-    """Return the milliseconds of wall time that a design takes among 200, moment, cost and displacements at rated (best of five)."""
+    """Return the milliseconds of wall time that a design takes among 200, moment, cost and
+    displacements at rated (best of five).
+    """
     basis = replace(study_basis(load_optimisation("tuscany")), drag_model=drag)
     rng = np.random.default_rng(1)
     anchor = rng.uniform(600, 900, 200)
@@ -60,7 +63,9 @@ def one_design(jobs: int, drag: str) -> float:
 
 
 def stage(name: str, stages, jobs: int = 2) -> tuple[float, object]:
-    """Return the seconds of wall time of stages of a shipped study, going downhill included, and the result."""
+    """Return the seconds of wall time of stages of a shipped study, going downhill included, and
+    the result.
+    """
     study = load_optimisation(name)
     start = time.perf_counter()
     with tempfile.TemporaryDirectory() as folder, workers(jobs, threads=True) as spread:
@@ -69,7 +74,9 @@ def stage(name: str, stages, jobs: int = 2) -> tuple[float, object]:
 
 
 def same_by_the_main_job(result) -> float:
-    """Return the largest relative difference of moment and mean offset between the search and `fowtio run` on the exported optimum."""
+    """Return the largest relative difference of moment and mean offset between the search and
+    `fowtio run` on the exported optimum.
+    """
     worst = 0.0
     for name, found in result.stages.items():
         if found.best is None:
@@ -93,7 +100,9 @@ def same_by_the_main_job(result) -> float:
 
 
 def exhaustive() -> None:
-    """Print how close the genetic algorithm comes to the best of all 10,075 designs of three variables, for ten seeds."""
+    """Print how close the genetic algorithm comes to the best of all 10,075 designs of three
+    variables, for ten seeds.
+    """
     study = load_optimisation("rao_peaks")
     first = study.stage("surge3")
     grid = replace(
@@ -125,7 +134,9 @@ def exhaustive() -> None:
                     * (found.archive.value(n, found.found) / every.archive.value(n, every.best) - 1)
                 )
             print(
-                f"{n:20} every design {every.archive.value(n, every.best):.4f} at {every.optimum[:3]}, genetic algorithm {gaps[0]:+.2f} % (seed 1), ten seeds mean {np.mean(gaps):+.2f} %, worst {max(gaps):+.2f} %"
+                f"{n:20} every design {every.archive.value(n, every.best):.4f} at"
+                f" {every.optimum[:3]}, genetic algorithm {gaps[0]:+.2f} % (seed 1), ten seeds mean"
+                f" {np.mean(gaps):+.2f} %, worst {max(gaps):+.2f} %"
             )
 
 
@@ -144,7 +155,8 @@ def main() -> None:
     )
     seconds, _ = stage("rao_peaks", ["surge5"])
     print(
-        f"{'chapter 6, five variables (4 x 500), downhill included':58}{seconds:9.1f} s {'20 s':>12}"
+        f"{'chapter 6, five variables (4 x 500), downhill included':58}{seconds:9.1f} s"
+        f" {'20 s':>12}"
     )
     seconds, result = stage("tuscany", None)
     print(f"{'all of Tuscany, three stages, nine fatigue states':58}{seconds:9.1f} s {'180 s':>12}")

@@ -1,11 +1,12 @@
-"""Times to read the same files with fowtio and with public readers that are installed in another environment.
+"""Times to read the same files with fowtio and with public readers that are installed in another
+environment.
 
     python -m venv other && other/bin/pip install openfast_io capytaine "mafredo<2026"
     python benchmarks/bench_public_readers.py --python other/bin/python
 
-Prints a table: file, size, best of several readings by fowtio and by each other reader ("-": it cannot be imported or does
-not read the file). Each reads into its own data: fowtio also checks and converts to one convention. None of the other packages
-is needed by fowtio, nor part of it.
+Prints a table: file, size, best of several readings by fowtio and by each other reader ("-": it
+cannot be imported or does not read the file). Each reads into its own data: fowtio also checks and
+converts to one convention. None of the other packages is needed by fowtio, nor part of it.
 """
 
 from __future__ import annotations
@@ -61,7 +62,9 @@ def other_time(python: Path, define: str, path: Path, repeats: int) -> float | N
 
 
 def small_lin(folder: Path) -> Path:
-    """Return a linearisation of about 300 kB: the first rows and columns of a large one would be no file, so a generated one."""
+    """Return a linearisation of about 300 kB: the first rows and columns of a large one would be no
+    file, so a generated one.
+    """
     import sys
 
     sys.path.insert(0, str(Path(__file__).parents[1] / "tests" / "formats"))
@@ -127,7 +130,8 @@ def main() -> None:
                     took = other_time(arguments.python, define, path, arguments.repeats)
                     found.append(f"{package} {'-' if took is None else f'{1e3 * took:.1f}'}")
             print(
-                f"{path.name:<28} {path.stat().st_size / 1e3:8.0f} {1e3 * own:10.1f}   {', '.join(found)}"
+                f"{path.name:<28} {path.stat().st_size / 1e3:8.0f} {1e3 * own:10.1f}  "
+                f" {', '.join(found)}"
             )
 
 

@@ -1,8 +1,10 @@
-"""Times to read decks, linearisations, time series and the rest: the embedded case, generated files, and files given.
+"""Times to read decks, linearisations, time series and the rest: the embedded case, generated
+files, and files given.
 
     python benchmarks/bench_readers.py [path ...]
 
-Prints a table: file, format, size, best of several readings; for metocean records and others see the format's name.
+Prints a table: file, format, size, best of several readings; for metocean records and others see
+the format's name.
 """
 
 from __future__ import annotations
@@ -23,7 +25,9 @@ OC4 = ROOT / "validation" / "oc4_deepcwind"
 
 
 def best_time(path: Path, repeats: int) -> tuple[str, float]:
-    """Return the name of a file's format and the shortest time [s] of several readings, recognition included."""
+    """Return the name of a file's format and the shortest time [s] of several readings, recognition
+    included.
+    """
     times = []
     for _ in range(repeats):
         start = time.perf_counter()
@@ -34,7 +38,9 @@ def best_time(path: Path, repeats: int) -> tuple[str, float]:
 
 
 def generated(folder: Path) -> list[Path]:
-    """Write large files: a linearisation of 5 MB, a binary time series of an hour, a wind field, ten years of hours."""
+    """Write large files: a linearisation of 5 MB, a binary time series of an hour, a wind field,
+    ten years of hours.
+    """
     sys.path.insert(0, str(ROOT / "tests" / "formats"))
     import openfast_samples as samples
 
@@ -89,7 +95,8 @@ def main() -> None:
                 continue
             size = path.stat().st_size
             print(
-                f"{path.name:<32} {name:<48} {size / 1e3:9.0f} {1e3 * seconds:9.2f} {size / 1e6 / seconds:7.1f}"
+                f"{path.name:<32} {name:<48} {size / 1e3:9.0f} {1e3 * seconds:9.2f}"
+                f" {size / 1e6 / seconds:7.1f}"
             )
 
 

@@ -1,4 +1,6 @@
-"""The validation's speed and memory on this machine: six records of 8000 s read, processed and reported; and the whole embedded study."""
+"""The validation's speed and memory on this machine: six records of 8000 s read, processed and
+reported; and the whole embedded study.
+"""
 
 from __future__ import annotations
 
@@ -15,7 +17,9 @@ SIX_RECORDS, WHOLE = "oc4_rigid_tower.fowt", "oc4.fowt"
 
 
 def measure(study: Path, *options: str) -> tuple[float, float, float]:
-    """Return wall time [s], processor time [s] and peak memory [GB] of one validation with its report."""
+    """Return wall time [s], processor time [s] and peak memory [GB] of one validation with its
+    report.
+    """
     with tempfile.TemporaryDirectory() as folder:
         start = time.perf_counter()
         command = [

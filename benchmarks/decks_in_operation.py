@@ -1,9 +1,10 @@
 """Turbines in operation by OpenFAST and by fowtio: `decks_in_operation.py OUT DECK[=LIBRARY] ...`.
 
-DECK is the main file of an OpenFAST deck, LIBRARY that of its controller where the deck's own path does
-not lead to it. OpenFAST and TurbSim are on PATH. Records that are in the folder OUT are not made again.
-The table has the errors of the model, of standard deviations and in brackets of means, in the waves and
-the wind fields of the records. Means are over the larger of mean and standard deviation.
+DECK is the main file of an OpenFAST deck, LIBRARY that of its controller where the deck's own path
+does not lead to it. OpenFAST and TurbSim are on PATH. Records that are in the folder OUT are not
+made again. The table has the errors of the model, of standard deviations and in brackets of means,
+in the waves and the wind fields of the records. Means are over the larger of mean and standard
+deviation.
 """
 
 from __future__ import annotations

@@ -2,8 +2,8 @@
 
 python benchmarks/flexible_blades.py
 
-It prints how statistics of OpenFAST change from rigid to flexible blades in the same waves and wind,
-and the errors of the model with both, and draws docs/figures/flexible_blades.png.
+It prints how statistics of OpenFAST change from rigid to flexible blades in the same waves and
+wind, and the errors of the model with both, and draws docs/figures/flexible_blades.png.
 """
 
 from __future__ import annotations

@@ -40,7 +40,8 @@ def main(fst: Path) -> None:
     for name, omega in zip(deck.modes.names, deck.modes.frequency, strict=True):
         other = file.modes.frequency[file.modes.names.index(name)]
         print(
-            f"  {name:11s} {2 * np.pi / omega:9.3f} {2 * np.pi / other:9.3f} {100 * (omega / other - 1):7.2f}"
+            f"  {name:11s} {2 * np.pi / omega:9.3f} {2 * np.pi / other:9.3f}"
+            f" {100 * (omega / other - 1):7.2f}"
         )
 
 

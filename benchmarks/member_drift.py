@@ -2,9 +2,9 @@
 
     python benchmarks/member_drift.py STUDY
 
-STUDY has transfer functions (DriftFile, or DiffQTF of its deck). Printed for each state are standard
-deviations and the mean surge with them, and how much they change with Newman's approximation, with
-the forces of the members, and with these and the mean forces of the file.
+STUDY has transfer functions (DriftFile, or DiffQTF of its deck). Printed for each state are
+standard deviations and the mean surge with them, and how much they change with Newman's
+approximation, with the forces of the members, and with these and the mean forces of the file.
 """
 
 from __future__ import annotations

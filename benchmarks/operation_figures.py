@@ -1,4 +1,6 @@
-"""Draw docs/figures/operation_*.png: the OC4 case in operation beside OpenFAST, at each wind speed."""
+"""Draw docs/figures/operation_*.png: the OC4 case in operation beside OpenFAST, at each wind
+speed.
+"""
 
 from pathlib import Path
 

@@ -2,8 +2,8 @@
 
 FOLDER holds `decks.txt`, a primary file in each line.
 HydroDyn's driver (`hydrodyn_driver`, `make openfast`)
-moves the hull of each deck, and holds it in white noise. The table has the largest differences in per cent of the largest value of
-the same kind.
+moves the hull of each deck, and holds it in white noise. The table has the largest differences in
+per cent of the largest value of the same kind.
 """
 
 from __future__ import annotations
@@ -62,7 +62,9 @@ END
 
 @dataclass(frozen=True, eq=False, kw_only=True)
 class WaveLoads:
-    """Stiffness and added mass (6, 6), and wave forces (k, 6) at angular frequencies (k,), in SI units."""
+    """Stiffness and added mass (6, 6), and wave forces (k, 6) at angular frequencies (k,), in SI
+    units.
+    """
 
     stiffness: np.ndarray
     added_mass: np.ndarray

@@ -34,5 +34,6 @@ if __name__ == "__main__":
     write_rotor_table(given.output, found, given.title)
     best = np.unravel_index(np.argmax(found.power), found.power.shape)[0]
     print(
-        f"largest power coefficient {found.power.max():.4f} at tip speed ratio {found.tip_speed_ratio[best]:g}"
+        f"largest power coefficient {found.power.max():.4f} at tip speed ratio"
+        f" {found.tip_speed_ratio[best]:g}"
     )

@@ -1,4 +1,5 @@
-"""The experiments behind docs/source_results.md: why some results differ from those that the source of the method prints.
+"""The experiments behind docs/source_results.md: why some results differ from those that the source
+of the method prints.
 
 python benchmarks/source_experiments.py surge   peaks of the surge RAO with the wave excitation of other water depths
 python benchmarks/source_experiments.py tower   tower-base moments with and without turbulence
@@ -43,7 +44,8 @@ DEPTHS = (200.0, 370.0, 1000.0, np.inf)
 def surge_peaks(basis: DesignBasis, designs: np.ndarray, depth: float) -> np.ndarray:
     """Return the peaks (N) with the excitation of a water depth [m].
 
-    Long waves move the water with the acceleration g k, so the force in surge goes with the wavenumber.
+    Long waves move the water with the acceleration g k, so the force in surge goes with the
+    wavenumber.
     """
     hydro = interpolate(basis.database, designs[:, :3], basis.omega, (0.0,), depth=np.inf)
     deep, here = (wavenumber(basis.omega, h, basis.gravity) for h in (np.inf, depth))
@@ -73,9 +75,12 @@ def surge() -> None:
 
 
 def tower() -> None:
-    """Print mean plus standard deviation of the tower-base moment at 11 m/s, by the modal stiffness and in full."""
+    """Print mean plus standard deviation of the tower-base moment at 11 m/s, by the modal stiffness
+    and in full.
+    """
     print(
-        "| study | printed | in full | modal stiffness | in full, no turbulence | modal stiffness, no turbulence |"
+        "| study | printed | in full | modal stiffness | in full, no turbulence | modal stiffness,"
+        " no turbulence |"
     )
     print("|---" * 6 + "|")
     for name, printed in MOMENTS.items():
@@ -93,7 +98,9 @@ def tower() -> None:
 
 
 def damping() -> None:
-    """Print the damping ratios [%] of surge, pitch and tower over the wind speed, 10 MW semisubmersible."""
+    """Print the damping ratios [%] of surge, pitch and tower over the wind speed, 10 MW
+    semisubmersible.
+    """
     case = fowtio.load(case_folder("semi_10mw") / "semi_10mw.fowt")
     speeds = [0.0, *range(4, 26, 3)]
     points = [fowtio.build(case, speeds=[speed]).at(speed) for speed in speeds]
@@ -105,7 +112,9 @@ def damping() -> None:
 
 
 def designs() -> None:
-    """Print mean surge, tension, pitch, tower-base moment and mass at rated wind of the designs of chapter 6."""
+    """Print mean surge, tension, pitch, tower-base moment and mass at rated wind of the designs of
+    chapter 6.
+    """
     study = load_optimisation("rao_peaks")
     basis = study_basis(study)
     found = {
@@ -143,14 +152,18 @@ def offset() -> None:
 
 
 def pictures() -> None:
-    """Draw spectra of sea and wind, and added mass over radius and draft of hulls, into docs/figures."""
+    """Draw spectra of sea and wind, and added mass over radius and draft of hulls, into
+    docs/figures.
+    """
     folder = Path(__file__).resolve().parents[1] / "docs" / "figures"
     _inputs().savefig(folder / "inputs.png", dpi=110)
     _added_mass().savefig(folder / "added_mass.png", dpi=110)
 
 
 def _inputs() -> Figure:
-    """Jonswap and Pierson-Moskowitz spectra of Hs 7 m and Tp 10 s; Kaimal spectra of classes A to C at 11 m/s."""
+    """Jonswap and Pierson-Moskowitz spectra of Hs 7 m and Tp 10 s; Kaimal spectra of classes A to C
+    at 11 m/s.
+    """
     figure, hertz = Figure(figsize=(8, 2.8), layout="constrained"), np.linspace(0.002, 0.3, 600)
     sea, wind = figure.subplots(1, 2)
     for kind, gamma in (("jonswap", 3.3), ("pierson_moskowitz", None)):
@@ -170,7 +183,9 @@ def _inputs() -> Figure:
 
 
 def _added_mass() -> Figure:
-    """Surge and pitch added mass over the frequency for columns of 14 m, two radii and two drafts."""
+    """Surge and pitch added mass over the frequency for columns of 14 m, two radii and two
+    drafts.
+    """
     database, omega = read_database(), np.linspace(0.02, 2.0, 160)
     hulls = np.array([[14.0, r, d] for r in (30.0, 45.0) for d in (20.0, 32.0)])
     added = interpolate(database, hulls, omega, (0.0,), depth=200.0).added_mass

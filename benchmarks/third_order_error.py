@@ -1,7 +1,8 @@
 """Numerical error of third-order drag in the standard deviations of the platform motions.
 
-The reference has every drag element by itself, many more time lags, five times as many frequencies and is iterated further.
-Compared is how much the third order changes linear drag, so that the grid's own integration error does not count.
+The reference has every drag element by itself, many more time lags, five times as many frequencies
+and is iterated further. Compared is how much the third order changes linear drag, so that the
+grid's own integration error does not count.
 """
 
 from __future__ import annotations
@@ -24,7 +25,9 @@ SEAS = ((1.0, 5.0), (8.0, 7.0), (3.0, 9.0), (7.0, 12.0), (5.0, 15.0))  # Hs [m],
 
 
 def change(point: OperatingPoint, spectra: Excitation) -> tuple[np.ndarray, np.ndarray]:
-    """Return the deviations with third-order over those with linear drag, and whether a motion counts."""
+    """Return the deviations with third-order over those with linear drag, and whether a motion
+    counts.
+    """
     grid = prepare(point.system, spectra.omega, spectra.heading)
     linear, third = (
         np.sqrt(np.diag(solve(point.system, point.mean, spectra, grid=grid, drag=d).covariance))
@@ -73,7 +76,8 @@ def main() -> None:
         model = build(load(case_folder(folder) / f"{name}.fowt"))
         for state in model.states:
             print(
-                f"{name:10} {state.name:14} {100 * error(model, model.at_state(state), state):6.2f} %"
+                f"{name:10} {state.name:14}"
+                f" {100 * error(model, model.at_state(state), state):6.2f} %"
             )
         for height, period in SEAS:
             sea = SeaState(kind="jonswap", significant_height=height, peak_period=period)

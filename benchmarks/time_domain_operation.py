@@ -3,11 +3,11 @@
     python benchmarks/time_domain_operation.py [--records] [STATE ...]
 
 The floater of the study `oc4_records` is integrated with quadratic drag, catenary moorings and the
-memory of radiation; rotor and controller are those of the frequency-domain model. Both meet the same
-waves and winds, in records of one hour. Printed are the error of the standard deviation, its
+memory of radiation; rotor and controller are those of the frequency-domain model. Both meet the
+same waves and winds, in records of one hour. Printed are the error of the standard deviation, its
 deviation from record to record, and how far the records are from each other, then skewness and the
-largest deviations from the mean beside those that a run expects. Three minutes a state.
-With --records the integration is compared with OpenFAST in the waves and the wind of its own records.
+largest deviations from the mean beside those that a run expects. Three minutes a state. With
+--records the integration is compared with OpenFAST in the waves and the wind of its own records.
 """
 
 from __future__ import annotations
@@ -159,7 +159,9 @@ def _memory(hydro, step: float) -> tuple[np.ndarray, int]:
 
 
 def _waves(system, records: Records, step: float):
-    """Return exciting forces (t, 6, c), velocities of the water (t, 2 e, c) and the drag elements."""
+    """Return exciting forces (t, 6, c), velocities of the water (t, 2 e, c) and the drag
+    elements.
+    """
     omega, total = records.omega, round(records.count * records.step / step)
     kept = np.flatnonzero((omega > 0) & (omega < HIGHEST))
     grid = prepare(system, omega[kept], np.zeros(1))
@@ -202,8 +204,9 @@ def compare(model: Assembly, state: LoadCase) -> None:
             continue
         ratio = 100 * (ours.std(axis=0) / std - 1)
         print(
-            f"{state.name:6s} {name:12s} {ratio.mean():+6.1f} %   from record to record "
-            f"{ratio.std(ddof=1):4.1f} %, one hour to another {100 * std.std(ddof=1) / std.mean():4.1f} %",
+            f"{state.name:6s} {name:12s} {ratio.mean():+6.1f} %   from record to record"
+            f" {ratio.std(ddof=1):4.1f} %, one hour to another"
+            f" {100 * std.std(ddof=1) / std.mean():4.1f} %",
             flush=True,
         )
     compare_extremes(model, state, motion[:, [0, 2, 4, 6]].swapaxes(0, 1))
@@ -217,9 +220,10 @@ def compare_extremes(model: Assembly, state: LoadCase, series: np.ndarray) -> No
         found = [getattr(loads.statistics, k)[index] for k in ("extreme", "extreme_below")]
         above, below = np.array(found) / loads.statistics.std[index]
         print(
-            f"{state.name:6s} {name:12s} skewness {np.mean(away**3) / std**3:+.2f}, run "
-            f"{loads.statistics.skewness[index]:+.2f}; largest {away.max(axis=0).mean() / std:.2f} σ, "
-            f"run {above:.2f}; smallest {away.min(axis=0).mean() / std:.2f} σ, run {-below:.2f}",
+            f"{state.name:6s} {name:12s} skewness {np.mean(away**3) / std**3:+.2f}, run"
+            f" {loads.statistics.skewness[index]:+.2f}; largest {away.max(axis=0).mean() / std:.2f}"
+            f" σ, run {above:.2f}; smallest {away.min(axis=0).mean() / std:.2f} σ, run"
+            f" {-below:.2f}",
             flush=True,
         )
 

@@ -46,6 +46,7 @@ def _public_names() -> dict[str, tuple[str, str]]:
 
 
 _PUBLIC = _public_names()
+_ALIASES = {"Case": "Study", "StateEntry": "LoadCase"}  # the names of version 0.3
 __all__ = ["__version__", *sorted(_PUBLIC)]
 
 
@@ -54,6 +55,7 @@ def __getattr__(name: str):
     if name == "loads":
         warnings.warn("fowtio.loads is now fowtio.channel_loads", DeprecationWarning, stacklevel=2)
         name = "channel_loads"
+    name = _ALIASES.get(name, name)
     if name not in _PUBLIC:
         raise AttributeError(f"module 'fowtio' has no attribute {name!r}")
     module, attribute = _PUBLIC[name]
@@ -67,7 +69,9 @@ def __dir__() -> list[str]:
 
 
 def _check_model_package() -> None:
-    """The package `model` must be ours: another one of that name first on the path would hide it."""
+    """The package `model` must be ours: another one of that name first on the path would hide
+    it.
+    """
     spec = importlib.util.find_spec("model")
     ours = Path(__file__).resolve().parent.parent / "model" / "__init__.py"
     if spec is None or spec.origin is None:
@@ -75,7 +79,8 @@ def _check_model_package() -> None:
     found = Path(spec.origin).resolve()
     if found != ours and not (found.parent / "conventions.py").is_file():
         raise ImportError(
-            f"a foreign module named 'model' ({found}) hides fowtio's own; run from another folder or rename that module"
+            f"a foreign module named 'model' ({found}) hides fowtio's own; run from another folder"
+            " or rename that module"
         )
 
 

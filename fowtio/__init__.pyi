@@ -2,7 +2,7 @@
 
 from fowtio.analysis.analyse import channel_loads as channel_loads
 from fowtio.analysis.analyse import solve_states as solve
-from fowtio.analysis.assembly import Assembly as Assembly
+from fowtio.analysis.assembly import Assembly as Model
 from fowtio.analysis.assembly import build as build
 from fowtio.checks import all_alerts as all_alerts
 from fowtio.conversion import convert as convert

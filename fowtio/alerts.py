@@ -1,4 +1,6 @@
-"""Alerts: what is wrong, doubtful or worth knowing about a result, for the terminal, the report and JSON."""
+"""Alerts: what is wrong, doubtful or worth knowing about a result, for the terminal, the report and
+JSON.
+"""
 
 from __future__ import annotations
 
@@ -78,16 +80,7 @@ class Verdict:
 
 
 def plausibility(alerts: Iterable[Alert]) -> Verdict:
-    """Return what the checks of a study found, as one verdict.
-
-    Parameters
-    ----------
-    alerts : iterable of Alert
-
-    Returns
-    -------
-    Verdict
-    """
+    """Return what the checks of a study found, as one verdict."""
     found = list(dict.fromkeys(alerts))
     errors, warnings = (sum(a.severity == kind for a in found) for kind in (ERROR, WARNING))
     if errors:
@@ -112,13 +105,8 @@ def has_errors(alerts: Iterable[Alert], state: str | None = None) -> bool:
 
     Parameters
     ----------
-    alerts : iterable of Alert
     state : str, optional
         Only errors that concern this state.
-
-    Returns
-    -------
-    bool
     """
     return any(
         a.severity == ERROR and (state is None or not a.states or state in a.states) for a in alerts
@@ -139,7 +127,6 @@ def require_plausible(
 
     Parameters
     ----------
-    alerts : iterable of Alert
     state : str, optional
         Only errors that concern this state.
     path : Path, optional
@@ -155,40 +142,17 @@ def require_plausible(
 
 
 def by_severity(alerts: Iterable[Alert]) -> list[Alert]:
-    """Return alerts with errors first, each one once.
-
-    Parameters
-    ----------
-    alerts : iterable of Alert
-
-    Returns
-    -------
-    list of Alert
-    """
+    """Return alerts with errors first, each one once."""
     return sorted(dict.fromkeys(alerts), key=lambda alert: SEVERITIES.index(alert.severity))
 
 
 def without_values(message: str) -> str:
-    """Return a message without names in quotes and numbers, by which alike ones are found.
-
-    Parameters
-    ----------
-    message : str
-    """
+    """Return a message without names in quotes and numbers, by which alike ones are found."""
     return re.sub(r"'[^']*'|[-+−]?\d[\d.]*", "", message)
 
 
 def notes_of(alerts: Iterable[Alert]) -> list[str]:
-    """Return the texts of alerts that are neither errors nor warnings.
-
-    Parameters
-    ----------
-    alerts : iterable of Alert
-
-    Returns
-    -------
-    list of str
-    """
+    """Return the texts of alerts that are neither errors nor warnings."""
     return [str(a) for a in alerts if a.severity == INFO]
 
 
@@ -197,7 +161,6 @@ def show_alerts(alerts: Sequence[Alert], *, left_out: bool = True) -> None:
 
     Parameters
     ----------
-    alerts : sequence of Alert
     left_out : bool
         Whether states with an error have no statistics.
     """
@@ -221,10 +184,6 @@ def show_alerts(alerts: Sequence[Alert], *, left_out: bool = True) -> None:
 
 def alerts_html(alerts: Sequence[Alert]) -> str:
     """Return alerts as HTML, notes folded.
-
-    Parameters
-    ----------
-    alerts : sequence of Alert
 
     Returns
     -------

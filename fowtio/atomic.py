@@ -1,11 +1,14 @@
 """Writing, moving and deleting files: inside the output folder, and whole or not at all.
 
-A path that the user gives is trusted and may lead through symbolic links. The contents of that folder
-and the names in input files are not trusted, because both can come with a downloaded deck. Therefore:
+A path that the user gives is trusted and may lead through symbolic links. The contents of that
+folder and the names in input files are not trusted, because both can come with a downloaded deck.
+Therefore:
 
 - A name from an input file becomes a file name through `safe_name`.
-- A folder that fowtio adds to the user's path comes from `inside`, `output_folder` or `work_folder`.
-- An existing file is replaced and never opened for writing, so the target of a symbolic or hard link
+- A folder that fowtio adds to the user's path comes from `inside`, `output_folder` or
+  `work_folder`.
+- An existing file is replaced and never opened for writing, so the target of a symbolic or hard
+  link
   does not change.
 
 Files are written into a hidden workspace in the output folder and moved into place when all of them
@@ -79,8 +82,8 @@ def inside(folder: str | Path, *names: str | Path) -> Path:
         path /= part
         if _is_link(path):
             raise OutputError(
-                f"{path} is a symbolic link to {os.readlink(path)!r}, and fowtio writes only through "
-                "links that you name; remove the link or name the output folder with -o"
+                f"{path} is a symbolic link to {os.readlink(path)!r}, and fowtio writes only"
+                " through links that you name; remove the link or name the output folder with -o"
             )
     return path
 
@@ -209,7 +212,9 @@ def atomic_folder(
 
 @contextmanager
 def _workspace(folder: Path) -> Iterator[Path]:
-    """Give a hidden folder in `folder` and remove it afterwards, with the folders created for it."""
+    """Give a hidden folder in `folder` and remove it afterwards, with the folders created for
+    it.
+    """
     missing = [p for p in (folder, *folder.parents) if not p.exists()]
     folder.mkdir(parents=True, exist_ok=True)
     with ExitStack() as stack:
@@ -246,7 +251,8 @@ def _named(error: Exception, workspace: Path, folder: Path) -> OSError | None:
 def _exchange(workspace: Path, folder: Path, outdated: Iterable[Path]) -> None:
     """Move new files to their places and earlier ones into the workspace, or leave all as it was.
 
-    The journal exists while files move. Whoever finds one in an abandoned workspace moves them back.
+    The journal exists while files move. Whoever finds one in an abandoned workspace moves them
+    back.
     """
     new, old, journal = (workspace / name for name in ("new", "old", "journal"))
     files, outdated = _files(new), list(outdated)

@@ -47,7 +47,9 @@ QUIET = Annotated[bool, typer.Option("--quiet", help="print no progress and no s
 VERBOSE = Annotated[bool, typer.Option("--verbose", help="print tracebacks of internal errors")]
 
 _ALLOCATIONS = 100_000
-"""Objects between two searches for unused cycles; Python's 700 cost a short command 4 % of its time."""
+"""Objects between two searches for unused cycles; Python's 700 cost a short command 4 % of its
+time.
+"""
 
 EXIT_INPUT, EXIT_CHECK, EXIT_INTERRUPTED, EXIT_TERMINATED = 1, 3, 130, 143
 

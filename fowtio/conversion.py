@@ -31,7 +31,6 @@ class Conversion:
 
     Attributes
     ----------
-    source : Path
     read_as, written_as : str
         Names of the formats.
     files : tuple of Path
@@ -78,10 +77,6 @@ def convert(
         `body`, `length`, `density`, `gravity`, `depth`, `frequency`, `weight`, `volume` of the
         source (see `fowtio.read_hydro`) and `target_length` (WAMIT's ULEN to write) for
         coefficients; `depth`, `gravity`, `density` for moorings.
-
-    Returns
-    -------
-    Conversion
 
     Raises
     ------

@@ -9,7 +9,9 @@ from typing import Any
 
 
 class FowtioError(Exception):
-    """Any problem a user can mend; the command line prints it without a traceback and exits with 1."""
+    """Any problem a user can mend; the command line prints it without a traceback and exits with
+    1.
+    """
 
 
 class FormatError(FowtioError):
@@ -69,7 +71,9 @@ class CaseError(FowtioError):
 
 
 class ModelError(FowtioError):
-    """The input is readable but describes something that cannot be (a line too short, a floater that sinks)."""
+    """The input is readable but describes something that cannot be (a line too short, a floater
+    that sinks).
+    """
 
 
 class OutputError(FowtioError):

@@ -18,41 +18,42 @@ FORMATS: dict[str, tuple[str, ...]] = {
     "deck.inflowwind:INFLOWWIND": (),
     "deck.servodyn:SERVODYN": (),
     "deck.subdyn:SUBDYN": (),
-    "formats.openfast_lin:OPENFAST_LIN": (".lin",),
-    "formats.fast7_lin:FAST7_LIN": (),
-    "formats.openfast_out:OPENFAST_OUT": (".outb", ".out"),
-    "formats.series_table:SERIES_CSV": (),
-    "formats.series_table:SERIES_NETCDF": (),
+    "formats.openfast.linearisation:OPENFAST_LIN": (".lin",),
+    "formats.openfast.fast7:FAST7_LIN": (),
+    "formats.openfast.output:OPENFAST_OUT": (".outb", ".out"),
+    "formats.series:SERIES_CSV": (),
+    "formats.series:SERIES_NETCDF": (),
     "formats.results:RESULTS": (),
     "formats.raft:RAFT_SPECTRA": (),
-    "formats.turbsim:TURBSIM": (".bts",),
-    "formats.moordyn:MOORDYN": (),
-    "formats.map:MAP": (),
-    "formats.feamooring:FEAMOORING": (),
-    "formats.rotor_table:ROTOR_TABLE": (),
-    "formats.discon:DISCON": (),
+    "formats.openfast.turbsim:TURBSIM": (".bts",),
+    "formats.mooring.moordyn:MOORDYN": (),
+    "formats.mooring.map:MAP": (),
+    "formats.mooring.feamooring:FEAMOORING": (),
+    "formats.openfast.rotor_table:ROTOR_TABLE": (),
+    "formats.openfast.discon:DISCON": (),
     "formats.turbine_table:TURBINE_TABLE": (),
-    "formats.wamit:WAMIT_RADIATION": (".1",),
-    "formats.wamit:WAMIT_EXCITATION": (".2", ".3"),
-    "formats.wamit:WAMIT_HYDROSTATICS": (".hst",),
-    "formats.wamit:WAMIT_SET": (),
-    "formats.wamit_second_order:WAMIT_DRIFT": (".7", ".8", ".9"),
-    "formats.wamit_second_order:WAMIT_SECOND_ORDER": (
+    "formats.hydro.wamit:WAMIT_RADIATION": (".1",),
+    "formats.hydro.wamit:WAMIT_EXCITATION": (".2", ".3"),
+    "formats.hydro.wamit:WAMIT_HYDROSTATICS": (".hst",),
+    "formats.hydro.wamit:WAMIT_SET": (),
+    "formats.hydro.wamit_qtf:WAMIT_DRIFT": (".7", ".8", ".9"),
+    "formats.hydro.wamit_qtf:WAMIT_SECOND_ORDER": (
         *(".10d", ".11d", ".12d"),
         *(".10s", ".11s", ".12s"),
     ),
-    "formats.wamit_out:WAMIT_OUTPUT": (),
-    "formats.aqwa:AQWA_AH1": (".ah1",),
-    "formats.aqwa_lis:AQWA_LIS": (".lis",),
-    "formats.aqwa_qtf:AQWA_QTF": (".qtf",),
-    "formats.nemoh:NEMOH": (),
-    "formats.orcaflex:ORCAFLEX": (".yml",),
-    "formats.capytaine:CAPYTAINE": (),
-    "formats.openfast_input:OPENFAST_INPUT": (),
-    "formats.metocean:METOCEAN": (".csv", ".tsv", ".xlsx"),
+    "formats.hydro.wamit_out:WAMIT_OUTPUT": (),
+    "formats.hydro.aqwa_ah1:AQWA_AH1": (".ah1",),
+    "formats.hydro.aqwa_lis:AQWA_LIS": (".lis",),
+    "formats.hydro.aqwa_qtf:AQWA_QTF": (".qtf",),
+    "formats.hydro.nemoh:NEMOH": (),
+    "formats.hydro.orcaflex:ORCAFLEX": (".yml",),
+    "formats.hydro.capytaine:CAPYTAINE": (),
+    "formats.openfast.input:OPENFAST_INPUT": (),
+    "formats.metocean.record:METOCEAN": (".csv", ".tsv", ".xlsx"),
 }
 """Module and constant of every format in the order in which files are tried on them, with the
-suffixes for which a format is assumed when the content is of no known one."""
+suffixes for which a format is assumed when the content is of no known one.
+"""
 
 _UNREAD = {
     ".sum": "Summary files are not read; give the file that the summary describes",
@@ -73,10 +74,6 @@ def load_format(name: str) -> Format:
     ----------
     name : str
         A key of `FORMATS`.
-
-    Returns
-    -------
-    Format
     """
     module, _, constant = name.partition(":")
     return getattr(import_module(f"fowtio.{module}"), constant)
@@ -87,14 +84,6 @@ def recognise(path: str | Path) -> Format:
 
     The content decides. Where it tells nothing (a damaged file, or another kind) the suffix does,
     so that the reader of that format reports what is wrong.
-
-    Parameters
-    ----------
-    path : path
-
-    Returns
-    -------
-    Format
 
     Raises
     ------
@@ -120,10 +109,6 @@ def recognise(path: str | Path) -> Format:
 def read(path: str | Path) -> Any:
     """Return the content of any supported file.
 
-    Parameters
-    ----------
-    path : path
-
     Returns
     -------
     object
@@ -138,14 +123,6 @@ def read(path: str | Path) -> Any:
 
 def inspect(path: str | Path) -> Inspection:
     """Return a summary of any supported file, with every body of a file of several.
-
-    Parameters
-    ----------
-    path : path
-
-    Returns
-    -------
-    Inspection
 
     Raises
     ------

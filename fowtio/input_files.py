@@ -15,10 +15,6 @@ Rows = list[tuple[str, str]]
 def inspect_input(path: str | Path) -> Inspection | None:
     """Check an input file of fowtio, or a mesh, as the command that uses it does.
 
-    Parameters
-    ----------
-    path : path
-
     Returns
     -------
     Inspection or None

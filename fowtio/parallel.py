@@ -69,10 +69,6 @@ def run_pieces(
         so that an interrupted run continues.
     progress : callable
         Takes the number of results so far and that of all pieces.
-
-    Returns
-    -------
-    list
     """
     from joblib import Parallel, delayed
 

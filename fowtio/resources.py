@@ -1,4 +1,6 @@
-"""Files that ship with fowtio: templates, reference cases and sites, in a checkout or an installed package."""
+"""Files that ship with fowtio: templates, reference cases and sites, in a checkout or an installed
+package.
+"""
 
 from __future__ import annotations
 
@@ -15,7 +17,9 @@ def template_folder(kind: str) -> Path:
 
 
 def case_folder(name: str = "") -> Path:
-    """Return the folder of a reference case ("oc4_deepcwind", "sites", ...), or of all; raise FileNotFoundError."""
+    """Return the folder of a reference case ("oc4_deepcwind", "sites", ...), or of all; raise
+    FileNotFoundError.
+    """
     return _shipped("validation", name)
 
 

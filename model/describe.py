@@ -22,10 +22,6 @@ def quantity(unit: str = "", *, key: str = "", default: Any = MISSING) -> Any:
     default : object
         Default value of the field.
 
-    Returns
-    -------
-    dataclasses.Field
-
     Examples
     --------
     >>> @dataclass(frozen=True, kw_only=True)
@@ -42,10 +38,6 @@ def internal(default: Any = MISSING) -> Any:
     ----------
     default : object
         Default value of the field.
-
-    Returns
-    -------
-    dataclasses.Field
     """
     return field(default=default, metadata={"internal": True})
 
@@ -58,10 +50,6 @@ def brief_repr(self: Any) -> str:
     """Return a dataclass in one line.
 
     Assign it to `__repr__` of a dataclass that holds large arrays.
-
-    Parameters
-    ----------
-    self : dataclass instance
 
     Returns
     -------

@@ -1,4 +1,6 @@
-"""What several test files share: the embedded OC4 case built once, small bodies with closed-form answers, the command line."""
+"""What several test files share: the embedded OC4 case built once, small bodies with closed-form
+answers, the command line.
+"""
 
 from __future__ import annotations
 
@@ -71,7 +73,9 @@ def _flat_hydro(added_mass, excitation, depth) -> HydroCoefficients:
 
 @pytest.fixture(scope="session")
 def simple_body():
-    """Return a maker of bodies whose matrices are constant: mass, damping, stiffness, added mass (6, 6), excitation (6) per metre."""
+    """Return a maker of bodies whose matrices are constant: mass, damping, stiffness, added mass
+    (6, 6), excitation (6) per metre.
+    """
 
     def make(
         *,
@@ -121,7 +125,9 @@ def simple_body():
 
 @pytest.fixture(scope="session")
 def plate():
-    """Return a maker of one drag element: an end plate (axial) or a strip across its axis, factor K [kg/m]."""
+    """Return a maker of one drag element: an end plate (axial) or a strip across its axis, factor K
+    [kg/m].
+    """
 
     def make(factor, *, position=(0.0, 0.0, 0.0), axis=(0.0, 0.0, 1.0), axial=True):
         return DragMembers(
@@ -182,9 +188,11 @@ WindSpeed  LinFiles  LinDeck  MassMatrix
 
 @pytest.fixture
 def trial(tmp_path):
-    """Return a maker of a small study on a copy of the embedded deck: one JONSWAP sea, the turbine from the deck alone.
+    """Return a maker of a small study on a copy of the embedded deck: one JONSWAP sea, the turbine
+    from the deck alone.
 
-    rows are rows of the table of linearisations; copy names parts of the linearisation folder to bring along.
+    rows are rows of the table of linearisations; copy names parts of the linearisation folder to
+    bring along.
     """
 
     def make(*, rows=(), copy=(), wind=0.0, height=2.0, heading=0.0) -> Path:
@@ -217,7 +225,9 @@ Low    High  Count
 
 @pytest.fixture
 def small_study(tmp_path):
-    """The Tuscany study with few frequencies and two stages of small populations, in a folder of its own."""
+    """The Tuscany study with few frequencies and two stages of small populations, in a folder of
+    its own.
+    """
     text = (OC4.parent / "sites" / "tuscany.opt").read_text()
     rows = text[text.index("7            NFrequencies") : text.index("------- DESIGN VARIABLES")]
     text = (
@@ -230,7 +240,8 @@ def small_study(tmp_path):
     path.write_text(
         text.replace(
             "------- FATIGUE",
-            "False        Polish          - going downhill from what the search found\n------- FATIGUE",
+            "False        Polish          - going downhill from what the search found\n-------"
+            " FATIGUE",
             1,
         )
     )

@@ -6,8 +6,8 @@ import numpy as np
 def fast7_text(order, dofs, controls, winds, outputs, models, delimiter="\t"):
     """Return a linearisation file of order 1 or 2.
 
-    models has one dict an azimuth: M, C, K, F, Fd, or A and B; DspC, VelC, D, Dd; op (3, q) accelerations, velocities
-    and displacements; yop.
+    models has one dict an azimuth: M, C, K, F, Fd, or A and B; DspC, VelC, D, Dd; op (3, q)
+    accelerations, velocities and displacements; yop.
     """
     q, u, w, y = (len(names) for names in (dofs, controls, winds, outputs))
     out = [
@@ -58,7 +58,8 @@ def fast7_text(order, dofs, controls, winds, outputs, models, delimiter="\t"):
     out += ["", "", "Linearized State Matrices:", ""]
     for k, m in enumerate(models):
         out.append(
-            f"--------- Azimuth = {360 / len(models) * k:6.2f} deg (with respect to AzimB1Up = {0:6.2f} deg) ---------"
+            f"--------- Azimuth = {360 / len(models) * k:6.2f} deg (with respect to AzimB1Up ="
+            f" {0:6.2f} deg) ---------"
         )
         out += _block(order, m, u, w, y, delimiter)
         out += ["", ""]

@@ -174,7 +174,9 @@ def run_commands(folder: Path, numbers: range) -> tuple[Counter, list[str]]:
 
 
 def small_study(text: str) -> str:
-    """Return the text of the embedded study with one state, one linearisation and 60 frequencies."""
+    """Return the text of the embedded study with one state, one linearisation and 60
+    frequencies.
+    """
     lines = text.partition("---------------------- REFERENCE")[0].splitlines()
     kept = [
         line

@@ -1,4 +1,6 @@
-"""What holds the project together: directions of imports, documentation of what is public, nothing of anyone's machine."""
+"""What holds the project together: directions of imports, documentation of what is public, nothing
+of anyone's machine.
+"""
 
 import ast
 import os
@@ -46,7 +48,9 @@ def public(path: Path):
     "path", [p for p in SOURCES if "model" in p.relative_to(ROOT).parts[:1]], ids=name
 )
 def test_the_physics_knows_neither_files_nor_people(path):
-    """model/ takes numpy and scipy, the standard library and itself; no files, printing or processes."""
+    """model/ takes numpy and scipy, the standard library and itself; no files, printing or
+    processes.
+    """
     allowed = {"numpy", "scipy", "model", *sys.stdlib_module_names}
     found = {m.split(".")[0] for m in imported(path)}
     assert found <= allowed, f"imports {sorted(found - allowed)}"
@@ -70,9 +74,11 @@ def test_the_physics_knows_neither_files_nor_people(path):
     assert not calls & {"print", "open", "input", "exit"}
 
 
-@pytest.mark.parametrize("path", sorted((ROOT / "fowtio" / "formats").glob("*.py")), ids=name)
+@pytest.mark.parametrize("path", sorted((ROOT / "fowtio" / "formats").rglob("*.py")), ids=name)
 def test_readers_do_not_reach_up(path):
-    """A reader takes data types of the model, other readers and the errors; no study, workflow or writer."""
+    """A reader takes data types of the model, other readers and the errors; no study, workflow or
+    writer.
+    """
     for module in imported(path):
         if module.startswith("fowtio."):
             assert module.startswith(("fowtio.formats", "fowtio.errors", "fowtio.atomic")), module
@@ -247,7 +253,10 @@ def test_the_package_imports_quickly_and_names_what_is_public():
     """import fowtio brings in no numerical library; every public name can be had."""
     import subprocess
 
-    code = "import sys, fowtio; print(sorted({'numpy', 'scipy', 'pandas', 'matplotlib', 'xarray'} & set(sys.modules)))"
+    code = (
+        "import sys, fowtio; print(sorted({'numpy', 'scipy', 'pandas', 'matplotlib', 'xarray'} &"
+        " set(sys.modules)))"
+    )
     done = subprocess.run([sys.executable, "-c", code], capture_output=True, text=True, cwd=ROOT)
     assert done.stdout.strip() == "[]", done.stderr
     import fowtio

@@ -17,7 +17,9 @@ FUNCTIONS = [name for name in fowtio.__all__ if inspect.isfunction(getattr(fowti
 
 @pytest.fixture(scope="module")
 def calls(oc4_folder, oc4, tmp_path_factory):
-    """One quick call of every public function: its arguments and the error that refuses them, None for a result."""
+    """One quick call of every public function: its arguments and the error that refuses them, None
+    for a result.
+    """
     folder, nothing = tmp_path_factory.mktemp("calls"), Path("nothing")
     lin, outb = sorted(oc4_folder.rglob("*.lin"))[0], sorted(oc4_folder.rglob("*.outb"))[0]
     site = fowtio.load_site("tuscany")
@@ -74,7 +76,9 @@ def test_the_sequence_holds_every_order_of_two():
 
 
 def test_every_public_function_can_be_called_after_any_other(calls):
-    """Each call looks the function up anew, as a user's next line does after the imports of the last one."""
+    """Each call looks the function up anew, as a user's next line does after the imports of the
+    last one.
+    """
     assert set(calls) == set(FUNCTIONS)
     for name in every_pair(FUNCTIONS):
         arguments, options, error = calls[name]

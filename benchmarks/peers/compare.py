@@ -1,8 +1,10 @@
-"""fowtio, openraft and MoorPy on the OC4 semisubmersible beside OpenFAST: the table of docs/peers.md.
+"""fowtio, openraft and MoorPy on the OC4 semisubmersible beside OpenFAST: the table of
+docs/peers.md.
 
     .venv/bin/python benchmarks/peers/compare.py
 
-The first run makes an environment for each peer in build/peers (1.4 GB, some minutes). The table takes some minutes of processor time.
+The first run makes an environment for each peer in build/peers (1.4 GB, some minutes). The table
+takes some minutes of processor time.
 """
 
 from __future__ import annotations

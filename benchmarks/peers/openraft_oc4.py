@@ -1,8 +1,10 @@
-"""openraft on the OC4 semisubmersible in white noise, parked: times, natural periods, responses as JSON.
+"""openraft on the OC4 semisubmersible in white noise, parked: times, natural periods, responses as
+JSON.
 
-openraft needs an environment of its own (1.3 GB); `compare.py` makes it. Hydrodynamic coefficients are those of OpenFAST's deck, or strip
-theory. Dimensions, drag coefficients, masses and lines are those of the platform's definition: A. Robertson et al. (2014), Definition of the
-Semisubmersible Floating System for Phase II of OC4, NREL/TP-5000-60601.
+openraft needs an environment of its own (1.3 GB); `compare.py` makes it. Hydrodynamic coefficients
+are those of OpenFAST's deck, or strip theory. Dimensions, drag coefficients, masses and lines are
+those of the platform's definition: A. Robertson et al. (2014), Definition of the Semisubmersible
+Floating System for Phase II of OC4, NREL/TP-5000-60601.
 """
 
 from __future__ import annotations

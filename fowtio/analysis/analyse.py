@@ -42,7 +42,9 @@ TABLE_FREQUENCIES = 200  # standard deviations and equivalent loads are within 1
 
 @dataclass(frozen=True, eq=False, kw_only=True)
 class StateResponse(Labelled):
-    """The response to one state about its operating point; with a controller at work, the statistics of the rotor."""
+    """The response to one state about its operating point; with a controller at work, the
+    statistics of the rotor.
+    """
 
     state: LoadCase
     point: OperatingPoint
@@ -95,10 +97,6 @@ class StateLoads(Labelled):
             [s]
         seed : int
             Seed of the random phases.
-
-        Returns
-        -------
-        TimeSeries
         """
         from fowtio.results.histories import state_series
 
@@ -117,7 +115,9 @@ def solve_states(
     *,
     progress: Callable[[str], None] = lambda text: None,
 ) -> tuple[StateResponse, ...]:
-    """Return the responses to the states, by default those of the study; raise ModelError when drag does not converge."""
+    """Return the responses to the states, by default those of the study; raise ModelError when drag
+    does not converge.
+    """
     grids: dict[tuple, HydroOnGrid] = {}
     out = []
     for state in model.states if states is None else states:
@@ -140,13 +140,6 @@ def state_response(
     model: Assembly, point: OperatingPoint, drive: Excitation, grid: HydroOnGrid
 ) -> tuple[Response, RotorStatistics | None]:
     """Response to the spectra of a state, with the controller at work if there is one.
-
-    Parameters
-    ----------
-    model : Assembly
-    point : OperatingPoint
-    drive : Excitation
-    grid : HydroOnGrid
 
     Returns
     -------
@@ -178,14 +171,16 @@ def state_response(
             np.max(drive.wave_spectrum.sum(axis=-2) @ integration_weights(drive.omega))
         )
         raise ModelError(
-            f"{point.label}, significant wave height up to {height:.3g} m: the moorings cannot follow "
-            f"the motion; check the state and the lines: {error}"
+            f"{point.label}, significant wave height up to {height:.3g} m: the moorings cannot"
+            f" follow the motion; check the state and the lines: {error}"
         ) from None
     return response, None if rotor is None else rotor.statistics(response)
 
 
 def simulated_rotors(model: Assembly) -> tuple[ClosedLoopRotor | None, ...]:
-    """Rotor with its controller on the moving floater at each operating point, None without one in turbulence."""
+    """Rotor with its controller on the moving floater at each operating point, None without one in
+    turbulence.
+    """
     places = {}
     for k, point in enumerate(model.points):
         near = [s for s in model.states if model.at_state(s) is point and s.turbulence is not None]
@@ -210,7 +205,9 @@ def as_tables_do(case: Study) -> Study:
 def channel_loads(
     responses: Sequence[StateResponse], duration: float = 3600.0
 ) -> tuple[StateLoads, ...]:
-    """Return channels, spectra and statistics of responses; duration [s] is that of the expected extremes."""
+    """Return channels, spectra and statistics of responses; duration [s] is that of the expected
+    extremes.
+    """
     out = []
     for item in responses:
         channels = state_channels(item.point, item.response)

@@ -1,4 +1,6 @@
-"""The floating turbine assembled at its operating points: deck, coefficients, mean offsets, natural modes."""
+"""The floating turbine assembled at its operating points: deck, coefficients, mean offsets, natural
+modes.
+"""
 
 from __future__ import annotations
 
@@ -85,12 +87,8 @@ class OperatingPoint:
         [m/s]
     operation : Operation
         What its states share.
-    turbine : TurbineMatrices
     rotor : RotorSensitivity or None
         How the rotor samples the wind; None without wind.
-    system : System
-    mean : MeanPosition
-    modes : Modes
     outputs : LinearOutputs
         Standard channels.
     blade_channel : LinearOutputs or None
@@ -135,8 +133,9 @@ class OperatingPoint:
 
 @dataclass(frozen=True, eq=False, kw_only=True)
 class Assembly:
-    """A study read and assembled: deck, coefficients, states, the operating points they need, the frequency grid omega (n)
-    [rad/s], second-order wave forces at difference and at sum frequencies (None without), and notes on what was assumed.
+    """A study read and assembled: deck, coefficients, states, the operating points they need, the
+    frequency grid omega (n) [rad/s], second-order wave forces at difference and at sum frequencies
+    (None without), and notes on what was assumed.
     """
 
     case: Study
@@ -174,16 +173,21 @@ class Assembly:
         return {point.operation: point for point in self.points}
 
     def at(self, wind_speed: float) -> OperatingPoint:
-        """Return the operating point of a wind speed [m/s]; raise ModelError when the study has none."""
+        """Return the operating point of a wind speed [m/s]; raise ModelError when the study has
+        none.
+        """
         for point in self.points:
             if abs(point.wind_speed - wind_speed) < SAME_SPEED:
                 return point
         raise ModelError(
-            f"no operating point at {wind_speed:g} m/s; there are {[p.wind_speed for p in self.points]}"
+            f"no operating point at {wind_speed:g} m/s; there are"
+            f" {[p.wind_speed for p in self.points]}"
         )
 
     def at_state(self, state: LoadCase) -> OperatingPoint:
-        """Return the operating point of a state, if need be in another turbulence; raise ModelError when there is none."""
+        """Return the operating point of a state, if need be in another turbulence; raise ModelError
+        when there is none.
+        """
         wanted = state.operation
         if wanted in self._by_operation:
             return self._by_operation[wanted]
@@ -211,7 +215,6 @@ def build(
 
     Parameters
     ----------
-    case : Study
     progress : callable
         Receives a line of text before every step.
     speeds : sequence of float, optional
@@ -221,10 +224,6 @@ def build(
         In place of those of the study.
     controlled : bool
         False leaves the deck's controller out.
-
-    Returns
-    -------
-    Model
 
     Raises
     ------
@@ -467,7 +466,8 @@ def _check_headings(hydro: HydroCoefficients, states: Sequence[LoadCase], path: 
         raise CaseError(
             [
                 Problem(
-                    f"state {s.name!r}: wave heading {np.degrees(sea.heading):g} deg lies outside the excitation data ({low:g} to {high:g} deg)",
+                    f"state {s.name!r}: wave heading {np.degrees(sea.heading):g} deg lies outside the"
+                    f" excitation data ({low:g} to {high:g} deg)",
                     path,
                     s.line or None,
                 )
@@ -482,13 +482,10 @@ class _Floater:
 
     Attributes
     ----------
-    deck : Deck
     hydro : HydroCoefficients
         Refined.
-    drag : DragMembers
     current : (s, 3) array or None
         Steady current at the drag elements [m/s].
-    parts : tuple of Contribution
     damper_dofs : tuple of str
         Degrees of freedom of structural control.
     """
@@ -533,7 +530,8 @@ def _fixed_parts(deck: Deck, hydro: HydroCoefficients) -> list[Contribution]:
     """Return platform, hydrostatics and additional linear terms."""
     if hydro.hydrostatic_stiffness is None:
         raise ModelError(
-            "the hydrodynamic coefficients hold no hydrostatic stiffness (is the .hst file missing?)"
+            "the hydrodynamic coefficients hold no hydrostatic stiffness (is the .hst file"
+            " missing?)"
         )
     hydrodyn, platform = deck.hydrodyn, deck.elastodyn.structure.platform
     parts = [
@@ -629,7 +627,9 @@ def _has_controller(case: Study, deck: Deck) -> bool:
 
 
 def _omega(case: Study, states: Sequence[LoadCase], points: Sequence[OperatingPoint]) -> np.ndarray:
-    """Return one frequency grid for all states: the study's own, or dense around the natural frequencies of all operating points."""
+    """Return one frequency grid for all states: the study's own, or dense around the natural
+    frequencies of all operating points.
+    """
     if case.options.frequencies:
         return 2 * np.pi * np.array(case.options.frequencies)
     natural = np.concatenate([p.modes.frequency for p in points])

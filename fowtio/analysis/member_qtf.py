@@ -40,12 +40,9 @@ def drift_of_members(
 
     Parameters
     ----------
-    deck : Deck
-    hydro : HydroCoefficients
-    point : OperatingPoint
-    states : sequence of LoadCase
     mean : QTF, optional
-        Mean horizontal forces, as of `fowtio bem`. Without them the columns scatter waves one by one.
+        Mean horizontal forces, as of `fowtio bem`. Without them the columns scatter waves one by
+        one.
 
     Returns
     -------
@@ -79,7 +76,9 @@ def drift_of_members(
 
 
 def write_member_drift(drift: QTF, hydro: HydroCoefficients, path: Path) -> None:
-    """Write the forces that `drift_of_members` returns as a WAMIT .12d file, at every second frequency."""
+    """Write the forces that `drift_of_members` returns as a WAMIT .12d file, at every second
+    frequency.
+    """
     transfer = drift.transfer[:, ::2, ::2] / (hydro.density * hydro.gravity)
     write_wamit_second_order(path, drift.omega[::2], drift.heading, transfer)
 
@@ -98,7 +97,9 @@ def _waves(state: LoadCase) -> np.ndarray:
 
 
 def _motions(point: OperatingPoint, waves: np.ndarray, headings: np.ndarray) -> np.ndarray:
-    """Return the platform motions (m, n, 6) per metre of waves of each heading, in seas of one spectrum (n,)."""
+    """Return the platform motions (m, n, 6) per metre of waves of each heading, in seas of one
+    spectrum (n,).
+    """
     count, calm = len(headings), np.zeros((len(headings), len(_OMEGA)))
     spectra = Excitation(
         omega=_OMEGA,

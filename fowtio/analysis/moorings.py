@@ -11,7 +11,9 @@ from model.mooring.system import MooringSystem, usual_dynamics
 
 
 def with_line_dynamics(deck: Deck, choice: str) -> tuple[Deck, list[str]]:
-    """Return a deck whose lines move as a study asks (`LineDynamics`), and what was taken for it."""
+    """Return a deck whose lines move as a study asks (`LineDynamics`), and what was taken for
+    it.
+    """
     mooring, source = deck.mooring, "the deck"
     if mooring is None:
         return deck, []

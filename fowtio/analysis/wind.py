@@ -20,12 +20,6 @@ def turbulent_wind(
 ) -> WindState | None:
     """Turbulent wind of a state at a turbine's rotor.
 
-    Parameters
-    ----------
-    state : LoadCase or Operation
-    structure : TurbineStructure
-    options : Options
-
     Returns
     -------
     WindState or None
@@ -65,9 +59,6 @@ def mean_turbulence(
 
     Parameters
     ----------
-    structure : TurbineStructure
-    options : Options
-    states : sequence of LoadCase
     speed : float
         [m/s]
 
@@ -86,10 +77,6 @@ def mean_turbulence(
 
 def deck_wind(inflow: InflowWind) -> tuple[float, float | None, list[str]]:
     """Wind that a deck asks for.
-
-    Parameters
-    ----------
-    inflow : InflowWind
 
     Returns
     -------

@@ -38,11 +38,6 @@ SUBJECTS = (turbine, hull, moorings, equilibrium, conditions, results, site)
 def check_input(deck: Deck, hydro: HydroCoefficients) -> None:
     """Check deck and coefficients before a model is made of them.
 
-    Parameters
-    ----------
-    deck : Deck
-    hydro : HydroCoefficients
-
     Raises
     ------
     CheckError
@@ -53,16 +48,6 @@ def check_input(deck: Deck, hydro: HydroCoefficients) -> None:
 
 def site_alerts(deck: Deck, hydro: HydroCoefficients, site: Site) -> tuple[Alert, ...]:
     """Return how the water depth and hub height of a site differ from those of a deck.
-
-    Parameters
-    ----------
-    deck : Deck
-    hydro : HydroCoefficients
-    site : Site
-
-    Returns
-    -------
-    tuple of Alert
 
     Raises
     ------
@@ -76,10 +61,6 @@ def site_alerts(deck: Deck, hydro: HydroCoefficients, site: Site) -> tuple[Alert
 
 def model_alerts(model: Assembly) -> tuple[Alert, ...]:
     """Return what is wrong, doubtful or left out in a model, before it is solved.
-
-    Parameters
-    ----------
-    model : Assembly
 
     Returns
     -------
@@ -104,11 +85,6 @@ def model_alerts(model: Assembly) -> tuple[Alert, ...]:
 def loads_alerts(model: Assembly, loads: Iterable[StateLoads]) -> tuple[Alert, ...]:
     """Return what is wrong or doubtful in the results of states.
 
-    Parameters
-    ----------
-    model : Assembly
-    loads : iterable of StateLoads
-
     Returns
     -------
     tuple of Alert
@@ -121,17 +97,7 @@ def loads_alerts(model: Assembly, loads: Iterable[StateLoads]) -> tuple[Alert, .
 
 
 def all_alerts(model: Assembly, loads: Iterable[StateLoads]) -> tuple[Alert, ...]:
-    """Return the alerts of a model and of the results of its states, errors first.
-
-    Parameters
-    ----------
-    model : Assembly
-    loads : iterable of StateLoads
-
-    Returns
-    -------
-    tuple of Alert
-    """
+    """Return the alerts of a model and of the results of its states, errors first."""
     return tuple(by_severity([*model.alerts, *loads_alerts(model, loads)]))
 
 

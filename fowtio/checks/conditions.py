@@ -91,7 +91,9 @@ def _seas(model: Assembly, state: Any) -> Iterator[Finding]:
                 f"The sea of {state.name!r} has Hs {height:g} m; measured are up to 19 m.",
             )
         if height > 0.6 * model.deck.depth:
-            yield f"The sea of {state.name!r} has Hs {height:g} m in {model.deck.depth:g} m of water."
+            yield (
+                f"The sea of {state.name!r} has Hs {height:g} m in {model.deck.depth:g} m of water."
+            )
         if period is None:
             continue
         if height > breaking_height(period, model.deck.gravity):
@@ -152,8 +154,8 @@ def _headings(model: Assembly, state: Any) -> Iterator[Finding]:
         gap = np.degrees(apart.min() + back.min())
         if gap > 45.1 and min(apart.min(), back.min()) > 1e-6:
             yield (
-                f"The excitation for {np.degrees(sea.heading):g}° in {state.name!r} is interpolated "
-                f"between headings {gap:.0f}° apart."
+                f"The excitation for {np.degrees(sea.heading):g}° in {state.name!r} is interpolated"
+                f" between headings {gap:.0f}° apart."
             )
 
 
@@ -200,7 +202,10 @@ def _operation(model: Assembly) -> Iterator[Finding]:
     if power is not None:
         density = power / (np.pi * radius**2)
         if not 100 < density < 900:
-            yield f"The rated power is {power / 1e6:.4g} MW, {density:.3g} W per square metre of the disk."
+            yield (
+                f"The rated power is {power / 1e6:.4g} MW, {density:.3g} W per square metre of the"
+                " disk."
+            )
         if not 40 < speed * radius < 130:
             yield f"At rated speed the blade tips move at {speed * radius:.3g} m/s."
         if least > speed:

@@ -32,8 +32,8 @@ def _balance(model: Assembly) -> Iterator[Finding]:
     if abs(share) > (0.03 if tendons else 0.01):
         direction = "rises" if rise > 0 else "sinks"
         yield (
-            f"Weight and moorings differ from the buoyancy at rest by {100 * abs(share):.1f} %: the "
-            f"floater {direction} by {abs(rise):.2f} m."
+            f"Weight and moorings differ from the buoyancy at rest by {100 * abs(share):.1f} %: the"
+            f" floater {direction} by {abs(rise):.2f} m."
         )
 
 
@@ -60,7 +60,8 @@ def _offset(model: Assembly, point: OperatingPoint) -> Iterator[Finding]:
         yield (
             severity,
             (
-                f"The mean offset is {drift:.1f} m, {100 * drift / depth:.0f} % of the depth ({where})."
+                f"The mean offset is {drift:.1f} m, {100 * drift / depth:.0f} % of the depth"
+                f" ({where})."
             ),
         )
     if (turn := abs(np.degrees(offset.get("yaw", 0.0)))) > 10:
@@ -77,7 +78,8 @@ _PERIODS = {
 }
 """Natural periods [s] of floaters after DNV-RP-C205, table 7-1 (heave and tilt of tension-leg
 platforms below 5 s, heave up to 50 s, tilt up to 90 s), and of the reference floaters (surge 60 to
-285 s, yaw from 8 s)."""
+285 s, yaw from 8 s).
+"""
 
 
 @check("point", "natural_period", WARNING, "Check masses, stiffness and moorings.")
@@ -107,7 +109,9 @@ def _published(model: Assembly) -> Iterator[Finding]:
         k = modes.names.index(name)
         ours = 2 * np.pi / np.array([modes.frequency[k], modes.frequency_infinite[k]])
         if np.abs(ours / period - 1).min() > 0.1:
-            yield f"The natural period in {name} is {ours[0]:.4g} s, the published one {period:g} s."
+            yield (
+                f"The natural period in {name} is {ours[0]:.4g} s, the published one {period:g} s."
+            )
 
 
 @check("point", "damping", WARNING, "Drag adds damping: each state is checked again with its own.")
@@ -134,7 +138,9 @@ def _damping(model: Assembly, point: OperatingPoint) -> Iterator[Finding]:
 
 
 def _thrust_drives(point: OperatingPoint, omega: float) -> bool:
-    """Whether the thrust of a controlled rotor grows as the hub moves downwind, at omega [rad/s]."""
+    """Whether the thrust of a controlled rotor grows as the hub moves downwind, at omega
+    [rad/s].
+    """
     if point.system.rotor is None:
         return False
     thrust = point.system.rotor.to_velocity(np.array([omega]), ("surge",))[THRUST]

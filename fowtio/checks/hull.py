@@ -57,8 +57,8 @@ def _drag_coefficients(deck: Deck, hydro: HydroCoefficients) -> Iterator[Finding
     for name, own, usual in zip(PLATFORM_DOFS, quadratic, cube, strict=True):
         if own > 100 * usual > 0:
             yield (
-                f"Additional quadratic damping in {name} is {own:.3g}, {own / usual:.2g} times the drag "
-                "of a cube with the hull's volume."
+                f"Additional quadratic damping in {name} is {own:.3g}, {own / usual:.2g} times the"
+                " drag of a cube with the hull's volume."
             )
 
 
@@ -81,7 +81,9 @@ def _in_waves(hydro: HydroCoefficients) -> HydroCoefficients:
 
 @check("input", "added_mass", WARNING, "Check the radiation data (.1) and their length scale.")
 def _added_mass(deck: Deck, hydro: HydroCoefficients) -> Iterator[Finding]:
-    """Published WAMIT data are symmetric within 3 %; a negative added mass can be true in places."""
+    """Published WAMIT data are symmetric within 3 %; a negative added mass can be true in
+    places.
+    """
     infinite = infinite_added_mass(hydro)
     if (least := least_eigenvalue(infinite[None])) < -0.02:
         yield ERROR, f"The added mass at infinite frequency is negative ({100 * least:.0f} %)."
@@ -197,15 +199,15 @@ def _long_waves(deck: Deck, hydro: HydroCoefficients) -> Iterator[Finding]:
         force = float(np.median(np.abs(hydro.excitation[:, 0, 2])))
         if not 0.7 < force / stiffness < 1.3:
             yield (
-                f"In long waves the heave force is {force / 1e3:.4g} kN per metre, but the hydrostatic "
-                f"stiffness is {stiffness / 1e3:.4g} kN/m; they must be the same."
+                f"In long waves the heave force is {force / 1e3:.4g} kN per metre, but the"
+                f" hydrostatic stiffness is {stiffness / 1e3:.4g} kN/m; they must be the same."
             )
     share = surge_force_ratio(hydro, deep)
     if share is not None and not 0.5 < share.real < 1.5:  # reference hulls: 0.79 to 0.99
         yield (
-            f"In long waves the horizontal force is {abs(share):.2g} times that on the displaced water "
-            f"and its added mass, {np.degrees(np.angle(share)):.0f}° out of phase; headings, order of "
-            "motions or the sign of the phases are wrong."
+            f"In long waves the horizontal force is {abs(share):.2g} times that on the displaced"
+            f" water and its added mass, {np.degrees(np.angle(share)):.0f}° out of phase; headings,"
+            " order of motions or the sign of the phases are wrong."
         )
 
 
@@ -226,11 +228,6 @@ def cube_side(hydro: HydroCoefficients) -> float:
 
 def draft(deck: Deck, hydro: HydroCoefficients) -> float:
     """Return the draft of the members, or of a hull with vertical walls.
-
-    Parameters
-    ----------
-    deck : Deck
-    hydro : HydroCoefficients
 
     Returns
     -------

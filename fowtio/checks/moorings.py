@@ -42,7 +42,9 @@ def _depth(deck: Deck, hydro: HydroCoefficients) -> Iterator[Finding]:
 
 @check("input", "fairleads", WARNING, "Check the coordinates of the fairleads.")
 def _fairleads(deck: Deck, hydro: HydroCoefficients) -> Iterator[Finding]:
-    """Fairleads are on the hull; those of reference floaters are within two cube roots of volume."""
+    """Fairleads are on the hull; those of reference floaters are within two cube roots of
+    volume.
+    """
     mooring, members = deck.mooring, deck.hydrodyn.members
     if mooring is None:
         return

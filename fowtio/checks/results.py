@@ -29,7 +29,8 @@ if TYPE_CHECKING:
 
 _MARGIN = 0.003
 """Damping ratio within which the sign is uncertain: a hundredth of the damping that the wind gives
-pitch and yaw (up to 0.36 for a 15 MW spar). The slopes of rotor tables are not known better."""
+pitch and yaw (up to 0.36 for a 15 MW spar). The slopes of rotor tables are not known better.
+"""
 _STIFFENING = 2.5  # ratio of stiffnesses; 1.5 at most in studies that agree with OpenFAST
 
 
@@ -72,12 +73,13 @@ def _unstable(model: Assembly, item: StateLoads) -> Iterator[Finding]:
 def _more_damping(point: OperatingPoint, mode: str) -> str:
     """What a person can do about a mode whose damping is negative.
 
-    Thrust turns with the platform's yaw and then pushes sideways, which drives roll where yaw is soft.
+    Thrust turns with the platform's yaw and then pushes sideways, which drives roll where yaw is
+    soft.
     """
     if mode == "roll" and point.wind_speed > 0:
         return (
-            "Thrust that turns with the platform drives roll: stiffen the moorings in yaw (delta of a "
-            "hull file, AddCLin in HydroDyn's file), or add damping (AddBLin)."
+            "Thrust that turns with the platform drives roll: stiffen the moorings in yaw (delta of"
+            " a hull file, AddCLin in HydroDyn's file), or add damping (AddBLin)."
         )
     if point.controlled is not None:
         cause = "gains and floating feedback of the controller"
@@ -93,8 +95,6 @@ def require_stable(point: OperatingPoint, response: Response, state: str) -> Non
 
     Parameters
     ----------
-    point : OperatingPoint
-    response : Response
     state : str
         Name of the state.
 
@@ -117,7 +117,9 @@ def require_stable(point: OperatingPoint, response: Response, state: str) -> Non
 def _unstable_modes(
     point: OperatingPoint, response: Response, state: str
 ) -> Iterator[tuple[str, float, str]]:
-    """Yield name, damping ratio and a sentence for each mode that gains energy, with the drag of a state."""
+    """Yield name, damping ratio and a sentence for each mode that gains energy, with the drag of a
+    state.
+    """
     modes = natural_modes(point.system, point.mean, response.drag_damping)
     for name, ratio in zip(modes.names, modes.damping_ratio, strict=True):
         if ratio < -1e-4:
@@ -187,7 +189,9 @@ _MOTIONS = {
 
 @check("loads", "large_motion", WARNING, "The model is linear: reduce the sea, or simulate it.")
 def _large_motions(model: Assembly, item: StateLoads) -> Iterator[Finding]:
-    """Beyond 15° the restoring moment of usual hulls leaves its tangent; beyond 60° they capsize."""
+    """Beyond 15° the restoring moment of usual hulls leaves its tangent; beyond 60° they
+    capsize.
+    """
     largest, state = item.largest, item.state.name
     for label, channel in (("heel", HEEL), ("yaw", "PtfmYaw")):
         angle = np.degrees(largest.get(channel, 0.0))

@@ -32,8 +32,8 @@ def _site_depth(deck: Deck, hydro: HydroCoefficients, site: Site) -> Iterator[Fi
         )
     elif abs(site.depth / deck.depth - 1) > _DEEPER:
         yield (
-            f"{site.path.name} has {site.depth:g} m of water, the deck {deck.depth:g} m. Moorings and "
-            "waves are those of the deck's depth."
+            f"{site.path.name} has {site.depth:g} m of water, the deck {deck.depth:g} m. Moorings"
+            " and waves are those of the deck's depth."
         )
 
 
@@ -43,6 +43,6 @@ def _site_hub(deck: Deck, hydro: HydroCoefficients, site: Site) -> Iterator[Find
     height = deck.elastodyn.structure.hub_height
     if abs(height / site.hub_height - 1) > 0.01:
         yield (
-            f"The wind of the site is that at the hub of the deck, {height:.4g} m above still water; "
-            f"HubHeight of the site file is {site.hub_height:g} m."
+            f"The wind of the site is that at the hub of the deck, {height:.4g} m above still"
+            f" water; HubHeight of the site file is {site.hub_height:g} m."
         )

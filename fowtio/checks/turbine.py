@@ -116,8 +116,8 @@ def _rotor_geometry(deck: Deck, hydro: HydroCoefficients) -> Iterator[Finding]:
     radius, (forward, _, above) = rotor.diameter / 2, rotor.apex
     if forward * rotor.tilt < 0:
         yield (
-            "The rotor leans towards the tower: OverHang and ShftTilt have different signs, but both "
-            "are negative for upwind rotors."
+            "The rotor leans towards the tower: OverHang and ShftTilt have different signs, but"
+            " both are negative for upwind rotors."
         )
     for name, angle in (("shaft's tilt", rotor.tilt), ("cone", rotor.cone)):
         if abs(np.degrees(angle)) > 15:

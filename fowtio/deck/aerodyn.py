@@ -23,10 +23,6 @@ _COLUMNS = ("InCol_Alfa", "InCol_Cl", "InCol_Cd")
 def read_air_shape(deck: Deck) -> tuple[BladeSections, TowerDrag | None]:
     """Aerodynamic shape of a deck's blades and tower.
 
-    Parameters
-    ----------
-    deck : Deck
-
     Returns
     -------
     blade : BladeSections
@@ -54,14 +50,6 @@ def read_air_shape(deck: Deck) -> tuple[BladeSections, TowerDrag | None]:
 def read_rotor(deck: Deck) -> BladeElementRotor:
     """Rotor of a deck with its blades and AeroDyn's model of the wake.
 
-    Parameters
-    ----------
-    deck : Deck
-
-    Returns
-    -------
-    BladeElementRotor
-
     Raises
     ------
     FormatError
@@ -88,10 +76,6 @@ def read_dynamic_inflow(deck: Deck) -> DynamicInflow | None:
     """Delay of the wake that a deck asks for, None for a wake in equilibrium.
 
     AeroDyn up to OpenFAST 3 asks for it with WakeMod 2, later versions with DBEMT_Mod alone.
-
-    Parameters
-    ----------
-    deck : Deck
     """
     try:
         source = _aerodyn(deck)
@@ -134,7 +118,9 @@ def _blade(source: InputFile, hub: float) -> BladeSections:
 
 
 def airfoil_files(source: InputFile) -> list[Path]:
-    """Return the airfoil files of AeroDyn's file: one in the line of AFNames, the others below it."""
+    """Return the airfoil files of AeroDyn's file: one in the line of AFNames, the others below
+    it.
+    """
     first, count = source.line("AFNames"), source.positive("NumAFfiles")
     out = []
     for line in range(first, first + int(count)):

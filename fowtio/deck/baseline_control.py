@@ -1,11 +1,12 @@
-"""The published controllers of the NREL 5 MW turbine, which OpenFAST's example decks name as libraries.
+"""The published controllers of the NREL 5 MW turbine, which OpenFAST's example decks name as
+libraries.
 
 References
 ----------
 J. Jonkman et al., Definition of a 5-MW reference wind turbine for offshore system development,
 NREL/TP-500-38060, 2009, section 7.
-J. Jonkman, Definition of the floating system for phase IV of OC3, NREL/TP-500-47535, 2010, section 5.
-J. M. Jonkman, Dynamics modeling and loads analysis of an offshore floating wind turbine,
+J. Jonkman, Definition of the floating system for phase IV of OC3, NREL/TP-500-47535, 2010, section
+5. J. M. Jonkman, Dynamics modeling and loads analysis of an offshore floating wind turbine,
 NREL/TP-500-41958, 2007, section 3.3 (barge).
 """
 
@@ -19,7 +20,8 @@ import numpy as np
 from fowtio.formats.openfast.discon import Discon
 from model.rotor.controller import PitchControl, RotorController, TorqueControl, low_pass
 
-# Library, with its proportional gain [s] and integral gain [-] at zero pitch, and whether the power is
+# Library, with its proportional gain [s] and integral gain [-] at zero pitch, and whether the power
+# is
 # constant above rated wind. Otherwise the torque is.
 _LIBRARIES = {
     "discon": (0.01882681, 0.008068634, True),
@@ -54,7 +56,8 @@ def baseline_control(library: str, deck: Path) -> Discon | None:
         return None
     proportional, integral, constant_power = gains
     pitch = np.radians(np.arange(0.0, 91.0, 2.0))
-    # the published law multiplies the whole pitch command, not its change, by 1 / (1 + pitch / doubled)
+    # the published law multiplies the whole pitch command, not its change, by 1 / (1 + pitch /
+    # doubled)
     falling = -_RATIO / (1 + 2 * pitch / _DOUBLED)
     control = PitchControl(
         speed=_REFERENCE / _RATIO,

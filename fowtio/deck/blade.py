@@ -18,10 +18,6 @@ from model.structure.tower import polynomial
 def edge_mode(elastodyn: ElastoDyn) -> EdgeMode:
     """Return the first edgewise mode of a blade at rest.
 
-    Parameters
-    ----------
-    elastodyn : ElastoDyn
-
     Raises
     ------
     FormatError
@@ -58,13 +54,8 @@ def flexible_structure(elastodyn: ElastoDyn, pitch: float) -> FlexibleStructure:
 
     Parameters
     ----------
-    elastodyn : ElastoDyn
     pitch : float
         Blade pitch [rad].
-
-    Returns
-    -------
-    FlexibleStructure
 
     Raises
     ------
@@ -97,10 +88,6 @@ def flexible_structure(elastodyn: ElastoDyn, pitch: float) -> FlexibleStructure:
 @lru_cache(maxsize=2)
 def flap_mode(elastodyn: ElastoDyn) -> FlapMode | None:
     """Return the first flap mode of the blades.
-
-    Parameters
-    ----------
-    elastodyn : ElastoDyn
 
     Returns
     -------

@@ -52,8 +52,6 @@ class Deck:
 
     Attributes
     ----------
-    path : Path
-    title : str
     gravity : float
         [m/s²]
     air_density, density : float
@@ -65,16 +63,10 @@ class Deck:
         structural control.
     hydrodyn : HydroDyn or None
         None on land.
-    sea : DeckSea or None
-    mooring : MooringSystem or None
-    mooring_path : Path or None
-    inflow : InflowWind or None
     servodyn : ServoDyn or None
         None without ServoDyn or its file.
-    aerodynamics : bool
     blades : Path or None
         AeroDyn's file of the blades, None when it does not exist.
-    files : tuple of Path
     notes : tuple of Problem
         What was noticed, assumed or simplified while reading.
     not_modelled : tuple of NotModelled
@@ -113,7 +105,9 @@ class Deck:
 
     @property
     def has_controller(self) -> bool:
-        """Whether the deck gives a controller that can be read, and a rotor by blades or a table."""
+        """Whether the deck gives a controller that can be read, and a rotor by blades or a
+        table.
+        """
         discon = self.servodyn.discon if self.servodyn is not None else None
         if discon is None or not self.aerodynamics:
             return False
@@ -126,7 +120,8 @@ class Deck:
     def has_torque_curve(self) -> bool:
         """Whether the deck has aerodynamics and OpenFAST's simple variable-speed control alone.
 
-        A constant torque, written as a curve that ends near standstill, holds one wind speed only and is no control.
+        A constant torque, written as a curve that ends near standstill, holds one wind speed only
+        and is no control.
         """
         servodyn = self.servodyn
         if servodyn is None or servodyn.controller != "built-in" or not self.aerodynamics:
@@ -182,10 +177,6 @@ def read_deck(path: str | Path) -> Deck:
     ----------
     path : path
         Primary file (.fst).
-
-    Returns
-    -------
-    Deck
 
     Raises
     ------

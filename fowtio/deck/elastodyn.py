@@ -30,8 +30,6 @@ class ElastoDyn:
 
     Attributes
     ----------
-    path : Path
-    structure : TurbineStructure
     dofs : tuple of str
         The six platform motions and the tower modes that are switched on.
     own_structure : TurbineStructure
@@ -40,7 +38,6 @@ class ElastoDyn:
         [rad/s]
     blade_pitch : float
         [rad]
-    files : tuple of Path
     notes : tuple of Problem
         What was noticed or simplified.
     """
@@ -66,15 +63,10 @@ def read_elastodyn(
 
     Parameters
     ----------
-    path : path
     gravity : float
         [m/s²]
     beams : sequence of Path
         BeamDyn files of the blades, which then have the masses given there.
-
-    Returns
-    -------
-    ElastoDyn
 
     Raises
     ------

@@ -1,4 +1,6 @@
-"""The hydrodynamic coefficients of a deck: those its HydroDyn names, or any other file that fits its water."""
+"""The hydrodynamic coefficients of a deck: those its HydroDyn names, or any other file that fits
+its water.
+"""
 
 from __future__ import annotations
 
@@ -28,18 +30,22 @@ SAME_WATER = 0.01  # of density, gravity and depth: coefficients are proportiona
 
 
 def deck_hydro(deck: Deck, path: Path | None = None) -> HydroCoefficients:
-    """Return the hydrodynamic coefficients that the deck's HydroDyn names, or those of any other file, folder or stem, and
-    with them its members outside the potential flow (PropPot False; all of them with PotMod 0 and no such file).
+    """Return the hydrodynamic coefficients that the deck's HydroDyn names, or those of any other
+    file, folder or stem, and with them its members outside the potential flow (PropPot False; all
+    of them with PotMod 0 and no such file).
 
-    WAMIT files take density, gravity and depth from the deck, and the length scale WAMITULEN when they are the deck's own
-    (1 m otherwise). Any other format carries its water, which must be the deck's within 1 %, and must have a hydrostatic
-    stiffness. Displaced volume and centre of buoyancy come from the file when it has them, else from HydroDyn (PtfmVol0).
-    Raises FormatError.
+    WAMIT files take density, gravity and depth from the deck, and the length scale WAMITULEN when
+    they are the deck's own (1 m otherwise). Any other format carries its water, which must be the
+    deck's within 1 %, and must have a hydrostatic stiffness. Displaced volume and centre of
+    buoyancy come from the file when it has them, else from HydroDyn (PtfmVol0). Raises FormatError.
     """
     if deck.hydrodyn is None or not (deck.hydrodyn.floats or path):
         raise FormatError(
             deck.path,
-            expected="a deck with HydroDyn, and potential flow (PotMod 1) or members (PropPot False) in it",
+            expected=(
+                "a deck with HydroDyn, and potential flow (PotMod 1) or members (PropPot False)"
+                " in it"
+            ),
             found="none",
             hint="Without water forces nothing carries the floater",
         )
@@ -118,14 +124,19 @@ def _other_hydro(deck: Deck, path: Path, water: dict[str, float]) -> HydroCoeffi
                 path,
                 expected=f"coefficients for the deck's {name}, {wanted:g} {unit}",
                 found=f"{own:g} {unit}",
-                hint=f"The deck is {deck.path}; repeat the run of the coefficients with its water, or name the other deck",
+                hint=(
+                    f"The deck is {deck.path}; repeat the run of the coefficients with its water,"
+                    " or name the other deck"
+                ),
             )
     if hydro.hydrostatic_stiffness is None:
         raise FormatError(
             path,
             expected="a hydrostatic stiffness",
             found="none",
-            hint="A WAMIT set needs its .hst; a Capytaine file needs hydrostatics with the centre of mass; fowtio convert "
-            "with --mass and --centre gives a file that has it",
+            hint=(
+                "A WAMIT set needs its .hst; a Capytaine file needs hydrostatics with the centre of"
+                " mass; fowtio convert with --mass and --centre gives a file that has it"
+            ),
         )
     return hydro

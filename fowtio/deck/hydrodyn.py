@@ -64,8 +64,6 @@ class HydroDyn:
 
     Attributes
     ----------
-    path : Path
-    potential_flow : bool
     bodies : tuple of PotentialBody
         Empty without potential flow.
     excitation_model, radiation_model : int
@@ -74,8 +72,6 @@ class HydroDyn:
         AddF0 [N, N m].
     stiffness, damping, quadratic_damping : (6, 6) array
         AddCLin, AddBLin, AddBQuad.
-    members : Members
-    fillings : tuple of Filling
     input : InputFile
         The file itself, with its notes.
     """
@@ -135,14 +131,6 @@ class HydroDyn:
 
 def read_hydrodyn(path: str | Path) -> HydroDyn:
     """Return the content of a HydroDyn file of FAST 8 or OpenFAST.
-
-    Parameters
-    ----------
-    path : path
-
-    Returns
-    -------
-    HydroDyn
 
     Raises
     ------

@@ -32,8 +32,6 @@ class InflowWind:
 
     Attributes
     ----------
-    path : Path
-    kind : str
     speed : float or None
         Of a steady wind [m/s].
     turbsim : Path or None
@@ -63,14 +61,6 @@ class InflowWind:
 
 def read_inflowwind(path: str | Path) -> InflowWind:
     """Return the wind of an InflowWind file.
-
-    Parameters
-    ----------
-    path : path
-
-    Returns
-    -------
-    InflowWind
 
     Raises
     ------

@@ -1,8 +1,8 @@
 """Names of OpenFAST's input files in the order in which OpenFAST reads them.
 
-The form is that of `fowtio.formats.openfast.input.by_position`: a question mark marks a name that only
-some versions have, an equals sign an alias. Versions: FAST 8.08 to 8.17 and OpenFAST 1 to 5. Names
-behind the last one that a model needs are left out.
+The form is that of `fowtio.formats.openfast.input.by_position`: a question mark marks a name that
+only some versions have, an equals sign an alias. Versions: FAST 8.08 to 8.17 and OpenFAST 1 to 5.
+Names behind the last one that a model needs are left out.
 """
 
 PRIMARY = """
@@ -81,10 +81,6 @@ def coefficient_columns(prefix: str, ends: bool = False) -> str:
         "Simpl", "Dpth" or "Member".
     ends : bool
         Whether the table has a column for each end of a member.
-
-    Returns
-    -------
-    str
     """
     names = []
     for name in _COEFFICIENTS:

@@ -13,16 +13,7 @@ from model.structure.turbine import RigidBody, Rotor, TurbineStructure
 
 
 def joined(bodies: Sequence[RigidBody]) -> RigidBody:
-    """Return several rigid bodies as one.
-
-    Parameters
-    ----------
-    bodies : sequence of RigidBody
-
-    Returns
-    -------
-    RigidBody
-    """
+    """Return several rigid bodies as one."""
     mass = sum(body.mass for body in bodies)
     if mass == 0:
         return bodies[0]
@@ -37,17 +28,7 @@ def joined(bodies: Sequence[RigidBody]) -> RigidBody:
 def with_controls(
     structure: TurbineStructure, controls: Sequence[StructuralControl]
 ) -> TurbineStructure:
-    """Return a turbine with the masses of its structural control fixed to their parts.
-
-    Parameters
-    ----------
-    structure : TurbineStructure
-    controls : sequence of StructuralControl
-
-    Returns
-    -------
-    TurbineStructure
-    """
+    """Return a turbine with the masses of its structural control fixed to their parts."""
     for control in controls:
         body = RigidBody(mass=control.mass, centre=control.position, inertia=np.zeros((3, 3)))
         if control.part == "platform":
@@ -64,8 +45,8 @@ def with_controls(
 def _with_tower_mass(tower: Tower, control: StructuralControl) -> Tower:
     """Return a tower with a mass on the element of its height.
 
-    The density rises to a peak as wide as two elements, whose integral is the mass and which is zero in
-    the middle of the neighbours.
+    The density rises to a peak as wide as two elements, whose integral is the mass and which is
+    zero in the middle of the neighbours.
     """
     step = 1 / tower.nodes
     element = np.clip(control.position[2] / tower.length // step, 0, tower.nodes - 1)

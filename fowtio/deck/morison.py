@@ -1,4 +1,6 @@
-"""Morison members of a HydroDyn deck: cylinders with their coefficients, the joints where they meet, ballast inside."""
+"""Morison members of a HydroDyn deck: cylinders with their coefficients, the joints where they
+meet, ballast inside.
+"""
 
 from __future__ import annotations
 
@@ -28,7 +30,6 @@ class Members:
 
     Attributes
     ----------
-    names : tuple of str
     start, end : (m, 3) array
         [m]
     diameter, thickness : (m, 2) array
@@ -121,13 +122,8 @@ def read_members(deck: InputFile, potential_flow: bool = True) -> Members:
 
     Parameters
     ----------
-    deck : InputFile
     potential_flow : bool
         False for PotMod 0: no member is in the potential flow, whatever PropPot says.
-
-    Returns
-    -------
-    Members
 
     Raises
     ------
@@ -208,15 +204,6 @@ def _sections(deck: InputFile) -> dict[str, tuple[float, float]]:
 def read_fillings(deck: InputFile, members: Members) -> tuple[Filling, ...]:
     """Return the groups of filled members.
 
-    Parameters
-    ----------
-    deck : InputFile
-    members : Members
-
-    Returns
-    -------
-    tuple of Filling
-
     Raises
     ------
     FormatError
@@ -263,10 +250,6 @@ def _check_models(deck: InputFile, table: Table) -> None:
 
 def coefficient_tables(deck: InputFile) -> dict[int, Table]:
     """Return the tables of hydrodynamic coefficients.
-
-    Parameters
-    ----------
-    deck : InputFile
 
     Returns
     -------

@@ -1,8 +1,8 @@
-"""Morison members as elements: strips and end plates with drag, inertia and buoyancy of those outside the potential flow,
-ballast inside.
+"""Morison members as elements: strips and end plates with drag, inertia and buoyancy of those
+outside the potential flow, ballast inside.
 
-Ballast in filled members is taken as frozen: its mass moves with the platform, as in HydroDyn, which lets the fluid in a
-member move with it and keeps its surface in place.
+Ballast in filled members is taken as frozen: its mass moves with the platform, as in HydroDyn,
+which lets the fluid in a member move with it and keeps its surface in place.
 """
 
 from __future__ import annotations
@@ -27,8 +27,8 @@ _STRIP_LENGTH = 10.0  # one Gauss point for about every 10 m of wetted length an
 def drag_members(members: Members, density: float, *, water_level: float = 0.0) -> DragMembers:
     """Return the drag elements of the wetted members: Gauss points along each, and the end plates.
 
-    density [kg/m3]; water_level z [m] up to which members are wetted. End plates follow HydroDyn: K = 1/4 rho AxCd A
-    with A the sum of the area vectors of the member ends that meet in the joint.
+    density [kg/m3]; water_level z [m] up to which members are wetted. End plates follow HydroDyn: K
+    = 1/4 rho AxCd A with A the sum of the area vectors of the member ends that meet in the joint.
     """
     parts = [_strips(members, i, density, water_level) for i in range(len(members.names))]
     area = np.linalg.norm(members.plate_area, axis=1)
@@ -97,8 +97,8 @@ def surface_drag(
 def drift_members(members: Members, hydro: HydroCoefficients) -> DriftMembers | None:
     """Return the members for second-order forces, None where they do not make up the hull.
 
-    With the added mass of the hull in long waves: that of cylinders, and of half spheres on free ends, scaled for each
-    direction.
+    With the added mass of the hull in long waves: that of cylinders, and of half spheres on free
+    ends, scaled for each direction.
     """
     wet = np.flatnonzero(np.minimum(members.start[:, 2], members.end[:, 2]) < 0)
     if not len(wet) or hydro.volume is None:
@@ -137,7 +137,9 @@ def drift_members(members: Members, hydro: HydroCoefficients) -> DriftMembers | 
 def _slender_strips(
     members: Members, i: int, density: float
 ) -> tuple[np.ndarray, np.ndarray, np.ndarray]:
-    """Return position, added mass of a cylinder, and radius of the strips of a member; zero unless it is upright."""
+    """Return position, added mass of a cylinder, and radius of the strips of a member; zero unless
+    it is upright.
+    """
     start, end, diameter = members.start[i], members.end[i], members.diameter[i]
     none = np.zeros(2)
     position, added, *_ = strips(
@@ -165,7 +167,9 @@ def _at_surface(members: Members, i: int) -> tuple[np.ndarray, np.ndarray, float
 
 
 def _free_ends(members: Members, density: float) -> tuple[np.ndarray, np.ndarray]:
-    """Return position and added mass of the submerged ends of members, those that meet in a point together."""
+    """Return position and added mass of the submerged ends of members, those that meet in a point
+    together.
+    """
     way = members.end - members.start
     axis = way / np.linalg.norm(way, axis=1, keepdims=True)
     volume = np.pi / 12 * members.diameter**3
@@ -184,11 +188,12 @@ def _free_ends(members: Members, density: float) -> tuple[np.ndarray, np.ndarray
 def ballast_body(
     members: Members, fillings: tuple[Filling, ...], density: float
 ) -> RigidBody | None:
-    """Return the fluid in filled members as a rigid body about the platform reference point, None without any.
+    """Return the fluid in filled members as a rigid body about the platform reference point, None
+    without any.
 
-    density [kg/m3] of the sea, for fillings that take it. A member is full between its walls from its lower end to
-    where its axis crosses the level; sections normal to the axis are disks, integrated exactly for straight and
-    conical members.
+    density [kg/m3] of the sea, for fillings that take it. A member is full between its walls from
+    its lower end to where its axis crosses the level; sections normal to the axis are disks,
+    integrated exactly for straight and conical members.
     """
     parts = [_filled(members, i, f, density) for f in fillings for i in f.members]
     mass = np.concatenate([p[0] for p in parts]) if parts else np.zeros(0)
@@ -208,7 +213,9 @@ def ballast_body(
 def _filled(
     members: Members, i: int, filling: Filling, density: float
 ) -> tuple[np.ndarray, np.ndarray, np.ndarray]:
-    """Return mass (s), place (s, 3) and own inertia (s, 3, 3) of Gauss slices of the fluid in one member."""
+    """Return mass (s), place (s, 3) and own inertia (s, 3, 3) of Gauss slices of the fluid in one
+    member.
+    """
     rows = (0, 1) if members.start[i, 2] <= members.end[i, 2] else (1, 0)
     low, high = ((members.start[i], members.end[i])[k] for k in rows)
     inner = (members.diameter[i] - 2 * members.thickness[i])[list(rows)]
@@ -234,7 +241,9 @@ def _filled(
 
 
 def _strips(members: Members, i: int, density: float, level: float) -> tuple[np.ndarray, ...]:
-    """Return position, axis, factor, axial, diameter and length of one member's strips below the water level."""
+    """Return position, axis, factor, axial, diameter and length of one member's strips below the
+    water level.
+    """
     start, end = members.start[i], members.end[i]
     if start[2] > end[2]:
         start, end, order = end, start, slice(None, None, -1)
@@ -259,7 +268,8 @@ def _strips(members: Members, i: int, density: float, level: float) -> tuple[np.
 
 
 def inertia_elements(members: Members, density: float, gravity: float) -> InertiaElements | None:
-    """Return the wetted members outside the potential flow (PropPot False) as elements, None when there are none.
+    """Return the wetted members outside the potential flow (PropPot False) as elements, None when
+    there are none.
 
     density [kg/m3], gravity [m/s2]. Ends in still water or above have no pressure, as in HydroDyn.
     """

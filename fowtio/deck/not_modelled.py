@@ -22,11 +22,8 @@ class NotModelled:
 
     Attributes
     ----------
-    name : str
     effect : str
         What is likely to differ from OpenFAST.
-    path : Path
-    line : int or None
     """
 
     name: str
@@ -130,16 +127,8 @@ def find_not_modelled(
 
     Parameters
     ----------
-    primary, elastodyn : InputFile
-    hydrodyn : HydroDyn, optional
-    sea : DeckSea, optional
-    servodyn : ServoDyn, optional
     has_controller : bool
         Whether the model has the deck's controller.
-
-    Returns
-    -------
-    tuple of NotModelled
     """
     found = [*_asked([primary], _PRIMARY), *_asked([elastodyn], _ELASTODYN)]
     if hydrodyn is not None and sea is not None:
@@ -220,8 +209,8 @@ def _servodyn(servodyn: ServoDyn, has_controller: bool) -> list[NotModelled]:
     found = []
     if servodyn.controller != "none" and not has_controller:
         effect = (
-            "rotor speed and blade pitch are held, unless a study has linearisations or a rotor table: "
-            "the controller's part in the damping of surge and pitch is missing"
+            "rotor speed and blade pitch are held, unless a study has linearisations or a rotor"
+            " table: the controller's part in the damping of surge and pitch is missing"
         )
         found.append(
             NotModelled(

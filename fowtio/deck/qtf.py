@@ -44,7 +44,6 @@ def deck_drift(deck: Deck, path: Path | None = None, use: str = "full") -> QTF |
 
     Parameters
     ----------
-    deck : Deck
     path : Path, optional
         A WAMIT or AQWA file in place of the deck's choice.
     use : str
@@ -83,7 +82,6 @@ def with_surface_drag(drift: QTF | None, deck: Deck, choice: str) -> QTF | None:
     ----------
     drift : QTF or None
         Other forces at difference frequencies.
-    deck : Deck
     choice : str
         One of SURFACE_DRAG; "deck" for the decks that stretch the waves (WaveStMod).
     """
@@ -116,7 +114,6 @@ def deck_sum_forces(deck: Deck, path: Path | None = None, use: str = "full") -> 
 
     Parameters
     ----------
-    deck : Deck
     path : Path, optional
         A file in place of the deck's choice; only AQWA's has both kinds of forces.
     use : str

@@ -65,14 +65,6 @@ class DeckSea:
 def read_seastate(path: str | Path) -> DeckSea:
     """Return the water of a SeaState file; see `deck_sea`.
 
-    Parameters
-    ----------
-    path : path
-
-    Returns
-    -------
-    DeckSea
-
     Raises
     ------
     FormatError
@@ -89,10 +81,6 @@ def deck_sea(deck: InputFile) -> DeckSea:
     ----------
     deck : InputFile
         SeaState's file, or HydroDyn's.
-
-    Returns
-    -------
-    DeckSea
 
     Raises
     ------
@@ -252,8 +240,8 @@ def _current(deck: InputFile) -> Current | None:
 def _spreading(deck: InputFile) -> float | None:
     """Return the exponent s of cos^2s(x/2) that spreads as OpenFAST's cos^2S(pi x/R) does.
 
-    Both have the same mean of cos x, which is s/(s + 1) for the first; at a range R of 360 degrees s
-    is S. Source: OpenFAST, HydroDyn theory, directional spreading.
+    Both have the same mean of cos x, which is s/(s + 1) for the first; at a range R of 360 degrees
+    s is S. Source: OpenFAST, HydroDyn theory, directional spreading.
     """
     if deck.integer("WaveDirMod", 0) != 1:
         return None

@@ -29,7 +29,6 @@ class StructuralControl:
     ----------
     name : str
         Stem of its file.
-    path : Path
     line : int
         Line of StC_DOF_MODE.
     part : str
@@ -108,8 +107,6 @@ class ServoDyn:
 
     Attributes
     ----------
-    path : Path
-    controls : tuple of StructuralControl
     controller : str
         'none', 'built-in' or 'Bladed-style library'.
     controller_input : Path or None
@@ -134,14 +131,6 @@ class ServoDyn:
 
 def read_servodyn(path: str | Path) -> ServoDyn:
     """Return structural control and controller of a ServoDyn file.
-
-    Parameters
-    ----------
-    path : path
-
-    Returns
-    -------
-    ServoDyn
 
     Raises
     ------
@@ -216,7 +205,6 @@ def read_structural_control(path: str | Path, part: str = "platform") -> Structu
 
     Parameters
     ----------
-    path : path
     part : str
         Part of the turbine that carries it.
 

@@ -21,10 +21,6 @@ def read_subdyn(path: str | Path) -> RigidBody:
 
     Beams, cables, rigid links and concentrated masses count; their stiffness does not.
 
-    Parameters
-    ----------
-    path : path
-
     Returns
     -------
     RigidBody
@@ -75,7 +71,9 @@ def _member_bodies(deck: InputFile, place: dict[int, np.ndarray]) -> list[RigidB
 
 
 def _sections(deck: InputFile, kind: str) -> dict[int, tuple[float, float]]:
-    """Return mass per length [kg/m] and mean radius [m] of the property sets of a type of member."""
+    """Return mass per length [kg/m] and mean radius [m] of the property sets of a type of
+    member.
+    """
     name, mass = _SECTIONS.get(kind, ("", None))
     count = next((n for n in name.split() if deck.has(n)), "")
     if not count or deck.integer(count) == 0:
@@ -134,7 +132,9 @@ def _tube(ends: list[np.ndarray], sections: list[tuple[float, float]]) -> RigidB
 
 
 def _joint_masses(deck: InputFile, place: dict[int, np.ndarray]) -> list[RigidBody]:
-    """Return the concentrated masses; their inertia is about the joint, MCG their offset from it."""
+    """Return the concentrated masses; their inertia is about the joint, MCG their offset from
+    it.
+    """
     if deck.integer("NCmass", 0) == 0:
         return []
     table = deck.table("NCmass")

@@ -72,7 +72,6 @@ class HullErrors:
         Errors of the peaks of the surge, heave and pitch RAO.
     omega : (n) array
         Frequencies of the curves [rad/s].
-    solved, interpolated : ComparedCoefficients
     """
 
     diameter: float = quantity("m")
@@ -166,11 +165,6 @@ def _larger(deep: HullErrors, shallow: HullErrors) -> HullErrors:
 def random_sizes(database: HydroDatabase, count: int, seed: int) -> np.ndarray:
     """Return hulls drawn evenly from the space of a database.
 
-    Parameters
-    ----------
-    database : HydroDatabase
-    count, seed : int
-
     Returns
     -------
     (count, 3) array
@@ -181,15 +175,8 @@ def random_sizes(database: HydroDatabase, count: int, seed: int) -> np.ndarray:
 
 
 def plan_between(plan: DatabasePlan) -> DatabasePlan:
-    """Return a plan with frequencies and headings half-way between those of another, and heading 0.
-
-    Parameters
-    ----------
-    plan : DatabasePlan
-
-    Returns
-    -------
-    DatabasePlan
+    """Return a plan with frequencies and headings half-way between those of another, and heading
+    0.
     """
     s, heading = np.array(plan.scaled_frequency), np.array(plan.headings_deg)
     return replace(
@@ -206,7 +193,6 @@ def interpolation_errors(
 
     Parameters
     ----------
-    database : HydroDatabase
     plan : DatabasePlan
         Of the solution.
     size : (3) array
@@ -215,10 +201,6 @@ def interpolation_errors(
         From `solve_size`.
     depth : float
         Of the water [m].
-
-    Returns
-    -------
-    HullErrors
     """
     omega, values, headings = solution["omega"], solution["values"], len(plan.headings_deg)
     real, imaginary = np.split(values[:, 10:], 2, axis=1)
@@ -282,12 +264,7 @@ def _rao_peaks(size, gravity: float, omega: np.ndarray, curves: ComparedCoeffici
 
 
 def show_accuracy(rows: Sequence[HullErrors]) -> None:
-    """Print one row a hull, and one with the largest error of each coefficient.
-
-    Parameters
-    ----------
-    rows : sequence of HullErrors
-    """
+    """Print one row a hull, and one with the largest error of each coefficient."""
 
     def line(errors: dict[str, float]) -> str:
         return "  ".join(f"{name} {100 * value:.2f}" for name, value in errors.items())
@@ -303,31 +280,12 @@ def show_accuracy(rows: Sequence[HullErrors]) -> None:
 
 
 def accuracy_json(rows: Sequence[HullErrors]) -> dict:
-    """Return the errors for programs.
-
-    Parameters
-    ----------
-    rows : sequence of HullErrors
-
-    Returns
-    -------
-    dict
-    """
+    """Return the errors for programs."""
     return document({"hulls": list(rows)})
 
 
 def draw_accuracy(rows: Sequence[HullErrors], path: Path) -> Path:
-    """Draw solved and interpolated coefficients of up to four hulls.
-
-    Parameters
-    ----------
-    rows : sequence of HullErrors
-    path : Path
-
-    Returns
-    -------
-    Path
-    """
+    """Draw solved and interpolated coefficients of up to four hulls."""
     panels = [
         (f"{letter}{name}", part, k)
         for letter, part in (("A", "added_mass"), ("B", "damping"))

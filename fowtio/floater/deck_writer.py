@@ -46,10 +46,8 @@ class DeckPlan:
         A key of TURBINES.
     platform : RigidBody
         The platform without turbine.
-    hydro : HydroCoefficients
     members : sequence of HullMember
         Cylinders with drag.
-    mooring : MooringSystem
     added_stiffness, added_damping : (6, 6) array, optional
         Of HydroDyn.
     tower_modes : (4, 5) array, optional
@@ -91,11 +89,6 @@ class DeckPlan:
 def write_deck(plan: DeckPlan, folder: str | Path) -> Path:
     """Write deck, coefficients and study of a hull.
 
-    Parameters
-    ----------
-    plan : DeckPlan
-    folder : path
-
     Returns
     -------
     Path
@@ -134,16 +127,7 @@ def write_deck(plan: DeckPlan, folder: str | Path) -> Path:
 
 
 def plain(value: float) -> str:
-    """Return a number as the shortest text that reads back as the same number.
-
-    Parameters
-    ----------
-    value : float
-
-    Returns
-    -------
-    str
-    """
+    """Return a number as the shortest text that reads back as the same number."""
     text = repr(float(value))
     return text[:-2] if text.endswith(".0") and "e" not in text else text
 
@@ -233,7 +217,8 @@ def _member_tables(plan_members: Sequence[HullMember]):
             )
         sizes = " ".join(f"{diameters.index(d) + 1:11d}" for d in ends[k - 1])
         members.append(
-            f"{k:8d} {2 * k - 1:9d} {2 * k:9d} {sizes}        1         0.0 {max(2.0, m.diameter / 4):8.2f}        3        1    TRUE   ! {m.name}"
+            f"{k:8d} {2 * k - 1:9d} {2 * k:9d} {sizes}        1         0.0"
+            f" {max(2.0, m.diameter / 4):8.2f}        3        1    TRUE   ! {m.name}"
         )
         coefficients.append(
             f"{k:5d} {_digits(m.drag)} {_digits(m.drag)}" + " 0.00" * 22 + " 1.00" * 4

@@ -46,11 +46,6 @@ class NewStudy:
 
     Attributes
     ----------
-    study : Path
-    hull : HullFile
-    turbine : Turbine
-    platform : FloatingPlatform
-    moorings : StationKeeping
     load : float
         Steady horizontal load that the moorings are made for [N].
     heel : float
@@ -59,7 +54,6 @@ class NewStudy:
         Of lines or tendons at rest, downwards [N].
     legs : float
         Length of the two legs in which a line ends at the hull [m].
-    hydro : HydroCoefficients
     notes : tuple of str
         What to look at.
     """
@@ -112,10 +106,6 @@ def new_study(
     progress : callable
         Receives a line of text before every step.
 
-    Returns
-    -------
-    NewStudy
-
     Raises
     ------
     FowtioError
@@ -155,20 +145,14 @@ def write_study(
     ----------
     hull : HullFile
         In its depth of water.
-    turbine : Turbine
     states : sequence of dict
         Rows of the study file by key.
     wave_height : float
         Significant, at rated wind, for the load on the moorings [m].
-    folder : Path
     options : mapping, optional
         Further values of the study file by key.
     coefficients, current, jobs, progress
         As in `new_study`.
-
-    Returns
-    -------
-    NewStudy
     """
     progress("ballast and moorings")
     members = closed_members(hull, turbine.structure.tower.base_height)

@@ -35,7 +35,6 @@ def water_load(
 
     Parameters
     ----------
-    hull : HullFile
     members : sequence of ClosedMember
         Of the hull.
     current : float
@@ -63,16 +62,10 @@ def propose_moorings(
 
     Parameters
     ----------
-    hull : HullFile
     members : sequence of ClosedMember
         Of the hull.
-    turbine : Turbine
     load : float
         [N]
-
-    Returns
-    -------
-    StationKeeping
 
     Raises
     ------
@@ -125,7 +118,6 @@ def leg_length(hull: HullFile, moorings: StationKeeping, stiffness: float) -> fl
     ----------
     hull : HullFile
         Its own length counts, if it has one.
-    moorings : StationKeeping
     stiffness : float
         Yaw stiffness that the legs have to add [N m/rad].
 
@@ -171,7 +163,6 @@ def leg_stiffness(moorings: StationKeeping, length: float) -> np.ndarray:
 
     Parameters
     ----------
-    moorings : StationKeeping
     length : float
         Of the legs [m].
 

@@ -19,14 +19,6 @@ FAMILIES = ("spar", "semi", "semi_pontoons", "barge", "tlp")
 def write_examples(folder: str | Path = ".") -> list[Path]:
     """Write a commented hull file of every family.
 
-    Parameters
-    ----------
-    folder : path
-
-    Returns
-    -------
-    list of Path
-
     Raises
     ------
     FowtioError

@@ -25,13 +25,8 @@ def closed_members(hull: HullFile, top: float) -> list[ClosedMember]:
 
     Parameters
     ----------
-    hull : HullFile
     top : float
         Height of the tower base [m], up to which the hull reaches by default.
-
-    Returns
-    -------
-    list of ClosedMember
 
     Raises
     ------
@@ -159,16 +154,10 @@ def float_platform(
 
     Parameters
     ----------
-    hull : HullFile
     members : list of ClosedMember
         From `closed_members`.
-    turbine : TurbineMass
     pull : float
         Downward pull of lines or tendons [N].
-
-    Returns
-    -------
-    FloatingPlatform
 
     Raises
     ------

@@ -79,14 +79,6 @@ def _lines(
 def oc3_spar(hydro: HydroCoefficients) -> DeckPlan:
     """Return the OC3-Hywind spar.
 
-    Parameters
-    ----------
-    hydro : HydroCoefficients
-
-    Returns
-    -------
-    DeckPlan
-
     References
     ----------
     J. Jonkman 2010, NREL/TP-500-47535.
@@ -129,14 +121,6 @@ def iti_barge(hydro: HydroCoefficients) -> DeckPlan:
     from the axes. The volume is 6000 m³, with the moonpool, and the coefficients are those of the
     closed barge, as in the model in common use.
 
-    Parameters
-    ----------
-    hydro : HydroCoefficients
-
-    Returns
-    -------
-    DeckPlan
-
     References
     ----------
     J. Jonkman 2007, NREL/TP-500-41958.
@@ -166,14 +150,6 @@ def iti_barge(hydro: HydroCoefficients) -> DeckPlan:
 
 def mit_tlp(hydro: HydroCoefficients) -> DeckPlan:
     """Return the MIT/NREL tension-leg platform.
-
-    Parameters
-    ----------
-    hydro : HydroCoefficients
-
-    Returns
-    -------
-    DeckPlan
 
     References
     ----------
@@ -218,14 +194,6 @@ def reference_semi(name: str) -> MooredHull:
     """Return one of SEMISUBMERSIBLES with its lines.
 
     The upscaled one has OC4's anchor radius and the line length that gives OC4's surge stiffness.
-
-    Parameters
-    ----------
-    name : str
-
-    Returns
-    -------
-    MooredHull
     """
     if name == "semi_10mw":
         hull = replace(upscaled(OC4, 2.0, central_diameter=8.3), ballast_density=2400.0)
@@ -247,7 +215,6 @@ def _write_reference(name: str, folder: str | Path, hydro: HydroCoefficients | N
     ----------
     name : str
         One of REFERENCES.
-    folder : path
     hydro : HydroCoefficients, optional
         By default those that come with fowtio, of the optimised semisubmersibles those of the
         database.

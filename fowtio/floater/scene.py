@@ -19,7 +19,6 @@ class Scene:
 
     Attributes
     ----------
-    structure : TurbineStructure
     start, end : (m, 3) array
         Ends of the hull's cylinders [m].
     diameter : (m, 2) array
@@ -53,13 +52,8 @@ def deck_scene(deck: Deck, hull: Path | None = None) -> Scene:
 
     Parameters
     ----------
-    deck : Deck
     hull : Path, optional
         Hull file or mesh.
-
-    Returns
-    -------
-    Scene
     """
     panels = np.zeros((0, 4, 3))
     if hull is not None:  # the modules take long to import

@@ -19,15 +19,8 @@ SLENDER = 0.03  # of the hull's reach: members below it are lines
 
 
 def draw_scene(scene: Scene) -> Drawing:
-    """Draw a floating turbine, near and with the lines to the seabed, all axes to the same scale.
-
-    Parameters
-    ----------
-    scene : Scene
-
-    Returns
-    -------
-    Drawing
+    """Draw a floating turbine, near and with the lines to the seabed, all axes to the same
+    scale.
     """
     rotor = scene.structure.rotor.diameter
     figure = Figure(figsize=(11.0, 5.6))

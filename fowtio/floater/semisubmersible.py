@@ -45,18 +45,12 @@ def semisubmersible(
 
     Parameters
     ----------
-    hull : Semisubmersible
     anchor_radius : float
         Distance of the anchors from the tower axis [m].
     length : float
         Unstretched length of a line [m].
     depth : float
         Of the water [m].
-    line : LineType
-
-    Returns
-    -------
-    MooredHull
 
     Raises
     ------
@@ -88,10 +82,6 @@ def semi_hydro(
     heading : (m) array
         [rad]
 
-    Returns
-    -------
-    HydroCoefficients
-
     Raises
     ------
     ModelError
@@ -102,8 +92,8 @@ def semi_hydro(
     for name, value in (("plate_ratio", 2.0), ("plate_height", 6.0), ("central_diameter", 8.3)):
         if abs(float(getattr(hull, name)) - value) > 1e-6:
             raise ModelError(
-                f"{name} is {float(getattr(hull, name)):g}, the database holds hulls with {value:g}; "
-                "solve this one with fowtio bem"
+                f"{name} is {float(getattr(hull, name)):g}, the database holds hulls with"
+                f" {value:g}; solve this one with fowtio bem"
             )
     try:
         batch = interpolate(
@@ -141,13 +131,8 @@ def semi_plan(
         One hull.
     name, title : str
         File name without suffix, and what the hull is.
-    hydro : HydroCoefficients
     states : sequence
         States of the study beside a parked one in white noise, as in DeckPlan.
-
-    Returns
-    -------
-    DeckPlan
     """
     return DeckPlan(
         name=name,
@@ -176,7 +161,6 @@ def write_semi(
     ----------
     semi : MooredHull
         One hull.
-    folder : path
     title, name, states
         As in `semi_plan`.
     hydro : HydroCoefficients, optional

@@ -106,10 +106,6 @@ def semi_json(semi: MooredHull, study: Path | None) -> dict:
     ----------
     semi, study
         From `describe_semi`.
-
-    Returns
-    -------
-    dict
     """
     rows = _quantities(semi)
     return {key: value for key, _, value, _ in rows} | {

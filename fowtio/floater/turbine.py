@@ -1,4 +1,6 @@
-"""The turbines that come with fowtio: structure, mass and thrust; matrices of the DTU 10 MW turbine."""
+"""The turbines that come with fowtio: structure, mass and thrust; matrices of the DTU 10 MW
+turbine.
+"""
 
 from __future__ import annotations
 
@@ -46,14 +48,12 @@ class Turbine:
     ----------
     name : str
         A key of TURBINES.
-    structure : TurbineStructure
     mass : TurbineMass
         Of tower, nacelle and rotor.
     schedule : OperatingSchedule
         Steady operation from 6 to 25 m/s, with the controller's peak shaving.
     efficiency : float
         Electrical over aerodynamic power.
-    rotor : RotorPerformance
     """
 
     name: str
@@ -87,14 +87,6 @@ class Turbine:
 @lru_cache
 def read_turbine(name: str) -> Turbine:
     """Return a turbine that comes with fowtio.
-
-    Parameters
-    ----------
-    name : str
-
-    Returns
-    -------
-    Turbine
 
     Raises
     ------
@@ -173,10 +165,6 @@ def ten_megawatt(wind_speed: float = 0.0) -> TurbineMatrices:
     wind_speed : float
         At hub height [m/s]: 0 (parked) or 4 to 25.
 
-    Returns
-    -------
-    TurbineMatrices
-
     Raises
     ------
     ModelError
@@ -197,15 +185,6 @@ def ten_megawatt_structure() -> TurbineStructure:
 
 
 def turbine_mass(turbine: TurbineMatrices) -> TurbineMass:
-    """Return the mass of a turbine and its centre, from the mass matrix.
-
-    Parameters
-    ----------
-    turbine : TurbineMatrices
-
-    Returns
-    -------
-    TurbineMass
-    """
+    """Return the mass of a turbine and its centre, from the mass matrix."""
     mass = float(turbine.mass[0, 0])
     return TurbineMass(mass=mass, height=float(turbine.mass[0, 4] / mass))

@@ -27,14 +27,7 @@ FORCES = ("ForceX", "ForceY", "ForceZ", "MomentX", "MomentY", "MomentZ")
 
 @dataclass(frozen=True, kw_only=True)
 class Finding:
-    """Result of one check.
-
-    Attributes
-    ----------
-    name : str
-    passed : bool
-    text : str
-    """
+    """Result of one check."""
 
     name: str
     passed: bool
@@ -83,13 +76,8 @@ def check_fmu(
 
     Parameters
     ----------
-    exported : Exported
     progress : callable
         Receives a line of text before every step.
-
-    Returns
-    -------
-    list of Finding
     """
     out = []
     drives = {name: f"the {name.replace('_', ' ')}" for name in exported.linearised.excitation}
@@ -111,16 +99,7 @@ def check_fmu(
 
 
 def check_file(path: str | Path) -> list[Finding]:
-    """Check one FMU with FMPy's validation, a compiler with warnings as errors, and by its size.
-
-    Parameters
-    ----------
-    path : str or Path
-
-    Returns
-    -------
-    list of Finding
-    """
+    """Check one FMU with FMPy's validation, a compiler with warnings as errors, and by its size."""
     need_fmpy()
     from fmpy.validation import validate_fmu
 
@@ -158,17 +137,12 @@ def compare_responses(
 
     Parameters
     ----------
-    exported : Exported
     path : str or Path
         One of its files.
     drive : str
         "wave_force", "elevation", or "elevation_2", ...
     low, high : float
         Band [Hz].
-
-    Returns
-    -------
-    Comparison
     """
     linearised, point = exported.linearised, exported.linearised.point
     lines = np.arange(int(np.ceil(low * REPEAT)), int(high * REPEAT) + 1)

@@ -40,12 +40,10 @@ class Variable:
 
     Attributes
     ----------
-    name : str
     kind : str
         "time", "input", "parameter", "integer", "constant", "output", "state" or "derivative".
     index : int
         Position among the variables of its kind.
-    unit, description : str
     start, low, high : float or int, optional
         Start value and its bounds.
     feeds : tuple of str
@@ -140,18 +138,14 @@ class Description:
     ----------
     identifier, title : str
         Name of the binary (a C identifier), and title.
-    variables : tuple of Variable
     modal : ModalForm
         Motions by forces, in modal form.
-    operating : OperatingRange
-    inside : Inside
     extra_states : tuple of str
         States beside those of the modal form.
     input_column : tuple of int
         Column of every input of the FMU.
     column_start : tuple of float
         Value of the columns where no input acts.
-    model_exchange : bool
     step : float
         Step size for the importer [s].
     time_shift : float
@@ -254,7 +248,6 @@ def describe(
         The system and its modal form.
     identifier : str
         C identifier, the name of the binary.
-    title : str
     operating : OperatingRange, optional
         By default the inputs and outputs of the system itself.
     inside : Inside, optional
@@ -265,10 +258,6 @@ def describe(
         Whether Model Exchange is offered beside Co-Simulation; its states are then variables.
     notes : dict, optional
         Written into the FMU as JSON.
-
-    Returns
-    -------
-    Description
     """
     inside, operating = inside or Inside(), operating or OperatingRange(ports=(plain_ports(space),))
     outside = [n for n in operating.ports[0].inputs if inputs is None or n in inputs]

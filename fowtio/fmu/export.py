@@ -80,7 +80,6 @@ class Exported:
     ----------
     files : dict of str to Path
         FMU of each FMI version.
-    description : Description
     linearised : Linearised
         The model behind.
     alerts : tuple of Alert
@@ -115,7 +114,6 @@ def export_fmu(
 
     Parameters
     ----------
-    model : Assembly
     path : str or Path
         File to write, which gets the suffix .fmu, or a folder for one that is named after the
         study; with several versions "_fmi2" and "_fmi3" are added to its stem.
@@ -128,8 +126,8 @@ def export_fmu(
         Groups of inputs, of GROUPS; those that the state cannot have are left out, such as wind in
         a calm.
     controller : str
-        "deck": the controller that the deck names, if there is one, acts inside; "none": blade pitch
-        and generator torque are inputs.
+        "deck": the controller that the deck names, if there is one, acts inside; "none": blade
+        pitch and generator torque are inputs.
     points : mapping of str to (x, y, z), optional
         Points where something is attached, from the platform reference point [m]: their motions
         become outputs, forces there become inputs.
@@ -146,10 +144,6 @@ def export_fmu(
         Of PLATFORMS.
     progress : callable
         Receives a line of text before every step.
-
-    Returns
-    -------
-    Exported
 
     Raises
     ------
@@ -260,15 +254,10 @@ def write_fmu(
 
     Parameters
     ----------
-    description : Description
     path : str or Path
         File to write.
     version, platform : str
         Of VERSIONS and PLATFORMS; "all" for binaries of all platforms in one file.
-
-    Returns
-    -------
-    Path
 
     Raises
     ------

@@ -68,17 +68,13 @@ class Linearised:
 
     Attributes
     ----------
-    state : LoadCase
-    point : OperatingPoint
     response : Response
         Response of the state, with the headings of the internal sea after its own.
     columns : tuple of int
         Positions of the headings of Wave.Elevation, Wave.Elevation2, ... among those of the
         response. Those of the internal sea follow the first.
-    waves : WaveForce
     data : (n,) array
         Frequencies of the hydrodynamic coefficients [rad/s].
-    radiation : RadiationFit
     excitation : dict of str to ExcitationFit
         Of the inputs "elevation", "live_elevation" and "elevation_2" ..., if they are there.
     space : StateSpace
@@ -142,7 +138,6 @@ def linearise(
 
     Parameters
     ----------
-    model : Assembly
     state : str, optional
         Name of the state, by default the first.
     inputs : sequence of str
@@ -157,10 +152,6 @@ def linearise(
         States to keep by balanced reduction, by default all.
     progress : callable
         Receives a line of text before every step.
-
-    Returns
-    -------
-    Linearised
 
     Raises
     ------
@@ -395,7 +386,8 @@ def _tensions(
 def _connection(name: str, place: Sequence[float]) -> ConnectionPoint:
     if not re.fullmatch(r"[A-Za-z]\w*", name) or len(place) != 3:
         raise ModelError(
-            f"point {name!r} at {tuple(place)}: expected a name of letters and digits and x, y, z in m"
+            f"point {name!r} at {tuple(place)}: expected a name of letters and digits and x, y, z"
+            " in m"
         )
     return ConnectionPoint(name=name, position=np.array(place, dtype=float), force=np.zeros(3))
 

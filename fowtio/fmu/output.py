@@ -68,7 +68,6 @@ def write_simulation(
 
     Parameters
     ----------
-    simulation : Simulation
     folder : str or Path
         Folder for `series.csv`, `comparison.csv` if there is a record, and the figure.
     figures : bool
@@ -157,7 +156,9 @@ def _export_rows(exported: Exported, checked: bool) -> Iterator[tuple[str, str]]
 
 
 def _radiation_fit(linearised: Linearised, checked: bool) -> str:
-    """Errors of the radiation fit; after checks with the least possible one where it exceeds 1 %."""
+    """Errors of the radiation fit; after checks with the least possible one where it exceeds 1
+    %.
+    """
     radiation = linearised.radiation
     parts = [
         f"largest error {100 * radiation.largest_error:.2f} % of a pair's peak",

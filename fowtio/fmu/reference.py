@@ -42,7 +42,6 @@ def write_reference(d: Description, version: str, library: Path, folder: Path) -
 
     Parameters
     ----------
-    d : Description
     version : str
         FMI version.
     library : Path

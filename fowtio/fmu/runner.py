@@ -40,10 +40,6 @@ def need_fmpy():
 class Runner:
     """An unpacked FMU, used as a context manager.
 
-    Parameters
-    ----------
-    path : str or Path
-
     Raises
     ------
     FormatError
@@ -125,7 +121,6 @@ class Runner:
 
         Parameters
         ----------
-        steps : int
         step : float
             [s]
         inputs : mapping of str to (steps + 1,) array

@@ -43,7 +43,6 @@ class ChannelMatch:
         Standard deviations.
     std_error : float
         Error of the first, a fraction.
-    correlation : float
     difference : float
         Standard deviation of the difference over that of the record.
     """
@@ -64,7 +63,6 @@ class Simulation:
 
     Attributes
     ----------
-    path : Path
     time : (t,) array
         [s]
     names, units : tuple of str
@@ -74,7 +72,6 @@ class Simulation:
         Record of another simulation in the same waves.
     discard : float
         Start of the comparison [s].
-    matches : tuple of ChannelMatch
     driven_by : dict of str to str
         Channel of the record behind each input of the FMU.
     libraries : tuple of NativeLibrary
@@ -113,7 +110,6 @@ def simulate_fmu(
 
     Parameters
     ----------
-    path : str or Path
     duration, step : float, optional
         By default 600 s in steps of 0.1 s; with a record its duration less
         Wave.TimeShift, and a fraction of its step
@@ -134,10 +130,6 @@ def simulate_fmu(
         Let ROSCO load an external controller that its input file names (Ext_Mode).
     note : callable
         Receives a line for every native library before it is loaded.
-
-    Returns
-    -------
-    Simulation
 
     Raises
     ------
@@ -186,7 +178,9 @@ def simulate_fmu(
 def _steps(
     runner: Runner, record: TimeSeries | None, duration: float | None, step: float | None
 ) -> tuple[float, int]:
-    """Step [s] and number of steps; with a record a fraction of its step, and at most its duration."""
+    """Step [s] and number of steps; with a record a fraction of its step, and at most its
+    duration.
+    """
     step = step or STEP
     if record is not None:
         if "Wave.Elevation" not in runner.variables:

@@ -47,10 +47,8 @@ def write_sources(d: Description, version: str, folder: Path) -> None:
 
     Parameters
     ----------
-    d : Description
     version : str
         FMI version, "2.0" or "3.0".
-    folder : Path
 
     Raises
     ------
@@ -258,7 +256,9 @@ def _modes(d: Description) -> tuple[dict, list]:
 
 
 def _places(m: ModalForm) -> np.ndarray:
-    """Rows of C without rates and accelerations, if those are the time derivatives of the others."""
+    """Rows of C without rates and accelerations, if those are the time derivatives of the
+    others.
+    """
     count = len(m.c) // 3
     error = np.abs(m.c[: 2 * count] @ m.a - m.c[len(m.c) - 2 * count :])
     if len(m.c) == 3 * count and np.all(
@@ -276,7 +276,9 @@ def _starts(d: Description) -> np.ndarray:
 
 
 def _maps(d: Description) -> tuple[dict, list]:
-    """Forces and outputs as sparse tables over motions, columns and one, at each operating point."""
+    """Forces and outputs as sparse tables over motions, columns and one, at each operating
+    point.
+    """
     force = [np.hstack([p.feedback, p.force, p.force_constant[:, None]]) for p in d.ports]
     output = [np.hstack([p.motion, p.direct, p.mean[:, None]]) for p in d.ports]
     if d.inside.tension is not None:  # the table has what its tangents have

@@ -20,7 +20,8 @@ from model.rotor.simulation import ControlledRotor, RotorStep, settle
 DRIFT_STEP, DRIFT_TOP = 0.05, 2.5  # rad/s, of the table of slow drift
 REPEAT_PERIOD = 3600.0  # s, after which internal sea and wind repeat
 SEA_TOP, WIND_TOP = 1.0, 0.8  # Hz
-# Components of the turbulence, from the slowest on: the first have amplitudes of their own, the others
+# Components of the turbulence, from the slowest on: the first have amplitudes of their own, the
+# others
 # share them in bands of 0.005 Hz.
 WIND_SINGLE, WIND_BAND = 72, 18
 ROTOR_CELLS = 101  # values of the coefficients in each direction
@@ -64,7 +65,8 @@ class TurbulenceTable:
     ----------
     amplitude : (k, n, 3) array
         Amplitudes of the components of the wind and of the lateral wind [-] and of each gradient
-        [1/m] in every band, over the mean speed, for unit turbulence intensity at each operating point.
+        [1/m] in every band, over the mean speed, for unit turbulence intensity at each operating
+        point.
     intensity : float
         Turbulence intensity at the start.
     """
@@ -140,10 +142,6 @@ class Inside:
 
     Attributes
     ----------
-    sea : SeaTable
-    turbulence : TurbulenceTable
-    drag : DragTable
-    rotor : RotorTable
     tension : TensionTable
         Line tensions over the offset, whose tangent the ports have.
     wind_filter : (k, 3) array
@@ -170,7 +168,6 @@ def sea_table(
 
     Parameters
     ----------
-    waves : WaveForce
     columns : sequence of int
         Headings of `waves` to take.
     omega : (n,) array
@@ -179,10 +176,6 @@ def sea_table(
         Seas at the start.
     drift : QTF, optional
         Slow drift, taken at the heading of the first sea and turned with each.
-
-    Returns
-    -------
-    SeaTable
     """
     chosen = [list(columns)[k] for k in np.argsort(waves.heading[list(columns)])]
     force = np.stack([waves.at(omega, column) for column in chosen])
@@ -219,14 +212,13 @@ def rotor_table(
 
     Parameters
     ----------
-    rotor : ControlledRotor
     performance : RotorPerformance
         Coefficients, those in turbulence if there is some.
     wind_speed : (k,) sequence of float
         Of the operating points [m/s].
     nacelle : (2, q) array
-        Translation of the hub along the shaft and rotation of the nacelle in pitch, per unit of each
-        degree of freedom.
+        Translation of the hub along the shaft and rotation of the nacelle in pitch, per unit of
+        each degree of freedom.
     controller : bool
         Whether the controller acts inside.
     """
@@ -266,10 +258,6 @@ def turbulence_table(
         How the turning rotor samples them.
     intensity : float
         Turbulence intensity at the start.
-
-    Returns
-    -------
-    TurbulenceTable
     """
     step = 2 * np.pi / REPEAT_PERIOD
     omega = step * np.arange(1, int(WIND_TOP * REPEAT_PERIOD) + 1)

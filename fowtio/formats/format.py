@@ -42,12 +42,10 @@ class Inspection:
 
     Attributes
     ----------
-    path : Path
     format : str
         Name of the format.
     rows : tuple of (str, str)
         Label and text of each property.
-    problems : tuple of str
     """
 
     path: Path
@@ -61,7 +59,6 @@ class SeveralBodies(FormatError):
 
     Parameters
     ----------
-    path : path
     names : sequence of str
         Names of the bodies in the order of the file.
     line : int, optional
@@ -96,10 +93,6 @@ class SeveralBodies(FormatError):
 def head_lines(head: bytes) -> list[str]:
     """Return the lines of the first bytes of a text file.
 
-    Parameters
-    ----------
-    head : bytes
-
     Returns
     -------
     list of str
@@ -117,8 +110,6 @@ def span(values, unit: str, factor: float = 1.0) -> str:
 
     Parameters
     ----------
-    values : iterable of float
-    unit : str
     factor : float
         Multiplies the values.
 

@@ -22,14 +22,8 @@ def write_dataset(
 
     Parameters
     ----------
-    path : str or Path
-    data : xarray.Dataset
     encoding : mapping, optional
         Compression of the variables, as of `xarray.Dataset.to_netcdf`.
-
-    Returns
-    -------
-    Path
     """
     import h5netcdf
     from xarray.backends import H5NetCDFStore

@@ -1,8 +1,8 @@
 """Response spectra of RAFT, as `Assembly.saveResponses` writes them.
 
-One text file for each load case and turbine: frequency [rad/s], then spectra of waves, surge, heave,
-pitch, nacelle acceleration, and, depending on the version, of line tensions or the tower-base
-moment. Older versions call them spectra per Hz; all versions write them per rad/s.
+One text file for each load case and turbine: frequency [rad/s], then spectra of waves, surge,
+heave, pitch, nacelle acceleration, and, depending on the version, of line tensions or the
+tower-base moment. Older versions call them spectra per Hz; all versions write them per rad/s.
 """
 
 from __future__ import annotations
@@ -61,14 +61,6 @@ class ResponseSpectra:
 
 def read_raft_spectra(path: str | Path) -> ResponseSpectra:
     """Return the spectra that RAFT saved of one load case.
-
-    Parameters
-    ----------
-    path : path
-
-    Returns
-    -------
-    ResponseSpectra
 
     Raises
     ------

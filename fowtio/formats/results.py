@@ -15,10 +15,6 @@ if TYPE_CHECKING:
 def read_results(path: str | Path) -> xr.Dataset:
     """Return the results of a study as labelled arrays.
 
-    Parameters
-    ----------
-    path : path
-
     Returns
     -------
     xarray.Dataset
@@ -47,15 +43,8 @@ def read_results(path: str | Path) -> xr.Dataset:
 
 
 def without_complex(data: xr.Dataset) -> xr.Dataset:
-    """Return results with complex variables as `<name>_real` and `<name>_imag`, as files have them.
-
-    Parameters
-    ----------
-    data : xarray.Dataset
-
-    Returns
-    -------
-    xarray.Dataset
+    """Return results with complex variables as `<name>_real` and `<name>_imag`, as files have
+    them.
     """
     for name in [n for n, item in data.data_vars.items() if item.dtype.kind == "c"]:
         parts = {f"{name}_real": data[name].real, f"{name}_imag": data[name].imag}

@@ -28,14 +28,6 @@ _CONTENT = "time series of channels"
 def read_series_csv(path: str | Path) -> TimeSeries:
     """Return the time series of a CSV file whose first column is the time in seconds.
 
-    Parameters
-    ----------
-    path : path
-
-    Returns
-    -------
-    TimeSeries
-
     Raises
     ------
     FormatError
@@ -68,14 +60,6 @@ def read_series_csv(path: str | Path) -> TimeSeries:
 def read_series_netcdf(path: str | Path) -> TimeSeries:
     """Return the time series of a netCDF file written by fowtio.
 
-    Parameters
-    ----------
-    path : path
-
-    Returns
-    -------
-    TimeSeries
-
     Raises
     ------
     FormatError
@@ -101,17 +85,7 @@ def read_series_netcdf(path: str | Path) -> TimeSeries:
 
 
 def write_series_csv(series: TimeSeries, path: str | Path) -> Path:
-    """Write a time series as CSV, numbers in full.
-
-    Parameters
-    ----------
-    series : TimeSeries
-    path : path
-
-    Returns
-    -------
-    Path
-    """
+    """Write a time series as CSV, numbers in full."""
     titles = zip(("Time", *series.names), ("s", *series.units), strict=True)
     table = np.column_stack([series.time, series.data])
     with (
@@ -128,15 +102,6 @@ def write_series_csv(series: TimeSeries, path: str | Path) -> Path:
 def write_series_netcdf(series: TimeSeries, path: str | Path) -> Path:
     """Write a time series as netCDF, one variable with its unit per channel.
 
-    Parameters
-    ----------
-    series : TimeSeries
-    path : path
-
-    Returns
-    -------
-    Path
-
     Raises
     ------
     ModelError
@@ -147,7 +112,8 @@ def write_series_netcdf(series: TimeSeries, path: str | Path) -> Path:
     bad = [n for n in series.names if "/" in n or n.lower() == "time" or n != n.strip() or not n]
     if bad or len(set(series.names)) < len(series.names):
         raise ModelError(
-            f"netCDF takes different names without '/', and none called time; found {', '.join(bad[:5]) or 'a name twice'}"
+            "netCDF takes different names without '/', and none called time; found"
+            f" {', '.join(bad[:5]) or 'a name twice'}"
         )
     columns = zip(series.names, series.units, series.data.T, strict=True)
     data = xr.Dataset(

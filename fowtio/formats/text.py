@@ -26,14 +26,6 @@ _PLAIN = re.compile(r"[0-9+\-.eEdD]+")
 def read_bytes(path: str | Path) -> bytes:
     """Return the bytes of a file.
 
-    Parameters
-    ----------
-    path : path
-
-    Returns
-    -------
-    bytes
-
     Raises
     ------
     FormatError
@@ -68,14 +60,6 @@ def once_per_file(read: Callable) -> Callable:
 def read_text(path: str | Path) -> str:
     """Return the text of a file, decoded as UTF-8 (or UTF-16 with its mark), else as Latin-1.
 
-    Parameters
-    ----------
-    path : path
-
-    Returns
-    -------
-    str
-
     Raises
     ------
     FormatError
@@ -94,14 +78,6 @@ def read_text(path: str | Path) -> str:
 
 def read_lines(path: str | Path) -> list[str]:
     """Return the lines of a text file without line ends.
-
-    Parameters
-    ----------
-    path : path
-
-    Returns
-    -------
-    list of str
 
     Raises
     ------
@@ -159,10 +135,6 @@ def find_file(folder: str | Path, name: str) -> Path | None:
         Folder that a relative name starts from.
     name : str
         Path of the file.
-
-    Returns
-    -------
-    Path or None
     """
     return next((p for p in find_paths(folder, glob.escape(name)) if p.is_file()), None)
 
@@ -176,14 +148,6 @@ def _numeric_order(path: Path) -> list[tuple[int, str]]:
 
 def number(token: str) -> float:
     """Return the number below `LARGEST` that a token spells, with Fortran's D exponents.
-
-    Parameters
-    ----------
-    token : str
-
-    Returns
-    -------
-    float
 
     Raises
     ------
@@ -203,16 +167,7 @@ def number(token: str) -> float:
 
 
 def is_number(token: str) -> bool:
-    """Return whether `number` reads a token.
-
-    Parameters
-    ----------
-    token : str
-
-    Returns
-    -------
-    bool
-    """
+    """Return whether `number` reads a token."""
     try:
         number(token)
     except ValueError:
@@ -225,14 +180,8 @@ def number_at(path: str | Path, line: int | None, text: str) -> float:
 
     Parameters
     ----------
-    path : path
     line : int or None
         Line number from 1, for the message.
-    text : str
-
-    Returns
-    -------
-    float
 
     Raises
     ------
@@ -246,14 +195,6 @@ def number_at(path: str | Path, line: int | None, text: str) -> float:
 
 def numbers(line: str) -> list[float]:
     """Return the numbers of a line, separated by blanks, commas or only by their signs.
-
-    Parameters
-    ----------
-    line : str
-
-    Returns
-    -------
-    list of float
 
     Raises
     ------
@@ -273,18 +214,12 @@ def number_rows(
 
     Parameters
     ----------
-    path : path
-    lines : sequence of str
     first : int
         Line number (from 1) of `lines[0]`.
     widths : sequence of int
         Allowed numbers of columns.
     row_text : str
         What a row holds, for the message.
-
-    Returns
-    -------
-    list of list of float
 
     Raises
     ------
@@ -372,7 +307,6 @@ def fixed_width_table(lines: Sequence[str], shape: tuple[int, int]) -> np.ndarra
 
     Parameters
     ----------
-    lines : sequence of str
     shape : tuple of int
         Rows and columns.
 

@@ -38,14 +38,6 @@ _KEYS = (
 def read_turbine_table(path: str | Path) -> TurbineTable:
     """Return a table of turbine matrices.
 
-    Parameters
-    ----------
-    path : path
-
-    Returns
-    -------
-    TurbineTable
-
     Raises
     ------
     FormatError

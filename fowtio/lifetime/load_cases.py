@@ -40,12 +40,11 @@ def site_load_cases(site: Site, return_period: float = 50.0) -> tuple[LoadCase, 
     """Design load cases of a site.
 
     Power production for fatigue (1.2), in extreme turbulence (1.3) and in severe seas (1.6); idling
-    in the extreme wind and sea with a small yaw error (6.1) and any (6.2), in those of one year with
-    a larger one (6.3), and for fatigue (6.4).
+    in the extreme wind and sea with a small yaw error (6.1) and any (6.2), in those of one year
+    with a larger one (6.3), and for fatigue (6.4).
 
     Parameters
     ----------
-    site : Site
     return_period : float
         Of severe seas and of the extreme wind [years].
 
@@ -73,7 +72,9 @@ def site_load_cases(site: Site, return_period: float = 50.0) -> tuple[LoadCase, 
 def _state(
     site: Site, name: str, heading: float, share: float, wind_heading: float, **case
 ) -> LoadCase:
-    """Load case in one direction of the wind, and of the waves from it, for its share of the hours."""
+    """Load case in one direction of the wind, and of the waves from it, for its share of the
+    hours.
+    """
     speed, height, period = (float(case.pop(key)) for key in ("speed", "height", "period"))
     period = max(period, 1.001 * shortest_period(height))  # fits also give seas that would break
     goes = float(np.angle(np.exp(1j * (wind_heading + heading))))

@@ -51,8 +51,6 @@ class TableLoads:
 
     Attributes
     ----------
-    model : Assembly
-    states : tuple of LoadCase
     channels, units : tuple of str
         Of the c channels. The last v are horizontal vectors with the statistics of
         `model.loads.resultants.Resultants`; their lowest value is 0.
@@ -177,10 +175,6 @@ def table_loads(
     progress : callable
         Receives a line of text before every step.
 
-    Returns
-    -------
-    TableLoads
-
     Raises
     ------
     FormatError, CaseError, ModelError
@@ -292,7 +286,6 @@ def stress_spectra(loads: TableLoads, places: Sequence[int], row: np.ndarray) ->
 
     Parameters
     ----------
-    loads : TableLoads
     places : (k,) sequence of int
         Of the states.
     row : (2,) array
@@ -334,9 +327,9 @@ def _at_operating_points(
         out[k] = _nearest(out[k], case.options, known[0], known[-1])
     if beyond:
         notes.append(
-            f"winds of {len(beyond)} states are beyond {known[0]:g} to {known[-1]:g} m/s, where the "
-            "study has the turbine: its nearest operating point with their own turbulence, below it with "
-            "gusts reduced in proportion to the wind"
+            f"winds of {len(beyond)} states are beyond {known[0]:g} to {known[-1]:g} m/s, where the"
+            " study has the turbine: its nearest operating point with their own turbulence, below"
+            " it with gusts reduced in proportion to the wind"
         )
     return out, notes
 

@@ -1,4 +1,6 @@
-"""What a search has evaluated: every design once, kept on disk after every generation so that a stopped run goes on."""
+"""What a search has evaluated: every design once, kept on disk after every generation so that a
+stopped run goes on.
+"""
 
 from __future__ import annotations
 
@@ -15,15 +17,18 @@ from model.design.quantities import Constraint, Evaluation
 from model.design.space import DesignSpace
 
 CHUNK = 100
-"""Designs evaluated together: a constant, so that results do not depend on how many processors share them."""
+"""Designs evaluated together: a constant, so that results do not depend on how many processors
+share them.
+"""
 
 
 @dataclass(eq=False, kw_only=True)
 class Archive:
-    """The evaluations of one stage: places (N, v) of designs in its space, their dimensions (N, d), quantities, violation and
-    reason; generations, rows of the archive that each generation's members are; visited, rows asked for in this run, whether they were
-    known from the file or not; path of the file, None to keep nothing; digest of everything that results depend on; part, the number
-    of designs after which the file is written, None for a whole generation.
+    """The evaluations of one stage: places (N, v) of designs in its space, their dimensions (N, d),
+    quantities, violation and reason; generations, rows of the archive that each generation's
+    members are; visited, rows asked for in this run, whether they were known from the file or not;
+    path of the file, None to keep nothing; digest of everything that results depend on; part, the
+    number of designs after which the file is written, None for a whole generation.
     """
 
     space: DesignSpace
@@ -53,7 +58,9 @@ class Archive:
             self._load()
 
     def rows(self, places) -> np.ndarray:
-        """Return the rows (N) of designs at places (N, v), evaluating those that are not known yet."""
+        """Return the rows (N) of designs at places (N, v), evaluating those that are not known
+        yet.
+        """
         places = np.asarray(places, dtype=int)
         keys = [p.tobytes() for p in places]
         new = list(dict.fromkeys(k for k in keys if k not in self.known))
@@ -94,7 +101,9 @@ class Archive:
         )
 
     def best(self, name: str, rows=None) -> int | None:
-        """Return the row of the feasible design with the smallest value of a quantity, None when none is feasible."""
+        """Return the row of the feasible design with the smallest value of a quantity, None when
+        none is feasible.
+        """
         rows = np.arange(len(self.violation)) if rows is None else np.asarray(rows)
         rows = rows[self.feasible[rows]]
         return int(rows[np.argmin(self.value(name, rows))]) if len(rows) else None
@@ -147,7 +156,8 @@ class Archive:
             write_dataset(self.path, data)
         except OSError as error:
             raise ModelError(
-                f"{self.path}: the history cannot be written ({error.strerror or error}); what was written before is whole"
+                f"{self.path}: the history cannot be written ({error.strerror or error}); what was"
+                " written before is whole"
             ) from None
 
     def _load(self) -> None:
@@ -162,8 +172,9 @@ class Archive:
             ) from None
         if data.attrs.get("digest") != self.digest or tuple(data["quantity"].values) != self.names:
             raise ModelError(
-                f"{self.path}: the history belongs to another study or version (its file, cost file, coefficients or fowtio changed); "
-                "give another folder with -o, or --fresh to begin anew"
+                f"{self.path}: the history belongs to another study or version (its file, cost"
+                " file, coefficients or fowtio changed); give another folder with -o, or --fresh"
+                " to begin anew"
             )
         found = Evaluation(
             names=self.names,
@@ -180,7 +191,9 @@ def in_chunks(
     run: Callable,
     size: int = CHUNK,
 ) -> Evaluation:
-    """Return the evaluation of designs in chunks of constant size; run maps a function over chunks."""
+    """Return the evaluation of designs in chunks of constant size; run maps a function over
+    chunks.
+    """
     parts = list(run(evaluate_chunk, [designs[k : k + size] for k in range(0, len(designs), size)]))
     return Evaluation(
         names=parts[0].names,
@@ -193,7 +206,9 @@ def in_chunks(
 def failed_constraints(
     archive: Archive, constraints: Sequence[Constraint] = ()
 ) -> list[tuple[str, int]]:
-    """Return what designs failed at first and how many, the most frequent first; constraints are told with their limits."""
+    """Return what designs failed at first and how many, the most frequent first; constraints are
+    told with their limits.
+    """
     bounds = {
         (c.quantity, f"{c.relation} {c.limit:.4g}"): f"{c.quantity} {c.relation} {c.limit:.4g}"
         for c in constraints

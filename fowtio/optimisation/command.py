@@ -45,7 +45,6 @@ def run_optimisation(
         Start again, without the history in the folder.
     fmu : bool
         Also export the optima as FMUs.
-    figures : bool
     progress : callable
         Receives a line of text before every step.
 
@@ -74,7 +73,9 @@ def run_optimisation(
 def _write_loads(
     findings: Findings, designs: dict[str, Path], figures: bool, progress: Callable[[str], None]
 ) -> list[Path]:
-    """Write the report of the design load cases beside the optima that have been evaluated in them."""
+    """Write the report of the design load cases beside the optima that have been evaluated in
+    them.
+    """
     files = []
     for name, study in designs.items():
         lifetime = getattr(findings.shown[name].batch, "lifetime", None)

@@ -1,4 +1,6 @@
-"""From an optimisation study to what designs are judged by: turbine at every state, spectra, coefficients, costs, the reference."""
+"""From an optimisation study to what designs are judged by: turbine at every state, spectra,
+coefficients, costs, the reference.
+"""
 
 from __future__ import annotations
 
@@ -97,7 +99,9 @@ def study_basis(study: OptimisationStudy) -> DesignBasis:
 
 
 def design_state(entry: LoadCase, structure: TurbineStructure, omega, share: float) -> DesignState:
-    """Return a state of a study with the 10 MW turbine at its wind speed and the spectra on frequencies omega (n) [rad/s]."""
+    """Return a state of a study with the 10 MW turbine at its wind speed and the spectra on
+    frequencies omega (n) [rad/s].
+    """
     if len(entry.seas) > 1 or entry.sea.spreading is not None:
         raise ModelError(
             f"state {entry.name!r}: designs are judged in one long-crested sea a state"
@@ -116,7 +120,9 @@ def design_state(entry: LoadCase, structure: TurbineStructure, omega, share: flo
 
 
 def _nacelle(structure: TurbineStructure) -> np.ndarray:
-    """Return the acceleration of the nacelle's accelerometer along the shaft per unit of platform motions and tower mode (7)."""
+    """Return the acceleration of the nacelle's accelerometer along the shaft per unit of platform
+    motions and tower mode (7).
+    """
     dofs = PLATFORM_DOFS + TOWER_MODES[:1]
     motion = tower_top_motion(structure, dofs, structure.accelerometer)
     return np.array([np.cos(structure.rotor.tilt), 0.0, np.sin(structure.rotor.tilt)]) @ motion[:3]

@@ -1,4 +1,6 @@
-"""How a search judges designs: parametric semisubmersibles, many at once, or one hull file at a time."""
+"""How a search judges designs: parametric semisubmersibles, many at once, or one hull file at a
+time.
+"""
 
 from __future__ import annotations
 
@@ -119,7 +121,9 @@ class SemisubmersibleModel:
 
 @dataclass(frozen=True, eq=False, kw_only=True)
 class ChunkJudge:
-    """Evaluates a chunk of designs (N, 5); a plain object, so that it can travel to other processes."""
+    """Evaluates a chunk of designs (N, 5); a plain object, so that it can travel to other
+    processes.
+    """
 
     basis: DesignBasis
     names: tuple[str, ...]
@@ -148,7 +152,9 @@ def _check_coefficients(
 
 
 def study_digest(study: OptimisationStudy, basis: DesignBasis) -> str:
-    """Return a digest of what all evaluations depend on: version, turbine matrices, spectra, coefficients and costs."""
+    """Return a digest of what all evaluations depend on: version, turbine matrices, spectra,
+    coefficients and costs.
+    """
     digest = hashlib.sha256(__version__.encode())
     for state in basis.states:
         for array in (

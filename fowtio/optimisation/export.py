@@ -1,4 +1,6 @@
-"""A design that was found, as a study and an OpenFAST deck of its own: the same numbers by the one-design path."""
+"""A design that was found, as a study and an OpenFAST deck of its own: the same numbers by the
+one-design path.
+"""
 
 from __future__ import annotations
 
@@ -23,8 +25,9 @@ def export_design(
 ) -> Path:
     """Write a design (d) as deck and study into a folder and return the study file.
 
-    The deck of a parametric semisubmersible has platform values, members, WAMIT coefficients (seven digits) and moorings; the study names coefficients in double
-    precision, the turbine's matrices, the states and frequencies of the search, so that `fowtio run` gives the search's numbers.
+    The deck of a parametric semisubmersible has platform values, members, WAMIT coefficients (seven
+    digits) and moorings; the study names coefficients in double precision, the turbine's matrices,
+    the states and frequencies of the search, so that `fowtio run` gives the search's numbers.
     """
     name = safe_name(name)
     if result.study.hull is not None:

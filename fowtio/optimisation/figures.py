@@ -1,4 +1,6 @@
-"""The figures of an optimisation: how searches went, Pareto fronts, hulls and lines of the optima, costs, sensitivities."""
+"""The figures of an optimisation: how searches went, Pareto fronts, hulls and lines of the optima,
+costs, sensitivities.
+"""
 
 from __future__ import annotations
 
@@ -48,12 +50,16 @@ def drawings(result: OptimisationResult, findings: Findings) -> Iterator[Drawing
 
 
 def bests(stage: StageResult, objective: str) -> list[int | None]:
-    """Return the row of the best feasible design of every generation, None where none is feasible."""
+    """Return the row of the best feasible design of every generation, None where none is
+    feasible.
+    """
     return [stage.archive.best(objective, g) for g in stage.archive.generations]
 
 
 def evolution(result: OptimisationResult, name: str) -> Drawing:
-    """Return the best and the mean of the feasible designs of every generation, one panel an objective."""
+    """Return the best and the mean of the feasible designs of every generation, one panel an
+    objective.
+    """
     stage = result.stages[name]
     a, names = stage.archive, stage.stage.objectives
     figure, axes = grid(
@@ -105,7 +111,9 @@ def _generations(ax, count: int) -> None:
 
 
 def variables(result: OptimisationResult, name: str) -> Drawing:
-    """Return the dimensions of the best design of every generation; lines with the straight distance that they must span."""
+    """Return the dimensions of the best design of every generation; lines with the straight
+    distance that they must span.
+    """
     stage, parametric = result.stages[name], result.study.hull is None
     a, names = stage.archive, stage.stage.objectives
     shown = [k for k, n in enumerate(stage.space.names) if not (parametric and k == 3)]
@@ -233,7 +241,9 @@ def _pareto_limits(ax, points) -> None:
 def _published_points(
     result: OptimisationResult, findings: Findings, name: str
 ) -> dict[str, np.ndarray]:
-    """Return the published designs of a stage in its relative objectives, evaluated here and as printed."""
+    """Return the published designs of a stage in its relative objectives, evaluated here and as
+    printed.
+    """
     objectives, pairs = result.stages[name].stage.objectives, relative_objectives(result)
     listed = [f for f in findings.published if f.published.stage == name]
     if not listed:
@@ -255,7 +265,9 @@ def _published_points(
 
 
 def parallel(result: OptimisationResult, name: str) -> Drawing:
-    """Return the Pareto front in parallel coordinates: variables, then objectives; picks stand out."""
+    """Return the Pareto front in parallel coordinates: variables, then objectives; picks stand
+    out.
+    """
     stage = result.stages[name]
     a, s = stage.archive, stage.stage
     names = stage.space.names
@@ -326,7 +338,10 @@ def sensitivity(result: OptimisationResult, findings: Findings, name: str) -> Dr
     ]
     legend(figure, handles, ["optimum", "allowed", "not allowed"])
     blocked = {why((b,)) for item in moved for broken in item.broken for b in broken}
-    caption = f"Change of {said(objective)} from the optimum, one variable moved by steps of its grid, up to its bounds."
+    caption = (
+        f"Change of {said(objective)} from the optimum, one variable moved by steps of its grid, up"
+        " to its bounds."
+    )
     caption += f" What is not allowed breaks: {'; '.join(sorted(blocked))}." if blocked else ""
     title = f"Stage {name}: every variable moved alone"
     return Drawing(
@@ -335,7 +350,9 @@ def sensitivity(result: OptimisationResult, findings: Findings, name: str) -> Dr
 
 
 def _draw_change(ax, moved: Sensitivity, change: np.ndarray, limits: tuple[float, float]) -> None:
-    """Draw the change [%] of the objective over one variable; the optimum and what is allowed stand out."""
+    """Draw the change [%] of the objective over one variable; the optimum and what is allowed stand
+    out.
+    """
     value, kept, centre = moved.value, np.array([not b for b in moved.broken]), moved.step == 0
     dots = {"ls": "", "marker": "o", "zorder": 3}
     ax.plot(value, change, color=BLUE, lw=1.1, zorder=2)
@@ -361,7 +378,9 @@ def _draw_change(ax, moved: Sensitivity, change: np.ndarray, limits: tuple[float
 
 
 def shown_range(values) -> tuple[float, float]:
-    """Return limits that show all values but a few far off: those beyond four times what nine of ten keep to."""
+    """Return limits that show all values but a few far off: those beyond four times what nine of
+    ten keep to.
+    """
     values = values[np.isfinite(values)]
     far = max(4 * np.percentile(np.abs(values), 90), 0.05)
     low, high = max(values.min(), -far), min(values.max(), far)
@@ -370,7 +389,9 @@ def shown_range(values) -> tuple[float, float]:
 
 
 def hulls(findings: Findings) -> Drawing:
-    """Return plan and side view of the reference and of every stage's design, all to one scale, with the lines near them."""
+    """Return plan and side view of the reference and of every stage's design, all to one scale,
+    with the lines near them.
+    """
     shown = findings.designs
     one = [d.batch.members for d in shown]
     ends = [(e, _half(m)) for members in one for m in members for e in (m.start, m.end)]
@@ -485,7 +506,9 @@ def _outline(member: HullMember, x, low, high, colour, alpha) -> Polygon:
 
 
 def lines(result: OptimisationResult, findings: Findings) -> Drawing:
-    """Return the most loaded line of every design at rest and at the mean offset, seen from its anchor."""
+    """Return the most loaded line of every design at rest and at the mean offset, seen from its
+    anchor.
+    """
     shown, state = findings.designs, result.study.cost_state
     rows = -(-len(shown) // 2)
     figure, axes = grid(
@@ -522,7 +545,10 @@ def lines(result: OptimisationResult, findings: Findings) -> Drawing:
         handles,
         ["at rest", f"mean offset, state {state}", "on the seabed (upper: at rest)", "still water"],
     )
-    caption = f"The most loaded line of every design, in its plane from the anchor towards the platform, at rest and at the mean offset of state {state}. Heights enlarged."
+    caption = (
+        "The most loaded line of every design, in its plane from the anchor towards the platform,"
+        f" at rest and at the mean offset of state {state}. Heights enlarged."
+    )
     return Drawing(
         name="lines",
         group="designs",
@@ -533,7 +559,9 @@ def lines(result: OptimisationResult, findings: Findings) -> Drawing:
 
 
 def _draw_line(ax, shown: Shown, state: str, depth: float, colour: str) -> None:
-    """Draw the most loaded line of a design in a state, at rest dashed; what lies on the seabed thick and black."""
+    """Draw the most loaded line of a design in a state, at rest dashed; what lies on the seabed
+    thick and black.
+    """
     line = int(shown.batch.loaded_line(state)[0])
     for k, (of, dash) in enumerate(((None, (0, (4, 2))), (state, "-"))):
         points = shown.batch.line_shapes(of)[line]

@@ -1,4 +1,6 @@
-"""Genetic algorithms on a grid of designs, with pymoo: one objective with elite count and crossover fraction, several with NSGA-II."""
+"""Genetic algorithms on a grid of designs, with pymoo: one objective with elite count and crossover
+fraction, several with NSGA-II.
+"""
 
 from __future__ import annotations
 
@@ -53,7 +55,9 @@ class Step(Mutation):
 
 
 class Breeding(Mating):
-    """A fraction of the children by crossover alone, each variable from either parent; the others by mutation alone."""
+    """A fraction of the children by crossover alone, each variable from either parent; the others
+    by mutation alone.
+    """
 
     def __init__(self, fraction: float):
         super().__init__(
@@ -104,7 +108,9 @@ class Generational(GeneticAlgorithm):
 
 
 def chosen(shape: tuple[int, int], chance: float, random_state) -> np.ndarray:
-    """Return which variables of which children (N, v) change: each with a chance, one of every child at the least."""
+    """Return which variables of which children (N, v) change: each with a chance, one of every
+    child at the least.
+    """
     out = random_state.random(shape) < chance
     out[np.arange(shape[0]), random_state.integers(shape[1], size=shape[0])] = True
     return out
@@ -118,7 +124,9 @@ def fittest(pop, groups, **_) -> np.ndarray:
 
 
 def algorithm_of(method: str, population: int, fraction: float, elite: int) -> Algorithm:
-    """Return the algorithm "ga" or "nsga2" (Deb et al. 2002; it keeps all that nothing betters and has no elite count)."""
+    """Return the algorithm "ga" or "nsga2" (Deb et al. 2002; it keeps all that nothing betters and
+    has no elite count).
+    """
     if method == "ga":
         return Generational(population, fraction, elite)
     return NSGA2(
@@ -141,8 +149,9 @@ def evolve(
 ) -> None:
     """Run an algorithm over places on a grid with `counts` (v) values a variable.
 
-    judge gives objectives (N, objectives) and violation (N) of places (N, v); closed is told the members of every generation. The first
-    generation is drawn at random, with the place `start` (v) in it if there is one.
+    judge gives objectives (N, objectives) and violation (N) of places (N, v); closed is told the
+    members of every generation. The first generation is drawn at random, with the place `start` (v)
+    in it if there is one.
     """
     problem = Problem(
         n_var=len(counts),

@@ -57,14 +57,10 @@ class HullBasis:
 
     Attributes
     ----------
-    hull : Path
     names : tuple of str
         Dimensions (d) of a design, numbers of the hull file.
-    turbine : str
-    site : Site or None
     states : tuple of LoadCase
         With their hours in a year.
-    cost : CostRules
     depth, years : float
         [m], and the length of the life.
     options : dict
@@ -292,7 +288,9 @@ HULL_QUANTITIES: Mapping[str, Callable[[HullDesign, str], float]] = {
 
 @dataclass(frozen=True, eq=False, kw_only=True)
 class HullJudge:
-    """Evaluates designs (N, d) of a hull file; a plain object that can travel to other processes."""
+    """Evaluates designs (N, d) of a hull file; a plain object that can travel to other
+    processes.
+    """
 
     basis: HullBasis
     names: tuple[str, ...]
@@ -391,7 +389,9 @@ class HullModel:
         return hashlib.sha256((text + repr(parts)).encode()).hexdigest()[:16]
 
     def space(self, name: str) -> DesignSpace:
-        """Return a space of the study; dimensions that it does not vary are those of the hull file."""
+        """Return a space of the study; dimensions that it does not vary are those of the hull
+        file.
+        """
         variables = self.study.spaces[name]
         varied = {v.name for v in variables}
         return DesignSpace(

@@ -26,11 +26,8 @@ def write_optimisation(
 
     Parameters
     ----------
-    result : OptimisationResult
     findings : Findings
         Of `findings_of(result)`.
-    folder : str or Path
-    figures : bool
     progress : callable
         Receives a line of text before every step.
 
@@ -85,7 +82,9 @@ def _report_tables(result: OptimisationResult, findings: Findings) -> dict[str, 
 
 
 def _stage_tables(result: OptimisationResult, findings: Findings, name: str) -> list[Table]:
-    """Return the tables of a stage: what it found, its constraints, its front, why designs failed."""
+    """Return the tables of a stage: what it found, its constraints, its front, why designs
+    failed.
+    """
     stage = result.stages[name]
     limits = [tables.constraint_table(result, findings, name)] if stage.constraints else []
     failures = tables.failure_table(stage)
@@ -135,7 +134,9 @@ def _sections(
 
 
 def _cards(result: OptimisationResult) -> list[Card]:
-    """Return the key numbers: the optimum or the range of the picks of every stage, how much was evaluated."""
+    """Return the key numbers: the optimum or the range of the picks of every stage, how much was
+    evaluated.
+    """
     out = []
     for name, stage in result.stages.items():
         for objective in stage.stage.objectives:
@@ -161,7 +162,10 @@ def _cards(result: OptimisationResult) -> list[Card]:
         Card(
             label="Designs evaluated",
             value=number(float(total), "", 0),
-            note=f"in {sum(s.seconds for s in result.stages.values()):.0f} s, designs known before included",
+            note=(
+                f"in {sum(s.seconds for s in result.stages.values()):.0f} s, designs known before"
+                " included"
+            ),
         )
     )
     return out

@@ -38,8 +38,6 @@ class StageResult:
 
     Attributes
     ----------
-    stage : Stage
-    space : DesignSpace
     constraints : tuple of Constraint
         With their limits as numbers.
     archive : Archive
@@ -49,7 +47,6 @@ class StageResult:
         it; None with several objectives.
     front, picks : array of int
         Rows of the Pareto front and of the designs picked from it; empty with one objective.
-    seconds : float
     """
 
     stage: Stage
@@ -74,12 +71,10 @@ class OptimisationResult:
 
     Attributes
     ----------
-    study : OptimisationStudy
     model : DesignModel
         How designs are judged.
     reference_values : dict of str to float
         By quantity, in the units that people see.
-    stages : dict of str to StageResult
     """
 
     study: OptimisationStudy
@@ -119,7 +114,6 @@ def optimise_study(
 
     Parameters
     ----------
-    study : OptimisationStudy
     folder : Path, optional
         Keeps the history; a run in the same folder continues from it.
     stages : sequence of str, optional
@@ -130,10 +124,6 @@ def optimise_study(
         Maps a function over chunks of designs; by default one after the other.
     progress : callable
         Receives a line of text before every step.
-
-    Returns
-    -------
-    OptimisationResult
 
     Raises
     ------
@@ -190,7 +180,9 @@ def _history(folder: Path | None, stage: Stage, fresh: bool) -> Path | None:
 def _search(
     stage: Stage, archive: Archive, progress: Callable[[str], None], start: np.ndarray | None
 ) -> None:
-    """Search the space of a stage from a place (v), if there is one; its archive keeps what was found."""
+    """Search the space of a stage from a place (v), if there is one; its archive keeps what was
+    found.
+    """
     known = f", {len(archive.violation)} designs known" if len(archive.violation) else ""
     progress(f"stage {stage.name}: {archive.space.size:,} designs in its space{known}")
     search(
@@ -209,10 +201,6 @@ def _search(
 
 def check_optimisation(study: OptimisationStudy) -> dict[str, int]:
     """Prepare a study as `optimise_study` does before it searches.
-
-    Parameters
-    ----------
-    study : OptimisationStudy
 
     Returns
     -------
@@ -270,7 +258,8 @@ def _result(
     )
     if not archive.feasible[members].any():
         raise ModelError(
-            f"stage {stage.name}: no design keeps all constraints; of {len(archive.violation)} designs "
+            f"stage {stage.name}: no design keeps all constraints; of {len(archive.violation)}"
+            " designs "
             + "; ".join(
                 f"{n} fail at {what}" for what, n in failed_constraints(archive, constraints)[:4]
             )
@@ -315,8 +304,8 @@ def _result(
 def _picks(
     stage: Stage, archive: Archive, front: np.ndarray, done: dict[str, StageResult]
 ) -> np.ndarray:
-    """Return designs of the front within the picks' bounds, relative to the optimum of the stage before, evenly thinned where there are
-    many; failing that the five nearest to the best of both.
+    """Return designs of the front within the picks' bounds, relative to the optimum of the stage
+    before, evenly thinned where there are many; failing that the five nearest to the best of both.
     """
     values = relative_values(stage, archive, front, done)
     if stage.picks is not None:
@@ -331,13 +320,17 @@ def _picks(
 def relative_values(
     stage: Stage, archive: Archive, rows, done: dict[str, StageResult]
 ) -> np.ndarray:
-    """Return the objectives (N, k) of rows over those of the optimum that the stage is relative to (1 without one)."""
+    """Return the objectives (N, k) of rows over those of the optimum that the stage is relative to
+    (1 without one).
+    """
     values = np.stack([archive.value(n, rows) for n in stage.objectives], axis=1)
     return values / objective_bases(stage, done)
 
 
 def objective_bases(stage: Stage, done: dict[str, StageResult]) -> np.ndarray:
-    """Return the objectives (k) of the optimum that a stage is relative to (1 without one, NaN where it lacks them)."""
+    """Return the objectives (k) of the optimum that a stage is relative to (1 without one, NaN
+    where it lacks them).
+    """
     base = done.get(stage.relative_to or "")
     if base is None or base.best is None:
         return np.ones(len(stage.objectives))
@@ -370,8 +363,9 @@ def _resolved(entry, study, reference, values, done) -> Constraint:
         result = done.get(entry.of)
         if result is None or result.best is None or entry.quantity not in result.archive.names:
             raise ModelError(
-                f"{study.path}, line {entry.line}: {entry.quantity} of stage {entry.of} is not known where it is needed; the stage must come before, "
-                "with one objective, and know that quantity"
+                f"{study.path}, line {entry.line}: {entry.quantity} of stage {entry.of} is not"
+                " known where it is needed; the stage must come before, with one objective, and"
+                " know that quantity"
             )
         base = float(result.archive.value(entry.quantity, result.best))
     return Constraint(quantity=entry.quantity, relation=entry.relation, limit=entry.factor * base)
@@ -419,7 +413,9 @@ def _with_their_bases(study: OptimisationStudy, stages: Sequence[str] | None) ->
 
 
 def stage_digest(stage: Stage, space: DesignSpace, constraints: Sequence[Constraint]) -> str:
-    """Return a digest of a stage's objectives, space and constraints (not of its population: more generations go on from fewer)."""
+    """Return a digest of a stage's objectives, space and constraints (not of its population: more
+    generations go on from fewer).
+    """
     return hashlib.sha256(
         repr((stage.objectives, space.variables, sorted(space.fixed.items()), constraints)).encode()
     ).hexdigest()[:16]

@@ -1,4 +1,6 @@
-"""Searches over the grid of designs: a genetic algorithm as the source study's, NSGA-II, every design, and the way downhill."""
+"""Searches over the grid of designs: a genetic algorithm as the source study's, NSGA-II, every
+design, and the way downhill.
+"""
 
 from __future__ import annotations
 
@@ -25,7 +27,8 @@ def search(
     progress: Callable[[str], None],
     start: np.ndarray | None = None,
 ) -> None:
-    """Run a search to its end, every generation noted in the archive; method "ga", "nsga2" or "grid".
+    """Run a search to its end, every generation noted in the archive; method "ga", "nsga2" or
+    "grid".
 
     The genetic algorithms have the place `start` (v) in their first generation, if there is one.
 
@@ -110,7 +113,8 @@ def polish_front(
     progress: Callable[[str], None],
     rounds: int = 6,
 ) -> np.ndarray:
-    """Return the rows of the Pareto front after neighbours of its members have been tried until none gets onto it.
+    """Return the rows of the Pareto front after neighbours of its members have been tried until
+    none gets onto it.
 
     Neighbours differ by one step in one variable; at most so many rounds.
     """
@@ -138,7 +142,9 @@ def _moves(v: int, most: int) -> np.ndarray:
 
 
 def pareto_front(archive: Archive, objectives: Sequence[str], rows=None) -> np.ndarray:
-    """Return the rows of the feasible designs that no other betters in all objectives, by the first objective."""
+    """Return the rows of the feasible designs that no other betters in all objectives, by the first
+    objective.
+    """
     rows = np.arange(len(archive.violation)) if rows is None else np.unique(rows)
     rows = rows[archive.feasible[rows]]
     values = np.stack([archive.value(n, rows) for n in objectives], axis=1)

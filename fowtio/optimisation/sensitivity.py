@@ -1,4 +1,6 @@
-"""What a report evaluates beside the search: optima alone, each variable moved around them, the designs of a publication."""
+"""What a report evaluates beside the search: optima alone, each variable moved around them, the
+designs of a publication.
+"""
 
 from __future__ import annotations
 
@@ -27,7 +29,6 @@ class Shown:
 
     Attributes
     ----------
-    label : str
     stage : str
         Empty for the reference.
     design : (d,) array
@@ -68,7 +69,6 @@ class Sensitivity:
 
     Attributes
     ----------
-    variable : DesignVariable
     step : (k,) array of int
         Steps of the grid from the optimum.
     value : (k,) array
@@ -109,7 +109,6 @@ class PublishedFinding:
 
     Attributes
     ----------
-    published : Published
     printed : dict of str to float or None
         Published quantities and the objectives of its stage, None where nothing is printed.
     design : (5,) array
@@ -133,12 +132,10 @@ class Findings:
 
     Attributes
     ----------
-    reference : Shown
     shown : dict of str to Shown
         One design of every stage.
     sensitivities : dict of str to tuple of Sensitivity
         By stage, for stages with one objective.
-    published : tuple of PublishedFinding
     """
 
     reference: Shown
@@ -180,14 +177,18 @@ def findings_of(
 
 
 def slack_of(basis: DesignBasis, designs: np.ndarray) -> np.ndarray:
-    """Return the line length over the straight distance from fairlead to anchor of designs (N, 5)."""
+    """Return the line length over the straight distance from fairlead to anchor of designs (N,
+    5).
+    """
     return designs[:, 4] / straight_distance(
         basis.hulls(*designs[:, :3].T), designs[:, 3], basis.depth
     )
 
 
 def shown_row(stage: StageResult) -> int:
-    """Return the row of the design that stands for a stage: its optimum, or of several objectives the pick nearest to the best of each."""
+    """Return the row of the design that stands for a stage: its optimum, or of several objectives
+    the pick nearest to the best of each.
+    """
     if stage.best is not None:
         return stage.best
     front, picks = (
@@ -212,7 +213,9 @@ def judged(result: OptimisationResult, designs: np.ndarray, names: Sequence[str]
 def broken(
     constraints: Sequence[Constraint], found: Evaluation, row: int
 ) -> tuple[Constraint | str, ...]:
-    """Return the constraints that a row of an evaluation breaks, or a sentence why it did not get so far."""
+    """Return the constraints that a row of an evaluation breaks, or a sentence why it did not get
+    so far.
+    """
     if found.reason[row]:
         return (found.reason[row],)
     return tuple(
@@ -223,10 +226,12 @@ def broken(
 def sensitivities(
     result: OptimisationResult, name: str, steps: int | None = None
 ) -> tuple[Sensitivity, ...]:
-    """Return what happens when each variable of a stage moves alone around its optimum, up to some steps of the grid to either side.
+    """Return what happens when each variable of a stage moves alone around its optimum, up to some
+    steps of the grid to either side.
 
-    Others keep their values; a dimension relative to the one that moves keeps its own difference to it. Designs outside the stage's
-    reduced space, where the space it came from has them, are evaluated and marked.
+    Others keep their values; a dimension relative to the one that moves keeps its own difference to
+    it. Designs outside the stage's reduced space, where the space it came from has them, are
+    evaluated and marked.
     """
     stage, space = result.stages[name], widest_space(result, name)
     steps = steps or (1 if result.model.chunk == 1 else STEPS)
@@ -270,7 +275,9 @@ def sensitivities(
 
 
 def binding(stage: StageResult, moved: Sequence[Sensitivity]) -> tuple[Constraint, ...]:
-    """Return the constraints that bind at an optimum: within 2 % of their limit there, or broken by one of the designs around it."""
+    """Return the constraints that bind at an optimum: within 2 % of their limit there, or broken by
+    one of the designs around it.
+    """
     out = []
     for c in stage.constraints:
         values = np.concatenate([s.of(c.quantity) for s in moved])
@@ -283,7 +290,9 @@ def binding(stage: StageResult, moved: Sequence[Sensitivity]) -> tuple[Constrain
 
 
 def relative_objectives(result: OptimisationResult) -> dict[str, str]:
-    """Return the objectives that stages divide by those of another stage's optimum: that stage by quantity."""
+    """Return the objectives that stages divide by those of another stage's optimum: that stage by
+    quantity.
+    """
     stages = [s.stage for s in result.stages.values()]
     return {
         n: s.relative_to
@@ -294,7 +303,9 @@ def relative_objectives(result: OptimisationResult) -> dict[str, str]:
 
 
 def published_findings(result: OptimisationResult) -> tuple[PublishedFinding, ...]:
-    """Return the published designs evaluated here: printed quantities, objectives and constraints of their stage."""
+    """Return the published designs evaluated here: printed quantities, objectives and constraints
+    of their stage.
+    """
     listed = [p for p in result.study.published if p.stage in result.stages]
     out = []
     for name in dict.fromkeys(p.stage for p in listed):

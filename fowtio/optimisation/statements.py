@@ -44,13 +44,16 @@ def sensitivity_statement(result: OptimisationResult, findings: Findings, name: 
     parts += [f"by less than {SLIGHT:g} % with {'; '.join(little)}"] if little else []
     near = "; ".join(bound(c) for c in binding(result.stages[name], moved))
     return (
-        f"Stage {name}, up to {max(int(np.abs(s.step).max()) for s in moved)} steps to either side: {said(objective)} changes {', and '.join(parts)}. "
+        f"Stage {name}, up to {max(int(np.abs(s.step).max()) for s in moved)} steps to either side:"
+        f" {said(objective)} changes {', and '.join(parts)}. "
         + (f"Binding or close by: {near}." if near else "No constraint binds.")
     )
 
 
 def _slack_span(result: OptimisationResult, moved: Sensitivity) -> str:
-    """Return how taut the lines are over the range of a line length, in words; empty for other variables."""
+    """Return how taut the lines are over the range of a line length, in words; empty for other
+    variables.
+    """
     if moved.variable.name != "line_length":
         return ""
     slack = slack_of(result.basis, moved.designs)
@@ -71,7 +74,8 @@ def differences(result: OptimisationResult, findings: Findings) -> list[str]:
         for quantity, of in relative_objectives(result).items():
             out += _relative_difference(result, findings, name, quantity, of, group)
         out += [
-            f"Stage {name}: published design {f.published.name} is not allowed here: {why(f.broken)}."
+            f"Stage {name}: published design {f.published.name} is not allowed here:"
+            f" {why(f.broken)}."
             for f in group
             if f.broken
         ]
@@ -96,12 +100,15 @@ def _value_difference(name: str, quantity: str, group) -> list[str]:
     span = _span([percent(h, p) for _, h, p in pairs])
     of = f"of {len(pairs)} published designs " if len(pairs) > 1 else ""
     return [
-        f"Stage {name}: {said(quantity)} [{unit(quantity) or '-'}] {of}{span} against print ({one})."
+        f"Stage {name}: {said(quantity)} [{unit(quantity) or '-'}] {of}{span} against print"
+        f" ({one})."
     ]
 
 
 def _relative_difference(result, findings, name: str, quantity: str, of: str, group) -> list[str]:
-    """Say how relative values of published designs compare, like for like: over the published base evaluated here, and as printed."""
+    """Say how relative values of published designs compare, like for like: over the published base
+    evaluated here, and as printed.
+    """
     found = [
         (f, *relative_of(result, findings, f, quantity)) for f in group if f.published.stage != of
     ]
@@ -111,8 +118,9 @@ def _relative_difference(result, findings, name: str, quantity: str, of: str, gr
     f, ours, same, printed = found[0]
     span = _span([percent(x[2], x[3]) for x in found])
     return [
-        f"Stage {name}: {said(quantity)} relative to the published optimum of stage {of}, {span} against print "
-        f"(design {f.published.name}: {same:.3f} here, {printed:.3f} printed; {ours:.3f} relative to our optimum)."
+        f"Stage {name}: {said(quantity)} relative to the published optimum of stage {of}, {span}"
+        f" against print (design {f.published.name}: {same:.3f} here, {printed:.3f} printed;"
+        f" {ours:.3f} relative to our optimum)."
     ]
 
 
@@ -122,7 +130,8 @@ def _optimum_difference(result, findings, name: str, group) -> list[str]:
     for f in group:
         p = f.published
         moved = [
-            f"{lowered(DIMENSION_LABELS[d])} {shown.design[k]:.4g} m here, {f.design[k]:.4g} m published"
+            f"{lowered(DIMENSION_LABELS[d])} {shown.design[k]:.4g} m here, {f.design[k]:.4g} m"
+            " published"
             for k, d in enumerate(DIMENSIONS)
             if abs(shown.design[k] - f.design[k]) > 1e-6
         ]
@@ -131,14 +140,17 @@ def _optimum_difference(result, findings, name: str, group) -> list[str]:
         change = percent(shown.value(objective), f.values.get(objective))
         if change is not None:
             out.append(
-                f"Stage {name}: {said(objective)} of our optimum {signed(change)} from that of published design {p.name}, both evaluated here."
+                f"Stage {name}: {said(objective)} of our optimum {signed(change)} from that of"
+                f" published design {p.name}, both evaluated here."
             )
         if not {"anchor_radius", "line_length"} & {v.name for v in stage.space.variables}:
             continue
         ours, theirs = shown.slack, float(slack_of(result.basis, f.design[None])[0])
         word = "slacker" if ours > theirs else "tauter"
         out.append(
-            f"Stage {name}: line over straight distance {ours:.4f} here, {theirs:.4f} in published design {p.name}: lines {word} here.{_slack_before(result, findings, name)}{_slack_effect(result, findings, name)}"
+            f"Stage {name}: line over straight distance {ours:.4f} here, {theirs:.4f} in published"
+            f" design {p.name}: lines {word}"
+            f" here.{_slack_before(result, findings, name)}{_slack_effect(result, findings, name)}"
         )
     return out
 
@@ -163,7 +175,8 @@ def _slack_effect(result: OptimisationResult, findings: Findings, name: str) -> 
     moved = [s for s in findings.sensitivities[name] if s.variable.name == "line_length"]
     changes = [100 * c for s in moved for c in s.change(objective) if np.isfinite(c)]
     return (
-        f" The length of our lines alone, moved{_slack_span(result, moved[0])}, changes {said(objective)} by {_span(changes, 2)}."
+        f" The length of our lines alone, moved{_slack_span(result, moved[0])}, changes"
+        f" {said(objective)} by {_span(changes, 2)}."
         if changes
         else ""
     )
@@ -181,7 +194,8 @@ def _front_difference(result, name: str, group) -> list[str]:
             for k, n in enumerate(s.objectives)
         )
         out.append(
-            f"Stage {name}: our {len(stage.picks)} picks relative to the optimum of stage {s.relative_to}: {spans}."
+            f"Stage {name}: our {len(stage.picks)} picks relative to the optimum of stage"
+            f" {s.relative_to}: {spans}."
         )
     theirs = np.array([[f.values.get(n, np.nan) for n in s.objectives] for f in group])
     front = np.stack([a.value(n, stage.front) for n in s.objectives], axis=1)
@@ -189,8 +203,9 @@ def _front_difference(result, name: str, group) -> list[str]:
     beats = np.all(theirs <= front[:, None], axis=2) & np.any(theirs < front[:, None], axis=2)
     allowed = np.array([not f.broken for f in group])
     out.append(
-        f"Stage {name}: of {len(group)} published designs evaluated here, {int((beats.any(axis=0) & allowed).sum())} keep the constraints and better a design of our front "
-        f"in all objectives; our front betters {int(beaten.any(axis=0).sum())}."
+        f"Stage {name}: of {len(group)} published designs evaluated here,"
+        f" {int((beats.any(axis=0) & allowed).sum())} keep the constraints and better a design of"
+        f" our front in all objectives; our front betters {int(beaten.any(axis=0).sum())}."
     )
     return out
 
@@ -205,19 +220,32 @@ def _of_hulls(result: OptimisationResult) -> list[str]:
     study, reference = result.study, result.reference.batch
     costs = study.cost
     return [
-        f"Every design is a study of its own, written by `fowtio new` from {study.hull.name} and solved with the controller of its deck. "
-        "Ballast, moorings and legs follow from its dimensions where the hull file does not give them.",
-        f"Load cases over the life: {sum(s.hours > 0 for s in result.basis.states)} winds and seas with their share of the time. "
-        "`fowtio loads` on the study of an optimum evaluates all design load cases.",
-        "Surge, pitch, nacelle acceleration and tower-base moment are those of the worst "
-        "horizontal direction, and tensions are the largest of all lines.",
-        f"Anchors are sized by {costs.safety:g} times the mean load in state {study.cost_state}; prices are those of {costs.path.name}.",
+        (
+            f"Every design is a study of its own, written by `fowtio new` from {study.hull.name}"
+            " and solved with the controller of its deck. Ballast, moorings and legs follow from"
+            " its dimensions where the hull file does not give them."
+        ),
+        (
+            f"Load cases over the life: {sum(s.hours > 0 for s in result.basis.states)} winds and"
+            " seas with their share of the time. `fowtio loads` on the study of an optimum"
+            " evaluates all design load cases."
+        ),
+        (
+            "Surge, pitch, nacelle acceleration and tower-base moment are those of the worst "
+            "horizontal direction, and tensions are the largest of all lines."
+        ),
+        (
+            f"Anchors are sized by {costs.safety:g} times the mean load in state"
+            f" {study.cost_state}; prices are those of {costs.path.name}."
+        ),
         *map(str, reference.new.notes),
     ]
 
 
 def _of_parametric(result: OptimisationResult) -> list[str]:
-    """Return the same of parametric semisubmersibles; beside a publication, where its assumptions are known to differ."""
+    """Return the same of parametric semisubmersibles; beside a publication, where its assumptions
+    are known to differ.
+    """
     study, basis = result.study, result.basis
     names = {
         *result.reference_values,
@@ -230,7 +258,8 @@ def _of_parametric(result: OptimisationResult) -> list[str]:
 
     if any(np.any(s.spectra.wind_spectrum) for s in basis.states):
         out.append(
-            f"Wind acts over the whole turning rotor, with the harmonics of its three blades{theirs('the spectrum of one point at the hub')}."
+            "Wind acts over the whole turning rotor, with the harmonics of its three"
+            f" blades{theirs('the spectrum of one point at the hub')}."
         )
         kinds = sorted({str(s.turbulence) for s in study.states if s.turbulence is not None})
         out.append(f"Turbulence (class of IEC 61400-1, or intensity): {', '.join(kinds)}.")
@@ -241,11 +270,14 @@ def _of_parametric(result: OptimisationResult) -> list[str]:
         )
     if any("tower_moment" in n for n in names):
         out.append(
-            f"The tower-base moment sums the loads above the tower base{theirs('from the modal stiffness of the tower')}."
+            "The tower-base moment sums the loads above the tower"
+            f" base{theirs('from the modal stiffness of the tower')}."
         )
     if any(split_name(n)[0].endswith("_peak") for n in names):
         out.append(
-            f"Drag is linearised strip by strip for the velocity of the water over the hull, with the waves' drag force{theirs('for the velocity of the hull, with coefficients of the whole hull')}."
+            "Drag is linearised strip by strip for the velocity of the water over the hull, with"
+            " the waves' drag"
+            f" force{theirs('for the velocity of the hull, with coefficients of the whole hull')}."
         )
     out.append(
         "Walls and ballast of the hull are those of the cost file"
@@ -253,10 +285,12 @@ def _of_parametric(result: OptimisationResult) -> list[str]:
     )
     if basis.cost is not None and "cost" in names:
         out.append(
-            f"Anchors are sized by {basis.cost.safety:g} times the mean load in state {basis.cost.state}."
+            f"Anchors are sized by {basis.cost.safety:g} times the mean load in state"
+            f" {basis.cost.state}."
         )
     out.append(
-        f"Friction of the lines on the seabed: coefficient {basis.line.seabed_friction:g}, of the source model."
+        f"Friction of the lines on the seabed: coefficient {basis.line.seabed_friction:g}, of the"
+        " source model."
     )
     if any(level_of(n) == LIFE for n in names):
         seas = (
@@ -265,7 +299,8 @@ def _of_parametric(result: OptimisationResult) -> list[str]:
             else ""
         )
         out.append(
-            f"Damage weights the study's states{seas} with their share of the time: it ranks designs and is no lifetime."
+            f"Damage weights the study's states{seas} with their share of the time: it ranks"
+            " designs and is no lifetime."
         )
     return out
 

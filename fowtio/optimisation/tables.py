@@ -1,4 +1,6 @@
-"""The tables of an optimisation: designs, quantities, constraints, costs, sensitivities, ours beside the published."""
+"""The tables of an optimisation: designs, quantities, constraints, costs, sensitivities, ours
+beside the published.
+"""
 
 from __future__ import annotations
 
@@ -109,7 +111,10 @@ def unit(name: str) -> str:
 
 def bound(constraint) -> str:
     """Return a constraint in words."""
-    return f"{label(constraint.quantity)} {_SIGNS[constraint.relation]} {number(constraint.limit)} {unit(constraint.quantity)}".rstrip()
+    return (
+        f"{label(constraint.quantity)} {_SIGNS[constraint.relation]} {number(constraint.limit)}"
+        f" {unit(constraint.quantity)}".rstrip()
+    )
 
 
 def why(broken) -> str:
@@ -185,7 +190,8 @@ def optimum_table(result: OptimisationResult, findings: Findings, name: str) -> 
         for n, text in labels(a.names).items()
     ]
     note = (
-        "Downhill: from the search's best to the design that none of its neighbours on the grid betters."
+        "Downhill: from the search's best to the design that none of its neighbours on the grid"
+        " betters."
         if len(heads) > 1
         else ""
     )
@@ -253,7 +259,9 @@ def constraint_table(result: OptimisationResult, findings: Findings, name: str) 
 
 
 def margin(constraint, value: float) -> float:
-    """Return how far a value keeps from a constraint's limit in per cent of it, negative when it breaks it."""
+    """Return how far a value keeps from a constraint's limit in per cent of it, negative when it
+    breaks it.
+    """
     over = constraint.limit - value if constraint.relation == "<=" else value - constraint.limit
     return float(100 * over / abs(constraint.limit)) if constraint.limit else float("nan")
 
@@ -279,7 +287,9 @@ def failure_table(stage: StageResult) -> Table:
 
 
 def load_case_table(result: OptimisationResult, findings: Findings) -> Table | None:
-    """Return loads of the designs in all design load cases of the site; None for parametric ones."""
+    """Return loads of the designs in all design load cases of the site; None for parametric
+    ones.
+    """
     if result.study.hull is None or result.study.site is None:
         return None
     studies = [d.batch.lifetime for d in findings.designs]
@@ -301,8 +311,8 @@ def load_case_table(result: OptimisationResult, findings: Findings) -> Table | N
         "Change of the last [%:.1f]",
     )
     note = (
-        "By the whole table of `fowtio loads`, with its safety factors on extremes; the search takes "
-        "the states of the study."
+        "By the whole table of `fowtio loads`, with its safety factors on extremes; the search"
+        " takes the states of the study."
     )
     title = f"All design load cases of {result.study.site.path.stem}"
     return Table(name="load_cases", title=title, columns=heads, rows=tuple(rows), note=note)
@@ -335,9 +345,11 @@ def search_table(result: OptimisationResult) -> Table:
 
 
 def search_gap(result: OptimisationResult, name: str) -> float | None:
-    """Return by how much the genetic algorithm's best is worse than the best design known, over the latter.
+    """Return by how much the genetic algorithm's best is worse than the best design known, over the
+    latter.
 
-    None for other methods, and where neither a stage tried every design of the same space nor the search went downhill.
+    None for other methods, and where neither a stage tried every design of the same space nor the
+    search went downhill.
     """
     stage = result.stages[name]
     same = (stage.stage.space, stage.stage.objectives, stage.constraints)
@@ -379,7 +391,9 @@ def quantity_table(findings: Findings) -> Table:
 
 
 def sensitivity_table(result: OptimisationResult, findings: Findings, name: str) -> Table:
-    """Return what moving each variable alone does to the objective and to the constraints that bind."""
+    """Return what moving each variable alone does to the objective and to the constraints that
+    bind.
+    """
     stage, moved = result.stages[name], findings.sensitivities[name]
     objective = stage.stage.objectives[0]
     near = list(dict.fromkeys(c.quantity for c in binding(stage, moved) if c.quantity != objective))
@@ -421,7 +435,9 @@ def variable_label(variable) -> str:
 
 
 def published_table(findings: Findings) -> Table | None:
-    """Return the published designs: printed values, ours for the very same design, the difference."""
+    """Return the published designs: printed values, ours for the very same design, the
+    difference.
+    """
     if not findings.published:
         return None
     names = list(dict.fromkeys(n for f in findings.published for n in f.printed))
@@ -474,7 +490,9 @@ def relative_table(result: OptimisationResult, findings: Findings) -> Table | No
 def relative_of(
     result: OptimisationResult, findings: Findings, item, name: str
 ) -> tuple[float | None, float | None, float | None]:
-    """Return a quantity of a published design over that of our optimum, of the published optimum evaluated here, and as printed."""
+    """Return a quantity of a published design over that of our optimum, of the published optimum
+    evaluated here, and as printed.
+    """
     of = relative_objectives(result)[name]
     base = result.stages[of]
     ours = float(base.archive.value(name, base.best)) if name in base.archive.names else None
@@ -494,7 +512,9 @@ def _ratio(value, base) -> float | None:
 
 
 def beside_table(result: OptimisationResult, findings: Findings) -> Table | None:
-    """Return our optima beside the published ones, all evaluated here, with printed values below."""
+    """Return our optima beside the published ones, all evaluated here, with printed values
+    below.
+    """
     published = {
         n: [f for f in findings.published if f.published.stage == n]
         for n, s in result.stages.items()

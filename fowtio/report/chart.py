@@ -44,8 +44,6 @@ class Axis:
 
     Attributes
     ----------
-    low, high : float
-    log : bool
     label : str
         Quantity with its unit in brackets, written below an x axis.
     step : float
@@ -96,7 +94,6 @@ class Curve:
     x, y : (n) array
     label : str
         In the legend of the chart, once for all curves of the same label; "": without one.
-    colour : str
     dash : str
         SOLID, DASHED, DOTTED, or lengths of dashes and gaps.
     width : float
@@ -123,8 +120,6 @@ class Plot:
 
     Attributes
     ----------
-    curves : sequence of Curve
-    y : Axis
     height : float
         [px]
     note : str
@@ -145,8 +140,6 @@ class Panel:
     ----------
     title : str
         Quantity with its unit.
-    x : Axis
-    plots : sequence of Plot
     marks : sequence of (float, str)
         Values of x with a vertical line behind the curves, and its colour.
     width : float
@@ -172,7 +165,6 @@ class Chart:
 
     Attributes
     ----------
-    panels : sequence of Panel
     columns : int
         Most panels beside each other; a page has fewer where they do not fit.
     """
@@ -223,7 +215,6 @@ def panel_svg(panel: Panel, keys: Sequence[str], place: str = "") -> str:
 
     Parameters
     ----------
-    panel : Panel
     keys : sequence of str
         Labels of the legend; curves refer to them by number.
     place : str
@@ -238,7 +229,8 @@ def panel_svg(panel: Panel, keys: Sequence[str], place: str = "") -> str:
         top += plot.height + _BETWEEN
     scale = f"{'log' if x.log else 'linear'} {x.low:.6g} {x.high:.6g} {x.label}"
     return (
-        f'<svg class="panel" viewBox="0 0 {panel.width:g} {panel.height:g}" data-x="{escape(scale)}" '
+        f'<svg class="panel" viewBox="0 0 {panel.width:g} {panel.height:g}"'
+        f' data-x="{escape(scale)}" '
         f'font-family="{_FONT}" font-size="10" role="img" aria-label="{escape(panel.title)}"'
         f"{place}>{''.join(parts)}</svg>"
     )

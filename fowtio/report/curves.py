@@ -89,7 +89,6 @@ def draw_transfer(
 
     Parameters
     ----------
-    curves : sequence of Curves
     channels : sequence of str, or str
         Channels to draw; by default the main ones that are not negligible.
     per : str
@@ -98,10 +97,6 @@ def draw_transfer(
         Horizontal axis: "Hz", "rad/s" or "s" (period).
     log : bool
         Whether the axes are logarithmic.
-
-    Returns
-    -------
-    Figure
     """
     shown = shown_channels(curves, channels, over, "transfer")
     span = frequency_span(curves, shown, over, log, "transfer")
@@ -146,7 +141,6 @@ def draw_spectra(
 
     Parameters
     ----------
-    curves : sequence of Curves
     channels, over, log
         As in `draw_transfer`.
 
@@ -179,17 +173,12 @@ def shown_channels(
 
     Parameters
     ----------
-    curves : sequence of Curves
     channels : sequence of str, or str
         Wanted channels; empty for the main ones that are not negligible.
     over : str
         "Hz", "rad/s" or "s".
     kind : str
         "transfer" or "spectrum".
-
-    Returns
-    -------
-    list of str
     """
     if over not in _LABELS:
         raise ValueError(f"over={over!r}: expected {', '.join(map(repr, _LABELS))}")
@@ -234,10 +223,6 @@ def frequency_span(
         Channels drawn.
     log : bool
         Whether the axis is logarithmic.
-
-    Returns
-    -------
-    float, float
     """
     share = _SHARE[kind] if not log else 10 ** -_DECADES[kind]
     inside = []

@@ -211,8 +211,8 @@ def bullet_list(items: Sequence[str]) -> str:
 def _earlier_files(report: Path) -> list[Path]:
     """Return a report and the unchanged files that were written with it.
 
-    Its head lists them with their SHA-256. A report that came with a deck cannot list the user's own
-    files, because their contents are unknown to its author.
+    Its head lists them with their SHA-256. A report that came with a deck cannot list the user's
+    own files, because their contents are unknown to its author.
     """
     if not report.is_file():
         return []

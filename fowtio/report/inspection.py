@@ -8,16 +8,7 @@ from fowtio.report.terminal import show_list, show_rows
 
 
 def inspection_json(inspection: Inspection) -> dict:
-    """Return the summary of a file as JSON data, with a key for every label.
-
-    Parameters
-    ----------
-    inspection : Inspection
-
-    Returns
-    -------
-    dict
-    """
+    """Return the summary of a file as JSON data, with a key for every label."""
     labels = [label for label, _ in inspection.rows]
     values = {
         label: [text for other, text in inspection.rows if other == label] for label in labels
@@ -31,12 +22,7 @@ def inspection_json(inspection: Inspection) -> dict:
 
 
 def show_inspection(inspection: Inspection) -> None:
-    """Print the summary of a file and its problems.
-
-    Parameters
-    ----------
-    inspection : Inspection
-    """
+    """Print the summary of a file and its problems."""
     show_rows(str(inspection.path), [("format", inspection.format), *inspection.rows])
     count = len(inspection.problems)
     title = f"{count} problem{'s' if count > 1 else ''}" if count else "no problems"

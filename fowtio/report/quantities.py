@@ -58,8 +58,9 @@ EQUIVALENT_RANGES = (
     f"{BLADE_EXPONENT:g} (Dirlik)."
 )
 WORST_DIRECTION = (
-    "For resultants (offset, heel, and accelerations and tower-base loads without a named direction), "
-    "the mean is a vector magnitude. All other values refer to the worst horizontal direction."
+    "For resultants (offset, heel, and accelerations and tower-base loads without a named"
+    " direction), the mean is a vector magnitude. All other values refer to the worst horizontal"
+    " direction."
 )
 _AT_REST = {"m": 5e-4, "deg": 5e-4, "kN": 5e-2, "MN m": 5e-4, "m/s²": 5e-5}
 _NEGLIGIBLE = 0.02  # of the largest channel of its kind
@@ -91,10 +92,6 @@ def dof_label(dof: str) -> str:
     ----------
     dof : str
         Such as "surge" or "tower_fa1".
-
-    Returns
-    -------
-    str
     """
     tower = {"tower_fa": "Tower fore-aft ", "tower_ss": "Tower side-side "}
     if dof[:-1] in tower:
@@ -110,10 +107,6 @@ def channel_label(name: str) -> str:
     ----------
     name : str
         Such as "PtfmSurge" or "T[1]".
-
-    Returns
-    -------
-    str
     """
     line = _TENSION.fullmatch(name)
     if line:
@@ -128,10 +121,6 @@ def panel_label(name: str) -> str:
     ----------
     name : str
         Such as "PtfmSurge" or "T[1]".
-
-    Returns
-    -------
-    str
     """
     return _CHANNELS[name][1] if name in _CHANNELS else channel_label(name)
 
@@ -145,10 +134,6 @@ def point_label(speed: float, parked: Parked | None = None) -> str:
         Wind speed [m/s].
     parked : Parked, optional
         A turbine that does not run in this wind.
-
-    Returns
-    -------
-    str
     """
     if not speed:
         return "parked, no wind"
@@ -163,16 +148,7 @@ def parked_label(parked: Parked) -> str:
 
 
 def squared(unit: str) -> str:
-    """Return the square of a unit.
-
-    Parameters
-    ----------
-    unit : str
-
-    Returns
-    -------
-    str
-    """
+    """Return the square of a unit."""
     return f"({unit})²" if " " in unit or "/" in unit else f"{unit}²"
 
 
@@ -183,40 +159,18 @@ def tension_channels(names: Sequence[str]) -> list[int]:
     ----------
     names : sequence of str
         Channel names.
-
-    Returns
-    -------
-    list of int
     """
     return [k for k, name in enumerate(names) if _TENSION.fullmatch(name)]
 
 
 def slug(text: str) -> str:
-    """Return a text in the characters of a file name.
-
-    Parameters
-    ----------
-    text : str
-
-    Returns
-    -------
-    str
-    """
+    """Return a text in the characters of a file name."""
     text = text.replace(".", "p").replace("°", "deg")
     return re.sub(r"[^A-Za-z0-9]+", "_", text).strip("_").lower() or "unnamed"
 
 
 def unique_labels(paths: Sequence[str | Path]) -> list[str]:
-    """Return a short label for every path: its name, with folders where names repeat.
-
-    Parameters
-    ----------
-    paths : sequence of path
-
-    Returns
-    -------
-    list of str
-    """
+    """Return a short label for every path: its name, with folders where names repeat."""
     whole = [Path(p).absolute() for p in paths]
     parts = [(p if p.is_dir() else p.with_suffix("")).parts[1:] for p in whole]
     parts = [p[:-1] if p[-1:] == ("results",) and len(p) > 1 else p for p in parts]
@@ -233,13 +187,8 @@ def at_rest(std: float, unit: str) -> bool:
 
     Parameters
     ----------
-    std : float
     unit : str
         Engineering unit.
-
-    Returns
-    -------
-    bool
     """
     return abs(std) < _AT_REST.get(unit, 0.0)
 

@@ -1,4 +1,6 @@
-"""PNG images of charts: the few SVG elements that charts consist of, drawn by matplotlib's renderer, and their text by Pillow."""
+"""PNG images of charts: the few SVG elements that charts consist of, drawn by matplotlib's
+renderer, and their text by Pillow.
+"""
 
 from __future__ import annotations
 
@@ -35,13 +37,7 @@ class _Frame:
 
 
 def write_png(svg: str, path: Path) -> None:
-    """Write a chart that `chart_svg` returned as a PNG image.
-
-    Parameters
-    ----------
-    svg : str
-    path : Path
-    """
+    """Write a chart that `chart_svg` returned as a PNG image."""
     root = ElementTree.fromstring(svg)
     width, height = (round(_SCALE * float(root.attrib[side])) for side in ("width", "height"))
     renderer = RendererAgg(width, height, 72 * _SCALE)

@@ -90,8 +90,6 @@ class Drawing:
         File name without suffix.
     group : str
         Group by which a report places the figure.
-    title, caption : str
-    figure : Chart or Figure
     """
 
     name: str
@@ -144,7 +142,6 @@ def grid(
 
     Parameters
     ----------
-    rows, columns : int
     width : float
         Width of the figure [in].
     height : float
@@ -207,13 +204,8 @@ def save(drawing: Drawing, folder: Path) -> Picture:
 
     Parameters
     ----------
-    drawing : Drawing
     folder : Path
         Folder for `name`.png and `name`.svg.
-
-    Returns
-    -------
-    Picture
     """
     name = safe_name(drawing.name)
     if isinstance(drawing.figure, Chart):
@@ -258,7 +250,6 @@ def frequency_axis(ax: Axes, low: float, high: float, label: bool = True) -> Non
 
     Parameters
     ----------
-    ax : Axes
     low, high : float
         Limits [Hz].
     label : bool
@@ -281,7 +272,6 @@ def log_axis(ax: Axes, values: np.ndarray, decades: float = 3.5, headroom: float
 
     Parameters
     ----------
-    ax : Axes
     values : array
         Values drawn; the largest one sets the limits.
     decades : float
@@ -302,7 +292,6 @@ def legend(figure: Figure, handles: Sequence, labels: Sequence[str], columns: in
 
     Parameters
     ----------
-    figure : Figure
     handles : sequence of Artist
         Lines or patches.
     labels : sequence of str
@@ -330,10 +319,6 @@ def unwrapped(phase: np.ndarray) -> np.ndarray:
     ----------
     phase : (n) array
         [deg]
-
-    Returns
-    -------
-    np.ndarray
     """
     out = np.array(phase)
     out[1:][np.abs(np.diff(phase)) > 180] = np.nan

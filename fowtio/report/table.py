@@ -47,7 +47,6 @@ class Column:
 
     Attributes
     ----------
-    name : str
     unit : str
         "" for none, `ROW` when every row has its own.
     decimals : int or None
@@ -76,10 +75,6 @@ def columns(*headings: str) -> tuple[Column, ...]:
         One or several headings, separated by " | ": name, unit in brackets, and a number format
         where that of the unit does not suit.
 
-    Returns
-    -------
-    tuple of Column
-
     Examples
     --------
     >>> columns("Mode | Period [s] | Heading [deg:.1f] | Mass [kg:.4e]")
@@ -107,8 +102,6 @@ class Table:
     ----------
     name : str
         Name of its style in HTML and of files.
-    title : str
-    columns : tuple of Column
     rows : tuple of tuple
         Texts, numbers, and None for an empty cell.
     note : str
@@ -165,10 +158,6 @@ class Table:
         ----------
         width : int, optional
             Characters; by default as wide as the table is.
-
-        Returns
-        -------
-        str
         """
         left = [all(isinstance(row[k], str) for row in self.rows) for k in range(len(self.columns))]
         widths, lowest = self._widths(" "), self._widths(" -")
@@ -340,11 +329,8 @@ def table_of(
     items : iterable
         What the rows describe.
     cells : mapping of str to callable
-        Heading of every column, as in `columns`, and the function that returns its cell for an item.
-
-    Returns
-    -------
-    Table
+        Heading of every column, as in `columns`, and the function that returns its cell for an
+        item.
     """
     rows = tuple(tuple(cell(item) for cell in cells.values()) for item in items)
     return Table(name=name, title=title, columns=columns(*cells), rows=rows, note=note)
@@ -363,10 +349,6 @@ def joined(name: str, title: str, label: str, tables: Sequence[tuple[str, Table]
         Heading of the first column.
     tables : sequence of (str, Table)
         Text of the first column and table.
-
-    Returns
-    -------
-    Table
     """
     columns = tuple(dict.fromkeys(c for _, t in tables for c in t.columns))
     rows = []
@@ -387,15 +369,10 @@ def number(value, unit: str = "", decimals: int | None = None) -> str:
 
     Parameters
     ----------
-    value : float or None
     unit : str
         Unit that sets the decimals; others have four significant digits.
     decimals : int or None
         Decimals instead of those of the unit.
-
-    Returns
-    -------
-    str
     """
     if value is None or not math.isfinite(value):
         return "–"
@@ -416,13 +393,8 @@ def scientific(value, digits: int) -> str:
 
     Parameters
     ----------
-    value : float or None
     digits : int
         Digits after the point.
-
-    Returns
-    -------
-    str
     """
     if value is None or not math.isfinite(value):
         return "–"
@@ -434,13 +406,8 @@ def excel_format(column: Column, unit: str) -> str:
 
     Parameters
     ----------
-    column : Column
     unit : str
         Unit of the cell.
-
-    Returns
-    -------
-    str
     """
     if column.scientific is not None:
         return "0." + "0" * column.scientific + "E+00"

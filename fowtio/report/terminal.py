@@ -105,12 +105,7 @@ def present(
 
 
 def show_table(table: Table | None) -> None:
-    """Print a table; nothing without rows.
-
-    Parameters
-    ----------
-    table : Table or None
-    """
+    """Print a table; nothing without rows."""
     if table is not None and table.rows:
         print(f"\n{replace(table, note='').fitted(terminal_width())}")
         if table.note:
@@ -123,12 +118,7 @@ def terminal_width() -> int:
 
 
 def show_text(text: str) -> None:
-    """Print a text, folded to the width of the terminal.
-
-    Parameters
-    ----------
-    text : str
-    """
+    """Print a text, folded to the width of the terminal."""
     print(_folded(text, ""))
 
 
@@ -149,12 +139,7 @@ def show_rows(title: str, rows: Sequence[tuple[str, str]]) -> None:
 
 
 def show_notes(notes: Sequence[str]) -> None:
-    """Print the notes of a result; nothing without any.
-
-    Parameters
-    ----------
-    notes : sequence of str
-    """
+    """Print the notes of a result; nothing without any."""
     if notes:
         show_list("Notes", notes)
 
@@ -166,7 +151,6 @@ def show_list(title: str, items: Sequence[str]) -> None:
     ----------
     title : str
         First line.
-    items : sequence of str
     """
     print(f"\n{title}")
     for text in items:

@@ -31,7 +31,6 @@ class StudyRun:
     ----------
     label : str
         Short name, different for each study of a batch.
-    results : StudyResults
     folder : Path
         Folder of its files.
     files : tuple of Path
@@ -48,13 +47,7 @@ class StudyRun:
 
 @dataclass(frozen=True, eq=False, kw_only=True)
 class Batch:
-    """Studies that were run, and the errors of those that could not be.
-
-    Attributes
-    ----------
-    runs : tuple of StudyRun
-    errors : tuple of FowtioError
-    """
+    """Studies that were run, and the errors of those that could not be."""
 
     runs: tuple[StudyRun, ...]
     errors: tuple[FowtioError, ...] = ()
@@ -156,16 +149,7 @@ def _prefixed(progress: Callable[[str], None], label: str) -> Callable[[str], No
 
 
 def batch_json(batch: Batch) -> dict:
-    """Return the results of one study as JSON data, those of several by their labels.
-
-    Parameters
-    ----------
-    batch : Batch
-
-    Returns
-    -------
-    dict
-    """
+    """Return the results of one study as JSON data, those of several by their labels."""
     runs, errors = batch.runs, [str(error) for error in batch.errors]
     documents = {run.label: run_json(run.results, run.folder, run.files) for run in runs}
     if len(runs) == 1 and not errors:
@@ -174,12 +158,7 @@ def batch_json(batch: Batch) -> dict:
 
 
 def show_batch(batch: Batch) -> None:
-    """Print the key results of one study, or a table with a row for every state of several.
-
-    Parameters
-    ----------
-    batch : Batch
-    """
+    """Print the key results of one study, or a table with a row for every state of several."""
     runs = batch.runs
     if len(runs) == 1:
         show_run(runs[0].results, runs[0].files)

@@ -72,16 +72,7 @@ def attributes(
 
 
 def state_attributes(loads: Sequence[StateLoads]) -> dict[str, Any]:
-    """Return the global attributes of the results of states without their model.
-
-    Parameters
-    ----------
-    loads : sequence of StateLoads
-
-    Returns
-    -------
-    dict
-    """
+    """Return the global attributes of the results of states without their model."""
     return {
         "source": f"fowtio {__version__}",
         "conventions": CONVENTIONS,

@@ -67,10 +67,6 @@ def compare_direct(model: Assembly, item: StateResponse) -> DirectComparison:
     item : StateResponse
         Response to the state.
 
-    Returns
-    -------
-    DirectComparison
-
     Raises
     ------
     ModelError
@@ -109,16 +105,7 @@ def compare_direct(model: Assembly, item: StateResponse) -> DirectComparison:
 
 
 def direct_table(comparison: DirectComparison) -> Table:
-    """Return the difference of every channel.
-
-    Parameters
-    ----------
-    comparison : DirectComparison
-
-    Returns
-    -------
-    Table
-    """
+    """Return the difference of every channel."""
     shares = (100 * comparison.error).tolist()
     return Table(
         name="direct_route",
@@ -132,16 +119,7 @@ def direct_table(comparison: DirectComparison) -> Table:
 
 
 def direct_drawing(comparison: DirectComparison) -> Drawing:
-    """Return the figure of the transfer functions.
-
-    Parameters
-    ----------
-    comparison : DirectComparison
-
-    Returns
-    -------
-    Drawing
-    """
+    """Return the figure of the transfer functions."""
     from fowtio.report.chart import BLUE, INK
     from fowtio.report.style import Drawing, frequency_axis, legend, panels
 

@@ -67,10 +67,6 @@ def drawings(model: Assembly, loads: Sequence[StateLoads]) -> Iterator[Drawing]:
         Model of the study.
     loads : sequence of StateLoads
         Results of its states.
-
-    Yields
-    ------
-    Drawing
     """
     tensions = _tensions(loads[0].channels.names)
     for where, transfers in _in_waves(loads):

@@ -28,10 +28,8 @@ class HistoryFile:
 
     Attributes
     ----------
-    file : Path
     item : StateLoads
         The state and its responses.
-    series : TimeSeries
     alerts : tuple of Alert
         Warnings about the load case.
     """
@@ -67,10 +65,6 @@ def write_history(
     progress : callable
         Receives a line of text before every step.
 
-    Returns
-    -------
-    HistoryFile
-
     Raises
     ------
     ModelError
@@ -96,7 +90,6 @@ def state_series(
 
     Parameters
     ----------
-    item : StateLoads
     duration, step : float
         [s]
     seed : int
@@ -127,16 +120,7 @@ def state_series(
 
 
 def history_json(history: HistoryFile) -> dict:
-    """Return the file and the standard deviations of its channels, in SI units, as JSON data.
-
-    Parameters
-    ----------
-    history : HistoryFile
-
-    Returns
-    -------
-    dict
-    """
+    """Return the file and the standard deviations of its channels, in SI units, as JSON data."""
     channels, series = history.item.channels, history.series
     units = dict(zip(channels.names, channels.units, strict=True))
     std = {n: np.std(series.channel(n)) / openfast_unit(n, unit)[1] for n, unit in units.items()}
@@ -149,12 +133,7 @@ def history_json(history: HistoryFile) -> dict:
 
 
 def show_history(history: HistoryFile) -> None:
-    """Print the warnings, the file and its size.
-
-    Parameters
-    ----------
-    history : HistoryFile
-    """
+    """Print the warnings, the file and its size."""
     show_alerts(history.alerts)
     series = history.series
     step = series.time[1] - series.time[0]

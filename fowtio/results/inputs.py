@@ -47,10 +47,6 @@ def repeat_command(model: Assembly, command: str = "run", folder: str = "results
         Name of the command.
     folder : str
         Folder for results.
-
-    Returns
-    -------
-    str
     """
     name = model.case.path.name
     quoted = f'"{name}"' if " " in name else name

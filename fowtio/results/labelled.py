@@ -116,10 +116,6 @@ class Plots:
             Horizontal axis: "Hz", "rad/s" or "s" (period).
         log : bool
             Whether the axes are logarithmic.
-
-        Returns
-        -------
-        matplotlib.figure.Figure
         """
         from fowtio.report.curves import draw_transfer
 
@@ -137,10 +133,6 @@ class Plots:
         ----------
         channels, over, log
             As in `rao`.
-
-        Returns
-        -------
-        matplotlib.figure.Figure
         """
         from fowtio.report.curves import draw_spectra
 
@@ -148,16 +140,7 @@ class Plots:
 
 
 def channel_statistics(item: StateLoads) -> dict[str, dict[str, Any]]:
-    """Return the statistics of every channel of a state by their names, in SI units.
-
-    Parameters
-    ----------
-    item : StateLoads
-
-    Returns
-    -------
-    dict of str to dict
-    """
+    """Return the statistics of every channel of a state by their names, in SI units."""
     figures, channels = item.statistics, item.channels
     return {
         name: {
@@ -177,16 +160,7 @@ def channel_statistics(item: StateLoads) -> dict[str, dict[str, Any]]:
 
 
 def wave_transfers(loads: Sequence[StateLoads]) -> list[Curves]:
-    """Return the transfer functions of states to their main wave headings.
-
-    Parameters
-    ----------
-    loads : sequence of StateLoads
-
-    Returns
-    -------
-    list of Curves
-    """
+    """Return the transfer functions of states to their main wave headings."""
     from fowtio.results.tables import main_headings
 
     headings = {
@@ -208,14 +182,6 @@ def wave_transfers(loads: Sequence[StateLoads]) -> list[Curves]:
 def wind_transfers(loads: Sequence[StateLoads]) -> list[Curves]:
     """Return the transfer functions to the wind of the states that have turbulence.
 
-    Parameters
-    ----------
-    loads : sequence of StateLoads
-
-    Returns
-    -------
-    list of Curves
-
     Raises
     ------
     ValueError
@@ -230,16 +196,7 @@ def wind_transfers(loads: Sequence[StateLoads]) -> list[Curves]:
 
 
 def response_curves(loads: Sequence[StateLoads]) -> list[Curves]:
-    """Return the response spectra of states.
-
-    Parameters
-    ----------
-    loads : sequence of StateLoads
-
-    Returns
-    -------
-    list of Curves
-    """
+    """Return the response spectra of states."""
     return [_curves(item, item.spectra) for item in loads]
 
 

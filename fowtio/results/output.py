@@ -47,15 +47,10 @@ def run_json(results: StudyResults, folder: Path, files: Sequence[Path]) -> dict
 
     Parameters
     ----------
-    results : StudyResults
     folder : Path
         Folder of the files.
     files : sequence of Path
         Files written.
-
-    Returns
-    -------
-    dict
     """
     model, loads, rotor = results.model, results.loads, results.flexible_rotor
     states = {item.state.name: _state(item) for item in loads}
@@ -98,10 +93,6 @@ def modes_json(model: Assembly) -> dict:
     ----------
     model : Assembly
         Model of the study.
-
-    Returns
-    -------
-    dict
     """
     points = [{"wind_speed": p.wind_speed, "modes": _modes(p)} for p in model.points]
     note = (
@@ -127,10 +118,6 @@ def check_json(model: Assembly) -> dict:
     ----------
     model : Assembly
         Model of the study.
-
-    Returns
-    -------
-    dict
     """
     units = {
         "mass": "kg, kg m, kg m2",
@@ -159,7 +146,6 @@ def show_run(results: StudyResults, files: Sequence[Path]) -> None:
 
     Parameters
     ----------
-    results : StudyResults
     files : sequence of Path
         Files written.
     """

@@ -158,7 +158,9 @@ def write_study(
 
 
 def _second_order_file(model: Assembly) -> dict[str, Callable[[Path], Any]]:
-    """Return the file of the second-order forces that the hull's members give, none without them."""
+    """Return the file of the second-order forces that the hull's members give, none without
+    them.
+    """
     if model.case.options.wave_drift != "members" or model.drift is None:
         return {}
     return {"second_order.12d": partial(write_member_drift, model.drift, model.hydro)}
@@ -172,10 +174,10 @@ def _lead(results: StudyResults) -> str:
     names = [item.state.name for item in results.loads]
     states = names[0] if len(names) == 1 else f"{len(names)} states of sea and wind"
     return (
-        f"A turbine with a rotor of {structure.rotor.diameter:.4g} m on a floater that displaces "
-        f"{number(model.hydro.volume, 'm³')} m³ in {deck.depth:g} m of water{lines}. Natural periods, "
-        f"motions, tower-base loads and line tensions in {states}, from the linearised equation of "
-        "motion in the frequency domain."
+        f"A turbine with a rotor of {structure.rotor.diameter:.4g} m on a floater that displaces"
+        f" {number(model.hydro.volume, 'm³')} m³ in {deck.depth:g} m of water{lines}. Natural"
+        f" periods, motions, tower-base loads and line tensions in {states}, from the linearised"
+        " equation of motion in the frequency domain."
     )
 
 

@@ -37,7 +37,6 @@ class ChannelDifference:
 
     Attributes
     ----------
-    unit : str
     std, std_condensed : float
         Standard deviations [unit].
     wave_difference, wind_difference : float
@@ -84,12 +83,10 @@ class RotorComparison:
 
     Attributes
     ----------
-    state : str
     wind_speed : float
         [m/s]
     condensed : tuple of str
         Degrees of freedom of blades and drivetrain.
-    channels : mapping of str to ChannelDifference
     omega : (n) array
         [rad/s]
     to_wave, to_wind : (2, n, c) array
@@ -237,16 +234,7 @@ def _difference(pair: np.ndarray, weight: np.ndarray) -> np.ndarray:
 
 
 def comparison_table(comparison: RotorComparison) -> Table:
-    """Return the channels with the flexible and with the condensed rotor.
-
-    Parameters
-    ----------
-    comparison : RotorComparison
-
-    Returns
-    -------
-    Table
-    """
+    """Return the channels with the flexible and with the condensed rotor."""
     names, channels = list(comparison.channels), list(comparison.channels.values())
     rows = []
     for k in worth_drawing(names, [c.unit for c in channels], [c.std for c in channels]):
@@ -273,16 +261,7 @@ def comparison_table(comparison: RotorComparison) -> Table:
 
 
 def whirl_table(pairs: Sequence[Whirl]) -> Table | None:
-    """Return the whirling modes; None without any.
-
-    Parameters
-    ----------
-    pairs : sequence of Whirl
-
-    Returns
-    -------
-    Table or None
-    """
+    """Return the whirling modes; None without any."""
     if not pairs:
         return None
     rows = tuple(
@@ -313,16 +292,7 @@ def whirl_table(pairs: Sequence[Whirl]) -> Table | None:
 
 
 def rotor_drawing(comparison: RotorComparison) -> Drawing:
-    """Return the figure of transfer functions to waves and wind.
-
-    Parameters
-    ----------
-    comparison : RotorComparison
-
-    Returns
-    -------
-    Drawing
-    """
+    """Return the figure of transfer functions to waves and wind."""
     from fowtio.report.chart import BLUE, ORANGE
     from fowtio.report.style import Drawing, frequency_axis, grid, legend, log_axis
 

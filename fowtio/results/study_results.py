@@ -28,7 +28,6 @@ class StudyResults(Labelled):
 
     Attributes
     ----------
-    model : Assembly
     loads : tuple of StateLoads
         Results of the states without an error among the alerts.
     alerts : tuple of Alert
@@ -91,10 +90,6 @@ def run_study(
         Sea and wind in place of those of the study.
     progress : callable
         Receives a line of text before every step.
-
-    Returns
-    -------
-    StudyResults
 
     Raises
     ------

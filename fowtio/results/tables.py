@@ -80,10 +80,6 @@ def has_wind(item: StateLoads) -> bool:
     ----------
     item : StateLoads
         Results of one state.
-
-    Returns
-    -------
-    bool
     """
     return bool(np.any(item.response.excitation.wind_spectrum))
 
@@ -95,10 +91,6 @@ def main_headings(item: StateLoads) -> list[int]:
     ----------
     item : StateLoads
         Results of one state.
-
-    Returns
-    -------
-    list of int
     """
     energy = item.response.excitation.wave_spectrum.max(axis=1)
     largest = np.flatnonzero(energy >= 0.999 * energy.max()) if np.any(energy) else [0]
@@ -124,16 +116,7 @@ def split_spectra(item: StateLoads) -> tuple[np.ndarray, np.ndarray]:
 
 
 def state_label(state: LoadCase) -> str:
-    """Return the sea and the wind of a state in one line.
-
-    Parameters
-    ----------
-    state : LoadCase
-
-    Returns
-    -------
-    str
-    """
+    """Return the sea and the wind of a state in one line."""
     sea = state.sea
     kind = _SEAS.get(sea.kind, sea.kind)
     parts = [kind[0].upper() + kind[1:]]
@@ -168,10 +151,6 @@ def conditions(model: Assembly) -> Table:
     ----------
     model : Assembly
         Model of the study.
-
-    Returns
-    -------
-    Table
     """
     rows = []
     for state in model.states:
@@ -208,10 +187,6 @@ def summary(loads: Sequence[StateLoads]) -> Table:
     ----------
     loads : sequence of StateLoads
         Results of its states.
-
-    Returns
-    -------
-    Table
     """
     figures = [_key_figures(item) for item in loads]
     return Table(
@@ -254,10 +229,6 @@ def natural_periods(model: Assembly) -> Table:
     ----------
     model : Assembly
         Model of the study.
-
-    Returns
-    -------
-    Table
     """
     rows = [
         (
@@ -297,10 +268,6 @@ def published_periods(model: Assembly) -> Table | None:
     ----------
     model : Assembly
         Model of the study.
-
-    Returns
-    -------
-    Table or None
     """
     point = model.points[0]
     periods = {
@@ -343,10 +310,6 @@ def damping_with_drag(loads: Sequence[StateLoads]) -> Table:
     ----------
     loads : sequence of StateLoads
         Results of its states.
-
-    Returns
-    -------
-    Table
     """
     names = tuple(dict.fromkeys(n for item in loads for n in item.point.modes.names))
     rows = []
@@ -370,10 +333,6 @@ def mean_offsets(model: Assembly) -> Table:
     ----------
     model : Assembly
         Model of the study.
-
-    Returns
-    -------
-    Table
     """
     dofs = [d for d in model.points[0].system.dofs if d not in ROTOR_DOFS]
     units, factors = zip(*(display_unit(DOF_UNITS.get(d, "m")) for d in dofs), strict=True)
@@ -391,10 +350,6 @@ def mean_offsets(model: Assembly) -> Table:
 
 def rotor_operation(loads: Sequence[StateLoads]) -> Table | None:
     """Return speed, pitch, torque, power and thrust of a rotor with its controller at work.
-
-    Parameters
-    ----------
-    loads : sequence of StateLoads
 
     Returns
     -------
@@ -431,10 +386,6 @@ def mooring_tensions(model: Assembly, loads: Sequence[StateLoads]) -> Table | No
         Model of the study.
     loads : sequence of StateLoads
         Results of its states.
-
-    Returns
-    -------
-    Table or None
     """
     system = model.deck.mooring
     if system is None:
@@ -484,10 +435,6 @@ def mooring_lines(model: Assembly) -> Table | None:
     ----------
     model : Assembly
         Model of the study.
-
-    Returns
-    -------
-    Table or None
     """
     system = model.deck.mooring
     if system is None:
@@ -525,10 +472,6 @@ def state_statistics(item: StateLoads) -> Table:
     ----------
     item : StateLoads
         Results of one state.
-
-    Returns
-    -------
-    Table
     """
     figures, omega = item.statistics, item.response.excitation.omega
     parts = split_spectra(item) if has_wind(item) else ()
@@ -584,16 +527,7 @@ def state_statistics(item: StateLoads) -> Table:
 
 
 def matrices(point: OperatingPoint) -> list[Table]:
-    """Return the matrices of the equation of motion, and the stiffness of every part.
-
-    Parameters
-    ----------
-    point : OperatingPoint
-
-    Returns
-    -------
-    list of Table
-    """
+    """Return the matrices of the equation of motion, and the stiffness of every part."""
     parts = all_parts(point.system, point.mean)
     added = [p.mass for p in parts if "added mass" in p.name]
     values = {"Mass without added mass": point.system.mass}
@@ -606,16 +540,7 @@ def matrices(point: OperatingPoint) -> list[Table]:
 
 
 def contributions(point: OperatingPoint) -> Table:
-    """Return mass, stiffness and force of all parts of the equation of motion.
-
-    Parameters
-    ----------
-    point : OperatingPoint
-
-    Returns
-    -------
-    Table
-    """
+    """Return mass, stiffness and force of all parts of the equation of motion."""
     parts = all_parts(point.system, point.mean)
     rows = [_contribution(p, p.force - p.stiffness @ (point.mean.offset - p.point)) for p in parts]
     total = [sum(row[k] for row in rows) for k in range(1, 10)]
@@ -630,16 +555,7 @@ def contributions(point: OperatingPoint) -> Table:
 
 
 def subtracted_parts(point: OperatingPoint) -> Table | None:
-    """Return the parts subtracted from the linearisation; None without any.
-
-    Parameters
-    ----------
-    point : OperatingPoint
-
-    Returns
-    -------
-    Table or None
-    """
+    """Return the parts subtracted from the linearisation; None without any."""
     if not point.subtracted_parts:
         return None
     where = point.label
@@ -663,10 +579,6 @@ def assumptions(model: Assembly) -> list[str]:
     ----------
     model : Assembly
         Model of the study.
-
-    Returns
-    -------
-    list of str
     """
     options = model.case.options
     seen = "as the rotating blades see it" if options.wind_averaging == "rotor" else "at one point"
@@ -693,8 +605,8 @@ def _moorings(model: Assembly) -> list[str]:
 def _extremes(item: StateLoads) -> str:
     duration, thrust = item.statistics.duration, "" if item.rotor is None else ", simulated thrust"
     return (
-        f"Expected maximum and minimum in {duration:g} s (Davenport 1964), with skewness and kurtosis "
-        f"of slow drift{thrust} and stiffening moorings (Winterstein 1994)."
+        f"Expected maximum and minimum in {duration:g} s (Davenport 1964), with skewness and"
+        f" kurtosis of slow drift{thrust} and stiffening moorings (Winterstein 1994)."
     )
 
 

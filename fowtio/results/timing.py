@@ -58,13 +58,8 @@ def evaluate(model: Assembly, grid: HydroOnGrid) -> Statistics:
 
     Parameters
     ----------
-    model : Assembly
     grid : HydroOnGrid
         Coefficients on the frequencies of the model.
-
-    Returns
-    -------
-    Statistics
     """
     point, drive = model.points[0], state_spectra(model, model.states[0])
     mean = equilibrium(point.system)

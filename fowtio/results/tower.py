@@ -87,17 +87,14 @@ class TowerReport:
     ----------
     path : Path
         File of the deck.
-    structure : TurbineStructure
     head : RigidBody
         Rotor-nacelle assembly about the tower top.
-    clamped : TowerModes
     floating : TowerModes or None
         On the platform of a floating deck.
     deck_frequency : (4) array
         Natural frequencies of the polynomials of the deck on a clamped base [rad/s].
     deck_first_alone : (2) array
         Of its first polynomials without the second ones [rad/s].
-    notes : tuple of str
     """
 
     path: Path
@@ -120,10 +117,6 @@ def tower_report(path: str | Path) -> TowerReport:
     path : str or Path
         OpenFAST primary file (.fst) or ElastoDyn file. A primary file with HydroDyn coefficients
         gives the modes on the floating platform too.
-
-    Returns
-    -------
-    TowerReport
 
     Raises
     ------
@@ -341,13 +334,8 @@ def tower_json(report: TowerReport, files: Sequence[Path] = ()) -> dict:
 
     Parameters
     ----------
-    report : TowerReport
     files : sequence of Path
         Files written.
-
-    Returns
-    -------
-    dict
     """
     hertz = report.deck_frequency / (2 * np.pi)
     alone = report.deck_first_alone / (2 * np.pi)
@@ -396,11 +384,6 @@ def _modes_json(modes: TowerModes) -> dict[str, Any]:
 def write_tower(report: TowerReport, folder: str | Path) -> list[Path]:
     """Write report, figure, polynomials and JSON document of a tower; all files appear or none.
 
-    Parameters
-    ----------
-    report : TowerReport
-    folder : str or Path
-
     Returns
     -------
     list of Path
@@ -440,7 +423,6 @@ def show_tower(report: TowerReport, files: Sequence[Path] = ()) -> None:
 
     Parameters
     ----------
-    report : TowerReport
     files : sequence of Path
         Files written.
     """

@@ -84,7 +84,8 @@ def score_study(name: str, case: Study) -> list[CaseScore]:
 
 
 def score_channels(model: pd.DataFrame, reference: pd.DataFrame) -> pd.DataFrame:
-    """Return values (SI), errors and intervals (per cent) and the verdict of each reference channel.
+    """Return values (SI), errors and intervals (per cent) and the verdict of each reference
+    channel.
 
     The error of the mean refers to |mean| + σ of the reference, and those of the extremes to the
     larger magnitude of both. The columns of both arguments are named as in `pooled_statistics`.
@@ -120,7 +121,9 @@ def exceedance(scores: pd.DataFrame, *, interval: bool = True) -> pd.DataFrame:
 
 
 def all_scores(cases: Sequence[CaseScore]) -> pd.DataFrame:
-    """Return one table that is indexed by load case and channel, with percentages to two decimals."""
+    """Return one table that is indexed by load case and channel, with percentages to two
+    decimals.
+    """
     scores = pd.concat({case.name: case.channels for case in cases}, names=["case"])
     return scores.round(dict.fromkeys(scores.filter(regex="_error|_interval"), 2))
 

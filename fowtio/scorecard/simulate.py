@@ -32,7 +32,8 @@ def reference_plan(floater: str, state: LoadCase, stored: int, seeds: int) -> Pl
 
     No two load cases share a seed. A periodic record of length T lacks the turbulence below
     1/(2T). For 1800 s this is the model's default FreqMin. The time scale of turbulence decreases
-    with wind speed, so the shorter records lack less than 1.5 % of the variance of the model's wind.
+    with wind speed, so the shorter records lack less than 1.5 % of the variance of the model's
+    wind.
     """
     return Plan(
         seeds=seeds - stored,

@@ -13,9 +13,9 @@ from fowtio.scorecard.references import CHANNELS
 from fowtio.scorecard.score import HOLDS, MISSING, CaseScore, exceedance
 
 CRITERION = (
-    "A channel holds when its standard deviation σ and its damage-equivalent load (DEL) are within "
-    "5 % of OpenFAST, and the error of its mean is below 3 % of (|mean| + σ). Each limit is widened "
-    "by the 95 % sampling interval of the reference. A missing channel does not hold."
+    "A channel holds when its standard deviation σ and its damage-equivalent load (DEL) are within"
+    " 5 % of OpenFAST, and the error of its mean is below 3 % of (|mean| + σ). Each limit is"
+    " widened by the 95 % sampling interval of the reference. A missing channel does not hold."
 )
 _LINE_ENDS = {"T": "Fairlead tensions", "T_a": "Anchor tensions"}
 

@@ -1,4 +1,6 @@
-"""Study file (.fowt): the deck, the turbine in wind, states of sea and wind, options, references."""
+"""Study file (.fowt): the deck, the turbine in wind, states of sea and wind, options,
+references.
+"""
 
 from __future__ import annotations
 
@@ -65,7 +67,6 @@ class TurbineEntry:
     ----------
     path : Path
         The file.
-    table : TurbineTable
     """
 
     path: Path
@@ -182,8 +183,8 @@ class Options:
     line_dynamics: str = entry(
         "LineDynamics",
         _LINES,
-        "mooring lines that move with drag and inertia, or follow quasi-statically; deck: they move "
-        "with MoorDyn",
+        "mooring lines that move with drag and inertia, or follow quasi-statically; deck: they move"
+        " with MoorDyn",
         "deck",
     )
     wind_spectrum: str = entry("WindSpectrum", _SPECTRUM, "spectrum of the turbulence", "kaimal")
@@ -199,7 +200,8 @@ class Options:
     rotor_loads: str = entry(
         "RotorLoads",
         _ROTOR_LOADS,
-        "with a controller: thrust and torque by AeroDyn's blades, or by the controller's rotor table",
+        "with a controller: thrust and torque by AeroDyn's blades, or by the controller's rotor"
+        " table",
         "blades",
     )
     inflow: str = entry(
@@ -234,18 +236,14 @@ class Study:
     ----------
     path : Path
         Study file, or primary file of a deck alone.
-    title : str
     linearisations : tuple of LinearisationEntry
         In ascending order of wind speed.
-    rotor : RotorEntry or None
     states : tuple of LoadCase
         Empty: the sea of the deck.
-    options : Options
     references, decays : tuple
         Time series that `validate` compares with.
     published : tuple
         Mode and published natural period [s].
-    commission : Commission
     """
 
     path: Path
@@ -334,10 +332,6 @@ def load(path: str | Path) -> Study:
     ----------
     path : str or Path
         Study file (.fowt), or primary file (.fst) of a deck alone.
-
-    Returns
-    -------
-    Case
 
     Raises
     ------

@@ -27,14 +27,8 @@ class CostFile:
 
     Attributes
     ----------
-    path : Path
-    title : str
     hull : dict
         Dimensions of `Semisubmersible`.
-    line : LineType
-    prices : Prices
-    layout : PlateLayout
-    finance : Finance
     designs : tuple of dict
         name, diameter, radius, draft, anchor_radius and length [m], and line in the file.
     """
@@ -139,10 +133,6 @@ def read_cost(name: str | Path) -> CostFile:
     ----------
     name : str or Path
         Path of a cost file, or name of one that comes with fowtio.
-
-    Returns
-    -------
-    CostFile
 
     Raises
     ------

@@ -63,10 +63,6 @@ def entry(name: str, kind: Kind, help: str, default: Any = REQUIRED) -> Any:
         Meaning.
     default : object
         Value where the file gives none.
-
-    Returns
-    -------
-    dataclasses.Field
     """
     value = Value(name, "", kind, help, default)
     return field(default=MISSING if default is REQUIRED else default, metadata={"entry": value})
@@ -81,10 +77,6 @@ def entries(declared: type, *, optional: bool = False) -> tuple[Value, ...]:
         Dataclass with fields made by `entry`.
     optional : bool
         Whether the file may lack them all; fields without a default then become None.
-
-    Returns
-    -------
-    tuple of Value
     """
     declaring = [f for f in fields(declared) if "entry" in f.metadata]
     values = [replace(f.metadata["entry"], key=f.name) for f in declaring]
@@ -100,11 +92,6 @@ def defaults_of(declared: type, *values: Value) -> tuple[Value, ...]:
     ----------
     declared : type
         Dataclass with a default for the field of every key.
-    *values : Value
-
-    Returns
-    -------
-    tuple of Value
     """
     return tuple(replace(value, default=getattr(declared, value.key)) for value in values)
 
@@ -121,7 +108,6 @@ class Table:
         Name of the rows in the program.
     help : str
         Meaning.
-    columns : tuple of Value
     further : Kind, optional
         Type of columns beyond these, whose names the user chooses.
     least : int
@@ -148,7 +134,6 @@ class Form:
         Values and tables by the title of their section.
     title : str
         Words of the first line.
-    suffix : str
     hint : str
         How to get such a file.
     """
@@ -170,13 +155,10 @@ class Contents:
 
     Attributes
     ----------
-    path : Path
-    title : str
     values : dict
         Values by key, in SI; tables as tuples of dictionaries that also hold the `line` of the row.
     lines : dict
         Line numbers of the keys that the file gives.
-    problems : list of Problem
     unsound : set of str
         Keys of the values and tables with a problem.
     blank : tuple of str
@@ -251,10 +233,6 @@ def shipped(name: str | Path, suffix: str, what: str) -> Path:
         Path of the file, or name of one that comes with fowtio.
     suffix, what : str
         Suffix of such files, and what they are called.
-
-    Returns
-    -------
-    Path
 
     Raises
     ------
@@ -441,7 +419,9 @@ def _take(form: Form, contents: Contents, given: Mapping[str, tuple[int | None, 
 
 
 def _value(item: Value, contents: Contents, key: str, line: int | None, written: Any) -> Any:
-    """Value of what is written; the default, or None, where nothing is and after noting a problem."""
+    """Value of what is written; the default, or None, where nothing is and after noting a
+    problem.
+    """
     word = "" if written is None else str(written).lower()
     default = None if item.default is REQUIRED else item.default
     is_blank = written is None or (word in contents.blank and word not in item.kind.options)

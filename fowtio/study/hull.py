@@ -30,8 +30,6 @@ class HullFile:
 
     Attributes
     ----------
-    path : Path
-    title : str
     kind : str
         One of `HULLS`.
     shape : dict
@@ -235,10 +233,6 @@ def read_hull(path: str | Path) -> HullFile:
     path : str or Path
         Hull file (.toml), or mesh file (.gdf, .stl, .msh, ...).
 
-    Returns
-    -------
-    HullFile
-
     Raises
     ------
     CaseError
@@ -280,15 +274,8 @@ def read_hull(path: str | Path) -> HullFile:
 
 
 def hull_dimensions(path: str | Path) -> dict[str, tuple[float, str]]:
-    """Numbers that a hull file gives, with their units, by name; those of a table as "table.name".
-
-    Parameters
-    ----------
-    path : str or Path
-
-    Returns
-    -------
-    dict
+    """Numbers that a hull file gives, with their units, by name; those of a table as
+    "table.name".
     """
     data = tomllib.loads(read_text(Path(path)))
     forms = {"": HULLS[read_hull(path).kind], **TABLES}
@@ -305,13 +292,8 @@ def changed_hull(path: str | Path, values: Mapping[str, float]) -> str:
 
     Parameters
     ----------
-    path : str or Path
     values : mapping
         By name, in the units of the file.
-
-    Returns
-    -------
-    str
     """
     lines, table = read_text(Path(path)).split("\n"), ""
     for k, line in enumerate(lines):

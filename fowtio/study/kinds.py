@@ -83,10 +83,6 @@ def number(
         Accept whole numbers only and return int.
     infinite : bool
         Accept `inf`.
-
-    Returns
-    -------
-    Kind
     """
     factor = IN_FILES.get(unit, 1.0)
     expected = "a whole number" if whole else "a number"
@@ -124,10 +120,6 @@ def choice(words: Iterable[str], aliases: Mapping[str, str] | None = None) -> Ki
         The values.
     aliases : mapping, optional
         Further words in files, and the values that they stand for.
-
-    Returns
-    -------
-    Kind
     """
     known = {**(aliases or {}), **{word: word for word in words}}
     by_lower = {word.lower(): value for word, value in known.items()}
@@ -178,10 +170,6 @@ def numbers(unit: str = "") -> Kind:
     ----------
     unit : str
         Unit in the file; those in `IN_FILES` are converted.
-
-    Returns
-    -------
-    Kind
     """
     one = number(unit)
 
@@ -206,10 +194,6 @@ def opened(read: Callable[[Path], Any], expected: str = FILE.expected) -> Kind:
         Reader of the file; what it raises is reported where the file is named.
     expected : str
         What the file must be.
-
-    Returns
-    -------
-    Kind
     """
     return Kind(
         expected=expected,

@@ -1,4 +1,6 @@
-"""Tables of load cases: comma-separated text or the first sheet of a workbook, a state in each row."""
+"""Tables of load cases: comma-separated text or the first sheet of a workbook, a state in each
+row.
+"""
 
 from __future__ import annotations
 
@@ -40,10 +42,6 @@ def read_load_cases(path: str | Path) -> tuple[LoadCase, ...]:
     ----------
     path : str or Path
         Text with commas, semicolons or tabs between the columns (.csv), or a workbook (.xlsx).
-
-    Returns
-    -------
-    tuple of LoadCase
 
     Raises
     ------

@@ -39,13 +39,11 @@ class LoadCase:
 
     Attributes
     ----------
-    name : str
     wind_speed : float
         Mean at hub height [m/s]; 0 is calm, with the turbine parked.
     turbulence : str, float or None
         IEC class, with `EXTREME` before it for the extreme turbulence model; intensity as a
         fraction; None in steady wind.
-    sea : SeaState
     more_seas : tuple of SeaState
         Further seas at the same time, such as swell.
     parked : Parked or None
@@ -104,10 +102,6 @@ def turbulence_kind(classes: Sequence[str], intensity: Kind) -> Kind:
         Names of the classes.
     intensity : Kind
         Type of the intensity.
-
-    Returns
-    -------
-    Kind
     """
 
     def read(written, folder):
@@ -298,10 +292,6 @@ NOISE_BAND = (
 def state_row(state: LoadCase) -> dict[str, Any]:
     """Row of a study file for a state of one sea.
 
-    Parameters
-    ----------
-    state : LoadCase
-
     Returns
     -------
     dict
@@ -337,10 +327,6 @@ def read_states(contents: Contents) -> tuple[LoadCase, ...]:
     ----------
     contents : Contents
         With the table `STATES` and the values `NOISE_BAND`.
-
-    Returns
-    -------
-    tuple of LoadCase
     """
     band = (contents["noise_low"], contents["noise_high"])
 

@@ -153,19 +153,15 @@ class OptimisationStudy:
 
     Attributes
     ----------
-    path : Path
-    title : str
     dimensions : dict
         Units of the dimensions of a design by name; the value of the hull file where there is one.
     reference : tuple
         Anchor radius and line length [m] of the reference design; a length of None has the surge
         stiffness of OC4's moorings. Without meaning for designs of a hull file.
-    states : tuple of LoadCase
     shares : dict
         Fraction of the time by the name of the state.
     spaces : dict
         Variables by the name of the space.
-    constraints, stages, published, bands : tuple
     options : dict
         Second-order wave forces on designs of a hull file, by the keys of a study file.
     section : tuple or None
@@ -177,8 +173,8 @@ class OptimisationStudy:
     hull: Path | None = entry(
         "HullFile",
         FILE,
-        "hull file (.toml): designs are this hull with other dimensions, each solved as `fowtio run` "
-        "does; DEFAULT: parametric semisubmersibles",
+        "hull file (.toml): designs are this hull with other dimensions, each solved as `fowtio"
+        " run` does; DEFAULT: parametric semisubmersibles",
         None,
     )
     turbine: str = entry("Turbine", choice(TURBINES), "turbine on the platform", TURBINES[0])
@@ -253,8 +249,8 @@ _VARIABLES = (
         "Variable",
         "name",
         TEXT,
-        f"dimension that varies: {', '.join(DIMENSIONS)}; or a number of the hull file, such as draft "
-        "or mooring.offset",
+        f"dimension that varies: {', '.join(DIMENSIONS)}; or a number of the hull file, such as"
+        " draft or mooring.offset",
     ),
     Value("Lower", "lower", _PLAIN, "smallest value"),
     Value("Upper", "upper", _PLAIN, "largest value"),
@@ -298,10 +294,6 @@ def load_optimisation(name: str | Path) -> OptimisationStudy:
     ----------
     name : str or Path
         Path of an optimisation file, or name of one that comes with fowtio.
-
-    Returns
-    -------
-    OptimisationStudy
 
     Raises
     ------
@@ -379,13 +371,8 @@ def site_states(site: Site, *, all_round: bool = False) -> list[tuple[LoadCase, 
 
     Parameters
     ----------
-    site : Site
     all_round : bool
         Give every state in all directions of wind and waves of the site.
-
-    Returns
-    -------
-    list of tuple
     """
     winds = np.append(np.arange(site.cut_in, site.cut_out - 1.5, _WIND_STEP), site.cut_out)
     bins = binned_states(
@@ -479,7 +466,9 @@ def _check_bands(contents: Contents) -> None:
 
 
 def _check_quantities(contents: Contents, states: Sequence[str], shares: bool) -> None:
-    """Note unknown quantities and states, and quantities of the life without a share of the time."""
+    """Note unknown quantities and states, and quantities of the life without a share of the
+    time.
+    """
     if contents["cost_state"] not in (None, *states):
         text = f"CostState is {contents['cost_state']!r}; states are {', '.join(states)}"
         contents.problem("cost_state", text)

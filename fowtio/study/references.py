@@ -1,4 +1,6 @@
-"""Tables of a study file for validation: reference time series, tolerances, decay tests, channels."""
+"""Tables of a study file for validation: reference time series, tolerances, decay tests,
+channels.
+"""
 
 from __future__ import annotations
 
@@ -28,7 +30,8 @@ class Tolerance:
     same_waves: float | None = entry(
         "SameWaves",
         _PERCENT,
-        "largest error of the standard deviation in the waves of the records with quadratic drag, for records too short for spectra; -: any",
+        "largest error of the standard deviation in the waves of the records with quadratic drag,"
+        " for records too short for spectra; -: any",
         None,
     )
 
@@ -56,7 +59,8 @@ class Reference:
     wind_fields: tuple[Path, ...] = entry(
         "WindFields",
         FILES,
-        "wind field of each time series (TurbSim, .bts), for turbines in operation; -: the wind is found from the time series",
+        "wind field of each time series (TurbSim, .bts), for turbines in operation; -: the wind is"
+        " found from the time series",
         (),
     )
     line: int = 0
@@ -102,11 +106,6 @@ def matches(pattern: str, name: str) -> bool:
     ----------
     pattern : str
         In which * stands for any text; the case of letters does not matter.
-    name : str
-
-    Returns
-    -------
-    bool
     """
     parts = ".*".join(re.escape(p) for p in pattern.split("*"))
     return re.fullmatch(parts, name, re.IGNORECASE) is not None

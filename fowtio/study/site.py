@@ -33,8 +33,6 @@ class Site:
 
     Attributes
     ----------
-    path : Path
-    title : str
     report : MetoceanReport or None
         Of the record that the distribution was fitted to.
     model : JointDistribution
@@ -119,10 +117,6 @@ def load_site(name: str | Path) -> Site:
     name : str or Path
         Path of a site file, or name of one that comes with fowtio.
 
-    Returns
-    -------
-    Site
-
     Raises
     ------
     CaseError
@@ -156,13 +150,8 @@ def write_site(site: Site, path: str | Path) -> Path:
 
     Parameters
     ----------
-    site : Site
     path : str or Path
         File to write; it is replaced only when the new one is complete.
-
-    Returns
-    -------
-    Path
     """
     write_file(path, site_text(site))
     return Path(path)
@@ -170,10 +159,6 @@ def write_site(site: Site, path: str | Path) -> Path:
 
 def site_text(site: Site) -> str:
     """Text of a site's file.
-
-    Parameters
-    ----------
-    site : Site
 
     Returns
     -------

@@ -68,7 +68,6 @@ def expected(
 
     Parameters
     ----------
-    model : StateModel
     spectrum : (k, c) array
     mean, std : (c,) array
     duration : float
@@ -96,7 +95,6 @@ def statistics_of_state(model: StateModel, duration: float) -> tuple[ChannelStat
 
     Parameters
     ----------
-    model : StateModel
     duration : float
         Of a record, which does not show what is slower [s].
 

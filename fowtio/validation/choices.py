@@ -40,7 +40,6 @@ class DragComparison:
 
     Attributes
     ----------
-    channel : str
     frequency : float
         Resonance of the channel [Hz].
     whole : dict of str to float
@@ -61,7 +60,6 @@ class TowerComparison:
 
     Attributes
     ----------
-    state, channel : str
     band : tuple of float
         [Hz]
     full : float
@@ -87,7 +85,6 @@ def compare_drag_models(
 
     Parameters
     ----------
-    model : Assembly
     reference : Reference
         Time series of one long-crested sea without wind.
     progress : callable
@@ -131,11 +128,6 @@ def compare_tower_loads(model: Assembly, comparison: Validation) -> tuple[TowerC
 
     The loads of the modal stiffness are C77 q7, and that times the length of the tower ([1], eq.
     5.7 and 5.8).
-
-    Parameters
-    ----------
-    model : Assembly
-    comparison : Validation
 
     Returns
     -------

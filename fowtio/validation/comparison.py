@@ -88,7 +88,6 @@ def validate(
 
     Parameters
     ----------
-    model : Assembly
     reference : Reference
         Row of the study's reference table: state, files, tolerances.
     quadratic_drag : bool
@@ -98,10 +97,6 @@ def validate(
         The time series, if they have been read already.
     progress : callable
         Receives a line of text before every step.
-
-    Returns
-    -------
-    Validation
 
     Raises
     ------

@@ -27,7 +27,6 @@ class DecayComparison:
 
     Attributes
     ----------
-    channel, unit, file : str
     wind_speed : float
         Of the operating point [m/s].
     time, motion : (t,) arrays
@@ -38,14 +37,12 @@ class DecayComparison:
         The model at amplitudes from zero to the first one of the record.
     period, period_reference, period_error : float
         Damped period [s], and the error of the model.
-    damping_linear, damping_linear_reference : float
     damping_quadratic, damping_quadratic_reference : float
         Per unit of the channel.
     damping_error : float
         Error of the damping ratio at half of the first amplitude.
     tolerance : float
         On the period.
-    findings : tuple of Finding
     """
 
     channel: str = internal()
@@ -83,15 +80,10 @@ def compare_decay(
 
     Parameters
     ----------
-    model : Assembly
     reference : DecayReference
         Row of the study's table of decay tests.
     progress : callable
         Receives a line of text.
-
-    Returns
-    -------
-    DecayComparison
 
     Raises
     ------

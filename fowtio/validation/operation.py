@@ -1,8 +1,8 @@
 """The model of a turbine in operation in the waves and wind of its records.
 
-Rotor and controller are simulated in the wind of every record, on the floater that its waves and wind
-move. The channels of the model are time series then, from which everything is computed as from the
-records.
+Rotor and controller are simulated in the wind of every record, on the floater that its waves and
+wind move. The channels of the model are time series then, from which everything is computed as from
+the records.
 """
 
 from __future__ import annotations
@@ -66,17 +66,10 @@ def respond_in_operation(
 
     Parameters
     ----------
-    study : Assembly
-    state : LoadCase
     model : StateModel
         Of the state, with the channels wanted.
-    records : Records
     wind : RotorWind
         That of the records.
-
-    Returns
-    -------
-    list of OperationInRecord
     """
     harmonics, places = _harmonics(model, records), inputs_of_records(model, records, wind)
     floaters = _floaters(study, state, model, [place.records for place in places])
@@ -106,7 +99,6 @@ def inputs_of_records(
     ----------
     model : StateModel
         Of the state.
-    records : Records
     wind : RotorWind
         That of the records.
     """
@@ -244,7 +236,9 @@ def _spectra_of(record: controlled.Records, expected: Excitation) -> Excitation:
 
 @dataclass(frozen=True, eq=False, kw_only=True)
 class _Gusts:
-    """Lateral wind and gradients over a rotor, which its blades meet at frequencies that follow its speed."""
+    """Lateral wind and gradients over a rotor, which its blades meet at frequencies that follow its
+    speed.
+    """
 
     wind: WindState | None
     rotor: RotorSensitivity | None
@@ -320,8 +314,8 @@ def _from_start(
 ) -> np.ndarray:
     """Return what channels (total, c) lack because the record begins with the floater elsewhere.
 
-    Surge remembers more than its first period. Two pulses of force before the record bring the model
-    to the surge that the record has in that period.
+    Surge remembers more than its first period. Two pulses of force before the record bring the
+    model to the surge that the record has in that period.
     """
     width = round(surge_period(model.modes) / 4 / harmonics.step)
     first = slice(0, min(4 * width, len(record.waves[0])))
@@ -343,7 +337,9 @@ def _from_start(
 
 
 def _apart(rest: np.ndarray, driven: np.ndarray, part: slice) -> np.ndarray:
-    """Return part of random series (d, total, c) uncorrelated with the driven one, as is expected."""
+    """Return part of random series (d, total, c) uncorrelated with the driven one, as is
+    expected.
+    """
     size, rest, driven = rest.std(axis=1, keepdims=True), rest[:, part], driven[part]
     rest, driven = rest - rest.mean(axis=1, keepdims=True), driven - driven.mean(axis=0)
     shared = (rest * driven).sum(axis=1, keepdims=True)

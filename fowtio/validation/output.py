@@ -13,12 +13,17 @@ from fowtio.validation.results import Validation
 from fowtio.validation.study import StudyValidation
 
 MEANING = {
-    "in_records": "the model in the waves and rotor wind of the records; std_error, mean_error, "
-    "equivalent_error and so on beside it are the same figures",
+    "in_records": (
+        "the model in the waves and rotor wind of the records; std_error, mean_error, "
+        "equivalent_error and so on beside it are the same figures"
+    ),
     "in_each_record": "the same for each of the files by itself",
-    "from_state": "the model from the state alone, as fowtio run has it; nothing taken from the records",
-    "interval_in_records": "95 % interval of std_error, for what follows neither waves nor wind of the "
-    "records",
+    "from_state": (
+        "the model from the state alone, as fowtio run has it; nothing taken from the records"
+    ),
+    "interval_in_records": (
+        "95 % interval of std_error, for what follows neither waves nor wind of the records"
+    ),
     "interval": "95 % interval of from_state.std_error that the length of the records allows",
 }
 

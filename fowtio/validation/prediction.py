@@ -108,14 +108,8 @@ def predict_in_waves(model: StateModel, records: Records, reference: Estimate) -
 
     Parameters
     ----------
-    model : StateModel
-    records : Records
     reference : Estimate
         Spectra of the records.
-
-    Returns
-    -------
-    Prediction
     """
     model, drift = with_drift_of_records(model, records)
     rao, unsmoothed = _rao(model)
@@ -162,14 +156,8 @@ def predict_in_wind(model: StateModel, records: Records, reference: Estimate) ->
 
     Parameters
     ----------
-    model : StateModel
-    records : Records
     reference : Estimate
         Spectra of the records.
-
-    Returns
-    -------
-    Prediction
     """
     model, drift = with_drift_of_records(model, records)
     rotor_wind = effective_wind(model, records)
@@ -218,15 +206,10 @@ def predict_in_operation(
     ----------
     model : StateModel
         Of the state.
-    records : Records
     wind : RotorWind
         That of the records.
     found : sequence of OperationInRecord
         The model in each of them.
-
-    Returns
-    -------
-    Prediction
     """
     each = tuple(
         of_all([counted(draw, records.step, model.names) for draw in one.series], model.names)
@@ -257,11 +240,6 @@ def effective_wind(model: StateModel, records: Records) -> list[np.ndarray] | No
 
     With the model's thrust per wind speed k and the velocity v of the hub, the thrust is
     F = F0 + k (u - v), so that u = (F - F0) / k + v. Frequencies above 0.2 Hz are left out.
-
-    Parameters
-    ----------
-    model : StateModel
-    records : Records
 
     Returns
     -------
@@ -306,7 +284,6 @@ def respond_with_quadratic_drag(
     ----------
     model : StateModel
         Model of one long-crested sea.
-    records : Records
     low_frequency : str
         Excitation below the data, as in `model.hydro.coefficients.excitation_at`.
     radiation_memory : tuple of float, or None
@@ -451,7 +428,9 @@ def _spectrum(series: Sequence[np.ndarray], model: StateModel, records: Records)
 
 
 def _moving_mean(model: StateModel, records: Records) -> np.ndarray:
-    """Means (c) of the channels with the mean thrust of the records instead of that in steady wind."""
+    """Means (c) of the channels with the mean thrust of the records instead of that in steady
+    wind.
+    """
     wind = _mean_wind_change(model, records)
     return model.mean_with(model.point.system.wind_force * wind, wind)
 

@@ -44,8 +44,6 @@ def check_records(
 
     Parameters
     ----------
-    model : StateModel
-    records : Records
     spectra : Estimate
         Spectra of the records.
     by_spectra : bool

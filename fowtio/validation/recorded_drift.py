@@ -1,7 +1,7 @@
 """Slow drift that the waves of records cause.
 
-In an hour there are few wave groups as long as the slow resonances, so that the variance of a record
-is far from the expected one.
+In an hour there are few wave groups as long as the slow resonances, so that the variance of a
+record is far from the expected one.
 """
 
 from __future__ import annotations
@@ -19,11 +19,6 @@ from model.timeseries.reconstruct import driven_by
 
 def recorded_drift(model: StateModel, records: Records) -> tuple[np.ndarray, list[np.ndarray]]:
     """Return the slow drift of the channels that is expected in the state, and that of records.
-
-    Parameters
-    ----------
-    model : StateModel
-    records : Records
 
     Returns
     -------

@@ -165,10 +165,6 @@ def reference_records(
     names, units : sequences of str
         Channels of the model and their SI units.
 
-    Returns
-    -------
-    Records
-
     Raises
     ------
     ModelError
@@ -247,10 +243,6 @@ def find_channel(
         Channels of the file.
     study_names : sequence of (str, str, float)
         Channel, name in the files and factor to SI (0: by the unit); # in both names is a number.
-
-    Returns
-    -------
-    FileChannel or None
     """
     for channel, name_in_file, factor in study_names:
         wanted = _instance(channel, name_in_file, name)
@@ -273,7 +265,6 @@ def in_si(series: TimeSeries, place: FileChannel, unit: str, findings: list[Find
 
     Parameters
     ----------
-    series : TimeSeries
     place : FileChannel
         The channel in it.
     unit : str

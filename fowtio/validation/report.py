@@ -26,25 +26,41 @@ from fowtio.validation.results import MEAN, NOT_JUDGED, OUTSIDE, SCATTER, WITHIN
 from fowtio.validation.study import StudyValidation
 
 METHOD = (
-    "In the waves and wind of the records: the model is taken in the wave spectrum of the reference and, "
-    "as far as its channels tell it, in the wind that its rotor felt. Of a turbine in operation rotor and "
-    "controller are simulated in that wind, and model and reference are compared as time series. This "
-    "judges the floater and the turbine.",
-    "From the state alone: nothing is taken from the records, as in fowtio run. This judges the spectra "
-    "of waves and wind too. Records of finite length differ from the state by chance; the 95 % interval is "
-    "that of the standard deviation of a Gaussian process with the spectrum of the model.",
+    (
+        "In the waves and wind of the records: the model is taken in the wave spectrum of the"
+        " reference and, as far as its channels tell it, in the wind that its rotor felt. Of a"
+        " turbine in operation rotor and controller are simulated in that wind, and model and"
+        " reference are compared as time series. This judges the floater and the turbine."
+    ),
+    (
+        "From the state alone: nothing is taken from the records, as in fowtio run. This judges the"
+        " spectra of waves and wind too. Records of finite length differ from the state by chance;"
+        " the 95 % interval is that of the standard deviation of a Gaussian process with the"
+        " spectrum of the model."
+    ),
     "σ error: standard deviation of the model over that of the reference, less one.",
-    "RAO and spectrum error: √(Σ(a − a_ref)²/Σ a_ref²) of amplitudes over 0.006 to 0.199 Hz, for "
-    "RAOs weighted by the energy of the response.",
-    "|H|₂ = √(Syy/Sηη) includes all energy, H₁ = Sηy/Sηη the part that follows the waves; bounds "
-    "after Bendat and Piersol.",
+    (
+        "RAO and spectrum error: √(Σ(a − a_ref)²/Σ a_ref²) of amplitudes over 0.006 to 0.199 Hz,"
+        " for RAOs weighted by the energy of the response."
+    ),
+    (
+        "|H|₂ = √(Syy/Sηη) includes all energy, H₁ = Sηy/Sηη the part that follows the waves;"
+        " bounds after Bendat and Piersol."
+    ),
     "The spectra of the model are seen through the same window as those of the reference.",
-    "Mean error: relative to the mean of the reference, or to its standard deviation where that "
-    "is larger.",
-    "Quadratic drag: the model without linearisation of the drag, driven by the waves of the "
-    "reference. Memory: besides, with the radiation kernel of HydroDyn, its length, step and lag.",
-    "Verdicts: within the tolerance of the study; within scatter, where the 95 % interval reaches into the "
-    "tolerance (only from the state alone); outside.",
+    (
+        "Mean error: relative to the mean of the reference, or to its standard deviation where that"
+        " is larger."
+    ),
+    (
+        "Quadratic drag: the model without linearisation of the drag, driven by the waves of the"
+        " reference. Memory: besides, with the radiation kernel of HydroDyn, its length, step and"
+        " lag."
+    ),
+    (
+        "Verdicts: within the tolerance of the study; within scatter, where the 95 % interval"
+        " reaches into the tolerance (only from the state alone); outside."
+    ),
 )
 _CHECKS = (
     "Checked: signs, units, time axes, wave channels, wave height and period, lengths of the "
@@ -52,10 +68,10 @@ _CHECKS = (
     "channels, repeated records."
 )
 _LEGEND = (
-    "Errors in per cent, followed by the tolerance. ✓ within the tolerance of the study, ▲ outside, but "
-    "the length of the records does not allow to tell, ✕ outside; no sign: without a tolerance. In wind, σ "
-    "is judged in a replay of the waves and wind of the records, and from the state alone, which "
-    "is the prediction of fowtio run."
+    "Errors in per cent, followed by the tolerance. ✓ within the tolerance of the study, ▲ outside,"
+    " but the length of the records does not allow to tell, ✕ outside; no sign: without a"
+    " tolerance. In wind, σ is judged in a replay of the waves and wind of the records, and from"
+    " the state alone, which is the prediction of fowtio run."
 )
 _SIGNS = {  # sign, and its colour by that of verdicts
     WITHIN: ("✓", PASSED),
@@ -78,7 +94,6 @@ def write_validation(
 
     Parameters
     ----------
-    study : StudyValidation
     folder : str or Path
         Folder for `validation.html`, `validation.xlsx`, `figures/` and the spectra as CSV.
     figures : bool

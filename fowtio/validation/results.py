@@ -28,7 +28,6 @@ class ChannelErrors:
 
     Attributes
     ----------
-    mean, mean_reference, mean_error : float
     std, std_reference, std_error : float
         Standard deviation.
     equivalent, equivalent_reference, equivalent_error : float
@@ -54,12 +53,12 @@ class ChannelErrors:
 class ChannelComparison(ChannelErrors):
     """One channel of the model against the reference.
 
-    The figures of `ChannelErrors` are those in the waves (and the rotor wind) of the records. Errors
-    are fractions of the reference; NaN where a figure does not apply. `docs/validate.md` defines them.
+    The figures of `ChannelErrors` are those in the waves (and the rotor wind) of the records.
+    Errors are fractions of the reference; NaN where a figure does not apply. `docs/validate.md`
+    defines them.
 
     Attributes
     ----------
-    name, unit, name_in_files : str
     in_each_record : tuple of ChannelErrors
         The same figures for each record by itself, of a turbine in operation.
     from_state : ChannelErrors or None
@@ -102,7 +101,6 @@ class ChannelComparison(ChannelErrors):
         Of the reference with a series of the model's amplitudes and the reference's phases.
     correlation_same_waves : float
         Of the reference with the model driven by its waves (and rotor wind).
-    tolerance : Tolerance
     std_verdict, same_waves_verdict, state_verdict, mean_verdict, rao_verdict : str
         WITHIN, SCATTER, OUTSIDE or NOT_JUDGED.
     """
@@ -205,13 +203,11 @@ class Validation:
 
     Attributes
     ----------
-    state : str
     kind : str
         WAVES (RAOs in one long-crested sea), SPECTRA (wind or several headings) or MEAN (nothing
         moves).
     files : tuple of str
         Time series.
-    channels : tuple of ChannelComparison
     tolerance : float
         On standard deviations of channels without a tolerance of their own.
     discard, duration, step : float
@@ -226,7 +222,6 @@ class Validation:
         Those of the model, on the same frequencies.
     histograms : (b, c) array, or None
         Densities of the reference over HISTOGRAM_EDGES.
-    histories : Histories, or None
     unmodelled : tuple of UnmodelledTerms
         Damping and stiffness that the linear model does not have.
     narrowest : float

@@ -65,7 +65,6 @@ def recorded_rotor_wind(
     ----------
     point : OperatingPoint
         With the deck's controller at work.
-    records : Records
     wind : WindState or None
         Turbulence of the state.
     fields : sequence of Path
@@ -128,7 +127,9 @@ def _wind_of_load(
     velocity: np.ndarray,
     hub: np.ndarray | None,
 ) -> tuple[np.ndarray, float]:
-    """Return the wind over the rotor (t,) for its speed, pitch and load, and that within the disk."""
+    """Return the wind over the rotor (t,) for its speed, pitch and load, and that within the
+    disk.
+    """
 
     def felt(within: float, part: slice) -> np.ndarray:
         performance = replace(turbine, within=within).performance
@@ -192,14 +193,18 @@ def rate(series: np.ndarray, step: float) -> np.ndarray:
 
 
 def _slow(series: np.ndarray, step: float) -> np.ndarray:
-    """Return a series (t,) without what the twist of a drivetrain adds to the rotor's acceleration."""
+    """Return a series (t,) without what the twist of a drivetrain adds to the rotor's
+    acceleration.
+    """
     lines = np.fft.rfft(np.append(series, series[::-1]))  # without a step at the ends
     lines[np.fft.rfftfreq(2 * len(series), step) > _TWIST] = 0.0
     return np.fft.irfft(lines, 2 * len(series))[: len(series)]
 
 
 def _within(hub: np.ndarray, rotor: np.ndarray) -> float:
-    """Return the standard deviation of what the whole rotor does not feel of the wind at the hub."""
+    """Return the standard deviation of what the whole rotor does not feel of the wind at the
+    hub.
+    """
     return float(np.sqrt(max(np.var(hub) - np.var(rotor), 0.0)))
 
 

@@ -33,8 +33,6 @@ class StateModel:
 
     Attributes
     ----------
-    point : OperatingPoint
-    structure : TurbineStructure
     response : Response
         Solution on its own frequencies.
     modes : Modes
@@ -185,7 +183,9 @@ class StateModel:
 
 
 def resonances(modes: Modes, names: Sequence[str]) -> np.ndarray:
-    """Natural frequency [Hz] and damping ratio of the modes that the channels `names` show (p, 2)."""
+    """Natural frequency [Hz] and damping ratio of the modes that the channels `names` show (p,
+    2).
+    """
     rows = [
         (omega / (2 * np.pi), ratio)
         for mode, omega, ratio in zip(
@@ -208,16 +208,10 @@ def state_model(
 
     Parameters
     ----------
-    model : Assembly
-    state : LoadCase
     names : sequence of str
         Channels (c).
     segment, step : float
         Length of the segments and time step of the estimate to compare with [s].
-
-    Returns
-    -------
-    StateModel
     """
     point, options = model.at_state(state), model.case.options
     highest = 0.5 / step

@@ -29,10 +29,6 @@ class StudyValidation:
 
     Attributes
     ----------
-    model : Assembly
-    comparisons : tuple of Validation
-    decays : tuple of DecayComparison
-    drag_models : tuple of DragComparison
     tower_loads : tuple of TowerComparison
         Both empty unless asked for.
     """
@@ -72,17 +68,12 @@ def validate_study(
 
     Parameters
     ----------
-    case : Study
     quadratic_drag : bool
         Also solve every wave record with quadratic drag.
     choices : bool
         Also compare all drag models, and both ways to the tower-base loads.
     progress : callable
         Receives a line of text before every step.
-
-    Returns
-    -------
-    StudyValidation
 
     Raises
     ------

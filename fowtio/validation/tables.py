@@ -33,12 +33,13 @@ _EQUIVALENT = (
     "counting of the records."
 )
 _AT_RANDOM = (
-    " 95 % interval: for what follows neither these waves nor this wind, such as the response to gusts "
-    "on one side of the rotor."
+    " 95 % interval: for what follows neither these waves nor this wind, such as the response to"
+    " gusts on one side of the rotor."
 )
 _COUNTED = (
-    "Equivalent range: error of the damage-equivalent range at 1 Hz by rainflow counting. Left out here is "
-    f"the beginning of a record in which the model settles: {SETTLING:.0f} s, at least a period of surge."
+    "Equivalent range: error of the damage-equivalent range at 1 Hz by rainflow counting. Left out"
+    f" here is the beginning of a record in which the model settles: {SETTLING:.0f} s, at least a"
+    " period of surge."
 )
 _CHANNEL: Cells = {"Channel": lambda c: c.name, "Unit": lambda c: display_unit(c.unit)[0]}
 _VERDICT: Cells = {"Verdict": lambda c: c.verdict}
@@ -135,7 +136,9 @@ def _wave_tables(comparison: Validation) -> tuple[Table, ...]:
 
 
 def _wind_tables(comparison: Validation) -> tuple[Table, ...]:
-    """Figures in wind or several wave headings: in the inputs of the records, and from the state."""
+    """Figures in wind or several wave headings: in the inputs of the records, and from the
+    state.
+    """
     found = (_in_records(comparison), _means(comparison), _each_record(comparison))
     return (*(table for table in found if table is not None), _from_state(comparison))
 
@@ -149,8 +152,9 @@ def _in_records(comparison: Validation) -> Table:
             "same waves and wind [%]": _percent("std_error_same_waves"),
         }
         more = (
-            " Hub wind: the wind of the state, scaled to the spectrum of the reference at the hub. "
-            "Same waves and wind: driven by both as time series, without gradients and blade passing."
+            " Hub wind: the wind of the state, scaled to the spectrum of the reference at the hub."
+            " Same waves and wind: driven by both as time series, without gradients and blade"
+            " passing."
         )
     cells = {
         **_CHANNEL,
@@ -236,9 +240,9 @@ def _from_state(comparison: Validation) -> Table:
         "Verdict": lambda c: c.state_verdict,
     }
     note = (
-        "The model of the state as fowtio run has it, with nothing taken from the records. 95 % "
-        "interval: how far σ of records of this number and length is from that of the state by chance. "
-        f"{_EQUIVALENT}"
+        "The model of the state as fowtio run has it, with nothing taken from the records. 95 %"
+        " interval: how far σ of records of this number and length is from that of the state by"
+        f" chance. {_EQUIVALENT}"
     )
     heading = f"State {comparison.state}: model from the state alone"
     return table_of("validation_state", heading, comparison.channels, cells, note)
@@ -274,8 +278,8 @@ def bands(comparison: Validation) -> Table:
         "correlation, same waves [:.3f]": lambda c: c.correlation_same_waves,
     }
     note = (
-        "Amplitude errors weighted by the energy of the reference; logarithmic: root mean square of "
-        "ln(model/reference), weighted by coherence."
+        "Amplitude errors weighted by the energy of the reference; logarithmic: root mean square of"
+        " ln(model/reference), weighted by coherence."
     )
     heading = f"State {comparison.state}: errors by band"
     return table_of("bands", heading, comparison.channels, cells, note)
@@ -299,9 +303,9 @@ def unmodelled(comparison: Validation) -> Table | None:
         "Stiffness to add, SI [:.3e]": lambda t: t.stiffness,
     }
     note = (
-        "Linear terms on the diagonal that bring the spectra of the model closest to the reference "
-        "(least squares of amplitudes, all motions together). Negative damping: the model damps too "
-        "much."
+        "Linear terms on the diagonal that bring the spectra of the model closest to the reference"
+        " (least squares of amplitudes, all motions together). Negative damping: the model damps"
+        " too much."
     )
     heading = f"State {comparison.state}: damping and stiffness missing in the model"
     return table_of("unmodelled", heading, comparison.unmodelled, cells, note)
@@ -390,8 +394,9 @@ def settings(comparisons: Sequence[Validation]) -> Table:
         "σ of rotor wind, state over records [%:.1f]": _percent("rotor_wind_error"),
     }
     note = (
-        "Welch's method, Hann window, half overlap; widths at half power. A peak narrower than the "
-        "window is lowered in model and reference alike, since both are seen through the same window."
+        "Welch's method, Hann window, half overlap; widths at half power. A peak narrower than the"
+        " window is lowered in model and reference alike, since both are seen through the same"
+        " window."
     )
     return table_of("settings", "Estimation of the spectra", comparisons, cells, note)
 

@@ -26,7 +26,6 @@ class UnmodelledTerms:
 
     Attributes
     ----------
-    dof : str
     frequency : float
         Natural frequency of the model [Hz].
     damping_ratio : float
@@ -65,18 +64,12 @@ def unmodelled_terms(
 
     Parameters
     ----------
-    model : StateModel
-    records : Records
     spectra : Estimate
         Spectra of the records.
     waves : (m, k) array
         Wave spectra per Hz.
     wind : (k,) array, or None
         Spectrum of the wind over the rotor per Hz.
-
-    Returns
-    -------
-    tuple of UnmodelledTerms
     """
     modes = {
         name: (omega / (2 * np.pi), ratio)

@@ -17,8 +17,6 @@ def wind_over_rotor(
 
     Parameters
     ----------
-    field : WindField
-    rotor : RotorSensitivity
     time : (t,) array
         Times in the field, which repeats after its end [s]. The nearest sample is taken.
     azimuth : (t,) array
@@ -47,7 +45,6 @@ def place_in_field(
 
     Parameters
     ----------
-    field : WindField
     hub : (t,) array or None
         Wind at the hub in the record [m/s]. Without it the record begins where InflowWind does: a
         field that does not repeat is half its width before the rotor then.

@@ -1,8 +1,8 @@
 """Thrust and torque of a rotor from its blade sections by blade-element momentum theory.
 
 Every section balances its lift with the axial and angular momentum of its annulus of the wake. One
-equation for the inflow angle holds the balance; it is solved for all sections, tip speed ratios and blade
-pitches at once. The wake is in equilibrium and the wind the same over the disk.
+equation for the inflow angle holds the balance; it is solved for all sections, tip speed ratios and
+blade pitches at once. The wake is in equilibrium and the wind the same over the disk.
 
 References
 ----------
@@ -106,13 +106,10 @@ class BladeElementRotor:
 
     Attributes
     ----------
-    blade : BladeSections
-    blades : int
     hub_radius : float
         [m]
     tilt, cone : float
         [rad], with the signs of ElastoDyn: negative for an upwind rotor that clears its tower.
-    wake : WakeModel
     """
 
     blade: BladeSections
@@ -162,15 +159,10 @@ def rotor_loads(
 
     Parameters
     ----------
-    rotor : BladeElementRotor
     wind_speed, rotor_speed, pitch : (...) array
         [m/s], [rad/s], [rad]; they are broadcast against each other.
     air_density : float
         [kg/m³]
-
-    Returns
-    -------
-    RotorLoads
     """
     blade = rotor.blade
     flow = _flow(rotor, *np.broadcast_arrays(wind_speed, rotor_speed, pitch))
@@ -209,7 +201,6 @@ def wind_sensitivity(
 
     Parameters
     ----------
-    rotor : BladeElementRotor
     wind_speed, rotor_speed, pitch : float
         [m/s], [rad/s], [rad]
     air_density : float
@@ -241,7 +232,6 @@ def blade_performance(
 
     Parameters
     ----------
-    rotor : BladeElementRotor
     rotor_speed : float
         [rad/s]
     tip_speed_ratio : (t,) array, optional
@@ -250,11 +240,6 @@ def blade_performance(
         [rad]. The default is -5 to 40 deg.
     air_density : float
         [kg/m³]
-    source : str
-
-    Returns
-    -------
-    RotorPerformance
     """
     ratio = _RATIOS if tip_speed_ratio is None else np.asarray(tip_speed_ratio, dtype=float)
     pitch = _PITCHES if pitch is None else np.asarray(pitch, dtype=float)
@@ -347,7 +332,9 @@ class _Wake:
         return new
 
     def _interval(self) -> tuple[NDArray, NDArray]:
-        """Return the ends (2, ..., n) of the first interval with a solution, and the residuals there."""
+        """Return the ends (2, ..., n) of the first interval with a solution, and the residuals
+        there.
+        """
         ends, values = np.zeros((2, 2, *self.ratio.shape))
         open_ = np.ones(self.ratio.shape, dtype=bool)
         for interval in _INTERVALS:

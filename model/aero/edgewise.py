@@ -1,7 +1,7 @@
 """Edgewise vibration of blades at rest.
 
-Beyond stall the lift falls as the angle of attack grows. A vibrating blade then gains energy from the
-air, and its structure damps edgewise vibrations little.
+Beyond stall the lift falls as the angle of attack grows. A vibrating blade then gains energy from
+the air, and its structure damps edgewise vibrations little.
 """
 
 from __future__ import annotations
@@ -59,10 +59,6 @@ def edgewise_damping(
 
     Parameters
     ----------
-    structure : TurbineStructure
-    blade : BladeSections
-    rotor : Parked
-    mode : EdgeMode
     wind_speed, turbulence : float
         Mean and standard deviation [m/s].
     air_density : float

@@ -23,7 +23,8 @@ from model.structure.turbine import Rotor, TurbineMatrices, TurbineStructure, pa
 
 FLAP_MOTIONS = ("flap_collective", "flap_cosine", "flap_sine")
 """Deflection of the blade tips [m]; a positive cosine part is that of the blade that points up, a
-positive sine part that of the blade a quarter of a turn later."""
+positive sine part that of the blade a quarter of a turn later.
+"""
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -96,9 +97,6 @@ def flapping_blade(
 
     Parameters
     ----------
-    parts : Rotor
-    mode : FlapMode
-    sampling : RotorSensitivity
     pitch : float
         [rad]
     thrust_wind : float
@@ -140,12 +138,8 @@ def with_flapping(
     ----------
     turbine : TurbineMatrices
         With rigid blades. `FLAP_MOTIONS` follow its degrees of freedom.
-    structure : TurbineStructure
-    mode : FlapMode
-    frame : RotorFrame
     rotor : RotorDerivatives
         At the mean speed and pitch, with the mean thrust.
-    sampling : RotorSensitivity
     """
     parts, speed = structure.rotor, rotor.rotor_speed
     blade = flapping_blade(parts, mode, sampling, pitch=rotor.pitch, thrust_wind=rotor.thrust_wind)

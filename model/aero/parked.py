@@ -1,8 +1,9 @@
 """Air loads on a turbine at rest, and drag of the tower in operation.
 
 The rotor is locked, or idles so slowly that its speed changes nothing in the wind that the blades
-feel. The wind blows along x, without shear; the nacelle is turned out of it by the yaw error. Blades
-and tower feel gusts in all directions: across the wind they change the lift of feathered blades.
+feel. The wind blows along x, without shear; the nacelle is turned out of it by the yaw error.
+Blades and tower feel gusts in all directions: across the wind they change the lift of feathered
+blades.
 """
 
 from __future__ import annotations
@@ -112,18 +113,15 @@ def parked_turbine(
 ) -> TurbineMatrices:
     """Return the turbine with its rotor at rest in wind.
 
-    Loads follow the wind by statistical linearisation: gusts change the angle of attack of feathered
-    blades so much that their lift is not linear.
+    Loads follow the wind by statistical linearisation: gusts change the angle of attack of
+    feathered blades so much that their lift is not linear.
 
     Parameters
     ----------
-    structure : TurbineStructure
     modes : (k,) sequence of str
         Tower modes.
-    blade : BladeSections
     tower : TowerDrag or None
         None for a tower without drag.
-    rotor : Parked
     wind_speed, turbulence : float
         Mean and standard deviation [m/s].
     air_density : float
@@ -181,8 +179,6 @@ def with_tower_drag(
     ----------
     turbine : TurbineMatrices
         In wind along x, without drag of the tower.
-    structure : TurbineStructure
-    tower : TowerDrag
     air_density : float
         [kg/m³]
     """
@@ -259,8 +255,6 @@ def blades_at_rest(
         With the yaw error, see `yawed`.
     frame : RotorFrame
         Of that structure.
-    blade : BladeSections
-    rotor : Parked
     azimuth : (b,) array
         [rad]
     wind : (float, float)
@@ -305,7 +299,8 @@ def _on_nacelle(
     frame: RotorFrame, blades: BladesAtRest, share: float, idling: bool
 ) -> tuple[NDArray, ...]:
     """Return the loads of all sections: force (n, 3), its slope (n, 3, 3) over the wind, and the
-    translation and rotation (n, 3, q) of the section."""
+    translation and rotation (n, 3, q) of the section.
+    """
     rotation = frame.rotation
     if idling:  # the rotor does not follow a turn of the nacelle about the shaft
         rotation = rotation - np.outer(frame.axis, frame.torque_row)
@@ -321,7 +316,8 @@ def _on_nacelle(
 def _with_slope(
     force: Callable[[NDArray], NDArray], speed: float, turbulence: float
 ) -> tuple[NDArray, NDArray]:
-    """Return mean forces (..., 3) in turbulent wind and their slope (..., 3, 3) over its components.
+    """Return mean forces (..., 3) in turbulent wind and their slope (..., 3, 3) over its
+    components.
 
     Three points of Gauss and Hermite for each component give the means of force, and of force times
     gust, which is the slope times the variance.

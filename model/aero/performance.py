@@ -48,7 +48,6 @@ class RotorPerformance:
         Of the disk that makes them dimensional [m].
     air_density : float
         [kg/m³]
-    source : str
     induction : (t, p) array, optional
         Axial induction that the blades feel on average [-]. The default follows from the thrust of
         the whole disk by momentum theory.
@@ -129,7 +128,6 @@ class RotorDerivatives:
         Per rad/s of rotor speed.
     thrust_pitch, torque_pitch : float
         Per rad of blade pitch.
-    source : str
     """
 
     wind_speed: float
@@ -236,10 +234,6 @@ def rotor_performance(
         [kg/m³]
     wind_speed : float, optional
         Picks the nearest block [m/s]. The default is the first.
-
-    Returns
-    -------
-    RotorPerformance
     """
     speeds = np.asarray(table.wind_speed, dtype=float)
     k = 0 if wind_speed is None else int(np.argmin(np.abs(speeds - wind_speed)))
@@ -262,14 +256,9 @@ def performance_in_turbulence(rotor: RotorPerformance, intensity: ArrayLike) -> 
 
     Parameters
     ----------
-    rotor : RotorPerformance
     intensity : float or (t,) array
         Standard deviation of the wind within the disk over the mean, also for each tip speed ratio
         [-].
-
-    Returns
-    -------
-    RotorPerformance
     """
     nodes, weights = np.polynomial.hermite_e.hermegauss(9)
     ratio, pitch = rotor.tip_speed_ratio[:, None], rotor.pitch
@@ -290,17 +279,12 @@ def rotor_derivatives(
 
     Parameters
     ----------
-    rotor : RotorPerformance
     wind_speed : float
         At the hub [m/s].
     rotor_speed : float
         [rad/s]
     pitch : float
         [rad]
-
-    Returns
-    -------
-    RotorDerivatives
 
     Raises
     ------
@@ -345,7 +329,6 @@ def wind_from_load(
 
     Parameters
     ----------
-    rotor : RotorPerformance
     rotor_speed, pitch, load : (...) array
         [rad/s], [rad], [N m] or [N]
     kind : {"torque", "thrust"}
@@ -385,7 +368,6 @@ def operating_schedule(
 
     Parameters
     ----------
-    rotor : RotorPerformance
     wind_speed : (n,) array
         [m/s]
     rated_power : float
@@ -394,10 +376,6 @@ def operating_schedule(
         [rad/s]
     fine_pitch : float, optional
         [rad]. The default is that of the largest power coefficient.
-
-    Returns
-    -------
-    OperatingSchedule
 
     Raises
     ------
@@ -454,15 +432,10 @@ def rotor_frame(
 
     Parameters
     ----------
-    structure : TurbineStructure
     modes : (k,) sequence of str
         Tower modes.
     deflection : (k,) array
         Of the tower [m].
-
-    Returns
-    -------
-    RotorFrame
     """
     shapes, deflection = tower_modes(structure.tower, modes), np.asarray(deflection, dtype=float)
     turn = rotation(shapes.top_rotation @ deflection) @ structure.nacelle_axes
@@ -492,8 +465,6 @@ def hub_sensitivity(
 
     Parameters
     ----------
-    frame : RotorFrame
-    rotor : RotorDerivatives
     gradient_arm : float
         Moment of a unit gradient over the thrust of a unit wind [m²].
     radius : float
@@ -548,12 +519,6 @@ def follower_stiffness(shapes: TowerModes, frame: RotorFrame, rotor: RotorDeriva
     Forces are in space and moments about the moving reference point, as in a linearisation: heave
     by pitch is +T, sway by yaw -T.
 
-    Parameters
-    ----------
-    shapes : TowerModes
-    frame : RotorFrame
-    rotor : RotorDerivatives
-
     Returns
     -------
     (q, q) array
@@ -590,18 +555,12 @@ def operating_turbine(
 
     Parameters
     ----------
-    structure : TurbineStructure
     modes : sequence of str
         Tower modes.
-    rotor : RotorDerivatives
     gradient_arm : float, optional
         [m²]. The default is that of `rotor_sensitivity`.
     collective : bool
         Whether thrust and torque follow the axial wind. Otherwise they are constant.
-
-    Returns
-    -------
-    TurbineMatrices
     """
     if gradient_arm is None:
         blades = structure.rotor

@@ -55,7 +55,6 @@ def linearise_thrust(
 
     Parameters
     ----------
-    rotor : RotorPerformance
     wind_speed : float
         [m/s]
     rotor_speed : float
@@ -64,10 +63,6 @@ def linearise_thrust(
         In steady wind [N]. It determines the blade pitch at which the table is read.
     std : float
         Standard deviation of the wind at a point [m/s].
-
-    Returns
-    -------
-    TurbulentThrust
 
     Raises
     ------
@@ -96,14 +91,8 @@ def with_turbulent_thrust(
 
     Parameters
     ----------
-    turbine : TurbineMatrices
-    thrust : TurbulentThrust
     hub_row : (q,) array
         Translation of the hub downwind per unit of each degree of freedom.
-
-    Returns
-    -------
-    TurbineMatrices
     """
     excess = thrust.gain - 1
     return replace(

@@ -22,7 +22,8 @@ DRAG_SOILS = {
     "mk6_medium_clay": (701.49, 0.93),
     "mk6_sand": (904.21, 0.92),
 }
-# L [m], D [m], t [mm] = c (UHC [kN])^d: ABS report on floating wind turbines, as in [1], table 23, and
+# L [m], D [m], t [mm] = c (UHC [kN])^d: ABS report on floating wind turbines, as in [1], table 23,
+# and
 # MoorPy 1.2
 PILE_SOILS = {
     "medium_clay": ((0.5166, 0.3995), (0.1260, 0.3561), (0.8398, 0.3561)),
@@ -37,7 +38,6 @@ class Anchor:
     Attributes
     ----------
     kind : {"drag", "suction pile"}
-    soil : str
     capacity : float
         Ultimate holding capacity [N].
     mass : float
@@ -71,10 +71,6 @@ def drag_anchor(
         A key of DRAG_SOILS.
     safety : float
         Factor on the load [-].
-
-    Returns
-    -------
-    Anchor
 
     Raises
     ------
@@ -128,10 +124,6 @@ def suction_pile(
         A key of PILE_SOILS.
     safety : float
         Factor on the resultant [-].
-
-    Returns
-    -------
-    Anchor
 
     Raises
     ------

@@ -15,7 +15,8 @@ import numpy as np
 from model.design.floating import steel_parts
 from model.design.hull import STEEL_DENSITY, Semisubmersible
 
-# submerged arc welding, double K butt weld (Zhou et al. 2021, in [1] eq. 8.5): minutes per metre at a
+# submerged arc welding, double K butt weld (Zhou et al. 2021, in [1] eq. 8.5): minutes per metre at
+# a
 # width in mm
 WELD_RATE, WELD_POWER = 0.1053, 1.94
 EXTRA_TIME = 0.3  # T3 over T2: slag, electrodes, turning
@@ -51,7 +52,6 @@ class Plating:
 
     Attributes
     ----------
-    name : str
     area : (...) array
         [m²]
     thickness : (...) array
@@ -138,15 +138,6 @@ def weld_times(plating: Sequence[Plating], layout: PlateLayout | None = None) ->
     T1 = C1 Θ √(k ρ V) for the k plates of each part; T2 = Σ C2 a^m L with the weld's width a [mm]
     that of the plate.
 
-    Parameters
-    ----------
-    plating : sequence of Plating
-    layout : PlateLayout, optional
-
-    Returns
-    -------
-    WeldTimes
-
     References
     ----------
     [1], equations 8.4 and 8.5.
@@ -168,7 +159,6 @@ class CostItem:
 
     Attributes
     ----------
-    name : str
     quantity : float or (...) array
     unit : str
         Of the quantity.
@@ -208,12 +198,6 @@ def cost_items(
         Total masses [kg].
     line : {"chain", "wire"}
     anchor : {"drag", "suction pile"}
-    prices : Prices, optional
-    layout : PlateLayout, optional
-
-    Returns
-    -------
-    tuple of CostItem
 
     Raises
     ------
@@ -246,10 +230,6 @@ def cost_items(
 
 def total_cost(items: Sequence[CostItem]) -> float | np.ndarray:
     """Return the sum of an account.
-
-    Parameters
-    ----------
-    items : sequence of CostItem
 
     Returns
     -------

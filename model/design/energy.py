@@ -53,7 +53,6 @@ def yearly_energy(
 
     Parameters
     ----------
-    curve : PowerCurve
     wind_speed, share : (s,) array
         Of the states in operation [m/s], and their shares of the time.
     pitch : (..., s) array
@@ -72,7 +71,6 @@ def levelised_cost(cost: ArrayLike, energy: ArrayLike, finance: Finance, years: 
         Of hull, moorings and anchors [EUR].
     energy : (...) array
         Of a year [MWh].
-    finance : Finance
     years : float
         Life.
     """

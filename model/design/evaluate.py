@@ -62,7 +62,6 @@ class DesignState:
 
     Attributes
     ----------
-    name : str
     turbine : TurbineMatrices
         At its operating point.
     spectra : Excitation
@@ -90,10 +89,8 @@ class CostRules:
     ----------
     state : str
         State whose mean load the anchors hold.
-    prices, layout : Prices, PlateLayout
     line, anchor : str
         "chain" or "wire"; "drag" or "pile".
-    soil : str
     safety : float
         Factor on the load of the anchors.
     finance : Finance
@@ -119,7 +116,6 @@ class FatigueRules:
 
     Attributes
     ----------
-    curve : EnduranceCurve
     modulus : float
         Section modulus [m³].
     factor : float
@@ -145,19 +141,14 @@ class DesignBasis:
     ----------
     omega : (n,) array
         [rad/s]
-    states : tuple of DesignState
-    line : LineType
     depth : float
         [m]
-    turbine_mass : TurbineMass
     tower_base : float
         Height of the tower base [m].
     nacelle_motion : (q,) array
         Acceleration of the nacelle per unit of acceleration of each degree of freedom.
-    database : HydroDatabase
     hull : dict
         Dimensions of the hull that are not varied [m].
-    cost, fatigue : CostRules, FatigueRules
     duration : float
         That expected extremes are given for [s].
     density, gravity : float
@@ -379,7 +370,6 @@ def make_batch(basis: DesignBasis, designs: np.ndarray, hydro: HydroBatch | None
 
     Parameters
     ----------
-    basis : DesignBasis
     designs : (N, 5) array
         Dimensions in the order of DIMENSIONS [m].
     hydro : HydroBatch, optional
@@ -509,7 +499,6 @@ def foundation_account(
 
     Parameters
     ----------
-    rules : CostRules
     plating : sequence of Plating
         Steel of the hull.
     ballast, mooring_mass : (...) array
@@ -518,10 +507,6 @@ def foundation_account(
         Largest steady tension at an anchor [N].
     anchors : int
         Their number.
-
-    Returns
-    -------
-    tuple of CostItem
     """
     load, drag = rules.safety * tension, rules.anchor == "drag"
     mass = drag_anchor_mass(load, rules.soil) if drag else suction_pile_size(load, rules.soil)[3]

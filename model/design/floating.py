@@ -47,7 +47,6 @@ class Part:
 
     Attributes
     ----------
-    name : str
     mass : (...) array
         [kg]
     height : (...) array
@@ -68,7 +67,6 @@ def tubes(name: str, density, outer, inner, start, end, count: int) -> Part:
 
     Parameters
     ----------
-    name : str
     density : (...) array
         [kg/m³]
     outer, inner : (...) array
@@ -77,10 +75,6 @@ def tubes(name: str, density, outer, inner, start, end, count: int) -> Part:
         Ends of one of them [m].
     count : int
         Number of tubes, three or more, or 1 for one on the axis.
-
-    Returns
-    -------
-    Part
     """
     start, end = np.broadcast_arrays(np.asarray(start, dtype=float), np.asarray(end, dtype=float))
     length = np.linalg.norm(end - start, axis=-1)
@@ -251,7 +245,6 @@ class FloatingHull:
 
     Attributes
     ----------
-    hull : Semisubmersible
     volume : (...) array
         Displaced volume [m³].
     centre_of_buoyancy : (...) array
@@ -311,17 +304,12 @@ def float_hull(
     ----------
     hull : Semisubmersible
         One hull or an array (...).
-    turbine : TurbineMass
     mooring_pull : (...) array
         Downward pull of the mooring lines [N].
     density : float
         Of the water [kg/m³].
     gravity : float
         [m/s²]
-
-    Returns
-    -------
-    FloatingHull
 
     Raises
     ------
@@ -372,8 +360,8 @@ def _flotation_problems(
     yield reasons(
         hull,
         ballast < 0,
-        "steel and turbine weigh {:.3g} kg more than the displaced water; take a larger diameter or "
-        "draft",
+        "steel and turbine weigh {:.3g} kg more than the displaced water; take a larger diameter or"
+        " draft",
         -ballast,
     )
     yield reasons(
@@ -426,10 +414,6 @@ def platform_body(floating: FloatingHull) -> RigidBody:
     ----------
     floating : FloatingHull
         One hull.
-
-    Returns
-    -------
-    RigidBody
 
     Raises
     ------

@@ -60,8 +60,6 @@ class Semisubmersible:
     columns : int
         Number of offset columns, three or more.
 
-    References
-    ---------- Robertson et al. 2014, NREL/TP-5000-60601, for OC4 and for the walls of central
     column and braces.
     """
 
@@ -140,16 +138,11 @@ def upscaled(
 
     Parameters
     ----------
-    hull : Semisubmersible
     power_ratio : float
         New rated power over the old [-].
     central_diameter : float, optional
         Diameter of the central column [m], which follows the tower; scaled like the other lengths
         by default.
-
-    Returns
-    -------
-    Semisubmersible
 
     References
     ----------
@@ -248,7 +241,6 @@ class HullMember:
 
     Attributes
     ----------
-    name : str
     start, end : (..., 3) array
         Its ends, the lower one first [m].
     diameter : (...) array
@@ -287,10 +279,6 @@ def hull_members(hull: Semisubmersible) -> tuple[HullMember, ...]:
     ----------
     hull : Semisubmersible
         One hull or an array (...).
-
-    Returns
-    -------
-    tuple of HullMember
 
     References
     ----------
@@ -392,10 +380,6 @@ def brace_axes(hull: Semisubmersible) -> list[tuple[str, np.ndarray, np.ndarray]
 def wetted(members: Sequence[Member]) -> list[Member]:
     """Return members cut off at still water.
 
-    Parameters
-    ----------
-    members : sequence of HullMember
-
     Returns
     -------
     list of HullMember
@@ -468,10 +452,6 @@ def drag_elements(hull: Semisubmersible, *, density: float = 1025.0) -> DragMemb
         One hull or an array (n).
     density : float
         Of the water [kg/m³].
-
-    Returns
-    -------
-    DragMembers
     """
     parts = []
     for member in wetted_members(hull):

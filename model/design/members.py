@@ -55,7 +55,6 @@ class FloatingPlatform:
 
     Attributes
     ----------
-    members : tuple of ClosedMember
     volume : float
         Displaced [m³].
     centre_of_buoyancy : (3,) array
@@ -101,7 +100,6 @@ def float_members(
     ----------
     members : sequence of ClosedMember
         About the point of the tower axis at still water.
-    turbine : TurbineMass
     pull : float
         Downward pull of mooring lines or tendons [N].
     ballast_density : float
@@ -110,10 +108,6 @@ def float_members(
         Of the water [kg/m³].
     gravity : float
         [m/s²]
-
-    Returns
-    -------
-    FloatingPlatform
 
     Raises
     ------
@@ -161,7 +155,9 @@ def _sign(member: ClosedMember) -> float:
 
 
 def _section(member: ClosedMember, along: NDArray, inset: float) -> tuple[NDArray, NDArray]:
-    """Return area (n) and second moments (n, 3, 3) of the sections within a distance of the wall."""
+    """Return area (n) and second moments (n, 3, 3) of the sections within a distance of the
+    wall.
+    """
     if member.sides is None:
         d = np.maximum(_diameter(member, along) - 2 * inset, 0.0)
         area, second = np.pi / 4 * d**2, np.stack([np.pi / 64 * d**4] * 2)
@@ -179,7 +175,9 @@ def _section(member: ClosedMember, along: NDArray, inset: float) -> tuple[NDArra
 def _moments(
     member: ClosedMember, share: tuple[float, float] = (0.0, 1.0), inset: float = 0.0
 ) -> NDArray:
-    """Return the integral (4, 4) of (x, y, z, 1) times itself over a part of a member [m³, m⁴, m⁵]."""
+    """Return the integral (4, 4) of (x, y, z, 1) times itself over a part of a member [m³, m⁴,
+    m⁵].
+    """
     first, last = share
     along = first + (last - first) * (_POINT + 1) / 2
     length = (last - first) * member.length * _WEIGHT / 2
@@ -269,7 +267,9 @@ def _body(moments: NDArray) -> RigidBody:
 
 
 def _waterplane(member: ClosedMember) -> NDArray:
-    """Return the integral (3, 3) of (x, y, 1) times itself over a member's section at still water."""
+    """Return the integral (3, 3) of (x, y, 1) times itself over a member's section at still
+    water.
+    """
     low, high = member.start[2], member.end[2]
     if not low < 0 < high:
         return np.zeros((3, 3))

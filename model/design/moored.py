@@ -43,13 +43,10 @@ class MooredHull:
 
     Attributes
     ----------
-    floating : FloatingHull
-    line : LineType
     anchor_radius, length : (...) array
         Distance of the anchors from the tower axis, and unstretched length of every line [m].
     depth : float
         Of the water [m].
-    mooring : MooringSystem
     at_rest : MooringState
         The lines with the platform at its zero position.
     """
@@ -91,18 +88,12 @@ def moor_hull(
         One hull or an array (...).
     anchor_radius, length : (...) array
         Distance of the anchors from the tower axis, and unstretched length of every line [m].
-    line : LineType
-    turbine : TurbineMass
     depth : float
         Of the water [m].
     density : float
         Of the water [kg/m³].
     gravity : float
         [m/s²]
-
-    Returns
-    -------
-    MooredHull
 
     Raises
     ------
@@ -143,10 +134,6 @@ def mooring_lines(
         Unstretched length of every line [m].
     line, depth, density, gravity
         As in `moor_hull`.
-
-    Returns
-    -------
-    MooringSystem
     """
     anchors, fairleads = np.broadcast_arrays(anchors, fairleads)
     count = anchors.shape[-2]
@@ -175,10 +162,6 @@ def spread_mooring(hull: Semisubmersible, anchor_radius, length, *, depth, **lin
         As in `moor_hull`.
     **line
         Line type, density and gravity, as in `moor_hull`.
-
-    Returns
-    -------
-    MooringSystem
     """
     anchors = around_columns(hull, anchor_radius, -depth)
     return mooring_lines(anchors, fairleads(hull), length, depth=depth, **line)
@@ -265,10 +248,6 @@ def state_under_thrust(mooring: MooringSystem, thrust: float) -> MooringState:
         Of one hull.
     thrust : float
         Towards +x, zero or more [N].
-
-    Returns
-    -------
-    MooringState
 
     Raises
     ------

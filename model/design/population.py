@@ -52,8 +52,6 @@ def population_matrices(
 
     Parameters
     ----------
-    population : MooredHull
-    turbine : TurbineMatrices
     mean : MeanPosition
         Of the designs under the turbine.
 

@@ -356,7 +356,6 @@ class Constraint:
 
     Attributes
     ----------
-    quantity : str
     relation : str
         "<=" or ">=".
     limit : float
@@ -421,7 +420,6 @@ def evaluate(
         How much too short the lines are, over the straight distance; 0 where they reach.
     wanted : sequence of str
         Quantities beside those of the constraints.
-    constraints : sequence of Constraint
     """
     names = tuple(dict.fromkeys([*(c.quantity for c in constraints), *wanted]))
     values = np.full((len(designs), len(names)), np.nan)

@@ -8,8 +8,8 @@ from dataclasses import dataclass, replace
 import numpy as np
 
 DIMENSIONS = ("diameter", "radius", "draft", "anchor_radius", "line_length")
-"""Dimensions of a parametric semisubmersible: column diameter, platform radius, draft, anchor radius,
-line length [m].
+"""Dimensions of a parametric semisubmersible: column diameter, platform radius, draft, anchor
+radius, line length [m].
 """
 
 
@@ -19,12 +19,10 @@ class DesignVariable:
 
     Attributes
     ----------
-    name : str
     lower, upper, spacing : float
         In its unit.
     relative_to : str or None
         Dimension whose value is added.
-    unit : str
     """
 
     name: str

@@ -1,7 +1,7 @@
 """Proposals for the station keeping of a floating turbine: catenary chains, or tendons.
 
-They hold the turbine's greatest thrust with the current, and are where a design starts: the loads in
-waves and gusts follow from an analysis.
+They hold the turbine's greatest thrust with the current, and are where a design starts: the loads
+in waves and gusts follow from an analysis.
 
 References
 ----------
@@ -34,7 +34,6 @@ class StationKeeping:
 
     Attributes
     ----------
-    mooring : MooringSystem
     kind : str
         "chain", "wire" or "tendon".
     nominal_diameter : float
@@ -110,10 +109,6 @@ def catenary_mooring(
     gravity : float
         [m/s²]
 
-    Returns
-    -------
-    StationKeeping
-
     Raises
     ------
     ValueError
@@ -132,8 +127,8 @@ def catenary_mooring(
         if found is not None and _holds(found, DYNAMICS * load, strength):
             return _summary("chain", found, load, float(size), strength)
     raise ValueError(
-        f"no chain up to {_SIZES[-1] * 1e3:.0f} mm holds {load / 1e3:.0f} kN in {depth:g} m of water "
-        f"within {offset:.1f} m; allow a larger offset or more lines"
+        f"no chain up to {_SIZES[-1] * 1e3:.0f} mm holds {load / 1e3:.0f} kN in {depth:g} m of"
+        f" water within {offset:.1f} m; allow a larger offset or more lines"
     )
 
 
@@ -166,10 +161,6 @@ def given_mooring(
     depth, density, gravity
         As in `catenary_mooring`.
 
-    Returns
-    -------
-    StationKeeping
-
     Raises
     ------
     ValueError
@@ -195,7 +186,8 @@ def given_mooring(
             return _summary(kind, mooring, load, float(size), strength)
     size = "of any size" if diameter is None else f"of {1e3 * diameter:g} mm"
     raise ValueError(
-        f"lines {size} do not hold {load / 1e3:.0f} kN with its dynamics; take longer or thicker ones"
+        f"lines {size} do not hold {load / 1e3:.0f} kN with its dynamics; take longer or thicker"
+        " ones"
     )
 
 
@@ -257,10 +249,6 @@ def tendon_mooring(
     depth, density, gravity
         As in `catenary_mooring`.
 
-    Returns
-    -------
-    StationKeeping
-
     Raises
     ------
     ValueError
@@ -271,8 +259,9 @@ def tendon_mooring(
     change = load * arm * float(np.abs(porches[:, 0]).max() / np.sum(porches[:, 0] ** 2))
     if DYNAMICS * change > pretension / count:
         raise ValueError(
-            f"a tendon has {pretension / count / 1e6:.2f} MN and loses {DYNAMICS * change / 1e6:.2f} MN "
-            "under the greatest thrust; take a larger pretension or fairlead_radius"
+            f"a tendon has {pretension / count / 1e6:.2f} MN and loses"
+            f" {DYNAMICS * change / 1e6:.2f} MN under the greatest thrust; take a larger pretension"
+            " or fairlead_radius"
         )
     greatest = pretension / count + DYNAMICS * change
     anchors = porches * [1.0, 1.0, 0.0] - [0.0, 0.0, depth]
@@ -284,7 +273,8 @@ def tendon_mooring(
             found = mooring_lines(anchors, porches, length, line=line, depth=depth, **water)
             return _summary("tendon", found, load, float(size), strength)
     raise ValueError(
-        f"no tendon up to {_SIZES[-1] * 1e3:.0f} mm holds {greatest / 1e6:.1f} MN; take more tendons"
+        f"no tendon up to {_SIZES[-1] * 1e3:.0f} mm holds {greatest / 1e6:.1f} MN; take more"
+        " tendons"
     )
 
 

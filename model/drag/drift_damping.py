@@ -112,10 +112,8 @@ def slow_drift(
 
     Parameters
     ----------
-    drift : QTF
     waves : (s, k) array
         Wave spectra on `drift.grid` [m²/(rad/s)].
-    heading : float
     rows : (p,) int array
         Of the platform motions.
     inputs : int
@@ -292,7 +290,6 @@ def drag_in_groups(
 
     Parameters
     ----------
-    drift : SlowDrift
     groups : ElementGroups
         Of drag elements.
     rates : PlatformRates

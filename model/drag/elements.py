@@ -101,7 +101,6 @@ def element_motion(members: DragMembers, directions: NDArray) -> NDArray:
 
     Parameters
     ----------
-    members : DragMembers
     directions : (s, 2, 3) array
         From `resisted_directions`.
 
@@ -184,7 +183,6 @@ def steady_drag(members: DragMembers, velocity: NDArray) -> NDArray:
 
     Parameters
     ----------
-    members : DragMembers
     velocity : (s, 3) array
         At the elements [m/s].
 
@@ -206,7 +204,6 @@ def linear_drag(
 
     Parameters
     ----------
-    members : DragMembers
     motion : (s, 2, 6) array
         From `element_motion`.
     coefficients : (..., s, 2, 2) array

@@ -117,7 +117,6 @@ def elements_in_waves(
         Directions of wave propagation [rad].
     depth, gravity : float
         [m], [m/s²]
-    designs : int
     current : (e, 3) array, optional
         Steady current at the members [m/s].
     """
@@ -190,7 +189,6 @@ class DragProblem:
 
     Attributes
     ----------
-    elements : DragElements
     quadratic : (p, p) array
         Quadratic damping matrix of the platform [N s²/m²].
     model : str
@@ -246,9 +244,7 @@ def drag_problem(
 
     Parameters
     ----------
-    elements : DragElements
     quadratic : (p, p) array
-    model : str
     variance : (s, m, n) array
         Variance of the wave elevation at every heading and frequency [m²].
     """
@@ -318,7 +314,6 @@ def drag_coefficients(
 
     Parameters
     ----------
-    problem : DragProblem
     rate_covariance : (s, p, p) array
         Covariance of the platform velocities.
     wave_rate : (s, p, m, n) complex array

@@ -34,7 +34,8 @@ _EXACT_KURTOSIS = 1.5 * gamma(2) * gamma(2 / 3) / gamma(4 / 3) ** 2 - 3  # with 
 _LIMIT = -1 / _EXACT_KURTOSIS - 4 / 3  # β; the first order gives a kurtosis of -3/4 there
 _GROUPS = 12  # of drag elements, whose velocities stand for those of all
 _THIN = 4  # of the frequencies, one is enough to see which elements move alike
-_LAGS = 384  # four times as many change standard deviations by 0.1 %, that of surge in low seas by 0.4 %
+# four times as many change standard deviations by 0.1 %, that of surge in low seas by 0.4 %
+_LAGS = 384
 _HIGHEST = 1.65  # frequency of the lags, over that below which velocities have this share:
 _ENERGY = 0.97  # of their variance
 
@@ -171,12 +172,10 @@ def group_elements(
 
     Parameters
     ----------
-    elements : DragElements
     quadratic : (p, p) array
         Quadratic damping matrix of the platform. Each of its columns is a group of its own.
     covariance : (s, e, 2, 2) array
         Covariance of the relative velocity at the elements.
-    rates : PlatformRates
     """
     force, motion, water = _grouped(elements, covariance, rates)
     columns = np.flatnonzero(quadratic.any(axis=0))
@@ -221,8 +220,6 @@ def third_order_terms(
 
     Parameters
     ----------
-    groups : ElementGroups
-    rates : PlatformRates
     receptance : (s, p, p, n) complex array
         Platform motions per unit of force on the platform.
     """

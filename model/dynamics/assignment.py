@@ -14,7 +14,9 @@ import numpy as np
 
 
 def paired_columns(cost: np.ndarray) -> np.ndarray:
-    """Return for each row of costs (m, n >= m) a column (m,) of its own, with the least total cost."""
+    """Return for each row of costs (m, n >= m) a column (m,) of its own, with the least total
+    cost.
+    """
     m, n = cost.shape
     prices, owner = np.zeros(n), np.full(n, -1)
     for start in range(m):

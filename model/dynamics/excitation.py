@@ -122,7 +122,6 @@ def input_spectra(
     ----------
     omega : (n,) array
         [rad/s]
-    seas : SeaState or sequence of SeaState
     wind : WindState, optional
         None for calm or steady wind.
     headings : sequence of float, optional

@@ -59,10 +59,6 @@ def group_velocity(omega: float, depth: float, gravity: float) -> float:
         Water depth [m], `inf` for deep water.
     gravity : float
         [m/s²]
-
-    Returns
-    -------
-    float
     """
     k = float(wavenumber(omega, depth, gravity))
     kh = k * depth
@@ -112,10 +108,6 @@ def wave_kinematics(
         Points [m].
     heading : (...) array
         Direction of propagation b [rad]. It broadcasts with the leading axes of `position`.
-
-    Returns
-    -------
-    WaveKinematics
 
     Raises
     ------

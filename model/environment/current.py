@@ -45,7 +45,6 @@ def current_velocity(current: Current, z: ArrayLike) -> NDArray:
 
     Parameters
     ----------
-    current : Current
     z : (...) array
         Heights [m]. The velocity is zero above still water.
 

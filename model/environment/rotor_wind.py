@@ -54,7 +54,6 @@ class RotorSensitivity:
         Relative sensitivity per length [-].
     step : (r,) array
         Quadrature weights of the radii [m].
-    blades : int
     rotor_speed : float
         [rad/s], zero without rotational sampling.
     speed_std : float
@@ -150,15 +149,10 @@ def rotor_sensitivity(
     ----------
     diameter : float
         [m]
-    blades : int
     rotor_speed : float
         [rad/s]
     mean_speed : float
         Mean wind speed at the hub [m/s].
-
-    Returns
-    -------
-    RotorSensitivity
     """
     tip = diameter / 2
     radius, step = loaded_radii(tip)
@@ -193,8 +187,6 @@ def rotor_spectra(
 
     Parameters
     ----------
-    wind : WindState
-    rotor : RotorSensitivity or GustSensitivity
     omega : (n,) array
         Angular frequency [rad/s].
 
@@ -292,8 +284,6 @@ def blade_spectrum(wind: WindState, rotor: RotorSensitivity, omega: ArrayLike) -
 
     Parameters
     ----------
-    wind : WindState
-    rotor : RotorSensitivity
     omega : (n,) array
         Angular frequency [rad/s].
 

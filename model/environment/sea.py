@@ -245,7 +245,6 @@ def wave_spectrum(sea: SeaState, omega: ArrayLike) -> NDArray:
 
     Parameters
     ----------
-    sea : SeaState
     omega : (...) array
         Angular frequency [rad/s].
 
@@ -444,7 +443,6 @@ def spreading_weights(sea: SeaState, headings: ArrayLike) -> NDArray:
 
     Parameters
     ----------
-    sea : SeaState
     headings : (m,) array
         Directions of propagation [rad] in any order. Two that are equal modulo 2 pi share their
         arc.
@@ -527,7 +525,6 @@ def directional_spectrum(
 
     Parameters
     ----------
-    seas : SeaState or sequence of SeaState
     omega : (n,) array
         Angular frequency [rad/s].
     headings : (m,) array

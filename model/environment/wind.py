@@ -16,7 +16,8 @@ SPECTRA = ("kaimal", "von_karman", "api", "none")
 # IEC 61400-1 table 1: reference intensity (A+ from ed. 4) and reference speed [m/s]
 _REFERENCE_INTENSITY = {"A+": 0.18, "A": 0.16, "B": 0.14, "C": 0.12}
 REFERENCE_SPEED = {"I": 50.0, "II": 42.5, "III": 37.5}
-# Standard deviation over that of the longitudinal wind, and length over Lambda1, of the longitudinal,
+# Standard deviation over that of the longitudinal wind, and length over Lambda1, of the
+# longitudinal,
 # the lateral and the vertical component: IEC 61400-1 ed. 3, table B.1 (Kaimal)
 _COMPONENTS = np.array([[1.0, 8.1], [0.8, 2.7], [0.5, 0.66]])
 COMPONENT_SHARES = _COMPONENTS[:, 0]
@@ -184,7 +185,6 @@ def wind_spectrum(wind: WindState, omega: ArrayLike) -> NDArray:
 
     Parameters
     ----------
-    wind : WindState
     omega : (...) array
         Angular frequency [rad/s].
 
@@ -210,7 +210,6 @@ def side_spectra(wind: WindState, omega: ArrayLike) -> NDArray:
 
     Parameters
     ----------
-    wind : WindState
     omega : (...) array
         Angular frequency [rad/s].
     """
@@ -280,7 +279,6 @@ def coherence_rate(wind: WindState, omega: ArrayLike) -> NDArray:
 
     Parameters
     ----------
-    wind : WindState
     omega : (...) array
         Angular frequency [rad/s].
 

@@ -38,10 +38,6 @@ def least_eigenvalue(matrices: ArrayLike) -> float:
 def haskind_ratio(hydro: HydroCoefficients) -> NDArray | None:
     """Radiation damping that the excitation implies, over that of the data.
 
-    Parameters
-    ----------
-    hydro : HydroCoefficients
-
     Returns
     -------
     (6,) array or None
@@ -83,7 +79,6 @@ def surge_force_ratio(hydro: HydroCoefficients, draft: float) -> complex | None:
 
     Parameters
     ----------
-    hydro : HydroCoefficients
     draft : float
         [m]
 

@@ -128,11 +128,6 @@ def with_members(hydro: HydroCoefficients, members: InertiaElements) -> HydroCoe
     ----------
     hydro : HydroCoefficients
         With excitation and without members.
-    members : InertiaElements
-
-    Returns
-    -------
-    HydroCoefficients
 
     Raises
     ------
@@ -174,7 +169,6 @@ def of_members(
 
     Parameters
     ----------
-    members : InertiaElements
     density : float
         Of the water [kg/m³].
     gravity : float
@@ -224,7 +218,6 @@ def radiation_at(hydro: HydroCoefficients, omega: ArrayLike) -> tuple[NDArray, N
 
     Parameters
     ----------
-    hydro : HydroCoefficients
     omega : (k,) array
         Angular frequency [rad/s].
 
@@ -257,7 +250,6 @@ def excitation_at(
 
     Parameters
     ----------
-    hydro : HydroCoefficients
     omega : (k,) array
         Angular frequency [rad/s].
     heading : (...) array
@@ -331,13 +323,8 @@ def refined(hydro: HydroCoefficients, step: float = 0.0125) -> HydroCoefficients
 
     Parameters
     ----------
-    hydro : HydroCoefficients
     step : float
         Largest distance between frequencies [rad/s].
-
-    Returns
-    -------
-    HydroCoefficients
     """
     omega = hydro.omega
     if len(omega) < 4 or np.diff(omega).max() <= step:
@@ -402,10 +389,6 @@ def move_coefficients(hydro: HydroCoefficients, offset: ArrayLike) -> HydroCoeff
         About the old reference point.
     offset : (3,) array
         New reference point from the old one [m].
-
-    Returns
-    -------
-    HydroCoefficients
 
     Raises
     ------

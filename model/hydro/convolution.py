@@ -36,7 +36,6 @@ def memory_kernel(hydro: HydroCoefficients, length: float, step: float) -> tuple
 
     Parameters
     ----------
-    hydro : HydroCoefficients
     length, step : float
         [s]
 
@@ -77,7 +76,6 @@ def convolved_radiation(
 
     Parameters
     ----------
-    hydro : HydroCoefficients
     length, step : float
         Of the kernel [s].
     lag : float

@@ -169,7 +169,6 @@ def interpolate(
 
     Parameters
     ----------
-    database : HydroDatabase
     designs : (N, 3) array
         Column diameter, platform radius and draft [m].
     omega : (n,) array
@@ -178,10 +177,6 @@ def interpolate(
         Direction of propagation [rad].
     depth : float
         Water depth [m], from the shallowest of the database to infinity.
-
-    Returns
-    -------
-    HydroBatch
 
     Raises
     ------

@@ -63,10 +63,6 @@ def hull_flow(panels: ArrayLike, sunk: ArrayLike | None = None) -> HullFlow:
         Corners of the wetted panels, counter-clockwise seen from the water [m].
     sunk : (p, 4, 3) array, optional
         The same panels for infinite frequency, where a deck at still water must lie below it [m].
-
-    Returns
-    -------
-    HullFlow
     """
     panels = np.asarray(panels, dtype=float)
     lid, open_surface = _potentials(panels)
@@ -95,7 +91,9 @@ def _potentials(panels: NDArray) -> tuple[NDArray, NDArray]:
 
 
 def still_added_mass(flow: HullFlow, density: float) -> tuple[NDArray, NDArray]:
-    """Return the added mass (6, 6) at zero and at infinite frequency in water of a density [kg/m³]."""
+    """Return the added mass (6, 6) at zero and at infinite frequency in water of a density
+    [kg/m³].
+    """
     zero, infinite = (
         -density * potential.T @ flow.motion for potential in (flow.lid, flow.open_surface)
     )
@@ -116,7 +114,6 @@ def wave_force(
 
     Parameters
     ----------
-    flow : HullFlow
     omega : (n,) array
         Angular frequencies [rad/s], with waves no shorter than SHORTEST allows.
     heading : (m,) array

@@ -21,8 +21,8 @@ def far_field_drift(
 ) -> NDArray:
     """Return the mean drift force in surge and sway per amplitude squared.
 
-    F = ρ g k² / (16 π ω c_g) ∫ |H(θ)|² (cos β - cos θ) dθ, in deep water ρ k² / 8π times the integral,
-    for a body that takes no energy from the waves; sines for sway.
+    F = ρ g k² / (16 π ω c_g) ∫ |H(θ)|² (cos β - cos θ) dθ, in deep water ρ k² / 8π times the
+    integral, for a body that takes no energy from the waves; sines for sway.
 
     Parameters
     ----------

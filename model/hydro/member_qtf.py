@@ -88,7 +88,6 @@ def member_drift(members: DriftMembers, omega: NDArray, heading: float, motion: 
 
     Parameters
     ----------
-    members : DriftMembers
     omega : (n,) array
         Of the waves [rad/s], above zero.
     heading : float
@@ -109,7 +108,9 @@ def member_drift(members: DriftMembers, omega: NDArray, heading: float, motion: 
 
 
 def _pairs(left: NDArray, right: NDArray) -> NDArray:
-    """Return the slow part (n, n, d) of products left (n, d, m) times right (n, m), summed over m."""
+    """Return the slow part (n, n, d) of products left (n, d, m) times right (n, m), summed over
+    m.
+    """
     both = np.einsum("idm,jm->ijd", left, right.conj(), optimize=True) / 4
     return both + both.conj().swapaxes(0, 1)
 
@@ -254,7 +255,6 @@ def scattered_drift(
 
     Parameters
     ----------
-    members : DriftMembers
     omega, heading, motion
         As of `member_drift`.
 
@@ -294,7 +294,8 @@ def scattered_drift(
 
 
 def _scattered(x: NDArray, angle: NDArray) -> tuple[NDArray, NDArray]:
-    """Return the waves (n, s, t) that columns scatter, and those (n, s) that they send out by moving.
+    """Return the waves (n, s, t) that columns scatter, and those (n, s) that they send out by
+    moving.
 
     For radius times wavenumber x (n, s), at angles (t,) from the heading of the waves.
     """

@@ -55,7 +55,6 @@ def retardation_transform(hydro: HydroCoefficients, omega: np.ndarray) -> np.nda
 
     Parameters
     ----------
-    hydro : HydroCoefficients
     omega : (n,) array
         [rad/s]
 
@@ -75,7 +74,6 @@ def added_mass_of_damping(hydro: HydroCoefficients, omega: np.ndarray) -> np.nda
 
     Parameters
     ----------
-    hydro : HydroCoefficients
     omega : (n,) array
         Above zero [rad/s].
 
@@ -172,12 +170,13 @@ def consistency_text(hydro: HydroCoefficients) -> str:
         "as usual"
         if misfit[worst] < _USUAL
         else (
-            f"usual is up to {100 * _USUAL:.0f} %, and an alert says when they do not belong together"
+            f"usual is up to {100 * _USUAL:.0f} %, and an alert says when they do not belong"
+            " together"
         )
     )
     return (
-        f"added mass and damping differ by up to {100 * misfit[worst]:.0f} % of the variation of the "
-        f"added mass ({PLATFORM_DOFS[worst]}); {verdict}"
+        f"added mass and damping differ by up to {100 * misfit[worst]:.0f} % of the variation of"
+        f" the added mass ({PLATFORM_DOFS[worst]}); {verdict}"
     )
 
 

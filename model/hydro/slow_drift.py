@@ -32,12 +32,6 @@ def with_wave_drift(
 
     A sea that is narrower than a step of the grid stands for a regular wave, which has no groups:
     its drift is constant.
-
-    Parameters
-    ----------
-    spectra : Excitation
-    drift : QTF
-    seas : SeaState or sequence of SeaState
     """
     inside = ((np.arange(_PARTS) + 0.5) / _PARTS - 0.5) * STEP
     fine = (drift.grid[:, None] + inside).ravel()
@@ -53,8 +47,6 @@ def with_drift_of(spectra: Excitation, drift: QTF, waves: np.ndarray) -> Excitat
 
     Parameters
     ----------
-    spectra : Excitation
-    drift : QTF
     waves : (..., m, k) array
         Wave spectra at the headings of `spectra` and on `drift.grid` [m²/(rad/s)].
 
@@ -130,7 +122,6 @@ def force_in_record(drift: QTF, heading: float, elevation: np.ndarray, step: flo
 
     Parameters
     ----------
-    drift : QTF
     heading : float
         [rad]
     elevation : (t,) array

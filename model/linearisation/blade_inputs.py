@@ -39,7 +39,6 @@ class BladeWind:
         Per m/s at all nodes.
     gradient_force : (2, q) array
         Per (m/s)/m of the vertical and of the lateral gradient.
-    blades : int
     """
 
     dofs: tuple[str, ...]
@@ -55,16 +54,7 @@ class BladeWind:
 
 
 def has_blade_inputs(record: Linearisation) -> bool:
-    """Whether a record has AeroDyn's velocities of blade nodes as inputs.
-
-    Parameters
-    ----------
-    record : Linearisation
-
-    Returns
-    -------
-    bool
-    """
+    """Whether a record has AeroDyn's velocities of blade nodes as inputs."""
     return any(_NODE.match(name) for name in record.input_names)
 
 
@@ -82,11 +72,6 @@ def wind_from_blade_inputs(
         At several azimuths, with `LinInputs` 2.
     found : SecondOrder
         Second-order form of the same records.
-    blades : int
-
-    Returns
-    -------
-    BladeWind
 
     Raises
     ------
@@ -129,13 +114,8 @@ def sensitivity(wind: BladeWind, rotor_speed: float) -> RotorSensitivity:
 
     Parameters
     ----------
-    wind : BladeWind
     rotor_speed : float
         [rad/s]
-
-    Returns
-    -------
-    RotorSensitivity
     """
     return RotorSensitivity(
         radius=wind.radius,

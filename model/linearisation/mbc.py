@@ -43,16 +43,7 @@ class Groups:
 
 
 def coordinate_labels(blades: int) -> tuple[str, ...]:
-    """Names of the fixed-frame coordinates of a group.
-
-    Parameters
-    ----------
-    blades : int
-
-    Returns
-    -------
-    tuple of str
-    """
+    """Names of the fixed-frame coordinates of a group."""
     out = ["collective"]
     for k in range(1, (blades - 1) // 2 + 1):
         out += [f"cosine{'' if k == 1 else k}", f"sine{'' if k == 1 else k}"]
@@ -66,7 +57,6 @@ def blade_matrices(azimuth: ArrayLike, blades: int) -> tuple[NDArray, NDArray, N
     ----------
     azimuth : (...) array
         Of blade 1 [rad].
-    blades : int
 
     Returns
     -------
@@ -97,14 +87,8 @@ def blade_groups(names: Sequence[str], rotating: NDArray, blades: int) -> Groups
 
     Parameters
     ----------
-    names : sequence of str
     rotating : array
         1 for signals in the rotating frame; the others belong to no group.
-    blades : int
-
-    Returns
-    -------
-    Groups
 
     Raises
     ------
@@ -130,11 +114,6 @@ def blade_groups(names: Sequence[str], rotating: NDArray, blades: int) -> Groups
 
 def to_fixed_frame(record: Linearisation, blades: int) -> Linearisation:
     """Record with its rotating states, inputs and outputs in multi-blade coordinates.
-
-    Parameters
-    ----------
-    record : Linearisation
-    blades : int
 
     Returns
     -------
@@ -215,11 +194,6 @@ def azimuth_average(records: Sequence[Linearisation], blades: int) -> Linearisat
     ----------
     records : sequence of Linearisation
         Of one run, at equally spaced azimuths.
-    blades : int
-
-    Returns
-    -------
-    Linearisation
 
     Raises
     ------

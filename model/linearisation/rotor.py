@@ -42,10 +42,6 @@ def linearised_rotor_point(
         Unit vector along the shaft downwind.
     pitch, torque : float
         Blade pitch [rad] and torque of the rotor [N m] there.
-
-    Returns
-    -------
-    RotorDerivatives
     """
     wind, omega = turbine.wind_speed, turbine.rotor_speed
     keep = [d for d in turbine.dofs if d in (*PLATFORM_DOFS, *TOWER_MODES, _FREE)]
@@ -86,15 +82,6 @@ def performance_through(
     The differences from the coefficients that are there are continued linearly about each point.
     Between the points they are averaged with weights that fall with the fourth power of the
     distance [Shepard 1968].
-
-    Parameters
-    ----------
-    rotor : RotorPerformance
-    points : sequence of RotorDerivatives
-
-    Returns
-    -------
-    RotorPerformance
 
     References
     ----------

@@ -17,7 +17,6 @@ class Linearisation:
     Attributes
     ----------
     A, B, C, D : (x, x), (x, u), (y, x), (y, u) array
-    state_names, input_names, output_names : tuple of str
     state_point : (x,) array
         Operating point of the states.
     input_point, output_point : tuple

@@ -33,7 +33,6 @@ class TurbineTable:
     point : (p, q) array
     wind_force : (p, q) array
         Per m/s.
-    source : str
 
     Raises
     ------

@@ -28,8 +28,9 @@ def wave_input(record: Linearisation) -> int:
         if np.any(record.B[:, place]) or np.any(record.D[:, place]):
             return place
     raise ValueError(
-        f"{record.source} has {'a wave-elevation input that drives nothing' if places else 'no wave-elevation input'}: "
-        "linearise with HydroDyn's state-space excitation (ExctnMod 2) and radiation (RdtnMod 2)"
+        f"{record.source} has"
+        f" {'a wave-elevation input that drives nothing' if places else 'no wave-elevation input'}:"
+        " linearise with HydroDyn's state-space excitation (ExctnMod 2) and radiation (RdtnMod 2)"
     )
 
 
@@ -42,7 +43,6 @@ def direct_transfer(
 
     Parameters
     ----------
-    record : Linearisation
     omega : (n,) array
         [rad/s]
     column : int

@@ -80,7 +80,6 @@ def in_model_axes(record: Linearisation, euler_angles: bool = False) -> Linearis
 
     Parameters
     ----------
-    record : Linearisation
     euler_angles : bool
         Whether the file is of OpenFAST 4 or later.
 
@@ -121,14 +120,6 @@ def _euler_axes(angles: NDArray) -> NDArray:
 def mechanical_dofs(record: Linearisation) -> tuple[tuple[str, ...], list[int], list[int]]:
     """Return the degrees of freedom of a record and the rows of their positions and velocities.
 
-    Parameters
-    ----------
-    record : Linearisation
-
-    Returns
-    -------
-    tuple of str, list of int, list of int
-
     Raises
     ------
     ValueError
@@ -153,7 +144,6 @@ def with_mass(
 
     Parameters
     ----------
-    record : Linearisation
     mass : (q, q) array
         In the order of `mechanical_dofs`, blades in the rotating frame.
     stiffness_error : (q, q) array
@@ -181,16 +171,7 @@ def with_mass(
 
 
 def has_load_inputs(record: Linearisation) -> bool:
-    """Return whether a record has ElastoDyn's platform load inputs, which give the mass matrix.
-
-    Parameters
-    ----------
-    record : Linearisation
-
-    Returns
-    -------
-    bool
-    """
+    """Return whether a record has ElastoDyn's platform load inputs, which give the mass matrix."""
     return all(_column(record, name) is not None for name in PLATFORM_LOADS)
 
 
@@ -297,7 +278,6 @@ def turbine_of_linearisation(
 
     Parameters
     ----------
-    linearised : SecondOrder
     subtracted_parts : sequence of Contribution
         The other parts of the linearised model: platform, hydrostatics, moorings,
         infinite-frequency added mass, additional springs and dampers. The force on the turbine at
@@ -392,7 +372,6 @@ def perturbation_error(
     ----------
     structural_mass : (q, q) array
         Without added mass.
-    dofs : tuple of str
     gravity : float
         [m/s²]
     thrust : (3,) array or None

@@ -1,4 +1,6 @@
-"""Linear outputs of a response: motions, tower-top deflection and acceleration, tower-base loads, mooring tensions."""
+"""Linear outputs of a response: motions, tower-top deflection and acceleration, tower-base loads,
+mooring tensions.
+"""
 
 from __future__ import annotations
 
@@ -97,7 +99,9 @@ class LinearOutputs:
         )
 
     def rows(self, omega: np.ndarray) -> np.ndarray:
-        """Return the channels (..., n, c, q) per unit of motion at frequencies omega (n,) [rad/s]."""
+        """Return the channels (..., n, c, q) per unit of motion at frequencies omega (n,)
+        [rad/s].
+        """
         iw = 1j * np.asarray(omega)[:, None, None]
         position, velocity, acceleration = (
             a[..., None, :, :] for a in (self.position, self.velocity, self.acceleration)
@@ -171,11 +175,6 @@ def linear_outputs(
 
     Motions and tower-top deflections; with a structure the acceleration of the nacelle and the
     tower-base shear and moment; with moorings the fairlead tension of every line.
-
-    Parameters
-    ----------
-    system, mean : System, MeanPosition
-    structure : TurbineStructure or None
     """
     parts = [_motions(system, mean)]
     if structure is not None:
@@ -311,8 +310,9 @@ def channel_rows(
 
 
 def _line_rows(outputs: LinearOutputs, response: Response, omega: np.ndarray) -> np.ndarray | None:
-    """Return the dynamic tension (..., k, g, n) of the k channels that are tensions of moving lines,
-    per platform motion, then per metre of wave amplitude where waves move the water around them.
+    """Return the dynamic tension (..., k, g, n) of the k channels that are tensions of moving
+    lines, per platform motion, then per metre of wave amplitude where waves move the water around
+    them.
     """
     moored = outputs.line_end[outputs.line_end >= 0]
     if response.lines is None or not len(moored):
@@ -439,7 +439,6 @@ def tower_base_loads(
 
     Parameters
     ----------
-    turbine : TurbineMatrices
     dofs : sequence of str
         The q degrees of freedom of the model.
     offset : (..., q) array

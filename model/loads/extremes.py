@@ -186,11 +186,13 @@ def long_term_extreme(
     target = state_duration / (return_period * HOURS_PER_YEAR * 3600)
     if (p < 0).any() or p.sum() > 1 + 1e-6:
         raise ValueError(
-            f"the probabilities add up to {p.sum():g}, the smallest is {p.min():g}; they must lie in 0 to 1 together"
+            f"the probabilities add up to {p.sum():g}, the smallest is {p.min():g}; they must lie"
+            " in 0 to 1 together"
         )
     if p.sum() <= target:
         raise ValueError(
-            f"states of the probability {p.sum():.3g} in all do not come once in {return_period:g} years"
+            f"states of the probability {p.sum():.3g} in all do not come once in {return_period:g}"
+            " years"
         )
     weight = p.reshape(-1, *[1] * (mean.ndim - 1))
     low, high = mean.min(axis=0), (mean + 40 * std).max(axis=0)

@@ -131,10 +131,12 @@ def _dirlik_parts(m0, m1, m2, m4, irregularity):
 
 
 def _tovo_parts(m0, m1, m2, m4, irregularity):
-    """Between level-crossing and range counting; Tovo and Benasciutti, Int. J. Fatigue 27 (2005) 867.
+    """Between level-crossing and range counting; Tovo and Benasciutti, Int. J. Fatigue 27 (2005)
+    867.
 
-    Of the peaks a fraction a2 are cycles of the narrow-band distribution in level crossing, and all are cycles of a
-    Rayleigh distribution smaller by a2 in range counting; b is how far the one is from the other.
+    Of the peaks a fraction a2 are cycles of the narrow-band distribution in level crossing, and all
+    are cycles of a Rayleigh distribution smaller by a2 in range counting; b is how far the one is
+    from the other.
     """
     a2 = irregularity
     a1 = np.clip(m1 / np.sqrt(m0 * m2), 1e-12, 1.0)
@@ -197,7 +199,6 @@ def damage_rate(
     ----------
     ranges : RangeDistribution
         Nominal stress ranges of processes (...) [Pa].
-    curve : EnduranceCurve
     factor : float
         On the stress: concentration times thickness effect.
 
@@ -275,7 +276,6 @@ def stress_rows(section: TubeSection, angles: np.ndarray) -> np.ndarray:
 
     Parameters
     ----------
-    section : TubeSection
     angles : (p,) array
         Points on the outside, from +x counter-clockwise [rad].
 
@@ -352,7 +352,6 @@ def gaussian_histories(
         [rad/s]
     duration, step : float
         [s]
-    rng : numpy.random.Generator
     count : int
         Number of histories.
 

@@ -36,7 +36,6 @@ def channel_moments(outputs: LinearOutputs, response: Response) -> np.ndarray:
 
     Parameters
     ----------
-    outputs : LinearOutputs
     response : Response
         Of one state, or of many with a leading axis.
     """
@@ -108,7 +107,9 @@ def _incoherent_moments(outputs: LinearOutputs, response: Response) -> np.ndarra
 def combined(
     outputs: LinearOutputs, names: Sequence[str], row: ArrayLike, name: str = "combination"
 ) -> LinearOutputs:
-    """Return a linear combination `row` (c,) of channels as a channel; of loads, not of tensions."""
+    """Return a linear combination `row` (c,) of channels as a channel; of loads, not of
+    tensions.
+    """
     some, row = outputs.select(names), np.asarray(row, dtype=float)[None]
     return replace(
         some,
@@ -187,7 +188,6 @@ def lifetime_damage(
         Moments m0, m1, m2 and m4 of the stress in Hz.
     probability : (s,) array
         Share of time of each state.
-    curve : EnduranceCurve
     factor : float
         On the stress: concentration times thickness effect.
     years : float

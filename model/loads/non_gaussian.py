@@ -1,9 +1,9 @@
 """Skewness and kurtosis of responses that are not Gaussian, and what they do to extremes.
 
-A response of first and second order, y = Re{vᵀz} + z*Mz with independent complex Gaussian z, has the
-cumulants κₙ = (n - 1)! tr Mⁿ + n!/4 v*Mⁿ⁻²v (the linear part from n = 2 on). The waves of slow drift
-are such z; so are the motions that a tension depends on by its first and second derivative. The
-cumulants due to a rotor with its controller are those of its simulated thrust.
+A response of first and second order, y = Re{vᵀz} + z*Mz with independent complex Gaussian z, has
+the cumulants κₙ = (n - 1)! tr Mⁿ + n!/4 v*Mⁿ⁻²v (the linear part from n = 2 on). The waves of slow
+drift are such z; so are the motions that a tension depends on by its first and second derivative.
+The cumulants due to a rotor with its controller are those of its simulated thrust.
 
 References
 ----------
@@ -40,7 +40,6 @@ def channel_shape(
 
     Parameters
     ----------
-    outputs : LinearOutputs
     response : Response
         Of one state, or of many with a leading axis.
     variance : (..., c) array
@@ -88,9 +87,9 @@ def _thrust_cumulants(
 ) -> tuple[np.ndarray, np.ndarray]:
     """Return the third and fourth cumulants (..., c) due to thrust that does not follow the wind.
 
-    Those of channels (..., c, n) per m/s of wind in the record, less those of the linear part, which
-    is Gaussian but for the record's length. Of many states, the mean transfer function has them, and
-    each state in proportion to the standard deviation that the wind causes.
+    Those of channels (..., c, n) per m/s of wind in the record, less those of the linear part,
+    which is Gaussian but for the record's length. Of many states, the mean transfer function has
+    them, and each state in proportion to the standard deviation that the wind causes.
     """
     typical = to_wind.reshape(-1, *to_wind.shape[-2:]).mean(axis=0)
     at = np.array([np.interp(felt.omega, spectra.omega, row) for row in typical])
@@ -102,7 +101,9 @@ def _thrust_cumulants(
 
 
 def _record_cumulants(amplitudes: np.ndarray) -> np.ndarray:
-    """Return the third and fourth cumulants (2, c) of periodic records with Fourier amplitudes (c, f)."""
+    """Return the third and fourth cumulants (2, c) of periodic records with Fourier amplitudes (c,
+    f).
+    """
     count = 4 * amplitudes.shape[1]  # enough for the mean of the fourth power
     series = np.fft.irfft(amplitudes * (count / 2), count, axis=1)
     series -= series.mean(axis=1, keepdims=True)
@@ -151,7 +152,9 @@ def _drift_cumulants(
 
 
 def _with_energy(spectrum: np.ndarray) -> np.ndarray:
-    """Return the places from the first to the last frequency at which a wave spectrum has energy."""
+    """Return the places from the first to the last frequency at which a wave spectrum has
+    energy.
+    """
     kept = np.flatnonzero(spectrum >= _LEAST_ENERGY * spectrum.max())
     return np.arange(kept[0], kept[-1] + 1)
 
@@ -199,7 +202,9 @@ def _products(one: np.ndarray, other: np.ndarray) -> np.ndarray:
 def _channels_per_force(
     outputs: LinearOutputs, response: Response, at: np.ndarray, dofs: np.ndarray
 ) -> np.ndarray:
-    """Return the channels (..., k, c, d) per unit of d forces on the platform at some frequencies."""
+    """Return the channels (..., k, c, d) per unit of d forces on the platform at some
+    frequencies.
+    """
     places, rows = platform_indices(response.dofs)
     force = np.zeros((len(response.dofs), 6))
     force[places, rows] = 1.0

@@ -25,7 +25,6 @@ class ExtraOutputs:
         Heights above still water of sections to give shear and moment for [m].
     modal_tower_loads : bool
         Tower-base loads of the modal stiffness alone.
-    anchor_tensions : bool
     air_gap_points : tuple of (x, y, z)
         Points fixed to the platform for the relative wave elevation [m].
     """

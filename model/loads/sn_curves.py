@@ -15,7 +15,6 @@ class EnduranceCurve:
 
     Attributes
     ----------
-    name : str
     slope, intercept : float
         Of the steep part.
     second_slope, second_intercept : float or None

@@ -27,7 +27,6 @@ class VariableForm:
 
     Attributes
     ----------
-    name : str
     family : str
         Distribution, as in `Variable`.
     forms : dict of str to str
@@ -93,7 +92,6 @@ def constant_fit(form: VariableForm, x: NDArray, method: str) -> dict[str, float
 
     Parameters
     ----------
-    form : VariableForm
     x : (n,) array
         Values of the variable.
     method : {"likelihood", "least_squares"}
@@ -205,16 +203,11 @@ def fit_classes(form: VariableForm, x: NDArray, given: NDArray, method: str) -> 
 
     Parameters
     ----------
-    form : VariableForm
     x : (n,) array
         Values of the variable.
     given : (n,) array
         Values of the variable that defines the classes.
     method : {"likelihood", "least_squares"}
-
-    Returns
-    -------
-    Classes
 
     Raises
     ------
@@ -256,10 +249,8 @@ def fit_form(form: VariableForm, name: str, classes: Classes) -> tuple[float, ..
 
     Parameters
     ----------
-    form : VariableForm
     name : str
         Name of the parameter.
-    classes : Classes
 
     Returns
     -------

@@ -47,10 +47,6 @@ def reliability_index(return_period: float, state_duration: float = 1.0) -> floa
     state_duration : float
         [h]
 
-    Returns
-    -------
-    float
-
     Raises
     ------
     ValueError
@@ -262,7 +258,6 @@ def sampled_contour(
         Of two variables.
     probability : float
         Probability per state beyond each tangent, 0.01 or less.
-    rng : numpy.random.Generator
     count : int
         Number of tangents.
 
@@ -298,10 +293,6 @@ def wind_factor(height: float, hub_height: float, exponent: float) -> float:
         [m]
     exponent : float
         [-]
-
-    Returns
-    -------
-    float
 
     Raises
     ------

@@ -50,7 +50,6 @@ class Goodness:
 
     Attributes
     ----------
-    log_likelihood : float
     free : int
         Number of free coefficients.
     aic : float
@@ -81,9 +80,6 @@ class FittedVariable:
 
     Attributes
     ----------
-    variable : Variable
-    form : VariableForm
-    goodness : Goodness
     classes : Classes, optional
         Of a conditional variable.
     method : str
@@ -103,8 +99,6 @@ class Fit:
 
     Attributes
     ----------
-    model : JointDistribution
-    variables : tuple of FittedVariable
     count : int
         Number of states.
     """
@@ -123,10 +117,6 @@ def site_forms(wind: str = "exponentiated") -> tuple[VariableForm, ...]:
     ----------
     wind : {"two_parameter", "three_parameter", "exponentiated"}
         Weibull distribution of the wind speed.
-
-    Returns
-    -------
-    tuple of VariableForm
 
     Raises
     ------
@@ -169,10 +159,6 @@ def fit_joint(
         In the order of the chain.
     method : {"likelihood", "least_squares"}
 
-    Returns
-    -------
-    Fit
-
     Raises
     ------
     ValueError
@@ -206,16 +192,11 @@ def fit_variable(
 
     Parameters
     ----------
-    form : VariableForm
     x : (n,) array
         Values.
     given : (n,) array, optional
         Values of the variable that the form depends on.
     method : {"likelihood", "least_squares"}
-
-    Returns
-    -------
-    FittedVariable
 
     Raises
     ------
@@ -293,10 +274,6 @@ def bootstrap(
         States in a block: 1 for independent states, some days for an hourly record.
     seed : int
         Of the random numbers.
-
-    Returns
-    -------
-    tuple of JointDistribution
 
     Raises
     ------

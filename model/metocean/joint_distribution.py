@@ -149,7 +149,6 @@ class Variable:
     family : {"weibull", "lognormal", "lognormal_variance"}
         Parameters are scale and shape, optionally location and exponent, of F = (1 - exp(-((x -
         location)/scale)^shape))^exponent; mean_log and std_log; or mean_log and variance_log.
-    parameters : dict of str to Dependence
     unit : str
         By default that of the name.
 
@@ -204,10 +203,6 @@ class Variable:
 class JointDistribution:
     """Variables in the order of the chain, each conditional on none or one of those before it.
 
-    Attributes
-    ----------
-    variables : tuple of Variable
-
     Raises
     ------
     ValueError
@@ -251,7 +246,6 @@ def to_standard(distribution: JointDistribution, x: ArrayLike) -> NDArray:
 
     Parameters
     ----------
-    distribution : JointDistribution
     x : (..., d) array
         States in the order of the variables.
 
@@ -299,7 +293,6 @@ def variable_to_normal(variable: Variable, x: ArrayLike, given: ArrayLike | None
 
     Parameters
     ----------
-    variable : Variable
     x : (...) array
     given : (...) array, optional
         Values of the variable that the distribution depends on.
@@ -332,7 +325,6 @@ def variable_from_normal(
 
     Parameters
     ----------
-    variable : Variable
     u : (...) array
         Standard normal variable.
     given : (...) array, optional
@@ -356,7 +348,6 @@ def log_density(variable: Variable, x: ArrayLike, given: ArrayLike | None = None
 
     Parameters
     ----------
-    variable : Variable
     x : (...) array
     given : (...) array, optional
         Values of the variable that the distribution depends on.

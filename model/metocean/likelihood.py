@@ -31,7 +31,6 @@ class Likelihood:
 
     Parameters
     ----------
-    form : VariableForm
     x : (n,) array
         Values.
     given : (n,) array, optional

@@ -1,4 +1,6 @@
-"""One variable of a joint distribution alone: its mean, and what it exceeds once in a return period."""
+"""One variable of a joint distribution alone: its mean, and what it exceeds once in a return
+period.
+"""
 
 from __future__ import annotations
 
@@ -17,7 +19,9 @@ from model.metocean.joint_distribution import (
 
 _NORMAL = np.linspace(-8.0, 8.0, 161)
 _WEIGHT = np.exp(-0.5 * _NORMAL**2) * (_NORMAL[1] - _NORMAL[0]) / np.sqrt(2 * np.pi)
-"""Standard normal variables and their probabilities; the sum of a smooth function has an error below 1e-10."""
+"""Standard normal variables and their probabilities; the sum of a smooth function has an error
+below 1e-10.
+"""
 
 
 def marginal_mean(distribution: JointDistribution, name: str) -> float:
@@ -25,13 +29,8 @@ def marginal_mean(distribution: JointDistribution, name: str) -> float:
 
     Parameters
     ----------
-    distribution : JointDistribution
     name : str
         Of the variable.
-
-    Returns
-    -------
-    float
     """
     variable, given, probability = _given_states(distribution, name)
     values = variable_from_normal(variable, _NORMAL[:, None], given)
@@ -43,7 +42,6 @@ def marginal_return_value(distribution: JointDistribution, name: str, beta: floa
 
     Parameters
     ----------
-    distribution : JointDistribution
     name : str
         Of the variable.
     beta : float

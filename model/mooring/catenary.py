@@ -199,10 +199,6 @@ def solve_lines(
     start : LineState or EndForces, optional
         Lines of the same shape nearby to start from.
 
-    Returns
-    -------
-    LineState
-
     References
     ----------
     J. M. Jonkman, NREL/TP-500-41958, 2007, section 2.7. The stiffness follows from its derivatives.

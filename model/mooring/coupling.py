@@ -62,7 +62,6 @@ class PlatformLines:
         Tension at fairleads and anchors per force on the ends.
     gradient : (a, 2, l, 1, g) array
         Quasi-static tension at fairleads and anchors.
-    free : FreePoints or None
     """
 
     motions: int

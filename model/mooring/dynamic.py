@@ -116,7 +116,6 @@ def line_response(
 
     Parameters
     ----------
-    lines : PlatformLines
     spectra : (2, s, c, g, g) complex array
         Covariance of what drives the lines, and of its rates, in the bands of `in_bands`.
     start : (s, l, 3, e) array, optional
@@ -147,7 +146,8 @@ def _end_forces(
 def force_on_platform(
     lines: PlatformLines, coefficients: np.ndarray, omega: np.ndarray, *, rough: bool = False
 ) -> np.ndarray:
-    """Return the forces from the platform (s, p, g, n) on lines with drag coefficients (s, l, 3, e).
+    """Return the forces from the platform (s, p, g, n) on lines with drag coefficients (s, l, 3,
+    e).
 
     At frequencies omega (n,). A rough result is interpolated from fewer frequencies of the lines.
     """

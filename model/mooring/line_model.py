@@ -28,7 +28,8 @@ from model.mooring.system import MooringState, MooringSystem, solved_lines
 
 IN_PLANE = slice(0, 6), slice(10, 14)
 """Places of the shapes in the plane of a line: with fixed ends, and moving the anchor along and up,
-then the fairlead."""
+then the fairlead.
+"""
 ACROSS = slice(6, 10), slice(14, 16)
 """Places of the shapes across the plane: with fixed ends, and moving anchor and fairlead."""
 ENDS = slice(10, 16)
@@ -105,7 +106,6 @@ def line_shapes(system: MooringSystem, state: MooringState) -> LineShapes:
     ----------
     system : MooringSystem
         With `dynamics`.
-    state : MooringState
     """
     dynamics = system.dynamics
     assert dynamics is not None
@@ -195,7 +195,9 @@ def _per_node(chain: _Chain, per_length: list[NDArray]) -> NDArray:
 
 
 def _stiffness(system: MooringSystem, chain: _Chain) -> NDArray:
-    """Return the stiffness (..., n, n) against stretching, turning and bending, with the seabed's."""
+    """Return the stiffness (..., n, n) against stretching, turning and bending, with the
+    seabed's.
+    """
     turn = chain.tension / chain.stretched
     stretch = system.axial_stiffness[..., None] / chain.unstretched
     out = _joined(_blocks(chain.elements, np.stack([turn, turn, stretch], axis=-2)))
@@ -212,7 +214,9 @@ def _stiffness(system: MooringSystem, chain: _Chain) -> NDArray:
 
 
 def _turning(chain: _Chain) -> NDArray:
-    """Return how far neighbouring elements turn apart (..., 2, e - 1, n) in and across the plane."""
+    """Return how far neighbouring elements turn apart (..., 2, e - 1, n) in and across the
+    plane.
+    """
     per_length = chain.elements[..., :2, :, :] / chain.stretched[..., None, :, None]
     e, k = per_length.shape[-2], np.arange(per_length.shape[-2] - 1)
     out = np.zeros((*per_length.shape[:-2], e - 1, e + 1, 3))

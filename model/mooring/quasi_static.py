@@ -87,7 +87,6 @@ class MooringsInMotion:
 
     Attributes
     ----------
-    system : MooringSystem
     rest : MooringState
         At the mean position of the operating point, with a leading axis s or 1.
     rows : (p,) int array
@@ -182,7 +181,8 @@ class MooringsInMotion:
         return np.stack(out, axis=1)
 
     def _step(self, offset: np.ndarray, moves: np.ndarray) -> MeanRestoring:
-        """Return the moorings averaged about offsets (s, p), and a Newton step to the mean position.
+        """Return the moorings averaged about offsets (s, p), and a Newton step to the mean
+        position.
 
         By three points of a Gauss-Hermite rule in each direction.
         """

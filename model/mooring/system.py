@@ -328,7 +328,6 @@ def mooring_state(
 
     Parameters
     ----------
-    system : MooringSystem
     offset : (..., 6) array
         Surge, sway, heave [m] and rotation vector [rad] of the platform.
     start : (..., p, 3) array, optional
@@ -384,7 +383,6 @@ def force_offset_curve(
 
     Parameters
     ----------
-    system : MooringSystem
     heading : float
         Direction of the offset [rad].
     mean_offsets : sequence of (6,) array
@@ -416,11 +414,6 @@ def solved_lines(
     system: MooringSystem, state: MooringState
 ) -> tuple[LineState, NDArray, tuple[NDArray, NDArray]]:
     """Return the lines of a mooring system at an offset, each in its own plane.
-
-    Parameters
-    ----------
-    system : MooringSystem
-    state : MooringState
 
     Returns
     -------
@@ -482,8 +475,6 @@ def line_profiles(
 
     Parameters
     ----------
-    system : MooringSystem
-    state : MooringState
     n : int
         Points on each line.
 

@@ -96,7 +96,6 @@ class WaveForce:
 
     Attributes
     ----------
-    hydro : HydroCoefficients
     low_frequency : str
         As in `excitation_at`.
     omega : (n,) array
@@ -138,13 +137,8 @@ def wave_force(
     ----------
     hydro : HydroCoefficients
         Of the solution.
-    response : Response
     low_frequency : str
         Of the solution, as in `excitation_at`.
-
-    Returns
-    -------
-    WaveForce
     """
     places, rows = platform_indices(response.dofs)
     spectra = response.excitation
@@ -170,16 +164,10 @@ def fit_wave_force(
 
     Parameters
     ----------
-    waves : WaveForce
     column : int
         Index of the heading.
-    targets : ForceTargets
     least_shift : float
         Shortest time shift [s].
-
-    Returns
-    -------
-    ExcitationFit
     """
     low, high = targets.omega[[0, -1]]
     above = high * np.array([1.05, 1.15, 1.3, 1.5, 1.8])
@@ -226,7 +214,6 @@ def fit_live_force(
 
     Parameters
     ----------
-    waves : WaveForce
     column : int
         Index of the heading.
     omega : (n,) array
@@ -296,7 +283,6 @@ def fit_excitation(
         Complex.
     inside : (n,) array of bool
         True at the frequencies of the targets.
-    targets : ForceTargets
     force_weight : (n, l) array
         Weight of errors of the force itself.
     live : (l,) array of int

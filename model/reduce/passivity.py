@@ -163,7 +163,6 @@ def nearest_passive(
         Coefficients without constraints.
     root : (u, u) array
         Inverse root of the norm in which they are nearest.
-    checks : sequence of DampingCheck
     planes : (k, u) array, optional
         To start with, from a similar problem.
     limit : int
@@ -202,7 +201,9 @@ def nearest_passive(
 
 
 def _eigenvalues(matrices: NDArray) -> NDArray:
-    """Return the eigenvalues (w, m) of symmetric matrices, ascending; in closed form up to m = 2."""
+    """Return the eigenvalues (w, m) of symmetric matrices, ascending; in closed form up to m =
+    2.
+    """
     if matrices.shape[-1] > 2:
         return np.linalg.eigvalsh(matrices)
     first, last = matrices[:, 0, 0], matrices[:, -1, -1]

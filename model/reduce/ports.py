@@ -82,7 +82,6 @@ class ConnectionPoint:
 
     Attributes
     ----------
-    name : str
     position : (3,) array
         In the axes of the platform at rest, from its reference point [m].
     force : (3,) array
@@ -139,14 +138,10 @@ def floater_ports(
     ----------
     space : StateSpace
         Of `floater_state_space`.
-    system : System
-    mean : MeanPosition
     outputs : LinearOutputs
         Standard channels.
-    structure : TurbineStructure
     groups : sequence of str
         Of GROUPS.
-    points : sequence of ConnectionPoint
     """
     dofs = mechanical_dofs(system.dofs)
     more = _channels(system, mean, structure, points, outputs.names)
@@ -404,7 +399,9 @@ def platform_matrix(dofs: Sequence[str], matrix: NDArray) -> NDArray:
 
 
 def fairlead_forces(mooring: MooringSystem, offset: NDArray) -> NDArray:
-    """Return the forces (..., l, 3) of the lines on their fairleads at platform offsets (..., 6)."""
+    """Return the forces (..., l, 3) of the lines on their fairleads at platform offsets (...,
+    6).
+    """
     state = mooring_state(mooring, offset)
     ends = (
         state.point_position[..., mooring.end_b, :2],

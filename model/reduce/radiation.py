@@ -106,15 +106,10 @@ def fit_radiation(
 
     Parameters
     ----------
-    hydro : HydroCoefficients
     responses : ResponseSensitivity, optional
         To be met. Poles are placed where errors of K change them much.
     data : (d,) array, optional
         Frequencies at which the coefficients were computed [rad/s]. The default is all of `hydro`.
-
-    Returns
-    -------
-    RadiationFit
     """
     natural = np.zeros(0) if responses is None else responses.natural
     omega, floor = _fitting_grid(np.asarray(hydro.omega if data is None else data), natural)
@@ -157,7 +152,6 @@ def least_error(hydro: HydroCoefficients, dof: int) -> float:
 
     Parameters
     ----------
-    hydro : HydroCoefficients
     dof : int
         Index of the platform motion.
 
@@ -345,7 +339,9 @@ def _fit_from(problem: _BlockProblem, poles: NDArray) -> _PassiveFit:
 
 
 def _least_squares(columns, g, weight) -> tuple[NDArray, NDArray]:
-    """Return free coefficients (c f), pair by pair, and the inverse root of the normal equations."""
+    """Return free coefficients (c f), pair by pair, and the inverse root of the normal
+    equations.
+    """
     out, roots = [], []
     for k in range(g.shape[1]):
         tall = np.concatenate([weight[0][:, [k]] * columns.real, weight[1][:, [k]] * columns.imag])

@@ -85,7 +85,6 @@ def refine_radiation(
         Passive fits of G = K / (i omega), one for each block.
     blocks : sequence of sequence of int
         Platform motions of each block.
-    known : KnownRadiation
     responses : ResponseSensitivity, optional
         None for the pairs alone.
 
@@ -141,7 +140,9 @@ class _Solution:
     weights: tuple[NDArray, NDArray]
 
     def relaxed(self) -> _Solution:
-        """Return the same with the limit of the pair with the largest error raised to that error."""
+        """Return the same with the limit of the pair with the largest error raised to that
+        error.
+        """
         pair = self.errors.pair.max(axis=0) * (1 + 1e-9)  # so that rounding leaves it below
         limit = self.problem.limit * np.where(pair == pair.max(), np.maximum(pair, 1.0), 1.0)
         problem = copy(self.problem)
@@ -205,7 +206,9 @@ class _Refinement:
         self.background = self._background()
 
     def with_pole(self, z: NDArray, block: int, omega: float) -> _Refinement:
-        """Return the problem with one pair of poles more in a block, starting from coefficients z."""
+        """Return the problem with one pair of poles more in a block, starting from coefficients
+        z.
+        """
         fits = self.fits(z)
         old = fits[block]
         fits[block] = replace(

@@ -233,10 +233,6 @@ def pole_at(omega: float, decays: Sequence[float] | NDArray, poles: NDArray) -> 
         To choose from [rad/s].
     poles : (k,) array
         Existing poles [rad/s]. Distances are relative to the decay.
-
-    Returns
-    -------
-    complex
     """
     choice = -np.asarray(decays) + 1j * omega
     distance = np.abs(np.asarray(poles)[:, None] - choice).min(axis=0) / -choice.real

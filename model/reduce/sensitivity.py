@@ -193,9 +193,6 @@ def force_gain(
 
     Parameters
     ----------
-    system : System
-    mean : MeanPosition
-    outputs : LinearOutputs
     drag_damping : (6, 6) array
         Of the solved response.
     omega : (n,) array

@@ -124,7 +124,6 @@ def transfer_functions(system: StateSpace | ModalForm, omega: ArrayLike) -> NDAr
 
     Parameters
     ----------
-    system : StateSpace or ModalForm
     omega : (n,) array
         Angular frequency [rad/s].
 
@@ -154,17 +153,10 @@ def floater_state_space(
 
     Parameters
     ----------
-    system : System
-    mean : MeanPosition
     drag_damping : (6, 6) array
         Of the solved response.
-    radiation : RadiationFit
     excitation : mapping of str to ExcitationFit, optional
         Of every wave input by its name.
-
-    Returns
-    -------
-    StateSpace
     """
     dofs = mechanical_dofs(system.dofs)
     q, (places, rows) = len(dofs), platform_indices(dofs)
@@ -229,14 +221,6 @@ def modal_form(system: StateSpace) -> ModalForm:
 
     A matrix with nearly equal poles and one eigenvector only is changed in its last digits, as
     little as needed for well-conditioned eigenvectors.
-
-    Parameters
-    ----------
-    system : StateSpace
-
-    Returns
-    -------
-    ModalForm
 
     Raises
     ------

@@ -54,8 +54,8 @@ class TensionTable:
         )
 
     def tangent(self, offset: NDArray) -> tuple[NDArray, NDArray]:
-        """Return the tensions (k,) at zero offset and their slopes (k, q) of the tangent at an offset
-        (q,) within the table.
+        """Return the tensions (k,) at zero offset and their slopes (k, q) of the tangent at an
+        offset (q,) within the table.
         """
         place = (self.motion @ offset - self.first) / self.step
         cell = np.clip(place.astype(int), 0, len(self.coefficients) - 4)

@@ -21,8 +21,6 @@ def rotor_gain(wind: WindState, rotor: RotorSensitivity, omega: ArrayLike) -> ND
 
     Parameters
     ----------
-    wind : WindState
-    rotor : RotorSensitivity
     omega : (n,) array
         [rad/s]
     """
@@ -34,11 +32,6 @@ def averaging_filter(wind: WindState, rotor: RotorSensitivity) -> NDArray:
     """Return the time constants (3,) [s] of H(s) = (1 + T2 s) / ((1 + T1 s) (1 + T3 s)).
 
     Its amplitudes are those of `rotor_gain`, weighted by the energy of the wind over the rotor.
-
-    Parameters
-    ----------
-    wind : WindState
-    rotor : RotorSensitivity
     """
     gain = rotor_gain(wind, rotor, _OMEGA)
     weight = np.sqrt(wind_spectrum(wind, _OMEGA) * _OMEGA) * gain

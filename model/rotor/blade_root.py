@@ -1,9 +1,9 @@
 """Flapwise moment at the root of a blade.
 
-In operation blade-element momentum theory gives its distribution along the blade. The moment follows
-the thrust, the inertia of the blade, the weight that the turning blade feels across its chord, and
-the gusts that it passes through. A blade at rest has the lift and drag of its sections, its weight and
-its inertia; blades differ by their azimuth.
+In operation blade-element momentum theory gives its distribution along the blade. The moment
+follows the thrust, the inertia of the blade, the weight that the turning blade feels across its
+chord, and the gusts that it passes through. A blade at rest has the lift and drag of its sections,
+its weight and its inertia; blades differ by their azimuth.
 """
 
 from __future__ import annotations
@@ -43,7 +43,6 @@ class RootFlapping:
 
     Attributes
     ----------
-    blade : FlappingBlade
     rotor_speed : float
         [rad/s]
     inertia, straightening : float
@@ -87,7 +86,6 @@ class BladeRoot:
         Of the rotor, or at rest of this blade.
     common : GustSensitivity or None
         Of the parked turbine.
-    turbulence : WindState or None
     weight : float
         Amplitude of the weight's moment in a turn [N m].
     azimuth : float
@@ -114,7 +112,9 @@ class BladeRoot:
         freeze(self, own_wind=("c",))
 
     def turning_spectrum(self, omega: ArrayLike) -> NDArray:
-        """Return the spectrum (n,) of what this blade alone feels: its own gusts, and its weight."""
+        """Return the spectrum (n,) of what this blade alone feels: its own gusts, and its
+        weight.
+        """
         omega = np.asarray(omega, dtype=float)
         out = np.zeros_like(omega)
         if self.turbulence is not None:
@@ -160,11 +160,8 @@ def blade_root(
 
     Parameters
     ----------
-    structure : TurbineStructure
-    rotor : BladeElementRotor
     dofs : (q,) sequence of str
         With the signals of the rotor.
-    nacelle : NacelleMotion
     wind_speed, rotor_speed, pitch, thrust : float
         Means [m/s], [rad/s], [rad], [N].
     air_density : float
@@ -282,9 +279,6 @@ def parked_blade_root(
 
     Parameters
     ----------
-    structure : TurbineStructure
-    blade : BladeSections
-    rotor : Parked
     dofs : (q,) sequence of str
         In axes that face the wind.
     deflection : (k,) array

@@ -77,16 +77,15 @@ def random_records(
     """Return records with the spectra of one state and random phases.
 
     Every second record is the negative of the one before it, so that even powers of the inputs do
-    not disturb the linear response. What of the wind is slower than the records changes their means.
+    not disturb the linear response. What of the wind is slower than the records changes their
+    means.
 
     Parameters
     ----------
-    spectra : Excitation
     cases : int
         Even.
     duration, step : float
         [s]
-    seed : int
     """
     count = 2 * round(duration / step / 2)
     omega = 2 * np.pi * np.fft.rfftfreq(count, step)
@@ -147,7 +146,6 @@ def rotor_statistics(
     Parameters
     ----------
     signals : (k, t, c) array
-    records : Records
     duration : float
         For which extremes are expected [s]. It is rounded to whole records.
     """
@@ -180,14 +178,10 @@ class ControlledResponse:
 
     Attributes
     ----------
-    response : Response
-    rotor : RotorResponse
-    records : Records
     signals : (k, t, c) array
         Time series of `ROTOR_SIGNALS` in the records.
     rest : (f, c) complex array
         Fourier amplitudes of the thrust that does not follow the relative wind linearly [N].
-    iterations : int
     """
 
     response: Response
@@ -233,7 +227,6 @@ class RotorInWind:
         Mean over the rotor [m/s].
     within : float
         Standard deviation of the wind within the disk [m/s].
-    records : Records
     """
 
     speed: float
@@ -248,7 +241,6 @@ def rotors_at_rest(
 
     Parameters
     ----------
-    rotor : ControlledRotor
     winds : sequence of RotorInWind
         With records of equal length and step.
 
@@ -275,7 +267,6 @@ def linear_rotor(
 
     Parameters
     ----------
-    rotor : ControlledRotor
     wind : float
         [m/s]
     omega : (n,) array
@@ -329,7 +320,6 @@ def solve_controlled(
 
     Parameters
     ----------
-    rotor : ControlledRotor
     winds : sequence of RotorInWind
         With records of equal length and step.
     floaters : sequence of Floater
@@ -492,8 +482,8 @@ def _identify(
     """Return the responses that fit the signals (k, t, c) best, and the rest (f, c) of the thrust.
 
     back (k, 2, f) are the responses to what the controller feeds back, moved (3, f, c) the motion
-    of nacelle and blades. The reference (f, c) is the relative wind as far as waves and wind drive it
-    linearly. It has no part of the rest, which the loop feeds back into the relative wind.
+    of nacelle and blades. The reference (f, c) is the relative wind as far as waves and wind drive
+    it linearly. It has no part of the rest, which the loop feeds back into the relative wind.
     """
     power = (np.abs(reference) ** 2).sum(axis=1)
     driven = power > _CALM**2 * power.max()

@@ -63,10 +63,6 @@ def low_pass(frequency: float, damping: float | None = None) -> Filter:
         Corner frequency [rad/s]; 0 passes everything.
     damping : float, optional
         Damping ratio of a second-order filter. The default is a first-order filter.
-
-    Returns
-    -------
-    Filter
     """
     if frequency <= 0:
         return PASS
@@ -92,10 +88,6 @@ def notch(frequency: float, numerator: float, denominator: float) -> Filter:
         [rad/s]
     numerator, denominator : float
         Damping ratios of zeros and poles.
-
-    Returns
-    -------
-    Filter
     """
     middle, square = 2 * frequency, frequency**2
     return Filter(
@@ -127,7 +119,6 @@ class PitchControl:
         Largest pitch rate [rad/s].
     minimum_wind, minimum_pitch : (k,) array
         Smallest blade pitch [rad] over the estimated wind [m/s] (peak shaving); both empty without.
-    actuator : Filter
     """
 
     speed: float
@@ -179,8 +170,8 @@ class TorqueControl:
     reference_filter : Filter
         Of the speed's reference.
     switch_pitch : float
-        Blade pitch over the lowest above which the torque is that of rated wind ('optimal', 'curve')
-        [rad].
+        Blade pitch over the lowest above which the torque is that of rated wind ('optimal',
+        'curve') [rad].
     constant_power : bool
         Whether the torque above rated wind holds the power. Otherwise it is constant.
     rated_power : float
@@ -225,7 +216,6 @@ class SetPointSmoother:
     ----------
     torque_gain, pitch_gain : float
         Shift over the reference speed per 30 deg of pitch and per missing share of the power [-].
-    filter : Filter
     """
 
     torque_gain: float
@@ -308,11 +298,6 @@ class RotorController:
         None with the blade pitch held at `held_pitch`.
     held_pitch : float
         [rad]
-    torque : TorqueControl
-    smoother : SetPointSmoother or None
-    estimator : WindEstimator or None
-    feedback : tuple of MotionFeedback
-    source : str
     """
 
     speed_filter: Filter

@@ -68,7 +68,6 @@ def torque_slope(law: str, rotor: RotorDerivatives) -> float:
     ----------
     law : {"optimal", "constant_power", "constant_torque"}
         Torque proportional to the square of the speed, to its inverse, or constant.
-    rotor : RotorDerivatives
 
     Returns
     -------
@@ -100,7 +99,6 @@ def pitch_gains(
 
     Parameters
     ----------
-    rotor : RotorDerivatives
     inertia : float
         Of rotor and generator on the slow shaft [kg m²].
     frequency : float
@@ -208,7 +206,6 @@ def controlled_turbine(
     ----------
     structure, modes, rotor, gradient_arm
         As in `operating_turbine`.
-    controller : Controller
     generator_inertia : float
         On the slow shaft: gear ratio squared times that of the generator [kg m²].
 

@@ -32,7 +32,8 @@ ROTOR_SIGNALS = (
     "rotor_thrust",
 )
 """Rotor speed [rad/s], blade pitch [rad], torque [N m] on the generator's shaft, electrical power
-[W] and thrust [N]."""
+[W] and thrust [N].
+"""
 THRUST = ROTOR_SIGNALS.index("rotor_thrust")
 # Of flapping, dynamic over static: near resonance, which the air damps, the thrust does not tell it
 _LEAST_STIFFNESS = 0.5
@@ -71,7 +72,8 @@ class NacelleMotion:
         return np.array([known.get(dof, np.zeros(3)) for dof in dofs]).reshape(-1, 3).T
 
     def facing(self, dofs: Sequence[str], offset: NDArray) -> float:
-        """Return the wind along the shaft in a mean position (r,), over that with the floater upright.
+        """Return the wind along the shaft in a mean position (r,), over that with the floater
+        upright.
 
         A platform that pitches downwind adds to the tilt of the shaft.
         """
@@ -99,7 +101,6 @@ class RotorResponse:
     to_feedback : (k, 2, n) complex array
         Per m/s and rad/s of the nacelle's velocity and pitch rate, as far as the controller feeds
         them back.
-    nacelle : NacelleMotion
     """
 
     omega: NDArray
@@ -156,24 +157,17 @@ def turbine_with_signals(
 
     Parameters
     ----------
-    structure : TurbineStructure
     modes : sequence of str
         Tower modes.
     rotor : RotorDerivatives
         At the mean speed and pitch, with the mean thrust.
     means : (k,) array
         Of `ROTOR_SIGNALS`.
-    gear_ratio : float
     flap : FlapMode, optional
         Of the blades. They are rigid without it.
     sampling : RotorSensitivity, optional
         Sensitivity of the thrust to the wind at each radius. The default is that of
         `rotor_sensitivity`.
-
-    Returns
-    -------
-    turbine : TurbineMatrices
-    nacelle : NacelleMotion
     """
     blades = structure.rotor
     sampling = sampling or rotor_sensitivity(
@@ -207,7 +201,6 @@ def with_idle_dofs(
 
     Parameters
     ----------
-    turbine : TurbineMatrices
     dofs : (k,) sequence of str
     means : (k,) array
     """
@@ -225,8 +218,6 @@ def flapping_translation(
 
     Parameters
     ----------
-    turbine : TurbineMatrices
-    nacelle : NacelleMotion
     omega : (n,) array
         [rad/s]
     known : mapping of str to (n,) complex array

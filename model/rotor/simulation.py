@@ -42,10 +42,8 @@ class ControlledRotor:
 
     Attributes
     ----------
-    performance : RotorPerformance
     inertia : float
         Of rotor and generator on the slow shaft [kg m²].
-    controller : RotorController
     control_step : float
         Time step of the controller, which the gain of its Kalman filter depends on [s].
     gear_ratio : float
@@ -248,7 +246,6 @@ class RotorStep:
 
     Parameters
     ----------
-    rotor : ControlledRotor
     step : float
         Time step [s].
     within : float or (c,) array
@@ -368,7 +365,8 @@ class RotorStep:
     def control_at(
         self, state: NDArray, speed: NDArray, wind: NDArray, velocity: NDArray, rate: NDArray
     ) -> tuple[NDArray, NDArray]:
-        """Return the next states (s, c) of the controller at a rotor speed (c), and the estimated wind (c).
+        """Return the next states (s, c) of the controller at a rotor speed (c), and the estimated
+        wind (c).
 
         The other parameters are those of a time step.
         """
@@ -539,7 +537,6 @@ def simulate(
 
     Parameters
     ----------
-    rotor : ControlledRotor
     wind : (t, c) array
         Rotor-effective wind along the shaft for each case [m/s].
     step : float
@@ -548,10 +545,6 @@ def simulate(
         Of the nacelle downwind [m/s] and in pitch [rad/s]. The default is a nacelle at rest.
     start : (s, c) array, optional
         States to begin with. The default is near the steady operation in the mean wind.
-
-    Returns
-    -------
-    RotorHistory
     """
     wind = np.asarray(wind, dtype=float)
     still = np.zeros_like(wind)
@@ -572,7 +565,6 @@ def settle(
 
     Parameters
     ----------
-    rotor : ControlledRotor
     wind : (c,) array
         [m/s]
     step : float
@@ -604,7 +596,6 @@ def linear_response(
 
     Parameters
     ----------
-    rotor : ControlledRotor
     wind : float
         [m/s]
     omega : (n,) array

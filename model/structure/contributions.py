@@ -23,7 +23,6 @@ class Contribution:
 
     Attributes
     ----------
-    name : str
     source : str
         Where the numbers come from.
     dofs : (q,) tuple of str
@@ -71,10 +70,6 @@ def contribution(
         Force [N] and moment [N m] at `point`; zero if left out.
     point : (6,) array, optional
         Platform position of the linearisation; zero if left out.
-
-    Returns
-    -------
-    Contribution
     """
 
     def term(value: ArrayLike | None, *shape: int) -> NDArray:
@@ -97,14 +92,8 @@ def platform_contribution(platform: RigidBody, gravity: float, source: str) -> C
 
     Parameters
     ----------
-    platform : RigidBody
     gravity : float
         [m/s²]
-    source : str
-
-    Returns
-    -------
-    Contribution
     """
     mass, stiffness, force = platform_matrices(platform, gravity)
     return contribution(
@@ -113,7 +102,9 @@ def platform_contribution(platform: RigidBody, gravity: float, source: str) -> C
 
 
 def hydrostatic_contribution(hydro: HydroCoefficients, source: str) -> Contribution:
-    """Return the hydrostatics: stiffness of the buoyancy and its force at the centre of buoyancy."""
+    """Return the hydrostatics: stiffness of the buoyancy and its force at the centre of
+    buoyancy.
+    """
     lift = hydro.density * hydro.gravity * (hydro.volume or 0.0)
     x, y = (0.0, 0.0) if hydro.centre_of_buoyancy is None else hydro.centre_of_buoyancy[:2]
     force = np.array([0.0, 0.0, lift, y * lift, -x * lift, 0.0])
@@ -139,11 +130,6 @@ def additional_contribution(
         Constant force [N] and moment [N m] (AddF0).
     stiffness, damping : (6, 6) array
         AddCLin and AddBLin.
-    source : str
-
-    Returns
-    -------
-    Contribution
     """
     return contribution(
         "additional linear terms", source, damping=damping, stiffness=stiffness, force=preload
@@ -155,14 +141,8 @@ def mooring_contribution(mooring: MooringSystem, offset: ArrayLike, source: str)
 
     Parameters
     ----------
-    mooring : MooringSystem
     offset : (6,) array
         Platform position [m, rad].
-    source : str
-
-    Returns
-    -------
-    Contribution
     """
     state = mooring_state(mooring, np.asarray(offset, dtype=float))
     return contribution(

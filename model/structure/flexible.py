@@ -114,7 +114,6 @@ def mass_and_weight(
 
     Parameters
     ----------
-    turbine : FlexibleStructure
     dofs : sequence of str
         q names: platform motions, tower modes, nacelle_yaw, generator_azimuth, drivetrain,
         blade1_flap1 and so on.
@@ -237,7 +236,8 @@ class _Bodies:
 def _partial_velocities(
     turbine: FlexibleStructure, dofs: Sequence[str], point: NDArray, azimuth: ArrayLike
 ) -> tuple[NDArray, dict[str, Callable[[], NDArray]]]:
-    """Return point masses (n) and functions of their velocity (..., n, 3) per unit rate of each dof.
+    """Return point masses (n) and functions of their velocity (..., n, 3) per unit rate of each
+    dof.
 
     The masses are in the order platform, tower, nacelle, hub, blades.
     """

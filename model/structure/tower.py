@@ -131,7 +131,9 @@ class TowerModes:
         return turn
 
     def top_translation(self, deflection: NDArray) -> NDArray:
-        """Return the translation (3, k) of the top per unit of each mode at a deflection (k) [m]."""
+        """Return the translation (3, k) of the top per unit of each mode at a deflection (k)
+        [m].
+        """
         sinking = -self.top_shortening @ deflection
         return np.stack([1.0 * self.fore_aft, 1.0 * ~self.fore_aft, sinking])
 
@@ -175,13 +177,8 @@ def tower_modes(tower: Tower, names: Sequence[str]) -> TowerModes:
 
     Parameters
     ----------
-    tower : Tower
     names : sequence of str
         Of TOWER_MODES.
-
-    Returns
-    -------
-    TowerModes
 
     Raises
     ------
@@ -230,7 +227,6 @@ def top_place(tower: Tower, names: Sequence[str], deflection: ArrayLike) -> NDAr
 
     Parameters
     ----------
-    tower : Tower
     names : sequence of str
         Tower degrees of freedom.
     deflection : (k,) array

@@ -98,7 +98,6 @@ class TowerShapes:
         With the platform motions.
     tower_mass : (k,) array
         Without the rotor-nacelle assembly [kg].
-    clamped : bool
     """
 
     names: tuple[str, ...]
@@ -172,10 +171,6 @@ def tower_matrices(
     elements : int
         Of equal length, two or more.
 
-    Returns
-    -------
-    TowerMatrices
-
     Raises
     ------
     ValueError
@@ -239,10 +234,6 @@ def bending_modes(
     count : int
         Modes in each plane.
 
-    Returns
-    -------
-    TowerShapes
-
     Raises
     ------
     ValueError
@@ -292,7 +283,9 @@ def with_modes(tower: Tower, fit: PolynomialFit) -> Tower:
 
 
 def clamped_frequencies(structure: TurbineStructure, modes: Sequence[str]) -> NDArray:
-    """Return the natural frequencies (k) [rad/s] of polynomial modes together, on a clamped base."""
+    """Return the natural frequencies (k) [rad/s] of polynomial modes together, on a clamped
+    base.
+    """
     turbine = structural_matrices(structure, tuple(modes), np.zeros(len(modes)))
     stiffness = (turbine.stiffness + turbine.stiffness.T)[6:, 6:] / 2
     return np.sqrt(eigh(stiffness, turbine.mass[6:, 6:], eigvals_only=True))
@@ -301,7 +294,8 @@ def clamped_frequencies(structure: TurbineStructure, modes: Sequence[str]) -> ND
 def _plane_matrices(
     tower: Tower, rigidity, carried: float, elements: int
 ) -> tuple[NDArray, NDArray, NDArray]:
-    """Return mass, bending stiffness and weight matrices (2 (n + 1) each) for absolute nodal values.
+    """Return mass, bending stiffness and weight matrices (2 (n + 1) each) for absolute nodal
+    values.
 
     The third one is the integral of the mass above times the slope squared.
     """
@@ -381,7 +375,9 @@ def _tower_mass(tower: Tower, elements: int) -> float:
 
 
 def _absolute(height: NDArray, plane: str, size: int) -> NDArray:
-    """Return the map (2 (n + 1), size) from all degrees of freedom to absolute values in a plane."""
+    """Return the map (2 (n + 1), size) from all degrees of freedom to absolute values in a
+    plane.
+    """
     n = len(height) - 1
     out = np.zeros((2 * (n + 1), size))
     first = 6 + (2 * n if plane == "ss" else 0)

@@ -1,4 +1,6 @@
-"""The turbine on its tower as matrices in platform motions and tower modes, from structural data."""
+"""The turbine on its tower as matrices in platform motions and tower modes, from structural
+data.
+"""
 
 from __future__ import annotations
 
@@ -50,7 +52,6 @@ class Rotor:
 
     Attributes
     ----------
-    blades : int
     apex : (3,) array
         From the tower top [m].
     tilt, cone : float
@@ -90,10 +91,8 @@ class TurbineStructure:
 
     Attributes
     ----------
-    tower : Tower
     nacelle : RigidBody
         From the tower top.
-    rotor : Rotor
     platform : RigidBody
         From the platform reference point.
     accelerometer : (3,) array
@@ -151,7 +150,6 @@ class TurbineMatrices:
         [m/s]
     rotor_speed : float
         [rad/s]
-    source : str
     sampling : RotorSensitivity or GustSensitivity, optional
         Sensitivity to the wind at each radius of a rotor, or at each point of a parked turbine.
     heading : float
@@ -245,7 +243,6 @@ def padded(turbine: TurbineMatrices, dofs: Sequence[str], point: ArrayLike) -> T
 
     Parameters
     ----------
-    turbine : TurbineMatrices
     dofs : (k,) sequence of str
     point : (k,) array
         Their values.
@@ -273,8 +270,6 @@ def gradient_forces(structure: TurbineStructure, turbine: TurbineMatrices, arm: 
 
     Parameters
     ----------
-    structure : TurbineStructure
-    turbine : TurbineMatrices
     arm : float
         Moment of a unit gradient over the thrust of a unit wind [m²].
 
@@ -339,16 +334,11 @@ def structural_matrices(
 
     Parameters
     ----------
-    structure : TurbineStructure
     modes : (k,) sequence of str
         Tower modes beside the six platform motions.
     deflection : (k,) array, optional
         Of the tower, where the matrices hold [m]. The default is the static deflection under its
         own weight.
-
-    Returns
-    -------
-    TurbineMatrices
 
     References
     ----------
@@ -369,7 +359,6 @@ def top_point_motion(
 
     Parameters
     ----------
-    tower : Tower
     shapes : TowerModes
         Of that tower, k modes.
     deflection : (k,) array
@@ -400,7 +389,6 @@ def tower_top_motion(
 
     Parameters
     ----------
-    structure : TurbineStructure
     dofs : (q,) sequence of str
         Degrees of freedom. Those that are neither platform motions nor tower modes do not move it.
     position : (3,) array
@@ -428,13 +416,8 @@ def condense(turbine: TurbineMatrices, keep: Sequence[str]) -> TurbineMatrices:
 
     Parameters
     ----------
-    turbine : TurbineMatrices
     keep : sequence of str
         Degrees of freedom that stay, in their order in the turbine.
-
-    Returns
-    -------
-    TurbineMatrices
 
     References
     ----------

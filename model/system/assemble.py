@@ -36,9 +36,6 @@ class System:
         The q degrees of freedom.
     parts : tuple of Contribution
         Constant parts, without the moorings.
-    turbine : TurbineMatrices
-    hydro : HydroCoefficients
-    drag : DragMembers
     mooring : MooringSystem or None
         None for a free floater.
     wind_force, lateral_force, gradient_force : (q,), (q,), (2, q) array
@@ -137,7 +134,6 @@ def assemble(
 
     Parameters
     ----------
-    dofs : sequence of str
     parts : sequence of Contribution
         All constant contributions, that of the turbine included.
     turbine, hydro, drag, mooring, quadratic_damping, current, rotor
@@ -152,7 +148,8 @@ def assemble(
     for dof in dofs:
         if dof not in known:
             raise ValueError(
-                f"degree of freedom {dof!r} is in no part of the model; there are {', '.join(known)}"
+                f"degree of freedom {dof!r} is in no part of the model; there are"
+                f" {', '.join(known)}"
             )
     winds = turbine.wind_inputs
     winds = np.stack(
@@ -190,10 +187,6 @@ def equilibrium(system: System) -> MeanPosition:
 
     Constant parts are linear about their own points, the moorings exact.
 
-    Parameters
-    ----------
-    system : System
-
     Raises
     ------
     ValueError
@@ -220,11 +213,6 @@ def in_mean_position(system: System, mean: MeanPosition) -> System:
 
     The centre of mass of a spar that leans by 3 degrees lies metres aside, which couples heave with
     pitch. HydroDyn's forces do not turn.
-
-    Parameters
-    ----------
-    system : System
-    mean : MeanPosition
     """
     places, rows = platform_indices(system.dofs)
     inner = np.ix_(places, places)
@@ -249,12 +237,15 @@ def _without_moorings(system: System, constant, stiffness) -> MeanPosition:
 
 
 def _check_held(system: System, force: np.ndarray, held: np.ndarray) -> None:
-    """Raise ValueError when a mean force of any size (against the weight) acts where nothing holds the floater."""
+    """Raise ValueError when a mean force of any size (against the weight) acts where nothing holds
+    the floater.
+    """
     weight = max(np.abs(p.force).max() for p in system.parts)
     for dof, f, hold in zip(system.dofs, force, held, strict=True):
         if not hold and dof in PLATFORM_DOFS[:2] and abs(f) > 1e-4 * weight:
             raise ValueError(
-                f"no mean offset: nothing holds the mean force of {f / 1e3:.1f} kN in {dof}; it needs moorings"
+                f"no mean offset: nothing holds the mean force of {f / 1e3:.1f} kN in {dof}; it"
+                " needs moorings"
             )
 
 
@@ -264,7 +255,9 @@ def _constant_force(system: System) -> np.ndarray:
 
 
 def all_parts(system: System, mean: MeanPosition) -> list[Contribution]:
-    """Return every contribution, moorings at the mean offset and infinite-frequency added mass too, for people to read."""
+    """Return every contribution, moorings at the mean offset and infinite-frequency added mass too,
+    for people to read.
+    """
     out = list(system.parts)
     out.append(
         widen(added_mass_contribution(system.hydro, "hydrodynamic coefficients"), system.dofs)
@@ -285,25 +278,21 @@ def all_parts(system: System, mean: MeanPosition) -> list[Contribution]:
 def natural_modes(
     system: System, mean: MeanPosition, drag_damping=None, *, lever: float = 50.0
 ) -> Modes:
-    """Return the natural modes about the mean offset with the added mass and radiation damping of their own frequency.
+    """Return the natural modes about the mean offset with the added mass and radiation damping of
+    their own frequency.
 
-    Each mode is iterated: complex eigenvalues of the second-order system with A(ω) and B(ω) at the mode's last frequency.
-    Among them it is the one whose mass-weighted shape is that of the undamped mode, each taken once. A mode that is damped
-    beyond oscillating has its undamped frequency and modal damping. Motions that nothing brings back within an hour are
-    drift and left out.
+    Each mode is iterated: complex eigenvalues of the second-order system with A(ω) and B(ω) at the
+    mode's last frequency. Among them it is the one whose mass-weighted shape is that of the
+    undamped mode, each taken once. A mode that is damped beyond oscillating has its undamped
+    frequency and modal damping. Motions that nothing brings back within an hour are drift and left
+    out.
 
     Parameters
     ----------
-    system : System
-    mean : MeanPosition
     drag_damping : (6, 6) array or None
         Added to the radiation damping.
     lever : float
         Weighs rotations against translations where shapes are normalised [m].
-
-    Returns
-    -------
-    Modes
 
     Raises
     ------
@@ -371,7 +360,9 @@ def _modes(
 
 
 def _modes_with_rotor(system: System, mean: MeanPosition, drag_damping, lever: float) -> Modes:
-    """Return the modes of platform and tower with a controlled rotor, which follows their motion."""
+    """Return the modes of platform and tower with a controlled rotor, which follows their
+    motion.
+    """
     index = np.array([k for k, d in enumerate(system.dofs) if d not in ROTOR_DOFS])
     dofs = tuple(system.dofs[k] for k in index)
     plain = replace(
@@ -393,7 +384,8 @@ def _modes_with_rotor(system: System, mean: MeanPosition, drag_damping, lever: f
 
 
 def _rotor_stiffness(system: System, index: np.ndarray, omega: np.ndarray) -> np.ndarray:
-    """Return the dynamic stiffness (m, q, q) that thrust and flapping blades add at frequencies (m).
+    """Return the dynamic stiffness (m, q, q) that thrust and flapping blades add at frequencies
+    (m).
 
     index (q) are the places of platform and tower among the degrees of freedom.
     """
@@ -462,7 +454,9 @@ def _partners(likeness: np.ndarray) -> np.ndarray:
 
 
 def _likeness(one: np.ndarray, other: np.ndarray, weight: np.ndarray) -> np.ndarray:
-    """Return the modal assurance criterion (m, n) of shapes (q, m) and (q, n), with a mass matrix as weight."""
+    """Return the modal assurance criterion (m, n) of shapes (q, m) and (q, n), with a mass matrix
+    as weight.
+    """
     size = [np.einsum("qm,qr,rm->m", x.conj(), weight, x).real for x in (one, other)]
     return np.abs(one.conj().T @ weight @ other) ** 2 / size[0][:, None] / size[1]
 
@@ -470,7 +464,9 @@ def _likeness(one: np.ndarray, other: np.ndarray, weight: np.ndarray) -> np.ndar
 def _undamped_modes(
     system: System, mean: MeanPosition, platform_index, inner
 ) -> tuple[np.ndarray, np.ndarray]:
-    """Return frequencies and shapes without damping, infinite-frequency added mass and the symmetric part of the stiffness."""
+    """Return frequencies and shapes without damping, infinite-frequency added mass and the
+    symmetric part of the stiffness.
+    """
     mass = (system.mass + system.mass.T) / 2
     mass[platform_index] += infinite_added_mass(system.hydro)[inner]
     inverse = np.linalg.inv(np.linalg.cholesky(mass))
@@ -479,15 +475,18 @@ def _undamped_modes(
     if values[0] < -(DRIFT**2):
         leads = np.argmax(np.abs(shapes[:, 0]) * np.sqrt(np.diag(mass)))
         raise ValueError(
-            f"the floater is statically unstable in {system.dofs[leads]} about its mean offset (stiffness "
-            f"{mean.stiffness[leads, leads]:.4g}); check the centre of mass, the hydrostatic stiffness and the moorings"
+            f"the floater is statically unstable in {system.dofs[leads]} about its mean offset"
+            f" (stiffness {mean.stiffness[leads, leads]:.4g}); check the centre of mass, the"
+            " hydrostatic stiffness and the moorings"
         )
     kept = values > DRIFT**2
     return np.sqrt(values[kept]), shapes[:, kept]
 
 
 def _complex_modes(mass, damping, stiffness) -> tuple[np.ndarray, np.ndarray]:
-    """Return eigenvalues (m, 2q) and shapes (m, q, 2q) of systems with mass and damping (m, q, q)."""
+    """Return eigenvalues (m, 2q) and shapes (m, q, 2q) of systems with mass and damping (m, q,
+    q).
+    """
     q = len(stiffness)
     state = np.zeros((len(mass), 2 * q, 2 * q))
     state[:, :q, q:] = np.eye(q)
@@ -497,7 +496,9 @@ def _complex_modes(mass, damping, stiffness) -> tuple[np.ndarray, np.ndarray]:
 
 
 def _names(dofs, shapes, values, mean, system) -> tuple[str, ...]:
-    """Give every mode the degree of freedom with the largest part of its kinetic energy, each one once."""
+    """Give every mode the degree of freedom with the largest part of its kinetic energy, each one
+    once.
+    """
     mass = system.mass.copy()
     rows = [PLATFORM_DOFS.index(d) for d in system.dofs if d in PLATFORM_DOFS]
     mass[np.ix_(system.platform, system.platform)] += infinite_added_mass(system.hydro)[

@@ -82,8 +82,6 @@ class PlatformEquations:
         of one is shared by all items.
     amplitude : (s, r, n) array
         Root of the variance of each input in each frequency band.
-    drag : DragProblem
-    third_order : ThirdOrderDrag or None
     drift : SlowDrift or None
         Second-order forces whose spectra are among the inputs.
     """
@@ -216,7 +214,6 @@ def solve_platform(
 
     Parameters
     ----------
-    equations : PlatformEquations
     tolerance : float
         Largest change of a drag coefficient, over the largest one, when it has settled.
     limit : int
@@ -259,7 +256,9 @@ def _without_drag(equations: PlatformEquations) -> PlatformSolution:
 
 
 def _first_coefficients(equations: PlatformEquations) -> np.ndarray:
-    """Return the coefficients of a body at rest; of the undamped motion where the water is still."""
+    """Return the coefficients of a body at rest; of the undamped motion where the water is
+    still.
+    """
     out = coefficients_at_rest(equations.drag)
     still = np.flatnonzero(~out.any(axis=1))
     if len(still):

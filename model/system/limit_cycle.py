@@ -17,7 +17,6 @@ def limit_amplitude(system: System, modes: Modes, mode: int) -> float:
 
     Parameters
     ----------
-    system : System
     modes : Modes
         Of that system, without drag.
     mode : int

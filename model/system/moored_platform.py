@@ -76,7 +76,6 @@ class _Moored:
         Coefficients of linearised drag on the floater.
     covariance : (s, p, p) array
         Of the platform motions, averaged over the turns.
-    restoring : MeanRestoring or None
     line_drag : (s, l, 3, e) array or None
         Coefficients of linearised drag on moving lines.
     """

@@ -76,7 +76,6 @@ class HydroOnGrid:
         -ω² A + iω B of added mass A and radiation damping B.
     wave_force : (6, m, a, n) complex array
         Excitation per metre of wave amplitude.
-    drag : DragElements
     """
 
     omega: np.ndarray
@@ -234,7 +233,9 @@ class Response:
 
 
 def to_input(transfer: np.ndarray, place: int) -> np.ndarray:
-    """Return transfer functions (..., n, q) to one input of (..., q, r, n), zero if it is absent."""
+    """Return transfer functions (..., n, q) to one input of (..., q, r, n), zero if it is
+    absent.
+    """
     if place < transfer.shape[-2]:
         return np.moveaxis(transfer[..., place, :], -2, -1)
     return np.zeros((*transfer.shape[:-3], transfer.shape[-1], transfer.shape[-3]), dtype=complex)
@@ -253,7 +254,6 @@ def prepare(
 
     Parameters
     ----------
-    system : System
     omega : (n,) array
         [rad/s]
     heading : (m,) array
@@ -298,7 +298,6 @@ def hydro_on_grid(
     added_mass, radiation_damping : (a, n, 6, 6) array
     wave_force : (a, m, n, 6) complex array
         Per metre of wave amplitude.
-    drag : DragElements
     """
     radiation = np.empty((6, 6, len(added_mass), len(omega)), dtype=complex)
     radiation.real = -(omega**2) * added_mass.transpose(2, 3, 0, 1)
@@ -324,8 +323,6 @@ def solve(
 
     Parameters
     ----------
-    system : System
-    mean : MeanPosition
     spectra : Excitation
         Of one state, or of many with a leading axis.
     grid : HydroOnGrid, optional
@@ -517,7 +514,9 @@ def respond(
 
 
 def _about_mean_position(response: Response, matrices: MotionMatrices) -> Response:
-    """Return a response with the offsets (s, q) of all degrees of freedom, which follow the platform."""
+    """Return a response with the offsets (s, q) of all degrees of freedom, which follow the
+    platform.
+    """
     restoring, moorings = response.restoring, matrices.moorings
     places = platform_indices(response.dofs)[0]
     assert restoring is not None
@@ -554,7 +553,8 @@ def _with_added_force(
 def _platform_equations(
     matrices: MotionMatrices, grid: HydroOnGrid, spectra: Excitation, drag: str
 ) -> tuple[PlatformEquations, np.ndarray, np.ndarray]:
-    """Return the equations, the undamped stiffness (q, q, a, n), and the followers (k, p + r, a, n).
+    """Return the equations, the undamped stiffness (q, q, a, n), and the followers (k, p + r, a,
+    n).
 
     The k degrees of freedom that are not platform motions follow: they are the last r columns of
     the followers minus the first p times the platform motions.

@@ -223,8 +223,6 @@ def model_decay(
 
     Parameters
     ----------
-    system, mean, modes : System, MeanPosition, Modes
-    dof : str
     amplitude : (k,) array
         [m, rad]
 

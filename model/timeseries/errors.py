@@ -135,8 +135,8 @@ def deviation_interval(
 ) -> np.ndarray:
     """Return the half width of the confidence interval of standard deviations, relative to them.
 
-    For records of a Gaussian process with the one-sided spectrum S, whose variance is estimated with
-    the variance ∫S² df / T.
+    For records of a Gaussian process with the one-sided spectrum S, whose variance is estimated
+    with the variance ∫S² df / T.
 
     Parameters
     ----------

@@ -34,7 +34,6 @@ class RecordModel:
 
     Attributes
     ----------
-    system : System
     samples : int
         Values of each record.
     step : float
@@ -139,10 +138,6 @@ def record_model(
         Of moorings that were linearised over the motion.
     lines : LineResponse, optional
         Of moving mooring lines, with the drag of a sea state.
-
-    Returns
-    -------
-    RecordModel
     """
     omega = 2 * np.pi * np.fft.rfftfreq(samples, step)
     omega = omega[1 : int(np.searchsorted(omega, highest))]
@@ -187,7 +182,6 @@ def solve_record(
 
     Parameters
     ----------
-    prepared : RecordModel
     elevation : (t,) array
         Wave elevation [m].
     added_force : (t, 6) array, optional
@@ -200,10 +194,6 @@ def solve_record(
         sway, roll and yaw are numerical noise.
     limit : int
         Largest number of iterations.
-
-    Returns
-    -------
-    RecordResponse
 
     Raises
     ------
@@ -264,8 +254,6 @@ def record_channels(outputs: LinearOutputs, response: RecordResponse, names=None
 
     Parameters
     ----------
-    outputs : LinearOutputs
-    response : RecordResponse
     names : sequence of str, optional
         Channels (c), by default all.
 

@@ -14,7 +14,6 @@ class MissingTerms:
 
     Attributes
     ----------
-    dofs : tuple of str
     damping, stiffness : (p,) array
         In SI units.
     damping_error, stiffness_error : (p,) array

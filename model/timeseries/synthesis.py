@@ -55,7 +55,6 @@ def synthesise(
 
     Parameters
     ----------
-    channels, response : ChannelResponse, Response
     duration, step : float
         [s]
     seed : int
@@ -113,7 +112,9 @@ def _histories(channels, index, total, elevation, wind, count, step) -> Historie
 
 
 def _amplitudes(rng, omega, grid, spectrum, width) -> np.ndarray:
-    """Return complex amplitudes of random phase whose squares are twice the spectrum over a line."""
+    """Return complex amplitudes of random phase whose squares are twice the spectrum over a
+    line.
+    """
     density = np.interp(omega, grid, spectrum, left=0.0, right=0.0)
     return np.sqrt(2 * density * width) * np.exp(1j * rng.uniform(0, 2 * np.pi, len(omega)))
 

@@ -1,4 +1,6 @@
-"""Alerts reach people and programs; states with an error have no statistics; other files are checked by their commands."""
+"""Alerts reach people and programs; states with an error have no statistics; other files are
+checked by their commands.
+"""
 
 import json
 import re
@@ -106,7 +108,9 @@ def test_the_box_of_the_report_is_escaped(oc4):
 
 @pytest.mark.parametrize(("period", "steepness"), [(5.0, 1 / 15), (11.5, 4 / 75), (16.0, 1 / 25)])
 def test_seas_break(period, steepness):
-    """DNV-RP-C205: 2 pi Hs / (g Tp²) is at most 1/15 up to Tp 8 s, 1/25 from 15 s, linear between."""
+    """DNV-RP-C205: 2 pi Hs / (g Tp²) is at most 1/15 up to Tp 8 s, 1/25 from 15 s, linear
+    between.
+    """
     expected = steepness * 9.81 * period**2 / (2 * np.pi)
     assert breaking_height(period, 9.81) == pytest.approx(expected, rel=1e-12)
 

@@ -24,7 +24,9 @@ def test_steady_operation_is_the_published_one(oc4_folder):
 
 
 def test_gains_are_those_of_the_published_law_for_small_changes():
-    """The law scales the whole command by 1 / (1 + pitch / 0.11 rad), with the pitch of the step before."""
+    """The law scales the whole command by 1 / (1 + pitch / 0.11 rad), with the pitch of the step
+    before.
+    """
     proportional, integral, doubled, step = 0.006275604, 0.0008965149, 0.1099965, 0.00125
     for about in (0.1, 0.25):
         total, pitch = about * (1 + about / doubled) / integral, about

@@ -112,7 +112,9 @@ def linearised(oc4_folder, tmp_path_factory):
 
 
 def test_linearisations_correct_a_wrong_rotor_table(operating, linearised):
-    """From coefficients that are 20 % too small to those of AeroDyn's blades, which the files do not know."""
+    """From coefficients that are 20 % too small to those of AeroDyn's blades, which the files do
+    not know.
+    """
     blades = operating.points[0].controlled.rotor.performance
     points = [linearised_rotor(entry, operating.deck) for entry in linearised.linearisations]
     wrong = replace(blades, thrust=0.8 * blades.thrust, power=0.8 * blades.power)
@@ -122,7 +124,8 @@ def test_linearisations_correct_a_wrong_rotor_table(operating, linearised):
             rotor_derivatives(rotor, point.wind_speed, point.rotor_speed, point.pitch)
             for rotor in (found, blades)
         )
-        # the blade-element model is within 1.3 % of OpenFAST; at fine pitch the torque hardly follows it
+        # the blade-element model is within 1.3 % of OpenFAST; at fine pitch the torque hardly
+        # follows it
         for name in ("thrust", "torque", "thrust_wind", "torque_wind", "thrust_pitch"):
             assert getattr(own, name) == pytest.approx(getattr(expected, name), rel=0.02), name
         if point.pitch > 0.01:
@@ -130,7 +133,9 @@ def test_linearisations_correct_a_wrong_rotor_table(operating, linearised):
 
 
 def test_linearisations_with_a_free_generator_run_with_the_controller(recorded, linearised):
-    """The closed loop of OpenFAST's linearisations and that of AeroDyn's blades, both without drag of the tower."""
+    """The closed loop of OpenFAST's linearisations and that of AeroDyn's blades, both without drag
+    of the tower.
+    """
     state = recorded.states[1]
     model = fowtio.build(linearised, states=[state])
     assert "3 linearisations" in model.points[0].controlled.note
@@ -159,7 +164,9 @@ def test_tower_has_drag_in_operation_where_aerodyn_asks_for_it(operating, record
 
 
 def test_surge_that_the_controller_drives_is_no_fault_of_the_study(oc4_folder):
-    """Near rated wind speed thrust falls as the wind rises; drag in the states holds the floater."""
+    """Near rated wind speed thrust falls as the wind rises; drag in the states holds the
+    floater.
+    """
     model = fowtio.build(fowtio.load(oc4_folder / "oc4_operating.fowt"), speeds=[11.5])
     (alert,) = [a for a in model.alerts if a.code == "damping"]
     assert alert.severity == "info"
@@ -167,7 +174,9 @@ def test_surge_that_the_controller_drives_is_no_fault_of_the_study(oc4_folder):
 
 
 def test_simple_variable_speed_control_runs_on_its_torque_curve(oc4_folder):
-    """A deck with VSContrl 1 and a rotor table: the torque below rated is K times the square of the speed."""
+    """A deck with VSContrl 1 and a rotor table: the torque below rated is K times the square of the
+    speed.
+    """
     deck = read_deck(oc4_folder / "input" / "operating.fst")
     law = VariableSpeed(
         rated_speed=122.91, rated_torque=43093.55, optimal_gain=2.332, slip=0.1, efficiency=0.944

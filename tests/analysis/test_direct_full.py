@@ -1,5 +1,7 @@
-"""The direct route on the embedded full-system linearisation (turbine, floater, moorings, infinite-frequency added mass), to which
-HydroDyn's states of radiation and excitation are added as HydroDyn adds them: state spaces fitted to the same coefficients."""
+"""The direct route on the embedded full-system linearisation (turbine, floater, moorings,
+infinite-frequency added mass), to which HydroDyn's states of radiation and excitation are added as
+HydroDyn adds them: state spaces fitted to the same coefficients.
+"""
 
 from dataclasses import replace
 
@@ -18,14 +20,18 @@ WAVE = "HD Extended input: wave elevation at platform ref point, m"
 
 @pytest.fixture(scope="module")
 def still(oc4):
-    """The embedded study without drag, which a linearisation does not have, in white noise with the turbine parked."""
+    """The embedded study without drag, which a linearisation does not have, in white noise with the
+    turbine parked.
+    """
     options = replace(oc4.case.options, drag_model="none")
     return replace(oc4, case=replace(oc4.case, options=options))
 
 
 @pytest.fixture(scope="module")
 def full(still, oc4_folder):
-    """Return the linearisation with radiation and excitation states, the delay [s] of its wave input, and the fits' error."""
+    """Return the linearisation with radiation and excitation states, the delay [s] of its wave
+    input, and the fits' error.
+    """
     base = read_linearisation(oc4_folder / "linearisation" / "parked" / "main.1.lin")
     fits = linearise(still, "white_noise")
     radiation, waves = fits.radiation, fits.excitation["elevation"]
@@ -89,8 +95,10 @@ def test_direct_route_is_the_assembled_model(still, full):
     away = np.abs(np.log(omega[:, None] / item.point.modes.frequency_infinite)).min(axis=1) > 0.08
     band = (omega > 0.06) & (omega < 1.2) & away
     assert worst < 0.02
-    # the fits say their own error, the largest of any response; the finite rotation step of the linearisation's own stiffness adds 0.5 %
-    # (of C55); within 8 % of a resonance, which nothing but radiation damps here, both count many times over and are left out
+    # the fits say their own error, the largest of any response; the finite rotation step of the
+    # linearisation's own stiffness adds 0.5 %
+    # (of C55); within 8 % of a resonance, which nothing but radiation damps here, both count many
+    # times over and are left out
     for name, unit in (
         ("PtfmSurge", 1.0),
         ("PtfmHeave", 1.0),

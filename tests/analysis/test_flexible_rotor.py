@@ -1,4 +1,6 @@
-"""The flexible rotor of the embedded linearisation: whirling pairs, and the model with it condensed."""
+"""The flexible rotor of the embedded linearisation: whirling pairs, and the model with it
+condensed.
+"""
 
 from dataclasses import replace
 
@@ -41,14 +43,16 @@ def comparison(flexible, results):
 
 
 def test_whirling_modes_of_a_real_linearisation_lie_two_rotor_speeds_apart(comparison):
-    # a blade mode at w0 is w0 - Omega and w0 + Omega in the fixed frame; tower, drivetrain and air couple the three blade modes of
+    # a blade mode at w0 is w0 - Omega and w0 + Omega in the fixed frame; tower, drivetrain and air
+    # couple the three blade modes of
     # this rotor, which moves their distance by up to 2 % (flap, half of critical damping), so 3 %
     pairs = {p.name: p for p in comparison.whirling}
     assert set(pairs) == {"flap1", "flap2", "edge1"}
     for pair in pairs.values():
         assert pair.rotor_speed == pytest.approx(11.89 / 60, rel=1e-3)  # the deck's 11.89 rpm
         assert pair.half_distance == pytest.approx(pair.rotor_speed, rel=0.03), pair
-    # NREL/TP-500-38060, table 9-1: first asymmetric edge modes of the parked rotor at 1.08 Hz, between the two
+    # NREL/TP-500-38060, table 9-1: first asymmetric edge modes of the parked rotor at 1.08 Hz,
+    # between the two
     edge = pairs["edge1"]
     assert (edge.forward + edge.backward) / 2 == pytest.approx(1.08, rel=0.03)
 

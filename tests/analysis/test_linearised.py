@@ -51,10 +51,11 @@ def relative(a, b):
 
 
 def test_no_inputs_give_the_same_turbine(flexible, tmp_path):
-    """Blades, drivetrain and air of OpenFAST: mass from the deck and wind from the damping, against its own load and wind inputs.
+    """Blades, drivetrain and air of OpenFAST: mass from the deck and wind from the damping, against
+    its own load and wind inputs.
 
-    From load inputs, blades follow without their inertia, which is 0.2 % of the turbine's in pitch. Surge, sway, heave and roll
-    agree to 1e-4.
+    From load inputs, blades follow without their inertia, which is 0.2 % of the turbine's in pitch.
+    Surge, sway, heave and roll agree to 1e-4.
     """
     files, fst, deck = flexible
     bare = [tmp_path / f.name for f in files]
@@ -103,7 +104,9 @@ def test_the_deck_of_another_rotor_speed_is_noted(flexible, tmp_path):
 
 
 def test_motions_that_were_locked_come_from_the_structure(flexible):
-    """Many linearise surge, heave, pitch and one tower mode only; with the rest the parked turbine is whole again."""
+    """Many linearise surge, heave, pitch and one tower mode only; with the rest the parked turbine
+    is whole again.
+    """
     structure = flexible[2].elastodyn.structure
     whole = structural_matrices(structure, ("tower_fa1", "tower_ss1"))
     keep = [whole.dofs.index(d) for d in ("surge", "heave", "pitch", "tower_fa1")]
@@ -135,7 +138,9 @@ def test_motions_that_were_locked_come_from_the_structure(flexible):
 )
 @pytest.mark.parametrize("name", ["5MW_OC3Spar_Linear", "5MW_OC4Semi_Linear"])
 def test_regression_tests_of_openfast(name):
-    """LinInputs 1, all 22 degrees of freedom: natural periods of the file and of its deck alone, whose blades are rigid."""
+    """LinInputs 1, all 22 degrees of freedom: natural periods of the file and of its deck alone,
+    whose blades are rigid.
+    """
     fst = Path(os.environ["FOWTIO_DECKS"]) / "rtest5" / name / f"{name}.fst"
     case = load(fst)
     files = (fst.with_suffix(".1.lin"),)
@@ -146,7 +151,8 @@ def test_regression_tests_of_openfast(name):
         assert file.frequency[file.names.index(mode)] == pytest.approx(frequency, rel=0.01), mode
 
 
-# --- FAST v7 ----------------------------------------------------------------------------------------------------------
+# --- FAST v7 --------------------------------------------------------------------------------------
+# --------------------
 
 NAMES = {
     "surge": "Platform horizontal surge translation DOF (internal DOF index = DOF_Sg)",
@@ -177,7 +183,9 @@ def fast7_model(mass, damping, stiffness, wind, displacement=None, acceleration=
 
 @pytest.fixture(scope="module")
 def weightless(tmp_path_factory):
-    """The embedded deck without water, moorings and gravity: a free structure whose only stiffness is elastic."""
+    """The embedded deck without water, moorings and gravity: a free structure whose only stiffness
+    is elastic.
+    """
     folder = tmp_path_factory.mktemp("v7") / "input"
     shutil.copytree(OC4 / "input", folder)
     fst = folder / "oc4.fst"
@@ -195,9 +203,11 @@ def weightless(tmp_path_factory):
 
 @pytest.mark.parametrize("order", [1, 2])
 def test_fast7_gives_the_matrices_that_were_written(weightless, tmp_path, order):
-    """M q'' + C q' + K q = Fd v at four azimuths, ripple with the rotor: the turbine is the mean less the platform.
+    """M q'' + C q' + K q = Fd v at four azimuths, ripple with the rotor: the turbine is the mean
+    less the platform.
 
-    The files have five digits; of first order they hold M^-1 K with M of condition 1e5, so 1e-3 of the largest entries.
+    The files have five digits; of first order they hold M^-1 K with M of condition 1e5, so 1e-3 of
+    the largest entries.
     """
     rng = np.random.default_rng(5)
     structure = weightless.elastodyn.structure
@@ -235,9 +245,11 @@ def test_fast7_mass_that_is_not_the_decks(weightless, tmp_path):
 
 @pytest.mark.parametrize("order", [1, 2])
 def test_fast7_and_openfast_files_give_the_same_turbine(oc4, tmp_path, order):
-    """OpenFAST's linearisation at 14 m/s written as FAST v7 writes its own, with weight, thrust and ElastoDyn's finite steps.
+    """OpenFAST's linearisation at 14 m/s written as FAST v7 writes its own, with weight, thrust and
+    ElastoDyn's finite steps.
 
-    Five digits of a turbine without platform, whose mass matrix has a condition of 1e5: 1 % in pitch and tower.
+    Five digits of a turbine without platform, whose mass matrix has a condition of 1e5: 1 % in
+    pitch and tower.
     """
     given = next(e for e in oc4.case.linearisations if e.wind_speed == 14.0)
     expected, _, _ = linearised_turbine(given, oc4.deck, DOFS)

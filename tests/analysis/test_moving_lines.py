@@ -35,7 +35,8 @@ def storm():
 
 @pytest.mark.parametrize("channel", NAMES)
 def test_tension(storm, channel):
-    """Waves as high as the record's leave 3 % of scatter in σ, and twice that in the equivalent range.
+    """Waves as high as the record's leave 3 % of scatter in σ, and twice that in the equivalent
+    range.
 
     The largest of 300 waves scatters by 11 %, a tension that grows with their square by twice that.
     """

@@ -1,4 +1,6 @@
-"""The embedded case against OpenFAST 5.0, MoorPy and its own limits. Reference numbers are of the OpenFAST 5.0 reference runs."""
+"""The embedded case against OpenFAST 5.0, MoorPy and its own limits. Reference numbers are of the
+OpenFAST 5.0 reference runs.
+"""
 
 from dataclasses import replace
 
@@ -28,7 +30,8 @@ def period(point, name, kind="frequency"):
     return 2 * np.pi / getattr(point.modes, kind)[point.modes.names.index(name)]
 
 
-# --- natural periods -------------------------------------------------------------------------------------------------
+# --- natural periods
+# -------------------------------------------------------------------------------------------------
 
 
 @pytest.mark.parametrize(
@@ -41,17 +44,23 @@ def period(point, name, kind="frequency"):
     ],
 )
 def test_periods_of_free_decay(oc4, mode, seconds, tolerance):
-    """Decays of 400 to 800 s in still water; drag shifts a decay's period by less than 1 %, hence 2 %."""
+    """Decays of 400 to 800 s in still water; drag shifts a decay's period by less than 1 %, hence 2
+    %.
+    """
     assert period(oc4.at(0.0), mode) == pytest.approx(seconds, rel=tolerance)
 
 
 def test_yaw_with_the_infinite_frequency_added_mass(oc4):
-    """What OpenFAST's linearisation shows: its constant matrices hold the added mass of infinite frequency, 76.3 s."""
+    """What OpenFAST's linearisation shows: its constant matrices hold the added mass of infinite
+    frequency, 76.3 s.
+    """
     assert period(oc4.at(0.0), "yaw", "frequency_infinite") == pytest.approx(76.3, rel=0.02)
 
 
 def test_yaw_with_the_added_mass_of_its_own_frequency(oc4):
-    """79.7 s: inertia 1.2286e10 kg m2 (deck) + 6.6e9 (data near zero frequency), stiffness 1.172e8 N m (reference linearisation)."""
+    """79.7 s: inertia 1.2286e10 kg m2 (deck) + 6.6e9 (data near zero frequency), stiffness 1.172e8
+    N m (reference linearisation).
+    """
     own = oc4.hydro.added_mass_zero[5, 5] + 1.2286e10
     assert period(oc4.at(0.0), "yaw") == pytest.approx(2 * np.pi * np.sqrt(own / 1.172e8), rel=0.01)
     assert period(oc4.at(0.0), "yaw") == pytest.approx(79.7, rel=0.01)
@@ -59,10 +68,12 @@ def test_yaw_with_the_added_mass_of_its_own_frequency(oc4):
 
 @pytest.mark.parametrize("k", [0, 1, 3, 4, 5])
 def test_added_mass_and_damping_belong_together(oc4, k):
-    """Ogilvie: A(0) - A(inf) = 2/pi times the integral of B / omega^2, so the added mass at low frequency is no artefact.
+    """Ogilvie: A(0) - A(inf) = 2/pi times the integral of B / omega^2, so the added mass at low
+    frequency is no artefact.
 
-    Data end at 3 rad/s and are spaced 0.025 to 0.1 rad/s apart: 2 %. (Heave is left out: its zero-frequency row was computed in
-    infinite depth, which matters at 25 % of a difference of 4 %.)
+    Data end at 3 rad/s and are spaced 0.025 to 0.1 rad/s apart: 2 %. (Heave is left out: its
+    zero-frequency row was computed in infinite depth, which matters at 25 % of a difference of 4
+    %.)
     """
     h = oc4.hydro
     damping, omega = np.r_[0.0, h.radiation_damping[:, k, k] / h.omega**2], np.r_[0.0, h.omega]
@@ -71,7 +82,9 @@ def test_added_mass_and_damping_belong_together(oc4, k):
 
 
 def test_periods_of_the_linearisation(oc4):
-    """Eigenfrequencies of OpenFAST's parked linearisation, infinite-frequency added mass: 0.00931, 0.0393, 0.0397, 0.05879, 0.4331 Hz."""
+    """Eigenfrequencies of OpenFAST's parked linearisation, infinite-frequency added mass: 0.00931,
+    0.0393, 0.0397, 0.05879, 0.4331 Hz.
+    """
     point = oc4.at(0.0)
     for mode, hz in (
         ("surge", 0.00931),
@@ -85,7 +98,8 @@ def test_periods_of_the_linearisation(oc4):
         assert 1 / period(point, mode, "frequency_infinite") == pytest.approx(hz, rel=2e-3), mode
 
 
-# --- matrices against OpenFAST's linearisation -----------------------------------------------------------------------
+# --- matrices against OpenFAST's linearisation
+# -----------------------------------------------------------------------
 
 
 @pytest.fixture(scope="module")
@@ -111,7 +125,8 @@ def scale(matrix):
 
 
 def test_mass_of_the_deck_alone(oc4, parked):
-    """All entries within 1e-3 of the geometric mean of their diagonals: 2e-6, but for roll-yaw, 7e-4 (order of finite rotations).
+    """All entries within 1e-3 of the geometric mean of their diagonals: 2e-6, but for roll-yaw,
+    7e-4 (order of finite rotations).
 
     OpenFAST's is at the mean position, so the bodies are turned by its 0.08 degrees of pitch.
     """
@@ -127,7 +142,9 @@ def test_mass_of_the_deck_alone(oc4, parked):
 
 
 def test_entries_that_matter_agree(oc4, parked):
-    """Not turned, entry by entry where above 2e-3 of its diagonals (below, the mean pitch's own part shows): within 0.5 %."""
+    """Not turned, entry by entry where above 2e-3 of its diagonals (below, the mean pitch's own
+    part shows): within 0.5 %.
+    """
     found, turbine, body = parked
     own = turbine.mass + wide(body.mass) + wide(oc4.hydro.added_mass_infinite)
     matter = np.abs(found.mass) > 2e-3 * scale(found.mass)
@@ -136,7 +153,9 @@ def test_entries_that_matter_agree(oc4, parked):
 
 
 def test_stiffness_of_the_deck_alone(oc4, parked):
-    """Weight, buoyancy, moorings, tower: 0.5 % of the diagonals everywhere, 1e-5 in roll, pitch, heave, tower; surge 4e-4 (MAP's step)."""
+    """Weight, buoyancy, moorings, tower: 0.5 % of the diagonals everywhere, 1e-5 in roll, pitch,
+    heave, tower; surge 4e-4 (MAP's step).
+    """
     found, turbine, body = parked
     deck = oc4.deck
     parts = [
@@ -158,9 +177,11 @@ def test_stiffness_of_the_deck_alone(oc4, parked):
 
 
 def test_study_without_linearisations_gives_the_same_motions(oc4, oc4_loads):
-    """The parked turbine from the deck alone instead of OpenFAST's linearisation: standard deviations within 0.3 %.
+    """The parked turbine from the deck alone instead of OpenFAST's linearisation: standard
+    deviations within 0.3 %.
 
-    Stiffness differs by 0.04 % in surge (MAP's finite step) and by the mean pitch's own part; grids follow each model's modes.
+    Stiffness differs by 0.04 % in surge (MAP's finite step) and by the mean pitch's own part; grids
+    follow each model's modes.
     """
     model = build(replace(oc4.case, linearisations=(), states=oc4.states[:1]))
     item = channel_loads(solve_states(model))[0]
@@ -181,7 +202,8 @@ def test_study_without_linearisations_gives_the_same_motions(oc4, oc4_loads):
         assert a[k] == pytest.approx(b[k], rel=3e-3), name
 
 
-# --- white noise -----------------------------------------------------------------------------------------------------
+# --- white noise ----------------------------------------------------------------------------------
+# -------------------
 
 WHITE_NOISE = {
     "PtfmSurge": 1.7041,
@@ -198,7 +220,9 @@ WHITE_NOISE = {
 
 @pytest.mark.parametrize("channel", WHITE_NOISE)
 def test_standard_deviations_in_white_noise(oc4_validation, channel):
-    """Six seeds of 6000 s: within 2 %, the tolerance of the study; the reference's own values are read right."""
+    """Six seeds of 6000 s: within 2 %, the tolerance of the study; the reference's own values are
+    read right.
+    """
     found = next(c for c in oc4_validation.channels if c.name == channel)
     assert found.std_reference == pytest.approx(WHITE_NOISE[channel], rel=1e-3)
     assert abs(found.std_error) < 0.02
@@ -206,7 +230,9 @@ def test_standard_deviations_in_white_noise(oc4_validation, channel):
 
 
 def test_shape_of_the_response_in_white_noise(oc4_validation):
-    """Energy-weighted RAO error below 5 %; waves explain most of the motion; resonances within 1 % where the estimate is 0.001 Hz wide."""
+    """Energy-weighted RAO error below 5 %; waves explain most of the motion; resonances within 1 %
+    where the estimate is 0.001 Hz wide.
+    """
     for c in oc4_validation.channels:
         assert c.rao_error < 0.05, c.name
         assert c.coherence_mean > 0.9, c.name
@@ -220,7 +246,8 @@ def test_shape_of_the_response_in_white_noise(oc4_validation):
     ("channel", "plain"), [("PtfmHeave", 0.026), ("PtfmPitch", 0.037), ("TTDspFA", 0.022)]
 )
 def test_better_than_a_plain_model(oc4_validation, channel, plain):
-    """RAO errors of an independent frequency-domain code with Borgman drag and a point-mass turbine against the same records.
+    """RAO errors of an independent frequency-domain code with Borgman drag and a point-mass turbine
+    against the same records.
 
     Surge is left out: a perfect model would have an RAO error of 4.5 % in these records.
     """
@@ -229,13 +256,16 @@ def test_better_than_a_plain_model(oc4_validation, channel, plain):
 
 
 def test_coherence_in_white_noise(oc4_validation):
-    """The model's coherence is the reference's, at the resonances too, where drag answers the waves incoherently."""
+    """The model's coherence is the reference's, at the resonances too, where drag answers the waves
+    incoherently.
+    """
     f, found = oc4_validation.estimate.frequency, oc4_validation.estimate.coherence
     inside = (f > 0.007) & (f < 0.195)
     for name in ("PtfmHeave", "PtfmPitch", "TTDspFA"):
         k = [c.name for c in oc4_validation.channels].index(name)
         model, reference = oc4_validation.prediction.coherence[inside, k], found[inside, k]
-        # an estimate's own scatter is sqrt(2 / n) gamma (1 - gamma^2), 0.03 where coherence is 0.76 and n = 63; four of them among 190 bins
+        # an estimate's own scatter is sqrt(2 / n) gamma (1 - gamma^2), 0.03 where coherence is 0.76
+        # and n = 63; four of them among 190 bins
         scatter = np.sqrt(2 / oc4_validation.estimate.averages) * np.sqrt(model) * (1 - model)
         assert np.mean(np.abs(model - reference) < 4 * scatter + 0.01) > 0.97, name
     at, pitch = (
@@ -248,7 +278,9 @@ def test_coherence_in_white_noise(oc4_validation):
 
 
 def test_run_and_validation_agree(oc4_loads, oc4_validation):
-    """Two routes to the same number: the run's spectrum of the study's sea, and the model on the reference's frequencies. 2 %."""
+    """Two routes to the same number: the run's spectrum of the study's sea, and the model on the
+    reference's frequencies. 2 %.
+    """
     item = oc4_loads["white_noise"]
     for c in oc4_validation.channels:
         assert item.statistics.std[item.channels.index(c.name)] == pytest.approx(c.std, rel=0.02), (
@@ -257,7 +289,9 @@ def test_run_and_validation_agree(oc4_loads, oc4_validation):
 
 
 def test_quadratic_drag_explains_what_is_left(oc4):
-    """With the drag force itself on the record of one seed the RAO error shrinks: the linearisation is what it consists of."""
+    """With the drag force itself on the record of one seed the RAO error shrinks: the linearisation
+    is what it consists of.
+    """
     reference = replace(oc4.case.references[0], files=oc4.case.references[0].files[:1])
     found = {c.name: c for c in fowtio.validate(oc4, reference).channels}
     for name in ("PtfmSurge", "PtfmHeave", "PtfmPitch", "TTDspFA"):
@@ -274,12 +308,14 @@ def test_a_wrong_model_does_not_pass(oc4):
     assert not fowtio.validate(model, oc4.case.references[0], quadratic_drag=False).passed
 
 
-# --- moorings --------------------------------------------------------------------------------------------------------
+# --- moorings -------------------------------------------------------------------------------------
+# -------------------
 
 
 @pytest.mark.parametrize("surge", [0.0, 5.0])
 def test_moorings_agree_with_moorpy(oc4, surge):
-    """Forces, stiffness and tensions of the embedded MAP file through another code; 0.5 %, MoorPy's own differences.
+    """Forces, stiffness and tensions of the embedded MAP file through another code; 0.5 %, MoorPy's
+    own differences.
 
     Both without seabed friction, which MoorPy takes per line type and fowtio per line.
     """
@@ -289,7 +325,8 @@ def test_moorings_agree_with_moorpy(oc4, surge):
     )
     other = moorpy.System(depth=200.0, rho=1025.0, g=9.80665)
     other.addBody(-1, np.zeros(6))
-    # OC4 documents: 113.35 kg/m, 0.0766 m, 753.6 MN, 835.35 m, anchors at 837.6 m, fairleads at 40.868 m and -14 m
+    # OC4 documents: 113.35 kg/m, 0.0766 m, 753.6 MN, 835.35 m, anchors at 837.6 m, fairleads at
+    # 40.868 m and -14 m
     chain = {
         "d_vol": 0.0766,
         "m": 113.35,
@@ -316,7 +353,8 @@ def test_moorings_agree_with_moorpy(oc4, surge):
     assert (np.abs(state.stiffness - stiffness) / scale(stiffness)).max() < 5e-3
 
 
-# --- degrees of freedom and grid -------------------------------------------------------------------------------------
+# --- degrees of freedom and grid
+# -------------------------------------------------------------------------------------
 
 
 def in_white_noise(oc4, dofs=None, **options):
@@ -330,7 +368,9 @@ def in_white_noise(oc4, dofs=None, **options):
 
 
 def test_six_and_seven_degrees_of_freedom(oc4_folder, oc4, tmp_path):
-    """One line of the study. A rigid tower leaves surge and heave alone (1 %) and lacks the tower's channels; pitch gets stiffer."""
+    """One line of the study. A rigid tower leaves surge and heave alone (1 %) and lacks the tower's
+    channels; pitch gets stiffer.
+    """
     text = (
         (oc4_folder / "oc4.fowt")
         .read_text()
@@ -348,12 +388,15 @@ def test_six_and_seven_degrees_of_freedom(oc4_folder, oc4, tmp_path):
         assert six.statistics.std[six.channels.index(name)] == pytest.approx(
             seven.statistics.std[seven.channels.index(name)], rel=0.01
         )
-    # the bent tower adds C57^2 / C77 = 7.6e6 N m to an overturning moment of 1.07e9: 0.36 % of the frequency at most
+    # the bent tower adds C57^2 / C77 = 7.6e6 N m to an overturning moment of 1.07e9: 0.36 % of the
+    # frequency at most
     assert 1.0 < period(model.points[0], "pitch") ** -1 * period(oc4.at(0.0), "pitch") < 1.02
 
 
 def test_a_very_stiff_tower_is_rigid(oc4):
-    """The seventh degree of freedom vanishes as its stiffness grows: all channels go to those of six."""
+    """The seventh degree of freedom vanishes as its stiffness grows: all channels go to those of
+    six.
+    """
     deck_only = replace(oc4.case, linearisations=(), states=oc4.states[:1])
     six = channel_loads(solve_states(build(replace(deck_only, dofs=deck_only.dofs[:6]))))[0]
     model = build(deck_only)
@@ -376,7 +419,9 @@ def test_a_very_stiff_tower_is_rigid(oc4):
 
 
 def test_a_few_degrees_of_freedom_by_name(oc4):
-    """Head waves on a symmetric floater: surge, heave and pitch alone give the same as all six (turbine's asymmetry: 0.1 %)."""
+    """Head waves on a symmetric floater: surge, heave and pitch alone give the same as all six
+    (turbine's asymmetry: 0.1 %).
+    """
     few, six = (
         in_white_noise(oc4, ("surge", "heave", "pitch")),
         in_white_noise(oc4, ("surge", "sway", "heave", "roll", "pitch", "yaw")),
@@ -433,13 +478,16 @@ def test_drag_models_of_a_study(oc4):
 
 
 def test_low_frequency_limit_of_the_excitation(oc4):
-    """Excitation to its hydrostatic limit instead of held: surge below 0.05 rad/s gets less, heave is where it was."""
+    """Excitation to its hydrostatic limit instead of held: surge below 0.05 rad/s gets less, heave
+    is where it was.
+    """
     hold, limit = in_white_noise(oc4), in_white_noise(oc4, low_frequency_excitation="hydrostatic")
     assert limit.statistics.std[0] < hold.statistics.std[0]
     assert limit.statistics.std[2] == pytest.approx(hold.statistics.std[2], rel=0.01)
 
 
-# --- states ----------------------------------------------------------------------------------------------------------
+# --- states ---------------------------------------------------------------------------------------
+# -------------------
 
 
 def state(heading, **sea):
@@ -459,7 +507,9 @@ def at_headings(oc4):
 
 
 def test_mirrored_headings(at_headings):
-    """Waves from port or starboard: the same statistics, lines 1 and 3 exchanged. The rotor's asymmetry is 1e-4 of it."""
+    """Waves from port or starboard: the same statistics, lines 1 and 3 exchanged. The rotor's
+    asymmetry is 1e-4 of it.
+    """
     a, b = at_headings[45.0], at_headings[-45.0]
     other = {"T[1]": "T[3]", "T[3]": "T[1]"}
     for k, name in enumerate(a.channels.names):
@@ -471,7 +521,9 @@ def test_mirrored_headings(at_headings):
 
 
 def test_line_that_faces_the_waves_works_hardest(at_headings):
-    """Heading 0 (waves towards +x): line 2, upwave along -x. Heading 120: the line upwave of it is that towards (+418, -725), line 3."""
+    """Heading 0 (waves towards +x): line 2, upwave along -x. Heading 120: the line upwave of it is
+    that towards (+418, -725), line 3.
+    """
     for heading, line in ((0.0, "T[2]"), (120.0, "T[3]")):
         item = at_headings[heading]
         std = {
@@ -483,7 +535,9 @@ def test_line_that_faces_the_waves_works_hardest(at_headings):
 
 
 def test_waves_turned_by_120_degrees(at_headings):
-    """Three-fold symmetry of hull and lines: heave alike (2 %: unequal panels), surge becomes motion at 120 degrees."""
+    """Three-fold symmetry of hull and lines: heave alike (2 %: unequal panels), surge becomes
+    motion at 120 degrees.
+    """
     a, b = at_headings[0.0], at_headings[120.0]
     assert b.statistics.std[2] == pytest.approx(a.statistics.std[2], rel=0.02)
     assert np.hypot(*b.statistics.std[:2]) == pytest.approx(a.statistics.std[0], rel=0.02)
@@ -493,7 +547,9 @@ def test_waves_turned_by_120_degrees(at_headings):
 
 
 def test_wind_moves_the_turbine(oc4_loads):
-    """Turbulence at 11 m/s adds to the waves: surge and pitch are mostly the wind's, heave the waves'."""
+    """Turbulence at 11 m/s adds to the waves: surge and pitch are mostly the wind's, heave the
+    waves'.
+    """
     item = oc4_loads["operating"]
     drive = item.response.excitation
     gusts = trapezoid(

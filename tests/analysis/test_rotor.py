@@ -1,4 +1,6 @@
-"""A study's rotor table: names read, operating points found, the turbine at any wind speed, errors with their place."""
+"""A study's rotor table: names read, operating points found, the turbine at any wind speed, errors
+with their place.
+"""
 
 from dataclasses import replace
 
@@ -26,7 +28,9 @@ def _rows(values) -> str:
 
 @pytest.fixture(scope="module")
 def table(tmp_path_factory):
-    """A table in ROSCO's layout of a rotor of the NREL 5 MW's size: Cp 0.48 at ratio 7.6, falling with pitch."""
+    """A table in ROSCO's layout of a rotor of the NREL 5 MW's size: Cp 0.48 at ratio 7.6, falling
+    with pitch.
+    """
     p, x = np.meshgrid(PITCH, RATIO)
     torque = (
         0.063
@@ -39,8 +43,10 @@ def table(tmp_path_factory):
     thrust = 0.78 + 0.03 * (x - 7.6) - 0.028 * p
     file = tmp_path_factory.mktemp("rotor") / "rotor.txt"
     file.write_text(
-        f"# made by a test\n# Pitch angle vector (deg)\n{_rows(PITCH)}\n# TSR vector (-)\n{_rows(RATIO)}\n# Wind speed vector (m/s)\n11.4\n"
-        f"# Power coefficient\n{_rows(x * torque)}\n# Thrust coefficient\n{_rows(thrust)}\n# Torque coefficient\n{_rows(torque)}\n"
+        f"# made by a test\n# Pitch angle vector (deg)\n{_rows(PITCH)}\n# TSR vector"
+        f" (-)\n{_rows(RATIO)}\n# Wind speed vector (m/s)\n11.4\n# Power"
+        f" coefficient\n{_rows(x * torque)}\n# Thrust coefficient\n{_rows(thrust)}\n# Torque"
+        f" coefficient\n{_rows(torque)}\n"
     )
     return file
 
@@ -53,8 +59,8 @@ def study(table, tmp_path):
         (tmp_path / "rotor.txt").write_bytes(table.read_bytes())
         file = tmp_path / "x.fowt"
         file.write_text(
-            f'------- FOWTIO STUDY FILE\nx\n"{name}"  RotorTable - table\n5.2966  RotorPower - MW\n12.1  RatedSpeed - rpm\n'
-            f"6.9  MinSpeed - rpm\n0.0  FinePitch - deg\n{more}END\n"
+            f'------- FOWTIO STUDY FILE\nx\n"{name}"  RotorTable - table\n5.2966  RotorPower -'
+            f" MW\n12.1  RatedSpeed - rpm\n6.9  MinSpeed - rpm\n0.0  FinePitch - deg\n{more}END\n"
         )
         return read_form(STUDY_FILE, file)
 
@@ -69,7 +75,8 @@ def deck(oc4_folder):
 def test_names_and_units(study):
     entry = rotor_entry(
         study(
-            "constant_torque TorqueLaw - x\n0.3 SpeedLoopFreq - rad/s\n1.0 FloatGain - deg per m/s\n"
+            "constant_torque TorqueLaw - x\n0.3 SpeedLoopFreq - rad/s\n1.0 FloatGain - deg per"
+            " m/s\n"
         )
     )
     assert np.isclose(entry.rated_power, 5.2966e6)
@@ -90,7 +97,9 @@ def test_no_table_is_no_rotor(tmp_path):
 
 
 def test_operating_points(study, deck):
-    """Below rated the speed grows with the wind, above power is held: torque is power over speed."""
+    """Below rated the speed grows with the wind, above power is held: torque is power over
+    speed.
+    """
     entry = rotor_entry(study())
     slow, _ = rotor_turbine(entry, deck, DOFS, 7.0)
     fast, _ = rotor_turbine(entry, deck, DOFS, 9.0)
@@ -107,7 +116,9 @@ def test_operating_points(study, deck):
 
 
 def test_gradients_are_those_of_the_general_rule(study, deck):
-    """The table's turbine brings its own gradient forces; the main ones are the rule's for any turbine."""
+    """The table's turbine brings its own gradient forces; the main ones are the rule's for any
+    turbine.
+    """
     turbine, _ = rotor_turbine(rotor_entry(study()), deck, DOFS, 12.0)
     structure = deck.elastodyn.structure
     arm = rotor_sensitivity(structure.rotor.diameter, 3, turbine.rotor_speed, 12.0).gradient_arm

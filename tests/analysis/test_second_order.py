@@ -32,7 +32,7 @@ Name   Spectrum  Hs   Tp    Gamma  WaveDir
 (-)    (-)       (m)  (s)   (-)    (deg)
 storm  jonswap   8.0  12.0  2.0    {heading}
 ------- OPTIONS -----
-"{use}"  QTF
+"{use}"  WaveDrift
 "{lines}"  LineDynamics
 END of study
 """

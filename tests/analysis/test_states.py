@@ -1,4 +1,6 @@
-"""What the table of states may hold beside the common spectra: a spectrum from a file, the extreme turbulence model."""
+"""What the table of states may hold beside the common spectra: a spectrum from a file, the extreme
+turbulence model.
+"""
 
 import numpy as np
 import pytest
@@ -71,7 +73,8 @@ def test_extreme_turbulence(oc4_folder, tmp_path):
     state = next(s for s in model.states if s.name == "operating")
     assert state.turbulence == "ETM-B"
     wind = state_wind(model, state)
-    # IEC 61400-1 ed. 3 eq. 19: sigma1 = c Iref (0.072 (Vave/c + 3)(Vhub/c - 4) + 10), c = 2 m/s, class I: Vave = 10 m/s, Iref = 0.14
+    # IEC 61400-1 ed. 3 eq. 19: sigma1 = c Iref (0.072 (Vave/c + 3)(Vhub/c - 4) + 10), c = 2 m/s,
+    # class I: Vave = 10 m/s, Iref = 0.14
     expected = 2 * 0.14 * (0.072 * (10 / 2 + 3) * (11 / 2 - 4) + 10)
     assert standard_deviation(wind) == pytest.approx(expected, rel=1e-12)
 
@@ -96,7 +99,8 @@ def test_a_published_period_of_no_mode_is_named(trial):
     rewrite(
         study,
         "END of study",
-        "------ PUBLISHED\n2  NPub - rows\nMode  Period\n(-)  (s)\nsurge  125\nsurgee  0\nEND of study",
+        "------ PUBLISHED\n2  NPub - rows\nMode  Period\n(-)  (s)\nsurge  125\nsurgee  0\nEND of"
+        " study",
     )
     with pytest.raises(CaseError, match="Mode is 'surgee', expected one of surge"):
         fowtio.load(study)

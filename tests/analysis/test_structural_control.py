@@ -1,4 +1,6 @@
-"""Dampers of a deck as degrees of freedom, against the closed form of a mass on a spring and a damper."""
+"""Dampers of a deck as degrees of freedom, against the closed form of a mass on a spring and a
+damper.
+"""
 
 import sys
 from pathlib import Path
@@ -31,7 +33,9 @@ def deck(tmp_path):
 
 
 def test_a_damper_acts_as_a_mass_that_depends_on_frequency(deck):
-    """m (k + i w c) / (k - w2 m + i w c) along its axis; the part beyond m is the contribution's."""
+    """m (k + i w c) / (k - w2 m + i w c) along its axis; the part beyond m is the
+    contribution's.
+    """
     (part,) = damper_contributions(deck.servodyn.controls, deck.elastodyn.structure)
     assert part.dofs == (*PLATFORM_DOFS, *TOWER_MODES, "damper1_z")
     row = point_motion(PLACE)[2]
@@ -45,7 +49,9 @@ def test_a_damper_acts_as_a_mass_that_depends_on_frequency(deck):
 
 
 def test_a_sideways_damper_sinks_when_the_platform_tilts(tmp_path):
-    """Its weight m g at a displacement q makes a moment -m g q in pitch (x) and +m g q in roll (y)."""
+    """Its weight m g at a displacement q makes a moment -m g q in pitch (x) and +m g q in roll
+    (y).
+    """
     fst = samples.copy_deck(tmp_path / "deck")
     builder.add_control(
         fst, platform={"tmd.dat": builder.damper_text(mode=2, masses=(MASS, MASS, 0.0))}

@@ -1,4 +1,6 @@
-"""Results on disk: what is written equals what was computed, appears whole or not at all, and needs no network."""
+"""Results on disk: what is written equals what was computed, appears whole or not at all, and needs
+no network.
+"""
 
 from __future__ import annotations
 
@@ -135,7 +137,8 @@ class TestTable:
     def test_number_reads_back(self, value, unit):
         text = number(value, unit).replace("\N{NARROW NO-BREAK SPACE}", "").replace("−", "-")
         places = len(text.partition(".")[2])
-        # fixed decimals lose half a unit of the last place; four significant digits at most 5e-4 of the value
+        # fixed decimals lose half a unit of the last place; four significant digits at most 5e-4 of
+        # the value
         assert abs(float(text) - value) <= 0.5001 * 10.0**-places + (
             0 if unit else 6e-4 * abs(value)
         )
@@ -207,7 +210,8 @@ class TestTables:
             np.testing.assert_allclose(total[1:4], mass * [1e-3, 1e-3, 1e-9], rtol=1e-12)
             stiffness = np.diag(point.mean.stiffness)[q] * [1e-3, 1e-3, 1e-6]
             np.testing.assert_allclose(total[4:7], stiffness, rtol=1e-9)
-            # equilibrium: the last Newton step was below 1e-6 m; times the largest stiffness, in kN and MN m
+            # equilibrium: the last Newton step was below 1e-6 m; times the largest stiffness, in kN
+            # and MN m
             np.testing.assert_allclose(total[7:10], 0.0, atol=0.1)
 
     def test_at_rest_has_no_period(self, loads, oc4_loads):
@@ -550,7 +554,9 @@ class TestReport:
 
 @needs_chromium
 def test_report_in_a_browser(folder, loads, tmp_path):
-    """It fits every width, and charts give the model's numbers under the pointer and on other axes."""
+    """It fits every width, and charts give the model's numbers under the pointer and on other
+    axes.
+    """
     script = """
     const panel = readPanel(document.querySelector("svg.panel")), at = [5, 8.3, 12, 20, 30];
     const read = () => panel.plots[0].paths.map((curve) => at.map((period) => window.interpolate(panel, panel.plots[0], curve, period)));

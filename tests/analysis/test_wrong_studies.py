@@ -1,4 +1,6 @@
-"""Wrong studies: one thing changed in a shipped one must give the alert or the refusal named beside it."""
+"""Wrong studies: one thing changed in a shipped one must give the alert or the refusal named beside
+it.
+"""
 
 import re
 import shutil
@@ -53,7 +55,8 @@ OPERATING = re.sub(
 --- LINEARISATIONS""",
     ).replace("sea   0.0        none", "sea   11.0       B   "),
 )  # the same in operation
-# file | name of a value, or a text in the file | new value or text | codes of which one is expected;
+# file | name of a value, or a text in the file | new value or text | codes of which one is
+# expected;
 # for coefficients: .1, .3 or .hst | rows (as in the file) | column and factor
 TABLE = """
 ElastoDyn.dat | PtfmMass | 1.4E+07 | balance

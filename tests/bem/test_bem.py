@@ -78,8 +78,10 @@ def hemisphere():
 
 
 def test_floating_hemisphere_has_hulmes_added_mass():
-    # Hulme (1982): over the mass of displaced water, heave 0.8310 at zero, 0.5 at infinite frequency; surge 0.5 and 0.2732.
-    # The hemisphere is a polygon of revolution of 8 pieces: its volume is 1 % small, and so is its added mass; 2 %
+    # Hulme (1982): over the mass of displaced water, heave 0.8310 at zero, 0.5 at infinite
+    # frequency; surge 0.5 and 0.2732.
+    # The hemisphere is a polygon of revolution of 8 pieces: its volume is 1 % small, and so is its
+    # added mass; 2 %
     displaced_mass = 1000.0 * volume(hemisphere()[1])
     zero, infinite = (solved(hemisphere(), w, density=1000.0)["added_mass"] for w in (0.0, np.inf))
     assert zero[2, 2] / displaced_mass == pytest.approx(0.8310, rel=0.02)
@@ -91,22 +93,26 @@ def test_floating_hemisphere_has_hulmes_added_mass():
 def test_haskind_relation_and_signs_hold():
     omega = 1.0
     got = solved(hemisphere(), omega, density=1000.0, gravity=9.81, headings=(0.0,))
-    # damping from the pressure on the hull against that from the excitation all around (Haskind): both are approximations
+    # damping from the pressure on the hull against that from the excitation all around (Haskind):
+    # both are approximations
     # of one number, on two meshes extrapolated: 1 %
     for k in (0, 2):
         assert got["pressure_damping"][k, k] == pytest.approx(
             got["radiation_damping"][k, k], rel=0.01
         )
     assert np.allclose(got["added_mass"], got["added_mass"].T)
-    # e^{+i omega t} and a crest at the origin at time zero: heave force in phase with the crest in long waves, surge a quarter ahead
+    # e^{+i omega t} and a crest at the origin at time zero: heave force in phase with the crest in
+    # long waves, surge a quarter ahead
     low = solved(hemisphere(), 0.15, density=1000.0, gravity=9.81)["excitation"][0]
     assert abs(np.degrees(np.angle(low[2]))) < 3
     assert np.degrees(np.angle(low[0])) == pytest.approx(90, abs=3)
 
 
 def test_the_far_field_is_nearer_to_the_limit_than_the_pressure_on_the_hull():
-    # heave of columns on heave plates: damping is 3 % of the added mass times omega, the difference of two large numbers.
-    # Against the extrapolated value the coarse mesh errs by 40 % from the pressure, 25 % from the far field
+    # heave of columns on heave plates: damping is 3 % of the added mass times omega, the difference
+    # of two large numbers.
+    # Against the extrapolated value the coarse mesh errs by 40 % from the pressure, 25 % from the
+    # far field
     settings, omega = BemSettings(), 0.9
     hull = Semisubmersible(diameter=16.0, radius=36.0, draft=24.0)
     bodies = [
@@ -137,7 +143,8 @@ def test_bottom_mounted_cylinder_has_mccamy_and_fuchs_force(omega):
 
 
 def test_lid_removes_the_irregular_frequency():
-    # inside a box of 40 x 40 m, draft 4 m, water between lid and bottom resonates at k = pi sqrt(2) / 40:
+    # inside a box of 40 x 40 m, draft 4 m, water between lid and bottom resonates at k = pi sqrt(2)
+    # / 40:
     # omega = sqrt(g k coth(4 k)) = 1.62 rad/s
     mesh = barge_mesh(40.0, 40.0, 4.0, size=5.0)
     omegas = np.linspace(1.5, 1.75, 11)
@@ -179,7 +186,8 @@ def test_hydrostatics_of_meshes_equal_closed_forms(tmp_path):
         exact = closed_form(hull)
         assert size == pytest.approx(exact["volume"], rel=1e-12)
         assert stiffness[2, 2] == pytest.approx(exact["C33"], rel=1e-12)
-        # the polygon of a circle has its area, and a second moment that differs by (pi/8)^4: small beside the volume's part
+        # the polygon of a circle has its area, and a second moment that differs by (pi/8)^4: small
+        # beside the volume's part
         assert stiffness[4, 4] == pytest.approx(exact["C55"], rel=1e-3)
         assert np.allclose(centre[:2], 0, atol=1e-9)
 
@@ -275,7 +283,8 @@ def test_database_is_built_resumed_packed_and_its_damage_found(tmp_path):
     assert counts == [(k, 5) for k in range(6)] + [(5, 5)]
     path = write_database(database, tmp_path / "family.nc", plan)
     back = read_database(path)
-    # 18 binary digits are kept of deep water and of the change from it: each is rounded by 2^-18 of itself or less
+    # 18 binary digits are kept of deep water and of the change from it: each is rounded by 2^-18 of
+    # itself or less
     assert np.allclose(back.values[0], database.values[0], rtol=2.0**-18, atol=0)
     assert np.allclose(
         back.values,
@@ -390,5 +399,6 @@ def test_a_dask_cluster_gives_the_same_file_to_the_bit(tmp_path):
             )
             files.append(write_database(database, tmp_path / f"{name}.nc", plan).read_bytes())
             assert counts[-1] == (2, 2)
-    # deep water: the Green function is tabulated, not fitted, and both ways run the same code; nothing may differ
+    # deep water: the Green function is tabulated, not fitted, and both ways run the same code;
+    # nothing may differ
     assert files[0] == files[1]

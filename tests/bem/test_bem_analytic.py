@@ -32,10 +32,14 @@ def coefficients(meshes, omega, settings):
     )
 
 
-# Still water is a mirror: at infinite frequency of heave (potential zero there), at zero frequency of sway (no flow through it). A
-# barge and its image are then a prism, here of square section 2 a x 2 a, of whose added mass the barge has half. J. N. Newman,
-# Marine Hydrodynamics (1977), table 4.3: 4.754 rho a^2 per length. The ends cancel in the difference of two lengths, but for their
-# influence on each other, of the order of (a / length)^2; panels of a third and a sixth of a, extrapolated: 1.5 %
+# Still water is a mirror: at infinite frequency of heave (potential zero there), at zero frequency
+# of sway (no flow through it). A
+# barge and its image are then a prism, here of square section 2 a x 2 a, of whose added mass the
+# barge has half. J. N. Newman,
+# Marine Hydrodynamics (1977), table 4.3: 4.754 rho a^2 per length. The ends cancel in the
+# difference of two lengths, but for their
+# influence on each other, of the order of (a / length)^2; panels of a third and a sixth of a,
+# extrapolated: 1.5 %
 @pytest.mark.parametrize(("omega", "motion"), [(np.inf, 2), (0.0, 1)])
 def test_a_long_box_barge_has_the_added_mass_of_its_section(omega, motion):
     added = []
@@ -80,7 +84,8 @@ def heave_of_a_cylinder(radius, draft, depth, omega, gravity, terms=40):
         [gap / 3 - radius**2 / (2 * gap), *(2 * gap * (-1.0) ** n[1:] / (n[1:] * np.pi) ** 2)]
     )
     inside = np.array([0.0, *(q * ive(1, q * radius) / ive(0, q * radius) for q in inner[1:])])
-    # continuity of the potential under the hull: c + own = 2 / gap overlap d; of the radial velocity: depth slope d = overlap^T inside c - wall
+    # continuity of the potential under the hull: c + own = 2 / gap overlap d; of the radial
+    # velocity: depth slope d = overlap^T inside c - wall
     wall = radius / (2 * gap) * overlap[0]
     matrix = np.diag(depth * slope) - overlap.T @ (inside[:, None] * (2 / gap) * overlap)
     d = np.linalg.solve(matrix, -overlap.T @ (inside * own) - wall)
@@ -105,7 +110,8 @@ def test_heave_of_a_truncated_cylinder_has_yeungs_coefficients(omega):
     ]
     added, damping = coefficients(meshes, omega, BemSettings(density=1.0, gravity=g, depth=depth))
     exact = heave_of_a_cylinder(radius, draft, depth, omega, g)
-    # two meshes of 192 and 768 panels, extrapolated: 1 %; 40 terms of the eigenfunctions are converged to 0.3 % (below)
+    # two meshes of 192 and 768 panels, extrapolated: 1 %; 40 terms of the eigenfunctions are
+    # converged to 0.3 % (below)
     assert added[2, 2] == pytest.approx(exact[0], rel=0.015)
     assert damping[2, 2] == pytest.approx(exact[1], rel=0.015)
 
@@ -113,13 +119,15 @@ def test_heave_of_a_truncated_cylinder_has_yeungs_coefficients(omega):
 def test_the_eigenfunctions_have_converged_and_keep_the_limit_of_a_shallow_gap():
     few, many = (heave_of_a_cylinder(10.0, 10.0, 40.0, 0.7, 9.80665, terms=t) for t in (40, 120))
     assert few == pytest.approx(many, rel=3e-3)
-    # little water under a wide disc must flow out sideways: added mass pi a^4 / (8 gap), plus what the water outside adds
+    # little water under a wide disc must flow out sideways: added mass pi a^4 / (8 gap), plus what
+    # the water outside adds
     assert heave_of_a_cylinder(10.0, 9.98, 10.0, 0.3, 9.80665)[0] == pytest.approx(
         np.pi * 1e4 / 0.16, rel=0.05
     )
 
 
-# MacCamy and Fuchs (1954) for a cylinder down to the bottom, by the sum over their scattered waves. A draft of 30 m leaves
+# MacCamy and Fuchs (1954) for a cylinder down to the bottom, by the sum over their scattered waves.
+# A draft of 30 m leaves
 # exp(-2 k 30 m) = 1e-3 and 6e-6 of the energy below; panels of 2.5 and 1.25 m, extrapolated: 1 %
 @pytest.mark.parametrize("x", [0.6, 1.0])
 def test_mean_drift_of_a_fixed_cylinder(x):
@@ -152,7 +160,8 @@ def test_mean_drift_of_a_fixed_cylinder(x):
 
 
 def test_mean_drift_of_a_floating_hemisphere(tmp_path):
-    """Around its resonance in heave, against WAMIT 7.311 (WEC-Sim_Applications, Mean_Drift/sphere.8).
+    """Around its resonance in heave, against WAMIT 7.311 (WEC-Sim_Applications,
+    Mean_Drift/sphere.8).
 
     Eight rings of twice as many panels have an error of 1.5 %: six rings differ by another 2 %.
     """

@@ -19,7 +19,10 @@ from fowtio.floater.bem.solver import BemSettings, capytaine_body, far_field, so
 from fowtio.study.hull import read_hull
 
 OMEGAS = (0.6, 1.0)
-WATER = "[bem]\ndepth = inf\nfrequency_low = 0.6\nfrequency_high = 1.0\nfrequency_count = 2\nheadings = [0.0, 90.0]\nlid = false\n"
+WATER = (
+    "[bem]\ndepth = inf\nfrequency_low = 0.6\nfrequency_high = 1.0\nfrequency_count = 2\nheadings ="
+    " [0.0, 90.0]\nlid = false\n"
+)
 
 
 def spar():
@@ -57,7 +60,10 @@ def msh(panels) -> str:
         f"{k} 3 2 0 1 " + " ".join(str(4 * (k - 1) + c) for c in (1, 2, 3, 4))
         for k in range(1, len(panels) + 1)
     )
-    return f"$MeshFormat\n2.2 0 8\n$EndMeshFormat\n$Nodes\n{len(points)}\n{nodes}\n$EndNodes\n$Elements\n{len(panels)}\n{faces}\n$EndElements\n"
+    return (
+        "$MeshFormat\n2.2 0"
+        f" 8\n$EndMeshFormat\n$Nodes\n{len(points)}\n{nodes}\n$EndNodes\n$Elements\n{len(panels)}\n{faces}\n$EndElements\n"
+    )
 
 
 @pytest.fixture(scope="module")
@@ -77,9 +83,11 @@ def native():
     )
 
 
-# the same panels, corners merged by Capytaine to 1e-6 m or so, solved without symmetry: 1e-5 (in deep water: in finite depth the
+# the same panels, corners merged by Capytaine to 1e-6 m or so, solved without symmetry: 1e-5 (in
+# deep water: in finite depth the
 # Green function is fitted anew each time);
-# triangles are other panels than quadrilaterals, twice as many: 4 % of coefficients whose own mesh error is 5 to 10 %
+# triangles are other panels than quadrilaterals, twice as many: 4 % of coefficients whose own mesh
+# error is 5 to 10 %
 @pytest.mark.parametrize(
     ("suffix", "text", "limit"), [("gdf", gdf, 1e-5), ("msh", msh, 1e-5), ("stl", stl, 0.04)]
 )

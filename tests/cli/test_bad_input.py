@@ -1,4 +1,6 @@
-"""Bad input: one clear message with file and line, exit status 1, no traceback, nothing written, existing results untouched."""
+"""Bad input: one clear message with file and line, exit status 1, no traceback, nothing written,
+existing results untouched.
+"""
 
 import re
 import warnings
@@ -21,7 +23,9 @@ def edit(path: Path, old: str, new: str, count: int = 1) -> int:
 
 @pytest.fixture
 def refused(cli):
-    """Return a check that a run of a study is refused with a message that holds certain words, and leaves everything as it was."""
+    """Return a check that a run of a study is refused with a message that holds certain words, and
+    leaves everything as it was.
+    """
 
     def check(study: Path, *words: str) -> str:
         results = study.parent / "out"
@@ -45,7 +49,8 @@ def refused(cli):
     return check
 
 
-# --- files -----------------------------------------------------------------------------------------------------------
+# --- files ----------------------------------------------------------------------------------------
+# -------------------
 
 
 def test_study_that_is_not_there(cli, tmp_path):
@@ -160,7 +165,8 @@ def test_waves_from_where_there_are_no_data(trial, refused):
     refused(study, f"trial.fowt, line {line}", "'sea'", "90 deg", "0 to 30 deg")
 
 
-# --- the study -------------------------------------------------------------------------------------------------------
+# --- the study ------------------------------------------------------------------------------------
+# -------------------
 
 
 def test_misspelt_name(trial, refused):
@@ -218,11 +224,14 @@ def test_values_that_cannot_be(trial, refused, old, new, words):
     refused(study, f"trial.fowt, line {line}", *words)
 
 
-# --- the deck --------------------------------------------------------------------------------------------------------
+# --- the deck -------------------------------------------------------------------------------------
+# -------------------
 
 
 def test_a_line_that_cannot_reach(trial, refused):
-    """Anchor and fairlead are 818 m apart; 300 m of chain would have to stretch to more than twice their length."""
+    """Anchor and fairlead are 818 m apart; 300 m of chain would have to stretch to more than twice
+    their length.
+    """
     study = trial()
     edit(study.parent / "input" / "MAP.dat", "835.35", "300.00")
     refused(study, "MAP.dat", "line 1", "cannot reach", "300 m")
@@ -246,7 +255,8 @@ def test_a_floater_that_capsizes(trial, refused):
     refused(study, "unstable")
 
 
-# --- linearisations --------------------------------------------------------------------------------------------------
+# --- linearisations
+# --------------------------------------------------------------------------------------------------
 
 ROW = '{wind} "linearisation/turbine/U11/m.*.lin" {deck} {mass}'
 COPY = (
@@ -275,7 +285,9 @@ def test_mass_from_a_file_without_load_inputs(trial, refused):
 
 
 def test_unknown_mass_without_load_inputs_and_without_deck(trial, refused):
-    """No deck named and none beside the files: the study's own cannot be taken for a turbine on springs."""
+    """No deck named and none beside the files: the study's own cannot be taken for a turbine on
+    springs.
+    """
     study = trial(rows=[ROW.format(wind=11.0, deck="-", mass="auto")], copy=COPY, wind=11.0)
     (study.parent / "linearisation" / "turbine" / "U11" / "turbine.fst").unlink()
     refused(study, "m.1.lin", "LinDeck")
@@ -317,7 +329,8 @@ def test_deck_of_another_model(trial, refused):
     refused(study, "m.1.lin", "MAP++", "LinDeck")
 
 
-# --- writing ---------------------------------------------------------------------------------------------------------
+# --- writing --------------------------------------------------------------------------------------
+# -------------------
 
 
 @pytest.mark.parametrize(
@@ -325,7 +338,9 @@ def test_deck_of_another_model(trial, refused):
 )
 @pytest.mark.parametrize("there_before", [True, False])
 def test_interrupted_writing_leaves_nothing(trial, cli, monkeypatch, blow, there_before):
-    """The workbook, second of two files, fails: no file of the new run appears, those of the old stay, no temporary folder stays."""
+    """The workbook, second of two files, fails: no file of the new run appears, those of the old
+    stay, no temporary folder stays.
+    """
     import fowtio.report.workbook as workbook
 
     study = trial()

@@ -1,4 +1,6 @@
-"""fowtio check FILE: every format is recognised and described, problems are listed, damaged files give one clear message."""
+"""fowtio check FILE: every format is recognised and described, problems are listed, damaged files
+give one clear message.
+"""
 
 import json
 import re
@@ -85,7 +87,9 @@ whenever,1.2,7,8
 
 
 def test_every_problem_of_a_metocean_record(cli, tmp_path):
-    """Each kind once, with its count: sentinel, unreadable, beyond belief, blank, repeated, contradictory, no time, order, gap."""
+    """Each kind once, with its count: sentinel, unreadable, beyond belief, blank, repeated,
+    contradictory, no time, order, gap.
+    """
     found = json.loads(cli("check", put(tmp_path / "a.csv", RECORD), "--json").out)
     text = "\n".join(found["problems"])
     for words in (
@@ -137,7 +141,9 @@ def test_every_bad_file_of_a_deck_is_named(cli, tmp_path):
 
 
 def test_damaged_files_give_one_message(cli, sample_files, tmp_path):
-    """Each sample cut in half, emptied, and with its middle overwritten, 3 x 28 files: status 0 or 1, never a traceback."""
+    """Each sample cut in half, emptied, and with its middle overwritten, 3 x 28 files: status 0 or
+    1, never a traceback.
+    """
     tried = 0
     for name, source in sample_files.items():
         if not source.is_file():

@@ -17,7 +17,9 @@ COMMANDS = ("init", "run", "check", "modes", "validate", "bench")
 
 
 def document(result):
-    """The one JSON document on standard output; json.loads refuses anything before or after it, and NaN is refused here."""
+    """The one JSON document on standard output; json.loads refuses anything before or after it, and
+    NaN is refused here.
+    """
 
     def refuse(name):
         raise AssertionError(f"{name} is no JSON")
@@ -35,7 +37,8 @@ def program(*arguments, **options):
     )
 
 
-# --- help and usage --------------------------------------------------------------------------------------------------
+# --- help and usage
+# --------------------------------------------------------------------------------------------------
 
 
 def test_help_imports_no_numerical_library():
@@ -72,7 +75,8 @@ def test_wrong_usage_exits_with_two(cli, arguments):
     assert found.err
 
 
-# --- init ------------------------------------------------------------------------------------------------------------
+# --- init -----------------------------------------------------------------------------------------
+# -------------------
 
 
 def test_init_writes_a_study_that_runs(cli, tmp_path):
@@ -105,7 +109,8 @@ def test_init_takes_an_empty_folder_and_refuses_any_other(cli, tmp_path):
     assert (tmp_path / "file").read_text() == "keep"
 
 
-# --- modes -----------------------------------------------------------------------------------------------------------
+# --- modes ----------------------------------------------------------------------------------------
+# -------------------
 
 
 def test_modes_json(cli, oc4_folder):
@@ -139,12 +144,15 @@ def test_modes_for_people(cli, oc4_folder):
     assert found.err == ""
 
 
-# --- run -------------------------------------------------------------------------------------------------------------
+# --- run ------------------------------------------------------------------------------------------
+# -------------------
 
 
 @pytest.fixture(scope="module")
 def finished(oc4_folder, tmp_path_factory):
-    """One run of the embedded study as a program, without figures: its document, its folder, what it said on the side."""
+    """One run of the embedded study as a program, without figures: its document, its folder, what
+    it said on the side.
+    """
     folder = tmp_path_factory.mktemp("run") / "results"
     done = program("run", oc4_folder / "oc4.fowt", "--json", "--no-figures", "-o", folder)
     assert done.returncode == 0, done.stderr
@@ -273,7 +281,8 @@ def test_run_of_a_deck_alone(cli, trial):
     assert list(found["states"]) == ["deck"]
 
 
-# --- check -----------------------------------------------------------------------------------------------------------
+# --- check ----------------------------------------------------------------------------------------
+# -------------------
 
 
 def test_check_changes_nothing(cli, trial):
@@ -319,11 +328,14 @@ def test_check_of_a_single_file(cli, oc4_folder, name):
     assert document(cli("check", oc4_folder / name, "--json"))["file"].endswith(name.split("/")[-1])
 
 
-# --- validate --------------------------------------------------------------------------------------------------------
+# --- validate -------------------------------------------------------------------------------------
+# -------------------
 
 
 def one_reference(oc4_folder, folder, tolerance):
-    """The embedded study with one reference file and one tolerance [%], without those of single channels."""
+    """The embedded study with one reference file and one tolerance [%], without those of single
+    channels.
+    """
     for part in ("input", "linearisation", "reference"):
         (folder / part).symlink_to(oc4_folder / part)
     text = (oc4_folder / "oc4.fowt").read_text()
@@ -368,7 +380,8 @@ def test_validate_needs_references(cli, trial):
     assert "names no reference time series" in found.err
 
 
-# --- bench -----------------------------------------------------------------------------------------------------------
+# --- bench ----------------------------------------------------------------------------------------
+# -------------------
 
 
 def test_bench(cli, trial):

@@ -1,4 +1,6 @@
-"""fowtio convert: equivalents go to and fro, the impossible is refused with a reason, nothing is half written."""
+"""fowtio convert: equivalents go to and fro, the impossible is refused with a reason, nothing is
+half written.
+"""
 
 import json
 import shutil
@@ -52,7 +54,9 @@ def converted(cli):
 
 @pytest.fixture
 def refused(cli, tmp_path):
-    """Return a conversion that must be refused without writing anything; its result is the message."""
+    """Return a conversion that must be refused without writing anything; its result is the
+    message.
+    """
 
     def run(*arguments):
         before = sorted(tmp_path.rglob("*"))
@@ -67,7 +71,8 @@ def refused(cli, tmp_path):
     return run
 
 
-# --- hydrodynamic coefficients ----------------------------------------------------------------------------------------
+# --- hydrodynamic coefficients
+# ----------------------------------------------------------------------------------------
 
 
 def test_wamit_to_capytaine_and_back(converted, oc4_folder, tmp_path):
@@ -120,7 +125,9 @@ def test_one_body_of_several(converted, refused, tmp_path):
 
 
 def test_weight_is_taken_out_of_capytaine_hydrostatics(converted, tmp_path):
-    """A stiffness with the weight of a mass m at height z has -m g z in pitch; Capytaine's says so unless it is told."""
+    """A stiffness with the weight of a mass m at height z has -m g z in pitch; Capytaine's says so
+    unless it is told.
+    """
     import xarray as xr
 
     want = synthetic()
@@ -153,7 +160,8 @@ def test_a_file_is_not_written_over_itself(refused, oc4_folder, tmp_path):
         assert "another file" in refused(tmp_path / source, tmp_path / target)
 
 
-# --- moorings ---------------------------------------------------------------------------------------------------------
+# --- moorings -------------------------------------------------------------------------------------
+# --------------------
 
 
 def test_map_to_moordyn_and_back(converted, refused, oc4_folder, tmp_path):
@@ -181,7 +189,8 @@ def test_map_to_moordyn_and_back(converted, refused, oc4_folder, tmp_path):
     np.testing.assert_array_equal(old.position, want.position)
 
 
-# --- time series, metocean records, results ---------------------------------------------------------------------------
+# --- time series, metocean records, results
+# ---------------------------------------------------------------------------
 
 
 def test_time_series_through_all_forms(converted, oc4_folder, tmp_path):
@@ -211,7 +220,9 @@ def test_metocean_record_becomes_clean(converted, sample_files, tmp_path):
 
 
 def test_results_become_tables(converted, oc4, oc4_loads, tmp_path):
-    """The committed study's own results: every variable a long table with the number of its values."""
+    """The committed study's own results: every variable a long table with the number of its
+    values.
+    """
     import pandas as pd
 
     loads = list(oc4_loads.values())
@@ -229,7 +240,8 @@ def test_results_become_tables(converted, oc4, oc4_loads, tmp_path):
             assert table[item.state.name, name] == value  # CSV holds numbers in full
 
 
-# --- what is refused --------------------------------------------------------------------------------------------------
+# --- what is refused
+# --------------------------------------------------------------------------------------------------
 
 
 @pytest.mark.parametrize(
@@ -265,11 +277,14 @@ def test_words_for_people(cli, sample_files, tmp_path):
     assert cli("convert", sample_files["SERIES_CSV"], tmp_path / "a.outb", "--quiet").out == ""
 
 
-# --- a study with converted files -------------------------------------------------------------------------------------
+# --- a study with converted files
+# -------------------------------------------------------------------------------------
 
 
 def test_study_with_moordyn_and_capytaine_has_the_same_periods(converted, trial, oc4_folder):
-    """The embedded deck with its moorings as MoorDyn and its coefficients as Capytaine netCDF: the same model."""
+    """The embedded deck with its moorings as MoorDyn and its coefficients as Capytaine netCDF: the
+    same model.
+    """
     study = trial()
     want = fowtio.build(fowtio.load(study)).points[0]
     folder = study.parent / "input"

@@ -1,4 +1,6 @@
-"""`fowtio optimise` as a user sees it: files, JSON, what it says when something is wrong, stopping it and going on."""
+"""`fowtio optimise` as a user sees it: files, JSON, what it says when something is wrong, stopping
+it and going on.
+"""
 
 import json
 import os
@@ -72,7 +74,9 @@ def test_unknown_studies_and_stages_are_said(cli, small_study, tmp_path):
 
 
 def test_stopped_and_gone_on(small_study, tmp_path):
-    """Terminated after its first generation, the run says how to go on, and the same command comes to the result of an undisturbed run."""
+    """Terminated after its first generation, the run says how to go on, and the same command comes
+    to the result of an undisturbed run.
+    """
 
     def start(folder):
         return subprocess.Popen(
@@ -115,7 +119,8 @@ def test_stopped_and_gone_on(small_study, tmp_path):
 def test_the_shipped_studies_say_what_they_hold():
     study = load_optimisation("tuscany")
     assert [s.name for s in study.stages] == ["ultimate", "pareto", "fatigue"]
-    # table 26: nine speeds from 9 to 25 m/s, weighted with the time at each; the site's wind is below 8 m/s for 77 % of it
+    # table 26: nine speeds from 9 to 25 m/s, weighted with the time at each; the site's wind is
+    # below 8 m/s for 77 % of it
     assert np.isclose(sum(study.shares.values()), 0.229, atol=0.001)
 
 

@@ -1,4 +1,6 @@
-"""fowtio tower: what it prints, what its JSON holds, what it writes, what it says of files that are not a tower's."""
+"""fowtio tower: what it prints, what its JSON holds, what it writes, what it says of files that are
+not a tower's.
+"""
 
 import json
 from pathlib import Path
@@ -13,7 +15,9 @@ DTU = VALIDATION / "dtu10mw" / "input" / "ElastoDyn.dat"
 
 
 def test_clamped_frequencies_of_the_dtu_10_mw(cli):
-    """OpenFAST gives 0.394 and 2.305 Hz for this tower and rotor-nacelle assembly; within 0.5 %, and half of that here."""
+    """OpenFAST gives 0.394 and 2.305 Hz for this tower and rotor-nacelle assembly; within 0.5 %,
+    and half of that here.
+    """
     run = cli("tower", DTU, "--json")
     assert run.code == 0
     found = json.loads(run.out)
@@ -38,7 +42,9 @@ def test_a_floating_deck_has_both_bases(cli, oc4_folder):
 
 
 def test_polynomials_go_back_into_a_tower_file(cli, tmp_path):
-    """Pasted over those of the deck, the lines give a deck that reads, whose own polynomials then have the fitted frequencies."""
+    """Pasted over those of the deck, the lines give a deck that reads, whose own polynomials then
+    have the fitted frequencies.
+    """
     out = tmp_path / "out"
     assert cli("tower", DTU, "-o", out, "--quiet").out == ""
     lines = (out / "polynomials_clamped.dat").read_text().splitlines()

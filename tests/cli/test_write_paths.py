@@ -1,4 +1,6 @@
-"""Every command that writes, with a full disk, an interrupt, and links planted among its results."""
+"""Every command that writes, with a full disk, an interrupt, and links planted among its
+results.
+"""
 
 import hashlib
 import resource

@@ -19,7 +19,9 @@ OMEGA = np.arange(0.3, 1.5, 0.01)
 
 @pytest.fixture(scope="module")
 def folder(oc4, oc4_loads, tmp_path_factory):
-    """Results of the embedded study, the same with 10 % more motion, a record and spectra of the storm."""
+    """Results of the embedded study, the same with 10 % more motion, a record and spectra of the
+    storm.
+    """
     path = tmp_path_factory.mktemp("compare")
     loads = [oc4_loads["white_noise"], oc4_loads["storm"]]
     found = variables(oc4, loads)

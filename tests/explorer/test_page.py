@@ -56,7 +56,9 @@ def respond(browser, speed, sea, turbulence):
     ("speed", "height", "period", "heading"), [(0.0, 6.3, 11.7, 30), (11.0, 2.2, 7.4, 0)]
 )
 def test_the_page_shows_the_numbers_of_the_model(page, speed, height, period, heading):
-    """σ within 0.5 % and what follows from it within 1 %, in a sea between those that were solved."""
+    """σ within 0.5 % and what follows from it within 1 %, in a sea between those that were
+    solved.
+    """
     model, _, browser = page
     state = next(s for s in model.states if s.wind_speed == speed)
     sea = SeaState(

@@ -60,7 +60,8 @@ def test_thrust_follows_the_tabulated_operating_points():
     points = [p for p in table["operating_points"] if p["wind_speed"] > 0]
     assert [p["wind_speed"] for p in points] == list(range(4, 26))
     for p in points:
-        # the thesis's FAST 7 with other induction models: 1.1 % to 12 m/s, growing to 7 % at cut-out
+        # the thesis's FAST 7 with other induction models: 1.1 % to 12 m/s, growing to 7 % at cut-
+        # out
         limit = 0.011 if p["wind_speed"] <= 12 else 0.075
         assert p["rotor_thrust_kN"] == pytest.approx(p["thrust_table_kN"], rel=limit)
 
@@ -86,8 +87,10 @@ def test_between_operating_points_matrices_lie_between():
 
 
 def test_optima_of_the_source_have_their_mean_position():
-    # at 11 m/s, tables 31, 34 and 38. Walls and ballast density are not in the source: 3 % of pitch. The chain was chosen by
-    # table 32: 2 % of surge; the wire's weight in water follows from a cylinder of its nominal diameter: 8 %
+    # at 11 m/s, tables 31, 34 and 38. Walls and ballast density are not in the source: 3 % of
+    # pitch. The chain was chosen by
+    # table 32: 2 % of surge; the wire's weight in water follows from a cylinder of its nominal
+    # diameter: 8 %
     for name, pitch, surge, within in (
         ("table31", 0.837, 19.87, 0.02),
         ("table34", 1.967, 21.39, 0.02),
@@ -113,7 +116,8 @@ def test_a_written_study_is_the_same_system(tmp_path, database):
     ours = semi_system(semi, 0.0, hydro=hydro)
     mean = equilibrium(ours)
     modes, deck = natural_modes(ours, mean), model.at(0.0).modes
-    # WAMIT's seven digits, the deck's six, and the turbine of the structural deck instead of its linearisation: 0.3 %
+    # WAMIT's seven digits, the deck's six, and the turbine of the structural deck instead of its
+    # linearisation: 0.3 %
     for name in ("surge", "heave", "pitch", "tower_fa1"):
         k, j = modes.names.index(name), deck.names.index(name)
         assert deck.frequency[j] == pytest.approx(modes.frequency[k], rel=3e-3), name
@@ -133,7 +137,8 @@ def test_a_written_study_runs_in_wind(tmp_path, database, speed):
     # the deck's digits (six) and its strips of other length: 1e-3 of surge and pitch
     for k in (0, 4):
         assert point.mean.offset[k] == pytest.approx(mean.offset[k], rel=1e-3)
-    # thrust times its height over the restoring moment: pitch follows the thrust of table 27 (1.66 and 0.69 MN) within its nonlinearity
+    # thrust times its height over the restoring moment: pitch follows the thrust of table 27 (1.66
+    # and 0.69 MN) within its nonlinearity
     assert np.degrees(point.mean.offset[4]) == pytest.approx(
         {11.4: 1.65, 25.0: 0.6}[speed], rel=0.2
     )
@@ -178,11 +183,13 @@ def test_coefficients_of_the_database_are_physical(database):
     assert hydro.excitation[12, 0, 2].real == pytest.approx(
         hydro.hydrostatic_stiffness[2, 2], rel=0.02
     )
-    # the bottom matters to surge in long waves only: at 200 m and 0.05 rad/s, k is 4.4 times that of deep water
+    # the bottom matters to surge in long waves only: at 200 m and 0.05 rad/s, k is 4.4 times that
+    # of deep water
     deep = interpolate(database, [17.0, 40.0, 26.0], hydro.omega, hydro.heading, depth=np.inf)
     head = np.argmin(np.abs(hydro.heading))
     ratio = np.abs(hydro.excitation[head, :, 0] / deep.excitation[0, head, :, 0])
-    # e^{kz}-weighted over the hull, the shallow wave's k is 4.47 times the deep one's; diffraction follows: 10 %
+    # e^{kz}-weighted over the hull, the shallow wave's k is 4.47 times the deep one's; diffraction
+    # follows: 10 %
     assert ratio[np.argmin(np.abs(hydro.omega - 0.05))] == pytest.approx(4.47, rel=0.10)
     assert ratio[hydro.omega > 0.6] == pytest.approx(1.0, abs=2e-3)
 
@@ -194,7 +201,8 @@ def test_long_waves_push_with_their_acceleration(database, depth):
     volume = np.pi / 4 * (3 * (16.0**2 * 18.0 + 32.0**2 * 6.0) + 8.3**2 * 24.0)
     k = omega**2 / 9.80665 if np.isinf(depth) else wavenumber(omega, depth, 9.80665)
     push = (1025.0 * volume + got.added_mass[0, :, 0, 0]) * 9.80665 * k
-    # G. I. Taylor's body in a uniform acceleration; waves decay over the draft and differ along the hull by k r = 0.04 to 0.06 and
+    # G. I. Taylor's body in a uniform acceleration; waves decay over the draft and differ along the
+    # hull by k r = 0.04 to 0.06 and
     # k z = 0.02: 2 %. The coarse mesh alone errs by 3.5 % here
     assert np.abs(got.excitation[0, 0, :, 0]) == pytest.approx(push, rel=0.02)
 

@@ -86,7 +86,9 @@ def test_natural_periods_are_those_reported(made, kind, mode, period, tolerance)
 
 
 def test_check_has_the_turbine_in_operation_as_it_runs(made):
-    """In the turbulence of the states; the new study also has a storm of 40 m/s, where it is parked."""
+    """In the turbulence of the states; the new study also has a storm of 40 m/s, where it is
+    parked.
+    """
     states = fowtio.load(made["semi"].study).states
     model = check_study(made["semi"].study)
     assert max(s.wind_speed for s in states) > 25 > max(p.wind_speed for p in model.points)

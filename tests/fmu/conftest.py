@@ -50,8 +50,9 @@ def spring_library(tmp_path_factory):
 
 @pytest.fixture(scope="session")
 def parked(oc4, tmp_path_factory):
-    """The embedded case, parked in its white-noise sea, as FMUs of both versions with all inputs and two
-    connection points."""
+    """The embedded case, parked in its white-noise sea, as FMUs of both versions with all inputs
+    and two connection points.
+    """
     return fowtio.export_fmu(
         oc4,
         tmp_path_factory.mktemp("oc4") / "oc4.fmu",

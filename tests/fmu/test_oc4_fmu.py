@@ -47,7 +47,9 @@ def test_a_parameter_out_of_its_range(parked, version):
 
 @pytest.mark.parametrize(("version", "driven"), [("2.0", "elevation"), ("3.0", "wave_force")])
 def test_responses(parked, version, driven):
-    """RAOs by wave forces and by the wave elevation within 2 % and 2 degrees, between the data too."""
+    """RAOs by wave forces and by the wave elevation within 2 % and 2 degrees, between the data
+    too.
+    """
     found = compare_responses(parked, parked.files[version], driven)
     assert found.counted.any(axis=0).sum() >= 10  # the channels that head waves move
     assert found.magnitude_error().max() < MAGNITUDE
@@ -187,7 +189,9 @@ def test_swell_from_another_heading(parked):
 
 
 def test_a_short_crested_sea(parked):
-    """Standard deviations in waves from all sides, beside the integral over frequency and heading."""
+    """Standard deviations in waves from all sides, beside the integral over frequency and
+    heading.
+    """
     found, omega = parked.linearised, np.arange(0.1, 3.0, 0.01)
     sea = SeaState(significant_height=4.0, peak_period=11.0, gamma=2.0, spreading=3.0)
     start = {"Sea.Hs": 4.0, "Sea.Tp": 11.0, "Sea.Gamma": 2.0, "Sea.Spreading": 3.0}
@@ -359,7 +363,9 @@ def test_tensions_under_a_steady_force(parked, force):
 
 @pytest.mark.slow
 def test_without_moorings_the_fairleads_are_points(oc4, tmp_path):
-    """With the lines' mean forces it stays; with their stiffness from outside it has the old period."""
+    """With the lines' mean forces it stays; with their stiffness from outside it has the old
+    period.
+    """
     path = tmp_path / "free.fmu"
     exported = export_fmu(oc4, path, inputs=("wave_force",), moorings=False)
     mooring = exported.linearised.point.mean.mooring
@@ -373,7 +379,9 @@ def test_without_moorings_the_fairleads_are_points(oc4, tmp_path):
 
 @pytest.mark.slow
 def test_the_operating_range(oc4, tmp_path):
-    """One FMU from 8 to 24 m/s: after each change of the wind the mean offsets of that operating point."""
+    """One FMU from 8 to 24 m/s: after each change of the wind the mean offsets of that operating
+    point.
+    """
     path = tmp_path / "range.fmu"
     exported = export_fmu(oc4, path, state="operating", inputs=("wave_force", "wind"))
     points = exported.linearised.points

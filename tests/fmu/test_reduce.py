@@ -53,7 +53,8 @@ def _random(seed: int, n: int, m: int = 2, p: int = 3) -> StateSpace:
 
 
 def _made_up_hydro(damping: float = 1.0) -> HydroCoefficients:
-    """Coefficients of a known passive radiation: K = s (alpha) / ((s + beta)^2 + omega^2) has Re K >= 0 everywhere.
+    """Coefficients of a known passive radiation: K = s (alpha) / ((s + beta)^2 + omega^2) has Re K
+    >= 0 everywhere.
 
     With K = alpha s / (s^2 + 2 beta s + w0^2): Re K = 2 alpha beta w^2 / |.|^2. Surge and pitch
     share it, with a full coupling.
@@ -187,7 +188,8 @@ def test_what_no_passive_kernel_can_follow():
 
 
 def test_oc4_radiation(oc4, parked):
-    """The fit of the embedded case: stable, passive, below one per cent of each significant pair's peak.
+    """The fit of the embedded case: stable, passive, below one per cent of each significant pair's
+    peak.
 
     Heave alone stays above: added mass and damping of the data contradict each other, and no
     passive kernel follows both.

@@ -91,7 +91,9 @@ def _rotor_fmu(rotor, path, controller: bool):
 
 
 def test_the_controller_inside(rotor, tmp_path):
-    """A turbulent wind from 9 to 19 m/s, through rated: the simulation of the frequency-domain model."""
+    """A turbulent wind from 9 to 19 m/s, through rated: the simulation of the frequency-domain
+    model.
+    """
     path = _rotor_fmu(rotor, tmp_path / "rotor.fmu", controller=True)
     t = np.arange(6001) * CONTROL_STEP
     wind = WIND + 3 * np.sin(0.05 * t) + 2 * np.sin(0.21 * t)
@@ -128,7 +130,9 @@ def test_pitch_and_torque_from_outside(rotor, tmp_path):
 
 
 def test_the_wind_measured_at_the_hub(rotor, tmp_path):
-    """A sine on the mean wind: at the rotor with gain and phase of the filter, about the same mean."""
+    """A sine on the mean wind: at the rotor with gain and phase of the filter, about the same
+    mean.
+    """
     path, omega = _rotor_fmu(rotor, tmp_path / "rotor.fmu", controller=True), 2 * np.pi / 20
     t = np.arange(12001) * 0.1
     wind = WIND + np.sin(omega * t)

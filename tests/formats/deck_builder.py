@@ -1,4 +1,6 @@
-"""Small decks in the layouts of all versions, built from the embedded one, and the files it does not have."""
+"""Small decks in the layouts of all versions, built from the embedded one, and the files it does
+not have.
+"""
 
 from pathlib import Path
 
@@ -69,7 +71,9 @@ def damper_text(
 
 
 def servodyn_text(mode=0, **files: list[str]) -> str:
-    """Return a ServoDyn file with structural control on its parts (blade, nacelle, tower, platform)."""
+    """Return a ServoDyn file with structural control on its parts (blade, nacelle, tower,
+    platform).
+    """
     letters = {"blade": "B", "nacelle": "N", "tower": "T", "platform": "S"}
     rows = {
         part: f"{len(files.get(part, []))} Num{letter}StC - number\n"
@@ -140,7 +144,9 @@ def beamdyn(folder: Path, mass: float) -> None:
 
 
 def subdyn_text(joints, members, sections, masses=(), reactions=0) -> str:
-    """Return a SubDyn file: joints (x, y, z), members (joint, joint, set), sections (density, D, t), masses (joint, kg)."""
+    """Return a SubDyn file: joints (x, y, z), members (joint, joint, set), sections (density, D,
+    t), masses (joint, kg).
+    """
 
     def table(count, columns, rows):
         numbered = [f"{k} {' '.join(map(str, row))}" for k, row in enumerate(rows, start=1)]

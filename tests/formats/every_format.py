@@ -1,4 +1,6 @@
-"""One small file of every format, written by us and true to the format: for the registry and the command line."""
+"""One small file of every format, written by us and true to the format: for the registry and the
+command line.
+"""
 
 from pathlib import Path
 
@@ -32,7 +34,9 @@ _POLAR = " 1.000000E+00 0.000000E+00 1.000000E+00 0.000000E+00\n"
 
 
 def every_format(folder: Path) -> dict[str, Path]:
-    """Write one file of every format and return its path by the name of its constant (and a word where there are more)."""
+    """Write one file of every format and return its path by the name of its constant (and a word
+    where there are more).
+    """
     return _openfast(folder) | _texts(folder) | _binaries(folder) | _hydro(folder / "hydro")
 
 

@@ -18,10 +18,11 @@ def synthetic(
     point=(0.0, 0.0, 0.0),
     seed=1,
 ) -> HydroCoefficients:
-    """Return a made-up floater: six horizontal slices of water moving as the waves do, and a damping to match.
+    """Return a made-up floater: six horizontal slices of water moving as the waves do, and a
+    damping to match.
 
-    Its added mass tends from one limit to the other; its force on each slice follows the water's acceleration, so it
-    has the phases of a real one. Everything about `point`.
+    Its added mass tends from one limit to the other; its force on each slice follows the water's
+    acceleration, so it has the phases of a real one. Everything about `point`.
     """
     rng = np.random.default_rng(seed)
     omega = np.round(np.linspace(0.3, 1.5, n), 4)
@@ -78,7 +79,9 @@ FIELDS = (
 
 
 def assert_equal(got, want, tolerance, fields=FIELDS, **looser):
-    """Compare fields, each relative to its largest force and moment; `looser` gives fields a tolerance of their own."""
+    """Compare fields, each relative to its largest force and moment; `looser` gives fields a
+    tolerance of their own.
+    """
     for name in fields:
         a, b = getattr(got, name), getattr(want, name)
         if b is None or a is None:

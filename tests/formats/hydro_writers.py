@@ -1,4 +1,5 @@
-"""Writers of small AQWA, Nemoh and OrcaFlex files for the tests: the layout of those programs, our own numbers.
+"""Writers of small AQWA, Nemoh and OrcaFlex files for the tests: the layout of those programs, our
+own numbers.
 
 Each states the format's convention a second time, independently of its reader.
 """
@@ -15,14 +16,17 @@ LABELS = ("X", "Y", "Z", "RX", "RY", "RZ")
 
 
 def seen_from(hydro: HydroCoefficients, point) -> tuple[HydroCoefficients, np.ndarray]:
-    """Return the coefficients about `point` and the excitation (m, n, 6) for a crest at that point."""
+    """Return the coefficients about `point` and the excitation (m, n, 6) for a crest at that
+    point.
+    """
     moved = move_coefficients(hydro, point)
     k = wavenumber(hydro.omega, hydro.depth, hydro.gravity)
     path = np.cos(hydro.heading) * point[0] + np.sin(hydro.heading) * point[1]
     return moved, moved.excitation * np.exp(1j * k * path[:, None])[..., None]
 
 
-# AQWA .AH1 -----------------------------------------------------------------------------------------------------------
+# AQWA .AH1 ----------------------------------------------------------------------------------------
+# -------------------
 
 
 def ah1_text(hydro, centre=(0.0, 0.0, 0.0), structures=1) -> str:
@@ -84,7 +88,8 @@ def _rows6(indices: str, matrix) -> list[str]:
     ]
 
 
-# AQWA .LIS -----------------------------------------------------------------------------------------------------------
+# AQWA .LIS ----------------------------------------------------------------------------------------
+# -------------------
 
 
 def spaced(title: str) -> str:
@@ -92,7 +97,9 @@ def spaced(title: str) -> str:
 
 
 def lis_text(hydro, centre=(0.0, 0.0, 0.0), structures=1, limits=True, parts=True) -> str:
-    """Return the pages of a .LIS that hold hydrodynamics, for one structure or several equal ones."""
+    """Return the pages of a .LIS that hold hydrodynamics, for one structure or several equal
+    ones.
+    """
     h, force = seen_from(hydro, np.asarray(centre, dtype=float))
     lines = [
         " " + "*" * 80,
@@ -144,7 +151,8 @@ def _lis_grid(h, structures) -> list[str]:
         for n, w in enumerate(h.omega):
             own = f"{s:7d}" if n == 0 else " " * 7
             lines.append(
-                f"{own}{n + 1:6d}{w:10.5f}{w / (2 * np.pi):10.5f}{2 * np.pi / w:8.2f}   0.01   1.0   1.0   *UNDEFINED"
+                f"{own}{n + 1:6d}{w:10.5f}{w / (2 * np.pi):10.5f}{2 * np.pi / w:8.2f}   0.01   1.0 "
+                "  1.0   *UNDEFINED"
             )
         heading = np.degrees(h.heading)
         lines += ["", "            DIRECTIONS   1       2       3", " ------", ""]
@@ -253,7 +261,8 @@ def _lis_limits(h, s) -> list[str]:
     return lines
 
 
-# Nemoh ---------------------------------------------------------------------------------------------------------------
+# Nemoh --------------------------------------------------------------------------------------------
+# -------------------
 
 
 def write_nemoh(
@@ -267,7 +276,9 @@ def write_nemoh(
     unit="rad/s",
     bodies=1,
 ) -> Path:
-    """Write a Nemoh folder: moments about `point`, hydrostatics about `centre` (of gravity), crest at `wave_point`."""
+    """Write a Nemoh folder: moments about `point`, hydrostatics about `centre` (of gravity), crest
+    at `wave_point`.
+    """
     h, _ = seen_from(hydro, np.asarray(point, dtype=float))
     k = wavenumber(h.omega, h.depth, h.gravity)
     path = np.cos(h.heading) * wave_point[0] + np.sin(h.heading) * wave_point[1]
@@ -366,7 +377,10 @@ def _cal(h, point, wave_point, version, bodies) -> str:
     ]
     heading = np.degrees(h.heading)
     lines += [
-        f"{len(heading)} {heading[0]} {heading[-1]} ! Number of wave directions, Min and Max (degrees)",
+        (
+            f"{len(heading)} {heading[0]} {heading[-1]} ! Number of wave directions, Min and Max"
+            " (degrees)"
+        ),
         "--- Post processing ---",
     ]
     return "\n".join(lines) + "\n"
@@ -389,7 +403,8 @@ def _tec(column, unit, zones, names, bodies) -> str:
     return "\n".join(lines) + "\n"
 
 
-# OrcaFlex ------------------------------------------------------------------------------------------------------------
+# OrcaFlex -----------------------------------------------------------------------------------------
+# -------------------
 
 
 def orcaflex_text(

@@ -1,4 +1,6 @@
-"""Sample files for the tests of the readers, made from the embedded deck and from numbers: nothing third-party."""
+"""Sample files for the tests of the readers, made from the embedded deck and from numbers: nothing
+third-party.
+"""
 
 from __future__ import annotations
 
@@ -67,7 +69,8 @@ def sections(text: str) -> list[str]:
     return re.split(r"(?m)^(?=-{10,})", text)
 
 
-# --- layouts of older versions ----------------------------------------------------------------------------------------
+# --- layouts of older versions
+# ----------------------------------------------------------------------------------------
 
 
 def to_version(fst: Path, version: int) -> None:
@@ -109,7 +112,9 @@ def _widen(path: Path, header: str, at: int, name: str, value: str) -> None:
 
 
 def _sections_before_5(hydro: Path) -> None:
-    """Drop rectangular sections and their columns, and give the cylindrical ones their former names."""
+    """Drop rectangular sections and their columns, and give the cylindrical ones their former
+    names.
+    """
     kept = [s for s in sections(hydro.read_text()) if "RECTANG" not in s.splitlines()[0]]
     text = "".join(kept)
     for name in ("NPropSets", "NCoefDpth", "NCoefMembers"):
@@ -185,7 +190,8 @@ def _version_2(fst: Path) -> None:
     replace(inflow, "Filename_Uni ", "Filename     ")
 
 
-# --- linearisation files ----------------------------------------------------------------------------------------------
+# --- linearisation files
+# ----------------------------------------------------------------------------------------------
 
 
 def lin_text(
@@ -201,8 +207,8 @@ def lin_text(
 ) -> str:
     """Return the text of an OpenFAST linearisation file.
 
-    matrices by name, those besides A to D come as Jacobians; states (name, point, rotating, order), inputs and outputs
-    (name, point, rotating), point a number or three.
+    matrices by name, those besides A to D come as Jacobians; states (name, point, rotating, order),
+    inputs and outputs (name, point, rotating), point a number or three.
     """
     out = [
         "",
@@ -264,7 +270,8 @@ def _lin_matrix(name, matrix, digits) -> list[str]:
     return [f"{name}: {matrix.shape[0]} x {matrix.shape[1]}", *rows, ""]
 
 
-# --- binary time series and wind --------------------------------------------------------------------------------------
+# --- binary time series and wind
+# --------------------------------------------------------------------------------------
 
 
 def outb_bytes(

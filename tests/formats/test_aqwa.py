@@ -44,7 +44,9 @@ def test_many_headings_and_frequencies_go_on_over_lines(tmp_path, kind):
 
 
 def test_a_lag_of_ninety_degrees_is_a_lead_of_minus_ninety(tmp_path):
-    """AQWA's surge force of long waves along +x has phase -90: the body is pushed before the crest comes."""
+    """AQWA's surge force of long waves along +x has phase -90: the body is pushed before the crest
+    comes.
+    """
     lines = ah1_text(body(), (0.0, 0.0, 0.0)).splitlines()
     first = lines.index("FORCERAO") + 1 + 2 * 5  # the second heading is 0 deg, its first frequency
     assert float(lines[first + 1].split()[0]) == pytest.approx(
@@ -55,7 +57,9 @@ def test_a_lag_of_ninety_degrees_is_a_lead_of_minus_ninety(tmp_path):
 
 
 def test_wave_phase_is_moved_from_the_centre_of_gravity(tmp_path):
-    """A force in phase with a crest at (0, 2, -1), 90 deg heading, lags a crest at the origin by k times 2 m."""
+    """A force in phase with a crest at (0, 2, -1), 90 deg heading, lags a crest at the origin by k
+    times 2 m.
+    """
     text = ah1_text(body(depth=1e6), (0.0, 0.0, 0.0)).replace(
         "COG\n  1             0.000       0.000", "COG\n  1             0.000       2.000"
     )
@@ -197,7 +201,9 @@ def test_recognition(tmp_path):
 @pytest.mark.reference
 @pytest.mark.skipif("FOWTIO_FORMATS" not in os.environ, reason="FOWTIO_FORMATS names no folder")
 def test_real_listing_of_a_box():
-    """A box of 2 x 2 m, 2 m deep, centred at (0, 2): hydrostatics in closed form, forces by its symmetry."""
+    """A box of 2 x 2 m, 2 m deep, centred at (0, 2): hydrostatics in closed form, forces by its
+    symmetry.
+    """
     h = read_hydro(Path(os.environ["FOWTIO_FORMATS"]) / "aqwa/box1.LIS")
     weight = h.density * h.gravity
     c = np.zeros((6, 6))

@@ -52,7 +52,9 @@ def test_infinite_depth_and_missing_parts(tmp_path):
 
 
 def test_convention_in_the_file_is_minus_i_omega_t(path):
-    """Capytaine's documentation: e^{-i omega t}, so the long-wave surge force has phase -90 deg there."""
+    """Capytaine's documentation: e^{-i omega t}, so the long-wave surge force has phase -90 deg
+    there.
+    """
     data = xr.load_dataset(path)
     force = data.excitation_force.sel(complex="re") + 1j * data.excitation_force.sel(complex="im")
     first = force.sel(wave_direction=0.0, influenced_dof="Surge").isel(omega=1)  # omega[0] is zero
@@ -123,7 +125,9 @@ def test_parts_that_do_not_add_up_are_noticed(path):
 
 
 def two_bodies(d: xr.Dataset) -> xr.Dataset:
-    """Return two copies of the body as Capytaine 2 names them, the second with doubled coefficients, no coupling."""
+    """Return two copies of the body as Capytaine 2 names them, the second with doubled
+    coefficients, no coupling.
+    """
     names = {k: [f"{k}__{dof}" for dof in d.radiating_dof.values] for k in ("left", "right")}
 
     def labelled(part, name):
@@ -166,7 +170,9 @@ def test_rotation_centre_is_moved_to_the_origin(tmp_path):
 
 
 def test_weight_in_the_stiffness(path):
-    """Capytaine's own stiffness has the weight: left out when it is not known, taken off when it is."""
+    """Capytaine's own stiffness has the weight: left out when it is not known, taken off when it
+    is.
+    """
     mass, centre = 1.2e7, np.array([0.5, -0.25, -13.0])
     want = synthetic()
     total = want.hydrostatic_stiffness + weight_stiffness(mass, centre, want.gravity)
@@ -234,7 +240,9 @@ def test_recognition(path, tmp_path):
 @pytest.mark.reference
 @pytest.mark.skipif("FOWTIO_FORMATS" not in os.environ, reason="FOWTIO_FORMATS names no folder")
 def test_real_file_of_two_equal_bodies():
-    """Two equal bodies 10 m apart along y: mirror images, so their surge and heave agree but for the wave's path."""
+    """Two equal bodies 10 m apart along y: mirror images, so their surge and heave agree but for
+    the wave's path.
+    """
     path = Path(os.environ["FOWTIO_FORMATS"]) / "capytaine/two_bodies.nc"
     first, second = (read_capytaine(path, body=k) for k in ("Body 1", "Body 2"))
     np.testing.assert_allclose(first.added_mass[:, 0, 0], second.added_mass[:, 0, 0], rtol=1e-3)

@@ -1,4 +1,6 @@
-"""Decks: the embedded one, layouts of OpenFAST 2 to 5 made from it, ballast, what is refused with file and line."""
+"""Decks: the embedded one, layouts of OpenFAST 2 to 5 made from it, ballast, what is refused with
+file and line.
+"""
 
 import re
 
@@ -245,7 +247,9 @@ def test_station_out_of_order(fst, station):
 
 @pytest.mark.parametrize("model", [1, 2])
 def test_the_three_coefficient_models(fst, model):
-    """Model 1 gives every member one coefficient, model 2 interpolates over depth; model 3 is the embedded deck."""
+    """Model 1 gives every member one coefficient, model 2 interpolates over depth; model 3 is the
+    embedded deck.
+    """
     path = fst.parent / "HydroDyn.dat"
     text = path.read_text()
     if model == 1:
@@ -260,7 +264,8 @@ def test_the_three_coefficient_models(fst, model):
     if model == 1:
         assert np.all(members.drag_coefficient == 0.75)
     else:
-        # the main column: from 20 m below (1.7) to 10 m above, where the shallowest row holds: |z| is the depth
+        # the main column: from 20 m below (1.7) to 10 m above, where the shallowest row holds: |z|
+        # is the depth
         assert members.drag_coefficient[0].tolist() == [1.7, 0.5]
         assert members.drag_coefficient[1, 0] == pytest.approx(
             0.7 + 0.4 * 1.0, rel=1e-12
@@ -270,7 +275,10 @@ def test_the_three_coefficient_models(fst, model):
 def filled(fst, rows):
     """Put rows into the table of filled members."""
     path = fst.parent / "HydroDyn.dat"
-    table = f"{len(rows)}  NFillGroups - groups\nFillNumM FillMList FillFSLoc FillDens\n(-) (-) (m) (kg/m^3)\n"
+    table = (
+        f"{len(rows)}  NFillGroups - groups\nFillNumM FillMList FillFSLoc FillDens\n(-) (-) (m)"
+        " (kg/m^3)\n"
+    )
     new, count = re.subn(
         r"0 +NFillGroups.*\n.*\n.*\n", table + "".join(f"{row}\n" for row in rows), path.read_text()
     )
@@ -280,7 +288,8 @@ def filled(fst, rows):
 
 
 def test_ballast_is_a_cylinder_of_fluid(fst):
-    # upper column 1: vertical, z from -14 to 12, outer diameter 12 m, wall 0.06 m; full to z = -4: a cylinder of 10 m
+    # upper column 1: vertical, z from -14 to 12, outer diameter 12 m, wall 0.06 m; full to z = -4:
+    # a cylinder of 10 m
     hydro = read_hydrodyn(filled(fst, [" 1   2   -4.0  1100.0"]))
     body = ballast(hydro, 1025.0)
     diameter, height = 12 - 0.12, 10.0
@@ -314,7 +323,8 @@ def test_ballast_is_added_to_the_platform(fst):
 
 
 def test_ballast_of_a_sloping_cone_and_of_dry_members(tmp_path, fst):
-    # brace 20 slopes from z = -16.2 to 9.13; the part below -3.535 (half its length) holds half its volume
+    # brace 20 slopes from z = -16.2 to 9.13; the part below -3.535 (half its length) holds half its
+    # volume
     half = ballast(read_hydrodyn(filled(fst, [" 1   20   -3.535  1000.0"])), 1025.0)
     inner = 1.6 - 0.035
     length = np.linalg.norm([11.43376 - 1.625, 19.80385 - 2.815, 9.13 + 16.2])
@@ -383,7 +393,8 @@ def test_spreading_over_the_full_circle_keeps_its_exponent(fst, exponent):
         ("WaveDirRange", "360"),
     ):
         samples.set_value(path, name, value)
-    # over 360 degrees OpenFAST's cos^2S(pi x / range) is cos^2S(x / 2); the midpoint rule is exact for it
+    # over 360 degrees OpenFAST's cos^2S(pi x / range) is cos^2S(x / 2); the midpoint rule is exact
+    # for it
     assert read_seastate(path).sea.spreading == pytest.approx(exponent, rel=1e-9)
 
 
@@ -392,7 +403,8 @@ def test_spreading_over_a_quarter_has_the_same_variance(fst):
     for name, value in (("WaveDirMod", "1"), ("WaveDirSpread", "1"), ("WaveDirRange", "90")):
         samples.set_value(path, name, value)
     s = read_seastate(path).sea.spreading
-    # mean of cos x of cos^2(2x) between -45 and 45 degrees: (4/pi) [sin(45) + (sin(225)/5 + sin(135)/3)/2 ...] in
+    # mean of cos x of cos^2(2x) between -45 and 45 degrees: (4/pi) [sin(45) + (sin(225)/5 +
+    # sin(135)/3)/2 ...] in
     # closed form
     a = np.pi / 4
     mean = (np.sin(a) + (np.sin(5 * a) / 5 + np.sin(3 * a) / 3) / 2) / a

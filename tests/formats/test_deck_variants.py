@@ -1,4 +1,6 @@
-"""Decks as people have them: other layouts, misspelt names, and what OpenFAST accepts beside them."""
+"""Decks as people have them: other layouts, misspelt names, and what OpenFAST accepts beside
+them.
+"""
 
 import re
 import shutil
@@ -90,7 +92,9 @@ def test_a_value_under_another_name_is_read_by_its_position(fst, file, name, wri
 
 
 def test_columns_and_names_that_others_write(fst):
-    """openfast_io writes MemberID_HydC, CompSeaState and SeaStateFile; early files have PropWAMIT."""
+    """openfast_io writes MemberID_HydC, CompSeaState and SeaStateFile; early files have
+    PropWAMIT.
+    """
     want, hydro = read_deck(fst), fst.parent / "HydroDyn.dat"
     samples.replace(hydro, "MemberID MemberCd1", "MemberID_HydC MemberCd1")
     samples.replace(hydro, "PropPot", "PropWAMIT")

@@ -1,4 +1,6 @@
-"""ROSCO's input file: versions of different names give the same controller; errors name the line."""
+"""ROSCO's input file: versions of different names give the same controller; errors name the
+line.
+"""
 
 import numpy as np
 import pytest

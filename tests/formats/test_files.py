@@ -1,4 +1,6 @@
-"""The registry: every reader is in it, every file finds its own format and no other, and importing it costs little."""
+"""The registry: every reader is in it, every file finds its own format and no other, and importing
+it costs little.
+"""
 
 import inspect
 import os
@@ -64,7 +66,9 @@ def test_every_sample_finds_its_format_and_gives_a_description(sample_files):
 
 
 def test_no_other_format_takes_a_sample(sample_files):
-    """All but the general ones, tried last (any OpenFAST-style input file, any netCDF), tell their own files only."""
+    """All but the general ones, tried last (any OpenFAST-style input file, any netCDF), tell their
+    own files only.
+    """
     known = constants()
     for name, path in sample_files.items():
         head = path.read_bytes()[:65536] if path.is_file() else b""
@@ -100,7 +104,10 @@ def test_missing_files_and_folders(tmp_path):
 
 def test_importing_the_package_is_cheap():
     """No reader and none of the large libraries is imported before it is needed."""
-    code = "import sys, fowtio.files; print(*[m for m in ('pandas', 'xarray', 'scipy', 'numpy', 'fowtio.formats.openfast.linearisation') if m in sys.modules])"
+    code = (
+        "import sys, fowtio.files; print(*[m for m in ('pandas', 'xarray', 'scipy', 'numpy',"
+        " 'fowtio.formats.openfast.linearisation') if m in sys.modules])"
+    )
     assert (
         subprocess.run(
             [sys.executable, "-c", code], capture_output=True, text=True, check=True
@@ -111,9 +118,10 @@ def test_importing_the_package_is_cheap():
 
 def test_recognising_imports_no_slow_library(sample_files):
     code = (
-        "import sys; from fowtio.files import recognise\n"
-        f"recognise({str(sample_files['OPENFAST_LIN'])!r}); recognise({str(sample_files['ROTOR_TABLE'])!r})\n"
-        "print(*[m for m in ('pandas', 'xarray') if m in sys.modules])"
+        "import sys; from fowtio.files import"
+        f" recognise\nrecognise({str(sample_files['OPENFAST_LIN'])!r});"
+        f" recognise({str(sample_files['ROTOR_TABLE'])!r})\nprint(*[m for m in ('pandas', 'xarray')"
+        " if m in sys.modules])"
     )
     assert (
         subprocess.run(
@@ -155,7 +163,8 @@ def test_real_files_find_their_formats():
             assert recognise(path) is known[name], path
 
 
-# --- what no format recognises ----------------------------------------------------------------------------------------
+# --- what no format recognises
+# ----------------------------------------------------------------------------------------
 
 
 @pytest.mark.parametrize(

@@ -1,9 +1,10 @@
-"""Damaged files: a reader gives finite numbers or a FormatError, never another exception and never NaN.
+"""Damaged files: a reader gives finite numbers or a FormatError, never another exception and never
+NaN.
 
-The seeds are fixed. Default: 8 text files x 150 damages, 6 files of a deck x 110 and 6 binary files x 120, 2,580 in
-all; the slow version does 20 x 3,000 with other seeds. Damages of one line or one character at random places, files cut
-at random lines, and the dress of other systems: Windows line ends, tabs, Latin-1, Fortran's exponents, stars and
-grown-together columns.
+The seeds are fixed. Default: 8 text files x 150 damages, 6 files of a deck x 110 and 6 binary files
+x 120, 2,580 in all; the slow version does 20 x 3,000 with other seeds. Damages of one line or one
+character at random places, files cut at random lines, and the dress of other systems: Windows line
+ends, tabs, Latin-1, Fortran's exponents, stars and grown-together columns.
 """
 
 import dataclasses
@@ -123,7 +124,9 @@ def byte_damages(content: bytes, rng, count: int):
 
 
 def finite(value, depth=0) -> bool:
-    """Tell whether all numbers of typed data are finite; NaN stands for a doubtful value in metocean records only."""
+    """Tell whether all numbers of typed data are finite; NaN stands for a doubtful value in
+    metocean records only.
+    """
     if isinstance(value, np.ndarray):
         return value.dtype.kind not in "fc" or bool(np.isfinite(value).all())
     if isinstance(value, float):

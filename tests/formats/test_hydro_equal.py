@@ -1,4 +1,6 @@
-"""One floater in six formats is one set of coefficients; and any of them is found by its content."""
+"""One floater in six formats is one set of coefficients; and any of them is found by its
+content.
+"""
 
 from dataclasses import replace
 from pathlib import Path
@@ -41,9 +43,12 @@ def made_up(gravity=9.81) -> HydroCoefficients:
 BODIES = {"synthetic": made_up, "oc4": oc4}
 
 
-# what each format keeps of a number, relative to the largest: seven digits (WAMIT, Nemoh), five digits with phases to a
-# hundredth of a degree, 0.9e-4 rad (AH1), three digits of forces, up to 5e-3 (LIS), double precision (netCDF,
-# OrcaFlex); moving the point adds (force x arm) to the moments, which are of that size. WAMIT's damping and omega go
+# what each format keeps of a number, relative to the largest: seven digits (WAMIT, Nemoh), five
+# digits with phases to a
+# hundredth of a degree, 0.9e-4 rad (AH1), three digits of forces, up to 5e-3 (LIS), double
+# precision (netCDF,
+# OrcaFlex); moving the point adds (force x arm) to the moments, which are of that size. WAMIT's
+# damping and omega go
 # through the period, the centres in Nemoh and AQWA have three decimals (exact here)
 TOLERANCE = {
     "wamit": {"default": 1e-6},
@@ -137,5 +142,6 @@ def test_wamit_and_capytaine_to_and_fro(tmp_path, body):
     third = read_hydro(write_capytaine(second, tmp_path / "b.nc"))
     assert_equal(third, second, 0.0)  # double precision throughout
     write_wamit(third, tmp_path / "c")
-    # seven digits of seven digits: the same but for ties of rounding in the derived period and the modulus
+    # seven digits of seven digits: the same but for ties of rounding in the derived period and the
+    # modulus
     assert_equal(read_hydro(tmp_path / "c", **water), second, 1e-6)

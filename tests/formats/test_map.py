@@ -64,7 +64,8 @@ def test_what_a_file_says(tmp_path):
 
 
 def test_repeat_turns_clockwise(tmp_path):
-    # OpenFAST 5 with MAP++: a line towards 60 degrees with `repeat 240 120` has T[2] along 180 and T[3] towards 300
+    # OpenFAST 5 with MAP++: a line towards 60 degrees with `repeat 240 120` has T[2] along 180 and
+    # T[3] towards 300
     # degrees
     x, y = float(800 * np.cos(np.pi / 3)), float(800 * np.sin(np.pi / 3))
     text = SAMPLE.replace("1 Fix     800   0", f"1 Fix {x!r} {y!r}").replace(
@@ -96,7 +97,8 @@ def test_embedded_file(tmp_path):
     path = samples.OC4 / "input" / "MAP.dat"
     system = map_mooring(read_map(path), **WATER)
     anchor = system.position[[0, 2, 4]]
-    # README of the case: anchors at (418.8, 725.4), (-837.6, 0), (418.8, -725.4) m, given to a decimetre
+    # README of the case: anchors at (418.8, 725.4), (-837.6, 0), (418.8, -725.4) m, given to a
+    # decimetre
     np.testing.assert_allclose(
         anchor[:, :2], [[418.8, 725.4], [-837.6, 0], [418.8, -725.4]], atol=0.05
     )

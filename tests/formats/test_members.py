@@ -1,4 +1,6 @@
-"""Decks with members outside the potential flow: braces beside it, a whole spar of strips, what is refused."""
+"""Decks with members outside the potential flow: braces beside it, a whole spar of strips, what is
+refused.
+"""
 
 import shutil
 
@@ -18,7 +20,9 @@ BRACES = tuple(str(n) for n in (11, 12, 13, 17, 18, 19, 20, 21, 22))
 
 
 def release(hydrodyn, names, coefficients=None):
-    """Set PropPot False for members of a HydroDyn file, and columns of their coefficients (MCoefMod 3)."""
+    """Set PropPot False for members of a HydroDyn file, and columns of their coefficients (MCoefMod
+    3).
+    """
     out, columns = [], []
     for line in hydrodyn.read_text().splitlines():
         parts = line.split("!")[0].split()
@@ -41,8 +45,10 @@ def fst(tmp_path):
 
 
 def test_braces_float_as_the_hydrostatics_of_the_whole_hull_say(fst):
-    # the embedded .hst is columns and braces by an independent integration (C33 380.10, C44 -37917, C55 -37917 over rho g); that
-    # of the columns alone is 372.48, -33805.5, -33805.5; the published volume of 13917 m3 is rounded and counts no overlap twice
+    # the embedded .hst is columns and braces by an independent integration (C33 380.10, C44 -37917,
+    # C55 -37917 over rho g); that
+    # of the columns alone is 372.48, -33805.5, -33805.5; the published volume of 13917 m3 is
+    # rounded and counts no overlap twice
     release(fst.parent / "HydroDyn.dat", BRACES)
     braces = inertia_elements(read_deck(fst).hydrodyn.members, 1025.0, 9.80665)
     assert braces.names == BRACES
@@ -72,7 +78,8 @@ def test_nothing_is_counted_twice_when_members_leave_the_potential_flow(fst):
         a - b for a, b in zip(radiation_at(after, omega), radiation_at(before, omega), strict=True)
     )
     assert np.abs(damping).max() == 0
-    # rho Ca pi D^2/4 L of three 26 m pontoons, three of 13.62 m and three 24.7 m braces at 0.79, all but horizontal: heave
+    # rho Ca pi D^2/4 L of three 26 m pontoons, three of 13.62 m and three 24.7 m braces at 0.79,
+    # all but horizontal: heave
     lengths = [
         np.linalg.norm(deck.hydrodyn.members.end[k] - deck.hydrodyn.members.start[k])
         for k in range(25)
@@ -125,7 +132,9 @@ def test_members_below_the_seabed_are_refused(fst):
 
 @pytest.fixture(scope="module")
 def strip_spar(tmp_path_factory, oc4_folder):
-    """The OC3 spar without potential flow: three strips that share joints, added-mass coefficient of the definition of OC3; a disk's 4/3 rho R^3 at the end."""
+    """The OC3 spar without potential flow: three strips that share joints, added-mass coefficient
+    of the definition of OC3; a disk's 4/3 rho R^3 at the end.
+    """
     folder = tmp_path_factory.mktemp("spar")
     shutil.copytree(oc4_folder.parent / "oc3_spar" / "input", folder / "input")
     path = folder / "input" / "HydroDyn.dat"
@@ -148,7 +157,8 @@ def strip_spar(tmp_path_factory, oc4_folder):
 
 
 def test_a_spar_of_strips_has_the_published_periods(strip_spar):
-    # NREL/TP-500-47535 gives Ca 0.969954 for the strip-theory form of this spar and a displaced volume of 8029 m3; periods of the
+    # NREL/TP-500-47535 gives Ca 0.969954 for the strip-theory form of this spar and a displaced
+    # volume of 8029 m3; periods of the
     # whole system published for OC3: surge 125, heave 30.9, pitch 29.5 s
     model = fowtio.build(fowtio.load(strip_spar))
     assert model.hydro.volume == pytest.approx(8029, rel=1e-3)
@@ -160,7 +170,8 @@ def test_a_spar_of_strips_has_the_published_periods(strip_spar):
 
 
 def test_strips_and_potential_flow_agree_on_a_slender_spar(strip_spar, oc4_folder):
-    # k times the radius below 0.1: diffraction is within 2 % of the long-wave limit that strips have, Ca 0.97 against 0.98 to 1.0 by potential flow
+    # k times the radius below 0.1: diffraction is within 2 % of the long-wave limit that strips
+    # have, Ca 0.97 against 0.98 to 1.0 by potential flow
     strips = deck_hydro(read_deck(strip_spar))
     panels = deck_hydro(read_deck(oc4_folder.parent / "oc3_spar" / "input" / "oc3.fst"))
     omega = np.array([0.2, 0.3, 0.4])
@@ -170,7 +181,8 @@ def test_strips_and_potential_flow_agree_on_a_slender_spar(strip_spar, oc4_folde
     )
     a, b = (radiation_at(h, omega)[0] for h in (strips, panels))
     assert a[0, 0, 0] == pytest.approx(b[0, 0, 0], rel=0.04)
-    # strips know nothing of the flow around the lower end, which takes 5 % off in pitch, where its arm is longest
+    # strips know nothing of the flow around the lower end, which takes 5 % off in pitch, where its
+    # arm is longest
     assert a[0, 4, 4] == pytest.approx(b[0, 4, 4], rel=0.07)
 
 

@@ -1,4 +1,6 @@
-"""Metocean records: columns, units, times, directions, and everything wrong with a record counted."""
+"""Metocean records: columns, units, times, directions, and everything wrong with a record
+counted.
+"""
 
 import os
 from pathlib import Path
@@ -172,8 +174,15 @@ def test_the_hour_that_summer_time_repeats_is_not_guessed(tmp_path):
 
 
 def test_buoy_files_of_columns_for_year_to_minute(tmp_path):
-    head = "#YY  MM DD hh mm WDIR WSPD GST  WVHT   DPD   APD MWD   PRES\n#yr  mo dy hr mn degT m/s  m/s     m   sec   sec degT   hPa\n"
-    rows = "2020 01 02 03 50 180  7.2  9.0   2.50 10.00  6.50 270 1013.0\n2020 01 02 04 50 999 99.0 99.0  99.00 99.00 99.00 999 9999.0\n2020 01 02 05 50 MM   MM   MM    MM    MM    MM   MM     MM\n"
+    head = (
+        "#YY  MM DD hh mm WDIR WSPD GST  WVHT   DPD   APD MWD   PRES\n#yr  mo dy hr mn degT m/s "
+        " m/s     m   sec   sec degT   hPa\n"
+    )
+    rows = (
+        "2020 01 02 03 50 180  7.2  9.0   2.50 10.00  6.50 270 1013.0\n2020 01 02 04 50 999 99.0"
+        " 99.0  99.00 99.00 99.00 999 9999.0\n2020 01 02 05 50 MM   MM   MM    MM    MM    MM   MM "
+        "    MM\n"
+    )
     record = read(tmp_path, head + rows, name="buoy.txt", x_bearing=90.0)
     assert record.time[0] == np.datetime64("2020-01-02T03:50")
     assert record["significant_height"][0] == 2.5
@@ -182,7 +191,8 @@ def test_buoy_files_of_columns_for_year_to_minute(tmp_path):
     assert np.isnan(record["significant_height"][1:]).all()
     assert record.report.sentinel == dict.fromkeys(record.values, 1)
     assert record.report.missing == dict.fromkeys(record.values, 1)
-    # wind from the south (180) blows north: +y with x to the east; waves from the west (270) run east: +x
+    # wind from the south (180) blows north: +y with x to the east; waves from the west (270) run
+    # east: +x
     assert np.degrees(record["wind_heading"][0]) == pytest.approx(90)
     assert np.degrees(record["wave_heading"][0]) % 360 == pytest.approx(0, abs=1e-9)
 
@@ -190,7 +200,8 @@ def test_buoy_files_of_columns_for_year_to_minute(tmp_path):
 @pytest.mark.parametrize(
     ("heading", "keywords", "expected", "noted"),
     [
-        # compass bearing 30: from there, running to 210 degrees; to there, 30. Heading = bearing of x (90) minus
+        # compass bearing 30: from there, running to 210 degrees; to there, 30. Heading = bearing of
+        # x (90) minus
         # bearing
         ("wave direction (deg)", {}, 240.0, True),
         ("wave from direction (deg)", {}, 240.0, False),

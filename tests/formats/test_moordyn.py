@@ -111,7 +111,8 @@ def test_version_1(tmp_path):
 def test_version_2_with_a_body(tmp_path):
     system = mooring(tmp_path, V2, gravity=9.81, density=1000.0)
     assert system.point_kind == ("fixed", "connect", "vessel")
-    # (0, -10, -4) on a body turned 90 degrees about z at (30, 0, -10): (10, 0, -4) further; rounding of a rotation
+    # (0, -10, -4) on a body turned 90 degrees about z at (30, 0, -10): (10, 0, -4) further;
+    # rounding of a rotation
     np.testing.assert_allclose(system.position[2], [40, 0, -14], atol=1e-12)
     assert system.seabed_friction.tolist() == [0.7, 0.7]
     assert (system.gravity, system.density) == (9.81, 1000)
@@ -208,7 +209,10 @@ def test_tabulated_stiffness(tmp_path):
 
 
 def test_failures_and_a_bathymetry_are_noted(tmp_path):
-    rows = "---------------------- FAILURE ------------\nID Point Lines Time\n(#) (-) (-) (s)\n1 2 1 50\n"
+    rows = (
+        "---------------------- FAILURE ------------\nID Point Lines Time\n(#) (-) (-) (s)\n1 2 1"
+        " 50\n"
+    )
     text = V2.replace("---------------------- OPTIONS", rows + "---------------------- OPTIONS")
     path = tmp_path / "md.dat"
     path.write_text(text.replace("200    WtrDpth", "sea.txt    WtrDpth"))
@@ -319,7 +323,9 @@ def test_dynamics_of_lines(tmp_path, water, moves):
 
 
 def test_bending_stiffness(tmp_path):
-    """It moves with the line. On the mean shape it acts over (EI / w)^(1/3), w the weight in water: 13 m for 27 kN m² and 12 N/m."""
+    """It moves with the line. On the mean shape it acts over (EI / w)^(1/3), w the weight in water:
+    13 m for 27 kN m² and 12 N/m.
+    """
     path = tmp_path / "md.dat"
     rope = "rope      0.2   30      1.0e8   -1.0      "
     path.write_text(V2.replace(rope + "0.0", "rope  0.2  33.425  1.0e8  -1.0  2.7e4"))

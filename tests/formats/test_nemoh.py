@@ -1,4 +1,6 @@
-"""Nemoh folders: versions, units, points, several bodies, damaged files; the same ellipsoid from WAMIT."""
+"""Nemoh folders: versions, units, points, several bodies, damaged files; the same ellipsoid from
+WAMIT.
+"""
 
 import os
 import shutil
@@ -234,7 +236,8 @@ def test_recognition(folder):
 def test_the_same_ellipsoid_in_nemoh_and_wamit():
     """Two codes, two meshes: the sign convention shows, and the rest to the discretisation.
 
-    Medians over the frequencies, because Nemoh has irregular frequencies at the upper end and WAMIT's run removed them.
+    Medians over the frequencies, because Nemoh has irregular frequencies at the upper end and
+    WAMIT's run removed them.
     """
     root = Path(os.environ["FOWTIO_FORMATS"])
     nemoh = read_nemoh(root / "nemoh/ellipsoid")

@@ -1,4 +1,6 @@
-"""The text form shared by OpenFAST's input files: names decide; every error has its line and says what to do."""
+"""The text form shared by OpenFAST's input files: names decide; every error has its line and says
+what to do.
+"""
 
 import numpy as np
 import pytest

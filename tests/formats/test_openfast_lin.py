@@ -1,4 +1,6 @@
-"""OpenFAST linearisation files of several versions: what is written comes back, what is cut short is refused."""
+"""OpenFAST linearisation files of several versions: what is written comes back, what is cut short
+is refused.
+"""
 
 import os
 from pathlib import Path
@@ -25,13 +27,19 @@ STATES = [
         2,
     ),
     (
-        "ED First time derivative of Platform horizontal surge translation DOF (internal DOF index = DOF_Sg), m/s",
+        (
+            "ED First time derivative of Platform horizontal surge translation DOF (internal DOF"
+            " index = DOF_Sg), m/s"
+        ),
         0.1,
         False,
         2,
     ),
     (
-        "ED First time derivative of 1st flapwise bending-mode DOF of blade 2 (internal DOF index = DOF_BF(2,1)), m/s",
+        (
+            "ED First time derivative of 1st flapwise bending-mode DOF of blade 2 (internal DOF"
+            " index = DOF_BF(2,1)), m/s"
+        ),
         0.2,
         True,
         2,
@@ -208,7 +216,9 @@ def test_no_linearisation_at_all(tmp_path, text):
 
 
 def test_embedded_files_hold_second_order_systems():
-    """Rows of A that belong to positions say that their derivative is the velocity: a property of any such file."""
+    """Rows of A that belong to positions say that their derivative is the velocity: a property of
+    any such file.
+    """
     for path in (LIN_FILE, OC4 / "linearisation" / "parked" / "main.1.lin"):
         lin = read_linearisation(path)
         q = len(lin.state_dof) // 2

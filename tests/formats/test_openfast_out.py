@@ -1,4 +1,6 @@
-"""Time series of OpenFAST: binary forms 1 to 4 and text give back what was put in; damaged files are refused."""
+"""Time series of OpenFAST: binary forms 1 to 4 and text give back what was put in; damaged files
+are refused.
+"""
 
 import os
 import struct
@@ -31,7 +33,8 @@ def test_binary_forms(tmp_path, form):
     assert series.units == UNITS
     assert series.description == "made by the tests"
     assert series.trailing_bytes == 0
-    # packed: half a step of 65535 over the channel's range, and single-precision slopes (2^-24 of the offset, which
+    # packed: half a step of 65535 over the channel's range, and single-precision slopes (2^-24 of
+    # the offset, which
     # is large
     # for a channel far from zero); plain doubles: exact
     tolerance = (

@@ -11,7 +11,8 @@ from hydro_writers import orcaflex_text
 from fowtio.errors import FormatError
 from fowtio.formats.hydro.orcaflex import ORCAFLEX, read_orcaflex
 
-# seventeen digits in the file; the arms of the move and the weight taken off are rounded in double precision
+# seventeen digits in the file; the arms of the move and the weight taken off are rounded in double
+# precision
 ROUNDING = 1e-13
 CENTRE = (1.5, -2.5, -13.0)
 
@@ -59,7 +60,8 @@ def test_wave_phase_at_another_origin(tmp_path):
     got = read_orcaflex(write(tmp_path / "a.yml", text))
     want = synthetic(depth=np.inf)
     k = want.omega**2 / want.gravity
-    # heading 90 deg: the crest reaches y = 2 later than the origin, so forces timed by it lag by k times 2 m
+    # heading 90 deg: the crest reaches y = 2 later than the origin, so forces timed by it lag by k
+    # times 2 m
     np.testing.assert_allclose(
         got.excitation[-1], want.excitation[-1] * np.exp(-2j * k)[:, None], rtol=1e-9
     )
@@ -139,7 +141,9 @@ def test_other_systems_and_recognition(tmp_path):
 @pytest.mark.reference
 @pytest.mark.skipif("FOWTIO_FORMATS" not in os.environ, reason="FOWTIO_FORMATS names no folder")
 def test_real_file_of_a_box():
-    """A box of 7 x 7 m, 10 m deep, at (-18.5, 18.5): hydrostatics in closed form, long waves by their path."""
+    """A box of 7 x 7 m, 10 m deep, at (-18.5, 18.5): hydrostatics in closed form, long waves by
+    their path.
+    """
     h = read_orcaflex(Path(os.environ["FOWTIO_FORMATS"]) / "orcaflex/orcawave_result.yml")
     weight = h.density * h.gravity
     assert h.hydrostatic_stiffness[2, 2] == pytest.approx(49 * weight, rel=1e-9)
@@ -147,7 +151,8 @@ def test_real_file_of_a_box():
     assert h.hydrostatic_stiffness[3, 3] == pytest.approx(
         (7**4 / 12 + 49 * 18.5**2 - 490 * 5) * weight, rel=1e-3
     )  # mesh
-    # heading 0, the box 18.5 m up-wave: the crest is there first, and the force leads by k x. That run was in deep
+    # heading 0, the box 18.5 m up-wave: the crest is there first, and the force leads by k x. That
+    # run was in deep
     # water, which the file's Environment (100 m) does not say
     force = h.excitation[0, 0]
     assert np.angle(force[2]) == pytest.approx(18.5 * h.omega[0] ** 2 / h.gravity, rel=1e-2)

@@ -1,4 +1,6 @@
-"""Files of other programs and public decks, compared with results that are independent of fowtio."""
+"""Files of other programs and public decks, compared with results that are independent of
+fowtio.
+"""
 
 import json
 import os

@@ -1,6 +1,9 @@
-"""Natural periods of the reference floaters on the land-based tower that their reports have, against those reports.
+"""Natural periods of the reference floaters on the land-based tower that their reports have,
+against those reports.
 
-The reports' periods fit a linearisation without radiation memory, as FAST's is: the added mass of infinite frequency. The studies in validation/ carry the tower of OC3 instead, whose linearisations come with the embedded case.
+The reports' periods fit a linearisation without radiation memory, as FAST's is: the added mass of
+infinite frequency. The studies in validation/ carry the tower of OC3 instead, whose linearisations
+come with the embedded case.
 """
 
 import shutil
@@ -29,7 +32,9 @@ LAND_TOWER = (
 
 @pytest.fixture
 def periods(tmp_path, oc4_folder):
-    """Return a function of a reference study: periods by mode, with infinite-frequency added mass, on the land-based tower."""
+    """Return a function of a reference study: periods by mode, with infinite-frequency added mass,
+    on the land-based tower.
+    """
 
     def of(folder, deck):
         shutil.copytree(oc4_folder.parent / folder / "input", tmp_path / folder)
@@ -48,7 +53,8 @@ def periods(tmp_path, oc4_folder):
 
 
 def test_tension_leg_platform(periods):
-    # D. Matha 2010, NREL/SR-500-45891: surge 60.6, heave 2.3, pitch 4.5, yaw 9.8 to 10.3 s; 3 % for coefficients of another mesh
+    # D. Matha 2010, NREL/SR-500-45891: surge 60.6, heave 2.3, pitch 4.5, yaw 9.8 to 10.3 s; 3 % for
+    # coefficients of another mesh
     found = periods("mit_tlp", "tlp.fst")
     for name, published in (("surge", 60.6), ("heave", 2.3), ("pitch", 4.5), ("yaw", 10.3)):
         assert found[name] == pytest.approx(published, rel=0.03), name

@@ -101,7 +101,9 @@ def test_what_does_not_fit_is_refused(tmp_path, old, new, words):
 
 
 def test_a_digit_that_changed_is_noticed(tmp_path):
-    """Power is tip speed ratio times torque: a wrong leading digit of either shows, with its line."""
+    """Power is tip speed ratio times torque: a wrong leading digit of either shows, with its
+    line.
+    """
     lines = text().split("\n")
     at = lines.index("# Power coefficient") + 12
     value = lines[at].split()[3]

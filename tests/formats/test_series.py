@@ -1,4 +1,6 @@
-"""Time series and metocean records written and read again: OpenFAST's binary and text form, CSV, netCDF."""
+"""Time series and metocean records written and read again: OpenFAST's binary and text form, CSV,
+netCDF.
+"""
 
 import struct
 from dataclasses import replace
@@ -59,7 +61,8 @@ def form(content: bytes) -> int:
     return struct.unpack("<h", content[:2])[0]
 
 
-# 16 bits: half of 1/65535 of the range, and single precision (2^-24) of slope and of an offset some ranges away
+# 16 bits: half of 1/65535 of the range, and single precision (2^-24) of slope and of an offset some
+# ranges away
 PACKED = 0.5 / 65535 * 1.02 + 2.0**-22
 
 
@@ -123,7 +126,9 @@ def test_names_that_a_format_cannot_hold(tmp_path):
 
 
 def test_csv_in_other_dress_and_damaged(tmp_path):
-    """Every cut (12) and 400 flips give an error, or the table with single numbers changed that no redundancy shows."""
+    """Every cut (12) and 400 flips give an error, or the table with single numbers changed that no
+    redundancy shows.
+    """
     want = series(np.arange(12) * 0.1)
     path = write_series_csv(want, tmp_path / "a.csv")
     text = path.read_text()

@@ -1,4 +1,6 @@
-"""Text and numbers: encodings, Fortran's ways of writing numbers, and what must not pass for a number."""
+"""Text and numbers: encodings, Fortran's ways of writing numbers, and what must not pass for a
+number.
+"""
 
 import numpy as np
 import pytest
@@ -152,7 +154,9 @@ def test_missing_file_and_folder(tmp_path):
 
 
 def test_files_are_found_as_windows_writes_their_names(tmp_path):
-    """Backslashes and other capitals; numbers in names count as numbers; an exact name goes first."""
+    """Backslashes and other capitals; numbers in names count as numbers; an exact name goes
+    first.
+    """
     folder = tmp_path / "Run"
     folder.mkdir()
     for name in ("m.2.lin", "m.10.lin", "M.1.lin", "a [1]*.dat"):

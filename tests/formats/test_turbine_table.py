@@ -1,4 +1,6 @@
-"""Turbine matrices by wind speed: what is written comes back, is linear between, and what is wrong is said."""
+"""Turbine matrices by wind speed: what is written comes back, is linear between, and what is wrong
+is said.
+"""
 
 import json
 

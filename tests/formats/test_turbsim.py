@@ -1,4 +1,6 @@
-"""TurbSim wind fields: what is packed comes back; hub and rotor averages of fields known in closed form."""
+"""TurbSim wind fields: what is packed comes back; hub and rotor averages of fields known in closed
+form.
+"""
 
 import os
 from pathlib import Path
@@ -33,7 +35,8 @@ def linear(steps=20, ny=7, nz=9, slope=0.05):
 def test_what_is_packed_comes_back(tmp_path, tower, ident):
     velocity = RNG.normal(size=(15, 4, 5, 3)) * [2, 1, 0.5] + [12, 0, 0]
     field = read(tmp_path, bts_bytes(velocity, tower=tower, ident=ident))
-    # half a step of 65534 over the range, plus single precision (2^-23 of the value through slope and offset)
+    # half a step of 65534 over the range, plus single precision (2^-23 of the value through slope
+    # and offset)
     step = np.ptp(velocity, axis=(0, 1, 2)) / 65534
     assert np.all(np.abs(field.velocity - velocity) <= 0.51 * step + 2e-6 * np.abs(velocity).max())
     np.testing.assert_allclose(field.y, [-20, -10, 0, 10, 20])
@@ -75,6 +78,7 @@ def test_files_cut_short_or_damaged_are_refused(tmp_path):
 def test_real_file_has_the_statistics_of_its_summary():
     field = read_turbsim(Path(os.environ["FOWTIO_FORMATS"]) / "turbsim" / "TurbSim.bts")
     hub = hub_wind(field)
-    # TurbSim.sum: mean 11.40, 0, 0 and sigma 1.404, 1.333, 1.008 m/s of the 476 steps before 472 were written
+    # TurbSim.sum: mean 11.40, 0, 0 and sigma 1.404, 1.333, 1.008 m/s of the 476 steps before 472
+    # were written
     np.testing.assert_allclose(hub.mean(axis=0), [11.40, 0, 0], atol=0.03)
     np.testing.assert_allclose(hub.std(axis=0), [1.404, 1.333, 1.008], rtol=0.02)

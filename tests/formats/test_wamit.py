@@ -22,7 +22,8 @@ from fowtio.formats.hydro.wamit import (
 )
 from model.conventions import weight_stiffness
 
-# seven printed digits: half a unit in the last place of a mantissa near 1, for A, and for B also that of the period
+# seven printed digits: half a unit in the last place of a mantissa near 1, for A, and for B also
+# that of the period
 SEVEN = 1e-6
 WATER = {"density": 1025.0, "gravity": 9.80665, "depth": 80.0}
 
@@ -48,7 +49,9 @@ def test_any_member_names_the_set(stem, suffix):
 
 
 def test_length_density_gravity_scale_as_the_manual_says(tmp_path):
-    """A file of ones: A = rho L^k, k = 3, 4, 5; B = rho L^k omega; X = rho g L^2 or L^3; C = rho g L^(k - 1)."""
+    """A file of ones: A = rho L^k, k = 3, 4, 5; B = rho L^k omega; X = rho g L^2 or L^3; C = rho g
+    L^(k - 1).
+    """
     pairs = [(i, j) for i in range(1, 7) for j in range(1, 7)]
     put(tmp_path / "one.1", "".join(f"{t} {i} {j} 1.0 1.0\n" for t in (4.0, 8.0) for i, j in pairs))
     put(
@@ -151,7 +154,8 @@ def test_headings_are_degrees_and_phases_lead(stem):
     np.testing.assert_allclose(h.heading, np.radians([-90, 0, 45, 90]))
     columns = np.loadtxt(f"{stem}.3")
     surge = columns[(columns[:, 1] == 0) & (columns[:, 2] == 1)]
-    # long waves push surge a quarter before the crest reaches the origin: the phase column says about +90 deg
+    # long waves push surge a quarter before the crest reaches the origin: the phase column says
+    # about +90 deg
     assert (
         abs(surge[0, 4] - 90) < 15
     )  # the synthetic slices lie up to 20 m off the origin: k x at 0.3 rad/s is 0.2 rad
@@ -317,7 +321,9 @@ def test_every_truncation_is_noticed(stem):
 
 
 def test_a_flipped_character_of_the_excitation_is_noticed_or_harmless(stem):
-    """Modulus and phase against the parts, counts and indices leave nothing beyond the 1 % that the check allows."""
+    """Modulus and phase against the parts, counts and indices leave nothing beyond the 1 % that the
+    check allows.
+    """
     path = Path(f"{stem}.3")
     text, want = path.read_text(), read_wamit_excitation(path)
     noticed = 0
@@ -394,7 +400,8 @@ def test_real_files(name):
     if h.excitation is not None:
         at = int(np.argmin(np.abs(h.heading)))
         assert np.degrees(np.angle(h.excitation[at, 0, 0])) == pytest.approx(90, abs=1)
-        # long waves lift with the waterplane: the heave force is the heave stiffness, to k times the draft and to the
+        # long waves lift with the waterplane: the heave force is the heave stiffness, to k times
+        # the draft and to the
         # heave added mass (at 0.05 rad/s and 120 m of draft 3 %)
         assert h.excitation[at, 0, 2].real == pytest.approx(h.hydrostatic_stiffness[2, 2], rel=0.1)
 

@@ -51,7 +51,9 @@ def test_mean_drift(tmp_path, numbers):
 
 @pytest.mark.parametrize("kind", ["difference", "sum"])
 def test_second_order_forces_and_their_mirrors(tmp_path, numbers, kind):
-    """Half of the pairs of periods is in the file; the definition of the transfer functions gives the other half."""
+    """Half of the pairs of periods is in the file; the definition of the transfer functions gives
+    the other half.
+    """
     periods, full = [5.0, 7.0, 9.0], numbers(3, 3, 2)
     full = (
         full + np.swapaxes(full, 0, 1).conj()
@@ -205,7 +207,8 @@ def test_out(tmp_path, centre, length, excitation):
     want = synthetic()
     path = put(tmp_path / "a.out", out_text(want, centre, excitation=excitation, length=length))
     got = read_wamit_out(path)
-    # seven digits; the stiffness is left when the weight is taken off, of about its size, with six decimals of centres
+    # seven digits; the stiffness is left when the weight is taken off, of about its size, with six
+    # decimals of centres
     assert_equal(got, want, 1e-6, hydrostatic_stiffness=1e-4, **DEGREE)
     assert got.depth == 80.0
     assert got.volume == pytest.approx(want.volume)

@@ -101,7 +101,9 @@ def test_wrong_choices_are_refused(fst):
 
 
 def test_aqwa_forces_about_the_origin(fst, tmp_path):
-    """A surge force at the centre of gravity, 8 m below the origin, has a moment about the origin."""
+    """A surge force at the centre of gravity, 8 m below the origin, has a moment about the
+    origin.
+    """
     values = np.zeros((2, 3, 3, 6), dtype=complex)
     values[..., 0] = 100 * (np.arange(9).reshape(3, 3) + 1j)
     path = put(tmp_path / "body.QTF", qtf_text(values, (0.0, 90.0), (0.4, 0.6, 0.8)))

@@ -38,7 +38,7 @@ QUASI_STATIC = {"WaveDrift": "none", "LineDynamics": "quasi_static", "Duration":
 CASES = {
     "linear_drag": QUASI_STATIC | GRID | load_case("waves", DragModel="relative"),
     "default_grid": QUASI_STATIC | load_case("waves"),
-    "qtf_file": QUASI_STATIC | GRID | load_case("waves", QTF="full"),
+    "qtf_file": QUASI_STATIC | GRID | load_case("waves", WaveDrift="full"),
     **{
         name: QUASI_STATIC | GRID | load_case(name)
         for name in ("waves", "current", "qtf", "dynamic_mooring")
@@ -78,7 +78,7 @@ def test_froude_scaling(floater, assert_same, name, scale):
     deck, case = floater(), CASES[name]
     deck.set("main.fst", CompAero=0, CompServo=0, CompMooring=3, MooringFile="MoorDyn.dat")
     (deck.folder / "second_order.12d").rename(deck.folder / "hydro/oc4.12d")
-    deck.set("HydroDyn.dat", DiffQTF=12 if name == "qtf_file" else 0)
+    deck.set("HydroDyn.dat", DiffWaveDrift=12 if name == "qtf_file" else 0)
     expected = scaled_statistics(deck.run(case), scale)
     scale_deck(deck, scale)
     scaled = {key: case[key] * scale**exponent for key, exponent in STUDY.items() if key in case}

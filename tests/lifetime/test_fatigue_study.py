@@ -1,5 +1,5 @@
-"""The lifetime of the embedded case at a site: loads of many states against those of the main job, damage, ultimate
-loads, check.
+"""The lifetime of the embedded case at a site: loads of many states against those of the main job,
+damage, ultimate loads, check.
 """
 
 import json
@@ -148,8 +148,8 @@ def test_dirlik_holds_against_rainflow_on_the_turbine_itself(study):
 
 
 def test_ultimate_loads_are_in_their_order(study):
-    """Once in 50 years is more than what the states of one year expect; the objective of the thesis is less than
-    either.
+    """Once in 50 years is more than what the states of one year expect; the objective of the thesis
+    is less than either.
     """
     u = study.ultimate
     for name in ("TwrBsMyt", "PtfmPitch", "T[2]"):

@@ -46,7 +46,9 @@ def study(oc4_folder, table):
 
 
 def test_a_state_has_the_loads_of_the_main_job(oc4_folder, study):
-    """The study has op12 and op18 of its own; the rotor's response is that in its own typical sea."""
+    """The study has op12 and op18 of its own; the rotor's response is that in its own typical
+    sea.
+    """
     model = fowtio.build(fowtio.load(oc4_folder / "oc4_operating.fowt"))
     states = [s for s in model.states if s.name in ("op12", "op18")]
     for k, item in enumerate(channel_loads(solve_states(model, states))):
@@ -60,7 +62,9 @@ def test_a_state_has_the_loads_of_the_main_job(oc4_folder, study):
 
 
 def test_few_frequencies_are_enough(study, monkeypatch):
-    """Eight times as many, and drag iterated further, change standard deviations and equivalent loads by less than 1 %."""
+    """Eight times as many, and drag iterated further, change standard deviations and equivalent
+    loads by less than 1 %.
+    """
     monkeypatch.setattr(analysis_states, "TABLE_FREQUENCIES", 1600)
     monkeypatch.setattr(analysis_states, "TABLE_TOLERANCE", 1e-4)
     options = replace(study.loads.model.case.options, frequency_count=1600)
@@ -114,7 +118,9 @@ def test_states_for_fatigue_only_have_no_extremes(study):
 
 
 def test_warnings_of_governing_load_cases_stand_on_top(study):
-    """Extreme turbulence at rated wind drives the rotor beyond the speed at which turbines shut down."""
+    """Extreme turbulence at rated wind drives the rotor beyond the speed at which turbines shut
+    down.
+    """
     (alert,) = [a for a in study.alerts if a.severity == "warning"]
     assert (alert.code, alert.states) == ("overspeed", ("gusts",))
     assert "gusts (12.0 m/s, Hs 2.10 m, Tp 9.0 s)" in alert.message

@@ -304,6 +304,7 @@ def test_prices_of_a_cost_file_are_inputs_and_its_problems_are_reported(tmp_path
 
 def test_suction_piles_off_sardinia_are_those_of_the_source():
     designs = {design.name: design for design in cost_study("sardinia").designs}
-    # table 39; its rows follow from mean offsets that differ by up to 10 %, the length from the load to the power 0.4
+    # table 39; its rows follow from mean offsets that differ by up to 10 %, the length from the
+    # load to the power 0.4
     for name, length in (("first", 12.319), ("1", 12.059), ("41", 12.479), ("third", 12.536)):
         assert designs[name].anchor.length == pytest.approx(length, rel=0.04), name

@@ -69,7 +69,9 @@ def test_channels_replace_the_first_list():
 
 @pytest.fixture(scope="module")
 def written(tmp_path_factory):
-    """Runs of the embedded case: parked in an oblique storm, and at 11 m/s with the rotor speed held."""
+    """Runs of the embedded case: parked in an oblique storm, and at 11 m/s with the rotor speed
+    held.
+    """
     folder = tmp_path_factory.mktemp("runs")
     case = load(case_folder("oc4_deepcwind") / "oc4.fowt")
     plan = Plan(states=("storm", "operating"), seeds=2, duration=1000.0, transient=200.0)
@@ -111,7 +113,9 @@ def test_the_input_is_the_deck_in_the_sea_and_wind_of_the_state(written):
 
 
 def test_a_rotor_at_rest_is_turned_feathered_and_locked_or_free(tmp_path):
-    """The nacelle turns away by the yaw error: a wind from the tower's side is 180 deg at most for OpenFAST."""
+    """The nacelle turns away by the yaw error: a wind from the tower's side is 180 deg at most for
+    OpenFAST.
+    """
     case = load(case_folder("oc4_deepcwind") / "oc4_parked.fowt")
     behind = replace(case.states[0], name="behind", parked=Parked(yaw_error=np.pi, azimuth=0.5))
     case = replace(case, states=(behind, case.states[-1]), references=())

@@ -1,4 +1,6 @@
-"""Designs of a hull file: their quantities, the search from the hull file, and what a stopped run keeps."""
+"""Designs of a hull file: their quantities, the search from the hull file, and what a stopped run
+keeps.
+"""
 
 from dataclasses import replace
 

@@ -1,4 +1,6 @@
-"""An optimisation from its file: what is wrong with a file, the searches, history and resumption, the shipped studies."""
+"""An optimisation from its file: what is wrong with a file, the searches, history and resumption,
+the shipped studies.
+"""
 
 import itertools
 import shutil
@@ -29,7 +31,9 @@ FEW = (FrequencyBand(low=0.003, high=0.07, count=24), FrequencyBand(low=0.08, hi
 
 
 def small(study, **changes):
-    """A study with few frequencies and small populations, for tests that do not look at the figures."""
+    """A study with few frequencies and small populations, for tests that do not look at the
+    figures.
+    """
     stages = tuple(replace(s, population=20, generations=2) for s in study.stages)
     return replace(study, bands=FEW, stages=stages, polish=False, **changes)
 
@@ -53,7 +57,8 @@ def written(tmp_path, change=lambda text: text, name="tuscany"):
     return path
 
 
-# --- the file ---------------------------------------------------------------------------------------------------------
+# --- the file -------------------------------------------------------------------------------------
+# --------------------
 
 
 @pytest.mark.parametrize("name", ["tuscany", "sardinia", "rao_peaks", "lifetime"])
@@ -115,11 +120,14 @@ def test_everything_wrong_is_said_at_once(tmp_path):
     assert len(caught.value.problems) >= 3
 
 
-# --- searches on a landscape in closed form ----------------------------------------------------------------------------
+# --- searches on a landscape in closed form
+# ----------------------------------------------------------------------------
 
 
 def bowl(counts=(13, 31, 25), bound=None):
-    """An archive over a grid with f = sum (x - x0)^2 in steps, x0 = (9, 20, 4); sum of steps below `bound` is infeasible."""
+    """An archive over a grid with f = sum (x - x0)^2 in steps, x0 = (9, 20, 4); sum of steps below
+    `bound` is infeasible.
+    """
     variables = tuple(
         DesignVariable(name=n, lower=0.0, upper=float(c - 1), spacing=1.0)
         for n, c in zip(("diameter", "radius", "draft"), counts, strict=True)
@@ -162,7 +170,9 @@ def test_every_design_and_the_way_downhill_find_the_optimum(bound):
     best = archive.best("f")
     if bound is None:
         assert archive.designs[best][:3].tolist() == [9, 20, 4]
-    else:  # on the plane x + y + z = 38, five steps further: 5^2 / 3 shared out is at the least 2^2 + 2^2 + 1^2
+    # on the plane x + y + z = 38, five steps further: 5^2 / 3 shared out is at the least 2^2 + 2^2
+    # + 1^2
+    else:
         assert archive.value("f", best) == 9
     other = bowl(bound=bound)
     start = other.rows(np.array([[12, 30, 24]]))[0]
@@ -236,7 +246,8 @@ def test_crossover_alone_takes_every_variable_from_a_parent():
             assert set(after[:, k]) <= set(before[:, k])
 
 
-# --- a study run ------------------------------------------------------------------------------------------------------
+# --- a study run ----------------------------------------------------------------------------------
+# --------------------
 
 
 @pytest.fixture(scope="module")
@@ -292,7 +303,9 @@ def test_a_stopped_run_goes_on_to_the_same_result(run_once, tuscany, tmp_path, m
 
 
 def test_a_finished_run_repeats_itself(tuscany, tmp_path):
-    """The history then holds the neighbours of the front too, which the search itself has not seen: they must not change its picks."""
+    """The history then holds the neighbours of the front too, which the search itself has not seen:
+    they must not change its picks.
+    """
     study = replace(small(tuscany), polish=True)
     first = optimise_study(study, tmp_path, stages=["pareto"])
     again = optimise_study(study, tmp_path, stages=["pareto"])
@@ -374,7 +387,9 @@ def test_no_feasible_design_says_what_it_fails_at(tuscany):
 
 
 def test_extreme_turbulence_of_a_state_is_that_of_a_study(tmp_path):
-    """The same words as in a study: an extreme class is stronger than the normal one at the same speed."""
+    """The same words as in a study: an extreme class is stronger than the normal one at the same
+    speed.
+    """
     study = load_optimisation(
         written(
             tmp_path, lambda t: t.replace("rated   11.0       B    ", "rated   11.0       ETM-B", 1)
@@ -400,11 +415,14 @@ def test_a_line_that_is_not_varied_keeps_the_stiffness_of_the_reference():
     )
 
 
-# --- against the source thesis ----------------------------------------------------------------------------------------
+# --- against the source thesis
+# ----------------------------------------------------------------------------------------
 
 
 def test_published_designs_of_both_sites():
-    """Mean pitch and cost of tables 31 to 38: pitch depends on thrust, hydrostatics and ballast, cost on inferred walls."""
+    """Mean pitch and cost of tables 31 to 38: pitch depends on thrust, hydrostatics and ballast,
+    cost on inferred walls.
+    """
     for name in ("tuscany", "sardinia"):
         study = replace(load_optimisation(name), bands=FEW)
         basis = study_basis(study)
@@ -415,7 +433,8 @@ def test_published_designs_of_both_sites():
         pitch = np.array([p.values["mean_pitch:rated"] for p in study.published])
         cost = np.array([p.values["cost"] for p in study.published])
         surge = np.array([p.values["mean_surge:rated"] for p in study.published])
-        # ballast density, walls and chain are inferred from table 32 as a whole; the wire's weight in water is not known
+        # ballast density, walls and chain are inferred from table 32 as a whole; the wire's weight
+        # in water is not known
         assert found.values[:, 0] == pytest.approx(pitch, rel=0.04)
         assert found.values[:, 1] == pytest.approx(cost, rel=0.04)
         assert found.values[:, 2] == pytest.approx(surge, rel=0.03 if name == "tuscany" else 0.09)
@@ -441,7 +460,8 @@ def test_a_site_gives_the_load_cases_of_operation():
     study = load_optimisation("lifetime")
     site, shares = study.site, study.shares
     assert set(shares) == {s.name for s in study.states[1:]}
-    # the time between cut-in and cut-out by the distribution of the wind speed; bins below a thousandth are left out
+    # the time between cut-in and cut-out by the distribution of the wind speed; bins below a
+    # thousandth are left out
     wind = site.model.variables[0]
     low, high = (variable_to_normal(wind, u / site.to_hub) for u in (site.cut_in, site.cut_out))
     assert sum(shares.values()) == pytest.approx(ndtr(high) - ndtr(low), abs=0.005)

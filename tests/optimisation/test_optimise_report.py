@@ -1,4 +1,6 @@
-"""The report of an optimisation: files, tables against the archive, JSON with its units, differences from a publication."""
+"""The report of an optimisation: files, tables against the archive, JSON with its units,
+differences from a publication.
+"""
 
 import json
 import re
@@ -27,7 +29,9 @@ COARSE = (
 
 
 def small(**changes):
-    """The shipped study of Tuscany with few frequencies, two states in a life, small populations and no polish."""
+    """The shipped study of Tuscany with few frequencies, two states in a life, small populations
+    and no polish.
+    """
     study = load_optimisation("tuscany")
     sizes = {"ultimate": (16, 2), "pareto": (16, 2), "fatigue": (8, 2)}
     stages = tuple(
@@ -184,7 +188,9 @@ def test_margin_and_failures_count(result, findings):
 
 
 def test_two_bounds_on_one_quantity_are_counted_apart(result):
-    """The stage of fatigue bounds the cost twice; designs that fail at the tighter bound are not counted at the other."""
+    """The stage of fatigue bounds the cost twice; designs that fail at the tighter bound are not
+    counted at the other.
+    """
     stage = result.stages["fatigue"]
     archive = stage.archive
     limits = [c for c in stage.constraints if c.quantity == "cost"]
@@ -209,7 +215,9 @@ def test_two_bounds_on_one_quantity_are_counted_apart(result):
 
 
 def test_published_differences(result, findings):
-    """Differences are those of our values from the printed ones; relative values use the base they say."""
+    """Differences are those of our values from the printed ones; relative values use the base they
+    say.
+    """
     first = next(f for f in findings.published if f.published.name == "first")
     one = next(f for f in findings.published if f.published.name == "1")
     rows = [r for r in tables.published_table(findings).rows if r[0] == "1" and r[2] == "Cost"]
@@ -228,7 +236,9 @@ def test_published_differences(result, findings):
 
 
 def test_published_designs_are_the_very_same_designs(result, findings):
-    """The published design of the third stage as a pick of the archive's judge has the values of the table."""
+    """The published design of the third stage as a pick of the archive's judge has the values of
+    the table.
+    """
     third = findings.published[-1]
     found = result.stages["fatigue"].archive.evaluate(third.published.design[None])
     assert third.values["cost"] == pytest.approx(
@@ -376,7 +386,9 @@ def test_every_design_of_a_small_space_without_publication(grid_result, tmp_path
 
 
 def test_a_published_design_is_completed_by_the_space(grid_result):
-    """What a publication leaves open is what the space holds: the reference's anchor radius, lines of the reference's surge stiffness."""
+    """What a publication leaves open is what the space holds: the reference's anchor radius, lines
+    of the reference's surge stiffness.
+    """
     study = small()
     printed = Published(
         name="p",

@@ -8,7 +8,9 @@ from model.mooring.catenary import LineState, solve_lines
 def catenary(
     horizontal, vertical, length, weight, stiffness, friction=0.0, clearance=0.0, *, start=None
 ) -> LineState:
-    """Return solved lines; all arguments broadcast to one shape, single numbers give single numbers."""
+    """Return solved lines; all arguments broadcast to one shape, single numbers give single
+    numbers.
+    """
     values = (horizontal, vertical, length, weight, stiffness, friction, clearance)
     shape = np.broadcast_shapes(*map(np.shape, values))
     arrays = [np.array(np.broadcast_to(v, shape or (1,)), dtype=float) for v in values]

@@ -1,5 +1,5 @@
-"""The rotor from its table: derivatives in closed form, hub loads summed over blades, follower forces by differences,
-OpenFAST's linearisations.
+"""The rotor from its table: derivatives in closed form, hub loads summed over blades, follower
+forces by differences, OpenFAST's linearisations.
 """
 
 import os
@@ -64,7 +64,9 @@ def cq(x, p):
 
 @pytest.fixture(scope="module")
 def rotor() -> RotorPerformance:
-    """Coefficients that are polynomials of third degree at most, which a bicubic spline holds exactly."""
+    """Coefficients that are polynomials of third degree at most, which a bicubic spline holds
+    exactly.
+    """
     x, p = np.linspace(3, 14, 23), np.radians(np.linspace(-5, 25, 31))
     grid = np.meshgrid(x, p, indexing="ij")
     return RotorPerformance(
@@ -92,13 +94,16 @@ def linearised():
     return {p.wind_speed: p.turbine for p in model.points}
 
 
-# --- derivatives and operating points --------------------------------------------------------------------------------
+# --- derivatives and operating points
+# --------------------------------------------------------------------------------
 
 
 @settings(max_examples=50)
 @given(st.floats(4.5, 13), st.floats(-0.05, 0.4), st.floats(4, 25))
 def test_derivatives_of_a_known_rotor(rotor, ratio, pitch, wind):
-    """Chain rule on T = q A Ct(wR/U, pitch) and Q = q A R Cq, the coefficients' derivatives by hand."""
+    """Chain rule on T = q A Ct(wR/U, pitch) and Q = q A R Cq, the coefficients' derivatives by
+    hand.
+    """
     speed = ratio * wind / RADIUS
     d = rotor_derivatives(rotor, wind, speed, pitch)
     force = DENSITY * np.pi * RADIUS**2 / 2 * wind**2
@@ -121,7 +126,9 @@ def test_derivatives_of_a_known_rotor(rotor, ratio, pitch, wind):
 
 
 def test_the_derivatives_satisfy_euler(rotor):
-    """Thrust is homogeneous of degree two in wind and rotor speed together: U dT/dU + Omega dT/dOmega = 2 T."""
+    """Thrust is homogeneous of degree two in wind and rotor speed together: U dT/dU + Omega
+    dT/dOmega = 2 T.
+    """
     d = rotor_derivatives(rotor, 12.0, 1.3, 0.1)
     assert np.isclose(12.0 * d.thrust_wind + 1.3 * d.thrust_speed, 2 * d.thrust, rtol=1e-12)
     assert np.isclose(12.0 * d.torque_wind + 1.3 * d.torque_speed, 2 * d.torque, rtol=1e-12)
@@ -141,7 +148,9 @@ def test_outside_the_table(rotor):
 
 
 def test_operating_schedule(rotor):
-    """Below rated the ratio of the largest power coefficient at fine pitch, above the rated power, at its rated speed."""
+    """Below rated the ratio of the largest power coefficient at fine pitch, above the rated power,
+    at its rated speed.
+    """
     wind = np.linspace(4, 25, 43)
     rated, top = 5e6, 1.2
     s = operating_schedule(
@@ -193,14 +202,16 @@ def test_a_table_is_taken_at_its_nearest_wind_speed():
     assert np.array_equal(rotor_performance(table, 60.0, 1.2).thrust, 2 * power[0])
 
 
-# --- hub loads -------------------------------------------------------------------------------------------------------
+# --- hub loads ------------------------------------------------------------------------------------
+# -------------------
 
 
 @settings(max_examples=30)
 @given(st.integers(0, 10_000), st.integers(3, 5))
 def test_hub_loads_are_those_of_its_blades(seed, blades):
-    """Elements of random sensitivity on 3 to 5 blades, any azimuth: their summed force and moment for a wind vector and a
-    rotation rate of the hub. The tangential force is as sensitive at every radius, which is the assumption made.
+    """Elements of random sensitivity on 3 to 5 blades, any azimuth: their summed force and moment
+    for a wind vector and a rotation rate of the hub. The tangential force is as sensitive at every
+    radius, which is the assumption made.
     """
     rng = np.random.default_rng(seed)
     tip, wind = 60.0, 11.0
@@ -242,7 +253,9 @@ def test_hub_loads_are_those_of_its_blades(seed, blades):
 
 
 def test_gyroscopic_moments_do_no_work(nrel):
-    """A spinning wheel that is yawed pushes in pitch: H by unit yaw rate, and the matrix is antisymmetric."""
+    """A spinning wheel that is yawed pushes in pitch: H by unit yaw rate, and the matrix is
+    antisymmetric.
+    """
     frame = rotor_frame(nrel, ("tower_fa1", "tower_ss1"), [0.3, -0.1])
     matrix = gyroscopic_matrix(frame, 4e7)
     assert np.allclose(matrix, -matrix.T, atol=1e-6)  # rounding of 4e7
@@ -251,15 +264,20 @@ def test_gyroscopic_moments_do_no_work(nrel):
 
 
 def test_spinning_inertia(nrel):
-    """Jonkman 2007: drivetrain 43,784,725 kg m2 with 97 x 97 x 534.116 of the generator. ElastoDyn's 17 blade nodes leave 0.2 %."""
+    """Jonkman 2007: drivetrain 43,784,725 kg m2 with 97 x 97 x 534.116 of the generator.
+    ElastoDyn's 17 blade nodes leave 0.2 %.
+    """
     assert np.isclose(spinning_inertia(nrel), 43_784_725 - 97**2 * 534.116, rtol=4e-3)
 
 
-# --- stiffness of forces that turn -----------------------------------------------------------------------------------
+# --- stiffness of forces that turn
+# -----------------------------------------------------------------------------------
 
 
 def _loads(structure, names, thrust, torque, motion):
-    """Return the generalised forces of thrust and torque at a motion, kinematics written out without linearising."""
+    """Return the generalised forces of thrust and torque at a motion, kinematics written out
+    without linearising.
+    """
     shapes = tower_modes(structure.tower, names)
     q = np.asarray(motion[6:])
     fa = np.array([n.startswith("tower_fa") for n in names])
@@ -306,7 +324,8 @@ def test_follower_stiffness_is_the_derivative_of_the_force(nrel, bend):
         ]
     ).T
     exact = follower_stiffness(tower_modes(nrel.tower, names), frame, loads)
-    # rotations of the bent top add as vectors to first order: what is left is the bend's slope (0.02) times the tower's share
+    # rotations of the bent top add as vectors to first order: what is left is the bend's slope
+    # (0.02) times the tower's share
     allow = 1e-5 if not any(bend) else 2e-4
     size = np.array([1, 1, 1, 90, 90, 90, 1, 1.0])
     assert np.abs(numeric - exact).max() / np.abs(numeric).max() < allow
@@ -318,7 +337,8 @@ def test_follower_stiffness_is_the_derivative_of_the_force(nrel, bend):
     assert np.isclose(exact[1, 5], -thrust * frame.axis[0])
 
 
-# --- the turbine at an operating point -------------------------------------------------------------------------------
+# --- the turbine at an operating point
+# -------------------------------------------------------------------------------
 
 
 def test_without_air_and_rotation_it_is_parked(nrel):
@@ -331,13 +351,16 @@ def test_without_air_and_rotation_it_is_parked(nrel):
     for name in ("mass", "damping", "stiffness"):
         a, b = getattr(got, name), getattr(want, name)
         size = np.sqrt(np.abs(np.outer(np.diag(b), np.diag(b)))).clip(1.0)
-        # parked stops at the deflection that the straight tower's stiffness gives, here it is iterated: second order in 0.02 m
+        # parked stops at the deflection that the straight tower's stiffness gives, here it is
+        # iterated: second order in 0.02 m
         assert np.abs(a - b).max() < 1e-4 * size.max()
     assert np.abs(got.force[6:]).max() < 1e-2
 
 
 def test_rigid_tower_in_closed_form(nrel):
-    """Thrust alone on a level shaft: B = dT/dU g gT with g the hub's surge, and the moment of a gradient by the arm."""
+    """Thrust alone on a level shaft: B = dT/dU g gT with g the hub's surge, and the moment of a
+    gradient by the arm.
+    """
     level = replace(nrel, rotor=replace(nrel.rotor, tilt=0.0))
     d = replace(CALM, thrust=5e5, thrust_wind=8e4, rotor_speed=0.0)
     t = operating_turbine(level, (), d, gradient_arm=900.0)
@@ -355,12 +378,14 @@ def test_rigid_tower_in_closed_form(nrel):
 
 @pytest.mark.parametrize("speed", [8.0, 11.0, 18.0, 24.0])
 def test_geometry_against_openfast(nrel, linearised, speed):
-    """From four numbers of OpenFAST's linearisation (thrust, torque and their derivatives by wind) all others follow, those by
-    rotor speed because thrust and torque are homogeneous of degree two in wind and speed.
+    """From four numbers of OpenFAST's linearisation (thrust, torque and their derivatives by wind)
+    all others follow, those by rotor speed because thrust and torque are homogeneous of degree two
+    in wind and speed.
 
-    Allowed is what a quasi-steady uniform disk leaves out: 2.5 % along the shaft and across it by the disk's turning (roll by
-    pitch rate), 3 % where the gradient of the inflow over the disk enters (B55, B57, B77), 12 % of it in yaw and pitch by
-    roll; heave by pitch (thrust that turns, less the drag of wind along the disk) 10 % of the thrust.
+    Allowed is what a quasi-steady uniform disk leaves out: 2.5 % along the shaft and across it by
+    the disk's turning (roll by pitch rate), 3 % where the gradient of the inflow over the disk
+    enters (B55, B57, B77), 12 % of it in yaw and pitch by roll; heave by pitch (thrust that turns,
+    less the drag of wind along the disk) 10 % of the thrust.
     """
     lin = linearised[speed]
     structure = read_elastodyn(TURBINE / f"U{speed:02.0f}" / "ElastoDyn.dat", G).structure
@@ -404,8 +429,9 @@ def test_geometry_against_openfast(nrel, linearised, speed):
 
 
 def test_gradient_arm_against_openfast(linearised):
-    """The moment of a unit gradient over the thrust of a unit wind, from OpenFAST's pitch damping beyond that of the hub:
-    847 to 875 m2; the shape of a well-designed blade's sensitivity gives 896 to 947, within 9 %.
+    """The moment of a unit gradient over the thrust of a unit wind, from OpenFAST's pitch damping
+    beyond that of the hub: 847 to 875 m2; the shape of a well-designed blade's sensitivity gives
+    896 to 947, within 9 %.
     """
     for speed, lin in linearised.items():
         b = lin.damping
@@ -421,8 +447,8 @@ def test_gradient_arm_against_openfast(linearised):
 )
 @pytest.mark.parametrize("speed", [8.0, 11.0, 18.0, 24.0])
 def test_a_real_table_against_openfast(linearised, speed):
-    """The NREL 5 MW table of the ROSCO toolbox (another blade-element code, other losses) against OpenFAST's linearisations:
-    damping, wind force and stiffness within 5 %, thrust within 3 %.
+    """The NREL 5 MW table of the ROSCO toolbox (another blade-element code, other losses) against
+    OpenFAST's linearisations: damping, wind force and stiffness within 5 %, thrust within 3 %.
     """
     lin = linearised[speed]
     deck = read_elastodyn(TURBINE / f"U{speed:02.0f}" / "ElastoDyn.dat", G)
@@ -449,8 +475,9 @@ def test_a_real_table_against_openfast(linearised, speed):
     "FOWTIO_FORMATS" not in os.environ, reason="FOWTIO_FORMATS names no folder of sample files"
 )
 def test_schedule_of_a_real_table():
-    """Jonkman 2007, table 7-1 (NREL 5 MW): pitch 8.70, 14.92 and 22.35 deg at 14, 18 and 24 m/s with 12.1 rpm and 5.2966 MW
-    on the rotor; the table, of another code, gives them within half a degree.
+    """Jonkman 2007, table 7-1 (NREL 5 MW): pitch 8.70, 14.92 and 22.35 deg at 14, 18 and 24 m/s
+    with 12.1 rpm and 5.2966 MW on the rotor; the table, of another code, gives them within half a
+    degree.
     """
     table = read_rotor_table(
         Path(os.environ["FOWTIO_FORMATS"]) / "rotor_tables" / "Cp_Ct_Cq.NREL5MW.txt"

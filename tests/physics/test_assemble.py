@@ -60,7 +60,9 @@ def test_a_part_in_a_wider_model_keeps_its_place():
 
 @given(st.integers(0, 10_000))
 def test_linear_equilibrium(seed):
-    """Without moorings the mean offset is C^-1 F, and a force given at another point counts the same."""
+    """Without moorings the mean offset is C^-1 F, and a force given at another point counts the
+    same.
+    """
     rng = np.random.default_rng(seed)
     root = rng.normal(size=(6, 6))
     k, force, point = root @ root.T + 6 * np.eye(6), rng.normal(size=6), rng.normal(size=6)
@@ -92,7 +94,9 @@ def _system(parts, hydro=None):
 
 
 def test_masses_lean_with_the_floater(simple_body):
-    """A body 90 m below the origin: its centre and its moments of inertia turn with the mean position."""
+    """A body 90 m below the origin: its centre and its moments of inertia turn with the mean
+    position.
+    """
     centre, inertia, lean = (
         np.array([0.0, 1.0, -90.0]),
         np.diag([3.0, 4.0, 1.0]),
@@ -110,7 +114,9 @@ def test_masses_lean_with_the_floater(simple_body):
 
 
 def test_a_free_floater_does_not_drift_in_the_mean(simple_body):
-    """Without stiffness in surge, sway and yaw these stay where they are; heave follows its force."""
+    """Without stiffness in surge, sway and yaw these stay where they are; heave follows its
+    force.
+    """
     system = simple_body(
         mass=np.eye(6), stiffness=np.diag([0, 0, 4.0, 5, 6, 0]), force=[0, 0, 8.0, 0, 0, 0]
     )
@@ -129,7 +135,9 @@ def test_a_free_floater_cannot_hold_a_mean_force(simple_body):
 
 
 def test_mean_force_on_moorings_balances(oc4):
-    """At the mean offset all forces are in balance: thrust, weight, buoyancy, moorings; the residual is below 1e-6 of the thrust."""
+    """At the mean offset all forces are in balance: thrust, weight, buoyancy, moorings; the
+    residual is below 1e-6 of the thrust.
+    """
     point = oc4.at(11.0)
     offset = point.mean.offset
     constant = sum(p.force - p.stiffness @ (offset - p.point) for p in point.system.parts)
@@ -150,7 +158,9 @@ def test_moorings_that_cannot_hold_say_so(oc4):
 
 
 def test_everything_that_adds_up_is_listed(oc4):
-    """The parts for people sum to the matrices that are solved, with the infinite-frequency added mass."""
+    """The parts for people sum to the matrices that are solved, with the infinite-frequency added
+    mass.
+    """
     point = oc4.at(11.0)
     parts = all_parts(point.system, point.mean)
     assert [p.name for p in parts].count("moorings") == 1
@@ -161,7 +171,8 @@ def test_everything_that_adds_up_is_listed(oc4):
     assert all(p.source for p in parts)
 
 
-# --- natural modes ---------------------------------------------------------------------------------------------------
+# --- natural modes --------------------------------------------------------------------------------
+# -------------------
 
 
 @given(st.floats(0.1, 10.0), st.floats(0.0, 5.0), st.floats(0.1, 10.0), st.floats(0.0, 0.5))
@@ -194,7 +205,9 @@ def test_oscillator(mass, added, stiffness, ratio):
 
 
 def test_two_coupled_oscillators(simple_body):
-    """Masses 1, springs 1 to the ground and k between: omega^2 = 1 and 1 + 2 k, shapes in phase and opposed."""
+    """Masses 1, springs 1 to the ground and k between: omega^2 = 1 and 1 + 2 k, shapes in phase and
+    opposed.
+    """
     coupling = 0.7
     k = np.diag([1 + coupling, 1 + coupling, 9.0, 20.0, 30.0, 40.0])
     k[0, 1] = k[1, 0] = -coupling
@@ -208,7 +221,9 @@ def test_two_coupled_oscillators(simple_body):
 
 
 def test_added_mass_of_the_modes_own_frequency():
-    """Added mass falls linearly from 3 at rest to 1 at 2 rad/s: omega^2 (1 + 3 - omega) = k has its root at 1 for k = 3."""
+    """Added mass falls linearly from 3 at rest to 1 at 2 rad/s: omega^2 (1 + 3 - omega) = k has its
+    root at 1 for k = 3.
+    """
     omega = np.array([0.5, 1.0, 1.5, 2.0])
     added = (3.0 - omega)[:, None, None] * np.eye(6)
     hydro = HydroCoefficients(
@@ -226,7 +241,9 @@ def test_added_mass_of_the_modes_own_frequency():
 
 
 def test_a_mode_damped_beyond_oscillating_keeps_its_place(simple_body):
-    """Twice critical damping in surge: undamped frequency and ratio; the other modes do not take over."""
+    """Twice critical damping in surge: undamped frequency and ratio; the other modes do not take
+    over.
+    """
     system = simple_body(
         mass=np.eye(6),
         stiffness=np.diag(np.arange(1.0, 7.0)),
@@ -240,7 +257,9 @@ def test_a_mode_damped_beyond_oscillating_keeps_its_place(simple_body):
 
 @pytest.mark.parametrize("difference", [0.0, 1e-6, 0.1])
 def test_gyroscopic_pair_is_two_modes(simple_body, difference):
-    """x'' + g y' + x = 0 and y'' - g x' + (1 + d) y = 0: w^2 are the roots of w^4 - (2 + d + g^2) w^2 + 1 + d = 0."""
+    """x'' + g y' + x = 0 and y'' - g x' + (1 + d) y = 0: w^2 are the roots of w^4 - (2 + d + g^2)
+    w^2 + 1 + d = 0.
+    """
     g = 0.3
     damping = np.zeros((6, 6))
     damping[0, 1], damping[1, 0] = g, -g
@@ -253,10 +272,11 @@ def test_gyroscopic_pair_is_two_modes(simple_body, difference):
 
 
 def test_pitch_of_a_deep_spar_is_not_taken_for_surge(simple_body):
-    """A spar that turns about a point 70 m down surges as it pitches: the shapes differ by their kinetic energy only.
+    """A spar that turns about a point 70 m down surges as it pitches: the shapes differ by their
+    kinetic energy only.
 
-    With a rotor's gyroscopic moments between roll, pitch and yaw. Periods are those of the undamped pairs, on which damping
-    and gyroscopic moments act to second order, below 1 %.
+    With a rotor's gyroscopic moments between roll, pitch and yaw. Periods are those of the undamped
+    pairs, on which damping and gyroscopic moments act to second order, below 1 %.
     """
     mass = np.diag([1.6e7, 1.6e7, 8.3e6, 1.06e11, 1.06e11, 1.9e8])
     mass[0, 4] = mass[4, 0] = -1.1e9
@@ -301,7 +321,8 @@ def test_drag_damps_the_modes(oc4):
     damped = natural_modes(point.system, point.mean, np.diag([1e5, 1e5, 1e6, 1e9, 1e9, 1e9]))
     assert np.all(damped.damping_ratio[:6] > point.modes.damping_ratio[:6])
     heave = damped.names.index("heave")
-    # c / (2 sqrt(k m)) with k 3.84e6 N/m and m 2.85e7 kg (mass 1.41e7 and added mass 1.44e7): 0.0478
+    # c / (2 sqrt(k m)) with k 3.84e6 N/m and m 2.85e7 kg (mass 1.41e7 and added mass 1.44e7):
+    # 0.0478
     assert damped.damping_ratio[heave] - point.modes.damping_ratio[heave] == pytest.approx(
         1e6 / (2 * np.sqrt(3.84e6 * 2.85e7)), rel=0.02
     )

@@ -26,7 +26,9 @@ def rotor(oc4_folder):
 
 
 def test_thrust_is_that_of_openfast(rotor):
-    """Rigid blades in steady wind: the table of linearisations in validation/oc4_deepcwind/README.md."""
+    """Rigid blades in steady wind: the table of linearisations in
+    validation/oc4_deepcwind/README.md.
+    """
     wind = np.array([8.0, 11.0, 11.4, 14.0, 18.0, 24.0])
     speed = np.array([9.156, 11.89, 12.1, 12.1, 12.1, 12.1]) * np.pi / 30
     pitch = np.radians([0.0, 0.0, 0.0, 8.70, 14.92, 22.35])
@@ -36,8 +38,9 @@ def test_thrust_is_that_of_openfast(rotor):
 
 
 def test_lateral_wind_acts_as_in_openfast(rotor, oc4_folder):
-    """Side force [N] and tilt moment [N m] at the yaw bearing per m/s of lateral wind. OpenFAST 5.0,
-    rigid turbine in steady wind with and without 5 deg of lateral flow, with the polars of this deck.
+    """Side force [N] and tilt moment [N m] at the yaw bearing per m/s of lateral wind. OpenFAST
+    5.0, rigid turbine in steady wind with and without 5 deg of lateral flow, with the polars of
+    this deck.
     """
     structure = read_deck(oc4_folder / "input" / "operating.fst").elastodyn.structure
     performance = blade_performance(rotor, rotor_speed=1.0)
@@ -71,7 +74,9 @@ def test_largest_power_is_the_published_one(rotor, tmp_path):
 
 
 def test_ideal_rotor_reaches_the_limit_of_betz():
-    """Blades of the optimal shape at a high speed, without drag and losses: axial induction of 1/3."""
+    """Blades of the optimal shape at a high speed, without drag and losses: axial induction of
+    1/3.
+    """
     radius, ratio = np.linspace(5.0, 60.0, 40), 12.0
     local = ratio * radius / radius[-1]
     # optimum without wake rotation: tan(inflow) = 2/3 over the local speed ratio, lift of 1

@@ -1,4 +1,6 @@
-"""Wind node by node: a rotor of known thrusts in closed form, and the embedded linearisation with AeroDyn's node inputs."""
+"""Wind node by node: a rotor of known thrusts in closed form, and the embedded linearisation with
+AeroDyn's node inputs.
+"""
 
 from dataclasses import replace
 
@@ -18,7 +20,9 @@ HUB, RADII, SHARE = 90.0, np.array([10.0, 30.0, 55.0]), np.array([1e4, 3e4, 2e4]
 
 
 def record(azimuth: float, blades: int = 3) -> Linearisation:
-    """A rigid rotor without tilt on a platform that surges and pitches: node k of every blade gives SHARE[k] N per m/s at RADII[k]."""
+    """A rigid rotor without tilt on a platform that surges and pitches: node k of every blade gives
+    SHARE[k] N per m/s at RADII[k].
+    """
     names = [
         f"AD Blade {b} X translation velocity, node {n}, m/s"
         for b in range(1, blades + 1)
@@ -74,7 +78,8 @@ def test_closed_form(blades):
     np.testing.assert_allclose(
         found.uniform_force, blades * SHARE.sum() * np.array([1, HUB]), rtol=1e-9
     )
-    # a vertical gradient: sum over the blades of w r^2 cos^2 = B/2 w r^2 of tilt moment, no thrust; a lateral one neither
+    # a vertical gradient: sum over the blades of w r^2 cos^2 = B/2 w r^2 of tilt moment, no thrust;
+    # a lateral one neither
     np.testing.assert_allclose(
         found.gradient_force[0], [0, blades / 2 * SHARE @ RADII**2], rtol=1e-9, atol=1e-3
     )
@@ -100,7 +105,8 @@ def embedded(oc4_folder):
 
 
 def test_nodes_together_are_the_uniform_wind(embedded):
-    # AeroDyn perturbs nodes and the wind by steps of their own (0.2 degrees of a blade's length, 0.035 m/s): some 0.3 %
+    # AeroDyn perturbs nodes and the wind by steps of their own (0.2 degrees of a blade's length,
+    # 0.035 m/s): some 0.3 %
     found, wind = embedded
     for dof in ("surge", "heave", "pitch", "tower_fa1"):
         k = found.dofs.index(dof)
@@ -108,14 +114,16 @@ def test_nodes_together_are_the_uniform_wind(embedded):
 
 
 def test_radii_are_those_of_the_blade(embedded):
-    # NREL/TP-500-38060, table 3-1: aerodynamic nodes of the inner part of the working blade, radii in m; tilt and cone move the arm by 1 %
+    # NREL/TP-500-38060, table 3-1: aerodynamic nodes of the inner part of the working blade, radii
+    # in m; tilt and cone move the arm by 1 %
     radius = embedded[1].radius
     for node in (11.75, 15.85, 19.95, 24.05, 28.15, 32.25, 36.35, 40.45, 44.55, 48.65, 52.75):
         assert np.abs(radius / node - 1).min() < 0.03, node
 
 
 def test_theory_of_the_rotor_against_its_nodes(embedded):
-    # the theoretical blade (thrust in proportion to the radius, Prandtl's tip loss) has an arm of 944 m2; the real one, thinner outside, 7 % less
+    # the theoretical blade (thrust in proportion to the radius, Prandtl's tip loss) has an arm of
+    # 944 m2; the real one, thinner outside, 7 % less
     wind = sensitivity(embedded[1], 1.245)
     assert wind.gradient_arm == pytest.approx(
         rotor_sensitivity(126.0, 3, 1.245, 11.0).gradient_arm, rel=0.08
@@ -138,7 +146,8 @@ def test_study_takes_gradients_from_the_nodes(oc4_folder):
         assert abs(point.system.gradient_force[row, k]) == pytest.approx(
             abs(theory.system.gradient_force[row, k]), rel=0.1
         )
-    # a vertical gradient also changes the blades' torque with azimuth: a force to the side and a roll moment, which theory leaves out
+    # a vertical gradient also changes the blades' torque with azimuth: a force to the side and a
+    # roll moment, which theory leaves out
     assert abs(point.system.gradient_force[0, roll]) > 0.3 * abs(
         point.system.gradient_force[0, pitch]
     )

@@ -1,4 +1,6 @@
-"""Elastic catenary lines against closed forms, the catenary equation, integrated shapes and finite differences."""
+"""Elastic catenary lines against closed forms, the catenary equation, integrated shapes and finite
+differences.
+"""
 
 import numpy as np
 import pytest
@@ -42,7 +44,9 @@ def jonkman(h, v, length, w, ea, cb):
     ("x", "z"), [(720.0, 186.0), (796.732, 186.0), (812.0, 186.0), (830.0, 186.0), (500.0, 660.0)]
 )
 def test_state_satisfies_the_published_equations(x, z, friction):
-    """Putting the forces back into the report's equations returns the distances (to their rounding)."""
+    """Putting the forces back into the report's equations returns the distances (to their
+    rounding).
+    """
     line = OC4 | {"horizontal": x, "vertical": z}
     s = catenary(**line, friction=friction)
     back = jonkman(s.horizontal, s.vertical, line["length"], WEIGHT, line["stiffness"], friction)
@@ -50,7 +54,9 @@ def test_state_satisfies_the_published_equations(x, z, friction):
 
 
 def test_oc4_line_matches_map():
-    """MAP++ in OpenFAST gives 1.1072 MN at rest; its table has five digits, the deck rounds positions to 1 mm."""
+    """MAP++ in OpenFAST gives 1.1072 MN at rest; its table has five digits, the deck rounds
+    positions to 1 mm.
+    """
     s = catenary(**OC4, friction=1.0)
     assert s.tension == pytest.approx(1.1072e6, rel=2e-4)
 
@@ -64,7 +70,9 @@ def test_vertical_force_is_the_suspended_weight_and_friction_holds_the_rest():
 
 @pytest.mark.parametrize("height", [10.0, 150.0, 640.0])
 def test_slack_line_hangs_vertically_without_horizontal_tension(height):
-    """z = s + w s^2 / 2 EA is the stretched length of the hanging part s, whose weight the fairlead carries."""
+    """z = s + w s^2 / 2 EA is the stretched length of the hanging part s, whose weight the fairlead
+    carries.
+    """
     s = catenary(10.0, height, 835.35, WEIGHT, 1e7, 1.0)
     hanging = 835.35 - s.grounded
     assert s.horizontal == 0
@@ -77,7 +85,9 @@ def test_slack_line_hangs_vertically_without_horizontal_tension(height):
 
 
 def test_slack_limit_is_continuous():
-    """Where the flat part just reaches the point below the fairlead, H passes to zero without a jump."""
+    """Where the flat part just reaches the point below the fairlead, H passes to zero without a
+    jump.
+    """
     x = 835.35 - 186.0
     pulls = [
         catenary(x + d, 186.0, 835.35, WEIGHT, 1e14, 0.0).horizontal for d in (-1e-3, 1e-5, 1e-3)
@@ -92,7 +102,9 @@ def test_slack_limit_is_continuous():
 @pytest.mark.parametrize("angle", np.radians([0.0, 30.0, 60.0, 90.0]))
 @pytest.mark.parametrize("weight", [0.0, 1e-3, -1e-3])
 def test_taut_weightless_line_is_a_spring(angle, weight):
-    """T = EA (l / L - 1) along the chord, T / l across it; 1e-3 N/m on 8 MN changes neither to 1e-8."""
+    """T = EA (l / L - 1) along the chord, T / l across it; 1e-3 N/m on 8 MN changes neither to
+    1e-8.
+    """
     length, ea, chord = 100.0, 1e9, 100.8
     s = catenary(chord * np.cos(angle), chord * np.sin(angle), length, weight, ea, clearance=np.inf)
     tension = ea * (chord / length - 1)
@@ -108,7 +120,9 @@ def test_taut_weightless_line_is_a_spring(angle, weight):
 
 
 def test_tendon_with_weight_hanging_straight_down():
-    """V at the top is EA (z / L - 1) + w L / 2, at the bottom wL less; no horizontal force at x = 0."""
+    """V at the top is EA (z / L - 1) + w L / 2, at the bottom wL less; no horizontal force at x =
+    0.
+    """
     s = catenary(0.0, 120.5, 120.0, 2000.0, 5e9, clearance=0.0)
     assert s.vertical == pytest.approx(5e9 * 0.5 / 120 + 2000 * 60)
     assert s.anchor_vertical == pytest.approx(5e9 * 0.5 / 120 - 2000 * 60)
@@ -127,7 +141,9 @@ def test_lines_across_a_gap_sag_as_inelastic_catenaries():
 
 
 def test_flat_line_on_the_seabed_is_a_spring_held_by_friction():
-    """Without friction H = EA (x / L - 1); with full friction from the far end, x - L = H^2 / (2 CB w EA)."""
+    """Without friction H = EA (x / L - 1); with full friction from the far end, x - L = H^2 / (2 CB
+    w EA).
+    """
     pull = 0.01
     assert catenary(100.0 + pull, 0.0, 100.0, 1000.0, 1e8, 0.0).horizontal == pytest.approx(
         1e8 * pull / 100
@@ -139,7 +155,9 @@ def test_flat_line_on_the_seabed_is_a_spring_held_by_friction():
 
 
 def test_a_line_touching_between_two_raised_ends_is_two_grounded_lines():
-    """Cut on the seabed, each half is a line from an anchor there, with the same horizontal tension."""
+    """Cut on the seabed, each half is a line from an anchor there, with the same horizontal
+    tension.
+    """
     left, right = (
         catenary(140.0, 30.0, 150.0, 400.0, 5e8),
         catenary(90.0, 55.0, 112.0, 400.0, 5e8),
@@ -171,7 +189,9 @@ def test_buoyant_line_is_the_mirror_image():
 
 
 def test_ends_can_be_exchanged():
-    """The same line described from its other end: forces change places; dH/dz keeps its sign with both reversed."""
+    """The same line described from its other end: forces change places; dH/dz keeps its sign with
+    both reversed.
+    """
     one = catenary(796.732, 186.0, 835.35, WEIGHT, 753.6e6, 0.7)
     two = catenary(796.732, -186.0, 835.35, WEIGHT, 753.6e6, 0.7)
     assert two.anchor_horizontal == pytest.approx(one.horizontal)
@@ -194,7 +214,9 @@ LINES = st.tuples(
 @settings(max_examples=150)
 @given(LINES)
 def test_stiffness_is_the_derivative_of_the_forces(numbers):
-    """Central differences of fourth order, each entry with the step whose estimates at h and 2 h differ least."""
+    """Central differences of fourth order, each entry with the step whose estimates at h and 2 h
+    differ least.
+    """
     x, z, e, cb, clear, sign = numbers
     length, w = 300.0, sign * 1e3
     ea = 1e3 * length * 10**e
@@ -221,7 +243,9 @@ def test_stiffness_is_the_derivative_of_the_forces(numbers):
 @settings(max_examples=100)
 @given(LINES)
 def test_profile_joins_the_ends_and_carries_its_weight(numbers):
-    """The shape ends where the line does, with the state's tensions there, and its arc follows Hooke's law."""
+    """The shape ends where the line does, with the state's tensions there, and its arc follows
+    Hooke's law.
+    """
     x, z, e, cb, clear, sign = numbers
     length, w = 300.0, sign * 1e3
     ea = 1e3 * length * 10**e

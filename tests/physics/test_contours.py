@@ -1,4 +1,6 @@
-"""Environmental contours: closed forms, sampling, the published tables of the thesis, and another code."""
+"""Environmental contours: closed forms, sampling, the published tables of the thesis, and another
+code.
+"""
 
 import numpy as np
 import pytest
@@ -40,7 +42,9 @@ def power(c1, c2, c3, given_by):
 
 
 def chain(wind, scale, shape, mean_log, variance_log) -> JointDistribution:
-    """Return the joint distribution of the thesis: exponentiated Weibull wind, Weibull Hs, lognormal Tp."""
+    """Return the joint distribution of the thesis: exponentiated Weibull wind, Weibull Hs,
+    lognormal Tp.
+    """
     return JointDistribution(
         variables=(
             Variable(
@@ -65,7 +69,8 @@ def chain(wind, scale, shape, mean_log, variance_log) -> JointDistribution:
     )
 
 
-# thesis Tables 17, 19 and 20, with the columns of the Mediterranean sites in the order that reproduces its own results
+# thesis Tables 17, 19 and 20, with the columns of the Mediterranean sites in the order that
+# reproduces its own results
 TUSCANY = chain(
     {"scale": 3.0253, "shape": 1.2404, "exponent": 2.1546},
     (0.3559, 0.0487, 1.5708),
@@ -145,7 +150,8 @@ def test_the_tables_of_the_thesis_are_reproduced(site, table, years):
     beta = reliability_index(years)
     for hub, (period, height) in table[site].items():
         _, hs, tp = crest(SITES[site], beta, hub * TO_HUB)
-        # the thesis reads its values off a contour drawn with finite steps: 2 % (its own two tables differ by 1.5 % in
+        # the thesis reads its values off a contour drawn with finite steps: 2 % (its own two tables
+        # differ by 1.5 % in
         # Tp)
         assert hs == pytest.approx(height, rel=0.02)
         assert tp == pytest.approx(period, rel=0.02)
@@ -165,7 +171,9 @@ def test_the_50_year_mean_wind_speeds_of_the_thesis():
 
 
 def test_ten_million_states_fall_outside_as_often_as_they_should():
-    """Weibull and lognormal numbers come from numpy's own generators, not from the transformation under test."""
+    """Weibull and lognormal numbers come from numpy's own generators, not from the transformation
+    under test.
+    """
     beta, rng, batch, batches = reliability_index(1), np.random.default_rng(20), 1_000_000, 10
     outside = beyond = 0
     for _ in range(batches):
@@ -252,12 +260,15 @@ def test_highest_density_encloses_the_right_probability():
 def test_the_highest_density_contour_has_one_density():
     model = JointDistribution(variables=(SARDINIA.variables[0], SARDINIA.variables[1]))
     values = density(model, highest_density_contour(model, 1e-4, 60))
-    # where a ray leaves the range of a distribution (Hs towards zero) the density stays above or falls at once
+    # where a ray leaves the range of a distribution (Hs towards zero) the density stays above or
+    # falls at once
     assert np.mean(np.abs(values / np.median(values) - 1) < 1e-6) > 0.5
 
 
 def test_sampling_a_distribution_comes_close_to_its_iform_contour():
-    """Half-planes of states instead of standard normal variables: the same for a nearly linear transformation."""
+    """Half-planes of states instead of standard normal variables: the same for a nearly linear
+    transformation.
+    """
     narrow = {"mean_log": constant(0.0), "std_log": constant(0.02)}
     model = JointDistribution(
         variables=tuple(Variable(name=n, family="lognormal", parameters=narrow) for n in "ab")

@@ -1,4 +1,6 @@
-"""Rotor speed and controller: gains of a published turbine, poles, elimination, and what the platform feels."""
+"""Rotor speed and controller: gains of a published turbine, poles, elimination, and what the
+platform feels.
+"""
 
 from dataclasses import replace
 
@@ -23,7 +25,8 @@ from model.system.response import solve
 
 GENERATOR = 97**2 * 534.116
 RATED = 12.1 * np.pi / 30
-# The shape of a rotor above rated wind, of the size of the NREL 5 MW turbine: torque and thrust fall with pitch.
+# The shape of a rotor above rated wind, of the size of the NREL 5 MW turbine: torque and thrust
+# fall with pitch.
 ABOVE = RotorDerivatives(
     wind_speed=16.0,
     rotor_speed=RATED,
@@ -64,8 +67,9 @@ def structure(oc4):
 
 
 def test_published_gains():
-    """Jonkman 2007, section 7.5: I 43,784,725 kg m2, 12.1 rpm, dP/dtheta -25.52e6 W/rad, 0.6 rad/s and 0.7 give, by generator
-    speed (gear ratio 97), KP 0.01882681 s and KI 0.008068634; damping by the rotor's own torque is left out there.
+    """Jonkman 2007, section 7.5: I 43,784,725 kg m2, 12.1 rpm, dP/dtheta -25.52e6 W/rad, 0.6 rad/s
+    and 0.7 give, by generator speed (gear ratio 97), KP 0.01882681 s and KI 0.008068634; damping by
+    the rotor's own torque is left out there.
     """
     plain = replace(ABOVE, rotor_speed=1.26711, torque_pitch=-25.52e6 / 1.26711, torque_speed=0.0)
     kp, ki = pitch_gains(plain, 43_784_725.0, 0.6, 0.7)
@@ -78,7 +82,9 @@ def test_published_gains():
     st.floats(0.1, 1.5), st.floats(0.2, 1.2), st.sampled_from(["constant_power", "constant_torque"])
 )
 def test_the_speed_loop_has_the_poles_asked_for(structure, frequency, ratio, law):
-    """With the platform held: I s2 + B s + C has natural frequency and damping ratio as designed, whatever the torque law."""
+    """With the platform held: I s2 + B s + C has natural frequency and damping ratio as designed,
+    whatever the torque law.
+    """
     slope = torque_slope(law, ABOVE)
     inertia = spinning_inertia(structure) + GENERATOR
     kp, ki = pitch_gains(ABOVE, inertia, frequency, ratio, slope=slope)
@@ -91,7 +97,9 @@ def test_the_speed_loop_has_the_poles_asked_for(structure, frequency, ratio, law
 
 
 def test_torque_laws():
-    """Derivatives of k Omega^2, P / Omega and a constant at the point where they equal the aerodynamic torque."""
+    """Derivatives of k Omega^2, P / Omega and a constant at the point where they equal the
+    aerodynamic torque.
+    """
     assert np.isclose(torque_slope("optimal", BELOW), 2 * BELOW.torque / BELOW.rotor_speed)
     assert np.isclose(torque_slope("constant_power", BELOW), -BELOW.torque / BELOW.rotor_speed)
     assert torque_slope("constant_torque", BELOW) == 0
@@ -102,7 +110,9 @@ def test_torque_laws():
 
 
 def eliminated(turbine, omega: float):
-    """Dynamic stiffness (q, q) and wind force (q) at a frequency with the azimuth, the last degree of freedom, eliminated."""
+    """Dynamic stiffness (q, q) and wind force (q) at a frequency with the azimuth, the last degree
+    of freedom, eliminated.
+    """
     z = turbine.stiffness - omega**2 * turbine.mass + 1j * omega * turbine.damping
     share = z[:-1, -1] / z[-1, -1]
     wind = turbine.wind_force[:-1] - share * turbine.wind_force[-1]
@@ -115,7 +125,9 @@ def level(structure):
 
 
 def test_a_fast_pitch_controller_takes_the_damping_away(structure):
-    """Larsen and Hanson 2007: where pitch holds the speed, thrust falls with wind, by dT/dU - dT/dtheta (dQ/dU) / (dQ/dtheta)."""
+    """Larsen and Hanson 2007: where pitch holds the speed, thrust falls with wind, by dT/dU -
+    dT/dtheta (dQ/dU) / (dQ/dtheta).
+    """
     t = controlled_turbine(
         level(structure),
         (),
@@ -128,13 +140,16 @@ def test_a_fast_pitch_controller_takes_the_damping_away(structure):
     z, wind = eliminated(t, omega)
     closed = ABOVE.thrust_wind - ABOVE.thrust_pitch * ABOVE.torque_wind / ABOVE.torque_pitch
     assert closed < 0
-    # the loop is 400 times faster than the motion; its lag leaves about 2 zeta omega / frequency = 0.4 % of either term
+    # the loop is 400 times faster than the motion; its lag leaves about 2 zeta omega / frequency =
+    # 0.4 % of either term
     assert np.isclose(z[0, 0].imag / omega, closed, atol=0.01 * ABOVE.thrust_wind)
     assert np.isclose(wind[0], closed, atol=0.01 * ABOVE.thrust_wind)
 
 
 def test_floating_feedback_gives_it_back(structure):
-    """Pitch in proportion to the hub's velocity adds -dT/dtheta times its gain to the damping where speed is not regulated."""
+    """Pitch in proportion to the hub's velocity adds -dT/dtheta times its gain to the damping where
+    speed is not regulated.
+    """
     plain = replace(ABOVE, torque_pitch=0.0)
     both = [
         controlled_turbine(
@@ -154,7 +169,9 @@ def test_floating_feedback_gives_it_back(structure):
 
 
 def test_a_free_rotor_at_constant_torque(structure):
-    """Slow wind changes speed until torque is what it was: thrust by wind is dT/dU - dT/dOmega (dQ/dU) / (dQ/dOmega)."""
+    """Slow wind changes speed until torque is what it was: thrust by wind is dT/dU - dT/dOmega
+    (dQ/dU) / (dQ/dOmega).
+    """
     t = controlled_turbine(
         level(structure), (), BELOW, Controller(), generator_inertia=GENERATOR, gradient_arm=0.0
     )
@@ -165,7 +182,9 @@ def test_a_free_rotor_at_constant_torque(structure):
 
 
 def test_a_heavy_rotor_holds_its_speed(structure):
-    """With a generator of enormous inertia the rotor turns as at fixed speed: matrices and wind force are those."""
+    """With a generator of enormous inertia the rotor turns as at fixed speed: matrices and wind
+    force are those.
+    """
     t = controlled_turbine(structure, ("tower_fa1",), ABOVE, Controller(), generator_inertia=1e16)
     fixed = operating_turbine(structure, ("tower_fa1",), ABOVE)
     z, wind = eliminated(t, 0.4)
@@ -177,8 +196,8 @@ def test_a_heavy_rotor_holds_its_speed(structure):
     ("rotor", "controller"), [(ABOVE, gains()), (BELOW, Controller(torque_slope=4e6))]
 )
 def test_it_joins_the_whole_model(oc4, structure, rotor, controller):
-    """With the azimuth among the degrees of freedom the assembled floater has a mean offset and a response, and that response is
-    the one of the eliminated rotor.
+    """With the azimuth among the degrees of freedom the assembled floater has a mean offset and a
+    response, and that response is the one of the eliminated rotor.
     """
     point = oc4.at(11.0)
     turbine = controlled_turbine(

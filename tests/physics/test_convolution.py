@@ -36,7 +36,9 @@ def hydro():
 
 
 def test_kernel_of_known_damping(hydro):
-    """B ends at 40 rad/s with a tail of 2 LEVEL RATE / omega^2: 1.6 % of the kernel's start is left out, less later on."""
+    """B ends at 40 rad/s with a tail of 2 LEVEL RATE / omega^2: 1.6 % of the kernel's start is left
+    out, less later on.
+    """
     time, kernel = memory_kernel(hydro, 40.0, 0.1)
     wanted = LEVEL * np.exp(-RATE * time) * (1 - RATE * time)
     assert np.abs(kernel[5:, 2, 2] - wanted[5:]).max() < 0.01 * LEVEL

@@ -26,7 +26,9 @@ from model.design.floating import displaced
 from model.design.hull import Semisubmersible
 from model.design.moored import LineType, spread_mooring, state_under_thrust
 
-THRUST = 1445.8e3  # of the air on the DTU 10 MW at 11 m/s; thesis Table 27 adds the rotor's weight along the tilted shaft
+# of the air on the DTU 10 MW at 11 m/s; thesis Table 27 adds the rotor's weight along the tilted
+# shaft
+THRUST = 1445.8e3
 TURBINE = 1.305e6  # kg: DTU 10 MW, rotor and nacelle 677 t, tower 628 t
 CHAIN = LineType(
     mass_per_length=207.0,
@@ -105,13 +107,15 @@ def test_the_second_stage_designs_cost_what_the_thesis_says(site, table):
         items, offset = row(site, *values)
         # the walls are one number for all designs of both sites: 2 % of what each costs
         assert total_cost(items) == pytest.approx(values[-1], rel=0.02)
-        # mean surge of the thesis; it adds pitch, which is left out here, and the weight of its own wire
+        # mean surge of the thesis; it adds pitch, which is left out here, and the weight of its own
+        # wire
         assert offset == pytest.approx(values[-2], rel=0.05 if site == "tuscany" else 0.10)
 
 
 def test_the_designs_of_table_32_come_in_its_order():
     order = sorted(TUSCANY, key=lambda k: total_cost(row("tuscany", *TUSCANY[k])[0]))
-    # designs 3 and 26 are one hull, with lines of 780 and 775 m: the shorter chain saves less than its larger anchor
+    # designs 3 and 26 are one hull, with lines of 780 and 775 m: the shorter chain saves less than
+    # its larger anchor
     # costs
     assert order == sorted(TUSCANY, key=lambda k: TUSCANY[k][-1])
 

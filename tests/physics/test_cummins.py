@@ -1,4 +1,6 @@
-"""Retardation functions and Ogilvie's relations on damping with closed forms, decays against modes, the embedded hull."""
+"""Retardation functions and Ogilvie's relations on damping with closed forms, decays against modes,
+the embedded hull.
+"""
 
 from dataclasses import replace
 from itertools import pairwise
@@ -21,9 +23,11 @@ C1, C2 = 0.4, 1.1  # 1/s
 
 
 def memory(size=1.0, count=4000, top=60.0) -> HydroCoefficients:
-    """A body whose surge radiation has the retardation function (e^{-c1 t} c1 - e^{-c2 t} c2) / (c1 - c2), up to a factor.
+    """A body whose surge radiation has the retardation function (e^{-c1 t} c1 - e^{-c2 t} c2) / (c1
+    - c2), up to a factor.
 
-    Its transforms: integral K cos = B = s w2 / ((w2 + c1^2)(w2 + c2^2)), which vanishes at zero as w2 and falls as w-2.
+    Its transforms: integral K cos = B = s w2 / ((w2 + c1^2)(w2 + c2^2)), which vanishes at zero as
+    w2 and falls as w-2.
     """
     omega = np.linspace(top / count, top, count)
     damping = np.zeros((count, 6, 6))
@@ -42,11 +46,14 @@ def _added(w):
 
 
 def test_added_mass_of_damping_in_closed_form():
-    """The line from zero to the first frequency, 0.015 rad/s, in place of a parabola: 2/pi B1 w1 / (6 w2) at w, 7e-4 at 0.2 rad/s."""
+    """The line from zero to the first frequency, 0.015 rad/s, in place of a parabola: 2/pi B1 w1 /
+    (6 w2) at w, 7e-4 at 0.2 rad/s.
+    """
     hydro = memory()
     w = np.array([0.2, 1.0, 3.0, hydro.omega[100], 15.0])
     assert np.allclose(added_mass_of_damping(hydro, w)[:, 0, 0], _added(w), atol=1e-3)
-    # lines through a parabola: 2/pi h b / 6 times the sum of 1/k2 is at most 0.014 for b = 1 / (c1 c2)2 and h = 0.015 rad/s
+    # lines through a parabola: 2/pi h b / 6 times the sum of 1/k2 is at most 0.014 for b = 1 / (c1
+    # c2)2 and h = 0.015 rad/s
     assert np.isclose(zero_added_mass_of_damping(hydro)[0, 0], _added(0.0), atol=0.014)
     assert np.isclose(_added(0.0), 1 / (C1 * C2 * (C1 + C2)))
 
@@ -87,7 +94,9 @@ def test_frequencies_are_above_zero():
 
 
 def test_consistency_finds_what_is_wrong():
-    """A consistent body, the same with a constant 10 % of its variation added to A, and with a wrong infinite value."""
+    """A consistent body, the same with a constant 10 % of its variation added to A, and with a
+    wrong infinite value.
+    """
     good = memory(count=600, top=30.0)
     found = radiation_consistency(good)
     assert found.misfit[0, 0] < 0.01
@@ -106,8 +115,9 @@ def test_consistency_finds_what_is_wrong():
 
 
 def test_embedded_hull_agrees_with_itself(oc4):
-    """Boundary-element coefficients of the OC4 semisubmersible: infinite-frequency added mass from damping within 0.3 % of the one
-    that was solved for, zero-frequency within 0.3 % but in heave, whose added mass has no limit in water of finite depth.
+    """Boundary-element coefficients of the OC4 semisubmersible: infinite-frequency added mass from
+    damping within 0.3 % of the one that was solved for, zero-frequency within 0.3 % but in heave,
+    whose added mass has no limit in water of finite depth.
     """
     found = radiation_consistency(oc4.hydro)
     for k in range(6):
@@ -120,7 +130,9 @@ def test_embedded_hull_agrees_with_itself(oc4):
 
 
 def test_modes_have_the_periods_of_openfasts_decays(oc4):
-    """Free decays in still water, read to tenths of a per cent; drag moves their periods as much."""
+    """Free decays in still water, read to tenths of a per cent; drag moves their periods as
+    much.
+    """
     modes = oc4.points[0].modes
     for name, period in (("surge", 113.0), ("heave", 17.07), ("pitch", 25.6), ("tower_fa1", 2.309)):
         k = modes.names.index(name)

@@ -1,4 +1,6 @@
-"""Steady current: profiles, its drag, and drag linearised about it, against closed forms and Monte Carlo."""
+"""Steady current: profiles, its drag, and drag linearised about it, against closed forms and Monte
+Carlo.
+"""
 
 import numpy as np
 import pytest

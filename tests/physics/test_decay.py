@@ -27,7 +27,9 @@ def integrated(linear, quadratic, start, cycles=12, step=0.5):
     ("ratio", "quadratic"), [(0.03, 0.0), (0.0, 4e4), (0.01, 6e4), (0.004, 0.0)]
 )
 def test_linear_and_quadratic_damping_come_back(ratio, quadratic):
-    """zeta1 is exact; zeta2 = 4 b2 / (3 pi m) holds for slow decay: 3 % where a cycle loses up to a fifth."""
+    """zeta1 is exact; zeta2 = 4 b2 / (3 pi m) holds for slow decay: 3 % where a cycle loses up to a
+    fifth.
+    """
     time, motion = integrated(2 * ratio * MASS * OMEGA, quadratic, 4.0)
     found = free_decay(time, motion + 1.3, 2 * np.pi / OMEGA * 1.02)
     expected = 4 * quadratic / (3 * np.pi * MASS)
@@ -42,7 +44,9 @@ def test_linear_and_quadratic_damping_come_back(ratio, quadratic):
 
 
 def test_cycles_show_the_same_damping():
-    """Logarithmic decrement of the extremes beside the fit: both see linear damping exactly, sampling at 0.5 s costs 1 %."""
+    """Logarithmic decrement of the extremes beside the fit: both see linear damping exactly,
+    sampling at 0.5 s costs 1 %.
+    """
     time, motion = integrated(2 * 0.03 * MASS * OMEGA, 0.0, 4.0)
     found = free_decay(time, motion, 2 * np.pi / OMEGA)
     assert found.cycle_damping == pytest.approx(np.full(len(found.cycle_damping), 0.03), rel=0.05)
@@ -66,7 +70,9 @@ def test_nothing_that_decays_is_refused():
 
 
 def test_damping_of_the_model_is_that_of_its_plate(simple_body, plate):
-    """A body that heaves on a spring with one plate K |v| v: zeta = b1 / (2 m w) + 4 K a / (3 pi m), exactly."""
+    """A body that heaves on a spring with one plate K |v| v: zeta = b1 / (2 m w) + 4 K a / (3 pi
+    m), exactly.
+    """
     factor, damping = 5e4, 1.2e4
     mass = np.diag([1e9, 1e9, MASS, 1e12, 1e12, 1e12])
     stiffness = np.diag([1e9, 1e9, STIFFNESS, 1e12, 1e12, 1e12])

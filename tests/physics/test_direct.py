@@ -11,7 +11,9 @@ WAVE = "HD Extended input: wave elevation at platform ref point, m"
 
 
 def record(inputs=(WAVE,), b=None):
-    """An oscillator whose damping force follows a first-order lag of its velocity (a radiation state, pole -0.8)."""
+    """An oscillator whose damping force follows a first-order lag of its velocity (a radiation
+    state, pole -0.8).
+    """
     a = [[0, 1, 0], [-C / M, -B / M, -1 / M], [0, 0.5, -0.8]]
     b = [[0], [1 / M], [0]] if b is None else b
     return Linearisation(

@@ -1,5 +1,5 @@
-"""Fits of joint distributions: known parameters recovered, another code's fits, derivatives, and what cannot be
-fitted.
+"""Fits of joint distributions: known parameters recovered, another code's fits, derivatives, and
+what cannot be fitted.
 """
 
 import numpy as np
@@ -81,8 +81,8 @@ def fitted(record):
 
 
 def test_27_years_of_hours_give_back_the_distribution_within_the_bootstrap(record, fitted):
-    """Parameters over the range of the data, not coefficients: of mu = -54.6 + 56.1 h^0.0083 only the sum is
-    determined.
+    """Parameters over the range of the data, not coefficients: of mu = -54.6 + 56.1 h^0.0083 only
+    the sum is determined.
     """
     replicates = bootstrap(fitted, record, count=60, seed=1)
     at = {
@@ -95,7 +95,8 @@ def test_27_years_of_hours_give_back_the_distribution_within_the_bootstrap(recor
         found = [parameters_at(r.variables[k], at[variable.name]) for r in replicates]
         for name, value in true.items():
             low, high = interval([f[name] for f in found])
-            # 19 values are compared: the 95 % interval is widened to twice its width, which is passed but once in 10
+            # 19 values are compared: the 95 % interval is widened to twice its width, which is
+            # passed but once in 10
             # 000
             slack = (high - low) / 2
             assert np.all((value > low - slack) & (value < high + slack)), (variable.name, name)
@@ -240,7 +241,9 @@ def test_the_derivatives_of_the_likelihood_are_those_of_the_likelihood(family, n
 
 
 def test_a_record_with_dependent_hours_has_wider_intervals():
-    """An hour that repeats 24 times tells as much as one: blocks must find the interval sqrt(24) times as wide."""
+    """An hour that repeats 24 times tells as much as one: blocks must find the interval sqrt(24)
+    times as wide.
+    """
     days = stats.weibull_min(2.0, scale=8.0).rvs(2000, random_state=5)
     x = {WIND: np.repeat(days, 24)}
     fit = fit_joint(x, [WEIBULL])

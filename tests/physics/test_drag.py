@@ -23,7 +23,8 @@ def test_one_direction_is_borgman():
     """sqrt(8/pi) sigma: Borgman 1967, the least-squares factor of |u| u for a Gaussian u."""
     sigma = 0.7
     b = borgman_coefficients(np.diag([sigma**2, 0.0]))
-    # midpoint quadrature of |cos|^3 over 12 angles: error below 1e-3 (the kink), measured against the closed form here
+    # midpoint quadrature of |cos|^3 over 12 angles: error below 1e-3 (the kink), measured against
+    # the closed form here
     assert b[0, 0] == pytest.approx(np.sqrt(8 / np.pi) * sigma, rel=1e-3)
 
 
@@ -50,13 +51,16 @@ def test_two_unequal_directions(ratio, turn):
         * np.sqrt(np.pi / 2)
         * np.array([(size * np.cos(theta) ** 2).mean(), (size * np.sin(theta) ** 2).mean()])
     )
-    # 12 angles meet a kink where the ellipse is nearly flat: 4e-3 of the lesser coefficient for an axis ratio of 1/16
+    # 12 angles meet a kink where the ellipse is nearly flat: 4e-3 of the lesser coefficient for an
+    # axis ratio of 1/16
     assert np.allclose(np.diag(b), exact, rtol=6e-3)
     assert abs(b[0, 1]) < 1e-9
 
 
 def test_least_squares_fit_of_samples():
-    """The definition itself: b minimises E | |u|u - b u |^2. 4e5 samples scatter by about 0.3 %, so 1 %."""
+    """The definition itself: b minimises E | |u|u - b u |^2. 4e5 samples scatter by about 0.3 %, so
+    1 %.
+    """
     covariance = np.array([[0.5, 0.2], [0.2, 0.3]])
     u = np.random.default_rng(5).multivariate_normal([0, 0], covariance, 400_000)
     force = np.linalg.norm(u, axis=1)[:, None] * u
@@ -90,14 +94,17 @@ def test_strips_resist_across_and_plates_along_their_axis(turn):
         resisted_directions(members(axis, False))[0],
         resisted_directions(members(axis, True))[0],
     )
-    # unit vectors from a normalised cross product; the least sine of the helper angle is 0.44, so rounding stays at 1e-15
+    # unit vectors from a normalised cross product; the least sine of the helper angle is 0.44, so
+    # rounding stays at 1e-15
     assert np.allclose(strip.T @ strip, np.eye(3) - np.outer(axis, axis), atol=1e-12)
     assert np.allclose(plate.T @ plate, np.outer(axis, axis), atol=1e-12)
 
 
 @given(angles)
 def test_any_two_directions_of_a_strip_give_the_same_damping(turn):
-    """The pair of directions across the axis is arbitrary: the damping of an isotropic velocity is K b (1 - a a')."""
+    """The pair of directions across the axis is arbitrary: the damping of an isotropic velocity is
+    K b (1 - a a').
+    """
     axis = rotation(turn) @ [0.0, 0.0, 1.0]
     strip = members(axis, False)
     damping, _ = linear_drag(

@@ -103,7 +103,9 @@ def fixed_column(simple_body, plate, sea):
 
 
 def test_mean_drag_above_still_water(simple_body, plate):
-    """4 / (3 π) K ω² a³ in regular waves (Chakrabarti 1984), for amplitudes of a narrow spectrum."""
+    """4 / (3 π) K ω² a³ in regular waves (Chakrabarti 1984), for amplitudes of a narrow
+    spectrum.
+    """
     omega, height = 0.6, 8.0
     band = (omega - 0.03) / (2 * np.pi), (omega + 0.03) / (2 * np.pi)
     sea = SeaState(kind="white_noise", significant_height=height, band=band)

@@ -33,7 +33,9 @@ def test_the_peak_factor_of_a_known_number_of_waves():
 
 
 def test_simulated_hours_have_the_expected_extremes():
-    """400 Gaussian hours of a sea: mean largest value, its 90 % fractile and the rate of upcrossings."""
+    """400 Gaussian hours of a sea: mean largest value, its 90 % fractile and the rate of
+    upcrossings.
+    """
     omega = np.linspace(0.2, 3.0, 3000)
     spectrum = wave_spectrum(SeaState(significant_height=4.0, peak_period=9.0, gamma=1.0), omega)
     m0, _, m2, _ = stress_moments(spectrum, omega)
@@ -44,12 +46,14 @@ def test_simulated_hours_have_the_expected_extremes():
         rate, rel=0.01
     )  # 400 hours of 490 waves: 0.1 %, and the time step
     largest = x.max(axis=1)
-    # the largest of 490 scatters by 0.4 sigma: 0.02 sigma over 400 hours, 4 times that; and 1 % for peaks between steps
+    # the largest of 490 scatters by 0.4 sigma: 0.02 sigma over 400 hours, 4 times that; and 1 % for
+    # peaks between steps
     assert largest.mean() == pytest.approx(
         expected_largest(0.0, std, rate, 3600.0), abs=0.08 * std + 0.01 * 3.6 * std
     )
     fractile = short_term_fractile(0.0, std, rate, 3600.0, 0.9)
-    # crossings in groups make the formula a little conservative; 400 hours know a probability of 0.1 to 0.015
+    # crossings in groups make the formula a little conservative; 400 hours know a probability of
+    # 0.1 to 0.015
     assert np.mean(largest > fractile) == pytest.approx(0.1, abs=0.05)
 
 

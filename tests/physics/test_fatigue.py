@@ -1,4 +1,6 @@
-"""Fatigue: closed forms, published S-N values, rainflow of synthesised histories, phases around a tower."""
+"""Fatigue: closed forms, published S-N values, rainflow of synthesised histories, phases around a
+tower.
+"""
 
 import fatpack
 import numpy as np
@@ -44,7 +46,8 @@ def sea(height, period):
     return wave_spectrum(SeaState(significant_height=height, peak_period=period, gamma=2.2), OMEGA)
 
 
-# stress spectra [MPa2/(rad/s)] of what a tower base sees: turbulence below 0.05 Hz, waves, the tower or the pitch mode
+# stress spectra [MPa2/(rad/s)] of what a tower base sees: turbulence below 0.05 Hz, waves, the
+# tower or the pitch mode
 SPECTRA = {
     "wind and waves": 60 * np.exp(-OMEGA / 0.05) / 0.05 + 80 * sea(4.0, 10.0),
     "waves and tower": 30 * np.exp(-OMEGA / 0.05) / 0.05
@@ -64,7 +67,8 @@ def test_a_narrow_band_has_rayleigh_ranges(method, power):
     )
     ranges = range_distribution(m, method)
     closed = np.sqrt(m[2] / m[0]) * (2 * np.sqrt(2 * variance)) ** power * gamma(1 + power / 2)
-    # a relative band width of 2e-4 departs from the limit by its square, 4e-8 times a factor of about 4
+    # a relative band width of 2e-4 departs from the limit by its square, 4e-8 times a factor of
+    # about 4
     assert ranges.rate * range_moment(ranges, power) == pytest.approx(closed, rel=1e-6)
 
 
@@ -76,14 +80,16 @@ def test_dirlik_agrees_with_rainflow_of_50_hours(name):
     counted = [fatpack.find_rainflow_ranges(x, k=256) for x in histories]
     for power in (3, 4, 5):
         counted_range = (sum((r**power).sum() for r in counted) / (50 * 3600)) ** (1 / power)
-        # Dirlik's own scatter is 5 to 10 % in the equivalent range; 50 hours scatter by 1 % at m = 5
+        # Dirlik's own scatter is 5 to 10 % in the equivalent range; 50 hours scatter by 1 % at m =
+        # 5
         assert equivalent_range(range_distribution(m), power) == pytest.approx(
             counted_range, rel=0.10
         )
         assert equivalent_range(range_distribution(m, "tovo_benasciutti"), power) == pytest.approx(
             counted_range, rel=0.10
         )
-        # narrow-band damage is an upper bound for Gaussian stresses (Rychlik 1993); 1 % scatter of the sample
+        # narrow-band damage is an upper bound for Gaussian stresses (Rychlik 1993); 1 % scatter of
+        # the sample
         assert equivalent_range(range_distribution(m, "narrow_band"), power) > 0.99 * counted_range
 
 
@@ -95,7 +101,8 @@ def test_synthesised_histories_have_the_spectrum():
         np.trapezoid(spectrum[inside], OMEGA[inside]), rel=0.02
     )  # 50 hours, slow wind
     rate = np.diff(x, axis=1) / 0.125
-    # chord of 0.125 s instead of the derivative: at the tower's 2.6 rad/s (0.125 * 2.6)^2 / 12 = 0.9 %
+    # chord of 0.125 s instead of the derivative: at the tower's 2.6 rad/s (0.125 * 2.6)^2 / 12 =
+    # 0.9 %
     assert rate.var() == pytest.approx(np.trapezoid(spectrum * OMEGA**2, OMEGA), rel=0.02)
     kurtosis = np.mean(x**4) / x.var() ** 2
     assert kurtosis == pytest.approx(3.0, abs=0.1)  # Gaussian
@@ -110,8 +117,8 @@ def test_synthesised_histories_have_the_spectrum():
 )
 @settings(max_examples=80)
 def test_stress_and_time_scale_as_they_must(variance, frequency, irregularity, share, method):
-    """Moments of any process: m1 lies between m0 m2 bounds; scaling stress by a and time by b scales E[S^m] and
-    rates.
+    """Moments of any process: m1 lies between m0 m2 bounds; scaling stress by a and time by b
+    scales E[S^m] and rates.
     """
     m2, m4 = 1.0, 1 / irregularity**2
     m1 = irregularity + share * (1 - irregularity)  # sqrt(m2 / m4) m2 <= m1 <= sqrt(m0 m2), Schwarz
@@ -170,11 +177,12 @@ FATIGUE_LIMIT = {
 @pytest.mark.parametrize("detail", FATIGUE_LIMIT)
 @pytest.mark.parametrize("environment", ENVIRONMENTS[:2])
 def test_the_curves_of_dnv(detail, environment):
-    """The published fatigue limits lie on both lines in air, on the second at sea, where the lines meet at 1e6
-    cycles.
+    """The published fatigue limits lie on both lines in air, on the second at sea, where the lines
+    meet at 1e6 cycles.
     """
     curve, limit = sn_curve(detail, environment), FATIGUE_LIMIT[detail] * 1e6
-    # log a has three decimals: 0.0005 ln 10 is 0.12 % in cycles, of two intercepts and the limit's rounding
+    # log a has three decimals: 0.0005 ln 10 is 0.12 % in cycles, of two intercepts and the limit's
+    # rounding
     for side in (0.9999, 1.0001) if environment == "air" else (1.0,):
         assert cycles_to_failure(curve, limit * side) == pytest.approx(1e7, rel=0.008)
     meets = 1e7 if environment == "air" else 1e6
@@ -244,7 +252,9 @@ def test_a_tube_is_a_tube():
 
 
 def test_stress_signs_around_the_tower():
-    """Thrust downwind (My > 0) presses the downwind side; a moment about +x stretches the side of +y."""
+    """Thrust downwind (My > 0) presses the downwind side; a moment about +x stretches the side of
+    +y.
+    """
     rows = stress_rows(TubeSection(diameter=6.0, thickness=0.027), np.radians([0.0, 90.0, 180.0]))
     assert rows[0] @ [0.0, 1.0] < 0 < rows[2] @ [0.0, 1.0]
     assert rows[1] @ [1.0, 0.0] > 0
@@ -252,8 +262,8 @@ def test_stress_signs_around_the_tower():
 
 
 def test_phases_decide_where_a_tower_breaks():
-    """In phase, fore-aft and sideways moments of one size leave one diameter free; a quarter period apart they load all
-    alike.
+    """In phase, fore-aft and sideways moments of one size leave one diameter free; a quarter period
+    apart they load all alike.
     """
     tube = TubeSection(diameter=6.0, thickness=0.027)
     angles = np.radians(np.arange(0, 360, 45))

@@ -1,4 +1,6 @@
-"""Mass matrix and finite steps of a flexible turbine against closed forms and against the rigid-blade matrices."""
+"""Mass matrix and finite steps of a flexible turbine against closed forms and against the
+rigid-blade matrices.
+"""
 
 import numpy as np
 import pytest
@@ -33,7 +35,9 @@ ALL = (
 
 
 def turbine(tilt=0.0, cone=0.0, generator=0.0, pitch=0.0) -> FlexibleStructure:
-    """Three uniform untwisted blades on a hub without radius; tower, nacelle and platform with round numbers."""
+    """Three uniform untwisted blades on a hub without radius; tower, nacelle and platform with
+    round numbers.
+    """
     step = LENGTH / ELEMENTS
     radius = np.append((np.arange(ELEMENTS) + 0.5) * step, LENGTH)
     tower = Tower(
@@ -81,7 +85,9 @@ def mass_of(structure, dofs=ALL, point=None, azimuth=0.0):
 @pytest.mark.parametrize("bent", [0.0, 0.4])
 @pytest.mark.parametrize("azimuth", [0.0, 0.7])
 def test_rigid_part_is_that_of_the_deck_alone(bent, azimuth):
-    """Platform motions and tower modes: the same kinetic energy as with one rigid rotor-nacelle body, to rounding."""
+    """Platform motions and tower modes: the same kinetic energy as with one rigid rotor-nacelle
+    body, to rounding.
+    """
     flexible = turbine(tilt=-0.1, cone=-0.04)
     dofs = (*PLATFORM_DOFS, *TOWER_MODES)
     point = np.zeros(10)
@@ -98,7 +104,8 @@ def test_rigid_part_is_that_of_the_deck_alone(bent, azimuth):
 
 
 def test_uniform_blades():
-    """Shape x^2: modal mass m L / 5, force on the hub m L / 3, moment about the shaft m L^2 / 4, rotor inertia 3 m L^3 / 3.
+    """Shape x^2: modal mass m L / 5, force on the hub m L / 3, moment about the shaft m L^2 / 4,
+    rotor inertia 3 m L^3 / 3.
 
     The shape is the discretised integral of its curvature: second order in 400 elements.
     """
@@ -145,9 +152,9 @@ def test_teeter_has_no_mass_here():
 def test_finite_step_of_a_tall_rigid_body():
     """Pitch about a point h below the centre of mass, solved by hand.
 
-    Turned by t, the weight's moment m g h sin t gives the angular acceleration a = m g h sin t / I about the centre, in surge
-    -h a cos t. Times M at t = 0 the moment is (I + m h^2 (1 - cos t)) a, so -M A differs from -m g h by m g h times
-    1 - sin t / t (1 + m h^2 (1 - cos t) / I).
+    Turned by t, the weight's moment m g h sin t gives the angular acceleration a = m g h sin t / I
+    about the centre, in surge -h a cos t. Times M at t = 0 the moment is (I + m h^2 (1 - cos t)) a,
+    so -M A differs from -m g h by m g h times 1 - sin t / t (1 + m h^2 (1 - cos t) / I).
     """
     flexible = turbine()
     mass = mass_of(flexible, PLATFORM_DOFS)
@@ -162,7 +169,9 @@ def test_finite_step_of_a_tall_rigid_body():
 
 
 def test_an_accelerating_operating_point():
-    """In free fall there is no weight to turn: -M A has no stiffness, the weight's is all in the correction."""
+    """In free fall there is no weight to turn: -M A has no stiffness, the weight's is all in the
+    correction.
+    """
     flexible = turbine()
     fall = np.array([0, 0, -G, 0, 0, 0])
     found = finite_step_stiffness(flexible, PLATFORM_DOFS, np.zeros(6), 0.0, fall)

@@ -55,7 +55,9 @@ def test_rotations_are_orthogonal_and_keep_their_axis(v):
 
 @pytest.mark.parametrize(("axis", "moved", "to"), [(0, 1, 2), (1, 2, 0), (2, 0, 1)])
 def test_right_hand_turns(axis, moved, to):
-    """Roll takes y to z, pitch z to x, yaw x to y; a positive pitch lowers the bow, which points to +x."""
+    """Roll takes y to z, pitch z to x, yaw x to y; a positive pitch lowers the bow, which points to
+    +x.
+    """
     turn = rotation(np.eye(3)[axis] * np.pi / 2)
     assert np.allclose(turn @ np.eye(3)[moved], np.eye(3)[to], atol=1e-15)
 
@@ -73,9 +75,11 @@ def test_no_step_where_formulas_for_small_angles_take_over(size):
     c, s, axis = np.cos(size), np.sin(size), np.array([0.6, 0.0, 0.8])
     exact = c * np.eye(3) + s * skew(axis) + (1 - c) * np.outer(axis, axis)
     assert np.allclose(rotation(v), exact, atol=2e-16)
-    # left Jacobian about an axis: sin a / a across it, 1 along it, (1 - cos a) / a couples; series to angle^3
+    # left Jacobian about an axis: sin a / a across it, 1 along it, (1 - cos a) / a couples; series
+    # to angle^3
     series = np.eye(3) + skew(v) / 2 + skew(v) @ skew(v) / 6 - size**2 * skew(v) / 24
-    # (1 - cos a) / a^2 loses digits to cancellation, 1e-16 / a^2, where the exact formula begins (a = 1e-4)
+    # (1 - cos a) / a^2 loses digits to cancellation, 1e-16 / a^2, where the exact formula begins (a
+    # = 1e-4)
     assert np.allclose(rotation_rate(v), series, atol=1e-11)
 
 
@@ -83,7 +87,8 @@ def test_no_step_where_formulas_for_small_angles_take_over(size):
 def test_rotation_rate_by_differences(v, direction):
     h = 1e-5
     derivative = (rotation(v + h * direction) - rotation(v - h * direction)) / (2 * h)
-    # central differences: third derivative of size 20 times h^2 / 6 = 4e-10, and rounding 1e-16 / h = 1e-11
+    # central differences: third derivative of size 20 times h^2 / 6 = 4e-10, and rounding 1e-16 / h
+    # = 1e-11
     assert np.allclose(derivative, skew(rotation_rate(v) @ direction) @ rotation(v), atol=5e-9)
 
 
@@ -111,7 +116,9 @@ def test_pitch_moves_a_high_point_downwind():
 
 @given(st.floats(1.0, 1e3), places, inertias(), motions)
 def test_kinetic_energy_of_a_rigid_body(mass, centre, inertia, rate):
-    """T = m v^2 / 2 of the centre plus the rotation's: the mass matrix gives the same, is symmetric, and positive."""
+    """T = m v^2 / 2 of the centre plus the rotation's: the mass matrix gives the same, is
+    symmetric, and positive.
+    """
     matrix = rigid_mass(mass, centre, inertia)
     velocity = rate[:3] + np.cross(rate[3:], centre)
     energy = mass * velocity @ velocity + rate[3:] @ inertia @ rate[3:]
@@ -122,7 +129,9 @@ def test_kinetic_energy_of_a_rigid_body(mass, centre, inertia, rate):
 
 @given(st.floats(1.0, 1e3), places, inertias(), motions, motions, places)
 def test_moving_the_reference_point_conserves_power(mass, centre, inertia, load, rate, offset):
-    """The same body about another point: the same energy of the same motion, the same power of the same load."""
+    """The same body about another point: the same energy of the same motion, the same power of the
+    same load.
+    """
     there = point_motion(offset) @ rate
     moved_rate = np.concatenate([there, rate[3:]])
     matrix = rigid_mass(mass, centre, inertia)
@@ -162,7 +171,8 @@ def test_weight_stiffness_by_differences(centre, axis):
         return np.cross(turned, [0.0, 0.0, -mass * G])
 
     column = -(moment(h) - moment(-h)) / (2 * h)
-    # rounding 1e-16 times the moment (5e4) over h is 1e-6; the third-order term m g r h^2 / 6 is as small
+    # rounding 1e-16 times the moment (5e4) over h is 1e-6; the third-order term m g r h^2 / 6 is as
+    # small
     assert np.allclose(weight_stiffness(mass, centre, G)[3:, axis], column, atol=1e-4)
     assert not weight_stiffness(mass, centre, G)[:3].any()
 

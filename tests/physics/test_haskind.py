@@ -1,4 +1,6 @@
-"""Damping from the excitation all around: a body of known waves, symmetry, positive definiteness."""
+"""Damping from the excitation all around: a body of known waves, symmetry, positive
+definiteness.
+"""
 
 import numpy as np
 import pytest
@@ -61,7 +63,8 @@ def test_the_sector_gives_the_same_as_the_whole_circle(symmetry):
 
 
 def test_an_axisymmetric_body_has_newmans_damping():
-    # X3 the same from all headings, X1 its cosine: B33 = k |X3|^2 / (4 rho g c_g), B11 = k |X1|^2 / (8 rho g c_g)
+    # X3 the same from all headings, X1 its cosine: B33 = k |X3|^2 / (4 rho g c_g), B11 = k |X1|^2 /
+    # (8 rho g c_g)
     omega, depth = 0.5, 40.0
     heading = sector_headings("xz yz", STEP)
     force = np.zeros((len(heading), 6), dtype=complex)

@@ -40,7 +40,8 @@ def oc4_floating():
 
 
 def test_oc4_displaces_its_published_volume():
-    # NREL/TP-5000-60601 gives 13,917 m3; the same joints' overlaps are counted a little differently: 0.05 %
+    # NREL/TP-5000-60601 gives 13,917 m3; the same joints' overlaps are counted a little
+    # differently: 0.05 %
     assert displaced(OC4)[0] == pytest.approx(13_917.0, rel=5e-4)
 
 
@@ -54,7 +55,8 @@ def test_oc4_hydrostatics_equal_the_wamit_file_in_common_use():
 
 def test_oc4_masses_are_the_published_ones():
     floating = oc4_floating()
-    # 13,473 t with ballast: what the water carries less turbine and lines; volume and pull are known to 0.1 %
+    # 13,473 t with ballast: what the water carries less turbine and lines; volume and pull are
+    # known to 0.1 %
     assert floating.mass == pytest.approx(13.473e6, rel=2e-3)
     # 3,852 t of steel; bare plates without stiffeners and joints are lighter: 4 %
     assert floating.steel_mass == pytest.approx(3.8522e6, rel=0.04)
@@ -92,7 +94,8 @@ def test_upscaling_gives_the_tabulated_10_mw_platform():
         36.77, abs=0.01
     )
     assert float(hull.brace_diameter) == 1.6
-    # total mass 3.846e7 kg there; buoyancy less turbine and lines gives 2 % less or, with the turbine, 2 % more:
+    # total mass 3.846e7 kg there; buoyancy less turbine and lines gives 2 % less or, with the
+    # turbine, 2 % more:
     # the table does not say what its total counts
     floating = float_hull(replace(hull, ballast_density=2400.0), TEN_MW, mooring_pull=2.5e6)
     assert floating.mass == pytest.approx(3.846e7, rel=0.03)
@@ -108,7 +111,8 @@ def test_the_draft_is_kept_and_the_stability_is_that_of_the_sum(diameter, radius
     f = float_hull(hull, TEN_MW, mooring_pull=pull)
     weight = 9.80665 * (f.steel_mass + f.ballast_mass + TEN_MW.mass) + pull
     assert weight == pytest.approx(1025 * 9.80665 * f.volume, rel=1e-12)  # identity, rounding only
-    # rotational stiffness of buoyancy and weights = (mass g) GM, plus what the lines' pull takes: an identity
+    # rotational stiffness of buoyancy and weights = (mass g) GM, plus what the lines' pull takes:
+    # an identity
     weights = -9.80665 * (f.mass * f.centre_of_mass + TEN_MW.mass * TEN_MW.height)
     total = hydrostatic_stiffness(f)[4, 4] + weights
     mass = f.mass + TEN_MW.mass
@@ -219,7 +223,8 @@ def test_oc4_on_its_lines():
     semi = moor_hull(OC4, 837.6, 835.35, line=line, turbine=FIVE_MW, depth=200.0)
     # NREL/TP-5000-60601: linearised surge stiffness 7.08e4 N/m
     assert semi.at_rest.stiffness[0, 0] == pytest.approx(7.08e4, rel=0.01)
-    # OpenFAST v5.0.0 with MAP++ at the equilibrium of the parked turbine (2 mm and 0.08 deg away): 1,107,308 N
+    # OpenFAST v5.0.0 with MAP++ at the equilibrium of the parked turbine (2 mm and 0.08 deg away):
+    # 1,107,308 N
     assert semi.at_rest.fairlead_tension == pytest.approx(1.1073e6, rel=2e-3)
     assert platform_body(semi.floating).centre[2] < -10
 

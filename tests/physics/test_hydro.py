@@ -27,7 +27,9 @@ EXACT = 1e-12  # a few operations in double precision
 
 
 def random_hydro(seed=0, n=6, headings=(0.0, 30.0, 60.0, 90.0), **changes) -> HydroCoefficients:
-    """Return coefficients with symmetric added mass, symmetric non-negative damping and any excitation."""
+    """Return coefficients with symmetric added mass, symmetric non-negative damping and any
+    excitation.
+    """
     rng = np.random.default_rng(seed)
     root = rng.normal(size=(2, n + 2, 6, 6))
     added, damping = root @ np.swapaxes(root, -1, -2)
@@ -46,14 +48,17 @@ def random_hydro(seed=0, n=6, headings=(0.0, 30.0, 60.0, 90.0), **changes) -> Hy
     return HydroCoefficients(**(own | changes))
 
 
-# a vertical cylinder off the origin: closed forms of its hydrostatics and of its strip-theory added mass
+# a vertical cylinder off the origin: closed forms of its hydrostatics and of its strip-theory added
+# mass
 AXIS, RADIUS, DRAFT, DENSITY, GRAVITY = np.array([3.0, -2.0]), 4.0, 20.0, 1025.0, 9.80665
 AREA = np.pi * RADIUS**2
 VOLUME = AREA * DRAFT
 
 
 def cylinder_stiffness(point) -> np.ndarray:
-    """Return the buoyancy stiffness of the cylinder about a point: waterplane moments, and buoyancy about the point."""
+    """Return the buoyancy stiffness of the cylinder about a point: waterplane moments, and buoyancy
+    about the point.
+    """
     x, y, z = np.append(AXIS, -DRAFT / 2) - point
     second = np.pi * RADIUS**4 / 4
     c = np.zeros((6, 6))
@@ -66,7 +71,9 @@ def cylinder_stiffness(point) -> np.ndarray:
 
 
 def cylinder_added_mass(point) -> np.ndarray:
-    """Return the strip-theory added mass of the cylinder about a point: rho A on every horizontal slice."""
+    """Return the strip-theory added mass of the cylinder about a point: rho A on every horizontal
+    slice.
+    """
     x, y, _ = np.append(AXIS, 0.0) - point
     bottom, top = -DRAFT - point[2], -point[2]
     m0, m1, m2 = (DENSITY * AREA * (top**k - bottom**k) / k for k in (1, 2, 3))
@@ -89,7 +96,8 @@ any_omega = st.lists(st.floats(0, 20), min_size=1, max_size=8)
 def test_interpolation_keeps_symmetry_and_non_negative_damping(omega, seed):
     added, damping = radiation_at(random_hydro(seed), omega)
     np.testing.assert_allclose(added, np.swapaxes(added, -1, -2), rtol=EXACT, atol=EXACT)
-    # eigenvalues of a non-negative matrix of norm about 30 are rounded by 1e-16 of the norm, with room for six rows
+    # eigenvalues of a non-negative matrix of norm about 30 are rounded by 1e-16 of the norm, with
+    # room for six rows
     assert np.linalg.eigvalsh(damping).min() > -1e-12
     assert np.linalg.eigvalsh(added).min() > -1e-12  # these data's added mass is positive too
 
@@ -102,7 +110,8 @@ def test_the_data_themselves_and_their_limits():
     added, damping = radiation_at(h, [0.0, 1e6])
     np.testing.assert_allclose(added[0], h.added_mass_zero, rtol=EXACT)
     np.testing.assert_allclose(damping[0], 0.0, atol=EXACT)
-    # beyond the data the difference to the limit falls as omega^-2: (3 / 1e6)^2 is 1e-11 of elements of order 10
+    # beyond the data the difference to the limit falls as omega^-2: (3 / 1e6)^2 is 1e-11 of
+    # elements of order 10
     np.testing.assert_allclose(added[1], h.added_mass_infinite, atol=1e-8)
     np.testing.assert_allclose(damping[1], 0.0, atol=1e-18)
 
@@ -151,7 +160,9 @@ def test_spline_through_many_uneven_points():
 
 
 def test_a_spline_meets_left_out_data_better_than_straight_lines():
-    """Every second frequency of the OC4 data left out, below 1.5 rad/s, and found again between the others."""
+    """Every second frequency of the OC4 data left out, below 1.5 rad/s, and found again between the
+    others.
+    """
     hydro = read_wamit(OC4)
     low = hydro.omega < 1.51
     kept = np.flatnonzero(low)[::2]
@@ -187,12 +198,14 @@ def test_beyond_the_data_the_stated_powers_of_frequency():
         added[0] - h.added_mass_infinite, (h.added_mass[-1] - h.added_mass_infinite) / 4, rtol=1e-9
     )
     np.testing.assert_allclose(damping[0], h.radiation_damping[-1] / 16, rtol=EXACT)
-    # far beyond, what the slope at the end has left is a constant more that falls alike; near by, there is no bend
+    # far beyond, what the slope at the end has left is a constant more that falls alike; near by,
+    # there is no bend
     far, further = excitation_at(h, [4 * top, 8 * top], 0.0)
     np.testing.assert_allclose(further, far / 4, rtol=1e-9)
     step = 1e-4 * top
     before, at, after = excitation_at(h, [top - step, top, top + step], 0.0)
-    # second difference over first: step / (2 FADE), 1e-3 here, of the slope that fades; the rest from omega^-2
+    # second difference over first: step / (2 FADE), 1e-3 here, of the slope that fades; the rest
+    # from omega^-2
     assert (
         np.abs(after - 2 * at + before).max()
         < 2e-3 * np.abs(after - before).max() + 4 * (step / top) ** 2 * np.abs(at).max()
@@ -224,7 +237,8 @@ def test_below_the_data_excitation_is_held_or_goes_to_the_hydrostatic_limit():
         excitation_at(h, [0.0, low / 2], 0.0), h.excitation[0, [0, 0]], rtol=EXACT
     )
     f = excitation_at(h, [0.0, low / 2], 0.0, low_frequency="hydrostatic")
-    # the long-wave limit: the water rises by one metre everywhere, so the force is the heave column of the stiffness
+    # the long-wave limit: the water rises by one metre everywhere, so the force is the heave column
+    # of the stiffness
     np.testing.assert_allclose(f[0], h.hydrostatic_stiffness[:, 2], rtol=EXACT)
     np.testing.assert_allclose(
         f[1], (h.hydrostatic_stiffness[:, 2] + h.excitation[0, 0]) / 2, rtol=1e-9
@@ -296,7 +310,8 @@ def test_transfer_and_back_is_the_identity(point, seed):
         "excitation",
     ):
         want = getattr(h, name)
-        # moments are lengths squared (up to 1e4 m2) times forces: rounding of those, not of the values
+        # moments are lengths squared (up to 1e4 m2) times forces: rounding of those, not of the
+        # values
         np.testing.assert_allclose(
             getattr(back, name), want, atol=1e-11 * np.abs(want).max() * 1e4, err_msg=name
         )
@@ -337,7 +352,9 @@ def test_transferred_matrix_of_a_rigid_body_is_its_own_about_the_point(point, ce
 @settings(max_examples=30)
 @given(point=points, seed=st.integers(0, 20))
 def test_transferred_forces_do_the_same_work(point, seed):
-    """Virtual work: a force about one point and the motion of that point give the same power as about another."""
+    """Virtual work: a force about one point and the motion of that point give the same power as
+    about another.
+    """
     h = random_hydro(seed, n=2)
     moved = move_coefficients(h, point)
     motion = np.random.default_rng(seed).normal(size=6)
@@ -379,42 +396,52 @@ def test_arrays_cannot_be_written():
 
 
 class TestCommittedOc4:
-    """The coefficients that come with the package: physics that any diffraction result must show."""
+    """The coefficients that come with the package: physics that any diffraction result must
+    show.
+    """
 
     hydro = read_wamit(OC4, density=1025.0, gravity=9.80665, depth=200.0)
 
     def test_added_mass_is_symmetric(self):
         a = self.hydro.added_mass
         size = np.sqrt(np.einsum("nii,njj->nij", a, a))
-        # a source method on 2816 panels: reciprocity holds to the discretisation, below 1 % of the diagonals
+        # a source method on 2816 panels: reciprocity holds to the discretisation, below 1 % of the
+        # diagonals
         assert (np.abs(a - np.swapaxes(a, -1, -2)) / size).max() < 1e-2
 
     def test_damping_is_not_negative(self):
         b = self.hydro.radiation_damping
         scale = np.sqrt(np.diagonal(b, axis1=1, axis2=2).max(axis=0))
         normed = (b + np.swapaxes(b, -1, -2)) / 2 / np.outer(scale, scale)
-        # eigenvalues of the damping, each mode scaled by its largest: negative only by the discretisation
+        # eigenvalues of the damping, each mode scaled by its largest: negative only by the
+        # discretisation
         assert np.linalg.eigvalsh(normed).min() > -1e-2
 
     def test_long_wave_forces_lead_by_a_quarter_in_surge_and_none_in_heave(self):
         f = excitation_at(self.hydro, self.hydro.omega[:1], 0.0)[0]
-        # the long-wave surge force goes with the water's acceleration, whose phase at the origin is +90 deg (elevation
-        # e^{i(omega t - k x)}, so pressure gradient +i k). Scattered waves enter with k a, 1e-2: half a degree
+        # the long-wave surge force goes with the water's acceleration, whose phase at the origin is
+        # +90 deg (elevation
+        # e^{i(omega t - k x)}, so pressure gradient +i k). Scattered waves enter with k a, 1e-2:
+        # half a degree
         assert np.degrees(np.angle(f[0])) == pytest.approx(90.0, abs=0.5)
         assert np.degrees(np.angle(f[2])) == pytest.approx(0.0, abs=0.5)
 
     def test_opposite_headings_conjugate_nothing_but_mirror(self):
-        """The platform mirrors itself in y = 0: heading -b turns the signs of sway, roll and yaw."""
+        """The platform mirrors itself in y = 0: heading -b turns the signs of sway, roll and
+        yaw.
+        """
         f = excitation_at(self.hydro, self.hydro.omega, np.radians([30.0, -30.0]))
         mirror = np.array([1, -1, 1, -1, 1, -1])
         # the mesh is a mirror image too: six printed digits of the largest value
         np.testing.assert_allclose(f[1], f[0] * mirror, atol=1e-5 * np.abs(f).max())
 
     def test_haskind_damping_from_the_excitation(self):
-        """Newman (1977) eq. 6.173: B_ii = k/(8 pi rho g c_g) times the integral of |X_i|^2 over the headings.
+        """Newman (1977) eq. 6.173: B_ii = k/(8 pi rho g c_g) times the integral of |X_i|^2 over the
+        headings.
 
-        Infinite depth above 0.6 rad/s at 200 m (k h > 7); the headings are 30 deg apart, so the trapezoidal rule on a
-        smooth periodic function holds while k times the radius of the platform (41 m) is below half their number.
+        Infinite depth above 0.6 rad/s at 200 m (k h > 7); the headings are 30 deg apart, so the
+        trapezoidal rule on a smooth periodic function holds while k times the radius of the
+        platform (41 m) is below half their number.
         """
         w = self.hydro.omega
         some = (w > 0.6) & (w < 1.0)
@@ -425,7 +452,8 @@ class TestCommittedOc4:
         k, group = omega**2 / g, g / (2 * omega)
         want = (k / (4 * rho * g * group))[:, None] * mean_square
         own = np.diagonal(self.hydro.radiation_damping[some], axis1=1, axis2=2)
-        # both come from the same mesh by different integrals: 3 % of the mode's largest damping; in heave the forces
+        # both come from the same mesh by different integrals: 3 % of the mode's largest damping; in
+        # heave the forces
         # on columns and plates nearly cancel, so their discretisation errors show enlarged
         for mode, tolerance in ((0, 0.03), (1, 0.03), (2, 0.12), (5, 0.03)):
             np.testing.assert_allclose(

@@ -66,7 +66,9 @@ def database():
 
 
 def root(omega, hull):
-    """The scaled frequency of a frequency [rad/s] on a hull, by a root finder from its definition."""
+    """The scaled frequency of a frequency [rad/s] on a hull, by a root finder from its
+    definition.
+    """
     return brentq(
         lambda s: (
             s + STRETCH * s**2 * (hull[0] / hull[1] - 0.47) - omega * np.sqrt(hull[1] / 9.80665)
@@ -85,7 +87,8 @@ def test_polynomials_of_the_grids_degree_are_interpolated_exactly(database):
     # rounding of cubic splines and of polynomials of degree 5: 1e-10
     assert got.added_mass[..., 2, 2] == pytest.approx(2 * want, rel=1e-10)
     assert got.added_mass[..., 1, 3] == pytest.approx(-5 * want, rel=1e-10)
-    # polynomials pass through the square root of the heave damping, which this one is not: a hundredth of the 1 % a database may err
+    # polynomials pass through the square root of the heave damping, which this one is not: a
+    # hundredth of the 1 % a database may err
     assert got.radiation_damping[..., 2, 2] == pytest.approx(2 * want, rel=1e-4)
     assert got.added_mass_infinite[:, 5, 5] == pytest.approx(
         400 * quantity(*designs.T, 1.0, 0.0), rel=1e-10

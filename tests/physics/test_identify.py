@@ -22,7 +22,9 @@ def noise(seed, seconds=100_000.0):
 
 
 def test_known_filter():
-    """A first-order lag: magnitude and phase. 900 averages scatter by 1/sqrt(2 * 800) = 2.5 % at worst, less here where coherence is 1."""
+    """A first-order lag: magnitude and phase. 900 averages scatter by 1/sqrt(2 * 800) = 2.5 % at
+    worst, less here where coherence is 1.
+    """
     b, a = [0.2], [1.0, -0.8]
     inputs = [noise(1), noise(2)]
     outputs = [lfilter(b, a, x)[:, None] for x in inputs]
@@ -50,7 +52,9 @@ def test_a_delay_turns_the_phase_backwards():
 
 
 def test_coherence_of_a_noisy_output():
-    """Equal powers of signal and foreign noise: coherence 1/2, H1 keeps the signal, |H|2 sees both (sqrt 2)."""
+    """Equal powers of signal and foreign noise: coherence 1/2, H1 keeps the signal, |H|2 sees both
+    (sqrt 2).
+    """
     x = noise(4)
     y = (3 * x + 3 * noise(5))[:, None]
     found = estimate([x], [y], STEP, SEGMENT)
@@ -108,7 +112,9 @@ def test_smoothing_keeps_the_area():
 
 
 def test_smoothing_looks_like_welch():
-    """A line at 0.1 Hz: the Hann window shows it over three bins with 1, 1/4, 1/4 of the power (times 2/3)."""
+    """A line at 0.1 Hz: the Hann window shows it over three bins with 1, 1/4, 1/4 of the power
+    (times 2/3).
+    """
     f = np.arange(0, 0.3, 1e-4)
     line = np.zeros_like(f)
     line[1000] = 1 / 1e-4
@@ -166,12 +172,14 @@ def test_bands_follow_each_other():
     assert all(a[1] == b[0] for a, b in pairwise(BANDS))
 
 
-# --- confidence: a statistical test with many bins -------------------------------------------------------------------
+# --- confidence: a statistical test with many bins
+# -------------------------------------------------------------------
 
 
 @pytest.fixture(scope="module")
 def many_estimates():
-    """Thirty experiments of three records: a first-order lag of white noise plus foreign noise, from 30 to 99 % coherent.
+    """Thirty experiments of three records: a first-order lag of white noise plus foreign noise,
+    from 30 to 99 % coherent.
 
     The lag is wide (0.1 Hz) beside the window (0.006 Hz), so there is no bias to speak of.
     """
@@ -196,7 +204,9 @@ def share(inside):
 def test_the_true_transfer_function_lies_inside_the_circle_in_95_per_cent_of_the_bins(
     many_estimates,
 ):
-    """2430 bins: 95 % give or take 0.44 %. Four of these, and half a per cent for segments that are not quite independent."""
+    """2430 bins: 95 % give or take 0.44 %. Four of these, and half a per cent for segments that are
+    not quite independent.
+    """
     found, band, exact = many_estimates
     inside = [np.abs(e.coherent_rao[band, 0] - exact) < e.coherent_radius()[band, 0] for e in found]
     covered, scatter = share(inside)
@@ -204,7 +214,9 @@ def test_the_true_transfer_function_lies_inside_the_circle_in_95_per_cent_of_the
 
 
 def test_the_true_energy_lies_inside_the_bounds_in_95_per_cent_of_the_bins(many_estimates):
-    """|H|2 of signal and foreign noise together; the bounds are asymptotic (66 averages): one per cent more."""
+    """|H|2 of signal and foreign noise together; the bounds are asymptotic (66 averages): one per
+    cent more.
+    """
     found, band, exact = many_estimates
     truth = np.sqrt(np.abs(exact) ** 2 + 0.15**2)
     inside = []
@@ -225,7 +237,9 @@ def test_too_narrow_bounds_would_be_noticed(many_estimates):
 
 
 def test_independent_segments_by_the_scatter_of_spectra():
-    """White noise: the variance of a Welch spectrum is its square over the number of independent segments (to 10 %: 200 trials of 240 lines)."""
+    """White noise: the variance of a Welch spectrum is its square over the number of independent
+    segments (to 10 %: 200 trials of 240 lines).
+    """
     spectra = [
         estimate([noise(s, 2000.0)], [noise(s, 2000.0)[:, None]], STEP, SEGMENT) for s in range(200)
     ]
@@ -248,7 +262,9 @@ def test_independent_segments_by_the_scatter_of_spectra():
     ],
 )
 def test_segments_as_long_as_needed_and_possible(shortest, narrowest, seconds):
-    """3.5 segments in the shortest record, four over the width of the narrowest peak, 1000 s at most, in steps of 1, 2, 5."""
+    """3.5 segments in the shortest record, four over the width of the narrowest peak, 1000 s at
+    most, in steps of 1, 2, 5.
+    """
     assert choose_segment(shortest, narrowest) == seconds
 
 

@@ -71,7 +71,8 @@ def natural_frequencies(shapes, free):
 
 @pytest.mark.parametrize("bending", [0.0, 1e8])
 def test_taut_string(bending):
-    """ω = k sqrt((T + k² EI) / m) with k = π / L and the added mass, of a beam that turns at its ends.
+    """ω = k sqrt((T + k² EI) / m) with k = π / L and the added mass, of a beam that turns at its
+    ends.
 
     20 elements are within 0.1 %. The larger stiffness adds as much as the tension.
     """
@@ -109,7 +110,9 @@ def test_heavy_cable():
 
 
 def test_drag_at_the_moving_end_of_a_taut_line():
-    """A stiff line turns about its anchor: ½ ρ Cd D sqrt(8/π) σ L / 4 damps the end, and no more."""
+    """A stiff line turns about its anchor: ½ ρ Cd D sqrt(8/π) σ L / 4 damps the end, and no
+    more.
+    """
     length, sigma, omega = 100.0, 0.8, 0.4
     ends = {"a": ("fixed", (0, 0, -150)), "b": ("vessel", (0, 0, -50 + 0.05))}
     system = moorings(ends, [("a", "b", length)], mass=9.0, diameter=0.1, stiffness=2e10, drag=1.2)

@@ -1,4 +1,6 @@
-"""Matrices recovered from linearisation records: exact round trips, ElastoDyn's finite step, OpenFAST's own files."""
+"""Matrices recovered from linearisation records: exact round trips, ElastoDyn's finite step,
+OpenFAST's own files.
+"""
 
 from dataclasses import replace
 
@@ -30,7 +32,9 @@ G, TOP = 9.80665, (0.0, 0.0, 87.6)
 
 
 def record(mass, damping, stiffness, wind=None, dofs=DOFS, **change) -> Linearisation:
-    """The linearisation of M q'' + B q' + C q = F with loads at the platform and at the tower top as inputs."""
+    """The linearisation of M q'' + B q' + C q = F with loads at the platform and at the tower top
+    as inputs.
+    """
     q = len(dofs)
     inverse = np.linalg.inv(mass)
     a = np.block([[np.zeros((q, q)), np.eye(q)], [-inverse @ stiffness, -inverse @ damping]])
@@ -83,7 +87,9 @@ def matrices(seed, q=7):
 @given(st.integers(0, 10_000), st.permutations(range(7)))
 @settings(max_examples=40)
 def test_round_trip(seed, order):
-    """Mass, damping, stiffness and wind force come back exactly, in whatever order the states are."""
+    """Mass, damping, stiffness and wind force come back exactly, in whatever order the states
+    are.
+    """
     mass, damping, stiffness, wind = matrices(seed)
     dofs = tuple(DOFS[k] for k in order)
     found = second_order([record(mass, damping, stiffness, wind, dofs)], TOP)
@@ -149,7 +155,9 @@ def test_rotating_states_without_a_blade():
 
 
 def test_side_to_side_modes_are_turned():
-    """ElastoDyn's mode is positive along -y: its force on the tower top and its coupling with sway change sign."""
+    """ElastoDyn's mode is positive along -y: its force on the tower top and its coupling with sway
+    change sign.
+    """
     dofs = ("sway", "tower_ss1")
     mass, stiffness = np.array([[3.0, 1.0], [1.0, 2.0]]), np.array([[1.0, 0.0], [0.0, 5.0]])
     turned = np.diag([1.0, -1.0])
@@ -161,9 +169,11 @@ def test_side_to_side_modes_are_turned():
 
 @given(st.floats(-0.3, 0.3), st.floats(-0.3, 0.3), st.floats(-0.3, 0.3))
 def test_euler_angles_become_rotations_about_fixed_axes(roll, pitch, yaw):
-    """A free body with inertia J: a moment T accelerates its rotation by J^-1 T, its Euler angles by E^-1 J^-1 T.
+    """A free body with inertia J: a moment T accelerates its rotation by J^-1 T, its Euler angles
+    by E^-1 J^-1 T.
 
-    E follows from the definition of the angles by differences of the rotation matrix (1e-6 rad, so 1e-8).
+    E follows from the definition of the angles by differences of the rotation matrix (1e-6 rad, so
+    1e-8).
     """
 
     def attitude(angles):
@@ -192,11 +202,14 @@ def test_a_state_without_its_velocity():
         second_order([record(*matrices(1), state_dof=(*DOFS, "", *DOFS[1:]))], TOP)
 
 
-# --- ElastoDyn's finite rotation step --------------------------------------------------------------------------------
+# --- ElastoDyn's finite rotation step
+# --------------------------------------------------------------------------------
 
 
 def test_no_error_for_a_body_about_its_own_centre():
-    """Nothing turns about: with its centre of mass at the reference point the weight has no moment."""
+    """Nothing turns about: with its centre of mass at the reference point the weight has no
+    moment.
+    """
     mass = rigid_mass(1e6, [0, 0, 0], np.diag([1e8, 2e8, 3e8]))
     assert np.abs(perturbation_error(mass, PLATFORM_DOFS, G)).max() < 1e-3 * 1e6 * G
 
@@ -204,10 +217,11 @@ def test_no_error_for_a_body_about_its_own_centre():
 def test_closed_form_of_a_tall_rigid_body():
     """Pitch of a rigid body about a point h below its centre, solved by hand.
 
-    Turned by t, the weight's change is m g h sin t about the origin while M^-1 couples surge, heave and pitch of the turned
-    body. With I about the centre of mass: angular acceleration m g h sin t / I, and the origin falls with -h times it across the
-    turned axis, so surge accelerates by -h cos t of it and heave by +h sin t. Times M at t = 0: moment
-    (I + m h^2) a - m h^2 cos t a, force m h a - m h cos t a.
+    Turned by t, the weight's change is m g h sin t about the origin while M^-1 couples surge, heave
+    and pitch of the turned body. With I about the centre of mass: angular acceleration m g h sin t
+    / I, and the origin falls with -h times it across the turned axis, so surge accelerates by -h
+    cos t of it and heave by +h sin t. Times M at t = 0: moment (I + m h^2) a - m h^2 cos t a, force
+    m h a - m h cos t a.
     """
     m, h, inertia, t = 6e5, 70.0, 5e8, np.radians(2.0)
     found = perturbation_error(rigid_mass(m, [0, 0, h], inertia * np.eye(3)), PLATFORM_DOFS, G)
@@ -231,7 +245,9 @@ def test_error_falls_with_the_square_of_the_step(monkeypatch):
 
 
 def test_contained_parts_are_taken_out():
-    """A record that holds a spring, a platform and added mass besides the turbine gives the turbine alone, without gravity's error."""
+    """A record that holds a spring, a platform and added mass besides the turbine gives the turbine
+    alone, without gravity's error.
+    """
     mass, damping, stiffness, wind = matrices(8)
     stiffness = stiffness * 1e9
     extra = np.diag(np.arange(1.0, 7.0))
@@ -248,7 +264,8 @@ def test_contained_parts_are_taken_out():
     assert np.allclose(turbine.stiffness, stiffness, atol=1e-7 * np.abs(stiffness).max())
 
 
-# --- OpenFAST's own files --------------------------------------------------------------------------------------------
+# --- OpenFAST's own files
+# --------------------------------------------------------------------------------------------
 
 
 @pytest.fixture(scope="module")
@@ -261,7 +278,9 @@ def turbines(oc4):
 
 @pytest.fixture(scope="module")
 def parked(oc4_folder):
-    """The parked turbine alone, held by the springs of its deck: record, deck, second-order form less those springs."""
+    """The parked turbine alone, held by the springs of its deck: record, deck, second-order form
+    less those springs.
+    """
     folder = oc4_folder / "linearisation" / "turbine" / "parked"
     deck = read_deck(folder / "turbine.fst")
     top = (0.0, 0.0, deck.elastodyn.structure.tower.top_height)
@@ -271,7 +290,9 @@ def parked(oc4_folder):
 
 
 def test_mass_of_the_parked_turbine(parked):
-    """ElastoDyn's own mass matrix: 599 108 kg and first moment 4.21216e7 (hand calculation of the reference data), and symmetric."""
+    """ElastoDyn's own mass matrix: 599 108 kg and first moment 4.21216e7 (hand calculation of the
+    reference data), and symmetric.
+    """
     _, found, _ = parked
     assert found.mass[0, 0] == pytest.approx(599_107.8, rel=1e-6)
     assert found.mass[0, 4] == pytest.approx(4.212162e7, rel=1e-6)
@@ -279,7 +300,9 @@ def test_mass_of_the_parked_turbine(parked):
 
 
 def test_mass_from_the_deck_is_the_same(parked):
-    """Structural data against ElastoDyn at the same deflection; ten digits in the file, inverted: 1e-5. Yaw 4e-5 (blade's own twist inertia)."""
+    """Structural data against ElastoDyn at the same deflection; ten digits in the file, inverted:
+    1e-5. Yaw 4e-5 (blade's own twist inertia).
+    """
     deck, found, _ = parked
     own = structural_matrices(deck.elastodyn.structure, ("tower_fa1",), [found.point[6]])
     scale = np.sqrt(np.outer(np.diag(found.mass), np.diag(found.mass)))
@@ -287,7 +310,8 @@ def test_mass_from_the_deck_is_the_same(parked):
 
 
 def test_finite_step_of_elastodyn_is_understood(parked):
-    """The file's pitch stiffness is 1.56 % off pure gravity's -g M15 = -4.13072e8; without the step's error it is within 1e-4.
+    """The file's pitch stiffness is 1.56 % off pure gravity's -g M15 = -4.13072e8; without the
+    step's error it is within 1e-4.
 
     Roll, where the tower mode has no part, must come out to 1e-5 of the error itself.
     """
@@ -306,7 +330,9 @@ def test_finite_step_of_elastodyn_is_understood(parked):
 
 
 def test_stiffness_and_damping_from_the_deck_are_the_same(parked):
-    """Deflection, which no rotation spoils: 1e-4; its coupling with pitch 1e-3 (differences of the file's accelerations, ten digits)."""
+    """Deflection, which no rotation spoils: 1e-4; its coupling with pitch 1e-3 (differences of the
+    file's accelerations, ten digits).
+    """
     deck, found, raw = parked
     own = structural_matrices(deck.elastodyn.structure, ("tower_fa1",), [found.point[6]])
     assert raw[6, 6] == pytest.approx(own.stiffness[6, 6], rel=1e-4)
@@ -315,10 +341,11 @@ def test_stiffness_and_damping_from_the_deck_are_the_same(parked):
 
 
 def test_published_values_of_running_turbines(oc4):
-    """Thrust slope and damping of the air at 11 m/s: OpenFAST 5.0 reference run, extracted by another code.
+    """Thrust slope and damping of the air at 11 m/s: OpenFAST 5.0 reference run, extracted by
+    another code.
 
-    8.2840e4 N/(m/s), 7.4934e6 N m/(m/s), B11 8.2756e4 N s/m and B55 7.4941e8 N m s. That code's mass of the bent tower is
-    1e-5 off, which such differences of large numbers show as 1e-3.
+    8.2840e4 N/(m/s), 7.4934e6 N m/(m/s), B11 8.2756e4 N s/m and B55 7.4941e8 N m s. That code's
+    mass of the bent tower is 1e-5 off, which such differences of large numbers show as 1e-3.
     """
     steady = replace(
         oc4.case, thrust_table=None
@@ -334,9 +361,11 @@ def test_published_values_of_running_turbines(oc4):
 
 @pytest.mark.parametrize("speed", [8.0, 11.0, 11.4, 14.0, 18.0, 24.0])
 def test_going_upwind_is_more_wind(turbines, speed):
-    """Galilei: moving as a whole at 1 m/s upwind loads the turbine as 1 m/s more wind, in every degree of freedom.
+    """Galilei: moving as a whole at 1 m/s upwind loads the turbine as 1 m/s more wind, in every
+    degree of freedom.
 
-    Two per cent of the largest for side forces, which are differences of azimuths; a few per mille downwind.
+    Two per cent of the largest for side forces, which are differences of azimuths; a few per mille
+    downwind.
     """
     turbine = turbines.at(speed).turbine
     moving, wind = turbine.damping[:, 0], turbine.wind_force
@@ -348,10 +377,12 @@ def test_going_upwind_is_more_wind(turbines, speed):
 
 @pytest.mark.parametrize("speed", [8.0, 11.0, 14.0, 18.0, 24.0])
 def test_a_shifted_turbine_feels_the_same_wind(turbines, speed):
-    """Steady uniform wind: a turbine moved as a whole has the same loads, so surge, sway and heave have no stiffness.
+    """Steady uniform wind: a turbine moved as a whole has the same loads, so surge, sway and heave
+    have no stiffness.
 
-    The springs of 1e6 N/m that hold it cancel only if the deck's mass is ElastoDyn's: the mass matrix is so ill-conditioned that an
-    error of 1e-6 in the bent tower's height leaves 100 N/m. Ten digits of the file leave less than 0.1 N/m.
+    The springs of 1e6 N/m that hold it cancel only if the deck's mass is ElastoDyn's: the mass
+    matrix is so ill-conditioned that an error of 1e-6 in the bent tower's height leaves 100 N/m.
+    Ten digits of the file leave less than 0.1 N/m.
     """
     stiffness = turbines.at(speed).turbine.stiffness
     assert np.abs(stiffness[[0, 1, 2]][:, [0, 1, 2]]).max() < 0.2
@@ -364,9 +395,11 @@ def test_a_shifted_turbine_feels_the_same_wind(turbines, speed):
     [(8.0, 382.6e3), (11.0, 696.9e3), (14.0, 443.8e3), (18.0, 333.0e3), (24.0, 248.8e3)],
 )
 def test_thrust_of_running_turbines(turbines, speed, thrust):
-    """The force at rest less weight, taken along the shaft (5 degrees down), is the thrust of the OpenFAST 5.0 reference runs.
+    """The force at rest less weight, taken along the shaft (5 degrees down), is the thrust of the
+    OpenFAST 5.0 reference runs.
 
-    The springs' constant force was set from a run before; what moves the turbine at the linearised azimuths is 0.5 % of it.
+    The springs' constant force was set from a run before; what moves the turbine at the linearised
+    azimuths is 0.5 % of it.
     """
     turbine = turbines.at(speed).turbine
     force = turbine.force + turbine.stiffness @ turbine.point
@@ -377,7 +410,9 @@ def test_thrust_of_running_turbines(turbines, speed, thrust):
 
 
 def test_air_stiffens_the_pitch(turbines):
-    """Thrust falls as the disk tilts away from the wind: less overturning than weight alone, by up to a few per cent."""
+    """Thrust falls as the disk tilts away from the wind: less overturning than weight alone, by up
+    to a few per cent.
+    """
     weight = -G * turbines.at(0.0).turbine.mass[0, 4]
     for speed in (8.0, 11.0, 14.0, 18.0, 24.0):
         assert 0.0 < turbines.at(speed).turbine.stiffness[4, 4] / -weight + 1 < 0.05

@@ -13,8 +13,10 @@ from model.mooring.system import mooring_state
 from model.system.response import solve
 
 G = 9.80665
-# Tower and rotor-nacelle assembly of the embedded turbine as OpenFAST 5.0 has them: mass, first and second moment about the
-# waterline, read from the mass matrix of its linearisation (M11, M15, M55; OpenFAST 5.0 reference run)
+# Tower and rotor-nacelle assembly of the embedded turbine as OpenFAST 5.0 has them: mass, first and
+# second moment about the
+# waterline, read from the mass matrix of its linearisation (M11, M15, M55; OpenFAST 5.0 reference
+# run)
 MASS, FIRST, SECOND = 599_107.8, 4.212162e7, 3.414907e9
 BASE = 10.0  # m, OC3-Hywind/OC4 tower
 
@@ -29,9 +31,11 @@ def row(point, name, kind="position"):
 
 
 def test_static_tilt_loads_the_tower_base_with_its_weight(point):
-    """Held still at an angle: shear W times angle along the section, moment W (z_G - base) times angle.
+    """Held still at an angle: shear W times angle along the section, moment W (z_G - base) times
+    angle.
 
-    5e-4: the linearisation's stiffness against the closed form, and the centre of mass at the bent position.
+    5e-4: the linearisation's stiffness against the closed form, and the centre of mass at the bent
+    position.
     """
     weight, centre = MASS * G, FIRST / MASS
     assert row(point, "TwrBsFxt")[4] == pytest.approx(weight, rel=5e-4)
@@ -41,7 +45,9 @@ def test_static_tilt_loads_the_tower_base_with_its_weight(point):
 
 
 def test_inertia_loads(point):
-    """Accelerated in surge: minus mass times acceleration, at the height of the centre of mass; in pitch the second moment."""
+    """Accelerated in surge: minus mass times acceleration, at the height of the centre of mass; in
+    pitch the second moment.
+    """
     shear, moment = row(point, "TwrBsFxt", "acceleration"), row(point, "TwrBsMyt", "acceleration")
     assert shear[0] == pytest.approx(-MASS, rel=1e-5)
     assert shear[4] == pytest.approx(-FIRST, rel=1e-5)
@@ -50,23 +56,28 @@ def test_inertia_loads(point):
 
 
 def test_translations_do_not_load_the_tower_statically(point):
-    """A shifted floater carries the same loads: below 1e-4 of the weight per metre (the linearisation's rounding is 25 N/m)."""
+    """A shifted floater carries the same loads: below 1e-4 of the weight per metre (the
+    linearisation's rounding is 25 N/m).
+    """
     for name in ("TwrBsFxt", "TwrBsFyt", "TwrBsMyt", "TwrBsMxt"):
         assert np.abs(row(point, name)[:3]).max() < 1e-4 * MASS * G
 
 
 def test_a_bent_tower_leans_its_weight(point):
-    """Static tower-top deflection: the moment at the base is weight times the shift of the centre of mass, no shear.
+    """Static tower-top deflection: the moment at the base is weight times the shift of the centre
+    of mass, no shear.
 
-    The shift per metre is minus C57 / g (weight's coupling of deflection and pitch), 4.2304e6 / g in the linearisation with the
-    OC3-Hywind tower file, 0.1 % apart from this tower's.
+    The shift per metre is minus C57 / g (weight's coupling of deflection and pitch), 4.2304e6 / g
+    in the linearisation with the OC3-Hywind tower file, 0.1 % apart from this tower's.
     """
     assert row(point, "TwrBsMyt")[6] == pytest.approx(4.2304e6, rel=2e-3)
     assert abs(row(point, "TwrBsFxt")[6]) < 1e-4 * row(point, "TwrBsMyt")[6]
 
 
 def test_mean_loads_of_the_operating_turbine(oc4_loads):
-    """OpenFAST 5.0 reference run, 11 m/s steady wind: 1026.3 kN, 75 017 kN m, fairlead tensions, motions; 1.5 %."""
+    """OpenFAST 5.0 reference run, 11 m/s steady wind: 1026.3 kN, 75 017 kN m, fairlead tensions,
+    motions; 1.5 %.
+    """
     outputs = oc4_loads["operating"].point.outputs
     mean = dict(zip(outputs.names, outputs.mean, strict=True))
     reference = {
@@ -85,9 +96,11 @@ def test_mean_loads_of_the_operating_turbine(oc4_loads):
 
 
 def test_the_tower_base_carries_what_the_platform_needs(oc4, point):
-    """Newton's law of the platform: what moorings, water and inertia lack is what the tower gives, at every frequency.
+    """Newton's law of the platform: what moorings, water and inertia lack is what the tower gives,
+    at every frequency.
 
-    The tower's side comes from the turbine's matrices, the platform's from all others; in fixed axes about the origin.
+    The tower's side comes from the turbine's matrices, the platform's from all others; in fixed
+    axes about the origin.
     """
     sea = SeaState(kind="jonswap", significant_height=4.0, peak_period=9.0, heading=0.6)
     omega = np.linspace(0.1, 2.0, 25)
@@ -122,7 +135,9 @@ def test_the_tower_base_carries_what_the_platform_needs(oc4, point):
 
 
 def test_nacelle_acceleration(point):
-    """OpenFAST's xs is along the shaft, downwind and 5 degrees down; the accelerometer is at (-3.09528, 0, 87.6 + 2.23336) m."""
+    """OpenFAST's xs is along the shaft, downwind and 5 degrees down; the accelerometer is at
+    (-3.09528, 0, 87.6 + 2.23336) m.
+    """
     rate = row(point, "NcIMUTAxs", "acceleration")
     c, s, x, z = np.cos(np.radians(5)), np.sin(np.radians(5)), -3.09528, 87.6 + 2.23336
     assert np.allclose(rate[:6], [c, 0, -s, 0, c * z + s * x, 0])
@@ -160,7 +175,8 @@ def test_acceleration_channel_is_the_second_derivative(point):
 
 
 def test_wind_acts_on_the_section_directly(oc4):
-    """At zero frequency in effect (1e-4 rad/s) a gust on a held turbine is carried by the tower base: thrust and its moment.
+    """At zero frequency in effect (1e-4 rad/s) a gust on a held turbine is carried by the tower
+    base: thrust and its moment.
 
     With every motion stiff, dFx/du = wind force, and the moment is taken about the base.
     """
@@ -187,7 +203,9 @@ def test_wind_acts_on_the_section_directly(oc4):
 
 
 def test_spectra_of_waves_and_wind_add(oc4, oc4_loads):
-    """Uncorrelated causes: the spectrum with both is the sum of the two alone about the same linear model, drag's incoherent part once."""
+    """Uncorrelated causes: the spectrum with both is the sum of the two alone about the same linear
+    model, drag's incoherent part once.
+    """
     item = oc4_loads["operating"]
     drive = item.response.excitation
     zero = np.zeros_like(drive.omega)
@@ -203,7 +221,9 @@ def test_spectra_of_waves_and_wind_add(oc4, oc4_loads):
 
 
 def test_channels_follow_the_degrees_of_freedom(oc4, point):
-    """A rigid tower has no deflection channel; without structure there are no tower loads; an unknown channel is named."""
+    """A rigid tower has no deflection channel; without structure there are no tower loads; an
+    unknown channel is named.
+    """
     assert "TTDspFA" in point.outputs.names
     bare = linear_outputs(point.system, point.mean, None)
     assert not any(n.startswith(("TwrBs", "NcIMU")) for n in bare.names)

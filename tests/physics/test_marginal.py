@@ -11,7 +11,8 @@ from model.metocean.marginal import marginal_mean, marginal_return_value
 
 
 def test_the_first_variable_is_a_weibull_distribution_in_closed_form():
-    # two parameters: 9.4599 (scale) and 2.1849 (shape) in FINO 1, table 17 of the source, whose table 14 has 30.6 m/s; Sardinia 27.2
+    # two parameters: 9.4599 (scale) and 2.1849 (shape) in FINO 1, table 17 of the source, whose
+    # table 14 has 30.6 m/s; Sardinia 27.2
     site = load_site("sardinia").model
     assert marginal_return_value(site, "wind_speed", reliability_index(50)) == pytest.approx(
         27.20, abs=0.005

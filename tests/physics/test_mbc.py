@@ -1,4 +1,6 @@
-"""Multi-blade coordinates against closed forms: blades on a rigid hub, rotating first-order states, inputs and outputs."""
+"""Multi-blade coordinates against closed forms: blades on a rigid hub, rotating first-order states,
+inputs and outputs.
+"""
 
 import numpy as np
 import pytest
@@ -16,7 +18,9 @@ from model.linearisation.state_space import Linearisation
 def rotor(
     azimuth: float, blades: int, rate: float, frequency: float = 6.0, damping: float = 0.02
 ) -> Linearisation:
-    """Uncoupled blades, each an oscillator in the rotating frame, driven by its own force and measured at its own tip."""
+    """Uncoupled blades, each an oscillator in the rotating frame, driven by its own force and
+    measured at its own tip.
+    """
     n = blades
     a = np.block(
         [
@@ -50,7 +54,9 @@ def rotor(
 
 @pytest.mark.parametrize("blades", [3, 4, 5, 6])
 def test_whirl_comes_in_pairs_at_plus_and_minus_rotor_speed(blades):
-    """A blade mode at w0 appears in the fixed frame as w0 (collective) and |w0 +- k Omega|; exact for uncoupled blades."""
+    """A blade mode at w0 appears in the fixed frame as w0 (collective) and |w0 +- k Omega|; exact
+    for uncoupled blades.
+    """
     rate, w0 = 1.3, 6.0
     fixed = to_fixed_frame(rotor(0.7, blades, rate, w0, 0.0), blades)
     found = np.sort(np.linalg.eigvals(fixed.A).imag)
@@ -77,7 +83,9 @@ def test_an_isotropic_rotor_has_one_fixed_frame_model_at_every_azimuth(blades):
 
 
 def test_time_history_is_the_same_in_both_frames():
-    """Integrate blades in their own frame under a steady fixed-frame force; the transformed model must give the same motion."""
+    """Integrate blades in their own frame under a steady fixed-frame force; the transformed model
+    must give the same motion.
+    """
     from scipy.integrate import solve_ivp
 
     rate, blades = 0.9, 3
@@ -98,7 +106,9 @@ def test_time_history_is_the_same_in_both_frames():
 
 
 def test_first_order_rotating_states():
-    """A lag of time constant tau on each blade has fixed-frame poles -1/tau and -1/tau +- i Omega."""
+    """A lag of time constant tau on each blade has fixed-frame poles -1/tau and -1/tau +- i
+    Omega.
+    """
     n, tau, rate = 3, 2.0, 1.1
     names = tuple(f"AD lag of blade {b}" for b in (1, 2, 3))
     record = Linearisation(

@@ -14,8 +14,8 @@ DIRECTIONS = np.radians(np.arange(0.0, 360.0, 4.0))
 def cylinder_waves(omega: float, depth: float) -> np.ndarray:
     """Return the Kochin function of the waves that a cylinder down to the bottom scatters.
 
-    MacCamy and Fuchs 1954: amplitude sqrt(2 / π k r) Σ εₙ Jₙ'(ka) / Hₙ'(ka) cos nθ. A Kochin function H
-    belongs to the amplitude k / (sqrt(8 π) c_g) H / sqrt(k r).
+    MacCamy and Fuchs 1954: amplitude sqrt(2 / π k r) Σ εₙ Jₙ'(ka) / Hₙ'(ka) cos nθ. A Kochin
+    function H belongs to the amplitude k / (sqrt(8 π) c_g) H / sqrt(k r).
     """
     k, n = float(wavenumber(omega, depth, G)), np.arange(25)
     terms = np.where(n == 0, 1.0, 2.0) * jvp(n, k * RADIUS) / h1vp(n, k * RADIUS)
@@ -40,7 +40,9 @@ def test_long_waves():
 
 
 def test_short_waves():
-    """Rays reflected by a cylinder: 2/3 (the same); in shallow water twice as much, c_g / c is 1."""
+    """Rays reflected by a cylinder: 2/3 (the same); in shallow water twice as much, c_g / c is
+    1.
+    """
     assert drift(np.sqrt(G * 15 / RADIUS))[0] == pytest.approx(2 / 3, rel=0.015)
     k, depth = 8 / RADIUS, 0.02
     omega = np.sqrt(G * k * np.tanh(k * depth))

@@ -20,7 +20,9 @@ F = np.linspace(0.0, 0.25, 251)
 
 @given(st.floats(0.3, 3.0), st.floats(0.1, 10.0))
 def test_errors_of_a_scaled_response(factor, size):
-    """A model that is everywhere `factor` times the reference: |factor - 1|, whatever the spectrum; logarithm likewise."""
+    """A model that is everywhere `factor` times the reference: |factor - 1|, whatever the spectrum;
+    logarithm likewise.
+    """
     reference = (1 + F[:, None]) * size
     spectrum = 1 + np.sin(40 * F) ** 2
     assert rao_error(factor * reference, reference, spectrum, F)[0] == pytest.approx(
@@ -49,9 +51,11 @@ def test_interval_holds_the_mean_in_95_per_cent_of_the_trials():
 
 
 def test_variance_that_a_record_without_its_mean_keeps():
-    """A slow first-order process (correlation time 100 s) cut into records of 300 s: theory against 1000 records.
+    """A slow first-order process (correlation time 100 s) cut into records of 300 s: theory against
+    1000 records.
 
-    Spectrum of the process 2 T / (1 + (2 pi f T)^2) per Hz of half range; the variance of 1000 records scatters by 2.5 %.
+    Spectrum of the process 2 T / (1 + (2 pi f T)^2) per Hz of half range; the variance of 1000
+    records scatters by 2.5 %.
     """
     decay, length = 100.0, 300
     a = np.exp(-1 / decay)

@@ -1,4 +1,6 @@
-"""Mooring systems against MAP++ and MoorPy, closed forms of symmetric systems, and finite differences."""
+"""Mooring systems against MAP++ and MoorPy, closed forms of symmetric systems, and finite
+differences.
+"""
 
 from dataclasses import replace
 
@@ -17,7 +19,9 @@ REST = np.zeros(6)
 def spread(
     count=3, fairlead=(40.868, -14.0), anchor=(837.6, -200.0), first=60.0, **change
 ) -> MooringSystem:
-    """Equal lines around the platform; by default those of the OC4 semi-submersible (NREL/TP-5000-60601)."""
+    """Equal lines around the platform; by default those of the OC4 semi-submersible
+    (NREL/TP-5000-60601).
+    """
     angle = np.radians(first + 360 / count * np.arange(count))
     ray = np.stack([np.cos(angle), np.sin(angle), 0 * angle], -1)
     ends = [radius * ray + [0, 0, height] for radius, height in (anchor, fairlead)]
@@ -44,7 +48,9 @@ def spread(
 
 
 def joined(count, points, lines, **change) -> MooringSystem:
-    """Equal groups of points (kind, radius, sideways, height, mass, volume) and lines (a, b, length, properties)."""
+    """Equal groups of points (kind, radius, sideways, height, mass, volume) and lines (a, b,
+    length, properties).
+    """
     angle = np.radians(60 + 360 / count * np.arange(count))
     names, kinds, places, masses, volumes, ends, rows = [], [], [], [], [], [], []
     for i, phi in enumerate(angle):
@@ -174,8 +180,9 @@ OPERATING = np.array([8.278, 0.0389, -0.038, *np.radians([0.20072, 3.3121, 0.080
 def differences(system, offset):
     """-dF/dq, dT/dq and dTa/dq by central differences of fourth order.
 
-    Of three steps each entry takes the one whose second-order estimates at h and 2 h differ least: long steps meet the
-    kinks where a line lifts off or friction ends, short ones the rounding of positions (1e-13 m of some MN/m).
+    Of three steps each entry takes the one whose second-order estimates at h and 2 h differ least:
+    long steps meet the kinks where a line lifts off or friction ends, short ones the rounding of
+    positions (1e-13 m of some MN/m).
     """
     steps = np.array([3e-2] * 3 + [5e-4] * 3) * np.array([1, 0.2, 0.04])[:, None]
     moves = np.array([-2, -1, 1, 2])[:, None, None, None] * (steps[:, :, None] * np.eye(6))
@@ -200,7 +207,8 @@ def differences(system, offset):
 def check_derivatives(system, offset, tolerance=1e-6):
     """Compare block by block, so that rotations (in N m and per rad) do not hide translations.
 
-    Blocks of moments or per radian that nearly vanish are held to the translations: their arms are metres.
+    Blocks of moments or per radian that nearly vanish are held to the translations: their arms are
+    metres.
     """
     state = mooring_state(system, offset)
     exact = (
@@ -220,7 +228,9 @@ def check_derivatives(system, offset, tolerance=1e-6):
 
 
 def test_tensions_match_map_at_rest_and_at_the_operating_point():
-    """OpenFAST with MAP++: five and four digits are printed; the deck rounds positions to 1 mm (8e-5 of a tension)."""
+    """OpenFAST with MAP++: five and four digits are printed; the deck rounds positions to 1 mm
+    (8e-5 of a tension).
+    """
     rest = mooring_state(OC4, REST)
     np.testing.assert_allclose(rest.fairlead_tension, 1.1072e6, rtol=2e-4)
     loaded = mooring_state(OC4, OPERATING)
@@ -228,12 +238,16 @@ def test_tensions_match_map_at_rest_and_at_the_operating_point():
 
 
 def test_surge_stiffness_matches_the_linearisation_of_map():
-    """7.0748e4 N/m is OpenFAST's, linearised numerically at a slightly displaced equilibrium: 0.1 %."""
+    """7.0748e4 N/m is OpenFAST's, linearised numerically at a slightly displaced equilibrium: 0.1
+    %.
+    """
     assert mooring_state(OC4, REST).stiffness[0, 0] == pytest.approx(7.0748e4, rel=1e-3)
 
 
 def test_forces_balance_the_suspended_weight():
-    """Vertical: what hangs; the rest lies on the seabed. Moments and horizontal forces vanish by symmetry."""
+    """Vertical: what hangs; the rest lies on the seabed. Moments and horizontal forces vanish by
+    symmetry.
+    """
     s = mooring_state(OC4, REST)
     hanging = (OC4.weight_per_length * (OC4.length - s.grounded_length)).sum()
     assert s.force[2] == pytest.approx(-hanging, rel=1e-12)
@@ -262,9 +276,10 @@ def test_displaced_moment_is_about_the_displaced_reference_point():
 def test_symmetric_catenary_system_has_the_closed_form(count, friction):
     """n equal lines at rest; with fairlead radius R and depth D, plane stiffness k and k_y = H / l:
 
-    K11 = n/2 (k11 + k_y), K33 = n k22, K66 = n (k_y R^2 + H R), K15 = n/2 (R k12 - D (k11 + k_y)), K51 with k21, and
-    K55 = n/2 (R^2 k22 - D R (k12 + k21) + D^2 (k11 + k_y) + H R) + n V D, from the motion of each fairlead
-    (R cos, R sin, -D); H R and V D are the moments of the pretension as the fairlead turns.
+    K11 = n/2 (k11 + k_y), K33 = n k22, K66 = n (k_y R^2 + H R), K15 = n/2 (R k12 - D (k11 + k_y)),
+    K51 with k21, and K55 = n/2 (R^2 k22 - D R (k12 + k21) + D^2 (k11 + k_y) + H R) + n V D, from
+    the motion of each fairlead (R cos, R sin, -D); H R and V D are the moments of the pretension as
+    the fairlead turns.
     """
     system = spread(count, seabed_friction=friction)
     s = mooring_state(system, REST)
@@ -288,7 +303,9 @@ def test_symmetric_catenary_system_has_the_closed_form(count, friction):
 
 
 def test_slack_lines_only_weigh():
-    """Lines longer than their way along the seabed: no horizontal force, no surge stiffness, equal vertical force."""
+    """Lines longer than their way along the seabed: no horizontal force, no surge stiffness, equal
+    vertical force.
+    """
     s = mooring_state(spread(length=990.0), REST)
     assert np.all(s.fairlead_horizontal == 0)
     np.testing.assert_allclose(s.stiffness[0], 0, atol=1e-9)
@@ -306,7 +323,9 @@ OFFSETS = st.tuples(*[st.floats(-1, 1) for _ in range(6)]).map(
 @settings(max_examples=5)
 @given(OFFSETS)
 def test_derivatives_of_every_kind(kind, offset):
-    """Stiffness and both tension gradients at rest and displaced, with the free points following."""
+    """Stiffness and both tension gradients at rest and displaced, with the free points
+    following.
+    """
     if kind == "tendons":
         offset = offset * [1, 1, 0.02, 0.02, 0.02, 1]  # else they go slack
     for q in (REST, offset):
@@ -315,7 +334,9 @@ def test_derivatives_of_every_kind(kind, offset):
 
 @pytest.mark.parametrize("kind", KINDS)
 def test_free_points_are_in_balance(kind):
-    """Force on the platform plus what the anchors and the seabed hold equals the weight of everything."""
+    """Force on the platform plus what the anchors and the seabed hold equals the weight of
+    everything.
+    """
     system = KINDS[kind]
     s = mooring_state(system, OPERATING * [1, 1, 1, 0.1, 0.1, 1])
     free = np.array([k == "connect" for k in system.point_kind])
@@ -348,7 +369,9 @@ def test_free_points_are_in_balance(kind):
 @settings(max_examples=5)
 @given(st.integers(0, 2**32 - 1))
 def test_the_equilibrium_does_not_depend_on_where_one_starts(kind, seed):
-    """The energy is convex, so there is one equilibrium; found from joints thrown about by a hundred metres."""
+    """The energy is convex, so there is one equilibrium; found from joints thrown about by a
+    hundred metres.
+    """
     system = KINDS[kind]
     rng = np.random.default_rng(seed)
     start = system.position + rng.normal(size=(20,) + system.position.shape) * 100
@@ -366,9 +389,11 @@ def test_the_equilibrium_does_not_depend_on_where_one_starts(kind, seed):
 @pytest.mark.parametrize("friction", [0.0, 1.0])
 @pytest.mark.parametrize("cut", [150.0, 230.0, 400.0, 700.0])
 def test_cutting_a_line_in_two_changes_nothing(cut, friction):
-    """A weightless joint, hanging or on the seabed, leaves forces, stiffness and tension as they were.
+    """A weightless joint, hanging or on the seabed, leaves forces, stiffness and tension as they
+    were.
 
-    With friction a joint on the seabed may turn sideways as the rest of the grounded line may not: no stiffness then.
+    With friction a joint on the seabed may turn sideways as the rest of the grounded line may not:
+    no stiffness then.
     """
     one = spread(seabed_friction=friction)
     s = mooring_state(one, OPERATING)
@@ -394,12 +419,13 @@ def test_cutting_a_line_in_two_changes_nothing(cut, friction):
 @pytest.mark.parametrize("count", [3, 4, 6])
 @pytest.mark.parametrize("reach", [0.0, 60.0, 220.0])
 def test_symmetric_taut_system_has_the_closed_form(count, reach):
-    """n weightless lines at inclination a, with tension T, length L', spring K = EA / L, fairlead radius R, depth D:
+    """n weightless lines at inclination a, with tension T, length L', spring K = EA / L, fairlead
+    radius R, depth D:
 
-    K11 = n/2 (T/L' (1 + sin^2) + K cos^2), K33 = n (K sin^2 + T/L' cos^2), K66 = n T R / L' (R + L' cos),
-    K15 = -n (T/2L' (D + D sin^2 + R sin cos) + K/2 (D cos^2 - R sin cos)),
-    K55 = n (T (D sin + R cos / 2) + T/2L' ((R cos + D sin)^2 + D^2) + K/2 (D cos - R sin)^2);
-    vertical (reach 0): n T/L', n K, n T R^2 / L', -n T D / L', n (T D^2 / L' + K R^2 / 2 + T D).
+    K11 = n/2 (T/L' (1 + sin^2) + K cos^2), K33 = n (K sin^2 + T/L' cos^2), K66 = n T R / L' (R + L'
+    cos), K15 = -n (T/2L' (D + D sin^2 + R sin cos) + K/2 (D cos^2 - R sin cos)), K55 = n (T (D sin
+    + R cos / 2) + T/2L' ((R cos + D sin)^2 + D^2) + K/2 (D cos - R sin)^2); vertical (reach 0): n
+    T/L', n K, n T R^2 / L', -n T D / L', n (T D^2 / L' + K R^2 / 2 + T D).
     """
     r, d, height, ea = 30.0, 20.0, 180.0, 1e9
     chord = np.hypot(reach, height)
@@ -431,7 +457,9 @@ def test_symmetric_taut_system_has_the_closed_form(count, reach):
 @settings(max_examples=40)
 @given(OFFSETS, st.integers(1, 6), st.floats(825.0, 850.0), st.sampled_from([0.0, 0.5, 1.0]))
 def test_stiffness_and_tension_gradients_are_derivatives(offset, count, length, friction):
-    """At rest and far from it; 1e-6 as required of the stiffness, differences of fourth order are good to 1e-8."""
+    """At rest and far from it; 1e-6 as required of the stiffness, differences of fourth order are
+    good to 1e-8.
+    """
     system = spread(count, length=length, seabed_friction=friction)
     for q in (REST, offset):
         check_derivatives(system, q)
@@ -440,7 +468,9 @@ def test_stiffness_and_tension_gradients_are_derivatives(offset, count, length, 
 @settings(max_examples=25)
 @given(OFFSETS, st.floats(0, 2 * np.pi))
 def test_turning_everything_turns_the_force(offset, angle):
-    """Anchors, platform offset and force turned about the vertical together: physics has no preferred heading."""
+    """Anchors, platform offset and force turned about the vertical together: physics has no
+    preferred heading.
+    """
     turn = rotation(np.array([0, 0, angle]))
     # the attitude turned as a frame is turn R turn', whose rotation vector is the turned one
     turned_offset = np.r_[turn @ offset[:3], turn @ offset[3:]]
@@ -458,9 +488,11 @@ def test_turning_everything_turns_the_force(offset, angle):
 
 
 def test_work_around_a_closed_path_vanishes_without_friction():
-    """A frictionless elastic system is conservative: curl F = 0 in translations and spatial rotations.
+    """A frictionless elastic system is conservative: curl F = 0 in translations and spatial
+    rotations.
 
-    Spatial rotations do not commute, [X_i, X_j] = -e_ijk X_k, so K_ij - K_ji = -e_ijk M_k among them.
+    Spatial rotations do not commute, [X_i, X_j] = -e_ijk X_k, so K_ij - K_ji = -e_ijk M_k among
+    them.
     """
     s = mooring_state(spread(seabed_friction=0.0), OPERATING)
     left = s.stiffness.copy()
@@ -504,9 +536,11 @@ def as_moorpy(system):
 
 
 def check_against_moorpy(system, offset):
-    """Forces, tensions at both ends and the full 6x6 (at zero rotation the conventions agree) within 0.01 %.
+    """Forces, tensions at both ends and the full 6x6 (at zero rotation the conventions agree)
+    within 0.01 %.
 
-    MoorPy stops iterating a line at 1e-6 of its size, which leaves about 1e-6 in tensions and 1e-5 in the stiffness.
+    MoorPy stops iterating a line at 1e-6 of its size, which leaves about 1e-6 in tensions and 1e-5
+    in the stiffness.
     """
     other = as_moorpy(system)
     other.bodyList[0].setPosition(np.array(offset))
@@ -607,7 +641,9 @@ def test_force_offset_curve_ends_where_the_lines_cannot_follow():
 
 @pytest.mark.parametrize("kind", KINDS)
 def test_profiles_run_from_end_to_end(kind):
-    """Shapes join the points, stay above the seabed where lines feel it, and carry the end tensions."""
+    """Shapes join the points, stay above the seabed where lines feel it, and carry the end
+    tensions.
+    """
     system = KINDS[kind]
     s = mooring_state(system, OPERATING * [1, 1, 1, 0.1, 0.1, 1])
     shape, tension = line_profiles(system, s, 201)
@@ -621,7 +657,9 @@ def test_profiles_run_from_end_to_end(kind):
 
 
 def test_uplift_angle_at_the_anchor():
-    """A line clear of the seabed pulls the anchor up by what its weight leaves of the fairlead's vertical force."""
+    """A line clear of the seabed pulls the anchor up by what its weight leaves of the fairlead's
+    vertical force.
+    """
     system = KINDS["uplift"]
     s = mooring_state(system, REST)
     up = s.fairlead_vertical - system.weight_per_length * system.length

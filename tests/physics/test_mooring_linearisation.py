@@ -33,7 +33,9 @@ def positions(covariance, count=4000):
 
 
 def test_force_stiffness_and_tension_are_averages_over_the_motion(moored):
-    """Of 4000 Gaussian positions about the mean position found, where the mean force is balanced."""
+    """Of 4000 Gaussian positions about the mean position found, where the mean force is
+    balanced.
+    """
     covariance = np.diag(MOTION**2)
     covariance[0, 4] = covariance[4, 0] = 0.6 * MOTION[0] * MOTION[4]
     found = moored.averaged(covariance[None])

@@ -1,4 +1,6 @@
-"""Inertia and buoyancy of members outside the potential flow: closed forms, Archimedes, long waves, differences of the force."""
+"""Inertia and buoyancy of members outside the potential flow: closed forms, Archimedes, long waves,
+differences of the force.
+"""
 
 import numpy as np
 import pytest
@@ -132,7 +134,8 @@ def test_moment_on_a_vertical_cylinder_in_deep_water():
 
 
 def test_horizontal_pontoon():
-    # along x at depth z: nothing along its axis with open ends, sinc(k L/2) of the crosswise force in waves along it
+    # along x at depth z: nothing along its axis with open ends, sinc(k L/2) of the crosswise force
+    # in waves along it
     length, z, d, ca = 40.0, -15.0, 3.0, 1.0
     elements = body((-length / 2, 0, z), (length / 2, 0, z), d, ca=ca, ends=(False, False))
     m = RHO * np.pi * d**2 / 4
@@ -164,7 +167,8 @@ def test_horizontal_pontoon():
     st.floats(-3, 3),
 )
 def test_submerged_member_feels_archimedes_in_long_waves(centre, half, d0, d1, heading):
-    # Froude-Krylov alone: the force of the undisturbed pressure is rho V times the water's acceleration when waves are long
+    # Froude-Krylov alone: the force of the undisturbed pressure is rho V times the water's
+    # acceleration when waves are long
     centre, half = np.array(centre), np.array(half)
     elements = body(centre - half, centre + half, (d0, d1), ca=0.0)
     omega = np.array([0.05])
@@ -188,7 +192,8 @@ def test_submerged_member_feels_archimedes_in_long_waves(centre, half, d0, d1, h
 
 
 def test_long_waves_lift_as_hydrostatics_do():
-    # at zero frequency a crest everywhere is a heave of the water by 1 m: the force is the stiffness in heave
+    # at zero frequency a crest everywhere is a heave of the water by 1 m: the force is the
+    # stiffness in heave
     columns = [body((x, y, -20), (x, y, 10), (9, 6)) for x, y in ((-20, 0), (10, 15), (10, -18))]
     for elements in columns:
         x = wave_force_on(elements, np.array([1e-3]), 0.4, **WATER)[0]

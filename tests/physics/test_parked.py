@@ -85,7 +85,9 @@ def test_tower_drag_is_that_of_a_cylinder(structure):
 
 
 def test_tower_drag_in_operation_is_that_of_a_cylinder(structure):
-    """Force rho/2 Cd D L U^2 at half height. Gusts and damping have its slope, twice the force over U."""
+    """Force rho/2 Cd D L U^2 at half height. Gusts and damping have its slope, twice the force over
+    U.
+    """
     bare = replace(structural_matrices(structure, MODES), wind_speed=12.0)
     found = with_tower_drag(bare, structure, POLE)
     low, high = structure.tower.base_height, structure.tower.top_height
@@ -106,7 +108,8 @@ def test_slopes_are_those_of_the_loads(structure):
     assert found.wind_force[0] == pytest.approx(slope, rel=2e-3)
 
 
-# OpenFAST 5.0.0, NREL 5 MW turbine held still in steady wind of 42 m/s without shear, blades at 90 deg:
+# OpenFAST 5.0.0, NREL 5 MW turbine held still in steady wind of 42 m/s without shear, blades at 90
+# deg:
 # tower base Fx, Fy [kN], Mx, My, Mz and RootMyb1, 2, 3 [kN m] by yaw error and azimuth [deg]
 _OPENFAST = {
     (0, 0): (504, 3, -2313, 20623, 229, -662, -290, -929),
@@ -133,7 +136,8 @@ def test_loads_in_steady_wind_are_those_of_openfast(oc4_folder, error, azimuth):
     np.testing.assert_allclose(found, _OPENFAST[error, azimuth], rtol=1e-3, atol=13)
 
 
-# The same turbine in 600 s of wind with 11 % turbulence: standard deviations of the moments at the tower base,
+# The same turbine in 600 s of wind with 11 % turbulence: standard deviations of the moments at the
+# tower base,
 # fore-aft and side-side, and of RootMyb1 [kN m] by yaw error [deg]
 _IN_GUSTS = {
     0: (3682, 8182, 2328),
@@ -203,8 +207,9 @@ def test_drag_across_the_wind_damps_edgewise_motion(structure):
 
 @pytest.mark.parametrize(("error", "vibrates"), [(0.0, False), (30.0, True)])
 def test_blades_vibrate_edgewise_where_openfast_has_them_vibrate(oc4_folder, error, vibrates):
-    """In 42 m/s with 11 % turbulence its blade-root moment has a standard deviation of 2.3 MN m at 0 deg and
-    of 9.6 MN m at 30 deg of yaw error."""
+    """In 42 m/s with 11 % turbulence its blade-root moment has a standard deviation of 2.3 MN m at
+    0 deg and of 9.6 MN m at 30 deg of yaw error.
+    """
     deck = read_deck(oc4_folder / "input" / "operating.fst")
     rotor = Parked(yaw_error=np.radians(error), azimuth=0.0)
     blade, mode = read_air_shape(deck)[0], edge_mode(deck.elastodyn)

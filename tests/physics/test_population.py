@@ -1,4 +1,6 @@
-"""Many designs at once against one at a time by the main job's own functions; the space of designs; drag elements."""
+"""Many designs at once against one at a time by the main job's own functions; the space of designs;
+drag elements.
+"""
 
 from dataclasses import replace
 
@@ -163,7 +165,8 @@ def test_company_does_not_matter(basis, batch):
         "mean_pitch:rated",
         "pitch_period:parked",
     ):
-        # the same operations on the same numbers; matrix products of other sizes may round otherwise,
+        # the same operations on the same numbers; matrix products of other sizes may round
+        # otherwise,
         # which single precision makes 1e-8 in the motion that the moorings are averaged over
         assert quantity_value(alone, name)[0] == pytest.approx(
             quantity_value(batch, name)[1], rel=1e-6
@@ -186,7 +189,8 @@ def test_natural_periods_are_those_of_the_damped_modes(batch):
     system, mean = one_by_one(DESIGNS[0], 0.0)[:2]
     modes = natural_modes(system, mean)
     for c, dof in enumerate(("surge", "heave", "pitch")):
-        # without drag and with small radiation damping (below 1 %) damped and undamped frequency agree to the square of the ratio
+        # without drag and with small radiation damping (below 1 %) damped and undamped frequency
+        # agree to the square of the ratio
         want = 2 * np.pi / modes.frequency[modes.names.index(dof)]
         assert batch.periods("parked")[0, c] == pytest.approx(want, rel=2e-3)
 
@@ -196,7 +200,8 @@ def test_mean_offsets_of_many_moorings(batch):
     assert found.converged.all()
     state = mooring_state(batch.population.mooring, found.offset[:, :6])
     force = state.force[:, 0]
-    # along surge only the turbine and the lines act: thrust less the stiffness that turns with the platform balances the lines
+    # along surge only the turbine and the lines act: thrust less the stiffness that turns with the
+    # platform balances the lines
     turbine = batch.basis.state("rated").turbine
     thrust = turbine.force[0] - (found.offset - turbine.point) @ turbine.stiffness[0]
     assert force == pytest.approx(-thrust, rel=1e-8)

@@ -1,4 +1,6 @@
-"""The wind of a turning rotor: without rotation the averages over a disk, with it the same energy moved to 3P; sampling by Monte Carlo."""
+"""The wind of a turning rotor: without rotation the averages over a disk, with it the same energy
+moved to 3P; sampling by Monte Carlo.
+"""
 
 from dataclasses import replace
 
@@ -23,7 +25,9 @@ def wind(**changes):
 
 
 def uniform_disk(diameter=126.0, rate=0.0, count=40):
-    """Sensitivity in proportion to the radius from the centre to the tip: every area counts alike."""
+    """Sensitivity in proportion to the radius from the centre to the tip: every area counts
+    alike.
+    """
     x, w = np.polynomial.legendre.leggauss(count)
     radius = (x + 1) / 2 * diameter / 2
     return RotorSensitivity(
@@ -32,16 +36,19 @@ def uniform_disk(diameter=126.0, rate=0.0, count=40):
 
 
 def _over_pairs(decay, density):
-    """Integral of density(x) exp(-decay x) over the distance x of two points of a disk of unit diameter."""
+    """Integral of density(x) exp(-decay x) over the distance x of two points of a disk of unit
+    diameter.
+    """
     return np.array([quad(lambda x, k=k: density(x) * np.exp(-k * x), 0, 1)[0] for k in decay])
 
 
 def test_standing_rotor_is_the_disk_average():
     """The distance x of two points of a disk has the density 16/pi x (acos x - x sqrt(1 - x^2)).
 
-    The slope of the plane fitted to the wind is 4/(pi R^4) times the integral of u y over the disk. Its variance
-    holds the mean of r1 . r2 / 2 at a distance x, which follows from the overlap of the disk with itself displaced by x.
-    Quadratures in angle and radius differ by 0.5 % (kinks of exp(-d) at d = 0).
+    The slope of the plane fitted to the wind is 4/(pi R^4) times the integral of u y over the disk.
+    Its variance holds the mean of r1 . r2 / 2 at a distance x, which follows from the overlap of
+    the disk with itself displaced by x. Quadratures in angle and radius differ by 0.5 % (kinks of
+    exp(-d) at d = 0).
     """
     low = 2 * np.pi * 0.3 > OMEGA  # above, a coherence length is shorter than the steps
     collective, _, gradient = rotor_spectra(wind(), uniform_disk(), OMEGA[low])
@@ -56,7 +63,9 @@ def test_standing_rotor_is_the_disk_average():
 
 @pytest.mark.parametrize("decay", [0.3, 2.0, 10.0])
 def test_average_and_slopes_against_a_plane_fitted_on_points(decay):
-    """The least-squares plane through the wind on 1200 points, its covariance from the coherence of every pair."""
+    """The least-squares plane through the wind on 1200 points, its covariance from the coherence of
+    every pair.
+    """
     nodes, weights = np.polynomial.legendre.leggauss(20)
     radius, part = (nodes + 1) / 4, weights / 4 * (nodes + 1) / 4
     place = (radius[:, None] * np.exp(2j * np.pi * (np.arange(60) + 0.5) / 60)).ravel()
@@ -116,10 +125,11 @@ def test_coherent_wind_is_seen_as_at_a_point():
 def test_blade_sampling_against_simulated_points():
     """A ring of points with the model's coherence, sampled by three turning blades in time.
 
-    The field at n azimuths of one radius is synthesised with the exact cross-spectra; blades interpolate it. The step is fine
-    enough for the high azimuthal modes, which would alias, and the coherence decays slowly enough (2 instead of 12) for the
-    points, 5 m apart, to resolve it. 24 records of 512 s with 15 lines or more in a band scatter
-    by 1 / sqrt(24 * 15) = 5 %; the tolerance is three of these.
+    The field at n azimuths of one radius is synthesised with the exact cross-spectra; blades
+    interpolate it. The step is fine enough for the high azimuthal modes, which would alias, and the
+    coherence decays slowly enough (2 instead of 12) for the points, 5 m apart, to resolve it. 24
+    records of 512 s with 15 lines or more in a band scatter by 1 / sqrt(24 * 15) = 5 %; the
+    tolerance is three of these.
     """
     rng = np.random.default_rng(3)
     rate, radius, points, step, count, records = 1.2, 50.0, 64, 0.0625, 8192, 24
@@ -158,7 +168,9 @@ def test_blade_sampling_against_simulated_points():
 
 
 def test_tip_loss_and_root():
-    """Weight grows with the radius in the middle of the blade and falls towards the tip; nothing inside 15 % of the radius."""
+    """Weight grows with the radius in the middle of the blade and falls towards the tip; nothing
+    inside 15 % of the radius.
+    """
     rotor = rotor_sensitivity(126.0, 3, 1.245, 11.0)
     middle = (rotor.radius > 20) & (rotor.radius < 45)
     np.testing.assert_allclose(
@@ -174,7 +186,9 @@ def test_gradient_arm_of_the_uniform_disk():
 
 
 def test_gusts_on_a_line_at_rest():
-    """Coherence exp(-k x) on a line of length L leaves 2 (kL - 1 + exp(-kL)) / (kL)^2 of the variance."""
+    """Coherence exp(-k x) on a line of length L leaves 2 (kL - 1 + exp(-kL)) / (kL)^2 of the
+    variance.
+    """
     state, length = wind(), 60.0
     place = np.column_stack([np.linspace(0, length, 201), np.full(201, 90.0)])
     weight = np.ones((2, 201))

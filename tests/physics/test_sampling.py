@@ -40,7 +40,9 @@ def test_the_interval_covers_the_true_variance(seeds, centre, random_fraction):
 @pytest.mark.parametrize("order", [2, 4])
 @pytest.mark.parametrize("random_fraction", [0.05, 1.0])
 def test_two_seeds_give_the_width_of_the_ensemble(order, random_fraction):
-    """The fourth moment stands for damage. Student's factor for 8 batches adds 21 % to the width."""
+    """The fourth moment stands for damage. Student's factor for 8 batches adds 21 % to the
+    width.
+    """
     estimate, width = moment_interval(records(2, 0.1, random_fraction), order)
     assert 0.9 < np.median(width) / (1.96 * estimate.std()) < 1.5
 
@@ -53,7 +55,9 @@ def test_a_sine_has_its_variance_in_one_band():
 
 
 def test_gumbel_maxima_are_extrapolated():
-    """The largest of 12 standard Gumbel variables has the mean γ + ln 12; 0.07 is 3 standard errors."""
+    """The largest of 12 standard Gumbel variables has the mean γ + ln 12; 0.07 is 3 standard
+    errors.
+    """
     maxima = np.random.default_rng(1).gumbel(size=(5000, 3, 1))
     expected = np.euler_gamma + np.log(12)
     assert sampling.expected_maximum(maxima, 4) == pytest.approx(expected, abs=0.07)

@@ -1,4 +1,6 @@
-"""Wave spectra, spreading and linear waves against closed forms, published values and properties."""
+"""Wave spectra, spreading and linear waves against closed forms, published values and
+properties.
+"""
 
 import numpy as np
 import pytest
@@ -29,7 +31,9 @@ def jonswap(hs=6.0, tp=10.0, **more):
 
 
 def variance(sea):
-    """The integral of the spectrum over all positive frequencies, by adaptive quadrature in the logarithm of omega."""
+    """The integral of the spectrum over all positive frequencies, by adaptive quadrature in the
+    logarithm of omega.
+    """
     kinks = np.log(2 * np.pi / np.array([row[1] for row in _peaks(sea)]))
     return quad(
         lambda y: float(wave_spectrum(sea, np.exp(y))) * np.exp(y), -5, 8, points=kinks, limit=500
@@ -53,7 +57,8 @@ def test_pierson_moskowitz_variance_up_to_a_frequency():
     expected = (
         7.0**2 / 16 * np.exp(-1.25 * top**-4)
     )  # the integral of x^-5 exp(-1.25 x^-4) is elementary
-    # 1e-8: the trapezoidal rule on a function whose derivatives all vanish at one end and nearly so at the other
+    # 1e-8: the trapezoidal rule on a function whose derivatives all vanish at one end and nearly so
+    # at the other
     assert moments(wave_spectrum(sea, OMEGA), OMEGA, 0) == pytest.approx(expected, rel=1e-8)
     # 4e-5: the tail above 6 rad/s holds 1.25 x^-4 = 7e-5 of m0, half of it in Hs
     assert 4 * np.sqrt(moments(wave_spectrum(sea, OMEGA), OMEGA, 0)) == pytest.approx(7.0, rel=4e-5)
@@ -90,7 +95,9 @@ def test_exact_normalisation_gives_the_height(gamma):
     ("gamma", "tolerance"), [(2.0, 0.005), (3.3, 0.005), (5.0, 0.005), (7.0, 0.02)]
 )
 def test_iec_normalisation_is_an_approximation(gamma, tolerance):
-    """The tolerances are what the documentation of SeaState promises for the fitted factor 1 - 0.287 ln gamma."""
+    """The tolerances are what the documentation of SeaState promises for the fitted factor 1 -
+    0.287 ln gamma.
+    """
     m0 = variance(jonswap(gamma=gamma))
     assert m0 == pytest.approx(36 / 16, rel=tolerance)
     assert m0 != pytest.approx(36 / 16, rel=1e-6)
@@ -196,7 +203,8 @@ def test_ochi_hubble_with_shape_one_is_pierson_moskowitz():
 
 @pytest.mark.parametrize("hs", [1.0, 4.0, 10.0])
 def test_ochi_hubble_most_probable_height(hs):
-    # 1e-4: at Hs = 10 m the wind sea falls off as omega^-4.3 only; its tail above e^8 rad/s stays below that
+    # 1e-4: at Hs = 10 m the wind sea falls off as omega^-4.3 only; its tail above e^8 rad/s stays
+    # below that
     assert variance(SeaState(kind="ochi_hubble", significant_height=hs)) == pytest.approx(
         hs**2 / 16, rel=1e-4
     )
@@ -292,7 +300,8 @@ def test_spreading_is_cosine_to_the_2s(s):
     headings = np.arange(-np.pi, np.pi, step)
     density = spreading_weights(jonswap(spreading=s), headings) / step
     factor = 2 ** (2 * s - 1) * gamma_function(s + 1) ** 2 / (np.pi * gamma_function(2 * s + 1))
-    # an arc's mean differs from its middle by step^2/24 of the second derivative, below s/2 times the peak
+    # an arc's mean differs from its middle by step^2/24 of the second derivative, below s/2 times
+    # the peak
     np.testing.assert_allclose(
         density, factor * np.cos(headings / 2) ** (2 * s), atol=factor * s / 2 * step**2 / 24
     )
@@ -360,7 +369,9 @@ def test_dispersion_limits():
 
 
 def test_dispersion_of_the_published_table():
-    """Shore Protection Manual (1984), table C-1: d/L0 = 0.1 gives d/L = 0.1410 and tanh(2 pi d/L) = 0.7093."""
+    """Shore Protection Manual (1984), table C-1: d/L0 = 0.1 gives d/L = 0.1410 and tanh(2 pi d/L) =
+    0.7093.
+    """
     depth, deep_length = 10.0, 100.0
     k = wavenumber(np.sqrt(2 * np.pi * G / deep_length), depth, G)
     assert k * depth / (2 * np.pi) == pytest.approx(0.1410, abs=5e-5)  # printed digits
@@ -428,14 +439,17 @@ def test_kinematics_above_still_water_and_in_extreme_conditions():
     st.floats(-3, 3), st.floats(-60, 60), st.floats(-60, 60), st.floats(-49, 0), st.floats(0.2, 2.5)
 )
 def test_kinematics_satisfy_euler_and_continuity(heading, x, y, z, omega):
-    """Acceleration = -g grad(pressure head), and the divergence of the velocity vanishes, by central differences."""
+    """Acceleration = -g grad(pressure head), and the divergence of the velocity vanishes, by
+    central differences.
+    """
     step = 1e-3
     z = min(z, -step)  # values above still water are those at z = 0
     points = np.array([x, y, z]) + step * np.concatenate([np.eye(3), -np.eye(3)])
     wave = kinematics(points, heading, omega=[omega])
     centre = kinematics([x, y, z], heading, omega=[omega])
     slope = (wave.pressure_head[:3, 0] - wave.pressure_head[3:, 0]) / (2 * step)
-    # (k step)^2 / 6 < 1e-7 of truncation and 1e-16 / step = 1e-13 of rounding, times g = 9.81 and k < 0.64
+    # (k step)^2 / 6 < 1e-7 of truncation and 1e-16 / step = 1e-13 of rounding, times g = 9.81 and k
+    # < 0.64
     np.testing.assert_allclose(centre.acceleration[0], -G * slope, atol=1e-6)
     divergence = sum(
         (wave.velocity[i, 0, i] - wave.velocity[i + 3, 0, i]) / (2 * step) for i in range(3)

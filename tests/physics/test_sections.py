@@ -1,4 +1,6 @@
-"""Tower sections, modal loads, anchor tensions, relative elevation, histories: statics by hand and limits."""
+"""Tower sections, modal loads, anchor tensions, relative elevation, histories: statics by hand and
+limits.
+"""
 
 from dataclasses import replace
 
@@ -34,9 +36,11 @@ def test_the_section_at_the_base_is_the_base(oc4):
 
 
 def test_just_below_the_top_only_the_head_is_left(oc4):
-    """Shear from surge acceleration tends to the mass of rotor and nacelle, 349 390 kg for the blades' nodes of this deck.
+    """Shear from surge acceleration tends to the mass of rotor and nacelle, 349 390 kg for the
+    blades' nodes of this deck.
 
-    At 1 mm below the top no tower is left above; the head's mass is that of `rotor_nacelle`, tested on its own.
+    At 1 mm below the top no tower is left above; the head's mass is that of `rotor_nacelle`, tested
+    on its own.
     """
     from model.structure.turbine import rotor_nacelle
 
@@ -53,9 +57,11 @@ def test_just_below_the_top_only_the_head_is_left(oc4):
 
 
 def test_sections_join_up_with_equilibrium(oc4):
-    """dM/dz = -S + weight terms: between close sections the moment falls by shear times distance in the static limit.
+    """dM/dz = -S + weight terms: between close sections the moment falls by shear times distance in
+    the static limit.
 
-    For a unit surge acceleration the moment's slope is the shear: M(z) - M(z + dz) = S dz + inertia of the slice (second order).
+    For a unit surge acceleration the moment's slope is the shear: M(z) - M(z + dz) = S dz + inertia
+    of the slice (second order).
     """
     dz = 0.1
     outputs = extended(oc4, oc4.at(0.0), tower_sections=(40.0, 40.0 + dz))
@@ -68,7 +74,9 @@ def test_sections_join_up_with_equilibrium(oc4):
 
 @pytest.mark.parametrize("state", ["U11", "parked"])
 def test_wind_from_behind_is_the_turbine_turned(oc4, state):
-    """Turned by 180 degrees, a turbine has the opposite loads in the opposite motions of its platform."""
+    """Turned by 180 degrees, a turbine has the opposite loads in the opposite motions of its
+    platform.
+    """
     point = oc4.at(11.0 if state == "U11" else 0.0)
     wanted = {"tower_sections": (10.0, 40.0), "modal_tower_loads": True}
     ahead, turn = extended(oc4, point, **wanted), into_wind(point.system.dofs, np.pi)
@@ -113,7 +121,9 @@ def test_anchor_tension_is_the_moorings(oc4):
 
 
 def test_relative_elevation_in_long_and_short_waves(oc4, oc4_loads):
-    """In waves much longer than the floater it heaves with them (relative elevation small); in short ones it stays, and the wave is left."""
+    """In waves much longer than the floater it heaves with them (relative elevation small); in
+    short ones it stays, and the wave is left.
+    """
     item = oc4_loads["white_noise"]
     point = (0.0, 0.0, 10.0)
     outputs = extended(oc4, item.point, air_gap_points=(point,))
@@ -127,8 +137,9 @@ def test_relative_elevation_in_long_and_short_waves(oc4, oc4_loads):
 
 
 def test_synthesised_histories_have_the_spectra(oc4, oc4_loads):
-    """Variance is the sum of the lines' squares; waves, wind and gradients on one line add with random phases, and the surge peak
-    has some 30 lines in four hours, so a standard deviation scatters by 0.5 / sqrt(30) = 9 %; three quarters of that are allowed.
+    """Variance is the sum of the lines' squares; waves, wind and gradients on one line add with
+    random phases, and the surge peak has some 30 lines in four hours, so a standard deviation
+    scatters by 0.5 / sqrt(30) = 9 %; three quarters of that are allowed.
     """
     item = oc4_loads["operating"]
     history = synthesise(item.channels, item.response, 4 * 3600.0, 0.5, seed=4)

@@ -101,7 +101,9 @@ def test_a_stiff_floater_whose_thrust_grows_with_the_square_of_the_wind(simple_b
 
 
 def test_hermite_model():
-    """Gaussian without skewness and kurtosis; a squared part c(u² - 1) with skewness 6c to first order."""
+    """Gaussian without skewness and kurtosis; a squared part c(u² - 1) with skewness 6c to first
+    order.
+    """
     assert hermite_ratio(3.5, 0.0, 0.0) == pytest.approx(1.0)
     c = 0.01
     exact = (3.5 + c * (3.5**2 - 1)) / 3.5

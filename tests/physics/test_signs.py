@@ -1,4 +1,6 @@
-"""Signs and phases that differ between programs, seen through the whole chain: each a trap of its own."""
+"""Signs and phases that differ between programs, seen through the whole chain: each a trap of its
+own.
+"""
 
 import numpy as np
 import pytest
@@ -14,7 +16,9 @@ STILL = SeaState(kind="still")
 
 
 def test_phase_zero_is_a_crest_at_the_origin():
-    """Elevation Re{e^{i(omega t - k x)}}: under the crest the water moves with the wave, and it rises a quarter period before."""
+    """Elevation Re{e^{i(omega t - k x)}}: under the crest the water moves with the wave, and it
+    rises a quarter period before.
+    """
     omega = np.array([0.7])
     k = wavenumber(omega, 200.0, 9.80665)
     velocity = wave_kinematics(omega, k, 200.0, np.array([[0.0, 0.0, -1.0]]), 0.0).velocity
@@ -38,7 +42,9 @@ def test_heading_is_where_waves_go(heading):
 
 
 def test_positive_damping_makes_the_response_lag(simple_body):
-    """Re{X e^{+i omega t}}: a lag is a negative imaginary part. With e^{-i omega t} by mistake it would lead."""
+    """Re{X e^{+i omega t}}: a lag is a negative imaginary part. With e^{-i omega t} by mistake it
+    would lead.
+    """
     system = simple_body(
         mass=np.eye(6),
         damping=0.2 * np.eye(6),
@@ -61,10 +67,12 @@ def test_spectra_are_one_sided_per_radian():
 
 
 def test_light_surge_body_follows_long_waves(oc4):
-    """Long waves carry a floater around: surge follows the water's horizontal motion, -i times coth(kh) for a crest at the origin.
+    """Long waves carry a floater around: surge follows the water's horizontal motion, -i times
+    coth(kh) for a crest at the origin.
 
-    At 0.15 rad/s the wave is over 1.5 km long, so the platform (81 m) is small; surge is well above its own frequency (0.055 rad/s),
-    but still feels the moorings there by (0.055/0.15)^2 = 13 %, hence 20 %.
+    At 0.15 rad/s the wave is over 1.5 km long, so the platform (81 m) is small; surge is well above
+    its own frequency (0.055 rad/s), but still feels the moorings there by (0.055/0.15)^2 = 13 %,
+    hence 20 %.
     """
     point = oc4.at(0.0)
     response = solve(
@@ -81,7 +89,8 @@ def test_light_surge_body_follows_long_waves(oc4):
 def test_heave_follows_long_waves_in_phase(oc4):
     """Far below its natural frequency a floater rides on the crest: heave 1 m per metre, in phase.
 
-    At 0.1 rad/s, 0.27 of the natural frequency: dynamic amplification 1/(1 - 0.27^2) = 1.08 less the wave's decay with draught, hence 10 %.
+    At 0.1 rad/s, 0.27 of the natural frequency: dynamic amplification 1/(1 - 0.27^2) = 1.08 less
+    the wave's decay with draught, hence 10 %.
     """
     point = oc4.at(0.0)
     response = solve(
@@ -94,7 +103,9 @@ def test_heave_follows_long_waves_in_phase(oc4):
 
 
 def test_pitch_leans_with_the_wave_slope_and_the_tower_lags_outwards(oc4_loads):
-    """A mean wind along +x pushes the floater downwind, pitches it positive and bends the tower forward; the upwind line is tightest."""
+    """A mean wind along +x pushes the floater downwind, pitches it positive and bends the tower
+    forward; the upwind line is tightest.
+    """
     item = oc4_loads["operating"]
     mean = dict(zip(item.channels.names, item.channels.mean, strict=True))
     assert mean["PtfmSurge"] > 0
@@ -106,7 +117,9 @@ def test_pitch_leans_with_the_wave_slope_and_the_tower_lags_outwards(oc4_loads):
 
 
 def test_tower_top_deflection_is_relative_to_the_platform(oc4):
-    """TTDspFA leaves out the platform's motion: a unit of the mode is a metre at the top whatever the platform does."""
+    """TTDspFA leaves out the platform's motion: a unit of the mode is a metre at the top whatever
+    the platform does.
+    """
     point = oc4.at(0.0)
     names = point.outputs.names
     row = point.outputs.position[names.index("TTDspFA")]
@@ -114,7 +127,9 @@ def test_tower_top_deflection_is_relative_to_the_platform(oc4):
 
 
 def test_a_rotor_that_leans_back_feels_less_wind():
-    """An upwind rotor tilted by 5 degrees on a platform pitched by 4: cos(9) / cos(5) of the wind."""
+    """An upwind rotor tilted by 5 degrees on a platform pitched by 4: cos(9) / cos(5) of the
+    wind.
+    """
     tilt, pitch, still = np.radians(5.0), np.radians(4.0), np.zeros(3)
     nacelle = NacelleMotion(
         dofs=("surge", "heave", "pitch"),

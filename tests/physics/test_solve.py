@@ -1,4 +1,6 @@
-"""Responses: oscillators, Borgman's fixed point in a narrow sea, symmetries of a three-fold floater."""
+"""Responses: oscillators, Borgman's fixed point in a narrow sea, symmetries of a three-fold
+floater.
+"""
 
 from dataclasses import replace
 
@@ -33,7 +35,9 @@ G = 9.80665
 
 
 def narrow_sea(omega, variance, width=1e-3):
-    """A sea of one frequency nearly: a box of `width` times the frequency on 21 frequencies; and those frequencies."""
+    """A sea of one frequency nearly: a box of `width` times the frequency on 21 frequencies; and
+    those frequencies.
+    """
     grid = omega * (1 + width * np.linspace(-0.5, 0.5, 21))
     return grid, SeaState(
         kind="table", omega=grid, spectrum=np.full(21, variance / (grid[-1] - grid[0]))
@@ -48,7 +52,8 @@ def std(response, dof):
     )
 
 
-# --- linear oscillators ----------------------------------------------------------------------------------------------
+# --- linear oscillators
+# ----------------------------------------------------------------------------------------------
 
 
 @given(
@@ -82,10 +87,11 @@ def test_oscillator(simple_body, mass, added, stiffness, damping, force):
 
 @pytest.mark.parametrize("ratio", [0.005, 0.05, 0.3])
 def test_variance_in_white_noise(simple_body, ratio):
-    """pi S / (2 c k) for a one-sided force spectrum S per rad/s: the textbook variance of an oscillator in white noise.
+    """pi S / (2 c k) for a one-sided force spectrum S per rad/s: the textbook variance of an
+    oscillator in white noise.
 
-    The grid ends at 1/100 and 100 times the natural frequency; what lies below is 4 z / (100 pi) of it (0.4 % at z = 0.3),
-    what lies above 1e-6 z. 600 points resolve the rest to 0.1 %.
+    The grid ends at 1/100 and 100 times the natural frequency; what lies below is 4 z / (100 pi) of
+    it (0.4 % at z = 0.3), what lies above 1e-6 z. 600 points resolve the rest to 0.1 %.
     """
     mass, stiffness, force = 2.0, 3.0, 4.0
     natural = np.sqrt(stiffness / mass)
@@ -122,7 +128,9 @@ def test_wind_force(simple_body):
 
 @pytest.mark.parametrize("drag", ["relative", "third_order"])
 def test_added_force_acts_as_the_wind_does(oc4, drag):
-    """A force spectrum f S fᵀ gives the motions and the drag of a wind with the force f and spectrum S."""
+    """A force spectrum f S fᵀ gives the motions and the drag of a wind with the force f and
+    spectrum S.
+    """
     point = oc4.at(11.0)
     sea = SeaState(kind="jonswap", significant_height=3.0, peak_period=9.0)
     wind = WindState(mean_speed=11.0, hub_height=90.0, turbulence_class="B")
@@ -201,7 +209,8 @@ def test_responses_superpose_over_headings(oc4):
     assert np.allclose(together[1], alone[0], rtol=1e-10)
 
 
-# --- drag ------------------------------------------------------------------------------------------------------------
+# --- drag -----------------------------------------------------------------------------------------
+# -------------------
 
 M, C, K = 1000.0, 2000.0, 800.0  # kg, N/m, kg/m
 
@@ -210,7 +219,8 @@ M, C, K = 1000.0, 2000.0, 800.0  # kg, N/m, kg/m
 def test_fixed_point_of_the_bodys_own_velocity(simple_body, plate, height):
     """|x| |C - w^2 M + i w K sqrt(8/pi) sigma_v| = |X| s: solved for sigma_v by bisection.
 
-    2e-3: the iteration stops when coefficients change by 1e-3. The sea is 0.1 % wide, far from resonance.
+    2e-3: the iteration stops when coefficients change by 1e-3. The sea is 0.1 % wide, far from
+    resonance.
     """
     omega, force = 2.0, 5000.0
     grid, sea = narrow_sea(omega, height**2)
@@ -264,7 +274,9 @@ def test_fixed_point_of_the_relative_velocity(simple_body, plate, height):
 
 
 def test_a_body_of_drag_alone_moves_with_the_water(simple_body, plate):
-    """When drag rules, the relative velocity vanishes: heave is the water's own, e^{kz} per metre, in phase."""
+    """When drag rules, the relative velocity vanishes: heave is the water's own, e^{kz} per metre,
+    in phase.
+    """
     omega = 1.0
     grid, sea = narrow_sea(omega, 1.0)
     system = simple_body(
@@ -274,7 +286,8 @@ def test_a_body_of_drag_alone_moves_with_the_water(simple_body, plate):
         drag=plate(1e5, position=(0, 0, -5.0)),
     )
     response = solve(system, equilibrium(system), input_spectra(grid, sea, None), limit=400)
-    # K sqrt(8/pi) s^2 balances (C - w^2 M) times the motion, 0.6 N: a relative velocity s of 2e-3 m/s
+    # K sqrt(8/pi) s^2 balances (C - w^2 M) times the motion, 0.6 N: a relative velocity s of 2e-3
+    # m/s
     assert response.to_wave[0, 10, 0] == pytest.approx(np.exp(-(omega**2) / G * 5.0), abs=4e-3)
 
 
@@ -336,7 +349,9 @@ def test_more_waves_more_damping(oc4):
 
 
 def test_small_waves_are_linear(oc4):
-    """Drag vanishes with the waves: at 1 mm it gives the response without drag, except for 1e-3 or so at resonance."""
+    """Drag vanishes with the waves: at 1 mm it gives the response without drag, except for 1e-3 or
+    so at resonance.
+    """
     point = oc4.at(0.0)
     tiny = input_spectra(
         oc4.omega, SeaState(kind="jonswap", significant_height=1e-3, peak_period=10.0), None
@@ -360,7 +375,9 @@ def many_spectra(singles):
 @pytest.mark.parametrize("speed", [0.0, 11.0])
 def test_many_states_are_those_solved_one_by_one(oc4, speed, drag):
     """Each state is iterated by itself: what is left is the rounding of single precision (1e-7)
-    in the third-order terms and in the motion that moorings are averaged over; resonances enlarge it."""
+    in the third-order terms and in the motion that moorings are averaged over; resonances enlarge
+    it.
+    """
     point, wind = oc4.at(speed), None
     if speed:
         wind = WindState(mean_speed=speed, turbulence_class="B", hub_height=90.0)
@@ -405,7 +422,8 @@ def test_drag_that_has_not_settled_is_reported(oc4, drag):
     assert solve(point.system, point.mean, spectra, drag=drag).converged
 
 
-# --- grid ------------------------------------------------------------------------------------------------------------
+# --- grid -----------------------------------------------------------------------------------------
+# -------------------
 
 
 @given(
@@ -440,12 +458,15 @@ def test_grids_that_make_no_sense(arguments):
         frequency_grid(*arguments)
 
 
-# --- symmetry of the three-column semisubmersible --------------------------------------------------------------------
+# --- symmetry of the three-column semisubmersible
+# --------------------------------------------------------------------
 
 
 @pytest.fixture(scope="module")
 def symmetric(oc4):
-    """The embedded floater with its turbine replaced by a rigid mass on the axis: three-fold and mirror symmetric."""
+    """The embedded floater with its turbine replaced by a rigid mass on the axis: three-fold and
+    mirror symmetric.
+    """
     mass, stiffness, force = platform_matrices(
         RigidBody(mass=6e5, centre=[0, 0, 70.0], inertia=np.diag([5e8, 5e8, 2.5e7])), G
     )
@@ -484,7 +505,8 @@ def response_at(symmetric, heading):
 def test_mirrored_waves_mirror_the_response(symmetric, heading):
     """Waves from the other side: surge, heave, pitch alike, sway, roll, yaw opposite.
 
-    The coefficients of negative headings are mirror images, written with six digits; drag stops at 1e-3 in both alike.
+    The coefficients of negative headings are mirror images, written with six digits; drag stops at
+    1e-3 in both alike.
     """
     mirror = np.array([1, -1, 1, -1, 1, -1.0])
     a, b = response_at(symmetric, heading), response_at(symmetric, -heading)
@@ -500,8 +522,9 @@ def test_head_waves_do_not_move_it_sideways(symmetric):
 @pytest.mark.parametrize("turn", [120.0, -120.0])
 @pytest.mark.parametrize("heading", np.arange(0.0, 360.0, 30.0))
 def test_turning_the_waves_by_120_degrees_turns_the_response(symmetric, heading, turn):
-    """Three columns and three lines at 120 degrees. The panels of the mesh are not turned with the columns, so excitation and
-    added mass of equal columns differ by a per cent or so: 3 % of each motion's largest value.
+    """Three columns and three lines at 120 degrees. The panels of the mesh are not turned with the
+    columns, so excitation and added mass of equal columns differ by a per cent or so: 3 % of each
+    motion's largest value.
     """
     r = rotation([0, 0, np.radians(turn)])
     turned = np.kron(np.eye(2), r)
@@ -521,7 +544,9 @@ def test_turning_the_waves_by_120_degrees_turns_the_response(symmetric, heading,
 
 
 def test_a_spread_sea_is_the_sum_of_its_headings(oc4):
-    """The variance of a short-crested sea lies between those of its headings; sway appears, surge gets less."""
+    """The variance of a short-crested sea lies between those of its headings; sway appears, surge
+    gets less.
+    """
     point = oc4.at(0.0)
     omega = OMEGA
     common = {"kind": "jonswap", "significant_height": 3.0, "peak_period": 10.0}

@@ -30,7 +30,9 @@ def test_narrow_band():
 
 @pytest.mark.parametrize("cycles", [100, 1000, 10_000])
 def test_expected_extreme_of_narrow_band_maxima(cycles):
-    """Mean of the largest of N Rayleigh maxima, by integration; Davenport's asymptote is 1 % off at 100, less above."""
+    """Mean of the largest of N Rayleigh maxima, by integration; Davenport's asymptote is 1 % off at
+    100, less above.
+    """
     omega, spectrum = narrow()
     period = 2 * np.pi / np.hypot(0.5, 0.002)
     found = statistics(spectrum[:, None], omega, [0.0], cycles * period)
@@ -49,7 +51,9 @@ def test_equivalent_range_of_a_narrow_band():
 
 
 def test_published_peak_factor():
-    """Davenport 1964: g = sqrt(2 ln N) + 0.577 / sqrt(2 ln N); N = 600 gives 3.577 + 0.161 = 3.738."""
+    """Davenport 1964: g = sqrt(2 ln N) + 0.577 / sqrt(2 ln N); N = 600 gives 3.577 + 0.161 =
+    3.738.
+    """
     omega, spectrum = narrow()
     found = statistics(spectrum[:, None], omega, [0.0], 600 * 2 * np.pi / np.hypot(0.5, 0.002))
     assert found.extreme[0] / found.std[0] == pytest.approx(3.738, abs=1e-3)

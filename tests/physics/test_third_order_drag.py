@@ -1,4 +1,6 @@
-"""Drag to third order, against the exact oscillator in white noise and the drag force itself in time."""
+"""Drag to third order, against the exact oscillator in white noise and the drag force itself in
+time.
+"""
 
 from dataclasses import replace
 
@@ -20,7 +22,9 @@ DEEP = (0.0, 0.0, -5000.0)
 
 
 def oscillator(simple_body, plate, drag, linear, push):
-    """A heaving body with drag [kg/m] in water at rest and linear damping [N s/m], driven by a force per metre of wave [N/m]."""
+    """A heaving body with drag [kg/m] in water at rest and linear damping [N s/m], driven by a
+    force per metre of wave [N/m].
+    """
     return simple_body(
         mass=MASS * np.eye(6),
         stiffness=MASS * OMEGA**2 * np.eye(6),
@@ -49,10 +53,12 @@ def rates(response):
 
 
 def exact(drag, linear, force_spectrum):
-    """Standard deviation and excess kurtosis of the velocity by stochastic averaging, one-sided force spectrum [N2/(rad/s)].
+    """Standard deviation and excess kurtosis of the velocity by stochastic averaging, one-sided
+    force spectrum [N2/(rad/s)].
 
-    The amplitude A has the density A exp(-(2/D) (c A^2 / 4m + 4 K A^3 / 9 pi m)), D = pi S0 / m^2, S0 = S / 2 two-sided. White noise
-    without limits; what lies outside the band is taken off as for the linear oscillator of that variance, whose integral is pi / (2 c m).
+    The amplitude A has the density A exp(-(2/D) (c A^2 / 4m + 4 K A^3 / 9 pi m)), D = pi S0 / m^2,
+    S0 = S / 2 two-sided. White noise without limits; what lies outside the band is taken off as for
+    the linear oscillator of that variance, whose integral is pi / (2 c m).
     """
     diffusion = np.pi * force_spectrum / 2 / MASS**2
     a = np.linspace(0, 40 * np.sqrt(diffusion / (linear / MASS + 1e-3)), 400001)
@@ -74,7 +80,9 @@ def exact(drag, linear, force_spectrum):
 
 @pytest.mark.parametrize("linear", [0.0, 4.0, 10.0])
 def test_an_oscillator_in_white_noise_has_its_exact_variance(simple_body, plate, linear):
-    """With drag alone, and with a quarter and half of the damping linear, roughly; Borgman's linearisation is 2.2 % low with drag alone."""
+    """With drag alone, and with a quarter and half of the damping linear, roughly; Borgman's
+    linearisation is 2.2 % low with drag alone.
+    """
     system = oscillator(simple_body, plate, 60.0, linear, 100.0)
     drive = noise(system)
     truth, _ = exact(60.0, linear, 100.0**2 * drive.wave_spectrum[0].max())
@@ -99,7 +107,9 @@ def test_the_velocity_has_its_exact_kurtosis(simple_body, plate, linear):
 
 
 def test_coherence_and_response_are_those_of_the_drag_force_itself(simple_body, plate):
-    """The transfer function that the waves drive, and all of the energy, against many records solved with |v| v in time."""
+    """The transfer function that the waves drive, and all of the energy, against many records
+    solved with |v| v in time.
+    """
     system = oscillator(simple_body, plate, 60.0, 5.0, 100.0)
     drive = noise(system)
     mean = equilibrium(system)
@@ -127,7 +137,8 @@ def test_coherence_and_response_are_those_of_the_drag_force_itself(simple_body, 
     )
     linear = solve(system, mean, drive)
     plain = np.interp(omega[near], drive.omega, np.abs(linear.to_wave[0, :, 0]) ** 2)
-    # chance: 150 records of 18 lines leave 2 % in sums; the closure is good to a fifth of what drag's third order does (8 %)
+    # chance: 150 records of 18 lines leave 2 % in sums; the closure is good to a fifth of what
+    # drag's third order does (8 %)
     assert (at + more).sum() == pytest.approx(whole.sum(), rel=0.025)
     assert at.sum() == pytest.approx(coherent.sum(), rel=0.03)
     assert abs((at + more).sum() / whole.sum() - 1) < 0.5 * abs(plain.sum() / whole.sum() - 1)

@@ -1,4 +1,6 @@
-"""Thrust in turbulence against thrust curves with known means, and the embedded turbine against OpenFAST in turbulent wind."""
+"""Thrust in turbulence against thrust curves with known means, and the embedded turbine against
+OpenFAST in turbulent wind.
+"""
 
 from pathlib import Path
 
@@ -42,7 +44,8 @@ def test_thrust_with_the_cube_of_the_wind():
     curve = rotor(lambda ratio, pitch: (1 - pitch) / ratio)
     thrust = steady(curve)
     found = linearise_thrust(curve, SPEED, ROTOR, thrust, STD)
-    # bicubic spline of 1 / ratio with steps of 0.25, and winds beyond the table's edge (3 standard deviations) with its edge value
+    # bicubic spline of 1 / ratio with steps of 0.25, and winds beyond the table's edge (3 standard
+    # deviations) with its edge value
     assert found.gain == pytest.approx(1 + STD**2 / SPEED**2, rel=2e-3)
     assert found.change == pytest.approx(3 * thrust * STD**2 / SPEED**2, rel=5e-3)
 
@@ -63,7 +66,9 @@ def test_what_the_table_does_not_have_is_named():
 
 
 def test_a_hub_that_moves_with_the_wind_feels_none():
-    """Wind force and damping change together: without wind and rotor damping alone, u = v leaves no force."""
+    """Wind force and damping change together: without wind and rotor damping alone, u = v leaves no
+    force.
+    """
     force, row = np.array([8e4, 0, 0, 0, 7e6, 0]), np.array([1.0, 0, 0, 0, 90.0, 0])
     zero = np.zeros((6, 6))
     turbine = TurbineMatrices(
@@ -85,7 +90,9 @@ def test_a_hub_that_moves_with_the_wind_feels_none():
 
 
 def test_openfasts_thrust_in_turbulence_is_smaller_on_average():
-    """The embedded turbine at 11 m/s: mean thrust of three turbulent records less that of steady wind."""
+    """The embedded turbine at 11 m/s: mean thrust of three turbulent records less that of steady
+    wind.
+    """
     model = fowtio.build(fowtio.load(VALIDATION / "oc4_deepcwind" / "oc4.fowt"))
     note = next(n for n in model.notes if n.startswith("thrust at 11 m/s"))
     predicted = 1e3 * float(note.split("mean ")[1].split(" kN")[0])
@@ -93,7 +100,8 @@ def test_openfasts_thrust_in_turbulence_is_smaller_on_average():
     records = [fowtio.read_timeseries(folder / f"ww11_s{k}.outb") for k in (1, 2, 3)]
     means = np.array([_thrust(r).mean() for r in records])
     calm = _thrust(fowtio.read_timeseries(folder / "steady.outb")).mean()
-    # the records' mean winds differ by chance: three standard errors of three seeds, some 4 kN, against a change of 10
+    # the records' mean winds differ by chance: three standard errors of three seeds, some 4 kN,
+    # against a change of 10
     assert predicted == pytest.approx(means.mean() - calm, abs=3 * means.std(ddof=1) / np.sqrt(3))
     assert predicted < -5e3
 

@@ -1,4 +1,6 @@
-"""Tower finite elements: textbook cantilevers, buckling, rigid bodies, OpenFAST's frequencies, ElastoDyn's polynomials."""
+"""Tower finite elements: textbook cantilevers, buckling, rigid bodies, OpenFAST's frequencies,
+ElastoDyn's polynomials.
+"""
 
 from dataclasses import replace
 from pathlib import Path
@@ -56,11 +58,14 @@ DTU, NREL = (
 )
 
 
-# --- closed forms ----------------------------------------------------------------------------------------------------
+# --- closed forms ---------------------------------------------------------------------------------
+# -------------------
 
 
 def test_cantilever_of_the_textbook():
-    """Roots of cos(b) cosh(b) = -1: 1.875104, 4.694091, 7.854757; cubic elements err as (b/n)^4, 1e-6 with 40 of them."""
+    """Roots of cos(b) cosh(b) = -1: 1.875104, 4.694091, 7.854757; cubic elements err as (b/n)^4,
+    1e-6 with 40 of them.
+    """
     modes = bending_modes(tower(), head(), 0.0, count=3, elements=40)
     exact = np.array([1.87510407, 4.69409113, 7.85475744]) ** 2 * EULER
     assert np.allclose(modes.frequency, np.tile(exact, 2), rtol=3e-6)
@@ -76,11 +81,14 @@ def test_cantilever_of_the_textbook():
 
 @pytest.mark.parametrize(("mass", "inertia"), [(2.0, 0.0), (0.5, 0.1), (1.0, 0.4)])
 def test_cantilever_with_a_rigid_body_on_top(mass, inertia):
-    """Frequency equation of a beam with tip mass m mu L and tip inertia j mu L^3: the determinant of its end conditions."""
+    """Frequency equation of a beam with tip mass m mu L and tip inertia j mu L^3: the determinant
+    of its end conditions.
+    """
 
     def determinant(b):
         c, s, ch, sh = np.cos(b), np.sin(b), np.cosh(b), np.sinh(b)
-        # w = A (cos - cosh) + B (sin - sinh); end: w'' = j b^4 w', w''' = -m b^4 w (lengths in L, mass in mu L)
+        # w = A (cos - cosh) + B (sin - sinh); end: w'' = j b^4 w', w''' = -m b^4 w (lengths in L,
+        # mass in mu L)
         first = (-c - ch) - inertia * b**3 * (-s - sh), (-s - sh) - inertia * b**3 * (c - ch)
         second = (s - sh) + mass * b * (c - ch), (-c - ch) + mass * b * (s - sh)
         return first[0] * second[1] - first[1] * second[0]
@@ -99,8 +107,9 @@ def test_cantilever_with_a_rigid_body_on_top(mass, inertia):
 
 
 def test_weight_lowers_the_frequency_to_zero_at_euler_s_load():
-    """A top mass whose weight is pi2 EI / 4 L2 buckles a light column (its own 8 t of 20,000 t are a ten-thousandth of that):
-    at 0.999 of it what is left of the stiffness is about 1e-3, of the frequency 0.03; at 1.001 nothing stands.
+    """A top mass whose weight is pi2 EI / 4 L2 buckles a light column (its own 8 t of 20,000 t are
+    a ten-thousandth of that): at 0.999 of it what is left of the stiffness is about 1e-3, of the
+    frequency 0.03; at 1.001 nothing stands.
     """
     light = tower(mass_density=[100.0, 100.0])
     critical = np.pi**2 * EI / (4 * LENGTH**2) / G
@@ -114,7 +123,9 @@ def test_weight_lowers_the_frequency_to_zero_at_euler_s_load():
 
 
 def test_a_tower_buckles_under_its_own_weight():
-    """Greenhill 1881: a uniform column carries at most 7.8373 EI / L3 of its own weight per length."""
+    """Greenhill 1881: a uniform column carries at most 7.8373 EI / L3 of its own weight per
+    length.
+    """
     parts = tower_matrices(tower(), head(), 1.0, elements=60)
     nodes = parts.plane("fa")
     here = np.ix_(nodes, nodes)
@@ -127,7 +138,9 @@ def test_a_tower_buckles_under_its_own_weight():
 
 
 def test_a_free_platform_and_its_tower_move_as_a_free_beam_with_a_body():
-    """With a platform of no mass and no stiffness the tower is a free-free beam: b = 4.730041 for the first bending mode."""
+    """With a platform of no mass and no stiffness the tower is a free-free beam: b = 4.730041 for
+    the first bending mode.
+    """
     found = bending_modes(
         tower(base_height=0.0, top_height=LENGTH),
         head(),
@@ -150,7 +163,9 @@ def test_a_heavy_platform_is_a_clamped_base():
 
 
 def test_a_floating_base_stiffens_the_first_mode():
-    """A platform that can recoil leaves less inertia in the mode, so the frequency rises (Rayleigh's quotient)."""
+    """A platform that can recoil leaves less inertia in the mode, so the frequency rises
+    (Rayleigh's quotient).
+    """
     body = head(3.5e5, (0.0, 0.0, 2.0), 2e7)
     platform = rigid_mass(1.4e7, [0, 0, -13.0], 1e10 * np.eye(3))
     stiffness = np.diag([7e4, 7e4, 4e6, 1.5e9, 1.5e9, 1e8])
@@ -165,7 +180,9 @@ def test_a_floating_base_stiffens_the_first_mode():
 @settings(max_examples=20)
 @given(st.integers(0, 10_000))
 def test_platform_block_is_a_rigid_body(seed):
-    """Without bending the tower and what it carries are a rigid body: total mass, first moments, parallel axes."""
+    """Without bending the tower and what it carries are a rigid body: total mass, first moments,
+    parallel axes.
+    """
     rng = np.random.default_rng(seed)
     root = rng.normal(size=(3, 3))
     body = RigidBody(mass=3e5, centre=rng.normal(size=3), inertia=1e6 * root @ root.T)
@@ -181,12 +198,13 @@ def test_platform_block_is_a_rigid_body(seed):
     assert np.allclose(np.diag(parts.geometric)[[0, 1, 2, 5]], 0.0, atol=1e-6)
 
 
-# --- other programs and published values -----------------------------------------------------------------------------
+# --- other programs and published values
+# -----------------------------------------------------------------------------
 
 
 def test_dtu_10_mw_clamped():
-    """OpenFAST 5.0 with TwFADOF1 and 2, parked, base clamped: 0.3941 and 2.3047 Hz; an independent code of 200 elements:
-    0.39406 and 2.3039 Hz. The two differ by 0.05 %; 0.1 % is allowed.
+    """OpenFAST 5.0 with TwFADOF1 and 2, parked, base clamped: 0.3941 and 2.3047 Hz; an independent
+    code of 200 elements: 0.39406 and 2.3039 Hz. The two differ by 0.05 %; 0.1 % is allowed.
     """
     structure = deck(DTU)
     modes = bending_modes(structure.tower, rotor_nacelle(structure), structure.gravity)
@@ -203,7 +221,9 @@ def test_dtu_10_mw_clamped():
 
 
 def test_nrel_5_mw_clamped():
-    """OpenFAST 5.0, parked, base clamped: 0.3709 Hz with TwFADOF1 alone; 0.3705 and 2.587 Hz with both, four digits each."""
+    """OpenFAST 5.0, parked, base clamped: 0.3709 Hz with TwFADOF1 alone; 0.3705 and 2.587 Hz with
+    both, four digits each.
+    """
     structure = deck(NREL)
     assert np.isclose(
         clamped_frequencies(structure, ("tower_fa1",))[0] / (2 * np.pi), 0.3709, rtol=2e-4
@@ -221,7 +241,9 @@ def test_nrel_5_mw_clamped():
 
 
 def test_oc4_tower_on_its_platform(oc4):
-    """OpenFAST's decay of the tower in still water: 2.309 s, read to about 0.1 %; radiation at that frequency moves it little."""
+    """OpenFAST's decay of the tower in still water: 2.309 s, read to about 0.1 %; radiation at that
+    frequency moves it little.
+    """
     structure = oc4.deck.elastodyn.structure
     mass, stiffness, _ = platform_matrices(structure.platform, structure.gravity)
     found = bending_modes(
@@ -238,8 +260,9 @@ def test_oc4_tower_on_its_platform(oc4):
 
 @pytest.mark.parametrize("name", [DTU, NREL])
 def test_modal_quantities_agree_with_elastodyn_s_discretisation(name):
-    """Fitted polynomials on ElastoDyn's nodes against the shapes on finite elements: node count and fit leave 0.6 % in what
-    the second modes' curvature enters, and 1e-4 in masses and couplings of the first.
+    """Fitted polynomials on ElastoDyn's nodes against the shapes on finite elements: node count and
+    fit leave 0.6 % in what the second modes' curvature enters, and 1e-4 in masses and couplings of
+    the first.
     """
     structure = deck(name)
     s = bending_modes(structure.tower, rotor_nacelle(structure), structure.gravity)
@@ -258,7 +281,9 @@ def test_modal_quantities_agree_with_elastodyn_s_discretisation(name):
 
 
 def test_modal_quantities_follow_the_thesis():
-    """Equations 4.17 and 4.18 with the errata: M17, M57, M77 and C57 by plain sums over the shape."""
+    """Equations 4.17 and 4.18 with the errata: M17, M57, M77 and C57 by plain sums over the
+    shape.
+    """
     structure = deck(DTU)
     body = rotor_nacelle(structure)
     s = bending_modes(structure.tower, body, structure.gravity, elements=200)
@@ -289,7 +314,8 @@ def test_modal_quantities_follow_the_thesis():
     )  # rounding grows as elements^4
 
 
-# --- polynomials -----------------------------------------------------------------------------------------------------
+# --- polynomials ----------------------------------------------------------------------------------
+# -------------------
 
 
 @settings(max_examples=30)
@@ -314,7 +340,8 @@ def test_fits_of_a_real_tower():
     assert np.allclose(fit.coefficients.sum(axis=1), 1.0, atol=1e-12)
     assert np.all(fit.residual < 1e-3)
     fitted = replace(structure, tower=with_modes(structure.tower, fit))
-    # polynomials are a subspace: never below the finite elements but for discretisation (79 nodes, 2e-5), and close above
+    # polynomials are a subspace: never below the finite elements but for discretisation (79 nodes,
+    # 2e-5), and close above
     ratio = clamped_frequencies(fitted, TOWER_MODES[:2]) / shapes.frequency[:2] - 1
     assert np.all((ratio > -5e-5) & (ratio < 1e-3))
 

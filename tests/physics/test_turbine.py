@@ -1,4 +1,6 @@
-"""Tower and rotor-nacelle assembly from structural data: cantilevers, rigid bodies, OpenFAST's own matrices."""
+"""Tower and rotor-nacelle assembly from structural data: cantilevers, rigid bodies, OpenFAST's own
+matrices.
+"""
 
 from dataclasses import replace
 
@@ -76,7 +78,8 @@ def structure(tower=None, nacelle=None, blades=None) -> TurbineStructure:
     )
 
 
-# --- tower modes -----------------------------------------------------------------------------------------------------
+# --- tower modes ----------------------------------------------------------------------------------
+# -------------------
 
 
 @given(st.lists(st.floats(-2, 2), min_size=5, max_size=5), st.integers(0, 3))
@@ -93,14 +96,17 @@ def test_polynomials_and_their_derivatives(coefficients, derivative):
 def test_stiffness_integral():
     """EI / L^3 times the integral of (phi'')^2, 16/5 for 4 (1 - x)^2, the curvature of this shape.
 
-    Midpoint sums over 200 elements lack (1/200)^2 / 24 times 64, the change of the integrand's slope: 2.1e-5 of it.
+    Midpoint sums over 200 elements lack (1/200)^2 / 24 times 64, the change of the integrand's
+    slope: 2.1e-5 of it.
     """
     found = tower_modes(uniform(), ("tower_fa1",))
     assert found.stiffness[0, 0] == pytest.approx(EI / LENGTH**3 * 16 / 5, rel=3e-5)
 
 
 def test_first_frequency_of_a_cantilever():
-    """Rayleigh's quotient of the static shape is 3.530 sqrt(EI / (mu L^4)), 0.4 % above the exact 3.516 and never below it."""
+    """Rayleigh's quotient of the static shape is 3.530 sqrt(EI / (mu L^4)), 0.4 % above the exact
+    3.516 and never below it.
+    """
     found = tower_modes(uniform(), ("tower_fa1",))
     frequency = np.sqrt(found.stiffness[0, 0] / (found.mass @ found.shape[:, 0] ** 2))
     factor = frequency / np.sqrt(EI / (MU * LENGTH**4))
@@ -118,7 +124,9 @@ def test_damping_is_that_of_the_bare_tower():
 
 
 def test_nodes_slopes_and_shortening():
-    """Elements' midpoints; the top's slope; the axis shortens by half the integral of slope squared."""
+    """Elements' midpoints; the top's slope; the axis shortens by half the integral of slope
+    squared.
+    """
     found = tower_modes(uniform(), ("tower_fa1",))
     assert found.height[0] == pytest.approx(10.0 + LENGTH / 400)
     assert found.mass.sum() == pytest.approx(MU * LENGTH)
@@ -167,7 +175,8 @@ def test_unknown_mode():
         tower_modes(uniform(), ("tower_fa3",))
 
 
-# --- rotor and nacelle -----------------------------------------------------------------------------------------------
+# --- rotor and nacelle
+# -----------------------------------------------------------------------------------------------
 
 
 def spinning(r: Rotor, azimuth: float) -> RigidBody:
@@ -194,7 +203,9 @@ def spinning(r: Rotor, azimuth: float) -> RigidBody:
 @given(st.floats(0, 2 * np.pi), st.floats(-0.2, 0.2), st.floats(-0.2, 0.2), st.integers(3, 5))
 @settings(max_examples=30)
 def test_three_and_more_blades_are_a_disk(azimuth, tilt, cone, blades):
-    """At any azimuth the blades have the same mass matrix: that of rotor_nacelle, built at azimuth zero."""
+    """At any azimuth the blades have the same mass matrix: that of rotor_nacelle, built at azimuth
+    zero.
+    """
     r = replace(rotor(blades, tilt, cone, 1000.0), hub_mass=0.0, hub_inertia=0.0)
     still, turned = rotor_nacelle(structure(blades=r)), spinning(r, azimuth)
     assert still.mass == pytest.approx(turned.mass)
@@ -226,7 +237,8 @@ def test_hub_and_nacelle_join_by_the_parallel_axis_theorem():
     assert np.allclose(body.inertia, inertia)
 
 
-# --- matrices --------------------------------------------------------------------------------------------------------
+# --- matrices -------------------------------------------------------------------------------------
+# -------------------
 
 
 def test_rigid_tower_is_a_rigid_body():
@@ -248,7 +260,9 @@ def test_rigid_tower_is_a_rigid_body():
 
 
 def test_heavy_top_on_a_light_cantilever():
-    """Top mass m on a massless tower of shape x^2: k = 4 EI / L^3 less the weight's m g times 4/(3 L), coupling m g with pitch."""
+    """Top mass m on a massless tower of shape x^2: k = 4 EI / L^3 less the weight's m g times 4/(3
+    L), coupling m g with pitch.
+    """
     tower = uniform(modes=(1.0, 0, 0, 0, 0), mass_density=[1e-9, 1e-9])
     found = structural_matrices(structure(tower, head(3e5)))
     assert found.stiffness[6, 6] == pytest.approx(
@@ -261,7 +275,9 @@ def test_heavy_top_on_a_light_cantilever():
 
 
 def test_an_eccentric_top_bends_the_tower():
-    """Weight off the axis turns the top: generalised force m g x times the slope, balanced by the static deflection."""
+    """Weight off the axis turns the top: generalised force m g x times the slope, balanced by the
+    static deflection.
+    """
     found = structural_matrices(
         structure(uniform(mass_density=[1e-9, 1e-9]), head(1e5, (-0.5, 0, 0)))
     )
@@ -294,7 +310,9 @@ def test_mass_is_symmetric_and_positive(mass, x, y, z, tilt, cone, blade):
 @given(st.floats(-2.0, 2.0), st.floats(-3.0, 3.0), st.floats(-3.0, 3.0))
 @settings(max_examples=20)
 def test_stiffness_is_symmetric_but_for_yaw(deflection, x, y):
-    """Weight has a potential: among deflections, roll and pitch the stiffness is symmetric; yaw has no row (fixed directions)."""
+    """Weight has a potential: among deflections, roll and pitch the stiffness is symmetric; yaw has
+    no row (fixed directions).
+    """
     s = structure(uniform(nodes=20), head(2e5, (x, y, 2.0)))
     k = structural_matrices(s, ("tower_fa1", "tower_ss1"), (deflection, -deflection)).stiffness
     keep = [3, 4, 6, 7]
@@ -304,7 +322,9 @@ def test_stiffness_is_symmetric_but_for_yaw(deflection, x, y):
 
 
 def test_side_to_side_mirrors_fore_aft():
-    """A symmetric turbine: sway, roll and the sideways mode are surge, pitch and the fore-aft mode with the signs of the turn."""
+    """A symmetric turbine: sway, roll and the sideways mode are surge, pitch and the fore-aft mode
+    with the signs of the turn.
+    """
     found = structural_matrices(
         structure(nacelle=head(3e5, (0, 0, 2.0), 1e6)), ("tower_fa1", "tower_ss1")
     )
@@ -317,7 +337,9 @@ def test_side_to_side_mirrors_fore_aft():
 
 
 def test_motion_of_a_point_on_the_top():
-    """A metre of the mode moves a point 3 m above the top by 1 m and 3 m times the slope, and turns it."""
+    """A metre of the mode moves a point 3 m above the top by 1 m and 3 m times the slope, and turns
+    it.
+    """
     dofs = (*PLATFORM_DOFS, "tower_fa1")
     motion = tower_top_motion(structure(), dofs, [0.0, 0.0, 3.0])
     slope = 4 / 3 / LENGTH
@@ -326,7 +348,9 @@ def test_motion_of_a_point_on_the_top():
 
 
 def test_gradients_of_the_wind_make_moments():
-    """More wind above pushes the top of the disk: positive pitch. More wind at +y turns the disk about -z: negative yaw."""
+    """More wind above pushes the top of the disk: positive pitch. More wind at +y turns the disk
+    about -z: negative yaw.
+    """
     s = structure(nacelle=head(1e5))
     turbine = replace(structural_matrices(s), wind_force=np.array([1e5, 0, 0, 0, 9e6, 0, 1e5]))
     force = gradient_forces(s, turbine, 1000.0)
@@ -336,11 +360,14 @@ def test_gradients_of_the_wind_make_moments():
     assert np.allclose(force[:, :3], 0, atol=1e-6)
 
 
-# --- against OpenFAST ------------------------------------------------------------------------------------------------
+# --- against OpenFAST
+# ------------------------------------------------------------------------------------------------
 
 
 def test_masses_of_the_embedded_turbine(oc4):
-    """OC3/OC4 documents: tower 249 718 kg, hub height 90 m, rotor-nacelle assembly 350 000 kg (rotor 110 000, nacelle 240 000)."""
+    """OC3/OC4 documents: tower 249 718 kg, hub height 90 m, rotor-nacelle assembly 350 000 kg
+    (rotor 110 000, nacelle 240 000).
+    """
     s = oc4.deck.elastodyn.structure
     assert tower_modes(s.tower, ()).mass.sum() == pytest.approx(249_718, rel=1e-3)
     # blades are lumped at 17 nodes: 0.3 %

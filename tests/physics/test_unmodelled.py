@@ -51,7 +51,9 @@ def smoothing():
 
 
 def test_known_terms_come_back(smoothing):
-    """Added to both motions; least squares converge to the exact answer when the reference has no noise."""
+    """Added to both motions; least squares converge to the exact answer when the reference has no
+    noise.
+    """
     added, harder = np.array([5e4, -8e7]), np.array([1.5e3, -2e7])
     _, reference = spectra(B + np.diag(added), C + np.diag(harder))
     found = fit(reference, smoothing)
@@ -68,8 +70,9 @@ def test_a_perfect_model_lacks_nothing(smoothing):
 
 
 def test_noise_is_reported_as_a_standard_error(smoothing):
-    """15 % noise on each line: within six of its own standard errors (neighbouring averages share half of their lines) and a bias of 1 %
-    of the stiffness, since the root of a noisy spectrum is a little low.
+    """15 % noise on each line: within six of its own standard errors (neighbouring averages share
+    half of their lines) and a bias of 1 % of the stiffness, since the root of a noisy spectrum is a
+    little low.
     """
     added = np.array([5e4, 8e7])
     _, reference = spectra(B + np.diag(added), C)

@@ -1,4 +1,6 @@
-"""Mean and slow drift: closed forms of constant transfer functions, Newman's approximation, headings."""
+"""Mean and slow drift: closed forms of constant transfer functions, Newman's approximation,
+headings.
+"""
 
 from dataclasses import replace
 
@@ -129,7 +131,9 @@ def test_two_parts_of_one_sea():
 
 
 def test_headings():
-    """Between data the forces are interpolated; outside, those of the nearest heading are turned."""
+    """Between data the forces are interpolated; outside, those of the nearest heading are
+    turned.
+    """
     mean = np.zeros((2, len(DATA), 6))
     mean[0, :, 0], mean[1, :, 0] = 1.0, 3.0
     of = drift(mean, heading=(0.0, 1.0))
@@ -155,7 +159,9 @@ def test_many_states_are_those_one_by_one():
 
 @pytest.mark.parametrize("full", [True, False])
 def test_force_in_a_record(full):
-    """Two waves of 1 and 2 m: T₁₁ + 4 T₂₂ + 4 Re{T₁₂ exp(i(ω₁ - ω₂)t)}, with frequencies of the data."""
+    """Two waves of 1 and 2 m: T₁₁ + 4 T₂₂ + 4 Re{T₁₂ exp(i(ω₁ - ω₂)t)}, with frequencies of the
+    data.
+    """
     count, step = 600, 1.0
     data = 2 * np.pi * np.arange(20, 160, 10) / (count * step)
     transfer = np.zeros((1, len(data), len(data), 6), dtype=complex)

@@ -1,4 +1,6 @@
-"""Wind spectra at a point and over the rotor, against closed forms, published values and brute force."""
+"""Wind spectra at a point and over the rotor, against closed forms, published values and brute
+force.
+"""
 
 import numpy as np
 import pytest
@@ -31,7 +33,9 @@ def in_hz(state, frequency):
 
 
 def variance_up_to(state, top):
-    """The integral of the spectrum up to a frequency [Hz], by adaptive quadrature in the logarithm of frequency."""
+    """The integral of the spectrum up to a frequency [Hz], by adaptive quadrature in the logarithm
+    of frequency.
+    """
     return quad(lambda y: float(in_hz(state, np.exp(y))) * np.exp(y), -35, np.log(top), limit=400)[
         0
     ]
@@ -50,7 +54,9 @@ def test_normal_turbulence():
 
 
 def test_extreme_turbulence():
-    """IEC 61400-1 ed. 3, eq. 19, by hand: class I has 10 m/s annual mean, so 0.072 (5 + 3)(12/2 - 4) + 10 = 11.152."""
+    """IEC 61400-1 ed. 3, eq. 19, by hand: class I has 10 m/s annual mean, so 0.072 (5 + 3)(12/2 -
+    4) + 10 = 11.152.
+    """
     assert turbulence_sigma("B", "ETM", 12.0) == pytest.approx(2 * 0.14 * 11.152, rel=1e-14)
     assert turbulence_sigma("B", "ETM", 12.0, "III") == pytest.approx(
         2 * 0.14 * (0.072 * 6.75 * 2 + 10), rel=1e-14
@@ -107,7 +113,9 @@ def test_von_karman_variance():
 
 
 def test_api_spectrum():
-    """ISO 19901-1, A.7.4: 320 (U0/10)^2 (z/10)^0.45 at zero frequency, U(z) = U0 (1 + C ln(z/10))."""
+    """ISO 19901-1, A.7.4: 320 (U0/10)^2 (z/10)^0.45 at zero frequency, U(z) = U0 (1 + C
+    ln(z/10)).
+    """
     at_ten = wind(spectrum="api", hub_height=10.0, mean_speed=10.0)
     assert in_hz(at_ten, 0.0) == pytest.approx(320.0, rel=1e-12)
     expected = 320 / (1 + 17.2**0.468) ** (5 / 3 / 0.468)

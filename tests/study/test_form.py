@@ -1,4 +1,6 @@
-"""One description of an input file: what it reads, what it refuses, what it writes, what it documents."""
+"""One description of an input file: what it reads, what it refuses, what it writes, what it
+documents.
+"""
 
 import numpy as np
 import pytest

@@ -30,7 +30,9 @@ ROSCO = """! Controller input of the tests
 
 @pytest.fixture
 def deck(tmp_path):
-    """The embedded deck in a folder whose name has a blank, with a controller as ServoDyn names it."""
+    """The embedded deck in a folder whose name has a blank, with a controller as ServoDyn names
+    it.
+    """
     folder = tmp_path / "my turbine"
     shutil.copytree(OC4 / "input", folder)
     fst = folder / "oc4.fst"
@@ -46,7 +48,9 @@ def deck(tmp_path):
 
 
 def test_rotor_table_through_the_controller(deck, tmp_path):
-    """Operation of the NREL 5 MW turbine from its generator's speeds: 12.1 and 6.9 rpm, 5.297 MW, rated at 11.4 m/s."""
+    """Operation of the NREL 5 MW turbine from its generator's speeds: 12.1 and 6.9 rpm, 5.297 MW,
+    rated at 11.4 m/s.
+    """
     path, notes = write_deck_study(deck, tmp_path / "study")
     case = load(path)
     assert case.deck.resolve() == deck.resolve()
@@ -56,7 +60,8 @@ def test_rotor_table_through_the_controller(deck, tmp_path):
     assert case.rotor.rated_power == pytest.approx(5.2966e6, rel=1e-4)
     speeds = [s.wind_speed for s in case.states if s.wind_speed > 0]
     assert len(speeds) == 3
-    # states are at steps of 0.5 m/s; the table's own largest power coefficient shifts rated a little
+    # states are at steps of 0.5 m/s; the table's own largest power coefficient shifts rated a
+    # little
     assert speeds[1] == pytest.approx(11.4, abs=0.6)
     assert any("DISCON.IN" in note for note in notes)
 
@@ -69,7 +74,9 @@ def test_the_first_state_has_no_wind(deck, tmp_path):
 
 
 def test_linearisations_beside_the_deck(deck, tmp_path):
-    """Files of several wind speeds and of one module in folders beside the deck: grouped by their headers, the module's left out."""
+    """Files of several wind speeds and of one module in folders beside the deck: grouped by their
+    headers, the module's left out.
+    """
     shutil.copytree(OC4 / "linearisation", deck.parents[1] / "linearisation")
     shutil.copytree(deck.parent, deck.parents[1] / "input")  # their decks name its files
     fst = deck.parents[1] / "linearisation" / "turbine" / "own.fst"

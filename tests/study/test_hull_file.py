@@ -59,7 +59,10 @@ def test_files_of_no_hull_are_refused(read):
             ),
         ),
         (
-            'kind = "barge"\nlength = -1.0\nwidth = "ten"\ndraft = 4.0\n[bem]\nmethod = "magic"\naround = 2.5',
+            (
+                'kind = "barge"\nlength = -1.0\nwidth = "ten"\ndraft = 4.0\n[bem]\nmethod ='
+                ' "magic"\naround = 2.5'
+            ),
             (
                 "line 2: length is -1.0, expected a number above 0",
                 "line 3: width is 'ten', expected a number",
@@ -68,7 +71,10 @@ def test_files_of_no_hull_are_refused(read):
             ),
         ),
         (
-            'kind = "barge"\nlength = 40.0\nwidth = 9.0\ndraft = 4.0\nmoonpool = 10.0\nmoonpool_cap = 0.05\n[bem]\ndepth = 3.0',
+            (
+                'kind = "barge"\nlength = 40.0\nwidth = 9.0\ndraft = 4.0\nmoonpool ='
+                " 10.0\nmoonpool_cap = 0.05\n[bem]\ndepth = 3.0"
+            ),
             (
                 "line 5: moonpool is 10 m wide; the barge is 40 x 9 m",
                 "line 6: moonpool_cap is 0.05 m, too little water for panels of 4 m; give 0",
@@ -86,7 +92,10 @@ def test_files_of_no_hull_are_refused(read):
             ("line 4: pontoon_diameter is missing",),
         ),
         (
-            'kind = "tlp"\ndiameter = 10.0\ndraft = 20.0\npontoon_length = 9.0\npontoon_diameter = 11.0\npontoons = 3',
+            (
+                'kind = "tlp"\ndiameter = 10.0\ndraft = 20.0\npontoon_length ='
+                " 9.0\npontoon_diameter = 11.0\npontoons = 3"
+            ),
             (
                 "line 6: pontoons is 3; the mesh is symmetric and takes 4",
                 "not less than the column",

@@ -37,7 +37,9 @@ JUDGED = ("PtfmSurge", "PtfmHeave", "PtfmPitch", "TTDspFA", "TwrBsMyt", "T[2]", 
     ],
 )
 def test_loads_in_operation_are_those_of_openfast_with_rosco(recorded, name, limit):
-    """Standard deviations and equivalent ranges within 5 %, near rated wind speed 10 %; means 2 %."""
+    """Standard deviations and equivalent ranges within 5 %, near rated wind speed 10 %; means 2
+    %.
+    """
     found = errors(recorded, name)
     for judged in (*JUDGED, *(["BldPitch1"] if name != "op08" else [])):
         assert abs(found[judged].std_error) < limit, judged

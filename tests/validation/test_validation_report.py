@@ -119,7 +119,9 @@ def test_periods_of_decays(decays, k, period):
 
 @pytest.mark.parametrize("k", [0, 1, 2])
 def test_damping_of_decays(decays, k):
-    """At half the first amplitude, where linear and quadratic damping need not be told apart: 2 %."""
+    """At half the first amplitude, where linear and quadratic damping need not be told apart: 2
+    %.
+    """
     assert abs(decays[k].damping_error) < 0.02
     assert decays[k].fit.residual < 1e-3
 

@@ -46,7 +46,9 @@ def test_the_beginning_of_a_record_is_found(made):
 
 @pytest.mark.parametrize("degrees", [0, 90, 180])
 def test_a_record_may_outlast_its_field_in_any_direction(made, monkeypatch, degrees):
-    """One blade in a linear shear feels the gust plus cos(azimuth), also after the field repeats."""
+    """One blade in a linear shear feels the gust plus cos(azimuth), also after the field
+    repeats.
+    """
     u, v = np.random.default_rng(1).normal(size=(2, 480))
     field = made(lambda t, y, z: 10 + u[:, None, None] + 0 * y + 0.01 * (z - 90))
     field = replace(field, velocity=field.velocity + v[:, None, None, None] * [0, 1, 0])

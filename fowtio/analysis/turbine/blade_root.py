@@ -36,15 +36,6 @@ def blade_root_channel(
 ) -> tuple[LinearOutputs | None, BladeRoot | None]:
     """The flapwise moment at the root of a blade as a linear channel, and its other parts.
 
-    Parameters
-    ----------
-    system : System
-    turbine : TurbineMatrices
-    mean : MeanPosition
-    deck : Deck
-    operation : Operation
-    options : Options
-
     Returns
     -------
     channel : LinearOutputs or None

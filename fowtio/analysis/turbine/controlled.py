@@ -70,7 +70,6 @@ def deck_rotor(
 
     Parameters
     ----------
-    deck : Deck
     table : Path, optional
         Rotor performance table, for OpenFAST's simple variable-speed control, which names none.
     loads : {"blades", "table"}
@@ -166,15 +165,12 @@ class ControlledTurbine:
 
     Attributes
     ----------
-    turbine : TurbineMatrices
-    rotor : ControlledRotor
     response : RotorResponse
         With the hub at rest.
     within : float
         Standard deviation of the wind within the disk [m/s].
     speed_std : float
         Standard deviation of the rotor speed with the hub at rest [rad/s].
-    note : str
     """
 
     turbine: TurbineMatrices
@@ -202,16 +198,10 @@ def controlled_turbines(
 
     Parameters
     ----------
-    deck : Deck
-    rotor : ControlledRotor
     modes : sequence of str
         Tower modes.
     winds : sequence of (float, WindState or None)
         Mean wind speeds [m/s] with their turbulence, None in steady wind.
-
-    Returns
-    -------
-    list of ControlledTurbine
 
     Raises
     ------
@@ -326,7 +316,6 @@ class ClosedLoopRotor:
 
     Attributes
     ----------
-    response : RotorResponse
     signals : RotorStatistics
         In a typical sea.
     std : (k,) array

@@ -108,13 +108,8 @@ def linearised_rotor(entry: LinearisationEntry, deck: Deck) -> RotorDerivatives:
 
     Parameters
     ----------
-    entry : LinearisationEntry
     deck : Deck
         The study's, used where the entry names none.
-
-    Returns
-    -------
-    RotorDerivatives
 
     Raises
     ------
@@ -154,7 +149,9 @@ def linearised_rotor(entry: LinearisationEntry, deck: Deck) -> RotorDerivatives:
 def _checked_records(
     entry: LinearisationEntry, deck: Deck
 ) -> tuple[list[Linearisation], Deck, tuple[Contribution, ...], list[str]]:
-    """Records in the model's axes, the deck that made them, its parts beside the turbine, and notes."""
+    """Records in the model's axes, the deck that made them, its parts beside the turbine, and
+    notes.
+    """
     records = _records(entry)
     made_by, notes = _deck_of(entry, deck, records[0])
     _check_modules(records[0], made_by)
@@ -221,13 +218,8 @@ def keep_dofs(turbine: TurbineMatrices, dofs: Sequence[str] | None) -> TurbineMa
 
     Parameters
     ----------
-    turbine : TurbineMatrices
     dofs : sequence of str or None
         Those that are kept beside platform motions and tower modes; None keeps all.
-
-    Returns
-    -------
-    TurbineMatrices
     """
     if dofs is None:
         return turbine
@@ -241,7 +233,6 @@ def hub_motion(structure: TurbineStructure, dofs: Sequence[str]) -> np.ndarray:
 
     Parameters
     ----------
-    structure : TurbineStructure
     dofs : sequence of str
         Others than platform motions and tower modes are passed over.
 
@@ -339,7 +330,9 @@ def _check_operating_point(
         if abs(record.rotor_speed - first.rotor_speed) > SPEED_TOLERANCE * first.rotor_speed:
             raise FormatError(
                 record.source,
-                expected=f"{first.rotor_speed:g} rad/s, the rotor speed of {Path(first.source).name}",
+                expected=(
+                    f"{first.rotor_speed:g} rad/s, the rotor speed of {Path(first.source).name}"
+                ),
                 found=f"{record.rotor_speed:g} rad/s",
                 hint="LinFiles must match the files of one operating point only",
             )
@@ -553,8 +546,6 @@ def with_locked_dofs(
 
     Parameters
     ----------
-    turbine : TurbineMatrices
-    structure : TurbineStructure
     dofs : sequence of str
         Those that are wanted.
 

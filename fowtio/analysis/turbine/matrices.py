@@ -60,17 +60,10 @@ def turbine_in_gusts(
     ----------
     case : Study
         With a `thrust_table`.
-    deck : Deck
-    turbine : TurbineMatrices
     states : sequence of LoadCase
         The root mean square of their turbulence counts.
     speed : float
         Wind speed [m/s].
-
-    Returns
-    -------
-    turbine : TurbineMatrices
-    notes : list of str
 
     Raises
     ------
@@ -103,11 +96,8 @@ def turbine_at_speed(
 
     Parameters
     ----------
-    case : Study
-    deck : Deck
     dofs : sequence of str or None
         Degrees of freedom to keep; None keeps all.
-    operation : Operation
 
     Returns
     -------
@@ -194,13 +184,7 @@ def _parked_in_wind(
 
 
 def with_deck_tower(turbine: TurbineMatrices, deck: Deck) -> TurbineMatrices:
-    """Turbine in operation with the drag of its tower, if AeroDyn's files ask for it.
-
-    Parameters
-    ----------
-    turbine : TurbineMatrices
-    deck : Deck
-    """
+    """Turbine in operation with the drag of its tower, if AeroDyn's files ask for it."""
     try:
         _, tower = read_air_shape(deck)
     except FormatError:
@@ -237,14 +221,8 @@ def with_gradients(
 
     Parameters
     ----------
-    turbine : TurbineMatrices
-    structure : TurbineStructure
     speed : float
         Wind speed [m/s].
-
-    Returns
-    -------
-    TurbineMatrices, RotorSensitivity
     """
     rotor = turbine.sampling or rotor_sensitivity(
         structure.rotor.diameter, structure.rotor.blades, turbine.rotor_speed, speed
@@ -275,17 +253,10 @@ def gusty_turbine(
     ----------
     path : Path
         Rotor performance table.
-    deck : Deck
-    turbine : TurbineMatrices
     hub_row : (q,) array
         Translation of the hub downwind per unit of each degree of freedom.
     std : float
         Standard deviation of the wind at a point [m/s].
-
-    Returns
-    -------
-    turbine : TurbineMatrices
-    note : str
 
     Raises
     ------
@@ -324,17 +295,10 @@ def rotor_turbine(
 
     Parameters
     ----------
-    entry : RotorEntry
-    deck : Deck
     dofs : sequence of str or None
         None takes the deck's.
     wind_speed : float
         [m/s]
-
-    Returns
-    -------
-    turbine : TurbineMatrices
-    notes : list of str
 
     Raises
     ------

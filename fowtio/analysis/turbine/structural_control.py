@@ -24,7 +24,6 @@ def damper_contributions(
 
     Parameters
     ----------
-    controls : sequence of StructuralControl
     structure : TurbineStructure
         With the masses fixed to their parts.
 

@@ -57,16 +57,7 @@ def subtracted_parts(made_by: Deck, offset: Sequence[float]) -> tuple[Contributi
 
 
 def has_ballast(made_by: Deck) -> bool:
-    """Whether HydroDyn carries ballast in filled members.
-
-    Parameters
-    ----------
-    made_by : Deck
-
-    Returns
-    -------
-    bool
-    """
+    """Whether HydroDyn carries ballast in filled members."""
     return made_by.hydrodyn is not None and bool(made_by.hydrodyn.fillings)
 
 

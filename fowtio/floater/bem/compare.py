@@ -51,10 +51,6 @@ def compare(hydro: HydroCoefficients, reference: HydroCoefficients) -> list[Diff
     Added mass of the diagonal is compared with its value there, coupling and excitation with the
     largest value, damping at the reference's peaks with the peak.
 
-    Parameters
-    ----------
-    hydro, reference : HydroCoefficients
-
     Returns
     -------
     list of Difference

@@ -27,16 +27,6 @@ def write_database(database: HydroDatabase, path: str | Path, plan: DatabasePlan
 
     Finite depths are kept as differences from deep water. Numbers are rounded to 4 parts in a
     million, for a file of half the size.
-
-    Parameters
-    ----------
-    database : HydroDatabase
-    path : path
-    plan : DatabasePlan
-
-    Returns
-    -------
-    Path
     """
     from fowtio.floater.bem.solver import load_capytaine
 
@@ -89,10 +79,6 @@ def read_database(path: str | Path | None = None) -> HydroDatabase:
     ----------
     path : path, optional
         By default the database that comes with fowtio.
-
-    Returns
-    -------
-    HydroDatabase
 
     Raises
     ------
@@ -156,10 +142,6 @@ def database_plan(path: str | Path | None = None) -> DatabasePlan:
     ----------
     path : path, optional
         By default the database that comes with fowtio.
-
-    Returns
-    -------
-    DatabasePlan
     """
     with xr.open_dataset(embedded_path() if path is None else path, engine="h5netcdf") as file:
         return _plan(json.loads(file.attrs["plan"]))
@@ -167,14 +149,6 @@ def database_plan(path: str | Path | None = None) -> DatabasePlan:
 
 def read_plan(path: str | Path) -> DatabasePlan:
     """Return the plan of a TOML file with fields of DatabasePlan; others are as by default.
-
-    Parameters
-    ----------
-    path : path
-
-    Returns
-    -------
-    DatabasePlan
 
     Raises
     ------

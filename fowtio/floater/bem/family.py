@@ -107,7 +107,6 @@ def plan_axes(plan: DatabasePlan, counts: Sequence[int] | None = None) -> list[n
 
     Parameters
     ----------
-    plan : DatabasePlan
     counts : (3) sequence of int, optional
         Numbers of points, by default the plan's.
 
@@ -128,7 +127,6 @@ def plan_sizes(plan: DatabasePlan, counts: Sequence[int] | None = None) -> np.nd
 
     Parameters
     ----------
-    plan : DatabasePlan
     counts : (3) sequence of int, optional
         Numbers of points, by default the plan's.
 
@@ -145,7 +143,6 @@ def plan_frequencies(plan: DatabasePlan, size) -> np.ndarray:
 
     Parameters
     ----------
-    plan : DatabasePlan
     size : sequence
         Diameter, radius, ... [m].
 
@@ -160,15 +157,8 @@ def plan_frequencies(plan: DatabasePlan, size) -> np.ndarray:
 
 
 def low_rows(plan: DatabasePlan) -> int:
-    """Return how many frequencies feel the bottom of the shallowest water on some hull (k h < 5).
-
-    Parameters
-    ----------
-    plan : DatabasePlan
-
-    Returns
-    -------
-    int
+    """Return how many frequencies feel the bottom of the shallowest water on some hull (k h <
+    5).
     """
     longest = (plan.diameter[0], plan.radius[1])
     return int(
@@ -177,16 +167,7 @@ def low_rows(plan: DatabasePlan) -> int:
 
 
 def fingerprint(plan: DatabasePlan) -> str:
-    """Return a checksum of a plan.
-
-    Parameters
-    ----------
-    plan : DatabasePlan
-
-    Returns
-    -------
-    str
-    """
+    """Return a checksum of a plan."""
     return sha256(json.dumps(asdict(plan), sort_keys=True, default=str).encode()).hexdigest()[:16]
 
 
@@ -202,7 +183,6 @@ def solve_plan(
 
     Parameters
     ----------
-    plan : DatabasePlan
     folder : path
         Keeps the solution of every hull; a run in the same folder continues from there.
     jobs : int
@@ -257,7 +237,6 @@ def solve_size(
 
     Parameters
     ----------
-    plan : DatabasePlan
     size : (3) array
         Diameter, radius and draft [m].
     depth : float
@@ -337,16 +316,11 @@ def assemble_database(plan: DatabasePlan, solved: Sequence[dict], shallow=()) ->
 
     Parameters
     ----------
-    plan : DatabasePlan
     solved : sequence of dict
         Every hull of the plan in deep water, from `solve_size`.
     shallow : sequence of (hull, row, quantity) array
         Values of the lowest frequencies in each of the plan's other depths, on its coarser grid of
         hulls.
-
-    Returns
-    -------
-    HydroDatabase
     """
     headings, axes = np.radians(plan.headings_deg), plan_axes(plan)
     deep, infinite = (np.array([s[name] for s in solved]) for name in ("values", "infinite"))

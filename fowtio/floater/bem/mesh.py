@@ -55,7 +55,6 @@ def whole(mesh: HullMesh, lid: bool = False) -> np.ndarray:
 
     Parameters
     ----------
-    mesh : HullMesh
     lid : bool
         The panels of the lid instead.
 
@@ -121,7 +120,6 @@ def revolved(
         x and y of the axis [m].
     sector : (float, float)
         Angles between which the surface lies [rad].
-    power : float
 
     Returns
     -------
@@ -325,7 +323,6 @@ def mesh_hydrostatics(
 
     Parameters
     ----------
-    mesh : HullMesh
     density : float
         Of the water [kg/m³].
     gravity : float

@@ -77,17 +77,7 @@ def solve_hull_file(
 
 
 def write_hull_hydro(solution: BemSolution, folder: Path) -> list[Path]:
-    """Write the coefficients of a hull as netCDF and WAMIT files.
-
-    Parameters
-    ----------
-    solution : BemSolution
-    folder : Path
-
-    Returns
-    -------
-    list of Path
-    """
+    """Write the coefficients of a hull as netCDF and WAMIT files."""
     stem, name = folder / safe_name(solution.hull.path.stem), solution.hull.path.stem
     return [
         write_capytaine(solution.hydro, stem.with_suffix(".nc"), body_name=name),
@@ -117,10 +107,6 @@ def bem_json(
     ----------
     solution, differences, files
         From `solve_hull_file`.
-
-    Returns
-    -------
-    dict
     """
     hydro = solution.hydro
     entries = {"comparison": differences} if differences else {}
@@ -250,17 +236,7 @@ def _draw_mesh(hull: HullFile, path: Path) -> Path:
 
 
 def save_figure(figure: Figure, path: Path) -> Path:
-    """Write a figure.
-
-    Parameters
-    ----------
-    figure : Figure
-    path : Path
-
-    Returns
-    -------
-    Path
-    """
+    """Write a figure."""
     with atomic_file(path) as temporary:
         figure.savefig(temporary, dpi=140)
     return path
@@ -313,13 +289,8 @@ def built_json(path: Path, spent: float) -> dict:
 
     Parameters
     ----------
-    path : Path
     spent : float
         [s]
-
-    Returns
-    -------
-    dict
     """
     units = {"size": "byte", "processor_time": "s"}
     return document(
@@ -332,7 +303,6 @@ def show_built(path: Path, spent: float) -> None:
 
     Parameters
     ----------
-    path : Path
     spent : float
         [s]
     """

@@ -175,7 +175,9 @@ def _section_factor(member: ClosedMember) -> np.ndarray:
 
 
 def hull_columns(hull: HullFile) -> list[tuple[float, float, float]]:
-    """Return x, y and radius at still water [m] of the columns of a hull, or of a circle as wide."""
+    """Return x, y and radius at still water [m] of the columns of a hull, or of a circle as
+    wide.
+    """
     shape = hull.shape
     if hull.kind == "spar":
         return [(0.0, 0.0, shape["profile"][0][0])]

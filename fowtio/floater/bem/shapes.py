@@ -37,7 +37,6 @@ def hull_meshes(hull: HullFile, omega: float = 1.0) -> list[HullMesh]:
 
     Parameters
     ----------
-    hull : HullFile
     omega : float
         Frequency that the meshes are for [rad/s].
 
@@ -80,10 +79,6 @@ def _file_mesh(path: Path, scale: float = 1.0) -> HullMesh:
         A file that Capytaine reads (GDF, STL, MSH, ...).
     scale : float
         Factor on its lengths.
-
-    Returns
-    -------
-    HullMesh
 
     Raises
     ------
@@ -129,10 +124,6 @@ def _gmsh(path: Path):
 
 def closed_form(hull: HullFile) -> dict[str, float]:
     """Return the hydrostatics of a hull's shape in closed form.
-
-    Parameters
-    ----------
-    hull : HullFile
 
     Returns
     -------
@@ -207,10 +198,6 @@ def semi_mesh(
         Divides the sides of the panels.
     power : float
         How fine the columns are near still water, see `revolved`.
-
-    Returns
-    -------
-    HullMesh
     """
     r, plate, middle = (
         float(d) / 2 for d in (hull.diameter, hull.plate_diameter, hull.central_diameter)
@@ -247,10 +234,6 @@ def spar_mesh(profile, *, size=4.0, around: int = 16, refine: int = 1) -> HullMe
         axis.
     size, around, refine
         As in `revolved`.
-
-    Returns
-    -------
-    HullMesh
     """
     profile = [tuple(p) for p in profile]
     if profile[-1][0] > 0:
@@ -289,10 +272,6 @@ def barge_mesh(
         Of the panels [m].
     refine : int
         Divides the sides of the panels.
-
-    Returns
-    -------
-    HullMesh
     """
     shape = (length / 2, width / 2)
     return HullMesh(
@@ -390,10 +369,6 @@ def tlp_mesh(
         4
     size, around, refine
         As in `revolved`.
-
-    Returns
-    -------
-    HullMesh
     """
     column = spar_mesh(
         [(diameter / 2, 0.0), (diameter / 2, -draft)], size=size, around=around, refine=refine

@@ -40,8 +40,6 @@ class BemSolution:
 
     Attributes
     ----------
-    hull : HullFile
-    hydro : HydroCoefficients
     drift : (m, n, 2) array
         Mean drift force in surge and sway per amplitude squared, at the headings and frequencies of
         `hydro` [N/m²].
@@ -73,7 +71,6 @@ def solve_hull(
 
     Parameters
     ----------
-    hull : HullFile
     folder : path
         Keeps the solution of every frequency in `solved`; a run in the same folder continues from
         there.
@@ -81,10 +78,6 @@ def solve_hull(
         Number of processes.
     progress : callable
         Receives a line of text before every step.
-
-    Returns
-    -------
-    BemSolution
 
     Raises
     ------

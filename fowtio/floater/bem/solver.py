@@ -109,7 +109,6 @@ class BemBody:
 
     Attributes
     ----------
-    floating : capytaine.FloatingBody
     symmetry : str
         Of its mesh.
     """
@@ -123,13 +122,8 @@ def capytaine_body(mesh: HullMesh, *, lid: bool = True) -> BemBody:
 
     Parameters
     ----------
-    mesh : HullMesh
     lid : bool
         Use the mesh's lid.
-
-    Returns
-    -------
-    BemBody
     """
     cpt = load_capytaine()
 
@@ -183,10 +177,8 @@ def solve_frequency(body: BemBody, omega: float, settings: BemSettings) -> dict[
 
     Parameters
     ----------
-    body : BemBody
     omega : float
         [rad/s]
-    settings : BemSettings
 
     Returns
     -------
@@ -242,7 +234,6 @@ def far_field(circle: np.ndarray, symmetry: str, omega: float, settings: BemSett
         Of the mesh.
     omega : float
         [rad/s]
-    settings : BemSettings
 
     Returns
     -------
@@ -270,8 +261,8 @@ def _felt_depth(omega: float, settings: BemSettings) -> float:
 
 
 def _radiation_and_diffraction(body, waves, omega, depth, settings, solver):
-    """Return added mass, damping, excitation and Kochin functions (e^{-i omega t}) of one frequency:
-    all right-hand sides in one solution.
+    """Return added mass, damping, excitation and Kochin functions (e^{-i omega t}) of one
+    frequency: all right-hand sides in one solution.
     """
     from capytaine.bem.airy_waves import airy_waves_pressure
 

@@ -31,7 +31,6 @@ def read_aqwa_ah1(path: str | Path, *, body: int | None = None) -> HydroCoeffici
 
     Parameters
     ----------
-    path : path
     body : int, optional
         Structure (from 1) of a file with several; its coupling with the others is left out.
 

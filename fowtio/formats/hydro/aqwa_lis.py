@@ -47,7 +47,6 @@ def read_aqwa_lis(path: str | Path, *, body: int | None = None) -> HydroCoeffici
 
     Parameters
     ----------
-    path : path
     body : int, optional
         Structure (from 1) of a file with several; its coupling with the others is left out.
 
@@ -117,7 +116,6 @@ def aqwa_coefficients(path, centre, heading, omega, force, **fields) -> HydroCoe
 
     Parameters
     ----------
-    path : path
     centre : (3,) array
         Centre of gravity [m], the reference point of AQWA's matrices, forces and wave phase.
     heading : (m,) array
@@ -128,10 +126,6 @@ def aqwa_coefficients(path, centre, heading, omega, force, **fields) -> HydroCoe
         Excitation, e^{+iωt}.
     **fields
         Further fields of HydroCoefficients.
-
-    Returns
-    -------
-    HydroCoefficients
 
     Raises
     ------
@@ -149,7 +143,6 @@ def from_lags(path, amplitude: np.ndarray, lag: np.ndarray, line) -> np.ndarray:
 
     Parameters
     ----------
-    path : path
     amplitude, lag : (n, 6) array
         Lags in degrees.
     line : (n,) array of int
@@ -465,14 +458,8 @@ def numbers_of(path, k: int, text: str) -> list[float]:
 
     Parameters
     ----------
-    path : path
     k : int
         Index of the line, from 0.
-    text : str
-
-    Returns
-    -------
-    list of float
 
     Raises
     ------

@@ -1,8 +1,8 @@
 """Ansys AQWA's second-order wave forces (.QTF), SI, per product of two wave amplitudes.
 
-Source of the format: AQWA's Reference Manual (AQTF-2.0) and the files that AQWA-Line writes. A block
-of four rows for every structure, heading and pair of frequencies: real and imaginary part of the
-difference-frequency force, then of the sum-frequency force. About the centre of gravity.
+Source of the format: AQWA's Reference Manual (AQTF-2.0) and the files that AQWA-Line writes. A
+block of four rows for every structure, heading and pair of frequencies: real and imaginary part of
+the difference-frequency force, then of the sum-frequency force. About the centre of gravity.
 """
 
 from __future__ import annotations
@@ -44,13 +44,8 @@ def read_aqwa_qtf(path: str | Path, *, body: int | None = None) -> AqwaSecondOrd
 
     Parameters
     ----------
-    path : path
     body : int, optional
         Structure (from 1) of a file with several.
-
-    Returns
-    -------
-    AqwaSecondOrder
 
     Raises
     ------

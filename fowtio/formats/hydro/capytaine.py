@@ -49,7 +49,6 @@ def read_capytaine(
 
     Parameters
     ----------
-    path : path
     body : str or int, optional
         Name or number (from 1) of a file with several bodies; its coupling with the others is left
         out.
@@ -298,16 +297,6 @@ def write_capytaine(
     Double precision, Capytaine's convention e^{-iωt}. Frequencies zero and infinite carry the
     limits of the added mass; their excitation is not a number. The hydrostatic stiffness is that of
     buoyancy alone, stated in its attribute `weight`.
-
-    Parameters
-    ----------
-    hydro : HydroCoefficients
-    path : path
-    body_name : str
-
-    Returns
-    -------
-    Path
     """
     import xarray as xr
 

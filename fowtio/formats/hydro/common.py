@@ -50,7 +50,6 @@ def wave_number(path, omega, depth: float, gravity: float) -> np.ndarray:
 
     Parameters
     ----------
-    path : path
     omega : (n,) array
         [rad/s]
     depth : float
@@ -177,7 +176,6 @@ def check_damping(path, damping: np.ndarray, omega: np.ndarray) -> None:
 
     Parameters
     ----------
-    path : path
     damping : (n, 6, 6) array
     omega : (n,) array
         [rad/s]
@@ -214,7 +212,10 @@ def _check_mirror(path, values: np.ndarray, omega: np.ndarray, what: str) -> Non
         n, i, j = np.argwhere(wrong)[0]
         raise FormatError(
             path,
-            expected=f"{what} {i + 1},{j + 1} and {j + 1},{i + 1} alike at {omega[n]:.4g} rad/s, as elsewhere",
+            expected=(
+                f"{what} {i + 1},{j + 1} and {j + 1},{i + 1} alike at {omega[n]:.4g} rad/s, as"
+                " elsewhere"
+            ),
             found=f"{values[n, i, j]:.4g} and {values[n, j, i]:.4g}",
             hint="One of the numbers is corrupt",
         )
@@ -225,10 +226,8 @@ def choose_body(path, wanted, names: Sequence, what: str = "body") -> int:
 
     Parameters
     ----------
-    path : path
     wanted : str, int or None
         Name, number from 1, or None for the only one.
-    names : sequence
     what : str
         Word for a body in this format.
 
@@ -260,10 +259,6 @@ def choose_body(path, wanted, names: Sequence, what: str = "body") -> int:
 def describe_hydro(hydro: HydroCoefficients) -> list[tuple[str, str]]:
     """Return a summary of hydrodynamic coefficients.
 
-    Parameters
-    ----------
-    hydro : HydroCoefficients
-
     Returns
     -------
     list of (str, str)
@@ -276,26 +271,38 @@ def describe_hydro(hydro: HydroCoefficients) -> list[tuple[str, str]]:
     return [
         (
             "frequencies",
-            f"{len(hydro.omega)}, {span(hydro.omega[[0, -1]], 'rad/s')}"
-            if len(hydro.omega)
-            else "none",
+            (
+                f"{len(hydro.omega)}, {span(hydro.omega[[0, -1]], 'rad/s')}"
+                if len(hydro.omega)
+                else "none"
+            ),
         ),
         ("limits of added mass", f"{limits} frequency" if limits != "none" else limits),
         (
             "headings",
-            "no excitation"
-            if hydro.heading is None
-            else f"{len(hydro.heading)}, {span(np.degrees(hydro.heading), 'deg')}",
+            (
+                "no excitation"
+                if hydro.heading is None
+                else f"{len(hydro.heading)}, {span(np.degrees(hydro.heading), 'deg')}"
+            ),
         ),
         (
             "water",
-            f"{hydro.density:g} kg/m3, g {hydro.gravity:g} m/s2, depth {'infinite' if np.isinf(hydro.depth) else f'{hydro.depth:g} m'}",
+            (
+                f"{hydro.density:g} kg/m3, g {hydro.gravity:g} m/s2, depth"
+                f" {'infinite' if np.isinf(hydro.depth) else f'{hydro.depth:g} m'}"
+            ),
         ),
         (
             "hydrostatic stiffness",
-            "none"
-            if c is None
-            else f"heave {c[2]:.5g} N/m, roll {c[3]:.5g}, pitch {c[4]:.5g} N m/rad, of buoyancy alone",
+            (
+                "none"
+                if c is None
+                else (
+                    f"heave {c[2]:.5g} N/m, roll {c[3]:.5g}, pitch {c[4]:.5g} N m/rad, of buoyancy"
+                    " alone"
+                )
+            ),
         ),
         (
             "displaced volume",
@@ -308,22 +315,16 @@ def describe_hydro(hydro: HydroCoefficients) -> list[tuple[str, str]]:
         ),
         (
             "convention",
-            "SI, Re{X e^{+i omega t}}, crest at the origin, headings towards, counter-clockwise from +x",
+            (
+                "SI, Re{X e^{+i omega t}}, crest at the origin, headings towards, counter-clockwise"
+                " from +x"
+            ),
         ),
     ]
 
 
 def hydro_problems(hydro: HydroCoefficients) -> list[str]:
-    """Return what is missing or doubtful in a set of coefficients.
-
-    Parameters
-    ----------
-    hydro : HydroCoefficients
-
-    Returns
-    -------
-    list of str
-    """
+    """Return what is missing or doubtful in a set of coefficients."""
     missing = (
         (hydro.excitation, "no exciting forces"),
         (hydro.hydrostatic_stiffness, "no hydrostatic stiffness"),
@@ -365,7 +366,8 @@ def _asymmetry(name: str, values: np.ndarray) -> list[str]:
     if error[i, j] < 0.03:
         return []
     return [
-        f"the {name} is not symmetric: {PLATFORM_DOFS[i]}-{PLATFORM_DOFS[j]} by {100 * error[i, j]:.2g} % of the diagonal"
+        f"the {name} is not symmetric: {PLATFORM_DOFS[i]}-{PLATFORM_DOFS[j]} by"
+        f" {100 * error[i, j]:.2g} % of the diagonal"
     ]
 
 
@@ -374,15 +376,10 @@ def coefficients(path, *, point=(0.0, 0.0, 0.0), **fields) -> HydroCoefficients:
 
     Parameters
     ----------
-    path : path
     point : (3,) array
         Reference point of the fields [m].
     **fields
         Of HydroCoefficients; frequencies and headings in any order, excitation with them.
-
-    Returns
-    -------
-    HydroCoefficients
 
     Raises
     ------

@@ -352,7 +352,10 @@ def _check_frequencies(path: Path, case: dict, omega: np.ndarray) -> None:
     if len(omega) != case["frequencies"] or wrong_range:
         raise FormatError(
             path,
-            expected=f"{case['frequencies']} frequencies up to {case['range'][-1]:g} rad/s, as in Nemoh.cal",
+            expected=(
+                f"{case['frequencies']} frequencies up to {case['range'][-1]:g} rad/s, as in"
+                " Nemoh.cal"
+            ),
             found=f"{len(omega)} up to {omega[-1]:g}",
             hint="Do the results belong to this Nemoh.cal?",
         )

@@ -60,7 +60,6 @@ def read_orcaflex(
 
     Parameters
     ----------
-    path : path
     body : str or int, optional
         Name or number (from 1) of the vessel type of a file with several.
     draught : str or int, optional

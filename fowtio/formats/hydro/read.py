@@ -75,14 +75,6 @@ def read_hydro(path: str | Path, **options) -> HydroCoefficients:
 def hydro_options(path: str | Path) -> list[str]:
     """Return the names of the options that the reader of a file takes.
 
-    Parameters
-    ----------
-    path : path
-
-    Returns
-    -------
-    list of str
-
     Raises
     ------
     FormatError
@@ -91,16 +83,7 @@ def hydro_options(path: str | Path) -> list[str]:
 
 
 def is_hydro(path: str | Path) -> bool:
-    """Return whether a file, folder or stem holds hydrodynamic coefficients.
-
-    Parameters
-    ----------
-    path : path
-
-    Returns
-    -------
-    bool
-    """
+    """Return whether a file, folder or stem holds hydrodynamic coefficients."""
     try:
         _reader(Path(path))
     except FormatError:

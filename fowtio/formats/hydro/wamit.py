@@ -71,16 +71,7 @@ class WamitExcitation:
 
 
 def wamit_stem(path: str | Path) -> Path:
-    """Return the path of a set of WAMIT files without the suffix of any of them.
-
-    Parameters
-    ----------
-    path : path
-
-    Returns
-    -------
-    Path
-    """
+    """Return the path of a set of WAMIT files without the suffix of any of them."""
     path = Path(path)
     return path.with_suffix("") if path.suffix.lower() in SUFFIXES else path
 
@@ -95,15 +86,10 @@ def read_wamit_radiation(
 
     Parameters
     ----------
-    path : path
     body : int, optional
         Body (from 1) of a file with several.
     frequency : str
         First column: "period" [s] or "omega" [rad/s].
-
-    Returns
-    -------
-    WamitRadiation
 
     Raises
     ------
@@ -149,10 +135,6 @@ def read_wamit_excitation(
     path, body, frequency
         As of `read_wamit_radiation`.
 
-    Returns
-    -------
-    WamitExcitation
-
     Raises
     ------
     FormatError
@@ -172,7 +154,10 @@ def read_wamit_excitation(
         raise FormatError(
             path,
             expected="one row for every period, heading and mode",
-            found=f"{seen[m, n, k]} rows at period {period[n]:g} s, heading {heading[m]:g} deg, mode {k + 1}",
+            found=(
+                f"{seen[m, n, k]} rows at period {period[n]:g} s, heading {heading[m]:g} deg, mode"
+                f" {k + 1}"
+            ),
             hint="Is the file complete?",
         )
     check_polar(path, table[:, -4:], mode // 3, lines)
@@ -187,7 +172,6 @@ def read_wamit_hydrostatics(path: str | Path, *, body: int | None = None) -> np.
 
     Parameters
     ----------
-    path : path
     body : int, optional
         Body (from 1) of a file with several.
 
@@ -250,10 +234,6 @@ def read_wamit(
         Mass [kg] and centre [m] that the run was given. With a centre of gravity off the origin the
         .hst includes the weight, which is taken off.
 
-    Returns
-    -------
-    HydroCoefficients
-
     Raises
     ------
     FormatError
@@ -284,8 +264,6 @@ def dimensional_radiation(path, radiation: WamitRadiation, length: float, densit
 
     Parameters
     ----------
-    path : path
-    radiation : WamitRadiation
     length : float
         WAMIT's ULEN [m].
     density : float
@@ -326,8 +304,6 @@ def dimensional_excitation(
 
     Parameters
     ----------
-    path : path
-    data : WamitExcitation
     omega : (n,) array
         Frequencies of the radiation [rad/s].
     length : float
@@ -356,8 +332,8 @@ def dimensional_excitation(
 def _interpolated(path, own: np.ndarray, force: np.ndarray, omega: np.ndarray) -> np.ndarray:
     """Return forces (m, n, 6) on other frequencies; beyond the given ones the last value holds.
 
-    Frequencies that are only part of the other file's, and do not reach as far, are a sign of a file
-    that was cut short.
+    Frequencies that are only part of the other file's, and do not reach as far, are a sign of a
+    file that was cut short.
     """
     few, many = sorted((own, omega), key=len)
     part = np.all(np.isclose(few[:, None], many, rtol=1e-4).any(axis=1))
@@ -376,7 +352,6 @@ def wamit_table(
 
     Parameters
     ----------
-    path : path
     widths : tuple of int
         Allowed numbers of columns.
     what : str
@@ -402,8 +377,6 @@ def as_period(path, column: np.ndarray, frequency: str) -> np.ndarray:
 
     Parameters
     ----------
-    path : path
-    column : array
     frequency : str
         "period" [s] or "omega" [rad/s].
 
@@ -433,17 +406,12 @@ def choose_modes(path, table, lines, columns, body: int | None) -> tuple[np.ndar
 
     Parameters
     ----------
-    path : path
     table : (rows, columns) array
     lines : (rows,) array of int
     columns : tuple of int
         Columns that hold modes.
     body : int or None
         From 1; None for a file of one body.
-
-    Returns
-    -------
-    table, lines : array
 
     Raises
     ------
@@ -488,7 +456,6 @@ def check_polar(path, columns: np.ndarray, group: np.ndarray, lines) -> None:
 
     Parameters
     ----------
-    path : path
     columns : (rows, 4) array
         Modulus, phase [deg], real part, imaginary part.
     group : (rows,) array of int
@@ -567,15 +534,10 @@ def write_wamit(hydro: HydroCoefficients, stem: str | Path, *, length: float = 1
 
     Parameters
     ----------
-    hydro : HydroCoefficients
     stem : path
         Path without suffix, as HydroDyn's PotFile.
     length : float
         WAMIT's ULEN [m].
-
-    Returns
-    -------
-    list of Path
     """
     stem, hydro = Path(stem), tabulated(hydro)
     files = {".1": _radiation_rows(hydro, length)}
@@ -612,8 +574,9 @@ def _excitation_rows(hydro: HydroCoefficients, length: float) -> list[str]:
     for n, period in enumerate(2 * np.pi / hydro.omega):
         for m, heading in enumerate(np.degrees(hydro.heading)):
             rows += [
-                f" {period:13.6E} {heading:13.6E} {mode + 1:5d} {modulus[m, n, mode]:13.6E} {phase[m, n, mode]:13.6E}"
-                f" {force[m, n, mode].real:13.6E} {force[m, n, mode].imag:13.6E}"
+                f" {period:13.6E} {heading:13.6E} {mode + 1:5d} {modulus[m, n, mode]:13.6E}"
+                f" {phase[m, n, mode]:13.6E} {force[m, n, mode].real:13.6E}"
+                f" {force[m, n, mode].imag:13.6E}"
                 for mode in range(6)
             ]
     return rows
@@ -654,7 +617,10 @@ def _describe_hydrostatics(data: np.ndarray) -> list[tuple[str, str]]:
         ("heave, roll, pitch", ", ".join(f"{data[k, k]:.5g}" for k in (2, 3, 4))),
         (
             "convention",
-            "non-dimensional (density, gravity, ULEN); with the weight's share unless the run's was at the origin",
+            (
+                "non-dimensional (density, gravity, ULEN); with the weight's share unless the run's"
+                " was at the origin"
+            ),
         ),
     ]
 
@@ -664,15 +630,10 @@ def numeric_head(head: bytes, widths: tuple[int, ...], integers: tuple[int, ...]
 
     Parameters
     ----------
-    head : bytes
     widths : tuple of int
         Allowed numbers of columns.
     integers : tuple of int
         Columns that must hold whole numbers.
-
-    Returns
-    -------
-    bool
     """
     lines = [line.split() for line in head.decode("latin-1").splitlines()[1:3] if line.strip()]
     row = lines[0] if lines else []

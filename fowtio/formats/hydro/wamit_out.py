@@ -49,7 +49,6 @@ def read_wamit_out(
 
     Parameters
     ----------
-    path : path
     density : float
         [kg/m³]
     body : int, optional

@@ -73,13 +73,8 @@ def read_wamit_drift(path: str | Path, *, frequency: str = "period") -> WamitDri
 
     Parameters
     ----------
-    path : path
     frequency : str
         First column: "period" [s] or "omega" [rad/s].
-
-    Returns
-    -------
-    WamitDrift
 
     Raises
     ------
@@ -102,13 +97,8 @@ def read_wamit_second_order(path: str | Path, *, frequency: str = "period") -> W
 
     Parameters
     ----------
-    path : path
     frequency : str
         First two columns: "period" [s] or "omega" [rad/s].
-
-    Returns
-    -------
-    WamitSecondOrder
 
     Raises
     ------
@@ -150,7 +140,6 @@ def write_wamit_drift(
 
     Parameters
     ----------
-    path : path
     omega : (n,) array
         [rad/s]
     heading : (m,) array
@@ -175,7 +164,6 @@ def write_wamit_second_order(
 
     Parameters
     ----------
-    path : path
     omega : (n,) array
         [rad/s]
     heading : (m,) array

@@ -199,10 +199,6 @@ _UNIT = re.compile(r"[\[(]\s*([^\[\]()]*?)\s*[\])]\s*$")
 def split_heading(heading: str) -> tuple[str, str]:
     """Return a heading and the unit in brackets it ends with.
 
-    Parameters
-    ----------
-    heading : str
-
     Returns
     -------
     name : str
@@ -219,10 +215,6 @@ def split_heading(heading: str) -> tuple[str, str]:
 def quantities_of(heading: str) -> list[str]:
     """Return the quantities that a heading may mean.
 
-    Parameters
-    ----------
-    heading : str
-
     Returns
     -------
     list of str
@@ -234,10 +226,6 @@ def quantities_of(heading: str) -> list[str]:
 
 def direction_sense(heading: str) -> str:
     """Return whether a heading says where a direction comes from or goes to.
-
-    Parameters
-    ----------
-    heading : str
 
     Returns
     -------

@@ -84,7 +84,6 @@ class MetoceanReport:
         Rows that stood before an earlier one.
     step : float
         Most frequent time step [s].
-    gaps, missing_steps : int
     notes : tuple of str
         What was assumed.
     """
@@ -127,8 +126,6 @@ class Metocean:
         By quantity, SI, NaN where doubtful: wind_speed, wind_deviation [m/s], significant_height
         [m], peak_period, zero_crossing_period [s], wind_heading, wave_heading [rad] of propagation,
         0 along +x, counter-clockwise, in [0, 2π).
-    report : MetoceanReport
-    source : str
     """
 
     time: np.ndarray
@@ -210,10 +207,6 @@ def read_metocean(
         Numbers that stand for missing values; those within the plausible range of a quantity are
         kept.
 
-    Returns
-    -------
-    Metocean
-
     Raises
     ------
     FormatError
@@ -240,7 +233,8 @@ def read_metocean(
             sense = direction or direction_sense(names[quantity])
             if not sense:
                 count.notes.append(
-                    f"{names[quantity]}: taken as the direction it comes from; say direction='to' if not"
+                    f"{names[quantity]}: taken as the direction it comes from; say direction='to'"
+                    " if not"
                 )
             bearing = np.degrees(values[quantity]) + (0.0 if sense == "to" else 180.0)
             values[quantity] = np.radians((x_bearing - bearing) % 360)
@@ -403,14 +397,8 @@ def write_metocean(record: Metocean, path: str | Path, *, x_bearing: float = 90.
 
     Parameters
     ----------
-    record : Metocean
-    path : path
     x_bearing : float
         Compass bearing of the +x axis [deg], as the record was read with.
-
-    Returns
-    -------
-    Path
     """
     names = [name for name in _TITLES if name in record.values]
     columns = [_column(record.values[name], name.endswith("heading"), x_bearing) for name in names]
@@ -482,16 +470,7 @@ _WRONG = {
 
 
 def metocean_problems(record: Metocean) -> list[str]:
-    """Return everything that is wrong with a record, with counts.
-
-    Parameters
-    ----------
-    record : Metocean
-
-    Returns
-    -------
-    list of str
-    """
+    """Return everything that is wrong with a record, with counts."""
     r, out = record.report, []
     for quantity, *_ in r.columns:
         name, known = quantity.replace("_", " "), QUANTITIES[quantity]
@@ -507,7 +486,8 @@ def metocean_problems(record: Metocean) -> list[str]:
         empty = np.flatnonzero(np.isnan(record.values[quantity]))
         if len(empty):
             out.append(
-                f"{name}: missing at {_count(len(empty), 'time')}, first {_day(record.time[empty[0]])}"
+                f"{name}: missing at {_count(len(empty), 'time')}, first"
+                f" {_day(record.time[empty[0]])}"
             )
     rows = {
         "without a time that can be read; left out": r.bad_times,
@@ -523,7 +503,8 @@ def metocean_problems(record: Metocean) -> list[str]:
             for k in np.argsort(-steps)[: min(3, r.gaps)]
         )
         out.append(
-            f"{_count(r.gaps, 'gap')}, {_count(r.missing_steps, 'step')} missing; the longest: {longest}"
+            f"{_count(r.gaps, 'gap')}, {_count(r.missing_steps, 'step')} missing; the longest:"
+            f" {longest}"
         )
     return out
 

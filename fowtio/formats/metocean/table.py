@@ -33,10 +33,6 @@ TIME_PARTS = {
 def read_table(path: Path) -> tuple:
     """Return a table of text or numbers with its headings.
 
-    Parameters
-    ----------
-    path : Path
-
     Returns
     -------
     table : pandas.DataFrame
@@ -94,16 +90,7 @@ def _text(path: Path):
 
 
 def is_heading(line: str) -> bool:
-    """Return whether a line is a heading: two words or more that mean a time or a quantity.
-
-    Parameters
-    ----------
-    line : str
-
-    Returns
-    -------
-    bool
-    """
+    """Return whether a line is a heading: two words or more that mean a time or a quantity."""
     separator = next((s for s in ("\t", ";", ",") if s in line), None)
     parts = split_line(line.lstrip("# "), separator)
     known = [
@@ -119,13 +106,8 @@ def split_line(line: str, separator: str | None) -> list[str]:
 
     Parameters
     ----------
-    line : str
     separator : str or None
         None for blanks.
-
-    Returns
-    -------
-    list of str
     """
     parts = line.split(separator) if separator else line.split()
     return [p.strip().strip('"').strip() for p in parts]
@@ -172,16 +154,7 @@ def _netcdf(path: Path) -> tuple:
 
 
 def is_time(heading: str) -> bool:
-    """Return whether a heading means a time or date.
-
-    Parameters
-    ----------
-    heading : str
-
-    Returns
-    -------
-    bool
-    """
+    """Return whether a heading means a time or date."""
     name = split_heading(heading)[0]
     return name in _TIME_NAMES or name.startswith(("time", "date"))
 
@@ -193,8 +166,6 @@ def times(
 
     Parameters
     ----------
-    path : Path
-    table : pandas.DataFrame
     given : str or None
         Heading of the column of time, None to find it.
     zone : str
@@ -252,10 +223,6 @@ def times(
 
 def time_parts(table) -> dict[str, str]:
     """Return the headings of year, month, day, hour and minute where each has a column.
-
-    Parameters
-    ----------
-    table : pandas.DataFrame
 
     Returns
     -------

@@ -27,7 +27,6 @@ class MooringFile:
 
     Attributes
     ----------
-    path : Path
     columns : dict of list of str
         Column names in lower case by section.
     units : dict of list of str
@@ -46,14 +45,6 @@ class MooringFile:
 
     def identifiers(self, section: str) -> list[str]:
         """Return the first column of a section, in which every entry must be different.
-
-        Parameters
-        ----------
-        section : str
-
-        Returns
-        -------
-        list of str
 
         Raises
         ------
@@ -75,7 +66,6 @@ def read_sections(
 
     Parameters
     ----------
-    path : path
     titles : mapping of str
         Name of the section by the lower-case title that begins its rule (`--- TITLE ---`).
     comment : str
@@ -116,10 +106,6 @@ def section_name(rule: str, titles: Mapping[str, str]) -> str | None:
         Such as '--- LINE TYPES ---'.
     titles : mapping of str
         As of `read_sections`.
-
-    Returns
-    -------
-    str or None
     """
     title = " ".join(rule.strip("- \t").lower().split())
     if title in titles:
@@ -134,7 +120,6 @@ def read_table(
 
     Parameters
     ----------
-    path : path
     name : str
         Name of the section, for messages.
     lines : list of (int, str)
@@ -172,7 +157,6 @@ def check_width(file: MooringFile, widths: Mapping[str, int]) -> None:
 
     Parameters
     ----------
-    file : MooringFile
     widths : mapping of int
         Least number of columns by section.
 
@@ -196,7 +180,6 @@ def line_types(
 
     Parameters
     ----------
-    system : MooringSystem
     dynamics : LineDynamics, optional
         Of the lines, in which types can differ too.
 
@@ -225,28 +208,10 @@ def line_types(
 
 
 def rule(title: str) -> str:
-    """Return the rule that begins a section.
-
-    Parameters
-    ----------
-    title : str
-
-    Returns
-    -------
-    str
-    """
+    """Return the rule that begins a section."""
     return f"{f' {title} ':-^{_RULE_WIDTH}}"
 
 
 def row_text(values) -> str:
-    """Return numbers as the shortest texts that read back as the same numbers.
-
-    Parameters
-    ----------
-    values : iterable of float
-
-    Returns
-    -------
-    str
-    """
+    """Return numbers as the shortest texts that read back as the same numbers."""
     return "  ".join(repr(float(v)) for v in values)

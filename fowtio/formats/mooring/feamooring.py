@@ -1,7 +1,7 @@
 """FEAMooring input files: lines between an anchor and a fairlead, as quasi-static catenaries.
 
-Source of the format: the files of the FAST v8 certification tests. A line is given by radius, angle and
-depth of both ends.
+Source of the format: the files of the FAST v8 certification tests. A line is given by radius, angle
+and depth of both ends.
 """
 
 from __future__ import annotations
@@ -30,7 +30,6 @@ class FeaMooringFile:
 
     Attributes
     ----------
-    path : Path
     lines : tuple of dict
         Value by name: LEAStiff [N], LMassDen and LDMassDen [kg/m], LUnstrLen [m], and radius [m],
         angle [deg] and depth [m] of anchor and fairlead.
@@ -43,14 +42,6 @@ class FeaMooringFile:
 
 def read_feamooring(path: str | Path) -> FeaMooringFile:
     """Return the lines of a FEAMooring input file.
-
-    Parameters
-    ----------
-    path : path
-
-    Returns
-    -------
-    FeaMooringFile
 
     Raises
     ------
@@ -84,17 +75,12 @@ def feamooring_mooring(
 
     Parameters
     ----------
-    file : FeaMooringFile
     depth : float
         Water depth [m].
     gravity : float
         [m/s²]
     density : float
         Water density [kg/m³].
-
-    Returns
-    -------
-    MooringSystem
 
     Raises
     ------

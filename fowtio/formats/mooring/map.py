@@ -36,7 +36,8 @@ _SECTIONS = {
 }
 _KINDS = {"fix": "fixed", "fixed": "fixed", "vessel": "vessel", "connect": "connect"}
 _WORDS = {"fixed": "Fix", "vessel": "Vessel", "connect": "Connect"}
-# The first versions of MAP took the axial stiffness in kN. Files of later versions kept the heading for
+# The first versions of MAP took the axial stiffness in kN. Files of later versions kept the heading
+# for
 # newtons; no chain, wire or fibre rope is softer than this per mass.
 _SOFTEST = 1e5  # N m/kg
 _REFUSED_FLAGS = {
@@ -48,10 +49,6 @@ _REFUSED_FLAGS = {
 
 def read_map(path: str | Path) -> MooringFile:
     """Return the sections of a MAP++ input file.
-
-    Parameters
-    ----------
-    path : path
 
     Returns
     -------
@@ -80,17 +77,12 @@ def map_mooring(
 
     Parameters
     ----------
-    file : MooringFile
     depth : float
         Water depth [m].
     gravity : float
         [m/s²]
     density : float
         Water density [kg/m³].
-
-    Returns
-    -------
-    MooringSystem
 
     Raises
     ------
@@ -117,15 +109,6 @@ def write_map(system: MooringSystem, path: str | Path) -> Path:
     """Write a mooring system as a MAP++ input file.
 
     The file does not hold depth, gravity and water density; OpenFAST hands them over.
-
-    Parameters
-    ----------
-    system : MooringSystem
-    path : path
-
-    Returns
-    -------
-    Path
 
     Raises
     ------

@@ -93,10 +93,6 @@ _DEPTH = ("wtrdpth", "depth", "seafloorfile", "bathymetryfile")
 def read_moordyn(path: str | Path) -> MooringFile:
     """Return the sections of a MoorDyn input file of version 1 or 2.
 
-    Parameters
-    ----------
-    path : path
-
     Returns
     -------
     MooringFile
@@ -137,17 +133,12 @@ def moordyn_mooring(
 
     Parameters
     ----------
-    file : MooringFile
     depth : float, optional
         Water depth [m] for a file without the option WtrDpth.
     gravity : float
         [m/s²] for a file without the option g.
     density : float
         Water density [kg/m³] for a file without the option rhoW.
-
-    Returns
-    -------
-    MooringSystem
 
     Raises
     ------
@@ -208,16 +199,10 @@ def write_moordyn(
 
     Parameters
     ----------
-    system : MooringSystem
-    path : path
     version : int
         1 or 2.
     segments : int
         Per line.
-
-    Returns
-    -------
-    Path
 
     Raises
     ------
@@ -334,13 +319,8 @@ def moordyn_notes(file: MooringFile, depth: float | None = None) -> list[Problem
 
     Parameters
     ----------
-    file : MooringFile
     depth : float, optional
         Water depth of the deck [m].
-
-    Returns
-    -------
-    list of Problem
     """
     notes = []
     for i, row in file.rows["line types"]:

@@ -71,8 +71,6 @@ class Discon:
 
     Attributes
     ----------
-    path : Path
-    controller : RotorController
     performance_file : Path or None
         Rotor performance table; None when it does not exist.
     shutdown_speed : float or None
@@ -90,14 +88,6 @@ class Discon:
 
 def read_discon(path: str | Path) -> Discon:
     """Return the controller of a DISCON.IN file.
-
-    Parameters
-    ----------
-    path : path
-
-    Returns
-    -------
-    Discon
 
     Raises
     ------

@@ -27,15 +27,10 @@ def set_values(text: str, values: Mapping[str, str], layout: str = "") -> str:
 
     Parameters
     ----------
-    text : str
     values : mapping
         Values by name.
     layout : str
         Names in the order of the file, as of `read_input`.
-
-    Returns
-    -------
-    str
 
     Raises
     ------
@@ -59,16 +54,11 @@ def set_matrix(text: str, name: str, matrix: np.ndarray, digits: int = 5) -> str
 
     Parameters
     ----------
-    text : str
     name : str
         In the line of the first row.
     matrix : (r, c) array
     digits : int
         After the decimal point.
-
-    Returns
-    -------
-    str
     """
     lines = text.split("\n")
     at = next(i for i, line in enumerate(lines) if f" {name} " in line and "- " in line)
@@ -85,14 +75,8 @@ def set_table(text: str, count: str, rows: Sequence[str]) -> str:
 
     Parameters
     ----------
-    text : str
     count : str
         Name of the number of rows.
-    rows : sequence of str
-
-    Returns
-    -------
-    str
     """
     lines = text.split("\n")
     at = next(i for i, line in enumerate(lines) if re.search(rf"\b{count}\b\s+-", line))
@@ -103,11 +87,6 @@ def set_table(text: str, count: str, rows: Sequence[str]) -> str:
 
 def set_channels(text: str, names: Sequence[str]) -> str:
     """Return the text of an input file with another list of output channels.
-
-    Parameters
-    ----------
-    text : str
-    names : sequence of str
 
     Returns
     -------
@@ -128,13 +107,8 @@ def moved(text: str, source: Path, target: Path) -> str:
 
     Parameters
     ----------
-    text : str
     source, target : Path
         Folders of the file and of its copy.
-
-    Returns
-    -------
-    str
     """
     target = target.resolve()
 

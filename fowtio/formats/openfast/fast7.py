@@ -48,10 +48,6 @@ def read_fast7_lin(path: str | Path) -> tuple[Linearisation, ...]:
     (F u - C x' - K x); its matrices M, C, K, F and Fd are in `jacobians`. FAST v7 does not say
     which outputs rotate with the rotor: all are marked as not rotating.
 
-    Parameters
-    ----------
-    path : path
-
     Returns
     -------
     tuple of Linearisation

@@ -1,4 +1,5 @@
-"""The text form that OpenFAST's modules (and fowtio's study file) share: `value  Name  - description` lines and tables.
+"""The text form that OpenFAST's modules (and fowtio's study file) share: `value  Name  -
+description` lines and tables.
 
 Names decide, never line numbers, so one reader serves the layouts of many versions.
 """
@@ -59,8 +60,9 @@ def is_rule(line: str) -> bool:
 class InputFile:
     """One OpenFAST-style input file, its values found by name.
 
-    path, lines as read; entries maps a lower-case name to (line number from 1, value tokens, name as written), the
-    first when a name is given again; repeated maps it to the first line that gives it another value.
+    path, lines as read; entries maps a lower-case name to (line number from 1, value tokens, name
+    as written), the first when a name is given again; repeated maps it to the first line that gives
+    it another value.
     """
 
     path: Path
@@ -74,7 +76,9 @@ class InputFile:
         return name.lower() in self.entries
 
     def line(self, name: str) -> int:
-        """Return the line number of a name; raise FormatError with the nearest known name when it is not there."""
+        """Return the line number of a name; raise FormatError with the nearest known name when it
+        is not there.
+        """
         if not self.has(name):
             near = difflib.get_close_matches(name.lower(), self.entries, n=1, cutoff=0.75)
             hint = (
@@ -88,7 +92,9 @@ class InputFile:
         return self.entries[name.lower()][0]
 
     def values(self, name: str) -> list[str]:
-        """Return the value tokens that stand before a name; raise FormatError when it is given two values."""
+        """Return the value tokens that stand before a name; raise FormatError when it is given two
+        values.
+        """
         first = self.line(name)
         if name.lower() in self.repeated:
             again = self.repeated[name.lower()]
@@ -112,7 +118,9 @@ class InputFile:
         return unquote(values[0])
 
     def file(self, name: str) -> Path:
-        """Return the path of the file a name gives, relative to this one; raise FormatError when it is not there."""
+        """Return the path of the file a name gives, relative to this one; raise FormatError when it
+        is not there.
+        """
         text = self.text(name)
         path = find_file(self.path.parent, text)
         if path is None:
@@ -146,7 +154,9 @@ class InputFile:
             ) from None
 
     def number(self, name: str, default=_MISSING) -> float:
-        """Return the value of a name as a finite number; `default` stands for an absent name or DEFAULT."""
+        """Return the value of a name as a finite number; `default` stands for an absent name or
+        DEFAULT.
+        """
         return self._typed(name, default, number, "a number")
 
     def positive(self, name: str, default=_MISSING) -> float:
@@ -176,7 +186,9 @@ class InputFile:
         return self._typed(name, default, _flag, "True or False")
 
     def array(self, name: str, rows: int, columns: int) -> np.ndarray:
-        """Return a (rows, columns) matrix whose first row stands on the line of the name and the others below it."""
+        """Return a (rows, columns) matrix whose first row stands on the line of the name and the
+        others below it.
+        """
         first = self.line(name)
         try:
             out = [[number(t) for t in self.values(name)[:columns]]]
@@ -216,10 +228,6 @@ class InputFile:
             First column and number of rows of a table without a count.
         columns : str, optional
             Names of the columns by position, as of `by_position`.
-
-        Returns
-        -------
-        Table
 
         Raises
         ------
@@ -311,13 +319,8 @@ def read_input(path: str | Path, layout: str = "") -> InputFile:
 
     Parameters
     ----------
-    path : path
     layout : str, optional
         Names in the order of the file, as of `by_position`.
-
-    Returns
-    -------
-    InputFile
 
     Raises
     ------
@@ -334,12 +337,6 @@ def input_of_lines(path: Path, lines: list[str], layout: str = "") -> InputFile:
     ----------
     path : Path
         For messages.
-    lines : list of str
-    layout : str
-
-    Returns
-    -------
-    InputFile
     """
     out = InputFile(path, lines)
     rows = []  # line number, tokens, and values with their name
@@ -480,7 +477,9 @@ def _table(source: InputFile, start: int, rows: int, what: str) -> Table:
 
 
 def _check_end(source: InputFile, i: int, columns: list[str], rows: int, what: str) -> None:
-    """Raise FormatError when the line behind a table looks like one more row: the count is then wrong."""
+    """Raise FormatError when the line behind a table looks like one more row: the count is then
+    wrong.
+    """
     while i < len(source.lines) and is_comment(source.lines[i]):
         i += 1
     parts = tokens(source.lines[i].split("!")[0]) if i < len(source.lines) else []
@@ -513,17 +512,15 @@ def _flag(text: str) -> bool:
 
 
 def names_in(head: bytes) -> set[str]:
-    """Return the lower-case names that `value  Name - description` lines of a file's beginning give values to."""
+    """Return the lower-case names that `value  Name - description` lines of a file's beginning give
+    values to.
+    """
     found = (_NAMED.match(line) for line in head_lines(head))
     return {match[1].lower() for match in found if match}
 
 
 def gives(*names: str) -> Callable[[Path, bytes], bool]:
     """Return a function that tells an input file by names to which it must give values.
-
-    Parameters
-    ----------
-    *names : str
 
     Returns
     -------

@@ -66,16 +66,7 @@ _ABBREVIATION = re.compile(r"^[A-Z][A-Za-z]{1,5}(_\d+)? (?=[A-Z0-9])")
 
 
 def has_free_generator(path: Path) -> bool:
-    """Return whether the generator turns freely in a linearisation file (GenDOF).
-
-    Parameters
-    ----------
-    path : Path
-
-    Returns
-    -------
-    bool
-    """
+    """Return whether the generator turns freely in a linearisation file (GenDOF)."""
     with path.open(errors="replace") as file:
         for line in file:
             if line.startswith("Order of inputs"):
@@ -90,10 +81,6 @@ def read_linearisation(path: str | Path) -> Linearisation:
 
     Without inputs (LinInputs 0) or outputs (LinOutputs 0) the matrices have no columns or rows. The
     operating point of an orientation is three numbers.
-
-    Parameters
-    ----------
-    path : path
 
     Returns
     -------

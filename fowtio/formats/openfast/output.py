@@ -40,7 +40,6 @@ class TimeSeries:
     data : (n, channels) array
     names, units : tuple of str
         As written in the file.
-    description : str
     source : str
         Path of the file.
     trailing_bytes : int
@@ -119,14 +118,6 @@ class TimeSeries:
 
 def read_timeseries(path: str | Path) -> TimeSeries:
     """Return the time series of an OpenFAST .outb or .out file, recognised by content.
-
-    Parameters
-    ----------
-    path : path
-
-    Returns
-    -------
-    TimeSeries
 
     Raises
     ------
@@ -280,16 +271,9 @@ def checked_series(path, time, data, names, units, description) -> TimeSeries:
 
     Parameters
     ----------
-    path : path
     time : (n,) array
         [s]
     data : (n, channels) array
-    names, units : sequence of str
-    description : str
-
-    Returns
-    -------
-    TimeSeries
 
     Raises
     ------
@@ -338,15 +322,6 @@ def write_outb(series: TimeSeries, path: str | Path) -> Path:
     a channel is too small beside its mean for that, packed time (FileFmtID 1) where time steps
     vary.
 
-    Parameters
-    ----------
-    series : TimeSeries
-    path : path
-
-    Returns
-    -------
-    Path
-
     Raises
     ------
     ModelError
@@ -358,14 +333,6 @@ def write_outb(series: TimeSeries, path: str | Path) -> Path:
 
 def outb_bytes(series: TimeSeries) -> bytes:
     """Return a time series as the content of an .outb file.
-
-    Parameters
-    ----------
-    series : TimeSeries
-
-    Returns
-    -------
-    bytes
 
     Raises
     ------
@@ -384,8 +351,8 @@ def outb_bytes(series: TimeSeries) -> bytes:
     form = (4 if width > SHORT_NAME else 2) if even and exact.all() else 3 if even else 1
     if form in (1, 3) and (width > SHORT_NAME or (form == 1 and not exact.all())):
         raise ModelError(
-            "no form of .outb takes names of more than 10 characters together with varying time steps, nor with a range far below "
-            "the mean; write .csv, .nc or .out"
+            "no form of .outb takes names of more than 10 characters together with varying time"
+            " steps, nor with a range far below the mean; write .csv, .nc or .out"
         )
     width = max(width, SHORT_NAME) if form == 4 else SHORT_NAME
     count, channels = series.data.shape
@@ -410,15 +377,6 @@ def outb_bytes(series: TimeSeries) -> bytes:
 
 def write_out(series: TimeSeries, path: str | Path) -> Path:
     """Write a time series as OpenFAST's text output file, separated by tabs, nine digits.
-
-    Parameters
-    ----------
-    series : TimeSeries
-    path : path
-
-    Returns
-    -------
-    Path
 
     Raises
     ------
@@ -521,10 +479,6 @@ def _recognises(path, head: bytes) -> bool:
 def describe_series(series: TimeSeries) -> list[tuple[str, str]]:
     """Return a summary of a time series.
 
-    Parameters
-    ----------
-    series : TimeSeries
-
     Returns
     -------
     list of (str, str)
@@ -537,7 +491,10 @@ def describe_series(series: TimeSeries) -> list[tuple[str, str]]:
     return [
         (
             "time",
-            f"{series.time[0]:g} to {series.time[-1]:g} s, {len(series.time)} samples, step {step:g} s",
+            (
+                f"{series.time[0]:g} to {series.time[-1]:g} s, {len(series.time)} samples, step"
+                f" {step:g} s"
+            ),
         ),
         ("channels", f"{len(series.names)}: {names}" + (", ..." if len(series.names) > 8 else "")),
         ("description", series.description or "none"),
@@ -545,27 +502,20 @@ def describe_series(series: TimeSeries) -> list[tuple[str, str]]:
 
 
 def series_problems(series: TimeSeries) -> list[str]:
-    """Return what is doubtful in a time series.
-
-    Parameters
-    ----------
-    series : TimeSeries
-
-    Returns
-    -------
-    list of str
-    """
+    """Return what is doubtful in a time series."""
     out, steps = [], np.diff(series.time)
     if series.trailing_bytes:
         out.append(
-            f"{series.trailing_bytes} bytes behind the last sample that the header counts: written over a longer file?"
+            f"{series.trailing_bytes} bytes behind the last sample that the header counts: written"
+            " over a longer file?"
         )
     if len(steps) and np.ptp(steps) > 1e-3 * np.median(steps):
         out.append(f"the time step varies from {steps.min():g} to {steps.max():g} s")
     bare = [n for n, u in zip(series.names, series.units, strict=True) if not u]
     if bare:
         out.append(
-            f"{len(bare)} {'channel' if len(bare) == 1 else 'channels'} without a unit: {', '.join(bare[:6])}{', ...' if len(bare) > 6 else ''}"
+            f"{len(bare)} {'channel' if len(bare) == 1 else 'channels'} without a unit:"
+            f" {', '.join(bare[:6])}{', ...' if len(bare) > 6 else ''}"
         )
     return out
 

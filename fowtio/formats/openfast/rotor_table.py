@@ -78,14 +78,6 @@ class RotorTable:
 def read_rotor_table(path: str | Path) -> RotorTable:
     """Return a rotor performance table.
 
-    Parameters
-    ----------
-    path : path
-
-    Returns
-    -------
-    RotorTable
-
     Raises
     ------
     FormatError
@@ -108,8 +100,6 @@ def write_rotor_table(path: str | Path, rotor: RotorPerformance, title: str) -> 
 
     Parameters
     ----------
-    path : path
-    rotor : RotorPerformance
     title : str
         First line of the file.
     """
@@ -154,7 +144,9 @@ def _blocks(path: Path) -> dict[str, tuple[int, str, list[tuple[int, str]]]]:
                 raise FormatError(
                     path,
                     i,
-                    expected="a comment line that names what follows, such as '# Pitch angle vector'",
+                    expected=(
+                        "a comment line that names what follows, such as '# Pitch angle vector'"
+                    ),
                     found=line,
                 )
             lines.append((i, line))
@@ -241,7 +233,10 @@ def _recognises(path, head: bytes) -> bool:
 
 def _describe(table: RotorTable) -> list[tuple[str, str]]:
     w, t, p = np.unravel_index(np.argmax(table.power), table.power.shape)
-    best = f"{table.power[w, t, p]:.4g} at tip speed ratio {table.tip_speed_ratio[t]:g}, pitch {np.degrees(table.pitch[p]):g} deg"
+    best = (
+        f"{table.power[w, t, p]:.4g} at tip speed ratio {table.tip_speed_ratio[t]:g}, pitch"
+        f" {np.degrees(table.pitch[p]):g} deg"
+    )
     return [
         ("blade pitch", f"{len(table.pitch)}, {span(table.pitch, 'deg', 180 / np.pi)}"),
         ("tip speed ratio", f"{len(table.tip_speed_ratio)}, {span(table.tip_speed_ratio, '')}"),

@@ -41,8 +41,6 @@ class WindField:
         At hub height, as the header says [m/s].
     hub_height : float
         [m]
-    periodic : bool
-    description : str
     source : str
         Path of the file.
     """
@@ -82,14 +80,6 @@ def _is_turbsim(head: bytes) -> bool:
 
 def read_turbsim(path: str | Path) -> WindField:
     """Return a TurbSim .bts wind field without the tower points below the grid.
-
-    Parameters
-    ----------
-    path : path
-
-    Returns
-    -------
-    WindField
 
     Raises
     ------
@@ -152,10 +142,6 @@ def read_turbsim(path: str | Path) -> WindField:
 def hub_wind(field: WindField) -> np.ndarray:
     """Return the velocity on the rotor axis at hub height.
 
-    Parameters
-    ----------
-    field : WindField
-
     Returns
     -------
     (t, 3) array
@@ -184,11 +170,17 @@ def _describe(field: WindField) -> list[tuple[str, str]]:
         ),
         (
             "grid",
-            f"{len(field.y)} x {len(field.z)} points, y {span(field.y, 'm')}, z {span(field.z, 'm')}",
+            (
+                f"{len(field.y)} x {len(field.z)} points, y {span(field.y, 'm')}, z"
+                f" {span(field.z, 'm')}"
+            ),
         ),
         (
             "hub",
-            f"{field.hub_height:g} m; mean {hub[:, 0].mean():.4g} m/s, standard deviation {hub[:, 0].std():.4g} m/s",
+            (
+                f"{field.hub_height:g} m; mean {hub[:, 0].mean():.4g} m/s, standard deviation"
+                f" {hub[:, 0].std():.4g} m/s"
+            ),
         ),
         ("description", field.description or "none"),
     ]

@@ -97,7 +97,6 @@ def colour_bar(ax: PaperAxes, norm: Normalize, text: str) -> None:
 
     Parameters
     ----------
-    ax : matplotlib Axes
     norm : Normalize
         Range of the colours.
     text : str
@@ -249,8 +248,8 @@ def _quantiles(fitted: RecordFit) -> Drawing:
         plots = [Plot(curves=curves, y=linear_axis(ends, zero=False), height=170)]
         panels.append(Panel(title=name, x=x, plots=plots))
     caption = (
-        "Quantiles of the record (upwards) over those of the fit, in the same unit; conditional ones by "
-        "the Rosenblatt transformation."
+        "Quantiles of the record (upwards) over those of the fit, in the same unit; conditional"
+        " ones by the Rosenblatt transformation."
     )
     return _drawing("fit_qq", "Quantiles", caption, Chart(panels=panels))
 

@@ -72,17 +72,12 @@ def site_isolines(
 
     Parameters
     ----------
-    site : Site
     return_period : float
         [years]
     speeds : sequence of float
         Hub wind speeds [m/s]; those beyond the contour are left out.
     replicates : sequence of JointDistribution
         Bootstrap replicates of the distribution, for the interval of the largest Hs.
-
-    Returns
-    -------
-    tuple of Isoline
     """
     beta = site_reliability_index(site, return_period)
     low, high = hub_wind_range(site, return_period)

@@ -28,7 +28,6 @@ def write_contours(
 
     Parameters
     ----------
-    study : ContourStudy or PairStudy
     folder : str or Path, or None
         Folder for `contour.html`, `contour.xlsx` and `figures/`; nothing is written without.
     figures : bool

@@ -33,8 +33,6 @@ class PairStudy:
         Return period [years] and reliability index.
     contours : mapping of str to (n, 2) array
         By method: "iform", "highest_density", "direct_sampling".
-    fitted : RecordFit
-    notes : tuple of str
     """
 
     names: tuple[str, str]
@@ -59,7 +57,6 @@ def pair_study(
 
     Parameters
     ----------
-    record : Metocean
     names : tuple of str
         The quantities, of `source.PAIRS`; the second is conditional on the first.
     return_period : float
@@ -70,10 +67,6 @@ def pair_study(
         Of the direct sampling.
     progress : callable
         Receives a line of text before every step.
-
-    Returns
-    -------
-    PairStudy
 
     Raises
     ------

@@ -22,10 +22,8 @@ class RecordFit:
 
     Attributes
     ----------
-    fit : Fit
     states : mapping of str to (n,) array
         Complete states by quantity.
-    record : Metocean
     """
 
     fit: Fit
@@ -44,10 +42,6 @@ def fit_record(record: Metocean, forms: Sequence[VariableForm], method: str) -> 
         Distribution of each quantity.
     method : str
         "likelihood" or "least_squares".
-
-    Returns
-    -------
-    RecordFit
 
     Raises
     ------
@@ -95,10 +89,6 @@ def site_of_record(
     wind, method : str
         Distribution of the wind speed, see `site_forms`, and method of `fit_record`.
 
-    Returns
-    -------
-    Site, RecordFit
-
     Raises
     ------
     ModelError
@@ -122,10 +112,6 @@ def site_of_record(
 
 def describe_report(report: MetoceanReport) -> str:
     """Doubtful values of a record, counted in one line.
-
-    Parameters
-    ----------
-    report : MetoceanReport
 
     Returns
     -------
@@ -153,14 +139,5 @@ def describe_report(report: MetoceanReport) -> str:
 
 
 def record_notes(record: Metocean) -> list[str]:
-    """Sentences on what was found and assumed in a record.
-
-    Parameters
-    ----------
-    record : Metocean
-
-    Returns
-    -------
-    list of str
-    """
+    """Sentences on what was found and assumed in a record."""
     return [f"{record.report.rows} rows: {describe_report(record.report)}", *record.report.notes]

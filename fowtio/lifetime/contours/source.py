@@ -38,10 +38,6 @@ def open_site(
     wind, method : str
         Distribution of the wind speed of a record, and method of the fit.
 
-    Returns
-    -------
-    Site, RecordFit or None
-
     Raises
     ------
     FormatError, CaseError, ModelError
@@ -71,16 +67,7 @@ def open_site(
 
 
 def pair_record(name: str | Path) -> tuple[Metocean, tuple[str, str]] | None:
-    """Read a record that has two quantities but not the three of a site.
-
-    Parameters
-    ----------
-    name : str or Path
-
-    Returns
-    -------
-    Metocean and the names of the two quantities, or None for anything else
-    """
+    """Read a record that has two quantities but not the three of a site."""
     path = Path(name)
     if not path.is_file() or path.suffix.lower() == SITE_FILE.suffix:
         return None

@@ -40,7 +40,6 @@ class Marginal:
     ----------
     variable : str
         wind_speed (at the height of the distribution), significant_height or peak_period.
-    mean : float
     one_year, return_value : float
         Exceeded once in a year, and once in the return period.
     """
@@ -57,7 +56,6 @@ class ContourStudy:
 
     Attributes
     ----------
-    site : Site
     return_period, beta : float
         Return period [years] and reliability index.
     isolines, reference : tuple of Isoline
@@ -72,7 +70,6 @@ class ContourStudy:
         The state of the contour that makes a load largest.
     fitted : RecordFit, or None
         Fit of a site that comes from a record.
-    notes : tuple of str
     """
 
     site: Site
@@ -123,10 +120,6 @@ def open_contours(
     **options
         Heights, depth and wind profile, as in `open_site`.
 
-    Returns
-    -------
-    ContourStudy, or PairStudy for a record of two quantities
-
     Raises
     ------
     FormatError, CaseError, ModelError
@@ -163,7 +156,6 @@ def contour_study(
 
     Parameters
     ----------
-    site : Site
     return_period : float
         [years]
     speeds : sequence of float, optional
@@ -176,10 +168,6 @@ def contour_study(
         Study whose worst state on the contour is searched, and the channel that is to be largest.
     progress : callable
         Receives a line of text before every step.
-
-    Returns
-    -------
-    ContourStudy
 
     Raises
     ------

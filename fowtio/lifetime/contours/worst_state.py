@@ -27,7 +27,6 @@ class WorstState:
 
     Attributes
     ----------
-    channel, unit : str
     state : (3,) array
         Hub wind speed [m/s], Hs [m], Tp [s].
     value : float
@@ -60,20 +59,14 @@ def find_worst_state(
     ----------
     case : Study
         Study of the turbine.
-    site : Site
     return_period : float
         [years]
-    channel : str
     around : int
         States solved on the isoline of every operating point.
     refinements : int
         How often as many are solved between the neighbours of the best one.
     progress : callable
         Receives a line of text before every step.
-
-    Returns
-    -------
-    WorstState
 
     Raises
     ------

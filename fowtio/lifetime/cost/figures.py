@@ -18,10 +18,6 @@ def cost_bars(accounts: Mapping[str, Mapping[str, float]]) -> Figure:
     ----------
     accounts : mapping of str to mapping
         Cost of every item [EUR] by its name, of every design by its label.
-
-    Returns
-    -------
-    Figure
     """
     figure, axes = grid(1, 1, width=9.0, height=3.0, top=0.75)
     ax, x, base = axes[0, 0], np.arange(len(accounts)), np.zeros(len(accounts))

@@ -29,7 +29,6 @@ def write_cost(
 
     Parameters
     ----------
-    study : CostStudy
     folder : str or Path, or None
         Folder for `cost.html`, `cost.xlsx` and `figures/`; nothing is written without.
     figures : bool

@@ -23,15 +23,10 @@ class DesignCost:
 
     Attributes
     ----------
-    name : str
-    hull : Semisubmersible
-    plating : tuple of Plating
     spread : MooringState
         Mooring lines under the thrust, the upwind one first.
-    anchor : Anchor
     ballast : float
         [kg]
-    items : tuple of CostItem
     """
 
     name: str
@@ -54,9 +49,6 @@ class CostStudy:
 
     Attributes
     ----------
-    path : Path
-    title : str
-    designs : tuple of DesignCost
     thrust : float
         Steady thrust of the turbine [N].
     line : str
@@ -84,10 +76,6 @@ def cost_study(name: str | Path) -> CostStudy:
     ----------
     name : str or Path
         Path of a cost file, or name of one that comes with fowtio.
-
-    Returns
-    -------
-    CostStudy
 
     Raises
     ------

@@ -24,7 +24,6 @@ class DesignLoads:
 
     Attributes
     ----------
-    channels, units : tuple of str
     exponent : (c,) array
         Wöhler exponents.
     equivalent : (c,) array
@@ -68,16 +67,11 @@ def design_loads(
 
     Parameters
     ----------
-    loads : TableLoads
     return_period : float
         Of DLC 1.1 [years].
     from_site : bool
         Whether the load cases are those of a site, whose DLC 1.2 also gives DLC 1.1. Otherwise it
         has the states that are named so.
-
-    Returns
-    -------
-    DesignLoads
     """
     exponent = wohler_exponents(loads.channels)
     hours = np.array([state.hours for state in loads.states])
@@ -125,7 +119,9 @@ def _covers(running: TableLoads, return_period: float) -> bool:
 
 
 def _extrapolated(loads: TableLoads, k: int, return_period: float) -> tuple[float, LoadCase]:
-    """Value of a channel that is exceeded once in the return period, and the state that does most."""
+    """Value of a channel that is exceeded once in the return period, and the state that does
+    most.
+    """
     mean, growth = loads.mean[:, k], loads.growth[:, k]
     sign = -1 if np.average(mean, weights=loads.probability) < 0 else 1
     known = sign * mean, loads.std[:, k], loads.rate[:, k], loads.probability
@@ -135,7 +131,9 @@ def _extrapolated(loads: TableLoads, k: int, return_period: float) -> tuple[floa
 
 
 def _extremes(loads: TableLoads) -> tuple[np.ndarray, np.ndarray, list[LoadCase]]:
-    """Extremes (c,) of some states, their safety factors (c,) and the states (c,) where they occur."""
+    """Extremes (c,) of some states, their safety factors (c,) and the states (c,) where they
+    occur.
+    """
     factored = _factored(loads)
     worst = np.abs(factored).argmax(axis=0)
     columns = np.arange(len(worst))
@@ -147,7 +145,8 @@ def _extremes(loads: TableLoads) -> tuple[np.ndarray, np.ndarray, list[LoadCase]
 def _factored(loads: TableLoads) -> np.ndarray:
     """Extremes (s, c) times the partial safety factors.
 
-    In normal design situations the mean and the dynamic part of a tension have factors of their own.
+    In normal design situations the mean and the dynamic part of a tension have factors of their
+    own.
     """
     safety = np.array([state.safety for state in loads.states])[:, None]
     factored = np.where(_is_load(loads), safety, 1.0) * loads.extreme

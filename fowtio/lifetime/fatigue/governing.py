@@ -1,4 +1,6 @@
-"""Warnings about a lifetime: the load cases that govern are judged as `fowtio run` judges states."""
+"""Warnings about a lifetime: the load cases that govern are judged as `fowtio run` judges
+states.
+"""
 
 from __future__ import annotations
 
@@ -22,12 +24,7 @@ if TYPE_CHECKING:
 
 
 def governing_states(study: FatigueStudy) -> dict[str, LoadCase]:
-    """Return the load cases with a design extreme or with most damage of a part, by name.
-
-    Parameters
-    ----------
-    study : FatigueStudy
-    """
+    """Return the load cases with a design extreme or with most damage of a part, by name."""
     design, found = study.design, []
     if design.design_cases:
         loaded = design.extreme.any(axis=0)
@@ -40,10 +37,6 @@ def governing_states(study: FatigueStudy) -> dict[str, LoadCase]:
 
 def lifetime_alerts(study: FatigueStudy) -> tuple[Alert, ...]:
     """Return what is doubtful in the load cases that govern, alike findings as one.
-
-    Parameters
-    ----------
-    study : FatigueStudy
 
     Returns
     -------
@@ -89,7 +82,6 @@ def alike_alerts(alerts: Iterable[Alert], governing: dict[str, LoadCase]) -> Ite
 
     Parameters
     ----------
-    alerts : iterable of Alert
     governing : dict of str to LoadCase
         The load cases that govern, by name. Alerts that concern none of them become notes,
         except for neglected inflow, with which another load case might govern.

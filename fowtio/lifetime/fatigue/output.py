@@ -40,7 +40,6 @@ def write_fatigue(
 
     Parameters
     ----------
-    study : FatigueStudy
     folder : str or Path, or None
         Folder for `loads.html`, `loads.xlsx` and `figures/`; by default named after study and
         site, in `results`.

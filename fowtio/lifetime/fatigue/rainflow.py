@@ -59,7 +59,6 @@ def rainflow_check(
 
     Parameters
     ----------
-    loads : TableLoads
     damage : Damage
         Of the points around the tower base.
     point : int
@@ -72,10 +71,6 @@ def rainflow_check(
         Of the histories.
     progress : callable
         Receives a line of text before every step.
-
-    Returns
-    -------
-    RainflowCheck
     """
     by_state = damage.by_state[:, point]
     states = np.argsort(by_state)[::-1][:MOST_STATES]

@@ -117,11 +117,8 @@ class LineFatigue:
 
     Attributes
     ----------
-    names : tuple of str
     diameter : (k,) array
         Nominal diameter [m].
-    curve : EnduranceCurve
-    damage : Damage
     """
 
     names: tuple[str, ...]
@@ -138,26 +135,20 @@ class FatigueStudy:
     ----------
     site : Site, or None
         With the hub height of the deck; None for load cases of a table.
-    settings : FatigueSettings
     loads : TableLoads
         Loads in all load cases.
-    design : DesignLoads
     section : TubeSection
         Tower base.
-    curve : EnduranceCurve
     factor : float
         On stress, by concentration and thickness.
     angles : (p,) array
         Points around the tower base [rad], from the platform's +x axis.
     tower : Damage
         Damage there in the given load cases. It is that of a lifetime only if `has_verdict`.
-    lines : LineFatigue, or None
     ultimate : UltimateLoads, or None
         By other definitions; None without a site.
-    check : RainflowCheck, or None
     site_alerts : tuple of Alert
         How the site differs from the deck.
-    notes : tuple of str
     """
 
     site: Site | None
@@ -242,9 +233,8 @@ def fatigue_study(
     case : Study
         Study of the turbine.
     site : Site, optional
-        Its design load cases are evaluated, unless others are given. Its wind is taken at the hub of
-        the deck.
-    settings : FatigueSettings, optional
+        Its design load cases are evaluated, unless others are given. Its wind is taken at the hub
+        of the deck.
     states : sequence of LoadCase, optional
         Load cases; without them and without a site those of the study.
     return_period : float
@@ -255,10 +245,6 @@ def fatigue_study(
         Of these histories.
     progress : callable
         Receives a line of text before every step.
-
-    Returns
-    -------
-    FatigueStudy
 
     Raises
     ------
@@ -333,16 +319,7 @@ def _under_deck(site: Site, case: Study) -> tuple[Site, tuple[Alert, ...]]:
 
 
 def equal_tube(tower: Tower) -> TubeSection:
-    """Steel tube of the mass and bending stiffness of a tower's base.
-
-    Parameters
-    ----------
-    tower : Tower
-
-    Returns
-    -------
-    TubeSection
-    """
+    """Steel tube of the mass and bending stiffness of a tower's base."""
     area = tower.mass_density[0] / TOWER_DENSITY
     middle = 2 * float(np.sqrt(2 * tower.stiffness_fa[0] / STEEL_MODULUS / area))
     wall = area / (np.pi * middle)

@@ -117,7 +117,10 @@ def verdict_table(study: FatigueStudy) -> Table:
         "Life with factor [years:.1f]": lambda c: min(c.life, 1e6) / c.factor,
         "Design life [years:.0f]": lambda c: c.years,
     }
-    note = "A part passes when its fatigue life over the design fatigue factor reaches the design life."
+    note = (
+        "A part passes when its fatigue life over the design fatigue factor reaches the design"
+        " life."
+    )
     if assumed := next((c.assumption for c in study.checks if c.assumption), ""):
         note = f"{note} Mooring lines: {assumed[0].lower()}{assumed[1:]}"
     return table_of("verdicts", "Verdicts", study.checks, cells, note)
@@ -218,8 +221,9 @@ def design_table(design: DesignLoads) -> Table:
             "Governing load case": governing(lambda row, k: state_label(design.states[row][k])),
         }
         note += (
-            " Extremes are expected values in the duration of a state, of loads times the partial safety "
-            "factor; the blade root in DLC 1.1 has the value exceeded once in the return period."
+            " Extremes are expected values in the duration of a state, of loads times the partial"
+            " safety factor; the blade root in DLC 1.1 has the value exceeded once in the return"
+            " period."
         )
     return table_of("design", "Design loads", range(len(design.channels)), cells, note)
 
@@ -267,10 +271,11 @@ def ultimate_table(loads: UltimateLoads) -> Table:
         "State of the contour": lambda k: state_label(loads.contour_state[k]),
     }
     note = (
-        "Largest in a state's duration, with the sign of the mean; without safety factors (IEC "
-        "61400-3: 1.35 on normal design situations). The value of all states extrapolates Gaussian responses: "
-        "too high where the controller limits the thrust that causes them. For a resultant it "
-        "takes the mean and the largest σ in the same direction, which is conservative."
+        "Largest in a state's duration, with the sign of the mean; without safety factors (IEC"
+        " 61400-3: 1.35 on normal design situations). The value of all states extrapolates Gaussian"
+        " responses: too high where the controller limits the thrust that causes them. For a"
+        " resultant it takes the mean and the largest σ in the same direction, which is"
+        " conservative."
     )
     title = "Ultimate loads by several definitions"
     return table_of("ultimate", title, range(len(loads.channels)), cells, note)

@@ -22,7 +22,6 @@ class UltimateLoads:
 
     Attributes
     ----------
-    channels, units : tuple of str
     objective, expected, fractile : (c,) arrays
         Mean plus standard deviation, expected largest value and 90 % fractile of a state, the
         largest of all states.
@@ -62,10 +61,6 @@ def ultimate_loads(life: TableLoads, severe: TableLoads, return_period: float) -
         Loads in the states of the contour.
     return_period : float
         [years]
-
-    Returns
-    -------
-    UltimateLoads
     """
     extreme = np.take_along_axis(life.mean, np.abs(life.mean).argmax(axis=0)[None], axis=0)[0]
     sign = np.where(extreme < 0, -1.0, 1.0)

@@ -31,7 +31,6 @@ class LifeCheck:
 
     Attributes
     ----------
-    part : str
     channel : str
         Load that causes the fatigue.
     life : float
@@ -93,12 +92,7 @@ class LifeCheck:
 
 
 def life_checks(study: FatigueStudy) -> Iterator[LifeCheck]:
-    """Yield the checks of the tower base, and of every mooring line that has fatigue.
-
-    Parameters
-    ----------
-    study : FatigueStudy
-    """
+    """Yield the checks of the tower base, and of every mooring line that has fatigue."""
     settings, tower, lines = study.settings, study.tower, study.lines
     parts = [("Tower base", BASE_MOMENT, tower, study.worst, settings.design_factor)]
     if lines is not None:
@@ -116,7 +110,9 @@ def life_checks(study: FatigueStudy) -> Iterator[LifeCheck]:
             factor=factor,
             years=settings.years,
             coverage=study.coverage,
-            worst=f"Load case {load_case_label(state)} does {100 * share.max():.0f} % of the damage.",
+            worst=(
+                f"Load case {load_case_label(state)} does {100 * share.max():.0f} % of the damage."
+            ),
             assumption="" if damage is tower else _assumed_line(study, k),
         )
 
@@ -127,6 +123,7 @@ def _assumed_line(study: FatigueStudy, k: int) -> str:
     if lines is None or settings.mooring_diameter is not None:
         return ""
     return (
-        f"A {settings.mooring.replace('_', ' ')} of {1e3 * lines.diameter[k]:.0f} mm is assumed, from "
-        "the mass per length in the deck; --mooring and --mooring-diameter give the true line."
+        f"A {settings.mooring.replace('_', ' ')} of {1e3 * lines.diameter[k]:.0f} mm is assumed,"
+        " from the mass per length in the deck; --mooring and --mooring-diameter give the true"
+        " line."
     )

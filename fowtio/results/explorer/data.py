@@ -69,7 +69,9 @@ _LETTERS = np.array([*(string.ascii_letters + string.digits + "+/")], dtype="S1"
 
 
 def numbers(values: np.ndarray, letters: int = 2) -> dict[str, Any]:
-    """Return an array as text, some letters for each number, with a scale for each row of the last axis."""
+    """Return an array as text, some letters for each number, with a scale for each row of the last
+    axis.
+    """
     values = np.asarray(values, dtype=float)
     rows = values.reshape(-1, values.shape[-1]) if values.size else np.zeros((0, 1))
     largest = len(_LETTERS) ** letters // 2 - 1
@@ -90,7 +92,6 @@ def design_data(
 
     Parameters
     ----------
-    model : Assembly
     brief : bool
         Only the operating points and headings of the study, and not more than four points.
     progress : callable
@@ -252,8 +253,8 @@ def _amplitudes(
 ) -> dict[str, np.ndarray]:
     """Return the amplitudes (h, k, c, n) of the three parts of the response spectra.
 
-    "wave" follows the wave, per metre of its amplitude; "rest" is what waves cause incoherently, per
-    metre of significant height; "wind" is what the wind causes.
+    "wave" follows the wave, per metre of its amplitude; "rest" is what waves cause incoherently,
+    per metre of significant height; "wind" is what the wind causes.
     """
     wind = np.stack([spectra_by_cause(c, r)[1] for c, r in zip(channels, solved, strict=True)])
     rest = np.stack([c.incoherent for c in channels]) / height[:, None, None] ** 2
@@ -352,7 +353,9 @@ def _modes(point: OperatingPoint) -> list[dict[str, Any]]:
 
 
 def _lines(point: OperatingPoint) -> dict[str, Any] | None:
-    """Return the shapes (l, p, 3) of the mooring lines and how they follow the platform (6, l, p, 3)."""
+    """Return the shapes (l, p, 3) of the mooring lines and how they follow the platform (6, l, p,
+    3).
+    """
     system, state = point.system.mooring, point.mean.mooring
     if system is None or state is None:
         return None

@@ -34,17 +34,12 @@ def write_explorer(
 
     Parameters
     ----------
-    models : sequence of Model
     path : str or Path
         HTML file.
     brief : bool
         Only operating points and headings of the study, as in the page beside a report.
     progress : callable
         Receives a line of text before every step.
-
-    Returns
-    -------
-    Path
 
     Raises
     ------

@@ -28,7 +28,6 @@ class StateComparison:
 
     Attributes
     ----------
-    name : str
     sides : tuple of Side
         One for every source.
     """
@@ -56,7 +55,6 @@ class Comparison:
     ----------
     sources : tuple of Source
         The first one is the reference of differences.
-    states : tuple of StateComparison
     alerts : tuple of Alert
         Where the conditions of the sources differ.
     """
@@ -99,10 +97,6 @@ def compare(
         Start of time series that is left out [s].
     progress : callable
         Receives a line of text before every step.
-
-    Returns
-    -------
-    Comparison
 
     Raises
     ------

@@ -97,16 +97,10 @@ def state_table(
 
     Parameters
     ----------
-    comparison : Comparison
-    state : StateComparison
     channels : sequence of str
         By default all channels that two sources have.
     figures : sequence of str
         Of `FIGURES`.
-
-    Returns
-    -------
-    Table
     """
     units = {n: u for side in state.sides for n, u in zip(side.names, side.units, strict=True)}
     shared = [name for name in units if sum(name in side.names for side in state.sides) > 1]
@@ -130,9 +124,11 @@ def state_table(
         title=f"Statistics, {state.name}",
         columns=_columns("Quantity", comparison.labels, ROW, Column(name="Unit")),
         rows=tuple(rows),
-        note=f"Largest and smallest values in {times}: expected ones of models, those found in time "
-        f"series. {EQUIVALENT_RANGES} Differences from the first source, per cent of its value or of its "
-        "standard deviation where that is larger.",
+        note=(
+            f"Largest and smallest values in {times}: expected ones of models, those found in time"
+            f" series. {EQUIVALENT_RANGES} Differences from the first source, per cent of its value"
+            " or of its standard deviation where that is larger."
+        ),
     )
 
 
@@ -160,16 +156,7 @@ def _with_differences(values: Sequence[float | None], scale: float = 0.0) -> lis
 
 
 def drawings(comparison: Comparison) -> Iterator[Drawing]:
-    """Yield transfer functions and spectra of every state, a line for each source.
-
-    Parameters
-    ----------
-    comparison : Comparison
-
-    Yields
-    ------
-    Drawing
-    """
+    """Yield transfer functions and spectra of every state, a line for each source."""
     from fowtio.report.style import Drawing
 
     for state in comparison.states:
@@ -263,7 +250,6 @@ def write_comparison(
 
     Parameters
     ----------
-    comparison : Comparison
     folder : str or Path
         Folder for `comparison.html`, `comparison.xlsx` and `figures/`.
     figures : bool
@@ -310,7 +296,6 @@ def show_comparison(comparison: Comparison, files: Sequence[Path]) -> None:
 
     Parameters
     ----------
-    comparison : Comparison
     files : sequence of Path
         Files written.
     """
@@ -322,16 +307,7 @@ def show_comparison(comparison: Comparison, files: Sequence[Path]) -> None:
 
 
 def all_tables(comparison: Comparison) -> list[Table]:
-    """Return sources, natural periods and the main channels of every state.
-
-    Parameters
-    ----------
-    comparison : Comparison
-
-    Returns
-    -------
-    list of Table
-    """
+    """Return sources, natural periods and the main channels of every state."""
     found = [source_table(comparison), period_table(comparison)]
     found += [state_table(comparison, s, _main_channels(s), _SHOWN) for s in comparison.states]
     return [table for table in found if table is not None]
@@ -354,7 +330,6 @@ def comparison_json(comparison: Comparison, files: Sequence[Path]) -> dict:
 
     Parameters
     ----------
-    comparison : Comparison
     files : sequence of Path
         Files written.
 

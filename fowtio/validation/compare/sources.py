@@ -50,7 +50,6 @@ class Side:
 
     Attributes
     ----------
-    state : str
     wave_height, wave_period, wind_speed : float or None
         Significant wave height [m], energy period [s], mean wind [m/s]; None when unknown.
     names, units : (c) tuple of str
@@ -95,7 +94,6 @@ class Source:
     ----------
     label : str
         Name in tables and figures.
-    path : Path
     kind : str
         What it is.
     sides : tuple of Side
@@ -136,10 +134,6 @@ def read_source(
         Start of time series that is left out [s]; by default `DISCARD`, at most a quarter.
     progress : callable
         Receives a line of text before every step.
-
-    Returns
-    -------
-    Source
 
     Raises
     ------

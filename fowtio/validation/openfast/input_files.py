@@ -77,7 +77,6 @@ class Run:
 
     Attributes
     ----------
-    state : LoadCase
     seed : int
         Of waves and turbulence.
     duration : float
@@ -137,8 +136,6 @@ def write_input(
 
     Parameters
     ----------
-    run : Run
-    deck : Deck
     point : OperatingPoint
         The model there, for the start.
     pitch : float

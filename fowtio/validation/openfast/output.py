@@ -38,7 +38,6 @@ class InputSummary:
     ----------
     changes : dict
         By scope: the conversion, all runs, or the name of one run.
-    libraries, alerts : tuple
     """
 
     changes: dict[str, Sequence[Change]]

@@ -102,9 +102,6 @@ def write_runs(
 
     Parameters
     ----------
-    case : Study
-    folder : Path
-    plan : Plan
     progress : callable
         Receives a line of text before every step.
     note : callable
@@ -236,7 +233,6 @@ def run_all(
 
     Parameters
     ----------
-    runs : sequence of Run
     folder : Path
         With their input files.
     program : Path
@@ -270,11 +266,6 @@ def reference_table(case: Study, folder: Path) -> str:
     ----------
     case : Study
         Of `write_runs`.
-    folder : Path
-
-    Returns
-    -------
-    str
     """
     rows: list[dict[str, str | float]] = []
     for r in case.references:
@@ -379,8 +370,9 @@ def _note_short_records(
     slowest = max(slowest_period(p.modes, p.outputs.names) for p in points)
     if duration < LEAST_PERIODS * slowest:
         note(
-            f"Records of {duration:.0f} s are too short to be judged: they need {LEAST_PERIODS:.0f} "
-            f"periods of the slowest motion, {np.ceil(LEAST_PERIODS * slowest):.0f} s (--duration)."
+            f"Records of {duration:.0f} s are too short to be judged: they need {LEAST_PERIODS:.0f}"
+            f" periods of the slowest motion, {np.ceil(LEAST_PERIODS * slowest):.0f} s"
+            " (--duration)."
         )
 
 
@@ -438,6 +430,6 @@ def _held_pitch(case: Study, deck: Deck, state: LoadCase, point: OperatingPoint)
         if abs(entry.wind_speed - state.wind_speed) < SAME_SPEED:
             return read_deck(entry.deck or deck.path).elastodyn.blade_pitch
     raise ModelError(
-        f"state {state.name!r}: neither the deck nor a linearisation at {state.wind_speed:g} m/s says "
-        "how the rotor turns; name the controller in ServoDyn's file"
+        f"state {state.name!r}: neither the deck nor a linearisation at {state.wind_speed:g} m/s"
+        " says how the rotor turns; name the controller in ServoDyn's file"
     )

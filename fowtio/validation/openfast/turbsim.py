@@ -23,16 +23,6 @@ def turbsim_input(state: LoadCase, structure: TurbineStructure, run: Run) -> str
     Kaimal's spectrum and the coherence of IEC 61400-1. The standard has no coherence
     of lateral and vertical gusts, and without it they cancel over a rotor: they have that of the
     longitudinal wind.
-
-    Parameters
-    ----------
-    state : LoadCase
-    structure : TurbineStructure
-    run : Run
-
-    Returns
-    -------
-    str
     """
     hub = structure.hub_height
     height = _field_height(structure)
