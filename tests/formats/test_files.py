@@ -34,9 +34,9 @@ def constants() -> dict[str, Format]:
 
 def test_every_format_is_listed():
     written = {
-        f"{path.parent.name}.{path.stem}:{name}"
+        ".".join(path.relative_to(folder.parent).with_suffix("").parts) + f":{name}"
         for folder in FOLDERS
-        for path in folder.glob("*.py")
+        for path in folder.rglob("*.py")
         for name in re.findall(r"(?m)^([A-Z0-9_]+) = Format\(", path.read_text())
     }
     assert written == set(FORMATS)
