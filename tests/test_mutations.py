@@ -1,4 +1,4 @@
-"""Damaged copies of the shipped input files; `benchmarks/bench_mutations.py` reads 10,000."""
+"""Damaged copies of the shipped inputs; `validation/scripts/damaged_inputs.py` reads 10,000."""
 
 import pytest
 from mutations import run_commands, run_readers

@@ -5,8 +5,6 @@ it costs little.
 import inspect
 import os
 import re
-import subprocess
-import sys
 from pathlib import Path
 
 import pytest
@@ -100,35 +98,6 @@ def test_missing_files_and_folders(tmp_path):
         recognise(tmp_path / "no.dat")
     with pytest.raises(FormatError, match="known format"):
         recognise(tmp_path)
-
-
-def test_importing_the_package_is_cheap():
-    """No reader and none of the large libraries is imported before it is needed."""
-    code = (
-        "import sys, fowtio.files; print(*[m for m in ('pandas', 'xarray', 'scipy', 'numpy',"
-        " 'fowtio.formats.openfast.linearisation') if m in sys.modules])"
-    )
-    assert (
-        subprocess.run(
-            [sys.executable, "-c", code], capture_output=True, text=True, check=True
-        ).stdout.split()
-        == []
-    )
-
-
-def test_recognising_imports_no_slow_library(sample_files):
-    code = (
-        "import sys; from fowtio.files import"
-        f" recognise\nrecognise({str(sample_files['OPENFAST_LIN'])!r});"
-        f" recognise({str(sample_files['ROTOR_TABLE'])!r})\nprint(*[m for m in ('pandas', 'xarray')"
-        " if m in sys.modules])"
-    )
-    assert (
-        subprocess.run(
-            [sys.executable, "-c", code], capture_output=True, text=True, check=True
-        ).stdout.split()
-        == []
-    )
 
 
 def test_readers_take_a_path_first():

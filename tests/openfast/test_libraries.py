@@ -168,7 +168,7 @@ def pitches_at_overspeed(path: Path) -> None:
     ],
 )
 def test_public_decks_run_in_openfast(tmp_path, parts):
-    script = Path(__file__).parents[2] / "benchmarks" / "decks_in_openfast.py"
+    script = Path(__file__).parents[2] / "validation" / "scripts" / "decks_in_openfast.py"
     command = [sys.executable, script, os.environ["FOWTIO_DECKS"], tmp_path, *parts]
     done = subprocess.run(command, capture_output=True, text=True)
     assert done.returncode == 0, done.stdout + done.stderr

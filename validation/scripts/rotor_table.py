@@ -1,6 +1,6 @@
 """Write the rotor performance table of a deck by its blades and aerofoils, in ROSCO's layout.
 
-    python benchmarks/rotor_table.py DECK.fst -o TABLE [--title TEXT]
+    python validation/scripts/rotor_table.py DECK.fst -o TABLE [--title TEXT]
 
 The table of the embedded case, `input/rotor.txt`, comes from `input/operating.fst`.
 """

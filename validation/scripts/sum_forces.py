@@ -1,6 +1,6 @@
 """Response to forces at sum frequencies beside OpenFAST's, in the same waves.
 
-    python benchmarks/sum_forces.py STUDY WITHOUT.outb WITH.outb
+    python validation/scripts/sum_forces.py STUDY WITHOUT.outb WITH.outb
 
 STUDY has sum-frequency transfer functions (SumQTF of its deck). The records are those of its deck
 without and with them. Printed are standard deviation and correlation of what the forces add.

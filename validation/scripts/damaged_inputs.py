@@ -1,6 +1,6 @@
 """Robustness against damaged input: counts of outcomes over copies of the shipped files.
 
-    python benchmarks/bench_mutations.py [--readers 10000] [--commands 1000] [--first 0]
+    python validation/scripts/damaged_inputs.py [--readers 10000] [--commands 1000] [--first 0]
 
 Every copy has one damage: flipped bits, lost lines, another number, exchanged columns, a lost end.
 The exit status is 1 if any of them gives an internal error, takes 20 s or takes 2 GB.
@@ -14,7 +14,7 @@ import tempfile
 import time
 from pathlib import Path
 
-sys.path.insert(0, str(Path(__file__).parents[1] / "tests"))
+sys.path.insert(0, str(Path(__file__).parents[2] / "tests"))
 from mutations import run_commands, run_readers
 
 

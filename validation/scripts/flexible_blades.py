@@ -1,6 +1,6 @@
 """What flexible blades change: the IEA 15 MW turbine near rated wind speed, here and in OpenFAST.
 
-python benchmarks/flexible_blades.py
+python validation/scripts/flexible_blades.py
 
 It prints how statistics of OpenFAST change from rigid to flexible blades in the same waves and
 wind, and the errors of the model with both, and draws docs/figures/flexible_blades.png.
@@ -25,7 +25,7 @@ from fowtio.report.chart import BLUE, INK
 from fowtio.report.style import RC
 from fowtio.validation.results import Validation
 
-ROOT = Path(__file__).resolve().parent.parent
+ROOT = Path(__file__).resolve().parents[2]
 STUDY = ROOT / "validation" / "iea15_semi"
 BLADES, RECORDS = ("flexible", "rigid"), ("rated_s1", "rigid_blades")
 CHANNELS = ("TTDspFA", "TwrBsMyt", "RootMyb1", "RtAeroFxh", "RotSpeed")

@@ -1,6 +1,6 @@
 """Second-order forces from the members of a hull beside those of a file.
 
-    python benchmarks/member_drift.py STUDY
+    python validation/scripts/member_drift.py STUDY
 
 STUDY has transfer functions (DriftFile, or DiffQTF of its deck). Printed for each state are
 standard deviations and the mean surge with them, and how much they change with Newman's

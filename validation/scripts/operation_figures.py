@@ -13,7 +13,7 @@ from fowtio.report.chart import BLUE, INK
 from fowtio.report.style import RC
 from fowtio.validation.results import Validation
 
-ROOT = Path(__file__).resolve().parent.parent
+ROOT = Path(__file__).resolve().parents[2]
 CHANNELS = {
     "PtfmSurge": ("Surge", "m", 1.0),
     "PtfmPitch": ("Pitch", "deg", np.degrees(1)),

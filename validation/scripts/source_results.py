@@ -1,12 +1,12 @@
 """The experiments behind docs/source_results.md: why some results differ from those that the source
 of the method prints.
 
-python benchmarks/source_experiments.py surge   peaks of the surge RAO with the wave excitation of other water depths
-python benchmarks/source_experiments.py tower   tower-base moments with and without turbulence
-python benchmarks/source_experiments.py damping   damping by the wind over the wind speed
-python benchmarks/source_experiments.py designs   mean response of the designs with the smallest RAO peaks
-python benchmarks/source_experiments.py offset   mean position of two floaters, and the steps to it
-python benchmarks/source_experiments.py pictures   spectra of sea and wind, added mass over the dimensions of hulls
+python validation/scripts/source_results.py surge   peaks of the surge RAO with the wave excitation of other water depths
+python validation/scripts/source_results.py tower   tower-base moments with and without turbulence
+python validation/scripts/source_results.py damping   damping by the wind over the wind speed
+python validation/scripts/source_results.py designs   mean response of the designs with the smallest RAO peaks
+python validation/scripts/source_results.py offset   mean position of two floaters, and the steps to it
+python validation/scripts/source_results.py pictures   spectra of sea and wind, added mass over the dimensions of hulls
 """
 
 from __future__ import annotations
@@ -155,7 +155,7 @@ def pictures() -> None:
     """Draw spectra of sea and wind, and added mass over radius and draft of hulls, into
     docs/figures.
     """
-    folder = Path(__file__).resolve().parents[1] / "docs" / "figures"
+    folder = Path(__file__).resolve().parents[2] / "docs" / "figures"
     _inputs().savefig(folder / "inputs.png", dpi=110)
     _added_mass().savefig(folder / "added_mass.png", dpi=110)
 

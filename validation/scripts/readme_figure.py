@@ -11,7 +11,7 @@ from fowtio.floater.scene_drawing import draw_scene
 from fowtio.report.chart import BLUE, INK
 from fowtio.report.style import RC
 
-ROOT = Path(__file__).resolve().parent.parent
+ROOT = Path(__file__).resolve().parents[2]
 CHANNELS = {
     "PtfmPitch": ("Pitch in waves [deg/m]", np.degrees(1)),
     "TwrBsMyt": ("Tower-base moment in waves [MN m/m]", 1e-6),

@@ -1,6 +1,6 @@
 """Run public decks for 10 s through `fowtio openfast` and print a Markdown table.
 
-    python benchmarks/decks_in_openfast.py FOLDER OUT [PART OF A NAME ...]
+    python validation/scripts/decks_in_openfast.py FOLDER OUT [PART OF A NAME ...]
 
 FOLDER holds `decks.txt`, with one main file in each line. Records that exist in OUT are reused.
 `make openfast` installs OpenFAST and ROSCO. The exit status is 1 if a complete deck does not

@@ -1,7 +1,7 @@
 """Compare the controller of fowtio with ROSCO's library.
 
     pip install rosco
-    python benchmarks/bench_rosco.py [DISCON.IN] [VARIANT ...]
+    python validation/scripts/rosco_controller.py [DISCON.IN] [VARIANT ...]
 
 Both get the same small harmonic changes of the generator speed and of the nacelle's motion about an
 operating point, below and above rated wind, for the controller of the input file and for variants
@@ -28,7 +28,7 @@ from fowtio.formats.openfast.rotor_table import read_rotor_table
 from model.aero.performance import rotor_performance
 from model.rotor.simulation import PITCH, SPEED, TORQUE, ControlledRotor, RotorStep
 
-OWN = Path(__file__).parent.parent / "validation/oc4_deepcwind/input/DISCON.IN"
+OWN = Path(__file__).parents[2] / "validation/oc4_deepcwind/input/DISCON.IN"
 STEP, SETTLING = 0.0125, 300.0  # s
 FADING = (
     50.0,

@@ -1,6 +1,6 @@
 """Model of a parked linearisation beside the model of its deck alone: matrices and natural periods.
 
-    python benchmarks/linearisation_and_deck.py 5MW_OC3Spar_Linear/5MW_OC3Spar_Linear.fst
+    python validation/scripts/linearisation_and_deck.py 5MW_OC3Spar_Linear/5MW_OC3Spar_Linear.fst
 
 The linearisation is the file .1.lin beside the deck, as in OpenFAST's regression tests.
 """
