@@ -37,6 +37,7 @@ from fowtio.study.optimisation import load_optimisation as load_optimisation
 from fowtio.study.site import load_site as load_site
 from fowtio.validation.compare.comparison import compare as compare
 from fowtio.validation.comparison import validate as validate
+from model.dynamics.settings import Settings as Settings
 from model.environment.sea import SeaState as SeaState
 
 __version__: str

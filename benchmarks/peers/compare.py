@@ -50,7 +50,7 @@ def main() -> None:
     estimate, sample = openfast(model)
     rows = [openfast_row(estimate)]
     for count in FREQUENCIES:
-        case = replace(model.case, options=replace(model.case.options, frequency_count=count))
+        case = replace(model.case, settings=replace(model.case.settings, frequency_count=count))
         rows.append(row("fowtio", own_run(case, options.repeat), estimate, sample))
     coefficients = ["--coefficients", str(CASE / "input/hydro/oc4")]
     for name, count, arguments in (

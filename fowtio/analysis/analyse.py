@@ -164,7 +164,8 @@ def state_response(
             drive,
             grid=grid,
             drag=options.drag_model,
-            tolerance=options.drag_tolerance,
+            tolerance=model.case.settings.tolerance,
+            limit=model.case.settings.max_iterations,
         )
     except ValueError as error:
         height = 4 * np.sqrt(
@@ -196,9 +197,9 @@ def simulated_rotors(model: Assembly) -> tuple[ClosedLoopRotor | None, ...]:
 
 def as_tables_do(case: Study) -> Study:
     """Return a study with the frequencies and the tolerance of drag that tables of states take."""
-    count = min(case.options.frequency_count, TABLE_FREQUENCIES)
+    count = min(case.settings.frequency_count, TABLE_FREQUENCIES)
     return replace(
-        case, options=replace(case.options, frequency_count=count, drag_tolerance=TABLE_TOLERANCE)
+        case, settings=replace(case.settings, frequency_count=count, tolerance=TABLE_TOLERANCE)
     )
 
 

@@ -630,8 +630,8 @@ def _omega(case: Study, states: Sequence[LoadCase], points: Sequence[OperatingPo
     """Return one frequency grid for all states: the study's own, or dense around the natural
     frequencies of all operating points.
     """
-    if case.options.frequencies:
-        return 2 * np.pi * np.array(case.options.frequencies)
+    if case.settings.frequencies:
+        return 2 * np.pi * np.array(case.settings.frequencies)
     natural = np.concatenate([p.modes.frequency for p in points])
     by_drag = np.where(natural > _STIFF, 1.5e-3, 0.02)
     on_tower = [n == "tower_fa1" for p in points for n in p.modes.names]
@@ -642,11 +642,11 @@ def _omega(case: Study, states: Sequence[LoadCase], points: Sequence[OperatingPo
     natural, damping = natural[order], damping[order]
     apart = np.concatenate([[True], np.diff(np.log(natural)) > 0.02])
     edges = sorted({2 * np.pi * f for s in states if s.sea.band is not None for f in s.sea.band})
-    options = case.options
+    settings = case.settings
     return frequency_grid(
-        2 * np.pi * options.frequency_low,
-        2 * np.pi * options.frequency_high,
-        options.frequency_count,
+        2 * np.pi * settings.frequency_low,
+        2 * np.pi * settings.frequency_high,
+        settings.frequency_count,
         natural[apart],
         damping[apart],
         edges=edges,

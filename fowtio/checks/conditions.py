@@ -52,10 +52,10 @@ def _frequency_grid(model: Assembly) -> Iterator[Finding]:
 def _options(model: Assembly) -> Iterator[Finding]:
     """Expected extremes need some waves; states are stationary for hours."""
     options = model.case.options
-    if options.drag_tolerance > 0.05:
-        yield f"DragTol is {options.drag_tolerance:g}: the drag is not converged."
-    if not 300 <= options.duration <= 1e6:
-        yield f"Expected extremes are those of {options.duration:g} s."
+    if model.case.settings.tolerance > 0.05:
+        yield f"DragTol is {model.case.settings.tolerance:g}: the drag is not converged."
+    if not 300 <= model.case.settings.duration <= 1e6:
+        yield f"Expected extremes are those of {model.case.settings.duration:g} s."
     if options.drag_model == "none" and model.deck.has_drag:
         yield "The drag of the deck is left out (DragModel none)."
 

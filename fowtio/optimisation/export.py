@@ -60,7 +60,7 @@ def _study(result: OptimisationResult, name: str, semi: MooredHull) -> str:
         "dofs": "7",
         "states": [state_row(state) for state in states],
         "frequencies": Path("input/frequencies.txt"),
-        "drag_tolerance": result.basis.drag_tolerance,
+        "tolerance": result.basis.drag_tolerance,
         "drag_model": result.basis.drag_model,
         "line_dynamics": "dynamic" if result.basis.line_dynamics else "deck",
         "low_frequency_excitation": "hydrostatic",

@@ -109,7 +109,7 @@ class HullDesign:
         case = self._case
         extras = ExtraOutputs(air_gap_points=tuple(map(tuple, self._edges)))
         case = replace(case, options=replace(case.options, extras=extras))
-        return table_loads(case, self.basis.states, duration=case.options.duration)
+        return table_loads(case, self.basis.states, duration=case.settings.duration)
 
     @cached_property
     def lifetime(self) -> FatigueStudy | None:

@@ -104,7 +104,7 @@ def run_study(
     case = case if isinstance(case, Study) else load(case)
     model = build(case, progress=progress, states=states)
     states = [s for s in model.states if not has_errors(model.alerts, s.name)]
-    solved = channel_loads(solve_states(model, states, progress=progress), case.options.duration)
+    solved = channel_loads(solve_states(model, states, progress=progress), case.settings.duration)
     alerts = all_alerts(model, solved)
     loads = tuple(item for item in solved if not has_errors(alerts, item.state.name))
     return StudyResults(

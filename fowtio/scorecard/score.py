@@ -76,7 +76,7 @@ def score_study(name: str, case: Study) -> list[CaseScore]:
             alerts=tuple(text for states, text in alerts if not states or state.name in states),
             channels=score_channels(
                 _predicted(solved.get(state.name)),
-                pooled_statistics(reference, case.options.duration),
+                pooled_statistics(reference, case.settings.duration),
             ),
         )
         for state, reference in zip(case.states, references, strict=True)

@@ -44,6 +44,7 @@ from fowtio.study.rotor import ROTOR, RotorEntry, rotor_entry
 from model.conventions import PLATFORM_DOFS
 from model.describe import brief_repr
 from model.drag.linearisation import DRAG_MODELS
+from model.dynamics.settings import MINIMUM_COUNTS, Settings
 from model.hydro.coefficients import LOW_FREQUENCY
 from model.linearisation.table import TurbineTable
 from model.loads.sections import ExtraOutputs
@@ -126,11 +127,9 @@ _DOF_NAMES = Kind(expected="6, 7, all or names of degrees of freedom", read=_rea
 _POINTS = Kind(expected='points "x y z; x y z"', read=_read_points, unit="m")
 _FREQUENCIES = opened(_read_frequencies, "a file with one frequency (Hz) in a line")
 _MATRICES = opened(lambda path: TurbineEntry(path=path, table=read_turbine_table(path)))
-_HZ, _COUNT, _SECONDS = (
-    number("Hz", above=0),
-    number(whole=True, least=50, most=20000),
-    number("s", above=0),
-)
+_HZ = number("Hz", above=0)
+_COUNTS = {key: number(whole=True, least=minimum) for key, minimum in MINIMUM_COUNTS.items()}
+_NFREQ = number(whole=True, least=MINIMUM_COUNTS["frequency_count"], most=20000)
 _DRAG, _LOW, _SPECTRUM = choice(DRAG_MODELS), choice(LOW_FREQUENCY), choice(WIND_SPECTRA)
 _AVERAGING, _INPUTS = choice(("rotor", "point")), choice(("rotor", "blades"))
 _DRIFT, _LINES = choice((*DRIFT_USES, "members")), choice(("deck", "dynamic", "quasi_static"))
@@ -153,18 +152,9 @@ class LinearisationEntry:
 
 @dataclass(frozen=True, kw_only=True)
 class Options:
-    """Settings of a study."""
+    """Modelling options of a study; the numerical choices are its `Settings`."""
 
-    frequency_low: float = entry("FreqMin", _HZ, "lowest frequency of the grid", 0.0003)
-    frequency_high: float = entry("FreqMax", _HZ, "highest frequency of the grid", 1.0)
-    frequency_count: int = entry("NFreq", _COUNT, "number of frequencies of the grid", 400)
-    frequencies: tuple[float, ...] = entry(
-        "FreqFile", _FREQUENCIES, "frequencies in place of the grid", ()
-    )
     drag_model: str = entry("DragModel", _DRAG, "linearisation of quadratic drag", "third_order")
-    drag_tolerance: float = entry(
-        "DragTol", number(above=0), "relative change of drag that ends the iteration", 1e-4
-    )
     low_frequency_excitation: str = entry(
         "LowFreqExctn", _LOW, "wave excitation below the lowest frequency of the data", "hold"
     )
@@ -213,7 +203,6 @@ class Options:
     wind_class: str = entry(
         "WindClass", _CLASS, "IEC wind turbine class, for the extreme turbulence model", "i"
     )
-    duration: float = entry("Duration", _SECONDS, "time that expected extremes refer to", 3600.0)
     extras: ExtraOutputs = field(default_factory=ExtraOutputs)
 
 
@@ -274,6 +263,7 @@ class Study:
     rotor: RotorEntry | None = None
     states: tuple[LoadCase, ...] = ()
     options: Options = field(default_factory=Options)
+    settings: Settings = field(default_factory=Settings)
     references: tuple[Reference, ...] = ()
     decays: tuple[DecayReference, ...] = ()
     published: tuple[tuple[str, float], ...] = ()
@@ -296,6 +286,18 @@ class Study:
         return tuple(sorted(s for s in speeds if s > 0))
 
 
+SETTINGS = defaults_of(
+    Settings,
+    Value("FreqMin", "frequency_low", _HZ, "lowest frequency of the grid"),
+    Value("FreqMax", "frequency_high", _HZ, "highest frequency of the grid"),
+    Value("NFreq", "frequency_count", _NFREQ, "number of frequencies of the grid"),
+    Value("FreqFile", "frequencies", _FREQUENCIES, "frequencies in place of the grid"),
+    Value("DragTol", "tolerance", number(above=0), "relative change that ends the iteration"),
+    Value("MaxIter", "max_iterations", _COUNTS["max_iterations"], "maximum number of iterations"),
+    Value("NRealisations", "realisations", _COUNTS["realisations"], "closed-loop simulations"),
+    Value("Seed", "seed", _COUNTS["seed"], "random seed of the closed-loop simulations"),
+    Value("Duration", "duration", number("s", above=0), "time that expected extremes refer to"),
+)
 _EXTRAS = defaults_of(
     ExtraOutputs,
     Value("TowerSections", "tower_sections", numbers("m"), "heights of further tower loads"),
@@ -317,7 +319,7 @@ STUDY_FILE = Form(
         "MODEL": entries(Study) + ROTOR,
         "LINEARISATIONS": (_LINEARISATIONS,),
         "SEA AND WIND STATES": (STATES,),
-        "OPTIONS": entries(Options) + NOISE_BAND + _EXTRAS,
+        "OPTIONS": SETTINGS + entries(Options) + NOISE_BAND + _EXTRAS,
         "PUBLISHED NATURAL PERIODS": (Table("NPub", "published", "published periods", _PERIODS),),
         "REFERENCES": REFERENCE_TABLES,
         "REPORT": entries(Commission),
@@ -362,6 +364,7 @@ def load(path: str | Path) -> Study:
         linearisations=linearisations,
         states=states,
         options=contents.make(Options, extras=contents.make(ExtraOutputs)),
+        settings=contents.make(Settings),
         references=references,
         decays=decays,
         rotor=rotor,

@@ -214,7 +214,7 @@ def _floaters(
                 spectra,
                 grid=grid,
                 drag=options.drag_model,
-                tolerance=options.drag_tolerance,
+                tolerance=study.case.settings.tolerance,
             )
 
         return controlled.Floater(solve_with=solve_with, start=start)

@@ -215,7 +215,7 @@ def state_model(
     """
     point, options = model.at_state(state), model.case.options
     highest = 0.5 / step
-    omega = _solved_frequencies(point.modes, state, options.frequency_low, highest)
+    omega = _solved_frequencies(point.modes, state, model.case.settings.frequency_low, highest)
     spectra = state_spectra(model, state, omega)
     grid = prepare(
         point.system, omega, spectra.heading, low_frequency=options.low_frequency_excitation

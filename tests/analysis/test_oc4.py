@@ -439,7 +439,7 @@ def test_a_few_degrees_of_freedom_by_name(oc4):
 
 def test_grid_converges(oc4, oc4_loads):
     """400 frequencies against 3000: every channel that moves within 0.5 % in all states."""
-    fine = build(replace(oc4.case, options=replace(oc4.case.options, frequency_count=3000)))
+    fine = build(replace(oc4.case, settings=replace(oc4.case.settings, frequency_count=3000)))
     for item in channel_loads(solve_states(fine)):
         coarse = oc4_loads[item.state.name].statistics.std
         moving = (

@@ -67,8 +67,8 @@ def test_few_frequencies_are_enough(study, monkeypatch):
     """
     monkeypatch.setattr(analysis_states, "TABLE_FREQUENCIES", 1600)
     monkeypatch.setattr(analysis_states, "TABLE_TOLERANCE", 1e-4)
-    options = replace(study.loads.model.case.options, frequency_count=1600)
-    case = replace(study.loads.model.case, options=options)
+    settings = replace(study.loads.model.case.settings, frequency_count=1600)
+    case = replace(study.loads.model.case, settings=settings)
     fine = state_loads.table_loads(case, study.loads.states[1:])
     for found, exact in ((study.loads.std, fine.std), (study.loads.equivalent, fine.equivalent)):
         np.testing.assert_allclose(found[1:], exact, rtol=0.01, atol=1e-4 * exact.max())

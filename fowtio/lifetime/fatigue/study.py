@@ -260,7 +260,7 @@ def fatigue_study(
         states = case.states if site is None else site_load_cases(site, return_period)
     if not any(state.hours or state.safety for state in states):
         raise ModelError(f"{case.path}: no load cases; name a site or a table of load cases")
-    duration = case.options.duration if site is None else 3600 * site.state_duration
+    duration = case.settings.duration if site is None else 3600 * site.state_duration
     try:
         loads = table_loads(case, states, duration=duration, progress=progress)
     except ModelError as error:

@@ -1,0 +1,80 @@
+"""Numerical settings of an analysis."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Iterator
+from dataclasses import dataclass
+from itertools import pairwise
+from numbers import Integral, Real
+
+MINIMUM_COUNTS = {"frequency_count": 50, "max_iterations": 1, "realisations": 2, "seed": 0}
+"""Smallest value of each setting that is a whole number."""
+
+
+@dataclass(frozen=True, kw_only=True)
+class Settings:
+    """Every numerical choice that changes a result. The results store their settings.
+
+    Attributes
+    ----------
+    frequency_low, frequency_high : float
+        Range of the frequency grid [Hz].
+    frequency_count : int
+        Number of frequencies in the grid of each operating point.
+    frequencies : tuple of float
+        Ascending frequencies [Hz] that replace the grid.
+    tolerance : float
+        Relative change of the linearised coefficients at which the iteration has converged.
+    max_iterations : int
+        An iteration that has not converged after this number of steps has failed.
+    realisations : int
+        Number of turbulent wind records in which the closed-loop rotor is simulated.
+    seed : int
+        Seed of the random phases of these records.
+    duration : float
+        Reference period of the expected extremes [s].
+
+    Raises
+    ------
+    ValueError
+        A value is invalid. The message lists all such values.
+
+    Examples
+    --------
+    >>> three_hours = dataclasses.replace(study.settings, duration=10800.0)
+    """
+
+    frequency_low: float = 0.0003
+    frequency_high: float = 1.0
+    frequency_count: int = 400
+    frequencies: tuple[float, ...] = ()
+    tolerance: float = 1e-4
+    max_iterations: int = 40
+    realisations: int = 80
+    seed: int = 0
+    duration: float = 3600.0
+
+    def __post_init__(self) -> None:
+        object.__setattr__(self, "frequencies", tuple(map(float, self.frequencies)))
+        if problems := list(self._problems()):
+            raise ValueError("invalid settings: " + "; ".join(problems))
+
+    def _problems(self) -> Iterator[str]:
+        for name, minimum in MINIMUM_COUNTS.items():
+            value = getattr(self, name)
+            if not isinstance(value, Integral) or value < minimum:
+                yield f"{name} is {value!r}, expected a whole number of {minimum} or more"
+        for name in ("frequency_low", "frequency_high", "tolerance", "duration"):
+            if not _is_positive(value := getattr(self, name)):
+                yield f"{name} is {value!r}, expected a finite number above 0"
+        low, high = self.frequency_low, self.frequency_high
+        if _is_positive(low) and _is_positive(high) and low >= high:
+            yield f"frequency_low {low:g} Hz is not below frequency_high {high:g} Hz"
+        ascending = all(a < b for a, b in pairwise((0.0, *self.frequencies, math.inf)))
+        if not ascending or 0 < len(self.frequencies) < 10:
+            yield "frequencies must be 10 or more ascending values above 0 Hz"
+
+
+def _is_positive(value: object) -> bool:
+    return isinstance(value, Real) and 0 < float(value) < math.inf
