@@ -21,7 +21,7 @@ import numpy as np
 
 import fowtio
 from fowtio.fmu.export import export_fmu
-from fowtio.fmu.runner import Runner
+from fowtio.fmu.simulation.runner import Runner
 
 STEPS, STEP = 200_000, 0.1
 LOOP = """

@@ -18,7 +18,7 @@ from fowtio.floater.from_hull import new_study as new_study
 from fowtio.floater.references import start_study as start_study
 from fowtio.fmu.check import check_fmu as check_fmu
 from fowtio.fmu.export import export_fmu as export_fmu
-from fowtio.fmu.simulate import simulate_fmu as simulate_fmu
+from fowtio.fmu.simulation.simulate import simulate_fmu as simulate_fmu
 from fowtio.formats.hydro.read import read_hydro as read_hydro
 from fowtio.formats.openfast.linearisation import read_linearisation as read_linearisation
 from fowtio.formats.openfast.output import read_timeseries as read_timeseries

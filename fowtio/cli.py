@@ -1108,7 +1108,7 @@ def simulate(
 ) -> None:
     """Simulate an FMU and compare it with an OpenFAST simulation."""
     from fowtio.fmu.output import show_simulation, simulation_json, write_simulation
-    from fowtio.fmu.simulate import simulate_fmu, start_values
+    from fowtio.fmu.simulation.simulate import simulate_fmu, start_values
     from fowtio.report.terminal import Progress, present
 
     with Progress(quiet=quiet or json) as say:

@@ -119,7 +119,7 @@ WRITERS = re.compile(
 )
 RAW_WRITES = {
     "fowtio/fmu/check.py": ["archive.extractall"],  # into a new temporary folder
-    "fowtio/fmu/runner.py": ["shutil.rmtree"],  # the temporary folder of FMPy
+    "fowtio/fmu/simulation/runner.py": ["shutil.rmtree"],  # the temporary folder of FMPy
 }
 
 

@@ -12,7 +12,7 @@ import numpy as np
 
 from fowtio.errors import ModelError
 from fowtio.fmu.export import FLAGS, Exported, compile_library, find_compilers
-from fowtio.fmu.runner import Runner, need_fmpy
+from fowtio.fmu.simulation.runner import Runner, need_fmpy
 from model.reduce.sensitivity import excited, force_gain
 
 LARGEST = 500_000  # bytes
@@ -94,7 +94,7 @@ def check_fmu(
             label = f"responses to {name}"
             progress(f"comparing {label}, FMI {version}")
             comparison = compare_responses(exported, path, drive)
-            out.append(_judged(f"{path.name}: {label}", comparison))
+            out.append(_evaluated(f"{path.name}: {label}", comparison))
     return out
 
 
@@ -178,7 +178,7 @@ def compare_responses(
     )
 
 
-def _judged(name: str, comparison: Comparison) -> Finding:
+def _evaluated(name: str, comparison: Comparison) -> Finding:
     """Result of a comparison of RAOs."""
     magnitude, phase = comparison.magnitude_error(), comparison.phase_error()
     worst = comparison.channels[int(np.argmax(magnitude))]

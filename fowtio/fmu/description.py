@@ -16,7 +16,7 @@ from model.reduce.state_space import ModalForm, StateSpace
 
 DEFAULT_STOP = 600.0  # s, end of the default experiment
 LARGEST_PART = 0.1  # s: longest part of a step while sea or wind change inside it
-LARGEST_SEED = 2**31 - 1
+MAX_SEED = 2**31 - 1
 WIND_MEMORY = 60.0  # s: the operating point follows the wind with this time constant
 SEAS = {"Sea": "internal sea", "Swell": "second internal sea"}
 ROUND = 2 * np.pi - 1e-6  # rad: headings that span as much are a full turn
@@ -367,15 +367,15 @@ def _inputs(ports: Ports, outside: Sequence[str]) -> list[Variable]:
     out = []
     for k, column in enumerate(outside):
         name, text = input_name(column)
-        place = ports.inputs.index(column)
+        index = ports.inputs.index(column)
         out.append(
             Variable(
                 name=name,
                 kind="input",
                 index=k,
-                unit=si_unit(ports.input_units[place]),
+                unit=si_unit(ports.input_units[index]),
                 description=text,
-                start=float(ports.start[place]),
+                start=float(ports.start[index]),
             )
         )
     return out
@@ -510,7 +510,7 @@ def _sea_parameters(table: SeaTable) -> list[Variable]:
             _real(f"{name}.Heading", "rad", heading, side, low, high),
             _real(f"{name}.Spreading", "1", spreading, directions, 0.0, narrowest),
         ]
-    return [*out, _integer("Sea.Seed", 1, LARGEST_SEED, "seed of the phases of the internal seas")]
+    return [*out, _integer("Sea.Seed", 1, MAX_SEED, "seed of the phases of the internal seas")]
 
 
 def _wind_parameters(table: TurbulenceTable) -> list[Variable]:
@@ -524,7 +524,7 @@ def _wind_parameters(table: TurbulenceTable) -> list[Variable]:
         _real("Wind.MeanOffset", "m/s", 0.0, offset, -30.0, 30.0),
         _real("Wind.TurbulenceIntensity", "1", table.intensity, intensity, 0.0, 1.0),
         _real("Wind.GradientIntensity", "1", 0.0, gradient, 0.0, 1.0),
-        _integer("Wind.Seed", 1, LARGEST_SEED, "seed of the internal wind's phases"),
+        _integer("Wind.Seed", 1, MAX_SEED, "seed of the internal wind's phases"),
     ]
 
 

@@ -240,8 +240,8 @@ def parse_options(
 
 def _named_point(text: str) -> tuple[str, tuple[float, ...]]:
     """Name and place of a text such as "crane=20,0,15"."""
-    name, _, place = text.partition("=")
-    parts = [part.strip() for part in place.split(",")]
+    name, _, position = text.partition("=")
+    parts = [part.strip() for part in position.split(",")]
     if len(parts) != 3 or not all(map(is_number, parts)):
         raise ModelError(f"--point is {text!r}; expected a name and a place, such as crane=20,0,15")
     return name.strip(), tuple(map(number, parts))
@@ -448,7 +448,7 @@ def _notes(model: Assembly, linearised: Linearised) -> dict:
         "radiation_error_of_peak": radiation.largest_error,
         "radiation_blocks": [list(b) for b in radiation.blocks],
         "radiation_orders": list(radiation.orders),
-        "radiation_least_damping": radiation.least_damping[1],
+        "radiation_least_damping": radiation.min_damping[1],
         "excitation_error_of_peak": None if excitation is None else float(excitation.error.max()),
         "excitation_shift_s": None if excitation is None else excitation.shift,
         "live_motion_error": None if live is None else [round(float(e), 3) for e in live.error],

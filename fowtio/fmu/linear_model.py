@@ -54,7 +54,7 @@ from model.system.response import Response, prepare, solve
 BAND = (2 * np.pi * 0.005, 2 * np.pi * 0.5)  # rad/s in which the responses weight the fits
 FINE_STEP = 0.003  # rad/s between the frequencies at which the wave force is fitted
 HEIGHTS = (0.0, 0.5, 1.0, 2.0, 4.0, 8.0)  # of the state's waves, for which drag is solved
-TALLEST = 20.0  # m
+MAX_HEIGHT = 20.0  # m
 _SIGNALS = [MOTION_CHANNELS[name][0] for name in ROTOR_SIGNALS]
 _PORTS = {
     "sea": "wave_force",
@@ -160,7 +160,7 @@ def linearise(
     """
     entry = named_state(model, state)
     _check_request(entry, inputs, order, alone=moorings and not points)
-    own = [_connection(name, place) for name, place in (points or {}).items()]
+    own = [_connection(name, position) for name, position in (points or {}).items()]
     point = _with_static_lines(model.at_state(entry))
     headings = tuple(headings) or (entry.sea.heading,)
     _check_headings(point.system.hydro, headings)
@@ -259,7 +259,7 @@ def _fits(
     found = [fit_wave_force(waves, c, targets[c]) for c in columns]
     shift = max(fit.shift for fit in found)  # one for all elevations
     found = [
-        fit if fit.shift == shift else fit_wave_force(waves, c, targets[c], least_shift=shift)
+        fit if fit.shift == shift else fit_wave_force(waves, c, targets[c], min_shift=shift)
         for fit, c in zip(found, columns, strict=True)
     ]
     first = fine[columns[0]]
@@ -383,13 +383,13 @@ def _tensions(
     return tension_table(point.system, point.mean, means, np.minimum(1.5 * np.array(beyond), 60.0))
 
 
-def _connection(name: str, place: Sequence[float]) -> ConnectionPoint:
-    if not re.fullmatch(r"[A-Za-z]\w*", name) or len(place) != 3:
+def _connection(name: str, position: Sequence[float]) -> ConnectionPoint:
+    if not re.fullmatch(r"[A-Za-z]\w*", name) or len(position) != 3:
         raise ModelError(
-            f"point {name!r} at {tuple(place)}: expected a name of letters and digits and x, y, z"
+            f"point {name!r} at {tuple(position)}: expected a name of letters and digits and x, y, z"
             " in m"
         )
-    return ConnectionPoint(name=name, position=np.array(place, dtype=float), force=np.zeros(3))
+    return ConnectionPoint(name=name, position=np.array(position, dtype=float), force=np.zeros(3))
 
 
 def named_state(model: Assembly, name: str | None) -> LoadCase:
@@ -438,7 +438,7 @@ def _respond(
     response, height = solve_in(wide), _height(entry)
     if height == 0 or not np.any(response.drag_damping):
         return response, len(drive.heading), None
-    factors = np.array([f for f in HEIGHTS if f <= 1 or f * height <= TALLEST])
+    factors = np.array([f for f in HEIGHTS if f <= 1 or f * height <= MAX_HEIGHT])
     changes = [
         solve_in(replace(drive, wave_spectrum=drive.wave_spectrum * f**2)).drag_damping
         - response.drag_damping

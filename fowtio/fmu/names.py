@@ -131,9 +131,9 @@ def output_name(name: str) -> tuple[str, str, str]:
         channel = name if name[0].isupper() else ""
         return label, text + (f" (OpenFAST's {channel})" if channel else ""), channel
     if name.startswith(("T[", "T_a[")):
-        place, line = "anchor" if name.startswith("T_a") else "fairlead", name.split("[")[1][:-1]
-        text = f"{place} tension of line {line} (MAP's {name})"
-        return f"Mooring.{place.capitalize()}Tension[{line}]", text, name
+        end, line = "anchor" if name.startswith("T_a") else "fairlead", name.split("[")[1][:-1]
+        text = f"{end} tension of line {line} (MAP's {name})"
+        return f"Mooring.{end.capitalize()}Tension[{line}]", text, name
     if name.startswith(("fairlead_", "point_", "tower_top_velocity")):
         *words, axis = name.split("_")
         if words[0] == "fairlead":

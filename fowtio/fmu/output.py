@@ -13,13 +13,13 @@ from fowtio.atomic import atomic_file, atomic_folder, write_file
 from fowtio.fmu.check import Finding
 from fowtio.fmu.export import Exported
 from fowtio.fmu.linear_model import Linearised
-from fowtio.fmu.simulate import ChannelMatch, Simulation, reference_series
+from fowtio.fmu.simulation.simulate import ChannelMatch, Simulation, reference_series
 from fowtio.report.quantities import display_unit
 from fowtio.report.serialise import document
 from fowtio.report.table import ROW, Table, table_of
 from fowtio.report.terminal import show_files, show_rows, show_table, show_text
 from model.conventions import PLATFORM_DOFS
-from model.reduce.radiation import least_error
+from model.reduce.radiation import error_bound
 
 if TYPE_CHECKING:
     from matplotlib.axes import Axes
@@ -162,11 +162,11 @@ def _radiation_fit(linearised: Linearised, checked: bool) -> str:
     radiation = linearised.radiation
     parts = [
         f"largest error {100 * radiation.largest_error:.2f} % of a pair's peak",
-        f"least damping {radiation.least_damping[1]:.1e} of the peak",
+        f"least damping {radiation.min_damping[1]:.1e} of the peak",
     ]
     for k, dof in enumerate(PLATFORM_DOFS):
         if checked and radiation.error[k, k] > 0.01:
-            least = least_error(linearised.point.system.hydro, k)
+            least = error_bound(linearised.point.system.hydro, k)
             parts.append(
                 f"{dof} {100 * radiation.error[k, k]:.2f} %, where no passive kernel can have less "
                 f"than {100 * least:.2f} %"

@@ -109,9 +109,9 @@ class _Instance:
 
     def access(self, action: str, references: Sequence[int], values: ctypes.Array) -> None:
         """Set or get values by their references."""
-        count, places = c_size_t(len(references)), (c_uint32 * len(references))(*references)
+        count, indices = c_size_t(len(references)), (c_uint32 * len(references))(*references)
         kind, more = ("Real", ()) if self.two else ("Float64", (count,))
-        self.call(action + kind, places, count, values, *more)
+        self.call(action + kind, indices, count, values, *more)
 
     def initialise(self, inputs: dict[int, float]) -> None:
         """Initialise at time zero with values of inputs."""

@@ -89,12 +89,12 @@ def write_sources(d: Description, version: str, folder: Path) -> None:
         rendered["terminalsAndIcons/terminalsAndIcons.xml"] = "terminalsAndIcons.xml.j2"
     if connections and version == "2.0":
         rendered["extra/OspModelDescription.xml"] = "OspModelDescription.xml.j2"
-    files = {place: (templates / name).read_bytes() for place, name in copied.items()}
-    for place, name in rendered.items():
-        files[place] = environment.get_template(name).render(values).encode()
+    files = {target: (templates / name).read_bytes() for target, name in copied.items()}
+    for target, name in rendered.items():
+        files[target] = environment.get_template(name).render(values).encode()
     files["resources/fowtio.json"] = json.dumps(_about(d), indent=1, allow_nan=False).encode()
-    for place, content in files.items():
-        write_file(folder / place, content)
+    for target, content in files.items():
+        write_file(folder / target, content)
 
 
 def _about(d: Description) -> dict:
@@ -117,20 +117,20 @@ def _documented(d: Description) -> list[tuple[str, list[Variable]]]:
 
 def _structure(d: Description) -> dict:
     """Units and model structure for the model description, variables by their position."""
-    place = {v.name: k for k, v in enumerate(d.variables)}
-    states = [place[v.name] for v in d.of_kind("state")]
+    index = {v.name: k for k, v in enumerate(d.variables)}
+    states = [index[v.name] for v in d.of_kind("state")]
     used = {v.unit for v in d.variables}
 
     def unknowns(kind: str, of_states: Callable[[Variable], list[int]]) -> list:
         """Place of each variable, and the places of what it depends on (None: everything)."""
         return [
-            (place[v.name], sorted(of_states(v) + [place[n] for n in v.feeds]) if known else None)
+            (index[v.name], sorted(of_states(v) + [index[n] for n in v.feeds]) if known else None)
             for v in d.of_kind(kind)
         ]
 
     known = d.linear or not d.model_exchange
     outputs = unknowns("output", lambda v: states)
-    constants = [(place[v.name], []) for v in d.of_kind("constant")]
+    constants = [(index[v.name], []) for v in d.of_kind("constant")]
     derivatives = unknowns("derivative", lambda v: _block(d, v.index, states))
     initial = sorted([p for p, _ in outputs] + states + [p for p, _ in derivatives])
     return {
@@ -177,7 +177,7 @@ def _connections(d: Description) -> list[tuple[str, str, dict[str, str]]]:
         "Nacelle.AccelerationFA",
         "Wind.RelativeSpeed",
     )
-    places = [
+    groups = [
         ("PlatformPoint", "platform reference point", platform),
         ("TowerTop", "tower top", top),
         (
@@ -190,9 +190,9 @@ def _connections(d: Description) -> list[tuple[str, str, dict[str, str]]]:
     for name in dict.fromkeys(n.split(".")[1] for n in sorted(known) if n.startswith("Point.")):
         kinds = ("Force", "Position", "Velocity", "Acceleration")
         members = {f"{k}{a}": f"Point.{name}.{k}{a}" for k in kinds for a in axes}
-        places.append((name, f"point {name}", members))
+        groups.append((name, f"point {name}", members))
     out = []
-    for name, text, members in places:
+    for name, text, members in groups:
         present = {role: variable for role, variable in members.items() if variable in known}
         if any(v.name in present.values() for v in d.of_kind("input")):
             out.append((name, text, present))
@@ -233,15 +233,15 @@ def _c_tables(d: Description) -> dict:
 def _modes(d: Description) -> tuple[dict, list]:
     """The system in modal form, and its state at the start."""
     m = d.modal
-    places = _places(m)
+    positions = _positions(m)
     sizes = {
         "N_REAL": len(m.real),
         "N_PAIR": len(m.frequency),
         "N_MODAL": len(m.a),
         "N_FORCE": m.b.shape[1],
         "N_MOTION": len(m.c),
-        "N_PLACE": len(places),
-        "N_RATE": len(m.c) // max(len(places), 1),
+        "N_PLACE": len(positions),
+        "N_RATE": len(m.c) // max(len(positions), 1),
         "N_INITIAL": m.initial.shape[1],
     }
     return sizes, [
@@ -249,13 +249,13 @@ def _modes(d: Description) -> tuple[dict, list]:
         c_array("double", "pole_decay", m.decay, "N_PAIR"),
         c_array("double", "pole_frequency", m.frequency, "N_PAIR"),
         c_array("double", "matrix_b", m.b.T, "N_FORCE", "N_MODAL"),
-        c_array("double", "matrix_c", places.T, "N_MODAL", "N_PLACE"),
+        c_array("double", "matrix_c", positions.T, "N_MODAL", "N_PLACE"),
         c_array("double", "matrix_d", m.d.T, "N_FORCE", "N_MOTION"),
         c_array("double", "matrix_initial", m.initial.T, "N_INITIAL", "N_MODAL"),
     ]
 
 
-def _places(m: ModalForm) -> np.ndarray:
+def _positions(m: ModalForm) -> np.ndarray:
     """Rows of C without rates and accelerations, if those are the time derivatives of the
     others.
     """
@@ -358,7 +358,7 @@ def _variables(d: Description) -> tuple[dict, list]:
     """Variables with their start values and limits."""
     inputs, constants = d.of_kind("input"), d.of_kind("constant")
     real, integer = d.of_kind("parameter"), d.of_kind("integer")
-    place = {v.name: v.index for v in integer}
+    index = {v.name: v.index for v in integer}
     sizes = {
         "N_EXTRA": len(d.extra_states),
         "N_STATE": len(d.modal.a) + len(d.extra_states),
@@ -368,7 +368,7 @@ def _variables(d: Description) -> tuple[dict, list]:
         "N_CONSTANT": len(constants),
         "N_VARIABLE": len(d.variables),
         "P_INITIAL": next((v.index for v in real if v.name.startswith("Initial.")), len(real)),
-        "I_INTERPOLATION": place.get("Settings.InputInterpolation", len(integer)),
+        "I_INTERPOLATION": index.get("Settings.InputInterpolation", len(integer)),
         "EXTRA_WIND": 0,
         "EXTRA_ROTOR": len(d.extra_states) - 2,
         "HAS_MODEL_EXCHANGE": int(d.model_exchange),
@@ -395,9 +395,9 @@ def _variables(d: Description) -> tuple[dict, list]:
     ]
 
 
-def _parameter_places(d: Description, **names: str) -> dict:
-    place = {v.name: v.index for v in d.of_kind("parameter") + d.of_kind("integer")}
-    return {macro: place[name] for macro, name in names.items()}
+def _parameter_indices(d: Description, **names: str) -> dict:
+    index = {v.name: v.index for v in d.of_kind("parameter") + d.of_kind("integer")}
+    return {macro: index[name] for macro, name in names.items()}
 
 
 def _sea(d: Description) -> tuple[dict, list]:
@@ -408,8 +408,8 @@ def _sea(d: Description) -> tuple[dict, list]:
     drift = np.stack([d.inside.sea.drift.real, d.inside.sea.drift.imag], axis=-1).reshape(
         *d.inside.sea.drift.shape[:2], 12
     )
-    places = [v.index for v in d.of_kind("parameter") if v.name in [f"{n}.Hs" for n in SEAS]]
-    sizes = _parameter_places(d, I_SEA_SEED="Sea.Seed") | {
+    indices = [v.index for v in d.of_kind("parameter") if v.name in [f"{n}.Hs" for n in SEAS]]
+    sizes = _parameter_indices(d, I_SEA_SEED="Sea.Seed") | {
         "HAS_SEA": 1,
         "N_SEA": len(SEAS),
         "N_DRIFT": len(d.inside.sea.drift),
@@ -423,7 +423,7 @@ def _sea(d: Description) -> tuple[dict, list]:
         "SEA_TOP": SEA_TOP,
     }
     return sizes, [
-        c_array("short", "sea_place", places, "N_SEA"),
+        c_array("short", "sea_place", indices, "N_SEA"),
         c_array("double", "sea_heading", d.inside.sea.heading, "N_HEADING"),
         c_array("double", "sea_omega", d.inside.sea.omega, "N_SEA_OMEGA"),
         *scaled_arrays(
@@ -437,7 +437,7 @@ def _turbulence(d: Description) -> tuple[dict, list]:
     """The internal wind."""
     if d.inside.turbulence is None:
         return {"HAS_TURBULENCE": 0}, []
-    sizes = _parameter_places(
+    sizes = _parameter_indices(
         d,
         P_WIND_OFFSET="Wind.MeanOffset",
         P_WIND_TI="Wind.TurbulenceIntensity",

@@ -193,9 +193,9 @@ def _drift_table(drift: QTF | None, heading: float) -> np.ndarray:
     """Second-order transfer functions (k, k, 6) of waves from one side, turned to waves along x."""
     if drift is None or drift.band[1] <= 0:
         return np.zeros((0, 0, 6), dtype=complex)
-    places = np.arange(1, int(DRIFT_TOP / DRIFT_STEP) + 1) * DRIFT_STEP
-    inside = [int(np.argmin(np.abs(drift.grid - w))) for w in places]
-    known = (places >= drift.omega[0] - 1e-9) & (places <= drift.omega[-1] + 1e-9)
+    frequencies = np.arange(1, int(DRIFT_TOP / DRIFT_STEP) + 1) * DRIFT_STEP
+    inside = [int(np.argmin(np.abs(drift.grid - w))) for w in frequencies]
+    known = (frequencies >= drift.omega[0] - 1e-9) & (frequencies <= drift.omega[-1] + 1e-9)
     table = drift.on_grid(heading)[np.ix_(inside, inside)] * np.outer(known, known)[..., None]
     return frozen(table @ turn_about_z(-heading).T, dtype=complex)
 
@@ -261,8 +261,8 @@ def turbulence_table(
     """
     step = 2 * np.pi / REPEAT_PERIOD
     omega = step * np.arange(1, int(WIND_TOP * REPEAT_PERIOD) + 1)
-    place = np.arange(len(omega))
-    band = np.minimum(place, WIND_SINGLE + np.maximum(place - WIND_SINGLE, 0) // WIND_BAND)
+    index = np.arange(len(omega))
+    band = np.minimum(index, WIND_SINGLE + np.maximum(index - WIND_SINGLE, 0) // WIND_BAND)
     amplitudes = []
     for wind, rotor in zip(winds, rotors, strict=True):
         unit = replace(wind, turbulence_class=None, turbulence_intensity=0.5)

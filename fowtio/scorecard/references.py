@@ -17,7 +17,7 @@ from fowtio.formats.openfast.output import TimeSeries, read_timeseries
 from fowtio.study.case import Study
 from fowtio.study.load_cases import LoadCase, state_row
 from fowtio.validation.openfast.deck_values import deck_values
-from fowtio.validation.records import ERROR, Finding, find_channel, in_si
+from fowtio.validation.reference.records import ERROR, Finding, find_channel, in_si
 from model.loads.fatigue import wohler_exponents
 from model.timeseries import sampling
 

@@ -31,7 +31,7 @@ TOWER_BANDS = (
     (0.5, 0.8),
 )  # Hz
 TOWER_LOADS = ("TwrBsFxt", "TwrBsMyt")
-LEAST_SHARE = 1e-5  # of the variance, from which a band is compared
+MIN_FRACTION = 1e-5  # of the variance, from which a band is compared
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -109,7 +109,7 @@ def compare_drag_models(
 
     def near_resonance(comparison: Validation, k: int, frequency: float) -> float:
         estimate, band = comparison.estimate, (0.85 * frequency, 1.15 * frequency)
-        raos = comparison.prediction.rao[:, [k]], estimate.energy_rao[:, [k]]
+        raos = comparison.replay.rao[:, [k]], estimate.energy_rao[:, [k]]
         return float(rao_error(*raos, estimate.input_spectrum, estimate.frequency, band)[0])
 
     return tuple(
@@ -135,14 +135,14 @@ def compare_tower_loads(model: Assembly, comparison: Validation) -> tuple[TowerC
         Empty without a tower deflection in the records.
     """
     names = [c.name for c in comparison.channels]
-    if comparison.prediction is None or "TTDspFA" not in names:
+    if comparison.replay is None or "TTDspFA" not in names:
         return ()
     state = next(s for s in model.states if s.name == comparison.state)
     system = model.at_state(state).system
     mode = system.dofs.index("tower_fa1")
     stiffness = system.stiffness[mode, mode]
     length = model.deck.elastodyn.structure.tower.length
-    frequency, spectrum = comparison.estimate.frequency, comparison.prediction.spectrum
+    frequency, spectrum = comparison.estimate.frequency, comparison.replay.spectrum
     deflection = np.sqrt(spectrum[:, names.index("TTDspFA")])
     out = []
     for name in (n for n in TOWER_LOADS if n in names):
@@ -152,7 +152,7 @@ def compare_tower_loads(model: Assembly, comparison: Validation) -> tuple[TowerC
         for band in TOWER_BANDS:
             inside = (frequency >= band[0]) & (frequency <= band[1])
             share = float((reference[inside] ** 2).sum() / (reference**2).sum())
-            if share < LEAST_SHARE:
+            if share < MIN_FRACTION:
                 continue
             full_error, modal_error = (
                 float(amplitude_error(a[:, None], reference[:, None], frequency, band)[0])

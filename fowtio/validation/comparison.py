@@ -20,42 +20,42 @@ from fowtio.formats.openfast.output import TimeSeries, read_timeseries
 from fowtio.formats.openfast.turbsim import read_turbsim
 from fowtio.study.load_cases import LoadCase
 from fowtio.study.references import Reference, Tolerance
-from fowtio.validation.channel_statistics import (
+from fowtio.validation.record_checks import MIN_PERIODS, check_records, too_short
+from fowtio.validation.reference.counting import (
     ChannelStatistics,
     counted,
     of_all,
     statistics_of_state,
 )
-from fowtio.validation.operation import SETTLING, respond_in_operation, surge_period
-from fowtio.validation.prediction import (
+from fowtio.validation.reference.records import ERROR, Finding, Records, reference_records
+from fowtio.validation.reference.rotor_wind import recorded_rotor_wind
+from fowtio.validation.reference.wind_field import SAME, start_in_field
+from fowtio.validation.replay.closed_loop import TRANSIENT, respond_in_operation, surge_period
+from fowtio.validation.replay.responses import (
     THRUST_TOP,
-    Prediction,
-    predict_in_operation,
-    predict_in_waves,
-    predict_in_wind,
+    Replay,
+    replay_closed_loop,
+    replay_spectra,
+    replay_waves,
     respond_with_quadratic_drag,
 )
-from fowtio.validation.record_checks import LEAST_PERIODS, check_records, too_short
-from fowtio.validation.records import ERROR, Finding, Records, reference_records
+from fowtio.validation.replay.transfer import TransferModel, slowest_period, transfer_model
 from fowtio.validation.results import (
+    FAIL,
     HISTOGRAM_EDGES,
+    INCONCLUSIVE,
     MEAN,
     NAN,
-    NOT_JUDGED,
-    OUTSIDE,
-    SCATTER,
+    NOT_EVALUATED,
+    PASS,
     SPECTRA,
     WAVES,
-    WITHIN,
     ChannelComparison,
     ChannelErrors,
     Histories,
     Validation,
 )
-from fowtio.validation.rotor_wind import recorded_rotor_wind
-from fowtio.validation.state_model import StateModel, slowest_period, state_model
 from fowtio.validation.unmodelled import unmodelled_terms
-from fowtio.validation.wind_field import SAME, place_in_field
 from model.loads.channels import ROTOR_CHANNELS, LinearOutputs, about_mean
 from model.system.assemble import Modes
 from model.timeseries.errors import (
@@ -72,8 +72,8 @@ from model.timeseries.errors import (
 from model.timeseries.estimation import FEWEST, SEGMENT, Estimate, choose_segment, estimate
 from model.timeseries.reconstruct import correlation, with_phases_of
 
-HIGHEST = 0.45  # Hz, of reconstructed time histories
-LEAST_DAMPING = 0.02  # damping ratio that drag gives a resonance at least
+MAX_FREQUENCY = 0.45  # Hz, of reconstructed time histories
+MIN_DAMPING = 0.02  # damping ratio that drag gives a resonance at least
 
 
 def validate(
@@ -130,40 +130,42 @@ def validate(
     if records.duration < FEWEST * slowest:
         return _compare_short(model, state, reference, records, slowest)
     progress("evaluating the model")
-    settled = _settled(records, point.modes) if point.controlled is not None else records
-    segment = _segment(point.modes, settled.duration)
-    solved = state_model(model, state, records.names, segment, records.step)
+    stationary = (
+        _without_transient(records, point.modes) if point.controlled is not None else records
+    )
+    segment = _segment(point.modes, stationary.duration)
+    solved = transfer_model(model, state, records.names, segment, records.step)
     progress("estimating spectra")
     spectra = estimate(
-        settled.cut(records.waves), settled.cut(records.channels), records.step, segment
+        stationary.cut(records.waves), stationary.cut(records.channels), records.step, segment
     )
     wind = None
     if point.controlled is not None:
         fields = reference.wind_fields or _field_of_deck(model.deck, records)
-        wind = recorded_rotor_wind(point, settled, state_wind(model, state), fields)
+        wind = recorded_rotor_wind(point, stationary, state_wind(model, state), fields)
     if wind is not None:
         progress(f"simulating the rotor in the wind of {len(records.files)} records")
-        found = respond_in_operation(model, state, solved, settled, wind)
-        prediction = predict_in_operation(solved, settled, wind, found)
+        found = respond_in_operation(model, state, solved, stationary, wind)
+        replay = replay_closed_loop(solved, stationary, wind, found)
     elif solved.in_long_crested_waves:
-        prediction = predict_in_waves(solved, settled, spectra)
+        replay = replay_waves(solved, stationary, spectra)
         if quadratic_drag and point.system.current is None:
             responses = respond_with_quadratic_drag(
                 solved,
-                settled,
+                stationary,
                 low_frequency=model.case.options.low_frequency_excitation,
                 radiation_memory=_radiation_memory(model.deck),
                 progress=progress,
             )
-            prediction = replace(prediction, responses=prediction.responses | responses)
+            replay = replace(replay, responses=replay.responses | responses)
     else:
-        prediction = predict_in_wind(solved, settled, spectra)
-    return _compare(solved, reference, records, settled, spectra, prediction)
+        replay = replay_spectra(solved, stationary, spectra)
+    return _compare(solved, reference, records, stationary, spectra, replay)
 
 
-def _settled(records: Records, modes: Modes) -> Records:
+def _without_transient(records: Records, modes: Modes) -> Records:
     """Return records without the time in which the model of a turbine in operation settles."""
-    seconds = max(SETTLING, surge_period(modes))
+    seconds = max(TRANSIENT, surge_period(modes))
     start = min(round(seconds / records.step), min(map(len, records.waves)) // 2)
     return replace(records, start=max(records.start, start))
 
@@ -173,7 +175,7 @@ def _field_of_deck(deck: Deck, records: Records) -> tuple[Path, ...]:
     path = None if deck.inflow is None else deck.inflow.turbsim
     if path is None or not path.is_file() or records.wind is None or len(records.wind) > 1:
         return ()
-    _, agreement = place_in_field(read_turbsim(path), records.wind[0], records.step)
+    _, agreement = start_in_field(read_turbsim(path), records.wind[0], records.step)
     return (path,) if agreement > SAME else ()
 
 
@@ -188,7 +190,7 @@ def _excited(records: Records) -> bool:
 def _segment(modes: Modes, duration: float) -> float:
     """Length of the segments [s] for the narrowest resonance and the shortest record."""
     hertz = modes.frequency / (2 * np.pi)
-    widths = 2 * np.maximum(modes.damping_ratio, LEAST_DAMPING) * hertz
+    widths = 2 * np.maximum(modes.damping_ratio, MIN_DAMPING) * hertz
     inside = (hertz > WHOLE_BAND[0]) & (hertz < WHOLE_BAND[1])
     narrowest = float(widths[inside].min()) if inside.any() else None
     return choose_segment(duration, narrowest, longest=SEGMENT)
@@ -211,12 +213,12 @@ def _radiation_memory(deck: Deck) -> tuple[float, float] | None:
 
 
 def _compare(
-    model: StateModel,
+    model: TransferModel,
     reference: Reference,
     records: Records,
-    settled: Records,
+    stationary: Records,
     spectra: Estimate,
-    prediction: Prediction,
+    replay: Replay,
 ) -> Validation:
     """Compare estimated spectra with predicted ones.
 
@@ -224,51 +226,51 @@ def _compare(
     all of them.
     """
     kind = WAVES if model.in_long_crested_waves else SPECTRA
-    histories, correlations = _histories(model, settled, prediction)
-    from_state, state_spectrum = statistics_of_state(model, records.duration)
+    histories, correlations = _histories(model, stationary, replay)
+    from_state, predicted_spectrum = statistics_of_state(model, records.duration)
     together = records.duration * len(records.files)
-    interval = deviation_interval(state_spectrum, model.spacing, together)
+    interval = deviation_interval(predicted_spectrum, model.spacing, together)
     figures = (
-        _variants(spectra, prediction)
-        | _amplitude_errors(kind, model, spectra, prediction)
-        | _record_figures(model, settled, spectra)
+        _variants(spectra, replay)
+        | _amplitude_errors(kind, model, spectra, replay)
+        | _record_figures(model, stationary, spectra)
         | {"interval": interval}
         | correlations
     )
-    each = _counted(settled)
-    errors = _errors(prediction.statistics, of_all(each, records.names))
+    each = _counted(stationary)
+    errors = _errors(replay.statistics, of_all(each, records.names))
     parts = {"from_state": _errors(from_state, of_all(_counted(records), records.names))}
-    if prediction.each:
+    if replay.each:
         # of a sum whose random part, a share r of the variance, is another one in the records
-        share = prediction.at_random
-        figures["interval_in_records"] = interval * np.sqrt(share * (2 - share))
-        one_by_one = [_errors(a, b) for a, b in zip(prediction.each, each, strict=True)]
+        fraction = replay.random_fraction
+        figures["interval_in_records"] = interval * np.sqrt(fraction * (2 - fraction))
+        one_by_one = [_errors(a, b) for a, b in zip(replay.each, each, strict=True)]
         parts["in_each_record"] = list(zip(*one_by_one, strict=True))
     by_spectra = any(
         t.std is not None or t.rao is not None for t in map(reference.tolerance_of, records.names)
     )
-    judged = records.duration >= LEAST_PERIODS * slowest_period(model.modes, model.names)
+    evaluated = records.duration >= MIN_PERIODS * slowest_period(model.modes, model.names)
     widths = [2 * z * f for f, z in model.resonances if WHOLE_BAND[0] < f < WHOLE_BAND[1]]
     seen = seen_by_record(model.frequency, records.duration)
-    top = np.inf if prediction.each else THRUST_TOP
+    top = np.inf if replay.each else THRUST_TOP
     rotor_wind = np.where(model.frequency < top, model.wind, 0.0)
     return Validation(
         **_description(kind, reference, records),
-        channels=_channels(kind, reference, records, errors, figures | parts, by_spectra=judged),
+        channels=_channels(kind, reference, records, errors, figures | parts, by_spectra=evaluated),
         findings=check_records(
-            model, records, spectra, by_spectra=by_spectra, as_series=bool(prediction.each)
+            model, records, spectra, by_spectra=by_spectra, as_series=bool(replay.each)
         ),
         estimate=spectra,
-        prediction=replace(prediction, state_spectrum=model.through_window(state_spectrum)),
+        replay=replace(replay, predicted_spectrum=model.through_window(predicted_spectrum)),
         histograms=_histograms(records),
         histories=histories,
         unmodelled=()
-        if prediction.each
-        else unmodelled_terms(model, records, spectra, prediction.waves, prediction.wind),
+        if replay.each
+        else unmodelled_terms(model, records, spectra, replay.waves, replay.wind),
         narrowest=float(min(widths, default=NAN)),
         wave_error=_input_error(model, records, records.waves, model.waves.sum(axis=0)),
         wind_error=_input_error(model, records, records.wind, model.hub_wind * seen),
-        rotor_wind_error=_input_error(model, records, prediction.rotor_wind, rotor_wind * seen),
+        rotor_wind_error=_input_error(model, records, replay.rotor_wind, rotor_wind * seen),
     )
 
 
@@ -345,31 +347,31 @@ def _errors(model: ChannelStatistics, reference: ChannelStatistics) -> list[Chan
     return [ChannelErrors(**dict(zip(figures, map(float, c), strict=True))) for c in columns]
 
 
-def _variants(spectra: Estimate, prediction: Prediction) -> dict[str, np.ndarray]:
+def _variants(spectra: Estimate, replay: Replay) -> dict[str, np.ndarray]:
     """Errors (c) of the standard deviations of variants of the model."""
-    values = {"std_error_hub_wind": prediction.std_hub_wind} | {
-        f"std_error_{name}": r.std for name, r in prediction.responses.items()
+    values = {"std_error_hub_wind": replay.std_hub_wind} | {
+        f"std_error_{name}": r.std for name, r in replay.responses.items()
     }
     return {name: std / spectra.std - 1 for name, std in values.items() if std is not None}
 
 
 def _amplitude_errors(
-    kind: str, model: StateModel, spectra: Estimate, prediction: Prediction
+    kind: str, model: TransferModel, spectra: Estimate, replay: Replay
 ) -> dict[str, np.ndarray]:
     """Errors (c) of amplitudes over frequency: of RAOs in waves, else of the roots of spectra."""
     frequency = spectra.frequency
     if kind == WAVES:
         target, amplitude, unsmoothed = map(
-            np.nan_to_num, (spectra.energy_rao, prediction.rao, prediction.rao_unsmoothed)
+            np.nan_to_num, (spectra.energy_rao, replay.rao, replay.rao_unsmoothed)
         )
         weight, confidence = np.sqrt(spectra.input_spectrum)[:, None], spectra.coherence
     else:
-        unsmoothed = prediction.spectrum_unsmoothed
+        unsmoothed = replay.spectrum_unsmoothed
         if unsmoothed is None:  # the model's records are seen through the window alone
-            unsmoothed = np.zeros_like(prediction.spectrum)
+            unsmoothed = np.zeros_like(replay.spectrum)
         target, amplitude, unsmoothed = (
             np.sqrt(np.nan_to_num(s))
-            for s in (spectra.output_spectrum, prediction.spectrum, unsmoothed)
+            for s in (spectra.output_spectrum, replay.spectrum, unsmoothed)
         )
         weight, confidence = 1.0, np.ones_like(target)
 
@@ -378,7 +380,7 @@ def _amplitude_errors(
             np.nan_to_num(values) * weight, np.nan_to_num(against) * weight, frequency, band
         )
 
-    raos = {name: r.rao for name, r in prediction.responses.items() if r.rao is not None}
+    raos = {name: r.rao for name, r in replay.responses.items() if r.rao is not None}
     if "same_waves" in raos:
         estimator = error(amplitude, raos["same_waves"])
     else:
@@ -396,7 +398,7 @@ def _amplitude_errors(
 
 
 def _peaks(
-    model: StateModel, frequency: np.ndarray, target, amplitude, unsmoothed
+    model: TransferModel, frequency: np.ndarray, target, amplitude, unsmoothed
 ) -> dict[str, np.ndarray]:
     """Largest resonance of each channel in the reference, and errors of the model there."""
     rows = []
@@ -413,7 +415,7 @@ def _peaks(
     return dict(zip(names, np.transpose(rows), strict=True))
 
 
-def _resonance(model: StateModel, target: np.ndarray, frequency) -> tuple[float, float]:
+def _resonance(model: TransferModel, target: np.ndarray, frequency) -> tuple[float, float]:
     """Band [Hz] around the natural frequency at which the reference (n) is largest."""
     natural = model.point.modes.frequency / (2 * np.pi)
     natural = natural[(natural > WHOLE_BAND[0]) & (natural < WHOLE_BAND[1])]
@@ -427,7 +429,7 @@ def _resonance(model: StateModel, target: np.ndarray, frequency) -> tuple[float,
 
 
 def _record_figures(
-    model: StateModel, records: Records, spectra: Estimate
+    model: TransferModel, records: Records, spectra: Estimate
 ) -> dict[str, np.ndarray]:
     """Scatter between seeds, error of the mean at rest, coherence and kurtosis (c)."""
     inside = (spectra.frequency >= WHOLE_BAND[0]) & (spectra.frequency <= WHOLE_BAND[1])
@@ -443,31 +445,31 @@ def _record_figures(
 
 
 def _histories(
-    model: StateModel, records: Records, prediction: Prediction
+    model: TransferModel, records: Records, replay: Replay
 ) -> tuple[Histories, dict[str, np.ndarray]]:
     """Histories of the first record, and the correlations (c) over all records."""
     reference = [y - y.mean(axis=0) for y in records.cut(records.channels)]
-    phases, predicted, correlations = None, None, {}
-    if prediction.fine_spectrum is not None:
-        phases = [_with_phases(y, records.step, model, prediction) for y in reference]
+    phases, replayed, correlations = None, None, {}
+    if replay.fine_spectrum is not None:
+        phases = [_with_phases(y, records.step, model, replay) for y in reference]
         correlations["correlation"] = _mean_correlation(phases, reference)
-    if prediction.series is not None:
-        correlations["correlation_same_waves"] = _mean_correlation(prediction.series, reference)
-        predicted = prediction.series[0] - prediction.series[0].mean(axis=0)
+    if replay.series is not None:
+        correlations["correlation_same_waves"] = _mean_correlation(replay.series, reference)
+        replayed = replay.series[0] - replay.series[0].mean(axis=0)
     time = (records.start + np.arange(len(reference[0]))) * records.step
     first = Histories(
-        time=time, reference=reference[0], phases=phases and phases[0], predicted=predicted
+        time=time, reference=reference[0], phases=phases and phases[0], replayed=replayed
     )
     return first, correlations
 
 
 def _with_phases(
-    reference: np.ndarray, step: float, model: StateModel, prediction: Prediction
+    reference: np.ndarray, step: float, model: TransferModel, replay: Replay
 ) -> np.ndarray:
     """Series (t, c) with the amplitudes of the model and the phases of a record."""
-    columns = zip(reference.T, prediction.fine_spectrum.T, strict=True)
+    columns = zip(reference.T, replay.fine_spectrum.T, strict=True)
     return np.stack(
-        [with_phases_of(y, step, s, model.frequency, HIGHEST) for y, s in columns], axis=1
+        [with_phases_of(y, step, s, model.frequency, MAX_FREQUENCY) for y, s in columns], axis=1
     )
 
 
@@ -484,7 +486,7 @@ def _histograms(records: Records) -> np.ndarray:
 
 
 def _input_error(
-    model: StateModel, records: Records, series: list[np.ndarray] | None, spectrum: np.ndarray
+    model: TransferModel, records: Records, series: list[np.ndarray] | None, spectrum: np.ndarray
 ) -> float:
     """Error of the standard deviation of waves or wind (k), NaN without records of it."""
     if series is None:
@@ -544,7 +546,7 @@ def _verdicts(kind: str, channel: ChannelComparison, by_spectra: bool) -> dict[s
         "same_waves_verdict": _verdict(channel.std_error_quadratic_drag, allowed.same_waves),
         "state_verdict": _verdict(channel.std_error_state, allowed.std, interval)
         if kind == SPECTRA
-        else NOT_JUDGED,
+        else NOT_EVALUATED,
         "mean_verdict": _verdict(channel.mean_error, allowed.mean, mean_interval),
         "rao_verdict": _verdict(channel.rao_error, allowed.rao, channel.rao_error - _own(channel)),
     }
@@ -558,7 +560,7 @@ def _own(channel: ChannelComparison) -> float:
 def _verdict(error: float, tolerance: float | None, interval: float = 0.0) -> str:
     """Verdict on an error that is known within an interval to both sides."""
     if tolerance is None:
-        return NOT_JUDGED
+        return NOT_EVALUATED
     if abs(error) <= tolerance:
-        return WITHIN
-    return SCATTER if abs(error) - interval <= tolerance else OUTSIDE
+        return PASS
+    return INCONCLUSIVE if abs(error) - interval <= tolerance else FAIL

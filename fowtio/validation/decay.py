@@ -11,7 +11,7 @@ from fowtio.analysis.assembly import Assembly
 from fowtio.errors import ModelError
 from fowtio.formats.openfast.output import read_timeseries
 from fowtio.study.references import DecayReference
-from fowtio.validation.records import Finding, find_channel, in_si
+from fowtio.validation.reference.records import Finding, find_channel, in_si
 from model.describe import internal, quantity, reported
 from model.loads.channels import MOTION_CHANNELS
 from model.timeseries.decay import Decay, ModelDecay, free_decay, model_decay
@@ -101,13 +101,13 @@ def compare_decay(
         )
     channel, unit = MOTION_CHANNELS[dof]
     series = read_timeseries(reference.file)
-    place = find_channel(channel, series.names, reference.channels)
-    if place is None:
+    file_channel = find_channel(channel, series.names, reference.channels)
+    if file_channel is None:
         raise ModelError(
             f"{series.source} has no channel {channel}; it has {', '.join(series.names[:12])} ..."
         )
     findings: list[Finding] = []
-    motion = in_si(series, place, unit, findings)
+    motion = in_si(series, file_channel, unit, findings)
     natural = 2 * np.pi / point.modes.frequency[point.modes.names.index(dof)]
     try:
         fit = free_decay(series.time, motion, natural)

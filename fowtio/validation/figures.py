@@ -51,8 +51,8 @@ def drawings(
         for label, names in _groups(comparison).items():
             yield draw(comparison, names, label)
         shown = _present(comparison, (*MOTIONS, TOWER[0]))
-        at_work = _present(comparison, ROTOR) if comparison.in_operation else []
-        yield _history_figure(comparison, [*shown, *at_work])
+        closed_loop = _present(comparison, ROTOR) if comparison.in_operation else []
+        yield _history_figure(comparison, [*shown, *closed_loop])
         yield _distribution_figure(comparison, shown)
     if decays:
         yield _decay_figure(decays)
@@ -137,20 +137,20 @@ def _hertz(frequency: np.ndarray) -> Axis:
 
 def _magnitude(comparison: Validation, inside: np.ndarray, k: int, factor: float) -> Plot:
     """Return the RAO magnitudes of channel k."""
-    estimate, prediction = comparison.estimate, comparison.prediction
+    estimate, replay = comparison.estimate, comparison.replay
     f = estimate.frequency[inside]
     low, high = (bound[inside, k] * factor for bound in estimate.energy_bounds())
     curves = [Curve(x=f, y=high, low=low, label="reference, 95 %", colour=GREY)]
     shown = [
-        ("model, unsmoothed", prediction.rao_unsmoothed, BLUE, DOTTED, 0.8),
-        ("model", prediction.rao, BLUE, "", 2.2),
+        ("model, unsmoothed", replay.rao_unsmoothed, BLUE, DOTTED, 0.8),
+        ("model", replay.rao, BLUE, "", 2.2),
     ]
     for name, text, colour in (
         ("quadratic_drag", "quadratic drag", AMBER),
         ("memory", "and HydroDyn's memory", ORANGE),
     ):
-        if name in prediction.responses:
-            shown.append((text, prediction.responses[name].rao, colour, DASHED, 1.0))
+        if name in replay.responses:
+            shown.append((text, replay.responses[name].rao, colour, DASHED, 1.0))
     shown.append(("reference", estimate.energy_rao, INK, "", 1.0))
     curves += [
         Curve(x=f, y=rao[inside, k] * factor, label=text, colour=colour, dash=dash, width=width)
@@ -175,7 +175,7 @@ def _phase(comparison: Validation, inside: np.ndarray, k: int) -> Plot:
     spread = np.degrees(np.arcsin(np.clip(radius, 0, 1)))
     gap = np.isnan(unwrapped(phase)) | np.isnan(unwrapped(phase[::-1])[::-1])
     middle = np.where(gap, np.nan, phase)
-    model = unwrapped(np.degrees(comparison.prediction.phase[inside, k]))
+    model = unwrapped(np.degrees(comparison.replay.phase[inside, k]))
     curves = [
         Curve(x=f, y=middle + spread, low=middle - spread, label="reference, 95 %", colour=GREY),
         Curve(x=f, y=model, label="model", width=2.0),
@@ -187,7 +187,7 @@ def _phase(comparison: Validation, inside: np.ndarray, k: int) -> Plot:
 def _coherence(comparison: Validation, inside: np.ndarray, k: int) -> Plot:
     """Return the coherences of channel k."""
     estimate, f = comparison.estimate, comparison.estimate.frequency[inside]
-    reference, model = estimate.coherence[inside, k], comparison.prediction.coherence[inside, k]
+    reference, model = estimate.coherence[inside, k], comparison.replay.coherence[inside, k]
     curves = [
         Curve(x=f, y=model, label="model", width=2.0),
         Curve(x=f, y=reference, label="reference", colour=INK, width=1.0),
@@ -208,7 +208,7 @@ def _spectra_figure(comparison: Validation, names: Sequence[str], label: str) ->
             title=title, x=x, plots=[_spectrum(comparison, inside, k, factor)], width=_HALF
         )
 
-    wind = " and the wind that its rotor felt" if comparison.prediction.rotor_wind else ""
+    wind = " and the wind that its rotor felt" if comparison.replay.rotor_wind else ""
     caption = (
         f"State {comparison.state}: {_records(comparison)} of {comparison.duration:.0f} "
         f"s. Spectra with 95 % bounds ({estimate.degrees_of_freedom:.0f} degrees of freedom), the "
@@ -220,15 +220,15 @@ def _spectra_figure(comparison: Validation, names: Sequence[str], label: str) ->
 
 def _spectrum(comparison: Validation, inside: np.ndarray, k: int, factor: float) -> Plot:
     """Return the spectra of channel k."""
-    estimate, prediction = comparison.estimate, comparison.prediction
+    estimate, replay = comparison.estimate, comparison.replay
     f, n = estimate.frequency[inside], estimate.degrees_of_freedom
     reference, model, waves, state = (
         s[inside, k] * factor**2
         for s in (
             estimate.output_spectrum,
-            prediction.spectrum,
-            prediction.wave_spectrum,
-            prediction.state_spectrum,
+            replay.spectrum,
+            replay.wave_spectrum,
+            replay.predicted_spectrum,
         )
     )
     low, high = reference * n / chi2.ppf(0.975, n), reference * n / chi2.ppf(0.025, n)
@@ -254,9 +254,9 @@ def _history_figure(comparison: Validation, names: Sequence[str]) -> Drawing:
     shown = [("reference", histories.reference, INK, "")]
     if comparison.kind != WAVES and histories.phases is not None:
         shown.append(("model, phases of the reference", histories.phases, BLUE, ""))
-    if histories.predicted is not None:
-        felt = "same waves and rotor wind" if comparison.kind != WAVES else "same waves"
-        shown.append((f"model, {felt}", histories.predicted, ORANGE, DASHED))
+    if histories.replayed is not None:
+        effective = "same waves and rotor wind" if comparison.kind != WAVES else "same waves"
+        shown.append((f"model, {effective}", histories.replayed, ORANGE, DASHED))
 
     def panel(k: int, unit: str, factor: float) -> Panel:
         channel = comparison.channels[k]

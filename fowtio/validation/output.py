@@ -77,6 +77,6 @@ def _reference(comparison: Validation) -> dict:
         "wave_std_error": comparison.wave_error,
         "hub_wind_std_error": comparison.wind_error,
         "rotor_wind_std_error": comparison.rotor_wind_error,
-        "rotor_wind_found_from": comparison.prediction and comparison.prediction.rotor_wind_source,
+        "rotor_wind_found_from": comparison.replay and comparison.replay.rotor_wind_source,
         "lacking": {t.dof: t for t in comparison.unmodelled},
     }

@@ -7,8 +7,8 @@ from collections.abc import Sequence
 import numpy as np
 from scipy.integrate import trapezoid
 
-from fowtio.validation.records import ERROR, NOTE, WAVE, Finding, Records, file_name
-from fowtio.validation.state_model import StateModel, slowest_period
+from fowtio.validation.reference.records import ERROR, NOTE, WAVE, Finding, Records, file_name
+from fowtio.validation.replay.transfer import TransferModel, slowest_period
 from model.environment.airy import wavenumber
 from model.loads.channels import ROTOR_CHANNELS, channel_response, response_spectra
 from model.loads.statistics import statistics
@@ -26,14 +26,14 @@ FACTORS = {
     3.28: "feet taken for metres",
     1 / 3.28: "metres taken for feet",
 }
-LEAST_PERIODS, LEAST_AVERAGES = 20.0, 10.0
+MIN_PERIODS, MIN_AVERAGES = 20.0, 10.0
 SHIFTS = np.arange(-400.0, 400.1, 0.2)  # s, of the time axis
 DISTANCES = np.arange(-300.0, 300.25, 0.5)  # m, of the wave channel along the waves
 BETTER = 0.03  # gain in agreement from which a shift counts
 
 
 def check_records(
-    model: StateModel,
+    model: TransferModel,
     records: Records,
     spectra: Estimate,
     *,
@@ -71,7 +71,7 @@ def check_records(
     findings += _at_rest(records, expected, relative, units)
     if np.any(model.waves):
         of_waves, of_wind = (
-            s.sum(axis=0) for s in model.response_spectra(model.waves, model.wind, model.gusts)
+            s.sum(axis=0) for s in model.response_spectra(model.waves, model.wind, model.cross_wind)
         )
         by_waves = [
             n
@@ -83,19 +83,19 @@ def check_records(
 
 
 def _length(
-    model: StateModel, records: Records, spectra: Estimate, by_spectra: bool, as_series: bool
+    model: TransferModel, records: Records, spectra: Estimate, by_spectra: bool, as_series: bool
 ) -> list[Finding]:
     """Records too short for their slowest motion, or for averages."""
     slowest, severity = slowest_period(model.modes, model.names), ERROR if by_spectra else NOTE
     out = []
-    if records.duration < LEAST_PERIODS * slowest:
+    if records.duration < MIN_PERIODS * slowest:
         out.append(Finding(severity, "record length", too_short(records.duration, slowest)))
-    if spectra.averages < LEAST_AVERAGES:
+    if spectra.averages < MIN_AVERAGES:
         severity = NOTE if as_series else severity
         text = (
             f"too few averages: all records together give {spectra.averages:.1f} independent "
             "segments "
-            f"of {spectra.segment:g} s; {LEAST_AVERAGES:.0f} are needed"
+            f"of {spectra.segment:g} s; {MIN_AVERAGES:.0f} are needed"
         )
         out.append(Finding(severity, "record length", text))
     return out
@@ -105,7 +105,7 @@ def too_short(duration: float, slowest: float) -> str:
     """Return the remark on a record that is too short for its slowest motion, both in s."""
     return (
         f"too short: {duration:.0f} s remain, {duration / slowest:.1f} periods of the slowest "
-        f"motion ({slowest:.0f} s); {LEAST_PERIODS:.0f} are needed"
+        f"motion ({slowest:.0f} s); {MIN_PERIODS:.0f} are needed"
     )
 
 
@@ -135,7 +135,7 @@ def _at_rest(records: Records, expected, relative, units) -> list[Finding]:
     return out
 
 
-def _sea(model: StateModel, records: Records) -> list[Finding]:
+def _sea(model: TransferModel, records: Records) -> list[Finding]:
     """Waves whose height or period is not that of the state."""
     hertz, spectrum = model.frequency, model.waves.sum(axis=0)
     waves = records.cut(records.waves)
@@ -165,7 +165,7 @@ def _sea(model: StateModel, records: Records) -> list[Finding]:
     return out
 
 
-def _agreement(model: StateModel, records: Records, by_waves: Sequence[str]) -> list[Finding]:
+def _agreement(model: TransferModel, records: Records, by_waves: Sequence[str]) -> list[Finding]:
     """Shifted time axes, other wave channels, wrong signs and units, by the response to the waves.
 
     by_waves are the channels whose size the waves determine.
@@ -179,15 +179,15 @@ def _agreement(model: StateModel, records: Records, by_waves: Sequence[str]) -> 
     usable = {file: a for file, a in zip(files, aligned, strict=True) if a.belongs}
     if not usable:
         return out
-    score, size, share = (
+    score, size, fraction = (
         np.median([getattr(a, name) for a in usable.values()], axis=0)
-        for name in ("score", "size", "share")
+        for name in ("score", "size", "fraction")
     )
     if np.all(score < -0.5):
         text = "wrong sign: every channel is reversed; the wave elevation has the other sign"
         return [*out, Finding(ERROR, WAVE, text)]
     for k, name in enumerate(records.names):
-        if share[k] <= 0.3:
+        if fraction[k] <= 0.3:
             continue
         reversed_in = [f for f, a in usable.items() if a.score[k] < -0.5]
         if reversed_in:
@@ -246,11 +246,11 @@ class _Alignment:
         Correlation of the coherent parts, the delay or the distance corrected.
     size : (c,) array
         Coherent part over the model's.
-    share : (c,) array
+    fraction : (c,) array
         Share of the waves in the response.
     """
 
-    def __init__(self, spectra: Estimate, model: StateModel):
+    def __init__(self, spectra: Estimate, model: TransferModel):
         f, s = spectra.frequency, spectra.input_spectrum
         inside = (s > 1e-2 * s.max()) & (f >= 0.006) & (f <= model.frequency[-1])
         f, s, cross = f[inside], s[inside], spectra.cross_spectrum[inside]
@@ -260,17 +260,17 @@ class _Alignment:
         coherent = (np.abs(cross) ** 2 / s[:, None]).sum(axis=0)
         expected = np.maximum((np.abs(transfer) ** 2 * s[:, None]).sum(axis=0), 1e-300)
         product = transfer.conj() * cross / np.sqrt(np.maximum(coherent * expected, 1e-300))
-        self.share = coherent / spectra.output_spectrum[inside].sum(axis=0)
+        self.fraction = coherent / spectra.output_spectrum[inside].sum(axis=0)
         self.size = np.sqrt(coherent / expected)
         hydro = model.point.system.hydro
         number = wavenumber(2 * np.pi * f, hydro.depth, hydro.gravity)
         self.delay, in_time = _best(product, 2 * np.pi * f, SHIFTS)
-        self.distance, in_place = _best(product, -number, DISTANCES)
+        self.distance, in_space = _best(product, -number, DISTANCES)
         now = np.abs(product.sum(axis=0).real).mean()
         self.is_late = (
-            in_time - now > BETTER and abs(self.delay) > 0.3 and in_time >= in_place - 0.002
+            in_time - now > BETTER and abs(self.delay) > 0.3 and in_time >= in_space - 0.002
         )
-        self.is_away = not self.is_late and in_place - now > BETTER and abs(self.distance) > 2.0
+        self.is_away = not self.is_late and in_space - now > BETTER and abs(self.distance) > 2.0
         turn = (
             2 * np.pi * f * self.delay
             if self.is_late
@@ -279,13 +279,13 @@ class _Alignment:
             else 0 * f
         )
         self.score = (product * np.exp(1j * turn)[:, None]).sum(axis=0).real
-        self.belongs = self.share.max() > 0.35 and np.abs(self.score).max() > 0.5
+        self.belongs = self.fraction.max() > 0.35 and np.abs(self.score).max() > 0.5
 
     def finding(self, file: str) -> Finding | None:
         """The finding on waves and time axis of the record, None without any."""
         if not self.belongs:
             text = (
-                f"the wave channel is not what drove this record: coherence {self.share.max():.2f} "
+                f"the wave channel is not what drove this record: coherence {self.fraction.max():.2f} "
                 "at most; "
                 f"waves of another record, or a time axis shifted by more than {SHIFTS[-1]:.0f} s"
             )

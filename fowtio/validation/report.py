@@ -21,8 +21,8 @@ from fowtio.results.inputs import input_files, repeat_command
 from fowtio.results.tables import state_label
 from fowtio.validation import tables
 from fowtio.validation.choices import choices_section
-from fowtio.validation.records import ERROR
-from fowtio.validation.results import MEAN, NOT_JUDGED, OUTSIDE, SCATTER, WITHIN, Validation
+from fowtio.validation.reference.records import ERROR
+from fowtio.validation.results import FAIL, INCONCLUSIVE, MEAN, NOT_EVALUATED, PASS, Validation
 from fowtio.validation.study import StudyValidation
 
 METHOD = (
@@ -74,10 +74,10 @@ _LEGEND = (
     " the state alone, which is the prediction of fowtio run."
 )
 _SIGNS = {  # sign, and its colour by that of verdicts
-    WITHIN: ("✓", PASSED),
-    SCATTER: ("▲", ATTENTION),
-    OUTSIDE: ("✕", FAILED),
-    NOT_JUDGED: ("", ""),
+    PASS: ("✓", PASSED),
+    INCONCLUSIVE: ("▲", ATTENTION),
+    FAIL: ("✕", FAILED),
+    NOT_EVALUATED: ("", ""),
 }
 
 
@@ -178,8 +178,8 @@ def _verdict(study: StudyValidation) -> Verdict:
 def cards(study: StudyValidation) -> list[Card]:
     """Return the key numbers: verdicts, and the largest error of each comparison."""
     verdicts = [v for c in study.comparisons for channel in c.channels for v in channel.verdicts]
-    verdicts += [WITHIN if d.passed else OUTSIDE for d in study.decays]
-    scatter = verdicts.count(SCATTER)
+    verdicts += [PASS if d.passed else FAIL for d in study.decays]
+    scatter = verdicts.count(INCONCLUSIVE)
     wrong = sum(f.severity == ERROR for c in study.comparisons for f in c.findings)
     notes = [f"{scatter} more within the scatter of the records"] if scatter else []
     notes.append(
@@ -188,7 +188,7 @@ def cards(study: StudyValidation) -> list[Card]:
     out = [
         Card(
             label="Errors within their tolerance",
-            value=f"{verdicts.count(WITHIN)} of {len(verdicts)}",
+            value=f"{verdicts.count(PASS)} of {len(verdicts)}",
             note="; ".join(notes),
         )
     ]
@@ -306,11 +306,11 @@ def _verdict_columns(study: StudyValidation) -> Iterator[tuple[str, str, dict[st
                 for c in comparison.channels
                 if np.isfinite(getattr(c, error))
             }
-            if cells and (label == "σ" or any(c.verdict != NOT_JUDGED for c in cells.values())):
+            if cells and (label == "σ" or any(c.verdict != NOT_EVALUATED for c in cells.values())):
                 yield tables.title(comparison), label, cells
     if study.decays:
         cells = {
-            d.channel: _Light(d.period_error, d.tolerance, WITHIN if d.passed else OUTSIDE)
+            d.channel: _Light(d.period_error, d.tolerance, PASS if d.passed else FAIL)
             for d in study.decays
         }
         yield "decay", "period", cells

@@ -7,13 +7,13 @@ from dataclasses import dataclass, fields
 import numpy as np
 
 from fowtio.study.references import Tolerance
-from fowtio.validation.prediction import Prediction
-from fowtio.validation.records import ERROR, Finding
+from fowtio.validation.reference.records import ERROR, Finding
+from fowtio.validation.replay.responses import Replay
 from fowtio.validation.unmodelled import UnmodelledTerms
 from model.describe import brief_repr, internal, quantity, reported
 from model.timeseries.estimation import Estimate
 
-WITHIN, SCATTER, OUTSIDE, NOT_JUDGED = "within", "within scatter", "outside", "not judged"
+PASS, INCONCLUSIVE, FAIL, NOT_EVALUATED = "pass", "inconclusive", "fail", "not evaluated"
 WAVES, SPECTRA, MEAN = "waves", "spectra", "mean"  # kinds of comparison
 HISTOGRAM_EDGES = np.linspace(-5, 5, 51)  # standard deviations
 NAN = float("nan")
@@ -102,7 +102,7 @@ class ChannelComparison(ChannelErrors):
     correlation_same_waves : float
         Of the reference with the model driven by its waves (and rotor wind).
     std_verdict, same_waves_verdict, state_verdict, mean_verdict, rao_verdict : str
-        WITHIN, SCATTER, OUTSIDE or NOT_JUDGED.
+        WITHIN, SCATTER, OUTSIDE or NOT_EVALUATED.
     """
 
     name: str = internal()
@@ -135,11 +135,11 @@ class ChannelComparison(ChannelErrors):
     correlation: float = NAN
     correlation_same_waves: float = NAN
     tolerance: Tolerance = internal()
-    std_verdict: str = NOT_JUDGED
-    same_waves_verdict: str = NOT_JUDGED
-    state_verdict: str = NOT_JUDGED
-    mean_verdict: str = NOT_JUDGED
-    rao_verdict: str = NOT_JUDGED
+    std_verdict: str = NOT_EVALUATED
+    same_waves_verdict: str = NOT_EVALUATED
+    state_verdict: str = NOT_EVALUATED
+    mean_verdict: str = NOT_EVALUATED
+    rao_verdict: str = NOT_EVALUATED
 
     @reported
     def in_records(self) -> ChannelErrors:
@@ -161,17 +161,17 @@ class ChannelComparison(ChannelErrors):
             self.mean_verdict,
             self.rao_verdict,
         )
-        return [v for v in verdicts if v != NOT_JUDGED]
+        return [v for v in verdicts if v != NOT_EVALUATED]
 
     @reported
     def verdict(self) -> str:
         """The worst verdict."""
-        return next((v for v in (OUTSIDE, SCATTER, WITHIN) if v in self.verdicts), NOT_JUDGED)
+        return next((v for v in (FAIL, INCONCLUSIVE, PASS) if v in self.verdicts), NOT_EVALUATED)
 
     @reported
     def passed(self) -> bool:
         """Whether nothing is outside its tolerance."""
-        return self.verdict != OUTSIDE
+        return self.verdict != FAIL
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -185,14 +185,14 @@ class Histories:
     reference : (t, c) array
     phases : (t, c) array, or None
         Amplitudes of the model with the phases of the reference; not of a turbine in operation.
-    predicted : (t, c) array, or None
+    replayed : (t, c) array, or None
         The model driven by the waves (and rotor wind) of the record.
     """
 
     time: np.ndarray
     reference: np.ndarray
     phases: np.ndarray | None
-    predicted: np.ndarray | None
+    replayed: np.ndarray | None
 
     __repr__ = brief_repr
 
@@ -218,7 +218,7 @@ class Validation:
         Remarks on the reference data.
     estimate : Estimate, or None
         Spectra of the reference.
-    prediction : Prediction, or None
+    replay : Replay, or None
         Those of the model, on the same frequencies.
     histograms : (b, c) array, or None
         Densities of the reference over HISTOGRAM_EDGES.
@@ -243,7 +243,7 @@ class Validation:
     missing: tuple[str, ...]
     findings: tuple[Finding, ...]
     estimate: Estimate | None = None
-    prediction: Prediction | None = None
+    replay: Replay | None = None
     histograms: np.ndarray | None = None
     histories: Histories | None = None
     unmodelled: tuple[UnmodelledTerms, ...] = ()
@@ -263,7 +263,7 @@ class Validation:
     @property
     def in_operation(self) -> bool:
         """Whether the rotor was simulated in the wind of the records."""
-        return self.prediction is not None and bool(self.prediction.each)
+        return self.replay is not None and bool(self.replay.each)
 
     @property
     def passed(self) -> bool:

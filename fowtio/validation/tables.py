@@ -13,13 +13,13 @@ from fowtio.report.quantities import LOAD_UNITS, channel_label, display_unit, do
 from fowtio.report.table import Table, columns, table_of
 from fowtio.report.workbook import Numbers
 from fowtio.validation.decay import DecayComparison
-from fowtio.validation.operation import SETTLING
+from fowtio.validation.replay.closed_loop import TRANSIENT
 from fowtio.validation.results import (
+    FAIL,
     MEAN,
-    OUTSIDE,
+    PASS,
     SPECTRA,
     WAVES,
-    WITHIN,
     ChannelComparison,
     ChannelErrors,
     Validation,
@@ -38,7 +38,7 @@ _AT_RANDOM = (
 )
 _COUNTED = (
     "Equivalent range: error of the damage-equivalent range at 1 Hz by rainflow counting. Left out"
-    f" here is the beginning of a record in which the model settles: {SETTLING:.0f} s, at least a"
+    f" here is the beginning of a record in which the model settles: {TRANSIENT:.0f} s, at least a"
     " period of surge."
 )
 _CHANNEL: Cells = {"Channel": lambda c: c.name, "Unit": lambda c: display_unit(c.unit)[0]}
@@ -177,7 +177,7 @@ def _in_records(comparison: Validation) -> Table:
 
 def rotor_wind(comparison: Validation) -> str:
     """Return which wind the model has in the place of the records'."""
-    source = comparison.prediction.rotor_wind_source
+    source = comparison.replay.rotor_wind_source
     if not source:
         return "the wind of the state, because the records do not tell theirs"
     return f"the wind that its rotor felt, found from {source}"
@@ -403,27 +403,27 @@ def settings(comparisons: Sequence[Validation]) -> Table:
 
 def spectra_numbers(comparison: Validation) -> Numbers:
     """Return the spectra of reference and model by channel, as numbers for workbook and CSV."""
-    estimate, prediction = comparison.estimate, comparison.prediction
+    estimate, replay = comparison.estimate, comparison.replay
     f = estimate.frequency
     top = 0.2 if comparison.kind == WAVES else 0.5 / comparison.step
     inside = (f > 0.5 / estimate.segment) & (f <= top)
     if comparison.kind == WAVES:
         low, high = estimate.energy_bounds()
-        drag = prediction.responses.get("quadratic_drag")
+        drag = replay.responses.get("quadratic_drag")
         parts = {
             "|H|₂": estimate.energy_rao,
             "low": low,
             "high": high,
             "|H₁|": np.abs(estimate.coherent_rao),
-            "model": prediction.rao,
-            "model unsmoothed": prediction.rao_unsmoothed,
+            "model": replay.rao,
+            "model unsmoothed": replay.rao_unsmoothed,
         } | ({"quadratic drag": drag.rao} if drag else {})
         power, per = 1, "{}/m"
     else:
         parts = {
             "reference": estimate.output_spectrum,
-            "model": prediction.spectrum,
-            "model, waves alone": prediction.wave_spectrum,
+            "model": replay.spectrum,
+            "model, waves alone": replay.wave_spectrum,
         }
         power, per = 2, "({})²/Hz"
     headings, values = ["Frequency [Hz]"], [f[inside]]
@@ -461,4 +461,4 @@ def _heading(comparison: Validation) -> str:
 
 
 def _passed(decay: DecayComparison) -> str:
-    return WITHIN if decay.passed else OUTSIDE
+    return PASS if decay.passed else FAIL

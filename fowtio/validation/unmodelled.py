@@ -7,8 +7,8 @@ from dataclasses import dataclass
 import numpy as np
 from scipy.signal import get_window
 
-from fowtio.validation.records import Records
-from fowtio.validation.state_model import StateModel, interpolated
+from fowtio.validation.reference.records import Records
+from fowtio.validation.replay.transfer import TransferModel, interpolated
 from model.describe import internal, quantity
 from model.loads.channels import MOTION_CHANNELS
 from model.system.response import Response
@@ -54,7 +54,7 @@ class UnmodelledTerms:
 
 
 def unmodelled_terms(
-    model: StateModel,
+    model: TransferModel,
     records: Records,
     spectra: Estimate,
     waves: np.ndarray,
@@ -132,14 +132,14 @@ def unmodelled_terms(
 
 
 def _inputs(
-    model: StateModel, inside: np.ndarray, waves: np.ndarray, wind: np.ndarray | None
+    model: TransferModel, inside: np.ndarray, waves: np.ndarray, wind: np.ndarray | None
 ) -> tuple[np.ndarray, np.ndarray]:
     """Motions (n, q, r) per unit of each independent input, and the input spectra (n, r)."""
     response, hertz = model.response, model.frequency[inside]
     motions, spectra = list(response.to_wave), [w[inside] for w in waves]
     if wind is not None:
         motions += [response.to_wind, response.to_lateral, *response.to_gradients]
-        spectra += [wind[inside], *model.gusts[:, inside]]
+        spectra += [wind[inside], *model.cross_wind[:, inside]]
     omega = response.excitation.omega
     transfer = np.stack([interpolated(x, omega, hertz) for x in motions], axis=-1)
     if np.any(response.incoherent):

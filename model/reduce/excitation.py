@@ -41,7 +41,7 @@ _MEMORY = 140.0  # s that the memory lasts beyond the shift
 _SAMPLE = 0.9  # s between samples of the memory, for frequencies up to 3.5 rad/s
 # Decays [rad/s] for what the memory does not resolve, below the lowest frequency of the data
 _SLOW_DECAYS = np.array([0.003, 0.01, 0.03, 0.1])
-_LEAST_DECAY = 2e-3  # rad/s, of any other pole
+_MIN_DECAY = 2e-3  # rad/s, of any other pole
 # Poles about the first and the last frequency of the data, relative to it, where the force has
 # kinks
 _FIRST_KINK = np.array([-0.06 + 1j, -0.2 + 1j])
@@ -140,12 +140,12 @@ def wave_force(
     low_frequency : str
         Of the solution, as in `excitation_at`.
     """
-    places, rows = platform_indices(response.dofs)
+    indices, rows = platform_indices(response.dofs)
     spectra = response.excitation
     force = np.einsum("nij,mnj->mni", response.dynamic_stiffness, response.to_wave)
     potential = excitation_at(hydro, spectra.omega, spectra.heading, low_frequency=low_frequency)
     drag, free = np.zeros(potential.shape, dtype=complex), np.zeros(6)
-    drag[..., rows] = force[..., places] - potential[..., rows]
+    drag[..., rows] = force[..., indices] - potential[..., rows]
     free[rows] = 1.0
     return WaveForce(
         hydro=hydro,
@@ -158,7 +158,7 @@ def wave_force(
 
 
 def fit_wave_force(
-    waves: WaveForce, column: int, targets: ForceTargets, *, least_shift: float = 0.0
+    waves: WaveForce, column: int, targets: ForceTargets, *, min_shift: float = 0.0
 ) -> ExcitationFit:
     """Return the causal state space of the wave force from one heading.
 
@@ -166,7 +166,7 @@ def fit_wave_force(
     ----------
     column : int
         Index of the heading.
-    least_shift : float
+    min_shift : float
         Shortest time shift [s].
     """
     low, high = targets.omega[[0, -1]]
@@ -191,7 +191,7 @@ def fit_wave_force(
         targets,
         force_weight,
         live,
-        shifts=[(shift, order) for shift, order in _SHIFTS if shift >= least_shift],
+        shifts=[(shift, order) for shift, order in _SHIFTS if shift >= min_shift],
     )
     a, b = realisation(poles)
     c = np.zeros((6, len(a)))
@@ -363,7 +363,7 @@ def _impulse_poles(omega: NDArray, force: NDArray, shift: float, order: int) -> 
     kept = np.where(real, discrete.real > 1e-6, discrete.imag > 0)
     poles = np.log(discrete[kept]) / _SAMPLE
     frequency = np.where(np.abs(poles.imag) <= 1e-9, 0.0, poles.imag)
-    poles = np.minimum(poles.real, -_LEAST_DECAY) + 1j * frequency
+    poles = np.minimum(poles.real, -_MIN_DECAY) + 1j * frequency
     return np.concatenate([-_SLOW_DECAYS + 0j, poles])
 
 
@@ -386,9 +386,11 @@ class _ForceFit:
         self.poles, self.shift = poles, shift
         self.basis, self.back = orthogonal(partial_fractions(1j * omega, poles))
         self.parts = parts(self.basis)
-        turn = targets.share[..., None] * np.exp(1j * targets.omega * shift)[:, None, None]
+        turn = targets.inverse_size[..., None] * np.exp(1j * targets.omega * shift)[:, None, None]
         self.rows = _as_real(turn * targets.gain[..., live])
-        self.level = np.concatenate([targets.share != 0, np.zeros(targets.share.shape)], axis=1)
+        self.level = np.concatenate(
+            [targets.inverse_size != 0, np.zeros(targets.inverse_size.shape)], axis=1
+        )
         self.late = _parts(force * np.exp(-1j * omega * shift)[:, None])
         self.force_weight = np.concatenate([force_weight, force_weight], axis=1)
 

@@ -30,18 +30,18 @@ class DampingCheck:
         Damping per coefficient on a grid of frequencies, the same for every entry of the triangle.
     scale : (m,) array
         Of the degrees of freedom.
-    place : slice
+    span : slice
         Of the coefficients (m (m + 1) / 2 times f) among all unknowns, entry by entry.
     """
 
     rows: NDArray
     scale: NDArray
-    place: slice
+    span: slice
 
     def damping(self, unknowns: NDArray) -> NDArray:
         """Return the scaled damping matrices (w, m, m)."""
         i, j = np.triu_indices(len(self.scale))
-        upper = self.rows @ unknowns[self.place].reshape(len(i), -1).T
+        upper = self.rows @ unknowns[self.span].reshape(len(i), -1).T
         return symmetric(upper / (self.scale[i] * self.scale[j]))
 
     def planes(self, damping: NDArray, values: NDArray, count: int) -> NDArray:
@@ -67,10 +67,10 @@ class DampingCheck:
             before, lowest, after = padded[:-2], padded[1:-1], padded[2:]
             dip = np.flatnonzero((lowest < -1e-7) & (lowest <= before) & (lowest < after))
             u = np.linalg.eigh(damping[dip])[1][:, :, mode] / self.scale
-            share = np.where(i == j, 1.0, 2.0) * u[:, i] * u[:, j]
+            factor = np.where(i == j, 1.0, 2.0) * u[:, i] * u[:, j]
             plane = np.zeros((len(dip), count))
-            entries = share[:, :, None] * self.rows[dip][:, None, :]
-            plane[:, self.place] = entries.reshape(len(dip), share.shape[1] * self.rows.shape[1])
+            entries = factor[:, :, None] * self.rows[dip][:, None, :]
+            plane[:, self.span] = entries.reshape(len(dip), factor.shape[1] * self.rows.shape[1])
             out.append(plane)
         return np.concatenate(out)
 
@@ -95,7 +95,7 @@ def realise(fit: RationalFit) -> tuple[NDArray, NDArray, NDArray]:
     return np.kron(np.eye(m), a), np.kron(np.eye(m), b[:, None]), c.reshape(m, -1)
 
 
-def least_damping(
+def min_damping(
     a: NDArray, b: NDArray, c: NDArray, scale: NDArray, top: float
 ) -> tuple[float, list[float]]:
     """Return the least eigenvalue of the scaled damping matrix over all frequencies.
@@ -195,7 +195,7 @@ def nearest_passive(
             for check, matrices, v in zip(checks, damping, values, strict=True)
         ]
         planes = np.concatenate([planes, *new])
-        change, active = _least_change(root, planes, _PLANE_LEVEL - planes @ free)
+        change, active = _minimum_change(root, planes, _PLANE_LEVEL - planes @ free)
         z, planes = free + change, planes[active]
     return z, planes, lowest[0]
 
@@ -213,7 +213,7 @@ def _eigenvalues(matrices: NDArray) -> NDArray:
     return np.stack([middle - half, middle + half], axis=1)
 
 
-def _least_change(root, planes, levels) -> tuple[NDArray, NDArray]:
+def _minimum_change(root, planes, levels) -> tuple[NDArray, NDArray]:
     """Return the change (u) of least norm with planes . change >= levels, and the active planes.
 
     Least distance programming by non-negative least squares: C. L. Lawson and R. J. Hanson, Solving

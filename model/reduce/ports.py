@@ -250,12 +250,12 @@ def _inputs(
         out += _forces("platform_force", at_platform, np.zeros((6, len(none))))
     if "tower_force" in groups:
         motion = tower_top_motion(structure, dofs, np.zeros(3))
-        out += _forces("tower_force", motion, _tower_base_share(channels, structure))
+        out += _forces("tower_force", motion, _tower_base_load(channels, structure))
     if "points" in groups:
         for point in points:
             motion = _translation(dofs, structure, point.position)
-            share = _tower_base_share(channels, structure, point.position)[:3]
-            out += _forces(f"point_{point.name}", motion, share, point.force)
+            section_load = _tower_base_load(channels, structure, point.position)[:3]
+            out += _forces(f"point_{point.name}", motion, section_load, point.force)
     return out
 
 
@@ -270,14 +270,14 @@ def _forces(name: str, force: NDArray, direct: NDArray, start=None) -> list[_Inp
 def _rotor_signals(system: System, mean: MeanPosition, channels: LinearOutputs) -> list[_Input]:
     """Return the signals of a controlled rotor, which act on the nacelle."""
     units = ("rad/s", "rad", "N m", "W", "N")
-    places, q = [system.dofs.index(s) for s in ROTOR_SIGNALS], len(mechanical_dofs(system.dofs))
+    indices, q = [system.dofs.index(s) for s in ROTOR_SIGNALS], len(mechanical_dofs(system.dofs))
     return [
         _Input(name, unit, -system.stiffness[:q, k], channels.position[:, k], mean.offset[k])
-        for name, unit, k in zip(ROTOR_SIGNALS, units, places, strict=True)
+        for name, unit, k in zip(ROTOR_SIGNALS, units, indices, strict=True)
     ]
 
 
-def _tower_base_share(
+def _tower_base_load(
     channels: LinearOutputs, structure: TurbineStructure, position: NDArray | None = None
 ) -> NDArray:
     """Return the direct part (6, c) of forces and moments on the tower in the channels.
@@ -290,13 +290,13 @@ def _tower_base_share(
         if not _on_tower(structure, position):
             return np.zeros((6, len(channels.names)))
         x, y, height = position - [0.0, 0.0, tower.base_height]
-    share = {
+    section_load = {
         "TwrBsFxt": force[0],
         "TwrBsFyt": force[1],
         "TwrBsMyt": moment[1] + height * force[0] - x * force[2],
         "TwrBsMxt": moment[0] - height * force[1] + y * force[2],
     }
-    return np.stack([share.get(n, np.zeros(6)) for n in channels.names], axis=1)
+    return np.stack([section_load.get(n, np.zeros(6)) for n in channels.names], axis=1)
 
 
 def _on_tower(structure: TurbineStructure, position: NDArray) -> bool:
@@ -358,10 +358,10 @@ def _channels(
             out.append(anchor_tensions(system, mean.mooring))
     for point in points:
         rows = np.pad(_translation(dofs, structure, point.position), pad)
-        place = point.position + rows @ mean.offset
+        position = point.position + rows @ mean.offset
         names = [f"point_{point.name}_{{}}_{a}" for a in "xyz"]
         for quantity, unit in (("position", "m"), ("velocity", "m/s"), ("acceleration", "m/s^2")):
-            start = place if quantity == "position" else 0.0
+            start = position if quantity == "position" else 0.0
             named = [n.format(quantity) for n in names]
             out.append(channels(named, unit, {quantity: rows}, mean=start))
     return out

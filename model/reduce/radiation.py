@@ -68,7 +68,7 @@ class RadiationFit:
         Degrees of freedom that are coupled.
     orders : tuple of int
         Number of poles of each block.
-    least_damping : tuple of float
+    min_damping : tuple of float
         Lowest eigenvalue of the scaled damping matrix before and after passivity was enforced.
     """
 
@@ -79,7 +79,7 @@ class RadiationFit:
     error: NDArray
     blocks: tuple[tuple[str, ...], ...]
     orders: tuple[int, ...]
-    least_damping: tuple[float, float]
+    min_damping: tuple[float, float]
 
     def __post_init__(self) -> None:
         freeze(self, a=("r", "r"), b=("r", 6), c=(6, "r"), added_mass_change=(6, 6), error=(6, 6))
@@ -123,8 +123,8 @@ def fit_radiation(
     fits, after = refine_radiation([f.fit for f in first], blocks, known, responses)
     change, together = np.zeros((6, 6)), np.zeros((6, 6), dtype=bool)
     for block, fit in zip(blocks, fits, strict=True):
-        place = np.ix_(block, block)
-        change[place], together[place] = symmetric(fit.constant), True
+        span = np.ix_(block, block)
+        change[span], together[span] = symmetric(fit.constant), True
     a, b, c = _stack(blocks, fits)
     memory = frequency_response(a, b, c, omega[known.nodes])
     fitted = memory + 1j * omega[known.nodes, None, None] * change
@@ -138,11 +138,11 @@ def fit_radiation(
         error=np.where(significant & together, error, np.nan),
         orders=tuple(f.order for f in fits),
         blocks=tuple(tuple(PLATFORM_DOFS[k] for k in block) for block in blocks),
-        least_damping=(min((f.least_damping for f in first), default=0.0), after),
+        min_damping=(min((f.min_damping for f in first), default=0.0), after),
     )
 
 
-def least_error(hydro: HydroCoefficients, dof: int) -> float:
+def error_bound(hydro: HydroCoefficients, dof: int) -> float:
     """Return the smallest possible largest error of any passive kernel for one motion.
 
     The kernel has damping that is nowhere negative, linear between the frequencies of the data and
@@ -239,12 +239,12 @@ def _blocks(significant: NDArray) -> list[list[int]]:
 class _PassiveFit:
     """Passive fit of G of a block.
 
-    error is the largest error, least_damping the lowest eigenvalue before passivity was enforced.
+    error is the largest error, min_damping the lowest eigenvalue before passivity was enforced.
     """
 
     fit: RationalFit
     error: float
-    least_damping: float
+    min_damping: float
 
 
 @dataclass(frozen=True, eq=False)
@@ -298,8 +298,8 @@ def _block_problem(known: KnownRadiation, per_error: NDArray, block: list[int]) 
     rows, columns = np.array(block)[np.array(np.triu_indices(len(block)))]
     omega, nodes, k = known.omega[:, None], known.nodes, known.k[:, rows, columns]
     peak = np.maximum(np.abs(k[nodes]).max(axis=0), 1e-300)
-    share = _RESPONSE_WEIGHT * np.where(nodes, 1.0, 0.6)[:, None]
-    by_responses = share * per_error[:, rows, columns] * peak
+    factor = _RESPONSE_WEIGHT * np.where(nodes, 1.0, 0.6)[:, None]
+    by_responses = factor * per_error[:, rows, columns] * peak
     need = np.clip(by_responses, known.floor[:, None], _MAX_WEIGHT) / peak
     added_mass = np.maximum(omega, known.omega[nodes][0] * 4) * need
     damping = added_mass * (1 + 0.06 / (0.003 + np.abs(k.real) / peak))
@@ -325,17 +325,17 @@ def _fit_from(problem: _BlockProblem, poles: NDArray) -> _PassiveFit:
     rows = (1j * check[:, None] * basis(1j * check)).real
     unknowns = columns.shape[1] * problem.g.shape[1]
     checks, planes = [DampingCheck(rows, problem.scale, slice(0, unknowns))], None
-    fits, weight, least = [], problem.weight, []
+    fits, weight, minima = [], problem.weight, []
     for _ in range(_ROUNDS):
         free, root = _least_squares(columns, problem.g, weight)
         z, planes, before = nearest_passive(free, root, checks, planes)
         coefficients = z.reshape(-1, columns.shape[1]).T
         error = np.abs(columns @ coefficients - problem.g) * problem.error_weight
         fits.append((float(error.max()), coefficients))
-        least.append(before)
+        minima.append(before)
         weight = reweighted(weight, error)
     smallest, coefficients = min(fits, key=lambda f: f[0])
-    return _PassiveFit(basis.combine(coefficients), smallest, least[0])
+    return _PassiveFit(basis.combine(coefficients), smallest, minima[0])
 
 
 def _least_squares(columns, g, weight) -> tuple[NDArray, NDArray]:
@@ -359,7 +359,7 @@ def _stack(blocks: list[list[int]], fits: list[RationalFit]) -> tuple[NDArray, N
     count = sum(len(a) for a, _, _ in parts)
     a, b, c, at = np.zeros((count, count)), np.zeros((count, 6)), np.zeros((6, count)), 0
     for block, (a_block, b_block, c_block) in zip(blocks, parts, strict=True):
-        place = slice(at, at + len(a_block))
-        a[place, place], b[place, block], c[block, place] = a_block, b_block, c_block
+        span = slice(at, at + len(a_block))
+        a[span, span], b[span, block], c[block, span] = a_block, b_block, c_block
         at += len(a_block)
     return a, b, c

@@ -19,7 +19,7 @@ from model.reduce.passivity import (
     ROUNDING,
     DampingCheck,
     check_grid,
-    least_damping,
+    min_damping,
     nearest_passive,
     realise,
 )
@@ -35,13 +35,13 @@ from model.reduce.sensitivity import PHASE_WEIGHT, ResponseSensitivity
 
 _PAIR_LIMIT = 0.009  # error of K relative to the peak of the pair
 _RESPONSE_LIMIT = 0.013  # relative error of a response, phases weighted by PHASE_WEIGHT
-_START_SHARE = 0.77  # of the first error of a pair is its limit where that is larger
+_START_FRACTION = 0.77  # of the first error of a pair is its limit where that is larger
 _ROUNDS, _ROUNDS_ADDED = 8, 6  # of reweighting, with the first poles and with added ones
 _ENOUGH = 0.8  # of the limits, at which reweighting ends
 _MAX_ADDED_POLES = 4
 _PATIENCE = 2  # poles added without improvement before the limit of a pair is raised
 _DECAYS = np.array([0.05, 0.15, 0.1])  # of added poles, relative to their frequency
-_LEAST_WEIGHT = 0.003  # beside the largest weight
+_MIN_WEIGHT = 0.003  # beside the largest weight
 _BACKGROUND_WEIGHT = 0.01  # of errors of K at all frequencies beside those with limits
 
 
@@ -91,7 +91,7 @@ def refine_radiation(
     Returns
     -------
     fits : list of RationalFit
-    least_damping : float
+    min_damping : float
         Lowest eigenvalue of the scaled damping matrices.
     """
     if not fits:
@@ -158,8 +158,8 @@ class _Solution:
             return problem.with_pole(self.z, int(problem.owner[pair]), float(omega))
         n, r = np.unravel_index(errors.response.argmax(), errors.response.shape)
         slope, change = problem.response_change(self.z)
-        share = np.abs(slope[n, r % slope.shape[1]] * change[n])
-        block = int(np.argmax(np.bincount(problem.owner, share)))
+        contribution = np.abs(slope[n, r % slope.shape[1]] * change[n])
+        block = int(np.argmax(np.bincount(problem.owner, contribution)))
         return problem.with_pole(self.z, block, float(problem.responses.omega[n]))
 
 
@@ -182,11 +182,11 @@ class _Refinement:
             [np.array(block)[np.array(np.triu_indices(len(block)))] for block in blocks], axis=1
         )
         start: list[NDArray] = []
-        self.places, self.grids, self.checks = [], [], []
+        self.spans, self.grids, self.checks = [], [], []
         for b, fit in enumerate(fits):
             free = np.linalg.lstsq(self.turns[b], self.bases[b].coefficients(fit), rcond=None)[0]
             at = sum(s.size for s in start)
-            self.places += [
+            self.spans += [
                 slice(at + k * len(free), at + (k + 1) * len(free)) for k in range(counts[b])
             ]
             scale = np.sqrt(np.abs(known.k[known.nodes][:, blocks[b], blocks[b]]).max(axis=0))
@@ -201,7 +201,7 @@ class _Refinement:
         self.peak = np.abs(self.k[known.nodes]).max(axis=0)
         if limit is None:
             first = np.abs(self._memory(self.start, self.at_data) - self.k)[known.nodes].max(axis=0)
-            limit = np.maximum(_PAIR_LIMIT, _START_SHARE * first / self.peak)
+            limit = np.maximum(_PAIR_LIMIT, _START_FRACTION * first / self.peak)
         self.limit = limit
         self.background = self._background()
 
@@ -220,7 +220,7 @@ class _Refinement:
 
     def even_weights(self) -> tuple[NDArray, NDArray]:
         """Return weights of one for the responses (n, 2 r) and the pairs (k, p)."""
-        count, responses = self.responses.share.shape
+        count, responses = self.responses.inverse_size.shape
         return np.ones((count, 2 * responses)), np.ones((self.known.nodes.sum(), len(self.i)))
 
     def errors(self, z: NDArray) -> _Errors:
@@ -263,7 +263,7 @@ class _Refinement:
         """Return the fits of the blocks with coefficients z."""
         out = []
         for basis, turn, check in zip(self.bases, self.turns, self.checks, strict=True):
-            out.append(basis.combine(turn @ z[check.place].reshape(-1, turn.shape[1]).T))
+            out.append(basis.combine(turn @ z[check.span].reshape(-1, turn.shape[1]).T))
         return out
 
     def check_also(self, block: int, omega: Sequence[float]) -> None:
@@ -284,7 +284,9 @@ class _Refinement:
         gain = responses.gain_with(whole)
         rate = 1j * responses.omega[:, None, None] * responses.motion
         across = np.where(self.i != self.j, gain[..., self.j] * rate[..., self.i], 0.0)
-        slope = -responses.share[..., None] * (gain[..., self.i] * rate[..., self.j] + across)
+        slope = -responses.inverse_size[..., None] * (
+            gain[..., self.i] * rate[..., self.j] + across
+        )
         return slope, memory - responses.radiation[:, self.i, self.j]
 
     def _basis(self, omega: NDArray, block: int) -> NDArray:
@@ -293,7 +295,7 @@ class _Refinement:
 
     def _memory(self, z: NDArray, bases: list[NDArray]) -> NDArray:
         """Return K (n, p) of the pairs."""
-        columns = [bases[b] @ z[p] for b, p in zip(self.owner, self.places, strict=True)]
+        columns = [bases[b] @ z[p] for b, p in zip(self.owner, self.spans, strict=True)]
         return np.stack(columns, axis=1)
 
     def _pair_equations(self, where: NDArray, weights: NDArray) -> tuple[NDArray, NDArray]:
@@ -302,10 +304,10 @@ class _Refinement:
         weights (2, k, p) are those of real and imaginary parts.
         """
         normal, right = np.zeros((len(self.start), len(self.start))), np.zeros(len(self.start))
-        for p, place in enumerate(self.places):
+        for p, span in enumerate(self.spans):
             rows = np.concatenate(weights[..., [p]] * parts(self.at_data[self.owner[p]][where]))
             values = np.concatenate(weights[..., p] * parts(self.k[where, p]))
-            normal[place, place], right[place] = rows.T @ rows, rows.T @ values
+            normal[span, span], right[span] = rows.T @ rows, rows.T @ values
         return normal, right
 
     def _background(self) -> tuple[NDArray, NDArray]:
@@ -337,7 +339,7 @@ def _reweight(problem: _Refinement, weights: tuple[NDArray, NDArray], rounds: in
             for w, e in zip(weights, (errors.response, errors.pair), strict=True)
         ]
         largest = max(w.max(initial=0.0) for w in grown)
-        by_response, by_pair = (np.maximum(w / largest, _LEAST_WEIGHT) for w in grown)
+        by_response, by_pair = (np.maximum(w / largest, _MIN_WEIGHT) for w in grown)
         weights = by_response, by_pair
     assert best is not None  # rounds is positive
     return replace(best, weights=weights)
@@ -366,7 +368,7 @@ def _exactly_passive(
     for _ in range(8):
         fits = problem.fits(z)
         found = [
-            least_damping(*realise(f), check.scale, top)
+            min_damping(*realise(f), check.scale, top)
             for f, check in zip(fits, problem.checks, strict=True)
         ]
         if all(low > -ROUNDING or not minima for low, minima in found):
@@ -384,7 +386,7 @@ def _no_responses() -> ResponseSensitivity:
         omega=np.ones(1),
         gain=none,
         motion=none,
-        share=none[..., 0],
+        inverse_size=none[..., 0],
         by_waves=np.ones(1, dtype=bool),
         compliance=np.zeros((1, 6, 6)) + 0j,
         radiation=np.zeros((1, 6, 6)) + 0j,

@@ -25,7 +25,7 @@ from scipy.linalg import null_space
 
 from model.conventions import freeze
 
-_LEAST_DAMPING_RATIO = 0.01  # of the poles; a response that rings longer fits noise
+_MIN_DAMPING_RATIO = 0.01  # of the poles; a response that rings longer fits noise
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -144,8 +144,8 @@ def frequency_response(a: NDArray, b: NDArray, c: NDArray, omega: ArrayLike) -> 
     (n, p, m) array
     """
     poles, vectors = np.linalg.eig(a)
-    shares = (c @ vectors).T[:, :, None] * np.linalg.solve(vectors, b + 0j)[:, None, :]
-    return np.tensordot(1 / (1j * np.asarray(omega)[:, None] - poles), shares, axes=1)
+    residues = (c @ vectors).T[:, :, None] * np.linalg.solve(vectors, b + 0j)[:, None, :]
+    return np.tensordot(1 / (1j * np.asarray(omega)[:, None] - poles), residues, axes=1)
 
 
 def starting_poles(order: int, low: float, high: float) -> NDArray:
@@ -286,15 +286,15 @@ def normal_equations(
     """
     count = len(bases)
     ends = np.cumsum([0, *(b.shape[2] for b in bases)])
-    places = [slice(a, b) for a, b in pairwise(ends)]
+    spans = [slice(a, b) for a, b in pairwise(ends)]
     normal, right = np.empty((ends[-1], ends[-1])), np.empty(ends[-1])
     for j, (real, imaginary) in enumerate(bases):
-        right[places[j]] = target[:, j] @ real + target[:, count + j] @ imaginary
+        right[spans[j]] = target[:, j] @ real + target[:, count + j] @ imaginary
         for k in range(j, count):
             m, (other, turned) = square[:, [[j], [count + j]], [k, count + k], None], bases[k]
             block = real.T @ (m[:, 0, 0] * other + m[:, 0, 1] * turned)
             block += imaginary.T @ (m[:, 1, 0] * other + m[:, 1, 1] * turned)
-            normal[places[j], places[k]], normal[places[k], places[j]] = block, block.T
+            normal[spans[j], spans[k]], normal[spans[k], spans[j]] = block, block.T
     return normal, right
 
 
@@ -340,7 +340,7 @@ def _relocate(omega, values, weight, poles) -> NDArray:
 def _stable(values) -> NDArray:
     """Return poles, one of each pair, mirrored to the left and with a least damping ratio."""
     values = np.asarray(values, dtype=complex)
-    decay = np.maximum(np.abs(values.real), _LEAST_DAMPING_RATIO * np.abs(values))
+    decay = np.maximum(np.abs(values.real), _MIN_DAMPING_RATIO * np.abs(values))
     real = np.abs(values.imag) < 1e-9 * np.abs(values)
     pairs = ~real & (values.imag > 0)
     return np.concatenate([-decay[real] + 0j, -decay[pairs] + 1j * values.imag[pairs]])

@@ -49,7 +49,7 @@ class ForceTargets:
         [rad/s]
     gain : (n, c, 6) array
         Complex response of each channel to unit wave forces in the state space.
-    share : (n, c) array
+    inverse_size : (n, c) array
         One over the complex response of the frequency-domain model, zero where it does not count.
     data : (n,) array
         True at the frequencies of the hydrodynamic data.
@@ -57,11 +57,11 @@ class ForceTargets:
 
     omega: NDArray
     gain: NDArray
-    share: NDArray
+    inverse_size: NDArray
     data: NDArray
 
     def __post_init__(self) -> None:
-        freeze(self, omega=("n",), gain=("n", "c", 6), share=("n", "c"))
+        freeze(self, omega=("n",), gain=("n", "c", 6), inverse_size=("n", "c"))
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -79,7 +79,7 @@ class ResponseSensitivity:
         Complex response to unit forces on the platform.
     motion : (n, r, 6) array
         Complex motion of the platform that goes with the response.
-    share : (n, r) array
+    inverse_size : (n, r) array
         One over the complex response, zero where it does not count.
     by_waves : (r,) array
         True for channels to waves.
@@ -96,7 +96,7 @@ class ResponseSensitivity:
     omega: NDArray
     gain: NDArray
     motion: NDArray
-    share: NDArray
+    inverse_size: NDArray
     by_waves: NDArray
     compliance: NDArray
     radiation: NDArray
@@ -109,7 +109,7 @@ class ResponseSensitivity:
             omega=("n",),
             gain=("n", "r", 6),
             motion=("n", "r", 6),
-            share=("n", "r"),
+            inverse_size=("n", "r"),
             compliance=("n", 6, 6),
             radiation=("n", 6, 6),
             natural=("k",),
@@ -132,7 +132,7 @@ class ResponseSensitivity:
         return ForceTargets(
             omega=self.omega,
             gain=gain[:, self.by_waves],
-            share=np.where(follows, self.share, 0.0)[:, self.by_waves],
+            inverse_size=np.where(follows, self.inverse_size, 0.0)[:, self.by_waves],
             data=self.data,
         )
 
@@ -149,7 +149,7 @@ class ResponseSensitivity:
         -------
         (k, 6, 6) array
         """
-        force = np.abs(self.gain * self.share[..., None])
+        force = np.abs(self.gain * self.inverse_size[..., None])
         rate = self.omega[:, None, None] * np.abs(self.motion)
         change = (force[..., None] * rate[..., None, :]).max(axis=1)
         out = np.zeros((len(omega), 6, 6))
@@ -281,7 +281,7 @@ def response_sensitivity(
         omega=omega,
         gain=np.concatenate(gains, axis=1),
         motion=np.concatenate([*driven, np.swapaxes(compliance, 1, 2)[:, own]], axis=1),
-        share=np.concatenate([share for _, share in counted], axis=1),
+        inverse_size=np.concatenate([inverse for _, inverse in counted], axis=1),
         by_waves=np.arange(sum(g.shape[1] for g in gains)) < gains[0].shape[1],
         compliance=compliance,
         radiation=retardation_transform(system.hydro, omega),
@@ -310,9 +310,9 @@ def _output_rows(outputs: LinearOutputs, omega: NDArray) -> NDArray:
 
 def _unit_forces(system: System) -> NDArray:
     """Return unit forces on the platform (q, 6), zero columns where it is not free."""
-    places, rows = platform_indices(system.dofs)
+    indices, rows = platform_indices(system.dofs)
     unit = np.zeros((len(system.dofs), 6))
-    unit[places, rows] = 1.0
+    unit[indices, rows] = 1.0
     return unit
 
 
@@ -323,12 +323,12 @@ def _motion_under(
 
     The radiation is symmetric, as that of the state space.
     """
-    places, rows = platform_indices(system.dofs)
+    indices, rows = platform_indices(system.dofs)
     iw = 1j * omega[:, None, None]
     stiffness = mean.stiffness + iw * system.damping + iw**2 * system.mass
     water = iw * (retardation_transform(system.hydro, omega) + drag_damping)
     water = water + iw**2 * infinite_added_mass(system.hydro)
-    stiffness[:, places[:, None], places] += water[:, rows[:, None], rows]
+    stiffness[:, indices[:, None], indices] += water[:, rows[:, None], rows]
     loss = 1j * np.array([0.0, *loss_factors])[:, None, None, None] * mean.stiffness
     return np.linalg.solve(
         stiffness + loss, np.broadcast_to(forces + 0j, (len(omega), *forces.shape))

@@ -159,8 +159,8 @@ def floater_state_space(
         Of every wave input by its name.
     """
     dofs = mechanical_dofs(system.dofs)
-    q, (places, rows) = len(dofs), platform_indices(dofs)
-    platform_index, inner = np.ix_(places, places), np.ix_(rows, rows)
+    q, (indices, rows) = len(dofs), platform_indices(dofs)
+    platform_index, inner = np.ix_(indices, indices), np.ix_(rows, rows)
     mass, damping = system.mass[:q, :q].copy(), system.damping[:q, :q].copy()
     mass[platform_index] += (infinite_added_mass(system.hydro) + radiation.added_mass_change)[inner]
     damping[platform_index] += np.asarray(drag_damping)[inner]
@@ -172,13 +172,13 @@ def floater_state_space(
     a[position, rate] = np.eye(q)
     a[rate, position] = -inverse @ mean.stiffness[:q, :q]
     a[rate, rate] = -inverse @ damping
-    a[rate, memory] = -inverse[:, places] @ radiation.c[rows][:, live]
-    a[memory, q + places] = radiation.b[live][:, rows]
+    a[rate, memory] = -inverse[:, indices] @ radiation.c[rows][:, live]
+    a[memory, q + indices] = radiation.b[live][:, rows]
     a[memory, memory] = radiation.a[live][:, live]
     b, d = np.zeros((ends[-1], q + len(waves))), np.zeros((3 * q, q + len(waves)))
     b[rate, :q] = d[2 * q :, :q] = inverse
     for k, (states, fit) in enumerate(zip(filters, waves.values(), strict=True)):
-        a[rate, states] = inverse[:, places] @ fit.c[rows]
+        a[rate, states] = inverse[:, indices] @ fit.c[rows]
         a[states, states] = fit.a
         b[states, q + k] = fit.b
     units = tuple("rad" if dof in PLATFORM_DOFS[3:] else "m" for dof in dofs)

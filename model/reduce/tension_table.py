@@ -57,9 +57,9 @@ class TensionTable:
         """Return the tensions (k,) at zero offset and their slopes (k, q) of the tangent at an
         offset (q,) within the table.
         """
-        place = (self.motion @ offset - self.first) / self.step
-        cell = np.clip(place.astype(int), 0, len(self.coefficients) - 4)
-        (x, y), (dx, dy) = _weights(place - cell)
+        position = (self.motion @ offset - self.first) / self.step
+        cell = np.clip(position.astype(int), 0, len(self.coefficients) - 4)
+        (x, y), (dx, dy) = _weights(position - cell)
         near = self.coefficients[cell[0] : cell[0] + 4, cell[1] : cell[1] + 4]
         value, along, across = (
             np.einsum("i,j,ijk->k", a, b, near) for a, b in ((x, y), (dx, y), (x, dy))
@@ -68,9 +68,9 @@ class TensionTable:
         return value - slope @ offset, slope
 
 
-def _weights(share: NDArray) -> tuple[NDArray, NDArray]:
+def _weights(fraction: NDArray) -> tuple[NDArray, NDArray]:
     """Return the four B-splines (2, 4) at a share (2,) of a cell, and their derivatives."""
-    s, r = share[:, None], 1 - share[:, None]
+    s, r = fraction[:, None], 1 - fraction[:, None]
     weight = [r**3, 3 * s**3 - 6 * s**2 + 4, 3 * r**3 - 6 * r**2 + 4, s**3]
     slope = [-3 * r**2, 9 * s**2 - 12 * s, 12 * r - 9 * r**2, 3 * s**2]
     return np.hstack(weight) / 6, np.hstack(slope) / 6
@@ -96,8 +96,8 @@ def tension_table(
     assert mooring is not None
     fairlead = mooring.position[np.array(mooring.point_kind) == "vessel"].mean(axis=0)
     motion = of_platform(dofs, point_motion(fairlead)[:2])
-    places = np.asarray(means) @ motion.T
-    first, last = places.min(axis=0) - reach, places.max(axis=0) + reach
+    positions = np.asarray(means) @ motion.T
+    first, last = positions.min(axis=0) - reach, positions.max(axis=0) + reach
     x, y = np.linspace(first, last, CELLS + 1).T
     offset = np.stack(np.meshgrid(x, y, indexing="ij"), axis=-1)
     values = _tensions_at(system, mean, offset)
@@ -130,8 +130,8 @@ def _tensions_at(system: System, mean: MeanPosition, offset: NDArray) -> NDArray
     rest, at = mean.mooring, np.pad(offset, [(0, 0)] * (offset.ndim - 1) + [(0, 4)])
     state, own = mooring_state(system.mooring, rest.offset + at), 0.0
     if "heave" in system.dofs:
-        place = system.dofs.index("heave")
-        own = mean.stiffness[place, place] - rest.stiffness[2, 2]  # without the lines
+        heave = system.dofs.index("heave")
+        own = mean.stiffness[heave, heave] - rest.stiffness[2, 2]  # without the lines
     linear = rest.force[2] - offset @ rest.stiffness[2, :2]
     for _ in range(_STEPS if "heave" in system.dofs else 0):
         more = state.force[..., 2] - linear - own * at[..., 2]

@@ -369,7 +369,7 @@ def test_validate_with_a_tolerance_not_met_exits_with_three(cli, oc4_folder, tmp
     study = one_reference(oc4_folder, tmp_path, 0.001)
     found = cli("validate", study, "--no-quadratic-drag", "-o", tmp_path / "out")
     assert found.code == 3
-    assert "outside" in found.out
+    assert "fail" in found.out
     assert any((tmp_path / "out").iterdir())
 
 

@@ -204,7 +204,7 @@ def test_planted_report_deletes_nothing(cli, private):
 
 
 def test_members_of_an_fmu_stay_in_the_temporary_folder(places, private, monkeypatch):
-    from fowtio.fmu.runner import Runner
+    from fowtio.fmu.simulation.runner import Runner
 
     fmu = places("fmu")
     monkeypatch.setattr(tempfile, "tempdir", str(private.parent))
@@ -219,7 +219,7 @@ def test_members_of_an_fmu_stay_in_the_temporary_folder(places, private, monkeyp
 
 def test_controller_log_does_not_follow_a_link(private):
     """The controller appends a suffix to avcOUTNAME and opens that file, as ROSCO does."""
-    from fowtio.fmu.discon import Discon
+    from fowtio.fmu.simulation.discon import Discon
 
     if shutil.which("gcc") is None:
         pytest.skip("no C compiler is installed")

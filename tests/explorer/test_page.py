@@ -121,7 +121,7 @@ def test_the_page_in_a_browser(page, tmp_path):
     control.value = 9;
     control.dispatchEvent(new window.Event("input", { bubbles: true }));
     const canvas = document.getElementById("scene"), paint = canvas.getContext("2d");
-    const drawn = paint.getImageData(0, 0, canvas.width, canvas.height).data.take((v) => v > 0);
+    const drawn = paint.getImageData(0, 0, canvas.width, canvas.height).data.some((v) => v > 0);
     return { fits, changed: cell() !== before, drawn, curves: document.querySelectorAll("#spectrum path").length };
     """
     (tmp_path / "page.html").write_text(page[1])

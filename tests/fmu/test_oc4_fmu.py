@@ -13,8 +13,8 @@ from fowtio.fmu.check import LARGEST, MAGNITUDE, PHASE, check_file, check_fmu, c
 from fowtio.fmu.description import OperatingRange, describe
 from fowtio.fmu.export import export_fmu, write_fmu
 from fowtio.fmu.linear_model import linearise
-from fowtio.fmu.runner import Runner
-from fowtio.fmu.simulate import simulate_fmu
+from fowtio.fmu.simulation.runner import Runner
+from fowtio.fmu.simulation.simulate import simulate_fmu
 from fowtio.fmu.tables import Inside, turbulence_table
 from model.conventions import PLATFORM_DOFS
 from model.environment.sea import SeaState, directional_spectrum, wave_spectrum

@@ -10,8 +10,8 @@ from model.environment.wind import WindState
 from model.hydro.coefficients import HydroCoefficients
 from model.hydro.radiation import retardation_transform
 from model.reduce.excitation import fit_excitation
-from model.reduce.passivity import least_damping
-from model.reduce.radiation import fit_radiation, least_error
+from model.reduce.passivity import min_damping
+from model.reduce.radiation import error_bound, fit_radiation
 from model.reduce.rational import (
     RationalBasis,
     fit_rational,
@@ -157,9 +157,9 @@ def test_radiation_is_passive_where_the_data_are_not():
     omega = np.linspace(1e-3, 10, 8000)
     heave = found(omega)[:, 2, 2].real
     peak = np.abs(retardation_transform(hydro, hydro.omega)[:, 2, 2]).max()
-    assert found.least_damping[0] < -1e-3  # the free fit does follow
+    assert found.min_damping[0] < -1e-3  # the free fit does follow
     assert heave.min() > -1e-5 * peak  # what counts as rounding in the module
-    assert found.least_damping[1] > -1e-5
+    assert found.min_damping[1] > -1e-5
 
 
 def test_what_no_passive_kernel_can_follow():
@@ -170,7 +170,7 @@ def test_what_no_passive_kernel_can_follow():
 
     hydro = _made_up_hydro()
     assert (
-        least_error(hydro, 2) < 3e-3
+        error_bound(hydro, 2) < 3e-3
     )  # damping that is linear between the frequencies, 0.025 rad/s apart about the peak
     added, places = hydro.added_mass.copy(), hydro.omega > 2.45
     peak = np.abs(retardation_transform(hydro, hydro.omega)[:, 2, 2]).max()
@@ -184,7 +184,7 @@ def test_what_no_passive_kernel_can_follow():
     wavering = replace(hydro, added_mass=added, radiation_damping=still)
     # a kernel in the middle of the step errs by 0.04, the damping cut off above 2 rad/s adds; half
     # the step were it to follow a little
-    assert 0.02 < least_error(wavering, 2) < 0.06
+    assert 0.02 < error_bound(wavering, 2) < 0.06
 
 
 def test_oc4_radiation(oc4, parked):
@@ -196,9 +196,9 @@ def test_oc4_radiation(oc4, parked):
     """
     radiation = parked.linearised.radiation
     assert np.linalg.eigvals(radiation.a).real.max() < 0
-    assert radiation.least_damping[1] > -1e-5
+    assert radiation.min_damping[1] > -1e-5
     error = radiation.error.copy()
-    floor = least_error(parked.linearised.point.system.hydro, 2)
+    floor = error_bound(parked.linearised.point.system.hydro, 2)
     assert (
         0.01 < floor < error[2, 2] < 0.0175
     )  # fitted by itself, without regard to responses, heave has 1.7 %
@@ -220,7 +220,7 @@ def test_negative_damping_between_grid_points_is_seen():
     narrow, broad = np.array([[0.0, 1.0], [-4.0, -2e-7]]), np.array([[0.0, 1.0], [-1.0, -1.0]])
     a = np.block([[narrow, np.zeros((2, 2))], [np.zeros((2, 2)), broad]])
     b, c = np.array([[0.0], [1.0], [0.0], [1.0]]), np.array([[0.0, -1e-6, 0.0, 1.0]])
-    lowest, places = least_damping(a, b, c, np.ones(1), 3.0)
+    lowest, places = min_damping(a, b, c, np.ones(1), 3.0)
     # at resonance the narrow part is -1e-6 / 2e-7 = -5, the broad one w^2 / ((1 - w^2)^2 + w^2) =
     # 4/13
     assert lowest == pytest.approx(-5 + 4 / 13, rel=0.05)

@@ -14,10 +14,10 @@ from fowtio.analysis.turbine.controlled import deck_rotor
 from fowtio.deck.deck import read_deck
 from fowtio.errors import ModelError
 from fowtio.fmu.description import OperatingRange
-from fowtio.fmu.discon import Discon
 from fowtio.fmu.export import export_fmu, write_fmu
-from fowtio.fmu.runner import Runner
-from fowtio.fmu.simulate import simulate_fmu
+from fowtio.fmu.simulation.discon import Discon
+from fowtio.fmu.simulation.runner import Runner
+from fowtio.fmu.simulation.simulate import simulate_fmu
 from fowtio.fmu.tables import CONTROL_STEP, Inside, rotor_table
 from model.reduce.ports import plain_ports
 from model.reduce.state_space import StateSpace

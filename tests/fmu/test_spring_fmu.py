@@ -284,7 +284,7 @@ class _instance:
 
 
 def _march(path, step, steps, force, ahead=False):
-    from fowtio.fmu.runner import Runner
+    from fowtio.fmu.simulation.runner import Runner
 
     t = np.arange(steps + 1) * step
     values = np.array([force(x) for x in t], dtype=float)

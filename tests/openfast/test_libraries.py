@@ -12,7 +12,7 @@ import numpy as np
 import pytest
 
 from fowtio.errors import ModelError, OutputError
-from fowtio.fmu.discon import Discon, installed_rosco
+from fowtio.fmu.simulation.discon import Discon, installed_rosco
 from fowtio.formats.openfast.discon import read_parameters
 from fowtio.formats.openfast.edit import set_values
 from fowtio.formats.openfast.native import named_libraries

@@ -9,8 +9,14 @@ import fowtio
 from fowtio.analysis.analyse import state_wind
 from fowtio.formats.openfast.output import read_timeseries
 from fowtio.resources import case_folder
-from fowtio.validation.records import reference_records
-from fowtio.validation.rotor_wind import AERODYNAMIC, GENERATOR, HUB, THRUST, recorded_rotor_wind
+from fowtio.validation.reference.records import reference_records
+from fowtio.validation.reference.rotor_wind import (
+    AERODYNAMIC,
+    GENERATOR,
+    HUB,
+    THRUST,
+    recorded_rotor_wind,
+)
 
 
 @pytest.fixture(scope="module")
@@ -25,7 +31,7 @@ def errors(model, name):
     return {c.name: c for c in fowtio.validate(model, reference).channels}
 
 
-JUDGED = ("PtfmSurge", "PtfmHeave", "PtfmPitch", "TTDspFA", "TwrBsMyt", "T[2]", "RotSpeed")
+EVALUATED = ("PtfmSurge", "PtfmHeave", "PtfmPitch", "TTDspFA", "TwrBsMyt", "T[2]", "RotSpeed")
 
 
 @pytest.mark.parametrize(
@@ -41,16 +47,16 @@ def test_loads_in_operation_are_those_of_openfast_with_rosco(recorded, name, lim
     %.
     """
     found = errors(recorded, name)
-    for judged in (*JUDGED, *(["BldPitch1"] if name != "op08" else [])):
-        assert abs(found[judged].std_error) < limit, judged
-        assert abs(found[judged].equivalent_error) < limit, judged
-        if judged != "PtfmHeave":  # its mean is 1 to 3 cm
-            assert abs(found[judged].mean_error) < 0.02, judged
+    for evaluated in (*EVALUATED, *(["BldPitch1"] if name != "op08" else [])):
+        assert abs(found[evaluated].std_error) < limit, evaluated
+        assert abs(found[evaluated].equivalent_error) < limit, evaluated
+        if evaluated != "PtfmHeave":  # its mean is 1 to 3 cm
+            assert abs(found[evaluated].mean_error) < 0.02, evaluated
     if name == "op18":
         assert len(found["PtfmSurge"].in_each_record) == 3
         # nothing taken from the records: what three hours allow
         for channel in found.values():
-            assert channel.state_verdict != "outside", channel.name
+            assert channel.state_verdict != "fail", channel.name
 
 
 @pytest.mark.slow
@@ -59,11 +65,11 @@ def test_another_turbine_and_floater_need_nothing_of_their_own(name, limit):
     """The IEA 15 MW turbine on a hull of `fowtio new`: limits as above, but for pitch."""
     model = fowtio.build(fowtio.load(case_folder("iea15_semi") / "semi.fowt"))
     found = errors(model, name)
-    for judged in (*JUDGED[:5], "T[1]", "RotSpeed", "BldPitch1"):
-        most = 0.1 if judged == "PtfmPitch" else limit  # 9 % above rated wind speed
-        assert abs(found[judged].std_error) < most, judged
-        if name == "rated" and judged != "PtfmHeave":  # its mean is 9 cm
-            assert abs(found[judged].mean_error) < 0.02, judged
+    for evaluated in (*EVALUATED[:5], "T[1]", "RotSpeed", "BldPitch1"):
+        most = 0.1 if evaluated == "PtfmPitch" else limit  # 9 % above rated wind speed
+        assert abs(found[evaluated].std_error) < most, evaluated
+        if name == "rated" and evaluated != "PtfmHeave":  # its mean is 9 cm
+            assert abs(found[evaluated].mean_error) < 0.02, evaluated
 
 
 def test_records_without_torque_tell_the_wind_too(recorded, oc4_folder):
@@ -76,20 +82,20 @@ def test_records_without_torque_tell_the_wind_too(recorded, oc4_folder):
     records = reference_records([series], reference, outputs.names, outputs.units)
     turbulence = state_wind(recorded, state)
 
-    def felt(*without):
+    def effective(*without):
         rotor = {name: values for name, values in records.rotor.items() if name not in without}
         thrust = None if "RtAeroFxh" in without else records.thrust
         found = recorded_rotor_wind(point, replace(records, rotor=rotor, thrust=thrust), turbulence)
         return found.source, found.series[0]
 
-    source, wind = felt()
+    source, wind = effective()
     assert source == AERODYNAMIC
     for expected, without, difference in (
         (THRUST, ["RtAeroMxh"], 0.1),  # gusts that thrust and torque weigh differently
         (GENERATOR, ["RtAeroMxh", "RtAeroFxh"], 0.25),  # no passing of blades, 0.13 of the wind
         (HUB, ["RtAeroMxh", "RtAeroFxh", "GenTq"], 0.8),  # incoherent above 0.02 Hz
     ):
-        source, other = felt(*without)
+        source, other = effective(*without)
         assert source == expected
         print(source, np.std(other - wind) / np.std(wind), other.mean() / wind.mean())
         assert np.std(other - wind) < difference * np.std(wind), source

@@ -10,5 +10,5 @@ def test_the_10_mw_model_meets_its_tolerances():
     found = fowtio.validate(fowtio.build(case), reference)
     verdicts = {c.name: c.same_waves_verdict for c in found.channels}
     assert {"PtfmSurge", "PtfmHeave", "PtfmPitch", "TwrBsMyt", "T[1]"} <= set(verdicts)
-    assert set(verdicts.values()) == {"within"}
+    assert set(verdicts.values()) == {"pass"}
     assert not [f for f in found.findings if f.severity == "error"]

@@ -9,8 +9,8 @@ import fowtio
 from fowtio.errors import ModelError
 from fowtio.formats.openfast.output import TimeSeries
 from fowtio.study.references import Reference, Tolerance
-from fowtio.validation import state_model
-from fowtio.validation.records import find_channel
+from fowtio.validation.reference.records import find_channel
+from fowtio.validation.replay import transfer
 from model.environment.airy import wavenumber
 from model.timeseries.reconstruct import driven_by
 
@@ -41,13 +41,13 @@ def oc4(oc4):
 def coarse_model():
     """The model on fewer frequencies, for speed: records and comparison are made from the same."""
     with pytest.MonkeyPatch.context() as patch:
-        patch.setattr(state_model, "POINTS", 400)
+        patch.setattr(transfer, "POINTS", 400)
         yield
 
 
 @pytest.fixture(scope="module")
 def side(oc4, coarse_model):
-    return state_model.state_model(oc4, oc4.states[0], list(CHANNELS), 500.0, STEP)
+    return transfer.transfer_model(oc4, oc4.states[0], list(CHANNELS), 500.0, STEP)
 
 
 def waves(seed):
@@ -129,7 +129,7 @@ def test_a_perfect_reference_passes(oc4, good):
     """With tolerances above the sampling error of ten segments."""
     rows = (Tolerance(channel="*", std=0.05, mean=0.01, rao=0.12),)
     found = compare(oc4, good, tolerances=rows)
-    assert {c.verdict for c in found.channels} == {"within"}
+    assert {c.verdict for c in found.channels} == {"pass"}
     assert found.passed
 
 
@@ -146,7 +146,7 @@ def test_too_little_response_is_seen(oc4, side):
     found = compare(oc4, [made(side, 1, gain=1.1), made(side, 2, gain=1.1)])
     for c in found.channels:
         assert c.std_error_same_waves == pytest.approx(1 / 1.1 - 1, abs=2e-3)
-        assert c.std_verdict == "outside"
+        assert c.std_verdict == "fail"
     assert not found.passed
 
 
@@ -163,10 +163,10 @@ def test_tolerances_are_by_channel(oc4, side):
             oc4, [made(side, 1, gain=1.1), made(side, 2, gain=1.1)], tolerances=rows
         ).channels
     }
-    assert found["PtfmHeave"].verdict == "not judged"
-    assert found["TwrBsMyt"].verdict == "within"
-    assert found["T[2]"].std_verdict == "outside"
-    assert found["T[2]"].rao_verdict == "within"
+    assert found["PtfmHeave"].verdict == "not evaluated"
+    assert found["TwrBsMyt"].verdict == "pass"
+    assert found["T[2]"].std_verdict == "fail"
+    assert found["T[2]"].rao_verdict == "pass"
     assert found["T[1]"].tolerance.std == 0.2
 
 
@@ -238,7 +238,7 @@ def test_a_record_too_short_is_named_and_not_judged(oc4, good, seconds, kind):
     found = compare(oc4, [replace(s, time=s.time[:end], data=s.data[:end]) for s in good])
     assert any(f"too short: {seconds} s remain" in text for _, text in errors(found))
     assert found.kind == kind
-    assert {c.verdict for c in found.channels} == {"not judged"}
+    assert {c.verdict for c in found.channels} == {"not evaluated"}
     assert not found.passed
 
 

@@ -74,7 +74,7 @@ def test_the_state_s_own_wind_is_inside_the_seeds_interval(wind):
     for name in ("PtfmSurge", "PtfmHeave", "PtfmPitch", "TTDspFA", "TwrBsFxt", "TwrBsMyt", "T[2]"):
         c = of(wind, name)
         assert abs(c.std_error_state) < c.interval, name
-        assert c.state_verdict in ("within", "within scatter")
+        assert c.state_verdict in ("pass", "inconclusive")
 
 
 def test_histories_follow_from_waves_and_thrust(wind):
@@ -102,8 +102,8 @@ def test_motion_and_thrust_move_the_mean(wind, steady):
 def test_means_alone_are_judged_in_steady_wind(steady):
     assert steady.kind == "mean"
     assert steady.passed
-    assert of(steady, "PtfmPitch").verdict == "within"
-    assert of(steady, "PtfmYaw").verdict == "not judged"
+    assert of(steady, "PtfmPitch").verdict == "pass"
+    assert of(steady, "PtfmYaw").verdict == "not evaluated"
 
 
 # --- decays
@@ -188,14 +188,14 @@ def test_tables_for_other_programs(written, oc4_validation):
     at = np.argmin(np.abs(values[:, 0] - 0.1))
     f = oc4_validation.estimate.frequency
     assert values[at, k] == pytest.approx(
-        oc4_validation.prediction.rao[np.argmin(np.abs(f - 0.1)), 1], rel=1e-4
+        oc4_validation.replay.rao[np.argmin(np.abs(f - 0.1)), 1], rel=1e-4
     )
 
 
 def test_overview_has_a_verdict_for_every_channel(oc4_validation, wind, decays):
     table = tables.overview([oc4_validation, wind], decays)
     assert len(table.rows) == len(oc4_validation.channels) + len(wind.channels) + len(decays)
-    assert set(table.column("Verdict")) <= {"within", "within scatter", "outside", "not judged"}
+    assert set(table.column("Verdict")) <= {"pass", "inconclusive", "fail", "not evaluated"}
 
 
 def test_command_for_the_rigid_tower(cli, oc4_folder, tmp_path):

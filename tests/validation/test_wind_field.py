@@ -7,8 +7,8 @@ import numpy as np
 import pytest
 
 from fowtio.formats.openfast.turbsim import WindField
-from fowtio.validation import rotor_wind
-from fowtio.validation.wind_field import place_in_field, wind_over_rotor
+from fowtio.validation.reference import rotor_wind
+from fowtio.validation.reference.wind_field import start_in_field, wind_over_rotor
 from model.environment.rotor_wind import rotor_sensitivity
 
 
@@ -38,10 +38,10 @@ def test_a_gradient_cancels_over_three_blades(made):
 def test_the_beginning_of_a_record_is_found(made):
     noise = np.random.default_rng(1).normal(size=480)
     field = made(lambda t, y, z: 10 + noise[:, None, None] + 0 * y + 0 * z)
-    start, agreement = place_in_field(field, 10 + noise[60:300], 0.25)
+    start, agreement = start_in_field(field, 10 + noise[60:300], 0.25)
     assert start == pytest.approx(15.0)
     assert agreement == pytest.approx(1.0)
-    assert place_in_field(field, 10 + noise[::-1][:240], 0.25)[1] < 0.5  # of another field
+    assert start_in_field(field, 10 + noise[::-1][:240], 0.25)[1] < 0.5  # of another field
 
 
 @pytest.mark.parametrize("degrees", [0, 90, 180])

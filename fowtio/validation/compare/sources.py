@@ -18,7 +18,7 @@ from fowtio.formats.results import RESULTS
 from fowtio.formats.series import SERIES_CSV, SERIES_NETCDF
 from fowtio.report.curves import Curves
 from fowtio.results.study_results import run_study
-from fowtio.validation.records import WAVE, WIND, find_channel, in_si
+from fowtio.validation.reference.records import WAVE, WIND, find_channel, in_si
 from model.describe import brief_repr
 from model.environment.sea import moments
 from model.loads.fatigue import wohler_exponents
@@ -228,8 +228,8 @@ def _of_series(series: TimeSeries, label: str, discard: float | None) -> Side:
         raise FormatError(series.source, None, expected, found)
 
     def channel(name: str, unit: str) -> np.ndarray | None:
-        place = find_channel(name, series.names)
-        return None if place is None else in_si(series, place, unit, [])[kept]
+        file_channel = find_channel(name, series.names)
+        return None if file_channel is None else in_si(series, file_channel, unit, [])[kept]
 
     data = np.stack([channel(name, unit) for name, unit in units.items()], axis=1)
     wave, wind = channel(WAVE, "m"), channel(WIND, "m/s")

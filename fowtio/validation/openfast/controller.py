@@ -10,8 +10,8 @@ from fowtio.atomic import atomic_file, work_folder
 from fowtio.deck.baseline_control import baseline_constants
 from fowtio.deck.deck import Deck
 from fowtio.errors import ModelError
-from fowtio.fmu.discon import given_or_rosco, installed_rosco, is_current_rosco
 from fowtio.fmu.export import PLATFORMS, find_compilers, this_platform
+from fowtio.fmu.simulation.discon import given_or_rosco, installed_rosco, is_current_rosco
 from fowtio.formats.openfast.discon import write_parameters
 from fowtio.formats.openfast.input import read_input
 from fowtio.formats.openfast.native import NativeLibrary, is_library, require_permission

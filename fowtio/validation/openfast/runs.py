@@ -45,8 +45,8 @@ from fowtio.validation.openfast.input_files import (
 from fowtio.validation.openfast.missing import active_controls, missing_files, require_coefficients
 from fowtio.validation.openfast.turbsim import CLEARANCE
 from fowtio.validation.openfast.version5 import is_version_5, write_version_5
-from fowtio.validation.record_checks import LEAST_PERIODS
-from fowtio.validation.state_model import slowest_period
+from fowtio.validation.record_checks import MIN_PERIODS
+from fowtio.validation.replay.transfer import slowest_period
 
 TEST_RUN = 60.0  # s; a shorter record only shows that the deck runs
 TOLERANCE = 0.1  # of standard deviations, in the table of references
@@ -162,19 +162,19 @@ def _planned(model: Assembly, state: LoadCase, seed: int, plan: Plan) -> Run:
 
 def _write_run(run: Run, model: Assembly, deck: Deck, folder: Path, plan: Plan) -> Run:
     """Write the input of a run, unless it has a record; return it with its deck and libraries."""
-    point, place = model.at_state(run.state), work_folder(folder, run.name)
+    point, run_folder = model.at_state(run.state), work_folder(folder, run.name)
     description, done = _description(run, model.deck), record(folder, run).exists()
     if plan.library is not None and plan.library.is_file():
         description += f"library {hashlib.sha256(plan.library.read_bytes()).hexdigest()}\n"
     if done:
-        claim_folder(place, "description.txt", description)
+        claim_folder(run_folder, "description.txt", description)
     operating = run.keeps_turbine or point.controlled is not None
     controller = _controller(model.deck, operating, plan, folder)
-    if not done or not (place / MAIN).exists():
+    if not done or not (run_folder / MAIN).exists():
         pitch = _held_pitch(model.case, deck, run.state, point)
-        write_input(run, deck, point, pitch, place, controller)
-        write_file(place / "description.txt", description)
-    libraries = _libraries(place, controller, done or plan.allow_deck_libraries)
+        write_input(run, deck, point, pitch, run_folder, controller)
+        write_file(run_folder / "description.txt", description)
+    libraries = _libraries(run_folder, controller, done or plan.allow_deck_libraries)
     return replace(run, deck=deck.path, libraries=libraries)
 
 
@@ -189,12 +189,14 @@ def _controller(deck: Deck, operating: bool, plan: Plan, folder: Path) -> Contro
 
 
 def _libraries(
-    place: Path, controller: Controller | None, allowed: bool
+    run_folder: Path, controller: Controller | None, allowed: bool
 ) -> tuple[NativeLibrary, ...]:
     """Return the libraries that the written input names; all but the controller need consent."""
     chosen = [controller.library] if controller else []
-    fields = [file for file in place.glob(WIND_FIELD) if not is_library(file)]  # slow to search
-    others = named_libraries(place / MAIN, [*fields, *(c.path for c in chosen)])
+    fields = [
+        file for file in run_folder.glob(WIND_FIELD) if not is_library(file)
+    ]  # slow to search
+    others = named_libraries(run_folder / MAIN, [*fields, *(c.path for c in chosen)])
     if controller is not None and controller.parameters is not None:
         known = {library.path.name for library in others}
         others += [
@@ -270,11 +272,11 @@ def reference_table(case: Study, folder: Path) -> str:
     rows: list[dict[str, str | float]] = []
     for r in case.references:
         every = r.files[0].with_name(re.sub(r"_s\d+$", "_s*", r.files[0].stem)).resolve()
-        place = Path(os.path.relpath(every, folder.resolve())).as_posix()
-        row = {"state": r.state, "files": f"{place}.outb", "discard": r.discard}
+        run_folder = Path(os.path.relpath(every, folder.resolve())).as_posix()
+        row = {"state": r.state, "files": f"{run_folder}.outb", "discard": r.discard}
         rows.append(row | {"tolerance": r.tolerance})
         if r.wind_fields:
-            rows[-1]["wind_fields"] = f"{place}/{WIND_FIELD}"
+            rows[-1]["wind_fields"] = f"{run_folder}/{WIND_FIELD}"
     lines = form_text(STUDY_FILE, "", {"references": rows}).split("\n")
     return "\n".join([*lines[2:-2], ""])
 
@@ -307,17 +309,21 @@ def find_program(program: str | Path | None) -> Path:
 
 def _run(run: Run, folder: Path, program: Path) -> str | None:
     """Run TurbSim and OpenFAST, and return what went wrong."""
-    place = work_folder(folder, run.name)
+    run_folder = work_folder(folder, run.name)
     steps = [(program, MAIN)]
-    if run.intensity and not _ended(place / WIND_LOG):
+    if run.intensity and not _ended(run_folder / WIND_LOG):
         steps.insert(0, (program.with_name(f"turbsim{program.suffix}"), WIND))
     for tool, file in steps:
-        log = place / f"{tool.stem}.log"
-        remove_file(place, log.name)
+        log = run_folder / f"{tool.stem}.log"
+        remove_file(run_folder, log.name)
         try:
             with log.open("xb") as stream:
                 subprocess.run(
-                    [tool, file], cwd=place, stdout=stream, stderr=subprocess.STDOUT, check=False
+                    [tool, file],
+                    cwd=run_folder,
+                    stdout=stream,
+                    stderr=subprocess.STDOUT,
+                    check=False,
                 )
         except OSError as error:
             return f"{run.name}: {tool} does not start: {error}"
@@ -368,10 +374,10 @@ def _note_short_records(
     """Say before the runs that their records are too short for the slowest motion."""
     points = [model.at_state(state) for state in states]
     slowest = max(slowest_period(p.modes, p.outputs.names) for p in points)
-    if duration < LEAST_PERIODS * slowest:
+    if duration < MIN_PERIODS * slowest:
         note(
-            f"Records of {duration:.0f} s are too short to be judged: they need {LEAST_PERIODS:.0f}"
-            f" periods of the slowest motion, {np.ceil(LEAST_PERIODS * slowest):.0f} s"
+            f"Records of {duration:.0f} s are too short to be judged: they need {MIN_PERIODS:.0f}"
+            f" periods of the slowest motion, {np.ceil(MIN_PERIODS * slowest):.0f} s"
             " (--duration)."
         )
 
@@ -401,8 +407,8 @@ def _wind_fields(runs: Sequence[Run], folder: Path) -> tuple[Path, ...]:
     there = [
         f.exists() or not record(folder, r).exists() for f, r in zip(fields, runs, strict=True)
     ]
-    gusty = all(run.intensity and run.state.parked is None for run in runs)
-    return tuple(fields) if gusty and all(there) else ()
+    turbulent = all(run.intensity and run.state.parked is None for run in runs)
+    return tuple(fields) if turbulent and all(there) else ()
 
 
 def _description(run: Run, deck: Deck) -> str:

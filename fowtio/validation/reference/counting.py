@@ -8,7 +8,7 @@ from dataclasses import dataclass
 import numpy as np
 
 from fowtio.analysis.rainflow import counted_equivalent
-from fowtio.validation.state_model import StateModel
+from fowtio.validation.replay.transfer import TransferModel
 from model.loads.channels import ROTOR_CHANNELS, channel_growth
 from model.loads.fatigue import wohler_exponents
 from model.loads.non_gaussian import channel_shape
@@ -62,7 +62,7 @@ def of_all(each: Sequence[ChannelStatistics], names: Sequence[str]) -> ChannelSt
 
 
 def expected(
-    model: StateModel, spectrum: np.ndarray, mean: np.ndarray, std: np.ndarray, duration: float
+    model: TransferModel, spectrum: np.ndarray, mean: np.ndarray, std: np.ndarray, duration: float
 ) -> ChannelStatistics:
     """Return the statistics for response spectra (k, c) per Hz.
 
@@ -90,7 +90,9 @@ def expected(
     )
 
 
-def statistics_of_state(model: StateModel, duration: float) -> tuple[ChannelStatistics, np.ndarray]:
+def statistics_of_state(
+    model: TransferModel, duration: float
+) -> tuple[ChannelStatistics, np.ndarray]:
     """Return the statistics of a state, with nothing taken from its records, and its spectra.
 
     Parameters
@@ -104,7 +106,7 @@ def statistics_of_state(model: StateModel, duration: float) -> tuple[ChannelStat
     spectrum : (k, c) array
         Per Hz.
     """
-    spectrum = sum(model.response_spectra(model.waves, model.wind, model.gusts))
+    spectrum = sum(model.response_spectra(model.waves, model.wind, model.cross_wind))
     if not model.in_long_crested_waves:
         spectrum = spectrum * seen_by_record(model.frequency, duration)[:, None]
     std = model.std(spectrum)

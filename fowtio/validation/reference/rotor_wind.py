@@ -12,8 +12,8 @@ from scipy.interpolate import CubicSpline
 from fowtio.analysis.assembly import OperatingPoint
 from fowtio.analysis.turbine.controlled import ControlledTurbine
 from fowtio.formats.openfast.turbsim import hub_wind, read_turbsim
-from fowtio.validation.records import Records
-from fowtio.validation.wind_field import place_in_field, wind_over_rotor
+from fowtio.validation.reference.records import Records
+from fowtio.validation.reference.wind_field import start_in_field, wind_over_rotor
 from model.aero.performance import wind_from_load
 from model.conventions import PLATFORM_DOFS
 from model.environment.rotor_wind import RotorSensitivity, rotor_spectra
@@ -30,7 +30,7 @@ FIELD, AERODYNAMIC, THRUST, GENERATOR, HUB = (
     "the wind at the hub",
 )
 _TWIST = 0.3  # Hz
-_SOME = slice(None, None, 8)  # samples that tell a standard deviation
+_SUBSAMPLE = slice(None, None, 8)  # samples that tell a standard deviation
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -109,15 +109,15 @@ def _wind_of_field(
     """Return the mean wind over the turning blades (t,) in a record, and that within the disk."""
     field, time = read_turbsim(path), np.arange(len(records.waves[k])) * records.step
     hub = None if records.wind is None else records.wind[k]
-    start, _ = place_in_field(field, hub, records.step, point.operation.wind_heading)
+    start, _ = start_in_field(field, hub, records.step, point.operation.wind_heading)
     speed = records.rotor["RotSpeed"][k] if "RotSpeed" in records.rotor else point.rotor.rotor_speed
     azimuth = np.cumsum(np.broadcast_to(speed, len(time))) * records.step
     step = field.time[1]  # the samples cover the whole field, and a record that outlasts it
     samples = step * np.arange(max(len(field.time), np.ceil((start + time[-1]) / step) + 1))
     wind = wind_over_rotor(field, point.rotor, samples, np.interp(samples - start, time, azimuth))
-    felt = np.interp(time + start, samples, wind)
-    felt *= point.system.rotor.nacelle.facing(point.system.dofs, point.mean.offset)
-    return felt, _within(hub_wind(field)[:, 0], wind[-len(field.time) :])
+    effective = np.interp(time + start, samples, wind)
+    effective *= point.system.rotor.nacelle.facing(point.system.dofs, point.mean.offset)
+    return effective, _within(hub_wind(field)[:, 0], wind[-len(field.time) :])
 
 
 def _wind_of_load(
@@ -131,15 +131,15 @@ def _wind_of_load(
     disk.
     """
 
-    def felt(within: float, part: slice) -> np.ndarray:
+    def effective(within: float, part: slice) -> np.ndarray:
         performance = replace(turbine, within=within).performance
         wind = wind_from_load(performance, *(values[part] for values in rotor), kind=kind)
         return wind + velocity[part]
 
     within = turbine.within
     for _ in range(0 if hub is None else 2):  # the wind within the disk changes the coefficients
-        within = _within(hub[_SOME], felt(within, _SOME))
-    return felt(within, slice(None)), within
+        within = _within(hub[_SUBSAMPLE], effective(within, _SUBSAMPLE))
+    return effective(within, slice(None)), within
 
 
 def _load(turbine: ControlledTurbine, records: Records) -> tuple[str, Sequence[np.ndarray]] | None:
@@ -217,8 +217,8 @@ def _over_rotor(
     """
     count = len(hub)
     omega = 2 * np.pi * np.fft.rfftfreq(count, step)[1:]
-    share = rotor.weight * rotor.step / (rotor.weight @ rotor.step)
-    follows = np.exp(-np.outer(coherence_rate(wind, omega), rotor.radius)) @ share
+    weights = rotor.weight * rotor.step / (rotor.weight @ rotor.step)
+    follows = np.exp(-np.outer(coherence_rate(wind, omega), rotor.radius)) @ weights
     rest = rotor_spectra(wind, rotor, omega)[0] - follows**2 * wind_spectrum(wind, omega)
     phase = np.exp(2j * np.pi * np.random.default_rng(0).random(len(omega)))
     lines = np.fft.rfft(hub)

@@ -14,10 +14,10 @@ import numpy as np
 from fowtio.analysis.analyse import state_spectra, state_wind
 from fowtio.analysis.assembly import Assembly
 from fowtio.study.load_cases import LoadCase
-from fowtio.validation.recorded_drift import recorded_drift
-from fowtio.validation.records import Records
-from fowtio.validation.rotor_wind import RotorWind
-from fowtio.validation.state_model import StateModel, interpolated, with_response
+from fowtio.validation.reference.records import Records
+from fowtio.validation.reference.rotor_wind import RotorWind
+from fowtio.validation.replay.drift import recorded_drift
+from fowtio.validation.replay.transfer import TransferModel, interpolated, with_response
 from model.dynamics.excitation import Excitation
 from model.environment.rotor_wind import RotorSensitivity, rotor_spectra
 from model.environment.wind import WindState
@@ -27,7 +27,7 @@ from model.rotor.response import ROTOR_SIGNALS, RotorResponse
 from model.system.assemble import Modes
 from model.system.response import Response, prepare, solve
 
-SETTLING = 200.0  # s, at least a period of surge, in which the model settles
+TRANSIENT = 200.0  # s, at least a period of surge, in which the model settles
 _BRIDGE = 60.0  # s from the end of a record to its beginning, at least a period of surge
 _STEP = 0.25  # s, of the simulation
 _SIMULATIONS = 3  # at most; a fourth changes standard deviations by less than 0.5 %
@@ -42,62 +42,62 @@ class OperationInRecord:
 
     Attributes
     ----------
-    model : StateModel
+    model : TransferModel
         Linear model of the floater with the rotor's response in this record.
     series : (d, t, c) array
         Channels after the transient. What follows neither waves nor wind has random phases, others
         in each of d draws.
     by_waves : (t, c) array
         The part that follows the waves.
-    at_random : (c,) array
+    random_fraction : (c,) array
         Share of the variance that has random phases.
     """
 
-    model: StateModel
+    model: TransferModel
     series: np.ndarray
     by_waves: np.ndarray
-    at_random: np.ndarray
+    random_fraction: np.ndarray
 
 
 def respond_in_operation(
-    study: Assembly, state: LoadCase, model: StateModel, records: Records, wind: RotorWind
+    study: Assembly, state: LoadCase, model: TransferModel, records: Records, wind: RotorWind
 ) -> list[OperationInRecord]:
     """Simulate a turbine in operation in the waves and wind of each record of a state.
 
     Parameters
     ----------
-    model : StateModel
+    model : TransferModel
         Of the state, with the channels wanted.
     wind : RotorWind
         That of the records.
     """
-    harmonics, places = _harmonics(model, records), inputs_of_records(model, records, wind)
-    floaters = _floaters(study, state, model, [place.records for place in places])
+    harmonics, recorded = _harmonics(model, records), inputs_of_records(model, records, wind)
+    floaters = _floaters(study, state, model, [rotor_input.records for rotor_input in recorded])
     found = controlled.solve_controlled(
-        model.point.controlled.rotor, places, floaters, limit=_SIMULATIONS
+        model.point.controlled.rotor, recorded, floaters, limit=_SIMULATIONS
     )
-    gusts = _Gusts(wind=state_wind(study, state), rotor=model.point.rotor)
+    cross_wind = _CrossWind(wind=state_wind(study, state), rotor=model.point.rotor)
     return [
         _in_record(
             with_response(model, one.response),
             one,
-            place.records,
+            rotor_input.records,
             records.only(k),
             harmonics,
-            gusts,
+            cross_wind,
         )
-        for k, (one, place) in enumerate(zip(found, places, strict=True))
+        for k, (one, rotor_input) in enumerate(zip(found, recorded, strict=True))
     ]
 
 
 def inputs_of_records(
-    model: StateModel, records: Records, wind: RotorWind
+    model: TransferModel, records: Records, wind: RotorWind
 ) -> list[controlled.RotorInWind]:
     """Return waves and wind of records as a simulation of the rotor takes them.
 
     Parameters
     ----------
-    model : StateModel
+    model : TransferModel
         Of the state.
     wind : RotorWind
         That of the records.
@@ -105,9 +105,11 @@ def inputs_of_records(
     harmonics = _harmonics(model, records)
     return [
         controlled.RotorInWind(
-            speed=float(felt.mean()), within=within, records=harmonics.inputs(waves, felt, model)
+            speed=float(effective.mean()),
+            within=within,
+            records=harmonics.inputs(waves, effective, model),
         )
-        for waves, felt, within in zip(records.waves, wind.series, wind.within, strict=True)
+        for waves, effective, within in zip(records.waves, wind.series, wind.within, strict=True)
     ]
 
 
@@ -154,7 +156,9 @@ class _Harmonics:
         steps = np.arange(self.total) * (self.count / self.total)
         return np.interp(steps, np.arange(self.count), values)
 
-    def inputs(self, waves: np.ndarray, wind: np.ndarray, model: StateModel) -> controlled.Records:
+    def inputs(
+        self, waves: np.ndarray, wind: np.ndarray, model: TransferModel
+    ) -> controlled.Records:
         """Return waves and wind (t,) of a record for the simulation.
 
         A record does not say where its waves come from: in a sea of several headings they are
@@ -162,9 +166,9 @@ class _Harmonics:
         """
         elevation = self.amplitudes(self.closed(waves))[None]
         if len(model.waves) > 1:
-            share = np.stack([np.interp(self.hertz, model.frequency, s) for s in model.waves])
-            share = np.sqrt(share / np.maximum(share.sum(axis=0), 1e-300))
-            elevation = share * _random_phases(share.shape) * elevation
+            fraction = np.stack([np.interp(self.hertz, model.frequency, s) for s in model.waves])
+            fraction = np.sqrt(fraction / np.maximum(fraction.sum(axis=0), 1e-300))
+            elevation = fraction * _random_phases(fraction.shape) * elevation
         return controlled.Records(
             step=self.total * self.step / self.count,
             count=self.count,
@@ -173,7 +177,7 @@ class _Harmonics:
         )
 
 
-def _harmonics(model: StateModel, records: Records) -> _Harmonics:
+def _harmonics(model: TransferModel, records: Records) -> _Harmonics:
     """Return those of the longest record."""
     bridge = max(_BRIDGE, surge_period(model.modes))
     total = 2 * round((max(map(len, records.waves)) + bridge / records.step) / 2)
@@ -192,7 +196,7 @@ def _random_phases(shape: tuple[int, ...], seed: int = 0) -> np.ndarray:
 
 
 def _floaters(
-    study: Assembly, state: LoadCase, model: StateModel, inputs: list[controlled.Records]
+    study: Assembly, state: LoadCase, model: TransferModel, inputs: list[controlled.Records]
 ) -> list[controlled.Floater]:
     """Return the floater in the waves and wind of each record."""
     point, options, expected = model.point, study.case.options, state_spectra(study, state)
@@ -235,7 +239,7 @@ def _spectra_of(record: controlled.Records, expected: Excitation) -> Excitation:
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
-class _Gusts:
+class _CrossWind:
     """Lateral wind and gradients over a rotor, which its blades meet at frequencies that follow its
     speed.
     """
@@ -253,12 +257,12 @@ class _Gusts:
 
 
 def _in_record(
-    model: StateModel,
+    model: TransferModel,
     found: controlled.ControlledResponse,
     inputs: controlled.Records,
     record: Records,
     harmonics: _Harmonics,
-    gusts: _Gusts,
+    cross_wind: _CrossWind,
 ) -> OperationInRecord:
     """Return the channels of the model in one record."""
     by_waves, by_wind = _driven_parts(model, found, inputs, harmonics.hertz)
@@ -267,22 +271,22 @@ def _in_record(
     driven = harmonics.series(by_waves + by_wind)
     driven += _from_start(model, driven + _mean(model, found), record, harmonics)
     after = slice(record.start, len(record.waves[0]))
-    rest = _apart(_random_part(model, found.signals[0, :, 0], harmonics, gusts), driven, after)
+    rest = _apart(_random_part(model, found.signals[0, :, 0], harmonics, cross_wind), driven, after)
     series = _mean(model, found) + driven[after] + drift + rest
-    at_random = (rest.var(axis=1) / np.maximum(series.var(axis=1), 1e-300)).mean(axis=0)
+    random_fraction = (rest.var(axis=1) / np.maximum(series.var(axis=1), 1e-300)).mean(axis=0)
     for channel, values in zip(ROTOR_CHANNELS, found.signals[..., 0], strict=True):
         if channel in model.names:
             series[..., model.names.index(channel)] = harmonics.resampled(values)[after]
-            at_random[model.names.index(channel)] = 0.0
+            random_fraction[model.names.index(channel)] = 0.0
     return OperationInRecord(
         model=model,
         series=series,
         by_waves=harmonics.series(by_waves)[after] + drift,
-        at_random=np.minimum(at_random, 1.0),
+        random_fraction=np.minimum(random_fraction, 1.0),
     )
 
 
-def _mean(model: StateModel, found: controlled.ControlledResponse) -> np.ndarray:
+def _mean(model: TransferModel, found: controlled.ControlledResponse) -> np.ndarray:
     """Return the means (c) with the mean thrust and torque of the simulation."""
     signals = np.isin(model.point.system.dofs, ROTOR_SIGNALS)
     change = np.zeros(len(signals))
@@ -291,7 +295,7 @@ def _mean(model: StateModel, found: controlled.ControlledResponse) -> np.ndarray
 
 
 def _driven_parts(
-    model: StateModel,
+    model: TransferModel,
     found: controlled.ControlledResponse,
     inputs: controlled.Records,
     hertz: np.ndarray,
@@ -310,7 +314,7 @@ def _driven_parts(
 
 
 def _from_start(
-    model: StateModel, series: np.ndarray, record: Records, harmonics: _Harmonics
+    model: TransferModel, series: np.ndarray, record: Records, harmonics: _Harmonics
 ) -> np.ndarray:
     """Return what channels (total, c) lack because the record begins with the floater elsewhere.
 
@@ -329,10 +333,10 @@ def _from_start(
         harmonics.series(harmonics.amplitudes(np.roll(pulse, -k * width))[:, None] * per_force)
         for k in (0, 1)
     ]
-    lacking = record.channels[0][first, column] - series[first, column]
-    known = np.stack([*(m[first, column] for m in moved), np.ones(len(lacking))], axis=1)
+    difference = record.channels[0][first, column] - series[first, column]
+    known = np.stack([*(m[first, column] for m in moved), np.ones(len(difference))], axis=1)
     size = np.abs(known).max(axis=0)
-    factors = np.linalg.lstsq(known / size, lacking, rcond=None)[0] / size
+    factors = np.linalg.lstsq(known / size, difference, rcond=None)[0] / size
     return factors[0] * moved[0] + factors[1] * moved[1]
 
 
@@ -348,7 +352,7 @@ def _apart(rest: np.ndarray, driven: np.ndarray, part: slice) -> np.ndarray:
 
 
 def _random_part(
-    model: StateModel, speed: np.ndarray, harmonics: _Harmonics, gusts: _Gusts
+    model: TransferModel, speed: np.ndarray, harmonics: _Harmonics, cross_wind: _CrossWind
 ) -> np.ndarray:
     """Return time series (d, total, c) of what follows neither waves nor wind over the rotor.
 
@@ -356,9 +360,9 @@ def _random_part(
     """
     hertz, solved = harmonics.hertz, 2 * np.pi * model.frequency
     alone = interpolated(model.incoherent, solved, hertz)
-    follow = interpolated(np.abs(model.to_gusts) ** 2, solved, hertz)
+    follow = interpolated(np.abs(model.to_cross_wind) ** 2, solved, hertz)
     speeds = np.linspace(*np.percentile(speed, [1, 99]), _SPEEDS)
-    passing = np.stack([gusts.spectra(constant, hertz) for constant in speeds])
+    passing = np.stack([cross_wind.spectra(constant, hertz) for constant in speeds])
     common, turning = passing.min(axis=0), harmonics.resampled(speed)
 
     def caused(spectra: np.ndarray) -> np.ndarray:
@@ -370,6 +374,6 @@ def _random_part(
 
     out = draw(alone + caused(common), 0)
     for k, spectra in enumerate(passing):
-        share = np.interp(turning, speeds, np.eye(_SPEEDS)[k])  # of the variance
-        out += np.sqrt(share)[:, None, None] * draw(caused(spectra - common), k + 1)
+        fraction = np.interp(turning, speeds, np.eye(_SPEEDS)[k])  # of the variance
+        out += np.sqrt(fraction)[:, None, None] * draw(caused(spectra - common), k + 1)
     return out.swapaxes(0, 1)

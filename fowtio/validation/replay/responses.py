@@ -9,12 +9,12 @@ from dataclasses import dataclass, field, replace
 import numpy as np
 
 from fowtio.errors import ModelError
-from fowtio.validation.channel_statistics import ChannelStatistics, counted, expected, of_all
-from fowtio.validation.operation import OperationInRecord
-from fowtio.validation.recorded_drift import whole, with_drift_of_records
-from fowtio.validation.records import Records
-from fowtio.validation.rotor_wind import RotorWind
-from fowtio.validation.state_model import StateModel
+from fowtio.validation.reference.counting import ChannelStatistics, counted, expected, of_all
+from fowtio.validation.reference.records import Records
+from fowtio.validation.reference.rotor_wind import RotorWind
+from fowtio.validation.replay.closed_loop import OperationInRecord
+from fowtio.validation.replay.drift import whole, with_drift_of_records
+from fowtio.validation.replay.transfer import TransferModel
 from model.hydro.convolution import convolved_radiation
 from model.hydro.slow_drift import force_in_record
 from model.timeseries.errors import WHOLE_BAND, seen_by_record
@@ -43,7 +43,7 @@ class RecordsResponse:
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
-class Prediction:
+class Replay:
     """The model on the frequencies (n) and for the channels (c) of a reference.
 
     Attributes
@@ -52,19 +52,19 @@ class Prediction:
         In the inputs of the records.
     each : tuple of ChannelStatistics
         In the inputs of each record; only of a turbine in operation.
-    at_random : (c,) array, or None
+    random_fraction : (c,) array, or None
         Share of the variance in operation that follows neither waves nor wind of the records.
     std_hub_wind : (c,) array, or None
         Standard deviations in the wind of the state, scaled to the spectrum of the records at the
         hub.
     spectrum, wave_spectrum : (n, c) arrays
         Response spectra per Hz in the inputs of the records, and the part that waves cause.
-    state_spectrum : (n, c) array, or None
+    predicted_spectrum : (n, c) array, or None
         Those in the spectra of the state.
     spectrum_unsmoothed : (n, c) array, or None
         The first as it is, without the window of the estimate.
     fine_spectrum : (k, c) array, or None
-        Response spectra per Hz on the frequencies of the `StateModel`; None in operation.
+        Response spectra per Hz on the frequencies of the `TransferModel`; None in operation.
     rao, rao_unsmoothed : (n, c) arrays, or None
         RAO magnitudes, seen through the window of the estimate and as they are; only in waves.
     phase, coherence : (n, c) arrays, or None
@@ -84,11 +84,11 @@ class Prediction:
 
     statistics: ChannelStatistics
     each: tuple[ChannelStatistics, ...] = ()
-    at_random: np.ndarray | None = None
+    random_fraction: np.ndarray | None = None
     std_hub_wind: np.ndarray | None = None
     spectrum: np.ndarray
     wave_spectrum: np.ndarray
-    state_spectrum: np.ndarray | None = None
+    predicted_spectrum: np.ndarray | None = None
     spectrum_unsmoothed: np.ndarray | None = None
     fine_spectrum: np.ndarray | None = None
     rao: np.ndarray | None = None
@@ -103,7 +103,7 @@ class Prediction:
     rotor_wind_source: str = ""
 
 
-def predict_in_waves(model: StateModel, records: Records, reference: Estimate) -> Prediction:
+def replay_waves(model: TransferModel, records: Records, reference: Estimate) -> Replay:
     """Predict the records of one long-crested sea without wind.
 
     Parameters
@@ -130,7 +130,7 @@ def predict_in_waves(model: StateModel, records: Records, reference: Estimate) -
     )
     std = np.sqrt(spectrum.sum(axis=0) * frequency[1] + outside_waves)
     mean = model.mean if model.drift is None else _moving_mean(model, records)
-    return Prediction(
+    return Replay(
         statistics=expected(model, fine, mean, std, records.duration),
         rao=rao,
         rao_unsmoothed=unsmoothed,
@@ -151,7 +151,7 @@ def predict_in_waves(model: StateModel, records: Records, reference: Estimate) -
     )
 
 
-def predict_in_wind(model: StateModel, records: Records, reference: Estimate) -> Prediction:
+def replay_spectra(model: TransferModel, records: Records, reference: Estimate) -> Replay:
     """Predict the records of any sea and wind with the rotor's speed and pitch held, or parked.
 
     Parameters
@@ -163,7 +163,7 @@ def predict_in_wind(model: StateModel, records: Records, reference: Estimate) ->
     rotor_wind = effective_wind(model, records)
     waves, wind = _recorded_waves(model, reference), _recorded_wind(model, records, rotor_wind)
     ratio = _hub_wind_ratio(model, records)
-    of_waves, of_wind = model.response_spectra(waves, wind, model.gusts)
+    of_waves, of_wind = model.response_spectra(waves, wind, model.cross_wind)
     spectrum = of_waves + of_wind
     seen = seen_by_record(model.frequency, records.duration)[:, None]
 
@@ -180,14 +180,16 @@ def predict_in_wind(model: StateModel, records: Records, reference: Estimate) ->
         total = np.sqrt(variance + model.std(model.incoherent) ** 2)
         responses["same_waves"] = RecordsResponse(std=total)
         series = [a + b for a, b in zip(series, drift, strict=True)]
-    mean, deviation = _moving_mean(model, records), std(waves, wind, model.gusts)
-    return Prediction(
+    mean, deviation = _moving_mean(model, records), std(waves, wind, model.cross_wind)
+    return Replay(
         statistics=expected(model, spectrum, mean, deviation, records.duration),
         spectrum=model.through_window(spectrum),
         spectrum_unsmoothed=model.at_estimate(spectrum),
         wave_spectrum=model.through_window(of_waves),
         fine_spectrum=spectrum,
-        std_hub_wind=None if ratio is None else std(waves, model.wind * ratio, model.gusts * ratio),
+        std_hub_wind=None
+        if ratio is None
+        else std(waves, model.wind * ratio, model.cross_wind * ratio),
         series=series,
         responses=responses,
         waves=waves,
@@ -197,14 +199,14 @@ def predict_in_wind(model: StateModel, records: Records, reference: Estimate) ->
     )
 
 
-def predict_in_operation(
-    model: StateModel, records: Records, wind: RotorWind, found: Sequence[OperationInRecord]
-) -> Prediction:
+def replay_closed_loop(
+    model: TransferModel, records: Records, wind: RotorWind, found: Sequence[OperationInRecord]
+) -> Replay:
     """Predict the records of a turbine in operation.
 
     Parameters
     ----------
-    model : StateModel
+    model : TransferModel
         Of the state.
     wind : RotorWind
         That of the records.
@@ -221,10 +223,10 @@ def predict_in_operation(
         pairs = [(wave, draw) for wave, some in zip(inputs, draws, strict=True) for draw in some]
         return estimate(*zip(*pairs, strict=True), records.step, model.segment).output_spectrum
 
-    return Prediction(
+    return Replay(
         statistics=of_all(each, model.names),
         each=each,
-        at_random=np.mean([one.at_random for one in found], axis=0),
+        random_fraction=np.mean([one.random_fraction for one in found], axis=0),
         spectrum=spectrum([one.series for one in found]),
         wave_spectrum=spectrum([[one.by_waves] for one in found]),
         series=[one.series[0] for one in found],
@@ -235,7 +237,7 @@ def predict_in_operation(
     )
 
 
-def effective_wind(model: StateModel, records: Records) -> list[np.ndarray] | None:
+def effective_wind(model: TransferModel, records: Records) -> list[np.ndarray] | None:
     """Wind speed that a rotor of constant speed and pitch felt, from its thrust and motion.
 
     With the model's thrust per wind speed k and the velocity v of the hub, the thrust is
@@ -260,10 +262,10 @@ def effective_wind(model: StateModel, records: Records) -> list[np.ndarray] | No
             for n, arm in arms.items()
             if n in records.names
         )
-        felt = thrust * np.cos(model.structure.rotor.tilt) / per_speed
-        count = len(felt) - 1
+        effective = thrust * np.cos(model.structure.rotor.tilt) / per_speed
+        count = len(effective) - 1
         hertz = np.fft.rfftfreq(count, records.step)
-        wind = np.fft.rfft(felt[:count]) + 2j * np.pi * hertz * np.fft.rfft(hub[:count])
+        wind = np.fft.rfft(effective[:count]) + 2j * np.pi * hertz * np.fft.rfft(hub[:count])
         wind[(hertz == 0) | (hertz > THRUST_TOP)] = 0.0
         series = np.fft.irfft(wind, count)
         out.append(np.append(series, series[0]))
@@ -271,7 +273,7 @@ def effective_wind(model: StateModel, records: Records) -> list[np.ndarray] | No
 
 
 def respond_with_quadratic_drag(
-    model: StateModel,
+    model: TransferModel,
     records: Records,
     *,
     low_frequency: str,
@@ -282,7 +284,7 @@ def respond_with_quadratic_drag(
 
     Parameters
     ----------
-    model : StateModel
+    model : TransferModel
         Model of one long-crested sea.
     low_frequency : str
         Excitation below the data, as in `model.hydro.coefficients.excitation_at`.
@@ -351,7 +353,7 @@ def respond_with_quadratic_drag(
     return {name: RecordsResponse(std=e.std, rao=e.energy_rao) for name, e in estimates.items()}
 
 
-def _rao(model: StateModel) -> tuple[np.ndarray, np.ndarray]:
+def _rao(model: TransferModel) -> tuple[np.ndarray, np.ndarray]:
     """RAO magnitudes (n, c) for the main heading through the window, and as they are.
 
     All energy of the response counts: the incoherent part too, where the waves have energy.
@@ -365,14 +367,14 @@ def _rao(model: StateModel) -> tuple[np.ndarray, np.ndarray]:
     return smooth, model.at_estimate(magnitude)
 
 
-def _incoherent_rao(model: StateModel) -> np.ndarray:
+def _incoherent_rao(model: TransferModel) -> np.ndarray:
     """Incoherent part of the RAO magnitudes (n, c) through the window."""
     waves = model.through_window(model.waves[model.main_heading][:, None])
     with np.errstate(divide="ignore", invalid="ignore"):
         return np.sqrt(model.through_window(model.incoherent_in_waves) / waves)
 
 
-def _coherence(model: StateModel) -> np.ndarray:
+def _coherence(model: TransferModel) -> np.ndarray:
     """Coherence (n, c) with the waves of the main heading through the window.
 
     It is below one where drag answers incoherently, and where the phase turns within the window.
@@ -384,16 +386,16 @@ def _coherence(model: StateModel) -> np.ndarray:
         return np.abs(cross) ** 2 / (power * waves)
 
 
-def _phase(model: StateModel) -> np.ndarray:
+def _phase(model: TransferModel) -> np.ndarray:
     return np.angle(model.at_estimate(model.to_wave[model.main_heading]))
 
 
-def _driven(record: np.ndarray, transfer: np.ndarray, model: StateModel, records: Records):
+def _driven(record: np.ndarray, transfer: np.ndarray, model: TransferModel, records: Records):
     """Channels (t, c) for a whole periodic record, after the transient."""
     return whole(driven_by(record[:-1], records.step, transfer, model.frequency), records)
 
 
-def _recorded_waves(model: StateModel, reference: Estimate) -> np.ndarray:
+def _recorded_waves(model: TransferModel, reference: Estimate) -> np.ndarray:
     """Wave spectra (m, k) of the records, shared between the headings as in the state."""
     total = model.waves.sum(axis=0)
     recorded = np.interp(model.frequency, reference.frequency, reference.input_spectrum)
@@ -401,16 +403,16 @@ def _recorded_waves(model: StateModel, reference: Estimate) -> np.ndarray:
         return np.where(total > 0, model.waves / total * recorded, 0.0)
 
 
-def _recorded_wind(model: StateModel, records: Records, rotor_wind) -> np.ndarray:
+def _recorded_wind(model: TransferModel, records: Records, rotor_wind) -> np.ndarray:
     """Spectrum (k) of the wind that the rotor felt, above 0.2 Hz that of the state."""
     if rotor_wind is None:
         return model.wind
     recorded = _spectrum(rotor_wind, model, records)
-    felt = np.interp(model.frequency, recorded.frequency[1:], recorded.input_spectrum[1:])
-    return np.where(model.frequency < THRUST_TOP, felt, model.wind)
+    effective = np.interp(model.frequency, recorded.frequency[1:], recorded.input_spectrum[1:])
+    return np.where(model.frequency < THRUST_TOP, effective, model.wind)
 
 
-def _hub_wind_ratio(model: StateModel, records: Records) -> np.ndarray | None:
+def _hub_wind_ratio(model: TransferModel, records: Records) -> np.ndarray | None:
     """Spectrum of the recorded wind at the hub over that of the state (k), None without either."""
     if records.wind is None or not np.any(model.hub_wind):
         return None
@@ -422,12 +424,12 @@ def _hub_wind_ratio(model: StateModel, records: Records) -> np.ndarray | None:
     return np.interp(model.frequency, recorded.frequency[usable], ratio)
 
 
-def _spectrum(series: Sequence[np.ndarray], model: StateModel, records: Records) -> Estimate:
+def _spectrum(series: Sequence[np.ndarray], model: TransferModel, records: Records) -> Estimate:
     cut = records.cut(series)
     return estimate(cut, [s[:, None] for s in cut], records.step, model.segment)
 
 
-def _moving_mean(model: StateModel, records: Records) -> np.ndarray:
+def _moving_mean(model: TransferModel, records: Records) -> np.ndarray:
     """Means (c) of the channels with the mean thrust of the records instead of that in steady
     wind.
     """
@@ -435,7 +437,7 @@ def _moving_mean(model: StateModel, records: Records) -> np.ndarray:
     return model.mean_with(model.point.system.wind_force * wind, wind)
 
 
-def _mean_wind_change(model: StateModel, records: Records) -> float:
+def _mean_wind_change(model: TransferModel, records: Records) -> float:
     """Change of the wind speed [m/s] that gives the mean thrust of the records."""
     point, per_speed = model.point, float(model.point.system.wind_force[0])
     if records.thrust is None or per_speed <= 0 or point.mean.mooring is None:

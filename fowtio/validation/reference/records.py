@@ -18,7 +18,7 @@ from model.loads.channels import ROTOR_CHANNELS
 
 WAVE, WIND, THRUST = "Wave1Elev", "Wind1VelX", "RtAeroFxh"
 ROTOR = {"RotSpeed": "rad/s", "BldPitch1": "rad", "RtAeroMxh": "N m", "GenTq": "N m"}
-FEWEST_SAMPLES = 100
+MIN_SAMPLES = 100
 AT_REST = 1e-3  # of the largest standard deviation of the same unit
 ERROR, NOTE = "error", "note"
 _ALIASES = {
@@ -175,17 +175,17 @@ def reference_records(
     series = [_resampled(s, step, findings) for s in series]
     start = round(reference.discard / step)
     _check_start(series, start, reference.discard, findings)
-    places = {
+    file_channels = {
         name: [find_channel(name, s.names, reference.channels) for s in series]
         for name in (*names, WAVE, WIND, THRUST)
     }
-    _check_presence(places, series, findings)
-    places |= {
+    _check_presence(file_channels, series, findings)
+    file_channels |= {
         name: [find_channel(name, s.names, reference.channels) for s in series]
         for name in ROTOR
-        if name not in places
+        if name not in file_channels
     }
-    complete = {name: files for name, files in places.items() if None not in files}
+    complete = {name: files for name, files in file_channels.items() if None not in files}
 
     def read(name: str, unit: str) -> list[np.ndarray] | None:
         if name not in complete:
@@ -203,9 +203,9 @@ def reference_records(
     waves, wind, thrust = read(WAVE, "m"), read(WIND, "m/s"), read(THRUST, "N")
     rotor = {name: read(name, unit) for name, unit in ROTOR.items()}
     used = {
-        place.name.lower()
+        file_channel.name.lower()
         for name in (*moving, WAVE, WIND, THRUST)
-        for place in complete.get(name, ())
+        for file_channel in complete.get(name, ())
     }
     others = (n for s in series for n in s.names if n.lower() not in used)
     return Records(
@@ -260,12 +260,14 @@ def find_channel(
     return None
 
 
-def in_si(series: TimeSeries, place: FileChannel, unit: str, findings: list[Finding]) -> np.ndarray:
+def in_si(
+    series: TimeSeries, file_channel: FileChannel, unit: str, findings: list[Finding]
+) -> np.ndarray:
     """Read a channel in SI.
 
     Parameters
     ----------
-    place : FileChannel
+    file_channel : FileChannel
         The channel in it.
     unit : str
         SI unit of the channel.
@@ -276,21 +278,21 @@ def in_si(series: TimeSeries, place: FileChannel, unit: str, findings: list[Find
     -------
     (t,) array
     """
-    written = series.unit(place.name)
+    written = series.unit(file_channel.name)
     recognised, expected = channel_unit(written), channel_unit(unit)
-    values = series.channel(place.name) * place.sign
-    if place.factor:
-        return values * place.factor
+    values = series.channel(file_channel.name) * file_channel.sign
+    if file_channel.factor:
+        return values * file_channel.factor
     if recognised is None:
         text = f"unit {written!r} is not known; taken as {unit}. Give a factor in table NChan"
-        findings.append(Finding(ERROR, place.name, text))
+        findings.append(Finding(ERROR, file_channel.name, text))
         return values
     if not recognised[0]:
         text = f"no unit in {file_name(series.source)}; taken as {unit}"
-        findings.append(Finding(NOTE, place.name, text))
+        findings.append(Finding(NOTE, file_channel.name, text))
     elif expected and recognised[0] != expected[0]:
         text = f"unit {written!r} is a unit of {recognised[0]}, expected {expected[0]} ({unit})"
-        findings.append(Finding(ERROR, place.name, text))
+        findings.append(Finding(ERROR, file_channel.name, text))
     return values * recognised[1]
 
 
@@ -349,19 +351,21 @@ def _check_start(
         times = ", ".join(f"{t:g}" for t in first)
         text = f"records begin at {times} s; the transient is counted from there"
         findings.append(Finding(NOTE if len(first) == 1 else ERROR, "time axis", text))
-    if min(len(s.time) for s in series) - start < FEWEST_SAMPLES:
+    if min(len(s.time) for s in series) - start < MIN_SAMPLES:
         raise ModelError(
-            f"{series[0].source}: fewer than {FEWEST_SAMPLES} samples remain after {discard:g} s "
+            f"{series[0].source}: fewer than {MIN_SAMPLES} samples remain after {discard:g} s "
             "are discarded"
         )
 
 
 def _check_presence(
-    places: dict[str, list[FileChannel | None]], series: Sequence[TimeSeries], findings
+    file_channels: dict[str, list[FileChannel | None]], series: Sequence[TimeSeries], findings
 ) -> None:
     """Note channels that only some files have; refuse files without wave elevation."""
-    for name, files in places.items():
-        without = [s.source for s, place in zip(series, files, strict=True) if place is None]
+    for name, files in file_channels.items():
+        without = [
+            s.source for s, file_channel in zip(series, files, strict=True) if file_channel is None
+        ]
         if without and name == WAVE:
             raise ModelError(
                 f"{without[0]} has no wave elevation channel ({WAVE}); name it in the study (table "

@@ -34,11 +34,11 @@ def wind_over_rotor(
     now = np.rint(time / field.time[1]).astype(int)[:, None, None] % len(field.time)
     below = (1 - y) * wind[now, i, j] + y * wind[now, i, j + 1]
     above = (1 - y) * wind[now, i + 1, j] + y * wind[now, i + 1, j + 1]
-    share = rotor.weight * rotor.step / (rotor.weight @ rotor.step)
-    return ((1 - x) * below + x * above).mean(axis=1) @ share
+    weights = rotor.weight * rotor.step / (rotor.weight @ rotor.step)
+    return ((1 - x) * below + x * above).mean(axis=1) @ weights
 
 
-def place_in_field(
+def start_in_field(
     field: WindField, hub: np.ndarray | None, step: float, heading: float = 0.0
 ) -> tuple[float, float]:
     """Return the time in a wind field at which a record begins, and how well they agree.
@@ -76,7 +76,7 @@ def place_in_field(
     return best * apart, float(np.corrcoef(there, recorded)[0, 1])
 
 
-def _cells(axis: np.ndarray, places: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
+def _cells(axis: np.ndarray, positions: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
     """Return the cells of an even axis in which places are, and the places in them."""
-    place = np.clip((places - axis[0]) / (axis[1] - axis[0]), 0.0, len(axis) - 1.001)
-    return place.astype(int), place % 1
+    position = np.clip((positions - axis[0]) / (axis[1] - axis[0]), 0.0, len(axis) - 1.001)
+    return position.astype(int), position % 1

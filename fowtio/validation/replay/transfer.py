@@ -24,11 +24,11 @@ from model.timeseries.estimation import smooth_like_welch
 
 POINTS = 1500  # frequencies at which the model is solved
 PER_WINDOW = 10  # uniform frequencies per frequency of the estimate
-LEAST_DAMPING = {"tower": 0.004, "platform": 0.02}  # for the frequencies around resonances
+MIN_DAMPING = {"tower": 0.004, "platform": 0.02}  # for the frequencies around resonances
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
-class StateModel:
+class TransferModel:
     """Transfer functions and spectra of one state on uniform frequencies.
 
     Attributes
@@ -45,8 +45,8 @@ class StateModel:
         Uniform frequencies [Hz], from their spacing on.
     to_wave : (m, k, c) array
         Channels per metre of wave amplitude, for each wave heading.
-    to_wind, to_gusts : (k, c) and (3, k, c) arrays
-        Channels per m/s of wind, and per unit of `gusts`.
+    to_wind, to_cross_wind : (k, c) and (3, k, c) arrays
+        Channels per m/s of wind, and per unit of `cross_wind`.
     incoherent : (k, c) array
         Spectra per Hz that follow neither waves nor wind: of quadratic drag, of slow drift, and of
         what turning blades feel alone.
@@ -71,12 +71,12 @@ class StateModel:
     frequency: np.ndarray
     to_wave: np.ndarray
     to_wind: np.ndarray
-    to_gusts: np.ndarray
+    to_cross_wind: np.ndarray
     incoherent: np.ndarray
     mean: np.ndarray
     waves: np.ndarray
     wind: np.ndarray
-    gusts: np.ndarray
+    cross_wind: np.ndarray
     hub_wind: np.ndarray
     drift: QTF | None = None
     rotor: RotorStatistics | None = None
@@ -125,19 +125,19 @@ class StateModel:
         out[inside] = values[index[inside]]
         return out
 
-    def response_spectra(self, waves, wind, gusts) -> tuple[np.ndarray, np.ndarray]:
+    def response_spectra(self, waves, wind, cross_wind) -> tuple[np.ndarray, np.ndarray]:
         """Response spectra (k, c) per Hz that waves and drag cause, and that the wind causes.
 
         Parameters
         ----------
         waves : (m, k) array
             Wave spectra per Hz.
-        wind, gusts : (k,) and (3, k) arrays
+        wind, cross_wind : (k,) and (3, k) arrays
             Spectra of the wind over the rotor and of its other inputs per Hz.
         """
         of_waves = np.einsum("mkc,mk->kc", np.abs(self.to_wave) ** 2, waves) + self.incoherent
-        of_gusts = np.einsum("gkc,gk->kc", np.abs(self.to_gusts) ** 2, gusts)
-        return of_waves, np.abs(self.to_wind) ** 2 * wind[:, None] + of_gusts
+        of_cross_wind = np.einsum("gkc,gk->kc", np.abs(self.to_cross_wind) ** 2, cross_wind)
+        return of_waves, np.abs(self.to_wind) ** 2 * wind[:, None] + of_cross_wind
 
     @property
     def outputs(self) -> LinearOutputs:
@@ -157,9 +157,9 @@ class StateModel:
     def to_platform_force(self) -> np.ndarray:
         """Channels (k, c, 6) per unit of force on the platform."""
         system, omega = self.point.system, self.response.excitation.omega
-        places, kept = platform_indices(system.dofs)
+        indices, kept = platform_indices(system.dofs)
         force = np.zeros((len(system.dofs), 6))
-        force[places, kept] = 1.0
+        force[indices, kept] = 1.0
         channels = self.per_motion @ np.linalg.solve(self.response.dynamic_stiffness, force)
         flat = interpolated(channels.reshape(len(omega), -1), omega, self.frequency)
         return flat.reshape(-1, len(self.names), 6)
@@ -201,9 +201,9 @@ def slowest_period(modes: Modes, names: Sequence[str]) -> float:
     return 1 / min(resonances(modes, names)[:, 0], default=0.1)
 
 
-def state_model(
+def transfer_model(
     model: Assembly, state: LoadCase, names: Sequence[str], segment: float, step: float
-) -> StateModel:
+) -> TransferModel:
     """Solve one state for a comparison with records.
 
     Parameters
@@ -229,7 +229,7 @@ def state_model(
     frequency = np.arange(1, round(highest / spacing) + 1) * spacing
     uniform = state_spectra(model, state, 2 * np.pi * frequency)
     wind = state_wind(model, state)
-    return StateModel(
+    return TransferModel(
         point=point,
         structure=model.deck.elastodyn.structure,
         names=tuple(names),
@@ -238,7 +238,7 @@ def state_model(
         frequency=frequency,
         waves=uniform.wave_spectrum * 2 * np.pi,
         wind=uniform.wind_spectrum * 2 * np.pi,
-        gusts=uniform.stacked()[-3:] * 2 * np.pi,
+        cross_wind=uniform.stacked()[-3:] * 2 * np.pi,
         hub_wind=np.zeros_like(frequency)
         if wind is None
         else wind_spectrum(wind, 2 * np.pi * frequency) * 2 * np.pi,
@@ -248,7 +248,7 @@ def state_model(
     )
 
 
-def with_response(model: StateModel, response: Response) -> StateModel:
+def with_response(model: TransferModel, response: Response) -> TransferModel:
     """Return the model of a state with another solution, zero above its frequencies."""
     return replace(model, **_solution(model.point, response, model.names, model.frequency))
 
@@ -256,18 +256,18 @@ def with_response(model: StateModel, response: Response) -> StateModel:
 def _solution(
     point: OperatingPoint, response: Response, names: Sequence[str], frequency: np.ndarray
 ) -> dict[str, Any]:
-    """Return the fields of a `StateModel` that depend on its response."""
+    """Return the fields of a `TransferModel` that depend on its response."""
     channels, omega = state_channels(point, response), response.excitation.omega
     index = [channels.index(n) for n in names]
     solved = (2 * np.pi * frequency <= omega[-1] * (1 + 1e-9))[:, None]
     alone = (channels.incoherent + channels.turning)[:, index]
-    gusts = np.stack([channels.to_lateral, *channels.to_gradients])
+    cross_wind = np.stack([channels.to_lateral, *channels.to_gradients])
     return {
         "response": response,
         "modes": natural_modes(point.system, point.mean, response.drag_damping),
         "to_wave": solved * interpolated(channels.to_wave[..., index], omega, frequency),
         "to_wind": solved * interpolated(channels.to_wind[:, index], omega, frequency),
-        "to_gusts": solved * interpolated(gusts[..., index], omega, frequency),
+        "to_gusts": solved * interpolated(cross_wind[..., index], omega, frequency),
         "incoherent": solved * _in_bands(alone * 2 * np.pi, omega, frequency),
         "mean": channels.mean[index],
     }
@@ -309,7 +309,7 @@ def _in_bands(spectra: np.ndarray, omega: np.ndarray, frequency: np.ndarray) -> 
 
 def _solved_frequencies(modes: Modes, state: LoadCase, lowest: float, highest: float):
     """Frequencies [rad/s] between two [Hz], dense around resonances."""
-    least = [LEAST_DAMPING["tower" if n.startswith("tower") else "platform"] for n in modes.names]
+    least = [MIN_DAMPING["tower" if n.startswith("tower") else "platform"] for n in modes.names]
     order = np.argsort(modes.frequency)
     edges = {2 * np.pi * f for sea in state.seas if sea.band is not None for f in sea.band}
     return frequency_grid(

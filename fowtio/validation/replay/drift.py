@@ -10,14 +10,14 @@ from dataclasses import replace
 
 import numpy as np
 
-from fowtio.validation.records import Records
-from fowtio.validation.state_model import StateModel, interpolated
+from fowtio.validation.reference.records import Records
+from fowtio.validation.replay.transfer import TransferModel, interpolated
 from model.drag.drift_damping import damped
 from model.hydro.slow_drift import force_in_record, with_drift_of
 from model.timeseries.reconstruct import driven_by
 
 
-def recorded_drift(model: StateModel, records: Records) -> tuple[np.ndarray, list[np.ndarray]]:
+def recorded_drift(model: TransferModel, records: Records) -> tuple[np.ndarray, list[np.ndarray]]:
     """Return the slow drift of the channels that is expected in the state, and that of records.
 
     Returns
@@ -47,8 +47,8 @@ def recorded_drift(model: StateModel, records: Records) -> tuple[np.ndarray, lis
 
 
 def with_drift_of_records(
-    model: StateModel, records: Records
-) -> tuple[StateModel, list[np.ndarray]]:
+    model: TransferModel, records: Records
+) -> tuple[TransferModel, list[np.ndarray]]:
     """Return the model with the variance of the drift in the records, and its series (t, c)."""
     slow, series = recorded_drift(model, records)
     if not np.any(slow):

@@ -9,8 +9,8 @@ from pathlib import Path
 import numpy as np
 
 from fowtio.errors import FormatError, ModelError
-from fowtio.fmu.discon import Discon
-from fowtio.fmu.runner import Runner
+from fowtio.fmu.simulation.discon import Discon
+from fowtio.fmu.simulation.runner import Runner
 from fowtio.formats.openfast.native import NativeLibrary
 from fowtio.formats.openfast.output import TimeSeries, read_timeseries
 from fowtio.formats.text import is_number, number
@@ -27,7 +27,7 @@ ROTOR = (
 HUB_WINDS = ("Wind1VelX", "WindHubVelX")
 GRADIENTS = "Wind.GradientIntensity"  # records of OpenFAST do not tell the gradients themselves
 DURATION, STEP, DISCARD = 600.0, 0.1, 2000.0  # s, by default
-MOST_STEPS = 1e7  # about 2 GB of outputs
+MAX_STEPS = 1e7  # about 2 GB of outputs
 AT_REST = 1e-3  # of the largest of the same unit: a channel that moves less is not compared
 
 
@@ -196,8 +196,8 @@ def _steps(
             "Wave.TimeShift"
         )  # later waves are not known
     duration = duration or DURATION
-    if duration / step > MOST_STEPS:
-        raise ModelError(f"{duration:g} s in steps of {step:g} s exceed {MOST_STEPS:g} steps")
+    if duration / step > MAX_STEPS:
+        raise ModelError(f"{duration:g} s in steps of {step:g} s exceed {MAX_STEPS:g} steps")
     return step, max(1, round(duration / step))
 
 

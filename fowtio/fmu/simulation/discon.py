@@ -104,7 +104,7 @@ class Discon:
         swap, file = self.swap, str(self.parameters).encode()
         if time == 0:
             swap[:] = 0
-        for place, value in {
+        for index, value in {
             1: float(time > 0),  # 0: first call
             2: time,
             3: step,
@@ -115,10 +115,10 @@ class Discon:
             62: SIZE,  # most values to log
             64: TEXT,  # most characters of the output name
         }.items():
-            swap[place - 1] = value
+            swap[index - 1] = value
         for name, value in signals.items():
-            for place in READS[name]:
-                swap[place - 1] = value
+            for index in READS[name]:
+                swap[index - 1] = value
         self.function(
             swap.ctypes.data_as(ctypes.POINTER(ctypes.c_float)),
             ctypes.byref(self.failed),

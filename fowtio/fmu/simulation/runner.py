@@ -13,7 +13,7 @@ from pathlib import Path
 import numpy as np
 
 from fowtio.errors import FormatError, ModelError, install_hint
-from fowtio.fmu.discon import READS, Discon
+from fowtio.fmu.simulation.discon import READS, Discon
 from fowtio.formats.openfast.native import NativeLibrary
 
 CONTROLLED = ("Rotor.BladePitch", "Generator.Torque")

@@ -1,0 +1,1 @@
+"""Simulation of an exported FMU with FMPy, optionally with a controller library."""

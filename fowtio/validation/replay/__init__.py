@@ -1,0 +1,1 @@
+"""Replay: the model driven by the recorded waves and wind of a reference."""
