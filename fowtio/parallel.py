@@ -13,6 +13,7 @@ import numpy as np
 
 from fowtio.atomic import atomic_file, inside, write_file
 from fowtio.errors import ModelError, install_hint
+from fowtio.progress import log
 
 
 @contextmanager
@@ -54,7 +55,7 @@ def run_pieces(
     function: Callable[[Any], Any],
     pieces: Sequence,
     files: Sequence[Path] | None = None,
-    progress: Callable[[int, int], None] = lambda done, total: None,
+    message: str = "",
 ) -> list:
     """Return the results of a function for every piece of work, in order, on the workers in use.
 
@@ -67,19 +68,21 @@ def run_pieces(
     files : sequence of Path, optional
         Files (.npz) of the results, one a piece. What a file holds already is not computed again,
         so that an interrupted run continues.
-    progress : callable
-        Takes the number of results so far and that of all pieces.
+    message : str
+        Logged with the numbers of finished pieces and of all pieces, such as "hull %d of %d".
     """
     from joblib import Parallel, delayed
 
     files = [None] * len(pieces) if files is None else files
     missing = [k for k, file in enumerate(files) if file is None or not file.exists()]
     results, done = [None] * len(pieces), len(pieces) - len(missing)
-    progress(done, len(pieces))
+    if message:
+        log.info(message, done, len(pieces))
     work = (delayed(_run_piece)(k, function, pieces[k], files[k]) for k in missing)
     for k, result in Parallel(return_as="generator_unordered")(work):
         results[k], done = result, done + 1
-        progress(done, len(pieces))
+        if message:
+            log.info(message, done, len(pieces))
     return [
         result if file is None else _load(file) for result, file in zip(results, files, strict=True)
     ]

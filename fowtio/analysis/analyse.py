@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from functools import cached_property
 from typing import TYPE_CHECKING
@@ -14,6 +14,7 @@ from fowtio.analysis.turbine.blade_root import BLADE_ROOT
 from fowtio.analysis.turbine.controlled import ClosedLoopRotor, closed_loop_rotors
 from fowtio.analysis.wind import turbulent_wind
 from fowtio.errors import ModelError
+from fowtio.progress import accepts_progress, log
 from fowtio.results.labelled import Labelled
 from fowtio.study.case import Study
 from fowtio.study.load_cases import LoadCase
@@ -109,11 +110,9 @@ class StateLoads(Labelled):
         return state_statistics(self)._repr_html_()
 
 
+@accepts_progress
 def solve_states(
-    model: Assembly,
-    states: Sequence[LoadCase] | None = None,
-    *,
-    progress: Callable[[str], None] = lambda text: None,
+    model: Assembly, states: Sequence[LoadCase] | None = None
 ) -> tuple[StateResponse, ...]:
     """Return the responses to the states, by default those of the study; raise ModelError when drag
     does not converge.
@@ -121,7 +120,7 @@ def solve_states(
     grids: dict[tuple, HydroOnGrid] = {}
     out = []
     for state in model.states if states is None else states:
-        progress(f"solving {state.name}")
+        log.info(f"solving {state.name}")
         point = model.at_state(state)
         drive = state_spectra(model, state)
         key = tuple(drive.heading), state.current

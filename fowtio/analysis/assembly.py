@@ -36,6 +36,7 @@ from fowtio.deck.hydro import deck_hydro
 from fowtio.deck.morison_elements import drag_members
 from fowtio.deck.qtf import NoSecondOrderFile, deck_drift, deck_sum_forces, with_surface_drag
 from fowtio.errors import CaseError, ModelError, OperatingPointError, Problem
+from fowtio.progress import accepts_progress, log
 from fowtio.report.quantities import point_label
 from fowtio.study.case import ALL_DOFS, Options, Study
 from fowtio.study.load_cases import SAME_SPEED, LoadCase, Operation
@@ -203,10 +204,10 @@ class Assembly:
         return next((p for p in near if p.operation.turbulence == wanted.turbulence), near[0])
 
 
+@accepts_progress
 def build(
     case: Study,
     *,
-    progress: Callable[[str], None] = lambda text: None,
     speeds: Sequence[float] | None = None,
     states: Sequence[LoadCase] | None = None,
     controlled: bool = True,
@@ -215,8 +216,6 @@ def build(
 
     Parameters
     ----------
-    progress : callable
-        Receives a line of text before every step.
     speeds : sequence of float, optional
         Wind speeds [m/s] in place of those of the states. The wind is steady where no state in
         operation has this speed.
@@ -229,7 +228,7 @@ def build(
     ------
     FormatError, CaseError or ModelError
     """
-    progress("reading the deck")
+    log.info("reading the deck")
     case = case if states is None else replace(case, states=tuple(states))
     deck, moored = with_line_dynamics(read_deck(case.deck), case.options.line_dynamics)
     own = controlled and _has_controller(case, deck)
@@ -249,7 +248,7 @@ def build(
     for operation in operations:
         speed, parked = operation.wind_speed, operation.parked
         ours = at_work.get(operation)
-        progress(f"operating point at {speed:g} m/s" if speed else "parked operating point")
+        log.info(f"operating point at {speed:g} m/s" if speed else "parked operating point")
         with _naming_states(states):
             turbine, subtracted_parts, more = _turbine(
                 case, deck, dofs, operation, ours, rotor_dofs

@@ -4,7 +4,7 @@ fresh solutions of other hulls.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from functools import partial
 from pathlib import Path
@@ -97,7 +97,6 @@ def check_database(
     depth: float = np.inf,
     jobs: int = 2,
     folder: Path | None = None,
-    progress: Callable[[str], None] = lambda text: None,
 ) -> list[HullErrors]:
     """Return the errors of a database on random hulls, solved afresh.
 
@@ -118,8 +117,6 @@ def check_database(
         Number of processes.
     folder : Path, optional
         Keeps the solutions.
-    progress : callable
-        Receives a line of text before every step.
 
     Returns
     -------
@@ -137,12 +134,7 @@ def check_database(
         files = [folder / f"test_{fingerprint(plan)}_{name}.npz" for name in names]
     green_function()
     with workers(jobs) as run:
-        solved = run(
-            partial(_solve_piece, plan),
-            pieces,
-            files,
-            lambda done, total: progress(f"hull {done} of {total}"),
-        )
+        solved = run(partial(_solve_piece, plan), pieces, files, "hull %d of %d")
     rows = [
         interpolation_errors(database, plan, size, solution, water)
         for (size, water, _), solution in zip(pieces, solved, strict=True)

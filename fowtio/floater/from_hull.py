@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any
@@ -24,6 +24,7 @@ from fowtio.floater.hull_moorings import (
 from fowtio.floater.platform import closed_members, float_platform
 from fowtio.floater.site_states import start_states
 from fowtio.floater.turbine import Turbine, read_turbine
+from fowtio.progress import accepts_progress, log
 from fowtio.study.hull import HullFile, read_hull
 from fowtio.study.site import load_site
 from model.conventions import weight_stiffness
@@ -71,6 +72,7 @@ class NewStudy:
     notes: tuple[str, ...] = ()
 
 
+@accepts_progress
 def new_study(
     path: str | Path,
     folder: str | Path | None = None,
@@ -81,7 +83,6 @@ def new_study(
     coefficients: str = "quick",
     current: float = 0.5,
     jobs: int = 2,
-    progress: Callable[[str], None] = lambda text: None,
 ) -> NewStudy:
     """Write a study of a floating turbine from the dimensions of its hull.
 
@@ -103,8 +104,6 @@ def new_study(
         At the surface, together with the greatest thrust [m/s].
     jobs : int
         Number of processes for Capytaine.
-    progress : callable
-        Receives a line of text before every step.
 
     Raises
     ------
@@ -122,7 +121,7 @@ def new_study(
     machine = read_turbine(turbine)
     states = start_states(machine.rated_wind, machine.structure.hub_height, place)
     height = states[1]["significant_height"]
-    further = {"coefficients": coefficients, "current": current, "jobs": jobs, "progress": progress}
+    further = {"coefficients": coefficients, "current": current, "jobs": jobs}
     return write_study(hull, machine, states, height, folder, **further)
 
 
@@ -137,7 +136,6 @@ def write_study(
     coefficients: str = "quick",
     current: float = 0.5,
     jobs: int = 1,
-    progress: Callable[[str], None] = lambda text: None,
 ) -> NewStudy:
     """Write a study of a hull under a turbine, as `new_study`.
 
@@ -151,10 +149,10 @@ def write_study(
         Significant, at rated wind, for the load on the moorings [m].
     options : mapping, optional
         Further values of the study file by key.
-    coefficients, current, jobs, progress
+    coefficients, current, jobs
         As in `new_study`.
     """
-    progress("ballast and moorings")
+    log.info("ballast and moorings")
     members = closed_members(hull, turbine.structure.tower.base_height)
     load = turbine.thrust + water_load(hull, members, current, wave_height)
     moorings = propose_moorings(hull, members, turbine, load)
@@ -162,8 +160,8 @@ def write_study(
     platform = float_platform(hull, members, turbine.mass, pull)
     heel = _heel(hull, platform, moorings, turbine)
     with atomic_folder(folder) as temporary:
-        progress("hydrodynamic coefficients")
-        hydro = _coefficients(hull, platform, coefficients, folder, jobs, progress)
+        log.info("hydrodynamic coefficients")
+        hydro = _coefficients(hull, platform, coefficients, folder, jobs)
         needed = _needed_yaw_stiffness(hull, platform, moorings, turbine, hydro)
         new = NewStudy(
             study=folder / f"{hull.path.stem}.fowt",
@@ -278,11 +276,11 @@ def _drag_member(member: ClosedMember) -> ClosedMember:
 
 
 def _coefficients(
-    hull: HullFile, platform: FloatingPlatform, method: str, folder: Path, jobs: int, progress
+    hull: HullFile, platform: FloatingPlatform, method: str, folder: Path, jobs: int
 ) -> HydroCoefficients:
     """Return the hull's coefficients with the buoyancy of all its members."""
     if method == "bem":
-        hydro = solve_hull(hull, folder, jobs=jobs, progress=progress).hydro
+        hydro = solve_hull(hull, folder, jobs=jobs).hydro
         pontoons = slender_elements(platform.members, hydro.density)
         if pontoons is not None and not hull.braced:
             hydro = tabulated(with_members(hydro, pontoons))

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import tempfile
 import zipfile
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -13,6 +13,7 @@ import numpy as np
 from fowtio.errors import ModelError
 from fowtio.fmu.export import FLAGS, Exported, compile_library, find_compilers
 from fowtio.fmu.simulation.runner import Runner, need_fmpy
+from fowtio.progress import accepts_progress, log
 from model.reduce.sensitivity import excited, force_gain
 
 LARGEST = 500_000  # bytes
@@ -69,30 +70,23 @@ class Comparison:
         return np.where(self.counted, self.fmu, 1.0) / np.where(self.counted, self.model, 1.0)
 
 
-def check_fmu(
-    exported: Exported, *, progress: Callable[[str], None] = lambda text: None
-) -> list[Finding]:
-    """Check all files of an export.
-
-    Parameters
-    ----------
-    progress : callable
-        Receives a line of text before every step.
-    """
+@accepts_progress
+def check_fmu(exported: Exported) -> list[Finding]:
+    """Check all files of an export."""
     out = []
     drives = {name: f"the {name.replace('_', ' ')}" for name in exported.linearised.excitation}
     drives.pop("live_elevation", None)
     if "Wave.ForceX" in {v.name for v in exported.description.of_kind("input")}:
         drives = {"wave_force": "wave forces", **drives}
     for version, path in exported.files.items():
-        progress(f"validating FMI {version}")
+        log.info(f"validating FMI {version}")
         out += check_file(path)
         if not drives:
             text = "not compared, there is no wave input"
             out.append(Finding(name=f"{path.name}: responses", passed=True, text=text))
         for drive, name in drives.items():
             label = f"responses to {name}"
-            progress(f"comparing {label}, FMI {version}")
+            log.info(f"comparing {label}, FMI {version}")
             comparison = compare_responses(exported, path, drive)
             out.append(_evaluated(f"{path.name}: {label}", comparison))
     return out

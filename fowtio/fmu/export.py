@@ -9,7 +9,7 @@ import shutil
 import subprocess
 import sys
 import zipfile
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from itertools import pairwise
 from pathlib import Path
@@ -35,6 +35,7 @@ from fowtio.fmu.tables import (
     turbulence_table,
 )
 from fowtio.formats.text import is_number, number
+from fowtio.progress import accepts_progress, log
 from fowtio.study.case import load
 from model.describe import brief_repr
 from model.environment.sea import SeaState
@@ -94,6 +95,7 @@ class Exported:
     __repr__ = brief_repr
 
 
+@accepts_progress
 def export_fmu(
     model: Assembly,
     path: str | Path,
@@ -108,7 +110,6 @@ def export_fmu(
     model_exchange: bool = True,
     order: int | None = None,
     platform: str = "linux64",
-    progress: Callable[[str], None] = lambda text: None,
 ) -> Exported:
     """Write the model of a study as an FMU that covers its wind speeds.
 
@@ -142,8 +143,6 @@ def export_fmu(
         States to keep by balanced reduction, by default all.
     platform : str
         Of PLATFORMS.
-    progress : callable
-        Receives a line of text before every step.
 
     Raises
     ------
@@ -164,13 +163,12 @@ def export_fmu(
         headings=headings,
         moorings=moorings,
         order=order,
-        progress=progress,
     )
-    progress("splitting into modes")
+    log.info("splitting into modes")
     description = _describe(model, linearised, path, inputs, controller, model_exchange)
     files = {}
     for version in versions:
-        progress(f"compiling for FMI {version}")
+        log.info(f"compiling for FMI {version}")
         target = path if len(versions) == 1 else path.with_name(f"{path.stem}_fmi{version[0]}.fmu")
         files[version] = write_fmu(description, target, version=version, platform=platform)
     alerts = concerning(model.alerts, [linearised.state.name])
@@ -196,7 +194,7 @@ def export_study(case: Path, path: Path | None = None, **options) -> Exported:
     **options
         Of `export_fmu`.
     """
-    model = build(load(case), progress=options.get("progress", lambda text: None))
+    model = build(load(case))
     return export_fmu(model, path or inside(".", f"{case.stem}.fmu"), **options)
 
 

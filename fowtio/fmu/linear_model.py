@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 
 import numpy as np
@@ -15,6 +15,7 @@ from fowtio.checks import require_stable
 from fowtio.errors import ModelError
 from fowtio.fmu.description import GROUPS, SEAS
 from fowtio.fmu.tables import DragTable
+from fowtio.progress import log
 from fowtio.study.load_cases import SAME_SPEED, LoadCase
 from model.drag.drift_damping import damped
 from model.drag.linearisation import linear_drag_model
@@ -132,7 +133,6 @@ def linearise(
     headings: Sequence[float] = (),
     moorings: bool = True,
     order: int | None = None,
-    progress: Callable[[str], None] = lambda text: None,
 ) -> Linearised:
     """Fit a state space to the model about one of its states.
 
@@ -150,8 +150,6 @@ def linearise(
         False leaves the mooring lines out; their fairleads are then points.
     order : int, optional
         States to keep by balanced reduction, by default all.
-    progress : callable
-        Receives a line of text before every step.
 
     Raises
     ------
@@ -164,14 +162,14 @@ def linearise(
     point = _with_static_lines(model.at_state(entry))
     headings = tuple(headings) or (entry.sea.heading,)
     _check_headings(point.system.hydro, headings)
-    progress(f"solving {entry.name}")
+    log.info(f"solving {entry.name}")
     require_plausible(model.alerts, entry.name)
     response, column, drag = _respond(model, entry, point, headings)
     require_stable(point, response, entry.name)
     low_frequency = model.case.options.low_frequency_excitation
     waves = wave_force(point.system.hydro, response, low_frequency=low_frequency)
     columns = (column, *range(len(waves.heading) - len(headings) + 1, len(waves.heading)))
-    fits = _fits(model, entry, point, response, waves, columns, inputs, progress)
+    fits = _fits(model, entry, point, response, waves, columns, inputs)
     space = floater_state_space(point.system, point.mean, response.drag_damping, *fits)
     every = _operating_points(model, entry, point)
     ports = _ports(model, every, point, space, inputs, own, moorings)
@@ -231,10 +229,9 @@ def _fits(
     waves: WaveForce,
     columns: Sequence[int],
     inputs: Sequence[str],
-    progress: Callable[[str], None],
 ) -> tuple[RadiationFit, dict[str, ExcitationFit]]:
     """State spaces of radiation, and of the force of each elevation from outside (columns)."""
-    progress("fitting radiation")
+    log.info("fitting radiation")
     channels = point.outputs.select([n for n in point.outputs.names if n not in _SIGNALS])
 
     def sensitivity(column: int, **step: float) -> ResponseSensitivity:
@@ -253,7 +250,7 @@ def _fits(
     radiation = fit_radiation(point.system.hydro, sensitivity(columns[0]), data=model.hydro.omega)
     if "elevation" not in inputs:
         return radiation, {}
-    progress("fitting excitation")
+    log.info("fitting excitation")
     fine = {column: sensitivity(column, step=FINE_STEP) for column in columns}
     targets = {c: s.force_targets(radiation(s.omega)) for c, s in fine.items()}
     found = [fit_wave_force(waves, c, targets[c]) for c in columns]

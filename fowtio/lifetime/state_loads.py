@@ -15,6 +15,7 @@ from fowtio.analysis.assembly import Assembly, OperatingPoint, build
 from fowtio.analysis.turbine.blade_root import BLADE_ROOT
 from fowtio.analysis.wind import turbulence_intensity
 from fowtio.errors import ModelError
+from fowtio.progress import log
 from fowtio.study.case import Options, Study
 from fowtio.study.load_cases import LoadCase
 from model.conventions import HOURS_PER_YEAR
@@ -155,13 +156,7 @@ class TableLoads:
         )
 
 
-def table_loads(
-    case: Study,
-    states: Sequence[LoadCase],
-    *,
-    duration: float = 3600.0,
-    progress: Callable[[str], None] = lambda text: None,
-) -> TableLoads:
+def table_loads(case: Study, states: Sequence[LoadCase], *, duration: float = 3600.0) -> TableLoads:
     """Return the loads of a study's turbine in all states of a table.
 
     Parameters
@@ -172,8 +167,6 @@ def table_loads(
         The load cases. Where a study has linearisations, winds beyond them take the nearest one.
     duration : float
         Of a state, for its extremes [s].
-    progress : callable
-        Receives a line of text before every step.
 
     Raises
     ------
@@ -181,26 +174,22 @@ def table_loads(
         The study cannot be built at a wind speed, or drag does not converge.
     """
     solved, notes = _at_operating_points(case, states)
-    model = build(as_tables_do(case), states=solved, progress=progress)
+    model = build(as_tables_do(case), states=solved)
     require_plausible(model.alerts)
-    loads = loads_of_states(model, solved, duration=duration, progress=progress)
+    loads = loads_of_states(model, solved, duration=duration)
     notes = [*_one_of_each(notes_of(model.alerts)), *notes]
     return replace(loads, states=tuple(states), notes=tuple(notes))
 
 
 def loads_of_states(
-    model: Assembly,
-    states: Sequence[LoadCase],
-    *,
-    duration: float = 3600.0,
-    progress: Callable[[str], None] = lambda text: None,
+    model: Assembly, states: Sequence[LoadCase], *, duration: float = 3600.0
 ) -> TableLoads:
     """Return the loads in states at the operating points of a model; see `table_loads`."""
     outputs = model.points[0].all_outputs
     vectors = resultant_units(outputs)
     solved, parts = [], []
     for indices, point, response, rotor in responses(model, states):
-        progress(f"{len(solved)} of {len(states)} states solved")
+        log.info(f"{len(solved)} of {len(states)} states solved")
         parts.append(_statistics(point, response, rotor, duration))
         solved.extend(indices)
     order = np.argsort(solved)

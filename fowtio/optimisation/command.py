@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 from pathlib import Path
 
 from fowtio.atomic import inside, output_folder, safe_name
@@ -12,6 +12,7 @@ from fowtio.optimisation.report import write_optimisation
 from fowtio.optimisation.run import OptimisationResult, optimise_study
 from fowtio.optimisation.sensitivity import Findings, findings_of
 from fowtio.parallel import workers
+from fowtio.progress import log
 from fowtio.study.optimisation import load_optimisation
 
 
@@ -25,7 +26,6 @@ def run_optimisation(
     fresh: bool,
     fmu: bool,
     figures: bool,
-    progress: Callable[[str], None],
 ) -> tuple[OptimisationResult, Findings, list[Path], dict[str, Path]]:
     """Run an optimisation study and write history, report and the designs found.
 
@@ -45,8 +45,6 @@ def run_optimisation(
         Start again, without the history in the folder.
     fmu : bool
         Also export the optima as FMUs.
-    progress : callable
-        Receives a line of text before every step.
 
     Returns
     -------
@@ -60,19 +58,15 @@ def run_optimisation(
     study = load_optimisation(name)
     folder = output_folder(folder, study.path.stem)
     with workers(jobs, cluster, threads=study.hull is None) as mapper:
-        result = optimise_study(
-            study, folder, stages=stages or None, fresh=fresh, mapper=mapper, progress=progress
-        )
-        findings = findings_of(result, progress)
-        files = write_optimisation(result, findings, folder, figures=figures, progress=progress)
-        designs = _export_optima(result, folder, fmu, progress)
-        files += _write_loads(findings, designs, figures, progress)
+        result = optimise_study(study, folder, stages=stages or None, fresh=fresh, mapper=mapper)
+        findings = findings_of(result)
+        files = write_optimisation(result, findings, folder, figures=figures)
+        designs = _export_optima(result, folder, fmu)
+        files += _write_loads(findings, designs, figures)
         return result, findings, files, designs
 
 
-def _write_loads(
-    findings: Findings, designs: dict[str, Path], figures: bool, progress: Callable[[str], None]
-) -> list[Path]:
+def _write_loads(findings: Findings, designs: dict[str, Path], figures: bool) -> list[Path]:
     """Write the report of the design load cases beside the optima that have been evaluated in
     them.
     """
@@ -81,30 +75,28 @@ def _write_loads(
         lifetime = getattr(findings.shown[name].batch, "lifetime", None)
         if lifetime is not None:
             place = inside(study.parent, "loads")
-            files += write_fatigue(lifetime, place, figures=figures, progress=progress)
+            files += write_fatigue(lifetime, place, figures=figures)
     return files
 
 
-def _export_optima(
-    result: OptimisationResult, folder: Path, fmu: bool, progress: Callable[[str], None]
-) -> dict[str, Path]:
+def _export_optima(result: OptimisationResult, folder: Path, fmu: bool) -> dict[str, Path]:
     """Write the optimum of every stage with one objective as a study with its deck."""
     out = {}
     for name, stage in result.stages.items():
         if stage.best is not None:
-            progress(f"writing the design of stage {name}")
+            log.info(f"writing the design of stage {name}")
             target = inside(folder, "designs", safe_name(name))
             out[name] = export_design(result, name, stage.optimum, target)
             if fmu:
-                _export_fmu(out[name], progress)
+                _export_fmu(out[name])
     return out
 
 
-def _export_fmu(study: Path, progress: Callable[[str], None]) -> None:
+def _export_fmu(study: Path) -> None:
     from fowtio.analysis.assembly import build
     from fowtio.fmu.export import export_fmu
     from fowtio.study.case import load
 
-    progress(f"building the FMU of {study.stem}")
+    log.info(f"building the FMU of {study.stem}")
     target = inside(study.parent, f"{study.stem}.fmu")
-    export_fmu(build(load(study), controlled=False), target, progress=progress)
+    export_fmu(build(load(study), controlled=False), target)

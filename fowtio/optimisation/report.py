@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
 from pathlib import Path
 
 from fowtio.optimisation import tables
@@ -15,12 +14,7 @@ from fowtio.report.table import Table, number
 
 
 def write_optimisation(
-    result: OptimisationResult,
-    findings: Findings,
-    folder: str | Path,
-    *,
-    figures: bool = True,
-    progress: Callable[[str], None] = lambda text: None,
+    result: OptimisationResult, findings: Findings, folder: str | Path, *, figures: bool = True
 ) -> list[Path]:
     """Write report, workbook and figures of an optimisation.
 
@@ -28,8 +22,6 @@ def write_optimisation(
     ----------
     findings : Findings
         Of `findings_of(result)`.
-    progress : callable
-        Receives a line of text before every step.
 
     Returns
     -------
@@ -54,7 +46,6 @@ def write_optimisation(
         sections=lambda pictures: _sections(result, findings, shown, pictures),
         sheets=[(title[:31], group) for title, group in shown.items() if group],
         figures=figures,
-        progress=progress,
     )
 
 

@@ -16,6 +16,7 @@ from fowtio.errors import ModelError
 from fowtio.optimisation.archive import Archive, failed_constraints, in_chunks
 from fowtio.optimisation.design_model import DesignModel, Reference, design_model
 from fowtio.optimisation.search import pareto_front, polish, polish_front, search
+from fowtio.progress import accepts_progress, log, prefixed
 from fowtio.study.optimisation import OptimisationStudy, Stage
 from model.describe import brief_repr
 from model.design.quantities import (
@@ -101,6 +102,7 @@ class OptimisationResult:
         return self.model.reference
 
 
+@accepts_progress
 def optimise_study(
     study: OptimisationStudy,
     folder: Path | None = None,
@@ -108,7 +110,6 @@ def optimise_study(
     stages: Sequence[str] | None = None,
     fresh: bool = False,
     mapper: Callable | None = None,
-    progress: Callable[[str], None] = lambda text: None,
 ) -> OptimisationResult:
     """Return the results of the stages of a study.
 
@@ -122,15 +123,13 @@ def optimise_study(
         Start again, without the history in the folder.
     mapper : callable, optional
         Maps a function over chunks of designs; by default one after the other.
-    progress : callable
-        Receives a line of text before every step.
 
     Raises
     ------
     ModelError
         When a stage finds no design that keeps its constraints.
     """
-    progress("reading coefficients and turbine")
+    log.info("reading coefficients and turbine")
     model = design_model(study)
     reference = model.reference
     values: dict[str, float] = {}
@@ -157,11 +156,12 @@ def optimise_study(
             path=_history(folder, stage, fresh),
         )
         first = None if study.hull is None else space.places(reference.design)[0]
-        _search(stage, archive, progress, first)
         changed = 1 if model.chunk == 1 else 2  # variables of a neighbour; single designs take long
-        done[stage.name] = _result(
-            stage, space, constraints, archive, study, done, progress, start, changed
-        )
+        with prefixed(f"stage {stage.name}"):
+            _search(stage, archive, first)
+            done[stage.name] = _result(
+                stage, space, constraints, archive, study, done, start, changed
+            )
     for name in _reference_names(study):
         values.setdefault(name, reference_value(reference, name))
     return OptimisationResult(study=study, model=model, reference_values=values, stages=done)
@@ -177,14 +177,12 @@ def _history(folder: Path | None, stage: Stage, fresh: bool) -> Path | None:
     return path
 
 
-def _search(
-    stage: Stage, archive: Archive, progress: Callable[[str], None], start: np.ndarray | None
-) -> None:
+def _search(stage: Stage, archive: Archive, start: np.ndarray | None) -> None:
     """Search the space of a stage from a place (v), if there is one; its archive keeps what was
     found.
     """
     known = f", {len(archive.violation)} designs known" if len(archive.violation) else ""
-    progress(f"stage {stage.name}: {archive.space.size:,} designs in its space{known}")
+    log.info(f"{archive.space.size:,} designs in its space{known}")
     search(
         archive,
         stage.method,
@@ -194,7 +192,6 @@ def _search(
         crossover=stage.crossover,
         elite=stage.elite,
         seed=stage.seed,
-        progress=lambda text: progress(f"stage {stage.name}: {text}"),
         start=start,
     )
 
@@ -248,7 +245,7 @@ def judge_of(
 
 
 def _result(
-    stage, space, constraints, archive: Archive, study, done, progress, start, changed: int
+    stage, space, constraints, archive: Archive, study, done, start, changed: int
 ) -> StageResult:
     objective = stage.objectives[0]
     members = (
@@ -269,24 +266,13 @@ def _result(
     if len(stage.objectives) == 1:
         found = best = archive.best(objective, members)
         if study.polish and stage.method != "grid":
-            best = polish(
-                archive,
-                objective,
-                found,
-                lambda text: progress(f"stage {stage.name}: {text}"),
-                changed,
-            )
+            best = polish(archive, objective, found, changed)
     else:
         front = pareto_front(
             archive, stage.objectives, sorted(archive.visited)
         )  # a history may hold more: what came after
         if study.polish:
-            front = polish_front(
-                archive,
-                stage.objectives,
-                front,
-                lambda text: progress(f"stage {stage.name}: {text}"),
-            )
+            front = polish_front(archive, stage.objectives, front)
         picks = _picks(stage, archive, front, done)
     return StageResult(
         stage=stage,

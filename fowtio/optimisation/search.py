@@ -4,12 +4,13 @@ design, and the way downhill.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 
 import numpy as np
 
 from fowtio.errors import ModelError, install_hint
 from fowtio.optimisation.archive import Archive
+from fowtio.progress import log
 
 _GRID_PART = 500
 
@@ -24,7 +25,6 @@ def search(
     crossover: float,
     elite: int,
     seed: int,
-    progress: Callable[[str], None],
     start: np.ndarray | None = None,
 ) -> None:
     """Run a search to its end, every generation noted in the archive; method "ga", "nsga2" or
@@ -35,7 +35,7 @@ def search(
     Raises ModelError when the library of the genetic algorithms is not installed.
     """
     if method == "grid":
-        every_design(archive, progress)
+        every_design(archive)
         return
     try:
         from fowtio.optimisation.genetic import algorithm_of, evolve
@@ -51,7 +51,7 @@ def search(
     def closed(places):
         members = archive.rows(places)
         archive.close_generation(members)
-        progress(_told(archive, len(archive.generations), generations, objectives, members))
+        log.info(_told(archive, len(archive.generations), generations, objectives, members))
 
     evolve(
         algorithm_of(method, population, crossover, elite),
@@ -77,18 +77,16 @@ def _told(archive: Archive, number: int, total: int, objectives, members) -> str
     )
 
 
-def every_design(archive: Archive, progress: Callable[[str], None]) -> None:
+def every_design(archive: Archive) -> None:
     """Evaluate every design of the space."""
     places = archive.space.every()
     for k in range(0, len(places), _GRID_PART):
         rows = archive.rows(places[k : k + _GRID_PART])
         archive.close_generation(rows)
-        progress(f"{min(k + _GRID_PART, len(places))} of {len(places)} designs")
+        log.info(f"{min(k + _GRID_PART, len(places))} of {len(places)} designs")
 
 
-def polish(
-    archive: Archive, objective: str, row: int, progress: Callable[[str], None], changed: int = 2
-) -> int:
+def polish(archive: Archive, objective: str, row: int, changed: int = 2) -> int:
     """Return the row of the design that no neighbour on the grid betters, downhill from a row.
 
     Neighbours differ by one step in at most `changed` variables.
@@ -103,16 +101,10 @@ def polish(
             archive.save()
             return here
         here = best
-        progress(f"downhill: {objective} {archive.value(objective, here):.5g}")
+        log.info(f"downhill: {objective} {archive.value(objective, here):.5g}")
 
 
-def polish_front(
-    archive: Archive,
-    objectives: Sequence[str],
-    rows,
-    progress: Callable[[str], None],
-    rounds: int = 6,
-) -> np.ndarray:
+def polish_front(archive: Archive, objectives: Sequence[str], rows, rounds: int = 6) -> np.ndarray:
     """Return the rows of the Pareto front after neighbours of its members have been tried until
     none gets onto it.
 
@@ -130,7 +122,7 @@ def polish_front(
         places = (archive.places[new][:, None] + moves).reshape(-1, len(space.variables))
         places = places[np.all((places >= 0) & (places < space.counts), axis=1)]
         front = pareto_front(archive, objectives, np.concatenate([front, archive.rows(places)]))
-        progress(f"front of {len(front)} designs after the neighbours of {len(tried)}")
+        log.info(f"front of {len(front)} designs after the neighbours of {len(tried)}")
     archive.save()
     return front
 

@@ -4,13 +4,14 @@ designs of a publication.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Any
 
 import numpy as np
 
 from fowtio.optimisation.run import OptimisationResult, StageResult, judge_of
+from fowtio.progress import log
 from fowtio.study.optimisation import Published
 from model.design.cost import CostItem
 from model.design.evaluate import Batch, DesignBasis, cost_account
@@ -149,9 +150,7 @@ class Findings:
         return (self.reference, *self.shown.values())
 
 
-def findings_of(
-    result: OptimisationResult, progress: Callable[[str], None] = lambda text: None
-) -> Findings:
+def findings_of(result: OptimisationResult) -> Findings:
     """Return what a report needs beside the result of an optimisation."""
     reference = Shown(
         label="Reference", stage="", design=result.reference.design, batch=result.reference.batch
@@ -168,9 +167,9 @@ def findings_of(
             label=label, stage=name, design=design, batch=result.model.batch(design)
         )
         if stage.best is not None:
-            progress(f"moving every variable around the optimum of stage {name}")
+            log.info(f"moving every variable around the optimum of stage {name}")
             moved[name] = sensitivities(result, name)
-    progress("evaluating the published designs")
+    log.info("evaluating the published designs")
     return Findings(
         reference=reference, shown=shown, sensitivities=moved, published=published_findings(result)
     )

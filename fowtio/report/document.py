@@ -16,6 +16,7 @@ from fowtio import __version__
 from fowtio.alerts import Alert, Verdict, alerts_html
 from fowtio.atomic import atomic_folder, inside, write_file
 from fowtio.errors import OutputError
+from fowtio.progress import log
 from fowtio.report.provenance import input_table, sha256, versions
 from fowtio.report.table import Table
 from fowtio.report.terminal import EXPLORER
@@ -89,7 +90,6 @@ def write_document(
     inputs: Sequence[Path] = (),
     command: str = "",
     figures: bool = True,
-    progress: Callable[[str], None] = lambda text: None,
 ) -> list[Path]:
     """Write the results of an analysis into a folder.
 
@@ -133,8 +133,6 @@ def write_document(
         Command line that repeats the analysis.
     figures : bool
         Whether figures are drawn.
-    progress : callable
-        Receives a line of text before every step.
 
     Returns
     -------
@@ -144,16 +142,16 @@ def write_document(
     folder, report = Path(folder), f"{name}.html"
     with atomic_folder(folder, lambda: _earlier_files(folder / report)) as temporary:
         if sheets or files:
-            progress("writing tables")
+            log.info("writing tables")
         for file, write in (files or {}).items():
             write(inside(temporary, file))
         if sheets:
             from fowtio.report.workbook import write_workbook
 
             write_workbook(temporary / f"{workbook or name}.xlsx", sheets, title)
-        pictures = _draw(drawings, temporary / "figures", progress) if figures and drawings else {}
+        pictures = _draw(drawings, temporary / "figures") if figures and drawings else {}
         if sections is not None:
-            progress("writing the report")
+            log.info("writing the report")
             written = [p.relative_to(temporary) for p in temporary.rglob("*") if p.is_file()]
             page = _render(
                 kind=kind,
@@ -275,9 +273,7 @@ def _provenance(inputs: Sequence[Path], command: str) -> Section:
     )
 
 
-def _draw(
-    drawings: Callable[[], Sequence[Drawing]], folder: Path, progress: Callable[[str], None]
-) -> dict[str, Picture]:
+def _draw(drawings: Callable[[], Sequence[Drawing]], folder: Path) -> dict[str, Picture]:
     """Draw all figures into a folder and return them by name."""
     import matplotlib as mpl
 
@@ -286,7 +282,7 @@ def _draw(
     pictures = {}
     with mpl.rc_context(RC):
         for drawing in drawings():
-            progress(f"drawing {drawing.title}")
+            log.info(f"drawing {drawing.title}")
             name, k = drawing.name, 2
             while name in pictures:
                 name, k = f"{drawing.name}_{k}", k + 1

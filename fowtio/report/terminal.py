@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import codecs
 import json
+import logging
 import os
 import shutil
 import sys
@@ -11,10 +12,12 @@ import textwrap
 import time
 import unicodedata
 from collections.abc import Callable, Mapping, Sequence
+from contextlib import AbstractContextManager
 from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
+from fowtio.progress import handled_by
 from fowtio.report.table import Table
 
 _WIDEST = 120  # characters
@@ -28,39 +31,45 @@ _ASCII = dict(
 )
 
 
-class Progress:
-    """Prints the current step on standard error.
+class _ProgressLine(logging.Handler):
+    """Prints the current step on standard error; warnings remain visible.
 
     On a terminal the line is replaced. Elsewhere a line is printed after two seconds, and then
     every ten seconds at most.
     """
 
-    def __init__(self, quiet: bool):
-        self.quiet, self.live = quiet, sys.stderr.isatty()
+    def __init__(self, level: int):
+        super().__init__(level)
         self.next = time.monotonic() + _FIRST_LINE
+        self.visible = False
 
-    def __enter__(self):
-        return self
-
-    def __exit__(self, *_):
-        if self.live and not self.quiet:
-            print("\r\033[K", end="", file=sys.stderr)
-
-    def __call__(self, text: str) -> None:
-        if self.quiet:
-            return
-        if self.live:
+    def emit(self, record: logging.LogRecord) -> None:
+        text = record.getMessage()
+        self._erase()
+        if record.levelno >= logging.WARNING:
+            print(text, file=sys.stderr, flush=True)
+        elif sys.stderr.isatty():
             room = shutil.get_terminal_size().columns - 5
             shown = text if len(text) <= room else text[: room - 1] + "…"
-            print(f"\r\033[K{shown} ...", end="", file=sys.stderr, flush=True)
+            print(f"{shown} ...", end="", file=sys.stderr, flush=True)
+            self.visible = True
         elif time.monotonic() > self.next:
             print(f"{text} ...", file=sys.stderr, flush=True)
             self.next = time.monotonic() + _PAUSE
 
-    def note(self, text: str) -> None:
-        """Print a line that stays."""
-        if not self.quiet:
-            print("\r\033[K" if self.live else "", text, sep="", file=sys.stderr, flush=True)
+    def close(self) -> None:
+        self._erase()
+        super().close()
+
+    def _erase(self) -> None:
+        if self.visible:
+            print("\r\033[K", end="", file=sys.stderr, flush=True)
+            self.visible = False
+
+
+def progress_line(quiet: bool = False) -> AbstractContextManager[None]:
+    """Print the log of a block on standard error; if `quiet`, only its warnings."""
+    return handled_by(_ProgressLine(logging.WARNING if quiet else logging.INFO))
 
 
 def accept_any_encoding() -> None:

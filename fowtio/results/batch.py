@@ -11,6 +11,7 @@ from fowtio.alerts import show_alerts
 from fowtio.analysis.assembly import Assembly
 from fowtio.atomic import inside, safe_name
 from fowtio.errors import CaseError, FowtioError, Problem
+from fowtio.progress import prefixed
 from fowtio.report.quantities import unique_labels
 from fowtio.report.serialise import document
 from fowtio.report.table import joined
@@ -65,7 +66,6 @@ def run_studies(
     *,
     figures: bool = True,
     pages: Mapping[str, Callable[[Assembly, Path], Any]] | None = None,
-    progress: Callable[[str], None] = lambda text: None,
 ) -> Batch:
     """Analyse studies one after the other and write their results.
 
@@ -80,8 +80,6 @@ def run_studies(
         Whether figures are drawn and reports written.
     pages : mapping of str to callable
         Further pages beside each report: a function for every name that writes it for a model.
-    progress : callable
-        Receives a line of text before every step.
 
     Returns
     -------
@@ -102,10 +100,10 @@ def run_studies(
     _raise_together(errors)
     runs: list[StudyRun] = []
     for label, case in zip(labels, cases, strict=True):
-        say = _prefixed(progress, label) if len(cases) > 1 else progress
         try:
             folder = out if out is not None and len(cases) == 1 else _subfolder(out, label)
-            runs.append(_run(case, label, folder, figures, pages or {}, say))
+            with prefixed(label if len(cases) > 1 else ""):
+                runs.append(_run(case, label, folder, figures, pages or {}))
         except FowtioError as error:
             errors.append(error)
     if not runs:
@@ -124,17 +122,11 @@ def _run(
     folder: Path,
     figures: bool,
     pages: Mapping[str, Callable[[Assembly, Path], Any]],
-    progress: Callable[[str], None],
 ) -> StudyRun:
-    results, files = run_study(case, progress=progress), []
+    results, files = run_study(case), []
     if results.loads:
         files = write_study(
-            results,
-            folder,
-            figures=figures,
-            report=figures,
-            pages=pages if figures else {},
-            progress=progress,
+            results, folder, figures=figures, report=figures, pages=pages if figures else {}
         )
     return StudyRun(label=label, results=results, folder=folder, files=tuple(files))
 
@@ -142,10 +134,6 @@ def _run(
 def _raise_together(errors: Sequence[FowtioError]) -> None:
     if errors:
         raise errors[0] if len(errors) == 1 else CaseError([Problem(str(e)) for e in errors])
-
-
-def _prefixed(progress: Callable[[str], None], label: str) -> Callable[[str], None]:
-    return lambda text: progress(f"{label}: {text}")
 
 
 def batch_json(batch: Batch) -> dict:

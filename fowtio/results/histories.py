@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -47,8 +46,6 @@ def write_history(
     duration: float = 3600.0,
     step: float = 0.5,
     seed: int = 1,
-    *,
-    progress: Callable[[str], None] = lambda text: None,
 ) -> HistoryFile:
     """Synthesise time histories of every channel of a state and write them as CSV.
 
@@ -62,20 +59,18 @@ def write_history(
         Name of the state, by default the first.
     duration, step, seed
         As in `state_series`.
-    progress : callable
-        Receives a line of text before every step.
 
     Raises
     ------
     ModelError
         There is no such state, or duration and step do not fit it.
     """
-    model = build(case, progress=progress)
+    model = build(case)
     chosen = next((s for s in model.states if state in (None, s.name)), None)
     if chosen is None:
         raise ModelError(f"no state {state!r}; there are {', '.join(s.name for s in model.states)}")
     require_plausible(model.alerts, chosen.name)
-    item = channel_loads(solve_states(model, [chosen], progress=progress))[0]
+    item = channel_loads(solve_states(model, [chosen]))[0]
     alerts = concerning(all_alerts(model, [item]), [chosen.name])
     require_plausible(alerts)
     series = state_series(item, duration, step, seed)

@@ -14,6 +14,7 @@ from fowtio.analysis.analyse import StateLoads
 from fowtio.analysis.assembly import Assembly
 from fowtio.analysis.member_qtf import write_member_drift
 from fowtio.checks import all_alerts
+from fowtio.progress import accepts_progress
 from fowtio.report.document import Card, Pictures, Section, bullet_list, paragraph, write_document
 from fowtio.report.netcdf import write_netcdf
 from fowtio.report.quantities import display_unit, dof_label, tension_channels
@@ -53,6 +54,7 @@ _CONVENTIONS = (
 )
 
 
+@accepts_progress
 def write_results(
     model: Assembly,
     loads: Sequence[StateLoads],
@@ -60,7 +62,6 @@ def write_results(
     *,
     figures: bool = True,
     report: bool = True,
-    progress: Callable[[str], None] = lambda text: None,
 ) -> list[Path]:
     """Write the results of a study into a folder; all files appear or none.
 
@@ -74,8 +75,6 @@ def write_results(
         Folder for `results.nc`, `results.xlsx`, `report.html` and `figures/`.
     figures, report : bool
         Whether figures are drawn and the report is written.
-    progress : callable
-        Receives a line of text before every step.
 
     Returns
     -------
@@ -94,7 +93,7 @@ def write_results(
         flexible_rotor=compare_flexible_rotor(model, loads),
         direct_route=None,
     )
-    return write_study(results, folder, figures=figures, report=report, progress=progress)
+    return write_study(results, folder, figures=figures, report=report)
 
 
 def write_study(
@@ -104,7 +103,6 @@ def write_study(
     figures: bool = True,
     report: bool = True,
     pages: Mapping[str, Callable[[Assembly, Path], Any]] | None = None,
-    progress: Callable[[str], None] = lambda text: None,
 ) -> list[Path]:
     """Write the results of a study, with its comparisons, as `write_results` does.
 
@@ -112,7 +110,7 @@ def write_study(
     ----------
     results : StudyResults
         Results of `run_study`.
-    folder, figures, report, progress
+    folder, figures, report
         As in `write_results`.
     pages : mapping of str to callable
         Further pages beside the report: a function for every name that writes it for a model
@@ -153,7 +151,6 @@ def write_study(
         inputs=input_files(model) if report else (),
         command=repeat_command(model),
         figures=figures,
-        progress=progress,
     )
 
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass
 from pathlib import Path
 from typing import TYPE_CHECKING
@@ -11,6 +11,7 @@ from fowtio.alerts import Alert, has_errors
 from fowtio.analysis.analyse import StateLoads, channel_loads, solve_states
 from fowtio.analysis.assembly import Assembly, build
 from fowtio.checks import all_alerts
+from fowtio.progress import accepts_progress
 from fowtio.results.direct_comparison import DirectComparison, compare_direct
 from fowtio.results.labelled import Labelled
 from fowtio.results.rotor_comparison import RotorComparison, compare_flexible_rotor
@@ -74,12 +75,8 @@ class StudyResults(Labelled):
         return "\n".join(table._repr_html_() for table in shown)
 
 
-def run_study(
-    case: Study | str | Path,
-    states: Sequence[LoadCase] | None = None,
-    *,
-    progress: Callable[[str], None] = lambda text: None,
-) -> StudyResults:
+@accepts_progress
+def run_study(case: Study | str | Path, states: Sequence[LoadCase] | None = None) -> StudyResults:
     """Build the model of a study and solve its states.
 
     Parameters
@@ -88,8 +85,6 @@ def run_study(
         Study to analyse, or its file (.fowt, .fst).
     states : sequence of LoadCase, optional
         Sea and wind in place of those of the study.
-    progress : callable
-        Receives a line of text before every step.
 
     Raises
     ------
@@ -102,9 +97,9 @@ def run_study(
     >>> results.plot.rao("PtfmPitch")
     """
     case = case if isinstance(case, Study) else load(case)
-    model = build(case, progress=progress, states=states)
+    model = build(case, states=states)
     states = [s for s in model.states if not has_errors(model.alerts, s.name)]
-    solved = channel_loads(solve_states(model, states, progress=progress), case.settings.duration)
+    solved = channel_loads(solve_states(model, states), case.settings.duration)
     alerts = all_alerts(model, solved)
     loads = tuple(item for item in solved if not has_errors(alerts, item.state.name))
     return StudyResults(
@@ -116,17 +111,13 @@ def run_study(
     )
 
 
-def check_study(
-    path: str | Path, *, progress: Callable[[str], None] = lambda text: None
-) -> Assembly:
+def check_study(path: str | Path) -> Assembly:
     """Read everything that a study names and build the model at all of its wind speeds.
 
     Parameters
     ----------
     path : str or Path
         Study file or OpenFAST primary file.
-    progress : callable
-        Receives a line of text before every step.
 
     Returns
     -------
@@ -140,7 +131,7 @@ def check_study(
     """
     case = load(path)
     if not case.states and not case.linearisations:
-        return build(case, progress=progress)
+        return build(case)
     speeds = {state.wind_speed for state in case.states if state.parked is None} or {0.0}
     speeds |= {entry.wind_speed for entry in case.linearisations}
-    return build(case, progress=progress, speeds=sorted(speeds))
+    return build(case, speeds=sorted(speeds))

@@ -9,7 +9,8 @@ import typer
 
 from fowtio.atomic import atomic_folder, output_folder, write_file
 from fowtio.errors import CheckError, FowtioError, ModelError
-from fowtio.report.terminal import Progress, show_files, show_list, show_table, show_text
+from fowtio.progress import log
+from fowtio.report.terminal import progress_line, show_files, show_list, show_table, show_text
 from fowtio.scorecard import tables
 from fowtio.scorecard.draw import SEVERE_HS, study_text
 from fowtio.scorecard.report import BASELINE, FOLDER, publish, write_report
@@ -43,11 +44,11 @@ def score(
         raise typer.BadParameter("--accept needs the --baseline that belongs to this folder")
     expected = None if accept or baseline is None else read_scores(baseline)
     out, cases = output_folder(out, folder.resolve().name), []
-    with Progress(quiet=False) as say:
+    with progress_line(quiet=False):
         for name, study in find_studies(folder).items():
-            say(f"analysing {name}")
+            log.info(f"analysing {name}")
             cases += score_study(name, study)
-        say("writing the report")
+        log.info("writing the report")
         files = write_report(cases, out)
     scores = all_scores(cases)
     show_text(f"{tables.headline(scores)} {tables.best_and_worst(scores)}")
@@ -79,9 +80,8 @@ def references(
         for state in study.states:
             print(f"{name}/{state.name}", flush=True)
             try:
-                complete_reference(
-                    study, state, out, program, seeds=seeds, jobs=jobs, progress=print
-                )
+                with progress_line():
+                    complete_reference(study, state, out, program, seeds=seeds, jobs=jobs)
             except ModelError as error:
                 failures.append(f"{name}: {error}")
     if failures:

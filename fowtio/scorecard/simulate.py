@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 import zlib
-from collections.abc import Callable
 from dataclasses import replace
 from pathlib import Path
 
 from fowtio.atomic import atomic_file, work_folder
 from fowtio.errors import ModelError
 from fowtio.formats.openfast.output import read_timeseries
+from fowtio.progress import log
 from fowtio.scorecard.references import (
     fingerprint,
     join_seeds,
@@ -46,14 +46,7 @@ def reference_plan(floater: str, state: LoadCase, stored: int, seeds: int) -> Pl
 
 
 def complete_reference(
-    case: Study,
-    state: LoadCase,
-    folder: Path,
-    program: Path,
-    *,
-    seeds: int,
-    jobs: int,
-    progress: Callable[[str], None],
+    case: Study, state: LoadCase, folder: Path, program: Path, *, seeds: int, jobs: int
 ) -> None:
     """Run the seeds that the reference of a load case lacks, below `folder`, and store them.
 
@@ -70,8 +63,8 @@ def complete_reference(
     plan = reference_plan(floater, state, stored, seeds)
     _, runs = write_runs(replace(case, states=(state,)), folder, plan)
     for library in runs[0].libraries:
-        progress(f"OpenFAST loads {library.path}")
-    run_all(runs, folder, program, jobs=jobs, progress=progress)
+        log.warning(f"OpenFAST loads {library.path}")
+    run_all(runs, folder, program, jobs=jobs)
     for run in runs:
         store_record(case, state, record(folder, run))
 

@@ -8,6 +8,7 @@ from dataclasses import dataclass, replace
 import numpy as np
 
 from fowtio.analysis.assembly import Assembly
+from fowtio.progress import log
 from fowtio.report.document import Section
 from fowtio.report.table import Table, table_of
 from fowtio.study.references import Reference
@@ -78,17 +79,13 @@ class TowerComparison:
     share: float
 
 
-def compare_drag_models(
-    model: Assembly, reference: Reference, *, progress: Callable[[str], None] = lambda text: None
-) -> tuple[DragComparison, ...]:
+def compare_drag_models(model: Assembly, reference: Reference) -> tuple[DragComparison, ...]:
     """Compare all drag models with time series in waves.
 
     Parameters
     ----------
     reference : Reference
         Time series of one long-crested sea without wind.
-    progress : callable
-        Receives a line of text before every drag model.
 
     Returns
     -------
@@ -102,7 +99,7 @@ def compare_drag_models(
     """
     found: dict[str, Validation] = {}
     for drag in DRAG_MODELS:
-        progress(f"drag model {drag}")
+        log.info(f"drag model {drag}")
         options = replace(model.case.options, drag_model=drag)
         changed = replace(model, case=replace(model.case, options=options))
         found[drag] = validate(changed, reference, quadratic_drag=False)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 from dataclasses import asdict, replace
 from pathlib import Path
 from typing import Any
@@ -18,6 +18,7 @@ from fowtio.errors import FormatError, ModelError
 from fowtio.formats.openfast.input import read_input
 from fowtio.formats.openfast.output import TimeSeries, read_timeseries
 from fowtio.formats.openfast.turbsim import read_turbsim
+from fowtio.progress import accepts_progress, log
 from fowtio.study.load_cases import LoadCase
 from fowtio.study.references import Reference, Tolerance
 from fowtio.validation.record_checks import MIN_PERIODS, check_records, too_short
@@ -76,13 +77,13 @@ MAX_FREQUENCY = 0.45  # Hz, of reconstructed time histories
 MIN_DAMPING = 0.02  # damping ratio that drag gives a resonance at least
 
 
+@accepts_progress
 def validate(
     model: Assembly,
     reference: Reference,
     *,
     quadratic_drag: bool = True,
     series: Sequence[TimeSeries] | None = None,
-    progress: Callable[[str], None] = lambda text: None,
 ) -> Validation:
     """Compare a state of the model with reference time series of all seeds.
 
@@ -95,8 +96,6 @@ def validate(
         Only for one long-crested sea without wind and current.
     series : sequence of TimeSeries, optional
         The time series, if they have been read already.
-    progress : callable
-        Receives a line of text before every step.
 
     Raises
     ------
@@ -109,7 +108,7 @@ def validate(
             f"the reference names state {reference.state!r}, which the study does not have"
         )
     if series is None:
-        progress(f"reading {len(reference.files)} time series")
+        log.info(f"reading {len(reference.files)} time series")
         series = [read_timeseries(path) for path in reference.files]
     point = model.at_state(state)
     outputs = point.all_outputs
@@ -129,13 +128,13 @@ def validate(
     slowest = slowest_period(point.modes, records.names)
     if records.duration < FEWEST * slowest:
         return _compare_short(model, state, reference, records, slowest)
-    progress("evaluating the model")
+    log.info("evaluating the model")
     stationary = (
         _without_transient(records, point.modes) if point.controlled is not None else records
     )
     segment = _segment(point.modes, stationary.duration)
     solved = transfer_model(model, state, records.names, segment, records.step)
-    progress("estimating spectra")
+    log.info("estimating spectra")
     spectra = estimate(
         stationary.cut(records.waves), stationary.cut(records.channels), records.step, segment
     )
@@ -144,7 +143,7 @@ def validate(
         fields = reference.wind_fields or _field_of_deck(model.deck, records)
         wind = recorded_rotor_wind(point, stationary, state_wind(model, state), fields)
     if wind is not None:
-        progress(f"simulating the rotor in the wind of {len(records.files)} records")
+        log.info(f"simulating the rotor in the wind of {len(records.files)} records")
         found = respond_in_operation(model, state, solved, stationary, wind)
         replay = replay_closed_loop(solved, stationary, wind, found)
     elif solved.in_long_crested_waves:
@@ -155,7 +154,6 @@ def validate(
                 stationary,
                 low_frequency=model.case.options.low_frequency_excitation,
                 radiation_memory=_radiation_memory(model.deck),
-                progress=progress,
             )
             replay = replace(replay, responses=replay.responses | responses)
     else:

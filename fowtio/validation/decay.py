@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
 from dataclasses import dataclass
 
 import numpy as np
@@ -10,6 +9,7 @@ import numpy as np
 from fowtio.analysis.assembly import Assembly
 from fowtio.errors import ModelError
 from fowtio.formats.openfast.output import read_timeseries
+from fowtio.progress import log
 from fowtio.study.references import DecayReference
 from fowtio.validation.reference.records import Finding, find_channel, in_si
 from model.describe import internal, quantity, reported
@@ -70,27 +70,20 @@ class DecayComparison:
         return abs(self.period_error) <= self.tolerance
 
 
-def compare_decay(
-    model: Assembly,
-    reference: DecayReference,
-    *,
-    progress: Callable[[str], None] = lambda text: None,
-) -> DecayComparison:
+def compare_decay(model: Assembly, reference: DecayReference) -> DecayComparison:
     """Compare a free decay with the model.
 
     Parameters
     ----------
     reference : DecayReference
         Row of the study's table of decay tests.
-    progress : callable
-        Receives a line of text.
 
     Raises
     ------
     ModelError
         The model has no such mode, the file no such channel, or nothing decays.
     """
-    progress(f"decay of {reference.channel}")
+    log.info(f"decay of {reference.channel}")
     point = model.at(reference.wind_speed)
     dofs = {MOTION_CHANNELS[n][0].lower(): n for n in point.modes.names if n in MOTION_CHANNELS}
     dof = dofs.get(reference.channel.lower())

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 from functools import partial
 from html import escape
 from pathlib import Path
@@ -86,7 +86,6 @@ def write_validation(
     folder: str | Path,
     *,
     figures: bool = True,
-    progress: Callable[[str], None] = lambda text: None,
     appendix: Sequence[Section] = (),
     alerts: Sequence[Alert] = (),
 ) -> list[Path]:
@@ -98,8 +97,6 @@ def write_validation(
         Folder for `validation.html`, `validation.xlsx`, `figures/` and the spectra as CSV.
     figures : bool
         Whether figures are drawn.
-    progress : callable
-        Receives a line of text before every step.
     appendix, alerts : sequence
         Further sections and alerts about the origin of the references.
 
@@ -137,7 +134,6 @@ def write_validation(
         inputs=inputs,
         command=repeat_command(study.model, "validate", "validation"),
         figures=figures,
-        progress=progress,
     )
 
 

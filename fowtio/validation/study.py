@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
 from dataclasses import dataclass
 
 from fowtio.alerts import Alert, concerning, require_plausible
@@ -58,11 +57,7 @@ class StudyValidation:
 
 
 def validate_study(
-    case: Study,
-    *,
-    quadratic_drag: bool = True,
-    choices: bool = False,
-    progress: Callable[[str], None] = lambda text: None,
+    case: Study, *, quadratic_drag: bool = True, choices: bool = False
 ) -> StudyValidation:
     """Compare a study with all references that it names.
 
@@ -72,8 +67,6 @@ def validate_study(
         Also solve every wave record with quadratic drag.
     choices : bool
         Also compare all drag models, and both ways to the tower-base loads.
-    progress : callable
-        Receives a line of text before every step.
 
     Raises
     ------
@@ -83,13 +76,12 @@ def validate_study(
     if not case.references and not case.decays:
         text = "the study names no reference time series (table NRef)"
         raise CaseError([Problem(text, case.path)])
-    model = build(case, progress=progress)
+    model = build(case)
     require_plausible(model.alerts)
     comparisons = tuple(
-        validate(model, reference, quadratic_drag=quadratic_drag, progress=progress)
-        for reference in case.references
+        validate(model, reference, quadratic_drag=quadratic_drag) for reference in case.references
     )
-    decays = tuple(compare_decay(model, d, progress=progress) for d in case.decays)
+    decays = tuple(compare_decay(model, d) for d in case.decays)
     if not choices:
         return StudyValidation(model=model, comparisons=comparisons, decays=decays)
     in_waves = [r for r, c in zip(case.references, comparisons, strict=True) if c.kind == WAVES]
@@ -97,6 +89,6 @@ def validate_study(
         model=model,
         comparisons=comparisons,
         decays=decays,
-        drag_models=compare_drag_models(model, in_waves[0], progress=progress) if in_waves else (),
+        drag_models=compare_drag_models(model, in_waves[0]) if in_waves else (),
         tower_loads=tuple(row for c in comparisons for row in compare_tower_loads(model, c)),
     )

@@ -37,6 +37,7 @@ from fowtio.floater.bem.solver import (
 )
 from fowtio.formats.hydro.wamit import read_wamit
 from fowtio.formats.hydro.wamit_qtf import read_wamit_drift
+from fowtio.progress import sent_to
 from fowtio.study.hull import read_hull
 from model.design.floating import displaced
 from model.design.hull import OC4, Semisubmersible
@@ -198,7 +199,8 @@ def test_a_stopped_run_goes_on_and_files_read_back(tmp_path):
     first = solve_hull(hull, tmp_path / "out")
     hydro = first.hydro
     (tmp_path / "out" / "solved" / "omega_0.800000.npz").unlink()
-    second = solve_hull(hull, tmp_path / "out", progress=steps.append).hydro
+    with sent_to(steps.append):
+        second = solve_hull(hull, tmp_path / "out").hydro
     assert steps[1:] == ["frequency 4 of 5", "frequency 5 of 5"]
     # the fit of the finite-depth Green function is not the same to the last digit
     assert np.allclose(
@@ -274,13 +276,9 @@ def test_database_is_built_resumed_packed_and_its_damage_found(tmp_path):
     )
     counts = []
     for _ in range(2):
-        database, _ = solve_plan(
-            plan,
-            tmp_path / "work",
-            jobs=1,
-            progress=lambda done, total: counts.append((done, total)),
-        )
-    assert counts == [(k, 5) for k in range(6)] + [(5, 5)]
+        with sent_to(counts.append):
+            database, _ = solve_plan(plan, tmp_path / "work", jobs=1)
+    assert counts == [f"hull {k} of 5" for k in (*range(6), 5)]
     path = write_database(database, tmp_path / "family.nc", plan)
     back = read_database(path)
     # 18 binary digits are kept of deep water and of the change from it: each is rounded by 2^-18 of
@@ -391,14 +389,10 @@ def test_a_dask_cluster_gives_the_same_file_to_the_bit(tmp_path):
             ("dask", {"dask": cluster.scheduler_address}),
         ):
             counts = []
-            database, _ = solve_plan(
-                plan,
-                tmp_path / name,
-                progress=lambda done, total, kept=counts: kept.append((done, total)),
-                **options,
-            )
+            with sent_to(counts.append):
+                database, _ = solve_plan(plan, tmp_path / name, **options)
             files.append(write_database(database, tmp_path / f"{name}.nc", plan).read_bytes())
-            assert counts[-1] == (2, 2)
+            assert counts[-1] == "hull 2 of 2"
     # deep water: the Green function is tabulated, not fitted, and both ways run the same code;
     # nothing may differ
     assert files[0] == files[1]

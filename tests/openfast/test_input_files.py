@@ -1,5 +1,6 @@
 """Input of OpenFAST for the states of a study, and the order of values in the decks that ship."""
 
+import logging
 import shutil
 import sys
 from dataclasses import replace
@@ -12,6 +13,7 @@ from fowtio.deck.deck import read_deck
 from fowtio.errors import ModelError
 from fowtio.formats.openfast.edit import moved, set_channels
 from fowtio.formats.openfast.input import read_input
+from fowtio.progress import sent_to
 from fowtio.resources import case_folder
 from fowtio.study.case import load
 from fowtio.validation.openfast.runs import Plan, find_program, reference_table, run_all, write_runs
@@ -83,7 +85,8 @@ def test_short_records_are_announced_before_the_runs(tmp_path):
     case = load(case_folder("oc4_deepcwind") / "oc4.fowt")
     for duration in (60.0, 3600.0):  # surge has a period of 110 s
         plan = Plan(states=("white_noise",), duration=duration)
-        write_runs(case, tmp_path / f"{duration:.0f}", plan, note=notes.append)
+        with sent_to(notes.append, logging.WARNING):
+            write_runs(case, tmp_path / f"{duration:.0f}", plan)
     assert len(notes) == 1
     assert "Records of 60 s are too short" in notes[0]
 

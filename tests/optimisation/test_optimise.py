@@ -149,24 +149,10 @@ def bowl(counts=(13, 31, 25), bound=None):
     return Archive(space=space, names=("f", "g"), evaluate=judge)
 
 
-def quiet(text):
-    pass
-
-
 @pytest.mark.parametrize("bound", [None, 38.0])
 def test_every_design_and_the_way_downhill_find_the_optimum(bound):
     archive = bowl(bound=bound)
-    search(
-        archive,
-        "grid",
-        ("f",),
-        population=0,
-        generations=0,
-        crossover=0,
-        elite=0,
-        seed=1,
-        progress=quiet,
-    )
+    search(archive, "grid", ("f",), population=0, generations=0, crossover=0, elite=0, seed=1)
     best = archive.best("f")
     if bound is None:
         assert archive.designs[best][:3].tolist() == [9, 20, 4]
@@ -176,7 +162,7 @@ def test_every_design_and_the_way_downhill_find_the_optimum(bound):
         assert archive.value("f", best) == 9
     other = bowl(bound=bound)
     start = other.rows(np.array([[12, 30, 24]]))[0]
-    assert other.value("f", polish(other, "f", start, quiet)) == archive.value("f", best)
+    assert other.value("f", polish(other, "f", start)) == archive.value("f", best)
 
 
 def test_the_genetic_algorithm_comes_near_and_keeps_its_elite():
@@ -184,15 +170,7 @@ def test_the_genetic_algorithm_comes_near_and_keeps_its_elite():
     for seed in range(10):
         archive = bowl()
         search(
-            archive,
-            "ga",
-            ("f",),
-            population=200,
-            generations=5,
-            crossover=0.8,
-            elite=2,
-            seed=seed,
-            progress=quiet,
+            archive, "ga", ("f",), population=200, generations=5, crossover=0.8, elite=2, seed=seed
         )
         best = [archive.value("f", g).min() for g in archive.generations]
         assert all(b <= a for a, b in itertools.pairwise(best))
@@ -215,7 +193,6 @@ def test_the_same_seed_gives_the_same_search():
             crossover=0.8,
             elite=0,
             seed=3,
-            progress=quiet,
         )
         seen.append(archive.places)
     assert (seen[0] == seen[1]).all()

@@ -184,7 +184,7 @@ def test_a_reference_is_made_with_openfast(tmp_path, monkeypatch):
     case = load(study)
     for program in (Path(shutil.which("openfast")), Path("not needed for a stored seed")):
         simulate.complete_reference(
-            case, case.states[0], tmp_path / "runs", program, seeds=1, jobs=1, progress=print
+            case, case.states[0], tmp_path / "runs", program, seeds=1, jobs=1
         )
     (found,) = score.score_study("barge", case)
     assert abs(found.channels.loc["PtfmHeave", "std_error"]) < score.TOLERANCES["std"]

@@ -11,7 +11,7 @@ from __future__ import annotations
 
 import json
 import time
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 from dataclasses import asdict, dataclass
 from functools import partial
 from hashlib import sha256
@@ -172,12 +172,7 @@ def fingerprint(plan: DatabasePlan) -> str:
 
 
 def solve_plan(
-    plan: DatabasePlan,
-    folder: str | Path,
-    *,
-    jobs: int = 2,
-    dask: str | None = None,
-    progress: Callable[[int, int], None] = lambda done, total: None,
+    plan: DatabasePlan, folder: str | Path, *, jobs: int = 2, dask: str | None = None
 ) -> tuple[HydroDatabase, float]:
     """Return the database of a plan.
 
@@ -189,8 +184,6 @@ def solve_plan(
         Number of processes.
     dask : str, optional
         Address of a Dask scheduler (host:port) whose workers see the folder.
-    progress : callable
-        Receives the number of hulls solved and that of all.
 
     Returns
     -------
@@ -215,7 +208,7 @@ def solve_plan(
     files = [folder / f"{kind}{k:04d}_depth{depth:g}.npz" for kind, k, _, depth, _ in pieces]
     green_function()
     with workers(jobs, dask) as run:
-        solved = run(partial(_solve_piece, plan), [p[2:] for p in pieces], files, progress)
+        solved = run(partial(_solve_piece, plan), [p[2:] for p in pieces], files, "hull %d of %d")
     count, coarse = len(plan_sizes(plan)), int(np.prod(plan.depth_points))
     shallow = [
         np.array([s["values"] for s in solved[k : k + coarse]])

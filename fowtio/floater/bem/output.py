@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 from pathlib import Path
 
 import numpy as np
@@ -20,6 +20,7 @@ from fowtio.formats.hydro.capytaine import write_capytaine
 from fowtio.formats.hydro.read import hydro_options, read_hydro
 from fowtio.formats.hydro.wamit import write_wamit
 from fowtio.formats.hydro.wamit_qtf import write_wamit_drift
+from fowtio.progress import log
 from fowtio.report.chart import INK
 from fowtio.report.serialise import document
 from fowtio.report.terminal import show_rows
@@ -34,7 +35,6 @@ def solve_hull_file(
     jobs: int = 2,
     reference: Path | None = None,
     figures: bool = True,
-    progress: Callable[[str], None] = lambda text: None,
 ) -> tuple[BemSolution, list[Difference], list[Path]]:
     """Solve a hull and write its coefficients: netCDF and WAMIT files (.1, .3, .hst for OpenFAST),
     and figures.
@@ -51,8 +51,6 @@ def solve_hull_file(
         Coefficients of the same hull to compare with: file, folder or stem.
     figures : bool
         Draw the mesh, and the comparison.
-    progress : callable
-        Receives a line of text before every step.
 
     Returns
     -------
@@ -64,7 +62,7 @@ def solve_hull_file(
     """
     hull, folder = read_hull(path), output_folder(folder, f"{path.stem}_bem")
     other = None if reference is None else _reference_hydro(hull, reference)
-    solution = solve_hull(hull, folder, jobs=jobs, progress=progress)
+    solution = solve_hull(hull, folder, jobs=jobs)
     pictures = [folder / "mesh.png", folder / "comparison.png"]
     with atomic_folder(folder, lambda: pictures) as temporary:
         files = write_hull_hydro(solution, temporary)
@@ -243,13 +241,7 @@ def save_figure(figure: Figure, path: Path) -> Path:
 
 
 def build_database(
-    path: Path,
-    folder: Path,
-    *,
-    plan: Path | None = None,
-    jobs: int = 2,
-    dask: str | None = None,
-    progress: Callable[[str], None] = lambda text: None,
+    path: Path, folder: Path, *, plan: Path | None = None, jobs: int = 2, dask: str | None = None
 ) -> float:
     """Solve a family of hulls and write its database.
 
@@ -263,8 +255,6 @@ def build_database(
         TOML file of another plan than the standard one.
     jobs, dask
         As in `solve_plan`.
-    progress : callable
-        Receives a line of text before every step.
 
     Returns
     -------
@@ -272,14 +262,8 @@ def build_database(
         Processor time [s].
     """
     family = DatabasePlan() if plan is None else read_plan(plan)
-    progress("loading the Green function (its table is computed once, for a minute or more)")
-    database, spent = solve_plan(
-        family,
-        folder,
-        jobs=jobs,
-        dask=dask,
-        progress=lambda done, total: progress(f"hull {done} of {total}"),
-    )
+    log.info("loading the Green function (its table is computed once, for a minute or more)")
+    database, spent = solve_plan(family, folder, jobs=jobs, dask=dask)
     write_database(database, path, family)
     return spent
 

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import hashlib
 import json
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
@@ -26,6 +26,7 @@ from fowtio.floater.bem.solver import (
     solve_frequency,
 )
 from fowtio.parallel import claim_folder, workers
+from fowtio.progress import log
 from fowtio.study.hull import HullFile
 from model.conventions import rigid_mass, weight_stiffness
 from model.hydro.coefficients import HydroCoefficients, excitation_at
@@ -58,13 +59,7 @@ class BemSolution:
     quality: dict
 
 
-def solve_hull(
-    hull: HullFile,
-    folder: str | Path,
-    *,
-    jobs: int = 1,
-    progress: Callable[[str], None] = lambda text: None,
-) -> BemSolution:
+def solve_hull(hull: HullFile, folder: str | Path, *, jobs: int = 1) -> BemSolution:
     """Return the coefficients of a hull.
 
     Two meshes are solved and extrapolated; a mesh file is solved as it is.
@@ -76,8 +71,6 @@ def solve_hull(
         there.
     jobs : int
         Number of processes.
-    progress : callable
-        Receives a line of text before every step.
 
     Raises
     ------
@@ -86,14 +79,14 @@ def solve_hull(
     """
     solved, omega = inside(folder, "solved"), _frequencies(hull.bem)
     claim_folder(solved, "hull.json", _description(hull))
-    progress("loading the Green function (its table is computed once, for a minute or more)")
+    log.info("loading the Green function (its table is computed once, for a minute or more)")
     green_function()
     with workers(jobs) as run:
         rows = run(
             partial(_solve_meshes, hull),
             omega,
             [solved / f"omega_{w:.6f}.npz" for w in omega],
-            lambda done, total: progress(f"frequency {done} of {total}"),
+            "frequency %d of %d",
         )
     return _assembled(hull, omega, rows)
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 
@@ -15,6 +15,7 @@ from fowtio.formats.openfast.native import NativeLibrary
 from fowtio.formats.openfast.output import TimeSeries, read_timeseries
 from fowtio.formats.text import is_number, number
 from fowtio.formats.units import channel_unit
+from fowtio.progress import log
 from model.aero.performance import RotorPerformance, wind_from_load
 from model.describe import brief_repr, internal
 
@@ -104,7 +105,6 @@ def simulate_fmu(
     outputs: Sequence[str] | None = None,
     discard: float | None = None,
     allow_deck_libraries: bool = False,
-    note: Callable[[str], None] = lambda text: None,
 ) -> Simulation:
     """Simulate an FMU in co-simulation.
 
@@ -128,8 +128,6 @@ def simulate_fmu(
         Start of the comparison with the record, by default 2000 s, or half of a shorter record.
     allow_deck_libraries : bool
         Let ROSCO load an external controller that its input file names (Ext_Mode).
-    note : callable
-        Receives a line for every native library before it is loaded.
 
     Raises
     ------
@@ -146,7 +144,7 @@ def simulate_fmu(
 
     def announce(loaded: NativeLibrary) -> None:
         libraries.append(loaded)
-        note(f"Loading the native library {loaded}")
+        log.warning(f"Loading the native library {loaded}")
 
     with Runner(path) as runner:
         step, steps = _steps(runner, record, duration, step)

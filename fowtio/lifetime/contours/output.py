@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 from pathlib import Path
 
 from fowtio.lifetime.contours import tables
@@ -18,11 +18,7 @@ from model.metocean.joint_distribution import UNITS, JointDistribution
 
 
 def write_contours(
-    study: ContourStudy | PairStudy,
-    folder: str | Path | None,
-    *,
-    figures: bool = True,
-    progress: Callable[[str], None] = lambda text: None,
+    study: ContourStudy | PairStudy, folder: str | Path | None, *, figures: bool = True
 ) -> list[Path]:
     """Write the report of contours, and the site file of a fitted site.
 
@@ -32,8 +28,6 @@ def write_contours(
         Folder for `contour.html`, `contour.xlsx` and `figures/`; nothing is written without.
     figures : bool
         Whether figures are drawn.
-    progress : callable
-        Receives a line of text before every step.
 
     Returns
     -------
@@ -43,7 +37,7 @@ def write_contours(
     if folder is None:
         return []
     write = _write_pair if isinstance(study, PairStudy) else _write_site_contours
-    return write(study, folder, figures=figures, progress=progress)
+    return write(study, folder, figures=figures)
 
 
 def show_contours(study: ContourStudy | PairStudy, files: Sequence[Path]) -> None:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
+from collections.abc import Mapping
 from dataclasses import dataclass
 
 import numpy as np
@@ -10,6 +10,7 @@ import numpy as np
 from fowtio.errors import ModelError
 from fowtio.formats.metocean.record import Metocean
 from fowtio.lifetime.contours.record_fit import RecordFit, fit_record, record_notes
+from fowtio.progress import log
 from model.metocean.contours import (
     exceedance_probability,
     highest_density_contour,
@@ -51,7 +52,6 @@ def pair_study(
     wind: str = "exponentiated",
     method: str = "likelihood",
     seed: int = 1,
-    progress: Callable[[str], None] = lambda text: None,
 ) -> PairStudy:
     """Contours of two quantities of a record, by three methods.
 
@@ -65,8 +65,6 @@ def pair_study(
         Distribution of the wind speed, and method of the fit.
     seed : int
         Of the direct sampling.
-    progress : callable
-        Receives a line of text before every step.
 
     Raises
     ------
@@ -91,7 +89,7 @@ def pair_study(
     notes = [f"beta = {beta:.4g} for {return_period:g} years of states of {hours:g} h"]
     contours = {}
     for name, contour in methods.items():
-        progress(f"contour: {name.replace('_', ' ')}")
+        log.info(f"contour: {name.replace('_', ' ')}")
         try:
             contours[name] = contour()
         except ValueError as error:

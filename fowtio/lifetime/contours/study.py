@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
@@ -20,6 +20,7 @@ from fowtio.lifetime.contours.pair import PairStudy, pair_study
 from fowtio.lifetime.contours.record_fit import RecordFit
 from fowtio.lifetime.contours.source import open_site, pair_record
 from fowtio.lifetime.contours.worst_state import WorstState, find_worst_state
+from fowtio.progress import accepts_progress, log
 from fowtio.study.case import Study, load
 from fowtio.study.site import Site
 from model.describe import brief_repr
@@ -102,7 +103,6 @@ def open_contours(
     channel: str = BASE_MOMENT,
     wind: str = "exponentiated",
     method: str = "likelihood",
-    progress: Callable[[str], None] = lambda text: None,
     **options: Any,
 ) -> ContourStudy | PairStudy:
     """Contours of a site or of a metocean record.
@@ -111,7 +111,7 @@ def open_contours(
     ----------
     source : str or Path
         Site file, name of a site that comes with fowtio, or metocean record.
-    return_period, speeds, channel, progress
+    return_period, speeds, channel
         As in `contour_study`.
     case : str or Path, optional
         Study file whose worst state on the contour is searched.
@@ -127,7 +127,7 @@ def open_contours(
     """
     pair = pair_record(source)
     if pair is not None:
-        return pair_study(*pair, return_period, wind=wind, method=method, progress=progress)
+        return pair_study(*pair, return_period, wind=wind, method=method)
     site, fitted = open_site(source, wind=wind, method=method, **options)
     return contour_study(
         site,
@@ -136,10 +136,10 @@ def open_contours(
         fitted=fitted,
         case=None if case is None else load(case),
         channel=channel,
-        progress=progress,
     )
 
 
+@accepts_progress
 def contour_study(
     site: Site,
     return_period: float = 50.0,
@@ -150,7 +150,6 @@ def contour_study(
     block_days: float = 30.0,
     case: Study | None = None,
     channel: str = BASE_MOMENT,
-    progress: Callable[[str], None] = lambda text: None,
 ) -> ContourStudy:
     """Contour surface of a site.
 
@@ -166,8 +165,6 @@ def contour_study(
         Number of bootstrap replicates, and length of their blocks [days].
     case, channel : Study, str
         Study whose worst state on the contour is searched, and the channel that is to be largest.
-    progress : callable
-        Receives a line of text before every step.
 
     Raises
     ------
@@ -184,7 +181,7 @@ def contour_study(
     if speeds is None:
         speeds = np.arange(np.ceil(site.cut_in), np.floor(site.cut_out) + 0.5).tolist()
     notes: list[str] = []
-    copies = _replicates(site, fitted, replicates, block_days, notes, progress)
+    copies = _replicates(site, fitted, replicates, block_days, notes)
     isolines = site_isolines(site, return_period, speeds, copies)
     low, high = hub_wind_range(site, return_period)
     if not isolines:
@@ -198,7 +195,7 @@ def contour_study(
         )
     worst = None
     if case is not None:
-        worst = find_worst_state(case, site, return_period, channel, progress=progress)
+        worst = find_worst_state(case, site, return_period, channel)
     surface = iform_surface(site.model, beta).copy()
     surface[..., 0] *= site.to_hub
     return ContourStudy(
@@ -232,17 +229,12 @@ def _marginals(site: Site, beta: float) -> tuple[Marginal, ...]:
 
 
 def _replicates(
-    site: Site,
-    fitted: RecordFit | None,
-    count: int,
-    block_days: float,
-    notes: list[str],
-    progress: Callable[[str], None],
+    site: Site, fitted: RecordFit | None, count: int, block_days: float, notes: list[str]
 ) -> tuple[JointDistribution, ...]:
     """Bootstrap replicates of a distribution fitted by likelihood, with a note; none of others."""
     if fitted is None or any(v.method != "likelihood" for v in fitted.fit.variables):
         return ()
-    progress("bootstrap")
+    log.info("bootstrap")
     notes.append(
         f"intervals: 95 % of {count} bootstrap replicates of blocks of {block_days:g} days"
     )

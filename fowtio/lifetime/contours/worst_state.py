@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
 from dataclasses import dataclass, replace
 from functools import partial
 
@@ -51,7 +50,6 @@ def find_worst_state(
     *,
     around: int = 24,
     refinements: int = 2,
-    progress: Callable[[str], None] = lambda text: None,
 ) -> WorstState:
     """Search the state of the contour surface that makes a channel largest.
 
@@ -65,8 +63,6 @@ def find_worst_state(
         States solved on the isoline of every operating point.
     refinements : int
         How often as many are solved between the neighbours of the best one.
-    progress : callable
-        Receives a line of text before every step.
 
     Raises
     ------
@@ -93,7 +89,7 @@ def find_worst_state(
             [_on_isoline(site, beta, s, a) for s, a in zip(speeds, angles, strict=True)]
         )
         entries = [entry for state in states.reshape(-1, 3) for entry in _entries(state, site)]
-        loads = solve(entries, duration=3600 * site.state_duration, progress=progress)
+        loads = solve(entries, duration=3600 * site.state_duration)
         solve = partial(loads_of_states, loads.model)
         extremes = loads.extreme[:, loads.index(channel)].reshape(len(speeds), around, -1)
         direction = np.abs(extremes).argmax(axis=-1, keepdims=True)

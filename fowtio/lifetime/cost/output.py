@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING
 
@@ -18,13 +18,7 @@ if TYPE_CHECKING:
 MILLION = 1e-6
 
 
-def write_cost(
-    study: CostStudy,
-    folder: str | Path | None,
-    *,
-    figures: bool = True,
-    progress: Callable[[str], None] = lambda text: None,
-) -> list[Path]:
+def write_cost(study: CostStudy, folder: str | Path | None, *, figures: bool = True) -> list[Path]:
     """Write the report of a cost study.
 
     Parameters
@@ -33,8 +27,6 @@ def write_cost(
         Folder for `cost.html`, `cost.xlsx` and `figures/`; nothing is written without.
     figures : bool
         Whether the figure is drawn.
-    progress : callable
-        Receives a line of text before every step.
 
     Returns
     -------
@@ -62,7 +54,6 @@ def write_cost(
         sections=sections,
         sheets=[("Designs", [designs]), ("Items", [items]), ("Plating", [plates])],
         figures=figures,
-        progress=progress,
     )
 
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 from pathlib import Path
 
 import numpy as np
@@ -30,11 +30,7 @@ _NO_VERDICT = Verdict(
 
 
 def write_fatigue(
-    study: FatigueStudy,
-    folder: str | Path | None,
-    *,
-    figures: bool = True,
-    progress: Callable[[str], None] = lambda text: None,
+    study: FatigueStudy, folder: str | Path | None, *, figures: bool = True
 ) -> list[Path]:
     """Write the report of a lifetime.
 
@@ -45,8 +41,6 @@ def write_fatigue(
         site, in `results`.
     figures : bool
         Whether figures are drawn.
-    progress : callable
-        Receives a line of text before every step.
 
     Returns
     -------
@@ -99,7 +93,6 @@ def write_fatigue(
         sections=sections,
         sheets=[(name, [table]) for name, table in sheets.items()],
         figures=figures,
-        progress=progress,
     )
 
 

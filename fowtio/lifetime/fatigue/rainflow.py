@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
 from dataclasses import dataclass
 
 import numpy as np
 
 from fowtio.analysis.rainflow import counted_equivalent
 from fowtio.lifetime.state_loads import TableLoads, stress_spectra
+from fowtio.progress import log
 from fowtio.study.load_cases import LoadCase
 from model.loads.fatigue import equivalent_range, gaussian_histories, range_distribution
 from model.loads.lifetime import Damage
@@ -46,14 +46,7 @@ class RainflowCheck:
 
 
 def rainflow_check(
-    loads: TableLoads,
-    damage: Damage,
-    point: int,
-    row: np.ndarray,
-    *,
-    hours: int = 5,
-    seed: int = 1,
-    progress: Callable[[str], None] = lambda text: None,
+    loads: TableLoads, damage: Damage, point: int, row: np.ndarray, *, hours: int = 5, seed: int = 1
 ) -> RainflowCheck:
     """Compare the spectral method with rainflow counting.
 
@@ -69,16 +62,14 @@ def rainflow_check(
         Hours to synthesise of each state.
     seed : int
         Of the histories.
-    progress : callable
-        Receives a line of text before every step.
     """
     by_state = damage.by_state[:, point]
     states = np.argsort(by_state)[::-1][:MOST_STATES]
     states = states[by_state[states] > 0]
-    progress("stress histories for rainflow")
+    log.info("stress histories for rainflow")
     rng, counted = np.random.default_rng(seed), []
     for k, spectrum in enumerate(stress_spectra(loads, states.tolist(), row), start=1):
-        progress(f"rainflow of {k} of {len(states)} states")
+        log.info(f"rainflow of {k} of {len(states)} states")
         histories = gaussian_histories(spectrum, loads.model.omega, 3600.0, STEP, rng, hours)
         slopes = np.array(SLOPES)[:, None]
         counted.append(counted_equivalent(histories[..., None], STEP, slopes)[:, 0])

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from functools import cached_property
 
@@ -21,6 +21,7 @@ from fowtio.lifetime.fatigue.ultimate import UltimateLoads, ultimate_loads
 from fowtio.lifetime.fatigue.verdicts import LifeCheck, life_checks
 from fowtio.lifetime.load_cases import FATIGUE, FATIGUE_PARKED, site_load_cases
 from fowtio.lifetime.state_loads import TableLoads, table_loads
+from fowtio.progress import accepts_progress, log
 from fowtio.study.case import Study
 from fowtio.study.load_cases import LoadCase
 from fowtio.study.site import Site
@@ -215,6 +216,7 @@ class FatigueStudy:
         return tuple(life_checks(self)) if self.has_verdict else ()
 
 
+@accepts_progress
 def fatigue_study(
     case: Study,
     site: Site | None = None,
@@ -224,7 +226,6 @@ def fatigue_study(
     return_period: float = 50.0,
     verify: int = 0,
     seed: int = 1,
-    progress: Callable[[str], None] = lambda text: None,
 ) -> FatigueStudy:
     """Fatigue and design loads of a turbine over a lifetime.
 
@@ -243,8 +244,6 @@ def fatigue_study(
         Hours to synthesise for rainflow counting of the ten states with most damage; 0 for none.
     seed : int
         Of these histories.
-    progress : callable
-        Receives a line of text before every step.
 
     Raises
     ------
@@ -262,7 +261,7 @@ def fatigue_study(
         raise ModelError(f"{case.path}: no load cases; name a site or a table of load cases")
     duration = case.settings.duration if site is None else 3600 * site.state_duration
     try:
-        loads = table_loads(case, states, duration=duration, progress=progress)
+        loads = table_loads(case, states, duration=duration)
     except ModelError as error:
         if causes := basis_alerts(states):  # nearly steady wind can prevent convergence
             raise ModelError("\n".join(map(str, (error, *causes)))) from error
@@ -279,7 +278,7 @@ def fatigue_study(
     factor = concentration * thickness_factor(curve, section.thickness)
     angles = 2 * np.pi * np.arange(settings.points) / settings.points
     rows = stress_rows(section, angles)
-    progress("damage")
+    log.info("damage")
     tower = _damage(moments_around(rows, loads.tower), loads, curve, factor, settings)
     life = loads.take(lambda state: state.design_case in (FATIGUE, FATIGUE_PARKED))
     severe = loads.take(lambda state: state.design_case == "1.6")
@@ -289,9 +288,7 @@ def fatigue_study(
     check = None
     if verify and tower.total.any():
         worst = int(np.argmax(tower.total))
-        check = rainflow_check(
-            loads, tower, worst, rows[worst], hours=verify, seed=seed, progress=progress
-        )
+        check = rainflow_check(loads, tower, worst, rows[worst], hours=verify, seed=seed)
     lines = _line_fatigue(loads, settings)
     return FatigueStudy(
         site=site,

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import string
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 from dataclasses import replace
 from typing import Any
 
@@ -13,6 +13,7 @@ from fowtio.analysis.analyse import as_tables_do, spectra_of_states, state_respo
 from fowtio.analysis.assembly import Assembly, OperatingPoint, build
 from fowtio.analysis.turbine.controlled import ClosedLoopRotor
 from fowtio.floater.scene import Scene, deck_scene
+from fowtio.progress import log
 from fowtio.report.quantities import (
     CHANNEL_DOFS,
     display_unit,
@@ -85,28 +86,24 @@ def numbers(values: np.ndarray, letters: int = 2) -> dict[str, Any]:
     }
 
 
-def design_data(
-    model: Assembly, *, brief: bool = False, progress: Callable[[str], None] = lambda text: None
-) -> dict[str, Any]:
+def design_data(model: Assembly, *, brief: bool = False) -> dict[str, Any]:
     """Return all that the page needs of one design, in SI units.
 
     Parameters
     ----------
     brief : bool
         Only the operating points and headings of the study, and not more than four points.
-    progress : callable
-        Receives a line of text before every step.
     """
     known, outputs, points, amplitudes = model.points, model.points[0].outputs, [], []
     if brief:
         chosen = known[:: -(-len(known) // _BRIEF)]
     else:
         compass = {point.wind_speed for point in known}
-        model = _at_all_speeds(model, progress)
+        model = _at_all_speeds(model)
         chosen = sorted(model.points, key=lambda p: p.wind_speed)
     root = _band_roots(model.omega)
     for point in chosen:
-        progress(f"solving the seas of {point.label}")
+        log.info(f"solving the seas of {point.label}")
         around = not brief and point.wind_speed in compass
         data, amplitude = _point_data(model, point, around)
         points.append(data)
@@ -137,14 +134,14 @@ def further_speeds(model: Assembly) -> list[float]:
     return [float(s) for s in speeds if min(abs(s - k) for k in known) > 0.25]
 
 
-def _at_all_speeds(model: Assembly, progress: Callable[[str], None]) -> Assembly:
+def _at_all_speeds(model: Assembly) -> Assembly:
     """Return the model as tables of states have it, also at the further speeds of the control.
 
     There in the wind of the study's first state with wind.
     """
     further, windy = further_speeds(model), [s for s in model.states if s.wind_speed]
     states = [replace(windy[0], name=f"{speed:g} m/s", wind_speed=speed) for speed in further]
-    return build(as_tables_do(model.case), states=[*model.states, *states], progress=progress)
+    return build(as_tables_do(model.case), states=[*model.states, *states])
 
 
 def _start(states: Sequence[LoadCase]) -> dict[str, float]:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import datetime
 import json
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 from html import escape
 from pathlib import Path
 
@@ -15,6 +15,7 @@ from fowtio import __version__
 from fowtio.alerts import require_plausible
 from fowtio.analysis.assembly import Assembly
 from fowtio.atomic import write_file
+from fowtio.progress import accepts_progress
 from fowtio.report.serialise import plain
 from fowtio.resources import template_folder
 from fowtio.results.explorer.data import design_data
@@ -23,13 +24,8 @@ from fowtio.results.explorer.surface import DEGREES, HEIGHTS, PERIODS, STEEPEST
 _REPORT = "report.html"  # beside which a brief page stands
 
 
-def write_explorer(
-    models: Sequence[Assembly],
-    path: str | Path,
-    *,
-    brief: bool = False,
-    progress: Callable[[str], None] = lambda text: None,
-) -> Path:
+@accepts_progress
+def write_explorer(models: Sequence[Assembly], path: str | Path, *, brief: bool = False) -> Path:
     """Write the explorer of one design, or of two side by side.
 
     Parameters
@@ -38,8 +34,6 @@ def write_explorer(
         HTML file.
     brief : bool
         Only operating points and headings of the study, as in the page beside a report.
-    progress : callable
-        Receives a line of text before every step.
 
     Raises
     ------
@@ -52,7 +46,7 @@ def write_explorer(
         raise ValueError(f"the explorer shows one design or two, not {len(models)}")
     for model in models:
         require_plausible(model.alerts)
-    designs = [design_data(model, brief=brief, progress=progress) for model in models]
+    designs = [design_data(model, brief=brief) for model in models]
     errors = np.abs(np.concatenate([p.pop("errors") for d in designs for p in d["points"]]))
     data = {
         "heights": HEIGHTS,

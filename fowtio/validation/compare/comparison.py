@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -10,6 +10,7 @@ import numpy as np
 
 from fowtio.alerts import WARNING, Alert
 from fowtio.errors import ModelError
+from fowtio.progress import accepts_progress
 from fowtio.report.quantities import unique_labels
 from fowtio.results.labelled import Plots
 from fowtio.validation.compare.sources import Side, Source, read_source
@@ -77,12 +78,9 @@ class Comparison:
         return "\n".join(table._repr_html_() for table in all_tables(self))
 
 
+@accepts_progress
 def compare(
-    paths: Sequence[str | Path],
-    *,
-    state: str | None = None,
-    discard: float | None = None,
-    progress: Callable[[str], None] = lambda text: None,
+    paths: Sequence[str | Path], *, state: str | None = None, discard: float | None = None
 ) -> Comparison:
     """Compare studies, decks, results, time series and spectra of other programs.
 
@@ -95,8 +93,6 @@ def compare(
         series or RAFT's spectra, the state with the most similar sea and wind.
     discard : float, optional
         Start of time series that is left out [s].
-    progress : callable
-        Receives a line of text before every step.
 
     Raises
     ------
@@ -107,8 +103,7 @@ def compare(
         raise ModelError("a comparison needs at least two studies or files")
     labels = unique_labels(paths)
     sources = tuple(
-        read_source(path, label, discard=discard, progress=progress)
-        for path, label in zip(paths, labels, strict=True)
+        read_source(path, label, discard=discard) for path, label in zip(paths, labels, strict=True)
     )
     states = tuple(_states(sources, state))
     return Comparison(sources=sources, states=states, alerts=tuple(_alerts(sources, states)))

@@ -240,11 +240,7 @@ def _lines(curves: Sequence[Curves], values: Sequence[np.ndarray], **look: float
 
 
 def write_comparison(
-    comparison: Comparison,
-    folder: str | Path,
-    *,
-    figures: bool = True,
-    progress: Callable[[str], None] = lambda text: None,
+    comparison: Comparison, folder: str | Path, *, figures: bool = True
 ) -> list[Path]:
     """Write a comparison into a folder; all files appear or none.
 
@@ -254,8 +250,6 @@ def write_comparison(
         Folder for `comparison.html`, `comparison.xlsx` and `figures/`.
     figures : bool
         Whether figures are drawn.
-    progress : callable
-        Receives a line of text before every step.
 
     Returns
     -------
@@ -287,7 +281,6 @@ def write_comparison(
         inputs=[p for p in paths if p.is_file()],
         command=f"fowtio compare {' '.join(map(str, paths))}",
         figures=figures,
-        progress=progress,
     )
 
 

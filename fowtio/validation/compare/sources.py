@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
+from collections.abc import Mapping
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import TYPE_CHECKING
@@ -16,6 +16,7 @@ from fowtio.formats.openfast.output import OPENFAST_OUT, TimeSeries
 from fowtio.formats.raft import RAFT_SPECTRA, ResponseSpectra
 from fowtio.formats.results import RESULTS
 from fowtio.formats.series import SERIES_CSV, SERIES_NETCDF
+from fowtio.progress import log, prefixed
 from fowtio.report.curves import Curves
 from fowtio.results.study_results import run_study
 from fowtio.validation.reference.records import WAVE, WIND, find_channel, in_si
@@ -114,13 +115,7 @@ class Source:
     __repr__ = brief_repr
 
 
-def read_source(
-    path: str | Path,
-    label: str,
-    *,
-    discard: float | None = None,
-    progress: Callable[[str], None] = lambda text: None,
-) -> Source:
+def read_source(path: str | Path, label: str, *, discard: float | None = None) -> Source:
     """Return the results of a study or file; studies and decks are analysed.
 
     Parameters
@@ -132,8 +127,6 @@ def read_source(
         Name in tables and figures.
     discard : float, optional
         Start of time series that is left out [s]; by default `DISCARD`, at most a quarter.
-    progress : callable
-        Receives a line of text before every step.
 
     Raises
     ------
@@ -142,11 +135,12 @@ def read_source(
     """
     path = Path(path)
     if path.suffix.lower() in (".fowt", ".fst"):
-        results = run_study(path, progress=lambda text: progress(f"{label}: {text}"))
+        with prefixed(label):
+            results = run_study(path)
         if not results.loads:
             raise ModelError(f"{path}: no state can be solved; fowtio check {path} says why")
         return _of_results(results.to_xarray(), label, path, "analysed now")
-    progress(f"reading {path}")
+    log.info(f"reading {path}")
     file = path / "results.nc" if (path / "results.nc").is_file() else path
     found = recognise(file)
     if found is RESULTS:

@@ -116,21 +116,11 @@ def _section(summary: InputSummary) -> Section:
     )
 
 
-def report_comparison(
-    case: Study, summary: InputSummary, folder: Path, figures: bool, progress: Callable[[str], None]
-) -> Outcome:
+def report_comparison(case: Study, summary: InputSummary, folder: Path, figures: bool) -> Outcome:
     """Compare the records with the model and write validation.html with the changes."""
-    compared, table = (
-        validate_study(case, progress=progress),
-        reference_table(case, case.path.parent),
-    )
+    compared, table = (validate_study(case), reference_table(case, case.path.parent))
     files = write_validation(
-        compared,
-        folder,
-        figures=figures,
-        progress=progress,
-        appendix=[_section(summary)],
-        alerts=summary.alerts,
+        compared, folder, figures=figures, appendix=[_section(summary)], alerts=summary.alerts
     )
 
     def show() -> None:

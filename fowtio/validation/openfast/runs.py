@@ -8,7 +8,7 @@ import re
 import shutil
 import subprocess
 import sys
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path
 
@@ -27,6 +27,7 @@ from fowtio.formats.openfast.native import (
     require_permission,
 )
 from fowtio.parallel import claim_folder, workers
+from fowtio.progress import log
 from fowtio.study.case import STUDY_FILE, Study
 from fowtio.study.load_cases import SAME_SPEED, LoadCase
 from fowtio.study.references import Reference
@@ -91,21 +92,8 @@ class Plan:
     as_is: bool = False
 
 
-def write_runs(
-    case: Study,
-    folder: Path,
-    plan: Plan,
-    progress: Callable[[str], None] = lambda text: None,
-    note: Callable[[str], None] = lambda text: None,
-) -> tuple[Study, tuple[Run, ...]]:
+def write_runs(case: Study, folder: Path, plan: Plan) -> tuple[Study, tuple[Run, ...]]:
     """Write the input files of all runs, each in its folder below `folder`.
-
-    Parameters
-    ----------
-    progress : callable
-        Receives a line of text before every step.
-    note : callable
-        Receives a remark when the records will be too short to be judged.
 
     Returns
     -------
@@ -119,10 +107,10 @@ def write_runs(
         A state cannot be run, the deck names a library that is not allowed, or the folder has
         records of another input.
     """
-    model = build(case, progress=progress)
+    model = build(case)
     states = _chosen(model, plan.states)
     if plan.duration >= TEST_RUN:
-        _note_short_records(model, states, plan.duration, note)
+        _note_short_records(model, states, plan.duration)
     deck = model.deck
     require_coefficients(deck)
     if not plan.as_is and not is_version_5(deck):
@@ -131,7 +119,7 @@ def write_runs(
                 f"{deck.path}: OpenFAST 5 needs the files of AeroDyn 15 for a load case with wind. "
                 "Run a deck with AeroDyn 14 in its own version, with --as-is and --program."
             )
-        progress("converting the deck to OpenFAST 5")
+        log.info("converting the deck to OpenFAST 5")
         deck = read_deck(write_version_5(deck, work_folder(folder, "deck")))
     runs = [
         _write_run(_planned(model, state, seed, plan), model, deck, folder, plan)
@@ -223,14 +211,7 @@ def record(folder: Path, run: Run) -> Path:
     return inside(folder, f"{run.name}.outb")
 
 
-def run_all(
-    runs: Sequence[Run],
-    folder: Path,
-    program: Path,
-    *,
-    jobs: int = 2,
-    progress: Callable[[str], None] = lambda text: None,
-) -> None:
+def run_all(runs: Sequence[Run], folder: Path, program: Path, *, jobs: int = 2) -> None:
     """Run OpenFAST for all runs that have no record yet.
 
     Parameters
@@ -241,8 +222,6 @@ def run_all(
         OpenFAST, with TurbSim beside it.
     jobs : int
         Runs at a time.
-    progress : callable
-        Receives a line of text after every run.
 
     Raises
     ------
@@ -250,13 +229,10 @@ def run_all(
         With all runs that failed; the records of the others are kept.
     """
     missing = [run for run in runs if not record(folder, run).exists()]
-
-    def tell(done: int, total: int) -> None:
-        progress(f"OpenFAST: {done} of {total} runs done; this takes minutes for each hour")
-
+    message = "OpenFAST: %d of %d runs done; this takes minutes for each hour"
     if missing:
         with workers(jobs, threads=True) as on_workers:
-            found = on_workers(lambda run: _run(run, folder, program), missing, progress=tell)
+            found = on_workers(lambda run: _run(run, folder, program), missing, message=message)
         if errors := [error for error in found if error]:
             raise ModelError("\n".join(errors))
 
@@ -368,14 +344,12 @@ def _chosen(model: Assembly, names: Sequence[str]) -> list[LoadCase]:
     return [known[name] for name in names] or list(model.states)
 
 
-def _note_short_records(
-    model: Assembly, states: Sequence[LoadCase], duration: float, note: Callable[[str], None]
-) -> None:
+def _note_short_records(model: Assembly, states: Sequence[LoadCase], duration: float) -> None:
     """Say before the runs that their records are too short for the slowest motion."""
     points = [model.at_state(state) for state in states]
     slowest = max(slowest_period(p.modes, p.outputs.names) for p in points)
     if duration < MIN_PERIODS * slowest:
-        note(
+        log.warning(
             f"Records of {duration:.0f} s are too short to be judged: they need {MIN_PERIODS:.0f}"
             f" periods of the slowest motion, {np.ceil(MIN_PERIODS * slowest):.0f} s"
             " (--duration)."

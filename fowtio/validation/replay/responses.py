@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field, replace
 
 import numpy as np
 
 from fowtio.errors import ModelError
+from fowtio.progress import log
 from fowtio.validation.reference.counting import ChannelStatistics, counted, expected, of_all
 from fowtio.validation.reference.records import Records
 from fowtio.validation.reference.rotor_wind import RotorWind
@@ -278,7 +279,6 @@ def respond_with_quadratic_drag(
     *,
     low_frequency: str,
     radiation_memory: tuple[float, float] | None,
-    progress: Callable[[str], None] = lambda text: None,
 ) -> dict[str, RecordsResponse]:
     """Solve every wave record with quadratic drag instead of its linearisation.
 
@@ -290,8 +290,6 @@ def respond_with_quadratic_drag(
         Excitation below the data, as in `model.hydro.coefficients.excitation_at`.
     radiation_memory : tuple of float, or None
         Length and step [s] of HydroDyn's radiation kernel.
-    progress : callable
-        Receives a line of text before every record.
 
     Returns
     -------
@@ -329,7 +327,7 @@ def respond_with_quadratic_drag(
     }
 
     def solve(k: int) -> list[np.ndarray]:
-        progress(f"quadratic drag on record {k + 1} of {len(records.waves)}")
+        log.info(f"quadratic drag on record {k + 1} of {len(records.waves)}")
         out, start, elevation = [], None, records.waves[k][:-1]
         force = None
         if model.drift is not None:

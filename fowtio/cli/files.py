@@ -1,0 +1,200 @@
+"""Commands that write studies, and check and convert files."""
+
+from pathlib import Path
+from typing import Annotated
+
+import typer
+
+from fowtio.cli.options import JSON, QUIET, VERBOSE, examples, exit_on_errors, option
+
+app = typer.Typer()
+
+
+@app.command(epilog=examples("init my_study --deck main.fst", "init spar --study oc3_spar"))
+def init(
+    folder: Annotated[Path, typer.Argument(help="new or empty folder")],
+    study: Annotated[
+        str, option("oc4, oc3_spar, iti_barge, mit_tlp, semi_10mw, table31, table34 or table38")
+    ] = "oc4",
+    hydro: Annotated[
+        Path | None, option("hydrodynamic coefficients: file, folder or stem; not with oc4")
+    ] = None,
+    deck: Annotated[
+        Path | None, option("OpenFAST primary file (.fst): write a study of this deck")
+    ] = None,
+    quiet: QUIET = False,
+    json: JSON = False,
+    verbose: VERBOSE = False,
+) -> None:
+    """Write a study to start from.
+
+    It is the study of your own deck (--deck), of the OC4 semisubmersible, or of another reference
+    platform (--study).
+    """
+    from fowtio.floater.references import start_study
+    from fowtio.report.terminal import present
+
+    written, notes = start_study(folder, study, hydro=hydro, deck=deck)
+    present(
+        json,
+        quiet,
+        lambda: {"study": str(written), "notes": notes},
+        lambda: print(
+            "".join(f"note: {note}\n" for note in notes)
+            + f"{written}\nnext: fowtio check {written}    fowtio run {written}"
+        ),
+    )
+
+
+@app.command(
+    epilog=examples(
+        "new",
+        "new spar.toml --depth 320",
+        "new semi_pontoons.toml --turbine iea15mw --site sardinia",
+        "new barge.toml --depth 150 --coefficients bem",
+    )
+)
+def new(
+    hull: Annotated[
+        Path | None,
+        typer.Argument(help="hull file (.toml); without one, an example of each family is written"),
+    ] = None,
+    turbine: Annotated[str, option("nrel5mw, dtu10mw, iea15mw or iea22mw")] = "nrel5mw",
+    depth: Annotated[
+        float | None, option("water depth [m]; default: of the site, else the hull file")
+    ] = None,
+    site: Annotated[
+        str | None, option("site (.site, or a name) whose seas and winds are taken")
+    ] = None,
+    coefficients: Annotated[
+        str, option('quick: approximate, in seconds; bem: by Capytaine (extra "bem")')
+    ] = "quick",
+    current: Annotated[
+        float, option("current that the moorings hold with the greatest thrust [m/s]")
+    ] = 0.5,
+    jobs: Annotated[int, option("number of processes, with bem")] = 2,
+    out: Annotated[
+        Path | None,
+        typer.Option("-o", "--out", help="new folder; default: named after the hull file"),
+    ] = None,
+    json: JSON = False,
+    quiet: QUIET = False,
+    verbose: VERBOSE = False,
+) -> None:
+    """Write a study from the dimensions of a hull.
+
+    Ballast, moorings, coefficients and the OpenFAST deck. Without a hull file, writes examples:
+    spar, semisubmersibles, barge, tension-leg platform.
+    """
+    from fowtio.floater.from_hull import new_study
+    from fowtio.floater.new_output import new_json, show_examples, show_new, write_examples
+    from fowtio.report.terminal import present, progress_line
+
+    if hull is None:
+        files = write_examples(out or Path())
+        shown = [str(file) for file in files]
+        return present(json, quiet, lambda: {"hulls": shown}, lambda: show_examples(files))
+    with progress_line(quiet or json):
+        written = new_study(
+            hull,
+            out,
+            turbine=turbine,
+            depth=depth,
+            site=site,
+            coefficients=coefficients,
+            current=current,
+            jobs=jobs,
+        )
+    present(json, quiet, lambda: new_json(written), lambda: show_new(written))
+
+
+@app.command(epilog=examples("check my_study/oc4.fowt", "check main.outb"))
+def check(
+    path: Annotated[Path, typer.Argument(help="study, deck or any supported file")],
+    json: JSON = False,
+    quiet: QUIET = False,
+    verbose: VERBOSE = False,
+) -> None:
+    """Read a study or any single file and report what it contains.
+
+    For a study or deck: the contributions to the equation of motion and the assumptions. For other
+    files: format, contents and problems.
+    """
+    from fowtio.report.terminal import present, progress_line
+
+    if path.suffix.lower() in (".fowt", ".fst"):
+        from fowtio.results.output import check_json, show_check
+        from fowtio.results.study_results import check_study
+
+        with progress_line(quiet or json):
+            model = check_study(path)
+        present(json, False, lambda: check_json(model), lambda: show_check(model))
+        exit_on_errors(model.alerts)
+    else:
+        from fowtio.files import inspect
+        from fowtio.input_files import inspect_input
+        from fowtio.report.inspection import inspection_json, show_inspection
+
+        summary = inspect_input(path) or inspect(path)
+        present(json, quiet, lambda: inspection_json(summary), lambda: show_inspection(summary))
+
+
+@app.command(
+    epilog=examples(
+        "convert hull.AH1 hull.1",
+        "convert main.outb main.csv",
+        "convert MAP.dat MoorDyn.dat --depth 200",
+    )
+)
+def convert(
+    source: Annotated[Path, typer.Argument(help="file, folder, or stem of a WAMIT set")],
+    target: Annotated[
+        Path, typer.Argument(help="file, stem or folder to write; the suffix sets the format")
+    ],
+    to: Annotated[
+        str | None,
+        option("format: wamit, capytaine, map, moordyn, moordyn1, outb, out, csv, netcdf"),
+    ] = None,
+    body: Annotated[int | None, option("number of the body, from 1")] = None,
+    length: Annotated[float | None, option("ULEN of the WAMIT files read [m]")] = None,
+    target_length: Annotated[float | None, option("ULEN of the WAMIT files written [m]")] = None,
+    density: Annotated[float | None, option("water density [kg/m3]")] = None,
+    gravity: Annotated[float | None, option("gravity [m/s2]")] = None,
+    depth: Annotated[float | None, option("water depth [m]")] = None,
+    frequency: Annotated[str | None, option("first column of WAMIT files: period or omega")] = None,
+    volume: Annotated[float | None, option("displaced volume [m3], for files without it")] = None,
+    mass: Annotated[float | None, option("mass whose weight the hydrostatics include [kg]")] = None,
+    centre: Annotated[
+        tuple[float, float, float] | None, option("centre of that mass, x y z [m]")
+    ] = None,
+    json: JSON = False,
+    quiet: QUIET = False,
+    verbose: VERBOSE = False,
+) -> None:
+    """Convert a file to an equivalent format.
+
+    Hydrodynamic coefficients, moorings, time series, metocean records, results of fowtio.
+    """
+    from fowtio.conversion import convert as change
+    from fowtio.report.serialise import document
+    from fowtio.report.terminal import present, show_list
+
+    if (mass is None) != (centre is None):
+        raise typer.BadParameter("--mass and --centre belong together")
+    written = change(
+        source,
+        target,
+        to=to,
+        body=body,
+        length=length,
+        target_length=target_length,
+        density=density,
+        gravity=gravity,
+        depth=depth,
+        frequency=frequency,
+        volume=volume,
+        weight=None if mass is None else (mass, centre),
+    )
+    title = f"{source}: {written.read_as}, written as {written.written_as}"
+    lines = [*map(str, written.files), *(f"note: {n}" for n in written.notes)]
+    present(json, quiet, lambda: document(written), lambda: show_list(title, lines))

@@ -1,0 +1,147 @@
+"""Commands that export and simulate FMUs."""
+
+from pathlib import Path
+from typing import Annotated
+
+import typer
+
+from fowtio.atomic import output_folder
+from fowtio.cli.options import (
+    CASE,
+    DECK_LIBRARIES,
+    EXIT_CHECK,
+    JSON,
+    QUIET,
+    VERBOSE,
+    examples,
+    folder_option,
+    option,
+)
+from fowtio.progress import log
+
+app = typer.Typer()
+
+
+@app.command(
+    epilog=examples(
+        "fmu my_study/oc4.fowt --check", "fmu my_study/oc4.fowt --controller none -o turbine.fmu"
+    )
+)
+def fmu(
+    case: CASE,
+    out: Annotated[
+        Path | None, typer.Option("-o", "--out", help="FMU or folder; default: as the study")
+    ] = None,
+    state: Annotated[str | None, option("state to linearise about; default: the first")] = None,
+    fmi: Annotated[str, option("FMI version: 2, 3 or both")] = "2",
+    inputs: Annotated[
+        str,
+        option(
+            "comma-separated: elevation, wave_force, sea, wind, turbulence, rotor, "
+            "platform_force, tower_force, all"
+        ),
+    ] = "all",
+    controller: Annotated[
+        str, option("deck: the deck's controller inside; none: pitch and torque from outside")
+    ] = "deck",
+    point: Annotated[
+        list[str] | None, option("connection point, such as crane=20,0,15 (m); repeatable")
+    ] = None,
+    heading: Annotated[
+        list[float] | None,
+        option("heading of the waves of Wave.Elevation, Wave.Elevation2, ... [deg]; repeatable"),
+    ] = None,
+    moorings: Annotated[
+        bool, option("mooring lines inside; without, their fairleads are connection points")
+    ] = True,
+    interface: Annotated[
+        str, option("cs: Co-Simulation alone; both: also Model Exchange")
+    ] = "both",
+    order: Annotated[
+        int | None, option("states to keep by balanced reduction; default: all")
+    ] = None,
+    platform: Annotated[
+        str, option("linux64, win64, aarch64, darwin64, darwin_arm or all")
+    ] = "linux64",
+    check: Annotated[
+        bool, typer.Option("--check", help="validate it, compare it with the model")
+    ] = False,
+    json: JSON = False,
+    quiet: QUIET = False,
+    verbose: VERBOSE = False,
+) -> None:
+    """Export the model as an FMU.
+
+    For co-simulation and model exchange, over the wind speeds of the study.
+    """
+    from fowtio.fmu.check import check_fmu
+    from fowtio.fmu.export import export_study, parse_options
+    from fowtio.fmu.output import export_json, show_export
+    from fowtio.report.terminal import present, progress_line
+
+    options = parse_options(fmi, inputs, interface, point or [], heading or [])
+    options |= {"state": state, "controller": controller, "moorings": moorings}
+    with progress_line(quiet or json):
+        exported = export_study(case, out, order=order, platform=platform, **options)
+        found = check_fmu(exported) if check else []
+    present(json, quiet, lambda: export_json(exported, found), lambda: show_export(exported, found))
+    if not all(f.passed for f in found):
+        raise typer.Exit(EXIT_CHECK)
+
+
+@app.command(
+    epilog=examples("simulate oc4.fmu --start Sea.Hs=3", "simulate oc4.fmu --elevation main.outb")
+)
+def simulate(
+    path: Annotated[Path, typer.Argument(help="FMU file")],
+    out: Annotated[Path | None, folder_option("results/NAME")] = None,
+    json: JSON = False,
+    quiet: QUIET = False,
+    verbose: VERBOSE = False,
+    elevation: Annotated[
+        Path | None, option("OpenFAST output (.outb, .out) whose waves and wind drive the FMU")
+    ] = None,
+    controller: Annotated[
+        Path | None, option("input file of ROSCO (DISCON.IN), which then controls pitch and torque")
+    ] = None,
+    library: Annotated[
+        Path | None, option("another controller with a Bladed interface; default: package rosco")
+    ] = None,
+    allow_deck_libraries: DECK_LIBRARIES = False,
+    duration: Annotated[
+        float | None, option("duration [s]; default: 600, or that of the OpenFAST output")
+    ] = None,
+    step: Annotated[float | None, option("time step [s]; default: 0.1")] = None,
+    discard: Annotated[
+        float | None, option("start that is not compared [s]; default: 2000, at most half")
+    ] = None,
+    start: Annotated[
+        list[str] | None, option("parameter and value, such as Sea.Hs=3; repeatable")
+    ] = None,
+    figures: Annotated[bool, option("draw figures")] = True,
+) -> None:
+    """Simulate an FMU and compare it with an OpenFAST simulation."""
+    from fowtio.fmu.output import show_simulation, simulation_json, write_simulation
+    from fowtio.fmu.simulation.simulate import simulate_fmu, start_values
+    from fowtio.report.terminal import present, progress_line
+
+    with progress_line(quiet or json):
+        log.info("simulating")
+        simulation = simulate_fmu(
+            path,
+            duration=duration,
+            step=step,
+            elevation=elevation,
+            controller=controller,
+            library=library,
+            start=start_values(start or []),
+            discard=discard,
+            allow_deck_libraries=allow_deck_libraries,
+        )
+        files = write_simulation(simulation, output_folder(out, path.stem), figures=figures)
+    present(
+        json,
+        quiet,
+        lambda: simulation_json(simulation, files),
+        lambda: show_simulation(simulation, files),
+    )

@@ -1,0 +1,173 @@
+"""Commands that evaluate sites and lifetime loads."""
+
+from pathlib import Path
+from typing import Annotated
+
+import typer
+
+from fowtio.cli.options import (
+    CASE,
+    JSON,
+    OUT,
+    QUIET,
+    VERBOSE,
+    examples,
+    exit_on_errors,
+    folder_option,
+    option,
+)
+
+app = typer.Typer()
+
+
+@app.command(
+    epilog=examples("contour tuscany --return-period 50", "contour record.csv -o results/site")
+)
+def contour(
+    site: Annotated[
+        str, typer.Argument(help="site file (.site), name of a site of fowtio, or metocean record")
+    ],
+    return_period: Annotated[
+        float, typer.Option("--return-period", help="return period [years]")
+    ] = 50.0,
+    speed: Annotated[
+        list[float] | None, option("hub wind speed of an isoline [m/s]; repeatable")
+    ] = None,
+    hub_height: Annotated[float | None, option("hub height [m]; needed with a record")] = None,
+    depth: Annotated[float | None, option("water depth [m]; needed with a record")] = None,
+    wind_height: Annotated[
+        float | None, option("height of the wind speeds of a record [m]; default: 10")
+    ] = None,
+    shear: Annotated[float | None, option("wind shear exponent; default: 0.14")] = None,
+    wind: Annotated[
+        str,
+        option("Weibull distribution of the wind: two_parameter, three_parameter, exponentiated"),
+    ] = "exponentiated",
+    method: Annotated[str, option("fit: likelihood or least_squares")] = "likelihood",
+    case: Annotated[Path | None, option("study whose worst state on the contour is sought")] = None,
+    channel: Annotated[str, option("channel of the worst state, with --case")] = "TwrBsMxyt",
+    figures: Annotated[bool, option("draw figures")] = True,
+    out: OUT = None,
+    json: JSON = False,
+    quiet: QUIET = False,
+    verbose: VERBOSE = False,
+) -> None:
+    """Environmental contours of a site or of a metocean record.
+
+    A joint distribution is fitted to a record. With --case the worst state on the contour is
+    sought.
+    """
+    from fowtio.lifetime.contours.output import contours_json, show_contours, write_contours
+    from fowtio.lifetime.contours.study import open_contours
+    from fowtio.report.terminal import present, progress_line
+
+    with progress_line(quiet or json):
+        study = open_contours(
+            site,
+            return_period,
+            speed,
+            hub_height=hub_height,
+            depth=depth,
+            wind_height=wind_height,
+            shear=shear,
+            wind=wind,
+            method=method,
+            case=case,
+            channel=channel,
+        )
+        files = write_contours(study, out, figures=figures)
+    present(json, quiet, lambda: contours_json(study, files), lambda: show_contours(study, files))
+
+
+@app.command("fatigue", hidden=True)
+@app.command(
+    epilog=examples(
+        "loads my_study/oc4.fowt --site fino1",
+        "loads my_study/oc4.fowt --cases cases.csv --life 30",
+    )
+)
+def loads(
+    case: CASE,
+    site: Annotated[
+        str | None, option("site (.site, or a name) whose design load cases are evaluated")
+    ] = None,
+    cases: Annotated[
+        Path | None, option("table of load cases (.csv, .xlsx); default: the states of the study")
+    ] = None,
+    curve: Annotated[str, option("S-N curve of DNV-RP-C203: B1 to W3")] = "D",
+    environment: Annotated[
+        str, option("air, seawater (cathodic protection) or free_corrosion")
+    ] = "air",
+    life: Annotated[float, option("design life [years]")] = 25.0,
+    design_factor: Annotated[float, option("design fatigue factor (DFF) of the tower")] = 3.0,
+    mooring_factor: Annotated[
+        float, option("design fatigue factor (DFF) of the mooring lines")
+    ] = 5.0,
+    diameter: Annotated[
+        float | None, option("diameter of the tower base [m]; default: of the deck")
+    ] = None,
+    wall: Annotated[
+        float | None, option("wall of the tower base [m]; default: of the deck")
+    ] = None,
+    concentration: Annotated[
+        float | None, option("stress concentration factor; default: of a girth weld")
+    ] = None,
+    method: Annotated[
+        str, option("cycle distribution: dirlik, tovo_benasciutti, zhao_baker, narrow_band")
+    ] = "dirlik",
+    mooring: Annotated[
+        str, option("lines: studless_chain, studlink_chain, six_strand_wire, spiral_strand_wire")
+    ] = "studless_chain",
+    mooring_diameter: Annotated[
+        float | None, option("nominal diameter of the lines [m]; default: from the mass per length")
+    ] = None,
+    return_period: Annotated[
+        float, typer.Option("--return-period", help="return period of the ultimate loads [years]")
+    ] = 50.0,
+    verify: Annotated[
+        bool, typer.Option("--verify", help="check the ten worst states by rainflow counting")
+    ] = False,
+    hours: Annotated[int, option("hours synthesised of each, with --verify")] = 5,
+    figures: Annotated[bool, option("draw figures")] = True,
+    out: Annotated[Path | None, folder_option("results/NAME_loads")] = None,
+    json: JSON = False,
+    quiet: QUIET = False,
+    verbose: VERBOSE = False,
+) -> None:
+    """Fatigue, extremes and the governing case of many load cases.
+
+    Load cases of IEC 61400-3-2 for a site, or those of a table.
+    """
+    from fowtio.lifetime.fatigue.output import fatigue_json, show_fatigue, write_fatigue
+    from fowtio.lifetime.fatigue.study import FatigueSettings, fatigue_study, tower_section
+    from fowtio.report.terminal import present, progress_line
+    from fowtio.study.case import load
+    from fowtio.study.load_case_table import read_load_cases
+    from fowtio.study.site import load_site
+
+    if site is not None and cases is not None:
+        raise typer.BadParameter("give --site or --cases, not both")
+    settings = FatigueSettings(
+        detail=curve,
+        environment=environment,
+        years=life,
+        design_factor=design_factor,
+        mooring_factor=mooring_factor,
+        section=tower_section(diameter, wall),
+        concentration=concentration,
+        method=method,
+        mooring=mooring,
+        mooring_diameter=mooring_diameter,
+    )
+    with progress_line(quiet or json):
+        study = fatigue_study(
+            load(case),
+            None if site is None else load_site(site),
+            states=None if cases is None else read_load_cases(cases),
+            settings=settings,
+            return_period=return_period,
+            verify=hours if verify else 0,
+        )
+        files = write_fatigue(study, out, figures=figures)
+    present(json, quiet, lambda: fatigue_json(study, files), lambda: show_fatigue(study, files))
+    exit_on_errors(study.alerts)

@@ -1,0 +1,97 @@
+"""The program: its commands, error messages and exit statuses."""
+
+import signal
+import sys
+import threading
+from collections.abc import Iterator
+from contextlib import contextmanager
+from typing import Annotated
+
+import typer
+
+from fowtio.cli import analysis, design, files, fmu, loads, validation
+from fowtio.cli.options import EXIT_CHECK, EXIT_INPUT, EXIT_INTERRUPTED, EXIT_TERMINATED
+
+app = typer.Typer(
+    name="fowtio", no_args_is_help=True, rich_markup_mode=None, pretty_exceptions_enable=False
+)
+for _module in (files, analysis, validation, loads, design, fmu):
+    app.add_typer(_module.app)
+
+
+def _print_version(wanted: bool) -> None:
+    if wanted:
+        from fowtio import __version__
+
+        print(f"fowtio {__version__}")
+        raise typer.Exit
+
+
+@app.callback()
+def program(
+    version: Annotated[
+        bool,
+        typer.Option("--version", callback=_print_version, is_eager=True, help="print the version"),
+    ] = False,
+) -> None:
+    """Frequency-domain model of a floating wind turbine, read from its OpenFAST deck."""
+
+
+def main() -> None:
+    """Run the command line; errors are printed without a traceback.
+
+    The exit status is 3 for a failed check and 1 for other errors.
+    """
+    from fowtio.errors import CheckError, FowtioError
+    from fowtio.report.terminal import accept_any_encoding
+
+    accept_any_encoding()
+    try:
+        with _cleaning_up_on_termination():
+            app()
+    except (KeyboardInterrupt, SystemExit) as stop:
+        code = EXIT_INTERRUPTED if isinstance(stop, KeyboardInterrupt) else stop.code
+        if code in (EXIT_INTERRUPTED, EXIT_TERMINATED):
+            print(f"interrupted; {_after_interruption(sys.argv[1:])}", file=sys.stderr)
+        sys.exit(code)
+    except CheckError as error:
+        print(f"error: {error}", file=sys.stderr)
+        sys.exit(EXIT_CHECK)
+    except FowtioError as error:
+        message = f"error: {error}"
+    except OSError as error:
+        place = f"{error.filename}: " if error.filename else ""
+        message = f"error: {place}{error.strerror or error}"
+    except MemoryError:
+        message = "error: not enough memory; use fewer frequencies, headings or states"
+    except Exception as error:
+        if "--verbose" in sys.argv:
+            raise
+        message = (
+            f"internal error: {type(error).__name__}: {error}\n"
+            "This is an error in fowtio; --verbose prints the traceback."
+        )
+    else:
+        return
+    print(message, file=sys.stderr)
+    sys.exit(EXIT_INPUT)
+
+
+def _after_interruption(arguments: list[str]) -> str:
+    """Return what an interrupted command leaves behind."""
+    if arguments[:1] in (["bem"], ["optimise"]) or arguments[:2] == ["database", "build"]:
+        return "the same command continues from what is finished"
+    return "no incomplete files are left"
+
+
+@contextmanager
+def _cleaning_up_on_termination() -> Iterator[None]:
+    """Let SIGTERM remove temporary files, as an interruption does."""
+    if threading.current_thread() is not threading.main_thread():
+        yield  # other threads cannot receive signals
+        return
+    before = signal.signal(signal.SIGTERM, lambda *_: sys.exit(EXIT_TERMINATED))
+    try:
+        yield
+    finally:
+        signal.signal(signal.SIGTERM, before)

@@ -1,0 +1,74 @@
+"""The logger "fowtio": steps of a computation at level INFO, notices at level WARNING."""
+
+import functools
+import logging
+from collections.abc import Callable, Iterator
+from contextlib import AbstractContextManager, contextmanager
+from contextvars import ContextVar
+from typing import ParamSpec, TypeVar
+
+P = ParamSpec("P")
+R = TypeVar("R")
+
+log = logging.getLogger("fowtio")
+_prefix = ContextVar("prefix", default="")
+
+
+def _add_prefix(record: logging.LogRecord) -> bool:
+    record.msg, record.args = _prefix.get() + record.getMessage(), ()
+    return True
+
+
+log.addFilter(_add_prefix)
+
+
+@contextmanager
+def prefixed(label: str) -> Iterator[None]:
+    """Begin the messages of a block with a label, unless it is empty."""
+    token = _prefix.set(_prefix.get() + (f"{label}: " if label else ""))
+    try:
+        yield
+    finally:
+        _prefix.reset(token)
+
+
+@contextmanager
+def handled_by(handler: logging.Handler) -> Iterator[None]:
+    """Pass the messages of a block to a handler, and close it afterwards."""
+    level = log.level
+    log.setLevel(min(log.getEffectiveLevel(), logging.INFO))
+    log.addHandler(handler)
+    try:
+        yield
+    finally:
+        log.removeHandler(handler)
+        log.setLevel(level)
+        handler.close()
+
+
+def sent_to(
+    receive: Callable[[str], object], level: int = logging.INFO
+) -> AbstractContextManager[None]:
+    """Pass the text of each message of a block to a function."""
+
+    class Callback(logging.Handler):
+        def emit(self, record: logging.LogRecord) -> None:
+            receive(record.getMessage())
+
+    return handled_by(Callback(level))
+
+
+def accepts_progress(function: Callable[P, R]) -> Callable[P, R]:
+    """Add the keyword `progress`, a function that receives the messages of the call."""
+
+    @functools.wraps(function)
+    def wrapper(*args: P.args, **kwargs: P.kwargs) -> R:
+        receive = kwargs.pop("progress", None)
+        if receive is None:
+            return function(*args, **kwargs)
+        if not callable(receive):
+            raise TypeError(f"progress must be a function such as print, not {receive!r}")
+        with sent_to(receive):
+            return function(*args, **kwargs)
+
+    return wrapper
