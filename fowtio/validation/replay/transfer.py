@@ -267,7 +267,7 @@ def _solution(
         "modes": natural_modes(point.system, point.mean, response.drag_damping),
         "to_wave": solved * interpolated(channels.to_wave[..., index], omega, frequency),
         "to_wind": solved * interpolated(channels.to_wind[:, index], omega, frequency),
-        "to_gusts": solved * interpolated(cross_wind[..., index], omega, frequency),
+        "to_cross_wind": solved * interpolated(cross_wind[..., index], omega, frequency),
         "incoherent": solved * _in_bands(alone * 2 * np.pi, omega, frequency),
         "mean": channels.mean[index],
     }
