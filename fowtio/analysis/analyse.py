@@ -20,14 +20,11 @@ from fowtio.study.case import Study
 from fowtio.study.load_cases import LoadCase
 from model.describe import brief_repr
 from model.dynamics.excitation import Excitation, input_spectra
-from model.environment.sea import directional_spectrum, moments
+from model.environment.sea import directional_spectrum
 from model.environment.wind import WindState
 from model.frequencies import integration_weights
 from model.hydro.slow_drift import with_drift_of, with_wave_drift
-from model.loads.channels import ROTOR_CHANNELS, ChannelResponse, channel_response, response_spectra
-from model.loads.fatigue import wohler_exponents
-from model.loads.non_gaussian import channel_shape
-from model.loads.resultants import Resultants, response_resultants
+from model.loads.channels import ChannelResponse, channel_response, response_spectra
 from model.loads.statistics import Statistics, statistics
 from model.rotor.closed_loop import RotorStatistics
 from model.system.assemble import System
@@ -69,6 +66,7 @@ class StateLoads(Labelled):
     channels: ChannelResponse
     spectra: np.ndarray
     statistics: Statistics
+    resultants: Statistics
     rotor: RotorStatistics | None = None
 
     __repr__ = brief_repr
@@ -77,10 +75,10 @@ class StateLoads(Labelled):
         """Return these results."""
         return (self,)
 
-    @cached_property
-    def resultants(self) -> Resultants:
-        """Offset, heel, nacelle acceleration and tower-base loads in their worst directions."""
-        return response_resultants(self.point.outputs, self.response, self.statistics.duration)
+    @property
+    def peak_period(self) -> np.ndarray:
+        """Periods (c,) at which the PSDs have their maxima [s]."""
+        return 2 * np.pi / self.response.excitation.omega[self.spectra.argmax(axis=0)]
 
     @cached_property
     def largest(self) -> dict[str, float]:
@@ -211,14 +209,8 @@ def channel_loads(
     out = []
     for item in responses:
         channels = state_channels(item.point, item.response)
-        omega, exponents = item.response.excitation.omega, wohler_exponents(channels.names)
         spectra = response_spectra(channels, item.response)
-        shape = channel_shape(item.point.all_outputs, item.response, moments(spectra.T, omega, 0))
-        figures = statistics(
-            spectra, omega, channels.mean, duration, exponents, channels.growth, shape
-        )
-        if item.rotor is not None:
-            figures = _with_rotor(figures, channels, item.rotor)
+        figures = point_statistics(item.point, item.response, item.rotor, duration)
         out.append(
             StateLoads(
                 state=item.state,
@@ -226,7 +218,8 @@ def channel_loads(
                 response=item.response,
                 channels=channels,
                 spectra=spectra,
-                statistics=figures,
+                statistics=figures.select(channels.names),
+                resultants=figures.select(list(figures.cross_moments)),
                 rotor=item.rotor,
             )
         )
@@ -244,15 +237,14 @@ def state_channels(point: OperatingPoint, response: Response) -> ChannelResponse
     return replace(channels, turning=turning)
 
 
-def _with_rotor(
-    figures: Statistics, channels: ChannelResponse, rotor: RotorStatistics
+def point_statistics(
+    point: OperatingPoint, response: Response, rotor: RotorStatistics | None, duration: float
 ) -> Statistics:
-    """Return statistics in which the rotor's channels have those of the simulation."""
-    index = [channels.index(name) for name in ROTOR_CHANNELS]
-    std, extreme, below = (a.copy() for a in (figures.std, figures.extreme, figures.extreme_below))
-    std[index] = rotor.std
-    extreme[index], below[index] = rotor.highest - rotor.mean, rotor.mean - rotor.lowest
-    return replace(figures, std=std, extreme=extreme, extreme_below=below)
+    """Return the statistics of all channels and resultants of an operating point."""
+    added = {}
+    if point.blade_root is not None:
+        added[BLADE_ROOT] = point.blade_root.turning_spectrum(response.excitation.omega)
+    return statistics(point.all_outputs, response, duration, rotor=rotor, added_spectra=added)
 
 
 def state_spectra(model: Assembly, state: LoadCase, omega=None) -> Excitation:

@@ -10,9 +10,13 @@ from functools import cached_property
 import numpy as np
 
 from fowtio.alerts import notes_of, require_plausible, without_values
-from fowtio.analysis.analyse import as_tables_do, spectra_of_states, state_response
+from fowtio.analysis.analyse import (
+    as_tables_do,
+    point_statistics,
+    spectra_of_states,
+    state_response,
+)
 from fowtio.analysis.assembly import Assembly, OperatingPoint, build
-from fowtio.analysis.turbine.blade_root import BLADE_ROOT
 from fowtio.analysis.wind import turbulence_intensity
 from fowtio.errors import ModelError
 from fowtio.progress import log
@@ -20,25 +24,10 @@ from fowtio.study.case import Options, Study
 from fowtio.study.load_cases import LoadCase
 from model.conventions import HOURS_PER_YEAR
 from model.dynamics.excitation import wave_headings
-from model.loads.channels import ROTOR_CHANNELS, channel_growth, channel_mean
 from model.loads.extremes import upcrossing_rate
-from model.loads.fatigue import (
-    equivalent_range,
-    range_distribution,
-    stress_moments,
-    wohler_exponents,
-)
-from model.loads.lifetime import channel_moments, combined_spectra
-from model.loads.non_gaussian import channel_shape
-from model.loads.resultants import (
-    BASE_MOMENT,
-    COMPONENTS,
-    directional_ranges,
-    resultant_statistics,
-    resultant_units,
-    with_projections,
-)
-from model.loads.statistics import expected_deviations
+from model.loads.fatigue import equivalent_range, range_distribution, wohler_exponents
+from model.loads.lifetime import combined_spectra
+from model.loads.resultants import BASE_MOMENT, COMPONENTS, directional_ranges
 from model.rotor.closed_loop import RotorStatistics
 from model.system.response import Response, prepare
 
@@ -186,7 +175,12 @@ def loads_of_states(
 ) -> TableLoads:
     """Return the loads in states at the operating points of a model; see `table_loads`."""
     outputs = model.points[0].all_outputs
-    vectors = resultant_units(outputs)
+    vectors = {
+        n: u
+        for n, pair in COMPONENTS.items()
+        for c, u in zip(outputs.names, outputs.units, strict=True)
+        if c in pair
+    }
     solved, parts = [], []
     for indices, point, response, rotor in responses(model, states):
         log.info(f"{len(solved)} of {len(states)} states solved")
@@ -207,29 +201,14 @@ def _statistics(
     point: OperatingPoint, response: Response, rotor: RotorStatistics | None, duration: float
 ) -> dict[str, np.ndarray]:
     """Return the arrays of `TableLoads` for load cases that were solved together."""
-    outputs, omega = with_projections(point.all_outputs), response.excitation.omega
-    mean, growth = channel_mean(outputs, response), channel_growth(outputs, response)
-    moments = np.maximum(channel_moments(outputs, response), 0.0, dtype=float)
-    if point.blade_root is not None:
-        turning = stress_moments(point.blade_root.turning_spectrum(omega), omega)
-        moments[:, outputs.names.index(BLADE_ROOT)] += turning
-    std, rate = np.sqrt(moments[..., 0]), upcrossing_rate(moments[..., 0], moments[..., 2])
-    shape = channel_shape(outputs, response, moments[..., 0])
-    above, below = expected_deviations(std, rate, duration, growth, shape)
-    if rotor is not None:  # limited by the controller
-        signals = [outputs.names.index(n) for n in ROTOR_CHANNELS if n in outputs.names]
-        moments[:, signals] *= (rotor.std / np.maximum(std[:, signals], 1e-300))[..., None] ** 2
-        above[:, signals] = rotor.highest - rotor.mean
-        below[:, signals] = rotor.mean - rotor.lowest
-    vectors = resultant_statistics(outputs, mean, moments, shape, duration)
-    c = len(point.all_outputs.names)
+    found = point_statistics(point, response, rotor, duration)
     return {
-        "mean": np.hstack([mean[:, :c], vectors.mean]),
-        "moments": np.hstack([moments[:, :c], vectors.moments]),
-        "growth": np.hstack([growth[:, :c], np.ones_like(vectors.mean)]),
-        "highest": np.hstack([(mean + above)[:, :c], vectors.maximum]),
-        "lowest": np.hstack([(mean - below)[:, :c], np.zeros_like(vectors.mean)]),
-        "cross_moments": vectors.cross_moments,
+        "mean": found.mean,
+        "moments": found.moments,
+        "growth": found.growth,
+        "highest": found.maximum,
+        "lowest": found.minimum,
+        "cross_moments": np.stack(list(found.cross_moments.values()), axis=1),
     }
 
 

@@ -235,7 +235,12 @@ def _responses(loads: Sequence[StateLoads]) -> dict[str, Variable]:
 
 def _statistics(loads: Sequence[StateLoads]) -> dict[str, Variable]:
     return {
-        name: Variable("state channel", [getattr(i.statistics, name) for i in loads], text, unit)
+        name: Variable(
+            "state channel",
+            [getattr(i if name == "peak_period" else i.statistics, name) for i in loads],
+            text,
+            unit,
+        )
         for name, text, unit in (
             ("mean", "mean", _CHANNEL),
             ("std", "standard deviation", _CHANNEL),

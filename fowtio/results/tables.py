@@ -23,9 +23,9 @@ from fowtio.report.quantities import (
 from fowtio.report.table import ROW, Column, Table, columns
 from fowtio.study.load_cases import LoadCase
 from model.conventions import DOF_UNITS
+from model.environment.sea import moments
 from model.loads.channels import spectra_by_cause
 from model.loads.resultants import BASE_MOMENT, HEEL, NACELLE_ACCELERATION, OFFSET
-from model.loads.statistics import statistics
 from model.rotor.response import ROTOR_DOFS, ROTOR_SIGNALS
 from model.structure.contributions import Contribution
 from model.system.assemble import all_parts, natural_modes
@@ -475,7 +475,7 @@ def state_statistics(item: StateLoads) -> Table:
     """
     figures, omega = item.statistics, item.response.excitation.omega
     parts = split_spectra(item) if has_wind(item) else ()
-    deviations = [statistics(p, omega, figures.mean, figures.duration).std for p in parts]
+    deviations = [np.sqrt(moments(p.T, omega, 0)) for p in parts]
     rows = []
     for k, name in enumerate(item.channels.names):
         unit, factor = display_unit(item.channels.units[k])
@@ -486,7 +486,7 @@ def state_statistics(item: StateLoads) -> Table:
                 *deviations,
             )
         )
-        periods = (float(figures.zero_crossing_period[k]), _peak(figures.peak_period[k], omega))
+        periods = (float(figures.zero_crossing_period[k]), _peak(item.peak_period[k], omega))
         is_load = item.channels.units[k] in LOAD_UNITS
         rows.append(
             (

@@ -9,7 +9,7 @@ from pathlib import Path
 from fowtio.analysis.analyse import state_spectra
 from fowtio.analysis.assembly import Assembly, build
 from fowtio.study.case import load
-from model.loads.channels import channel_response, linear_outputs, response_spectra
+from model.loads.channels import linear_outputs
 from model.loads.statistics import Statistics, statistics
 from model.system.assemble import equilibrium
 from model.system.response import HydroOnGrid, prepare, solve
@@ -65,8 +65,7 @@ def evaluate(model: Assembly, grid: HydroOnGrid) -> Statistics:
     mean = equilibrium(point.system)
     response = solve(point.system, mean, drive, grid=grid)
     outputs = linear_outputs(point.system, mean, model.deck.elastodyn.structure)
-    channels = channel_response(outputs, response)
-    return statistics(response_spectra(channels, response), drive.omega, channels.mean)
+    return statistics(outputs, response, model.case.settings.duration)
 
 
 def _seconds(function: Callable[[], object]) -> float:

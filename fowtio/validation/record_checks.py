@@ -10,8 +10,8 @@ from scipy.integrate import trapezoid
 from fowtio.validation.reference.records import ERROR, NOTE, WAVE, Finding, Records, file_name
 from fowtio.validation.replay.transfer import TransferModel, slowest_period
 from model.environment.airy import wavenumber
+from model.environment.sea import moments
 from model.loads.channels import ROTOR_CHANNELS, channel_response, response_spectra
-from model.loads.statistics import statistics
 from model.timeseries.estimation import Estimate, estimate
 
 FACTORS = {
@@ -58,7 +58,7 @@ def check_records(
     """
     outputs = model.point.all_outputs
     response = response_spectra(channel_response(outputs, model.response), model.response)
-    std = statistics(response, model.response.excitation.omega, outputs.mean).std
+    std = np.sqrt(moments(response.T, model.response.excitation.omega, 0))
     expected = dict(zip(outputs.names, std, strict=True))
     units = dict(zip(outputs.names, outputs.units, strict=True))
     largest = {u: max(expected[n] for n, v in units.items() if v == u) for u in units.values()}

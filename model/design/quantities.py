@@ -22,10 +22,14 @@ from model.design.evaluate import (
     total_costs,
 )
 from model.design.moored import straight_distance
-from model.loads.extremes import expected_largest, mean_plus_deviation, upcrossing_rate
+from model.loads.extremes import (
+    expected_deviations,
+    expected_largest,
+    mean_plus_deviation,
+    upcrossing_rate,
+)
 from model.loads.fatigue import stress_moments
 from model.loads.peaks import resonance_peak
-from model.loads.statistics import expected_deviations
 
 REST, MEAN, RESPONSE, LIFE = range(4)
 _DEGREE = np.pi / 180

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import lru_cache
 
 import numpy as np
@@ -82,6 +82,20 @@ class Excitation:
     effective_wind: EffectiveWind | None = None
 
     __repr__ = brief_repr
+
+    def take(self, index: int | slice) -> Excitation:
+        """Return the spectra of one load case of a batch, or of several."""
+        sea = self.drifting_sea
+        return replace(
+            self,
+            wave_spectrum=self.wave_spectrum[index],
+            wind_spectrum=self.wind_spectrum[index],
+            lateral_spectrum=self.lateral_spectrum[index],
+            gradient_spectrum=self.gradient_spectrum[index],
+            added_force=None if self.added_force is None else self.added_force[index],
+            mean_force=None if self.mean_force is None else self.mean_force[index],
+            drifting_sea=sea and replace(sea, waves=sea.waves[index]),
+        )
 
     def stacked(self, count: int | None = None) -> np.ndarray:
         """Return the spectra (..., r, n) of waves and of the four wind inputs.

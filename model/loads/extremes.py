@@ -110,6 +110,28 @@ def hermite_ratio(level, skewness, kurtosis) -> np.ndarray:
     return scale * (1 + c3 * (u - 1 / u) + c4 * (u**2 - 3))
 
 
+def expected_deviations(
+    std, rate, duration: float, growth=1.0, shape=(0.0, 0.0)
+) -> tuple[np.ndarray, np.ndarray]:
+    """Return the expected maximum deviations (...) above and below the mean in a duration [s].
+
+    Parameters
+    ----------
+    std, rate : (...) array
+        Standard deviation, and rate of upcrossings of the mean [1/s].
+    growth : (...) array
+        See `grown_amplitude`.
+    shape : pair of (...) arrays
+        Skewness and excess kurtosis.
+    """
+    gaussian = peak_factor(rate, duration)
+    amplitude, (skewness, kurtosis) = grown_amplitude(gaussian * std, std, growth), shape
+    return (
+        amplitude * hermite_ratio(gaussian, skewness, kurtosis),
+        amplitude * hermite_ratio(gaussian, -np.asarray(skewness), kurtosis),
+    )
+
+
 def short_term_fractile(mean, std, rate, duration: float, fractile: float) -> np.ndarray:
     """Return the values (...) that the largest ones stay below with a probability.
 

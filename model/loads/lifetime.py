@@ -44,15 +44,7 @@ def channel_moments(outputs: LinearOutputs, response: Response) -> np.ndarray:
         return _moments(outputs, response, spectra)
     for k in range(0, len(response.motion), _STATES):
         part = slice(k, k + _STATES)
-        some = replace(
-            response,
-            motion=response.motion[part],
-            incoherent=response.incoherent[part],
-            offset=response.offset[part],
-            restoring=response.restoring and response.restoring.take(part),
-            lines=None if response.lines is None else response.lines.take(part),
-        )
-        parts.append(_moments(outputs, some, spectra[part]))
+        parts.append(_moments(outputs, response.take(part), spectra[part]))
     return np.concatenate(parts)
 
 

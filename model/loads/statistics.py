@@ -1,120 +1,315 @@
-"""Statistics of responses from their spectra, skewness and kurtosis."""
+"""Statistics of channels: mean, standard deviation, damage-equivalent load (DEL) and extremes."""
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field, replace
 
 import numpy as np
+from numpy.typing import ArrayLike
 
 from model.describe import brief_repr
-from model.environment.sea import moments
-from model.loads.extremes import expected_largest, grown_amplitude, hermite_ratio, upcrossing_rate
-from model.loads.fatigue import STEEL_EXPONENT, equivalent_range, range_distribution, stress_moments
+from model.loads.channels import ROTOR_CHANNELS, LinearOutputs, channel_growth, channel_mean
+from model.loads.extremes import expected_deviations, upcrossing_rate
+from model.loads.fatigue import (
+    equivalent_range,
+    range_distribution,
+    stress_moments,
+    wohler_exponents,
+)
+from model.loads.lifetime import channel_moments
+from model.loads.non_gaussian import channel_shape
+from model.loads.resultants import (
+    directional_cumulants,
+    directional_moments,
+    projection_cross_moments,
+    projection_names,
+    resultant_names,
+    with_projections,
+)
+from model.rotor.closed_loop import RotorStatistics
+from model.system.response import Response
+
+ESTIMATES = ("mean", "std", "equivalent", "maximum", "minimum")
+"""The attributes of `Statistics` that have a standard error, in the order of its last axis."""
+
+_CHANNEL_AXIS = {
+    "mean": -1,
+    "moments": -2,
+    "equivalent": -1,
+    "extreme": -1,
+    "extreme_below": -1,
+    "growth": -1,
+    "skewness": -1,
+    "kurtosis": -1,
+    "standard_error": -2,
+}
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
 class Statistics:
-    """Statistics of c channels.
+    """Statistics of c channels in SI units. A leading axis holds load cases.
+
+    A resultant (`model.loads.resultants`) has the magnitude of the mean vector and the minimum 0.
+    Its standard deviation, DEL and maximum are each that of the worst direction.
 
     Attributes
     ----------
-    mean, std : (c,) array
-    zero_crossing_period, peak_period : (c,) array
-        [s]
-    extreme, extreme_below : (c,) array
-        Expected largest deviations above and below the mean in `duration`.
     duration : float
-        [s]
-    equivalent : (c,) array
-        Damage-equivalent range at 1 Hz.
-    exponent : (c,) array
-        Wöhler exponents of these ranges.
-    skewness, kurtosis : (c,) array
-        Of slow drift, thrust and the moorings' stiffening; excess kurtosis.
+        Reference period of the extremes [s].
+    mean : (..., c) array
+    moments : (..., c, 4) array
+        Spectral moments m0, m1, m2 and m4 in Hz.
+    equivalent : (..., c) array
+        DEL: the damage-equivalent range at 1 Hz for the Wöhler exponent `exponent`.
+    extreme, extreme_below : (..., c) array
+        Expected maximum deviations above and below the mean.
+    growth : (..., c) array
+        Amplitude nonlinearity: the channel's amplitudes are this power of Gaussian amplitudes.
+    skewness, kurtosis : (..., c) array
+        Due to slow drift, thrust and mooring stiffness. The kurtosis is the excess over 3.
+    standard_error : (..., c, 5) array
+        Sampling error of the `ESTIMATES` due to the closed-loop simulation; 0 without one.
+    cross_moments : mapping of str to (..., 4, 2, 2) array
+        Real cross-spectral moments of the two components of each resultant.
     """
 
+    names: tuple[str, ...]
+    units: tuple[str, ...]
+    duration: float
     mean: np.ndarray
-    std: np.ndarray
-    zero_crossing_period: np.ndarray
-    peak_period: np.ndarray
+    moments: np.ndarray
+    equivalent: np.ndarray
     extreme: np.ndarray
     extreme_below: np.ndarray
-    duration: float
-    equivalent: np.ndarray
-    exponent: np.ndarray
+    growth: np.ndarray
     skewness: np.ndarray
     kurtosis: np.ndarray
+    standard_error: np.ndarray
+    cross_moments: Mapping[str, np.ndarray] = field(default_factory=dict)
 
     __repr__ = brief_repr
 
+    @property
+    def std(self) -> np.ndarray:
+        """Standard deviations (..., c)."""
+        return np.sqrt(self.moments[..., 0])
 
-def expected_deviations(
-    std, rate, duration: float, growth=1.0, shape=(0.0, 0.0)
-) -> tuple[np.ndarray, np.ndarray]:
-    """Return the expected largest deviations (...) above and below the mean in a duration [s].
+    @property
+    def rate(self) -> np.ndarray:
+        """Rates (..., c) of upcrossings of the mean [1/s]."""
+        return upcrossing_rate(self.moments[..., 0], self.moments[..., 2])
 
-    Parameters
-    ----------
-    std, rate : (...) array
-        Standard deviation, and rate of upcrossings of the mean [1/s].
-    duration, growth, shape
-        As of `statistics`.
-    """
-    gaussian = expected_largest(0.0, 1.0, rate, duration)
-    amplitude, (skewness, kurtosis) = grown_amplitude(gaussian * std, std, growth), shape
-    return (
-        amplitude * hermite_ratio(gaussian, skewness, kurtosis),
-        amplitude * hermite_ratio(gaussian, -np.asarray(skewness), kurtosis),
-    )
+    @property
+    def zero_crossing_period(self) -> np.ndarray:
+        """Mean upcrossing periods (..., c) [s], NaN for a channel at rest."""
+        return 1 / np.where(self.rate > 0, self.rate, np.nan)
+
+    @property
+    def exponent(self) -> np.ndarray:
+        """Wöhler exponents (c,) of the DELs."""
+        return wohler_exponents(self.names)
+
+    @property
+    def maximum(self) -> np.ndarray:
+        """Expected maxima (..., c)."""
+        return self.mean + self.extreme
+
+    @property
+    def minimum(self) -> np.ndarray:
+        """Expected minima (..., c)."""
+        return self.mean - self.extreme_below
+
+    @property
+    def largest(self) -> np.ndarray:
+        """Expected maximum or minimum (..., c), whichever is farther from zero, with its sign."""
+        return np.where(self.maximum > -self.minimum, self.maximum, self.minimum)
+
+    def index(self, name: str) -> int:
+        """Return the index of a channel; raise KeyError with the known names."""
+        if name not in self.names:
+            raise KeyError(f"no channel {name}; there are {', '.join(self.names)}")
+        return self.names.index(name)
+
+    def take(self, rows: int | list[int]) -> Statistics:
+        """Return the statistics of one load case or of several."""
+        return replace(
+            self,
+            cross_moments={name: values[rows] for name, values in self.cross_moments.items()},
+            **{key: getattr(self, key)[rows] for key in _CHANNEL_AXIS},
+        )
+
+    def select(self, names: Sequence[str]) -> Statistics:
+        """Return the statistics of some channels, in the given order."""
+        index = np.array([self.index(name) for name in names], dtype=int)
+        return replace(
+            self,
+            names=tuple(names),
+            units=tuple(self.units[k] for k in index),
+            cross_moments={n: values for n, values in self.cross_moments.items() if n in names},
+            **{key: getattr(self, key).take(index, axis) for key, axis in _CHANNEL_AXIS.items()},
+        )
 
 
 def statistics(
-    spectra,
-    omega,
-    mean,
-    duration: float = 3600.0,
-    exponent=STEEL_EXPONENT,
-    growth=1.0,
-    shape=(0.0, 0.0),
+    outputs: LinearOutputs,
+    response: Response,
+    duration: float,
+    *,
+    rotor: RotorStatistics | None = None,
+    added_spectra: Mapping[str, np.ndarray] | None = None,
 ) -> Statistics:
-    """Return the statistics of channels, by default Gaussian ones.
+    """Return the statistics of the channels of a response, followed by those of their resultants.
 
     Parameters
     ----------
-    spectra : (n, c) array
-        One-sided [unit²/(rad/s)].
-    omega : (n,) array
-        [rad/s]
-    mean : (c,) array
+    response : Response
+        Of one load case, or of many with a leading axis.
     duration : float
-        Time for which the largest deviation is expected [s].
-    exponent : float or (c,) array
-        Wöhler exponents of the damage-equivalent ranges.
-    growth : float or (c,) array
-        Powers of the amplitudes of Gaussian processes that those of the channels are.
-    shape : (float, float) or (2, c) array
-        Skewness and excess kurtosis, as of `channel_shape`.
+        Reference period of the extremes [s].
+    rotor : RotorStatistics, optional
+        Of the closed-loop simulation. They replace the linear statistics of the rotor channels.
+    added_spectra : mapping of str to (n,) array, optional
+        PSDs by channel that are independent of the response [unit²/(rad/s)].
     """
-    m0, m2 = moments(np.asarray(spectra).T, omega, (0, 2)).T
-    std = np.sqrt(m0)
-    with np.errstate(divide="ignore", invalid="ignore"):
-        period = 2 * np.pi * np.sqrt(m0 / m2)
-    rate = upcrossing_rate(m0, m2 / (2 * np.pi) ** 2)
-    peak = 2 * np.pi / np.asarray(omega)[np.argmax(spectra, axis=0)]
-    exponent = np.broadcast_to(np.asarray(exponent, dtype=float), std.shape)
-    skewness, kurtosis = np.broadcast_to(np.reshape(shape, (2, -1)), (2, len(std)))
+    extended = with_projections(outputs)
+    moments = np.maximum(channel_moments(extended, response), 0.0, dtype=float)
+    for name, spectrum in (added_spectra or {}).items():
+        added = stress_moments(spectrum, response.excitation.omega)
+        moments[..., extended.names.index(name), :] += added
+    found = moment_statistics(
+        extended.names,
+        extended.units,
+        channel_mean(extended, response),
+        moments,
+        duration,
+        growth=channel_growth(extended, response),
+        shape=channel_shape(extended, response, moments[..., 0]),
+    )
+    if rotor is not None:
+        found = _with_rotor(found, rotor)
+    resultants = [_resultant(name, found) for name in resultant_names(outputs)]
+    return _join([found.select(outputs.names), *resultants])
+
+
+def moment_statistics(
+    names: Sequence[str],
+    units: Sequence[str],
+    mean: ArrayLike,
+    moments: np.ndarray,
+    duration: float,
+    *,
+    growth: ArrayLike = 1.0,
+    shape: tuple[ArrayLike, ArrayLike] = (0.0, 0.0),
+) -> Statistics:
+    """Return the statistics of channels with given spectral moments, by default Gaussian ones.
+
+    The arguments are the attributes of `Statistics`; `shape` holds skewness and kurtosis.
+    `model.loads.fatigue.stress_moments` gives the moments of a PSD.
+    """
+    std, rate = np.sqrt(moments[..., 0]), upcrossing_rate(moments[..., 0], moments[..., 2])
+    mean, growth, skewness, kurtosis = (np.full(std.shape, a) for a in (mean, growth, *shape))
     above, below = expected_deviations(std, rate, duration, growth, (skewness, kurtosis))
-    ranges = range_distribution(stress_moments(np.asarray(spectra).T, omega), growth=growth)
+    ranges = range_distribution(moments, growth=growth)
     return Statistics(
-        mean=np.asarray(mean),
-        std=std,
-        zero_crossing_period=period,
-        peak_period=peak,
+        names=tuple(names),
+        units=tuple(units),
+        duration=duration,
+        mean=mean,
+        moments=moments,
+        equivalent=equivalent_range(ranges, wohler_exponents(names)),
         extreme=above,
         extreme_below=below,
-        duration=duration,
-        equivalent=equivalent_range(ranges, exponent),
-        exponent=exponent,
+        growth=growth,
         skewness=skewness,
         kurtosis=kurtosis,
+        standard_error=np.zeros((*std.shape, len(ESTIMATES))),
+    )
+
+
+def stack(rows: Sequence[Statistics]) -> Statistics:
+    """Return the statistics (s, c) of s single load cases, NaN where one lacks a channel."""
+    units: dict[str, str] = {}
+    for row in sorted(rows, key=lambda row: -len(row.names)):
+        units.update(zip(row.names, row.units, strict=True))
+    names = tuple(units)
+    arrays = {
+        key: np.full((len(rows), len(names), *getattr(rows[0], key).shape[1:]), np.nan)
+        for key in _CHANNEL_AXIS
+    }
+    for k, row in enumerate(rows):
+        columns = np.array([names.index(name) for name in row.names], dtype=int)
+        for key, values in arrays.items():
+            values[k, columns] = getattr(row, key)
+    return Statistics(
+        names=names,
+        units=tuple(units.values()),
+        duration=rows[0].duration,
+        cross_moments={
+            name: np.array([row.cross_moments[name] for row in rows])
+            for name in rows[0].cross_moments
+        },
+        **arrays,
+    )
+
+
+def _join(parts: Sequence[Statistics]) -> Statistics:
+    """Return the statistics of different channels in the same load cases as one."""
+    return Statistics(
+        names=tuple(name for part in parts for name in part.names),
+        units=tuple(unit for part in parts for unit in part.units),
+        duration=parts[0].duration,
+        cross_moments={n: values for part in parts for n, values in part.cross_moments.items()},
+        **{
+            key: np.concatenate([getattr(part, key) for part in parts], axis=axis)
+            for key, axis in _CHANNEL_AXIS.items()
+        },
+    )
+
+
+def _with_rotor(linear: Statistics, rotor: RotorStatistics) -> Statistics:
+    """Return statistics in which the rotor channels have those of the simulation."""
+    signals = linear.select(ROTOR_CHANNELS)
+    ratio = rotor.std / np.where(signals.std > 0, signals.std, np.inf)
+    simulated = replace(
+        signals,
+        moments=signals.moments * ratio[..., None] ** 2,
+        equivalent=signals.equivalent * ratio,
+        extreme=rotor.highest - rotor.mean,
+        extreme_below=rotor.mean - rotor.lowest,
+    )
+    return _join([linear.select([n for n in linear.names if n not in ROTOR_CHANNELS]), simulated])
+
+
+def _resultant(name: str, channels: Statistics) -> Statistics:
+    """Return the statistics (..., 1) of a resultant from those of its projections."""
+    sampled = channels.select(projection_names(name))
+    cross = projection_cross_moments(sampled.moments)
+    moments = directional_moments(cross)
+    std = np.where(moments[..., 0] > 0, np.sqrt(moments[..., 0]), np.inf)
+    around = moment_statistics(
+        [name],
+        sampled.units[:1],
+        directional_cumulants(sampled.mean, 1),
+        moments,
+        channels.duration,
+        shape=(
+            directional_cumulants(sampled.skewness * sampled.std**3, 3) / std**3,
+            directional_cumulants(sampled.kurtosis * sampled.std**4, 4) / std**4,
+        ),
+    )
+    principal = around.std.argmax(axis=-1, keepdims=True)
+    mean = np.linalg.norm(sampled.mean[..., :2], axis=-1, keepdims=True)
+    return replace(
+        around,
+        mean=mean,
+        moments=np.take_along_axis(moments, principal[..., None], axis=-2),
+        equivalent=around.equivalent.max(axis=-1, keepdims=True),
+        extreme=np.abs(around.largest).max(axis=-1, keepdims=True) - mean,
+        extreme_below=mean,
+        growth=np.ones_like(mean),
+        skewness=np.take_along_axis(around.skewness, principal, axis=-1),
+        kurtosis=np.take_along_axis(around.kurtosis, principal, axis=-1),
+        standard_error=sampled.standard_error.max(axis=-2, keepdims=True),
+        cross_moments={name: cross},
     )

@@ -172,6 +172,23 @@ class Response:
 
     __repr__ = brief_repr
 
+    def take(self, index: int | slice) -> Response:
+        """Return the response to one load case of a batch, or to several."""
+        return replace(
+            self,
+            excitation=self.excitation.take(index),
+            motion=self.motion[index],
+            drag_damping=self.drag_damping[index],
+            iterations=np.asarray(self.iterations)[index],
+            converged=np.asarray(self.converged)[index],
+            memory_damping=None if self.memory_damping is None else self.memory_damping[index],
+            incoherent=self.incoherent[index],
+            offset=self.offset[index],
+            restoring=self.restoring and self.restoring.take(index),
+            lines=self.lines and self.lines.take(index),
+            drift_drag=self.drift_drag and self.drift_drag.take(index),
+        )
+
     @property
     def to_wave(self) -> np.ndarray:
         """Motion (..., m, n, q) per metre of wave amplitude at each heading."""

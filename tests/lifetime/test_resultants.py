@@ -13,11 +13,11 @@ from fowtio.results.tables import summary
 from fowtio.study.load_cases import LoadCase
 from model.environment.sea import SeaState
 from model.loads.channels import channel_mean, join_outputs
-from model.loads.extremes import upcrossing_rate
+from model.loads.extremes import expected_deviations, upcrossing_rate
 from model.loads.lifetime import channel_moments, combined
 from model.loads.non_gaussian import channel_shape
-from model.loads.resultants import BASE_MOMENT, COMPONENTS, OFFSET, response_resultants
-from model.loads.statistics import expected_deviations
+from model.loads.resultants import BASE_MOMENT, COMPONENTS, OFFSET
+from model.loads.statistics import statistics
 
 
 def weather(degrees):
@@ -71,9 +71,9 @@ def test_five_directions_give_the_maximum_of_all(results):
 
 def test_a_vector_with_one_component_is_that_component(results):
     item = results[1]
-    found = response_resultants(item.point.outputs.select(["PtfmSway"]), item.response, 3600.0)
-    assert found.names == (OFFSET,)
-    assert found.maximum[0] == pytest.approx(item.largest["PtfmSway"], rel=1e-5)  # float32
+    found = statistics(item.point.outputs.select(["PtfmSway"]), item.response, 3600.0)
+    assert found.names == ("PtfmSway", OFFSET)
+    assert found.maximum[1] == pytest.approx(item.largest["PtfmSway"], rel=1e-5)  # float32
 
 
 def test_damage_accumulates_at_fixed_points_of_the_section(loads):

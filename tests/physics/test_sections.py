@@ -7,7 +7,7 @@ from dataclasses import replace
 import numpy as np
 import pytest
 
-from model.loads.channels import channel_response, linear_outputs, response_spectra
+from model.loads.channels import channel_response, linear_outputs
 from model.loads.sections import ExtraOutputs, with_extras
 from model.loads.statistics import statistics
 from model.structure.turbine import into_wind, turned_turbine
@@ -165,8 +165,5 @@ def test_spectra_of_extras_are_those_of_the_channels(oc4, oc4_loads):
         air_gap_points=((1.0, 2.0, 3.0),),
         anchor_tensions=True,
     )
-    channels = channel_response(outputs, item.response)
-    std = statistics(
-        response_spectra(channels, item.response), item.response.excitation.omega, channels.mean
-    ).std
+    std = statistics(outputs, item.response, 3600.0).std
     np.testing.assert_allclose(std[: len(item.statistics.std)], item.statistics.std, rtol=1e-12)

@@ -5,7 +5,13 @@ import pytest
 from scipy.integrate import quad
 from scipy.special import gamma
 
-from model.loads.statistics import statistics
+from model.loads.fatigue import stress_moments
+from model.loads.statistics import moment_statistics
+
+
+def statistics(spectra, omega, mean, duration=3600.0, names=("TwrBsMyt",)):
+    moments = stress_moments(spectra.T, omega)
+    return moment_statistics(names, ["N m"] * len(names), mean, moments, duration)
 
 
 def narrow(peak=0.5, width=0.002, variance=4.0):
@@ -21,7 +27,6 @@ def test_narrow_band():
     found = statistics(spectrum[:, None], omega, [1.5], 3600.0)
     assert found.std[0] == pytest.approx(2.0, rel=1e-9)
     assert found.mean[0] == 1.5
-    assert found.peak_period[0] == pytest.approx(2 * np.pi / 0.5)
     # second moment is peak^2 + width^2: relative 1.6e-5
     assert found.zero_crossing_period[0] == pytest.approx(
         2 * np.pi / np.hypot(0.5, 0.002), rel=1e-6
@@ -43,7 +48,9 @@ def test_expected_extreme_of_narrow_band_maxima(cycles):
 def test_equivalent_range_of_a_narrow_band():
     """Rayleigh ranges: E[r^m] = (2 sqrt(2) sigma)^m Γ(1 + m / 2), at the rate of upcrossings."""
     omega, spectrum = narrow()
-    found = statistics(np.stack([spectrum] * 2, axis=-1), omega, [0.0, 0.0], exponent=[4.0, 10.0])
+    found = statistics(
+        np.stack([spectrum] * 2, axis=-1), omega, [0.0, 0.0], names=["TwrBsMyt", "RootMyb1"]
+    )
     m, rate = np.array([4.0, 10.0]), 0.5 / (2 * np.pi)
     exact = (rate * (2 * np.sqrt(2) * 2.0) ** m * gamma(1 + m / 2)) ** (1 / m)
     # Dirlik's part of small ranges vanishes with the bandwidth, here 0.4 %

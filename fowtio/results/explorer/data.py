@@ -44,10 +44,9 @@ from model.loads.channels import (
     response_spectra,
     spectra_by_cause,
 )
-from model.loads.extremes import upcrossing_rate
+from model.loads.extremes import expected_deviations, upcrossing_rate
 from model.loads.fatigue import stress_moments, wohler_exponents
 from model.loads.non_gaussian import channel_shape
-from model.loads.statistics import expected_deviations
 from model.mooring.system import line_profiles, mooring_state
 from model.system.response import Response, prepare
 

@@ -21,9 +21,10 @@ from fowtio.report.curves import Curves
 from fowtio.results.study_results import run_study
 from fowtio.validation.reference.records import WAVE, WIND, find_channel, in_si
 from model.describe import brief_repr
+from model.dynamics.settings import Settings
 from model.environment.sea import moments
-from model.loads.fatigue import wohler_exponents
-from model.loads.statistics import statistics
+from model.loads.fatigue import stress_moments, wohler_exponents
+from model.loads.statistics import moment_statistics
 from model.timeseries.estimation import choose_segment, estimate
 
 if TYPE_CHECKING:
@@ -261,9 +262,8 @@ def _of_series(series: TimeSeries, label: str, discard: float | None) -> Side:
 def _of_spectra(content: ResponseSpectra, label: str) -> Side:
     """Return the channels of a file of spectra, whose means and phases are unknown."""
     unknown = np.full(len(content.names), np.nan)
-    found = statistics(
-        content.spectra, content.omega, unknown, exponent=wohler_exponents(content.names)
-    )
+    spectral = stress_moments(content.spectra.T, content.omega)
+    found = moment_statistics(content.names, content.units, unknown, spectral, Settings.duration)
     same = {"label": label, "omega": content.omega, "names": content.names, "units": content.units}
     energy = content.wave > 1e-4 * content.wave.max()
     wave = np.where(energy, content.wave, np.nan)[:, None]

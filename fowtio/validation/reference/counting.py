@@ -10,9 +10,9 @@ import numpy as np
 from fowtio.analysis.rainflow import counted_equivalent
 from fowtio.validation.replay.transfer import TransferModel
 from model.loads.channels import ROTOR_CHANNELS, channel_growth
-from model.loads.fatigue import wohler_exponents
+from model.loads.fatigue import stress_moments, wohler_exponents
 from model.loads.non_gaussian import channel_shape
-from model.loads.statistics import statistics
+from model.loads.statistics import moment_statistics
 from model.timeseries.errors import seen_by_record
 
 
@@ -73,14 +73,16 @@ def expected(
     duration : float
         For which the largest deviation is expected [s].
     """
-    found = statistics(
-        spectrum / (2 * np.pi),
-        2 * np.pi * model.frequency,
+    found = moment_statistics(
+        model.names,
+        model.outputs_at_rest.units,
         mean,
+        stress_moments(spectrum.T / (2 * np.pi), 2 * np.pi * model.frequency),
         duration,
-        wohler_exponents(model.names),
-        channel_growth(model.outputs_at_rest, model.response),
-        channel_shape(model.outputs_at_rest, model.response, spectrum.sum(axis=0) * model.spacing),
+        growth=channel_growth(model.outputs_at_rest, model.response),
+        shape=channel_shape(
+            model.outputs_at_rest, model.response, spectrum.sum(axis=0) * model.spacing
+        ),
     )
     return ChannelStatistics(
         mean=mean,
