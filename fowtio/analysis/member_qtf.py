@@ -17,7 +17,7 @@ from model.dynamics.excitation import Excitation, wave_headings
 from model.environment.sea import directional_spectrum
 from model.hydro.coefficients import HydroCoefficients
 from model.hydro.member_qtf import member_drift, scattered_drift
-from model.hydro.qtf import QTF, newman_transfer
+from model.hydro.qtf import QTF, RELATIVE_STEP, newman_transfer
 from model.system.response import solve
 
 if TYPE_CHECKING:
@@ -66,6 +66,7 @@ def drift_of_members(
         transfer.append(forces + newman_transfer(wanted - known))
     of_file = "waves scattered by columns" if mean is None else f"the mean forces of {mean.source}"
     return QTF(
+        step=RELATIVE_STEP * hydro.frequency_scale,
         omega=_OMEGA,
         heading=headings,
         mean=np.einsum("pnnk->pnk", transfer).real,

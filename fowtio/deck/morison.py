@@ -5,6 +5,7 @@ meet, ballast inside.
 from __future__ import annotations
 
 from dataclasses import dataclass
+from functools import cached_property
 
 import numpy as np
 
@@ -13,6 +14,7 @@ from fowtio.errors import FormatError
 from fowtio.formats.openfast.input import InputFile, Table, unquote
 from fowtio.formats.text import number
 from model.conventions import freeze
+from model.hydro.morison import buoyancy
 
 _INERTIA = {
     "added_mass_coefficient": "Ca",
@@ -93,6 +95,14 @@ class Members:
             plate_area=("p", 3),
             plate_coefficient=("p",),
         )
+
+    @cached_property
+    def length_scale(self) -> float:
+        """Cube root of the submerged volume [m], at least a tenth of the longest member."""
+        ends = zip(self.start, self.end, self.diameter, strict=True)
+        volume = sum(buoyancy(*member, density=1.0, gravity=1.0)[0] for member in ends)
+        longest = np.linalg.norm(self.end - self.start, axis=1).max(initial=0.0)
+        return float(max(np.cbrt(volume), longest / 10))
 
 
 @dataclass(frozen=True, kw_only=True)

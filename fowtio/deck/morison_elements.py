@@ -11,17 +11,17 @@ import numpy as np
 
 from fowtio.deck.morison import Filling, Members
 from model.drag.elements import DragMembers, no_drag
+from model.drag.surface import SurfaceDrag
 from model.hydro.coefficients import HydroCoefficients
 from model.hydro.member_qtf import DriftMembers
 from model.hydro.morison import InertiaElements, buoyancy, joint_end, strips
-from model.hydro.qtf import SurfaceDrag
 from model.structure.turbine import RigidBody
 
 _WHOLE = (
     0.15  # most that the members' volume may differ from the hull's for forces of the whole hull
 )
 _UPRIGHT = 0.999  # least cosine of a column's lean
-_STRIP_LENGTH = 10.0  # one Gauss point for about every 10 m of wetted length and one more
+_STRIP_LENGTH = 0.42  # of the length scale (10 m for OC4): a Gauss point for each, and one more
 
 
 def drag_members(members: Members, density: float, *, water_level: float = 0.0) -> DragMembers:
@@ -111,7 +111,7 @@ def drift_members(members: Members, hydro: HydroCoefficients) -> DriftMembers | 
     ends, half_spheres = _free_ends(members, hydro.density)
     added, none = np.concatenate([added, half_spheres]), np.zeros(len(ends))
     own, hull = np.einsum("saa->a", added), np.diagonal(hydro.added_mass[0])[:3]
-    share = np.sqrt(np.maximum(hull, 0.0) / np.maximum(own, hydro.density))
+    share = np.sqrt(np.maximum(hull, 0.0) / np.maximum(own, 1e-4 * hydro.density * hydro.volume))
     surface = [_at_surface(members, i) for i in wet if members.start[i, 2] * members.end[i, 2] < 0]
     place, axis, width = (
         np.array([s[k] for s in surface]).reshape(len(surface), *shape)
@@ -150,6 +150,7 @@ def _slender_strips(
         pressure=none,
         axial_added=none,
         axial_pressure=none,
+        length_scale=members.length_scale,
         density=density,
     )
     way = end - start
@@ -175,7 +176,7 @@ def _free_ends(members: Members, density: float) -> tuple[np.ndarray, np.ndarray
     volume = np.pi / 12 * members.diameter**3
     spheres = np.concatenate([-axis * volume[:, :1], axis * volume[:, 1:]])
     place, joint = np.unique(
-        np.round(np.concatenate([members.start, members.end]), 3), axis=0, return_inverse=True
+        np.round(np.concatenate([members.start, members.end]), 6), axis=0, return_inverse=True
     )
     total = np.zeros(place.shape)
     np.add.at(total, joint.ravel(), spheres)
@@ -252,9 +253,8 @@ def _strips(members: Members, i: int, density: float, level: float) -> tuple[np.
     rise = end[2] - start[2]
     wet = 0.0 if start[2] >= level else (1.0 if end[2] <= level else (level - start[2]) / rise)
     full = np.linalg.norm(end - start)
-    count = (
-        0 if wet == 0 else (1 if wet * full < 1.0 else int(np.ceil(wet * full / _STRIP_LENGTH)) + 1)
-    )
+    pieces = wet * full / (_STRIP_LENGTH * members.length_scale)
+    count = int(np.ceil(pieces)) + int(pieces >= 0.1)
     x, w = np.polynomial.legendre.leggauss(count) if count else (np.zeros(0), np.zeros(0))
     along = (x + 1) / 2 * wet
     length = w / 2 * wet * full
@@ -288,6 +288,7 @@ def inertia_elements(members: Members, density: float, gravity: float) -> Inerti
             pressure=members.pressure_coefficient[i],
             axial_added=members.axial_added_mass[i],
             axial_pressure=members.axial_pressure[i],
+            length_scale=members.length_scale,
             density=density,
         )
         for i in chosen

@@ -16,7 +16,7 @@ from fowtio.formats.hydro.wamit_qtf import read_wamit_drift, read_wamit_second_o
 from fowtio.formats.text import find_file
 from model.conventions import move_force
 from model.environment.airy import wavenumber
-from model.hydro.qtf import QTF
+from model.hydro.qtf import QTF, RELATIVE_STEP
 
 DRIFT_USES = ("full", "newman", "mean", "none")
 SURFACE_DRAG = ("deck", "yes", "no")
@@ -97,9 +97,13 @@ def with_surface_drag(drift: QTF | None, deck: Deck, choice: str) -> QTF | None:
     words = f"drag between still water and the waves at {members}"
     if drift is not None:
         return replace(drift, surface=surface, source=f"{drift.source}, and {words}")
-    omega, headings = np.linspace(0.1, 3.0, 30), np.radians([-180.0, -60.0, 60.0, 180.0])
+    omega, headings = (
+        np.linspace(10, 300, 30) * _step(deck),
+        np.radians([-180.0, -60.0, 60.0, 180.0]),
+    )
     return QTF(
         omega=omega,
+        step=_step(deck),
         heading=headings,
         mean=np.zeros((len(headings), len(omega), 6)),
         transfer=None,
@@ -126,7 +130,7 @@ def deck_sum_forces(deck: Deck, path: Path | None = None, use: str = "full") -> 
     if deck.hydrodyn is None or use != "full":
         return None
     if path is not None:
-        return _aqwa(path, sums=True) if path.suffix.lower() == ".qtf" else None
+        return _aqwa(deck, path, sums=True) if path.suffix.lower() == ".qtf" else None
     hydrodyn = deck.hydrodyn.input
     kind = hydrodyn.integer("SumQTF", 0)
     if kind == 0 or not deck.hydrodyn.potential_flow:
@@ -143,6 +147,15 @@ def deck_sum_forces(deck: Deck, path: Path | None = None, use: str = "full") -> 
         band=(water.number("WvLowCOffS", 0.0), water.number("WvHiCOffS", np.inf)),
         source=f"{path.name}, full sum-frequency transfer functions",
     )
+
+
+def _step(deck: Deck) -> float:
+    """Return the frequency step [rad/s] of the integrals over pairs of waves."""
+    hydrodyn = deck.hydrodyn
+    assert hydrodyn is not None
+    length = max(np.cbrt(hydrodyn.volume), hydrodyn.members.length_scale)
+    length = length or deck.elastodyn.structure.hub_height / 4  # the volume is in HydroFile
+    return RELATIVE_STEP * float(np.sqrt(deck.gravity / length))
 
 
 def _asked_file(deck: Deck) -> tuple[str, Path | None]:
@@ -188,7 +201,7 @@ def _about_origin(deck: Deck, forces: QTF) -> QTF:
 def _read(deck: Deck, path: Path) -> QTF:
     """Return the forces of a file."""
     if path.suffix.lower() == ".qtf":
-        return _aqwa(path)
+        return _aqwa(deck, path)
     scale = deck.density * deck.gravity * deck.hydrodyn.length_scale ** np.repeat([1.0, 2.0], 3)
     whole = path.suffix.lower()[-1:] in "ds"
     data = read_wamit_second_order(path) if whole else read_wamit_drift(path)
@@ -204,6 +217,7 @@ def _read(deck: Deck, path: Path) -> QTF:
         raise FormatError(path, None, expected, "fewer", "Is the file complete?")
     return QTF(
         omega=2 * np.pi / data.period[order],
+        step=_step(deck),
         heading=np.radians(data.headings[same, 0]),
         mean=mean.real * scale,
         transfer=np.nan_to_num(force) * scale if whole else None,
@@ -212,7 +226,7 @@ def _read(deck: Deck, path: Path) -> QTF:
     )
 
 
-def _aqwa(path: Path, sums: bool = False) -> QTF:
+def _aqwa(deck: Deck, path: Path, sums: bool = False) -> QTF:
     """Return the forces of an AQWA file, brought from the centre of gravity in its listing."""
     data = read_aqwa_qtf(path)
     listing = find_file(path.parent, f"{path.stem}.lis")
@@ -222,6 +236,7 @@ def _aqwa(path: Path, sums: bool = False) -> QTF:
     force = move_force(data.sum if sums else data.difference, -read_aqwa_centre(listing))
     return QTF(
         omega=data.omega,
+        step=_step(deck),
         heading=np.radians(data.heading),
         mean=np.einsum("pnnk->pnk", force).real * (not sums),
         transfer=force,

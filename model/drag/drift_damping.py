@@ -34,7 +34,7 @@ from model.drag.third_order import (
     relative_velocity,
 )
 from model.frequencies import integration_weights
-from model.hydro.qtf import QTF, STEP
+from model.hydro.qtf import QTF
 
 _COUNT = 32  # frequencies of the waves
 _TAILS = 0.005, 0.98  # of the energy of the waves, that lie outside of these frequencies
@@ -120,7 +120,7 @@ def slow_drift(
         See `SlowDrift`.
     """
     kernel, count = drift.kernel(heading), waves.shape[1]
-    below = np.pad(np.cumsum(waves, axis=1) * STEP, [(0, 0), (1, 0)])
+    below = np.pad(np.cumsum(waves, axis=1) * drift.step, [(0, 0), (1, 0)])
     total = np.maximum(below[:, -1:], np.finfo(float).tiny)
     first, last = ((below < t * total).sum(axis=1, keepdims=True) - 1 for t in _TAILS)
     every = np.maximum(-(-(last - first) // (_COUNT - 1)), 1)
@@ -130,7 +130,7 @@ def slow_drift(
     transfer[..., kernel.dofs] = kernel.transfer
     inside = np.minimum(places, count - 1)
     transfer = transfer[..., rows][inside[:, :, None], inside[:, None]]
-    apart = np.abs(places[:, :, None] - places[:, None]) * STEP
+    apart = np.abs(places[:, :, None] - places[:, None]) * drift.step
     transfer[(apart < drift.band[0]) | (apart > drift.band[1])] = 0.0
     surface = None
     if drift.surface is not None:
@@ -142,11 +142,11 @@ def slow_drift(
             omega=drift.grid,
             velocity=velocity,
             elevation=elevation,
-            variance=waves * STEP,
+            variance=waves * drift.step,
             places=inside,
         )
     return SlowDrift(
-        omega=drift.grid[0] + places * STEP,
+        omega=drift.grid[0] + places * drift.step,
         transfer=transfer,
         variance=np.diff(_at_places(below, np.clip(edges, 0, count))),
         inputs=inputs,

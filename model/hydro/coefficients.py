@@ -23,7 +23,8 @@ from model.hydro.interpolation import (
 from model.hydro.morison import InertiaElements, added_mass_of, wave_force_on
 
 LOW_FREQUENCY = ("hold", "hydrostatic")
-_FADE = 0.1  # rad/s within which the slope of the excitation fades beyond the data
+_FADE = 1 / 30  # of the highest frequency, within which the slope of the excitation fades beyond it
+_REFINED_STEP = 0.02  # of the frequency scale; 0.013 rad/s for OC4
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -109,6 +110,21 @@ class HydroCoefficients:
             if isinstance(value, np.ndarray) and not np.all(np.isfinite(value)):
                 raise ValueError(f"{field.name} has a value that is not a finite number")
 
+    @property
+    def length_scale(self) -> float:
+        """Cube root of the displaced volume [m]; 24 m for OC4.
+
+        Without a volume it is 1/k of deep-water waves at the lower quartile of the frequencies.
+        """
+        if self.volume is not None and self.volume > 0:
+            return float(np.cbrt(self.volume))
+        return float(self.gravity / self.omega[len(self.omega) // 4] ** 2)
+
+    @property
+    def frequency_scale(self) -> float:
+        """Froude frequency sqrt(g / L) of the length scale [rad/s]; 0.64 rad/s for OC4."""
+        return float(np.sqrt(self.gravity / self.length_scale))
+
 
 def infinite_added_mass(hydro: HydroCoefficients) -> NDArray:
     """Return the infinite-frequency added mass (6, 6).
@@ -179,9 +195,10 @@ def of_members(
     Returns
     -------
     HydroCoefficients
-        At frequencies from 0.05 to 3.2 rad/s, on which the coefficients do not depend.
+        Up to five times the frequency scale. The coefficients do not depend on the frequency.
     """
-    omega = np.arange(1, 65) / 20
+    length = np.cbrt(members.volume) or np.abs(members.position).max()
+    omega = np.arange(1, 65) * 5 / 64 * np.sqrt(gravity / length)
     heading = np.radians(np.arange(-180, 181, 30))
     zero = np.zeros((len(omega), 6, 6))
     empty = HydroCoefficients(
@@ -311,22 +328,18 @@ def _run_out(grid, values, omega) -> NDArray | float:
         return 0.0
     last = values[..., -1, :]
     slope = (last - values[..., -2, :]) / (grid[-1] - grid[-2]) + 2 * last / grid[-1]
-    return slope[..., None, :] * (_FADE * -np.expm1(-above / _FADE))[:, None]
+    fade = _FADE * grid[-1]
+    return slope[..., None, :] * (fade * -np.expm1(-above / fade))[:, None]
 
 
-def refined(hydro: HydroCoefficients, step: float = 0.0125) -> HydroCoefficients:
+def refined(hydro: HydroCoefficients) -> HydroCoefficients:
     """Return the coefficients with more frequencies, interpolated by cubic splines.
 
     Where columns interfere the coefficients change within a few hundredths of a rad/s, and straight
     lines between coarse data cut the corners. Negative eigenvalues that a spline gives the damping
     matrix are removed, so that no motion gains energy.
-
-    Parameters
-    ----------
-    step : float
-        Largest distance between frequencies [rad/s].
     """
-    omega = hydro.omega
+    omega, step = hydro.omega, _REFINED_STEP * hydro.frequency_scale
     if len(omega) < 4 or np.diff(omega).max() <= step:
         return hydro
     pieces = [

@@ -20,7 +20,7 @@ from numpy.typing import ArrayLike, NDArray
 from model.conventions import freeze, point_motion, weight_stiffness
 from model.environment.airy import wave_kinematics, wavenumber
 
-_PANEL = 4.0  # m of a strip, two Gauss points each: short waves push on the top few metres
+_STRIPS = 6  # per length scale, with two Gauss points each: short waves act near the surface
 _CHUNK = 2_000_000  # numbers of a wave field held at once
 
 
@@ -131,6 +131,7 @@ def strips(
     axial_added: ArrayLike,
     axial_pressure: ArrayLike,
     density: float,
+    length_scale: float,
 ) -> tuple[NDArray, NDArray, NDArray, NDArray]:
     """Return the wetted strips of a member.
 
@@ -144,6 +145,8 @@ def strips(
         Coefficients Ca, Cp, AxCa and AxCp at both ends [-].
     density : float
         Of the water [kg/m³].
+    length_scale : float
+        Cube root of the volume of the hull [m], which sets the length of the strips.
 
     Returns
     -------
@@ -157,7 +160,7 @@ def strips(
     start, end = np.asarray(start, dtype=float), np.asarray(end, dtype=float)
     full = float(np.linalg.norm(end - start))
     axis = (end - start) / full
-    along, length = _wetted_points(start[2], end[2], full)
+    along, length = _wetted_points(start[2], end[2], full, length_scale / _STRIPS)
 
     def at(ends: ArrayLike) -> NDArray:
         first, last = np.asarray(ends, dtype=float)
@@ -252,7 +255,7 @@ def buoyancy(
     return volume, centre, stiffness + weight_stiffness(-density * volume, centre, gravity)
 
 
-def _wetted_points(z0: float, z1: float, full: float) -> tuple[NDArray, NDArray]:
+def _wetted_points(z0: float, z1: float, full: float, strip: float) -> tuple[NDArray, NDArray]:
     """Return positions along a member (0 to 1) and lengths [m] of Gauss points on its wetted
     part.
     """
@@ -260,7 +263,7 @@ def _wetted_points(z0: float, z1: float, full: float) -> tuple[NDArray, NDArray]
         return np.zeros(0), np.zeros(0)
     cut = z0 / (z0 - z1) if max(z0, z1) > 0 else None
     first, last = (0.0, 1.0) if cut is None else (0.0, cut) if z0 < 0 else (cut, 1.0)
-    count = int(np.ceil((last - first) * full / _PANEL))
+    count = int(np.ceil((last - first) * full / strip))
     x, w = np.polynomial.legendre.leggauss(2)
     step = (last - first) / count
     along = first + step * (np.arange(count)[:, None] + (x + 1) / 2).ravel()

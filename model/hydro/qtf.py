@@ -9,17 +9,19 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 from functools import cached_property
+from typing import TYPE_CHECKING
 
 import numpy as np
 from numpy.lib.stride_tricks import sliding_window_view
 
 from model.conventions import turn_about_z
 from model.describe import brief_repr
-from model.drag.elements import DragMembers, element_motion, resisted_directions
-from model.environment.airy import wave_kinematics, wavenumber
 from model.hydro.interpolation import at_heading, bracket, full_turn, interpolate, within_headings
 
-STEP = 0.01  # rad/s, of the frequencies on which spectra of drift are integrated
+if TYPE_CHECKING:
+    from model.drag.surface import SurfaceDrag
+
+RELATIVE_STEP = 1 / 64  # `QTF.step` over the frequency scale of the hull; 0.01 rad/s for OC4
 _NOISE = 1e-4  # of the largest force or moment; what is below is zero by symmetry
 
 
@@ -46,44 +48,6 @@ class DriftKernel:
     products: np.ndarray
 
 
-@dataclass(frozen=True, eq=False, kw_only=True)
-class SurfaceDrag:
-    """Drag between still water and the waves, at the members that pierce the surface.
-
-    Attributes
-    ----------
-    members : DragMembers
-        At still water, with the drag factor K per metre of rise of the water [kg/m²].
-    depth, gravity : float
-        [m], [m/s²]
-    """
-
-    members: DragMembers
-    depth: float
-    gravity: float
-
-    @cached_property
-    def motion(self) -> np.ndarray:
-        """Motion (2 e, 6) along the resisted directions per unit of platform motion."""
-        return element_motion(self.members, resisted_directions(self.members)).reshape(-1, 6)
-
-    @cached_property
-    def rise(self) -> np.ndarray:
-        """Upward motion (e, 6) per unit of platform motion."""
-        x, y, _ = self.members.position.T
-        return np.stack([0 * x, 0 * x, 0 * x + 1, y, -x, 0 * x], axis=1)
-
-    def in_waves(self, omega: np.ndarray, heading: float) -> tuple[np.ndarray, np.ndarray]:
-        """Return water velocities (2 e, k) along the resisted directions and elevations (e, k).
-
-        Per metre of the amplitude of waves of frequencies (k,) [rad/s] and one heading [rad].
-        """
-        k = wavenumber(omega, self.depth, self.gravity)
-        waves = wave_kinematics(omega, k, self.depth, self.members.position, heading)
-        velocity = np.einsum("eac,ekc->eak", resisted_directions(self.members), waves.velocity)
-        return velocity.reshape(-1, len(omega)), waves.pressure_head
-
-
 def newman_transfer(mean: np.ndarray) -> np.ndarray:
     """Return the transfer functions (n, n, d) of mean forces (n, d) by Newman's approximation."""
     up, down = np.sqrt(np.maximum(mean, 0.0)), np.sqrt(np.maximum(-mean, 0.0))
@@ -98,6 +62,8 @@ class QTF:
     ----------
     omega : (n,) array
         [rad/s]; the forces are zero outside them.
+    step : float
+        Of the uniform frequencies over which force spectra are integrated [rad/s].
     heading : (p,) array
         Of both waves [rad], ascending.
     mean : (p, n, 6) array
@@ -121,6 +87,7 @@ class QTF:
     """
 
     omega: np.ndarray
+    step: float
     heading: np.ndarray
     mean: np.ndarray
     transfer: np.ndarray | None
@@ -134,14 +101,17 @@ class QTF:
     @cached_property
     def grid(self) -> np.ndarray:
         """Uniform frequencies (k,) for integration [rad/s]."""
-        return np.arange(np.ceil(self.omega[0] / STEP), self.omega[-1] / STEP + 1e-9) * STEP
+        return (
+            np.arange(np.ceil(self.omega[0] / self.step - 1e-9), self.omega[-1] / self.step + 1e-9)
+            * self.step
+        )
 
     @cached_property
     def frequencies(self) -> np.ndarray:
         """Uniform frequencies (j,) at which the forces act [rad/s]."""
         low, high = (2 * self.grid[[0, -1]]) if self.sums else (0.0, self.grid[-1] - self.grid[0])
-        first, last = round(low / STEP), np.ceil(min(self.band[1], high) / STEP)
-        return np.arange(first, last + 1 if self.band[1] > low else first) * STEP
+        first, last = round(low / self.step), np.ceil(min(self.band[1], high) / self.step - 1e-9)
+        return np.arange(first, last + 1 if self.band[1] > low else first) * self.step
 
     def pairs(self, values: np.ndarray) -> np.ndarray:
         """Return values (..., k) on the grid at the second waves of all pairs (..., j, k)."""

@@ -19,7 +19,7 @@ import numpy as np
 
 from model.dynamics.excitation import DriftingSea, Excitation
 from model.environment.sea import SeaState, directional_spectrum
-from model.hydro.qtf import QTF, STEP
+from model.hydro.qtf import QTF
 
 _PARTS = 40  # of a step, over which a spectrum with edges is averaged
 _LEAST_ENERGY = 1e-3  # of all waves; headings with less have no slow drift
@@ -33,7 +33,7 @@ def with_wave_drift(
     A sea that is narrower than a step of the grid stands for a regular wave, which has no groups:
     its drift is constant.
     """
-    inside = ((np.arange(_PARTS) + 0.5) / _PARTS - 0.5) * STEP
+    inside = ((np.arange(_PARTS) + 0.5) / _PARTS - 0.5) * drift.step
     fine = (drift.grid[:, None] + inside).ravel()
     waves = directional_spectrum(seas, fine, spectra.heading)
     waves = waves.reshape(len(waves), -1, _PARTS).mean(axis=-1)
@@ -60,7 +60,7 @@ def with_drift_of(spectra: Excitation, drift: QTF, waves: np.ndarray) -> Excitat
     mean = np.zeros((*waves.shape[:-2], 6))
     for k, heading in enumerate(spectra.heading):
         kernel = drift.kernel(heading)
-        mean[..., kernel.dofs] += 2 * STEP * waves[..., k, :] @ kernel.mean
+        mean[..., kernel.dofs] += 2 * drift.step * waves[..., k, :] @ kernel.mean
     force = _force_spectra(drift, spectra.heading, waves, spectra.omega)
     if drift.sums:
         before = spectra.added_force
@@ -78,7 +78,7 @@ def _force_spectra(
     if j < 2:
         return None
     at = np.clip(np.searchsorted(at_pairs, omega) - 1, 0, j - 2)
-    share = ((omega - at_pairs[at]) / STEP)[:, None, None]
+    share = ((omega - at_pairs[at]) / drift.step)[:, None, None]
     inside = (omega >= max(drift.band[0], at_pairs[0])) & (
         omega <= min(drift.band[1], at_pairs[-1])
     )
@@ -94,7 +94,7 @@ def _force_spectra(
         products = kernel.products.reshape(j, -1, d * d).view(float)
         found = np.moveaxis(energy, -2, 0).reshape(j, -1, waves.shape[-1]) @ products
         found = np.ascontiguousarray(found.swapaxes(0, 1)).view(complex)
-        found *= (4 if drift.sums else 8) * STEP
+        found *= (4 if drift.sums else 8) * drift.step
         found = found.reshape(*waves.shape[:-2], j, d, d)
         between = (1 - share) * found[..., at, :, :] + share * found[..., at + 1, :, :]
         rows = kernel.dofs
@@ -138,7 +138,7 @@ def force_in_record(drift: QTF, heading: float, elevation: np.ndarray, step: flo
     omega = 2 * np.pi * np.fft.rfftfreq(count, step)
     waves = 2 / count * np.fft.rfft(elevation)
     waves[(omega < drift.omega[0]) | (omega > drift.omega[-1])] = 0.0
-    share = np.maximum(1 - np.abs(omega - drift.grid[:, None]) / STEP, 0.0)
+    share = np.maximum(1 - np.abs(omega - drift.grid[:, None]) / drift.step, 0.0)
     kept = np.flatnonzero(
         (share * np.abs(waves) ** 2).sum(axis=1) > 1e-9 * np.sum(np.abs(waves) ** 2)
     )

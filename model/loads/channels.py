@@ -319,7 +319,7 @@ def _line_rows(outputs: LinearOutputs, response: Response, omega: np.ndarray) ->
         return None
     tension = response.lines.tension
     ends = tension.reshape(*tension.shape[:-4], -1, *tension.shape[-2:])
-    return ends[..., moored, :, :] @ at_frequencies(omega)
+    return ends[..., moored, :, :] @ at_frequencies(response.lines.omega, omega)
 
 
 def channel_mean(outputs: LinearOutputs, response: Response) -> np.ndarray:

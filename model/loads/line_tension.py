@@ -37,7 +37,7 @@ def tension_along(
     lines = platform_lines(system, state, drive.heading).keep(rows)
     tension = element_tension(lines, response.lines.coefficients[None])[0]
     static = tension[..., :1]
-    per_drive = static + (tension - static) @ at_frequencies(drive.omega)
+    per_drive = static + (tension - static) @ at_frequencies(lines.omega, drive.omega)
     p = len(places)
     transfer = np.einsum("legn,grn->lern", per_drive[..., :p, :], response.motion[places])
     transfer[..., : per_drive.shape[-2] - p, :] += per_drive[..., p:, :]

@@ -22,7 +22,6 @@ from model.conventions import platform_indices
 from model.drag.linearisation import as_real
 from model.dynamics.excitation import DriftingSea, EffectiveWind, Excitation
 from model.frequencies import integration_weights
-from model.hydro.qtf import STEP
 from model.loads.channels import LinearOutputs, about_mean, channel_rows, channel_transfer
 from model.system.response import Response
 
@@ -128,7 +127,10 @@ def _drift_cumulants(
         drag = replace(drag, force=drag.force[..., dofs])
     transfer = np.zeros((len(grid), len(grid), len(dofs)), dtype=np.complex64)
     transfer[..., np.searchsorted(dofs, kernel.dofs)] = kernel.transfer[::_EVERY, ::_EVERY]
-    omega, apart = response.excitation.omega, np.arange(max(map(len, bands))) * _EVERY * STEP
+    omega, apart = (
+        response.excitation.omega,
+        np.arange(max(map(len, bands))) * _EVERY * sea.drift.step,
+    )
     to_force = _channels_per_force(outputs, response, _nearest(omega, apart), dofs)
     to_force[..., apart > sea.drift.band[1], :, :] = 0.0
     waves = to_waves[..., _nearest(omega, grid)]
@@ -144,7 +146,7 @@ def _drift_cumulants(
         if drag is not None:
             own = drag if drag.force.ndim == 2 else drag.take(k)
             forces = forces + own.at(grid[band]).transfer
-        amplitude = np.sqrt(2 * _EVERY * STEP * spectra[k, band]).astype(np.float32)
+        amplitude = np.sqrt(2 * _EVERY * sea.drift.step * spectra[k, band]).astype(np.float32)
         forces = forces * (amplitude[:, None] * amplitude)[..., None]
         out[:, k, moved] = _cumulants(to_force[k], forces, waves[k][:, band] * amplitude)
     third, fourth = out.reshape(2, *spectrum.shape[:-1], count)

@@ -12,11 +12,12 @@ from model.environment.airy import wave_kinematics, wavenumber
 from model.mooring.line_model import ENDS, LineShapes, line_shapes
 from model.mooring.system import MooringState, MooringSystem, point_motions, solved_lines
 
-GRID = np.concatenate([[1e-3], np.linspace(0.08, 2, 25), np.geomspace(2.15, 6.5, 9)])
-"""Frequencies that lines are solved at, on which their impedance is smooth [rad/s]."""
+# Frequencies that lines are solved at, over sqrt(g / h). In a depth h of 200 m they are 0.08 rad/s
+# apart up to 0.9 rad/s, then 9 % up to 14 rad/s.
+FREQUENCIES = np.concatenate([[0.005], np.arange(1, 11) * 4 / 11, np.geomspace(4, 64, 33)])
 
 _WATER_SHAPES = 8  # that the motion of the water along the lines is combined of
-_LONGEST = 0.16  # rad/s, below which no wave has energy
+_LONGEST = 1  # index of the frequency below which the displacement of the water is held constant
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -50,6 +51,8 @@ class PlatformLines:
 
     Attributes
     ----------
+    omega : (c,) array
+        Frequencies that the lines are solved at [rad/s].
     motions : int
         Number p of platform motions.
     shapes : LineShapes
@@ -64,6 +67,7 @@ class PlatformLines:
         Quasi-static tension at fairleads and anchors.
     """
 
+    omega: np.ndarray
     motions: int
     shapes: LineShapes
     places: np.ndarray
@@ -133,6 +137,7 @@ def platform_lines(
         )
     gradient = np.stack([state.tension_gradient, state.anchor_tension_gradient], axis=-3)
     out = PlatformLines(
+        omega=FREQUENCIES * system.frequency_scale,
         motions=6,
         shapes=line_shapes(system, state),
         places=ENDS.start + moving,
@@ -171,7 +176,7 @@ def _in_waves(
 
     These are the principal components of its displacement at the nodes.
     """
-    shapes, omega = lines.shapes, np.maximum(GRID, _LONGEST)
+    shapes, omega = lines.shapes, np.maximum(lines.omega, lines.omega[_LONGEST])
     position = shapes.position[..., None, :, :]
     velocity = wave_kinematics(
         omega, wavenumber(omega, depth, gravity), depth, position, heading[:, None]

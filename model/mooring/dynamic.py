@@ -10,27 +10,27 @@ power of it, from a second solution in a higher sea; see `growth_factor`.
 from __future__ import annotations
 
 from dataclasses import dataclass, replace
-from functools import lru_cache, partial
+from functools import partial
 
 import numpy as np
 import scipy
 
+from model.conventions import STANDARD_GRAVITY
 from model.describe import brief_repr
 from model.drag.elements import borgman_coefficients
 from model.drag.linearisation import as_real
 from model.dynamics.linalg import solve_elementwise
-from model.mooring.coupling import GRID, PlatformLines
+from model.mooring.coupling import FREQUENCIES, PlatformLines
 from model.mooring.line_model import ACROSS, ENDS, IN_PLANE, LineShapes
 
-_DRAG_GRID = np.array(
-    [0, 2, 4, 5, 6, 7, 8, 9, 11, 13, 16, 20, 25, 29, 34]
-)  # places in GRID, for drag
-_EVERY = np.arange(len(GRID))
+_DRAG_GRID = np.r_[0, 2:10, 11:22:2, 25:44:6]  # indices of the frequencies that drag is iterated at
+_EVERY = np.arange(len(FREQUENCIES))
 _TOLERANCE = 0.05  # last change of a drag coefficient over the largest one of the line
 _SHARE = (
     0.75  # of new coefficients in geometric means: alternating errors shrink, also in heavy drag
 )
 _LIMIT = 20
+_FIRST_SPEED = 0.0226  # initial drag coefficient over sqrt(g h); 1 m/s in a depth of 200 m
 _STILL = 1e-9  # m²/s², least variance of a velocity
 _HIGHER = 1.6  # amplitude over that of the sea state, of the second solution
 _RATIOS = 1 / _HIGHER, _HIGHER**2  # of variances; quadratic drag alone has the latter
@@ -43,8 +43,8 @@ _SINE = 8 / (3 * np.pi) / np.sqrt(8 / np.pi)
 class LineResponse:
     """What moving lines add to quasi-static ones, for one item or for many with a leading axis.
 
-    Per unit of the g motions that drive the lines, see `PlatformLines`, at the c frequencies of
-    `at_frequencies`.
+    Per unit of the g motions that drive the lines, see `PlatformLines`, at the c frequencies
+    `omega` [rad/s].
 
     Attributes
     ----------
@@ -58,6 +58,7 @@ class LineResponse:
         Of linearised drag [m/s].
     """
 
+    omega: np.ndarray
     force: np.ndarray
     tension: np.ndarray
     growth: np.ndarray
@@ -67,7 +68,7 @@ class LineResponse:
 
     def take(self, index: int | slice) -> LineResponse:
         """Return some items."""
-        return LineResponse(**{name: value[index] for name, value in vars(self).items()})
+        return replace(self, **{n: value[index] for n, value in vars(self).items() if n != "omega"})
 
     def at(self, line: np.ndarray) -> LineResponse:
         """Return one line (s,) of each item."""
@@ -84,27 +85,23 @@ def joined_lines(parts: list[LineResponse]) -> LineResponse | None:
     """Return the responses of several parts as one, None without any."""
     if not parts:
         return None
-    names = vars(parts[0])
-    return LineResponse(**{n: np.concatenate([getattr(p, n) for p in parts]) for n in names})
+    names = vars(parts[0]).keys() - {"omega"}
+    return replace(parts[0], **{n: np.concatenate([getattr(p, n) for p in parts]) for n in names})
 
 
-def in_bands(omega: np.ndarray) -> np.ndarray:
-    """Return the weights (c, n) that divide what is at frequencies omega among those of drag."""
-    grid = GRID[_DRAG_GRID]
-    return np.stack([np.interp(omega, grid, unit) for unit in np.eye(len(grid))])
+def in_bands(grid: np.ndarray, omega: np.ndarray) -> np.ndarray:
+    """Return the weights (c, n) that distribute values at omega over the frequencies of drag.
+
+    The grid is `PlatformLines.omega`.
+    """
+    return np.stack([np.interp(omega, grid[_DRAG_GRID], unit) for unit in np.eye(len(_DRAG_GRID))])
 
 
-def at_frequencies(omega: np.ndarray, at: np.ndarray = _EVERY) -> np.ndarray:
-    """Return the weights (c, n) that interpolate from some or all frequencies of the lines.
+def at_frequencies(grid: np.ndarray, omega: np.ndarray) -> np.ndarray:
+    """Return the weights (c, n) that interpolate from frequencies of the lines (c,) to omega.
 
     By a spline through forces over frequency, which have a limit at zero.
     """
-    return _interpolation(np.asarray(omega, dtype=float).tobytes(), tuple(at))
-
-
-@lru_cache(maxsize=16)
-def _interpolation(frequencies: bytes, at: tuple[int, ...]) -> np.ndarray:
-    omega, grid = np.frombuffer(frequencies), GRID[list(at)]
     spline = scipy.interpolate.CubicSpline(grid, np.diag(1 / grid))
     return (spline(np.minimum(omega, grid[-1])) * omega[:, None]).T
 
@@ -129,6 +126,7 @@ def line_response(
     )
     tension = (lines.pull @ force[:, None])[..., 0, :]
     return LineResponse(
+        omega=lines.omega,
         force=_on_platform(lines, force),
         tension=tension.swapaxes(-1, -2),
         growth=growth,
@@ -152,7 +150,7 @@ def force_on_platform(
     At frequencies omega (n,). A rough result is interpolated from fewer frequencies of the lines.
     """
     at = _DRAG_GRID if rough else _EVERY
-    weights = at_frequencies(omega, at).astype(omega.dtype)
+    weights = at_frequencies(lines.omega[at], omega).astype(omega.dtype)
     return _on_platform(lines, _end_forces(lines, coefficients, at)) @ weights
 
 
@@ -167,7 +165,7 @@ def _on_platform(lines: PlatformLines, force: np.ndarray) -> np.ndarray:
 def element_tension(lines: PlatformLines, coefficients: np.ndarray) -> np.ndarray:
     """Return the tension (s, l, e, g, c) between the nodes per unit of what drives the lines.
 
-    For drag coefficients (s, l, 3, e + 1), at the frequencies of `GRID`, with the static part.
+    For drag coefficients (s, l, 3, e + 1), at the frequencies of the lines, with the static part.
     """
     motion, force = _transfer(lines, coefficients, _EVERY)
     imposed = _follow_points(lines, force, _EVERY)[1]
@@ -195,7 +193,8 @@ def settled_drag(
     """
     lines, rates = lines.rounded(), spectra[1][:, None].astype(np.complex64)
     if coefficients is None:
-        coefficients = np.ones((len(rates), *lines.shapes.drag.shape[1:]))
+        speed = _FIRST_SPEED * STANDARD_GRAVITY * FREQUENCIES[0] / lines.omega[0]
+        coefficients = np.full((len(rates), *lines.shapes.drag.shape[1:]), speed)
     coefficients, left = np.array(coefficients), np.arange(len(rates))
     for _ in range(_LIMIT):
         some, before = lines.take(left), coefficients[left]
@@ -217,7 +216,7 @@ def _transfer(
     imposed shape at some frequencies of the grid. The forces are those beyond the static ones.
     The amplitudes take much memory; they are empty where only the forces are wanted.
     """
-    shapes, omega = lines.shapes, GRID[at].astype(lines.shapes.mass.dtype)
+    shapes, omega = lines.shapes, lines.omega[at].astype(lines.shapes.mass.dtype)
     r, d, items = shapes.mass.shape[-1], len(lines.places), coefficients.shape[:2]
     kind = np.result_type(omega, np.complex64)
     nodes = shapes.motion.reshape(*shapes.motion.shape[:2], -1, r)
@@ -270,7 +269,7 @@ def _follow_points(
     coupling = (turned @ force @ imposed).sum(axis=1)
     coupling[..., :p] += free.stiffness[:, None, :, :p]
     matrix = (turned @ force @ own).sum(axis=1) + free.stiffness[:, None, :, p:]
-    matrix -= GRID[at, None, None] ** 2 * np.diag(free.mass)
+    matrix -= lines.omega[at, None, None] ** 2 * np.diag(free.mass)
     moved = -np.linalg.solve(matrix, coupling)[:, None]
     beyond = moved.copy()
     beyond[..., :p] -= free.follow[:, None, None]

@@ -36,8 +36,8 @@ ENDS = slice(10, 16)
 """Places of all shapes that move ends."""
 
 _ELEMENTS = 20
-_SAMPLE_FREQUENCIES = (0.2, 0.5, 0.9, 1.6, 3.0)  # rad/s
-_SAMPLE_SPEEDS = (0.05, 0.5, 2.5)  # m/s
+_SAMPLE_FREQUENCIES = np.array([0.9, 2.3, 4.1, 7.2, 13.5])  # of sqrt(g / h) in the depth h
+_SAMPLE_SPEEDS = np.array([0.0011, 0.011, 0.056])  # of sqrt(g h): 0.05 to 2.5 m/s in 200 m
 _SEABED_STIFFNESS = 3e6  # Pa/m, MoorDyn's default (kBot)
 _LEAST_TENSION = 1e-3  # of the line's weight: slack parts keep a stiffness
 
@@ -122,7 +122,7 @@ def line_shapes(system: MooringSystem, state: MooringState) -> LineShapes:
         _joined(_outer(chain.elements[..., 2, :, :], damping)),
         _diagonal(_blocks(chain.nodes, mass)),
     )
-    shapes = _shapes(*matrices, _diagonal(_blocks(chain.nodes, drag)))
+    shapes = _shapes(system, *matrices, _diagonal(_blocks(chain.nodes, drag)))
     stiffness, damping, mass = (shapes.swapaxes(-1, -2) @ m @ shapes for m in matrices)
     moved = shapes.reshape(*shapes.shape[:-2], 1, -1, 3, shapes.shape[-1])
     longer = (chain.elements[..., 2, :, :, None] * np.diff(moved[..., 0, :, :, :], axis=-3)).sum(-2)
@@ -253,7 +253,9 @@ def _diagonal(blocks: NDArray) -> NDArray:
     return out.reshape(*out.shape[:-4], 3 * e, 3 * e)
 
 
-def _shapes(stiffness: NDArray, damping: NDArray, mass: NDArray, drag: NDArray) -> NDArray:
+def _shapes(
+    system: MooringSystem, stiffness: NDArray, damping: NDArray, mass: NDArray, drag: NDArray
+) -> NDArray:
     """Return the shapes (..., n, r) in the plane of the lines and across it."""
     n = stiffness.shape[-1]
     out = np.zeros((*stiffness.shape[:-1], ENDS.stop))
@@ -261,13 +263,15 @@ def _shapes(stiffness: NDArray, damping: NDArray, mass: NDArray, drag: NDArray) 
         rows = np.flatnonzero(kept)
         d = (ends.stop - ends.start) // 2
         some = [m[..., rows[:, None], rows] for m in (stiffness, damping, mass, drag)]
-        leading, static = _leading_shapes(some, d, free.stop - free.start)
+        leading, static = _leading_shapes(system, some, d, free.stop - free.start)
         out[..., rows[d:-d], free], out[..., rows[d:-d], ends] = leading, static
         out[..., np.r_[rows[:d], rows[-d:]], np.arange(ends.start, ends.stop)] = 1.0
     return out
 
 
-def _leading_shapes(matrices: list[NDArray], d: int, count: int) -> tuple[NDArray, NDArray]:
+def _leading_shapes(
+    system: MooringSystem, matrices: list[NDArray], d: int, count: int
+) -> tuple[NDArray, NDArray]:
     """Return the shapes of the inner nodes: some with fixed ends, and those that the ends impose.
 
     The ends have d degrees of freedom each. The former shapes are the principal components, by
@@ -279,8 +283,8 @@ def _leading_shapes(matrices: list[NDArray], d: int, count: int) -> tuple[NDArra
     own = stiffness[..., inner, inner]
     static = -np.linalg.solve(own, stiffness[..., inner, outer])
     samples = []
-    for omega in _SAMPLE_FREQUENCIES:
-        for speed in _SAMPLE_SPEEDS:
+    for omega in _SAMPLE_FREQUENCIES * system.frequency_scale:
+        for speed in _SAMPLE_SPEEDS * system.frequency_scale * system.length_scale:
             dynamic = stiffness + 1j * omega * (damping + speed * drag) - omega**2 * mass
             moved = -np.linalg.solve(dynamic[..., inner, inner], dynamic[..., inner, outer])
             samples += [moved.real - static, moved.imag]

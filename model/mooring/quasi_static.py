@@ -22,8 +22,8 @@ from model.mooring.system import MooringState, MooringSystem, mooring_state
 
 _STEPS = 8  # largest number of Newton steps to the mean position
 _NEAR = 0.03  # Newton step over the standard deviation of the motion after which it is the last one
-_STILL = 0.01  # m, least standard deviation that it is compared with
-_NOTHING = 1e-3  # m, motions of less do not change the moorings
+_STILL = 5e-5  # of the depth, minimum standard deviation that it is compared with
+_NOTHING = 5e-6  # of the depth; smaller motions do not change the moorings
 _ORDER = 0, 4, 1, 5  # surge, pitch, sway, yaw: motions that moorings stiffen with
 _APART, _WEIGHT = np.sqrt(3.0), 1 / 6  # outer points of the Gauss-Hermite rule with three
 
@@ -161,10 +161,11 @@ class MooringsInMotion:
 
     @property
     def _scale(self) -> np.ndarray:
-        """Platform motions (p,) that move the fairleads by up to 1 m."""
+        """Platform motions (p,) that move the fairleads by up to the length scale."""
         vessel = np.array(self.system.point_kind) == "vessel"
-        lever = np.abs(self.system.position[..., vessel, :]).max(initial=1.0)
-        return np.where(self.rows < 3, 1.0, 1 / lever)
+        length = self.system.length_scale
+        lever = np.abs(self.system.position[..., vessel, :]).max(initial=length / 200)
+        return np.where(self.rows < 3, length, length / lever)
 
     def _moves(self, covariance: np.ndarray) -> np.ndarray:
         """Return independent offsets (s, d, p) of one standard deviation.

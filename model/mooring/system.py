@@ -26,7 +26,7 @@ from model.describe import brief_repr
 from model.mooring.catenary import EndForces, LineState, line_profile, solve_lines
 
 _POINT_KINDS = ("fixed", "vessel", "connect")
-_SEABED_TOLERANCE = 0.01  # m; a fixed or vessel point this close to the seabed lies on it
+_SEABED_TOLERANCE = 2e-4  # of the depth; a fixed or vessel point this close lies on the seabed
 _SETTLE_STEPS = 400
 _CURVE_POINTS = 61
 _CHAIN_DENSITY = 5000.0  # kg/m³; steel has 7850, ropes with their voids less than 4500
@@ -200,6 +200,16 @@ class MooringSystem:
         changed: dict[str, Any] = {name: change(value) for name, value in several.items()}
         return replace(self, **changed)
 
+    @property
+    def length_scale(self) -> float:
+        """The water depth, or the length of the longest line in infinitely deep water [m]."""
+        return float(self.depth if np.isfinite(self.depth) else self.length.max())
+
+    @property
+    def frequency_scale(self) -> float:
+        """Froude frequency sqrt(g / L) [rad/s], the scale of the modes of catenaries."""
+        return float(np.sqrt(self.gravity / self.length_scale))
+
     @cached_property
     def weight_per_length(self) -> NDArray:
         """Submerged weight per length (..., l) [N/m], negative for a buoyant line."""
@@ -233,7 +243,7 @@ class MooringSystem:
         kind = np.array(self.point_kind, dtype=object)
         out = {name: np.flatnonzero(kind == name) for name in _POINT_KINDS}
         eye = np.eye(len(kind))
-        tolerance = np.where(kind == "connect", 0.0, _SEABED_TOLERANCE)
+        tolerance = np.where(kind == "connect", 0.0, _SEABED_TOLERANCE * self.length_scale)
         return out | {
             "to_a": eye[:, self.end_a],
             "to_b": eye[:, self.end_b],
@@ -399,7 +409,7 @@ def force_offset_curve(
     """
     direction = np.array([np.cos(heading), np.sin(heading), 0, 0, 0, 0])
     largest = 1.5 * max(float(np.abs(np.asarray(o)[:2]).max()) for o in mean_offsets)
-    largest = max(largest, 0.05 * system.depth if np.isfinite(system.depth) else 10.0)
+    largest = max(largest, 0.05 * system.length_scale)
     for _ in range(6):
         offset = np.linspace(-largest, largest, _CURVE_POINTS)
         with suppress(ValueError):
@@ -514,7 +524,7 @@ def _check_system(system: MooringSystem) -> None:
     positive = (length > 0) & (stiffness > 0)
     _refuse_lines(system, ~positive, "length and axial stiffness must be positive")
     _refuse_lines(system, ~(friction >= 0), "seabed friction must not be negative")
-    buried = system.position[..., 2] < -system.depth - _SEABED_TOLERANCE
+    buried = system.position[..., 2] < -system.depth - _SEABED_TOLERANCE * system.length_scale
     buried = buried.reshape(-1, points).any(axis=0) & (np.array(system.point_kind) == "fixed")
     if buried.any():
         names = ", ".join(str(system.point_names[i]) for i in np.flatnonzero(buried))

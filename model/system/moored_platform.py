@@ -201,6 +201,6 @@ def _drive_in_bands(
     if solution.incoherent is not None:
         weights = integration_weights(omega)
         spectra[:p, :p] += solution.incoherent.transpose(2, 3, 0, 1) * weights
-    bands = in_bands(omega)
+    bands = in_bands(lines.omega, omega)
     both = spectra @ np.concatenate([bands, bands * omega**2]).T.astype(drive.real.dtype)
     return np.moveaxis(both.reshape(*both.shape[:3], 2, -1), (3, 2, 4), (0, 1, 2)).copy()

@@ -245,7 +245,7 @@ class Response:
             out[..., places[:, None], places, :] += self.restoring.stiffening[..., None]
         if self.lines is not None:
             added = self.lines.force[..., : len(places), :]
-            out[..., places[:, None], places, :] += added @ at_frequencies(omega)
+            out[..., places[:, None], places, :] += added @ at_frequencies(self.lines.omega, omega)
         return np.moveaxis(out, -1, -3)
 
 

@@ -151,7 +151,10 @@ def record_model(
     if restoring is not None:
         stiffness[:, places[:, None], places] += restoring.stiffening
     if lines is not None:
-        moored, p = np.moveaxis(lines.force @ at_frequencies(omega), -1, 0), len(places)
+        moored, p = (
+            np.moveaxis(lines.force @ at_frequencies(lines.omega, omega), -1, 0),
+            len(places),
+        )
         stiffness[:, places[:, None], places] += moored[..., :p]
         force[:, places] -= moored[..., p:].sum(axis=-1)
     return RecordModel(
@@ -283,7 +286,7 @@ def _line_tension(
     """Return the dynamic tension (2 l, k) of moving lines for platform motions (k, r) and waves."""
     if prepared.lines is None:
         return None
-    per_drive = prepared.lines.tension @ at_frequencies(prepared.omega)
+    per_drive = prepared.lines.tension @ at_frequencies(prepared.lines.omega, prepared.omega)
     drive = np.column_stack([motion, waves])[:, : per_drive.shape[-2]].T
     return (per_drive * drive).sum(axis=-2).reshape(-1, len(waves))
 

@@ -217,7 +217,13 @@ def test_slow_drift_of_the_internal_sea(oc4, tmp_path):
     mean = np.zeros((1, len(data), 6))
     mean[0, :, 0] = 2e4 * data**2
     drift = QTF(
-        omega=data, heading=np.zeros(1), mean=mean, transfer=None, band=(0.0, 0.5), source=""
+        step=0.01,
+        omega=data,
+        heading=np.zeros(1),
+        mean=mean,
+        transfer=None,
+        band=(0.0, 0.5),
+        source="",
     )
     exported = export_fmu(
         replace(oc4, drift=drift), tmp_path / "drift.fmu", state="white_noise", inputs=["sea"]

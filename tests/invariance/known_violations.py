@@ -52,12 +52,6 @@ CAUSES = {
         "test_quarter_turn[parked+current+dynamic_mooring-mit_tlp]": (0.27, "PtfmHeave"),
         "test_spar_rotated_with_its_moorings[-150]": (2.9, r"PtfmYaw|T_a\[1"),
     },
-    "the number of drag elements of a member follows from its length in metres": {
-        "test_froude_scaling[linear_drag-0.02]": (1.7, TOWER),
-        "test_froude_scaling[linear_drag-2.0]": (0.41, TOWER),
-        "test_froude_scaling[current-0.02]": (1.9, TOWER),
-        "test_froude_scaling[current-2.0]": (0.42, TOWER),
-    },
     "the number of drag elements depends on the scale, and so does third-order drag": {
         "test_froude_scaling[waves-0.02]": (1.4, f"{HORIZONTAL}|{TOWER}|{LINES}"),
         "test_froude_scaling[waves-2.0]": (0.20, TOWER),

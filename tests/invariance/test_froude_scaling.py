@@ -78,7 +78,7 @@ def test_froude_scaling(floater, assert_same, name, scale):
     deck, case = floater(), CASES[name]
     deck.set("main.fst", CompAero=0, CompServo=0, CompMooring=3, MooringFile="MoorDyn.dat")
     (deck.folder / "second_order.12d").rename(deck.folder / "hydro/oc4.12d")
-    deck.set("HydroDyn.dat", DiffWaveDrift=12 if name == "qtf_file" else 0)
+    deck.set("HydroDyn.dat", DiffQTF=12 if name == "qtf_file" else 0)
     expected = scaled_statistics(deck.run(case), scale)
     scale_deck(deck, scale)
     scaled = {key: case[key] * scale**exponent for key, exponent in STUDY.items() if key in case}

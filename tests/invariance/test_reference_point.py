@@ -71,7 +71,7 @@ def move_hydrodynamic_reference(deck, point, body_model):
 def test_hydrodyn_reference_point(floater, assert_same, drift, point, body_model):
     deck, case = floater(), load_case("parked+current", WaveDrift=drift)
     (deck.folder / "second_order.12d").rename(deck.folder / "hydro/oc4.12d")
-    deck.set("HydroDyn.dat", DiffWaveDrift=12)
+    deck.set("HydroDyn.dat", DiffQTF=12)
     expected = deck.run(case)
     move_hydrodynamic_reference(deck, point, body_model)
     assert_same(deck.run(case), expected)

@@ -5,10 +5,11 @@ from dataclasses import replace
 import numpy as np
 import pytest
 
+from model.drag.surface import SurfaceDrag
 from model.dynamics.excitation import input_spectra
 from model.environment.sea import SeaState, wave_spectrum
 from model.frequencies import frequency_grid, integration_weights
-from model.hydro.qtf import QTF, SurfaceDrag
+from model.hydro.qtf import QTF
 from model.hydro.slow_drift import force_in_record, with_drift_of, with_wave_drift
 from model.system.assemble import equilibrium
 from model.system.response import solve
@@ -37,7 +38,13 @@ def floater(simple_body, plate):
     force = np.zeros((1, len(DATA), 6))
     force[..., 2] = 10.0
     drift = QTF(
-        omega=DATA, heading=np.zeros(1), mean=force, transfer=None, band=(0.0, np.inf), source=""
+        step=0.01,
+        omega=DATA,
+        heading=np.zeros(1),
+        mean=force,
+        transfer=None,
+        band=(0.0, np.inf),
+        source="",
     )
     omega = frequency_grid(0.02, 2.0, 500, [NATURAL], [0.1], edges=list(BAND))
     return system, drift, with_wave_drift(input_spectra(omega, SEA), drift, SEA)
@@ -84,6 +91,7 @@ def column(simple_body, plate):
     )
     members = plate(1.0, axial=False)
     return system, QTF(
+        step=0.01,
         omega=DATA,
         heading=np.zeros(1),
         mean=np.zeros((1, len(DATA), 6)),

@@ -125,7 +125,9 @@ def test_refined_coefficients_are_the_data_and_give_no_energy(seed):
     for name in ("added_mass", "radiation_damping"):
         assert np.allclose(getattr(fine, name)[at], getattr(hydro, name), rtol=1e-9, atol=1e-9)
     assert np.allclose(fine.excitation[:, at], hydro.excitation, rtol=1e-9, atol=1e-9)
-    assert np.diff(fine.omega).max() <= 0.0125 * (1 + 1e-9)
+    assert np.diff(fine.omega).max() <= 0.02 * np.sqrt(hydro.gravity / hydro.volume ** (1 / 3)) * (
+        1 + 1e-9
+    )
     values = np.linalg.eigvalsh(
         (fine.radiation_damping + np.swapaxes(fine.radiation_damping, 1, 2)) / 2
     )

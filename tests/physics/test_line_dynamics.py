@@ -10,7 +10,7 @@ from scipy.optimize import brentq
 from fowtio.deck.deck import read_deck
 from fowtio.resources import case_folder
 from model.environment.airy import wavenumber
-from model.mooring.coupling import GRID, platform_lines
+from model.mooring.coupling import platform_lines
 from model.mooring.dynamic import (
     at_frequencies,
     element_tension,
@@ -57,7 +57,7 @@ def moorings(points, lines, *, depth=200.0, in_waves=False, drag=1.6, added=1.0,
 
 def narrow_sea(lines, motion, omega=0.5, size=1.0):
     """Return spectra in which platform and waves move together around one frequency."""
-    weights = in_bands(np.array([omega]))[:, 0]
+    weights = in_bands(lines.omega, np.array([omega]))[:, 0]
     drive = np.asarray(motion, dtype=complex)
     assert len(drive) == lines.imposed.shape[-1]
     spectra = size**2 * weights[None, :, None, None] * np.outer(drive, drive.conj())
@@ -141,8 +141,8 @@ def test_static_limit():
     np.testing.assert_allclose(found, line.stiffness[0], rtol=0.01)  # 20 elements
     lines = platform_lines(system, state)
     response = line_response(lines, narrow_sea(lines, [1, 0, 1, 0, 0, 0]))
-    assert not np.any(response.force @ at_frequencies(np.zeros(1)))
-    assert not np.any(response.tension @ at_frequencies(np.zeros(1)))
+    assert not np.any(response.force @ at_frequencies(response.omega, np.zeros(1)))
+    assert not np.any(response.tension @ at_frequencies(response.omega, np.zeros(1)))
 
 
 @pytest.mark.parametrize(
@@ -158,7 +158,7 @@ def test_harmonic_surge_against_moordyn(period, stiffness, damping):
     lines = platform_lines(mooring, state)
     size = 3.0 * 8 / (3 * np.pi) / np.sqrt(8 / np.pi)  # Gaussian motion with the drag of a sine
     response = line_response(lines, narrow_sea(lines, [1, 0, 0, 0, 0, 0], omega, size))
-    force = (response.force[0, 0, 0] @ at_frequencies(np.array([omega])))[0]
+    force = (response.force[0, 0, 0] @ at_frequencies(response.omega, np.array([omega])))[0]
     assert state.stiffness[0, 0] + force.real == pytest.approx(stiffness, rel=0.05)
     assert force.imag / omega == pytest.approx(damping, rel=0.03)
 
@@ -212,7 +212,7 @@ def test_tension_of_bridles():
     lines = platform_lines(system, mooring_state(system, np.zeros(6)))
     pitch, place = np.array([0, 0, 0, 0, 0.02, 0]), 7  # 0.56 rad/s
     for size in (0.01, 0.05, 0.2):
-        response = line_response(lines, narrow_sea(lines, pitch, GRID[place], size))
+        response = line_response(lines, narrow_sea(lines, pitch, lines.omega[place], size))
         found = (lines.gradient[0, 0, :, 0] + response.tension[0, 0, ..., place]) @ pitch
         along = element_tension(lines, response.coefficients)[0, :, -1, :, place] @ pitch
         np.testing.assert_allclose(found[[1, 2]], along[[1, 2]], rtol=0.01)
@@ -225,7 +225,7 @@ def test_a_line_that_moves_with_the_water():
     line = {"mass": 1025 * np.pi / 4 * 0.2**2, "diameter": 0.2, "stiffness": 1e7}
     system = moorings(ends, [("a", "b", 19.9)], depth=20.0, in_waves=True, **line)
     lines = platform_lines(system, mooring_state(system, np.zeros(6)), [np.pi / 2])
-    omega, place = 0.24, 3  # on the grid of the lines
+    omega, place = lines.omega[1], 1  # 0.25 rad/s
     k = wavenumber(omega, 20.0, 9.81)
     water = -1j * np.cosh(10 * k) / np.sinh(20 * k)  # displacement per metre of the wave
     response = line_response(lines, narrow_sea(lines, [0, water, 0, 0, 0, 0, 1], omega))

@@ -40,6 +40,7 @@ def body(
             pressure=cp * pair,
             axial_added=axial * pair,
             axial_pressure=end_pressure * pair,
+            length_scale=24.0,
             density=RHO,
         )
     ]

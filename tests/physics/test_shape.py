@@ -34,7 +34,13 @@ def test_a_stiff_floater_in_slow_drift(simple_body):
     mean = np.zeros((1, len(DATA), 6))
     mean[0, :, 0] = drift_force
     drift = QTF(
-        omega=DATA, heading=np.zeros(1), mean=mean, transfer=None, band=(0.0, np.inf), source=""
+        step=0.01,
+        omega=DATA,
+        heading=np.zeros(1),
+        mean=mean,
+        transfer=None,
+        band=(0.0, np.inf),
+        source="",
     )
     system = simple_body(
         mass=np.eye(6),

@@ -23,7 +23,13 @@ STORM = SeaState(kind="jonswap", significant_height=8.0, peak_period=12.0, gamma
 def drift(mean, transfer=None, heading=(0.0,), band=(0.0, np.inf)):
     mean = np.broadcast_to(mean, (len(heading), len(DATA), 6))
     return QTF(
-        omega=DATA, heading=np.array(heading), mean=mean, transfer=transfer, band=band, source=""
+        step=0.01,
+        omega=DATA,
+        heading=np.array(heading),
+        mean=mean,
+        transfer=transfer,
+        band=band,
+        source="",
     )
 
 
@@ -168,6 +174,7 @@ def test_force_in_a_record(full):
     transfer[0, ..., 0] = 1 + np.add.outer(data, data) + 1j * np.subtract.outer(data, data)
     mean = np.einsum("pnnk->pnk", transfer).real
     of = QTF(
+        step=0.01,
         omega=data,
         heading=np.zeros(1),
         mean=mean,

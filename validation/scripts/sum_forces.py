@@ -16,7 +16,6 @@ import fowtio
 from fowtio.analysis.assembly import Assembly
 from model.conventions import PLATFORM_DOFS
 from model.dynamics.excitation import input_spectra
-from model.hydro.qtf import STEP
 from model.system.response import solve
 
 CHANNELS = {"PtfmSurge": "surge", "PtfmPitch": "pitch", "TTDspFA": "tower_fa1"}
@@ -30,7 +29,7 @@ def added_motion(model: Assembly, waves: np.ndarray, step: float) -> dict[str, n
     lines = 2 * np.fft.rfft(waves) / count
     grid = model.sum_forces.grid
     inside = np.flatnonzero((omega >= grid[0]) & (omega <= min(grid[-1], omega[-1] / 2)))
-    nearest = np.rint((omega[inside] - grid[0]) / STEP).astype(int)
+    nearest = np.rint((omega[inside] - grid[0]) / model.sum_forces.step).astype(int)
     transfer = model.sum_forces.on_grid(0.0)[np.ix_(nearest, nearest)]
     products = np.multiply.outer(lines[inside], lines[inside])
     force = np.zeros((len(omega), 6), dtype=complex)

@@ -134,6 +134,7 @@ def slender_elements(members: Sequence[ClosedMember], density: float) -> Inertia
             pressure=ones,
             axial_added=none,
             axial_pressure=none,
+            length_scale=float(np.linalg.norm(np.subtract(m.end, m.start))) / 2,
             density=density,
         )
         for m in slender
