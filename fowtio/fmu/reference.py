@@ -10,6 +10,7 @@ Modelica Association, FMI Cross-Check Rules 4.1, sections 9.1.4 and 10.
 
 from __future__ import annotations
 
+import _ctypes
 import ctypes
 import sys
 from collections.abc import Sequence
@@ -92,6 +93,7 @@ class _Instance:
     def __init__(self, library: Path, version: str, token: str):
         self.library, self.two = ctypes.CDLL(str(library.absolute())), version == "2.0"
         name, key, off = b"reference", token.encode(), c_bool(False)
+        arguments: tuple[object, ...]
         if self.two:
             make, arguments = "fmi2Instantiate", (name, 1, key, None, (c_void_p * 5)(), 0, 0)
         else:
@@ -142,6 +144,4 @@ class _Instance:
         free.restype = None
         free(self.address)
         if sys.platform != "win32":
-            import _ctypes
-
             _ctypes.dlclose(self.library._handle)

@@ -26,7 +26,7 @@ def rotor_tables(d: Description) -> tuple[dict, list]:
     if d.inside.rotor is None:
         return {"HAS_ROTOR": 0, "HAS_CONTROLLER": 0}, []
     r = d.inside.rotor
-    sizes = {f"COLUMN_{k}": d.columns.index(v) for k, v in _COLUMNS.items()}
+    sizes: dict[str, str | int] = {f"COLUMN_{k}": d.columns.index(v) for k, v in _COLUMNS.items()}
     sizes |= _rotor_numbers(r) | {
         "HAS_ROTOR": 1,
         "HAS_CONTROLLER": int(r.control is not None),

@@ -122,7 +122,7 @@ def _structure(d: Description) -> dict:
     used = {v.unit for v in d.variables}
 
     def unknowns(kind: str, of_states: Callable[[Variable], list[int]]) -> list:
-        """Place of each variable, and the places of what it depends on (None: everything)."""
+        """Index of each variable, and the indices of what it depends on (None: everything)."""
         return [
             (index[v.name], sorted(of_states(v) + [index[n] for n in v.feeds]) if known else None)
             for v in d.of_kind(kind)
@@ -130,7 +130,7 @@ def _structure(d: Description) -> dict:
 
     known = d.linear or not d.model_exchange
     outputs = unknowns("output", lambda v: states)
-    constants = [(index[v.name], []) for v in d.of_kind("constant")]
+    constants: list[tuple[int, list[int]]] = [(index[v.name], []) for v in d.of_kind("constant")]
     derivatives = unknowns("derivative", lambda v: _block(d, v.index, states))
     initial = sorted([p for p, _ in outputs] + states + [p for p, _ in derivatives])
     return {
@@ -201,7 +201,8 @@ def _connections(d: Description) -> list[tuple[str, str, dict[str, str]]]:
 
 def _c_tables(d: Description) -> dict:
     """Sizes and arrays of model_data.h."""
-    sizes, arrays = {}, []
+    sizes: dict[str, object] = {}
+    arrays = []
     parts = (
         _modes,
         _maps,

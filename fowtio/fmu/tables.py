@@ -222,8 +222,10 @@ def rotor_table(
     controller : bool
         Whether the controller acts inside.
     """
-    ratio = np.linspace(*performance.tip_speed_ratio[[0, -1]], ROTOR_CELLS)
-    pitch = np.linspace(*performance.pitch[[0, -1]], ROTOR_CELLS)
+    ratio = np.linspace(
+        performance.tip_speed_ratio[0], performance.tip_speed_ratio[-1], ROTOR_CELLS
+    )
+    pitch = np.linspace(performance.pitch[0], performance.pitch[-1], ROTOR_CELLS)
     states, known = settle(rotor, wind_speed, CONTROL_STEP)[0].T, rotor.known or performance
     return RotorTable(
         tip_speed_ratio=ratio,

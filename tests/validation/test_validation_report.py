@@ -149,8 +149,8 @@ def test_report_is_one_page_with_everything(written):
     assert "fowtio validate oc4.fowt -o validation" in page
     assert len(re.findall(r"[0-9a-f]{64}", page)) > 30
     verdicts = page.split("class='table lights'")[1].split("</table>")[0]
-    assert verdicts.count("title='within'") > 25
-    assert "title='outside'" not in verdicts
+    assert verdicts.count("title='pass'") > 25
+    assert "title='fail'" not in verdicts
     assert not re.search(r"\bnan\b", re.sub(r"<svg.*?</svg>", "", page, flags=re.S))
 
 

@@ -273,7 +273,15 @@ def _wind(record: TimeSeries, notes: dict) -> tuple[str, np.ndarray] | None:
     count = len(record.time) - 1
     hertz = np.fft.rfftfreq(count, (record.time[-1] - record.time[0]) / count)
     if "rotor" in notes and set(ROTOR) <= set(record.names):
-        performance = RotorPerformance(**{k: np.asarray(v) for k, v in notes["rotor"].items()})
+        table = notes["rotor"]
+        performance = RotorPerformance(
+            pitch=np.array(table["pitch"]),
+            tip_speed_ratio=np.array(table["tip_speed_ratio"]),
+            power=np.array(table["power"]),
+            thrust=np.array(table["thrust"]),
+            radius=table["radius"],
+            air_density=table["air_density"],
+        )
         torque, speed, pitch = (reference_series(record, n)[1] for n in ROTOR)
         relative = wind_from_load(performance, speed, pitch, torque)
         arms = {"PtfmSurge": 1.0, "PtfmPitch": notes["hub_height_m"], "TTDspFA": 1.0}
@@ -302,7 +310,8 @@ def _with_matches(
 ) -> Simulation:
     """The simulation with the outputs compared that the record has and that move there."""
     present, late = {n.lower() for n in record.names}, simulation.time >= simulation.discard
-    references, largest = {}, {}
+    references = {}
+    largest: dict[str, float] = {}
     for k, name in enumerate(simulation.names):
         if channels.get(name, "").lower() in present:
             time, values = reference_series(record, channels[name])

@@ -128,8 +128,8 @@ def _states(sources: Sequence[Source], wanted: str | None) -> list[StateComparis
     elif len(named) < len(sources) or not shared:
         record = next((s for s in sources if not s.named_states), sources[0]).sides[0]
         sides = tuple(min(s.sides, key=lambda side: _distance(side, record)) for s in sources)
-        names = dict.fromkeys(s.state for s in sides)
-        return [StateComparison(name=", ".join(names), sides=sides)]
+        name = ", ".join(dict.fromkeys(s.state for s in sides))
+        return [StateComparison(name=name, sides=sides)]
     return [
         StateComparison(
             name=name,

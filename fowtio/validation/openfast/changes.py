@@ -11,7 +11,7 @@ import math
 import re
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
-from itertools import takewhile, zip_longest
+from itertools import takewhile
 from pathlib import Path
 
 from fowtio.errors import FormatError
@@ -73,8 +73,8 @@ def _differences(old: Path | None, new: Path) -> Iterator[tuple[str, str, Values
         if OUTPUT_SETTINGS.fullmatch(name) or _same(a, b):
             continue
         if b and len(a) in (0, len(b)) and all(map(_is_input_file, [*a, *b])):
-            for first, second in zip_longest(a, b):
-                yield from _differences(first, second)
+            for k, file in enumerate(b):
+                yield from _differences(Path(a[k]) if a else None, Path(file))
         else:
             yield (old or new).name, name, a, b
 
@@ -99,7 +99,8 @@ def _cells(lines: list[str]) -> Iterator[tuple[str, list[str]]]:
     """
     lines = lines[2:] if is_rule(lines[0]) and not lines[0].startswith("!") else lines
     lines = [t.strip() for t in takewhile(lambda t: not _CHANNELS.match(t), lines) if t.strip()]
-    name, columns = "", []
+    name = ""
+    columns: list[str] = []
     for line, below in zip(lines, [*lines[1:], ""], strict=True):
         cells = tokens(re.split(r"!|\s\[", line)[0])
         named = named_value(tokens(line.replace("!", " ")))

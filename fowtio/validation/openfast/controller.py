@@ -9,6 +9,7 @@ from pathlib import Path
 from fowtio.atomic import atomic_file, work_folder
 from fowtio.deck.baseline_control import baseline_constants
 from fowtio.deck.deck import Deck
+from fowtio.deck.servodyn import ServoDyn
 from fowtio.errors import ModelError
 from fowtio.fmu.export import PLATFORMS, find_compilers, this_platform
 from fowtio.fmu.simulation.discon import given_or_rosco, installed_rosco, is_current_rosco
@@ -33,13 +34,15 @@ class Controller:
         return values
 
 
-def deck_library(deck: Deck) -> Path | None:
+def deck_library(servodyn: ServoDyn) -> Path | None:
     """Return the library that ServoDyn names; None if it is missing or for another system."""
-    file = read_input(deck.servodyn.path).optional_file("DLL_FileName")
+    file = read_input(servodyn.path).optional_file("DLL_FileName")
     return file.resolve() if file is not None and is_library(file) else None
 
 
-def choose_controller(deck: Deck, given: Path | None, allowed: bool, folder: Path) -> Controller:
+def choose_controller(
+    deck: Deck, servodyn: ServoDyn, given: Path | None, allowed: bool, folder: Path
+) -> Controller:
     """Return the library that the user gave, else the deck's, else a replacement for it.
 
     The replacement is the installed ROSCO, or the published baseline controller of the NREL 5 MW
@@ -50,14 +53,13 @@ def choose_controller(deck: Deck, given: Path | None, allowed: bool, folder: Pat
     ModelError
         The deck's library is not `allowed`, or it is missing and cannot be replaced.
     """
-    servodyn, own = deck.servodyn, deck_library(deck)
-    rosco = servodyn.discon is not None and servodyn.discon.path != servodyn.path
-    parameters = servodyn.discon.path if rosco else None
-    if given is None and own not in (None, installed_rosco()):
+    own, discon = deck_library(servodyn), servodyn.discon
+    parameters = discon.path if discon is not None and discon.path != servodyn.path else None
+    if given is None and own is not None and own != installed_rosco():
         library = NativeLibrary(own, f"DLL_FileName in {servodyn.path.name}")
         require_permission([library], allowed)
         return Controller(library, parameters)
-    if given is not None or own is not None or rosco:
+    if given is not None or own is not None or parameters is not None:
         return Controller(given_or_rosco(given), parameters)
     source = read_input(servodyn.path)
     name = source.text("DLL_FileName")

@@ -16,6 +16,7 @@ from fowtio.deck.deck import Deck
 from fowtio.deck.hydrodyn import HydroDyn
 from fowtio.deck.layouts import AXIAL, JOINTS, MEMBERS, SECTIONS, coefficient_columns
 from fowtio.deck.morison import coefficient_tables
+from fowtio.deck.seastate import DeckSea
 from fowtio.errors import FormatError
 from fowtio.formats.mooring.common import MooringFile, rule
 from fowtio.formats.mooring.feamooring import read_feamooring
@@ -24,7 +25,7 @@ from fowtio.formats.openfast.edit import moved, set_matrix, set_table, set_value
 from fowtio.formats.openfast.input import read_input, unquote
 from fowtio.formats.text import is_number, number, read_lines, read_text
 from fowtio.validation.openfast.forms import filled, form, row_text, with_rows, write_moved
-from model.mooring.system import LineDynamics
+from model.mooring.system import LineDynamics, MooringSystem
 
 _GRID_MARGIN = 10.0  # m around the members
 _COURANT = 0.15  # time step of MoorDyn over the travel time of an axial wave in one segment
@@ -38,12 +39,12 @@ _MOORDYN_COLUMNS = {  # of version 2, by their index in version 1; None is the n
 }
 
 
-def convert_hydrodyn(deck: Deck, folder: Path) -> str:
+def convert_hydrodyn(deck: Deck, hydro: HydroDyn, sea: DeckSea, folder: Path) -> str:
     """Convert HydroDyn's file with all of its matrices and tables."""
-    hydro, source = deck.hydrodyn, deck.hydrodyn.input
+    source = hydro.input
     values = {"PotMod": str(int(hydro.potential_flow))}
     if not source.has("HstMod"):  # earlier versions follow the free surface if waves are stretched
-        values["HstMod"] = str(min(deck.sea.input.integer("WaveStMod", 0), 1))
+        values["HstMod"] = str(min(sea.input.integer("WaveStMod", 0), 1))
     if source.number("RdtnDT", None) not in (None, read_input(deck.path).number("DT")):
         values["RdtnDT"] = '"DEFAULT"'  # OpenFAST 5 accepts only the main time step
     text = filled(form("HydroDyn.dat"), source, values)
@@ -81,28 +82,30 @@ def _added_loads(hydro: HydroDyn) -> dict[str, np.ndarray]:
     return loads if hydro.restores_ballast else loads | {"AddCLin": hydro.stiffness}
 
 
-def convert_seastate(deck: Deck, folder: Path) -> str:
+def convert_seastate(deck: Deck, hydro: HydroDyn, sea: DeckSea, folder: Path) -> str:
     """Convert the wave and current input, which is part of HydroDyn's file up to OpenFAST 3."""
-    source = deck.sea.input
-    text = filled(form("SeaState.dat"), source, {} if source.has("NX") else _grid(deck))
+    source = sea.input
+    text = filled(
+        form("SeaState.dat"), source, {} if source.has("NX") else _grid(hydro, deck.depth)
+    )
     return write_moved(text, source.path, folder, "SeaState.dat")
 
 
-def _grid(deck: Deck) -> dict[str, str]:
+def _grid(hydro: HydroDyn, depth: float) -> dict[str, str]:
     """Return a wave kinematics grid that contains all members."""
-    members = deck.hydrodyn.members
+    members = hydro.members
     x, y, z = np.abs([*members.start, *members.end, np.zeros(3)]).max(axis=0) + _GRID_MARGIN
     names = ("X_HalfWidth", "Y_HalfWidth", "Z_Depth", "NX", "NY", "NZ")
-    values = (x, y, min(z, deck.depth), 11, 2, 20)
+    values = (x, y, min(z, depth), 11, 2, 20)
     return {name: f"{value:g}" for name, value in zip(names, values, strict=True)}
 
 
-def convert_feamooring(deck: Deck, folder: Path) -> str:
+def convert_feamooring(system: MooringSystem, source: Path, folder: Path) -> str:
     """Write the lines of FEAMooring for MoorDyn, because FEAMooring fails in OpenFAST 5.0.0.
 
     Number of elements, drag and inertia are kept. MoorDyn's segments are critically damped.
     """
-    system, lines = deck.mooring, read_feamooring(deck.mooring_path).lines
+    lines = read_feamooring(source).lines
     inertia, drag = (np.array([line.get(n, 0.0) for line in lines]) for n in ("LineCI", "LineCD"))
     displaced, zero = np.array([line["LDMassDen"] for line in lines]), np.zeros(len(lines))
     dynamics = LineDynamics(
@@ -112,7 +115,7 @@ def convert_feamooring(deck: Deck, folder: Path) -> str:
         axial_added_mass=zero,
         damping=zero - 1,  # a negative value is a damping ratio
     )
-    count, path = read_input(deck.mooring_path).integer("NumElem"), inside(folder, "MoorDyn.dat")
+    count, path = read_input(source).integer("NumElem"), inside(folder, "MoorDyn.dat")
     write_moordyn(replace(system, dynamics=dynamics), path, segments=count)
     speed = np.sqrt(system.axial_stiffness / system.mass_per_length)
     step = _COURANT * np.min(system.length / count / speed)

@@ -17,7 +17,8 @@ def deck_values(main: Path) -> list[str]:
 
     Quoted file names and stems are followed. Titles, comments and the names themselves are omitted.
     """
-    files, values = [main.resolve()], []
+    files = [main.resolve()]
+    values: list[str] = []
     for file in files:  # the list grows by the files that each one names
         content = file.read_text(encoding="latin-1")
         lines = [] if "\0" in content else content.splitlines()

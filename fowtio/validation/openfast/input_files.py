@@ -17,6 +17,8 @@ from fowtio.analysis.assembly import OperatingPoint
 from fowtio.atomic import inside, remove_file, safe_name, write_file
 from fowtio.deck.deck import Deck
 from fowtio.deck.layouts import ELASTODYN_MAIN, HYDRODYN_FILE, INFLOW, PRIMARY, SEASTATE_FILE
+from fowtio.deck.seastate import DeckSea
+from fowtio.deck.servodyn import ServoDyn
 from fowtio.errors import ModelError
 from fowtio.formats.openfast.edit import moved, set_channels, set_values
 from fowtio.formats.openfast.input import InputFile, read_input, unquote
@@ -156,14 +158,19 @@ def write_input(
     else:
         modules = _turbine(run, deck, point, pitch)
     if deck.servodyn is not None:
-        library = controller.servodyn_values(folder) if controller else _no_library(deck, folder)
+        library = (
+            controller.servodyn_values(folder)
+            if controller
+            else _no_library(deck.servodyn, active_controls(deck), folder)
+        )
         modules["ServoFile"] = modules.get("ServoFile", {}) | library
     if switches := {missing.name: missing.value for missing in missing_hydrodynamics(deck)}:
         modules["HydroFile"] = switches
     channels = dict(_CHANNELS)
-    if deck.sea is not None:
+    if deck.sea is not None and deck.hydrodyn is not None:
         name = "HydroFile" if deck.sea.input.path == deck.hydrodyn.path else "SeaStFile"
-        modules[name], channels[name] = modules.get(name, {}) | _waves(run, deck), ("Wave1Elev",)
+        modules[name] = modules.get(name, {}) | _waves(run, deck.sea)
+        channels[name] = ("Wave1Elev",)
     values = _length(run, primary.positive("DT")) | {"ServoFile": '"unused"'}
     for module, on in (("Inflow", "1"), ("Aero", primary.text("CompAero")), ("Servo", "1")):
         values[f"Comp{module}"] = on.replace("0", "2") if f"{module}File" in modules else "0"
@@ -207,7 +214,17 @@ def _write(folder: Path, name: str, text: str) -> str:
 
 def _write_wind(run: Run, deck: Deck, folder: Path) -> None:
     """Write the input of TurbSim; a field of another input is made again."""
-    text, path = turbsim_input(run.state, deck.elastodyn.structure, run), inside(folder, WIND)
+    text = turbsim_input(
+        run.state,
+        deck.elastodyn.structure,
+        intensity=run.intensity,
+        shear=run.shear,
+        seed=run.seed,
+        period=run.period,
+        step=run.step,
+        clearance=run.clearance,
+    )
+    path = inside(folder, WIND)
     if not path.exists() or path.read_text(encoding="utf-8") != text:
         remove_file(folder, WIND_LOG)
     write_file(path, text)
@@ -273,9 +290,9 @@ def _no_control(pitch: float) -> dict[str, str]:
     return {"PCMode": "0", "VSContrl": "0"} | held | generator_off
 
 
-def _no_library(deck: Deck, folder: Path) -> dict[str, str]:
+def _no_library(servodyn: ServoDyn, active: list[Path], folder: Path) -> dict[str, str]:
     """Values of ServoDyn that switch off whatever the library commands."""
-    source, active = read_input(deck.servodyn.path), active_controls(deck)
+    source = read_input(servodyn.path)
     values = {name: "0" for name in _LIBRARY_SWITCHES if source.integer(name, 0) == LIBRARY_MODE}
     values |= {n: '"unused"' for n in ("DLL_FileName", "DLL_InFile") if source.optional_file(n)}
     for part in "BNTS" if active else "":
@@ -304,18 +321,18 @@ def _wind(run: Run, deck: Deck) -> dict[str, str]:
     } | ({"FileName_BTS": f'"{WIND_FIELD}"'} if run.intensity else {})
 
 
-def _waves(run: Run, deck: Deck) -> dict[str, str]:
+def _waves(run: Run, given: DeckSea) -> dict[str, str]:
     """Values of the waves section."""
     sea, values = run.state.sea, {"NWaveElev": "1", "WaveElevxi": "0", "WaveElevyi": "0"}
-    if not (run.keeps_waves and deck.sea.wave_model[0] in "156"):  # regular, or from a file
+    if not (run.keeps_waves and given.wave_model[0] in "156"):  # regular, or from a file
         values |= {"WaveTMax": f"{run.period:g}", "WaveSeed(1)": str(run.seed)}
     if sea.kind != "still" and (sea.heading or sea.spreading is not None):
-        values |= _square_grid(deck.sea.input, run.period)
+        values |= _square_grid(given.input, run.period)
     if not run.keeps_waves:
-        values |= _sea_state(run, deck)
+        values |= _sea_state(run, given)
     if sea.kind != "still" and sea.spreading is not None:
-        step = float(values.get("WaveDT", deck.sea.input.number("WaveDT")))
-        count = deck.sea.input.integer("WaveNDir") if run.keeps_waves else _WAVE_DIRECTIONS
+        step = float(values.get("WaveDT", given.input.number("WaveDT")))
+        count = given.input.integer("WaveNDir") if run.keeps_waves else _WAVE_DIRECTIONS
         values |= _directions(count, run.period, step)
     return values
 
@@ -333,7 +350,7 @@ def _directions(minimum: int, period: float, step: float) -> dict[str, str]:
     return {"WaveNDir": str(counts[0]), "WaveTMax": f"{(2 * frequencies - 0.5) * step:.10g}"}
 
 
-def _sea_state(run: Run, deck: Deck) -> dict[str, str]:
+def _sea_state(run: Run, given: DeckSea) -> dict[str, str]:
     """Values of the waves and the current of a load case."""
     sea = run.state.sea
     if run.state.more_seas or sea.kind not in _SPECTRA:
@@ -342,7 +359,7 @@ def _sea_state(run: Run, deck: Deck) -> dict[str, str]:
     values = {"WaveMod": _SPECTRA[sea.kind]}
     values |= {"WaveDir": f"{np.degrees(sea.heading):g}", "WaveDirMod": "0", "ConstWaveMod": "0"}
     if sea.kind != "still":
-        values |= _spectrum(sea, deck)
+        values |= _spectrum(sea, given)
     if sea.spreading is not None:
         values |= {"WaveDirMod": "1", "WaveDirSpread": f"{sea.spreading:g}"}
         values["WaveDirRange"] = "360"
@@ -354,13 +371,13 @@ def _sea_state(run: Run, deck: Deck) -> dict[str, str]:
     return values
 
 
-def _spectrum(sea: SeaState, deck: Deck) -> dict[str, str]:
+def _spectrum(sea: SeaState, given: DeckSea) -> dict[str, str]:
     """Values of the wave spectrum; a deck with a JONSWAP spectrum keeps its cut-off frequencies."""
     values = {"WaveHs": f"{sea.significant_height:g}"}
-    if sea.band is not None or deck.sea.wave_model != _SPECTRA["jonswap"]:
+    if sea.band is not None or given.wave_model != _SPECTRA["jonswap"]:
         low, high = (0.0, _FASTEST_WAVE) if sea.band is None else 2 * np.pi * np.array(sea.band)
         values |= {"WvLowCOff": f"{low:.6g}", "WvHiCOff": f"{high:.6g}"}
-        if deck.sea.input.number("WaveDT") * high > np.pi:  # the step would cut the spectrum off
+        if given.input.number("WaveDT") * high > np.pi:  # the step would cut the spectrum off
             values["WaveDT"] = f"{min(STEP, np.pi / high):g}"
     if sea.peak_period is not None:
         gamma = 1.0 if sea.kind == "pierson_moskowitz" else sea.gamma

@@ -40,7 +40,9 @@ class Missing:
 
 def require_coefficients(deck: Deck) -> None:
     """Raise ModelError for missing first-order WAMIT files; HydroDyn always reads them."""
-    stems = [body.coefficients for body in deck.hydrodyn.bodies] if deck.hydrodyn else []
+    if deck.hydrodyn is None:
+        return
+    stems = [body.coefficients for body in deck.hydrodyn.bodies]
     if names := [
         f"{s.name}.{end}" for s in stems for end in ("1", "3", "hst") if not _exists(s, end)
     ]:
@@ -57,7 +59,7 @@ def missing_files(deck: Deck) -> Iterator[Missing]:
     field = deck.inflow and deck.inflow.turbsim
     if field and find_file(field.parent, field.name) is None:
         yield Missing(field.name, "FileName_BTS", "Only load cases of a study file have wind.")
-    if deck.servodyn is None or deck_library(deck) is not None:
+    if deck.servodyn is None or deck_library(deck.servodyn) is not None:
         return
     name = Path(read_input(deck.servodyn.path).text("DLL_FileName", "").replace("\\", "/")).name
     if deck.servodyn.controller == "Bladed-style library":
@@ -68,7 +70,9 @@ def missing_files(deck: Deck) -> Iterator[Missing]:
 
 def missing_hydrodynamics(deck: Deck) -> Iterator[Missing]:
     """Yield the potential-flow files that HydroDyn's switches require and the deck lacks."""
-    for body in deck.hydrodyn.bodies if deck.hydrodyn else ():
+    if deck.hydrodyn is None:
+        return
+    for body in deck.hydrodyn.bodies:
         stem, source = body.coefficients, deck.hydrodyn.input
         needs = []
         if deck.hydrodyn.radiation_model == 2:

@@ -132,7 +132,8 @@ def write_runs(case: Study, folder: Path, plan: Plan) -> tuple[Study, tuple[Run,
 def _planned(model: Assembly, state: LoadCase, seed: int, plan: Plan) -> Run:
     """Return a run. Without load cases, a deck keeps a wind that the model cannot represent."""
     deck, own = model.deck, not model.case.states
-    has_wind = deck.aerodynamics and deck.blades is not None and deck.inflow is not None
+    has_wind = deck.aerodynamics and deck.blades is not None
+    has_wind &= deck.inflow is not None and deck.inflow.speed != 0
     has_wind &= all(missing.name != "FileName_BTS" for missing in missing_files(deck))
     return Run(
         state=state,
@@ -144,7 +145,7 @@ def _planned(model: Assembly, state: LoadCase, seed: int, plan: Plan) -> Run:
         shear=shear_exponent(state, deck.inflow),
         intensity=turbulence_intensity(state, model.case.options) if state.wind_speed else 0.0,
         keeps_waves=own and deck.sea is not None and state.sea is deck.sea.sea,
-        keeps_turbine=own and has_wind and not state.wind_speed and deck.inflow.speed != 0,
+        keeps_turbine=own and has_wind and not state.wind_speed,
     )
 
 
@@ -171,8 +172,10 @@ def _controller(deck: Deck, operating: bool, plan: Plan, folder: Path) -> Contro
     if deck.servodyn is None:
         return None
     needed = operating and deck.servodyn.controller == "Bladed-style library"
-    if needed or (active_controls(deck) and (plan.library or deck_library(deck))):
-        return choose_controller(deck, plan.library, plan.allow_deck_libraries, folder)
+    if needed or (active_controls(deck) and (plan.library or deck_library(deck.servodyn))):
+        return choose_controller(
+            deck, deck.servodyn, plan.library, plan.allow_deck_libraries, folder
+        )
     return None
 
 
@@ -249,8 +252,10 @@ def reference_table(case: Study, folder: Path) -> str:
     for r in case.references:
         every = r.files[0].with_name(re.sub(r"_s\d+$", "_s*", r.files[0].stem)).resolve()
         run_folder = Path(os.path.relpath(every, folder.resolve())).as_posix()
-        row = {"state": r.state, "files": f"{run_folder}.outb", "discard": r.discard}
-        rows.append(row | {"tolerance": r.tolerance})
+        files = f"{run_folder}.outb"
+        rows.append(
+            {"state": r.state, "files": files, "discard": r.discard, "tolerance": r.tolerance}
+        )
         if r.wind_fields:
             rows[-1]["wind_fields"] = f"{run_folder}/{WIND_FIELD}"
     lines = form_text(STUDY_FILE, "", {"references": rows}).split("\n")

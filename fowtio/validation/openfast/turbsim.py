@@ -2,13 +2,8 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from fowtio.study.load_cases import LoadCase
 from model.structure.turbine import TurbineStructure
-
-if TYPE_CHECKING:
-    from fowtio.validation.openfast.input_files import Run
 
 _POINTS = 17  # along each side of the field
 _MARGIN = 1.15  # height of the field over the rotor's diameter
@@ -17,30 +12,40 @@ _HEAVE = 7.0  # m; downward motion of the tower base that the field must allow
 _STEP = 0.25  # s
 
 
-def turbsim_input(state: LoadCase, structure: TurbineStructure, run: Run) -> str:
+def turbsim_input(
+    state: LoadCase,
+    structure: TurbineStructure,
+    *,
+    intensity: float,
+    shear: float,
+    seed: int,
+    period: float,
+    step: float,
+    clearance: float,
+) -> str:
     """Return the input of TurbSim for the wind of a state.
 
     Kaimal's spectrum and the coherence of IEC 61400-1. The standard has no coherence
-    of lateral and vertical gusts, and without it they cancel over a rotor: they have that of the
-    longitudinal wind.
+    of lateral and vertical turbulence, which would then cancel over a rotor; that of the
+    longitudinal component is used. The keywords are the attributes of `Run`.
     """
     hub = structure.hub_height
     height = _field_height(structure)
-    width = structure.rotor.diameter + 2 * run.clearance
+    width = structure.rotor.diameter + 2 * clearance
     widening = width / (structure.rotor.diameter + 2 * CLEARANCE)
     scale = 8.1 * 0.7 * min(hub, 60.0)  # m, IEC 61400-1, equation 5 and annex B
     return _FORM.format(
-        title=f"{state.name}: {state.wind_speed:g} m/s, turbulence {run.intensity:.2%}",
-        seed=run.seed,
+        title=f"{state.name}: {state.wind_speed:g} m/s, turbulence {intensity:.2%}",
+        seed=seed,
         points=_POINTS,
         lateral_points=2 * round(_POINTS // 2 * widening) + 1,
-        step=min(_STEP, 2 * run.step),
-        duration=f"{run.period:g}",
-        shear=f"{run.shear:g}",
+        step=min(_STEP, 2 * step),
+        duration=f"{period:g}",
+        shear=f"{shear:g}",
         hub=f"{hub:.2f}",
         height=f"{height:.1f}",
         width=f"{width:.1f}",
-        intensity=f"{100 * run.intensity:.3f}",
+        intensity=f"{100 * intensity:.3f}",
         speed=f"{state.wind_speed:g}",
         decay=f'"12 {0.12 / scale:.3g}"',
     )

@@ -83,12 +83,14 @@ def _turbine_files(
 
 def _floater_files(deck: Deck, main: InputFile, folder: Path) -> dict[str, str]:
     files = {"CompSeaSt": str(int(deck.hydrodyn is not None))}
-    if deck.hydrodyn is not None:
-        files["HydroFile"] = floater.convert_hydrodyn(deck, folder)
-        files["SeaStFile"] = floater.convert_seastate(deck, folder)
+    if deck.hydrodyn is not None and deck.sea is not None:
+        files["HydroFile"] = floater.convert_hydrodyn(deck, deck.hydrodyn, deck.sea, folder)
+        files["SeaStFile"] = floater.convert_seastate(deck, deck.hydrodyn, deck.sea, folder)
     if main.integer("CompMooring", 0) == _MOORDYN:
-        files["MooringFile"] = floater.convert_moordyn(deck.mooring_path, folder)
-    elif main.integer("CompMooring", 0) == _FEAMOORING:
-        files["MooringFile"] = floater.convert_feamooring(deck, folder)
+        files["MooringFile"] = floater.convert_moordyn(main.file("MooringFile"), folder)
+    elif main.integer("CompMooring", 0) == _FEAMOORING and deck.mooring is not None:
+        files["MooringFile"] = floater.convert_feamooring(
+            deck.mooring, main.file("MooringFile"), folder
+        )
         files["CompMooring"] = str(_MOORDYN)
     return files

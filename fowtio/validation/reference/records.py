@@ -132,18 +132,15 @@ class Records:
 
     def only(self, k: int) -> Records:
         """Return record k alone."""
-
-        def one(series: Sequence[np.ndarray] | None) -> list[np.ndarray] | None:
-            return None if series is None else [series[k]]
-
+        one = slice(k, k + 1)
         return replace(
             self,
-            files=self.files[k : k + 1],
-            waves=one(self.waves),
-            wind=one(self.wind),
-            thrust=one(self.thrust),
-            rotor={name: one(values) for name, values in self.rotor.items()},
-            channels=one(self.channels),
+            files=self.files[one],
+            waves=self.waves[one],
+            wind=self.wind and self.wind[one],
+            thrust=self.thrust and self.thrust[one],
+            rotor={name: values[one] for name, values in self.rotor.items()},
+            channels=self.channels[one],
         )
 
     def cut(self, arrays: Sequence[np.ndarray]) -> list[np.ndarray]:
@@ -185,11 +182,11 @@ def reference_records(
         for name in ROTOR
         if name not in file_channels
     }
-    complete = {name: files for name, files in file_channels.items() if None not in files}
+    complete = {
+        name: list(filter(None, files)) for name, files in file_channels.items() if all(files)
+    }
 
-    def read(name: str, unit: str) -> list[np.ndarray] | None:
-        if name not in complete:
-            return None
+    def read(name: str, unit: str) -> list[np.ndarray]:
         return [in_si(s, p, unit, findings) for s, p in zip(series, complete[name], strict=True)]
 
     expected = dict(zip(names, units, strict=True))
@@ -200,8 +197,6 @@ def reference_records(
         raise ModelError(
             f"{series[0].source} has none of the model's channels ({', '.join(names)}) in motion"
         )
-    waves, wind, thrust = read(WAVE, "m"), read(WIND, "m/s"), read(THRUST, "N")
-    rotor = {name: read(name, unit) for name, unit in ROTOR.items()}
     used = {
         file_channel.name.lower()
         for name in (*moving, WAVE, WIND, THRUST)
@@ -212,10 +207,10 @@ def reference_records(
         files=tuple(s.source for s in series),
         step=step,
         start=start,
-        waves=waves,
-        wind=wind,
-        thrust=thrust,
-        rotor={name: values for name, values in rotor.items() if values is not None},
+        waves=read(WAVE, "m"),
+        wind=read(WIND, "m/s") if WIND in complete else None,
+        thrust=read(THRUST, "N") if THRUST in complete else None,
+        rotor={name: read(name, unit) for name, unit in ROTOR.items() if name in complete},
         names=tuple(moving),
         units=tuple(expected[n] for n in moving),
         names_in_files=tuple(complete[n][0].name for n in moving),
@@ -246,8 +241,8 @@ def find_channel(
     """
     for channel, name_in_file, factor in study_names:
         wanted = _instance(channel, name_in_file, name)
-        for candidate in present if wanted else ():
-            if candidate.lower() == wanted.lower():
+        for candidate in present:
+            if wanted and candidate.lower() == wanted.lower():
                 return FileChannel(candidate, 1.0, factor)
     for pattern in (re.escape(name), _pattern(name)):
         for sign, prefix in ((1.0, ""), (-1.0, "[-_]")):
