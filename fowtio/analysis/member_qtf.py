@@ -8,15 +8,13 @@ from typing import TYPE_CHECKING
 
 import numpy as np
 
-from fowtio.deck.deck import Deck
-from fowtio.deck.morison_elements import drift_members
 from fowtio.formats.hydro.wamit_qtf import write_wamit_second_order
 from fowtio.study.load_cases import LoadCase
 from model.conventions import platform_indices
 from model.dynamics.excitation import Excitation, wave_headings
 from model.environment.sea import directional_spectrum
 from model.hydro.coefficients import HydroCoefficients
-from model.hydro.member_qtf import member_drift, scattered_drift
+from model.hydro.member_qtf import DriftMembers, member_drift, scattered_drift
 from model.hydro.qtf import QTF, RELATIVE_STEP, newman_transfer
 from model.system.response import solve
 
@@ -28,8 +26,7 @@ _HORIZONTAL = np.array([0, 1, 5])
 
 
 def drift_of_members(
-    deck: Deck,
-    hydro: HydroCoefficients,
+    members: DriftMembers,
     point: OperatingPoint,
     states: Sequence[LoadCase],
     mean: QTF | None = None,
@@ -47,11 +44,10 @@ def drift_of_members(
     Returns
     -------
     QTF or None
-        None in still water, and where the members of the deck do not make up the hull.
+        None in still water.
     """
-    members = drift_members(deck.hydrodyn.members, hydro)
     waves = max((_waves(state) for state in states), key=np.sum)
-    if members is None or not waves.any():
+    if not waves.any():
         return None
     headings = np.array(sorted({h for s in states for h in wave_headings(s.seas)}))
     transfer = []
@@ -66,7 +62,7 @@ def drift_of_members(
         transfer.append(forces + newman_transfer(wanted - known))
     of_file = "waves scattered by columns" if mean is None else f"the mean forces of {mean.source}"
     return QTF(
-        step=RELATIVE_STEP * hydro.frequency_scale,
+        step=RELATIVE_STEP * point.system.hydro.frequency_scale,
         omega=_OMEGA,
         heading=headings,
         mean=np.einsum("pnnk->pnk", transfer).real,

@@ -11,7 +11,7 @@ from fowtio.alerts import ERROR, WARNING
 from fowtio.analysis.wind import turbulent_wind
 from fowtio.checks.hull import cube_side, draft
 from fowtio.checks.registry import Finding, check
-from fowtio.deck.aerodyn import read_air_shape
+from fowtio.deck.aerodyn import read_aerodynamics
 from fowtio.deck.blade import edge_mode
 from fowtio.deck.deck import Deck
 from fowtio.errors import FormatError
@@ -221,7 +221,7 @@ def _edgewise(model: Assembly, point: OperatingPoint) -> Iterator[Finding]:
     try:
         azimuth, ratio = edgewise_damping(
             structure,
-            read_air_shape(deck)[0],
+            read_aerodynamics(deck).blade,
             parked,
             edge_mode(deck.elastodyn),
             wind_speed=point.wind_speed,

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from functools import lru_cache
 from pathlib import Path
 
 import numpy as np
@@ -11,7 +10,8 @@ from fowtio.deck.deck import Deck
 from fowtio.errors import FormatError
 from fowtio.formats.openfast.input import InputFile, is_comment, read_input, tokens, unquote
 from fowtio.formats.text import find_file, number
-from model.aero.blade_element import BladeElementRotor, BladeSections, WakeModel
+from model.aero.aerodynamics import Aerodynamics
+from model.aero.blade_element import BladeSections, WakeModel
 from model.aero.dynamic_inflow import DynamicInflow
 from model.aero.parked import TowerDrag
 
@@ -19,49 +19,18 @@ _ANGLE = np.radians(np.arange(-720, 721) / 4)  # to which all polars are brought
 _COLUMNS = ("InCol_Alfa", "InCol_Cl", "InCol_Cd")
 
 
-@lru_cache(maxsize=2)
-def read_air_shape(deck: Deck) -> tuple[BladeSections, TowerDrag | None]:
-    """Aerodynamic shape of a deck's blades and tower.
-
-    Returns
-    -------
-    blade : BladeSections
-    tower : TowerDrag or None
-        None when AeroDyn leaves the loads on the tower out (TwrAero).
+def read_aerodynamics(deck: Deck) -> Aerodynamics:
+    """Return the blade sections, wake model and tower drag (if TwrAero is set) of a deck.
 
     Raises
     ------
     FormatError
-        The files of AeroDyn are not there or cannot be used.
+        AeroDyn's files are missing or cannot be used.
     """
-    source = _aerodyn(deck)
-    sections = _blade(source, read_input(deck.elastodyn.path).number("HubRad"))
-    if not source.flag("TwrAero", True):
-        return sections, None
-    tower = source.table("NumTwrNds")
-    return sections, TowerDrag(
-        height=tower.numbers("TwrElev"),
-        diameter=tower.numbers("TwrDiam"),
-        coefficient=tower.numbers("TwrCd"),
-    )
-
-
-@lru_cache(maxsize=2)
-def read_rotor(deck: Deck) -> BladeElementRotor:
-    """Rotor of a deck with its blades and AeroDyn's model of the wake.
-
-    Raises
-    ------
-    FormatError
-        The files of AeroDyn are not there or cannot be used.
-    """
-    source, rotor = _aerodyn(deck), deck.elastodyn.structure.rotor
-    return BladeElementRotor(
-        blade=read_air_shape(deck)[0],
-        blades=rotor.blades,
-        hub_radius=read_input(deck.elastodyn.path).number("HubRad"),
-        tilt=rotor.tilt,
-        cone=rotor.cone,
+    source, hub_radius = _aerodyn(deck), read_input(deck.elastodyn.path).number("HubRad")
+    return Aerodynamics(
+        blade=_blade(source, hub_radius),
+        hub_radius=hub_radius,
         wake=WakeModel(
             tip_loss=source.flag("TipLoss", True),
             hub_loss=source.flag("HubLoss", True),
@@ -69,6 +38,16 @@ def read_rotor(deck: Deck) -> BladeElementRotor:
             drag_axial=source.flag("AIDrag", True),
             drag_tangential=source.flag("TIDrag", True),
         ),
+        tower=_tower(source) if source.flag("TwrAero", True) else None,
+    )
+
+
+def _tower(source: InputFile) -> TowerDrag:
+    tower = source.table("NumTwrNds")
+    return TowerDrag(
+        height=tower.numbers("TwrElev"),
+        diameter=tower.numbers("TwrDiam"),
+        coefficient=tower.numbers("TwrCd"),
     )
 
 

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from functools import lru_cache
-
 import numpy as np
 
 from fowtio.deck.elastodyn import ElastoDyn
@@ -85,7 +83,6 @@ def flexible_structure(elastodyn: ElastoDyn, pitch: float) -> FlexibleStructure:
     )
 
 
-@lru_cache(maxsize=2)
 def flap_mode(elastodyn: ElastoDyn) -> FlapMode | None:
     """Return the first flap mode of the blades.
 

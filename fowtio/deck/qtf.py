@@ -15,7 +15,9 @@ from fowtio.formats.hydro.aqwa_qtf import read_aqwa_qtf
 from fowtio.formats.hydro.wamit_qtf import read_wamit_drift, read_wamit_second_order
 from fowtio.formats.text import find_file
 from model.conventions import move_force
+from model.drag.surface import SurfaceDrag
 from model.environment.airy import wavenumber
+from model.hydro.coefficients import HydroCoefficients
 from model.hydro.qtf import QTF, RELATIVE_STEP
 
 DRIFT_USES = ("full", "newman", "mean", "none")
@@ -75,35 +77,34 @@ def deck_drift(deck: Deck, path: Path | None = None, use: str = "full") -> QTF |
     )
 
 
-def with_surface_drag(drift: QTF | None, deck: Deck, choice: str) -> QTF | None:
-    """Return second-order forces with the drag between still water and the waves.
+def deck_surface_drag(deck: Deck, choice: str) -> SurfaceDrag | None:
+    """Return the drag between still water and the wave surface.
 
-    Parameters
-    ----------
-    drift : QTF or None
-        Other forces at difference frequencies.
-    choice : str
-        One of SURFACE_DRAG; "deck" for the decks that stretch the waves (WaveStMod).
+    The choice is one of SURFACE_DRAG; "deck" includes it if the deck stretches waves (WaveStMod).
     """
     if deck.hydrodyn is None or choice == "no":
-        return drift
+        return None
     water = deck.sea.input if deck.sea is not None else deck.hydrodyn.input
     if choice == "deck" and water.integer("WaveStMod", 0) == 0:
-        return drift
-    surface = surface_drag(deck.hydrodyn.members, deck.density, deck.gravity, deck.depth)
+        return None
+    return surface_drag(deck.hydrodyn.members, deck.density, deck.gravity, deck.depth)
+
+
+def with_surface_drag(
+    drift: QTF | None, surface: SurfaceDrag | None, hydro: HydroCoefficients
+) -> QTF | None:
+    """Return difference-frequency forces with the drag between still water and the surface."""
     if surface is None:
         return drift
     members = f"{len(surface.members)} members, in waves of one direction"
     words = f"drag between still water and the waves at {members}"
     if drift is not None:
         return replace(drift, surface=surface, source=f"{drift.source}, and {words}")
-    omega, headings = (
-        np.linspace(10, 300, 30) * _step(deck),
-        np.radians([-180.0, -60.0, 60.0, 180.0]),
-    )
+    step = RELATIVE_STEP * hydro.frequency_scale
+    omega, headings = (np.linspace(10, 300, 30) * step, np.radians([-180.0, -60.0, 60.0, 180.0]))
     return QTF(
         omega=omega,
-        step=_step(deck),
+        step=step,
         heading=headings,
         mean=np.zeros((len(headings), len(omega), 6)),
         transfer=None,

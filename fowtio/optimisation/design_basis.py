@@ -9,7 +9,7 @@ from typing import Any
 
 import numpy as np
 
-from fowtio.analysis.turbine.matrices import with_gradients
+from fowtio.analysis.turbine.turbulence import with_gradients
 from fowtio.analysis.wind import turbulent_wind
 from fowtio.errors import ModelError
 from fowtio.floater.bem.database import read_database

@@ -5,6 +5,7 @@ point.
 from __future__ import annotations
 
 from dataclasses import dataclass, fields, replace
+from functools import cached_property
 from itertools import pairwise
 
 import numpy as np
@@ -109,6 +110,11 @@ class HydroCoefficients:
             value = getattr(self, field.name)
             if isinstance(value, np.ndarray) and not np.all(np.isfinite(value)):
                 raise ValueError(f"{field.name} has a value that is not a finite number")
+
+    @cached_property
+    def refined(self) -> HydroCoefficients:
+        """The coefficients at the default frequencies of the function `refined`."""
+        return refined(self)
 
     @property
     def length_scale(self) -> float:

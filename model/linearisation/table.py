@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
 
 import numpy as np
 from numpy.typing import NDArray
@@ -11,6 +12,7 @@ from model.conventions import PLATFORM_DOFS, freeze
 from model.structure.turbine import TurbineMatrices
 
 _SAME_SPEED = 1e-9
+_TABULATED = ("mass", "damping", "stiffness", "force", "point", "wind_force", "rotor_speed")
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -75,6 +77,19 @@ class TurbineTable:
         if np.any(np.diff(self.wind_speed) <= 0):
             raise ValueError("wind speeds must ascend")
 
+    @property
+    def turbines(self) -> list[TurbineMatrices]:
+        """The turbine at each wind speed of the table."""
+        return [
+            TurbineMatrices(
+                dofs=self.dofs,
+                wind_speed=float(speed),
+                source=self.source,
+                **{name: getattr(self, name)[k] for name in _TABULATED},
+            )
+            for k, speed in enumerate(self.wind_speed)
+        ]
+
     def covers(self, wind_speed: float) -> bool:
         """Return whether there are matrices at a wind speed [m/s].
 
@@ -104,19 +119,28 @@ def turbine_at(table: TurbineTable, wind_speed: float) -> TurbineMatrices:
         raise ValueError(
             f"the wind speed is {wind_speed:g} m/s; {table.source} has data at {table.span}"
         )
-    speeds = table.wind_speed
-    high = int(np.searchsorted(speeds, wind_speed - _SAME_SPEED))
-    low = high if abs(speeds[high] - wind_speed) < _SAME_SPEED else high - 1
-    share = 0.0 if low == high else (wind_speed - speeds[low]) / (speeds[high] - speeds[low])
-    names = ("mass", "damping", "stiffness", "force", "point", "wind_force")
+    return interpolated_turbine(table.turbines, wind_speed)
+
+
+def interpolated_turbine(turbines: Sequence[TurbineMatrices], wind_speed: float) -> TurbineMatrices:
+    """Interpolate linearly between turbines whose ascending wind speeds enclose a speed [m/s].
+
+    Raises
+    ------
+    ValueError
+        If the two neighbours have different degrees of freedom.
+    """
+    index = int(np.searchsorted([t.wind_speed for t in turbines], wind_speed - _SAME_SPEED))
+    low, high = turbines[index - 1], turbines[index]
+    if abs(high.wind_speed - wind_speed) < _SAME_SPEED:
+        return high
+    sources = " and ".join(dict.fromkeys([low.source, high.source]))
+    if low.dofs != high.dofs:
+        raise ValueError(f"linearisations {sources} have different degrees of freedom")
+    weight = (wind_speed - low.wind_speed) / (high.wind_speed - low.wind_speed)
     values = {
-        n: (1 - share) * getattr(table, n)[low] + share * getattr(table, n)[high] for n in names
+        name: (1 - weight) * getattr(low, name) + weight * getattr(high, name)
+        for name in (*_TABULATED, "gradient_force")
     }
-    return TurbineMatrices(
-        dofs=table.dofs,
-        **values,
-        wind_speed=wind_speed,
-        rotor_speed=float((1 - share) * table.rotor_speed[low] + share * table.rotor_speed[high]),
-        source=table.source
-        + ("" if low == high else f", between {speeds[low]:g} and {speeds[high]:g} m/s"),
-    )
+    source = f"{sources}, between {low.wind_speed:g} and {high.wind_speed:g} m/s"
+    return replace(low, **values, wind_speed=wind_speed, source=source)

@@ -37,6 +37,32 @@ _SOFT_FREQUENCY = 1e-4  # rad/s, of the azimuth without an integral gain
 
 
 @dataclass(frozen=True, kw_only=True)
+class RotorSchedule:
+    """Steady operating schedule of a rotor, with a linear speed loop if its azimuth is free.
+
+    Attributes
+    ----------
+    rated_power, rated_speed, minimum_speed, fine_pitch
+        As in `operating_schedule`.
+    torque_law : str
+        One of `TORQUE_LAWS`, above rated wind.
+    loop_frequency, loop_damping : float
+        Natural frequency [rad/s] and damping ratio of the speed loop.
+    platform_feedback : float
+        As in `Controller`.
+    """
+
+    rated_power: float
+    rated_speed: float
+    minimum_speed: float = 0.0
+    fine_pitch: float | None = None
+    torque_law: str = "constant_power"
+    loop_frequency: float = 0.2
+    loop_damping: float = 0.7
+    platform_feedback: float = 0.0
+
+
+@dataclass(frozen=True, kw_only=True)
 class Controller:
     """A linear controller on the slow shaft about an operating point.
 

@@ -5,19 +5,18 @@ from dataclasses import replace
 import numpy as np
 import pytest
 
-from fowtio.analysis.turbine.controlled import deck_rotor
+from fowtio.analysis.build import build
 from fowtio.deck.baseline_control import baseline_control
-from fowtio.deck.deck import read_deck
+from fowtio.study.case import load
 from model.rotor.simulation import settle
 
 
 def test_steady_operation_is_the_published_one(oc4_folder):
     """NREL/TP-500-38060, table 7-1: rotor speed below rated wind and blade pitch above."""
-    deck = read_deck(oc4_folder / "input" / "operating.fst")
-    servodyn = replace(
-        deck.servodyn, discon=baseline_control(r"ServoData\DISCON_win32.dll", deck.servodyn.path)
-    )
-    found = settle(deck_rotor(replace(deck, servodyn=servodyn)), [8.0, 14.0, 18.0, 24.0], 0.2)[1]
+    model = build(load(oc4_folder / "input" / "operating.fst"))
+    published = baseline_control(r"ServoData\DISCON_win32.dll", model.source.deck.servodyn.path)
+    rotor = model.turbines[0].rotor(replace(model, controller=published.controller))
+    found = settle(rotor, [8.0, 14.0, 18.0, 24.0], 0.2)[1]
     assert found[0, 0] * 30 / np.pi == pytest.approx(9.156, rel=0.01)
     # 0.5 deg: 1 % of the wind, by which the versions of AeroDyn differ
     np.testing.assert_allclose(np.degrees(found[1, 1:]), [8.70, 14.92, 22.35], atol=0.5)

@@ -8,11 +8,13 @@ import pytest
 
 import fowtio
 from fowtio.analysis.analyse import channel_loads, solve_states, state_spectra
-from fowtio.analysis.turbine.controlled import deck_rotor
+from fowtio.analysis.build import build
 from fowtio.analysis.turbine.linearised import linearised_rotor
+from fowtio.analysis.turbine.read import with_turbine
 from fowtio.checks import loads_alerts, results
 from fowtio.deck.deck import read_deck
 from fowtio.deck.servodyn import VariableSpeed
+from fowtio.study.rotor import RotorEntry
 from model.aero.performance import rotor_derivatives
 from model.environment.sea import SeaState
 from model.linearisation.rotor import performance_through
@@ -184,7 +186,12 @@ def test_simple_variable_speed_control_runs_on_its_torque_curve(oc4_folder):
     simple = replace(deck.servodyn, controller="built-in", discon=None, torque_curve=law)
     constant = replace(simple, torque_curve=replace(law, rated_speed=1e-6))
     assert not replace(deck, servodyn=constant).has_torque_curve  # it holds one wind speed only
-    rotor = deck_rotor(replace(deck, servodyn=simple), oc4_folder / "input" / "rotor.txt")
+    study = fowtio.load(deck.path)
+    table = RotorEntry(path=oc4_folder / "input" / "rotor.txt", rated_power=5e6, rated_speed=1.267)
+    model, _ = with_turbine(
+        build(study), replace(study, rotor=table), replace(deck, servodyn=simple)
+    )
+    rotor = model.turbines[0].rotor(model)
     speed, pitch, torque = settle(rotor, 8.0, 0.2)[1][:3, 0]
     assert torque == pytest.approx(2.332 * 97**3 * speed**2, rel=1e-3)  # lines between 50 points
     assert speed == pytest.approx(7.5 * 8 / 63, rel=0.03)  # K is that of the tip speed ratio 7.5

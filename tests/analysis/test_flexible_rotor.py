@@ -7,7 +7,7 @@ from dataclasses import replace
 import pytest
 
 import fowtio
-from fowtio.deck.aerodyn import read_rotor
+from fowtio.deck.aerodyn import read_aerodynamics
 from fowtio.deck.blade import flap_mode
 from fowtio.deck.deck import read_deck
 from fowtio.results.rotor_comparison import (
@@ -87,7 +87,10 @@ def test_flapping_blades_have_the_equations_of_openfast(flexible, oc4_folder):
     """The disk that leans, coupled to pitch, yaw and tower, against the linearisation at 11 m/s."""
     theirs = next(p.turbine for p in flexible.points if p.wind_speed > 0)
     deck = read_deck(oc4_folder / "input" / "operating.fst")
-    blades, structure = read_rotor(deck), deck.elastodyn.structure
+    blades, structure = (
+        read_aerodynamics(deck).blade_elements(deck.elastodyn.structure.rotor),
+        deck.elastodyn.structure,
+    )
     point = {"wind_speed": theirs.wind_speed, "rotor_speed": theirs.rotor_speed, "pitch": 0.0}
     rotor = rotor_derivatives(blade_performance(blades, rotor_speed=1.0), **point)
     rigid = operating_turbine(structure, ("tower_fa1",), rotor, collective=False)

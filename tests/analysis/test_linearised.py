@@ -11,7 +11,8 @@ import pytest
 from fast7_samples import fast7_text
 
 from fowtio.analysis.assembly import build
-from fowtio.analysis.turbine.linearised import linearised_turbine, with_locked_dofs
+from fowtio.analysis.turbine.linearised import linearised_turbine
+from fowtio.analysis.turbine.tabulated import with_locked_dofs
 from fowtio.deck.blade import flexible_structure
 from fowtio.deck.deck import read_deck
 from fowtio.errors import FormatError
@@ -20,7 +21,7 @@ from fowtio.study.case import LinearisationEntry, load
 from model.conventions import PLATFORM_DOFS
 from model.linearisation.turbine import mechanical_dofs
 from model.structure.flexible import mass_and_weight
-from model.structure.turbine import structural_matrices
+from model.structure.turbine import condense, structural_matrices
 
 OC4 = Path(__file__).resolve().parents[2] / "validation" / "oc4_deepcwind"
 DOFS = (*PLATFORM_DOFS, "tower_fa1")
@@ -31,6 +32,11 @@ def without_inputs(text: str) -> str:
     text = re.sub(r"(Number of inputs:\s+)\d+", r"\g<1>0", text)
     text = re.sub(r"(?s)Order of inputs:.*?(?=Order of outputs:)", "", text)
     return re.sub(r"(?ms)^[BD]: \d+ x \d+\n.*?(?=^\w+: \d+ x \d+\n|\Z)", "", text)
+
+
+def condensed(entry, deck, dofs):
+    point = linearised_turbine(entry, deck)
+    return condense(point.matrices, dofs), point.subtracted_parts, point.notes
 
 
 def entry(files, deck, speed=11.0, mass="auto") -> LinearisationEntry:
@@ -62,8 +68,8 @@ def test_no_inputs_give_the_same_turbine(flexible, tmp_path):
     for old, new in zip(files, bare, strict=True):
         new.write_text(without_inputs(old.read_text()))
     assert read_linearisation(bare[0]).B.shape[1] == 0
-    one, _, _ = linearised_turbine(entry(files, fst, mass="lin"), deck, DOFS)
-    two, _, notes = linearised_turbine(entry(bare, fst), deck, DOFS)
+    one, _, _ = condensed(entry(files, fst, mass="lin"), deck, DOFS)
+    two, _, notes = condensed(entry(bare, fst), deck, DOFS)
     assert one.dofs == two.dofs == DOFS
     first = np.ix_(range(4), range(4))
     assert relative(two.mass, one.mass)[first].max() < 1e-3
@@ -80,7 +86,7 @@ def test_another_wind_speed_is_refused(flexible):
     with pytest.raises(
         FormatError, match=r"at 18 m/s.*11 m/s in its header.*WindSpeed or LinFiles"
     ):
-        linearised_turbine(entry(files, fst, speed=18.0), deck, DOFS)
+        condensed(entry(files, fst, speed=18.0), deck, DOFS)
 
 
 def test_files_of_two_operating_points_do_not_mix(flexible, tmp_path):
@@ -88,7 +94,7 @@ def test_files_of_two_operating_points_do_not_mix(flexible, tmp_path):
     other = tmp_path / "other.lin"
     other.write_text(re.sub(r"(Rotor Speed:\s+)\S+", r"\g<1>0.9", files[0].read_text()))
     with pytest.raises(FormatError, match=r"rotor speed of main\.1\.lin.*one operating point only"):
-        linearised_turbine(entry([*files, other], fst), deck, DOFS)
+        condensed(entry([*files, other], fst), deck, DOFS)
 
 
 def test_the_deck_of_another_rotor_speed_is_noted(flexible, tmp_path):
@@ -99,7 +105,7 @@ def test_the_deck_of_another_rotor_speed_is_noted(flexible, tmp_path):
     elasto = folder / "linearisation" / "op11_flex" / "ElastoDyn.dat"
     elasto.write_text(re.sub(r"\S+(\s+RotSpeed)", r"9.0\1", elasto.read_text()))
     deck = read_deck(folder / "linearisation" / "op11_flex" / fst.name)
-    _, _, notes = linearised_turbine(entry(files[:1], deck.path), deck, DOFS)
+    _, _, notes = condensed(entry(files[:1], deck.path), deck, DOFS)
     assert any("11.89 rpm, in ElastoDyn.dat at 9 rpm" in str(n) for n in notes)
 
 
@@ -222,7 +228,7 @@ def test_fast7_gives_the_matrices_that_were_written(weightless, tmp_path, order)
     path = tmp_path / "turbine.lin"
     text = fast7_text(order, [NAMES[d] for d in DOFS], (), (WIND,), (), models)
     path.write_bytes(text.encode("latin-1"))
-    found, subtracted, notes = linearised_turbine(entry([path], weightless.path), weightless, DOFS)
+    found, subtracted, notes = condensed(entry([path], weightless.path), weightless, DOFS)
     assert [p.name for p in subtracted] == ["platform mass and weight"]
     scale = size[:, None] * size
     assert np.abs((found.damping - damping) / scale).max() < 2e-3
@@ -240,7 +246,7 @@ def test_fast7_mass_that_is_not_the_decks(weightless, tmp_path):
     text = fast7_text(2, [NAMES[d] for d in DOFS], (), (WIND,), (), [model])
     path.write_bytes(text.encode("latin-1"))
     with pytest.raises(FormatError, match=r"deck's mass in surge.*2e\+07 kg.*LinDeck"):
-        linearised_turbine(entry([path], weightless.path), weightless, DOFS)
+        condensed(entry([path], weightless.path), weightless, DOFS)
 
 
 @pytest.mark.parametrize("order", [1, 2])
@@ -252,7 +258,7 @@ def test_fast7_and_openfast_files_give_the_same_turbine(oc4, tmp_path, order):
     pitch and tower.
     """
     given = next(e for e in oc4.case.linearisations if e.wind_speed == 14.0)
-    expected, _, _ = linearised_turbine(given, oc4.deck, DOFS)
+    expected, _, _ = condensed(given, oc4.deck, DOFS)
     records = [read_linearisation(f) for f in given.files]
     dofs, places, rates = mechanical_dofs(records[0])
     flexible = flexible_structure(read_deck(given.deck).elastodyn, 0.0)
@@ -273,7 +279,7 @@ def test_fast7_and_openfast_files_give_the_same_turbine(oc4, tmp_path, order):
     wind = WIND.replace("1.10000", "1.40000")
     text = fast7_text(order, [NAMES[d] for d in dofs], (), (wind,), (), models)
     path.write_bytes(text.encode("latin-1"))
-    found, _, _ = linearised_turbine(replace(given, files=(path,)), oc4.deck, DOFS)
+    found, _, _ = condensed(replace(given, files=(path,)), oc4.deck, DOFS)
     for k in (0, 4, 6):
         assert found.damping[k, k] == pytest.approx(expected.damping[k, k], rel=0.01)
         assert found.wind_force[k] == pytest.approx(expected.wind_force[k], rel=0.01)

@@ -7,13 +7,15 @@ from dataclasses import replace
 import numpy as np
 import pytest
 
-from fowtio.analysis.turbine.matrices import rotor_turbine
+from fowtio.analysis.build import build
 from fowtio.deck.deck import read_deck
 from fowtio.errors import CaseError, ModelError
-from fowtio.study.case import STUDY_FILE
+from fowtio.study.case import STUDY_FILE, load
 from fowtio.study.form import read_form
+from fowtio.study.load_cases import Operation
 from fowtio.study.rotor import rotor_entry
 from model.conventions import PLATFORM_DOFS
+from model.dynamics.settings import Settings
 from model.environment.rotor_wind import rotor_sensitivity
 from model.rotor.linear_controller import ROTOR_AZIMUTH
 from model.structure.turbine import gradient_forces
@@ -70,6 +72,12 @@ def study(table, tmp_path):
 @pytest.fixture(scope="module")
 def deck(oc4_folder):
     return read_deck(oc4_folder / "input" / "oc4.fst")
+
+
+def rotor_turbine(entry, deck, dofs, speed):
+    model = build(replace(load(deck.path), rotor=entry, dofs=dofs))
+    (point,) = model.turbines[0].at(model, [Operation(speed)], Settings())
+    return point.matrices, point.notes
 
 
 def test_names_and_units(study):

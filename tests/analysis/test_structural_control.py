@@ -13,9 +13,9 @@ import deck_builder as builder
 import openfast_samples as samples
 
 import fowtio
-from fowtio.analysis.turbine.structural_control import damper_contributions
 from fowtio.deck.deck import read_deck
 from model.conventions import PLATFORM_DOFS, point_motion
+from model.structure.dampers import damper_contributions
 from model.structure.tower import TOWER_MODES
 
 MASS, STIFFNESS, DAMPING = 7e5, 3e4, 6e4

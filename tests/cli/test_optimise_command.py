@@ -44,7 +44,7 @@ def test_the_design_by_the_main_job_has_the_numbers_of_the_search(
     cli, small_study, tmp_path, monkeypatch
 ):
     """But for masses that lean with the floater, 0.01 % here: those of the search are upright."""
-    upright = "fowtio.analysis.assembly.in_mean_position"
+    upright = "fowtio.analysis.operating_point.in_mean_position"
     monkeypatch.setattr(upright, lambda system, mean: system)
     folder = tmp_path / "out"
     found = json.loads(

@@ -10,8 +10,7 @@ import pytest
 from fmu_samples import make
 
 import fowtio
-from fowtio.analysis.turbine.controlled import deck_rotor
-from fowtio.deck.deck import read_deck
+from fowtio.analysis.build import build
 from fowtio.errors import ModelError
 from fowtio.fmu.description import OperatingRange
 from fowtio.fmu.export import export_fmu, write_fmu
@@ -19,6 +18,7 @@ from fowtio.fmu.simulation.discon import Discon
 from fowtio.fmu.simulation.runner import Runner
 from fowtio.fmu.simulation.simulate import simulate_fmu
 from fowtio.fmu.tables import CONTROL_STEP, Inside, rotor_table
+from fowtio.study.case import load
 from model.reduce.ports import plain_ports
 from model.reduce.state_space import StateSpace
 from model.reduce.wind_filter import filter_response
@@ -32,7 +32,8 @@ FILTER = (100.0, 80.0, 5.0)  # s
 @pytest.fixture(scope="module")
 def rotor(oc4_folder):
     """The rotor of the operating study with its controller."""
-    return deck_rotor(read_deck(oc4_folder / "input" / "operating.fst"))
+    model = build(load(oc4_folder / "input" / "operating.fst"))
+    return model.turbines[0].rotor(model)
 
 
 def _heavy_hub() -> StateSpace:

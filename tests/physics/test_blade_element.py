@@ -5,7 +5,7 @@ from dataclasses import replace
 import numpy as np
 import pytest
 
-from fowtio.deck.aerodyn import read_rotor
+from fowtio.deck.aerodyn import read_aerodynamics
 from fowtio.deck.deck import read_deck
 from fowtio.formats.openfast.rotor_table import read_rotor_table, write_rotor_table
 from model.aero.blade_element import (
@@ -22,7 +22,8 @@ ANGLE = np.radians(np.arange(-720, 721) / 4)
 
 @pytest.fixture(scope="module")
 def rotor(oc4_folder):
-    return read_rotor(read_deck(oc4_folder / "input" / "operating.fst"))
+    deck = read_deck(oc4_folder / "input" / "operating.fst")
+    return read_aerodynamics(deck).blade_elements(deck.elastodyn.structure.rotor)
 
 
 def test_thrust_is_that_of_openfast(rotor):

@@ -5,7 +5,7 @@ from dataclasses import replace
 import numpy as np
 import pytest
 
-from fowtio.deck.aerodyn import read_air_shape
+from fowtio.deck.aerodyn import read_aerodynamics
 from fowtio.deck.blade import edge_mode
 from fowtio.deck.deck import read_deck
 from model.aero.blade_element import BladeSections
@@ -122,7 +122,8 @@ _OPENFAST = {
 @pytest.mark.parametrize(("error", "azimuth"), _OPENFAST)
 def test_loads_in_steady_wind_are_those_of_openfast(oc4_folder, error, azimuth):
     deck = read_deck(oc4_folder / "input" / "operating.fst")
-    structure, (blade, tower) = deck.elastodyn.structure, read_air_shape(deck)
+    air = read_aerodynamics(deck)
+    structure, blade, tower = deck.elastodyn.structure, air.blade, air.tower
     rotor = [Parked(yaw_error=np.radians(error), azimuth=np.radians(azimuth + k)) for k in _BLADES]
     force = parked_turbine(structure, (), blade, tower, rotor[0], wind_speed=42.0).force
     height = structure.tower.base_height
@@ -150,7 +151,8 @@ _IN_GUSTS = {
 @pytest.mark.parametrize("error", _IN_GUSTS)
 def test_loads_in_turbulence_are_those_of_openfast(oc4_folder, error):
     deck = read_deck(oc4_folder / "input" / "operating.fst")
-    structure, (blade, tower) = deck.elastodyn.structure, read_air_shape(deck)
+    air = read_aerodynamics(deck)
+    structure, blade, tower = deck.elastodyn.structure, air.blade, air.tower
     rotor = Parked(yaw_error=np.radians(error), azimuth=0.0)
     wind = WindState(mean_speed=42.0, hub_height=90.0, turbulence_intensity=0.11)
     turbine = parked_turbine(structure, (), blade, tower, rotor, wind_speed=42.0, turbulence=4.62)
@@ -212,7 +214,7 @@ def test_blades_vibrate_edgewise_where_openfast_has_them_vibrate(oc4_folder, err
     """
     deck = read_deck(oc4_folder / "input" / "operating.fst")
     rotor = Parked(yaw_error=np.radians(error), azimuth=0.0)
-    blade, mode = read_air_shape(deck)[0], edge_mode(deck.elastodyn)
+    blade, mode = read_aerodynamics(deck).blade, edge_mode(deck.elastodyn)
     known = deck.elastodyn.structure, blade, rotor, mode
     damping = edgewise_damping(*known, wind_speed=42.0, turbulence=0.11 * 42)[1]
     assert (damping.min() < 0) == vibrates

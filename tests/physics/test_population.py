@@ -7,7 +7,7 @@ from dataclasses import replace
 import numpy as np
 import pytest
 
-from fowtio.analysis.turbine.matrices import with_gradients
+from fowtio.analysis.turbine.turbulence import with_gradients
 from fowtio.floater.bem.database import read_database
 from fowtio.floater.semisubmersible import CHAIN, semi_hydro, semisubmersible
 from fowtio.floater.turbine import ten_megawatt, ten_megawatt_structure, turbine_mass

@@ -12,7 +12,7 @@ from pathlib import Path
 
 import numpy as np
 
-from fowtio.deck.aerodyn import read_rotor
+from fowtio.deck.aerodyn import read_aerodynamics
 from fowtio.deck.deck import read_deck
 from fowtio.formats.openfast.rotor_table import write_rotor_table
 from model.aero.blade_element import blade_performance
@@ -25,7 +25,7 @@ if __name__ == "__main__":
     given = parser.parse_args()
     deck = read_deck(given.deck)
     found = blade_performance(
-        read_rotor(deck),
+        read_aerodynamics(deck).blade_elements(deck.elastodyn.structure.rotor),
         rotor_speed=1.0,
         tip_speed_ratio=np.arange(2.0, 15.1, 0.5),
         pitch=np.radians(np.arange(-5.0, 31.0)),

@@ -4,18 +4,11 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-import numpy as np
-
+from fowtio.analysis.model import Model
 from fowtio.analysis.wind import turbulent_wind
-from fowtio.deck.aerodyn import read_air_shape, read_rotor
-from fowtio.deck.blade import flap_mode
-from fowtio.deck.deck import Deck
-from fowtio.errors import FormatError
-from fowtio.formats.openfast.input import read_input
-from fowtio.study.case import Options
 from fowtio.study.load_cases import Operation
+from model.aero.aerodynamics import Aerodynamics
 from model.aero.flap import FLAP_MOTIONS
-from model.aero.parked import Parked
 from model.environment.wind import WindState
 from model.loads.channels import LinearOutputs, make_outputs
 from model.rotor.blade_root import BladeRoot, blade_root, parked_blade_root
@@ -27,12 +20,7 @@ BLADE_ROOT = "RootMyb1"
 
 
 def blade_root_channel(
-    system: System,
-    turbine: TurbineMatrices,
-    mean: MeanPosition,
-    deck: Deck,
-    operation: Operation,
-    options: Options,
+    system: System, turbine: TurbineMatrices, mean: MeanPosition, model: Model, operation: Operation
 ) -> tuple[LinearOutputs | None, BladeRoot | None]:
     """The flapwise moment at the root of a blade as a linear channel, and its other parts.
 
@@ -40,14 +28,13 @@ def blade_root_channel(
     -------
     channel : LinearOutputs or None
     root : BladeRoot or None
-        Both None without AeroDyn's files.
+        Both None without aerodynamic data, and for an operating rotor in open loop.
     """
-    wind = turbulent_wind(operation, deck.elastodyn.structure, options)
-    make = _at_rest if system.rotor is None else _in_operation
-    try:
-        root = make(system, turbine, deck, operation, wind)
-    except FormatError:
+    if model.aerodynamics is None or not (model.closed_loop or operation.parked):
         return None, None
+    wind = turbulent_wind(operation, model.structure, model.options)
+    make = _at_rest if system.rotor is None else _in_operation
+    root = make(system, turbine, model, model.aerodynamics, operation, wind)
     point = dict(zip(turbine.dofs, turbine.point, strict=True))
     moved = mean.offset - [point.get(dof, 0.0) for dof in system.dofs]
     channel = make_outputs(
@@ -66,7 +53,8 @@ def blade_root_channel(
 def _in_operation(
     system: System,
     turbine: TurbineMatrices,
-    deck: Deck,
+    model: Model,
+    air: Aerodynamics,
     operation: Operation,
     wind: WindState | None,
 ) -> BladeRoot:
@@ -74,17 +62,17 @@ def _in_operation(
     assert system.rotor is not None
     means = dict(zip(turbine.dofs, turbine.point, strict=True))
     return blade_root(
-        deck.elastodyn.structure,
-        read_rotor(deck),
+        model.structure,
+        air.blade_elements(model.rotor),
         system.dofs,
         system.rotor.nacelle,
         wind_speed=operation.wind_speed,
         rotor_speed=means["rotor_speed"],
         pitch=means["blade_pitch"],
         thrust=means["rotor_thrust"],
-        air_density=deck.air_density,
+        air_density=model.air_density,
         wind=wind,
-        flap=flap_mode(deck.elastodyn) if FLAP_MOTIONS[0] in means else None,
+        flap=model.flap_mode,
         deflection=means.get(FLAP_MOTIONS[0], 0.0),
     )
 
@@ -92,23 +80,20 @@ def _in_operation(
 def _at_rest(
     system: System,
     turbine: TurbineMatrices,
-    deck: Deck,
+    model: Model,
+    air: Aerodynamics,
     operation: Operation,
     wind: WindState | None,
 ) -> BladeRoot:
-    """The moment of a parked or idling turbine; in calm air its blades stand as in the deck."""
-    parked = operation.parked
-    if parked is None:
-        azimuth = np.radians(read_input(deck.elastodyn.path).number("Azimuth", 0.0))
-        parked = Parked(blade_pitch=deck.elastodyn.blade_pitch, azimuth=azimuth)
+    """The moment of a parked or idling turbine."""
     root = parked_blade_root(
-        deck.elastodyn.structure,
-        read_air_shape(deck)[0],
-        parked,
+        model.structure,
+        air.blade,
+        operation.parked or model.standstill,
         system.dofs,
         [x for d, x in zip(turbine.dofs, turbine.point, strict=True) if d in TOWER_MODES],
         wind_speed=operation.wind_speed,
-        air_density=deck.air_density,
+        air_density=model.air_density,
         wind=wind,
         common=turbine.sampling,
     )

@@ -1,34 +1,33 @@
-"""The turbine of a deck with the controller that the deck names."""
+"""The operating turbine with its controller."""
 
 from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
-from functools import lru_cache
 from pathlib import Path
 
 import numpy as np
 
-from fowtio.analysis.turbine.linearised import linearised_rotor
-from fowtio.deck.aerodyn import read_dynamic_inflow, read_rotor
-from fowtio.deck.blade import flap_mode
-from fowtio.deck.deck import Deck
-from fowtio.deck.servodyn import VariableSpeed
-from fowtio.errors import FormatError, OperatingPointError
-from fowtio.formats.openfast.input import read_input
-from fowtio.formats.openfast.rotor_table import read_rotor_table
-from fowtio.study.case import LinearisationEntry
-from model.aero.blade_element import blade_performance, wind_sensitivity
+from fowtio.analysis.model import Model
+from fowtio.analysis.turbine.point import ControlledPoint, TurbinePoint
+from fowtio.analysis.turbine.scheduled import scheduled_turbine
+from fowtio.analysis.wind import turbulent_wind
+from fowtio.errors import ModelError, OperatingPointError
+from fowtio.formats.openfast.rotor_table import RotorTable
+from fowtio.study.load_cases import Operation
+from model.aero.blade_element import wind_sensitivity
 from model.aero.dynamic_inflow import DynamicInflow
+from model.aero.parked import with_tower_drag
 from model.aero.performance import (
     RotorDerivatives,
     RotorPerformance,
-    performance_in_turbulence,
     rotor_derivatives,
     rotor_performance,
     spinning_inertia,
 )
+from model.describe import brief_repr
 from model.dynamics.excitation import EffectiveWind, Excitation
+from model.dynamics.settings import Settings
 from model.environment.rotor_wind import RotorSensitivity, rotor_sensitivity, rotor_spectra
 from model.environment.wind import WindState, standard_deviation
 from model.linearisation.rotor import performance_through
@@ -44,7 +43,8 @@ from model.rotor.closed_loop import (
     signal_deviations,
     solve_controlled,
 )
-from model.rotor.controller import PASS, RotorController, TorqueControl
+from model.rotor.controller import RotorController
+from model.rotor.linear_controller import RotorSchedule
 from model.rotor.response import ROTOR_SIGNALS, NacelleMotion, RotorResponse, turbine_with_signals
 from model.rotor.simulation import ControlledRotor
 from model.structure.turbine import TurbineMatrices
@@ -59,141 +59,108 @@ _PASSES = 2  # simulations on the moving floater: a third changes loads by less 
 _OMEGA = 2 * np.pi * np.geomspace(3e-4, 2.0, 400)
 
 
-def deck_rotor(
-    deck: Deck,
-    table: Path | None = None,
-    loads: str = "blades",
-    inflow: str = "deck",
-    linearisations: Sequence[LinearisationEntry] = (),
-) -> ControlledRotor | None:
-    """Rotor of a deck with its controller.
-
-    Parameters
-    ----------
-    table : Path, optional
-        Rotor performance table, for OpenFAST's simple variable-speed control, which names none.
-    loads : {"blades", "table"}
-        Whether thrust and torque come from AeroDyn's blades, if its files are there, or from the
-        controller's rotor table.
-    inflow : {"deck", "dynamic", "equilibrium"}
-        Whether the wake follows with a delay: as AeroDyn's file says, always, or never.
-    linearisations : sequence of LinearisationEntry
-        In wind, with the generator free. Thrust and torque are theirs about their operating points.
-
-    Returns
-    -------
-    ControlledRotor or None
-        None when the deck has no controller that can be read, or its rotor table is missing.
-    """
-    elastodyn = read_input(deck.elastodyn.path)
-    ratio = elastodyn.number("GBRatio", 1.0)
-    if deck.has_controller:
-        controller, table = deck.servodyn.discon.controller, deck.servodyn.discon.performance_file
-    elif table is not None and deck.has_torque_curve:
-        pitch = np.radians(elastodyn.number("BlPitch(1)"))
-        controller = _torque_curve_control(deck.servodyn.torque_curve, ratio, pitch)
-    else:
-        return None
-    structure = deck.elastodyn.structure
-    generator = elastodyn.number("GenIner", 0.0) * ratio**2
-    radius, density = structure.rotor.diameter / 2, deck.air_density
-    known = table and rotor_performance(read_rotor_table(table), radius, density)
-    blades = _blade_performance(deck) if loads == "blades" or known is None else None
-    if known is None and blades is None:
-        return None
-    performance = known if blades is None else blades
-    if linearisations:
-        points = [linearised_rotor(entry, deck) for entry in linearisations]
-        performance = performance_through(performance, points)
-    return ControlledRotor(
-        performance=performance,
-        inertia=spinning_inertia(structure) + generator,
-        controller=controller,
-        gear_ratio=ratio,
-        known=known,
-        inflow=_dynamic_inflow(deck, inflow),
-    )
-
-
-def _dynamic_inflow(deck: Deck, wanted: str) -> DynamicInflow | None:
-    if wanted == "deck":
-        return read_dynamic_inflow(deck)
-    return DynamicInflow() if wanted == "dynamic" else None
-
-
-@lru_cache(maxsize=2)
-def _blade_performance(deck: Deck) -> RotorPerformance | None:
-    """Coefficients of the rotor by AeroDyn's blades, None when its files are not there."""
-    try:
-        rotor = read_rotor(deck)
-    except FormatError:
-        return None
-    source = "blades and aerofoils of AeroDyn"
-    return blade_performance(rotor, rotor_speed=1.0, air_density=deck.air_density, source=source)
-
-
-def _torque_curve_control(law: VariableSpeed, ratio: float, pitch: float) -> RotorController:
-    """OpenFAST's simple variable-speed control with the blades held at a pitch."""
-    speed, torque = law.curve()
-    rated = law.rated_torque * ratio
-    control = TorqueControl(
-        mode="curve",
-        rated_speed=law.rated_speed / ratio,
-        minimum_speed=0.0,
-        rated_torque=rated,
-        lowest=0.0,
-        highest=rated,
-        transition=rated,
-        rate=np.inf,
-        proportional=0.0,
-        integral=0.0,
-        optimal_gain=law.optimal_gain * ratio**3,
-        tip_speed_ratio=0.0,
-        switch_pitch=np.pi,  # never
-        constant_power=False,
-        rated_power=law.rated_torque * law.rated_speed * law.efficiency,
-        efficiency=law.efficiency,
-        curve_speed=speed / ratio,
-        curve_torque=torque * ratio,
-    )
-    return RotorController(speed_filter=PASS, pitch=None, held_pitch=pitch, torque=control)
-
-
 @dataclass(frozen=True, eq=False, kw_only=True)
 class ControlledTurbine:
-    """A turbine with its controller at one operating point.
+    """The operating turbine from its rotor performance and the controller of the model.
 
     Attributes
     ----------
-    response : RotorResponse
-        With the hub at rest.
-    within : float
-        Standard deviation of the wind within the disk [m/s].
-    speed_std : float
-        Standard deviation of the rotor speed with the hub at rest [rad/s].
+    table : RotorTable or None
+        Rotor performance table. The wind speed estimator of the controller uses it.
+    loads : {"blades", "table"}
+        Source of thrust and torque if there are both aerodynamic data and a table.
+    linearised : tuple of RotorDerivatives
+        Operating points to which thrust and torque are fitted.
+    inflow : DynamicInflow or None
+        None for an equilibrium wake.
+    gear_ratio : float
+        Generator speed over rotor speed.
+    generator_inertia : float
+        About the high-speed shaft [kg m²].
     """
 
-    turbine: TurbineMatrices
-    rotor: ControlledRotor
-    response: RotorResponse
-    within: float
-    speed_std: float
-    note: str
+    table: RotorTable | None = None
+    loads: str = "blades"
+    linearised: tuple[RotorDerivatives, ...] = ()
+    inflow: DynamicInflow | None = None
+    gear_ratio: float = 1.0
+    generator_inertia: float = 0.0
 
-    @property
-    def performance(self) -> RotorPerformance:
-        """Coefficients of the rotor in the turbulence within the disk."""
-        rotor = self.rotor.performance
-        wind = self.turbine.rotor_speed * rotor.radius / rotor.tip_speed_ratio
-        return performance_in_turbulence(rotor, self.within / wind)
+    wind_speeds = ()
+    __repr__ = brief_repr
+
+    def __post_init__(self) -> None:
+        if self.loads not in ("blades", "table"):
+            raise ValueError(f"loads is {self.loads!r}, expected blades or table")
+
+    def covers(self, operation: Operation) -> bool:
+        """Return whether the turbine operates in wind."""
+        return operation.wind_speed > 0 and operation.parked is None
+
+    def at(
+        self, model: Model, operations: Sequence[Operation], settings: Settings
+    ) -> list[TurbinePoint]:
+        """Return the turbine in each operating condition."""
+        if isinstance(model.controller, RotorSchedule):
+            inertia = self.generator_inertia * self.gear_ratio**2
+            points = [
+                scheduled_turbine(
+                    model, model.controller, self._performance(model, speed), inertia, speed
+                )
+                for speed in (operation.wind_speed for operation in operations)
+            ]
+        else:
+            winds = [
+                (o.wind_speed, turbulent_wind(o, model.structure, model.options))
+                for o in operations
+            ]
+            points = [
+                TurbinePoint(matrices=point.turbine, notes=(point.note,), controlled=point)
+                for point in controlled_turbines(model, self.rotor(model), model.tower_modes, winds)
+            ]
+        tower = model.aerodynamics and model.aerodynamics.tower
+        if tower is None or self.linearised:  # the thrust of linearisations includes tower drag
+            return points
+        return [
+            replace(
+                p, matrices=with_tower_drag(p.matrices, model.structure, tower, model.air_density)
+            )
+            for p in points
+        ]
+
+    def rotor(self, model: Model) -> ControlledRotor:
+        """Return rotor, drivetrain and controller for a closed-loop simulation."""
+        if not isinstance(model.controller, RotorController):
+            raise ModelError("a ControlledTurbine needs a controller; set Model.controller")
+        return ControlledRotor(
+            performance=self._performance(model),
+            inertia=spinning_inertia(model.structure) + self.generator_inertia * self.gear_ratio**2,
+            controller=model.controller,
+            gear_ratio=self.gear_ratio,
+            known=self._from_table(model),
+            inflow=self.inflow,
+        )
+
+    def _from_table(self, model: Model, speed: float | None = None) -> RotorPerformance | None:
+        if self.table is None:
+            return None
+        return rotor_performance(self.table, model.rotor.diameter / 2, model.air_density, speed)
+
+    def _performance(self, model: Model, speed: float | None = None) -> RotorPerformance:
+        performance = self._from_table(model, speed)
+        if model.aerodynamics is not None and (self.loads == "blades" or performance is None):
+            performance = model.aerodynamics.performance(model.rotor, model.air_density)
+        if performance is None:
+            raise ModelError("the operating rotor needs AeroDyn's blade data or a rotor table")
+        return performance_through(performance, self.linearised) if self.linearised else performance
 
 
 def controlled_turbines(
-    deck: Deck,
+    model: Model,
     rotor: ControlledRotor,
     modes: Sequence[str],
     winds: Sequence[tuple[float, WindState | None]],
-) -> list[ControlledTurbine]:
+) -> list[ControlledPoint]:
     """Turbines at operating points with their controller.
 
     Parameters
@@ -209,7 +176,7 @@ def controlled_turbines(
         The rotor table does not reach an operating point.
     """
     count = sum(wind is not None for _, wind in winds)
-    turbulent = [_rotor_in_wind(deck, rotor, speed, wind, count) for speed, wind in winds if wind]
+    turbulent = [_rotor_in_wind(model, rotor, speed, wind, count) for speed, wind in winds if wind]
     at_rest = rotors_at_rest(rotor, turbulent) if turbulent else []
     simulated = iter(zip(turbulent, at_rest, strict=True))
     out = []
@@ -220,10 +187,10 @@ def controlled_turbines(
             place, (signals, response) = next(simulated)
             within, means = place.within, signals.mean(axis=(1, 2))
             varying = float(signals[ROTOR_SIGNALS.index("rotor_speed")].std())
-        turbine, nacelle, note = _turbine_with_means(deck, rotor, modes, speed, means)
+        turbine, nacelle, note = _turbine_with_means(model, rotor, modes, speed, means)
         response = replace(response, nacelle=nacelle)
         out.append(
-            ControlledTurbine(
+            ControlledPoint(
                 turbine=turbine,
                 rotor=rotor,
                 response=response,
@@ -236,7 +203,7 @@ def controlled_turbines(
 
 
 def _turbine_with_means(
-    deck: Deck, rotor: ControlledRotor, modes: Sequence[str], speed: float, means: np.ndarray
+    model: Model, rotor: ControlledRotor, modes: Sequence[str], speed: float, means: np.ndarray
 ) -> tuple[TurbineMatrices, NacelleMotion, str]:
     """Turbine about the mean values (k) of its signals, and a note."""
     mean = dict(zip(ROTOR_SIGNALS, means, strict=True))
@@ -248,15 +215,15 @@ def _turbine_with_means(
         raise OperatingPointError(rotor.performance.source, speed, error) from None
     torque = mean["generator_torque"] * rotor.gear_ratio
     point = replace(point, thrust=mean["rotor_thrust"], torque=torque)
-    structure = deck.elastodyn.structure
+    structure = model.structure
     turbine, nacelle = turbine_with_signals(
         structure,
         modes,
         point,
         means,
         rotor.gear_ratio,
-        flap=flap_mode(deck.elastodyn),
-        sampling=_wind_sensitivity(deck, point),
+        flap=model.flap_mode,
+        sampling=_wind_sensitivity(model, point),
     )
     note = (
         f"turbine at {speed:g} m/s with the deck's controller (thrust and torque from "
@@ -268,26 +235,24 @@ def _turbine_with_means(
     return turbine, nacelle, note
 
 
-def _wind_sensitivity(deck: Deck, point: RotorDerivatives) -> RotorSensitivity | None:
+def _wind_sensitivity(model: Model, point: RotorDerivatives) -> RotorSensitivity | None:
     """Share of each radius in the thrust's change with the wind, None without AeroDyn's files."""
-    try:
-        blades = read_rotor(deck)
-    except FormatError:
+    if model.aerodynamics is None:
         return None
     return wind_sensitivity(
-        blades,
+        model.aerodynamics.blade_elements(model.rotor),
         wind_speed=point.wind_speed,
         rotor_speed=point.rotor_speed,
         pitch=point.pitch,
-        air_density=deck.air_density,
+        air_density=model.air_density,
     )
 
 
 def _rotor_in_wind(
-    deck: Deck, rotor: ControlledRotor, speed: float, wind: WindState, points: int
+    model: Model, rotor: ControlledRotor, speed: float, wind: WindState, points: int
 ) -> RotorInWind:
     """Records of the turbulence over the rotor."""
-    blades, torque = deck.elastodyn.structure.rotor, rotor.controller.torque
+    blades, torque = model.structure.rotor, rotor.controller.torque
     turning = torque.tip_speed_ratio * speed / rotor.performance.radius or torque.rated_speed
     turning = float(np.clip(turning, torque.minimum_speed, torque.rated_speed))
     sampling = rotor_sensitivity(blades.diameter, blades.blades, turning, speed)
@@ -343,13 +308,13 @@ class ClosedLoopRotor:
 
 
 def closed_loop_rotors(
-    places: Sequence[tuple[ControlledTurbine, System, MeanPosition, Excitation]], low_frequency: str
+    places: Sequence[tuple[ControlledPoint, System, MeanPosition, Excitation]], low_frequency: str
 ) -> list[ClosedLoopRotor]:
     """Rotors on their floaters, all simulated together.
 
     Parameters
     ----------
-    places : sequence of (ControlledTurbine, System, MeanPosition, Excitation)
+    places : sequence of (ControlledPoint, System, MeanPosition, Excitation)
         The last are the spectra of a typical state.
     low_frequency : str
         See `prepare`.

@@ -9,6 +9,7 @@ from pathlib import Path
 import numpy as np
 
 from fowtio.alerts import WARNING, Alert
+from fowtio.analysis.turbine.point import TurbinePoint
 from fowtio.analysis.turbine.subtracted_parts import has_ballast, subtracted_parts
 from fowtio.deck.blade import flexible_structure
 from fowtio.deck.deck import Deck, read_deck
@@ -56,51 +57,35 @@ SLOWEST_HELD = 0.5  # rad/s; a softer degree of freedom does not follow waves st
 
 
 def linearised_turbine(
-    entry: LinearisationEntry, deck: Deck, dofs: Sequence[str] | None, by_blades: bool = False
-) -> tuple[TurbineMatrices, tuple[Contribution, ...], list[str]]:
-    """Turbine of a linearisation.
+    entry: LinearisationEntry, deck: Deck, by_blades: bool = False
+) -> TurbinePoint:
+    """Read the turbine from the OpenFAST or FAST v7 linearisation files of one wind speed.
 
     Parameters
     ----------
-    entry : LinearisationEntry
-        Files of one wind speed, of OpenFAST or of FAST v7.
     deck : Deck
-        The study's, used where the entry names none.
-    dofs : sequence of str or None
-        Blades and drivetrain follow statically unless they are among them; None keeps all.
+        The study's deck, used if the entry names none.
     by_blades : bool
-        Take the wind's gradients and the sampling of the rotor from the linearisation's node
-        inputs.
-
-    Returns
-    -------
-    turbine : TurbineMatrices
-    subtracted_parts : tuple of Contribution
-        What the linearised deck held beside the turbine.
-    notes : list of str
-        What was assumed.
+        Take the wind gradients and the rotational sampling from the blade node inputs.
 
     Raises
     ------
     FormatError
-        For files that do not fit the study or the deck.
+        The files do not match the study or the deck.
     ModelError
-        When the matrices cannot be recovered.
+        The matrices cannot be recovered.
     """
     records, made_by, parts, notes = _checked_records(entry, deck)
     try:
         turbine, more = _turbine_alone(entry, records, made_by, parts, by_blades)
         turbine, free = _without_free_dofs(turbine)
-        turbine = keep_dofs(turbine, dofs)
-        more += _check_tower(entry, turbine, made_by)
-        turbine, missing = with_locked_dofs(turbine, made_by.elastodyn.structure, dofs or ())
+        notes += _check_tower(entry, condense(turbine, PLATFORM_DOFS + TOWER_MODES), made_by)
     except ValueError as error:
         raise ModelError(str(error)) from None
     more += [f"{', '.join(free)} held, nothing restores it"] if free else []
-    if missing:
-        more.append(f"{', '.join(missing)} locked there: from the structure, rotor at rest")
-    notes += [n if isinstance(n, Alert) else f"{_span(entry.files)}: {n}" for n in more]
-    return replace(turbine, wind_speed=entry.wind_speed), parts, notes
+    notes += [f"{_span(entry.files)}: {note}" for note in more]
+    turbine = replace(turbine, wind_speed=entry.wind_speed)
+    return TurbinePoint(matrices=turbine, notes=tuple(notes), subtracted_parts=parts)
 
 
 def linearised_rotor(entry: LinearisationEntry, deck: Deck) -> RotorDerivatives:
@@ -211,21 +196,6 @@ def _turbine_alone(
             f"wind's gradients and sampling from the inputs of {len(wind.radius)} nodes per blade"
         )
     return turbine, notes
-
-
-def keep_dofs(turbine: TurbineMatrices, dofs: Sequence[str] | None) -> TurbineMatrices:
-    """Turbine whose blades and drivetrain follow statically.
-
-    Parameters
-    ----------
-    dofs : sequence of str or None
-        Those that are kept beside platform motions and tower modes; None keeps all.
-    """
-    if dofs is None:
-        return turbine
-    return condense(
-        turbine, [d for d in turbine.dofs if d in dofs or d in PLATFORM_DOFS + TOWER_MODES]
-    )
 
 
 def hub_motion(structure: TurbineStructure, dofs: Sequence[str]) -> np.ndarray:
@@ -535,52 +505,6 @@ def _with_structural_weight(
     stiffness = np.array(turbine.stiffness)
     stiffness[np.ix_(places, places)] = parked.stiffness[np.ix_(known, known)]
     return replace(turbine, stiffness=stiffness)
-
-
-def with_locked_dofs(
-    turbine: TurbineMatrices, structure: TurbineStructure, dofs: Sequence[str]
-) -> tuple[TurbineMatrices, list[str]]:
-    """Turbine with platform motions and tower modes that its linearisation did not have.
-
-    Their rows and columns are those of the parked turbine, so they have no aerodynamic damping.
-
-    Parameters
-    ----------
-    dofs : sequence of str
-        Those that are wanted.
-
-    Returns
-    -------
-    turbine : TurbineMatrices
-        With the missing ones behind its own.
-    missing : list of str
-    """
-    rigid = [d for d in PLATFORM_DOFS + TOWER_MODES if d in (*dofs, *turbine.dofs)]
-    missing = [d for d in rigid if d not in turbine.dofs]
-    if not missing:
-        return turbine, []
-    modes = tuple(d for d in rigid if d in TOWER_MODES)
-    bent = dict(zip(turbine.dofs, turbine.point, strict=True))
-    still = structural_matrices(structure, modes)
-    own = dict(zip(still.dofs, still.point, strict=True))
-    parked = structural_matrices(structure, modes, [bent.get(m, own[m]) for m in modes])
-    names = (*turbine.dofs, *missing)
-    wide = widen(turbine_contribution(parked), names)
-    known = len(turbine.dofs)
-    values = {"mass": wide.mass, "damping": wide.damping, "stiffness": wide.stiffness}
-    for name, matrix in values.items():
-        values[name] = np.array(matrix)
-        values[name][:known, :known] = getattr(turbine, name)
-    blank = np.zeros(len(missing))
-    return replace(
-        turbine,
-        **values,
-        dofs=names,
-        force=np.append(turbine.force, wide.force[known:]),
-        point=np.append(turbine.point, wide.point[known:]),
-        wind_force=np.append(turbine.wind_force, blank),
-        gradient_force=np.hstack([turbine.gradient_force, np.zeros((2, len(missing)))]),
-    ), missing
 
 
 def _without_free_dofs(turbine: TurbineMatrices) -> tuple[TurbineMatrices, list[str]]:

@@ -10,7 +10,7 @@ import numpy as np
 from scipy.interpolate import CubicSpline
 
 from fowtio.analysis.assembly import OperatingPoint
-from fowtio.analysis.turbine.controlled import ControlledTurbine
+from fowtio.analysis.turbine.point import ControlledPoint
 from fowtio.formats.openfast.turbsim import hub_wind, read_turbsim
 from fowtio.validation.reference.records import Records
 from fowtio.validation.reference.wind_field import start_in_field, wind_over_rotor
@@ -121,7 +121,7 @@ def _wind_of_field(
 
 
 def _wind_of_load(
-    turbine: ControlledTurbine,
+    turbine: ControlledPoint,
     rotor: tuple[np.ndarray, np.ndarray, np.ndarray],
     kind: str,
     velocity: np.ndarray,
@@ -142,7 +142,7 @@ def _wind_of_load(
     return effective(within, slice(None)), within
 
 
-def _load(turbine: ControlledTurbine, records: Records) -> tuple[str, Sequence[np.ndarray]] | None:
+def _load(turbine: ControlledPoint, records: Records) -> tuple[str, Sequence[np.ndarray]] | None:
     """Return the load of the rotor in the records [N m or N], and what it is."""
     rotor = records.rotor
     if not {"RotSpeed", "BldPitch1"} <= set(rotor):

@@ -1,0 +1,197 @@
+"""Reading the files of a study into a `Model`."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import fields, replace
+from pathlib import Path
+from typing import Any
+
+import numpy as np
+
+from fowtio.alerts import WARNING, Alert
+from fowtio.analysis.model import Model, ModelOptions, Source
+from fowtio.analysis.turbine.read import with_turbine
+from fowtio.deck.deck import Deck, read_deck
+from fowtio.deck.hydro import deck_hydro
+from fowtio.deck.inflowwind import InflowWind
+from fowtio.deck.morison_elements import drag_members, drift_members
+from fowtio.deck.qtf import NoSecondOrderFile, deck_drift, deck_sum_forces, deck_surface_drag
+from fowtio.formats.openfast.input import read_input
+from fowtio.formats.openfast.turbsim import hub_wind, read_turbsim
+from fowtio.progress import accepts_progress, log
+from fowtio.study.case import Study
+from fowtio.study.load_cases import LoadCase
+from model.aero.parked import Parked
+from model.environment.sea import SeaState
+from model.hydro.coefficients import HydroCoefficients
+from model.hydro.qtf import QTF
+from model.mooring.system import usual_dynamics
+from model.structure.contributions import additional_contribution
+from model.structure.dampers import Damper
+
+
+@accepts_progress
+def build(study: Study) -> Model:
+    """Read all files that a study names and return its floating turbine.
+
+    Raises
+    ------
+    FormatError
+        A file cannot be read.
+    ModelError
+        The files describe a turbine that is physically impossible.
+
+    Examples
+    --------
+    >>> model = fowtio.build(fowtio.load("my_study/oc4.fowt"))
+    """
+    log.info("reading the deck")
+    deck = read_deck(study.deck)
+    hydro = deck_hydro(deck, study.hydro)
+    model, mooring_notes = _with_mooring(_floater(study, deck, hydro), study, deck)
+    model, turbine_notes = with_turbine(model, study, deck)
+    model, qtf_notes = _with_second_order(model, study, deck)
+    cases, notes = study.states, list[str]()
+    if not cases:
+        case, notes = _deck_load_case(deck, hydro, model.closed_loop)
+        cases = (case,)
+    if hydro.excitation is None:
+        notes.append("no exciting forces (is the .3 file missing?): the water is still")
+    every = (*notes, *mooring_notes, *turbine_notes, *qtf_notes)
+    return replace(model, source=Source(study=study, deck=deck, load_cases=cases, notes=every))
+
+
+def _floater(study: Study, deck: Deck, hydro: HydroCoefficients) -> Model:
+    """Return the structure with its first-order hydrodynamics."""
+    structure, hydrodyn = deck.elastodyn.structure, deck.hydrodyn
+    assert hydrodyn is not None  # deck_hydro has checked it
+    added = (hydrodyn.preload, hydrodyn.stiffness, hydrodyn.damping)
+    additional = additional_contribution(*added, f"{hydrodyn.path.name} (AddF0, AddCLin, AddBLin)")
+    controls = deck.servodyn.controls if deck.servodyn else ()
+    azimuth = np.radians(read_input(deck.elastodyn.path).number("Azimuth", 0.0))
+    return Model(
+        platform=structure.platform,
+        tower=structure.tower,
+        nacelle=structure.nacelle,
+        rotor=structure.rotor,
+        hydro=hydro,
+        drag=drag_members(hydrodyn.members, deck.density),
+        quadratic_damping=hydrodyn.quadratic_damping,
+        additional=additional if any(np.any(term) for term in added) else None,
+        dampers=tuple(Damper(**_values(Damper, c)) for c in controls if c.part != "blade"),
+        accelerometer=structure.accelerometer,
+        standstill=Parked(blade_pitch=deck.elastodyn.blade_pitch, azimuth=azimuth),
+        dofs=study.dofs or deck.elastodyn.dofs,
+        gravity=deck.gravity,
+        air_density=deck.air_density,
+        current=deck.sea.current if deck.sea else None,
+        shear=deck.inflow.shear if deck.inflow else 0.0,
+        options=ModelOptions(**_values(ModelOptions, study.options)),
+    )
+
+
+def _values(kind: type[Damper | ModelOptions], source: object) -> dict[str, Any]:
+    """Return the attributes of a source that are fields of a dataclass."""
+    return {item.name: getattr(source, item.name) for item in fields(kind)}
+
+
+def _with_mooring(model: Model, study: Study, deck: Deck) -> tuple[Model, list[str]]:
+    """Add the dynamic or quasi-static mooring that `LineDynamics` selects, with a note."""
+    mooring, choice, source = deck.mooring, study.options.line_dynamics, "the deck"
+    if mooring is None:
+        return model, []
+    dynamics = None if choice == "quasi_static" else mooring.dynamics
+    if choice == "dynamic" and dynamics is None:
+        dynamics = usual_dynamics(mooring.mass_per_length, mooring.diameter)
+        source = "DNV-OS-E301, the deck has none"
+    model = replace(model, mooring=replace(mooring, dynamics=dynamics))
+    if dynamics is None:
+        return model, ["mooring lines follow the platform quasi-statically"]
+    names = {"drag": "Cd", "axial_drag": "CdAx", "added_mass": "Ca", "axial_added_mass": "CaAx"}
+    values = ", ".join(
+        f"{symbol} {' and '.join(f'{v:.3g}' for v in np.unique(getattr(dynamics, name)))}"
+        for name, symbol in names.items()
+    )
+    water = "waves move the water around them" if dynamics.in_waves else "in still water (WaterKin)"
+    return model, [f"mooring lines move with inertia and drag: {values} ({source}); {water}"]
+
+
+def _with_second_order(model: Model, study: Study, deck: Deck) -> tuple[Model, list[str | Alert]]:
+    """Add the second-order wave forces, with notes. Published decks often omit their files."""
+    wanted, members = study.options.wave_drift, None
+    if wanted == "none":
+        return model, ["second-order wave forces are left out (WaveDrift none)"]
+    use = "full" if wanted == "members" else wanted
+    notes: list[str | Alert] = []
+    drift, missing = _from_file(deck_drift, deck, study.drift_file, use)
+    sum_forces, no_sums = _from_file(deck_sum_forces, deck, study.drift_file, use)
+    if deck.hydrodyn is not None and (wanted == "members" or missing):
+        members = drift_members(deck.hydrodyn.members, model.hydro)
+    if wanted == "members" and members is None:
+        drift = None
+        notes.append("no second-order wave forces: the deck's members do not make up the hull")
+    for file, instead in ((missing, members), (no_sums, None)):
+        if file:
+            how = "left out" if instead is None else "estimated from the members of the hull"
+            text = f"The deck's second-order wave forces are {how}: there is no {file}."
+            remedy = "Add the file, or set WaveDrift to none."
+            notes.append(
+                Alert(severity=WARNING, code="second_order_file", message=text, remedy=remedy)
+            )
+    surface = None if wanted == "mean" else deck_surface_drag(deck, study.options.surface_drag)
+    model = replace(
+        model, drift=drift, sum_forces=sum_forces, drift_members=members, surface_drag=surface
+    )
+    return model, notes
+
+
+def _from_file(
+    read: Callable[..., QTF | None], deck: Deck, source: Path | None, use: str
+) -> tuple[QTF | None, str]:
+    """Return the second-order forces of a file, and the name of the file where it is missing."""
+    try:
+        return read(deck, source, use), ""
+    except NoSecondOrderFile as error:
+        return None, error.expected.removeprefix("a ")
+
+
+def _deck_load_case(
+    deck: Deck, hydro: HydroCoefficients, closed_loop: bool
+) -> tuple[LoadCase, list[str]]:
+    """Return the sea and wind of a deck, with notes.
+
+    Without a wave spectrum or excitation the water is still, which suffices for natural modes.
+    """
+    speed, turbulence, notes = 0.0, None, list[str]()
+    if closed_loop and deck.inflow is not None:
+        speed, turbulence, notes = _deck_wind(deck.inflow)
+    sea = SeaState(kind="still")
+    if deck.sea is not None and hydro.excitation is not None:
+        sea = deck.sea.sea or sea
+        if deck.sea.sea is None:
+            notes.append(
+                f"WaveMod {deck.sea.wave_model} gives no wave spectrum: the state is still water; "
+                "name sea states in a study file"
+            )
+    return LoadCase(name="deck", wind_speed=speed, turbulence=turbulence, sea=sea), notes
+
+
+def _deck_wind(inflow: InflowWind) -> tuple[float, float | None, list[str]]:
+    """Wind that a deck asks for.
+
+    Returns
+    -------
+    speed : float
+        Mean at the hub [m/s]; 0 when the deck does not give it.
+    intensity : float or None
+        Of the turbulence [-]; None in steady wind.
+    notes : list of str
+    """
+    if inflow.speed is not None:
+        return inflow.speed, None, []
+    if inflow.turbsim is None or not inflow.turbsim.is_file():
+        name = inflow.turbsim.name if inflow.turbsim is not None else inflow.kind
+        return 0.0, None, [f"wind file {name} is not there or not read: the turbine is parked"]
+    wind = hub_wind(read_turbsim(inflow.turbsim))[:, 0]
+    return float(wind.mean()), float(wind.std() / wind.mean()) or None, []

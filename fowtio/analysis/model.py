@@ -1,0 +1,237 @@
+"""The floating turbine as an immutable value, independent of its files and of load cases."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass, field, replace
+from functools import cached_property
+from typing import Protocol
+
+import numpy as np
+from numpy.typing import NDArray
+
+from fowtio.alerts import Alert
+from fowtio.analysis.turbine.point import TurbinePoint
+from fowtio.deck.deck import Deck
+from fowtio.errors import ModelError
+from fowtio.formats.openfast.rotor_table import RotorTable
+from fowtio.study.case import ALL_DOFS, Study
+from fowtio.study.load_cases import LoadCase, Operation
+from model.aero.aerodynamics import Aerodynamics
+from model.aero.edgewise import EdgeMode
+from model.aero.flap import FlapMode
+from model.aero.parked import Parked
+from model.conventions import PLATFORM_DOFS, freeze
+from model.describe import brief_repr
+from model.drag.elements import DragMembers, no_drag
+from model.drag.surface import SurfaceDrag
+from model.dynamics.settings import Settings
+from model.environment.current import Current
+from model.hydro.coefficients import HydroCoefficients
+from model.hydro.member_qtf import DriftMembers
+from model.hydro.qtf import QTF
+from model.loads.sections import ExtraOutputs
+from model.mooring.system import MooringSystem
+from model.rotor.controller import RotorController
+from model.rotor.linear_controller import RotorSchedule
+from model.structure.contributions import Contribution
+from model.structure.dampers import Damper
+from model.structure.tower import TOWER_MODES, Tower
+from model.structure.turbine import RigidBody, Rotor, TurbineStructure
+
+
+class TurbineModel(Protocol):
+    """A method that gives the equations of the turbine in some operating conditions."""
+
+    @property
+    def wind_speeds(self) -> tuple[float, ...]:
+        """Wind speeds [m/s] of tabulated data; empty if the model is not tabulated."""
+
+    def covers(self, operation: Operation) -> bool:
+        """Return whether the method applies to an operating condition."""
+
+    def at(
+        self, model: Model, operations: Sequence[Operation], settings: Settings
+    ) -> list[TurbinePoint]:
+        """Return the turbine in each operating condition, independently of the others."""
+
+
+@dataclass(frozen=True, kw_only=True)
+class ModelOptions:
+    """Physical options and output channels, with the values of the study file's OPTIONS."""
+
+    drag_model: str = "third_order"
+    low_frequency_excitation: str = "hold"
+    wind_spectrum: str = "kaimal"
+    wind_averaging: str = "rotor"
+    wind_class: str = "i"
+    extras: ExtraOutputs = field(default_factory=ExtraOutputs)
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class Source:
+    """Provenance of a model, for reports and checks of the files. No result depends on it.
+
+    Attributes
+    ----------
+    load_cases : tuple of LoadCase
+        Those of the study or, if it has none, the sea and wind of the deck.
+    notes : tuple of str or Alert
+        Assumptions that were made when the files were read.
+    """
+
+    study: Study
+    deck: Deck
+    load_cases: tuple[LoadCase, ...]
+    notes: tuple[str | Alert, ...] = ()
+
+    __repr__ = brief_repr
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class Model:
+    """A floating wind turbine, in SI units about the origin on the tower axis at still water.
+
+    Only the first five attributes are required.
+
+    Attributes
+    ----------
+    platform : RigidBody
+        Including its ballast.
+    tower : Tower
+        Distributed mass and stiffness, mode shapes and damping.
+    nacelle : RigidBody
+        Its centre of mass is measured from the tower top.
+    rotor : Rotor
+        Geometry and masses of hub and blades.
+    hydro : HydroCoefficients
+        First-order coefficients and hydrostatics, with the water density and depth.
+    drag : DragMembers
+        Morison drag elements below still water.
+    quadratic_damping : (6, 6) array
+        HydroDyn's AddBQuad.
+    additional : Contribution or None
+        Constant matrices and force, such as HydroDyn's AddCLin, AddBLin and AddF0.
+    mooring : MooringSystem or None
+        None for a free floater.
+    drift, sum_forces : QTF or None
+        Second-order wave forces at difference and at sum frequencies.
+    drift_members : DriftMembers or None
+        If given, the difference-frequency QTF is computed from these members, and `drift` supplies
+        only its mean horizontal forces.
+    surface_drag : SurfaceDrag or None
+        Drag between still water and the wave surface, for the third-order drag model.
+    dampers : tuple of Damper
+        Tuned mass dampers.
+    accelerometer : (3,) array
+        Position of the nacelle accelerometer, from the tower top [m].
+    aerodynamics : Aerodynamics or None
+        Blade sections and tower drag.
+    flap_mode, edge_mode : FlapMode, EdgeMode or None
+        First blade modes, for closed-loop operation and for the edgewise stability check.
+    standstill : Parked
+        Blade pitch and azimuth in calm air, for the blade root moment.
+    controller : RotorController, RotorSchedule or None
+        Used by a `ControlledTurbine`.
+    turbines : tuple of TurbineModel
+        The first one that is tabulated at the wind speed of a load case is used; otherwise the
+        last one that covers the load case; otherwise `ParkedTurbine`.
+    thrust_table : RotorTable or None
+        If given, the thrust is linearised statistically in turbulence.
+    dofs : tuple of str
+        Degrees of freedom of platform and turbine; ``("all",)`` keeps all of the turbine model.
+    gravity, air_density : float
+        [m/s²], [kg/m³]
+    current, shear : Current or None, float
+        Current and wind shear exponent of load cases that give none.
+    options : ModelOptions
+        Physical options. Numerical options belong to `Settings`.
+    forces : tuple of Force
+        Additional forces written by the user.
+    source : Source or None
+        None for a model that was written in Python.
+    """
+
+    platform: RigidBody
+    tower: Tower
+    nacelle: RigidBody
+    rotor: Rotor
+    hydro: HydroCoefficients
+    drag: DragMembers = field(default_factory=no_drag)
+    quadratic_damping: NDArray = field(default_factory=lambda: np.zeros((6, 6)))
+    additional: Contribution | None = None
+    mooring: MooringSystem | None = None
+    drift: QTF | None = None
+    sum_forces: QTF | None = None
+    drift_members: DriftMembers | None = None
+    surface_drag: SurfaceDrag | None = None
+    dampers: tuple[Damper, ...] = ()
+    accelerometer: NDArray = field(default_factory=lambda: np.zeros(3))
+    aerodynamics: Aerodynamics | None = None
+    flap_mode: FlapMode | None = None
+    edge_mode: EdgeMode | None = None
+    standstill: Parked = field(default_factory=Parked)
+    controller: RotorController | RotorSchedule | None = None
+    turbines: tuple[TurbineModel, ...] = ()
+    thrust_table: RotorTable | None = None
+    dofs: tuple[str, ...] = (*PLATFORM_DOFS, "tower_fa1")
+    gravity: float = 9.80665
+    air_density: float = 1.225
+    current: Current | None = None
+    shear: float = 0.0
+    options: ModelOptions = field(default_factory=ModelOptions)
+    forces: tuple = ()
+    source: Source | None = None
+
+    __repr__ = brief_repr
+
+    def __post_init__(self) -> None:
+        freeze(self, quadratic_damping=(6, 6), accelerometer=(3,))
+        if self.hydro.hydrostatic_stiffness is None:
+            raise ModelError(
+                "the hydrodynamic coefficients hold no hydrostatic stiffness (is the .hst file"
+                " missing?)"
+            )
+        if self.hydro.excitation is None:  # sufficient for natural modes and still water
+            zero = np.zeros((2, len(self.hydro.omega), len(PLATFORM_DOFS)), dtype=complex)
+            hydro = replace(self.hydro, heading=np.array([-np.pi, np.pi]), excitation=zero)
+            object.__setattr__(self, "hydro", hydro)
+
+    @cached_property
+    def structure(self) -> TurbineStructure:
+        """Platform, tower, nacelle and rotor together."""
+        return TurbineStructure(
+            platform=self.platform,
+            tower=self.tower,
+            nacelle=self.nacelle,
+            rotor=self.rotor,
+            accelerometer=self.accelerometer,
+            gravity=self.gravity,
+        )
+
+    @property
+    def density(self) -> float:
+        """Water density [kg/m³]."""
+        return self.hydro.density
+
+    @property
+    def depth(self) -> float:
+        """Water depth [m]."""
+        return self.hydro.depth
+
+    @property
+    def tower_modes(self) -> tuple[str, ...]:
+        """Tower modes among the degrees of freedom."""
+        if self.dofs == ALL_DOFS:
+            return TOWER_MODES
+        return tuple(dof for dof in self.dofs if dof in TOWER_MODES)
+
+    @property
+    def closed_loop(self) -> bool:
+        """Whether the operating rotor is simulated with a nonlinear controller."""
+        return isinstance(self.controller, RotorController)
+
+    @property
+    def wind_speeds(self) -> tuple[float, ...]:
+        """Wind speeds above zero [m/s] at which the turbine is tabulated, in ascending order."""
+        return tuple(sorted({s for turbine in self.turbines for s in turbine.wind_speeds if s > 0}))

@@ -1,0 +1,279 @@
+"""The model in an operating condition: equations, mean position, natural modes and channels."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager
+from dataclasses import dataclass, replace
+from functools import cached_property
+from pathlib import Path
+
+import numpy as np
+
+from fowtio.alerts import Alert
+from fowtio.analysis.model import Model, TurbineModel
+from fowtio.analysis.turbine.blade_root import blade_root_channel
+from fowtio.analysis.turbine.parked import ParkedTurbine
+from fowtio.analysis.turbine.point import ControlledPoint, TurbinePoint
+from fowtio.analysis.turbine.turbulence import in_turbulence, with_gradients
+from fowtio.analysis.wind import turbulent_wind
+from fowtio.errors import CaseError, ModelError, OperatingPointError, Problem
+from fowtio.progress import log
+from fowtio.report.quantities import point_label
+from fowtio.study.case import ALL_DOFS
+from fowtio.study.load_cases import SAME_SPEED, LoadCase, Operation
+from model.aero.parked import yawed
+from model.describe import brief_repr
+from model.drag.elements import steady_drag
+from model.dynamics.settings import Settings
+from model.environment.current import current_velocity
+from model.environment.rotor_wind import RotorSensitivity
+from model.environment.wind import WindState
+from model.hydro.coefficients import headings_cover
+from model.loads.channels import LinearOutputs, join_outputs, linear_outputs
+from model.loads.sections import with_extras
+from model.rotor.blade_root import BladeRoot
+from model.rotor.linear_controller import ROTOR_AZIMUTH, RotorSchedule
+from model.rotor.response import ROTOR_DOFS, ROTOR_SIGNALS, turned_response, with_idle_dofs
+from model.structure.contributions import (
+    Contribution,
+    contribution,
+    hydrostatic_contribution,
+    platform_contribution,
+    turbine_contribution,
+)
+from model.structure.dampers import damper_contributions
+from model.structure.turbine import TurbineMatrices, turned_turbine
+from model.system.assemble import (
+    MeanPosition,
+    Modes,
+    System,
+    assemble,
+    equilibrium,
+    in_mean_position,
+    natural_modes,
+)
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class OperatingPoint:
+    """The model in one operating condition.
+
+    Attributes
+    ----------
+    wind_speed : float
+        [m/s]
+    operation : Operation
+        Wind, current and state of the rotor.
+    rotor : RotorSensitivity or None
+        How the rotor samples the wind; None without wind.
+    outputs : LinearOutputs
+        Standard channels.
+    blade_channel : LinearOutputs or None
+        Flapwise moment at a blade's root.
+    blade_root : BladeRoot or None
+        That moment, with the gravity and turbulence loads of the single blade.
+    subtracted_parts : tuple of Contribution
+        Parts of the linearised deck beside the turbine, subtracted from it.
+    controlled : ControlledPoint or None
+        Turbine with the deck's controller; None with speed and pitch as linearised.
+    wind : WindState or None
+        None in calm air and in steady wind.
+    notes : tuple of str or Alert
+        Assumptions of the turbine model.
+    """
+
+    wind_speed: float
+    operation: Operation
+    turbine: TurbineMatrices
+    rotor: RotorSensitivity | None
+    system: System
+    mean: MeanPosition
+    modes: Modes
+    outputs: LinearOutputs
+    blade_channel: LinearOutputs | None
+    blade_root: BladeRoot | None
+    subtracted_parts: tuple[Contribution, ...]
+    controlled: ControlledPoint | None = None
+    wind: WindState | None = None
+    notes: tuple[str | Alert, ...] = ()
+
+    __repr__ = brief_repr
+
+    @property
+    def label(self) -> str:
+        """Wind speed, and how a turbine at rest stands in it."""
+        return point_label(self.wind_speed, self.operation.parked)
+
+    @cached_property
+    def all_outputs(self) -> LinearOutputs:
+        """The standard channels, and the moment at a blade's root where it is known."""
+        if self.blade_channel is None:
+            return self.outputs
+        return join_outputs([self.blade_channel, self.outputs]).select(
+            [*self.outputs.names, *self.blade_channel.names]
+        )
+
+
+def operating_points(
+    model: Model, cases: Sequence[LoadCase], settings: Settings
+) -> tuple[OperatingPoint, ...]:
+    """Return the operating point of each load case. Equal operating conditions share one object.
+
+    Raises
+    ------
+    CaseError
+        The hydrodynamic coefficients do not cover the waves of a load case.
+    ModelError
+        No turbine model covers a load case, or the floater has no stable equilibrium.
+    """
+    _check_headings(model, cases)
+    try:
+        turbines = _turbines(model, list(dict.fromkeys(case.operation for case in cases)), settings)
+    except OperatingPointError as error:
+        operating = (case for case in cases if case.parked is None)
+        case = min(operating, key=lambda case, speed=error.wind_speed: abs(case.wind_speed - speed))
+        where = f"line {case.line}, state {case.name!r}" if case.line else f"state {case.name!r}"
+        remedy = "Below cut-in and above cut-out, set Turbine to parked."
+        raise ModelError(f"{where}: {error}. {remedy}") from None
+    points = {o: _operating_point(model, o, turbine) for o, turbine in turbines.items()}
+    return tuple(points[case.operation] for case in cases)
+
+
+def _turbines(
+    model: Model, operations: Sequence[Operation], settings: Settings
+) -> dict[Operation, TurbinePoint]:
+    """Evaluate each turbine model once, for all of its operating conditions."""
+    candidates = (ParkedTurbine(), *model.turbines)
+    chosen = {operation: _select(candidates, operation) for operation in operations}
+    out: dict[Operation, TurbinePoint] = {}
+    for turbine in candidates:
+        if own := [operation for operation in operations if chosen[operation] is turbine]:
+            out.update(zip(own, turbine.at(model, own, settings), strict=True))
+    return out
+
+
+def _select(turbines: Sequence[TurbineModel], operation: Operation) -> TurbineModel:
+    """Return the turbine model of an operating condition; see `Model.turbines`."""
+    speed, covering = operation.wind_speed, [t for t in turbines if t.covers(operation)]
+    if not covering:
+        raise ModelError(
+            f"no linearisation at {speed:g} m/s, nor below and above it; "
+            "name its files in the study's table"
+        )
+    exact = (t for t in covering if any(abs(s - speed) < SAME_SPEED for s in t.wind_speeds))
+    return next(exact, covering[-1])
+
+
+def _check_headings(model: Model, cases: Sequence[LoadCase]) -> None:
+    """Report every load case whose wave heading lies outside the excitation data."""
+    hydro, path = model.hydro, model.source and model.source.study.path
+    assert hydro.heading is not None  # ensured by Model
+    seas = [(case, sea) for case in cases for sea in case.seas if sea.kind != "still"]
+    if seas and hydro.members is None and not np.asarray(hydro.excitation).any():
+        text = "the hydrodynamic coefficients hold no excitation (is the .3 file missing?)"
+        raise CaseError([Problem(text, path)])
+    low, high = np.degrees(hydro.heading[[0, -1]])
+    problems = [
+        Problem(
+            f"state {case.name!r}: wave heading {np.degrees(sea.heading):g} deg lies outside the"
+            f" excitation data ({low:g} to {high:g} deg)",
+            path,
+            case.line or None,
+        )
+        for case, sea in seas
+        if not headings_cover(hydro, sea.heading)
+    ]
+    if problems:
+        raise CaseError(problems)
+
+
+def _operating_point(model: Model, operation: Operation, point: TurbinePoint) -> OperatingPoint:
+    log.info(f"operating point: {point_label(operation.wind_speed, operation.parked)}")
+    structure, controlled = model.structure, point.controlled
+    wind = turbulent_wind(operation, structure, model.options)
+    if operation.parked is None:
+        point = in_turbulence(model, point, wind)
+    else:
+        structure = yawed(structure, operation.parked)
+    turbine, rotor = point.matrices, None
+    if model.closed_loop and controlled is None:  # the same channels as in operation
+        idle = ROTOR_SIGNALS if model.flap_mode is None else ROTOR_DOFS
+        turbine = with_idle_dofs(turbine, idle, np.zeros(len(idle)))
+    if operation.wind_speed > 0:
+        turbine, rotor = with_gradients(turbine, structure, operation.wind_speed)
+        if controlled is not None:
+            rotor = replace(rotor, speed_std=controlled.speed_std)
+    turbine = turned_turbine(turbine, operation.wind_heading)
+    deck = model.source and model.source.deck
+    with _as_model_error(deck and (deck.mooring_path or deck.path)):
+        system = _system(model, operation, turbine, controlled)
+        mean = equilibrium(system)
+        system = in_mean_position(system, mean)
+    with _as_model_error(deck and deck.path):
+        modes = natural_modes(system, mean)
+        outputs = linear_outputs(system, mean, structure)
+        outputs = with_extras(outputs, system, mean, structure, model.options.extras)
+    channel, blade = blade_root_channel(system, turbine, mean, model, operation)
+    return OperatingPoint(
+        wind_speed=operation.wind_speed,
+        operation=operation,
+        turbine=turbine,
+        rotor=rotor,
+        system=system,
+        mean=mean,
+        modes=modes,
+        outputs=outputs,
+        blade_channel=channel,
+        blade_root=blade,
+        subtracted_parts=point.subtracted_parts,
+        controlled=controlled,
+        wind=wind,
+        notes=point.notes,
+    )
+
+
+@contextmanager
+def _as_model_error(path: Path | None) -> Iterator[None]:
+    try:
+        yield
+    except ValueError as error:
+        raise ModelError(f"{path}: {error}" if path else str(error)) from None
+
+
+def _system(
+    model: Model, operation: Operation, turbine: TurbineMatrices, controlled: ControlledPoint | None
+) -> System:
+    """Assemble the equations of motion."""
+    dampers = damper_contributions(model.dampers, model.structure)
+    parts = [
+        turbine_contribution(turbine),
+        platform_contribution(model.platform, model.gravity, "PtfmMass, PtfmCM, inertias, ballast"),
+        hydrostatic_contribution(model.hydro, "hydrodynamic coefficients and PtfmVol0"),
+        *([model.additional] if model.additional else []),
+        *dampers,
+    ]
+    profile, current = operation.current or model.current, None
+    if profile is not None:
+        current = current_velocity(replace(profile, depth=model.depth), model.drag.position[:, 2])
+        force = steady_drag(model.drag, current)
+        parts.append(contribution("steady current", "drag members in still water", force=force))
+    excluded = set(ROTOR_DOFS)
+    if isinstance(model.controller, RotorSchedule) and ParkedTurbine().covers(operation):
+        excluded.add(ROTOR_AZIMUTH)
+    dofs = [
+        d for d in (turbine.dofs if model.dofs == ALL_DOFS else model.dofs) if d not in excluded
+    ]
+    dofs += [d for damper in dampers for d in damper.dofs if d.startswith("damper")]
+    dofs += [d for d in ROTOR_DOFS if d in turbine.dofs]
+    return assemble(
+        dofs,
+        turbine,
+        parts,
+        model.hydro.refined,
+        model.drag,
+        model.mooring,
+        model.quadratic_damping,
+        current,
+        controlled and turned_response(controlled.response, operation.wind_heading),
+    )

@@ -1,0 +1,64 @@
+"""The result of a turbine model in one operating condition."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+from fowtio.alerts import Alert
+from model.aero.performance import RotorPerformance, performance_in_turbulence
+from model.describe import brief_repr
+from model.rotor.response import RotorResponse
+from model.rotor.simulation import ControlledRotor
+from model.structure.contributions import Contribution
+from model.structure.turbine import TurbineMatrices
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class ControlledPoint:
+    """A turbine with its controller at one operating point.
+
+    Attributes
+    ----------
+    response : RotorResponse
+        With the hub at rest.
+    within : float
+        Standard deviation of the wind within the disk [m/s].
+    speed_std : float
+        Standard deviation of the rotor speed with the hub at rest [rad/s].
+    """
+
+    turbine: TurbineMatrices
+    rotor: ControlledRotor
+    response: RotorResponse
+    within: float
+    speed_std: float
+    note: str
+
+    @property
+    def performance(self) -> RotorPerformance:
+        """Coefficients of the rotor in the turbulence within the disk."""
+        rotor = self.rotor.performance
+        wind = self.turbine.rotor_speed * rotor.radius / rotor.tip_speed_ratio
+        return performance_in_turbulence(rotor, self.within / wind)
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class TurbinePoint:
+    """The equations of the turbine in one operating condition, with the wind along x.
+
+    Attributes
+    ----------
+    notes : tuple of str or Alert
+        Assumptions that were made.
+    subtracted_parts : tuple of Contribution
+        Terms that were subtracted from a linearisation to leave the turbine alone.
+    controlled : ControlledPoint or None
+        None unless the rotor is in closed loop.
+    """
+
+    matrices: TurbineMatrices
+    notes: tuple[str | Alert, ...] = ()
+    subtracted_parts: tuple[Contribution, ...] = ()
+    controlled: ControlledPoint | None = None
+
+    __repr__ = brief_repr

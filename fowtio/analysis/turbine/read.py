@@ -1,0 +1,144 @@
+"""Aerodynamic data, controller and turbine models from the files of a study."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import fields, replace
+from pathlib import Path
+
+import numpy as np
+
+from fowtio.analysis.model import Model
+from fowtio.analysis.turbine.controlled import ControlledTurbine
+from fowtio.analysis.turbine.linearised import linearised_rotor, linearised_turbine
+from fowtio.analysis.turbine.point import TurbinePoint
+from fowtio.analysis.turbine.tabulated import TabulatedTurbine
+from fowtio.deck.aerodyn import read_aerodynamics, read_dynamic_inflow
+from fowtio.deck.blade import edge_mode, flap_mode
+from fowtio.deck.deck import Deck
+from fowtio.deck.servodyn import VariableSpeed
+from fowtio.errors import FormatError, ModelError
+from fowtio.formats.openfast.input import read_input
+from fowtio.formats.openfast.rotor_table import read_rotor_table
+from fowtio.study.case import ALL_DOFS, LinearisationEntry, Study
+from model.aero.dynamic_inflow import DynamicInflow
+from model.aero.edgewise import EdgeMode
+from model.rotor.controller import PASS, RotorController, TorqueControl
+from model.rotor.linear_controller import ROTOR_AZIMUTH, RotorSchedule
+
+
+def with_turbine(model: Model, study: Study, deck: Deck) -> tuple[Model, list[str]]:
+    """Return a model with the turbine of a study, and notes on what could not be read."""
+    notes, air = [], None
+    try:
+        air = read_aerodynamics(deck)
+    except FormatError as error:
+        if deck.aerodynamics or any(case.parked for case in study.states):
+            notes.append(f"AeroDyn's blades and tower are not used: {error}")
+    model = replace(
+        model,
+        aerodynamics=air,
+        edge_mode=None if air is None else _edge_mode(deck),
+        thrust_table=study.thrust_table and read_rotor_table(study.thrust_table),
+    )
+    controller, table = _controller(study, deck)
+    closed_loop = isinstance(controller, RotorController)
+    in_loop = [e for e in study.linearisations if closed_loop and e.wind_speed > 0]
+    tabulated = _tabulated(
+        model, study, deck, [e for e in study.linearisations if e not in in_loop]
+    )
+    if model.dofs == ALL_DOFS and not (tabulated or closed_loop):
+        model = replace(model, dofs=deck.elastodyn.dofs)
+    if controller is None:
+        if deck.aerodynamics and not tabulated:
+            notes.append("the turbine cannot operate in wind; see fowtio init --deck")
+        return replace(model, turbines=tabulated), notes
+    elastodyn = read_input(deck.elastodyn.path)
+    controlled = ControlledTurbine(
+        table=table and read_rotor_table(table),
+        loads=study.options.rotor_loads if closed_loop else "table",
+        linearised=tuple(linearised_rotor(entry, deck) for entry in in_loop),
+        inflow=_dynamic_inflow(deck, study.options.inflow) if closed_loop else None,
+        gear_ratio=elastodyn.number("GBRatio", 1.0),
+        generator_inertia=elastodyn.number("GenIner", 0.0),
+    )
+    flap = flap_mode(deck.elastodyn) if closed_loop else None
+    turbines = (*tabulated, controlled)
+    return replace(model, turbines=turbines, controller=controller, flap_mode=flap), notes
+
+
+def _edge_mode(deck: Deck) -> EdgeMode | None:
+    try:
+        return edge_mode(deck.elastodyn)
+    except FormatError:  # BeamDyn's blade files have no mode shapes
+        return None
+
+
+def _tabulated(
+    model: Model, study: Study, deck: Deck, entries: Sequence[LinearisationEntry]
+) -> tuple[TabulatedTurbine, ...]:
+    """Return the turbine models of the linearisation files and of the TurbineFile."""
+    by_blades = study.options.wind_inputs == "blades"
+    if by_blades and (study.turbine or study.rotor):
+        raise ModelError(
+            "WindInputs blades needs linearisations with node inputs (LinInputs = 2); a "
+            "TurbineFile or RotorTable has none"
+        )
+    tables = [[linearised_turbine(e, deck, by_blades and e.wind_speed > 0) for e in entries]]
+    if study.turbine is not None:
+        tables.append([TurbinePoint(matrices=t) for t in study.turbine.table.turbines])
+    return tuple(TabulatedTurbine.of(model, points) for points in tables if points)
+
+
+def _controller(
+    study: Study, deck: Deck
+) -> tuple[RotorController | RotorSchedule | None, Path | None]:
+    """Return the controller of a study and the path of its rotor table.
+
+    Matrices of the turbine in wind replace the deck's controller. A RotorTable does not replace
+    OpenFAST's simple variable-speed control, unless the study asks for the linear speed loop.
+    """
+    servodyn = None if study.wind_speeds else deck.servodyn
+    if study.rotor is None:
+        if servodyn and servodyn.discon and deck.has_controller:
+            return servodyn.discon.controller, servodyn.discon.performance_file
+        return None, None
+    curve = servodyn.torque_curve if servodyn and deck.has_torque_curve else None
+    if curve is not None and ROTOR_AZIMUTH not in (study.dofs or ()):
+        ratio = read_input(deck.elastodyn.path).number("GBRatio", 1.0)
+        return _torque_curve_control(curve, ratio, deck.elastodyn.blade_pitch), study.rotor.path
+    values = {item.name: getattr(study.rotor, item.name) for item in fields(RotorSchedule)}
+    return RotorSchedule(**values), study.rotor.path
+
+
+def _dynamic_inflow(deck: Deck, wanted: str) -> DynamicInflow | None:
+    if wanted == "deck":
+        return read_dynamic_inflow(deck)
+    return DynamicInflow() if wanted == "dynamic" else None
+
+
+def _torque_curve_control(law: VariableSpeed, ratio: float, pitch: float) -> RotorController:
+    """OpenFAST's simple variable-speed control with the blades held at a pitch."""
+    speed, torque = law.curve()
+    rated = law.rated_torque * ratio
+    control = TorqueControl(
+        mode="curve",
+        rated_speed=law.rated_speed / ratio,
+        minimum_speed=0.0,
+        rated_torque=rated,
+        lowest=0.0,
+        highest=rated,
+        transition=rated,
+        rate=np.inf,
+        proportional=0.0,
+        integral=0.0,
+        optimal_gain=law.optimal_gain * ratio**3,
+        tip_speed_ratio=0.0,
+        switch_pitch=np.pi,  # never
+        constant_power=False,
+        rated_power=law.rated_torque * law.rated_speed * law.efficiency,
+        efficiency=law.efficiency,
+        curve_speed=speed / ratio,
+        curve_torque=torque * ratio,
+    )
+    return RotorController(speed_filter=PASS, pitch=None, held_pitch=pitch, torque=control)

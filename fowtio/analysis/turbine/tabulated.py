@@ -1,0 +1,202 @@
+"""The turbine as matrices over the wind speed, from linearisation files or a TurbineFile."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
+
+import numpy as np
+
+from fowtio.analysis.model import Model
+from fowtio.analysis.turbine.point import TurbinePoint
+from fowtio.errors import ModelError
+from fowtio.study.case import ALL_DOFS
+from fowtio.study.load_cases import SAME_SPEED, Operation
+from model.aero.aerodynamics import Aerodynamics
+from model.conventions import PLATFORM_DOFS
+from model.describe import brief_repr
+from model.dynamics.settings import Settings
+from model.linearisation.table import interpolated_turbine
+from model.structure.contributions import turbine_contribution, widen
+from model.structure.tower import TOWER_MODES
+from model.structure.turbine import TurbineMatrices, TurbineStructure, condense, structural_matrices
+from model.values import differences
+
+# Data that enter the matrices linearly and leave the aerodynamic terms unchanged
+_ADJUSTABLE = (
+    "platform.",
+    "accelerometer",
+    "gravity",
+    "nacelle.",
+    "tower.station",
+    "tower.mass_density",
+    "tower.stiffness",
+    "tower.damping_ratio",
+    "tower.nodes",
+    "rotor.hub_mass",
+)
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class TabulatedTurbine:
+    """Turbine matrices at several wind speeds, interpolated linearly between those above zero.
+
+    If the mass, stiffness or damping of the model's tower or nacelle differs from `structure`, the
+    difference of the structural matrices is added. Other differences raise `ModelError`.
+
+    Attributes
+    ----------
+    points : tuple of TurbinePoint
+        In ascending order of wind speed.
+    structure, aerodynamics, air_density
+        The turbine and the air for which the matrices are valid.
+    """
+
+    points: tuple[TurbinePoint, ...]
+    structure: TurbineStructure
+    aerodynamics: Aerodynamics | None = None
+    air_density: float = 1.225
+
+    __repr__ = brief_repr
+
+    def __post_init__(self) -> None:
+        if not self.points or np.any(np.diff(self.wind_speeds) <= 0):
+            raise ValueError(f"the wind speeds are {self.wind_speeds}, expected ascending values")
+
+    @classmethod
+    def of(cls, model: Model, points: Sequence[TurbinePoint]) -> TabulatedTurbine:
+        """Return a table of matrices that are valid for the turbine of a model."""
+        return cls(
+            points=tuple(points),
+            structure=model.structure,
+            aerodynamics=model.aerodynamics,
+            air_density=model.air_density,
+        )
+
+    @property
+    def wind_speeds(self) -> tuple[float, ...]:
+        """Wind speeds of the matrices [m/s]."""
+        return tuple(point.matrices.wind_speed for point in self.points)
+
+    def covers(self, operation: Operation) -> bool:
+        """Return whether the wind speed is in the table's range and the rotor is not parked."""
+        return operation.parked is None and bool(self._neighbours(operation.wind_speed))
+
+    def at(
+        self, model: Model, operations: Sequence[Operation], settings: Settings
+    ) -> list[TurbinePoint]:
+        """Return the turbine in each operating condition."""
+        return [self._at_speed(model, operation.wind_speed) for operation in operations]
+
+    def _neighbours(self, speed: float) -> list[TurbinePoint]:
+        """Return the point at a wind speed, or the two that enclose it, or none."""
+        same = [p for p in self.points if abs(p.matrices.wind_speed - speed) < SAME_SPEED]
+        below = [p for p in self.points if 0 < p.matrices.wind_speed < speed]
+        above = [p for p in self.points if p.matrices.wind_speed > speed]
+        return same[:1] or ([below[-1], above[0]] if below and above else [])
+
+    def _at_speed(self, model: Model, speed: float) -> TurbinePoint:
+        try:
+            points = [self._adapted(point, model) for point in self._neighbours(speed)]
+            if len(points) == 1:
+                return points[0]
+            low, high = (point.matrices for point in points)
+            matrices = interpolated_turbine([low, high], speed)
+        except ValueError as error:
+            raise ModelError(str(error)) from None
+        note = (
+            f"turbine at {speed:g} m/s interpolated linearly between its linearisations "
+            f"at {low.wind_speed:g} and {high.wind_speed:g} m/s"
+        )
+        notes = (*points[0].notes, *points[1].notes, note)
+        return replace(points[0], matrices=matrices, notes=notes)
+
+    def _adapted(self, point: TurbinePoint, model: Model) -> TurbinePoint:
+        """Return a point with the degrees of freedom and the structure of a model."""
+        turbine, notes = point.matrices, point.notes
+        changed = differences(self.structure, model.structure)
+        if turbine.wind_speed > 0:
+            changed += differences(self.aerodynamics, model.aerodynamics, "aerodynamics")
+            changed += differences(self.air_density, model.air_density, "air_density")
+        if fixed := [name for name in changed if not name.startswith(_ADJUSTABLE)]:
+            raise ModelError(
+                f"{', '.join(fixed)} cannot be changed, because the turbine's matrices come from "
+                f"{turbine.source}. Linearise the changed turbine, or use a study without "
+                "linearisations."
+            )
+        if any(not name.startswith("platform.") for name in changed):
+            turbine = _with_structure(turbine, self.structure, model.structure)
+        if model.dofs != ALL_DOFS:
+            turbine = condense(turbine, (*PLATFORM_DOFS, *TOWER_MODES, *model.dofs))
+            turbine, missing = with_locked_dofs(turbine, model.structure, model.dofs)
+            if missing:
+                text = f"{', '.join(missing)} locked there: from the structure, rotor at rest"
+                notes = (*notes, f"{point.matrices.source}: {text}")
+        return replace(point, matrices=turbine, notes=notes)
+
+
+def _with_structure(
+    turbine: TurbineMatrices, old: TurbineStructure, new: TurbineStructure
+) -> TurbineMatrices:
+    """Exchange the structural terms of a turbine, at its tower deflection and platform offset."""
+    modes = [dof for dof in turbine.dofs if dof in TOWER_MODES]
+    deflection = [turbine.point[turbine.dofs.index(mode)] for mode in modes]
+    before, after = (
+        widen(turbine_contribution(structural_matrices(s, modes, deflection)), turbine.dofs)
+        for s in (old, new)
+    )
+    stiffness = after.stiffness - before.stiffness
+    force = after.force - before.force - stiffness @ (turbine.point - before.point)
+    return replace(
+        turbine,
+        mass=turbine.mass + after.mass - before.mass,
+        damping=turbine.damping + after.damping - before.damping,
+        stiffness=turbine.stiffness + stiffness,
+        force=turbine.force + force,
+    )
+
+
+def with_locked_dofs(
+    turbine: TurbineMatrices, structure: TurbineStructure, dofs: Sequence[str]
+) -> tuple[TurbineMatrices, list[str]]:
+    """Turbine with platform motions and tower modes that its linearisation did not have.
+
+    Their rows and columns are those of the parked turbine, so they have no aerodynamic damping.
+
+    Parameters
+    ----------
+    dofs : sequence of str
+        Those that are wanted.
+
+    Returns
+    -------
+    turbine : TurbineMatrices
+        With the missing ones behind its own.
+    missing : list of str
+    """
+    rigid = [d for d in PLATFORM_DOFS + TOWER_MODES if d in (*dofs, *turbine.dofs)]
+    missing = [d for d in rigid if d not in turbine.dofs]
+    if not missing:
+        return turbine, []
+    modes = tuple(d for d in rigid if d in TOWER_MODES)
+    bent = dict(zip(turbine.dofs, turbine.point, strict=True))
+    still = structural_matrices(structure, modes)
+    own = dict(zip(still.dofs, still.point, strict=True))
+    parked = structural_matrices(structure, modes, [bent.get(m, own[m]) for m in modes])
+    names = (*turbine.dofs, *missing)
+    wide = widen(turbine_contribution(parked), names)
+    known = len(turbine.dofs)
+    values = {"mass": wide.mass, "damping": wide.damping, "stiffness": wide.stiffness}
+    for name, matrix in values.items():
+        values[name] = np.array(matrix)
+        values[name][:known, :known] = getattr(turbine, name)
+    blank = np.zeros(len(missing))
+    return replace(
+        turbine,
+        **values,
+        dofs=names,
+        force=np.append(turbine.force, wide.force[known:]),
+        point=np.append(turbine.point, wide.point[known:]),
+        wind_force=np.append(turbine.wind_force, blank),
+        gradient_force=np.hstack([turbine.gradient_force, np.zeros((2, len(missing)))]),
+    ), missing

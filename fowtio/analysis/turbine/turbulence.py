@@ -1,0 +1,86 @@
+"""Terms that turbulence adds to the equations of any turbine model."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from pathlib import Path
+
+import numpy as np
+
+from fowtio.analysis.model import Model
+from fowtio.analysis.turbine.point import TurbinePoint
+from fowtio.errors import ModelError
+from model.aero.performance import rotor_performance
+from model.aero.turbulent_thrust import linearise_thrust, with_turbulent_thrust
+from model.conventions import PLATFORM_DOFS
+from model.environment.rotor_wind import RotorSensitivity, rotor_sensitivity
+from model.environment.wind import WindState, standard_deviation
+from model.structure.tower import TOWER_MODES
+from model.structure.turbine import (
+    TurbineMatrices,
+    TurbineStructure,
+    condense,
+    gradient_forces,
+    tower_top_motion,
+)
+
+
+def with_gradients(
+    turbine: TurbineMatrices, structure: TurbineStructure, speed: float
+) -> tuple[TurbineMatrices, RotorSensitivity]:
+    """Turbine with the forces of the wind's gradients, and the sampling of its rotor.
+
+    Parameters
+    ----------
+    speed : float
+        Wind speed [m/s].
+    """
+    rotor = turbine.sampling or rotor_sensitivity(
+        structure.rotor.diameter, structure.rotor.blades, turbine.rotor_speed, speed
+    )
+    if np.any(turbine.gradient_force):
+        return turbine, rotor
+    return replace(turbine, gradient_force=_gradient_forces(structure, turbine, rotor)), rotor
+
+
+def _gradient_forces(
+    structure: TurbineStructure, turbine: TurbineMatrices, rotor: RotorSensitivity
+) -> np.ndarray:
+    """Forces (2, q) of the wind's gradients; flexible blades follow statically."""
+    rigid = condense(turbine, [d for d in turbine.dofs if d in PLATFORM_DOFS + TOWER_MODES])
+    out = np.zeros((2, len(turbine.dofs)))
+    out[:, [turbine.dofs.index(d) for d in rigid.dofs]] = gradient_forces(
+        structure, rigid, rotor.gradient_arm
+    )
+    return out
+
+
+def in_turbulence(model: Model, point: TurbinePoint, wind: WindState | None) -> TurbinePoint:
+    """Linearise the thrust statistically if the model has a thrust table.
+
+    Raises
+    ------
+    ModelError
+        The operating point lies outside the table.
+    """
+    if model.thrust_table is None or wind is None:
+        return point
+    turbine, rotor, path = point.matrices, model.rotor, Path(model.thrust_table.source)
+    speed, std = turbine.wind_speed, standard_deviation(wind)
+    performance = rotor_performance(
+        model.thrust_table, rotor.diameter / 2, model.air_density, speed
+    )
+    mean = float(turbine.force[0] - turbine.tower_drag) / np.cos(rotor.tilt)
+    try:
+        thrust = linearise_thrust(performance, speed, turbine.rotor_speed, mean, std)
+    except ValueError as error:
+        raise ModelError(f"{path}: {error}") from None
+    note = (
+        f"thrust at {speed:g} m/s in turbulence of {std:.2f} m/s: slope {thrust.gain:.3f} of that "
+        f"in steady wind, mean {thrust.change / 1e3:+.1f} kN "
+        f"({path.name} at pitch {np.degrees(thrust.pitch):.2f} deg)"
+    )
+    hub = tower_top_motion(model.structure, turbine.dofs, rotor.apex)[0]
+    return replace(
+        point, matrices=with_turbulent_thrust(turbine, thrust, hub), notes=(*point.notes, note)
+    )

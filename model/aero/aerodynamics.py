@@ -1,0 +1,59 @@
+"""Aerodynamic data of blades and tower."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+from functools import cached_property
+
+from model.aero.blade_element import BladeElementRotor, BladeSections, WakeModel, blade_performance
+from model.aero.parked import TowerDrag
+from model.aero.performance import RotorPerformance
+from model.describe import brief_repr
+from model.structure.turbine import Rotor
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class Aerodynamics:
+    """Blade sections, wake model and tower drag, as in AeroDyn's input files.
+
+    Attributes
+    ----------
+    hub_radius : float
+        For the hub loss [m].
+    tower : TowerDrag or None
+        None omits the aerodynamic loads on the tower.
+    """
+
+    blade: BladeSections
+    hub_radius: float = 0.0
+    wake: WakeModel = field(default_factory=WakeModel)
+    tower: TowerDrag | None = None
+
+    __repr__ = brief_repr
+
+    def blade_elements(self, rotor: Rotor) -> BladeElementRotor:
+        """Return the blades with the number, shaft tilt and cone angle of a rotor."""
+        return BladeElementRotor(
+            blade=self.blade,
+            blades=rotor.blades,
+            hub_radius=self.hub_radius,
+            tilt=rotor.tilt,
+            cone=rotor.cone,
+            wake=self.wake,
+        )
+
+    def performance(self, rotor: Rotor, air_density: float) -> RotorPerformance:
+        """Return the power and thrust coefficients, which are computed once for each geometry."""
+        key = (rotor.blades, rotor.tilt, rotor.cone, air_density)
+        if key not in self._performance:
+            self._performance[key] = blade_performance(
+                self.blade_elements(rotor),
+                rotor_speed=1.0,
+                air_density=air_density,
+                source="blades and aerofoils of AeroDyn",
+            )
+        return self._performance[key]
+
+    @cached_property
+    def _performance(self) -> dict[tuple[float, ...], RotorPerformance]:
+        return {}
