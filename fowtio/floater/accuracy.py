@@ -10,7 +10,6 @@ from functools import partial
 from pathlib import Path
 
 import numpy as np
-from matplotlib.figure import Figure
 
 from fowtio.floater.bem.database import database_plan, read_database
 from fowtio.floater.bem.family import (
@@ -22,11 +21,13 @@ from fowtio.floater.bem.family import (
     reduced,
     solve_size,
 )
-from fowtio.floater.bem.output import save_figure
+from fowtio.floater.bem.output import COEFFICIENT_TITLES
 from fowtio.floater.bem.solver import green_function
 from fowtio.floater.semisubmersible import semisubmersible
 from fowtio.floater.turbine import ten_megawatt
 from fowtio.parallel import workers
+from fowtio.report.chart import COLOURS, HALF, INK, Chart, Curve, single_panel
+from fowtio.report.plot import save_figure
 from fowtio.report.serialise import document
 from fowtio.report.terminal import show_rows
 from model.describe import internal, quantity, reported
@@ -277,30 +278,26 @@ def accuracy_json(rows: Sequence[HullErrors]) -> dict:
 
 
 def draw_accuracy(rows: Sequence[HullErrors], path: Path) -> Path:
-    """Draw solved and interpolated coefficients of up to four hulls."""
-    panels = [
-        (f"{letter}{name}", part, k)
-        for letter, part in (("A", "added_mass"), ("B", "damping"))
-        for name, k in (("11", 0), ("33", 1), ("55", 2))
-    ] + [(f"|X{k + 1}|", "excitation", k) for k in (0, 2, 4)]
-    figure = Figure(figsize=(11, 8), layout="constrained")
-    figure.suptitle(
-        "Hulls that the database does not hold, deep water, heading 0 (SI units)", fontsize=10
-    )
-    grid = figure.subplots(3, 3, sharex=True)
-    for axes, (name, part, k) in zip(grid.ravel(), panels, strict=True):
-        for number, row in enumerate(rows[:4]):
-            solved, guessed = (getattr(c, part) for c in (row.solved, row.interpolated))
-            if part == "excitation":
-                solved, guessed = np.abs(solved[:, 0]), np.abs(guessed[:, 0])
-            look = {"color": f"C{number}"}
-            label = f"d {row.diameter:.1f}, r {row.radius:.1f}, draft {row.draft:.1f} m"
-            axes.plot(row.omega, guessed[:, k], lw=1.2, label=label, **look)
-            axes.plot(row.omega, solved[:, k], ".", ms=3.5, **look)
-        axes.set_title(name, fontsize=9)
-        axes.tick_params(labelsize=7)
-        axes.grid(alpha=0.25)
-    grid[0, 0].legend(fontsize=6, title="line: interpolated, dots: solved", title_fontsize=6)
-    for axes in grid[-1]:
-        axes.set_xlabel("frequency (rad/s)", fontsize=8)
-    return save_figure(figure, path)
+    """Draw solved and interpolated coefficients of up to four hulls (deep water, heading 0)."""
+    panels = []
+    for part, titles in COEFFICIENT_TITLES.items():
+        for k, title in enumerate(titles):
+            curves = []
+            for row, colour in zip(rows[:4], COLOURS, strict=False):
+                values = np.array([getattr(c, part) for c in (row.solved, row.interpolated)])
+                values = np.abs(values[:, :, 0, ::2]) if part == "excitation" else values
+                solved, interpolated = 1e-6 * values[..., k]
+                label = f"d {row.diameter:.1f}, r {row.radius:.1f}, draft {row.draft:.1f} m"
+                curves += [
+                    Curve(x=row.omega, y=interpolated, label=label, colour=colour),
+                    Curve(
+                        x=row.omega,
+                        y=solved,
+                        label="solved",
+                        colour=INK,
+                        marker="circle",
+                        width=1.5,
+                    ),
+                ]
+            panels.append(single_panel(title, curves, "Frequency [rad/s]", width=HALF, height=170))
+    return save_figure(Chart(panels=panels, columns=3), path)

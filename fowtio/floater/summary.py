@@ -9,12 +9,12 @@ from pathlib import Path
 import numpy as np
 
 from fowtio.atomic import atomic_folder
-from fowtio.floater.bem.output import save_figure
 from fowtio.floater.scene import Scene
 from fowtio.floater.scene_drawing import draw_scene
 from fowtio.floater.semisubmersible import CHAIN, WIRE, semisubmersible, write_semi
 from fowtio.floater.turbine import ten_megawatt_structure
 from fowtio.report import terminal
+from fowtio.report.plot import save_figure
 from model.design.hull import Semisubmersible, hull_members
 from model.design.moored import MooredHull
 

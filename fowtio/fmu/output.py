@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 import numpy as np
 
@@ -14,17 +13,24 @@ from fowtio.fmu.check import Finding
 from fowtio.fmu.export import Exported
 from fowtio.fmu.linear_model import Linearised
 from fowtio.fmu.simulation.simulate import ChannelMatch, Simulation, reference_series
+from fowtio.report.chart import (
+    BLUE,
+    FULL,
+    INK,
+    Axis,
+    Chart,
+    Curve,
+    Panel,
+    linear_axis,
+    single_panel,
+)
 from fowtio.report.quantities import display_unit
 from fowtio.report.serialise import document
+from fowtio.report.style import Drawing, save
 from fowtio.report.table import ROW, Table, table_of
 from fowtio.report.terminal import show_files, show_rows, show_table, show_text
 from model.conventions import PLATFORM_DOFS
 from model.reduce.radiation import error_bound
-
-if TYPE_CHECKING:
-    from matplotlib.axes import Axes
-
-    from fowtio.report.style import Drawing
 
 SHOWN, PANELS = 600.0, 8  # s and outputs in the figure
 _FMI_UNITS = {"N.m": "N m", "m/s2": "m/s^2", "rad/s2": "rad/s²"}  # as written elsewhere
@@ -89,8 +95,6 @@ def write_simulation(
         if simulation.matches:
             write_file(temporary / "comparison.csv", _comparison_csv(simulation.matches))
         if figures:
-            from fowtio.report.style import save
-
             save(_drawing(simulation), temporary)
         written = sorted(p.name for p in temporary.iterdir())
     return [folder / name for name in written]
@@ -234,10 +238,6 @@ def _comparison_csv(matches: Sequence[ChannelMatch]) -> str:
 
 def _drawing(simulation: Simulation) -> Drawing:
     """The last minutes of the outputs, with the record."""
-    from matplotlib import rc_context
-    from matplotlib.ticker import NullFormatter
-
-    from fowtio.report.style import RC, Drawing, grid, legend
 
     names = [m.name for m in simulation.matches] or [
         name
@@ -245,15 +245,7 @@ def _drawing(simulation: Simulation) -> Drawing:
         if np.ptp(values) > 0 and not name.endswith(("Velocity", "Acceleration"))
     ]
     names = names[:PANELS] or list(simulation.names[:1])
-    with rc_context(RC):
-        figure, axes = grid(len(names), 1, height=1.15, gaps=(0.42,))
-        for ax, name in zip(axes[:, 0], names, strict=True):
-            _panel(ax, simulation, name)
-            if ax is not axes[-1, 0]:
-                ax.xaxis.set_major_formatter(NullFormatter())
-        axes[-1, 0].set_xlabel("Time [s]")
-        lines = {line.get_label(): line for ax in axes[:, 0] for line in ax.get_lines()}
-        legend(figure, list(lines.values()), list(lines))
+    figure = Chart(panels=[_panel(simulation, name) for name in names], columns=1)
     beside = ", with a reference driven by the same waves" if simulation.matches else ""
     caption = f"The last minutes of the simulation{beside}."
     return Drawing(
@@ -261,9 +253,8 @@ def _drawing(simulation: Simulation) -> Drawing:
     )
 
 
-def _panel(ax: Axes, simulation: Simulation, name: str) -> None:
-    """Draw one output, with the record if it has the channel."""
-    from fowtio.report.chart import BLUE, INK
+def _panel(simulation: Simulation, name: str) -> Panel:
+    """Return one output, with the record if it has the channel."""
 
     k, start = simulation.names.index(name), simulation.time[-1] - SHOWN
     unit, factor = _shown_unit(simulation.units[k])
@@ -272,8 +263,10 @@ def _panel(ax: Axes, simulation: Simulation, name: str) -> None:
     if channel is not None and simulation.reference is not None:
         record = reference_series(simulation.reference, channel)
         series = {"reference": (*record, INK, 1.0)} | series
-    for label, (time, values, colour, width) in series.items():
-        late = time >= start
-        ax.plot(time[late], values[late] * factor, color=colour, lw=width, label=label)
-    ax.set_title(f"{name} [{unit}]")
-    ax.set_xlim(max(start, 0.0), simulation.time[-1])
+    curves = [
+        Curve(x=t[t >= start], y=y[t >= start] * factor, label=label, colour=colour, width=width)
+        for label, (t, y, colour, width) in series.items()
+    ]
+    x = Axis(low=max(start, 0.0), high=simulation.time[-1], label="Time [s]")
+    y = linear_axis(np.concatenate([c.y for c in curves]), zero=False)
+    return single_panel(f"{name} [{unit}]", curves, x, y, width=FULL, height=96)

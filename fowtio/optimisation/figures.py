@@ -5,9 +5,10 @@ costs, sensitivities.
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from textwrap import fill
 
 import numpy as np
-from matplotlib.lines import Line2D
 from matplotlib.patches import Circle, Polygon, Rectangle
 from matplotlib.ticker import MaxNLocator
 
@@ -26,11 +27,37 @@ from fowtio.optimisation.sensitivity import (
     slack_of,
 )
 from fowtio.optimisation.tables import dimension_label, label, lowered, relative_of, said, unit, why
-from fowtio.report.chart import AMBER, BLUE, COLOURS, GREEN, GREY, INK, ORANGE, SKY
-from fowtio.report.style import Drawing, grid, legend
+from fowtio.report.chart import (
+    AMBER,
+    BLUE,
+    COLOURS,
+    DASHED,
+    DOTTED,
+    FULL,
+    GREEN,
+    GREY,
+    INK,
+    ORANGE,
+    PALE,
+    SEABED,
+    SKY,
+    SOLID,
+    Axis,
+    Chart,
+    Curve,
+    Marker,
+    Panel,
+    Plot,
+    category_axis,
+    horizontal_line,
+    linear_axis,
+    single_panel,
+)
+from fowtio.report.plot import grid
+from fowtio.report.style import Drawing
 from model.design.hull import HullMember
 
-SEABED = "#8C6D46"
+_WIDTH = 480.0  # of two panels in a row [px]
 
 
 def drawings(result: OptimisationResult, findings: Findings) -> Iterator[Drawing]:
@@ -62,28 +89,23 @@ def evolution(result: OptimisationResult, name: str) -> Drawing:
     """
     stage = result.stages[name]
     a, names = stage.archive, stage.stage.objectives
-    figure, axes = grid(
-        1, len(names), width=5.5 * max(len(names), 1) + 0.6, height=2.5, top=0.75, between=0.85
-    )
-    for ax, objective in zip(axes[0], names, strict=True):
-        x = np.arange(1, len(a.generations) + 1)
+    x, generation, panels = _generation_axis(stage), np.arange(len(a.generations)) + 1, []
+    for objective in names:
         best = [np.nan if r is None else a.value(objective, r) for r in bests(stage, objective)]
         mean = [_mean(a.value(objective, g[a.feasible[g]])) for g in a.generations]
-        handles = {
-            "best": ax.plot(x, best, color=BLUE, marker="o", ms=4)[0],
-            "mean of the feasible": ax.plot(x, mean, color=AMBER, marker="s", ms=3.5, lw=1.1)[0],
-        }
+        curves = [
+            *_with_markers(generation, np.array(best), "best", BLUE),
+            *_with_markers(generation, np.array(mean), "mean of the feasible", AMBER),
+        ]
         if stage.best is not None and result.study.polish:
-            handles["after going downhill"] = ax.axhline(
-                a.value(objective, stage.best), color=GREEN, lw=1.1, ls="--"
-            )
+            polished = float(a.value(objective, stage.best))
+            curves.append(horizontal_line(x, polished, GREEN, DASHED, "after the local search"))
         if objective in result.reference_values:
-            handles["reference"] = ax.axhline(
-                result.reference_values[objective], color=INK, lw=1.1, ls=":"
-            )
-        _generations(ax, len(x))
-        ax.set_title(_with_unit(objective))
-    legend(figure, list(handles.values()), list(handles))
+            reference = result.reference_values[objective]
+            curves.append(horizontal_line(x, reference, INK, DOTTED, "reference"))
+        y = linear_axis(np.concatenate([c.y for c in curves]), zero=False)
+        panels.append(single_panel(_with_unit(objective), curves, x, y, width=_WIDTH, height=200))
+    figure = Chart(panels=panels, columns=2)
     caption = "Objectives of the feasible designs of every generation."
     return Drawing(
         name=f"evolution_{name}",
@@ -102,12 +124,16 @@ def _with_unit(name: str) -> str:
     return f"{label(name)} [{unit(name)}]" if unit(name) else label(name)
 
 
-def _generations(ax, count: int) -> None:
-    ax.set_xlim(0.8, max(count, 2) + 0.2)
-    ax.xaxis.set_major_locator(MaxNLocator(integer=True))
-    ax.set_xlabel("Generation")
-    ax.yaxis.set_major_locator(MaxNLocator(5, steps=[1, 2, 5, 10]))
-    ax.yaxis.get_major_formatter().set_useOffset(False)
+def _generation_axis(stage: StageResult) -> Axis:
+    count = max(len(stage.archive.generations), 2)
+    return replace(linear_axis([1, count], zero=False, label="Generation"), step=-(-count // 6))
+
+
+def _with_markers(
+    x: np.ndarray, y: np.ndarray, text: str, colour: str, dash: str = SOLID
+) -> list[Curve]:
+    line = Curve(x=x, y=y, label=text, colour=colour, dash=dash)
+    return [line, replace(line, marker="circle", width=4, hollow=dash != SOLID)]
 
 
 def variables(result: OptimisationResult, name: str) -> Drawing:
@@ -117,31 +143,28 @@ def variables(result: OptimisationResult, name: str) -> Drawing:
     stage, parametric = result.stages[name], result.study.hull is None
     a, names = stage.archive, stage.stage.objectives
     shown = [k for k, n in enumerate(stage.space.names) if not (parametric and k == 3)]
-    figure, axes = grid(1, len(shown), width=11.0, height=2.1, top=0.75, between=0.62)
-    handles: dict[str, Line2D] = {}
+    curves: dict[int, list[Curve]] = {d: [] for d in shown}
     for k, objective in enumerate(names):
         rows = [(n, r) for n, r in enumerate(bests(stage, objective), start=1) if r is not None]
-        x, designs = [n for n, _ in rows], a.designs[[r for _, r in rows]]
-        colour = COLOURS[k % len(COLOURS)]
-        of = (
-            f"least {lowered(label(objective, False).split(',')[0])}"
-            if len(names) > 1
-            else "best design"
-        )
-        for d, ax in zip(shown, axes[0], strict=True):
-            handles[of] = ax.plot(x, designs[:, d], color=colour, marker="o", ms=4)[0]
+        x, designs = np.array([n for n, _ in rows]), a.designs[[r for _, r in rows]]
+        colour, quantity = COLOURS[k % len(COLOURS)], lowered(label(objective, False).split(",")[0])
+        text = f"minimum {quantity}" if len(names) > 1 else "best design"
+        for d in shown:
+            curves[d] += _with_markers(x, designs[:, d], text, colour)
         if parametric:
             straight = designs[:, 4] / slack_of(result.basis, designs)
-            look = {"ls": "--", "marker": "o", "ms": 3, "lw": 1.1, "mfc": "white"}
-            axes[0, 3].plot(x, straight, color=colour, **look)
             text = "straight distance from fairlead to anchor"
-            handles[text] = Line2D([], [], color=GREY, **look)
-    for d, ax in zip(shown, axes[0], strict=True):
-        _generations(ax, len(a.generations))
+            curves[4] += _with_markers(x, straight, text, colour, DASHED)
+    axis, panels = _generation_axis(stage), []
+    for d, drawn in curves.items():
         dimension = stage.space.names[d]
-        ax.set_title(f"{dimension_label(dimension)} [{result.dimensions[dimension]}]")
-        _draw_bounds(ax, stage, dimension)
-    legend(figure, list(handles.values()), list(handles))
+        for v in stage.space.variables:
+            if v.name == dimension and v.relative_to is None:
+                drawn += [horizontal_line(axis, end, GREY, DOTTED) for end in (v.lower, v.upper)]
+        y = linear_axis(np.concatenate([c.y for c in drawn]), zero=False)
+        title = f"{dimension_label(dimension)} [{result.dimensions[dimension]}]"
+        panels.append(single_panel(title, drawn, axis, y, height=170))
+    figure = Chart(panels=panels)
     caption = "Dimensions of the best design of every generation; dotted: bounds."
     return Drawing(
         name=f"variables_{name}",
@@ -152,50 +175,44 @@ def variables(result: OptimisationResult, name: str) -> Drawing:
     )
 
 
-def _draw_bounds(ax, stage: StageResult, dimension: str) -> None:
-    """Draw the bounds of a dimension that is varied by itself."""
-    for v in stage.space.variables:
-        if v.name == dimension and v.relative_to is None:
-            margin = 0.08 * max(v.upper - v.lower, v.spacing)
-            ax.set_ylim(v.lower - margin, v.upper + margin)
-            for bound in (v.lower, v.upper):
-                ax.axhline(bound, color=GREY, lw=0.9, ls=":")
-
-
-_MARKERS = {  # of the designs in the space of objectives
-    "feasible designs": {"color": "#C9CDD3", "ms": 3, "marker": "."},
-    "Pareto front": {"color": BLUE, "ms": 4.5, "marker": "o"},
-    "picks": {"color": "none", "mec": INK, "ms": 9, "marker": "o", "mew": 1.1},
-    "reference": {"color": INK, "ms": 7, "marker": "s"},
-    "optima of other stages": {"color": GREEN, "ms": 7, "marker": "D"},
-    "published, evaluated here": {"color": ORANGE, "ms": 6, "marker": "^"},
-    "published, as printed": {"color": "none", "mec": ORANGE, "ms": 6, "marker": "^"},
+_MARKERS: dict[str, tuple[str, Marker, float, bool]] = {  # colour, shape, width, hollow
+    "feasible designs": (PALE, "circle", 2.5, False),
+    "Pareto front": (BLUE, "circle", 6, False),
+    "picks": (INK, "circle", 12, True),
+    "reference": (INK, "square", 8, False),
+    "optima of other stages": (GREEN, "diamond", 8, False),
+    "published, evaluated here": (ORANGE, "triangle", 8, False),
+    "published, as printed": (ORANGE, "triangle", 8, True),
+    "allowed": (BLUE, "circle", 6, False),
+    "not allowed": (ORANGE, "circle", 6, True),
+    "optimum": (INK, "circle", 10, False),
 }
+
+
+def _dots(x: np.ndarray, y: np.ndarray, text: str) -> Curve:
+    colour, marker, width, hollow = _MARKERS[text]
+    return Curve(x=x, y=y, label=text, colour=colour, marker=marker, width=width, hollow=hollow)
 
 
 def pareto(result: OptimisationResult, findings: Findings, name: str) -> Drawing:
     """Return the Pareto front in relative objectives, one panel for each pair with the first."""
     stage = result.stages[name].stage
-    count = len(stage.objectives) - 1
-    figure, axes = grid(1, count, width=max(8.0, 5.5 * count), height=4.0, top=0.75, between=0.85)
     points = _pareto_points(result, findings, name)
     related = stage.relative_to in result.stages
     over = f" over that of the optimum of stage {stage.relative_to}"
     names = [f"{label(n)}{over}" if related else _with_unit(n) for n in stage.objectives]
-    for ax, k in zip(axes[0], range(1, count + 1), strict=True):
-        handles = {
-            text: ax.plot(v[:, 0], v[:, k], ls="", zorder=2 + n, **_MARKERS[text])[0]
-            for n, (text, v) in enumerate(points.items())
-            if len(v)
-        }
-        framed = [v[:, [0, k]] for text, v in points.items() if text != "feasible designs"]
+    framed = [v for text, v in points.items() if text != "feasible designs"]
+    extent = np.vstack(framed if stage.picks is None else [*framed, stage.picks])
+    x, panels = linear_axis(extent[:, 0], zero=False, label=names[0]), []
+    for k in range(1, len(names)):
+        curves = [_dots(v[:, 0], v[:, k], text) for text, v in points.items() if len(v)]
+        marks = []
         if stage.picks is not None:
-            handles["bounds of the picks"] = ax.axvline(stage.picks[0], color=GREY, lw=0.9, ls="--")
-            ax.axhline(stage.picks[k], color=GREY, lw=0.9, ls="--")
-            framed.append(np.array([[stage.picks[0], stage.picks[k]]]))
-        ax.set(xlabel=names[0], ylabel=names[k])
-        _pareto_limits(ax, framed)
-    legend(figure, list(handles.values()), list(handles), columns=4)
+            curves.append(horizontal_line(x, stage.picks[k], GREY, DASHED, "bounds of the picks"))
+            marks.append((stage.picks[0], GREY))
+        plot = Plot(curves=curves, y=linear_axis(extent[:, k], zero=False), height=360)
+        panels.append(Panel(title=names[k], x=x, plots=[plot], marks=marks, width=FULL))
+    figure = Chart(panels=panels, columns=1)
     caption = (
         "Designs that no other betters in all objectives. Published designs twice: evaluated with "
         "the model here, and as printed, each over its own base."
@@ -226,16 +243,6 @@ def _pareto_points(
         "optima of other stages": np.array(others).reshape(-1, len(base)) / base,
         **_published_points(result, findings, name),
     }
-
-
-def _pareto_limits(ax, points) -> None:
-    """Show all points but crowds far from the front, with a margin."""
-    flat = np.concatenate(points)
-    flat = flat[np.isfinite(flat).all(axis=1)]
-    low, high = flat.min(axis=0), flat.max(axis=0)
-    edge = 0.07 * np.maximum(high - low, 1e-3 * np.abs(high))
-    ax.set_xlim(low[0] - edge[0], high[0] + edge[0])
-    ax.set_ylim(low[1] - edge[1], high[1] + edge[1])
 
 
 def _published_points(
@@ -275,44 +282,27 @@ def parallel(result: OptimisationResult, name: str) -> Drawing:
     columns = [a.designs[stage.front][:, k] for k in order] + [
         a.value(n, stage.front) for n in s.objectives
     ]
-    heads = [f"{dimension_label(names[k])}\n[{result.dimensions[names[k]]}]" for k in order] + [
-        f"{label(n, False)}\n[{unit(n) or '-'}]" for n in s.objectives
+    heads = [f"{dimension_label(names[k])} [{result.dimensions[names[k]]}]" for k in order] + [
+        f"{label(n, False)} [{unit(n) or '-'}]" for n in s.objectives
     ]
     values = np.stack(columns, axis=1)
     low, high = values.min(axis=0), values.max(axis=0)
     scaled = np.where(high > low, (values - low) / np.where(high > low, high - low, 1.0), 0.5)
-    figure, axes = grid(1, 1, width=11.0, height=3.1, top=1.0)
-    ax, x = axes[0, 0], np.arange(values.shape[1])
-    picked = np.isin(stage.front, stage.picks)
-    for line, pick in zip(scaled, picked, strict=True):
-        ax.plot(
-            x,
-            line,
-            color=ORANGE if pick else SKY,
-            lw=1.5 if pick else 0.9,
-            alpha=0.95 if pick else 0.8,
-            zorder=3 if pick else 2,
-        )
-    for k in x:
-        ax.plot([k, k], [0, 1], color=INK, lw=0.8, zorder=4)
-        for y, v, side in ((0, low[k], "top"), (1, high[k], "bottom")):
-            ax.text(
-                k,
-                y + (-0.03 if side == "top" else 0.03),
-                f"{v:.4g}",
-                ha="center",
-                va=side,
-                fontsize=8,
-            )
-        ax.text(k, 1.13, heads[k], ha="center", va="bottom", fontsize=8.5)
-    ax.set(xlim=(-0.4, x[-1] + 0.4), ylim=(-0.1, 1.1))
-    ax.axis("off")
-    legend(
-        figure,
-        [Line2D([], [], color=ORANGE, lw=1.6), Line2D([], [], color=SKY, lw=1.2)],
-        ["picks", "others of the front"],
-    )
-    caption = "Every line is a design of the front; axes run from the least to the largest value."
+    x, picked = np.arange(values.shape[1]), np.isin(stage.front, stage.picks)
+    curves = [
+        *(
+            Curve(x=x, y=y, label="others of the front", colour=SKY, width=1)
+            for y in scaled[~picked]
+        ),
+        *(Curve(x=x, y=y, label="picks", colour=ORANGE, width=2) for y in scaled[picked]),
+        *(Curve(x=np.full(2, k), y=np.arange(2), colour=INK, width=1) for k in x),
+    ]
+    texts = [(k, y, f"{end[k]:.4g}") for k in x for y, end in ((-0.05, low), (1.05, high))]
+    y = Axis(low=-0.1, high=1.1, categories=("minimum", "maximum"))
+    plot = Plot(curves=curves, y=y, height=280, texts=texts)
+    axis = category_axis([fill(head, 20) for head in heads])
+    figure = Chart(panels=[Panel(title="", x=axis, plots=[plot], width=2 * _WIDTH)], columns=1)
+    caption = "Every line is a design of the front; axes run from the minimum to the maximum."
     return Drawing(
         name=f"parallel_{name}",
         group=name,
@@ -325,18 +315,9 @@ def parallel(result: OptimisationResult, name: str) -> Drawing:
 def sensitivity(result: OptimisationResult, findings: Findings, name: str) -> Drawing:
     """Return the change of the objective when each variable moves alone around the optimum."""
     moved, objective = findings.sensitivities[name], result.stages[name].stage.objectives[0]
-    figure, axes = grid(1, len(moved), width=11.0, height=2.3, top=0.75, between=0.32)
-    limits = shown_range(np.concatenate([100 * s.change(objective) for s in moved]))
-    for ax, item in zip(axes[0], moved, strict=True):
-        _draw_change(ax, item, 100 * item.change(objective), limits)
-        if ax is not axes[0, 0]:
-            ax.set_yticklabels([])
-    axes[0, 0].set_ylabel("Change [%]")
-    handles = [
-        Line2D([], [], ls="", marker="o", ms=m, mfc=f, mec=e)
-        for m, f, e in ((8, INK, INK), (5, BLUE, BLUE), (5, "white", ORANGE))
-    ]
-    legend(figure, handles, ["optimum", "allowed", "not allowed"])
+    low, high = shown_range(np.concatenate([100 * s.change(objective) for s in moved]))
+    y = Axis(low=low, high=high, label="Change [%]")
+    figure = Chart(panels=[_change(s, 100 * s.change(objective), y) for s in moved])
     blocked = {why((b,)) for item in moved for broken in item.broken for b in broken}
     caption = (
         f"Change of {said(objective)} from the optimum, one variable moved by steps of its grid, up"
@@ -349,32 +330,19 @@ def sensitivity(result: OptimisationResult, findings: Findings, name: str) -> Dr
     )
 
 
-def _draw_change(ax, moved: Sensitivity, change: np.ndarray, limits: tuple[float, float]) -> None:
-    """Draw the change [%] of the objective over one variable; the optimum and what is allowed stand
-    out.
-    """
-    value, kept, centre = moved.value, np.array([not b for b in moved.broken]), moved.step == 0
-    dots = {"ls": "", "marker": "o", "zorder": 3}
-    ax.plot(value, change, color=BLUE, lw=1.1, zorder=2)
-    ax.plot(value[kept], change[kept], ms=5, color=BLUE, **dots)
-    ax.plot(value[~kept], change[~kept], ms=5, mfc="white", mec=ORANGE, **dots)
-    ax.plot(value[centre], change[centre], ms=8, color=INK, **(dots | {"zorder": 4}))
-    beyond = [y for y in change if np.isfinite(y) and not limits[0] <= y <= limits[1]]
-    if beyond:
-        text = "beyond: " + ", ".join(f"{y:+.0f} %".replace("-", "−") for y in beyond)
-        box = {"fc": "white", "ec": "none", "pad": 1.5}
-        place = {"transform": ax.transAxes, "ha": "right", "va": "top"}
-        ax.text(0.97, 0.97, text, fontsize=7.5, bbox=box, **place)
-    relative_to, reach = moved.variable.relative_to, 3.4 * moved.variable.spacing
-    less = "" if relative_to is None else f"less {lowered(dimension_label(relative_to))} "
-    ax.set_title(dimension_label(moved.variable.name), fontsize=8.5)
-    ax.set(
-        xlabel=f"{less}[{moved.variable.unit}]",
-        xlim=(value[centre][0] - reach, value[centre][0] + reach),
-        ylim=limits,
-    )
-    ax.xaxis.set_major_locator(MaxNLocator(4))
-    ax.yaxis.set_major_locator(MaxNLocator(5))
+def _change(moved: Sensitivity, change: np.ndarray, y: Axis) -> Panel:
+    """Return the change [%] of the objective over one variable."""
+    value, allowed, centre = moved.value, np.array([not b for b in moved.broken]), moved.step == 0
+    groups = {"allowed": allowed, "not allowed": ~allowed, "optimum": centre}
+    curves = [Curve(x=value, y=change, width=1.2)]
+    curves += [_dots(value[rows], change[rows], text) for text, rows in groups.items()]
+    beyond = ", ".join(f"{v:+.0f} %" for v in change if v < y.low or v > y.high).replace("-", "−")
+    variable, optimum = moved.variable, value[centre][0]
+    relative_to, reach = variable.relative_to, 3.4 * variable.spacing
+    minus = "" if relative_to is None else f"minus {lowered(dimension_label(relative_to))} "
+    x = Axis(low=optimum - reach, high=optimum + reach, label=f"{minus}[{variable.unit}]")
+    note = f"beyond: {beyond}" if beyond else ""
+    return single_panel(dimension_label(variable.name), curves, x, y, height=170, note=note)
 
 
 def shown_range(values) -> tuple[float, float]:
@@ -510,41 +478,17 @@ def lines(result: OptimisationResult, findings: Findings) -> Drawing:
     anchor.
     """
     shown, state = findings.designs, result.study.cost_state
-    rows = -(-len(shown) // 2)
-    figure, axes = grid(
-        rows, min(len(shown), 2), width=11.0, height=1.55, gaps=(0.55,), top=0.72, between=0.45
-    )
     shapes = [d.batch.line_shapes(s)[0] for d in shown for s in (None, state)]
     reach = max(float(np.hypot(*(shape[-1, :2] - shape[0, :2]))) for shape in shapes)
-    for k, ax in enumerate(axes.ravel()):
-        if k >= len(shown):
-            ax.remove()
-            continue
-        _draw_line(
-            ax, shown[k], state, result.basis.depth, COLOURS[(k - 1) % len(COLOURS)] if k else INK
-        )
-        depth = result.basis.depth
-        ax.set(xlim=(-0.02 * reach, 1.04 * reach), ylim=(-0.13 * depth, 1.12 * depth))
-        ax.axhline(depth, color=SKY, lw=1.0)
-        ax.axhline(0, color=SEABED, lw=1.2, zorder=0.9)
-        ax.yaxis.set_major_locator(MaxNLocator(4))
-        if k >= len(shown) - axes.shape[1]:
-            ax.set_xlabel("Distance from the anchor [m]")
-        d = shown[k]
-        ax.set_title(f"{d.label}: {d.slack:.3f} times the straight distance", fontsize=8.5)
-    for ax in axes[:, 0]:
-        ax.set_ylabel("Height [m]")
-    handles = [
-        Line2D([], [], color=INK, lw=1.2, ls=(0, (4, 2))),
-        Line2D([], [], color=INK, lw=1.4),
-        Line2D([], [], color="black", lw=3.2),
-        Line2D([], [], color=SKY),
-    ]
-    legend(
-        figure,
-        handles,
-        ["at rest", f"mean offset, state {state}", "on the seabed (upper: at rest)", "still water"],
-    )
+    depth, panels = result.basis.depth, []
+    x = Axis(low=-0.02 * reach, high=1.04 * reach, label="Distance from the anchor [m]")
+    y = Axis(low=-0.13 * depth, high=1.12 * depth, label="Height [m]")
+    levels = [horizontal_line(x, depth, SKY, label="still water"), horizontal_line(x, 0.0, SEABED)]
+    for d in shown:
+        title = f"{d.label}: {d.slack:.3f} times the straight distance"
+        curves = [*levels, *_line_profiles(d, state, depth)]
+        panels.append(single_panel(title, curves, x, y, width=_WIDTH, height=140))
+    figure = Chart(panels=panels, columns=2)
     caption = (
         "The most loaded line of every design, in its plane from the anchor towards the platform,"
         f" at rest and at the mean offset of state {state}. Heights enlarged."
@@ -558,25 +502,18 @@ def lines(result: OptimisationResult, findings: Findings) -> Drawing:
     )
 
 
-def _draw_line(ax, shown: Shown, state: str, depth: float, colour: str) -> None:
-    """Draw the most loaded line of a design in a state, at rest dashed; what lies on the seabed
-    thick and black.
-    """
-    line = int(shown.batch.loaded_line(state)[0])
-    for k, (of, dash) in enumerate(((None, (0, (4, 2))), (state, "-"))):
+def _line_profiles(shown: Shown, case: str, depth: float) -> Iterator[Curve]:
+    """Yield the most loaded line at rest and in a load case, and bars below its grounded parts."""
+    line = int(shown.batch.loaded_line(case)[0])
+    for of, text, colour, dash, below in (
+        (None, "at rest", GREY, DASHED, 0.04),
+        (case, f"mean offset, load case {case}", BLUE, SOLID, 0.09),
+    ):
         points = shown.batch.line_shapes(of)[line]
         along, up = np.hypot(*(points[:, :2] - points[0, :2]).T), points[:, 2] + depth
-        ax.plot(along, up, color=colour, ls=dash, lw=1.4, zorder=3)
-        lying = up < 1e-6 * depth
-        ax.plot(
-            along[lying],
-            up[lying] - (0.035 + 0.05 * k) * depth,
-            color="black",
-            lw=3.0,
-            ls="-" if k else (0, (1.2, 0.6)),
-            zorder=2,
-            solid_capstyle="butt",
-        )
+        yield Curve(x=along, y=up, label=text, colour=colour, dash=dash, width=1.8)
+        grounded = np.where(up < 1e-6 * depth, -below * depth, np.nan)
+        yield Curve(x=along, y=grounded, label="on the seabed", colour=colour, width=4)
 
 
 def costs(findings: Findings) -> Drawing:

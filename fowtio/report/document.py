@@ -277,7 +277,8 @@ def _draw(drawings: Callable[[], Sequence[Drawing]], folder: Path) -> dict[str, 
     """Draw all figures into a folder and return them by name."""
     import matplotlib as mpl
 
-    from fowtio.report.style import RC, save
+    from fowtio.report.plot import RC
+    from fowtio.report.style import save
 
     pictures = {}
     with mpl.rc_context(RC):

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import re
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
 
 import numpy as np
 
@@ -12,15 +11,14 @@ from fowtio.analysis.analyse import StateResponse
 from fowtio.analysis.assembly import Assembly
 from fowtio.errors import ModelError
 from fowtio.formats.openfast.linearisation import read_linearisation
+from fowtio.report.chart import DASHED, INK, Chart, Curve, frequency_axis, single_panel
 from fowtio.report.quantities import display_unit
+from fowtio.report.style import Drawing
 from fowtio.report.table import Table, columns
 from model.describe import brief_repr
 from model.linearisation.mbc import azimuth_average
 from model.linearisation.transfer import direct_transfer, wave_input
 from model.loads.channels import channel_response
-
-if TYPE_CHECKING:
-    from fowtio.report.style import Drawing
 
 _NAME = re.compile(r"^\w+ (.+?),\s*[\[(](.*)[\])]$")
 _TO_SI = {"deg": np.pi / 180, "kN": 1e3, "kN-m": 1e3}
@@ -120,26 +118,23 @@ def direct_table(comparison: DirectComparison) -> Table:
 
 def direct_drawing(comparison: DirectComparison) -> Drawing:
     """Return the figure of the transfer functions."""
-    from fowtio.report.chart import BLUE, INK
-    from fowtio.report.style import Drawing, frequency_axis, legend, panels
 
     hertz = comparison.omega / (2 * np.pi)
-    figure, axes = panels(len(comparison.names), columns=3)
-    for k, ax in enumerate(axes):
+    x, panels = frequency_axis(max(hertz[0], 1e-3), hertz[-1]), []
+    for k, name in enumerate(comparison.names):
         unit, factor = display_unit(comparison.units[k])
-        direct = ax.plot(hertz, np.abs(comparison.direct[:, k]) * factor, color=INK, lw=1.0)[0]
-        assembled = ax.plot(
-            hertz, np.abs(comparison.assembled[:, k]) * factor, color=BLUE, ls="--"
-        )[0]
-        ax.set_title(f"{comparison.names[k]} [{unit}/m]")
-        frequency_axis(ax, max(hertz[0], 1e-3), hertz[-1])
-    legend(figure, [direct, assembled], ["linearisation", "assembled model"])
+        direct, assembled = np.abs([comparison.direct[:, k], comparison.assembled[:, k]]) * factor
+        curves = [
+            Curve(x=hertz, y=direct, label="linearisation", colour=INK, width=1.0),
+            Curve(x=hertz, y=assembled, label="assembled model", dash=DASHED, width=2.0),
+        ]
+        panels.append(single_panel(f"{name} [{unit}/m]", curves, x))
     return Drawing(
         name="direct_route",
         group="direct_route",
         title="Transfer functions of the linearisation and of the assembled model",
         caption=f"Magnitude per metre of wave amplitude; {comparison.source.rsplit('/', 1)[-1]}.",
-        figure=figure,
+        figure=Chart(panels=panels, columns=3),
     )
 
 

@@ -14,21 +14,23 @@ from fowtio.report.chart import (
     BLUE,
     DASHED,
     GREY,
+    HALF,
     INK,
     ORANGE,
+    SEABED,
     SKY,
     Axis,
     Chart,
     Curve,
     Panel,
     Plot,
+    frequency_axis,
+    horizontal_line,
     line_style,
-    linear_axis,
     log_axis,
+    single_panel,
 )
-from fowtio.report.curves import Curves, phase_of
 from fowtio.report.quantities import (
-    CHANNEL_DOFS,
     MOTIONS,
     TOWER_BASE,
     channel_label,
@@ -40,6 +42,7 @@ from fowtio.report.quantities import (
     worth_drawing,
 )
 from fowtio.report.style import Drawing
+from fowtio.results.charts import SPECTRUM_DECADES, Curves, transfer_chart
 from fowtio.results.labelled import wave_transfers, wind_transfers
 from fowtio.results.tables import has_wind, split_spectra, state_label
 from model.hydro.coefficients import excitation_at, infinite_added_mass, radiation_at
@@ -51,11 +54,6 @@ _WIND_LOADS = ("PtfmSurge", "PtfmPitch", "PtfmYaw", "TTDspFA", "TwrBsFxt", "TwrB
 _HULL = (("surge", 0), ("heave", 2), ("pitch", 4))
 _TOGETHER = 8  # curves in one panel; with more, a figure for every operating point
 _PERIODS = 3.0, 35.0  # s, of linear transfer functions
-_DECADES = 4.5  # of spectra
-_SEABED = "#8C6D46"
-_PALE = "#D3D6DB"
-_MOORING_WIDTH = 372.0  # of plots that are beside each other in pairs [px]
-_PHASE = Axis(low=-190, high=190, step=180)
 
 
 def drawings(model: Assembly, loads: Sequence[StateLoads]) -> Iterator[Drawing]:
@@ -110,8 +108,7 @@ def _linear(where: str, transfers: Sequence[Curves], channels: Sequence[str]) ->
             Curve(x=p[rows], y=np.abs(t.channel(name)[rows]), label=t.label, **line_style(n))
             for n, (t, p, rows) in enumerate(zip(transfers, period, inside, strict=True))
         ]
-        plot = Plot(curves=curves, y=linear_axis(np.concatenate([c.y for c in curves])))
-        panels.append(Panel(title=_title(transfers[0], name, "m"), x=x, plots=[plot]))
+        panels.append(single_panel(_title(transfers[0], name, "m"), curves, x))
     return Drawing(
         name=f"rao_period{_suffix(where)}",
         group="rao",
@@ -131,8 +128,8 @@ def _logarithmic(
         name=f"rao_{kind}{_suffix(where)}",
         group="rao",
         title=f"{kind.capitalize()} in waves, magnitude and phase{_at(where)}",
-        caption="Per metre of wave amplitude. Vertical lines: natural frequencies in the state "
-        f"{transfers[0].label}, dark for that of the motion.{omitted}",
+        caption="Per metre of wave amplitude. Vertical lines: natural frequencies, in grey for "
+        f"load case {transfers[0].label} and in colour for the motion shown.{omitted}",
         figure=chart,
     )
 
@@ -181,33 +178,7 @@ def _bode(transfers: Sequence[Curves], channels: Sequence[str], per: str) -> tup
     )
     omitted = [channel_label(c).lower() for c in channels if c in first.names and c not in shown]
     note = f" Not drawn, below 2 % of the largest: {', '.join(omitted)}." if omitted else ""
-    return Chart(panels=[_bode_panel(transfers, name, per) for name in shown]), note
-
-
-def _bode_panel(transfers: Sequence[Curves], name: str, per: str) -> Panel:
-    """Return magnitude and phase of a channel."""
-    upper, lower = [], []
-    for n, transfer in enumerate(transfers):
-        values, style = transfer.channel(name), {"label": transfer.label, **line_style(n)}
-        hertz, size = transfer.omega / (2 * np.pi), np.abs(values)
-        upper.append(Curve(x=hertz, y=size, **style))
-        lower.append(Curve(x=hertz, y=phase_of(values), width=1.1, **style))
-    first = transfers[0]
-    natural = {dof: omega / (2 * np.pi) for dof, omega in first.natural.items()}
-    hertz = first.omega / (2 * np.pi)
-    return Panel(
-        title=_title(first, name, per),
-        x=_hertz(max(hertz[0], 0.1 * min(natural.values())), hertz[-1]),
-        plots=[
-            Plot(curves=upper, y=log_axis([c.y.max() for c in upper])),
-            Plot(curves=lower, y=_PHASE, height=50),
-        ],
-        marks=[(f, GREY if dof == CHANNEL_DOFS.get(name) else _PALE) for dof, f in natural.items()],
-    )
-
-
-def _hertz(low: float, high: float) -> Axis:
-    return Axis(low=low, high=high, log=True, label="Frequency [Hz]")
+    return transfer_chart(transfers, shown, per=per), note
 
 
 def _spectra(item: StateLoads) -> Drawing:
@@ -242,9 +213,9 @@ def _content(hertz: np.ndarray, shown: Sequence[tuple]) -> Axis:
     inside = np.zeros(len(hertz), dtype=bool)
     for _, _, *parts, _ in shown:
         total = sum(p for p in parts if p is not None)
-        inside |= total > total.max() * 10**-_DECADES
+        inside |= total > total.max() * 10**-SPECTRUM_DECADES
     drawn = hertz[inside] if np.any(inside) else hertz
-    return _hertz(max(drawn[0] * 0.8, hertz[0]), min(drawn[-1] * 1.1, hertz[-1]))
+    return frequency_axis(max(drawn[0] * 0.8, hertz[0]), min(drawn[-1] * 1.1, hertz[-1]))
 
 
 def _spectrum(
@@ -267,7 +238,7 @@ def _spectrum(
     if len(parts) == 2:
         curves.insert(0, Curve(x=hertz, y=total, colour=GREY, label="total", width=3.6))
     note = "" if std is None else f"σ = {std:.3g} {unit}"
-    plot = Plot(curves=curves, y=log_axis(total, _DECADES, headroom=20), note=note)
+    plot = Plot(curves=curves, y=log_axis(total, SPECTRUM_DECADES, headroom=20), note=note)
     return Panel(title=f"{label} [{squared(unit)}/Hz]", x=x, plots=[plot])
 
 
@@ -307,9 +278,7 @@ def _hull(model: Assembly) -> Drawing:
         )
         titles = ("added mass", "radiation damping", "excitation")
         for row, curves, title, unit in zip(rows, contents, titles, units, strict=True):
-            y = linear_axis(np.concatenate([c.y for c in curves]))
-            title = f"{dof.capitalize()} {title} [{unit}]"
-            row.append(Panel(title=title, x=x, plots=[Plot(curves=curves, y=y)]))
+            row.append(single_panel(f"{dof.capitalize()} {title} [{unit}]", curves, x))
     return Drawing(
         name="hull",
         group="hull",
@@ -326,55 +295,45 @@ def _mooring_layout(model: Assembly) -> Drawing:
     curves: dict[int, list[Curve]] = {1: [], 2: []}  # by the coordinate upwards
     for n, point in enumerate(model.points):
         state, label, style = point.mean.mooring, point.label, line_style(n)
-        place = state.offset[:3]
+        position = state.offset[:3]
         for k, drawn in curves.items():
             for line, shape in enumerate(line_profiles(system, state)[0]):
                 drawn.append(Curve(x=shape[:, 0], y=shape[:, k], label=label, width=1.3, **style))
                 if system.point_kind[system.end_b[line]] == "vessel":
-                    ends = np.stack([shape[-1], place])
+                    ends = np.stack([shape[-1], position])
                     drawn.append(Curve(x=ends[:, 0], y=ends[:, k], width=0.7, **style))
             drawn.append(
-                Curve(x=place[:1], y=place[k : k + 1], width=5, dots=True, colour=style["colour"])
+                Curve(
+                    x=position[:1],
+                    y=position[k : k + 1],
+                    width=5,
+                    marker="square",
+                    colour=style["colour"],
+                )
             )
     across = np.concatenate([c.x for c in curves[1]])
     up = np.concatenate([c.y for c in curves[1]])
     middle, half = (
         (across.min() + across.max()) / 2,
-        0.54 * max(np.ptp(across), np.ptp(up) * _MOORING_WIDTH / size),
+        0.54 * max(np.ptp(across), np.ptp(up) * HALF / size),
     )
     x = Axis(low=middle - half, high=middle + half, label="x [m]")
-    ends = np.array([x.low, x.high])
-    levels = ((0.0, SKY), (-depth, _SEABED))
-    side = [Curve(x=ends, y=np.full(2, z), colour=c, width=1.2) for z, c in levels] + curves[2]
+    side = [horizontal_line(x, 0.0, SKY), horizontal_line(x, -depth, SEABED), *curves[2]]
     centre = (up.min() + up.max()) / 2
-    reach = half * size / _MOORING_WIDTH
+    reach = half * size / HALF
     views = (
         ("From the side, z [m], enlarged", side, Axis(low=-1.08 * depth, high=0.15 * depth)),
         ("From above, y [m]", curves[1], Axis(low=centre - reach, high=centre + reach)),
     )
+    width = HALF + 48  # with the margins, so that the plan view is to scale
+    panels = [single_panel(title, c, x, y, width=width, height=size) for title, c, y in views]
     return Drawing(
         name="moorings",
         group="moorings",
         title="Moorings at the mean offsets",
         caption="Lines at the mean offset of each operating point; thin lines lead from the "
         "fairleads to the reference point.",
-        figure=_pair([(title, x, drawn, y) for title, drawn, y in views], size),
-    )
-
-
-def _pair(views: Sequence[tuple[str, Axis, Sequence[Curve], Axis]], height: float) -> Chart:
-    """Return two wide panels."""
-    return Chart(
-        columns=2,
-        panels=[
-            Panel(
-                title=title,
-                x=x,
-                width=_MOORING_WIDTH + 48,
-                plots=[Plot(curves=curves, y=y, height=height)],
-            )
-            for title, x, curves, y in views
-        ],
+        figure=Chart(panels=panels, columns=2),
     )
 
 
@@ -392,17 +351,18 @@ def _mooring_curve(model: Assembly) -> Drawing:
     for n, point in enumerate(model.points):
         at = point.mean.mooring.offset[:1], -point.mean.mooring.force[:1] * 1e-3
         label = f"mean at {point.label}"
-        dot = Curve(x=at[0], y=at[1], colour=(INK, GREY)[n % 2], dots=True, width=6, label=label)
+        dot = Curve(
+            x=at[0], y=at[1], colour=(INK, GREY)[n % 2], marker="square", width=6, label=label
+        )
         forces.append(dot)
-    views = []
-    for title, curves in (("Restoring force [kN]", forces), ("Line tension [kN]", tensions)):
-        across = np.concatenate([c.x for c in curves])
-        x = Axis(low=across.min(), high=across.max(), label="Offset [m]")
-        views.append((title, x, curves, linear_axis(np.concatenate([c.y for c in curves]))))
+    panels = [
+        single_panel(title, curves, "Offset [m]", width=HALF + 48, height=170)
+        for title, curves in (("Restoring force [kN]", forces), ("Line tension [kN]", tensions))
+    ]
     return Drawing(
         name="mooring_curve",
         group="moorings",
         title="Moorings: force and tension against offset",
         caption="Platform moved horizontally without rotation, for the tensions along x.",
-        figure=_pair(views, 170),
+        figure=Chart(panels=panels, columns=2),
     )

@@ -7,13 +7,15 @@ from typing import TYPE_CHECKING, Any
 
 import numpy as np
 
+from fowtio.report.plot import chart_figure
+from fowtio.results.charts import Curves, spectrum_chart, transfer_chart
+
 if TYPE_CHECKING:
     import pandas as pd
     import xarray as xr
     from matplotlib.figure import Figure
 
     from fowtio.analysis.analyse import StateLoads
-    from fowtio.report.curves import Curves
 
 
 class Labelled:
@@ -117,12 +119,13 @@ class Plots:
         log : bool
             Whether the axes are logarithmic.
         """
-        from fowtio.report.curves import draw_transfer
 
         if to not in self._transfers:
             raise ValueError(f"to={to!r}: expected 'waves' or 'wind'")
         per = {"waves": "m", "wind": "(m/s)"}[to]
-        return draw_transfer(self._transfers[to](), channels, per=per, over=over, log=log)
+        return chart_figure(
+            transfer_chart(self._transfers[to](), channels, per=per, over=over, log=log)
+        )
 
     def spectrum(
         self, channels: Sequence[str] | str = (), *, over: str = "Hz", log: bool = True
@@ -134,9 +137,8 @@ class Plots:
         channels, over, log
             As in `rao`.
         """
-        from fowtio.report.curves import draw_spectra
 
-        return draw_spectra(self._spectra(), channels, over=over, log=log)
+        return chart_figure(spectrum_chart(self._spectra(), channels, over=over, log=log))
 
 
 def channel_statistics(item: StateLoads) -> dict[str, dict[str, Any]]:
@@ -201,7 +203,6 @@ def response_curves(loads: Sequence[StateLoads]) -> list[Curves]:
 
 
 def _curves(item: StateLoads, values: np.ndarray, label: str = "") -> Curves:
-    from fowtio.report.curves import Curves
 
     modes = item.point.modes
     return Curves(

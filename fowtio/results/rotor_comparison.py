@@ -4,13 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
-from typing import TYPE_CHECKING
 
 import numpy as np
 
 from fowtio.analysis.analyse import StateLoads
 from fowtio.analysis.assembly import Assembly, OperatingPoint
+from fowtio.report.chart import DASHED, ORANGE, Chart, Curve, frequency_axis, log_axis, single_panel
 from fowtio.report.quantities import display_unit, panel_label, point_label, worth_drawing
+from fowtio.report.style import Drawing
 from fowtio.report.table import Table, columns
 from model.conventions import PLATFORM_DOFS
 from model.describe import brief_repr, internal, quantity
@@ -22,9 +23,6 @@ from model.structure.tower import TOWER_MODES
 from model.structure.turbine import condense
 from model.system.assemble import assemble, equilibrium
 from model.system.response import prepare, solve
-
-if TYPE_CHECKING:
-    from fowtio.report.style import Drawing
 
 _CHANNELS = ("PtfmSurge", "PtfmSway", "PtfmHeave", "PtfmRoll", "PtfmPitch", "PtfmYaw")
 _CHANNELS += ("TTDspFA", "TwrBsFxt", "TwrBsMyt")
@@ -293,30 +291,29 @@ def whirl_table(pairs: Sequence[Whirl]) -> Table | None:
 
 def rotor_drawing(comparison: RotorComparison) -> Drawing:
     """Return the figure of transfer functions to waves and wind."""
-    from fowtio.report.chart import BLUE, ORANGE
-    from fowtio.report.style import Drawing, frequency_axis, grid, legend, log_axis
 
     hertz = comparison.omega / (2 * np.pi)
     names = list(comparison.channels)
     drawn = [n for n in _DRAWN if n in names]
     inputs = (("m", comparison.to_wave), ("(m/s)", comparison.to_wind))
     rows = [(per, transfer) for per, transfer in inputs if np.any(transfer)]
-    figure, axes = grid(len(rows), len(drawn), height=2.0)
-    for row, (per, transfer) in enumerate(rows):
-        for ax, name in zip(axes[row], drawn, strict=True):
+    x, panels = frequency_axis(max(hertz[0], 2e-3), hertz[-1]), []
+    condensed = "blades and drivetrain condensed"
+    for per, transfer in rows:
+        for name in drawn:
             unit, factor = display_unit(comparison.channels[name].unit)
             size = np.abs(transfer[:, :, names.index(name)]) * factor
-            flexible = ax.plot(hertz, size[0], color=BLUE)[0]
-            condensed = ax.plot(hertz, size[1], color=ORANGE, ls="--", lw=1.1)[0]
-            log_axis(ax, size.ravel())
-            ax.set_title(f"{panel_label(name)} [{unit}/{per}]")
-            frequency_axis(ax, max(hertz[0], 2e-3), hertz[-1], label=row == len(rows) - 1)
-    legend(figure, [flexible, condensed], ["flexible rotor", "blades and drivetrain condensed"])
+            curves = [
+                Curve(x=hertz, y=size[0], label="flexible rotor"),
+                Curve(x=hertz, y=size[1], label=condensed, colour=ORANGE, dash=DASHED),
+            ]
+            title = f"{panel_label(name)} [{unit}/{per}]"
+            panels.append(single_panel(title, curves, x, log_axis(size)))
     return Drawing(
         name="flexible_rotor",
         group="flexible_rotor",
         title="Transfer functions with a flexible and with a condensed rotor",
         caption="Per metre of wave amplitude and per m/s of the wind over the rotor, "
         f"state {comparison.state}.",
-        figure=figure,
+        figure=Chart(panels=panels, columns=len(drawn)),
     )

@@ -6,7 +6,7 @@ import json
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import numpy as np
 
@@ -16,8 +16,23 @@ from fowtio.deck.elastodyn import read_elastodyn
 from fowtio.deck.hydro import deck_hydro
 from fowtio.errors import FormatError, ModelError
 from fowtio.formats.openfast.input import read_input
+from fowtio.report.chart import (
+    BLUE,
+    DASHED,
+    DOTTED,
+    GREY,
+    INK,
+    ORANGE,
+    SOLID,
+    Axis,
+    Chart,
+    Curve,
+    linear_axis,
+    single_panel,
+)
 from fowtio.report.document import Section, bullet_list, write_document
 from fowtio.report.serialise import document
+from fowtio.report.style import Drawing
 from fowtio.report.table import ROW, Table, columns
 from fowtio.report.terminal import show_files, show_notes, show_table, show_text
 from model.conventions import STANDARD_GRAVITY
@@ -34,9 +49,6 @@ from model.structure.tower_fe import (
     with_modes,
 )
 from model.structure.turbine import RigidBody, TurbineStructure, platform_matrices, rotor_nacelle
-
-if TYPE_CHECKING:
-    from fowtio.report.style import Drawing
 
 _MODES = {  # label, and name of the polynomial in ElastoDyn's tower file
     "tower_fa1": ("fore-aft 1", "TwFAM1Sh"),
@@ -290,42 +302,34 @@ def _polynomial_text(fit: PolynomialFit) -> str:
 
 def _shapes_drawing(report: TowerReport) -> Drawing:
     """Return the figure of mode shapes: finite elements and polynomials."""
-    from fowtio.report.chart import BLUE, GREY, INK, ORANGE
-    from fowtio.report.style import Drawing, legend, panels
 
     modes = report.floating or report.clamped
     shapes, base = modes.shapes, "on the platform" if report.floating else "clamped"
     station, height = shapes.station, shapes.height
-    lines = {
-        f"finite elements, {base}": (shapes.shape, {"color": BLUE, "lw": 2.2}),
-        "fitted polynomial": (
-            polynomial(modes.fit.coefficients, station),
-            {"color": INK, "ls": "--", "lw": 1.0},
-        ),
-        "polynomial of the deck": (
-            polynomial(report.structure.tower.modes, station),
-            {"color": ORANGE, "ls": ":", "lw": 1.6},
-        ),
-    }
+    deck = polynomial(report.structure.tower.modes, station)
+    lines = [
+        (f"finite elements, {base}", shapes.shape, BLUE, SOLID, 2.8),
+        ("fitted polynomial", polynomial(modes.fit.coefficients, station), INK, DASHED, 1.2),
+        ("polynomial of the deck", deck, ORANGE, DOTTED, 2.0),
+    ]
     if report.floating is not None:
-        clamped = (report.clamped.shapes.shape, {"color": GREY, "lw": 1.2})
-        lines = {"finite elements, clamped": clamped} | lines
-    figure, axes = panels(len(shapes.names), height=3.4, between=0.45)
-    for k, (ax, name) in enumerate(zip(axes, shapes.names, strict=True)):
-        ax.axvline(0, color=GREY, lw=0.7)
-        handles = [ax.plot(shape[:, k], height, **style)[0] for shape, style in lines.values()]
-        ax.set_title(f"{_MODES[name][0]}, {shapes.frequency[k] / (2 * np.pi):.3f} Hz")
-        ax.set_xlabel("Deflection [-]")
-        ax.set_ylim(height[0], height[-1])
-    axes[0].set_ylabel("Height above still water [m]")
-    legend(figure, handles, list(lines))
+        lines.insert(0, ("finite elements, clamped", report.clamped.shapes.shape, GREY, SOLID, 1.5))
+    y, panels = Axis(low=height[0], high=height[-1], label="Height above still water [m]"), []
+    for k, name in enumerate(shapes.names):
+        curves = [
+            Curve(x=shape[:, k], y=height, label=label, colour=colour, dash=dash, width=width)
+            for label, shape, colour, dash, width in lines
+        ]
+        x = linear_axis([c.x for c in curves], zero=False, label="Deflection [-]")
+        title = f"{_MODES[name][0]}, {shapes.frequency[k] / (2 * np.pi):.3f} Hz"
+        panels.append(single_panel(title, curves, x, y, height=300))
     return Drawing(
         name="tower_modes",
         group="tower",
         title="Tower mode shapes",
         caption="Deflection relative to the tower base, 1 at the top. Rigid rotor-nacelle "
         "assembly, weight included.",
-        figure=figure,
+        figure=Chart(panels=panels),
     )
 
 

@@ -12,20 +12,25 @@ from fowtio.report.chart import (
     BLUE,
     DASHED,
     DOTTED,
+    FULL,
     GREEN,
     GREY,
+    HALF,
     INK,
     ORANGE,
+    PHASE,
     Axis,
     Chart,
     Curve,
     Panel,
     Plot,
+    frequency_axis,
     linear_axis,
     log_axis,
+    without_jumps,
 )
 from fowtio.report.quantities import display_unit, panel_label, slug, squared, tension_channels
-from fowtio.report.style import Drawing, unwrapped
+from fowtio.report.style import Drawing
 from fowtio.validation.decay import DecayComparison
 from fowtio.validation.results import HISTOGRAM_EDGES, MEAN, WAVES, Validation
 from model.timeseries.decay import amplitude_history
@@ -35,8 +40,6 @@ MOTIONS = ("PtfmSurge", "PtfmHeave", "PtfmPitch")
 ROTOR = ("TwrBsMyt", "RotSpeed", "BldPitch1", "GenPwr")  # beside them in histories
 TOWER = ("TTDspFA", "TwrBsFxt", "TwrBsMyt", "NcIMUTAxs")
 WINDOW = 600.0  # s of a history
-_HALF, _WHOLE = 372.0, 770.0  # widths of panels [px]
-_PHASE = Axis(low=-190, high=190, step=180)
 _COHERENCE = Axis(low=0.0, high=1.05, step=1.0)
 
 
@@ -82,7 +85,7 @@ def _panels(
     indices = [known.index(name) for name in names]
     units = [display_unit(comparison.channels[k].unit) for k in indices]
     panels = [panel(k, *unit) for k, unit in zip(indices, units, strict=True)]
-    return Chart(panels=panels, columns=round(2 * _HALF / panels[0].width))
+    return Chart(panels=panels, columns=round(2 * HALF / panels[0].width))
 
 
 def _drawing(
@@ -118,7 +121,7 @@ def _rao_figure(comparison: Validation, names: Sequence[str], label: str) -> Dra
             title=f"{panel_label(comparison.channels[k].name)} [{unit}/m]",
             x=x,
             plots=plots,
-            width=_HALF,
+            width=HALF,
         )
 
     caption = (
@@ -132,7 +135,7 @@ def _rao_figure(comparison: Validation, names: Sequence[str], label: str) -> Dra
 
 
 def _hertz(frequency: np.ndarray) -> Axis:
-    return Axis(low=frequency[0], high=frequency[-1], log=True, label="Frequency [Hz]")
+    return frequency_axis(frequency[0], frequency[-1])
 
 
 def _magnitude(comparison: Validation, inside: np.ndarray, k: int, factor: float) -> Plot:
@@ -173,15 +176,15 @@ def _phase(comparison: Validation, inside: np.ndarray, k: int) -> Plot:
     phase = np.degrees(np.angle(rao))
     radius = estimate.coherent_radius()[inside, k] / np.maximum(np.abs(rao), 1e-300)
     spread = np.degrees(np.arcsin(np.clip(radius, 0, 1)))
-    gap = np.isnan(unwrapped(phase)) | np.isnan(unwrapped(phase[::-1])[::-1])
+    gap = np.isnan(without_jumps(phase)) | np.isnan(without_jumps(phase[::-1])[::-1])
     middle = np.where(gap, np.nan, phase)
-    model = unwrapped(np.degrees(comparison.replay.phase[inside, k]))
+    model = without_jumps(np.degrees(comparison.replay.phase[inside, k]))
     curves = [
         Curve(x=f, y=middle + spread, low=middle - spread, label="reference, 95 %", colour=GREY),
         Curve(x=f, y=model, label="model", width=2.0),
-        Curve(x=f, y=unwrapped(phase), label="reference", colour=INK, width=1.0),
+        Curve(x=f, y=without_jumps(phase), label="reference", colour=INK, width=1.0),
     ]
-    return Plot(curves=curves, y=_PHASE, height=52)
+    return Plot(curves=curves, y=PHASE, height=52)
 
 
 def _coherence(comparison: Validation, inside: np.ndarray, k: int) -> Plot:
@@ -204,9 +207,7 @@ def _spectra_figure(comparison: Validation, names: Sequence[str], label: str) ->
 
     def panel(k: int, unit: str, factor: float) -> Panel:
         title = f"{panel_label(comparison.channels[k].name)} [{squared(unit)}/Hz]"
-        return Panel(
-            title=title, x=x, plots=[_spectrum(comparison, inside, k, factor)], width=_HALF
-        )
+        return Panel(title=title, x=x, plots=[_spectrum(comparison, inside, k, factor)], width=HALF)
 
     wind = " and the wind that its rotor felt" if comparison.replay.rotor_wind else ""
     caption = (
@@ -268,7 +269,7 @@ def _history_figure(comparison: Validation, names: Sequence[str]) -> Drawing:
         ]
         y = linear_axis(np.concatenate([c.y for c in curves]))
         title = f"{panel_label(channel.name)} [{unit}], correlation {found}"
-        return Panel(title=title, x=x, plots=[Plot(curves=curves, y=y, height=96)], width=_WHOLE)
+        return Panel(title=title, x=x, plots=[Plot(curves=curves, y=y, height=96)], width=FULL)
 
     caption = (
         f"State {comparison.state}: first {WINDOW:.0f} s of the first record after the transient, "
@@ -292,7 +293,7 @@ def _distribution_figure(comparison: Validation, names: Sequence[str]) -> Drawin
         ]
         note = f"kurtosis {channel.excess_kurtosis:+.2f}".replace("-", "−")
         plot = Plot(curves=curves, y=linear_axis([0, 0.45, density.max()]), height=90, note=note)
-        return Panel(title=panel_label(channel.name), x=x, plots=[plot], width=_HALF / 2)
+        return Panel(title=panel_label(channel.name), x=x, plots=[plot], width=HALF / 2)
 
     caption = f"State {comparison.state}: densities of all records, and excess kurtosis."
     chart = _panels(comparison, names, panel)
@@ -333,7 +334,7 @@ def _decay(d: DecayComparison) -> Panel:
         title=f"{panel_label(d.channel)} [{unit}], {period}",
         x=Axis(low=d.time[0], high=last, label="Time [s]"),
         plots=[Plot(curves=curves, y=linear_axis(np.concatenate([c.y for c in curves])))],
-        width=_HALF,
+        width=HALF,
     )
 
 
@@ -343,7 +344,9 @@ def _damping(d: DecayComparison) -> Panel:
     line, by_cycle = d.model.amplitude, (d.fit.amplitude * factor, 100 * d.fit.cycle_damping)
     fit, model = 100 * d.fit.damping(line), 100 * d.model.damping
     curves = [
-        Curve(x=by_cycle[0], y=by_cycle[1], label="by cycle", colour=GREY, width=4, dots=True),
+        Curve(
+            x=by_cycle[0], y=by_cycle[1], label="by cycle", colour=GREY, width=4, marker="circle"
+        ),
         Curve(x=line * factor, y=fit, label="reference", colour=INK, width=1),
         Curve(x=line * factor, y=model, label="model", dash=DASHED),
     ]
@@ -355,7 +358,7 @@ def _damping(d: DecayComparison) -> Panel:
             label=f"Amplitude [{unit}]",
         ),
         plots=[Plot(curves=curves, y=Axis(low=0.0, high=max(1.25 * float(model.max()), 0.1)))],
-        width=_HALF,
+        width=HALF,
     )
 
 

@@ -22,8 +22,8 @@ function ticksOf(a, count) {
     const inside = out.filter((v) => v >= a.low * 0.999 && v <= a.high * 1.001);
     return inside.filter((_, n) => n % Math.ceil(inside.length / (count + 2)) === 0);
   }
-  const rough = 0.9 * (a.high - a.low) / count, power = 10 ** Math.floor(Math.log10(rough));
-  const step = power * [1, 2, 2.5, 5, 10].find((m) => m * power >= rough);
+  const minimum = 0.9 * (a.high - a.low) / count, power = 10 ** Math.floor(Math.log10(minimum));
+  const step = power * [1, 2, 2.5, 5, 10].find((m) => m * power >= minimum);
   for (let n = Math.ceil(a.low / step - 1e-6); n <= a.high / step + 1e-6; n++) out.push(n * step);
   return out;
 }
@@ -32,12 +32,11 @@ function readPath(path, x, y, width, height) { // data of a curve, pieces separa
   const points = [];
   for (const piece of path.getAttribute("d").split("M").slice(1)) {
     let across = 0, up = 0;
-    const numbers = piece.replace("l", " ").split(" ").map(Number);
+    const numbers = piece.split("m")[0].replace("l", " ").split(" ").map(Number);
     for (let n = 0; n < numbers.length; n += 2) {
       across += numbers[n]; up += numbers[n + 1];
       points.push([value(x, across / width), value(y, 1 - up / height)]);
     }
-    if (path.classList.contains("dots")) points.splice(-2, 2, [value(x, (across - numbers[2] / 2) / width), value(y, 1 - up / height)]);
     points.push(null);
   }
   return points;
@@ -48,7 +47,7 @@ function readPanel(svg) {
   const plots = [...svg.querySelectorAll("svg.plot")].map((plot) => {
     const [, , width, height] = plot.getAttribute("viewBox").split(" ").map(Number), y = axisOf(plot.dataset.y);
     const paths = [...plot.querySelectorAll("path")].map((path) => ({
-      path, mark: path.classList.contains("mark"), area: path.classList.contains("area"), dots: path.classList.contains("dots"), key: path.dataset.key, points: readPath(path, x, y, width, height) }));
+      path, mark: path.classList.contains("mark"), area: path.classList.contains("area"), marker: path.dataset.marker || "", key: path.dataset.key, points: readPath(path, x, y, width, height) }));
     const box = { x: Number(plot.getAttribute("x")), y: Number(plot.getAttribute("y")), width: width / 100, height: height / 100 };
     return { y, shown: y, box, paths, axes: plot.previousElementSibling };
   });
@@ -88,6 +87,10 @@ function limits(y, visible, linear, changed) { // of the y axis for the values s
   if (!changed || !visible.length || y.high === 190) return y;
   const low = Math.min(...visible), high = Math.max(...visible);
   if (y.log && !linear) return { log: true, low: Math.max(low / 1.3, high * y.low / y.high), high: high * 1.5 };
+  if (!y.log && (y.low > 0 || y.high < 0)) { // the axis does not include zero
+    const margin = 0.06 * (high - low || y.high - y.low);
+    return { log: false, low: low - margin, high: high + margin };
+  }
   const room = 0.06 * (Math.max(high, 0) - Math.min(low, 0) || 1);
   return { log: false, low: low < 0 ? low - room : 0, high: Math.max(high, 0) + room };
 }
@@ -99,9 +102,8 @@ function curvePath(panel, curve, x, y, box) {
     const across = 100 * box.width * part(x, convert(panel, point[0])), up = 100 * box.height * (1 - part(y, point[1]));
     if (curve.mark) return `M${across} 0V${100 * box.height}`;
     if (!Number.isFinite(across) || !Number.isFinite(up)) { open = false; continue; }
-    const side = curve.dots ? Number(curve.path.getAttribute("stroke-width")) : 0;
-    out += `${open ? "L" : "M"}${(across - side / 2).toFixed(0)} ${Math.max(Math.min(up, 1e6), -1e6).toFixed(0)}${side ? `h${side}` : ""}`;
-    open = !curve.dots;
+    out += `${open ? "L" : "M"}${across.toFixed(0)} ${Math.max(Math.min(up, 1e6), -1e6).toFixed(0)}${curve.marker}`;
+    open = !curve.marker;
   }
   return out;
 }
@@ -112,8 +114,8 @@ function interpolate(panel, plot, curve, at) { // value of a curve at x, straigh
     if (!a || !b) continue;
     const [first, second] = [convert(panel, a[0]), convert(panel, b[0])];
     if ((at - first) * (at - second) > 0 || first === second) continue;
-    const share = (at - first) / (second - first);
-    return plot.y.log ? a[1] * (b[1] / a[1]) ** share : a[1] + share * (b[1] - a[1]);
+    const fraction = (at - first) / (second - first);
+    return plot.y.log ? a[1] * (b[1] / a[1]) ** fraction : a[1] + fraction * (b[1] - a[1]);
   }
   return null;
 }
@@ -132,9 +134,10 @@ function makeChart(chart) {
     for (const panel of panels) {
       panel.shownUnit = state.unit;
       panel.linear = state.linear;
-      panel.changed = state.linear || state.range || state.unit !== panel.unit;
+      const range = state.range?.axis === panel.svg.dataset.x ? state.range : null; // panels with the same axis zoom together
+      panel.changed = state.linear || range || state.unit !== panel.unit;
       const own = state.unit === panel.unit, [low, high] = own ? [panel.x.low, panel.x.high] : RANGES[state.unit] || [panel.x, panel.x].map((a, n) => convert(panel, n ? a.high : a.low));
-      panel.shown = { log: own ? panel.x.log : state.unit === "Hz", low, high, ...state.range };
+      panel.shown = { log: own ? panel.x.log : state.unit === "Hz", low, high, ...range };
       if (panel.shown.log && panel.shown.low <= 0) panel.shown.low = panel.shown.high / 300;
       drawPanel(panel);
     }
@@ -169,13 +172,13 @@ function makeChart(chart) {
   function show(panel, p, from = null) {
     const at = value(panel.shown, p), unit = panel.shownUnit, [title] = [panel.svg.querySelector(".title").textContent];
     const words = unit === "s" ? `${digits(at)} s` : unit ? `${digits(at)} ${unit}, ${digits(1 / TO_HERTZ[unit](at))} s` : `${panel.x.label.split(" [")[0]} ${digits(at, 5)}`;
-    const rows = panel.plots.map((plot) => plot.paths.filter((c) => !c.mark && !c.dots && !c.area).map((curve) => {
+    const rows = panel.plots.map((plot) => plot.paths.filter((c) => !c.mark && !c.marker && !c.area).map((curve) => {
       const found = interpolate(panel, plot, curve, at);
       return found === null ? "" : `<div>${swatches[curve.key] || ""}<b>${digits(found)}</b> ${plot.y.high === 190 ? "°" : ""} ${curve.key ? names[curve.key].replace(/</g, "&lt;") : ""}</div>`;
     }).join("")).join("");
     tip.innerHTML = `<div class="where">${title.replace(/</g, "&lt;")} at ${words}</div>${rows}`;
     tip.hidden = false;
-    for (const other of panels) cross(other, p, from);
+    for (const other of panels) if (other.svg.dataset.x === panel.svg.dataset.x) cross(other, p, from);
     const frame = panel.svg.getBoundingClientRect(), home = chart.getBoundingClientRect();
     const left = frame.left - home.left + (p < 0.5 ? frame.width * (0.2 + 0.75 * p) + 14 : frame.width * (0.14 + 0.8 * p) - tip.offsetWidth - 14);
     tip.style.left = `${Math.min(Math.max(left, 0), Math.max(home.width - tip.offsetWidth, 0))}px`;
@@ -200,7 +203,7 @@ function makeChart(chart) {
 
   function zoom(panel, a, b) {
     const [low, high] = [value(panel.shown, Math.min(a, b)), value(panel.shown, Math.max(a, b))];
-    state.range = { low, high };
+    state.range = { low, high, axis: panel.svg.dataset.x };
     hide();
     redraw();
   }
@@ -227,4 +230,4 @@ function makeChart(chart) {
   }
 }
 
-document.querySelectorAll(".chart").forEach(makeChart);
+document.querySelectorAll(".chart:not(.static)").forEach(makeChart);

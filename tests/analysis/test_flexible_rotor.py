@@ -80,7 +80,7 @@ def test_a_study_without_flexible_rotor_has_no_such_comparison(oc4, oc4_loads):
 def test_tables_and_figure(comparison):
     assert "PtfmSurge" in comparison_table(comparison).column("Channel")
     assert len(whirl_table(comparison.whirling).rows) == 3
-    assert len(rotor_drawing(comparison).figure.axes) == 8  # four channels, to waves and to wind
+    assert len(rotor_drawing(comparison).figure.panels) == 8  # four channels, waves and wind
 
 
 def test_flapping_blades_have_the_equations_of_openfast(flexible, oc4_folder):

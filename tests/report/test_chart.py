@@ -1,10 +1,34 @@
 """Charts hold the data that they were given."""
 
 import re
+from xml.etree import ElementTree
 
 import numpy as np
+import pytest
 
-from fowtio.report.chart import Axis, Chart, Curve, Panel, Plot, chart_html, paths_of
+from fowtio.report.chart import (
+    BLUE,
+    Axis,
+    Chart,
+    Curve,
+    Panel,
+    Plot,
+    bars,
+    category_axis,
+    frequency_axis,
+    single_panel,
+)
+from fowtio.report.plot import chart_figure, save_figure
+from fowtio.report.svg import chart_html, chart_svg
+
+SVG = "{http://www.w3.org/2000/svg}"
+
+
+def paths_of(data):
+    """Yield the points (n, 2) of each line, or the centre of each marker, in SVG path data."""
+    for piece in data.split("M")[1:]:
+        numbers = piece.partition("m")[0].replace("l", " ").split()
+        yield np.cumsum(np.array(numbers, dtype=float).reshape(-1, 2), axis=0)
 
 
 def test_area_runs_along_its_upper_edge_and_back_along_the_lower_one():
@@ -20,3 +44,38 @@ def test_area_runs_along_its_upper_edge_and_back_along_the_lower_one():
     # points are whole hundredths of pixels of a plot 208 by 125 pixels
     np.testing.assert_allclose(pieces[0], [(0, 2), (1, 3), (1, 2), (0, 1), (0, 2)], atol=1e-3)
     np.testing.assert_allclose(pieces[1], [(3, 4), (4, 4), (4, 3), (3, 3), (3, 4)], atol=1e-3)
+
+
+@pytest.mark.parametrize("marker", [None, "circle", "square", "diamond", "triangle"])
+@pytest.mark.parametrize("log", [False, True])
+def test_both_renderers_draw_a_point_at_the_same_position(marker, log):
+    """The curve turns back at constant y, where no point may be omitted."""
+    curve = Curve(x=np.array([2, 9, 5, 3]), y=np.array([4, 4, 4, 7]), marker=marker, label="a")
+    axis = Axis(low=1, high=10, log=log, label="Length [m]")
+    chart = Chart(panels=[single_panel("", [curve], axis, axis)] * 4, columns=2)
+    root = ElementTree.fromstring(chart_svg(chart))
+    panel = root.findall(f"{SVG}svg")[-1]
+    plot = panel.find(f"{SVG}svg")
+    corner = [float(panel.get(key)) + float(plot.get(key)) for key in "xy"]
+    in_svg = corner + np.concatenate(list(paths_of(plot[0].get("d")))) / 100
+    figure = chart_figure(chart)
+    figure.set_dpi(96)
+    x, y = figure.axes[-1].transData.transform(figure.axes[-1].lines[0].get_xydata()).T
+    # SVG coordinates are rounded to 0.01 pixels
+    np.testing.assert_allclose(in_svg, np.c_[x, float(root.get("height")) - y], atol=0.01)
+
+
+def test_names_from_input_files_are_drawn_literally(tmp_path):
+    name = r"<b>$\unknown$ & 5"
+    drawn = bars(np.arange(3), [1, 2, 3], 0.5, name, BLUE)
+    chart = Chart(panels=[single_panel(name, [drawn], category_axis([name] * 3))])
+    texts = [text.text for text in ElementTree.fromstring(chart_svg(chart)).iter(f"{SVG}text")]
+    assert texts.count(name) == 5  # title, legend and three ticks
+    save_figure(chart, tmp_path / "a.png")  # matplotlib would reject the name as a formula
+
+
+def test_ticks_follow_the_limits_that_a_user_sets():
+    curve = Curve(x=np.array([0.01, 1.0]), y=np.ones(2))
+    (ax,) = chart_figure(Chart(panels=[single_panel("", [curve], frequency_axis(0.01, 1))])).axes
+    ax.set_xlim(0.11, 0.19)
+    assert [text.get_text() for text in ax.get_xticklabels()] == ["0.12", "0.14", "0.16", "0.18"]

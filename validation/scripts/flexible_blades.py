@@ -22,7 +22,7 @@ import fowtio
 from fowtio.analysis.rainflow import counted_equivalent
 from fowtio.formats.openfast.output import TimeSeries, read_timeseries
 from fowtio.report.chart import BLUE, INK
-from fowtio.report.style import RC
+from fowtio.report.plot import RC
 from fowtio.validation.results import Validation
 
 ROOT = Path(__file__).resolve().parents[2]

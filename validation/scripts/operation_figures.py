@@ -10,7 +10,7 @@ import numpy as np
 
 import fowtio
 from fowtio.report.chart import BLUE, INK
-from fowtio.report.style import RC
+from fowtio.report.plot import RC
 from fowtio.validation.results import Validation
 
 ROOT = Path(__file__).resolve().parents[2]

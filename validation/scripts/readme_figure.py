@@ -9,7 +9,7 @@ import fowtio
 from fowtio.floater.scene import deck_scene
 from fowtio.floater.scene_drawing import draw_scene
 from fowtio.report.chart import BLUE, INK
-from fowtio.report.style import RC
+from fowtio.report.plot import RC
 
 ROOT = Path(__file__).resolve().parents[2]
 CHANNELS = {

@@ -9,7 +9,7 @@ import numpy as np
 from matplotlib.figure import Figure
 from mpl_toolkits.mplot3d.art3d import Poly3DCollection
 
-from fowtio.atomic import atomic_file, atomic_folder, output_folder, safe_name
+from fowtio.atomic import atomic_folder, output_folder, safe_name
 from fowtio.floater.bem.compare import Difference, compare
 from fowtio.floater.bem.database import read_plan, write_database
 from fowtio.floater.bem.family import DatabasePlan, solve_plan
@@ -21,11 +21,18 @@ from fowtio.formats.hydro.read import hydro_options, read_hydro
 from fowtio.formats.hydro.wamit import write_wamit
 from fowtio.formats.hydro.wamit_qtf import write_wamit_drift
 from fowtio.progress import log
-from fowtio.report.chart import INK
+from fowtio.report.chart import HALF, INK, Chart, Curve, linear_axis, single_panel
+from fowtio.report.plot import save_figure
 from fowtio.report.serialise import document
 from fowtio.report.terminal import show_rows
 from fowtio.study.hull import HullFile, read_hull
 from model.hydro.coefficients import HydroCoefficients
+
+COEFFICIENT_TITLES = {  # of surge, heave and pitch, in 10⁶ SI units
+    "added_mass": ("A11 [10³ t]", "A33 [10³ t]", "A55 [10³ t m²]"),
+    "damping": ("B11 [MN s/m]", "B33 [MN s/m]", "B55 [MN m s]"),
+    "excitation": ("|X1| [MN/m]", "|X3| [MN/m]", "|X5| [MN m/m]"),
+}
 
 
 def solve_hull_file(
@@ -195,25 +202,23 @@ def _summary(solution: BemSolution) -> list[tuple[str, str]]:
 
 def _draw_comparison(solution: BemSolution, reference: HydroCoefficients, path: Path) -> Path:
     """Draw added mass and damping of a solution and of its reference; return the path."""
-    figure = Figure(figsize=(11, 5.6), layout="constrained")
-    figure.suptitle(solution.hull.title, fontsize=10)
-    grid = figure.subplots(2, 3, sharex=True)
-    shown = reference.omega <= solution.hydro.omega[-1]
-    for column, k in zip(grid.T, (0, 2, 4), strict=True):
-        for axes, name, letter in zip(
-            column, ("added_mass", "radiation_damping"), "AB", strict=True
-        ):
-            theirs, ours = (getattr(h, name)[:, k, k] for h in (reference, solution.hydro))
-            axes.plot(reference.omega[shown], theirs[shown], color=INK, lw=1.0, label="reference")
-            axes.plot(solution.hydro.omega, ours, ".", color="C3", ms=4, label="fowtio")
-            unit = ("kg" if k < 3 else "kg m²") + ("/s" if letter == "B" else "")
-            axes.set_title(f"{letter}{k + 1}{k + 1} ({unit})", fontsize=9)
-            axes.tick_params(labelsize=7)
-            axes.grid(alpha=0.25)
-    grid[0, 0].legend(fontsize=8)
-    for axes in grid[1]:
-        axes.set_xlabel("frequency (rad/s)", fontsize=8)
-    return save_figure(figure, path)
+    hydro, panels = solution.hydro, []
+    shown = reference.omega <= hydro.omega[-1]
+    for part, expected, solved in (
+        ("added_mass", reference.added_mass, hydro.added_mass),
+        ("damping", reference.radiation_damping, hydro.radiation_damping),
+    ):
+        for k, title in zip((0, 2, 4), COEFFICIENT_TITLES[part], strict=True):
+            line, dots = 1e-6 * expected[shown, k, k], 1e-6 * solved[:, k, k]
+            curves = [
+                Curve(x=reference.omega[shown], y=line, label="reference", colour=INK, width=1.2),
+                Curve(x=hydro.omega, y=dots, label="fowtio", marker="circle", width=3),
+            ]
+            y = linear_axis([*line, *dots], zero=False)
+            panels.append(
+                single_panel(title, curves, "Frequency [rad/s]", y, width=HALF, height=190)
+            )
+    return save_figure(Chart(panels=panels, columns=3), path)
 
 
 def _draw_mesh(hull: HullFile, path: Path) -> Path:
@@ -231,13 +236,6 @@ def _draw_mesh(hull: HullFile, path: Path) -> Path:
     axes.locator_params(axis="z", nbins=4)
     axes.set_box_aspect(high - low)
     return save_figure(figure, path)
-
-
-def save_figure(figure: Figure, path: Path) -> Path:
-    """Write a figure."""
-    with atomic_file(path) as temporary:
-        figure.savefig(temporary, dpi=140)
-    return path
 
 
 def build_database(

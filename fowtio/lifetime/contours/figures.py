@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from dataclasses import replace
 
 import numpy as np
-from matplotlib import cm
-from matplotlib.axes import Axes as PaperAxes
-from matplotlib.colors import LogNorm, Normalize
+from matplotlib import colormaps
+from matplotlib.colors import LogNorm, Normalize, to_hex
 from matplotlib.figure import Figure
 from scipy.special import ndtr
 
@@ -18,6 +18,7 @@ from fowtio.lifetime.contours.tables import METHODS, PARAMETERS, label
 from fowtio.report.chart import (
     AMBER,
     BLUE,
+    FULL,
     GREY,
     INK,
     ORANGE,
@@ -27,8 +28,10 @@ from fowtio.report.chart import (
     Panel,
     Plot,
     linear_axis,
+    single_panel,
 )
-from fowtio.report.style import Drawing, grid
+from fowtio.report.plot import grid
+from fowtio.report.style import Drawing
 from model.metocean.joint_distribution import (
     UNITS,
     Variable,
@@ -60,30 +63,30 @@ def pair_drawings(study: PairStudy) -> Iterator[Drawing]:
 
 def _isolines(study: ContourStudy) -> Drawing:
     """Isolines in the plane of Tp and Hs, with the largest heights."""
-    figure, axes = grid(1, 1, width=7.5, height=4.2, top=0.35)
-    ax, speeds = axes[0, 0], [i.hub_wind_speed for i in study.isolines]
-    norm = Normalize(speeds[0], speeds[-1])
-    for item in study.isolines:
-        colour = cm.viridis(norm(item.hub_wind_speed))
-        ax.plot(item.line[:, 2], item.line[:, 1], color=colour, lw=1.1)
+    count, curves = len(study.isolines), []
+    labelled = np.linspace(0, count - 1, 6).round()
+    for k, item in enumerate(study.isolines):
+        colour = to_hex(colormaps["viridis"](k / count))
+        curves.append(
+            _isoline(item.line, f"{item.hub_wind_speed:g} m/s" if k in labelled else "", colour)
+        )
     for isolines, years, colour in (
         (study.isolines, f"{study.return_period:g} years", INK),
         (study.reference, "1 year", ORANGE),
     ):
         if isolines:
-            crests = [i.tp_at_max_hs for i in isolines], [i.max_hs for i in isolines]
-            style = {"color": colour, "lw": 0.9, "marker": "o", "ms": 3}
-            ax.plot(*crests, label=f"largest Hs, {years}", **style)
+            period, height = np.array([(i.tp_at_max_hs, i.max_hs) for i in isolines]).T
+            line = Curve(x=period, y=height, label=f"largest Hs, {years}", colour=colour, width=1.1)
+            curves += [replace(line, marker="circle", width=4), line]
     if study.worst is not None:
-        _, height, period = study.worst.state
+        _, height, period = np.reshape(study.worst.state, (3, 1))
         text = f"worst of {study.worst.channel}"
-        ax.plot(period, height, color=ORANGE, marker="*", ms=12, ls="", label=text)
-    ax.set_xlabel("Peak period [s]")
-    ax.set_ylabel("Significant wave height [m]")
-    ax.set_xlim(left=0)
-    ax.set_ylim(bottom=0)
-    ax.legend(loc="upper left")
-    colour_bar(ax, norm, "Wind speed at hub height [m/s]")
+        curves.append(
+            Curve(x=period, y=height, label=text, colour=ORANGE, marker="diamond", width=8)
+        )
+    x = linear_axis(np.concatenate([c.x for c in curves]), label="Peak period [s]")
+    panel = single_panel("Significant wave height [m]", curves, x, width=FULL, height=380)
+    figure = Chart(panels=[panel], columns=1)
     caption = (
         f"Isolines of the {study.return_period:g}-year contour surface at constant wind speed, "
         "with the states of "
@@ -92,34 +95,22 @@ def _isolines(study: ContourStudy) -> Drawing:
     return _drawing("isolines_plan", "Isolines", caption, figure)
 
 
-def colour_bar(ax: PaperAxes, norm: Normalize, text: str) -> None:
-    """Make room for a colour bar to the right of axes and draw it.
-
-    Parameters
-    ----------
-    norm : Normalize
-        Range of the colours.
-    text : str
-        Label with unit.
-    """
-    left, bottom, width, height = ax.get_position().bounds
-    ax.set_position([left, bottom, width - 0.11, height])
-    side = ax.figure.add_axes([left + width - 0.09, bottom, 0.016, height])
-    bar = ax.figure.colorbar(cm.ScalarMappable(norm=norm, cmap="viridis"), cax=side)
-    bar.set_label(text)
-    bar.outline.set_visible(False)
+def _isoline(line: np.ndarray, text: str, colour: str) -> Curve:
+    """Return Hs over Tp along a closed line (n, 3) of wind speed, Hs and Tp."""
+    _, height, period = np.concatenate([line, line[:1]]).T
+    return Curve(x=period, y=height, label=text, colour=colour, width=1.3)
 
 
 def _surface(study: ContourStudy) -> Drawing:
     """The contour surface in space."""
     figure = Figure(figsize=(7.5, 5.0))
-    ax = figure.add_axes([0.0, 0.0, 0.96, 1.08], projection="3d")
+    ax = figure.add_axes((0.0, 0.0, 0.96, 1.08), projection="3d")
     speed, height, period = np.moveaxis(study.surface, -1, 0)
     ax.plot_surface(
         period,
         height,
         speed,
-        facecolors=cm.viridis(Normalize(speed.min(), speed.max())(speed)),
+        facecolors=colormaps["viridis"](Normalize(speed.min(), speed.max())(speed)),
         rstride=1,
         cstride=1,
         lw=0,
@@ -149,25 +140,24 @@ def _panels(study: ContourStudy) -> Drawing:
         shown = [(f"{study.return_period:g} years", item, INK)]
         if item.hub_wind_speed in one_year:
             shown.append(("1 year", one_year[item.hub_wind_speed], BLUE))
-        curves = [c for text, i, colour in shown for c in _branches(i.line, text, colour)]
+        curves = [_isoline(i.line, text, colour) for text, i, colour in shown]
         crests = np.array([(i.tp_at_max_hs, i.max_hs) for _, i, _ in shown]).T
-        look = {"label": "largest Hs", "colour": ORANGE, "width": 5, "dots": True}
-        curves.append(Curve(x=crests[0], y=crests[1], **look))
+        curves.append(
+            Curve(
+                x=crests[0],
+                y=crests[1],
+                label="largest Hs",
+                colour=ORANGE,
+                width=5,
+                marker="circle",
+            )
+        )
         plot = Plot(curves=curves, y=y, height=110)
         panels.append(Panel(title=f"Hs [m] at {item.hub_wind_speed:g} m/s", x=x, plots=[plot]))
     caption = (
         "Isolines at every wind speed at hub height, with the states of largest significant height."
     )
     return _drawing("isolines_panels", "Isolines by wind speed", caption, Chart(panels=panels))
-
-
-def _branches(line: np.ndarray, text: str, colour: str) -> list[Curve]:
-    """Return the closed line (n, 3) of an isoline as a curve above and one below."""
-    start, end = int(np.argmin(line[:, 2])), int(np.argmax(line[:, 2]))
-    around = np.roll(line, -start, axis=0)
-    turn = (end - start) % len(line)
-    parts = around[: turn + 1], np.concatenate([around[turn:], around[:1]])
-    return [Curve(x=p[:, 2], y=p[:, 1], label=text, colour=colour, width=1.2) for p in parts]
 
 
 def _marginal(study: ContourStudy) -> Drawing:
@@ -181,8 +171,8 @@ def _marginal(study: ContourStudy) -> Drawing:
     if data is not None:
         count, edges = np.histogram(data, bins=60, density=True)
         steps = np.repeat(count, 2)
-        area = {"x": np.repeat(edges, 2)[1:-1], "low": 0 * steps, "label": "record"}
-        density.insert(0, Curve(y=steps, colour=GREY, **area))
+        sides = np.repeat(edges, 2)[1:-1]
+        density.insert(0, Curve(x=sides, y=steps, low=0 * steps, label="record", colour=GREY))
         exceeded = 1 - (np.arange(len(data)) + 0.5) / len(data)
         tail.append(Curve(x=data, y=exceeded, label="record, exceedance", colour=INK, width=1))
     axis = Axis(
@@ -221,12 +211,11 @@ def _conditionals(study: ContourStudy) -> Drawing:
         values = np.broadcast_to(parameters_at(variable, x)[parameter], x.shape)
         curves = [Curve(x=x, y=values, label="fit")]
         if classes is not None:
-            points = {"x": classes.centre, "y": classes.parameters[parameter]}
-            curves.append(Curve(**points, label="classes", colour=AMBER, width=5, dots=True))
+            dots = Curve(x=classes.centre, y=classes.parameters[parameter], marker="circle")
+            curves.append(replace(dots, label="classes", colour=AMBER, width=5))
         axis = Axis(low=0.0, high=top, label=f"{label(given)} [{UNITS.get(given, '')}]")
-        y = linear_axis(np.concatenate([c.y for c in curves]))
         title = f"{label(variable.name)}: {PARAMETERS.get(parameter, parameter)}"
-        panels.append(Panel(title=title, x=axis, plots=[Plot(curves=curves, y=y)]))
+        panels.append(single_panel(title, curves, axis))
     caption = "Parameters of the distributions of Hs and Tp as functions of the given quantity."
     return _drawing("fit_conditionals", "Conditional distributions", caption, Chart(panels=panels))
 
@@ -241,7 +230,7 @@ def _quantiles(fitted: RecordFit) -> Drawing:
         unit = "standard normal" if given else UNITS.get(item.variable.name, "")
         name = label(item.variable.name) + (f" given {label(given[0])}" if given else "")
         curves = [
-            Curve(x=ends, y=ends, label="alike", colour=GREY, width=1),
+            Curve(x=ends, y=ends, label="equality", colour=GREY, width=1),
             Curve(x=model, y=data, label="record"),
         ]
         x = Axis(low=ends[0], high=ends[1], label=f"Distribution [{unit}]")

@@ -3,15 +3,25 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
+from itertools import cycle
 
 import numpy as np
-from matplotlib.figure import Figure
 
-from fowtio.report.chart import COLOURS, GREY
-from fowtio.report.style import grid, legend
+from fowtio.report.chart import (
+    COLOURS,
+    FULL,
+    GREY,
+    PALE,
+    Chart,
+    Panel,
+    Plot,
+    bars,
+    category_axis,
+    linear_axis,
+)
 
 
-def cost_bars(accounts: Mapping[str, Mapping[str, float]]) -> Figure:
+def cost_bars(accounts: Mapping[str, Mapping[str, float]]) -> Chart:
     """Draw the cost of designs as stacked bars with their sums.
 
     Parameters
@@ -19,18 +29,12 @@ def cost_bars(accounts: Mapping[str, Mapping[str, float]]) -> Figure:
     accounts : mapping of str to mapping
         Cost of every item [EUR] by its name, of every design by its label.
     """
-    figure, axes = grid(1, 1, width=9.0, height=3.0, top=0.75)
-    ax, x, base = axes[0, 0], np.arange(len(accounts)), np.zeros(len(accounts))
-    handles = {}
-    for name, colour in zip(next(iter(accounts.values())), (*COLOURS, GREY), strict=False):
+    x, total, curves = np.arange(len(accounts)), np.zeros(len(accounts)), []
+    for name, colour in zip(next(iter(accounts.values())), cycle((*COLOURS, GREY, PALE))):
         cost = 1e-6 * np.array([items[name] for items in accounts.values()])
-        handles[name] = ax.bar(x, cost, 0.65, bottom=base, color=colour, lw=0)
-        base += cost
-    for place, total in zip(x, base, strict=True):
-        above = total + 0.01 * base.max()
-        ax.text(place, above, f"{total:.2f}", ha="center", va="bottom", fontsize=8)
-    ax.set_xticks(x, list(accounts))
-    ax.set(ylabel="Cost [M€]", ylim=(0, 1.1 * base.max()), xlim=(-0.6, len(accounts) - 0.4))
-    ax.grid(axis="x", visible=False)
-    legend(figure, list(handles.values()), list(handles), columns=3)
-    return figure
+        curves.append(bars(x, total + cost, 0.65, name, colour, bottom=total))
+        total += cost
+    sums = [(k, cost + 0.035 * total.max(), f"{cost:.2f}") for k, cost in enumerate(total)]
+    plot = Plot(curves=curves, y=linear_axis(total, margin=0.1), height=270, texts=sums)
+    panel = Panel(title="Cost [M€]", x=category_axis(list(accounts)), plots=[plot], width=FULL)
+    return Chart(panels=[panel], columns=1)

@@ -3,26 +3,47 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from itertools import cycle
+from textwrap import fill
+from typing import get_args
 
 import numpy as np
-from matplotlib.axes import Axes
+from matplotlib.cm import ScalarMappable
 from matplotlib.colors import LogNorm, Normalize
 
-from fowtio.lifetime.contours.figures import colour_bar
 from fowtio.lifetime.fatigue.design_loads import DesignLoads
 from fowtio.lifetime.fatigue.rainflow import RainflowCheck
 from fowtio.lifetime.fatigue.study import FatigueStudy
 from fowtio.lifetime.fatigue.tables import MEGA, speed_table
 from fowtio.lifetime.fatigue.ultimate import UltimateLoads
 from fowtio.lifetime.state_loads import TableLoads
-from fowtio.report.chart import AMBER, BLUE, COLOURS, GREY, INK, ORANGE
+from fowtio.report.chart import (
+    AMBER,
+    BLUE,
+    COLOURS,
+    FULL,
+    GREY,
+    INK,
+    ORANGE,
+    Axis,
+    Chart,
+    Curve,
+    Marker,
+    Panel,
+    bars,
+    category_axis,
+    horizontal_line,
+    linear_axis,
+    single_panel,
+)
+from fowtio.report.plot import grid
 from fowtio.report.quantities import panel_label
-from fowtio.report.style import Drawing, grid, legend
+from fowtio.report.style import Drawing
 from model.conventions import HOURS_PER_YEAR
 from model.loads.resultants import BASE_MOMENT, COMPONENTS, HEEL, NACELLE_ACCELERATION, OFFSET
 
+_WIDTH = 440.0  # of two panels in a row [px]
 _DESIGN = (OFFSET, HEEL, NACELLE_ACCELERATION, BASE_MOMENT, "RotSpeed", "RootMyb1")
-_MARKERS = "osD^vP"
 
 
 def drawings(study: FatigueStudy) -> Iterator[Drawing]:
@@ -39,56 +60,55 @@ def drawings(study: FatigueStudy) -> Iterator[Drawing]:
 
 
 def _design(study: FatigueStudy) -> Drawing:
-    """Extremes by design load case, and the wind speeds that tire each load."""
+    """Extremes by design load case, and the damage by wind speed."""
     names = study.design.channels
     shown = [k for k, n in enumerate(names) if n in _DESIGN or n.startswith("T[")]
-    figure, axes = grid(1, 2, width=9.5, height=0.5 + 0.28 * len(shown), top=0.55, between=1.0)
-    left, right = axes[0]
-    place = left.get_position()  # names need more room than numbers
-    left.set_position([place.x0 + 0.07, place.y0, place.width - 0.07, place.height])
-    _extremes(left, study.design, shown)
-    _tiring_winds(right, study, _tired(study.design, shown))
+    height = 40 + 20 * len(shown)
+    panels = [
+        _extremes(study.design, shown[::-1], height),
+        _damage_by_wind(study, _fatigue_channels(study.design, shown), height),
+    ]
+    figure = Chart(panels=panels, columns=2)
     caption = (
         "Left: extremes of every design load case, with their safety factors, over the largest. "
-        "Right: share of the wind speeds in the lifetime equivalent load."
+        "Right: contribution of each wind speed to the lifetime damage."
     )
     return Drawing(
         name="design", group="design", title="Design loads", caption=caption, figure=figure
     )
 
 
-def _extremes(ax: Axes, design: DesignLoads, shown: list[int]) -> None:
-    """Extremes of some channels in every design load case, over the largest."""
-    rows = np.arange(len(shown))[::-1]
+def _extremes(design: DesignLoads, shown: list[int], height: float) -> Panel:
+    """Extremes of some channels in every design load case, divided by the largest."""
     size = np.abs(np.where(design.extreme == 0, np.nan, design.extreme)[:, shown])
-    for j, name in enumerate(design.design_cases):
-        style = {"color": COLOURS[j % len(COLOURS)], "marker": _MARKERS[j % len(_MARKERS)]}
-        ax.plot(size[j] / np.nanmax(size, axis=0), rows, ms=5, ls="", label=f"DLC {name}", **style)
-    ax.set_yticks(rows, [panel_label(design.channels[k]) for k in shown])
-    ax.set_xlim(0, 1.05)
-    ax.set_xlabel("over the governing extreme")
-    ax.set_title("Extremes with safety factors")
-    if design.design_cases:
-        ax.legend(loc="lower left", fontsize=7.5)
+    ratio, rows = size / np.nanmax(size, axis=0, initial=0.0), np.arange(len(shown))
+    curves = [
+        Curve(x=x, y=rows, label=f"DLC {name}", colour=colour, marker=marker, width=6)
+        for name, x, colour, marker in zip(
+            design.design_cases, ratio, cycle(COLOURS), cycle(get_args(Marker))
+        )
+    ]
+    x = Axis(low=0.0, high=1.05, label="Fraction of the governing extreme")
+    y = category_axis([panel_label(design.channels[k]) for k in shown])
+    return single_panel("Extremes with safety factors", curves, x, y, width=_WIDTH, height=height)
 
 
-def _tiring_winds(ax: Axes, study: FatigueStudy, shown: list[int]) -> None:
-    """Share of the wind speeds in the damage of some channels."""
+def _damage_by_wind(study: FatigueStudy, shown: list[int], height: float) -> Panel:
+    """Contribution of each wind speed to the damage of some channels."""
     design, speeds = study.design, np.array([s.wind_speed for s in study.loads.states])
     edges = np.arange(0.0, max(float(speeds.max()), 2.0) + 2.0, 2.0)
+    curves = []
     for k, colour in zip(shown, COLOURS, strict=False):
-        share, _ = np.histogram(speeds, edges, weights=100 * design.share[:, k])
-        ax.stairs(share, edges, color=colour, lw=1.5, label=panel_label(design.channels[k]))
-    ax.set_xlabel("Wind speed at the hub [m/s]")
-    ax.set_ylabel("% of the damage")
-    ax.set_ylim(bottom=0)
-    ax.set_title("Wind speeds that cause the fatigue")
-    if shown:
-        ax.legend(loc="upper right")
+        percent, _ = np.histogram(speeds, edges, weights=100 * design.share[:, k])
+        steps, label = np.pad(np.repeat(percent, 2), 1), panel_label(design.channels[k])
+        curves.append(Curve(x=np.repeat(edges, 2), y=steps, label=label, colour=colour))
+    x = linear_axis(edges, label="Wind speed at the hub [m/s]")
+    y = linear_axis([c.y for c in curves])
+    return single_panel("Fraction of the damage [%]", curves, x, y, width=_WIDTH, height=height)
 
 
-def _tired(design: DesignLoads, shown: list[int]) -> list[int]:
-    """Return the places of tower-base moment, most loaded line and blade root, with fatigue."""
+def _fatigue_channels(design: DesignLoads, shown: list[int]) -> list[int]:
+    """Return the indices of tower-base moment, most loaded line and blade root, with fatigue."""
     lines = [k for k in shown if design.channels[k].startswith("T[")]
     worst = [max(lines, key=lambda k: design.equivalent[k])] if lines else []
     others = [k for k in shown if design.channels[k] in (BASE_MOMENT, "RootMyb1")]
@@ -96,29 +116,29 @@ def _tired(design: DesignLoads, shown: list[int]) -> list[int]:
 
 
 def _damage_around(study: FatigueStudy) -> Drawing:
-    """Damage around the tower seen from above, and by operating point."""
-    figure, axes = grid(1, 2, width=9.5, height=3.0, top=0.5, between=0.9)
-    place = axes[0, 0].get_position()
-    axes[0, 0].remove()
-    box = [place.x0 - 0.02, place.y0 - 0.02, place.width, place.height]
-    ax = figure.add_axes(box, projection="polar")
-    angle, damage = (np.append(x, x[0]) for x in (study.angles, study.tower.total))
-    ax.plot(angle, damage, color=BLUE)
-    ax.fill(angle, damage, color=BLUE, alpha=0.15)
-    ax.plot(angle[study.worst], damage[study.worst], color=ORANGE, marker="o", ms=5)
-    ax.set_xticks(np.radians([0, 90, 180, 270]), ["+x", "+y", "−x", "−y"])
-    ax.set_rlabel_position(45)
-    ax.tick_params(labelsize=8)
-    ax.tick_params(axis="x", pad=6)
-    sides = ("left", "center", "right", "center")
-    for text, side in zip(ax.get_xticklabels(), sides, strict=True):
-        text.set_horizontalalignment(side)
-    ax.set_title(f"Damage in {study.tower.years:g} years", pad=14)
-    _shares(axes[0, 1], study)
+    """Damage around the tower base, and by operating point."""
+    angle = np.degrees([*study.angles, study.angles[0] + 2 * np.pi])
+    damage, worst = np.append(study.tower.total, study.tower.total[0]), [study.worst]
+    curves = [
+        Curve(x=angle, y=damage, low=0 * damage, opacity=0.15),
+        Curve(x=angle, y=damage),
+        Curve(
+            x=angle[worst],
+            y=damage[worst],
+            label="worst point",
+            colour=ORANGE,
+            marker="circle",
+            width=6,
+        ),
+    ]
+    x = Axis(low=-8.0, high=368.0, step=90.0, label="Angle from +x towards +y [deg]")
+    around = single_panel(
+        f"Damage in {study.tower.years:g} years", curves, x, width=_WIDTH, height=220
+    )
+    figure = Chart(panels=[around, _damage_by_point(study)], columns=2)
     caption = (
-        "Fatigue damage around the tower base seen from above, without design factor, and its "
-        "share by operating "
-        "point."
+        "Fatigue damage around the tower base, without design factor, and the contribution of each "
+        "operating point."
     )
     return Drawing(
         name="damage_around",
@@ -129,21 +149,25 @@ def _damage_around(study: FatigueStudy) -> Drawing:
     )
 
 
-def _shares(ax: Axes, study: FatigueStudy) -> None:
-    """Share of every operating point in damage and time."""
+def _damage_by_point(study: FatigueStudy) -> Panel:
+    """Contribution of each operating point to damage and time."""
     table = speed_table(study)
     points = [t.removesuffix(" m/s") for t in table.column("Operating point")]
     labels = [p if p == "parked" else f"{float(p):.2g}" for p in points]
     time = 100 * np.array(table.column("Hours per year")) / HOURS_PER_YEAR
     x = np.arange(len(labels))
-    ax.bar(x - 0.2, table.column("Share of damage"), 0.4, color=BLUE, lw=0, label="of the damage")
-    ax.bar(x + 0.2, time, 0.4, color=GREY, lw=0, label="of the time")
-    ax.set_xticks(x, labels)
-    ax.set_xlabel("Operating point [m/s]")
-    ax.set_ylabel("%")
-    ax.grid(axis="x", visible=False)
-    ax.legend(loc="upper right")
-    ax.set_title("Share in the damage at the worst point")
+    curves = [
+        bars(
+            x - 0.2,
+            np.array(table.column("Share of damage")),
+            0.4,
+            "damage at the worst point",
+            BLUE,
+        ),
+        bars(x + 0.2, time, 0.4, "time", GREY),
+    ]
+    axis = category_axis(labels, "Operating point [m/s]")
+    return single_panel("Fraction of damage and time [%]", curves, axis, width=_WIDTH, height=220)
 
 
 def _damage_by_state(study: FatigueStudy) -> Drawing:
@@ -152,9 +176,12 @@ def _damage_by_state(study: FatigueStudy) -> Drawing:
     norm = LogNorm(damage.max() * 1e-4, damage.max())
     figure, axes = grid(1, 2, width=9.5, height=2.7, top=0.4, between=0.75)
     shown = damage > damage.max() * 1e-5
-    colours = {"c": np.maximum(damage[shown], norm.vmin), "norm": norm}
+    colours = {"c": damage[shown], "norm": norm}
     _scatter(axes[0], study.loads, shown, s=14, **colours)
-    colour_bar(axes[0, 1], norm, f"Damage in {study.tower.years:g} years")
+    label = f"Damage in {study.tower.years:g} years"
+    figure.colorbar(
+        ScalarMappable(norm, "viridis"), ax=axes[0], label=label, fraction=0.08, pad=0.02
+    )
     return Drawing(
         name="damage_by_state",
         group="fatigue",
@@ -197,24 +224,23 @@ def _scatter(axes: np.ndarray, loads: TableLoads, shown, **style) -> None:
 def _ultimate(loads: UltimateLoads) -> Drawing:
     """Ultimate loads relative to the long-term value."""
     shown = [k for k, n in enumerate(loads.channels) if n in COMPONENTS or n.startswith("T[")]
-    figure, axes = grid(1, 1, width=9.0, height=2.6, top=0.55)
-    ax, x = axes[0, 0], np.arange(len(shown))
+    x, rows = (
+        category_axis([fill(panel_label(loads.channels[k]), 12) for k in shown]),
+        np.arange(len(shown)),
+    )
     series = {
         "|μ| + σ": (loads.objective, GREY),
-        "expected largest, all states": (loads.expected, BLUE),
+        "expected maximum": (loads.expected, BLUE),
         "contour, expected": (loads.contour, AMBER),
         "contour, 90 %": (loads.contour_fractile, ORANGE),
     }
-    handles = {}
-    for j, (text, (values, colour)) in enumerate(series.items()):
-        ratio = values[shown] / loads.long_term[shown]
-        handles[text] = ax.bar(x + 0.2 * (j - 1.5), ratio, 0.19, color=colour, lw=0)
-    once = f"once in {loads.return_period:g} years over all states"
-    handles[once] = ax.axhline(1.0, color=INK, lw=1.0)
-    ax.set_xticks(x, [loads.channels[k] for k in shown])
-    ax.set_ylabel("over the long-term value")
-    ax.grid(axis="x", visible=False)
-    legend(figure, list(handles.values()), list(handles))
+    curves = [
+        bars(rows + 0.2 * (j - 1.5), values[shown] / loads.long_term[shown], 0.19, text, colour)
+        for j, (text, (values, colour)) in enumerate(series.items())
+    ]
+    curves.append(horizontal_line(x, 1.0, INK, label=f"once in {loads.return_period:g} years"))
+    panel = single_panel("Ratio to the long-term value", curves, x, width=FULL, height=230)
+    figure = Chart(panels=[panel], columns=1)
     caption = (
         "Ultimate loads by several definitions, over the value that is exceeded once in "
         f"{loads.return_period:g} "
@@ -227,21 +253,19 @@ def _ultimate(loads: UltimateLoads) -> Drawing:
 
 def _rainflow(check: RainflowCheck, method: str) -> Drawing:
     """Equivalent ranges of the spectral method over those of rainflow counting."""
-    figure, axes = grid(1, 1, width=5.0, height=3.6, top=0.35)
-    ax = axes[0, 0]
     counted, spectral = check.counted * MEGA, check.spectral * MEGA
-    top = 1.08 * max(counted.max(), spectral.max())
-    bounds = [0, 0.9 * top], [0, 1.1 * top]
-    ax.fill_between([0, top], *bounds, color=GREY, alpha=0.2, lw=0, label="± 10 %")
-    for j, (slope, colour) in enumerate(zip(check.slopes, (BLUE, AMBER, ORANGE), strict=True)):
-        style = {"color": colour, "marker": "o", "ms": 4, "ls": ""}
-        ax.plot(counted[:, j], spectral[:, j], label=f"m = {slope:g}", **style)
-    ax.plot([0, top], [0, top], color=INK, lw=0.8)
-    ax.set_xlim(0, top)
-    ax.set_ylim(0, top)
-    ax.set_xlabel("Rainflow [MPa]")
-    ax.set_ylabel("Spectral [MPa]")
-    ax.legend(loc="upper left")
+    ends = np.array([0.0, 1.08 * max(counted.max(), spectral.max())])
+    curves = [
+        Curve(x=ends, y=1.1 * ends, low=0.9 * ends, label="± 10 %", colour=GREY, opacity=0.2),
+        Curve(x=ends, y=ends, colour=INK, width=1.0),
+    ]
+    for slope, x, y, colour in zip(check.slopes, counted.T, spectral.T, cycle(COLOURS)):
+        curves.append(
+            Curve(x=x, y=y, label=f"m = {slope:g}", colour=colour, marker="circle", width=5)
+        )
+    axis = linear_axis(ends, margin=0.0)
+    panel = single_panel("Spectral [MPa]", curves, "Rainflow [MPa]", axis, width=_WIDTH, height=330)
+    figure = Chart(panels=[panel])
     caption = (
         f"Damage-equivalent stress ranges at 1 Hz at the worst point: {method} against rainflow "
         "counting of "

@@ -2,15 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from pathlib import Path
-from typing import TYPE_CHECKING
-
-import numpy as np
 
 from fowtio.alerts import show_alerts
-from fowtio.report.chart import Axis, Chart, Curve, Panel, Plot, line_style, log_axis
 from fowtio.report.document import Pictures, Section, write_document
 from fowtio.report.quantities import (
     EQUIVALENT_RANGES,
@@ -19,19 +15,15 @@ from fowtio.report.quantities import (
     channel_label,
     display_unit,
     dof_label,
-    panel_label,
     slug,
-    squared,
 )
 from fowtio.report.serialise import document
+from fowtio.report.style import Drawing
 from fowtio.report.table import ROW, Column, Table
 from fowtio.report.terminal import show_files, show_table
+from fowtio.results.charts import spectrum_chart, transfer_chart
 from fowtio.validation.compare.comparison import Comparison, StateComparison
 from fowtio.validation.compare.sources import FIGURES
-
-if TYPE_CHECKING:
-    from fowtio.report.curves import Curves
-    from fowtio.report.style import Drawing
 
 _HEADINGS = {
     "mean": "Mean",
@@ -157,7 +149,6 @@ def _with_differences(values: Sequence[float | None], scale: float = 0.0) -> lis
 
 def drawings(comparison: Comparison) -> Iterator[Drawing]:
     """Yield transfer functions and spectra of every state, a line for each source."""
-    from fowtio.report.style import Drawing
 
     for state in comparison.states:
         transfers = [side.transfer for side in state.sides if side.transfer is not None]
@@ -168,75 +159,15 @@ def drawings(comparison: Comparison) -> Iterator[Drawing]:
                 title=f"Motions and loads in waves: {state.name}",
                 caption="Per metre of wave amplitude, in the main heading. Of time series where "
                 f"half of the response or more is coherent with the waves.{_AVERAGED}",
-                figure=_transfer_chart(transfers),
+                figure=transfer_chart(transfers),
             )
         yield Drawing(
             name=f"spectra_{slug(state.name)}",
             group=state.name,
             title=f"Response spectra: {state.name}",
             caption=f"One-sided spectra.{_AVERAGED}",
-            figure=_spectrum_chart([side.spectra for side in state.sides]),
+            figure=spectrum_chart([side.spectra for side in state.sides]),
         )
-
-
-def _transfer_chart(curves: Sequence[Curves]) -> Chart:
-    """Return magnitudes above phases, a line for each source."""
-    from fowtio.report.curves import phase_of, unit_of
-
-    def plots(name: str) -> list[Plot]:
-        phases = _lines(curves, [phase_of(c.channel(name)) for c in curves], width=1.1)
-        return [
-            _magnitudes(curves, [np.abs(c.channel(name)) for c in curves]),
-            Plot(curves=phases, y=Axis(low=-190, high=190, step=180), height=50),
-        ]
-
-    return _chart(curves, "transfer", plots, lambda name: f"{unit_of(curves, name)[0]}/m")
-
-
-def _spectrum_chart(curves: Sequence[Curves]) -> Chart:
-    """Return spectra per Hz, a line for each source."""
-    from fowtio.report.curves import unit_of
-
-    def plots(name: str) -> list[Plot]:
-        factor = 2 * np.pi * unit_of(curves, name)[1]  # the channel has its unit once
-        return [_magnitudes(curves, [c.channel(name) * factor for c in curves], 4.5)]
-
-    return _chart(curves, "spectrum", plots, lambda name: f"{squared(unit_of(curves, name)[0])}/Hz")
-
-
-def _chart(
-    curves: Sequence[Curves],
-    kind: str,
-    plots: Callable[[str], list[Plot]],
-    unit: Callable[[str], str],
-) -> Chart:
-    """Return a panel for every channel worth drawing, over frequency."""
-    from fowtio.report.curves import frequency_span, shown_channels
-
-    shown = shown_channels(curves, (), "Hz", kind)
-    low, high = frequency_span(curves, shown, "Hz", True, kind)
-    x = Axis(low=low, high=high, log=True, label="Frequency [Hz]")
-    return Chart(
-        panels=[
-            Panel(title=f"{panel_label(name)} [{unit(name)}]", x=x, plots=plots(name))
-            for name in shown
-        ]
-    )
-
-
-def _magnitudes(
-    curves: Sequence[Curves], values: Sequence[np.ndarray], decades: float = 3.5
-) -> Plot:
-    return Plot(curves=_lines(curves, values), y=log_axis(np.concatenate(values), decades))
-
-
-def _lines(curves: Sequence[Curves], values: Sequence[np.ndarray], **look: float) -> list[Curve]:
-    """Return a line for each source, without those that lack the channel."""
-    return [
-        Curve(x=c.omega / (2 * np.pi), y=y, label=c.label, **line_style(n), **look)
-        for n, (c, y) in enumerate(zip(curves, values, strict=True))
-        if np.any(np.isfinite(y))
-    ]
 
 
 def write_comparison(

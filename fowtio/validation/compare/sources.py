@@ -17,7 +17,7 @@ from fowtio.formats.raft import RAFT_SPECTRA, ResponseSpectra
 from fowtio.formats.results import RESULTS
 from fowtio.formats.series import SERIES_CSV, SERIES_NETCDF
 from fowtio.progress import log, prefixed
-from fowtio.report.curves import Curves
+from fowtio.results.charts import Curves
 from fowtio.results.study_results import run_study
 from fowtio.validation.reference.records import WAVE, WIND, find_channel, in_si
 from model.describe import brief_repr

@@ -1,0 +1,264 @@
+"""Charts as matplotlib figures, for PNG files and notebooks, without pyplot or global state.
+
+Maps and 3D views, which are not charts, use `RC` and `grid` for the same appearance.
+"""
+
+from __future__ import annotations
+
+import io
+from collections.abc import Sequence
+from dataclasses import replace
+from itertools import groupby
+from pathlib import Path
+from typing import Any
+
+import matplotlib as mpl
+import numpy as np
+from matplotlib.artist import Artist
+from matplotlib.axes import Axes
+from matplotlib.axis import Axis as FigureAxis
+from matplotlib.figure import Figure
+from matplotlib.ticker import FuncFormatter, Locator, NullLocator
+
+from fowtio.atomic import atomic_file
+from fowtio.report.chart import (
+    DASHED,
+    FONT_SIZE,
+    GREY,
+    GRID,
+    INK,
+    TITLE_SIZE,
+    X_TICK_COUNT,
+    Axis,
+    Chart,
+    Curve,
+    Panel,
+    Plot,
+)
+
+DPI = 150
+_PIXELS_PER_INCH = 96  # of a page
+_POINTS = 72 / _PIXELS_PER_INCH  # per pixel
+_MARKERS = {"circle": "o", "square": "s", "diamond": "D", "triangle": "^"}
+RC: dict[Any, Any] = {
+    "font.family": "sans-serif",
+    "font.sans-serif": ["DejaVu Sans"],
+    "font.size": 9,
+    "axes.titlesize": 9.5,
+    "axes.labelsize": 9,
+    "xtick.labelsize": 8,
+    "ytick.labelsize": 8,
+    "legend.fontsize": 8.5,
+    "axes.linewidth": 0.7,
+    "axes.edgecolor": GREY,
+    "axes.labelcolor": INK,
+    "text.color": INK,
+    "xtick.color": GREY,
+    "ytick.color": GREY,
+    "xtick.labelcolor": INK,
+    "ytick.labelcolor": INK,
+    "xtick.major.width": 0.7,
+    "ytick.major.width": 0.7,
+    "xtick.major.size": 3,
+    "ytick.major.size": 3,
+    "xtick.minor.size": 0,
+    "ytick.minor.size": 0,
+    "axes.grid": True,
+    "grid.color": GRID,
+    "grid.linewidth": 0.7,
+    "axes.axisbelow": True,
+    "lines.linewidth": 1.5,
+    "lines.solid_capstyle": "round",
+    "legend.frameon": False,
+    "axes.spines.top": False,
+    "axes.spines.right": False,
+    "figure.facecolor": "white",
+    "svg.fonttype": "none",
+    "axes.titlelocation": "left",
+    "axes.titlepad": 5,
+    "axes.titley": 1.0,
+    "path.simplify_threshold": 0.2,
+    "axes.unicode_minus": True,
+}
+_CHART_RC = RC | {
+    **dict.fromkeys(
+        ("font.size", "axes.labelsize", "xtick.labelsize", "ytick.labelsize", "legend.fontsize"),
+        FONT_SIZE * _POINTS,
+    ),
+    "axes.titlesize": TITLE_SIZE * _POINTS,
+    "axes.titlepad": 10 * _POINTS,
+    "axes.spines.left": False,
+    "axes.spines.bottom": False,
+    "xtick.bottom": False,
+    "ytick.left": False,
+    "xtick.major.size": 0,
+    "ytick.major.size": 0,
+    "lines.scale_dashes": False,
+    "text.parse_math": False,  # names from input files may contain dollar signs
+}
+
+
+class NotebookFigure(Figure):
+    """A figure that notebooks show without pyplot."""
+
+    def _repr_png_(self) -> bytes:
+        stream = io.BytesIO()
+        with mpl.rc_context(RC):
+            self.savefig(stream, format="png", dpi=DPI)
+        return stream.getvalue()
+
+
+def chart_figure(chart: Chart) -> Figure:
+    """Draw a chart in the layout of its SVG image, with one `Axes` for each plot."""
+    layout, artists = chart.layout(), {}
+    size = np.array([layout.width, layout.height])
+    with mpl.rc_context(_CHART_RC):
+        figure = NotebookFigure(figsize=tuple(size / _PIXELS_PER_INCH))
+        for panel, (x, y) in zip(chart.panels, layout.panels, strict=True):
+            for plot, top in zip(panel.plots, panel.tops, strict=True):
+                corner = x + panel.left, layout.height - y - top - plot.height
+                ax = figure.add_axes(
+                    tuple(np.ravel([corner, (panel.plot_width, plot.height)] / size))
+                )
+                _draw_axes(ax, panel, plot)
+                artists |= {curve: _draw_curve(ax, curve) for curve in plot.curves}
+                _annotate(ax, panel, plot)
+        for y, row in groupby(layout.legend, key=lambda curve: layout.legend[curve][1]):
+            curves = list(row)
+            figure.legend(
+                [artists[curve] for curve in curves],
+                [curve.label for curve in curves],
+                loc="center left",
+                bbox_to_anchor=(0, 1 - y / layout.height),
+                ncols=len(curves),
+                columnspacing=1.6,
+            )
+    return figure
+
+
+def save_figure(figure: Chart | Figure, path: Path) -> Path:
+    """Write an image in the format of the path's suffix, completely or not at all."""
+    drawn = chart_figure(figure) if isinstance(figure, Chart) else figure
+    with mpl.rc_context(RC), atomic_file(path) as temporary:
+        drawn.savefig(temporary, dpi=DPI)
+    return path
+
+
+class _Ticks(Locator):
+    """The ticks of a chart's axis, which follow the limits if a user changes them."""
+
+    def __init__(self, target: FigureAxis, source: Axis, count: int):
+        self._target, self._source, self._count = target, source, count
+
+    def _ticks(self) -> dict[float, str]:
+        low, high = sorted(self._target.get_view_interval())
+        log = self._target.get_scale() == "log"
+        return dict(replace(self._source, low=low, high=high, log=log).ticks(self._count))
+
+    def __call__(self) -> list[float]:
+        return list(self._ticks())
+
+    def text(self, value: float, position: int | None) -> str:
+        return self._ticks().get(value, f"{value:g}")
+
+
+def _draw_axes(ax: Axes, panel: Panel, plot: Plot) -> None:
+    if panel.x.log:
+        ax.set_xscale("log", nonpositive="mask")
+    if plot.y.log:
+        ax.set_yscale("log", nonpositive="mask")
+    ax.set(xlim=(panel.x.low, panel.x.high), ylim=(plot.y.low, plot.y.high))
+    for target, source, count in (
+        (ax.xaxis, panel.x, X_TICK_COUNT),
+        (ax.yaxis, plot.y, plot.tick_count),
+    ):
+        ticks = _Ticks(target, source, count)
+        target.set_major_locator(ticks)
+        target.set_major_formatter(FuncFormatter(ticks.text))
+        target.set_minor_locator(NullLocator())
+    if panel.x.categories:
+        ax.xaxis.grid(False)
+        ax.set_xticks(range(len(panel.x.categories)), panel.x.categories)
+    if plot is panel.plots[0]:
+        ax.set_title(panel.title, x=-panel.left / panel.plot_width)
+    if plot is panel.plots[-1]:
+        ax.set_xlabel(panel.x.label)
+    else:
+        ax.tick_params(labelbottom=False)
+    ax.set_ylabel(plot.y.label)
+    ax.xaxis.set_label_coords(0.5, (13 - panel.bottom) / plot.height)
+    ax.yaxis.set_label_coords((12 - panel.left) / panel.plot_width, 0.5)
+
+
+def _draw_curve(ax: Axes, curve: Curve) -> Artist:
+    width = curve.width * _POINTS
+    style: dict[str, Any] = {"color": curve.colour, "label": curve.label, "zorder": 2}
+    if curve.low is not None:
+        return ax.fill_between(curve.x, curve.low, curve.y, alpha=curve.opacity, lw=0, **style)
+    if curve.marker:
+        style |= {"ls": "", "marker": _MARKERS[curve.marker], "ms": width, "mew": _POINTS}
+        style["mfc"] = "none" if curve.hollow else curve.colour
+    else:
+        style |= {"lw": width, "ls": _dashes(curve.dash)}
+    return ax.plot(curve.x, curve.y, **style)[0]
+
+
+def _dashes(dash: str) -> str | tuple[float, list[float]]:
+    return (0, [float(length) * _POINTS for length in dash.split()]) if dash else "-"
+
+
+def _annotate(ax: Axes, panel: Panel, plot: Plot) -> None:
+    for x, colour in panel.marks:
+        ax.axvline(x, color=colour, lw=0.8 * _POINTS, ls=_dashes(DASHED), zorder=1)
+    for x, y, text in plot.texts:
+        ax.text(x, y, text, ha="center", va="center_baseline")
+    if plot.note:
+        corner = 1 - 3 / panel.plot_width, 1 - 12 / plot.height
+        ax.text(*corner, plot.note, ha="right", transform=ax.transAxes)
+
+
+def grid(
+    rows: int,
+    columns: int,
+    *,
+    width: float = 11.0,
+    height: float = 1.9,
+    ratios: Sequence[float] = (1.0,),
+    gaps: Sequence[float] = (0.5,),
+    top: float = 0.55,
+    between: float = 0.65,
+) -> tuple[Figure, np.ndarray]:
+    """Return a figure and its axes, with margins in inches instead of a layout engine.
+
+    Parameters
+    ----------
+    width : float
+        Width of the figure [in].
+    height : float
+        Height of a row of ratio 1 [in].
+    ratios, gaps : sequence of float
+        Heights of the rows, and gaps below them [in]; both are repeated.
+    top, between : float
+        Margin at the top and gap between columns [in].
+
+    Returns
+    -------
+    figure : Figure
+    axes : (rows, columns) array of Axes
+    """
+    left, right, bottom = 0.7, 0.22, 0.5
+    heights = [height * ratios[i % len(ratios)] for i in range(rows)]
+    below = [gaps[i % len(gaps)] for i in range(rows - 1)] + [bottom]
+    total = top + sum(heights) + sum(below)
+    figure = NotebookFigure(figsize=(width, total))
+    wide = (width - left - right - between * (columns - 1)) / columns
+    axes = np.empty((rows, columns), dtype=object)
+    y = total - top
+    for i in range(rows):
+        y -= heights[i]
+        for j in range(columns):
+            axes[i, j] = figure.add_axes(
+                ((left + j * (wide + between)) / width, y / total, wide / width, heights[i] / total)
+            )
+        y -= below[i]
+    return figure, axes

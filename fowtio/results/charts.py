@@ -1,0 +1,218 @@
+"""Transfer functions and spectra of several results on the same axes."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import dataclass, field
+
+import numpy as np
+
+from fowtio.report.chart import (
+    PALE,
+    PHASE,
+    Axis,
+    Chart,
+    Curve,
+    Panel,
+    Plot,
+    line_style,
+    linear_axis,
+    log_axis,
+    without_jumps,
+)
+from fowtio.report.quantities import (
+    CHANNEL_DOFS,
+    display_unit,
+    panel_label,
+    squared,
+    tension_channels,
+    worth_drawing,
+)
+from model.describe import brief_repr
+
+_MAIN = ("PtfmSurge", "PtfmSway", "PtfmHeave", "PtfmRoll", "PtfmPitch", "PtfmYaw")
+_LOADS = ("NcIMUTAxs", "TwrBsMyt")
+_MAX_PERIOD = 40.0  # s; longer periods hold no wave energy
+TRANSFER_DECADES, SPECTRUM_DECADES = 3.5, 4.5  # shown on logarithmic axes
+_LABELS = {"Hz": "Frequency [Hz]", "rad/s": "Frequency [rad/s]", "s": "Period [s]"}
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class Curves:
+    """Transfer functions or spectra of one result.
+
+    Attributes
+    ----------
+    label : str
+        Name in the legend.
+    omega : (n) array
+        [rad/s]
+    names, units : (c) tuple of str
+        Channels by OpenFAST's names, and their SI units.
+    values : (n, c) array
+        Complex transfer functions, or spectra per rad/s; not-a-number where unknown.
+    natural : mapping of str to float
+        Natural frequencies [rad/s] by degree of freedom.
+    """
+
+    label: str
+    omega: np.ndarray
+    names: tuple[str, ...]
+    units: tuple[str, ...]
+    values: np.ndarray
+    natural: Mapping[str, float] = field(default_factory=dict)
+
+    __repr__ = brief_repr
+
+    def channel(self, name: str) -> np.ndarray:
+        """Return the values (n) of a channel in its engineering unit, not-a-number without it."""
+        if name not in self.names:
+            return np.full(len(self.omega), np.nan)
+        k = self.names.index(name)
+        return self.values[:, k] * display_unit(self.units[k])[1]
+
+
+def transfer_chart(
+    curves: Sequence[Curves],
+    channels: Sequence[str] | str = (),
+    *,
+    per: str = "m",
+    over: str = "Hz",
+    log: bool = True,
+) -> Chart:
+    """Return the magnitudes of transfer functions above their phases, one line for each result.
+
+    Parameters
+    ----------
+    channels : sequence of str, or str
+        By default the main channels that are not negligible.
+    per : str
+        Unit of the input.
+    over : str
+        Horizontal axis: "Hz", "rad/s" or "s" (period).
+    log : bool
+        Whether the axes are logarithmic.
+
+    Raises
+    ------
+    ValueError
+        A channel or the axis is unknown.
+    """
+    units = _channel_units(curves, channels, lambda values, omega: values.max())
+    x = _x_axis(curves, list(units), over, log, 10**-TRANSFER_DECADES if log else 1e-2)
+    panels = []
+    for name, (unit, _) in units.items():
+        magnitudes = _lines(curves, [np.abs(c.channel(name)) for c in curves], over)
+        phases = _lines(curves, [_phase(c.channel(name)) for c in curves], over, width=1.1)
+        plots = [_plot(magnitudes, x, TRANSFER_DECADES), Plot(curves=phases, y=PHASE, height=50)]
+        title = f"{panel_label(name)} [{unit}/{per}]"
+        panels.append(Panel(title=title, x=x, plots=plots, marks=_marks(curves, name, over)))
+    return Chart(panels=panels)
+
+
+def spectrum_chart(
+    curves: Sequence[Curves],
+    channels: Sequence[str] | str = (),
+    *,
+    over: str = "Hz",
+    log: bool = True,
+) -> Chart:
+    """Return spectra per Hz, or per rad/s over that axis; the arguments of `transfer_chart`."""
+    units = _channel_units(
+        curves, channels, lambda values, omega: np.trapezoid(values, omega) ** 0.5
+    )
+    x = _x_axis(curves, list(units), over, log, 10**-SPECTRUM_DECADES if log else 1e-3)
+    per, bandwidth = ("(rad/s)", 1.0) if over == "rad/s" else ("Hz", 2 * np.pi)
+    panels = []
+    for name, (unit, factor) in units.items():  # `channel` has applied the factor once
+        lines = _lines(curves, [c.channel(name) * factor * bandwidth for c in curves], over)
+        plots = [_plot(lines, x, SPECTRUM_DECADES)]
+        title = f"{panel_label(name)} [{squared(unit)}/{per}]"
+        panels.append(Panel(title=title, x=x, plots=plots, marks=_marks(curves, name, over)))
+    return Chart(panels=panels)
+
+
+def _channel_units(
+    curves: Sequence[Curves],
+    channels: Sequence[str] | str,
+    amplitude: Callable[[np.ndarray, np.ndarray], float],
+) -> dict[str, tuple[str, float]]:
+    """Return the channels to draw, with their engineering units and conversion factors.
+
+    By default, `amplitude(values, omega)` in SI units decides which channels are negligible.
+    """
+    units = {name: unit for c in curves for name, unit in zip(c.names, c.units, strict=True)}
+    shown = [channels] if isinstance(channels, str) else list(channels)
+    if unknown := [name for name in shown if name not in units]:
+        raise ValueError(f"no channel {unknown[0]!r}; there are {', '.join(units)}")
+    if not shown:
+        size = dict.fromkeys(units, 0.0)
+        for c in curves:
+            for name, values in zip(c.names, np.nan_to_num(np.abs(c.values)).T, strict=True):
+                size[name] = max(size[name], amplitude(values, c.omega))
+        lines = [list(units)[k] for k in tension_channels(list(units))]
+        main = [name for name in (*_MAIN, *_LOADS) if name in units]
+        main += sorted(lines, key=lambda name: -size[name])[:1]
+        kept = worth_drawing(
+            main, [units[name] for name in main], np.array([size[name] for name in main])
+        )
+        shown = [main[k] for k in kept] or main[:1]
+    return {name: display_unit(units[name]) for name in shown}
+
+
+def _x_axis(
+    curves: Sequence[Curves], channels: Sequence[str], over: str, log: bool, threshold: float
+) -> Axis:
+    """Return the range in which any channel exceeds a fraction `threshold` of its maximum."""
+    if over not in _LABELS:
+        raise ValueError(f"over={over!r}: expected {', '.join(map(repr, _LABELS))}")
+    inside = []
+    for name in channels:
+        values = [np.nan_to_num(np.abs(c.channel(name))) for c in curves]
+        largest = max(float(v.max()) for v in values) or 1.0
+        inside += [c.omega[v >= threshold * largest] for c, v in zip(curves, values, strict=True)]
+    omega = np.unique(np.concatenate(inside))
+    omega = omega if len(omega) > 1 else curves[0].omega
+    natural = [w for c in curves for w in c.natural.values() if w > 1e-6]
+    first = max(omega[0], 0.1 * min(natural, default=0.0))
+    low, high = sorted(_converted(np.array([first, omega[-1]]), over))
+    if over == "s" and low < _MAX_PERIOD:
+        high = min(high, _MAX_PERIOD)
+    return Axis(low=low if log else 0.0, high=high, log=log, label=_LABELS[over])
+
+
+def _converted(omega: np.ndarray, over: str) -> np.ndarray:
+    """Return frequencies [rad/s] in the unit of the horizontal axis."""
+    if over == "s":
+        return 2 * np.pi / np.maximum(omega, 1e-9)
+    return omega if over == "rad/s" else omega / (2 * np.pi)
+
+
+def _phase(values: np.ndarray) -> np.ndarray:
+    """Return the phase [deg], or NaN where it is unknown or the magnitude is negligible."""
+    size = np.nan_to_num(np.abs(values))
+    known = np.iscomplexobj(values) & (size > 1e-4 * size.max())
+    return without_jumps(np.where(known, np.degrees(np.angle(values)), np.nan))
+
+
+def _lines(
+    curves: Sequence[Curves], values: Sequence[np.ndarray], over: str, width: float = 1.5
+) -> list[Curve]:
+    return [
+        Curve(x=_converted(c.omega, over), y=y, label=c.label, width=width, **line_style(n))
+        for n, (c, y) in enumerate(zip(curves, values, strict=True))
+    ]
+
+
+def _plot(lines: Sequence[Curve], x: Axis, decades: float) -> Plot:
+    """Return lines with a y axis of the same kind as the x axis, for the visible values."""
+    visible = np.concatenate([c.y[(c.x >= x.low) & (c.x <= x.high)] for c in lines])
+    return Plot(curves=lines, y=log_axis(visible, decades) if x.log else linear_axis(visible))
+
+
+def _marks(curves: Sequence[Curves], channel: str, over: str) -> list[tuple[float, str]]:
+    """Return all natural frequencies of the first result, and the channel's own of each result."""
+    dof = CHANNEL_DOFS.get(channel, "")
+    marks = [(omega, PALE) for omega in curves[0].natural.values()]
+    marks += [(c.natural.get(dof, 0.0), line_style(n)["colour"]) for n, c in enumerate(curves)]
+    return [(float(_converted(np.array(w), over)), colour) for w, colour in marks if w > 1e-6]
