@@ -1,24 +1,19 @@
-"""Alerts: what is wrong, doubtful or worth knowing about a result, for the terminal, the report and
-JSON.
-"""
+"""Alerts: errors, warnings and notes about a model or its results."""
 
 from __future__ import annotations
 
 import re
-import textwrap
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable
 from dataclasses import dataclass
 from html import escape
 from pathlib import Path
 
 from fowtio.errors import CheckError
-from fowtio.report.terminal import terminal_width
 
 ERROR, WARNING, INFO = "error", "warning", "info"
 SEVERITIES = (ERROR, WARNING, INFO)
 PASSED, ATTENTION, FAILED = "passed", "attention", "failed"
-_SIGNS = {PASSED: "✓", ATTENTION: "▲", FAILED: "✕"}
-_SIGN_OF = {ERROR: _SIGNS[FAILED], WARNING: _SIGNS[ATTENTION]}
+SIGNS = {PASSED: "✓", ATTENTION: "▲", FAILED: "✕"}
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -68,13 +63,13 @@ class Verdict:
     reason: str = ""
 
     def __str__(self) -> str:
-        return f"{_SIGNS[self.result]} {self.result}"
+        return f"{SIGNS[self.result]} {self.result}"
 
     def _repr_html_(self) -> str:
         """The verdict with a sign and a colour."""
         reason = f" <span>{escape(self.reason)}</span>" if self.reason else ""
         return (
-            f'<p class="verdict {self.result}"><b aria-hidden="true">{_SIGNS[self.result]}</b>'
+            f'<p class="verdict {self.result}"><b aria-hidden="true">{SIGNS[self.result]}</b>'
             f"<strong>{escape(self.title)}</strong>{reason}</p>"
         )
 
@@ -154,56 +149,3 @@ def without_values(message: str) -> str:
 def notes_of(alerts: Iterable[Alert]) -> list[str]:
     """Return the texts of alerts that are neither errors nor warnings."""
     return [str(a) for a in alerts if a.severity == INFO]
-
-
-def show_alerts(alerts: Sequence[Alert], *, left_out: bool = True) -> None:
-    """Print errors and warnings in a box; nothing without any.
-
-    Parameters
-    ----------
-    left_out : bool
-        Whether states with an error have no statistics.
-    """
-    serious = [a for a in by_severity(alerts) if a.severity != INFO]
-    if not serious:
-        return
-    width = terminal_width()
-    print(f"┌─ Alerts {'─' * (width - 10)}")
-    for alert in serious:
-        head = f"│ {alert.severity.upper():7} "
-        lines = textwrap.wrap(f"{alert} [{alert.code}]", width - len(head)) or [""]
-        print(head + lines[0])
-        for line in lines[1:]:
-            print("│".ljust(len(head)) + line)
-    failed = dict.fromkeys(state for a in serious if a.severity == ERROR for state in a.states)
-    if failed and left_out:
-        text = f"No statistics for {', '.join(failed)}."
-        print("\n".join(f"│ {line}" for line in textwrap.wrap(text, width - 2)))
-    print(f"└{'─' * (width - 1)}")
-
-
-def alerts_html(alerts: Sequence[Alert]) -> str:
-    """Return alerts as HTML, notes folded.
-
-    Returns
-    -------
-    str
-        Empty without alerts.
-    """
-    ordered = by_severity(alerts)
-    serious = [a for a in ordered if a.severity != INFO]
-    notes = [a for a in ordered if a.severity == INFO]
-    out = ""
-    if serious:
-        rows = "".join(
-            f'<li class="{a.severity}"><strong><b aria-hidden="true">{_SIGN_OF[a.severity]}</b> '
-            f"{a.severity.capitalize()}.</strong> "
-            f"{escape(str(a))} <code>{escape(a.code)}</code></li>"
-            for a in serious
-        )
-        out += f'<ul class="serious">{rows}</ul>'
-    if notes:
-        rows = "".join(f"<li>{escape(str(a))}</li>" for a in notes)
-        title = counted(len(notes), "note")
-        out += f"<details><summary>{title}</summary><ul>{rows}</ul></details>"
-    return out

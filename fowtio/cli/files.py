@@ -1,16 +1,19 @@
 """Commands that write studies, and check and convert files."""
 
+from dataclasses import asdict
 from pathlib import Path
 from typing import Annotated
 
 import typer
 
-from fowtio.cli.options import JSON, QUIET, VERBOSE, examples, exit_on_errors, option
+from fowtio.cli.options import examples, option, presented
+from fowtio.report.document import Bullets, Document, Verbatim
 
 app = typer.Typer()
 
 
 @app.command(epilog=examples("init my_study --deck main.fst", "init spar --study oc3_spar"))
+@presented
 def init(
     folder: Annotated[Path, typer.Argument(help="new or empty folder")],
     study: Annotated[
@@ -22,28 +25,18 @@ def init(
     deck: Annotated[
         Path | None, option("OpenFAST primary file (.fst): write a study of this deck")
     ] = None,
-    quiet: QUIET = False,
-    json: JSON = False,
-    verbose: VERBOSE = False,
-) -> None:
+) -> Document:
     """Write a study to start from.
 
     It is the study of your own deck (--deck), of the OC4 semisubmersible, or of another reference
     platform (--study).
     """
     from fowtio.floater.references import start_study
-    from fowtio.report.terminal import present
 
     written, notes = start_study(folder, study, hydro=hydro, deck=deck)
-    present(
-        json,
-        quiet,
-        lambda: {"study": str(written), "notes": notes},
-        lambda: print(
-            "".join(f"note: {note}\n" for note in notes)
-            + f"{written}\nnext: fowtio check {written}    fowtio run {written}"
-        ),
-    )
+    lines = [*(f"note: {note}" for note in notes), str(written)]
+    lines.append(f"next: fowtio check {written}    fowtio run {written}")
+    return Document(summary=[Verbatim("\n".join(lines))], data={"study": written, "notes": notes})
 
 
 @app.command(
@@ -54,6 +47,7 @@ def init(
         "new barge.toml --depth 150 --coefficients bem",
     )
 )
+@presented
 def new(
     hull: Annotated[
         Path | None,
@@ -77,66 +71,49 @@ def new(
         Path | None,
         typer.Option("-o", "--out", help="new folder; default: named after the hull file"),
     ] = None,
-    json: JSON = False,
-    quiet: QUIET = False,
-    verbose: VERBOSE = False,
-) -> None:
+) -> Document:
     """Write a study from the dimensions of a hull.
 
     Ballast, moorings, coefficients and the OpenFAST deck. Without a hull file, writes examples:
     spar, semisubmersibles, barge, tension-leg platform.
     """
     from fowtio.floater.from_hull import new_study
-    from fowtio.floater.new_output import new_json, show_examples, show_new, write_examples
-    from fowtio.report.terminal import present, progress_line
+    from fowtio.floater.new_output import new_document, write_examples
 
     if hull is None:
-        files = write_examples(out or Path())
-        shown = [str(file) for file in files]
-        return present(json, quiet, lambda: {"hulls": shown}, lambda: show_examples(files))
-    with progress_line(quiet or json):
-        written = new_study(
-            hull,
-            out,
-            turbine=turbine,
-            depth=depth,
-            site=site,
-            coefficients=coefficients,
-            current=current,
-            jobs=jobs,
-        )
-    present(json, quiet, lambda: new_json(written), lambda: show_new(written))
+        files = [str(file) for file in write_examples(out or Path())]
+        advice = f"next: edit one of them, then    fowtio new {files[0]} --depth 320"
+        return Document(summary=[Verbatim("\n".join([*files, advice]))], data={"hulls": files})
+    written = new_study(
+        hull,
+        out,
+        turbine=turbine,
+        depth=depth,
+        site=site,
+        coefficients=coefficients,
+        current=current,
+        jobs=jobs,
+    )
+    return new_document(written)
 
 
 @app.command(epilog=examples("check my_study/oc4.fowt", "check main.outb"))
+@presented
 def check(
     path: Annotated[Path, typer.Argument(help="study, deck or any supported file")],
-    json: JSON = False,
-    quiet: QUIET = False,
-    verbose: VERBOSE = False,
-) -> None:
+) -> Document:
     """Read a study or any single file and report what it contains.
 
     For a study or deck: the contributions to the equation of motion and the assumptions. For other
     files: format, contents and problems.
     """
-    from fowtio.report.terminal import present, progress_line
+    from fowtio.cli.inspection import inspection_document
+    from fowtio.results.output import check_document
+    from fowtio.results.study_results import check_study
 
     if path.suffix.lower() in (".fowt", ".fst"):
-        from fowtio.results.output import check_json, show_check
-        from fowtio.results.study_results import check_study
-
-        with progress_line(quiet or json):
-            model = check_study(path)
-        present(json, False, lambda: check_json(model), lambda: show_check(model))
-        exit_on_errors(model.alerts)
-    else:
-        from fowtio.files import inspect
-        from fowtio.input_files import inspect_input
-        from fowtio.report.inspection import inspection_json, show_inspection
-
-        summary = inspect_input(path) or inspect(path)
-        present(json, quiet, lambda: inspection_json(summary), lambda: show_inspection(summary))
+        return check_document(check_study(path))
+    return inspection_document(path)
 
 
 @app.command(
@@ -146,6 +123,7 @@ def check(
         "convert MAP.dat MoorDyn.dat --depth 200",
     )
 )
+@presented
 def convert(
     source: Annotated[Path, typer.Argument(help="file, folder, or stem of a WAMIT set")],
     target: Annotated[
@@ -167,17 +145,12 @@ def convert(
     centre: Annotated[
         tuple[float, float, float] | None, option("centre of that mass, x y z [m]")
     ] = None,
-    json: JSON = False,
-    quiet: QUIET = False,
-    verbose: VERBOSE = False,
-) -> None:
+) -> Document:
     """Convert a file to an equivalent format.
 
     Hydrodynamic coefficients, moorings, time series, metocean records, results of fowtio.
     """
     from fowtio.conversion import convert as change
-    from fowtio.report.serialise import document
-    from fowtio.report.terminal import present, show_list
 
     if (mass is None) != (centre is None):
         raise typer.BadParameter("--mass and --centre belong together")
@@ -197,4 +170,4 @@ def convert(
     )
     title = f"{source}: {written.read_as}, written as {written.written_as}"
     lines = [*map(str, written.files), *(f"note: {n}" for n in written.notes)]
-    present(json, quiet, lambda: document(written), lambda: show_list(title, lines))
+    return Document(summary=[Bullets(title, lines)], data=asdict(written))

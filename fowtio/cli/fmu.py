@@ -6,18 +6,9 @@ from typing import Annotated
 import typer
 
 from fowtio.atomic import output_folder
-from fowtio.cli.options import (
-    CASE,
-    DECK_LIBRARIES,
-    EXIT_CHECK,
-    JSON,
-    QUIET,
-    VERBOSE,
-    examples,
-    folder_option,
-    option,
-)
+from fowtio.cli.options import CASE, DECK_LIBRARIES, examples, folder_option, option, presented
 from fowtio.progress import log
+from fowtio.report.document import Document
 
 app = typer.Typer()
 
@@ -27,6 +18,7 @@ app = typer.Typer()
         "fmu my_study/oc4.fowt --check", "fmu my_study/oc4.fowt --controller none -o turbine.fmu"
     )
 )
+@presented
 def fmu(
     case: CASE,
     out: Annotated[
@@ -66,38 +58,28 @@ def fmu(
     check: Annotated[
         bool, typer.Option("--check", help="validate it, compare it with the model")
     ] = False,
-    json: JSON = False,
-    quiet: QUIET = False,
-    verbose: VERBOSE = False,
-) -> None:
+) -> Document:
     """Export the model as an FMU.
 
     For co-simulation and model exchange, over the wind speeds of the study.
     """
     from fowtio.fmu.check import check_fmu
     from fowtio.fmu.export import export_study, parse_options
-    from fowtio.fmu.output import export_json, show_export
-    from fowtio.report.terminal import present, progress_line
+    from fowtio.fmu.output import export_document
 
     options = parse_options(fmi, inputs, interface, point or [], heading or [])
     options |= {"state": state, "controller": controller, "moorings": moorings}
-    with progress_line(quiet or json):
-        exported = export_study(case, out, order=order, platform=platform, **options)
-        found = check_fmu(exported) if check else []
-    present(json, quiet, lambda: export_json(exported, found), lambda: show_export(exported, found))
-    if not all(f.passed for f in found):
-        raise typer.Exit(EXIT_CHECK)
+    exported = export_study(case, out, order=order, platform=platform, **options)
+    return export_document(exported, check_fmu(exported) if check else [])
 
 
 @app.command(
     epilog=examples("simulate oc4.fmu --start Sea.Hs=3", "simulate oc4.fmu --elevation main.outb")
 )
+@presented
 def simulate(
     path: Annotated[Path, typer.Argument(help="FMU file")],
     out: Annotated[Path | None, folder_option("results/NAME")] = None,
-    json: JSON = False,
-    quiet: QUIET = False,
-    verbose: VERBOSE = False,
     elevation: Annotated[
         Path | None, option("OpenFAST output (.outb, .out) whose waves and wind drive the FMU")
     ] = None,
@@ -119,29 +101,22 @@ def simulate(
         list[str] | None, option("parameter and value, such as Sea.Hs=3; repeatable")
     ] = None,
     figures: Annotated[bool, option("draw figures")] = True,
-) -> None:
+) -> Document:
     """Simulate an FMU and compare it with an OpenFAST simulation."""
-    from fowtio.fmu.output import show_simulation, simulation_json, write_simulation
+    from fowtio.fmu.output import simulation_document, write_simulation
     from fowtio.fmu.simulation.simulate import simulate_fmu, start_values
-    from fowtio.report.terminal import present, progress_line
 
-    with progress_line(quiet or json):
-        log.info("simulating")
-        simulation = simulate_fmu(
-            path,
-            duration=duration,
-            step=step,
-            elevation=elevation,
-            controller=controller,
-            library=library,
-            start=start_values(start or []),
-            discard=discard,
-            allow_deck_libraries=allow_deck_libraries,
-        )
-        files = write_simulation(simulation, output_folder(out, path.stem), figures=figures)
-    present(
-        json,
-        quiet,
-        lambda: simulation_json(simulation, files),
-        lambda: show_simulation(simulation, files),
+    log.info("simulating")
+    simulation = simulate_fmu(
+        path,
+        duration=duration,
+        step=step,
+        elevation=elevation,
+        controller=controller,
+        library=library,
+        start=start_values(start or []),
+        discard=discard,
+        allow_deck_libraries=allow_deck_libraries,
     )
+    files = write_simulation(simulation, output_folder(out, path.stem), figures=figures)
+    return simulation_document(simulation, files)

@@ -5,17 +5,9 @@ from typing import Annotated
 
 import typer
 
-from fowtio.cli.options import (
-    CASE,
-    JSON,
-    OUT,
-    QUIET,
-    VERBOSE,
-    examples,
-    exit_on_errors,
-    folder_option,
-    option,
-)
+from fowtio.atomic import output_folder
+from fowtio.cli.options import CASE, OUT, examples, folder_option, option, presented
+from fowtio.report.document import Document
 
 app = typer.Typer()
 
@@ -23,6 +15,7 @@ app = typer.Typer()
 @app.command(
     epilog=examples("contour tuscany --return-period 50", "contour record.csv -o results/site")
 )
+@presented
 def contour(
     site: Annotated[
         str, typer.Argument(help="site file (.site), name of a site of fowtio, or metocean record")
@@ -48,35 +41,30 @@ def contour(
     channel: Annotated[str, option("channel of the worst state, with --case")] = "TwrBsMxyt",
     figures: Annotated[bool, option("draw figures")] = True,
     out: OUT = None,
-    json: JSON = False,
-    quiet: QUIET = False,
-    verbose: VERBOSE = False,
-) -> None:
+) -> Document:
     """Environmental contours of a site or of a metocean record.
 
     A joint distribution is fitted to a record. With --case the worst state on the contour is
     sought.
     """
-    from fowtio.lifetime.contours.output import contours_json, show_contours, write_contours
+    from fowtio.lifetime.contours.output import contours_document
     from fowtio.lifetime.contours.study import open_contours
-    from fowtio.report.terminal import present, progress_line
+    from fowtio.report.folder import write_document
 
-    with progress_line(quiet or json):
-        study = open_contours(
-            site,
-            return_period,
-            speed,
-            hub_height=hub_height,
-            depth=depth,
-            wind_height=wind_height,
-            shear=shear,
-            wind=wind,
-            method=method,
-            case=case,
-            channel=channel,
-        )
-        files = write_contours(study, out, figures=figures)
-    present(json, quiet, lambda: contours_json(study, files), lambda: show_contours(study, files))
+    contours = open_contours(
+        site,
+        return_period,
+        speed,
+        hub_height=hub_height,
+        depth=depth,
+        wind_height=wind_height,
+        shear=shear,
+        wind=wind,
+        method=method,
+        case=case,
+        channel=channel,
+    )
+    return write_document(contours_document(contours), out, figures=figures)
 
 
 @app.command("fatigue", hidden=True)
@@ -86,6 +74,7 @@ def contour(
         "loads my_study/oc4.fowt --cases cases.csv --life 30",
     )
 )
+@presented
 def loads(
     case: CASE,
     site: Annotated[
@@ -130,17 +119,14 @@ def loads(
     hours: Annotated[int, option("hours synthesised of each, with --verify")] = 5,
     figures: Annotated[bool, option("draw figures")] = True,
     out: Annotated[Path | None, folder_option("results/NAME_loads")] = None,
-    json: JSON = False,
-    quiet: QUIET = False,
-    verbose: VERBOSE = False,
-) -> None:
+) -> Document:
     """Fatigue, extremes and the governing case of many load cases.
 
     Load cases of IEC 61400-3-2 for a site, or those of a table.
     """
-    from fowtio.lifetime.fatigue.output import fatigue_json, show_fatigue, write_fatigue
+    from fowtio.lifetime.fatigue.output import fatigue_document
     from fowtio.lifetime.fatigue.study import FatigueSettings, fatigue_study, tower_section
-    from fowtio.report.terminal import present, progress_line
+    from fowtio.report.folder import write_document
     from fowtio.study.case import load
     from fowtio.study.load_case_table import read_load_cases
     from fowtio.study.site import load_site
@@ -159,15 +145,14 @@ def loads(
         mooring=mooring,
         mooring_diameter=mooring_diameter,
     )
-    with progress_line(quiet or json):
-        study = fatigue_study(
-            load(case),
-            None if site is None else load_site(site),
-            states=None if cases is None else read_load_cases(cases),
-            settings=settings,
-            return_period=return_period,
-            verify=hours if verify else 0,
-        )
-        files = write_fatigue(study, out, figures=figures)
-    present(json, quiet, lambda: fatigue_json(study, files), lambda: show_fatigue(study, files))
-    exit_on_errors(study.alerts)
+    lifetime = fatigue_study(
+        load(case),
+        None if site is None else load_site(site),
+        states=None if cases is None else read_load_cases(cases),
+        settings=settings,
+        return_period=return_period,
+        verify=hours if verify else 0,
+    )
+    name = f"{case.stem}_{lifetime.site.path.stem}" if lifetime.site else case.stem
+    folder = output_folder(out, f"{name}_loads")
+    return write_document(fatigue_document(lifetime), folder, figures=figures)

@@ -1,9 +1,15 @@
 """Arguments and presentation that the commands share."""
 
+from collections.abc import Callable
+from inspect import Signature, signature
 from pathlib import Path
 from typing import Annotated
 
 import typer
+
+from fowtio.report.document import Document
+from fowtio.report.serialise import to_json
+from fowtio.report.terminal import print_document, progress_line
 
 EXIT_INPUT, EXIT_CHECK, EXIT_INTERRUPTED, EXIT_TERMINATED = 1, 3, 130, 143
 
@@ -32,9 +38,29 @@ QUIET = Annotated[bool, typer.Option("--quiet", help="print no progress and no s
 VERBOSE = Annotated[bool, typer.Option("--verbose", help="print tracebacks of internal errors")]
 
 
-def exit_on_errors(alerts) -> None:
-    """Exit with status 3 when alerts hold an error."""
-    from fowtio.alerts import has_errors
+def presented(function: Callable[..., Document]) -> Callable[..., None]:
+    """Make a command of a function that returns a document.
 
-    if has_errors(alerts):
-        raise typer.Exit(EXIT_CHECK)
+    The command has the options --json, --quiet and --verbose. It shows the progress, prints the
+    document and sets the exit status.
+    """
+
+    def command(
+        *, json: JSON = False, quiet: QUIET = False, verbose: VERBOSE = False, **arguments: object
+    ) -> None:
+        with progress_line(quiet or json):
+            document = function(**arguments)
+        if json:
+            print(to_json(document))
+        elif document.ignores_quiet or not quiet:
+            print_document(document)
+        if document.error is not None:
+            raise document.error
+        if not document.passed:
+            raise typer.Exit(EXIT_CHECK)
+
+    *shared, _ = signature(command).parameters.values()
+    vars(command)["__signature__"] = Signature([*signature(function).parameters.values(), *shared])
+    command.__name__, command.__doc__ = function.__name__, function.__doc__
+    command.__annotations__ |= function.__annotations__
+    return command

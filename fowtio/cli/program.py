@@ -9,8 +9,11 @@ from typing import Annotated
 
 import typer
 
+from fowtio import __version__
 from fowtio.cli import analysis, design, files, fmu, loads, validation
 from fowtio.cli.options import EXIT_CHECK, EXIT_INPUT, EXIT_INTERRUPTED, EXIT_TERMINATED
+from fowtio.errors import CheckError, FowtioError
+from fowtio.report.terminal import accept_any_encoding
 
 app = typer.Typer(
     name="fowtio", no_args_is_help=True, rich_markup_mode=None, pretty_exceptions_enable=False
@@ -21,8 +24,6 @@ for _module in (files, analysis, validation, loads, design, fmu):
 
 def _print_version(wanted: bool) -> None:
     if wanted:
-        from fowtio import __version__
-
         print(f"fowtio {__version__}")
         raise typer.Exit
 
@@ -42,9 +43,6 @@ def main() -> None:
 
     The exit status is 3 for a failed check and 1 for other errors.
     """
-    from fowtio.errors import CheckError, FowtioError
-    from fowtio.report.terminal import accept_any_encoding
-
     accept_any_encoding()
     try:
         with _cleaning_up_on_termination():

@@ -1,23 +1,14 @@
 """Commands that compare results."""
 
-import sys
 from pathlib import Path
 from typing import Annotated
 
 import typer
 
 from fowtio.atomic import output_folder
-from fowtio.cli.options import (
-    CASE,
-    DECK_LIBRARIES,
-    EXIT_CHECK,
-    JSON,
-    QUIET,
-    VERBOSE,
-    examples,
-    folder_option,
-    option,
-)
+from fowtio.cli.options import CASE, DECK_LIBRARIES, examples, folder_option, option, presented
+from fowtio.report.document import Document
+from fowtio.report.terminal import print_document
 
 app = typer.Typer()
 
@@ -29,6 +20,7 @@ app = typer.Typer()
         "compare results/old results/new",
     )
 )
+@presented
 def compare(
     sources: Annotated[
         list[Path],
@@ -46,31 +38,22 @@ def compare(
         option("start of time series to leave out [s]; default: 600, at most a quarter"),
     ] = None,
     figures: Annotated[bool, option("draw figures")] = True,
-    json: JSON = False,
-    quiet: QUIET = False,
-    verbose: VERBOSE = False,
-) -> None:
+) -> Document:
     """Compare designs, versions of a deck, or programs."""
-    from fowtio.report.terminal import present, progress_line
+    from fowtio.report.folder import write_document
     from fowtio.validation.compare.comparison import compare
-    from fowtio.validation.compare.output import comparison_json, show_comparison, write_comparison
+    from fowtio.validation.compare.output import comparison_document
 
     folder = output_folder(out, "comparison")
-    with progress_line(quiet or json):
-        found = compare(sources, state=state, discard=discard)
-        files = write_comparison(found, folder, figures=figures)
-    present(
-        json, quiet, lambda: comparison_json(found, files), lambda: show_comparison(found, files)
-    )
+    comparison = compare(sources, state=state, discard=discard)
+    return write_document(comparison_document(comparison), folder, figures=figures)
 
 
 @app.command(epilog=examples("validate my_study/oc4.fowt"))
+@presented
 def validate(
     case: CASE,
     out: Annotated[Path | None, folder_option("results/NAME_validation")] = None,
-    json: JSON = False,
-    quiet: QUIET = False,
-    verbose: VERBOSE = False,
     quadratic_drag: Annotated[
         bool,
         typer.Option(
@@ -83,31 +66,21 @@ def validate(
     choices: Annotated[
         bool, option("also compare the drag models and tower-base loads that a study can choose")
     ] = False,
-) -> None:
+) -> Document:
     """Compare a study with time series of OpenFAST.
 
     RAOs, spectra, statistics and decay tests of the reference data that the study names, with a
     report and a workbook. Errors are given for a replay of the recorded waves and wind, and from
     the state alone, which is the prediction of fowtio run. Exit status 3: a tolerance is exceeded.
     """
-    from fowtio.report.terminal import present, progress_line
+    from fowtio.report.folder import write_document
     from fowtio.study.case import load
-    from fowtio.validation import output
-    from fowtio.validation.report import write_validation
+    from fowtio.validation.report import validation_document
     from fowtio.validation.study import validate_study
 
     folder = output_folder(out, f"{case.stem}_validation")
-    with progress_line(quiet or json):
-        study = validate_study(load(case), quadratic_drag=quadratic_drag, choices=choices)
-        files = write_validation(study, folder, figures=figures)
-    present(
-        json,
-        quiet,
-        lambda: output.validation_json(study, files),
-        lambda: output.show_validation(study, files),
-    )
-    if not study.passed:
-        raise typer.Exit(EXIT_CHECK)
+    validation = validate_study(load(case), quadratic_drag=quadratic_drag, choices=choices)
+    return write_document(validation_document(validation), folder, figures=figures)
 
 
 @app.command(
@@ -117,12 +90,11 @@ def validate(
         "openfast main.fst --duration 10",
     )
 )
+@presented
 def openfast(
+    context: typer.Context,
     case: CASE,
     out: Annotated[Path | None, folder_option("results/NAME_openfast")] = None,
-    json: JSON = False,
-    quiet: QUIET = False,
-    verbose: VERBOSE = False,
     state: Annotated[
         list[str] | None, option("state to run, also several times; default: all")
     ] = None,
@@ -154,14 +126,14 @@ def openfast(
         bool, typer.Option("--input-only", help="write the input files and run nothing")
     ] = False,
     figures: Annotated[bool, option("draw figures")] = True,
-) -> None:
+) -> Document:
     """Run the states of a study in OpenFAST, and compare.
 
     The input files are those of the deck with the sea and wind of each load case; every change is
     listed. Completed runs are kept when the command is repeated. The report is that of
     fowtio validate.
     """
-    from fowtio.report.terminal import present, progress_line
+    from fowtio.report.folder import write_document
     from fowtio.study.case import load
     from fowtio.validation.openfast import output, runs
 
@@ -178,25 +150,7 @@ def openfast(
         allow_deck_libraries=allow_deck_libraries,
         as_is=as_is,
     )
-    with progress_line(quiet or json):
-        tool = None if input_only else runs.find_program(program)
-        study, planned = runs.write_runs(load(case), folder, plan)
-        summary = output.summarise(study, planned, folder)
-    if not (quiet or json):
-        output.show_summary(summary)
-    elif tool is not None:
-        for loaded in summary.libraries:
-            print(f"OpenFAST will load the native library {loaded}", file=sys.stderr)
-    with progress_line(quiet or json):
-        if tool is None:
-            outcome = output.report_input(study, planned, summary, folder, "OpenFAST was not run.")
-        else:
-            runs.run_all(planned, folder, tool, jobs=jobs)
-            if reason := runs.why_not_compared(planned, plan):
-                text = f"OpenFAST completed all runs of {planned[0].duration:g} s. {reason}"
-                outcome = output.report_input(study, planned, summary, folder, text)
-            else:
-                outcome = output.report_comparison(study, summary, folder, figures)
-    present(json, quiet, lambda: output.summary_json(summary, outcome), outcome.show)
-    if not outcome.passed:
-        raise typer.Exit(EXIT_CHECK)
+    tool = None if input_only else runs.find_program(program)
+    announce = None if context.params["quiet"] or context.params["json"] else print_document
+    document = output.run_openfast(load(case), folder, plan, tool, jobs=jobs, announce=announce)
+    return write_document(document, folder, figures=figures)

@@ -27,9 +27,8 @@ from fowtio.floater.semisubmersible import semisubmersible
 from fowtio.floater.turbine import ten_megawatt
 from fowtio.parallel import workers
 from fowtio.report.chart import COLOURS, HALF, INK, Chart, Curve, single_panel
+from fowtio.report.document import Document, Rows
 from fowtio.report.plot import save_figure
-from fowtio.report.serialise import document
-from fowtio.report.terminal import show_rows
 from model.describe import internal, quantity, reported
 from model.design.floating import hydrostatic_stiffness, platform_body
 from model.design.hull import Semisubmersible
@@ -256,8 +255,8 @@ def _rao_peaks(size, gravity: float, omega: np.ndarray, curves: ComparedCoeffici
     return np.abs(np.linalg.solve(matrix, force)[..., 0]).max(axis=0)
 
 
-def show_accuracy(rows: Sequence[HullErrors]) -> None:
-    """Print one row a hull, and one with the largest error of each coefficient."""
+def accuracy_document(rows: Sequence[HullErrors], tolerance: float) -> Document:
+    """Return the errors of each hull and their maxima; the tolerance is a fraction."""
 
     def line(errors: dict[str, float]) -> str:
         return "  ".join(f"{name} {100 * value:.2f}" for name, value in errors.items())
@@ -269,12 +268,8 @@ def show_accuracy(rows: Sequence[HullErrors]) -> None:
         texts.append((size, f"{line(row.errors)}; RAO surge, heave, pitch {rao}"))
     texts.append(("largest", line({name: max(r.errors[name] for r in rows) for name in NAMES})))
     title = "Interpolated coefficients against solutions (% of each coefficient's maximum)"
-    show_rows(title, texts)
-
-
-def accuracy_json(rows: Sequence[HullErrors]) -> dict:
-    """Return the errors for programs."""
-    return document({"hulls": list(rows)})
+    passed = max(row.worst for row in rows) <= tolerance
+    return Document(summary=[Rows(title, texts)], data={"hulls": rows}, passed=passed)
 
 
 def draw_accuracy(rows: Sequence[HullErrors], path: Path) -> Path:

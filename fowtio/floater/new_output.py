@@ -10,7 +10,7 @@ from fowtio.atomic import copy_path
 from fowtio.errors import FowtioError
 from fowtio.floater.from_hull import NewStudy
 from fowtio.floater.turbine import TURBINES
-from fowtio.report.terminal import show_notes, show_rows
+from fowtio.report.document import Bullets, Document, Rows, Verbatim
 from fowtio.resources import template_folder
 
 FAMILIES = ("spar", "semi", "semi_pontoons", "barge", "tlp")
@@ -33,29 +33,22 @@ def write_examples(folder: str | Path = ".") -> list[Path]:
     return files
 
 
-def show_examples(files: list[Path]) -> None:
-    """Print the hull files and how to continue."""
-    print("\n".join(map(str, files)))
-    print(f"next: edit one of them, then    fowtio new {files[0]} --depth 320")
-
-
-def new_json(new: NewStudy) -> dict:
-    """Return the quantities of a new study for programs."""
-    rows = _quantities(new)
-    return (
-        {"study": str(new.study)}
-        | {key: value for key, _, value, _ in rows}
-        | {"units": {key: unit for key, _, _, unit in rows}}
+def new_document(new: NewStudy) -> Document:
+    """Return the masses, stability and moorings of a new study."""
+    rows, data = quantity_rows(_quantities(new))
+    return Document(
+        title=f"{TURBINES[new.turbine.name][1]} on {new.hull.title}, {new.hull.bem['depth']:g} m",
+        summary=[rows, Bullets("Notes", new.notes)],
+        closing=[Verbatim(f"{new.study}\nnext: fowtio run {new.study}")],
+        data={"study": new.study, **data},
     )
 
 
-def show_new(new: NewStudy) -> None:
-    """Print the quantities of a new study and how to continue."""
-    rows = [(label, f"{value:.5g} {unit}") for _, label, value, unit in _quantities(new)]
-    title = f"{TURBINES[new.turbine.name][1]} on {new.hull.title}, {new.hull.bem['depth']:g} m"
-    show_rows(title, rows)
-    show_notes(new.notes)
-    print(f"{new.study}\nnext: fowtio run {new.study}")
+def quantity_rows(quantities: list[tuple[str, str, float, str]]) -> tuple[Rows, dict]:
+    """Return the rows and the data of quantities with key, label, value and unit."""
+    rows = Rows("", [(label, f"{value:.5g} {unit}") for _, label, value, unit in quantities])
+    values = {key: value for key, _, value, _ in quantities}
+    return rows, {**values, "units": {key: unit for key, _, _, unit in quantities}}
 
 
 def _quantities(new: NewStudy) -> list[tuple[str, str, float, str]]:

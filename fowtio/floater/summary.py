@@ -9,11 +9,12 @@ from pathlib import Path
 import numpy as np
 
 from fowtio.atomic import atomic_folder
+from fowtio.floater.new_output import quantity_rows
 from fowtio.floater.scene import Scene
 from fowtio.floater.scene_drawing import draw_scene
 from fowtio.floater.semisubmersible import CHAIN, WIRE, semisubmersible, write_semi
 from fowtio.floater.turbine import ten_megawatt_structure
-from fowtio.report import terminal
+from fowtio.report.document import Document, Verbatim
 from fowtio.report.plot import save_figure
 from model.design.hull import Semisubmersible, hull_members
 from model.design.moored import MooredHull
@@ -99,28 +100,11 @@ def _quantities(semi: MooredHull) -> list[tuple[str, str, float, str]]:
     return [(key, label, float(value), unit) for key, label, value, unit in rows]
 
 
-def semi_json(semi: MooredHull, study: Path | None) -> dict:
-    """Return the quantities of a semisubmersible for programs.
-
-    Parameters
-    ----------
-    semi, study
-        From `describe_semi`.
-    """
-    rows = _quantities(semi)
-    return {key: value for key, _, value, _ in rows} | {
-        "units": {key: unit for key, _, _, unit in rows},
-        "study": None if study is None else str(study),
-    }
-
-
-def show_semi(semi: MooredHull, study: Path | None) -> None:
-    """Print the quantities of a semisubmersible.
-
-    Parameters
-    ----------
-    semi, study
-        From `describe_semi`.
-    """
-    rows = [(label, f"{value:.5g} {unit}") for _, label, value, unit in _quantities(semi)]
-    terminal.show_rows("Semisubmersible", rows + ([("study", str(study))] if study else []))
+def semi_document(semi: MooredHull, study: Path | None) -> Document:
+    """Return the masses and stability of a semisubmersible."""
+    rows, data = quantity_rows(_quantities(semi))
+    return Document(
+        title="Semisubmersible",
+        summary=[rows, Verbatim(f"study {study}") if study else None],
+        data={"study": study, **data},
+    )

@@ -7,7 +7,6 @@ from pathlib import Path
 
 import numpy as np
 
-from fowtio.alerts import show_alerts
 from fowtio.atomic import atomic_file, atomic_folder, write_file
 from fowtio.fmu.check import Finding
 from fowtio.fmu.export import Exported
@@ -24,11 +23,10 @@ from fowtio.report.chart import (
     linear_axis,
     single_panel,
 )
+from fowtio.report.document import Document, Rows
 from fowtio.report.quantities import display_unit
-from fowtio.report.serialise import document
 from fowtio.report.style import Drawing, save
 from fowtio.report.table import ROW, Table, table_of
-from fowtio.report.terminal import show_files, show_rows, show_table, show_text
 from model.conventions import PLATFORM_DOFS
 from model.reduce.radiation import error_bound
 
@@ -36,34 +34,31 @@ SHOWN, PANELS = 600.0, 8  # s and outputs in the figure
 _FMI_UNITS = {"N.m": "N m", "m/s2": "m/s^2", "rad/s2": "rad/s²"}  # as written elsewhere
 
 
-def show_export(exported: Exported, findings: Sequence[Finding] = ()) -> None:
-    """Print the files, inputs and fits of an exported FMU, and the results of its checks."""
-    show_alerts(exported.alerts)
-    show_rows(exported.description.title, list(_export_rows(exported, bool(findings))))
-    if findings:
-        rows = [(f.name, ("ok: " if f.passed else "NOT MET: ") + f.text) for f in findings]
-        show_rows("checks", rows)
-
-
-def export_json(exported: Exported, findings: Sequence[Finding] = ()) -> dict:
-    """Return an exported FMU as JSON data."""
+def export_document(exported: Exported, findings: Sequence[Finding] = ()) -> Document:
+    """Return the files, inputs and fits of an exported FMU, and the results of its checks."""
     description = exported.description
     names = {
         kind: [v.name for v in description.of_kind(kind)]
         for kind in ("input", "output", "parameter", "integer")
     }
-    return document(
-        {},
-        files=exported.files,
-        size_bytes={v: p.stat().st_size for v, p in exported.files.items()},
-        inputs=names["input"],
-        outputs=names["output"],
-        parameters=names["parameter"] + names["integer"],
-        time_shift=description.time_shift,
-        notes=description.notes,
-        checks=findings,
+    data = {
+        "files": exported.files,
+        "size_bytes": {v: p.stat().st_size for v, p in exported.files.items()},
+        "inputs": names["input"],
+        "outputs": names["output"],
+        "parameters": names["parameter"] + names["integer"],
+        "time_shift": description.time_shift,
+        "notes": description.notes,
+        "checks": findings,
+        "units": {"time_shift": "s"},
+    }
+    checks = [(f.name, ("ok: " if f.passed else "NOT MET: ") + f.text) for f in findings]
+    return Document(
+        title=description.title,
         alerts=exported.alerts,
-        units={"time_shift": "s"},
+        summary=[Rows("", list(_export_rows(exported, bool(findings)))), Rows("checks", checks)],
+        data=data,
+        passed=all(f.passed for f in findings),
     )
 
 
@@ -100,37 +95,33 @@ def write_simulation(
     return [folder / name for name in written]
 
 
-def show_simulation(simulation: Simulation, files: Sequence[Path]) -> None:
-    """Print the statistics of a simulation, or its comparison with the record."""
-    step = simulation.time[1]
+def simulation_document(simulation: Simulation, files: Sequence[Path]) -> Document:
+    """Return the statistics of a simulation, or its comparison with the record."""
+    title = (
+        f"{simulation.path.name}, {simulation.time[-1]:g} s in steps of {simulation.time[1]:g} s"
+    )
     driven = [f"{name} by {channel}" for name, channel in simulation.driven_by.items()]
-    source = f"; {', '.join(driven)} of {simulation.reference.source}" if driven else ""
-    show_text(f"{simulation.path.name}, {simulation.time[-1]:g} s in steps of {step:g} s{source}")
-    show_table(_match_table(simulation) if simulation.matches else _statistics_table(simulation))
-    show_files(files)
-
-
-def simulation_json(simulation: Simulation, files: Sequence[Path]) -> dict:
-    """Return the statistics of a simulation as JSON data."""
+    if driven and simulation.reference is not None:
+        title += f"; {', '.join(driven)} of {simulation.reference.source}"
     values = zip(simulation.names, simulation.values.T, strict=True)
-    return document(
-        {},
-        fmu=simulation.path,
-        duration=simulation.time[-1],
-        step=simulation.time[1],
-        discard=simulation.discard,
-        statistics={name: {"mean": v.mean(), "std": v.std()} for name, v in values},
-        comparison={m.name: m for m in simulation.matches},
-        driven_by=simulation.driven_by,
-        native_libraries=simulation.libraries,
-        files=files,
-        units={
+    data = {
+        "fmu": simulation.path,
+        "duration": simulation.time[-1],
+        "step": simulation.time[1],
+        "discard": simulation.discard,
+        "statistics": {name: {"mean": v.mean(), "std": v.std()} for name, v in values},
+        "comparison": {m.name: m for m in simulation.matches},
+        "driven_by": simulation.driven_by,
+        "native_libraries": simulation.libraries,
+        "units": {
             "duration": "s",
             "step": "s",
             "discard": "s",
             "statistics": dict(zip(simulation.names, simulation.units, strict=True)),
         },
-    )
+    }
+    table = _match_table(simulation) if simulation.matches else _statistics_table(simulation)
+    return Document(title=title, summary=[table], data=data, files=files)
 
 
 def _export_rows(exported: Exported, checked: bool) -> Iterator[tuple[str, str]]:

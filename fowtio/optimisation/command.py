@@ -3,16 +3,19 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from dataclasses import replace
 from pathlib import Path
 
 from fowtio.atomic import inside, output_folder, safe_name
-from fowtio.lifetime.fatigue.output import write_fatigue
+from fowtio.lifetime.fatigue.output import fatigue_document
 from fowtio.optimisation.export import export_design
-from fowtio.optimisation.report import write_optimisation
+from fowtio.optimisation.report import optimisation_document
 from fowtio.optimisation.run import OptimisationResult, optimise_study
 from fowtio.optimisation.sensitivity import Findings, findings_of
 from fowtio.parallel import workers
 from fowtio.progress import log
+from fowtio.report.document import Document, Rows
+from fowtio.report.folder import write_document
 from fowtio.study.optimisation import load_optimisation
 
 
@@ -26,7 +29,7 @@ def run_optimisation(
     fresh: bool,
     fmu: bool,
     figures: bool,
-) -> tuple[OptimisationResult, Findings, list[Path], dict[str, Path]]:
+) -> Document:
     """Run an optimisation study and write history, report and the designs found.
 
     Parameters
@@ -45,37 +48,31 @@ def run_optimisation(
         Start again, without the history in the folder.
     fmu : bool
         Also export the optima as FMUs.
-
-    Returns
-    -------
-    result : OptimisationResult
-    findings : Findings
-    files : list of Path
-        Report and workbook.
-    designs : dict
-        Study of the optimum of every stage with one objective.
     """
     study = load_optimisation(name)
     folder = output_folder(folder, study.path.stem)
     with workers(jobs, cluster, threads=study.hull is None) as mapper:
         result = optimise_study(study, folder, stages=stages or None, fresh=fresh, mapper=mapper)
         findings = findings_of(result)
-        files = write_optimisation(result, findings, folder, figures=figures)
+        document = write_document(optimisation_document(result, findings), folder, figures=figures)
         designs = _export_optima(result, folder, fmu)
-        files += _write_loads(findings, designs, figures)
-        return result, findings, files, designs
+        files = [*document.files, *_write_loads(findings, designs, figures)]
+    studies = Rows("studies of the designs", [(stage, str(p)) for stage, p in designs.items()])
+    return replace(
+        document, files=files, closing=[studies], data={**document.data, "designs": designs}
+    )
 
 
 def _write_loads(findings: Findings, designs: dict[str, Path], figures: bool) -> list[Path]:
     """Write the report of the design load cases beside the optima that have been evaluated in
     them.
     """
-    files = []
+    files: list[Path] = []
     for name, study in designs.items():
         lifetime = getattr(findings.shown[name].batch, "lifetime", None)
         if lifetime is not None:
             place = inside(study.parent, "loads")
-            files += write_fatigue(lifetime, place, figures=figures)
+            files += write_document(fatigue_document(lifetime), place, figures=figures).files
     return files
 
 

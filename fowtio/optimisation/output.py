@@ -1,9 +1,8 @@
-"""What the command `optimise` prints: tables, or one JSON document in SI units."""
+"""The keys of the JSON object of `optimise`, in SI units."""
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
-from pathlib import Path
+from collections.abc import Mapping
 
 import numpy as np
 
@@ -18,8 +17,6 @@ from fowtio.optimisation.sensitivity import (
     relative_objectives,
 )
 from fowtio.optimisation.statements import assumptions, differences
-from fowtio.report.serialise import document
-from fowtio.report.terminal import show_files, show_rows, show_table, show_text
 from model.design.quantities import QUANTITIES, Constraint, split_name
 
 _SI = {
@@ -43,53 +40,32 @@ _UNITS = {
 }
 
 
-def show_optimisation(
-    result: OptimisationResult, findings: Findings, files: Sequence[Path], designs: Mapping
-) -> None:
-    """Print searches, optima, cost and published designs in the terminal."""
-    show_text(result.study.title)
-    show_table(tables.search_table(result))
-    show_table(tables.optima_table(result, findings))
-    show_table(tables.load_case_table(result, findings))
-    show_table(tables.cost_table(findings))
-    show_table(tables.relative_table(result, findings))
-    show_table(tables.published_table(findings))
-    show_files(files)
-    if designs:
-        show_rows("\nstudies of the designs", [(name, str(path)) for name, path in designs.items()])
-
-
-def optimisation_json(
-    result: OptimisationResult, findings: Findings, files: Sequence[Path], designs: Mapping
-) -> dict:
-    """Return an optimisation as JSON data in SI units."""
+def optimisation_data(result: OptimisationResult, findings: Findings) -> dict:
+    """Return reference, stages and published designs."""
     names = {
         *result.reference_values,
         *(n for s in result.stages.values() for n in s.archive.names),
         *(n for f in findings.published for n in f.values),
     }
-    return document(
-        {},
-        file=result.study.path,
-        title=result.study.title,
-        reference={
+    return {
+        "file": result.study.path,
+        "title": result.study.title,
+        "reference": {
             **_dimensions(result, findings.reference.design),
             "values": _values(result.reference_values),
             "cost_items": _items(findings.reference),
         },
-        stages={n: _stage(result, findings, n) for n in result.stages},
-        published=[_published(result, findings, f) for f in findings.published],
-        differences=differences(result, findings),
-        assumptions=assumptions(result),
-        files=files,
-        designs=designs,
-        units={
+        "stages": {n: _stage(result, findings, n) for n in result.stages},
+        "published": [_published(result, findings, f) for f in findings.published],
+        "differences": differences(result, findings),
+        "assumptions": assumptions(result),
+        "units": {
             **_UNITS,
             **result.dimensions,
             "variable_value": "that of its variable",
             "values": {n: _si_unit(n) for n in sorted(names)},
         },
-    )
+    }
 
 
 def _si(name: str, value: float | None) -> float | None:

@@ -2,50 +2,35 @@
 
 from __future__ import annotations
 
-from pathlib import Path
-
 from fowtio.optimisation import tables
+from fowtio.optimisation.figures import drawings
+from fowtio.optimisation.output import optimisation_data
 from fowtio.optimisation.run import OptimisationResult
 from fowtio.optimisation.sensitivity import Findings
 from fowtio.optimisation.statements import assumptions, differences, sensitivity_statement, signed
 from fowtio.optimisation.tables import label, percent, unit
-from fowtio.report.document import Card, Pictures, Section, bullet_list, write_document
+from fowtio.report.document import Bullets, Card, Cover, Document, Figures, Section
 from fowtio.report.table import Table, number
 
 
-def write_optimisation(
-    result: OptimisationResult, findings: Findings, folder: str | Path, *, figures: bool = True
-) -> list[Path]:
-    """Write report, workbook and figures of an optimisation.
-
-    Parameters
-    ----------
-    findings : Findings
-        Of `findings_of(result)`.
-
-    Returns
-    -------
-    list of Path
-        Files written.
-    """
-
-    def drawings():
-        from fowtio.optimisation.figures import drawings
-
-        return list(drawings(result, findings))
-
+def optimisation_document(result: OptimisationResult, findings: Findings) -> Document:
+    """Return the searches, optima, cost and published designs of an optimisation."""
     shown = _report_tables(result, findings)
-    return write_document(
-        folder,
+    optima, searches, *load_cases = shown["Optima"]
+    published = [tables.relative_table(result, findings), tables.published_table(findings)]
+    return Document(
         name="optimisation",
-        kind="Design optimisation",
         title=result.study.title,
-        origin=f"Optimisation file {result.study.path.name}",
-        cards=_cards(result),
-        drawings=drawings,
-        sections=lambda pictures: _sections(result, findings, shown, pictures),
-        sheets=[(title[:31], group) for title, group in shown.items() if group],
-        figures=figures,
+        cover=Cover(
+            kind="Design optimisation",
+            origin=f"Optimisation file {result.study.path.name}",
+            cards=_cards(result),
+        ),
+        summary=[searches, optima, *load_cases, shown["Cost"][0], *published],
+        sections=_sections(result, findings, shown),
+        sheets=list(shown.items()),
+        drawings=lambda: drawings(result, findings),
+        data=optimisation_data(result, findings),
     )
 
 
@@ -86,41 +71,34 @@ def _stage_tables(result: OptimisationResult, findings: Findings, name: str) -> 
 
 
 def _sections(
-    result: OptimisationResult,
-    findings: Findings,
-    shown: dict[str, list[Table]],
-    pictures: Pictures,
+    result: OptimisationResult, findings: Findings, shown: dict[str, list[Table]]
 ) -> list[Section]:
     """Return the sections of the report."""
-
-    def at(*names: str) -> tuple:
-        return tuple(pictures[n] for n in names if n in pictures)
-
     optima, searches, *checked = shown["Optima"]
     title = "Optima beside the reference"
-    out = [Section(title=title, content=(optima, *checked, *at("hulls", "lines"), searches))]
+    out = [Section(title, (optima, *checked, Figures(["hulls", "lines"]), searches))]
     for name, stage in result.stages.items():
         group = shown[f"Stage {name}"]
         open_ones = len(group) - (1 if stage.best is not None else 2)
         kinds = ("evolution", "variables", "pareto", "parallel")
-        content = (*group[:open_ones], *at(*(f"{kind}_{name}" for kind in kinds)))
-        out.append(Section(title=f"Stage {name}", content=content, fold=tuple(group[open_ones:])))
+        content = (*group[:open_ones], Figures([f"{kind}_{name}" for kind in kinds]))
+        out.append(Section(f"Stage {name}", content, fold=tuple(group[open_ones:])))
     words = [sensitivity_statement(result, findings, n) for n in findings.sensitivities]
-    around = at(*(f"sensitivity_{n}" for n in findings.sensitivities))
+    around = Figures([f"sensitivity_{n}" for n in findings.sensitivities])
     compared = shown["Published"]
     return [
         *out,
         Section(
-            title="Around the optima",
-            content=(bullet_list(words), *around) if words else (),
+            "Around the optima",
+            (Bullets("", words), around) if words else (),
             fold=tuple(shown["Sensitivities"]),
         ),
-        Section(title="Cost", content=(shown["Cost"][0], *at("cost")), fold=(shown["Cost"][1],)),
+        Section("Cost", (shown["Cost"][0], Figures(["cost"])), fold=(shown["Cost"][1],)),
         Section(
-            title="Ours and the published",
-            content=(bullet_list(differences(result, findings)), *compared) if compared else (),
+            "Ours and the published",
+            (Bullets("", differences(result, findings)), *compared) if compared else (),
         ),
-        Section(title="Assumptions", content=(bullet_list(assumptions(result)),)),
+        Section("Assumptions", (Bullets("", assumptions(result)),)),
     ]
 
 

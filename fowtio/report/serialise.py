@@ -5,6 +5,7 @@ Fields declare them by `model.describe.quantity`.
 
 from __future__ import annotations
 
+import json
 import math
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import fields, is_dataclass
@@ -12,33 +13,21 @@ from pathlib import Path
 from typing import Any
 
 from fowtio import __version__
+from fowtio.report.document import Document
 from model.describe import reported
 
 
-def document(result: Any, *, units: Mapping[str, Any] | None = None, **entries: Any) -> dict:
-    """Return a result as one JSON document with its units.
+def to_json(document: Document) -> str:
+    """Return the data of a document with version, alerts, files and units as one JSON object."""
+    return json.dumps(plain(document), indent=1, allow_nan=False)
 
-    Parameters
-    ----------
-    result : dataclass or mapping
-        Its fields become the keys of the document.
-    units : mapping
-        Units of keys whose fields declare none.
-    **entries
-        Further keys of the document.
 
-    Returns
-    -------
-    dict
-        `version`, the keys of the result, the entries, and `units`.
-    """
-    whole = [result, entries]
-    return {
-        "version": __version__,
-        **plain(result),
-        **plain(entries),
-        "units": _units(whole) | plain(units or {}),
-    }
+def _object(document: Document) -> dict[str, Any]:
+    data = {"version": __version__, **document.data}
+    data.setdefault("alerts", document.alerts)
+    data.setdefault("files", document.files)
+    stated = data.pop("units", {})
+    return {**data, "units": _units(data) | stated}
 
 
 def plain(value: Any) -> Any:
@@ -46,15 +35,6 @@ def plain(value: Any) -> Any:
 
     Dataclasses and mappings become objects, arrays and other iterables lists, paths texts. Infinite
     numbers and not-a-number become null.
-
-        Parameters
-        ----------
-        value : object
-            A result, or any part of one.
-
-        Returns
-        -------
-        None, bool, int, float, str, list or dict
     """
     if value is None or isinstance(value, str | bool | int):
         return value
@@ -64,6 +44,8 @@ def plain(value: Any) -> Any:
         return str(value)
     if hasattr(value, "tolist"):  # arrays and numbers of numpy
         return plain(value.tolist())
+    if isinstance(value, Document):
+        return plain(_object(value))
     if is_dataclass(value):
         return {key: plain(getattr(value, name)) for name, key, _ in _entries(value)}
     if isinstance(value, Mapping):
@@ -85,7 +67,7 @@ def _entries(value: Any) -> Iterator[tuple[str, str, str]]:
 
 def _units(value: Any) -> dict[str, str]:
     """Return the units of all keys; a key with two units is preceded by its parent."""
-    if is_dataclass(value):
+    if is_dataclass(value) and not isinstance(value, Document):
         own = {key: unit for _, key, unit in _entries(value) if unit}
         children = [(key, getattr(value, name)) for name, key, _ in _entries(value)]
     elif isinstance(value, Mapping):

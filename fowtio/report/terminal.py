@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import codecs
-import json
 import logging
 import os
 import shutil
@@ -11,13 +10,14 @@ import sys
 import textwrap
 import time
 import unicodedata
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Sequence
 from contextlib import AbstractContextManager
 from dataclasses import replace
 from pathlib import Path
-from typing import Any
 
-from fowtio.progress import handled_by
+from fowtio.alerts import ERROR, INFO, by_severity, counted
+from fowtio.progress import handled_by, log
+from fowtio.report.document import EXPLORER, Block, Bullets, Document, Rows, Verbatim
 from fowtio.report.table import Table
 
 _WIDEST = 120  # characters
@@ -45,7 +45,7 @@ class _ProgressLine(logging.Handler):
 
     def emit(self, record: logging.LogRecord) -> None:
         text = record.getMessage()
-        self._erase()
+        self.flush()
         if record.levelno >= logging.WARNING:
             print(text, file=sys.stderr, flush=True)
         elif sys.stderr.isatty():
@@ -58,10 +58,11 @@ class _ProgressLine(logging.Handler):
             self.next = time.monotonic() + _PAUSE
 
     def close(self) -> None:
-        self._erase()
+        self.flush()
         super().close()
 
-    def _erase(self) -> None:
+    def flush(self) -> None:
+        """Erase the line, so that other output can follow."""
         if self.visible:
             print("\r\033[K", end="", file=sys.stderr, flush=True)
             self.visible = False
@@ -91,107 +92,77 @@ def _similar(error: UnicodeError) -> tuple[str, int]:
     return text, error.end
 
 
-def present(
-    as_json: bool, quiet: bool, document: Callable[[], Mapping[str, Any]], show: Callable[[], None]
-) -> None:
-    """Print the result of a command.
-
-    Parameters
-    ----------
-    as_json : bool
-        Print one JSON document and nothing else.
-    quiet : bool
-        Print nothing, unless `as_json`.
-    document : callable
-        Returns the JSON document.
-    show : callable
-        Prints the result as text.
-    """
-    if as_json:
-        print(json.dumps(document(), indent=1, allow_nan=False))
-    elif not quiet:
-        show()
+def print_document(document: Document) -> None:
+    """Print a document on standard output, after erasing the progress line."""
+    for handler in log.handlers:
+        handler.flush()
+    print(to_text(document), flush=True)
 
 
-def show_table(table: Table | None) -> None:
-    """Print a table; nothing without rows."""
-    if table is not None and table.rows:
-        print(f"\n{replace(table, note='').fitted(terminal_width())}")
-        if table.note:
-            show_text(table.note)
+def to_text(document: Document) -> str:
+    """Return a document in the width of the terminal, at most 120 characters."""
+    width = min(shutil.get_terminal_size((_WIDEST, 24)).columns, _WIDEST)
+    texts = [
+        _wrapped(document.title, width),
+        _alert_box(document, width),
+        *map(to_text, document.parts),
+        *(_block(block, width) for block in document.summary),
+        _files(document.files),
+        *(_block(block, width) for block in document.closing),
+    ]
+    return "\n\n".join(filter(None, texts))
 
 
-def terminal_width() -> int:
-    """Return the width of lines: that of the terminal, at most 120 characters."""
-    return min(shutil.get_terminal_size((_WIDEST, 24)).columns, _WIDEST)
+def _block(block: Block, width: int) -> str:
+    lines = []
+    match block:
+        case str():
+            lines = [_wrapped(block, width)]
+        case Table() if block.rows:
+            lines = [replace(block, note="").fitted(width), _wrapped(block.note, width)]
+        case Rows(title, rows) if rows:
+            indent = max(len(label) for label, _ in rows)
+            lines = [_wrapped(title, width)]
+            lines += [_wrapped(text, width, f"  {label:{indent}}  ") for label, text in rows]
+        case Bullets(title, items) if items:
+            lines = [title, *(_wrapped(item, width, "  - ") for item in items)]
+        case Verbatim(text):
+            lines = [text]
+    return "\n".join(filter(None, lines))
 
 
-def show_text(text: str) -> None:
-    """Print a text, folded to the width of the terminal."""
-    print(_folded(text, ""))
+def _alert_box(document: Document, width: int) -> str:
+    """Return errors and warnings in a box."""
+    serious = [a for a in by_severity(document.alerts) if a.severity != INFO]
+    if not serious:
+        return ""
+    lines = []
+    for alert in serious:
+        text, head = f"{alert} [{alert.code}]", f"{alert.severity.upper():8}"
+        lines += textwrap.wrap(text, width - 2, initial_indent=head, subsequent_indent=" " * 8)
+    failed = dict.fromkeys(name for a in serious if a.severity == ERROR for name in a.states)
+    if failed and document.omits_errors:
+        lines += textwrap.wrap(f"No statistics for {', '.join(failed)}.", width - 2)
+    top, bottom = "┌─ Alerts ".ljust(width, "─"), "└".ljust(width, "─")
+    return "\n".join([top, *(f"│ {line}" for line in lines), bottom])
 
 
-def show_rows(title: str, rows: Sequence[tuple[str, str]]) -> None:
-    """Print labels and texts in two columns, long texts folded.
-
-    Parameters
-    ----------
-    title : str
-        First line.
-    rows : sequence of (str, str)
-        Label and text.
-    """
-    show_text(title)
-    width = max((len(label) for label, _ in rows), default=0)
-    for label, text in rows:
-        print(_folded(text, f"  {label.ljust(width)}  "))
+def _files(files: Sequence[Path]) -> str:
+    if not files:
+        return ""
+    text = (
+        f"{counted(len(files), 'file')} in {os.path.commonpath([f.parent for f in files]) or '.'}"
+    )
+    report = next((f for f in files if f.suffix == ".html" and f.name != EXPLORER), None)
+    return f"{text}; the report is {report}" if report else text
 
 
-def show_notes(notes: Sequence[str]) -> None:
-    """Print the notes of a result; nothing without any."""
-    if notes:
-        show_list("Notes", notes)
-
-
-def show_list(title: str, items: Sequence[str]) -> None:
-    """Print a title and a list below it.
-
-    Parameters
-    ----------
-    title : str
-        First line.
-    """
-    print(f"\n{title}")
-    for text in items:
-        print(_folded(text, "  - "))
-
-
-def _folded(text: str, start: str) -> str:
-    """Return a text in lines of the width of the terminal, at most 120 characters."""
+def _wrapped(text: str, width: int, start: str = "") -> str:
     return textwrap.fill(
         text,
-        terminal_width(),
+        width,
         initial_indent=start,
         subsequent_indent=" " * len(start),
         break_long_words=False,
         break_on_hyphens=False,
     )
-
-
-EXPLORER = "explorer.html"
-"""Page beside a report, to which the report has a link."""
-
-
-def show_files(files: Sequence[Path]) -> None:
-    """Print how many files were written, and the path of the report.
-
-    Parameters
-    ----------
-    files : sequence of Path
-        Files written.
-    """
-    if files:
-        folder = os.path.commonpath([f.parent for f in files])
-        pages = [f for f in files if f.suffix == ".html"]
-        report = next((f for f in pages if f.name != EXPLORER), None)
-        print(f"\n{len(files)} files in {folder}" + (f"; the report is {report}" if report else ""))

@@ -2,113 +2,60 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping, Sequence
-from dataclasses import dataclass
+from collections.abc import Mapping, Sequence
+from dataclasses import replace
+from functools import partial
 from pathlib import Path
-from typing import Any
 
-from fowtio.alerts import show_alerts
-from fowtio.analysis.assembly import Assembly
 from fowtio.atomic import inside, safe_name
 from fowtio.errors import CaseError, FowtioError, Problem
 from fowtio.progress import prefixed
+from fowtio.report.document import EXPLORER, Document, Verbatim
+from fowtio.report.folder import write_document
 from fowtio.report.quantities import unique_labels
-from fowtio.report.serialise import document
-from fowtio.report.table import joined
-from fowtio.report.terminal import show_files, show_table, show_text
-from fowtio.results import tables
-from fowtio.results.output import run_json, show_run
-from fowtio.results.report import write_study
-from fowtio.results.study_results import StudyResults, run_study
+from fowtio.report.table import Table, joined
+from fowtio.results.explorer.page import write_beside_report
+from fowtio.results.report import run_document
+from fowtio.results.study_results import run_study
 from fowtio.study.case import Study, load
-from model.describe import brief_repr
-
-
-@dataclass(frozen=True, eq=False, kw_only=True)
-class StudyRun:
-    """A study that was run.
-
-    Attributes
-    ----------
-    label : str
-        Short name, different for each study of a batch.
-    folder : Path
-        Folder of its files.
-    files : tuple of Path
-        Files written.
-    """
-
-    label: str
-    results: StudyResults
-    folder: Path
-    files: tuple[Path, ...]
-
-    __repr__ = brief_repr
-
-
-@dataclass(frozen=True, eq=False, kw_only=True)
-class Batch:
-    """Studies that were run, and the errors of those that could not be."""
-
-    runs: tuple[StudyRun, ...]
-    errors: tuple[FowtioError, ...] = ()
-
-    __repr__ = brief_repr
-
-    def raise_errors(self) -> None:
-        """Raise the errors as one."""
-        _raise_together(self.errors)
 
 
 def run_studies(
-    paths: Sequence[Path],
-    out: Path | None = None,
-    *,
-    figures: bool = True,
-    pages: Mapping[str, Callable[[Assembly, Path], Any]] | None = None,
-) -> Batch:
-    """Analyse studies one after the other and write their results.
+    paths: Sequence[Path], out: Path | None = None, *, figures: bool = True
+) -> Document:
+    """Read all studies, then analyse and write them. One that fails does not stop the others.
 
     Parameters
     ----------
-    paths : sequence of Path
-        Studies (.fowt) or decks (.fst). All are read before the first one is analysed.
     out : Path, optional
         Folder for the results of a single study, or for one folder per study; by default `results`
         with a folder per study.
     figures : bool
-        Whether figures are drawn and reports written.
-    pages : mapping of str to callable
-        Further pages beside each report: a function for every name that writes it for a model.
-
-    Returns
-    -------
-    Batch
-        Among several studies, one that cannot be analysed does not stop the others.
+        Whether figures, reports and explorers are written.
 
     Raises
     ------
     FowtioError
-        A study file has errors, or the only study cannot be analysed.
+        A study file has errors, or no study can be analysed.
     """
-    labels, cases, errors = unique_labels(paths), [], []
-    for path in paths:
+    studies, documents, errors, single = {}, {}, [], len(paths) == 1
+    for label, path in zip(unique_labels(paths), paths, strict=True):
         try:
-            cases.append(load(path))
+            studies[label] = load(path)
         except FowtioError as error:
             errors.append(error)
-    _raise_together(errors)
-    runs: list[StudyRun] = []
-    for label, case in zip(labels, cases, strict=True):
+    if errors:
+        raise _combined(errors)
+    for label, study in studies.items():
         try:
-            folder = out if out is not None and len(cases) == 1 else _subfolder(out, label)
-            with prefixed(label if len(cases) > 1 else ""):
-                runs.append(_run(case, label, folder, figures, pages or {}))
+            folder = out if out is not None and single else _subfolder(out, label)
+            with prefixed("" if single else label):
+                documents[label] = _run(study, folder, figures)
         except FowtioError as error:
             errors.append(error)
-    if not runs:
-        _raise_together(errors)
-    return Batch(runs=tuple(runs), errors=tuple(errors))
+    if not documents:
+        raise _combined(errors)
+    return documents.popitem()[1] if single else _overview(documents, errors)
 
 
 def _subfolder(out: Path | None, label: str) -> Path:
@@ -116,49 +63,48 @@ def _subfolder(out: Path | None, label: str) -> Path:
     return inside(out or inside(".", "results"), *map(safe_name, label.split("/")))
 
 
-def _run(
-    case: Study,
-    label: str,
-    folder: Path,
-    figures: bool,
-    pages: Mapping[str, Callable[[Assembly, Path], Any]],
-) -> StudyRun:
-    results, files = run_study(case), []
-    if results.loads:
-        files = write_study(
-            results, folder, figures=figures, report=figures, pages=pages if figures else {}
-        )
-    return StudyRun(label=label, results=results, folder=folder, files=tuple(files))
+def _run(study: Study, folder: Path, figures: bool) -> Document:
+    results = run_study(study)
+    document = run_document(results)
+    if not results.loads:
+        return document
+    attachments = dict(document.attachments)
+    if figures and document.passed:
+        attachments[EXPLORER] = partial(write_beside_report, results.model)
+    document = replace(
+        document,
+        cover=document.cover if figures else None,
+        attachments=attachments,
+        data={**document.data, "folder": folder},
+    )
+    return write_document(document, folder, figures=figures)
 
 
-def _raise_together(errors: Sequence[FowtioError]) -> None:
-    if errors:
-        raise errors[0] if len(errors) == 1 else CaseError([Problem(str(e)) for e in errors])
+def _combined(errors: Sequence[FowtioError]) -> FowtioError:
+    return errors[0] if len(errors) == 1 else CaseError([Problem(str(e)) for e in errors])
 
 
-def batch_json(batch: Batch) -> dict:
-    """Return the results of one study as JSON data, those of several by their labels."""
-    runs, errors = batch.runs, [str(error) for error in batch.errors]
-    documents = {run.label: run_json(run.results, run.folder, run.files) for run in runs}
-    if len(runs) == 1 and not errors:
-        return documents[runs[0].label]
-    return document({"studies": documents}, errors=errors)
-
-
-def show_batch(batch: Batch) -> None:
-    """Print the key results of one study, or a table with a row for every state of several."""
-    runs = batch.runs
-    if len(runs) == 1:
-        show_run(runs[0].results, runs[0].files)
-        return
-    for run in runs:
-        show_text(f"{run.label}: {run.results.model.case.title}")
-        show_alerts(run.results.alerts)
-    solved = [run for run in runs if run.results.loads]
-    if solved:
-        by_study = [(run.label, tables.summary(run.results.loads)) for run in solved]
-        show_table(joined("summary", "Key figures", "Study", by_study))
-    for run in solved:
-        show_files(run.files)
-    if len(solved) > 1:
-        print(f"\nnext: fowtio compare {' '.join(str(run.folder) for run in solved)}")
+def _overview(documents: Mapping[str, Document], errors: Sequence[FowtioError]) -> Document:
+    """Return alerts and files of each study, and the key figures of all in one table."""
+    tables = [
+        (label, block)
+        for label, document in documents.items()
+        for block in document.summary
+        if isinstance(block, Table) and block.name == "summary"
+    ]
+    folders = [str(document.data["folder"]) for document in documents.values() if document.files]
+    return Document(
+        parts=[
+            replace(d, title=f"{label}: {d.title}", summary=()) for label, d in documents.items()
+        ],
+        summary=[joined("summary", "Key figures", "Study", tables)] if tables else [],
+        closing=[Verbatim(f"next: fowtio compare {' '.join(folders)}")] if len(folders) > 1 else [],
+        data={
+            "studies": documents,
+            "errors": [str(error) for error in errors],
+            "alerts": [alert for document in documents.values() for alert in document.alerts],
+            "files": [file for document in documents.values() for file in document.files],
+        },
+        passed=all(document.passed for document in documents.values()),
+        error=_combined(errors) if errors else None,
+    )

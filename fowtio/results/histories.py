@@ -7,7 +7,7 @@ from pathlib import Path
 
 import numpy as np
 
-from fowtio.alerts import Alert, concerning, require_plausible, show_alerts
+from fowtio.alerts import Alert, concerning, require_plausible
 from fowtio.analysis.analyse import StateLoads, channel_loads, solve_states
 from fowtio.analysis.assembly import build
 from fowtio.atomic import safe_name
@@ -16,7 +16,7 @@ from fowtio.errors import ModelError
 from fowtio.formats.openfast.output import TimeSeries
 from fowtio.formats.series import write_series_csv
 from fowtio.formats.units import openfast_unit
-from fowtio.report.serialise import document
+from fowtio.report.document import Document, Verbatim
 from fowtio.study.case import Study
 from model.timeseries.synthesis import synthesise
 
@@ -114,23 +114,17 @@ def state_series(
     )
 
 
-def history_json(history: HistoryFile) -> dict:
-    """Return the file and the standard deviations of its channels, in SI units, as JSON data."""
+def history_document(history: HistoryFile) -> Document:
+    """Return the file of time histories and the standard deviations of its channels."""
     channels, series = history.item.channels, history.series
     units = dict(zip(channels.names, channels.units, strict=True))
     std = {n: np.std(series.channel(n)) / openfast_unit(n, unit)[1] for n, unit in units.items()}
-    return document(
-        {"file": history.file, "state": history.item.state.name},
-        units={"std": units},
-        std=std,
-        alerts=history.alerts,
-    )
-
-
-def show_history(history: HistoryFile) -> None:
-    """Print the warnings, the file and its size."""
-    show_alerts(history.alerts)
-    series = history.series
-    step = series.time[1] - series.time[0]
-    samples = f"{len(series.time)} samples of {step:g} s"
-    print(f"{history.file}: {len(series.names)} channels, {samples}")
+    data = {
+        "file": history.file,
+        "state": history.item.state.name,
+        "units": {"std": units},
+        "std": std,
+    }
+    samples = f"{len(series.time)} samples of {series.time[1] - series.time[0]:g} s"
+    text = f"{history.file}: {len(series.names)} channels, {samples}"
+    return Document(alerts=history.alerts, summary=[Verbatim(text)], data=data)

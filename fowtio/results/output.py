@@ -4,19 +4,16 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
-from pathlib import Path
 from typing import Any
 
 import numpy as np
 
-from fowtio.alerts import notes_of, show_alerts
+from fowtio.alerts import has_errors, notes_of
 from fowtio.analysis.analyse import StateLoads
 from fowtio.analysis.assembly import Assembly, OperatingPoint
-from fowtio.report.serialise import document
-from fowtio.report.terminal import show_files, show_notes, show_rows, show_table, show_text
+from fowtio.report.document import Block, Bullets, Document, Rows
 from fowtio.results import tables
 from fowtio.results.labelled import channel_statistics
-from fowtio.results.rotor_comparison import comparison_table, whirl_table
 from fowtio.results.study_results import StudyResults
 from model.conventions import DOF_UNITS
 from model.describe import quantity
@@ -40,18 +37,8 @@ class NaturalMode:
     shape: Mapping[str, float]
 
 
-def run_json(results: StudyResults, folder: Path, files: Sequence[Path]) -> dict:
-    """Return the results of a study as JSON data; the top level repeats the first state.
-
-    States with an error among the alerts are left out.
-
-    Parameters
-    ----------
-    folder : Path
-        Folder of the files.
-    files : sequence of Path
-        Files written.
-    """
+def run_data(results: StudyResults) -> dict:
+    """Return the load cases without errors as data; the top level repeats the first one."""
     model, loads, rotor = results.model, results.loads, results.flexible_rotor
     states = {item.state.name: _state(item) for item in loads}
     common = {
@@ -59,11 +46,10 @@ def run_json(results: StudyResults, folder: Path, files: Sequence[Path]) -> dict
         "title": model.case.title,
         "states": states,
         "modes": _modes(model.points[0]),
-        "alerts": results.alerts,
         "notes": notes_of(results.alerts),
     }
     if not loads:
-        return document(common)
+        return common
     channels, vectors = loads[0].channels, loads[0].resultants
     units = {
         "mean_offset": {d: DOF_UNITS.get(d, "m") for d in loads[0].point.system.dofs},
@@ -75,50 +61,36 @@ def run_json(results: StudyResults, folder: Path, files: Sequence[Path]) -> dict
         "statistics": dict(zip(channels.names, channels.units, strict=True)),
         "resultants": dict(zip(vectors.names, vectors.units, strict=True)),
     }
-    return document(
-        states[loads[0].state.name],
-        units=units,
-        state=loads[0].state.name,
-        folder=folder,
-        files=files,
+    return {
+        **states[loads[0].state.name],
+        "units": units,
+        "state": loads[0].state.name,
         **common,
         **({"flexible_rotor": rotor, "whirling": rotor.whirling} if rotor else {}),
-    )
+    }
 
 
-def modes_json(model: Assembly) -> dict:
-    """Return the natural modes as JSON data; `modes` are those of the first operating point.
-
-    Parameters
-    ----------
-    model : Assembly
-        Model of the study.
-    """
+def modes_document(model: Assembly) -> Document:
+    """Return the natural modes; the key `modes` has those of the first operating point."""
     points = [{"wind_speed": p.wind_speed, "modes": _modes(p)} for p in model.points]
     note = (
         "periods use the added mass at the frequency of each mode; period_infinite_added_mass_s "
         "uses "
         "the infinite-frequency added mass, as a linearisation without radiation memory does"
     )
-    return document(
-        {},
-        units={"wind_speed": "m/s"},
-        case=model.case.path,
-        modes=points[0]["modes"],
-        operating_points=points,
-        alerts=model.alerts,
-        notes=[*notes_of(model.alerts), note],
-    )
+    data = {
+        "units": {"wind_speed": "m/s"},
+        "case": model.case.path,
+        "modes": points[0]["modes"],
+        "operating_points": points,
+        "notes": [*notes_of(model.alerts), note],
+    }
+    summary = [tables.natural_periods(model), tables.published_periods(model)]
+    return _model_document(model, "", summary, data)
 
 
-def check_json(model: Assembly) -> dict:
-    """Return the contents of a study and its contributions as JSON data.
-
-    Parameters
-    ----------
-    model : Assembly
-        Model of the study.
-    """
+def check_document(model: Assembly) -> Document:
+    """Return the contents of a study and the contributions at every operating point."""
     units = {
         "mass": "kg, kg m, kg m2",
         "stiffness": "N/m, N, N m",
@@ -127,66 +99,35 @@ def check_json(model: Assembly) -> dict:
         "density": "kg/m3",
         "gravity": "m/s2",
     }
-    return document(
-        {key: getattr(model.deck, key) for key in ("files", "depth", "density", "gravity")},
-        units=units,
-        case=model.case.path,
-        frequencies=len(model.hydro.omega),
-        headings=len(model.hydro.heading),
-        drag_elements=len(model.points[0].system.drag),
-        states=[s.name for s in model.states],
-        operating_points=[_contributions(p) for p in model.points],
+    data = {
+        **{key: getattr(model.deck, key) for key in ("files", "depth", "density", "gravity")},
+        "units": units,
+        "case": model.case.path,
+        "frequencies": len(model.hydro.omega),
+        "headings": len(model.hydro.heading),
+        "drag_elements": len(model.points[0].system.drag),
+        "states": [s.name for s in model.states],
+        "operating_points": [_contributions(p) for p in model.points],
+        "notes": notes_of(model.alerts),
+    }
+    summary: list[Block] = [_contents(model), tables.conditions(model)]
+    for point in model.points:
+        summary += [tables.subtracted_parts(point), tables.contributions(point)]
+    return _model_document(model, f"{model.case.path}: {model.case.title}", summary, data)
+
+
+def _model_document(model: Assembly, title: str, summary: Sequence[Block], data: dict) -> Document:
+    return Document(
+        title=title,
         alerts=model.alerts,
-        notes=notes_of(model.alerts),
+        summary=[*summary, Bullets("Notes", notes_of(model.alerts))],
+        data=data,
+        passed=not has_errors(model.alerts),
+        ignores_quiet=True,
     )
 
 
-def show_run(results: StudyResults, files: Sequence[Path]) -> None:
-    """Print the key results of a study.
-
-    Parameters
-    ----------
-    files : sequence of Path
-        Files written.
-    """
-    model, rotor = results.model, results.flexible_rotor
-    show_text(model.case.title)
-    show_alerts(results.alerts)
-    show_table(tables.natural_periods(model))
-    show_table(tables.published_periods(model))
-    show_table(tables.mean_offsets(model))
-    if results.loads:
-        show_table(tables.summary(results.loads))
-        show_table(tables.rotor_operation(results.loads))
-    if rotor is not None:
-        show_table(comparison_table(rotor))
-        show_table(whirl_table(rotor.whirling))
-    show_notes(notes_of(results.alerts))
-    show_files(files)
-
-
-def show_modes(model: Assembly) -> None:
-    """Print the natural modes of every operating point.
-
-    Parameters
-    ----------
-    model : Assembly
-        Model of the study.
-    """
-    show_alerts(model.alerts)
-    show_table(tables.natural_periods(model))
-    show_table(tables.published_periods(model))
-    show_notes(notes_of(model.alerts))
-
-
-def show_check(model: Assembly) -> None:
-    """Print the contents of a study, and the contributions at every operating point.
-
-    Parameters
-    ----------
-    model : Assembly
-        Model of the study.
-    """
+def _contents(model: Assembly) -> Rows:
     deck, hydro, system = model.deck, model.hydro, model.points[0].system
     water = f"depth {deck.depth:g} m, density {deck.density:g} kg/m³, gravity {deck.gravity:g} m/s²"
     omega = f"{len(hydro.omega)} frequencies {hydro.omega[0]:.3g} to {hydro.omega[-1]:.3g} rad/s"
@@ -213,14 +154,7 @@ def show_check(model: Assembly) -> None:
         rows.insert(3, ("radiation", consistency))
     if hydro.members is not None:
         rows.insert(3, ("strip-theory members", _members(hydro.members)))
-    show_text(f"{model.case.path}: {model.case.title}")
-    show_alerts(model.alerts)
-    show_rows("", rows)
-    show_table(tables.conditions(model))
-    for point in model.points:
-        show_table(tables.subtracted_parts(point))
-        show_table(tables.contributions(point))
-    show_notes(notes_of(model.alerts))
+    return Rows("", rows)
 
 
 def _members(members: Any) -> str:

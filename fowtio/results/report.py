@@ -2,27 +2,30 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Sequence
+from dataclasses import replace
 from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 import numpy as np
 
-from fowtio.alerts import has_errors, plausibility
+from fowtio.alerts import has_errors, notes_of, plausibility
 from fowtio.analysis.analyse import StateLoads
 from fowtio.analysis.assembly import Assembly
 from fowtio.analysis.member_qtf import write_member_drift
 from fowtio.checks import all_alerts
 from fowtio.progress import accepts_progress
-from fowtio.report.document import Card, Pictures, Section, bullet_list, paragraph, write_document
+from fowtio.report.document import Bullets, Card, Cover, Document, Figures, Rows, Section
+from fowtio.report.folder import write_document
 from fowtio.report.netcdf import write_netcdf
 from fowtio.report.quantities import display_unit, dof_label, tension_channels
-from fowtio.report.table import Table, columns, number
+from fowtio.report.table import Table, number
 from fowtio.results import tables
 from fowtio.results.dataset import attributes, variables
 from fowtio.results.direct_comparison import direct_drawing, direct_table
 from fowtio.results.inputs import input_files, repeat_command
+from fowtio.results.output import run_data
 from fowtio.results.rotor_comparison import (
     compare_flexible_rotor,
     comparison_table,
@@ -86,6 +89,8 @@ def write_results(
     ValueError
         Without results.
     """
+    if not loads:
+        raise ValueError("there are no results to write: the study has no states")
     results = StudyResults(
         model=model,
         loads=tuple(loads),
@@ -93,65 +98,60 @@ def write_results(
         flexible_rotor=compare_flexible_rotor(model, loads),
         direct_route=None,
     )
-    return write_study(results, folder, figures=figures, report=report)
+    document = run_document(results)
+    if not report:
+        document = replace(document, cover=None)
+    return list(write_document(document, folder, figures=figures).files)
 
 
-def write_study(
-    results: StudyResults,
-    folder: str | Path,
-    *,
-    figures: bool = True,
-    report: bool = True,
-    pages: Mapping[str, Callable[[Assembly, Path], Any]] | None = None,
-) -> list[Path]:
-    """Write the results of a study, with its comparisons, as `write_results` does.
-
-    Parameters
-    ----------
-    results : StudyResults
-        Results of `run_study`.
-    folder, figures, report
-        As in `write_results`.
-    pages : mapping of str to callable
-        Further pages beside the report: a function for every name that writes it for a model
-        without errors.
-
-    Returns
-    -------
-    list of Path
-        Files written.
-    """
+def run_document(results: StudyResults) -> Document:
+    """Return the results of a study. If every load case has an error, there is nothing to write."""
     model, loads = results.model, results.loads
-    sound = {} if has_errors(results.alerts) else pages or {}
-    if not loads:
-        raise ValueError("there are no results to write: the study has no states")
-    return write_document(
-        folder,
-        name="report",
-        kind="Frequency-domain analysis of a floating wind turbine",
+    document = Document(
         title=model.case.title or model.case.path.stem,
-        origin=f"Study {model.case.path.name}, OpenFAST deck {model.deck.path.name}",
-        commission=model.case.commission,
-        lead=_lead(results),
-        verdicts=[plausibility(results.alerts)],
         alerts=results.alerts,
-        cards=_cards(model, loads),
-        summary=(tables.summary(loads), tables.conditions(model)),
-        sections=(lambda pictures: _sections(results, pictures)) if report else None,
+        summary=[
+            tables.natural_periods(model),
+            tables.published_periods(model),
+            tables.mean_offsets(model),
+            *([tables.summary(loads), tables.rotor_operation(loads)] if loads else []),
+            *_rotor_tables(results),
+            Bullets("Notes", notes_of(results.alerts)),
+        ],
+        data=run_data(results),
+        passed=not has_errors(results.alerts),
+    )
+    if not loads:
+        return document
+    return replace(
+        document,
+        cover=Cover(
+            kind="Frequency-domain analysis of a floating wind turbine",
+            origin=f"Study {model.case.path.name}, OpenFAST deck {model.deck.path.name}",
+            commission=model.case.commission,
+            lead=_lead(results),
+            verdicts=[plausibility(results.alerts)],
+            cards=_cards(model, loads),
+            tables=(tables.summary(loads), tables.conditions(model)),
+            inputs=input_files(model),
+            command=repeat_command(model),
+        ),
+        sections=_sections(results),
         drawings=lambda: _drawings(results),
         sheets=sheets(model, loads, results.alerts),
         workbook="results",
-        files={
+        attachments={
             "results.nc": lambda path: write_netcdf(
                 path, variables(model, loads), attributes(model, loads, results.alerts)
             ),
             **_second_order_file(model),
-            **{name: partial(write, model) for name, write in sound.items()},
         },
-        inputs=input_files(model) if report else (),
-        command=repeat_command(model),
-        figures=figures,
     )
+
+
+def _rotor_tables(results: StudyResults) -> list[Table | None]:
+    rotor = results.flexible_rotor
+    return [comparison_table(rotor), whirl_table(rotor.whirling)] if rotor else []
 
 
 def _second_order_file(model: Assembly) -> dict[str, Callable[[Path], Any]]:
@@ -188,73 +188,49 @@ def _drawings(results: StudyResults) -> Iterator[Drawing]:
         yield direct_drawing(results.direct_route)
 
 
-def _sections(results: StudyResults, pictures: Pictures) -> list[Section]:
-    """Return the sections of the report, each with the pictures of its groups."""
-    model, loads = results.model, results.loads
-
-    def group(name: str) -> tuple:
-        return tuple(p for p in pictures.values() if p.group == name)
-
-    def section(title: str, *content: Table | str | None, fold: Sequence[Table | None] = ()):
-        shown = tuple(part for part in content if part is not None)
-        return Section(title=title, content=shown, fold=tuple(t for t in fold if t is not None))
-
-    direct, rotor = results.direct_route, results.flexible_rotor
+def _sections(results: StudyResults) -> list[Section]:
+    model, loads, direct = results.model, results.loads, results.direct_route
     first, *others = map(tables.contributions, model.points)
+    assumptions = Bullets("Assumptions", tables.assumptions(model))
+    periods = [
+        tables.natural_periods(model),
+        tables.published_periods(model),
+        tables.damping_with_drag(loads),
+        tables.mean_offsets(model),
+        tables.rotor_operation(loads),
+    ]
+    moorings = [tables.mooring_tensions(model, loads), tables.mooring_lines(model)]
     return [
-        section(
+        Section(
             "Model",
-            *group("system"),
-            _description(model),
-            first,
-            "<h3>Assumptions</h3>" + bullet_list(tables.assumptions(model)),
+            [Figures(group="system"), _description(model), first, assumptions],
             fold=[*others, *map(tables.subtracted_parts, model.points)],
         ),
-        section(
-            "Natural periods and mean offsets",
-            tables.natural_periods(model),
-            tables.published_periods(model),
-            tables.damping_with_drag(loads),
-            tables.mean_offsets(model),
-            tables.rotor_operation(loads),
-        ),
-        section("Transfer functions", *group("rao")),
-        *(
-            section(
-                f"Responses and loads: {item.state.name}",
-                paragraph(
-                    f"{tables.state_label(item.state)}. Drag converged in "
-                    f"{item.response.iterations} iterations."
-                ),
-                tables.state_statistics(item),
-                *group(f"spectra {item.state.name}"),
-            )
-            for item in loads
-        ),
-        section(
-            "Moorings",
-            tables.mooring_tensions(model, loads),
-            tables.mooring_lines(model),
-            *group("moorings"),
-        ),
-        section(
+        Section("Natural periods and mean offsets", periods),
+        Section("Transfer functions", [Figures(group="rao")]),
+        *map(_load_case_section, loads),
+        Section("Moorings", [*moorings, Figures(group="moorings")]),
+        Section(
             "Hull and matrices",
-            *group("hull"),
-            paragraph("Matrices of the equation of motion in SI units."),
+            [Figures(group="hull"), "Matrices of the equation of motion in SI units."],
             fold=[t for p in model.points for t in tables.matrices(p)],
         ),
-        section(
-            "Flexible rotor",
-            *((comparison_table(rotor), whirl_table(rotor.whirling)) if rotor else ()),
-            *group("flexible_rotor"),
-        ),
-        section(
+        Section("Flexible rotor", [*_rotor_tables(results), Figures(group="flexible_rotor")]),
+        Section(
             "Linearisation of the whole system",
-            direct_table(direct) if direct else None,
-            *group("direct_route"),
+            [direct_table(direct) if direct else None, Figures(group="direct_route")],
         ),
-        section("Conventions and units", bullet_list(_CONVENTIONS)),
+        Section("Conventions and units", [Bullets("", _CONVENTIONS)]),
     ]
+
+
+def _load_case_section(item: StateLoads) -> Section:
+    name, iterations = item.state.name, item.response.iterations
+    text = f"{tables.state_label(item.state)}. Drag converged in {iterations} iterations."
+    return Section(
+        f"Responses and loads: {name}",
+        [text, tables.state_statistics(item), Figures(group=f"spectra {name}")],
+    )
 
 
 def _cards(model: Assembly, loads: Sequence[StateLoads]) -> list[Card]:
@@ -285,7 +261,7 @@ def _cards(model: Assembly, loads: Sequence[StateLoads]) -> list[Card]:
     return out
 
 
-def _description(model: Assembly) -> Table:
+def _description(model: Assembly) -> Rows:
     """Return the main data of turbine, floater and site."""
     structure, hydro, deck = model.deck.elastodyn.structure, model.hydro, model.deck
     tower, hertz = structure.tower, model.omega / (2 * np.pi)
@@ -305,6 +281,4 @@ def _description(model: Assembly) -> Table:
         rows.append(("Mooring lines", str(len(deck.mooring.line_names))))
     rows.append(("Degrees of freedom", dofs))
     rows.append(("Frequencies", f"{len(hertz)} from {hertz[0]:.3g} to {hertz[-1]:.3g} Hz"))
-    return Table(
-        name="description", title="Main data", columns=columns("Quantity | Value"), rows=tuple(rows)
-    )
+    return Rows("Main data", rows)

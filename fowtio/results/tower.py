@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-import json
-from collections.abc import Sequence
 from dataclasses import dataclass, replace
+from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -30,11 +29,10 @@ from fowtio.report.chart import (
     linear_axis,
     single_panel,
 )
-from fowtio.report.document import Section, bullet_list, write_document
-from fowtio.report.serialise import document
+from fowtio.report.document import Block, Bullets, Cover, Document, Figures, Section, Verbatim
+from fowtio.report.serialise import to_json
 from fowtio.report.style import Drawing
 from fowtio.report.table import ROW, Table, columns
-from fowtio.report.terminal import show_files, show_notes, show_table, show_text
 from model.conventions import STANDARD_GRAVITY
 from model.describe import brief_repr
 from model.hydro.coefficients import infinite_added_mass
@@ -333,37 +331,29 @@ def _shapes_drawing(report: TowerReport) -> Drawing:
     )
 
 
-def tower_json(report: TowerReport, files: Sequence[Path] = ()) -> dict:
-    """Return the modes and the rotor-nacelle assembly as JSON data.
-
-    Parameters
-    ----------
-    files : sequence of Path
-        Files written.
-    """
+def _data(report: TowerReport) -> dict[str, Any]:
     hertz = report.deck_frequency / (2 * np.pi)
     alone = report.deck_first_alone / (2 * np.pi)
-    return document(
-        {"file": report.path},
-        units=_UNITS,
-        clamped=_modes_json(report.clamped),
-        floating=None if report.floating is None else _modes_json(report.floating),
-        deck_polynomials={
+    return {
+        "file": report.path,
+        "units": _UNITS,
+        "clamped": _modes_data(report.clamped),
+        "floating": None if report.floating is None else _modes_data(report.floating),
+        "deck_polynomials": {
             "frequency_hz": dict(zip(TOWER_MODES, hertz, strict=True)),
             "first_alone_hz": dict(zip(("tower_fa1", "tower_ss1"), alone, strict=True)),
         },
-        rotor_nacelle={
+        "rotor_nacelle": {
             "mass": report.head.mass,
             "centre": report.head.centre,
             "inertia": report.head.inertia,
             "hub_height": report.structure.hub_height,
         },
-        notes=report.notes,
-        files=files,
-    )
+        "notes": report.notes,
+    }
 
 
-def _modes_json(modes: TowerModes) -> dict[str, Any]:
+def _modes_data(modes: TowerModes) -> dict[str, Any]:
     shapes, hertz = modes.shapes, modes.shapes.frequency / (2 * np.pi)
     by_mode = ("modal_mass", "modal_stiffness", "gravity_stiffness")
     columns_of = ("mass_coupling", "gravity_coupling", "shape", "slope")
@@ -385,65 +375,44 @@ def _modes_json(modes: TowerModes) -> dict[str, Any]:
     }
 
 
-def write_tower(report: TowerReport, folder: str | Path) -> list[Path]:
-    """Write report, figure, polynomials and JSON document of a tower; all files appear or none.
-
-    Returns
-    -------
-    list of Path
-        Files written.
-    """
-    modes = {"clamped": report.clamped, "floating": report.floating}
-    texts = {
-        f"polynomials_{base}.dat": _polynomial_text(found.fit)
-        for base, found in modes.items()
-        if found is not None
-    }
-    texts["tower.json"] = json.dumps(tower_json(report), indent=1, allow_nan=False)
-    tables = (_frequency_table(report), _head_table(report), _clamped_table(report))
-    return write_document(
-        folder,
+def tower_document(report: TowerReport) -> Document:
+    """Return the modes of a tower, with the polynomials and the JSON data as attachments."""
+    frequencies, head, data = _frequency_table(report), _head_table(report), _data(report)
+    modal = _modal_table(report.clamped, "Modal quantities of the clamped modes")
+    texts = {"tower.json": to_json(Document(data=data))}
+    for base, modes in (("clamped", report.clamped), ("floating", report.floating)):
+        if modes is not None:
+            texts[f"polynomials_{base}.dat"] = _polynomial_text(modes.fit)
+    return Document(
         name="tower",
-        kind="Natural modes of a tower",
         title=f"Tower of {report.path.name}",
-        origin=f"Deck {report.path.name}",
-        sections=lambda pictures: [
-            Section(title="Natural modes", content=(tables[0], *pictures.values())),
-            Section(title="Masses", content=tables[1:]),
-            Section(title="Notes", content=(bullet_list(report.notes),)),
+        cover=Cover(
+            kind="Natural modes of a tower",
+            origin=f"Deck {report.path.name}",
+            inputs=[report.path],
+            command=f"fowtio tower {report.path.name} -o results",
+        ),
+        summary=[frequencies, head, modal, *_polynomials(report), Bullets("Notes", report.notes)],
+        sections=[
+            Section("Natural modes", [frequencies, Figures(["tower_modes"])]),
+            Section("Masses", [head, modal]),
+            Section("Notes", [Bullets("", report.notes)]),
         ],
         drawings=lambda: [_shapes_drawing(report)],
-        files={
-            name: lambda path, text=text: write_file(path, f"{text}\n")
-            for name, text in texts.items()
+        attachments={
+            name: partial(write_file, content=f"{text}\n") for name, text in texts.items()
         },
-        inputs=[report.path],
-        command=f"fowtio tower {report.path.name} -o results",
+        data=data,
     )
 
 
-def show_tower(report: TowerReport, files: Sequence[Path] = ()) -> None:
-    """Print tables and polynomials of a tower.
-
-    Parameters
-    ----------
-    files : sequence of Path
-        Files written.
-    """
-    modes, base = report.clamped, "clamped base"
-    if report.floating is not None:
-        modes, base = report.floating, "on the floating platform"
-    for table in (_frequency_table(report), _head_table(report), _clamped_table(report)):
-        show_table(table)
-    print(f"\nPolynomials for ElastoDyn's tower file ({base})\n{_polynomial_text(modes.fit)}")
+def _polynomials(report: TowerReport) -> list[Block]:
+    fit = (report.floating or report.clamped).fit
+    base = "on the floating platform" if report.floating else "clamped base"
     errors = ", ".join(
-        f"{_MODES[n][0]} {100 * r:.3f} %"
-        for n, r in zip(modes.fit.names, modes.fit.residual, strict=True)
+        f"{_MODES[n][0]} {100 * r:.3f} %" for n, r in zip(fit.names, fit.residual, strict=True)
     )
-    show_text(f"largest error of the polynomials, of the largest deflection: {errors}")
-    show_notes(report.notes)
-    show_files(files)
-
-
-def _clamped_table(report: TowerReport) -> Table:
-    return _modal_table(report.clamped, "Modal quantities of the clamped modes")
+    return [
+        Verbatim(f"Polynomials for ElastoDyn's tower file ({base})\n{_polynomial_text(fit)}"),
+        f"largest error of the polynomials, of the largest deflection: {errors}",
+    ]

@@ -10,10 +10,11 @@ import typer
 from fowtio.atomic import atomic_folder, output_folder, write_file
 from fowtio.errors import CheckError, FowtioError, ModelError
 from fowtio.progress import log
-from fowtio.report.terminal import progress_line, show_files, show_list, show_table, show_text
-from fowtio.scorecard import tables
+from fowtio.report.document import Bullets, Document
+from fowtio.report.folder import write_document
+from fowtio.report.terminal import print_document, progress_line
 from fowtio.scorecard.draw import SEVERE_HS, study_text
-from fowtio.scorecard.report import BASELINE, FOLDER, publish, write_report
+from fowtio.scorecard.report import BASELINE, FOLDER, publish, scorecard_document
 from fowtio.scorecard.score import (
     STUDY,
     all_scores,
@@ -48,19 +49,14 @@ def score(
         for name, study in find_studies(folder).items():
             log.info(f"analysing {name}")
             cases += score_study(name, study)
-        log.info("writing the report")
-        files = write_report(cases, out)
+        print_document(write_document(scorecard_document(cases), out))
     scores = all_scores(cases)
-    show_text(f"{tables.headline(scores)} {tables.best_and_worst(scores)}")
-    show_table(tables.channel_summary(scores))
-    show_table(tables.case_summary(scores))
-    show_files(files)
     if accept:
         write_scores(scores, baseline)
         if bundled:
             publish(Path(), out, cases)
     elif expected is not None and (found := changes(expected, scores)):
-        show_list("Changes", found)
+        print_document(Document(summary=[Bullets("Changes", found)]))
         raise CheckError(
             f"{len(found)} scores differ from {baseline}. If that is intended, repeat the command "
             "with --accept (make scorecard ACCEPT=1) and commit the changed files."

@@ -9,7 +9,7 @@ from pathlib import Path
 
 from fowtio.atomic import copy_path, inside, write_file
 from fowtio.errors import ModelError
-from fowtio.report.document import Pictures, Section, bullet_list, write_document
+from fowtio.report.document import Bullets, Cover, Document, Figures, Section
 from fowtio.report.table import Table
 from fowtio.scorecard import figures, tables
 from fowtio.scorecard.score import CaseScore, all_scores, read_scores, write_scores
@@ -19,31 +19,29 @@ BASELINE, PUBLIC_BASELINE = FOLDER / "baseline.csv", FOLDER / "public_decks.csv"
 _PAGE = "docs/validation.md"
 
 
-def write_report(cases: Sequence[CaseScore], folder: Path) -> list[Path]:
-    """Write scorecard.html, scorecard.csv and the figures, and return their paths."""
+def scorecard_document(cases: Sequence[CaseScore]) -> Document:
+    """Return the scores of all load cases, with scorecard.csv attached."""
     scores = all_scores(cases)
-
-    def sections(pictures: Pictures) -> list[Section]:
-        summaries = (tables.channel_summary(scores), tables.case_summary(scores))
-        return [
-            Section(title="Overview", content=(pictures["scorecard"], *summaries)),
-            Section(title="Load cases", content=(tables.conditions(cases),)),
-            *(_case_section(case, pictures) for case in cases),
-        ]
-
-    return write_document(
-        folder,
+    summaries = [tables.channel_summary(scores), tables.case_summary(scores)]
+    return Document(
         name="scorecard",
-        kind="Validation",
         title="Scorecard against OpenFAST",
-        origin="fowtio run",
-        lead=f"{tables.CRITERION} {tables.headline(scores)}",
-        sections=sections,
+        cover=Cover(
+            kind="Validation",
+            origin="fowtio run",
+            lead=f"{tables.CRITERION} {tables.headline(scores)}",
+        ),
+        summary=[f"{tables.headline(scores)} {tables.best_and_worst(scores)}", *summaries],
+        sections=[
+            Section("Overview", [Figures(["scorecard"]), *summaries]),
+            Section("Load cases", [tables.conditions(cases)]),
+            *map(_case_section, cases),
+        ],
         drawings=lambda: [
             figures.heat_map(scores),
             *(figures.spectra(c) for c in cases if c.loads),
         ],
-        files={"scorecard.csv": lambda path: write_scores(scores, path)},
+        attachments={"scorecard.csv": lambda path: write_scores(scores, path)},
     )
 
 
@@ -74,10 +72,9 @@ def generated_pages(root: Path) -> dict[str, str]:
     return pages
 
 
-def _case_section(case: CaseScore, pictures: Pictures) -> Section:
-    spectra = [picture for picture in pictures.values() if picture.group == case.name]
-    content = (bullet_list(case.alerts), tables.case_details(case), *spectra)
-    return Section(title=case.name, content=content)
+def _case_section(case: CaseScore) -> Section:
+    spectra = Figures(group=case.name)
+    return Section(case.name, [Bullets("", case.alerts), tables.case_details(case), spectra])
 
 
 def _replace_block(page: str, name: str, content: str) -> str:

@@ -9,7 +9,6 @@ import numpy as np
 
 from fowtio.analysis.assembly import Assembly
 from fowtio.progress import log
-from fowtio.report.document import Section
 from fowtio.report.table import Table, table_of
 from fowtio.study.references import Reference
 from fowtio.validation.comparison import validate
@@ -173,11 +172,6 @@ def choice_tables(
 ) -> tuple[Table, ...]:
     """Return the tables of both comparisons, without those that are empty."""
     return (*([_drag_table(drag)] if drag else []), *([_tower_table(tower)] if tower else []))
-
-
-def choices_section(tables: tuple[Table, ...]) -> Section:
-    """Return the section of a report with the tables."""
-    return Section(title="Options of the study", content=tables)
 
 
 def _drag_table(rows: Sequence[DragComparison]) -> Table:

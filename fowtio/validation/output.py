@@ -1,14 +1,7 @@
-"""What the command `validate` prints: tables, or one JSON document."""
+"""The keys of the JSON object of `validate`."""
 
 from __future__ import annotations
 
-from collections.abc import Sequence
-from pathlib import Path
-
-from fowtio.alerts import show_alerts
-from fowtio.report.serialise import document
-from fowtio.report.terminal import show_files, show_table, show_text
-from fowtio.validation import tables
 from fowtio.validation.results import Validation
 from fowtio.validation.study import StudyValidation
 
@@ -28,36 +21,19 @@ MEANING = {
 }
 
 
-def show_validation(study: StudyValidation, files: Sequence[Path]) -> None:
-    """Print the figures of all comparisons and decay tests, and the remarks."""
-    show_alerts(study.alerts)
-    for comparison in study.comparisons:
-        for table in (*tables.channel_tables(comparison), tables.unmodelled(comparison)):
-            show_table(table)
-        show_text(tables.mapping(comparison).note)
-    show_table(tables.decay_table(study.decays))
-    show_table(tables.findings(study.comparisons, study.decays))
-    for table in study.choice_tables:
-        show_table(table)
-    show_files(files)
-
-
-def validation_json(study: StudyValidation, files: Sequence[Path]) -> dict:
-    """Return all comparisons as JSON data; `channels` are those of the first reference."""
+def validation_data(study: StudyValidation) -> dict:
+    """Return all comparisons; `channels` are those of the first reference."""
     references = [_reference(c) for c in study.comparisons]
     choices = {"drag_models": study.drag_models, "tower_loads": study.tower_loads}
-    return document(
-        {},
-        units={"errors": "fraction", "segment": "s"},
-        meaning=MEANING,
-        channels=references[0]["channels"] if references else {},
-        passed=study.passed,
-        alerts=study.alerts,
-        references=references,
-        decays={d.channel: d for d in study.decays},
-        files=files,
+    return {
+        "units": {"errors": "fraction", "segment": "s"},
+        "meaning": MEANING,
+        "channels": references[0]["channels"] if references else {},
+        "passed": study.passed,
+        "references": references,
+        "decays": {d.channel: d for d in study.decays},
         **(choices if study.choice_tables else {}),
-    )
+    }
 
 
 def _reference(comparison: Validation) -> dict:

@@ -10,17 +10,27 @@ from typing import NamedTuple
 
 import numpy as np
 
-from fowtio.alerts import ATTENTION, FAILED, PASSED, Alert, Verdict
+from fowtio.alerts import ATTENTION, FAILED, PASSED, Verdict
 from fowtio.atomic import atomic_file
-from fowtio.report.document import Card, Pictures, Section, bullet_list, paragraph, write_document
+from fowtio.report.document import (
+    Block,
+    Bullets,
+    Card,
+    Cover,
+    Document,
+    Figures,
+    Html,
+    Section,
+    Sheet,
+)
 from fowtio.report.provenance import input_table, versions
 from fowtio.report.quantities import slug
-from fowtio.report.table import Table
 from fowtio.report.workbook import Numbers
 from fowtio.results.inputs import input_files, repeat_command
 from fowtio.results.tables import state_label
 from fowtio.validation import tables
-from fowtio.validation.choices import choices_section
+from fowtio.validation.figures import drawings
+from fowtio.validation.output import validation_data
 from fowtio.validation.reference.records import ERROR
 from fowtio.validation.results import FAIL, INCONCLUSIVE, MEAN, NOT_EVALUATED, PASS, Validation
 from fowtio.validation.study import StudyValidation
@@ -81,60 +91,45 @@ _SIGNS = {  # sign, and its colour by that of verdicts
 }
 
 
-def write_validation(
-    study: StudyValidation,
-    folder: str | Path,
-    *,
-    figures: bool = True,
-    appendix: Sequence[Section] = (),
-    alerts: Sequence[Alert] = (),
-) -> list[Path]:
-    """Write the comparisons of a study into a folder; all files appear or none.
-
-    Parameters
-    ----------
-    folder : str or Path
-        Folder for `validation.html`, `validation.xlsx`, `figures/` and the spectra as CSV.
-    figures : bool
-        Whether figures are drawn.
-    appendix, alerts : sequence
-        Further sections and alerts about the origin of the references.
-
-    Returns
-    -------
-    list of Path
-        Files written.
-    """
-
-    def drawings():
-        from fowtio.validation.figures import drawings
-
-        return drawings(study.comparisons, study.decays)
-
+def validation_document(study: StudyValidation) -> Document:
+    """Return all comparisons and decay tests, with the spectra attached as CSV files."""
     case, inputs = study.model.case, _inputs(study)
-    return write_document(
-        folder,
+    return Document(
         name="validation",
-        kind="Code-to-code validation against time-domain simulations",
         title=case.title or case.path.stem,
-        origin=f"Study {case.path.name}, OpenFAST deck {study.model.deck.path.name}",
-        commission=case.commission,
-        lead=_lead(study),
-        verdicts=[_verdict(study)],
-        cards=cards(study),
-        alerts=[*alerts, *study.alerts],
-        sections=lambda pictures: [*_sections(study, pictures), *appendix],
-        drawings=drawings,
+        cover=Cover(
+            kind="Code-to-code validation against time-domain simulations",
+            origin=f"Study {case.path.name}, OpenFAST deck {study.model.deck.path.name}",
+            commission=case.commission,
+            lead=_lead(study),
+            verdicts=[_verdict(study)],
+            cards=cards(study),
+            inputs=inputs,
+            command=repeat_command(study.model, "validate", "validation"),
+        ),
+        alerts=study.alerts,
+        summary=list(_summary(study)),
+        sections=_sections(study),
+        drawings=lambda: drawings(study.comparisons, study.decays),
         sheets=_sheets(study, inputs),
-        files={
+        attachments={
             f"{slug(c.state)}_{c.kind}.csv": partial(_write_csv, tables.spectra_numbers(c))
             for c in study.comparisons
             if c.estimate is not None
         },
-        inputs=inputs,
-        command=repeat_command(study.model, "validate", "validation"),
-        figures=figures,
+        data=validation_data(study),
+        passed=study.passed,
     )
+
+
+def _summary(study: StudyValidation) -> Iterator[Block]:
+    for comparison in study.comparisons:
+        yield from tables.channel_tables(comparison)
+        yield tables.unmodelled(comparison)
+        yield tables.mapping(comparison).note
+    yield tables.decay_table(study.decays)
+    yield tables.findings(study.comparisons, study.decays)
+    yield from study.choice_tables
 
 
 def _lead(study: StudyValidation) -> str:
@@ -208,7 +203,7 @@ def _largest(label: str, errors: dict[str, float], decimals: int) -> Card:
     return Card(label=label, value=f"{_signed(errors[name], decimals)} %", note=name)
 
 
-def _sections(study: StudyValidation, pictures: Pictures) -> list[Section]:
+def _sections(study: StudyValidation) -> list[Section]:
     comparisons, decays = study.comparisons, study.decays
     options = study.model.case.options
     settings = (
@@ -216,47 +211,31 @@ def _sections(study: StudyValidation, pictures: Pictures) -> list[Section]:
         f"{options.low_frequency_excitation}; "
         f"wind {options.wind_spectrum}, {options.wind_averaging}."
     )
-    findings = tables.findings(comparisons, decays) or paragraph("No remarks.")
-    decay_table = tables.decay_table(decays)
+    findings = tables.findings(comparisons, decays) or "No remarks."
     return [
         Section(
-            title="Overview",
-            content=(paragraph(_LEGEND), _verdict_table(study)),
+            "Overview",
+            (_LEGEND, Html(_verdict_table(study))),
             fold=(tables.overview(comparisons, decays),),
         ),
-        Section(title="Checks of the reference data", content=(paragraph(_CHECKS), findings)),
-        *(_state_section(study, comparison, pictures) for comparison in comparisons),
-        Section(
-            title="Decay tests",
-            content=(decay_table, *_group(pictures, "decays")) if decay_table else (),
-        ),
-        choices_section(study.choice_tables),
-        Section(
-            title="Method",
-            content=(tables.settings(comparisons), paragraph(settings), bullet_list(METHOD)),
-        ),
+        Section("Checks of the reference data", (_CHECKS, findings)),
+        *(_state_section(study, comparison) for comparison in comparisons),
+        Section("Decay tests", (tables.decay_table(decays), Figures(group="decays"))),
+        Section("Options of the study", study.choice_tables),
+        Section("Method", (tables.settings(comparisons), settings, Bullets("", METHOD))),
     ]
 
 
-def _state_section(study: StudyValidation, comparison: Validation, pictures: Pictures) -> Section:
+def _state_section(study: StudyValidation, comparison: Validation) -> Section:
     state = next(s for s in study.model.states if s.name == comparison.state)
     unmodelled = tables.unmodelled(comparison)
-    drawn = _group(pictures, f"validation {comparison.state}") if comparison.kind != MEAN else []
+    drawn = Figures(group=f"validation {comparison.state}") if comparison.kind != MEAN else None
     bands = [tables.bands(comparison)] if comparison.kind != MEAN else []
     return Section(
-        title=f"{comparison.state}: {tables.KINDS[comparison.kind]}",
-        content=(
-            paragraph(f"{state_label(state)}."),
-            *tables.channel_tables(comparison),
-            *drawn,
-            *([unmodelled] if unmodelled else []),
-        ),
+        f"{comparison.state}: {tables.KINDS[comparison.kind]}",
+        (f"{state_label(state)}.", *tables.channel_tables(comparison), drawn, unmodelled),
         fold=(*bands, tables.mapping(comparison)),
     )
-
-
-def _group(pictures: Pictures, group: str) -> list:
-    return [p for p in pictures.values() if p.group == group]
 
 
 class _Light(NamedTuple):
@@ -324,25 +303,22 @@ def _cell(light: _Light | None) -> str:
     )
 
 
-def _sheets(
-    study: StudyValidation, inputs: Sequence[Path]
-) -> list[tuple[str, Sequence[Table] | Numbers]]:
-    """Sheets of the workbook."""
+def _sheets(study: StudyValidation, inputs: Sequence[Path]) -> list[Sheet]:
     comparisons, decays = study.comparisons, study.decays
-    findings, decay_table = tables.findings(comparisons, decays), tables.decay_table(decays)
-    sheets: list = [("Overview", [tables.overview(comparisons, decays)])]
-    sheets += [("Reference data", [findings])] if findings else []
+    sheets: list[Sheet] = [
+        ("Overview", [tables.overview(comparisons, decays)]),
+        ("Reference data", [tables.findings(comparisons, decays)]),
+    ]
     for comparison in comparisons:
-        sheet = [*tables.channel_tables(comparison), tables.unmodelled(comparison)]
-        sheet += [tables.bands(comparison)] if comparison.kind != MEAN else []
-        sheet.append(tables.mapping(comparison))
-        sheets.append((tables.title(comparison), [t for t in sheet if t is not None]))
+        bands = tables.bands(comparison) if comparison.kind != MEAN else None
+        sheet = [*tables.channel_tables(comparison), tables.unmodelled(comparison), bands]
+        sheets.append((tables.title(comparison), [*sheet, tables.mapping(comparison)]))
         if comparison.kind != MEAN:
             sheets.append((f"{comparison.state} numbers", tables.spectra_numbers(comparison)))
-    sheets += [("Decay tests", [decay_table])] if decay_table else []
-    sheets += [("Options", study.choice_tables)] if study.choice_tables else []
     return [
         *sheets,
+        ("Decay tests", [tables.decay_table(decays)]),
+        ("Options", study.choice_tables),
         ("Settings", [tables.settings(comparisons), versions()]),
         ("Files", [input_table(inputs)]),
     ]

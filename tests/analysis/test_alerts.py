@@ -10,12 +10,12 @@ import numpy as np
 import pytest
 
 import fowtio
-from fowtio.alerts import alerts_html
 from fowtio.checks import all_alerts
 from fowtio.checks.registry import CHECKS, run_checks
 from fowtio.deck.deck import read_deck
 from fowtio.errors import CheckError
 from fowtio.formats.mooring.moordyn import write_moordyn
+from fowtio.report.html import alerts_html
 from model.environment.sea import breaking_height
 
 

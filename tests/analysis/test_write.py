@@ -23,10 +23,8 @@ from PIL import Image
 
 import fowtio
 from fowtio.report.chart import COLOURS
-from fowtio.report.document import Section, write_document
 from fowtio.report.netcdf import write_netcdf
 from fowtio.report.provenance import input_table, sha256
-from fowtio.report.style import Picture
 from fowtio.report.table import ROW, Column, Table, columns, joined, number
 from fowtio.report.workbook import write_workbook
 from fowtio.resources import template_folder
@@ -83,7 +81,7 @@ def test_results_fail_whole(oc4, loads, tmp_path, monkeypatch, existing):
         raise OSError("no space left on device")
 
     monkeypatch.setattr(
-        "fowtio.report.document.template_folder", broken
+        "fowtio.report.html.template_folder", broken
     )  # of the report, which is written last
     if existing:
         (tmp_path / "out").mkdir()
@@ -513,28 +511,6 @@ class TestReport:
         assert "<script>alert" not in text
         assert "<b>bold" not in text
         assert "&lt;script&gt;alert(1)&lt;/script&gt; &amp; Co" in text
-
-    def test_sections_of_tables_pictures_and_html(self, tmp_path):
-        table = Table(name="a", title="Errors", columns=columns("Channel"), rows=(("PtfmSurge",),))
-        picture = Picture(
-            name="p", group="", title="RAOs", caption="beside", html="<svg><g/></svg>"
-        )
-        content = ("<p>one <em>word</em></p>", table, picture)
-        files = write_document(
-            tmp_path / "out",
-            name="validation",
-            kind="Validation",
-            title="A & B",
-            origin="Study a.fowt",
-            sections=lambda pictures: [
-                Section(title="Comparison", content=content),
-                Section(title="Nothing", content=()),
-            ],
-        )
-        page = files[0].read_text(encoding="utf-8")
-        for part in ("Comparison</h2>", *content[:1], "Errors", "<svg><g/></svg>", "A &amp; B"):
-            assert part in page
-        assert "Nothing" not in page
 
     def test_without_moorings_and_wind(self, oc4_folder, tmp_path):
         shutil.copytree(oc4_folder / "input", tmp_path / "input")

@@ -5,7 +5,9 @@ from dataclasses import replace
 
 import pytest
 
-from fowtio.validation.output import show_validation, validation_json
+from fowtio.report.serialise import plain
+from fowtio.report.terminal import print_document
+from fowtio.validation.report import validation_document
 from fowtio.validation.study import StudyValidation
 
 
@@ -31,8 +33,8 @@ def test_validate_warns_about_the_compared_load_cases(oc4, oc4_validation, capsy
     states = [replace(s, yaw_error=0.3) if s.wind_speed else s for s in oc4.states]
     model = replace(oc4, states=tuple(states))
     study = StudyValidation(model=model, comparisons=(replace(oc4_validation, state=compared),))
-    show_validation(study, [])
-    for text in (capsys.readouterr().out, str(validation_json(study, [])["alerts"])):
+    print_document(validation_document(study))
+    for text in (capsys.readouterr().out, str(plain(validation_document(study))["alerts"])):
         assert ("yaw error" in text) == (compared == "operating")
 
 

@@ -14,7 +14,9 @@ from fowtio import __version__
 from fowtio.alerts import WARNING, Alert
 from fowtio.cli import app
 from fowtio.report.table import Column, Table
+from fowtio.report.terminal import print_document
 from fowtio.results import output
+from fowtio.results.report import run_document
 from fowtio.results.study_results import StudyResults
 
 
@@ -62,8 +64,8 @@ def test_results_fit_the_terminal(oc4, oc4_loads, width, monkeypatch, capsys):
         flexible_rotor=None,
         direct_route=None,
     )
-    output.show_run(results, [])
-    output.show_check(oc4)
+    print_document(run_document(results))
+    print_document(output.check_document(oc4))
     lines = capsys.readouterr().out.splitlines()
     assert max(map(len, lines)) <= width
     assert max(map(len, lines)) > 0.9 * width  # the room is used

@@ -19,9 +19,12 @@ from fowtio.errors import CaseError, ModelError
 from fowtio.lifetime import state_loads
 from fowtio.lifetime.fatigue.design_loads import design_loads
 from fowtio.lifetime.fatigue.governing import alike_alerts
-from fowtio.lifetime.fatigue.output import fatigue_json, show_fatigue, write_fatigue
+from fowtio.lifetime.fatigue.output import fatigue_document
 from fowtio.lifetime.fatigue.study import FatigueSettings, fatigue_study
 from fowtio.lifetime.fatigue.tables import design_table, tower_table, verdict_table
+from fowtio.report.folder import write_document
+from fowtio.report.serialise import plain
+from fowtio.report.terminal import print_document
 from fowtio.study.load_case_table import read_load_cases
 
 TABLE = """Name,DLC,WindSpeed,Turbulence,Hs,Tp,Gamma,Hours,Safety,Turbine
@@ -189,14 +192,14 @@ def with_states(study, **changes):
 )
 def test_no_output_has_a_life_without_a_verdict(study, changes, stated, tmp_path, capsys):
     wrong = with_states(study, **changes)
-    write_fatigue(wrong, tmp_path, figures=False)
-    show_fatigue(wrong, [])
+    write_document(fatigue_document(wrong), tmp_path, figures=False)
+    print_document(fatigue_document(wrong))
     book = str([list(sheet.values) for sheet in openpyxl.load_workbook(tmp_path / "loads.xlsx")])
     for text in (capsys.readouterr().out, (tmp_path / "loads.html").read_text("utf-8"), book):
         assert "No fatigue verdict" in text
         assert stated in text
         assert not re.search(r"[Ff]atigue life|[✓:] passed|reached", text)
-    document = fatigue_json(wrong, [])
+    document = plain(fatigue_document(wrong))
     assert document["verdicts"] == []
     assert document["tower"]["fatigue_life_years"] is None
 

@@ -13,9 +13,10 @@ from fowtio.optimisation.archive import Archive
 from fowtio.optimisation.design_model import design_model
 from fowtio.optimisation.export import export_design
 from fowtio.optimisation.hull_designs import HULL_QUANTITIES, HullModel
-from fowtio.optimisation.report import write_optimisation
+from fowtio.optimisation.report import optimisation_document
 from fowtio.optimisation.run import optimise_study
 from fowtio.optimisation.sensitivity import findings_of
+from fowtio.report.folder import write_document
 from fowtio.resources import case_folder
 from fowtio.study.hull import changed_hull, hull_dimensions, read_hull
 from model.design.quantities import QUANTITIES, Constraint, Evaluation, quantity_value
@@ -106,7 +107,7 @@ def test_a_search_ends_in_a_report_and_a_study(study, tmp_path):
     found = result.stages["lifetime"]
     assert found.archive.value(name, found.best) <= result.reference_values[name]
     findings = findings_of(result)
-    write_optimisation(result, findings, tmp_path, figures=False)
+    write_document(optimisation_document(result, findings), tmp_path, figures=False)
     assert "All design load cases of sardinia" in (tmp_path / "optimisation.html").read_text()
     case = fowtio.load(export_design(result, "best", found.optimum, tmp_path / "best"))
     assert "storm" in [state.name for state in case.states]

@@ -14,11 +14,13 @@ from openpyxl import load_workbook
 
 from fowtio.optimisation import tables
 from fowtio.optimisation.figures import shown_range
-from fowtio.optimisation.output import optimisation_json, show_optimisation
-from fowtio.optimisation.report import write_optimisation
+from fowtio.optimisation.report import optimisation_document
 from fowtio.optimisation.run import optimise_study
 from fowtio.optimisation.sensitivity import findings_of, slack_of
 from fowtio.optimisation.statements import assumptions, differences, sensitivity_statement
+from fowtio.report.folder import write_document
+from fowtio.report.serialise import plain
+from fowtio.report.terminal import print_document
 from fowtio.study.optimisation import FrequencyBand, Published, load_optimisation
 from model.design.quantities import QUANTITIES, Constraint, split_name
 from model.design.space import DIMENSIONS, DesignVariable
@@ -93,7 +95,7 @@ def grid_result():
 
 
 def test_report_workbook_and_figures_appear(result, findings, tmp_path):
-    files = write_optimisation(result, findings, tmp_path / "out")
+    files = write_document(optimisation_document(result, findings), tmp_path / "out").files
     assert all(f.is_file() and f.stat().st_size > 0 for f in files)
     stems = {f.stem for f in files if f.suffix == ".png"}
     for stage in result.stages:
@@ -315,7 +317,7 @@ def numbers(node, key=""):
 
 
 def test_json_has_units_for_all_numbers(result, findings, tmp_path):
-    out = optimisation_json(result, findings, [tmp_path / "x"], {})
+    out = plain(optimisation_document(result, findings))
     json.dumps(out, allow_nan=False)
     units = out["units"]
     known = {
@@ -354,7 +356,7 @@ def test_cost_items_sum_to_the_cost(result, findings):
 
 def test_every_design_of_a_small_space_without_publication(grid_result, tmp_path, capsys):
     findings = findings_of(grid_result)
-    files = write_optimisation(grid_result, findings, tmp_path / "out")
+    files = write_document(optimisation_document(grid_result, findings), tmp_path / "out").files
     stems = {f.stem for f in files if f.suffix == ".png"}
     assert stems == {
         "evolution_search",
@@ -367,7 +369,7 @@ def test_every_design_of_a_small_space_without_publication(grid_result, tmp_path
     }
     assert differences(grid_result, findings) == []
     assert tables.relative_table(grid_result, findings) is None
-    out = optimisation_json(grid_result, findings, files, {})
+    out = plain(optimisation_document(grid_result, findings))
     only = grid_result.stages["only"]
     assert out["stages"]["only"]["evaluations"] == 12
     assert out["stages"]["only"]["ga_gap"] is None
@@ -378,7 +380,7 @@ def test_every_design_of_a_small_space_without_publication(grid_result, tmp_path
     # against every design of the space, though the stage itself never went downhill
     assert out["stages"]["search"]["ga_gap"] == pytest.approx(mine / least - 1, abs=1e-12)
     assert "published" not in " ".join(assumptions(grid_result))
-    show_optimisation(grid_result, findings, files, {})
+    print_document(optimisation_document(grid_result, findings))
     shown = capsys.readouterr().out
     titles = ("Stages", "Optima beside the reference", "Cost by item")
     assert all(f"\n{title}\n" in shown for title in titles)
@@ -417,7 +419,9 @@ def test_two_objectives_alone_without_picks(tmp_path):
     result = optimise_study(
         replace(study, stages=(pair,), published=(), constraints=study.constraints[:1])
     )
-    files = write_optimisation(result, findings_of(result), tmp_path / "out")
+    files = write_document(
+        optimisation_document(result, findings_of(result)), tmp_path / "out"
+    ).files
     assert {"pareto_pareto", "parallel_pareto"} <= {f.stem for f in files}
     table = tables.front_table(result, "pareto", picked=True)
     assert 1 <= len(table.rows) <= 5
@@ -425,7 +429,9 @@ def test_two_objectives_alone_without_picks(tmp_path):
 
 
 def test_without_figures(grid_result, tmp_path):
-    files = write_optimisation(
-        grid_result, findings_of(grid_result), tmp_path / "out", figures=False
-    )
+    files = write_document(
+        optimisation_document(grid_result, findings_of(grid_result)),
+        tmp_path / "out",
+        figures=False,
+    ).files
     assert sorted(f.name for f in files) == ["optimisation.html", "optimisation.xlsx"]

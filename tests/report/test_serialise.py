@@ -7,7 +7,8 @@ from pathlib import Path
 import numpy as np
 import pytest
 
-from fowtio.report.serialise import document, plain
+from fowtio.report.document import Document
+from fowtio.report.serialise import plain
 from model.describe import internal, quantity, reported
 
 
@@ -37,7 +38,8 @@ MODES = Modes(
 
 
 def test_document_of_nested_dataclasses():
-    found = document(MODES, notes=["one"], units={"period": "s"})
+    found = plain(Document(data={**vars(MODES), "notes": ["one"], "units": {"period": "s"}}))
+    assert found.pop("alerts") == found.pop("files") == []
     assert found.pop("version")
     assert found == {
         "path": str(Path("a") / "b.fowt"),
@@ -54,7 +56,7 @@ def test_same_key_with_two_units():
     class Angle:
         frequency: float = quantity("rad/s", default=1.0)
 
-    found = document({"first": MODES.modes[0], "second": Angle()})
+    found = plain(Document(data={"first": MODES.modes[0], "second": Angle()}))
     assert found["units"] == {"frequency": "Hz", "second.frequency": "rad/s"}
 
 

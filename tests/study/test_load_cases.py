@@ -4,8 +4,8 @@ import numpy as np
 import openpyxl
 import pytest
 
+from fowtio.cli.inspection import inspection_document
 from fowtio.errors import CaseError, FowtioError
-from fowtio.input_files import inspect_input
 from fowtio.study.load_case_table import read_load_cases
 from fowtio.study.load_cases import Operation, Parked
 
@@ -73,7 +73,7 @@ def test_wrong_tables_are_refused_with_line_and_column(tmp_path, old, new, words
 
 def test_check_describes_a_table(tmp_path):
     (tmp_path / "cases.csv").write_text(TABLE)
-    rows = dict(inspect_input(tmp_path / "cases.csv").rows)
+    rows = inspection_document(tmp_path / "cases.csv").data
     assert rows["load cases"] == "3"
     assert rows["design load cases"] == "1.2, 1.3, 6.1"
     assert rows["hours in a year"] == "1200"

@@ -10,11 +10,12 @@ from PIL import Image
 
 import fowtio
 from fowtio.errors import CaseError
+from fowtio.report.folder import write_document
 from fowtio.study.references import matches
 from fowtio.validation import tables
 from fowtio.validation.comparison import validate
 from fowtio.validation.decay import compare_decay
-from fowtio.validation.report import write_validation
+from fowtio.validation.report import validation_document
 from fowtio.validation.study import StudyValidation
 
 
@@ -135,7 +136,7 @@ def written(oc4, oc4_validation, wind, steady, decays, tmp_path_factory):
     study = StudyValidation(
         model=oc4, comparisons=(oc4_validation, wind, steady), decays=tuple(decays)
     )
-    return folder, write_validation(study, folder)
+    return folder, write_document(validation_document(study), folder).files
 
 
 def test_report_is_one_page_with_everything(written):

@@ -22,9 +22,8 @@ from fowtio.formats.hydro.wamit import write_wamit
 from fowtio.formats.hydro.wamit_qtf import write_wamit_drift
 from fowtio.progress import log
 from fowtio.report.chart import HALF, INK, Chart, Curve, linear_axis, single_panel
+from fowtio.report.document import Document, Rows, Verbatim
 from fowtio.report.plot import save_figure
-from fowtio.report.serialise import document
-from fowtio.report.terminal import show_rows
 from fowtio.study.hull import HullFile, read_hull
 from model.hydro.coefficients import HydroCoefficients
 
@@ -103,46 +102,31 @@ def _reference_hydro(hull: HullFile, path: Path) -> HydroCoefficients:
     return read_hydro(path, **water)
 
 
-def bem_json(
+def bem_document(
     solution: BemSolution, differences: Sequence[Difference], files: Sequence[Path]
-) -> dict:
-    """Return the summary of a solution for programs.
-
-    Parameters
-    ----------
-    solution, differences, files
-        From `solve_hull_file`.
-    """
+) -> Document:
+    """Return meshes, hydrostatics and convergence of a solution, and its differences."""
     hydro = solution.hydro
     entries = {"comparison": differences} if differences else {}
-    return document(
-        {
-            "title": solution.hull.title,
-            "volume": hydro.volume,
-            "heave_stiffness": hydro.hydrostatic_stiffness[2, 2],
-            "pitch_stiffness": hydro.hydrostatic_stiffness[4, 4],
-            "closed_form": closed_form(solution.hull),
-            "quality": solution.quality,
-        },
-        files=files,
-        units={"volume": "m3", "heave_stiffness": "N/m", "pitch_stiffness": "N m/rad"},
+    data = {
+        "title": solution.hull.title,
+        "volume": hydro.volume,
+        "heave_stiffness": hydro.hydrostatic_stiffness[2, 2],
+        "pitch_stiffness": hydro.hydrostatic_stiffness[4, 4],
+        "closed_form": closed_form(solution.hull),
+        "quality": solution.quality,
+        "files": files,
+        "units": {"volume": "m3", "heave_stiffness": "N/m", "pitch_stiffness": "N m/rad"},
         **entries,
+    }
+    return Document(
+        title=solution.hull.title,
+        summary=[
+            Rows("", [*_summary(solution), ("files", ", ".join(map(str, files)))]),
+            Rows("Differences from the reference", [(d.name, str(d)) for d in differences]),
+        ],
+        data=data,
     )
-
-
-def show_bem(
-    solution: BemSolution, differences: Sequence[Difference], files: Sequence[Path]
-) -> None:
-    """Print meshes, hydrostatics and convergence of a solution, and its differences.
-
-    Parameters
-    ----------
-    solution, differences, files
-        From `solve_hull_file`.
-    """
-    show_rows(solution.hull.title, [*_summary(solution), ("files", ", ".join(map(str, files)))])
-    if differences:
-        show_rows("Differences from the reference", [(d.name, str(d)) for d in differences])
 
 
 def _summary(solution: BemSolution) -> list[tuple[str, str]]:
@@ -240,7 +224,7 @@ def _draw_mesh(hull: HullFile, path: Path) -> Path:
 
 def build_database(
     path: Path, folder: Path, *, plan: Path | None = None, jobs: int = 2, dask: str | None = None
-) -> float:
+) -> Document:
     """Solve a family of hulls and write its database.
 
     Parameters
@@ -253,40 +237,14 @@ def build_database(
         TOML file of another plan than the standard one.
     jobs, dask
         As in `solve_plan`.
-
-    Returns
-    -------
-    float
-        Processor time [s].
     """
     family = DatabasePlan() if plan is None else read_plan(plan)
     log.info("loading the Green function (its table is computed once, for a minute or more)")
     database, spent = solve_plan(family, folder, jobs=jobs, dask=dask)
     write_database(database, path, family)
-    return spent
-
-
-def built_json(path: Path, spent: float) -> dict:
-    """Return the size of a database that was built and the processor time.
-
-    Parameters
-    ----------
-    spent : float
-        [s]
-    """
-    units = {"size": "byte", "processor_time": "s"}
-    return document(
-        {"database": path, "size": path.stat().st_size, "processor_time": spent}, units=units
+    size, units = path.stat().st_size, {"size": "byte", "processor_time": "s"}
+    return Document(
+        summary=[Verbatim(f"{path} ({size / 1e6:.1f} MB, {spent:.0f} s of processor time)")],
+        closing=[Verbatim(f"next: fowtio database check {path}")],
+        data={"database": path, "size": size, "processor_time": spent, "units": units},
     )
-
-
-def show_built(path: Path, spent: float) -> None:
-    """Print the size of a database that was built and the processor time.
-
-    Parameters
-    ----------
-    spent : float
-        [s]
-    """
-    size = f"{path.stat().st_size / 1e6:.1f} MB"
-    print(f"{path} ({size}, {spent:.0f} s of processor time)\nnext: fowtio database check {path}")

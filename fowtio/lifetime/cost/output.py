@@ -2,15 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
-from pathlib import Path
 from typing import TYPE_CHECKING
 
 from fowtio.lifetime.cost.study import CostStudy, DesignCost
-from fowtio.report.document import Card, Pictures, Section, write_document
-from fowtio.report.serialise import document
+from fowtio.report.document import Card, Cover, Document, Figures, Section
 from fowtio.report.table import Table, table_of
-from fowtio.report.terminal import show_files, show_table, show_text
 
 if TYPE_CHECKING:
     from fowtio.report.style import Drawing
@@ -18,63 +14,15 @@ if TYPE_CHECKING:
 MILLION = 1e-6
 
 
-def write_cost(study: CostStudy, folder: str | Path | None, *, figures: bool = True) -> list[Path]:
-    """Write the report of a cost study.
-
-    Parameters
-    ----------
-    folder : str or Path, or None
-        Folder for `cost.html`, `cost.xlsx` and `figures/`; nothing is written without.
-    figures : bool
-        Whether the figure is drawn.
-
-    Returns
-    -------
-    list of Path
-        Files written.
-    """
-    if folder is None:
-        return []
+def cost_document(study: CostStudy) -> Document:
+    """Return the cost of all designs, in total and by item."""
     designs, items, plates = _design_table(study), _item_table(study), _plate_table(study)
-
-    def sections(pictures: Pictures) -> list[Section]:
-        return [
-            Section(title="Cost of the designs", content=(designs, *pictures.values())),
-            Section(title="Items", content=(items,), fold=(plates,)),
-        ]
-
-    return write_document(
-        folder,
-        name="cost",
-        kind="Cost of floating foundations",
-        title=study.title,
-        origin=f"Cost file {study.path.name}",
-        cards=_cards(study),
-        drawings=lambda: [_bars(study)],
-        sections=sections,
-        sheets=[("Designs", [designs]), ("Items", [items]), ("Plating", [plates])],
-        figures=figures,
-    )
-
-
-def show_cost(study: CostStudy, files: Sequence[Path]) -> None:
-    """Print the cost of all designs in the terminal."""
-    show_text(study.title)
-    show_table(_design_table(study))
-    show_table(_item_table(study))
-    show_files(files)
-
-
-def cost_json(study: CostStudy, files: Sequence[Path]) -> dict:
-    """Return the cost of all designs as JSON data."""
-    return document(
-        {},
-        file=study.path,
-        title=study.title,
-        designs=[_design(d) for d in study.designs],
-        ranking=[d.name for d in study.ranked],
-        files=files,
-        units={
+    data = {
+        "file": study.path,
+        "title": study.title,
+        "designs": [_design(d) for d in study.designs],
+        "ranking": [d.name for d in study.ranked],
+        "units": {
             "cost": "EUR",
             "offset": "m",
             "anchor_load": "N",
@@ -84,6 +32,23 @@ def cost_json(study: CostStudy, files: Sequence[Path]) -> dict:
             "ballast": "kg",
             "anchor_dimensions": "m",
         },
+    }
+    return Document(
+        name="cost",
+        title=study.title,
+        cover=Cover(
+            kind="Cost of floating foundations",
+            origin=f"Cost file {study.path.name}",
+            cards=_cards(study),
+        ),
+        summary=[designs, items],
+        sections=[
+            Section("Cost of the designs", [designs, Figures(["cost"])]),
+            Section("Items", [items], fold=[plates]),
+        ],
+        drawings=lambda: [_bars(study)],
+        sheets=[("Designs", [designs]), ("Items", [items]), ("Plating", [plates])],
+        data=data,
     )
 
 

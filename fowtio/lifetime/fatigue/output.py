@@ -3,25 +3,22 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from pathlib import Path
 
 import numpy as np
 
-from fowtio.alerts import ATTENTION, Verdict, notes_of, show_alerts
-from fowtio.atomic import output_folder
+from fowtio.alerts import ATTENTION, Verdict, has_errors, notes_of
 from fowtio.lifetime.fatigue import tables
 from fowtio.lifetime.fatigue.basis import total_hours, turbulence_summary
 from fowtio.lifetime.fatigue.design_loads import DesignLoads
+from fowtio.lifetime.fatigue.figures import drawings
 from fowtio.lifetime.fatigue.rainflow import RainflowCheck
 from fowtio.lifetime.fatigue.study import FatigueStudy
 from fowtio.lifetime.fatigue.ultimate import UltimateLoads
 from fowtio.lifetime.fatigue.verdicts import LifeCheck
 from fowtio.lifetime.load_cases import state_label
-from fowtio.report.document import Card, Pictures, Section, bullet_list, write_document
+from fowtio.report.document import Block, Bullets, Card, Cover, Document, Figures, Rows, Section
 from fowtio.report.quantities import display_unit
-from fowtio.report.serialise import document
 from fowtio.report.table import Table
-from fowtio.report.terminal import show_files, show_notes, show_rows, show_table
 from model.loads.resultants import BASE_MOMENT, COMPONENTS, HEEL, NACELLE_ACCELERATION, OFFSET
 
 _NO_VERDICT = Verdict(
@@ -29,87 +26,54 @@ _NO_VERDICT = Verdict(
 )
 
 
-def write_fatigue(
-    study: FatigueStudy, folder: str | Path | None, *, figures: bool = True
-) -> list[Path]:
-    """Write the report of a lifetime.
-
-    Parameters
-    ----------
-    folder : str or Path, or None
-        Folder for `loads.html`, `loads.xlsx` and `figures/`; by default named after study and
-        site, in `results`.
-    figures : bool
-        Whether figures are drawn.
-
-    Returns
-    -------
-    list of Path
-        Files written.
-    """
-    case, sheets = study.loads.model.case, _tables(study)
-    if folder is None:
-        place = f"_{study.site.path.stem}" if study.site else ""
-        folder = output_folder(None, f"{case.path.stem}{place}_loads")
-
-    def sections(pictures: Pictures) -> list[Section]:
-        def shown(name: str, *drawn: str) -> tuple:
-            if name not in sheets:
-                return ()
-            return sheets[name], *(pictures[d] for d in drawn if d in pictures)
-
-        return [
-            Section(title="Verdicts", content=shown("Verdicts")),
-            Section(title="Design loads", content=shown("Design loads", "design")),
-            Section(title="Extremes by design load case", content=shown("Extremes")),
-            Section(title="Basis", content=(sheets["Basis"], bullet_list(study.notes))),
-            Section(
-                title="Fatigue of the tower base",
-                content=shown("By wind speed", "damage_around", "damage_by_state"),
-                fold=shown("Tower"),
-            ),
-            Section(title="Fatigue of the moorings", content=shown("Moorings")),
-            Section(title="Check by rainflow counting", content=shown("Rainflow", "rainflow")),
-            Section(title="Ultimate loads", content=shown("Ultimate loads", "ultimate")),
-            Section(title="Load cases", content=shown("Load cases", "states")),
-        ]
-
-    def drawings():
-        from fowtio.lifetime.fatigue.figures import drawings
-
-        return drawings(study)
-
-    return write_document(
-        folder,
+def fatigue_document(study: FatigueStudy) -> Document:
+    """Return fatigue and ultimate loads with their verdicts."""
+    case, sheets, cards = study.loads.model.case, _tables(study), _cards(study)
+    details = ("Tower", "Load cases", "Ultimate loads", "Notes")
+    return Document(
         name="loads",
-        kind="Design loads over a lifetime",
         title=(case.title or case.path.stem) + (f" · {study.site.title}" if study.site else ""),
-        origin=f"Study {case.path.name}, {len(study.loads.states)} load cases",
-        commission=case.commission,
-        verdicts=[_NO_VERDICT] if study.objections else [c.verdict for c in study.checks],
+        cover=Cover(
+            kind="Design loads over a lifetime",
+            origin=f"Study {case.path.name}, {len(study.loads.states)} load cases",
+            commission=case.commission,
+            verdicts=[_NO_VERDICT] if study.objections else [c.verdict for c in study.checks],
+            cards=cards,
+        ),
         alerts=study.alerts,
-        cards=_cards(study),
-        drawings=drawings,
-        sections=sections,
+        summary=[
+            Rows(case.path.name, [(c.label, f"{c.value}, {c.note}") for c in cards]),
+            *(table for name, table in sheets.items() if name not in details),
+            Bullets("Notes", [*notes_of(study.alerts), *study.notes]),
+        ],
+        sections=_sections(sheets, study.notes),
         sheets=[(name, [table]) for name, table in sheets.items()],
-        figures=figures,
+        drawings=lambda: drawings(study),
+        data=_data(study),
+        passed=not has_errors(study.alerts),
+        omits_errors=False,
     )
 
 
-def show_fatigue(study: FatigueStudy, files: Sequence[Path]) -> None:
-    """Print a lifetime in the terminal."""
-    title = study.loads.model.case.path.name + (f" at {study.site.title}" if study.site else "")
-    show_alerts(study.alerts, left_out=False)
-    show_rows(title, [(c.label, f"{c.value}, {c.note}") for c in _cards(study)])
-    for name, table in _tables(study).items():
-        if name not in ("Tower", "Load cases", "Ultimate loads", "Notes"):
-            show_table(table)
-    show_notes([*notes_of(study.alerts), *study.notes])
-    show_files(files)
+def _sections(sheets: dict[str, Table], notes: Sequence[str]) -> list[Section]:
+    def shown(name: str, *figures: str) -> list[Block]:
+        return [sheets[name], Figures(figures)] if name in sheets else []
+
+    tower = shown("By wind speed", "damage_around", "damage_by_state")
+    return [
+        Section("Verdicts", shown("Verdicts")),
+        Section("Design loads", shown("Design loads", "design")),
+        Section("Extremes by design load case", shown("Extremes")),
+        Section("Basis", [sheets["Basis"], Bullets("", notes)]),
+        Section("Fatigue of the tower base", tower, fold=[sheets.get("Tower")]),
+        Section("Fatigue of the moorings", shown("Moorings")),
+        Section("Check by rainflow counting", shown("Rainflow", "rainflow")),
+        Section("Ultimate loads", shown("Ultimate loads", "ultimate")),
+        Section("Load cases", shown("Load cases", "states")),
+    ]
 
 
-def fatigue_json(study: FatigueStudy, files: Sequence[Path]) -> dict:
-    """Return fatigue and ultimate loads as JSON data."""
+def _data(study: FatigueStudy) -> dict:
     optional: dict = {}
     if study.lines is not None and study.has_verdict:
         damage = dict(zip(study.lines.names, study.lines.damage.total, strict=True))
@@ -119,26 +83,23 @@ def fatigue_json(study: FatigueStudy, files: Sequence[Path]) -> dict:
     if study.ultimate is not None:
         optional["return_period"] = study.ultimate.return_period
         optional["ultimate"] = _ultimate(study.ultimate)
-    return document(
-        {},
-        case=study.loads.model.case.path,
-        site=study.site.path if study.site else None,
-        life_years=study.tower.years,
-        design_factor=study.settings.design_factor,
-        mooring_factor=study.settings.mooring_factor,
-        verdicts=[_verdict(check) for check in study.checks],
-        curve=study.curve.name,
-        states=len(study.loads.states),
-        total_hours=total_hours(study.loads.states),
-        turbulence=turbulence_summary(study.loads.states),
-        design={name: _design(study.design, k) for k, name in enumerate(study.design.channels)},
-        tower=_tower(study),
-        alerts=study.alerts,
-        notes=[*notes_of(study.alerts), *study.notes],
-        files=files,
-        units=_UNITS,
+    return {
+        "case": study.loads.model.case.path,
+        "site": study.site.path if study.site else None,
+        "life_years": study.tower.years,
+        "design_factor": study.settings.design_factor,
+        "mooring_factor": study.settings.mooring_factor,
+        "verdicts": [_verdict(check) for check in study.checks],
+        "curve": study.curve.name,
+        "states": len(study.loads.states),
+        "total_hours": total_hours(study.loads.states),
+        "turbulence": turbulence_summary(study.loads.states),
+        "design": {name: _design(study.design, k) for k, name in enumerate(study.design.channels)},
+        "tower": _tower(study),
+        "notes": [*notes_of(study.alerts), *study.notes],
+        "units": _UNITS,
         **optional,
-    )
+    }
 
 
 _UNITS = {

@@ -8,7 +8,7 @@ from functools import cached_property
 
 import numpy as np
 
-from fowtio.alerts import Alert, alerts_html, by_severity, has_errors
+from fowtio.alerts import Alert, by_severity, has_errors
 from fowtio.checks import site_alerts
 from fowtio.deck.deck import read_deck
 from fowtio.deck.hydro import deck_hydro
@@ -22,6 +22,7 @@ from fowtio.lifetime.fatigue.verdicts import LifeCheck, life_checks
 from fowtio.lifetime.load_cases import FATIGUE, FATIGUE_PARKED, site_load_cases
 from fowtio.lifetime.state_loads import TableLoads, table_loads
 from fowtio.progress import accepts_progress, log
+from fowtio.report.html import alerts_html
 from fowtio.study.case import Study
 from fowtio.study.load_cases import LoadCase
 from fowtio.study.site import Site

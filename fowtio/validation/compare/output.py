@@ -4,10 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
-from pathlib import Path
 
-from fowtio.alerts import show_alerts
-from fowtio.report.document import Pictures, Section, write_document
+from fowtio.report.document import Cover, Document, Figures, Section
 from fowtio.report.quantities import (
     EQUIVALENT_RANGES,
     LOAD_UNITS,
@@ -17,10 +15,8 @@ from fowtio.report.quantities import (
     dof_label,
     slug,
 )
-from fowtio.report.serialise import document
 from fowtio.report.style import Drawing
 from fowtio.report.table import ROW, Column, Table
-from fowtio.report.terminal import show_files, show_table
 from fowtio.results.charts import spectrum_chart, transfer_chart
 from fowtio.validation.compare.comparison import Comparison, StateComparison
 from fowtio.validation.compare.sources import FIGURES
@@ -170,64 +166,29 @@ def drawings(comparison: Comparison) -> Iterator[Drawing]:
         )
 
 
-def write_comparison(
-    comparison: Comparison, folder: str | Path, *, figures: bool = True
-) -> list[Path]:
-    """Write a comparison into a folder; all files appear or none.
-
-    Parameters
-    ----------
-    folder : str or Path
-        Folder for `comparison.html`, `comparison.xlsx` and `figures/`.
-    figures : bool
-        Whether figures are drawn.
-
-    Returns
-    -------
-    list of Path
-        Files written.
-    """
-    periods = period_table(comparison)
-    sources = [source_table(comparison), *([periods] if periods else [])]
+def comparison_document(comparison: Comparison) -> Document:
+    """Return a comparison; the terminal shows the natural periods and the main channels."""
+    sources = [source_table(comparison), period_table(comparison)]
     tables = {state.name: state_table(comparison, state) for state in comparison.states}
-
-    def sections(pictures: Pictures) -> list[Section]:
-        return [
-            Section(title=name, content=(table, *(p for p in pictures.values() if p.group == name)))
-            for name, table in tables.items()
-        ]
-
     paths = [source.path for source in comparison.sources]
-    return write_document(
-        folder,
+    *first, last = all_tables(comparison)
+    return Document(
         name="comparison",
-        kind="Comparison",
         title=" – ".join(comparison.labels),
-        origin=", ".join(map(str, paths)),
+        cover=Cover(
+            kind="Comparison",
+            origin=", ".join(map(str, paths)),
+            tables=sources,
+            inputs=[p for p in paths if p.is_file()],
+            command=f"fowtio compare {' '.join(map(str, paths))}",
+        ),
+        summary=[*(replace(table, note="") for table in first), last],
+        sections=[Section(name, [table, Figures(group=name)]) for name, table in tables.items()],
         alerts=comparison.alerts,
-        summary=tuple(sources),
-        sections=sections,
         drawings=lambda: drawings(comparison),
         sheets=[("Sources", sources), *((name, [table]) for name, table in tables.items())],
-        inputs=[p for p in paths if p.is_file()],
-        command=f"fowtio compare {' '.join(map(str, paths))}",
-        figures=figures,
+        data=_data(comparison),
     )
-
-
-def show_comparison(comparison: Comparison, files: Sequence[Path]) -> None:
-    """Print natural periods and the main channels of every state.
-
-    Parameters
-    ----------
-    files : sequence of Path
-        Files written.
-    """
-    show_alerts(comparison.alerts)
-    tables = all_tables(comparison)
-    for table in tables:
-        show_table(replace(table, note=table.note if table is tables[-1] else ""))
-    show_files(files)
 
 
 def all_tables(comparison: Comparison) -> list[Table]:
@@ -249,19 +210,7 @@ def _main_channels(state: StateComparison) -> list[str]:
     return [name for name in _MAIN if name in shared] + lines[:1]
 
 
-def comparison_json(comparison: Comparison, files: Sequence[Path]) -> dict:
-    """Return a comparison as JSON data in SI units.
-
-    Parameters
-    ----------
-    files : sequence of Path
-        Files written.
-
-    Returns
-    -------
-    dict
-        `sources` with their natural periods, `states` with the figures of every channel by source.
-    """
+def _data(comparison: Comparison) -> dict:
     states = {
         state.name: {
             "conditions": {
@@ -285,19 +234,17 @@ def comparison_json(comparison: Comparison, files: Sequence[Path]) -> dict:
         for d in s.sides
         for n, u in zip(d.names, d.units, strict=True)
     }
-    return document(
-        {"states": states},
-        units={
+    return {
+        "states": states,
+        "units": {
             "periods": "s",
             "wind_speed": "m/s",
             "wave_height": "m",
             "wave_period": "s",
             "channels": units,
         },
-        sources=[
+        "sources": [
             {"label": s.label, "path": s.path, "kind": s.kind, "periods": s.periods}
             for s in comparison.sources
         ],
-        alerts=comparison.alerts,
-        files=files,
-    )
+    }

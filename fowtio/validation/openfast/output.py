@@ -3,24 +3,28 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
-from dataclasses import asdict, dataclass
+from dataclasses import asdict, dataclass, replace
 from pathlib import Path
-from typing import NamedTuple
 
-from fowtio.alerts import WARNING, Alert, show_alerts
+from fowtio.alerts import WARNING, Alert
 from fowtio.deck.deck import Deck, read_deck
 from fowtio.formats.openfast.native import NativeLibrary
-from fowtio.report.document import Section, bullet_list, paragraph, write_document
-from fowtio.report.serialise import plain
+from fowtio.progress import log
+from fowtio.report.document import Block, Bullets, Cover, Document, Rows, Section, Verbatim
 from fowtio.report.table import Table, table_of
-from fowtio.report.terminal import show_list, show_rows
 from fowtio.study.case import Study
 from fowtio.validation.openfast.changes import Change, compare_decks
 from fowtio.validation.openfast.input_files import MAIN, Run
 from fowtio.validation.openfast.missing import missing_files
-from fowtio.validation.openfast.runs import record, reference_table
-from fowtio.validation.output import show_validation, validation_json
-from fowtio.validation.report import write_validation
+from fowtio.validation.openfast.runs import (
+    Plan,
+    record,
+    reference_table,
+    run_all,
+    why_not_compared,
+    write_runs,
+)
+from fowtio.validation.report import validation_document
 from fowtio.validation.study import validate_study
 
 _CONVERSION = "conversion to OpenFAST 5"
@@ -43,14 +47,6 @@ class InputSummary:
     changes: dict[str, Sequence[Change]]
     libraries: tuple[NativeLibrary, ...]
     alerts: tuple[Alert, ...]
-
-
-class Outcome(NamedTuple):
-    """JSON document and terminal output of the command, and whether its checks were met."""
-
-    document: dict
-    show: Callable[[], None]
-    passed: bool = True
 
 
 def summarise(case: Study, runs: Sequence[Run], folder: Path) -> InputSummary:
@@ -80,24 +76,51 @@ def _alerts(deck: Deck, runs: Sequence[Run]) -> Iterator[Alert]:
         yield Alert(severity=WARNING, code="no_wind", message=text, remedy=remedy)
 
 
-def show_summary(summary: InputSummary) -> None:
-    """Print the changes, one line per file, then the libraries and the alerts."""
-    for scope, changes in summary.changes.items():
-        print()
-        show_rows(f"Changes to the deck: {scope}", list(_by_file(changes)))
-    show_list("Native libraries that OpenFAST will load", _libraries(summary))
-    show_alerts(summary.alerts)
-    print(end="", flush=True)
+def run_openfast(
+    study: Study,
+    folder: Path,
+    plan: Plan,
+    program: Path | None,
+    *,
+    jobs: int,
+    announce: Callable[[Document], None] | None,
+) -> Document:
+    """Write the input files, run them if there is a program, and compare the records.
+
+    `announce` receives the changes to the deck before OpenFAST starts. Without it, the native
+    libraries that OpenFAST will load are logged as warnings.
+    """
+    study, runs = write_runs(study, folder, plan)
+    summary = summarise(study, runs, folder)
+    if announce is not None:
+        announce(Document(alerts=summary.alerts if program else (), summary=_listing(summary)))
+    if program is None:
+        return _with_changes(_input_document(study, runs, folder, "OpenFAST was not run."), summary)
+    if announce is None:
+        for library in summary.libraries:
+            log.warning(f"OpenFAST will load the native library {library}")
+    run_all(runs, folder, program, jobs=jobs)
+    if reason := why_not_compared(runs, plan):
+        lead = f"OpenFAST completed all runs of {runs[0].duration:g} s. {reason}"
+        return _with_changes(_input_document(study, runs, folder, lead), summary)
+    return _with_changes(_comparison_document(study), summary)
 
 
-def summary_json(summary: InputSummary, outcome: Outcome) -> dict:
-    """Return the JSON document of an outcome with the changes, the libraries and all alerts."""
+def _listing(summary: InputSummary) -> list[Block]:
+    """Return the changes, one line per file, and the libraries."""
     changes = summary.changes.items()
-    return outcome.document | {
-        "deck_changes": [{"scope": scope, **asdict(c)} for scope, found in changes for c in found],
-        "native_libraries": plain(summary.libraries),
-        "alerts": [*plain(summary.alerts), *outcome.document.get("alerts", ())],
-    }
+    rows = [Rows(f"Changes to the deck: {scope}", list(_by_file(c))) for scope, c in changes]
+    return [*rows, Bullets("Native libraries that OpenFAST will load", _libraries(summary))]
+
+
+def _with_changes(document: Document, summary: InputSummary) -> Document:
+    changes = [{"scope": s, **asdict(c)} for s, found in summary.changes.items() for c in found]
+    return replace(
+        document,
+        alerts=[*summary.alerts, *document.alerts],
+        sections=[*document.sections, _section(summary)],
+        data={**document.data, "deck_changes": changes, "native_libraries": summary.libraries},
+    )
 
 
 def _section(summary: InputSummary) -> Section:
@@ -108,51 +131,41 @@ def _section(summary: InputSummary) -> Section:
         changed.append(_table(f"Changed values: {scope}", both))
         rest = [c for c in changes if c not in both]
         others.append(_table(f"Added and removed inputs: {scope}", rest))
-    libraries = paragraph("Native libraries:") + bullet_list(_libraries(summary))
+    libraries = Bullets("Native libraries", _libraries(summary))
     return Section(
-        title="Changes to the deck",
-        content=(paragraph(_METHOD), libraries, *(table for table in changed if table.rows)),
+        "Changes to the deck",
+        (_METHOD, libraries, *(table for table in changed if table.rows)),
         fold=tuple(table for table in others if table.rows),
     )
 
 
-def report_comparison(case: Study, summary: InputSummary, folder: Path, figures: bool) -> Outcome:
-    """Compare the records with the model and write validation.html with the changes."""
-    compared, table = (validate_study(case), reference_table(case, case.path.parent))
-    files = write_validation(
-        compared, folder, figures=figures, appendix=[_section(summary)], alerts=summary.alerts
-    )
-
-    def show() -> None:
-        show_validation(compared, files)
-        print(f"\nTo keep the records as references of {case.path.name}:\n{table}")
-
-    return Outcome(
-        validation_json(compared, files) | {"reference_table": table}, show, compared.passed
+def _comparison_document(study: Study) -> Document:
+    document = validation_document(validate_study(study))
+    table = reference_table(study, study.path.parent)
+    return replace(
+        document,
+        closing=[Verbatim(f"To keep the records as references of {study.path.name}:\n{table}")],
+        data={**document.data, "reference_table": table},
     )
 
 
-def report_input(
-    case: Study, runs: Sequence[Run], summary: InputSummary, folder: Path, lead: str
-) -> Outcome:
-    """Write openfast.html for runs that are not compared with the model; `lead` says why."""
-    files = write_document(
-        folder,
-        name="openfast",
-        kind="OpenFAST input",
-        title=case.title or case.path.stem,
-        origin=f"OpenFAST deck {case.deck.name}",
-        commission=case.commission,
-        lead=lead,
-        alerts=summary.alerts,
-        sections=lambda pictures: [_section(summary)],
-        figures=False,
-    )
+def _input_document(study: Study, runs: Sequence[Run], folder: Path, lead: str) -> Document:
+    """Return the runs that are not compared with the model; `lead` gives the reason."""
     mains = [folder / run.name / MAIN for run in runs]
     records = [record(folder, run) for run in runs if record(folder, run).exists()]
-    entries = {"status": lead, "input": mains, "records": records, "files": files}
-    entries["references"] = reference_table(case, case.path.parent)
-    return Outcome(plain(entries), lambda: print("", lead, *mains, *records, *files, sep="\n"))
+    references = reference_table(study, study.path.parent)
+    return Document(
+        name="openfast",
+        title=study.title or study.path.stem,
+        cover=Cover(
+            kind="OpenFAST input",
+            origin=f"OpenFAST deck {study.deck.name}",
+            commission=study.commission,
+            lead=lead,
+        ),
+        summary=[Verbatim("\n".join(map(str, [lead, *mains, *records])))],
+        data={"status": lead, "input": mains, "records": records, "references": references},
+    )
 
 
 def _libraries(summary: InputSummary) -> list[str]:

@@ -1,39 +1,47 @@
-"""Input files of fowtio itself, checked by the code of the commands that use them."""
+"""`fowtio check FILE`. Input files of fowtio are checked by the code that uses them."""
 
 from __future__ import annotations
 
 from collections.abc import Callable
 from pathlib import Path
 
+from fowtio.alerts import counted
+from fowtio.files import inspect
 from fowtio.formats.format import Inspection
 from fowtio.formats.text import read_lines
+from fowtio.report.document import Bullets, Document, Rows
 
 _MESHES = (".gdf", ".stl", ".msh")
-Rows = list[tuple[str, str]]
+Contents = list[tuple[str, str]]
 
 
-def inspect_input(path: str | Path) -> Inspection | None:
-    """Check an input file of fowtio, or a mesh, as the command that uses it does.
+def inspection_document(path: Path) -> Document:
+    """Return format, contents and problems of a file; the data have a key for every label."""
+    if kind := _kind(path):
+        found = Inspection(path=path, format=kind[0], rows=tuple(kind[1](path)), problems=())
+    else:
+        found = inspect(path)
+    texts: dict[str, list[str]] = {}
+    for label, text in found.rows:
+        texts.setdefault(label, []).append(text)
+    values = {label: group[0] if len(group) == 1 else group for label, group in texts.items()}
+    problems = Bullets(counted(len(found.problems), "problem"), found.problems)
+    return Document(
+        summary=[
+            Rows(str(path), [("format", found.format), *found.rows]),
+            problems if found.problems else "no problems",
+        ],
+        data={
+            **values,
+            "file": path,
+            "format": found.format,
+            "problems": found.problems,
+            "units": {},
+        },
+    )
 
-    Returns
-    -------
-    Inspection or None
-        None for any other file.
 
-    Raises
-    ------
-    FowtioError
-        As the command that uses the file.
-    """
-    path = Path(path)
-    found = _kind(path)
-    if found is None:
-        return None
-    name, check = found
-    return Inspection(path=path, format=name, rows=tuple(check(path)), problems=())
-
-
-def _kind(path: Path) -> tuple[str, Callable[[Path], Rows]] | None:
+def _kind(path: Path) -> tuple[str, Callable[[Path], Contents]] | None:
     """Return name and check of the kind of a file, told by its first line, else by its suffix."""
     if not path.is_file():
         return None
@@ -52,7 +60,7 @@ def _kind(path: Path) -> tuple[str, Callable[[Path], Rows]] | None:
     return (f"{suffixes[suffix]} file", kinds[suffixes[suffix]]) if suffix in suffixes else None
 
 
-def _load_cases(path: Path) -> Rows:
+def _load_cases(path: Path) -> Contents:
     from fowtio.lifetime.fatigue.basis import basis_alerts, total_hours, turbulence_summary
     from fowtio.study.load_case_table import read_load_cases
 
@@ -69,7 +77,7 @@ def _load_cases(path: Path) -> Rows:
     ]
 
 
-def _site(path: Path) -> Rows:
+def _site(path: Path) -> Contents:
     from fowtio.lifetime.contours.study import contour_study
     from fowtio.study.site import load_site
 
@@ -84,7 +92,7 @@ def _site(path: Path) -> Rows:
     ]
 
 
-def _cost(path: Path) -> Rows:
+def _cost(path: Path) -> Contents:
     from fowtio.lifetime.cost.study import cost_study
 
     study = cost_study(path)
@@ -92,7 +100,7 @@ def _cost(path: Path) -> Rows:
     return [("title", study.title), *designs]
 
 
-def _optimisation(path: Path) -> Rows:
+def _optimisation(path: Path) -> Contents:
     from fowtio.optimisation.run import check_optimisation
     from fowtio.study.optimisation import load_optimisation
 
@@ -102,7 +110,7 @@ def _optimisation(path: Path) -> Rows:
     return [("title", study.title), ("states", ", ".join(s.name for s in study.states)), *stages]
 
 
-def _hull(path: Path) -> Rows:
+def _hull(path: Path) -> Contents:
     import tomllib
 
     from fowtio.floater.bem.database import read_plan

@@ -1,0 +1,94 @@
+"""A document as a folder of report, workbook, figures and attachments."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Iterable
+from contextlib import suppress
+from dataclasses import replace
+from html import unescape
+from pathlib import Path
+
+import matplotlib as mpl
+
+from fowtio.atomic import atomic_folder, inside, write_file
+from fowtio.errors import OutputError
+from fowtio.progress import log
+from fowtio.report.document import Document
+from fowtio.report.html import to_html
+from fowtio.report.plot import RC
+from fowtio.report.provenance import sha256
+from fowtio.report.style import Drawing, Picture, save
+from fowtio.report.workbook import Numbers, write_workbook
+
+
+def write_document(
+    document: Document, folder: str | Path | None, *, figures: bool = True
+) -> Document:
+    """Write a document and return it with its `files`. Nothing is written without a folder.
+
+    The files of an earlier document of the same name are removed; other files stay. If anything
+    fails, the folder remains unchanged.
+    """
+    if folder is None:
+        return document
+    report = Path(folder) / f"{document.name}.html"
+    with atomic_folder(folder, lambda: _earlier_files(report)) as temporary:
+        for name, write in document.attachments.items():
+            log.info(f"writing {name}")
+            write(inside(temporary, name))
+        if document.sheets:
+            log.info("writing the workbook")
+            _write_sheets(document, temporary / f"{document.workbook or document.name}.xlsx")
+        pictures = _draw(document.drawings, temporary / "figures") if figures else {}
+        if document.cover is not None:
+            log.info("writing the report")
+            digests = {name: sha256(temporary / name) for name in _contents(temporary)}
+            write_file(temporary / report.name, to_html(document, pictures, digests))
+        written = [report.parent / name for name in _contents(temporary)]
+    return replace(document, files=[*written, *document.files])
+
+
+def _contents(folder: Path) -> list[str]:
+    return [p.relative_to(folder).as_posix() for p in sorted(folder.rglob("*")) if p.is_file()]
+
+
+def _write_sheets(document: Document, path: Path) -> None:
+    sheets = [
+        (name, content if isinstance(content, Numbers) else [t for t in content if t is not None])
+        for name, content in document.sheets
+    ]
+    write_workbook(path, [(name, content) for name, content in sheets if content], document.title)
+
+
+def _earlier_files(report: Path) -> list[Path]:
+    """Return a report and the unchanged files that were written with it.
+
+    Its head lists them with their SHA-256. A report that came with a deck cannot list the user's
+    own files, because their contents are unknown to its author.
+    """
+    if not report.is_file():
+        return []
+    text = report.read_text(encoding="utf-8", errors="replace")
+    found = re.search(r'<meta name="files" content="([^"]*)">', text)
+    files = [report]
+    for entry in unescape(found[1]).split("|") if found else ():
+        digest, _, name = entry.partition(" ")
+        with suppress(OutputError, OSError):
+            file = inside(report.parent, name)
+            if file.is_file() and sha256(file) == digest:
+                files.append(file)
+    return files
+
+
+def _draw(drawings: Callable[[], Iterable[Drawing]], folder: Path) -> dict[str, Picture]:
+    """Draw all figures into a folder and return them by name."""
+    pictures = {}
+    with mpl.rc_context(RC):
+        for drawing in drawings():
+            log.info(f"drawing {drawing.title}")
+            name, k = drawing.name, 2
+            while name in pictures:
+                name, k = f"{drawing.name}_{k}", k + 1
+            pictures[name] = save(replace(drawing, name=name), folder)
+    return pictures
