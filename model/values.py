@@ -1,9 +1,11 @@
-"""Comparison of nested frozen dataclasses by value."""
+"""Nested frozen dataclasses as values: comparison and changed copies."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-from dataclasses import fields, is_dataclass
+import hashlib
+from collections.abc import Callable, Iterator
+from dataclasses import fields, is_dataclass, replace
+from typing import Any
 
 import numpy as np
 
@@ -31,3 +33,52 @@ def differences(first: object, second: object, name: str = "") -> list[str]:
         for key in one | other
         if not np.array_equal(np.asarray(one.get(key)), np.asarray(other.get(key)))
     ]
+
+
+def fingerprint(*values: object) -> bytes:
+    """Return a key that is equal for equal contents, whatever the identity of the objects."""
+    digest = hashlib.sha256()
+    for name, leaf in leaves(values):
+        digest.update(name.encode())
+        digest.update(leaf.tobytes() if isinstance(leaf, np.ndarray) else repr(leaf).encode())
+    return digest.digest()
+
+
+def changed(value: Any, path: str, change: Callable[[Any], Any]) -> Any:
+    """Return a copy in which a function is applied to the element with a dotted name.
+
+    The name consists of dataclass fields and indices, as in "mooring.length.0". A number that
+    replaces an array fills it. Unchanged parts are shared with the original.
+
+    Raises
+    ------
+    ValueError
+        There is no such element, or the new value does not fit.
+    """
+    if not path:
+        return _like(value, change(value))
+    name, _, rest = path.partition(".")
+    if is_dataclass(value) and not isinstance(value, type):
+        names = [item.name for item in fields(value)]
+        if name not in names:
+            kind = type(value).__name__
+            raise ValueError(f"{kind} has no field {name!r}; its fields are {', '.join(names)}")
+        return replace(value, **{name: changed(getattr(value, name), rest, change)})
+    if not isinstance(value, tuple | np.ndarray):
+        raise ValueError(f"the part before {name!r} is {value!r}, which has no elements")
+    if not name.isdigit() or int(name) >= len(value):
+        raise ValueError(f"{name!r} is not an index of {len(value)} elements, counted from 0")
+    elements = list(value)
+    elements[int(name)] = changed(value[int(name)], rest, change)
+    return tuple(elements) if isinstance(value, tuple) else np.array(elements)
+
+
+def _like(old: object, new: Any) -> object:
+    """Convert a new value to the numeric type and shape of the one that it replaces."""
+    if isinstance(old, float):
+        return float(new)
+    if not isinstance(old, np.ndarray):
+        return new
+    if np.shape(new) not in ((), old.shape):
+        raise ValueError(f"the value has shape {np.shape(new)}, expected a number or {old.shape}")
+    return np.full(old.shape, new, dtype=old.dtype)

@@ -16,7 +16,6 @@ from fowtio.analysis.member_qtf import drift_of_members
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint, operating_points
 from fowtio.analysis.turbine.controlled import ClosedLoopRotor
-from fowtio.checks import check_input, model_alerts
 from fowtio.deck.deck import Deck
 from fowtio.deck.qtf import with_surface_drag
 from fowtio.errors import ModelError
@@ -62,7 +61,9 @@ class Assembly:
     @cached_property
     def alerts(self) -> tuple[Alert, ...]:
         """What is wrong, doubtful or left out in the study, errors first."""
-        return model_alerts(self)
+        from fowtio.checks import model_alerts
+
+        return model_alerts(self.model, self.states, self.points, self.case.settings)
 
     @cached_property
     def rotors(self) -> tuple[ClosedLoopRotor | None, ...]:
@@ -143,7 +144,6 @@ def assemble_model(
     """Return a model that was read from a study at the operating points of load cases."""
     assert model.source is not None
     study, deck = model.source.study, replace(model.source.deck, mooring=model.mooring)
-    check_input(deck, model.hydro)
     cases = states = model.source.load_cases if states is None else states
     if speeds is not None:
         known = {s.wind_speed: s for s in states if s.parked is None}

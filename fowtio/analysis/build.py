@@ -17,6 +17,7 @@ from fowtio.deck.hydro import deck_hydro
 from fowtio.deck.inflowwind import InflowWind
 from fowtio.deck.morison_elements import drag_members, drift_members
 from fowtio.deck.qtf import NoSecondOrderFile, deck_drift, deck_sum_forces, deck_surface_drag
+from fowtio.errors import CheckError
 from fowtio.formats.openfast.input import read_input
 from fowtio.formats.openfast.turbsim import hub_wind, read_turbsim
 from fowtio.progress import accepts_progress, log
@@ -39,7 +40,7 @@ def build(study: Study) -> Model:
     ------
     FormatError
         A file cannot be read.
-    ModelError
+    ModelError, CheckError
         The files describe a turbine that is physically impossible.
 
     Examples
@@ -49,7 +50,11 @@ def build(study: Study) -> Model:
     log.info("reading the deck")
     deck = read_deck(study.deck)
     hydro = deck_hydro(deck, study.hydro)
-    model, mooring_notes = _with_mooring(_floater(study, deck, hydro), study, deck)
+    try:
+        model = _floater(study, deck, hydro)
+    except CheckError as error:
+        raise CheckError(error.alerts, deck.path) from None
+    model, mooring_notes = _with_line_dynamics(model, study.options.line_dynamics)
     model, turbine_notes = with_turbine(model, study, deck)
     model, qtf_notes = _with_second_order(model, study, deck)
     cases, notes = study.states, list[str]()
@@ -63,7 +68,7 @@ def build(study: Study) -> Model:
 
 
 def _floater(study: Study, deck: Deck, hydro: HydroCoefficients) -> Model:
-    """Return the structure with its first-order hydrodynamics."""
+    """Return the structure with its first-order hydrodynamics and mooring."""
     structure, hydrodyn = deck.elastodyn.structure, deck.hydrodyn
     assert hydrodyn is not None  # deck_hydro has checked it
     added = (hydrodyn.preload, hydrodyn.stiffness, hydrodyn.damping)
@@ -80,6 +85,7 @@ def _floater(study: Study, deck: Deck, hydro: HydroCoefficients) -> Model:
         quadratic_damping=hydrodyn.quadratic_damping,
         additional=additional if any(np.any(term) for term in added) else None,
         dampers=tuple(Damper(**_values(Damper, c)) for c in controls if c.part != "blade"),
+        mooring=deck.mooring,
         accelerometer=structure.accelerometer,
         standstill=Parked(blade_pitch=deck.elastodyn.blade_pitch, azimuth=azimuth),
         dofs=study.dofs or deck.elastodyn.dofs,
@@ -96,9 +102,9 @@ def _values(kind: type[Damper | ModelOptions], source: object) -> dict[str, Any]
     return {item.name: getattr(source, item.name) for item in fields(kind)}
 
 
-def _with_mooring(model: Model, study: Study, deck: Deck) -> tuple[Model, list[str]]:
-    """Add the dynamic or quasi-static mooring that `LineDynamics` selects, with a note."""
-    mooring, choice, source = deck.mooring, study.options.line_dynamics, "the deck"
+def _with_line_dynamics(model: Model, choice: str) -> tuple[Model, list[str]]:
+    """Make the mooring dynamic or quasi-static as `LineDynamics` selects, with a note."""
+    mooring, source = model.mooring, "the deck"
     if mooring is None:
         return model, []
     dynamics = None if choice == "quasi_static" else mooring.dynamics

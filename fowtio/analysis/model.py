@@ -2,20 +2,22 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property
-from typing import Protocol
+from typing import Any, Protocol
 
 import numpy as np
-from numpy.typing import NDArray
+from numpy.typing import ArrayLike, NDArray
 
-from fowtio.alerts import Alert
+from fowtio.alerts import Alert, require_plausible
+from fowtio.analysis import validity
 from fowtio.analysis.turbine.point import TurbinePoint
 from fowtio.deck.deck import Deck
+from fowtio.deck.masses import joined
 from fowtio.errors import ModelError
 from fowtio.formats.openfast.rotor_table import RotorTable
-from fowtio.study.case import ALL_DOFS, Study
+from fowtio.study.case import ALL_DOFS, WIND_SPECTRA, Study
 from fowtio.study.load_cases import LoadCase, Operation
 from model.aero.aerodynamics import Aerodynamics
 from model.aero.edgewise import EdgeMode
@@ -24,10 +26,11 @@ from model.aero.parked import Parked
 from model.conventions import PLATFORM_DOFS, freeze
 from model.describe import brief_repr
 from model.drag.elements import DragMembers, no_drag
+from model.drag.linearisation import DRAG_MODELS
 from model.drag.surface import SurfaceDrag
 from model.dynamics.settings import Settings
 from model.environment.current import Current
-from model.hydro.coefficients import HydroCoefficients
+from model.hydro.coefficients import LOW_FREQUENCY, HydroCoefficients
 from model.hydro.member_qtf import DriftMembers
 from model.hydro.qtf import QTF
 from model.loads.sections import ExtraOutputs
@@ -38,10 +41,15 @@ from model.structure.contributions import Contribution
 from model.structure.dampers import Damper
 from model.structure.tower import TOWER_MODES, Tower
 from model.structure.turbine import RigidBody, Rotor, TurbineStructure
+from model.values import changed, leaves
 
 
 class TurbineModel(Protocol):
     """A method that gives the equations of the turbine in some operating conditions."""
+
+    @property
+    def uses_controller(self) -> bool:
+        """Whether the equations depend on `Model.controller`."""
 
     @property
     def wind_speeds(self) -> tuple[float, ...]:
@@ -66,6 +74,17 @@ class ModelOptions:
     wind_averaging: str = "rotor"
     wind_class: str = "i"
     extras: ExtraOutputs = field(default_factory=ExtraOutputs)
+
+    def __post_init__(self) -> None:
+        for name, choices in (
+            ("drag_model", DRAG_MODELS),
+            ("low_frequency_excitation", LOW_FREQUENCY),
+            ("wind_spectrum", WIND_SPECTRA),
+            ("wind_averaging", ("rotor", "point")),
+            ("wind_class", ("i", "ii", "iii")),
+        ):
+            if (value := getattr(self, name)) not in choices:
+                raise ModelError(f"{name} is {value!r}, expected one of {', '.join(choices)}")
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -92,7 +111,8 @@ class Source:
 class Model:
     """A floating wind turbine, in SI units about the origin on the tower axis at still water.
 
-    Only the first five attributes are required.
+    Only the first five attributes are required. `with_value`, `scaled`, `with_ballast` and
+    `dataclasses.replace` return changed copies, which are validated like the original.
 
     Attributes
     ----------
@@ -150,6 +170,13 @@ class Model:
         Additional forces written by the user.
     source : Source or None
         None for a model that was written in Python.
+
+    Raises
+    ------
+    ModelError
+        A value is not a number, or the parts do not fit together.
+    CheckError
+        A value is physically impossible, such as a negative mass.
     """
 
     platform: RigidBody
@@ -187,15 +214,93 @@ class Model:
 
     def __post_init__(self) -> None:
         freeze(self, quadratic_damping=(6, 6), accelerometer=(3,))
-        if self.hydro.hydrostatic_stiffness is None:
-            raise ModelError(
-                "the hydrodynamic coefficients hold no hydrostatic stiffness (is the .hst file"
-                " missing?)"
-            )
+        if problems := list(self._problems()):
+            raise ModelError("\n".join(problems))
+        require_plausible(
+            [
+                *validity.structure_errors(self.structure),
+                *validity.hydro_errors(self.hydro, self.gravity),
+                *validity.drag_errors(self.drag, self.quadratic_damping, self.depth),
+                *(validity.mooring_errors(self.mooring) if self.mooring else ()),
+            ]
+        )
         if self.hydro.excitation is None:  # sufficient for natural modes and still water
             zero = np.zeros((2, len(self.hydro.omega), len(PLATFORM_DOFS)), dtype=complex)
             hydro = replace(self.hydro, heading=np.array([-np.pi, np.pi]), excitation=zero)
             object.__setattr__(self, "hydro", hydro)
+
+    def _problems(self) -> Iterator[str]:
+        """Yield what is missing, not a number or without effect."""
+        if self.hydro.hydrostatic_stiffness is None:
+            yield (
+                "the hydrodynamic coefficients hold no hydrostatic stiffness (is the .hst file"
+                " missing?)"
+            )
+        parts = ("platform", "tower", "nacelle", "rotor", "drag", "quadratic_damping", "dampers")
+        for part in (*parts, "additional", "controller", "gravity", "air_density"):
+            for name, value in leaves(getattr(self, part), part):
+                if isinstance(value, float | np.ndarray):
+                    # the limits of a controller may be infinite
+                    valid = ~np.isnan(value) if part == "controller" else np.isfinite(value)
+                    if not valid.all():
+                        yield f"{name} must be a finite number"
+        used = any(turbine.uses_controller for turbine in self.turbines)
+        if self.controller is not None and not used:
+            yield "the controller would have no effect: turbines holds no ControlledTurbine"
+        if self.controller is None and used:
+            yield "a ControlledTurbine needs a controller, but controller is None"
+
+    def with_value(self, name: str, value: object) -> Model:
+        """Return a copy with one value replaced.
+
+        Parameters
+        ----------
+        name : str
+            Attribute names and indices, joined by dots.
+        value : object
+            In SI units. A number that replaces an array applies to all of its elements.
+
+        Examples
+        --------
+        >>> model.with_value("mooring.length", 840.0)  # all lines
+        >>> model.with_value("mooring.length.1", 840.0)  # the second line
+        """
+        return self._changed(name, lambda old: value)
+
+    def scaled(self, name: str, factor: ArrayLike) -> Model:
+        """Return a copy with one value, named as in `with_value`, multiplied by a factor.
+
+        Examples
+        --------
+        >>> model.scaled("tower.stiffness_fa", 1.2)
+        >>> model.scaled("controller.pitch.proportional", 0.8)
+        """
+        return self._changed(name, lambda old: np.multiply(old, factor))
+
+    def with_ballast(self, mass: float, position: ArrayLike) -> Model:
+        """Return a copy with a point mass [kg] added to the platform at a position (3,) [m].
+
+        A negative mass removes ballast. The hydrodynamic coefficients remain those of the original
+        draft.
+
+        Examples
+        --------
+        >>> model.with_ballast(100e3, (0.0, 0.0, -18.0))
+        """
+
+        def ballasted(platform: RigidBody) -> RigidBody:
+            if platform.mass + mass <= 0:
+                raise ValueError(f"{-mass:g} kg cannot be removed from {platform.mass:g} kg")
+            ballast = RigidBody(mass=mass, centre=np.asarray(position), inertia=np.zeros((3, 3)))
+            return joined([platform, ballast])
+
+        return self._changed("platform", ballasted)
+
+    def _changed(self, name: str, change: Callable[[Any], Any]) -> Model:
+        try:
+            return changed(self, name, change)
+        except (TypeError, ValueError) as error:
+            raise ModelError(f"cannot change {name}: {error}") from None
 
     @cached_property
     def structure(self) -> TurbineStructure:

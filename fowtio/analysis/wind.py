@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from fowtio.analysis.model import ModelOptions
-from fowtio.deck.inflowwind import InflowWind
 from fowtio.study.load_cases import EXTREME, LoadCase, Operation
 from model.environment.wind import WindState, turbulence_sigma
 from model.structure.turbine import TurbineStructure
@@ -39,8 +38,8 @@ def turbulence_intensity(state: LoadCase | Operation, options: ModelOptions) -> 
     return state.turbulence or 0.0
 
 
-def shear_exponent(state: LoadCase, inflow: InflowWind | None) -> float:
-    """Return the power-law exponent of a load case; the default is that of the deck."""
+def shear_exponent(state: LoadCase, default: float) -> float:
+    """Return the power-law exponent of a load case, or the default if it gives none."""
     if state.shear is not None:
         return state.shear
-    return 0.0 if inflow is None or not state.wind_speed else inflow.shear
+    return default if state.wind_speed else 0.0

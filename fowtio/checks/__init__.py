@@ -6,83 +6,61 @@ Each module holds the checks of one subject, with the source or reason of each t
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
-from typing import TYPE_CHECKING
 
 from fowtio.alerts import INFO, Alert, by_severity, require_plausible
+from fowtio.analysis.analyse import StateLoads
+from fowtio.analysis.model import Model
+from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.checks import conditions, equilibrium, hull, moorings, results, site, turbine
 from fowtio.checks.registry import run_checks
 from fowtio.checks.results import require_stable
-from fowtio.deck.deck import Deck
-from fowtio.study.load_cases import SAME_SPEED
-from model.hydro.coefficients import HydroCoefficients
+from fowtio.study.load_cases import LoadCase, Operation
+from fowtio.study.site import Site
+from model.dynamics.settings import Settings
 
-if TYPE_CHECKING:
-    from fowtio.analysis.analyse import StateLoads
-    from fowtio.analysis.assembly import Assembly
-    from fowtio.study.site import Site
-
-__all__ = [
-    "all_alerts",
-    "check_input",
-    "loads_alerts",
-    "model_alerts",
-    "require_stable",
-    "site_alerts",
-]
+__all__ = ["all_alerts", "loads_alerts", "model_alerts", "require_stable", "site_alerts"]
 SUBJECTS = (turbine, hull, moorings, equilibrium, conditions, results, site)
 """Modules whose import registers their checks."""
 
 
-def check_input(deck: Deck, hydro: HydroCoefficients) -> None:
-    """Check deck and coefficients before a model is made of them.
-
-    Raises
-    ------
-    CheckError
-        For values that no floating turbine can have.
-    """
-    require_plausible(run_checks("input", (deck, hydro), ()), path=deck.path)
-
-
-def site_alerts(deck: Deck, hydro: HydroCoefficients, site: Site) -> tuple[Alert, ...]:
-    """Return how the water depth and hub height of a site differ from those of a deck.
+def site_alerts(model: Model, site: Site) -> tuple[Alert, ...]:
+    """Return how the water depth and hub height of a site differ from those of a model.
 
     Raises
     ------
     CheckError
         The hull touches the seabed.
     """
-    found = run_checks("site", (deck, hydro, site), ())
+    found = run_checks("site", (model, site), ())
     require_plausible(found, path=site.path)
     return tuple(found)
 
 
-def model_alerts(model: Assembly) -> tuple[Alert, ...]:
-    """Return what is wrong, doubtful or left out in a model, before it is solved.
+def model_alerts(
+    model: Model, cases: Sequence[LoadCase], points: Iterable[OperatingPoint], settings: Settings
+) -> tuple[Alert, ...]:
+    """Return the alerts that are known before the load cases are solved, errors first."""
+    distinct = sorted(dict.fromkeys(points), key=lambda point: point.wind_speed)
+    out = run_checks("input", (model,), ())
+    if model.source is not None:
+        out += run_checks("hydrodyn", (model, model.source.deck.hydrodyn), ())
+    out += run_checks("settings", (settings, distinct), ())
+    if distinct:
+        out += run_checks("lowest_wind", (model, distinct[0]), ())
+    names: dict[Operation, list[str]] = {}
+    for case in cases:
+        names.setdefault(case.operation, []).append(case.name)
+    for point in distinct:
+        out += run_checks("point", (model, point), names.get(point.operation, [point.label]))
+    for case in cases:
+        out += run_checks("case", (model, case), [case.name])
+        out += run_checks("case_settings", (model, case, settings), [case.name])
+    return tuple(by_severity([*_merged(out), *_notes(model, distinct)]))
 
-    Returns
-    -------
-    tuple of Alert
-        Errors first.
-    """
-    out = run_checks("input", (model.deck, model.hydro), ())
-    out += run_checks("model", (model,), ())
-    for point in model.points:
-        states = [
-            s.name
-            for s in model.states
-            if abs(s.wind_speed - point.wind_speed) < SAME_SPEED
-            and s.parked == point.operation.parked
-        ]
-        out += run_checks("point", (model, point), states or [point.label])
-    for state in model.states:
-        out += run_checks("state", (model, state), [state.name])
-    return tuple(by_severity([*_merged(out), *_notes(model)]))
 
-
-def loads_alerts(model: Assembly, loads: Iterable[StateLoads]) -> tuple[Alert, ...]:
+def loads_alerts(model: Model, loads: Iterable[StateLoads]) -> tuple[Alert, ...]:
     """Return what is wrong or doubtful in the results of states.
 
     Returns
@@ -96,9 +74,18 @@ def loads_alerts(model: Assembly, loads: Iterable[StateLoads]) -> tuple[Alert, .
     return tuple(by_severity(_merged(out)))
 
 
-def all_alerts(model: Assembly, loads: Iterable[StateLoads]) -> tuple[Alert, ...]:
-    """Return the alerts of a model and of the results of its states, errors first."""
-    return tuple(by_severity([*model.alerts, *loads_alerts(model, loads)]))
+def all_alerts(
+    model: Model, loads: Iterable[StateLoads], settings: Settings | None = None
+) -> tuple[Alert, ...]:
+    """Return the alerts of a model and its results, errors first.
+
+    The default settings are those of the model's study.
+    """
+    items = list(loads)
+    settings = settings or (model.source.study.settings if model.source else Settings())
+    cases, points = [item.state for item in items], [item.point for item in items]
+    before = model_alerts(model, cases, points, settings)
+    return tuple(by_severity([*before, *loads_alerts(model, items)]))
 
 
 def _merged(alerts: Iterable[Alert]) -> list[Alert]:
@@ -112,12 +99,31 @@ def _merged(alerts: Iterable[Alert]) -> list[Alert]:
     ]
 
 
-def _notes(model: Assembly) -> list[Alert]:
-    """Return what was noticed in reading, assumed in assembly, and what is not modelled."""
-    deck = model.deck
-    notes = [n if isinstance(n, Alert) else _note("assumption", n) for n in model.notes]
-    notes = _folded(notes) + [_note("deck", str(note)) for note in deck.notes]
-    return notes + [_note("not_modelled", f"Not modelled: {item}") for item in deck.not_modelled]
+def _notes(model: Model, points: Sequence[OperatingPoint]) -> list[Alert]:
+    """Return the assumptions that were made, and what the deck has that is not modelled."""
+    texts = [*(model.source.notes if model.source else ()), *(n for p in points for n in p.notes)]
+    texts += [f"second-order wave forces of {source}" for source in _second_order_sources(model)]
+    notes = _folded(
+        [n if isinstance(n, Alert) else _note("assumption", n) for n in dict.fromkeys(texts)]
+    )
+    if model.source is not None:
+        deck = model.source.deck
+        notes += [_note("deck", str(note)) for note in deck.notes]
+        notes += [_note("not_modelled", f"Not modelled: {item}") for item in deck.not_modelled]
+    return notes
+
+
+def _second_order_sources(model: Model) -> Iterator[str]:
+    if model.drift_members is not None:
+        mean = model.drift and f"the mean forces of {model.drift.source}"
+        yield f"the members of the hull, with {mean or 'waves scattered by columns'}"
+    elif model.drift is not None:
+        yield model.drift.source
+    if model.surface_drag is not None and model.options.drag_model == "third_order":
+        members = f"{len(model.surface_drag.members)} members, in waves of one direction"
+        yield f"drag between still water and the waves at {members}"
+    if model.sum_forces is not None:
+        yield model.sum_forces.source
 
 
 def _folded(notes: Sequence[Alert]) -> list[Alert]:

@@ -3,27 +3,24 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from typing import TYPE_CHECKING
 
 import numpy as np
 
 from fowtio.alerts import ERROR, INFO, WARNING
+from fowtio.analysis.model import Model
+from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.checks.hull import draft
 from fowtio.checks.registry import Finding, check
 from fowtio.report.quantities import dof_label
 from model.conventions import PLATFORM_DOFS
 from model.rotor.response import THRUST
 
-if TYPE_CHECKING:
-    from fowtio.analysis.assembly import Assembly, OperatingPoint
 
-
-@check("model", "balance", WARNING, "Check whether a mass is missing or counted twice.")
-def _balance(model: Assembly) -> Iterator[Finding]:
+@check("lowest_wind", "balance", WARNING, "Check whether a mass is missing or counted twice.")
+def _balance(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     """Weight and moorings against the buoyancy at rest; 1 % is within what ballast adjusts."""
-    point = min(model.points, key=lambda p: p.wind_speed)
     hydro, dofs = point.system.hydro, point.system.dofs
-    if "heave" not in dofs or not hydro.volume:
+    if "heave" not in dofs or not hydro.volume or hydro.hydrostatic_stiffness is None:
         return
     rise = point.mean.offset[dofs.index("heave")]
     stiffness = point.mean.stiffness[dofs.index("heave"), dofs.index("heave")]
@@ -38,7 +35,7 @@ def _balance(model: Assembly) -> Iterator[Finding]:
 
 
 @check("point", "offset", WARNING, "Check masses, moorings and thrust; the model is linear.")
-def _offset(model: Assembly, point: OperatingPoint) -> Iterator[Finding]:
+def _offset(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     """Beyond a tenth of the draft the water-plane and the volume change, beyond 10° the axes."""
     offset = dict(zip(point.system.dofs, point.mean.offset, strict=True))
     where = point.label.lower()
@@ -46,7 +43,7 @@ def _offset(model: Assembly, point: OperatingPoint) -> Iterator[Finding]:
     if tilt > 10:
         severity = ERROR if tilt > 30 else WARNING
         yield severity, f"The mean tilt is {tilt:.1f}° ({where})."
-    depth, keel = model.deck.depth, draft(model.deck, model.hydro)
+    depth, keel = model.depth, draft(model)
     heave = abs(offset.get("heave", 0.0))
     if keel > 0 and heave > 0.1 * keel:
         severity = ERROR if heave > 0.5 * keel else WARNING
@@ -83,7 +80,7 @@ platforms below 5 s, heave up to 50 s, tilt up to 90 s), and of the reference fl
 
 
 @check("point", "natural_period", WARNING, "Check masses, stiffness and moorings.")
-def _natural_periods(model: Assembly, point: OperatingPoint) -> Iterator[Finding]:
+def _natural_periods(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     where = point.label.lower()
     for name, w in zip(point.modes.names, point.modes.frequency, strict=True):
         low, high = _PERIODS.get(name, (0, np.inf))
@@ -96,13 +93,15 @@ def _natural_periods(model: Assembly, point: OperatingPoint) -> Iterator[Finding
             )
 
 
-@check("model", "published_period", WARNING, "Check what the mode depends on, or its row (NPub).")
-def _published(model: Assembly) -> Iterator[Finding]:
+@check(
+    "lowest_wind", "published_period", WARNING, "Check what the mode depends on, or its row (NPub)."
+)
+def _published(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     """The reference studies are within 8 % of what is published, which holds without wind."""
-    if model.points[0].wind_speed > 0:
+    if model.source is None or point.wind_speed > 0:
         return
-    modes = model.points[0].modes
-    for name, period in model.case.published:
+    modes = point.modes
+    for name, period in model.source.study.published:
         if name not in modes.names:
             yield f"The study's published natural period in {name} belongs to no mode of the model."
             continue
@@ -115,7 +114,7 @@ def _published(model: Assembly) -> Iterator[Finding]:
 
 
 @check("point", "damping", WARNING, "Drag adds damping: each state is checked again with its own.")
-def _damping(model: Assembly, point: OperatingPoint) -> Iterator[Finding]:
+def _damping(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     """Drag can make up for a small negative damping; with each state's drag it is checked again."""
     where = point.label.lower()
     modes = point.modes

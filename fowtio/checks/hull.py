@@ -8,8 +8,11 @@ from dataclasses import replace
 import numpy as np
 
 from fowtio.alerts import ERROR, INFO, WARNING
+from fowtio.analysis.model import Model
+from fowtio.analysis.validity import waterplane_area
 from fowtio.checks.registry import Finding, check
-from fowtio.deck.deck import Deck
+from fowtio.deck.hydrodyn import HydroDyn
+from fowtio.deck.morison import Members
 from model.conventions import PLATFORM_DOFS
 from model.hydro.checks import asymmetry, haskind_ratio, least_eigenvalue, surge_force_ratio
 from model.hydro.coefficients import HydroCoefficients, infinite_added_mass
@@ -19,9 +22,8 @@ from model.hydro.radiation import radiation_consistency
 SHORT_WAVES = 3.0  # rad/s: 2 s, 7 m; shorter ones do not load a floater
 
 
-@check("input", "switched_off", INFO, "Results differ from OpenFAST's with this deck.")
-def _switched_off(deck: Deck, hydro: HydroCoefficients) -> Iterator[Finding]:
-    hydrodyn = deck.hydrodyn
+@check("hydrodyn", "switched_off", INFO, "Results differ from OpenFAST's with this deck.")
+def _switched_off(model: Model, hydrodyn: HydroDyn) -> Iterator[Finding]:
     if hydrodyn.potential_flow and hydrodyn.excitation_model == 0:
         yield "HydroDyn has no wave excitation (ExctnMod 0); the model has it."
     if hydrodyn.potential_flow and hydrodyn.radiation_model == 0:
@@ -29,15 +31,15 @@ def _switched_off(deck: Deck, hydro: HydroCoefficients) -> Iterator[Finding]:
 
 
 @check("input", "draft_and_depth", ERROR, "Check the depth of the water and the members.")
-def _depth(deck: Deck, hydro: HydroCoefficients) -> Iterator[Finding]:
-    if draft(deck, hydro) >= deck.depth:
-        yield f"The hull reaches {draft(deck, hydro):.4g} m down in {deck.depth:g} m of water."
+def _depth(model: Model) -> Iterator[Finding]:
+    if draft(model) >= model.depth:
+        yield f"The hull reaches {draft(model):.4g} m down in {model.depth:g} m of water."
 
 
-@check("input", "drag_coefficient", WARNING, "Check Cd and AxCd of the members, and AddBQuad.")
-def _drag_coefficients(deck: Deck, hydro: HydroCoefficients) -> Iterator[Finding]:
+@check("hydrodyn", "drag_coefficient", WARNING, "Check Cd and AxCd of the members, and AddBQuad.")
+def _drag_coefficients(model: Model, hydrodyn: HydroDyn) -> Iterator[Finding]:
     """Cylinders have 0.4 to 2; the heave plates of the OC4 hull have 9.6."""
-    members = deck.hydrodyn.members
+    members = hydrodyn.members
     for name, values, most in (
         ("A drag coefficient", members.drag_coefficient, 5.0),
         ("The drag coefficient of an end plate", members.plate_coefficient, 20.0),
@@ -49,9 +51,12 @@ def _drag_coefficients(deck: Deck, hydro: HydroCoefficients) -> Iterator[Finding
             yield f"{name} is {values.max():g}."
         if np.any((values > 0) & (values < 0.1)):
             yield f"{name} is {values[values > 0].min():g}."
-    quadratic = np.diag(deck.hydrodyn.quadratic_damping)
-    if quadratic.min() < 0:
-        yield ERROR, f"Additional quadratic damping is {quadratic.min():.4g}, which adds energy."
+
+
+@check("input", "drag_coefficient", WARNING, "Check AddBQuad.")
+def _quadratic_damping(model: Model) -> Iterator[Finding]:
+    hydro = model.hydro
+    quadratic = np.diag(model.quadratic_damping)
     side = cube_side(hydro)  # that of the IEA 15 MW floater is 2 to 6 times this
     cube = hydro.density / 2 * np.repeat([side**2, side**5], 3)
     for name, own, usual in zip(PLATFORM_DOFS, quadratic, cube, strict=True):
@@ -80,14 +85,13 @@ def _in_waves(hydro: HydroCoefficients) -> HydroCoefficients:
 
 
 @check("input", "added_mass", WARNING, "Check the radiation data (.1) and their length scale.")
-def _added_mass(deck: Deck, hydro: HydroCoefficients) -> Iterator[Finding]:
+def _added_mass(model: Model) -> Iterator[Finding]:
     """Published WAMIT data are symmetric within 3 %; a negative added mass can be true in
     places.
     """
+    hydro = model.hydro
     infinite = infinite_added_mass(hydro)
-    if (least := least_eigenvalue(infinite[None])) < -0.02:
-        yield ERROR, f"The added mass at infinite frequency is negative ({100 * least:.0f} %)."
-    elif (least := least_eigenvalue(_in_waves(hydro).added_mass)) < -0.05:
+    if (least := least_eigenvalue(_in_waves(hydro).added_mass)) < -0.05:
         yield (
             f"The added mass is negative at some frequencies, by up to {-100 * least:.0f} % of its "
             "largest value; irregular frequencies and moonpools do that."
@@ -101,8 +105,9 @@ def _added_mass(deck: Deck, hydro: HydroCoefficients) -> Iterator[Finding]:
 
 
 @check("input", "radiation_damping", WARNING, "Check the radiation data (.1).")
-def _radiation_damping(deck: Deck, hydro: HydroCoefficients) -> Iterator[Finding]:
+def _radiation_damping(model: Model) -> Iterator[Finding]:
     """Rounding and panels leave up to 1 % in published data."""
+    hydro = model.hydro
     damping = hydro.radiation_damping
     if not np.any(damping):
         if hydro.members is None:
@@ -120,8 +125,9 @@ def _radiation_damping(deck: Deck, hydro: HydroCoefficients) -> Iterator[Finding
 
 
 @check("input", "haskind", WARNING, "Check that .1 and .3 are of one hull, with one length scale.")
-def _haskind(deck: Deck, hydro: HydroCoefficients) -> Iterator[Finding]:
+def _haskind(model: Model) -> Iterator[Finding]:
     """Published data meet the relation within 20 %."""
+    hydro = model.hydro
     ratio = haskind_ratio(hydro)
     if ratio is None:
         return
@@ -135,8 +141,9 @@ def _haskind(deck: Deck, hydro: HydroCoefficients) -> Iterator[Finding]:
 
 
 @check("input", "kramers_kronig", WARNING, "Check that added mass and damping are of one run.")
-def _causality(deck: Deck, hydro: HydroCoefficients) -> Iterator[Finding]:
+def _causality(model: Model) -> Iterator[Finding]:
     """Published data agree within 30 %, also where they end early."""
+    hydro = model.hydro
     if not np.any(hydro.radiation_damping) or len(hydro.omega) < 10:
         return
     hydro = _in_waves(hydro)
@@ -154,22 +161,18 @@ def _causality(deck: Deck, hydro: HydroCoefficients) -> Iterator[Finding]:
         )
 
 
-@check("input", "another_hull", WARNING, "Check HydroFile, PotFile, WAMITULEN and PtfmVol0.")
-def _another_hull(deck: Deck, hydro: HydroCoefficients) -> Iterator[Finding]:
+@check("hydrodyn", "another_hull", WARNING, "Check HydroFile, PotFile, WAMITULEN and PtfmVol0.")
+def _another_hull(model: Model, hydrodyn: HydroDyn) -> Iterator[Finding]:
     """Members that pierce the water describe the hull: volume and water-plane must be theirs."""
-    members = deck.hydrodyn.members
+    hydro = model.hydro
+    members = hydrodyn.members
     weight = hydro.density * hydro.gravity
-    plane, volume = hydro.hydrostatic_stiffness[2, 2] / weight, hydro.volume or 0.0
-    if volume <= 0:
-        yield ERROR, f"The displaced volume is {volume:g} m³."
-        return
-    if plane < 0:
-        yield ERROR, f"The water-plane area is {plane:.4g} m²."
-    stiffness, displaced = _of_members(deck)
+    plane, volume = waterplane_area(hydro), hydro.volume or 0.0
+    stiffness, displaced = _of_members(members)
     area = stiffness[2, 2]
-    if area > 0:
+    if area > 0 and hydro.hydrostatic_stiffness is not None:
         turning = (hydro.hydrostatic_stiffness / weight - stiffness)[[3, 4], [3, 4]]
-        if np.abs(turning).max() > 0.03 * volume * max(draft(deck, hydro), 1.0):
+        if np.abs(turning).max() > 0.03 * volume * max(draft(model), 1.0):
             yield (
                 "The hydrostatic stiffness in roll and pitch differs from that of the members by "
                 f"{np.abs(turning).max() * weight:.3g} N m/rad."
@@ -185,16 +188,17 @@ def _another_hull(deck: Deck, hydro: HydroCoefficients) -> Iterator[Finding]:
                     f"The {name} of the coefficients is {theirs:.5g} {unit}, that of the members "
                     f"{ours:.5g} {unit}."
                 )
-    yield from _long_waves(deck, hydro)
     if len(members.names) and not np.all(members.diameter > 0):
         yield ERROR, f"A member has a diameter of {members.diameter.min():g} m."
 
 
-def _long_waves(deck: Deck, hydro: HydroCoefficients) -> Iterator[Finding]:
+@check("input", "another_hull", WARNING, "Check HydroFile, PotFile, WAMITULEN and PtfmVol0.")
+def _long_waves(model: Model) -> Iterator[Finding]:
     """In long waves a hull moves with the water, so the forces follow from mass and stiffness."""
+    hydro = model.hydro
     if hydro.excitation is None or hydro.members is not None or not np.any(hydro.excitation):
         return
-    stiffness, deep = hydro.hydrostatic_stiffness[2, 2], draft(deck, hydro)
+    stiffness, deep = waterplane_area(hydro) * hydro.density * hydro.gravity, draft(model)
     if hydro.omega[0] ** 2 / hydro.gravity * deep < 0.1 and stiffness > 0:  # as exp(-k draft)
         force = float(np.median(np.abs(hydro.excitation[:, 0, 2])))
         if not 0.7 < force / stiffness < 1.3:
@@ -211,9 +215,8 @@ def _long_waves(deck: Deck, hydro: HydroCoefficients) -> Iterator[Finding]:
         )
 
 
-def _of_members(deck: Deck) -> tuple[np.ndarray, float]:
+def _of_members(members: Members) -> tuple[np.ndarray, float]:
     """Return hydrostatic stiffness (6, 6) over the weight of water, and volume [m³], of members."""
-    members = deck.hydrodyn.members
     parts = [
         buoyancy(*place, density=1.0, gravity=1.0)
         for place in zip(members.start, members.end, members.diameter, strict=True)
@@ -226,16 +229,15 @@ def cube_side(hydro: HydroCoefficients) -> float:
     return max(hydro.volume or 0.0, 0.0) ** (1 / 3)
 
 
-def draft(deck: Deck, hydro: HydroCoefficients) -> float:
-    """Return the draft of the members, or of a hull with vertical walls.
+def member_draft(model: Model) -> float:
+    """Return the draft [m] of the drag elements and the deck's members; zero without members."""
+    heights = [model.drag.position[:, 2]]
+    if model.source and (hydrodyn := model.source.deck.hydrodyn):
+        heights += [hydrodyn.members.start[:, 2], hydrodyn.members.end[:, 2]]
+    return -float(np.concatenate(heights).min(initial=0))
 
-    Returns
-    -------
-    float
-        [m]
-    """
-    members = deck.hydrodyn.members
-    if len(members.names):
-        return -float(min(members.start[:, 2].min(), members.end[:, 2].min(), 0.0))
-    plane = hydro.hydrostatic_stiffness[2, 2] / (hydro.density * hydro.gravity)
-    return (hydro.volume or 0.0) / plane if plane > 0 else 0.0
+
+def draft(model: Model) -> float:
+    """Return the draft [m] of the members or, without them, of a hull with vertical walls."""
+    area = waterplane_area(model.hydro)
+    return member_draft(model) or ((model.hydro.volume or 0.0) / area if area > 0 else 0.0)

@@ -3,24 +3,20 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from typing import TYPE_CHECKING
 
 import numpy as np
 
-from fowtio.alerts import ERROR, WARNING
-from fowtio.checks.hull import cube_side, draft
+from fowtio.alerts import WARNING
+from fowtio.analysis.model import Model
+from fowtio.analysis.operating_point import OperatingPoint
+from fowtio.checks.hull import cube_side, member_draft
 from fowtio.checks.registry import Finding, check
-from fowtio.deck.deck import Deck
-from model.hydro.coefficients import HydroCoefficients
 from model.mooring.system import mooring_state
-
-if TYPE_CHECKING:
-    from fowtio.analysis.assembly import Assembly, OperatingPoint
 
 
 @check("input", "anchors", WARNING, "Check the depth and the coordinates of the anchors.")
-def _anchors(deck: Deck, hydro: HydroCoefficients) -> Iterator[Finding]:
-    mooring = deck.mooring
+def _anchors(model: Model) -> Iterator[Finding]:
+    mooring = model.mooring
     if mooring is None:
         return
     height = mooring.position[:, 2] + mooring.depth
@@ -28,28 +24,27 @@ def _anchors(deck: Deck, hydro: HydroCoefficients) -> Iterator[Finding]:
         mooring.point_names, mooring.point_kind, height, mooring.position[:, 2], strict=True
     ):
         if kind == "fixed" and above > max(1.0, 0.01 * mooring.depth):
-            severity = ERROR if z >= 0 else WARNING
-            yield severity, f"Anchor {name} is {above:.4g} m above the seabed (z = {z:.4g} m)."
+            yield f"Anchor {name} is {above:.4g} m above the seabed (z = {z:.4g} m)."
 
 
 @check("input", "mooring_depth", WARNING, "Check WtrDpth of the deck and of its mooring file.")
-def _depth(deck: Deck, hydro: HydroCoefficients) -> Iterator[Finding]:
+def _depth(model: Model) -> Iterator[Finding]:
     """MoorDyn's files can have a depth of their own; 1 % is a sloping seabed or the tide."""
-    depth = deck.depth if deck.mooring is None else deck.mooring.depth
-    if abs(depth - deck.depth) > 0.01 * deck.depth:
-        yield f"The moorings are in {depth:g} m of water, the hull in {deck.depth:g} m."
+    depth = model.depth if model.mooring is None else model.mooring.depth
+    if abs(depth - model.depth) > 0.01 * model.depth:
+        yield f"The moorings are in {depth:g} m of water, the hull in {model.depth:g} m."
 
 
 @check("input", "fairleads", WARNING, "Check the coordinates of the fairleads.")
-def _fairleads(deck: Deck, hydro: HydroCoefficients) -> Iterator[Finding]:
+def _fairleads(model: Model) -> Iterator[Finding]:
     """Fairleads are on the hull; those of reference floaters are within two cube roots of
     volume.
     """
-    mooring, members = deck.mooring, deck.hydrodyn.members
+    mooring = model.mooring
     if mooring is None:
         return
-    side, keel = cube_side(hydro), draft(deck, hydro) if len(members.names) else 0.0
-    freeboard = max(deck.elastodyn.structure.tower.base_height, 0.0)
+    side, keel = cube_side(model.hydro), member_draft(model)
+    freeboard = max(model.tower.base_height, 0.0)
     for name, kind, (x, y, z) in zip(
         mooring.point_names, mooring.point_kind, mooring.position, strict=True
     ):
@@ -63,9 +58,9 @@ def _fairleads(deck: Deck, hydro: HydroCoefficients) -> Iterator[Finding]:
 
 
 @check("input", "asymmetric_moorings", WARNING, "Check for a missing line or a wrong property.")
-def _asymmetric(deck: Deck, hydro: HydroCoefficients) -> Iterator[Finding]:
+def _asymmetric(model: Model) -> Iterator[Finding]:
     """Spread moorings of floating turbines balance; a missing one of eight lines leaves 12 %."""
-    mooring = deck.mooring
+    mooring = model.mooring
     if mooring is None:
         return
     try:
@@ -90,38 +85,32 @@ def _asymmetric(deck: Deck, hydro: HydroCoefficients) -> Iterator[Finding]:
 
 
 @check("input", "line_properties", WARNING, "Check mass, diameter, EA and length of the lines.")
-def _line_properties(deck: Deck, hydro: HydroCoefficients) -> Iterator[Finding]:
+def _line_properties(model: Model) -> Iterator[Finding]:
     """Mooring lines are between fibre rope and steel; EA over mass is that of the material."""
-    mooring = deck.mooring
+    mooring = model.mooring
     if mooring is None:
         return
     mass, stiffness = mooring.mass_per_length, mooring.axial_stiffness
     area, friction = np.pi / 4 * mooring.diameter**2, mooring.seabed_friction
-    area = np.where(mooring.diameter > 0, area, 0.0)
-    sound = (mass > 0) & (area > 0) & (stiffness > 0)
-    density = np.where(sound, mass / np.where(area > 0, area, 1.0), 7850)
-    ratio = np.where(sound, stiffness / np.where(mass > 0, mass, 1.0), 1e7)
-    for severity, bad, text, values, unit in (
-        (ERROR, mass <= 0, "a mass of", mass, "kg/m"),
-        (ERROR, area <= 0, "a diameter of", mooring.diameter, "m"),
-        (ERROR, stiffness <= 0, "an axial stiffness EA of", stiffness, "N"),
+    density, ratio = mass / area, stiffness / mass
+    for bad, text, values, unit in (
         # polyester 1000, steel 7850, chain with the diameter of its bar 25,000
-        (WARNING, (density < 700) | (density > 40e3), "a density of", density, "kg/m³"),
+        ((density < 700) | (density > 40e3), "a density of", density, "kg/m³"),
         # chain 4e6, steel 2.7e7, synthetic ropes up to 1e8
-        (WARNING, (ratio < 5e5) | (ratio > 2e8), "EA over mass of", ratio, "N m/kg"),
-        (WARNING, (friction < 0) | (friction > 3), "a seabed friction of", friction, ""),
+        ((ratio < 5e5) | (ratio > 2e8), "EA over mass of", ratio, "N m/kg"),
+        ((friction < 0) | (friction > 3), "a seabed friction of", friction, ""),
     ):
         if np.any(bad):
             k = np.flatnonzero(bad)
             lines = ", ".join(str(mooring.line_names[i]) for i in k)
-            yield severity, f"Line {lines} has {text} {values[k[0]]:.4g} {unit}".rstrip() + "."
+            yield f"Line {lines} has {text} {values[k[0]]:.4g} {unit}".rstrip() + "."
 
 
 @check("point", "mooring_lines", WARNING, "Check length and mass of the lines, and the anchors.")
-def _lines(model: Assembly, point: OperatingPoint) -> Iterator[Finding]:
+def _lines(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     """Chain and wire break below 2 % strain; drag anchors are laid for little or no uplift."""
     state, mooring = point.mean.mooring, point.system.mooring
-    if state is None:
+    if state is None or mooring is None:
         return
     where = point.label.lower()
     strain = state.fairlead_tension / mooring.axial_stiffness
@@ -141,6 +130,6 @@ def _lines(model: Assembly, point: OperatingPoint) -> Iterator[Finding]:
 
 
 @check("input", "no_moorings", WARNING, "Name the mooring file in the deck (CompMooring).")
-def _no_moorings(deck: Deck, hydro: HydroCoefficients) -> Iterator[Finding]:
-    if deck.mooring is None:
+def _no_moorings(model: Model) -> Iterator[Finding]:
+    if model.mooring is None:
         yield "The deck has no moorings: the floater drifts freely in surge, sway and yaw."

@@ -36,22 +36,21 @@ class Check:
     find: Callable[..., Iterator[Finding]]
 
 
-SUBJECTS = ("input", "site", "model", "point", "state", "loads")
-CHECKS: dict[str, list[Check]] = {subject: [] for subject in SUBJECTS}
+CHECKS: dict[str, list[Check]] = {  # by subject, with the arguments of its checks
+    "input": [],  # model
+    "hydrodyn": [],  # model, the HydroDyn file that it was read from
+    "site": [],  # model, site
+    "settings": [],  # settings, operating points
+    "lowest_wind": [],  # model, operating point with the lowest wind speed
+    "point": [],  # model, operating point
+    "case": [],  # model, load case
+    "case_settings": [],  # model, load case, settings
+    "loads": [],  # model, result of a load case
+}
 
 
 def check(subject: str, code: str, severity: str, remedy: str) -> Callable:
-    """Return a decorator that registers a check.
-
-    Parameters
-    ----------
-    subject : str
-        What it is called with: "input" deck and coefficients, "site" these and a site, "model" a
-        model, "point" a model and an operating point, "state" a model and a state, "loads" a model
-        and the loads of a state.
-    code, severity, remedy : str
-        See `Alert`; a finding can have a severity of its own.
-    """
+    """Return a decorator that registers a check under a subject of `CHECKS`."""
 
     def register(find: Callable[..., Iterator[Finding]]) -> Callable[..., Iterator[Finding]]:
         CHECKS[subject].append(Check(code, severity, remedy, find))
@@ -60,18 +59,8 @@ def check(subject: str, code: str, severity: str, remedy: str) -> Callable:
     return register
 
 
-def run_checks(subject: str, arguments: tuple[Any, ...], states: Sequence[str]) -> list[Alert]:
-    """Return the alerts of all checks of a subject.
-
-    Parameters
-    ----------
-    subject : str
-        See `check`.
-    arguments : tuple
-        Of the checks.
-    states : sequence of str
-        Names of the states that the alerts concern.
-    """
+def run_checks(subject: str, arguments: tuple[Any, ...], cases: Sequence[str]) -> list[Alert]:
+    """Return the alerts of all checks of a subject, for the load cases with the given names."""
     out = []
     for known in CHECKS[subject]:
         with np.errstate(all="ignore"):
@@ -84,7 +73,7 @@ def run_checks(subject: str, arguments: tuple[Any, ...], states: Sequence[str]) 
                         code=known.code,
                         message=text,
                         remedy=remedy,
-                        states=tuple(states),
+                        states=tuple(cases),
                     )
                 )
     return out

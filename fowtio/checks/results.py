@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from typing import TYPE_CHECKING
 
 import numpy as np
 
 from fowtio.alerts import ERROR, INFO, WARNING, Alert, require_plausible
+from fowtio.analysis.analyse import StateLoads
+from fowtio.analysis.model import Model
+from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.checks.hull import cube_side, draft
 from fowtio.checks.registry import Finding, check
 from fowtio.report.quantities import dof_label, tension_channels
@@ -20,12 +22,7 @@ from model.rotor.response import ROTOR_SIGNALS
 from model.system.assemble import natural_modes
 from model.system.limit_cycle import limit_amplitude
 from model.system.moored_platform import MOORING_STIFFNESS_RTOL
-
-if TYPE_CHECKING:
-    from fowtio.analysis.analyse import StateLoads
-    from fowtio.analysis.assembly import Assembly, OperatingPoint
-    from model.system.response import Response
-
+from model.system.response import Response
 
 _MARGIN = 0.003
 """Damping ratio within which the sign is uncertain: a hundredth of the damping that the wind gives
@@ -41,7 +38,7 @@ _STIFFENING = 2.5  # ratio of stiffnesses; 1.5 at most in studies that agree wit
     "Give every platform motion viscous damping (drag members, AddBLin or AddBQuad), or set "
     "LineDynamics to dynamic.",
 )
-def _mooring_convergence(model: Assembly, item: StateLoads) -> Iterator[Finding]:
+def _mooring_convergence(model: Model, item: StateLoads) -> Iterator[Finding]:
     """The iteration moves an almost undamped resonance between the frequencies of the grid."""
     restoring = item.response.restoring
     if restoring is not None and restoring.residual >= MOORING_STIFFNESS_RTOL:
@@ -52,7 +49,7 @@ def _mooring_convergence(model: Assembly, item: StateLoads) -> Iterator[Finding]
 
 
 @check("loads", "unstable", ERROR, "Check the damping.")
-def _unstable(model: Assembly, item: StateLoads) -> Iterator[Finding]:
+def _unstable(model: Model, item: StateLoads) -> Iterator[Finding]:
     """Drag ends the growth of a motion; a small one matters little beside that in waves."""
     system, modes = item.point.system, item.point.modes
     for name, ratio, text in _unstable_modes(item.point, item.response, item.state.name):
@@ -136,11 +133,12 @@ _SHUTDOWN = 1.2
 
 
 @check("loads", "overspeed", WARNING, "Check gains and floating feedback of the controller.")
-def _overspeed(model: Assembly, item: StateLoads) -> Iterator[Finding]:
+def _overspeed(model: Model, item: StateLoads) -> Iterator[Finding]:
     """A turbine that shuts down has other loads than one that runs on."""
     if item.rotor is None or item.point.controlled is None:
         return
-    own = model.deck.servodyn.discon if model.deck.has_controller else None
+    servodyn = model.source.deck.servodyn if model.source else None
+    own = servodyn.discon if servodyn else None
     rated = item.point.controlled.rotor.controller.torque.rated_speed
     limit = (own and own.shutdown_speed) or _SHUTDOWN * rated
     highest = float(np.max(item.rotor.highest[..., ROTOR_SIGNALS.index("rotor_speed")]))
@@ -154,11 +152,11 @@ def _overspeed(model: Assembly, item: StateLoads) -> Iterator[Finding]:
 
 
 @check("loads", "undamped", WARNING, "Add drag: members with Cd, or AddBQuad in HydroDyn's file.")
-def _undamped(model: Assembly, item: StateLoads) -> Iterator[Finding]:
+def _undamped(model: Model, item: StateLoads) -> Iterator[Finding]:
     """Without drag a resonance has radiation damping alone, which is near zero for slow motions."""
     system = item.point.system
     dragless = not len(system.drag) and not np.any(system.quadratic_damping)
-    if not dragless and model.case.options.drag_model != "none":
+    if not dragless and model.options.drag_model != "none":
         return
     modes, omega = item.point.modes, item.response.excitation.omega
     ringing = []
@@ -188,7 +186,7 @@ _MOTIONS = {
 
 
 @check("loads", "large_motion", WARNING, "The model is linear: reduce the sea, or simulate it.")
-def _large_motions(model: Assembly, item: StateLoads) -> Iterator[Finding]:
+def _large_motions(model: Model, item: StateLoads) -> Iterator[Finding]:
     """Beyond 15° the restoring moment of usual hulls leaves its tangent; beyond 60° they
     capsize.
     """
@@ -198,17 +196,17 @@ def _large_motions(model: Assembly, item: StateLoads) -> Iterator[Finding]:
         if angle > 15:
             severity = ERROR if angle > 60 else WARNING
             yield severity, f"The largest expected {label} in {state!r} is {angle:.0f}°."
-    depth = model.deck.depth
+    depth = model.depth
     if (offset := largest.get(OFFSET, 0.0)) > 0.25 * depth:
         text = f"The largest expected offset in {state!r} is {offset:.0f} m"
         yield ERROR if offset > depth else WARNING, f"{text} in {depth:g} m of water."
-    size = max(draft(model.deck, model.hydro), cube_side(model.hydro))
+    size = max(draft(model), cube_side(model.hydro))
     if (way := largest.get("PtfmHeave", 0.0)) > size:
         yield ERROR, f"The largest expected heave in {state!r} is {way:.0f} m, more than the hull."
 
 
 @check("loads", "air_gap", WARNING, "Raise the tower base, or leave the state out.")
-def _air_gap(model: Assembly, item: StateLoads) -> Iterator[Finding]:
+def _air_gap(model: Model, item: StateLoads) -> Iterator[Finding]:
     """Crest against the tower base and trough against the keel, both in the moving hull's axes."""
     response, dofs = item.response, item.response.dofs
     if "heave" not in dofs:
@@ -218,10 +216,7 @@ def _air_gap(model: Assembly, item: StateLoads) -> Iterator[Finding]:
     sigma = float(np.sqrt(moments(gap.sum(axis=0), drive.omega, 0)))
     crest = 3.7 * sigma  # expected in an hour of waves of 10 s
     mean = float(item.point.mean.offset[dofs.index("heave")])
-    height, keel = (
-        model.deck.elastodyn.structure.tower.base_height + mean,
-        draft(model.deck, model.hydro) - mean,
-    )
+    height, keel = (model.tower.base_height + mean, draft(model) - mean)
     state = item.state.name
     if crest > height > 1:  # a lower base stands for the whole platform
         text = f"A crest of {crest:.1f} m reaches the tower base"
@@ -231,7 +226,7 @@ def _air_gap(model: Assembly, item: StateLoads) -> Iterator[Finding]:
 
 
 @check("loads", "slack_line", WARNING, "Simulate the state in time: slack lines snap.")
-def _slack_lines(model: Assembly, item: StateLoads) -> Iterator[Finding]:
+def _slack_lines(model: Model, item: StateLoads) -> Iterator[Finding]:
     """Lines snap when they are taut again; one state in twenty is worth a simulation."""
     lines, s = tension_channels(item.channels.names), item.statistics
     mean, std, period = s.mean[lines], s.std[lines], s.zero_crossing_period[lines]
@@ -248,7 +243,7 @@ def _slack_lines(model: Assembly, item: StateLoads) -> Iterator[Finding]:
 
 
 @check("loads", "stiffening", WARNING, "Simulate the state in time (fowtio openfast).")
-def _stiffening_moorings(model: Assembly, item: StateLoads) -> Iterator[Finding]:
+def _stiffening_moorings(model: Model, item: StateLoads) -> Iterator[Finding]:
     """A linear model gives the floater one natural period, whatever its offset.
 
     The DTU 10 MW turbine of the validation has moorings that are three times as stiff one standard

@@ -3,16 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from typing import TYPE_CHECKING
 
 from fowtio.alerts import ERROR, INFO, WARNING
+from fowtio.analysis.model import Model
 from fowtio.checks.hull import draft
 from fowtio.checks.registry import Finding, check
-from fowtio.deck.deck import Deck
-from model.hydro.coefficients import HydroCoefficients
-
-if TYPE_CHECKING:
-    from fowtio.study.site import Site
+from fowtio.study.site import Site
 
 _DEEPER = 0.1  # share of the depth that changes the length and pretension of mooring lines
 
@@ -23,24 +19,24 @@ _DEEPER = 0.1  # share of the depth that changes the length and pretension of mo
     WARNING,
     "Take a deck with moorings for this depth, or correct WaterDepth in the site file.",
 )
-def _site_depth(deck: Deck, hydro: HydroCoefficients, site: Site) -> Iterator[Finding]:
-    keel = draft(deck, hydro)
+def _site_depth(model: Model, site: Site) -> Iterator[Finding]:
+    keel = draft(model)
     if keel >= site.depth:
         yield (
             ERROR,
             f"The hull reaches {keel:.4g} m down; {site.path.name} has {site.depth:g} m of water.",
         )
-    elif abs(site.depth / deck.depth - 1) > _DEEPER:
+    elif abs(site.depth / model.depth - 1) > _DEEPER:
         yield (
-            f"{site.path.name} has {site.depth:g} m of water, the deck {deck.depth:g} m. Moorings"
+            f"{site.path.name} has {site.depth:g} m of water, the deck {model.depth:g} m. Moorings"
             " and waves are those of the deck's depth."
         )
 
 
 @check("site", "site_hub", INFO, "")
-def _site_hub(deck: Deck, hydro: HydroCoefficients, site: Site) -> Iterator[Finding]:
+def _site_hub(model: Model, site: Site) -> Iterator[Finding]:
     """A hundredth of the height changes the wind by 0.1 %."""
-    height = deck.elastodyn.structure.hub_height
+    height = model.structure.hub_height
     if abs(height / site.hub_height - 1) > 0.01:
         yield (
             f"The wind of the site is that at the hub of the deck, {height:.4g} m above still"

@@ -71,7 +71,7 @@ def write_history(
         raise ModelError(f"no state {state!r}; there are {', '.join(s.name for s in model.states)}")
     require_plausible(model.alerts, chosen.name)
     item = channel_loads(solve_states(model, [chosen]))[0]
-    alerts = concerning(all_alerts(model, [item]), [chosen.name])
+    alerts = concerning(all_alerts(model.model, [item]), [chosen.name])
     require_plausible(alerts)
     series = state_series(item, duration, step, seed)
     file = Path(folder) / f"history_{safe_name(chosen.name)}_seed{seed}.csv"

@@ -94,7 +94,7 @@ def write_results(
     results = StudyResults(
         model=model,
         loads=tuple(loads),
-        alerts=all_alerts(model, loads),
+        alerts=all_alerts(model.model, loads),
         flexible_rotor=compare_flexible_rotor(model, loads),
         direct_route=None,
     )

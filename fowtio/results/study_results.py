@@ -7,10 +7,10 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from fowtio.alerts import Alert, has_errors
+from fowtio.alerts import Alert, by_severity, has_errors
 from fowtio.analysis.analyse import StateLoads, channel_loads, solve_states
 from fowtio.analysis.assembly import Assembly, build
-from fowtio.checks import all_alerts
+from fowtio.checks import loads_alerts
 from fowtio.progress import accepts_progress
 from fowtio.results.direct_comparison import DirectComparison, compare_direct
 from fowtio.results.labelled import Labelled
@@ -100,7 +100,7 @@ def run_study(case: Study | str | Path, states: Sequence[LoadCase] | None = None
     model = build(case, states=states)
     states = [s for s in model.states if not has_errors(model.alerts, s.name)]
     solved = channel_loads(solve_states(model, states), case.settings.duration)
-    alerts = all_alerts(model, solved)
+    alerts = tuple(by_severity([*model.alerts, *loads_alerts(model.model, solved)]))
     loads = tuple(item for item in solved if not has_errors(alerts, item.state.name))
     return StudyResults(
         model=model,

@@ -10,6 +10,7 @@ import numpy as np
 import pytest
 
 import fowtio
+from fowtio.analysis.validity import REMEDIES
 from fowtio.checks import all_alerts
 from fowtio.checks.registry import CHECKS, run_checks
 from fowtio.deck.deck import read_deck
@@ -26,7 +27,7 @@ def replaced(path, old, new):
 
 
 def test_the_embedded_study_has_notes_only(oc4, oc4_loads):
-    assert {a.severity for a in all_alerts(oc4, oc4_loads.values())} == {"info"}
+    assert {a.severity for a in all_alerts(oc4.model, oc4_loads.values())} == {"info"}
 
 
 def test_a_warning_stands_at_the_top(cli, trial, tmp_path):
@@ -97,7 +98,7 @@ def test_check_refuses_what_the_command_refuses(cli, oc4_folder, tmp_path, name,
 
 def test_every_code_is_documented(oc4_folder):
     text = (oc4_folder.parents[1] / "docs" / "alerts.md").read_text()
-    codes = {check.code for checks in CHECKS.values() for check in checks}
+    codes = {check.code for checks in CHECKS.values() for check in checks} | set(REMEDIES)
     assert codes <= set(re.findall(r"`(\w+)`", text))
 
 
@@ -127,7 +128,7 @@ def test_irregular_frequencies_count_where_waves_are(oc4, frequency, codes):
     added[:, 2, 2] += 0.02 * added[0, 2, 2] / (1 - (omega / frequency) ** 2)
     data = {"added_mass": added, "radiation_damping": old.radiation_damping[at]}
     hydro = replace(old, omega=omega, excitation=old.excitation[:, at], **data)
-    found = run_checks("input", (oc4.deck, hydro), ())
+    found = run_checks("input", (replace(oc4.model, hydro=hydro),), ())
     assert {"added_mass", "kramers_kronig"} & {a.code for a in found} == codes
 
 

@@ -11,6 +11,7 @@ from typer.testing import CliRunner
 
 import fowtio
 from fowtio.analysis.analyse import channel_loads, solve_states
+from fowtio.analysis.build import build
 from fowtio.checks import site_alerts
 from fowtio.cli import app
 from fowtio.errors import CheckError, ModelError
@@ -107,9 +108,9 @@ def test_the_site_is_compared_with_the_deck(study, case):
     found = {alert.code: alert for alert in study.alerts}
     assert found["site_depth"].severity == "warning"
     assert "hub of the deck, 90 m" in found["site_hub"].message
-    deck, hydro = study.loads.model.deck, study.loads.model.hydro
-    near = replace(SITE, depth=1.09 * deck.depth, hub_height=90.0)
-    assert not site_alerts(deck, hydro, near)
+    model = build(case)
+    near = replace(SITE, depth=1.09 * model.depth, hub_height=90.0)
+    assert not site_alerts(model, near)
     with pytest.raises(CheckError, match="reaches 20 m down; sardinia"):
         fatigue_study(case, replace(SITE, depth=19.0))
 

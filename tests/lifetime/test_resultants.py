@@ -89,5 +89,5 @@ def test_a_diagonal_offset_raises_the_alert(loads, results):
     """The limit, a quarter of the depth, is 10 % above both surge and sway."""
     item, model = results[1], loads.model
     depth = 4.4 * max(item.largest["PtfmSurge"], item.largest["PtfmSway"])
-    shallow = replace(model, deck=replace(model.deck, depth=depth))
+    shallow = model.model.with_value("hydro.depth", depth)
     assert "large_motion" in {alert.code for alert in loads_alerts(shallow, [item])}

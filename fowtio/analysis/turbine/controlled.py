@@ -86,6 +86,7 @@ class ControlledTurbine:
     gear_ratio: float = 1.0
     generator_inertia: float = 0.0
 
+    uses_controller = True
     wind_speeds = ()
     __repr__ = brief_repr
 

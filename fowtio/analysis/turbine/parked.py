@@ -19,6 +19,7 @@ from model.structure.turbine import structural_matrices
 class ParkedTurbine:
     """The structure with rigid blades, and the aerodynamic loads on blades and tower in wind."""
 
+    uses_controller = False
     wind_speeds = ()
 
     def covers(self, operation: Operation) -> bool:

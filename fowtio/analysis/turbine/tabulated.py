@@ -57,6 +57,7 @@ class TabulatedTurbine:
     aerodynamics: Aerodynamics | None = None
     air_density: float = 1.225
 
+    uses_controller = False
     __repr__ = brief_repr
 
     def __post_init__(self) -> None:

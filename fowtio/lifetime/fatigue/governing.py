@@ -46,7 +46,7 @@ def lifetime_alerts(study: FatigueStudy) -> tuple[Alert, ...]:
     model, governing = study.loads.model, governing_states(study)
     solved = [state for state in model.states if state.name in governing]
     results = channel_loads(solve_states(model, solved), study.loads.duration)
-    found = [a for a in (*model.alerts, *loads_alerts(model, results)) if a.severity != INFO]
+    found = [a for a in (*model.alerts, *loads_alerts(model.model, results)) if a.severity != INFO]
     return tuple(by_severity([*study.site_alerts, *alike_alerts(found, governing)]))
 
 

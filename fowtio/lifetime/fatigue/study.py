@@ -9,9 +9,8 @@ from functools import cached_property
 import numpy as np
 
 from fowtio.alerts import Alert, by_severity, has_errors
+from fowtio.analysis.build import build
 from fowtio.checks import site_alerts
-from fowtio.deck.deck import read_deck
-from fowtio.deck.hydro import deck_hydro
 from fowtio.errors import ModelError
 from fowtio.lifetime.fatigue.basis import basis_alerts, no_verdict, some_names, total_hours
 from fowtio.lifetime.fatigue.design_loads import DesignLoads, design_loads
@@ -311,9 +310,9 @@ def fatigue_study(
 
 def _under_deck(site: Site, case: Study) -> tuple[Site, tuple[Alert, ...]]:
     """Return a site with the hub height of a study's deck, and what else differs between them."""
-    deck = read_deck(case.deck)
-    found = site_alerts(deck, deck_hydro(deck, case.hydro), site)
-    return replace(site, hub_height=deck.elastodyn.structure.hub_height), found
+    model = build(case)
+    found = site_alerts(model, site)
+    return replace(site, hub_height=model.structure.hub_height), found
 
 
 def equal_tube(tower: Tower) -> TubeSection:

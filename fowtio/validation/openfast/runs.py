@@ -142,7 +142,7 @@ def _planned(model: Assembly, state: LoadCase, seed: int, plan: Plan) -> Run:
         transient=plan.transient,
         step=plan.step,
         clearance=plan.clearance,
-        shear=shear_exponent(state, deck.inflow),
+        shear=shear_exponent(state, deck.inflow.shear if deck.inflow else 0.0),
         intensity=turbulence_intensity(state, model.case.options) if state.wind_speed else 0.0,
         keeps_waves=own and deck.sea is not None and state.sea is deck.sea.sea,
         keeps_turbine=own and has_wind and not state.wind_speed,

@@ -1,0 +1,113 @@
+"""Values that no floating turbine can have. Merely unusual values are reported by `checks`."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+import numpy as np
+
+from fowtio.alerts import ERROR, Alert
+from fowtio.deck.hydro import SAME_WATER
+from model.drag.elements import DragMembers
+from model.hydro.checks import least_eigenvalue
+from model.hydro.coefficients import HydroCoefficients, infinite_added_mass
+from model.mooring.system import MooringSystem
+from model.structure.turbine import TurbineStructure
+
+REMEDIES = {
+    "mass": "Correct the masses (ElastoDyn).",
+    "inertia": "Correct PtfmRIner, PtfmPIner, PtfmYIner and NacYIner.",
+    "tower": "Correct the tower's stiffness and damping.",
+    "constants": "Use hydrodynamic coefficients for the same gravity.",
+    "added_mass": "Check the radiation data (.1) and their length scale.",
+    "another_hull": "Check HydroFile, PotFile, WAMITULEN and PtfmVol0.",
+    "drag_coefficient": "Check Cd and AxCd of the members, and AddBQuad.",
+    "draft_and_depth": "Check the depth of the water and the members.",
+    "anchors": "Check the depth and the coordinates of the anchors.",
+    "line_properties": "Check mass and diameter of the lines.",
+}
+
+
+def _error(code: str, message: str) -> Alert:
+    return Alert(severity=ERROR, code=code, message=message, remedy=REMEDIES[code])
+
+
+def structure_errors(structure: TurbineStructure) -> Iterator[Alert]:
+    """Yield negative masses, inertias, stiffnesses and damping ratios."""
+    platform, tower = structure.platform, structure.tower
+    nacelle, rotor = structure.nacelle, structure.rotor
+    for name, minimum, total, unit in (
+        ("platform", platform.mass, platform.mass, "kg"),
+        ("nacelle", nacelle.mass, nacelle.mass + rotor.hub_mass, "kg"),
+        ("hub", rotor.hub_mass, nacelle.mass + rotor.hub_mass, "kg"),
+        ("blades", rotor.node_mass.min(initial=0), rotor.node_mass.sum(), "kg"),
+        ("tower", 0.0, tower.mass_density.min(), "kg/m"),
+    ):
+        if minimum < 0 or total <= 0:
+            yield _error("mass", f"The mass of the {name} is {min(minimum, total):g} {unit}.")
+    for name, inertia in (
+        ("platform", np.linalg.eigvalsh(platform.inertia).min()),
+        ("nacelle", np.diag(nacelle.inertia).min()),
+        ("hub", rotor.hub_inertia),
+    ):
+        if inertia < 0 or (inertia == 0 and name == "platform"):
+            yield _error("inertia", f"The {name} has a moment of inertia of {inertia:.4g} kg m².")
+    for name, values, unit in (
+        ("fore-aft stiffness", tower.stiffness_fa, " N m²"),
+        ("side-side stiffness", tower.stiffness_ss, " N m²"),
+        ("stiffness tuner", tower.stiffness_tuner, ""),
+    ):
+        if values.min() <= 0:
+            yield _error("tower", f"The tower's {name} is {values.min():.4g}{unit}.")
+    if (ratio := tower.damping_ratio.min()) < 0:
+        yield _error("tower", f"The tower's structural damping is {100 * ratio:g} % of critical.")
+
+
+def hydro_errors(hydro: HydroCoefficients, gravity: float) -> Iterator[Alert]:
+    """Yield negative added mass, volume and waterplane area, and an inconsistent gravity."""
+    if abs(gravity - hydro.gravity) > SAME_WATER * gravity:
+        text = f"Gravity is {gravity:g} m/s², but {hydro.gravity:g} m/s² in the coefficients."
+        yield _error("constants", text)
+    if (minimum := least_eigenvalue(infinite_added_mass(hydro)[None])) < -0.02:
+        text = f"The added mass at infinite frequency is negative ({100 * minimum:.0f} %)."
+        yield _error("added_mass", text)
+    if (volume := hydro.volume or 0.0) <= 0:
+        yield _error("another_hull", f"The displaced volume is {volume:g} m³.")
+    if (area := waterplane_area(hydro)) < 0:
+        yield _error("another_hull", f"The water-plane area is {area:.4g} m².")
+
+
+def waterplane_area(hydro: HydroCoefficients) -> float:
+    """Return the area [m²] that the hydrostatic stiffness in heave implies."""
+    stiffness = hydro.hydrostatic_stiffness
+    return 0.0 if stiffness is None else float(stiffness[2, 2]) / (hydro.density * hydro.gravity)
+
+
+def drag_errors(drag: DragMembers, quadratic: np.ndarray, depth: float) -> Iterator[Alert]:
+    """Yield drag that adds energy, and drag elements below the seabed."""
+    for name, minimum in (
+        ("The drag factor of an element", drag.factor.min(initial=0)),
+        ("Additional quadratic damping", np.diag(quadratic).min()),
+    ):
+        if minimum < 0:
+            yield _error("drag_coefficient", f"{name} is {minimum:.4g}, which adds energy.")
+    if (draft := -drag.position[:, 2].min(initial=0)) >= depth:
+        text = f"The hull reaches {draft:.4g} m down in {depth:g} m of water."
+        yield _error("draft_and_depth", text)
+
+
+def mooring_errors(mooring: MooringSystem) -> Iterator[Alert]:
+    """Yield anchors above the water and lines without mass or volume."""
+    points = zip(mooring.point_names, mooring.point_kind, mooring.position[:, 2], strict=True)
+    for name, kind, z in points:
+        if kind == "fixed" and z >= 0:
+            text = f"Anchor {name} is {z + mooring.depth:.4g} m above the seabed (z = {z:.4g} m)."
+            yield _error("anchors", text)
+    for name, values, unit in (
+        ("mass", mooring.mass_per_length, "kg/m"),
+        ("diameter", mooring.diameter, "m"),
+    ):
+        if values.min() <= 0:
+            lines = ", ".join(str(mooring.line_names[k]) for k in np.flatnonzero(values <= 0))
+            text = f"Line {lines} has a {name} of {values.min():.4g} {unit}."
+            yield _error("line_properties", text)
