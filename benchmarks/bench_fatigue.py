@@ -14,6 +14,8 @@ from concurrent.futures import ThreadPoolExecutor
 
 import numpy as np
 
+import fowtio
+from fowtio.lifetime.fatigue.study import fatigue_study
 from fowtio.study.site import load_site
 from model.loads.fatigue import (
     TubeSection,
@@ -114,9 +116,6 @@ def main() -> None:
 
         timed("ten million draws against the contour", draws, 1)
     if options.study:
-        import fowtio
-        from fowtio.lifetime.fatigue.study import fatigue_study
-
         case = fowtio.load(options.study)
         found = timed(
             "whole lifetime study with ultimate loads", lambda: fatigue_study(case, site), 1

@@ -12,6 +12,7 @@ import numpy as np
 from fowtio.atomic import atomic_file, atomic_folder, safe_name
 from fowtio.errors import FormatError
 from fowtio.files import recognise
+from fowtio.formats.hydro.capytaine import write_capytaine
 from fowtio.formats.hydro.read import hydro_options, is_hydro, read_hydro
 from fowtio.formats.hydro.wamit import wamit_stem, write_wamit
 from fowtio.formats.metocean.record import METOCEAN, metocean_problems, write_metocean
@@ -145,10 +146,6 @@ def _convert_hydro(source: Path, target: Path, to: str, options: dict[str, Any])
     if "length" in assumed:
         notes.append("length scale (ULEN) taken as 1 m, which the file does not say")
     if to == "capytaine":
-        from fowtio.formats.hydro.capytaine import (
-            write_capytaine,  # its libraries are slow to import
-        )
-
         return [write_capytaine(hydro, target)], notes
     length, stem = length or 1.0, wamit_stem(target)
     notes.append(

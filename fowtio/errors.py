@@ -77,7 +77,7 @@ class ModelError(FowtioError):
 
 
 class OutputError(FowtioError):
-    """A write is refused because it could change a file outside the output folder."""
+    """A write is refused: it would leave the output folder, or the format cannot hold the data."""
 
 
 class OperatingPointError(ModelError):

@@ -3,55 +3,88 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from importlib import import_module
+from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
+from fowtio.deck.deck import OPENFAST_DECK
+from fowtio.deck.elastodyn import ELASTODYN
+from fowtio.deck.hydrodyn import HYDRODYN
+from fowtio.deck.inflowwind import INFLOWWIND
+from fowtio.deck.seastate import SEASTATE
+from fowtio.deck.servodyn import SERVODYN
+from fowtio.deck.subdyn import SUBDYN
 from fowtio.errors import FormatError
 from fowtio.formats.format import Format, Inspection, SeveralBodies, head_lines
+from fowtio.formats.hydro.aqwa_ah1 import AQWA_AH1
+from fowtio.formats.hydro.aqwa_lis import AQWA_LIS
+from fowtio.formats.hydro.aqwa_qtf import AQWA_QTF
+from fowtio.formats.hydro.capytaine import CAPYTAINE
+from fowtio.formats.hydro.nemoh import NEMOH
+from fowtio.formats.hydro.orcaflex import ORCAFLEX
+from fowtio.formats.hydro.wamit import (
+    WAMIT_EXCITATION,
+    WAMIT_HYDROSTATICS,
+    WAMIT_RADIATION,
+    WAMIT_SET,
+)
+from fowtio.formats.hydro.wamit_out import WAMIT_OUTPUT
+from fowtio.formats.hydro.wamit_qtf import WAMIT_DRIFT, WAMIT_SECOND_ORDER
+from fowtio.formats.metocean.record import METOCEAN
+from fowtio.formats.mooring.feamooring import FEAMOORING
+from fowtio.formats.mooring.map import MAP
+from fowtio.formats.mooring.moordyn import MOORDYN
+from fowtio.formats.openfast.discon import DISCON
+from fowtio.formats.openfast.fast7 import FAST7_LIN
+from fowtio.formats.openfast.input import OPENFAST_INPUT
+from fowtio.formats.openfast.linearisation import OPENFAST_LIN
+from fowtio.formats.openfast.output import OPENFAST_OUT
+from fowtio.formats.openfast.rotor_table import ROTOR_TABLE
+from fowtio.formats.openfast.turbsim import TURBSIM
+from fowtio.formats.raft import RAFT_SPECTRA
+from fowtio.formats.results import RESULTS
+from fowtio.formats.series import SERIES_CSV, SERIES_NETCDF
+from fowtio.formats.turbine_table import TURBINE_TABLE
 
-FORMATS: dict[str, tuple[str, ...]] = {
-    "deck.deck:OPENFAST_DECK": (".fst",),
-    "deck.elastodyn:ELASTODYN": (),
-    "deck.hydrodyn:HYDRODYN": (),
-    "deck.seastate:SEASTATE": (),
-    "deck.inflowwind:INFLOWWIND": (),
-    "deck.servodyn:SERVODYN": (),
-    "deck.subdyn:SUBDYN": (),
-    "formats.openfast.linearisation:OPENFAST_LIN": (".lin",),
-    "formats.openfast.fast7:FAST7_LIN": (),
-    "formats.openfast.output:OPENFAST_OUT": (".outb", ".out"),
-    "formats.series:SERIES_CSV": (),
-    "formats.series:SERIES_NETCDF": (),
-    "formats.results:RESULTS": (),
-    "formats.raft:RAFT_SPECTRA": (),
-    "formats.openfast.turbsim:TURBSIM": (".bts",),
-    "formats.mooring.moordyn:MOORDYN": (),
-    "formats.mooring.map:MAP": (),
-    "formats.mooring.feamooring:FEAMOORING": (),
-    "formats.openfast.rotor_table:ROTOR_TABLE": (),
-    "formats.openfast.discon:DISCON": (),
-    "formats.turbine_table:TURBINE_TABLE": (),
-    "formats.hydro.wamit:WAMIT_RADIATION": (".1",),
-    "formats.hydro.wamit:WAMIT_EXCITATION": (".2", ".3"),
-    "formats.hydro.wamit:WAMIT_HYDROSTATICS": (".hst",),
-    "formats.hydro.wamit:WAMIT_SET": (),
-    "formats.hydro.wamit_qtf:WAMIT_DRIFT": (".7", ".8", ".9"),
-    "formats.hydro.wamit_qtf:WAMIT_SECOND_ORDER": (
-        *(".10d", ".11d", ".12d"),
-        *(".10s", ".11s", ".12s"),
-    ),
-    "formats.hydro.wamit_out:WAMIT_OUTPUT": (),
-    "formats.hydro.aqwa_ah1:AQWA_AH1": (".ah1",),
-    "formats.hydro.aqwa_lis:AQWA_LIS": (".lis",),
-    "formats.hydro.aqwa_qtf:AQWA_QTF": (".qtf",),
-    "formats.hydro.nemoh:NEMOH": (),
-    "formats.hydro.orcaflex:ORCAFLEX": (".yml",),
-    "formats.hydro.capytaine:CAPYTAINE": (),
-    "formats.openfast.input:OPENFAST_INPUT": (),
-    "formats.metocean.record:METOCEAN": (".csv", ".tsv", ".xlsx"),
+FORMATS: dict[Format, tuple[str, ...]] = {
+    OPENFAST_DECK: (".fst",),
+    ELASTODYN: (),
+    HYDRODYN: (),
+    SEASTATE: (),
+    INFLOWWIND: (),
+    SERVODYN: (),
+    SUBDYN: (),
+    OPENFAST_LIN: (".lin",),
+    FAST7_LIN: (),
+    OPENFAST_OUT: (".outb", ".out"),
+    SERIES_CSV: (),
+    SERIES_NETCDF: (),
+    RESULTS: (),
+    RAFT_SPECTRA: (),
+    TURBSIM: (".bts",),
+    MOORDYN: (),
+    MAP: (),
+    FEAMOORING: (),
+    ROTOR_TABLE: (),
+    DISCON: (),
+    TURBINE_TABLE: (),
+    WAMIT_RADIATION: (".1",),
+    WAMIT_EXCITATION: (".2", ".3"),
+    WAMIT_HYDROSTATICS: (".hst",),
+    WAMIT_SET: (),
+    WAMIT_DRIFT: (".7", ".8", ".9"),
+    WAMIT_SECOND_ORDER: (*(".10d", ".11d", ".12d"), *(".10s", ".11s", ".12s")),
+    WAMIT_OUTPUT: (),
+    AQWA_AH1: (".ah1",),
+    AQWA_LIS: (".lis",),
+    AQWA_QTF: (".qtf",),
+    NEMOH: (),
+    ORCAFLEX: (".yml",),
+    CAPYTAINE: (),
+    OPENFAST_INPUT: (),
+    METOCEAN: (".csv", ".tsv", ".xlsx"),
 }
-"""Module and constant of every format in the order in which files are tried on them, with the
+"""All formats in the order in which they are tried, with the
 suffixes for which a format is assumed when the content is of no known one.
 """
 
@@ -63,20 +96,7 @@ _UNREAD = {
     ".mat": "Matlab files are not read; export them as CSV or netCDF",
     ".h5": "BEMIO's HDF5 files are not read; give the files they were made of",
 }
-_NETCDF = (b"CDF", b"\x89HDF")
 _HEAD = 65536
-
-
-def load_format(name: str) -> Format:
-    """Return a format, importing its module.
-
-    Parameters
-    ----------
-    name : str
-        A key of `FORMATS`.
-    """
-    module, _, constant = name.partition(":")
-    return getattr(import_module(f"fowtio.{module}"), constant)
 
 
 def recognise(path: str | Path) -> Format:
@@ -92,17 +112,15 @@ def recognise(path: str | Path) -> Format:
     """
     path = Path(path)
     head = _head(path)
-    for name in FORMATS:
-        if "capytaine" in name and not head.startswith(_NETCDF):
-            continue  # importing its libraries is slow
-        if (candidate := load_format(name)).recognises(path, head):
+    for candidate in FORMATS:
+        if candidate.recognises(path, head):
             return candidate
     if not path.exists():
         hint = "The file does not exist, nor a set of that stem; check its name and folder"
         raise FormatError(path, hint=hint)
-    by_suffix = [name for name, suffixes in FORMATS.items() if path.suffix.lower() in suffixes]
+    by_suffix = [known for known, suffixes in FORMATS.items() if path.suffix.lower() in suffixes]
     if by_suffix and path.is_file():
-        return _assumed(load_format(by_suffix[0]))
+        return _assumed(by_suffix[0])
     raise _unknown(path, head)
 
 
@@ -155,13 +173,7 @@ def _assumed(file_format: Format) -> Format:
             hint = f"{error.hint.rstrip('.')}. {note}" if error.hint else note
             raise FormatError(error.path, error.line, error.expected, error.found, hint) from None
 
-    return Format(
-        name=file_format.name,
-        recognises=file_format.recognises,
-        read=read,
-        describe=file_format.describe,
-        problems=file_format.problems,
-    )
+    return replace(file_format, read=read)
 
 
 def _unknown(path: Path, head: bytes) -> FormatError:
@@ -176,7 +188,7 @@ def _unknown(path: Path, head: bytes) -> FormatError:
     if not head:
         return FormatError(path, expected="a file of a known format", found="an empty file")
     first_line = next((line.strip() for line in head_lines(head) if line.strip()), "")
-    names = ", ".join(load_format(name).name for name in FORMATS)
+    names = ", ".join(known.name for known in FORMATS)
     return FormatError(
         path,
         expected="a file of a known format",

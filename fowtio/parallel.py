@@ -10,6 +10,8 @@ from pathlib import Path
 from typing import Any
 
 import numpy as np
+from joblib import Parallel, delayed, parallel_config
+from threadpoolctl import threadpool_limits
 
 from fowtio.atomic import atomic_file, inside, write_file
 from fowtio.errors import ModelError, install_hint
@@ -37,9 +39,6 @@ def workers(
     ModelError
         When a library is not installed or the scheduler does not answer.
     """
-    from joblib import parallel_config
-    from threadpoolctl import threadpool_limits
-
     if cluster is not None:
         with _dask_client(cluster), parallel_config("dask"):
             yield run_pieces
@@ -71,8 +70,6 @@ def run_pieces(
     message : str
         Logged with the numbers of finished pieces and of all pieces, such as "hull %d of %d".
     """
-    from joblib import Parallel, delayed
-
     files = [None] * len(pieces) if files is None else files
     missing = [k for k, file in enumerate(files) if file is None or not file.exists()]
     results, done = [None] * len(pieces), len(pieces) - len(missing)
@@ -144,6 +141,4 @@ def _dask_client(address: str) -> Iterator[None]:
 
 
 def _one_thread() -> None:
-    from threadpoolctl import threadpool_limits
-
     threadpool_limits(1)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+import fatpack
 import numpy as np
 
 
@@ -18,8 +19,6 @@ def counted_equivalent(series: Sequence[np.ndarray], step: float, exponent) -> n
     exponent : float or (..., c) array
         Wöhler exponents; one count serves all of a channel.
     """
-    import fatpack  # here, because it takes long
-
     seconds = step * sum(len(y) for y in series)
     exponents = exponent + np.zeros(series[0].shape[1])
     out = np.zeros_like(exponents)

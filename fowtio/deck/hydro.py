@@ -14,6 +14,7 @@ from fowtio.deck.deck import Deck
 from fowtio.deck.hydrodyn import PotentialBody
 from fowtio.deck.morison_elements import inertia_elements
 from fowtio.errors import FormatError
+from fowtio.formats.hydro.read import hydro_options, read_hydro
 from fowtio.formats.hydro.wamit import read_wamit
 from model.environment.airy import wavenumber
 from model.hydro.coefficients import HydroCoefficients, move_coefficients, of_members, with_members
@@ -113,8 +114,6 @@ def _joined(deck: Deck, parts: Sequence[HydroCoefficients]) -> HydroCoefficients
 
 def _other_hydro(deck: Deck, path: Path, water: dict[str, float]) -> HydroCoefficients:
     """Return the coefficients of a file of any format, which must fit the deck."""
-    from fowtio.formats.hydro.read import hydro_options, read_hydro  # seven formats, rarely needed
-
     known = hydro_options(path)
     hydro = read_hydro(path, **{name: value for name, value in water.items() if name in known})
     for name, unit in (("density", "kg/m3"), ("gravity", "m/s2"), ("depth", "m")):

@@ -5,12 +5,13 @@ from __future__ import annotations
 import io
 from collections.abc import Mapping
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
+
+import h5netcdf
+import xarray as xr
+from xarray.backends import H5NetCDFStore
 
 from fowtio.atomic import write_file
-
-if TYPE_CHECKING:
-    import xarray as xr
 
 
 def write_dataset(
@@ -25,9 +26,6 @@ def write_dataset(
     encoding : mapping, optional
         Compression of the variables, as of `xarray.Dataset.to_netcdf`.
     """
-    import h5netcdf
-    from xarray.backends import H5NetCDFStore
-
     path, image = Path(path), io.BytesIO()
     with h5netcdf.File(image, "w") as file:
         data.dump_to_store(H5NetCDFStore(file), encoding=encoding)

@@ -3,13 +3,12 @@
 from __future__ import annotations
 
 from pathlib import Path
-from typing import TYPE_CHECKING
+
+import h5py
+import xarray as xr
 
 from fowtio.errors import FormatError
 from fowtio.formats.format import Format, span
-
-if TYPE_CHECKING:
-    import xarray as xr
 
 
 def read_results(path: str | Path) -> xr.Dataset:
@@ -24,8 +23,6 @@ def read_results(path: str | Path) -> xr.Dataset:
     ------
     FormatError
     """
-    import xarray as xr  # here, because it takes long
-
     path = Path(path)
     try:
         data = xr.load_dataset(path, engine="h5netcdf")
@@ -43,13 +40,14 @@ def read_results(path: str | Path) -> xr.Dataset:
 
 
 def without_complex(data: xr.Dataset) -> xr.Dataset:
-    """Return results with complex variables as `<name>_real` and `<name>_imag`, as files have
-    them.
-    """
-    for name in [n for n, item in data.data_vars.items() if item.dtype.kind == "c"]:
-        parts = {f"{name}_real": data[name].real, f"{name}_imag": data[name].imag}
-        data = data.drop_vars(name).assign(parts)
-    return data
+    """Split complex variables into `<name>_real` and `<name>_imag`; netCDF has no complex type."""
+    split = {name: item.variable for name, item in data.items() if item.dtype.kind == "c"}
+    parts = {}
+    for name, item in split.items():
+        for part, values in (("real", item.values.real), ("imaginary", item.values.imag)):
+            text = f"{item.attrs.get('long_name', '')}, {part} part"
+            parts[f"{name}_{part[:4]}"] = item.dims, values, item.attrs | {"long_name": text}
+    return data.drop_vars(split).assign(parts)
 
 
 def _with_complex(data: xr.Dataset) -> xr.Dataset:
@@ -65,8 +63,6 @@ def _with_complex(data: xr.Dataset) -> xr.Dataset:
 def _recognises(path, head: bytes) -> bool:
     if not head.startswith(b"\x89HDF"):
         return False
-    import h5py  # here, because only files of this kind need it
-
     try:
         with h5py.File(path) as file:
             source = file.attrs.get("source", b"")

@@ -6,7 +6,9 @@ import csv
 import re
 from pathlib import Path
 
+import h5py
 import numpy as np
+import xarray as xr
 
 from fowtio.atomic import atomic_file
 from fowtio.errors import FormatError, ModelError
@@ -64,8 +66,6 @@ def read_series_netcdf(path: str | Path) -> TimeSeries:
     ------
     FormatError
     """
-    import xarray as xr  # here, because it takes long
-
     path = Path(path)
     try:
         data = xr.load_dataset(path, engine="h5netcdf", decode_times=False)
@@ -107,8 +107,6 @@ def write_series_netcdf(series: TimeSeries, path: str | Path) -> Path:
     ModelError
         A name cannot be a netCDF variable.
     """
-    import xarray as xr  # here, because it takes long
-
     bad = [n for n in series.names if "/" in n or n.lower() == "time" or n != n.strip() or not n]
     if bad or len(set(series.names)) < len(series.names):
         raise ModelError(
@@ -153,8 +151,6 @@ def _is_csv(path, head: bytes) -> bool:
 def _is_netcdf(path, head: bytes) -> bool:
     if not head.startswith(b"\x89HDF"):
         return False
-    import h5py  # here, because only files of this kind need it
-
     try:
         with h5py.File(path) as file:
             content = file.attrs.get("content", b"")

@@ -16,7 +16,7 @@ from fowtio.report.table import Column, Table
 
 _CHUNK = 1 << 20  # bytes read at once
 _MANY = 3  # numbered files in one row of the table
-_LIBRARIES = ("numpy", "scipy", "xarray", "h5netcdf", "openpyxl", "matplotlib", "jinja2")
+_LIBRARIES = ("numpy", "scipy", "xarray", "h5netcdf", "xlsxwriter", "matplotlib", "jinja2")
 
 
 def versions() -> Table:

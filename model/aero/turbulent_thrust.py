@@ -17,9 +17,10 @@ from dataclasses import dataclass, replace
 
 import numpy as np
 from numpy.typing import NDArray
+from scipy.interpolate import CubicSpline
+from scipy.optimize import brentq
 
 from model.aero.performance import RotorPerformance
-from model.hydro.interpolation import spline_weights
 from model.structure.turbine import TurbineMatrices
 
 _NODES, _WEIGHTS = np.polynomial.hermite_e.hermegauss(32)
@@ -109,9 +110,9 @@ def _thrust(rotor: RotorPerformance, speeds, rotor_speed: float, pitch: float) -
     Outside the table's tip speed ratios the coefficient keeps its edge values.
     """
     table = rotor.tip_speed_ratio
-    at_pitch = rotor.thrust @ spline_weights(rotor.pitch, np.array([pitch]))[0]
+    at_pitch = CubicSpline(rotor.pitch, rotor.thrust, axis=1)(pitch)
     ratio = np.clip(rotor_speed * rotor.radius / speeds, table[0], table[-1])
-    return rotor.pressure_area * speeds**2 * (spline_weights(table, ratio) @ at_pitch)
+    return rotor.pressure_area * speeds**2 * CubicSpline(table, at_pitch)(ratio)
 
 
 def _pitch_of_thrust(
@@ -128,7 +129,7 @@ def _pitch_of_thrust(
             f"to {rotor.tip_speed_ratio[-1]:g})"
         )
 
-    coefficient = spline_weights(rotor.tip_speed_ratio, np.array([ratio]))[0] @ rotor.thrust
+    coefficient = CubicSpline(rotor.tip_speed_ratio, rotor.thrust)(ratio)
     over = rotor.pressure_area * wind_speed**2 * coefficient - thrust
     first = int(np.argmax(over))
     if over[first] <= 0:
@@ -140,11 +141,4 @@ def _pitch_of_thrust(
             f"at {wind_speed:g} m/s"
         )
     last = first + int(below[0])
-    low, high = rotor.pitch[last - 1], rotor.pitch[last]
-    part = np.linspace(0.0, 1.0, 4)  # the spline is one cubic between two pitches of the table
-    cubic = np.polyfit(part, spline_weights(rotor.pitch, low + part * (high - low)) @ over, 3)
-    start, end = 0.0, 1.0
-    while end - start > 1e-12:
-        middle = (start + end) / 2
-        start, end = (middle, end) if np.polyval(cubic, middle) > 0 else (start, middle)
-    return float(low + end * (high - low))
+    return brentq(CubicSpline(rotor.pitch, over), rotor.pitch[last - 1], rotor.pitch[last])

@@ -10,17 +10,11 @@ from itertools import pairwise
 
 import numpy as np
 from numpy.typing import ArrayLike, NDArray
+from scipy.interpolate import CubicSpline
 
 from model.conventions import freeze, move_force, move_matrix, weight_stiffness
 from model.describe import brief_repr
-from model.hydro.interpolation import (
-    at_heading,
-    bracket,
-    full_turn,
-    interpolate,
-    spline_weights,
-    within_headings,
-)
+from model.hydro.interpolation import at_heading, bracket, full_turn, interpolate, within_headings
 from model.hydro.morison import InertiaElements, added_mass_of, wave_force_on
 
 LOW_FREQUENCY = ("hold", "hydrostatic")
@@ -354,11 +348,9 @@ def refined(hydro: HydroCoefficients) -> HydroCoefficients:
     fine = np.unique(np.concatenate(pieces))
     between = ~np.isin(fine, omega)
 
-    weights = spline_weights(omega, fine)
-    weights[~between] = np.eye(len(omega))
-
-    def spline(matrices: NDArray) -> NDArray:
-        return np.einsum("mn,nij->mij", weights, matrices, optimize=True)
+    def spline(values: NDArray, axis: int = 0) -> NDArray:
+        inner = CubicSpline(omega, values, axis=axis)(fine[:-1])
+        return np.append(inner, values.take([-1], axis), axis)  # the last one without rounding
 
     damping = spline(hydro.radiation_damping)
     damping[between] = _without_gain(
@@ -369,7 +361,7 @@ def refined(hydro: HydroCoefficients) -> HydroCoefficients:
         omega=fine,
         added_mass=spline(hydro.added_mass),
         radiation_damping=damping,
-        excitation=None if hydro.excitation is None else weights @ hydro.excitation,
+        excitation=None if hydro.excitation is None else spline(hydro.excitation, axis=1),
     )
 
 

@@ -1,4 +1,4 @@
-"""Interpolation of hydrodynamic data over frequencies and headings, and cubic splines."""
+"""Interpolation of hydrodynamic data over frequencies and headings."""
 
 from __future__ import annotations
 
@@ -18,29 +18,6 @@ def interpolate(values: NDArray, index: NDArray, weight: NDArray) -> NDArray:
     """Return values interpolated along their first axis, with the result of `bracket`."""
     weight = weight.reshape(*weight.shape, *[1] * (values.ndim - 1))
     return (1 - weight) * values[index] + weight * values[index + 1]
-
-
-def spline_weights(x: NDArray, at: NDArray) -> NDArray:
-    """Return the matrix (m, n) that takes values at x (n,) to other places (m,) by a cubic spline.
-
-    The third derivative is continuous at the second and the last but one value ("not a knot"), as
-    in scipy, whose splines take longer to import than a study to solve.
-    """
-    step, unit = np.diff(x), np.eye(len(x))
-    inner = np.arange(1, len(x) - 1)
-    matrix, change = np.zeros_like(unit), np.zeros_like(unit)
-    matrix[inner, inner - 1], matrix[inner, inner + 1] = step[:-1], step[1:]
-    matrix[inner, inner] = 2 * (step[:-1] + step[1:])
-    change[inner] = 6 * np.diff(np.diff(unit, axis=0) / step[:, None], axis=0)
-    matrix[0, :3] = step[1], -(step[0] + step[1]), step[0]
-    matrix[-1, -3:] = step[-1], -(step[-2] + step[-1]), step[-2]
-    second = np.linalg.solve(matrix, change)  # derivatives at x
-    place = np.clip(np.searchsorted(x, at) - 1, 0, len(x) - 2)
-    width = step[place, None]
-    after = (at - x[place])[:, None] / width
-    before = 1 - after
-    bent = (before**3 - before) * second[place] + (after**3 - after) * second[place + 1]
-    return before * unit[place] + after * unit[place + 1] + width**2 / 6 * bent
 
 
 def full_turn(heading: NDArray, values: NDArray) -> tuple[NDArray, NDArray]:

@@ -13,6 +13,7 @@ from dataclasses import dataclass
 import numpy as np
 import scipy
 from numpy.typing import ArrayLike
+from scipy.integrate import cumulative_trapezoid
 
 from model.conventions import HOURS_PER_YEAR
 from model.environment.sea import moments
@@ -361,7 +362,7 @@ def gaussian_histories(
     """
     n = round(duration / step)
     spectrum, omega = np.asarray(spectrum, dtype=float), np.asarray(omega, dtype=float)
-    total = np.concatenate([[0.0], np.cumsum((spectrum[1:] + spectrum[:-1]) / 2 * np.diff(omega))])
+    total = cumulative_trapezoid(spectrum, omega, initial=0)
     edges = 2 * np.pi * (np.arange(n // 2 + 2) - 0.5) / (n * step)
     variance = np.diff(np.interp(edges, omega, total))
     variance[0] = 0.0

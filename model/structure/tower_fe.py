@@ -17,6 +17,7 @@ from dataclasses import dataclass, replace
 
 import numpy as np
 from numpy.typing import ArrayLike, NDArray
+from scipy.integrate import cumulative_trapezoid
 from scipy.linalg import eigh
 
 from model.conventions import freeze, point_motion
@@ -357,7 +358,7 @@ def _mass_above(tower: Tower, station: NDArray) -> NDArray:
     It is the exact integral of the piecewise linear density.
     """
     s, m = tower.station, tower.mass_density
-    total = np.concatenate([[0.0], np.cumsum((m[1:] + m[:-1]) / 2 * np.diff(s))])
+    total = cumulative_trapezoid(m, s, initial=0)
     k = np.clip(np.searchsorted(s, station, side="right") - 1, 0, len(s) - 2)
     here = np.interp(station, s, m)
     return tower.length * (total[-1] - total[k] - (m[k] + here) / 2 * (station - s[k]))

@@ -366,8 +366,9 @@ class TestWorkbook:
             rows = list(book[f"RAO {item.state.name}"].values)
             headings, values = rows[0], np.array(rows[1:], dtype=float)
             assert headings[0] == "Frequency [Hz]"
-            np.testing.assert_array_equal(
-                values[:, 0], item.response.excitation.omega / (2 * np.pi)
+            # workbooks hold 16 significant digits
+        np.testing.assert_allclose(
+                values[:, 0], item.response.excitation.omega / (2 * np.pi), rtol=1e-15
             )
             for name, unit, factor in (
                 ("PtfmPitch", "deg/m", 180 / np.pi),
@@ -603,11 +604,11 @@ class TestProvenance:
             template_folder("nothing")
 
 
-def test_a_title_is_no_formula(tmp_path):
-    table = Table(name="a", title="=1+1", columns=(Column(name="=2+2"),), rows=(("=3+3",),))
-    write_workbook(tmp_path / "a.xlsx", [("A", [table])], "=HYPERLINK(1)")
+@pytest.mark.parametrize("text", ["=1+1", "{=SUM(1)}", "https://a.test", "<r><t>&</t></r>"])
+def test_a_text_is_no_formula_link_or_markup(tmp_path, text):
+    table = Table(name="a", title=text, note=text, columns=(Column(name=text),), rows=((text,),))
+    write_workbook(tmp_path / "a.xlsx", [("A", [table])], text)
     cells = [
         c for row in openpyxl.load_workbook(tmp_path / "a.xlsx").active for c in row if c.value
     ]
-    assert [c.value for c in cells] == ["=HYPERLINK(1)", "=1+1", "=2+2", "=3+3"]
-    assert {c.data_type for c in cells} == {"s"}
+    assert [(c.value.strip(), c.data_type, c.hyperlink) for c in cells] == [(text, "s", None)] * 5

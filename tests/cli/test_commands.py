@@ -2,7 +2,6 @@
 
 import io
 import json
-import os
 import re
 import subprocess
 import sys
@@ -41,12 +40,9 @@ def program(*arguments, **options):
 # --------------------------------------------------------------------------------------------------
 
 
-def test_help_imports_no_numerical_library():
-    done = program("--help", env=os.environ | {"PYTHONPROFILEIMPORTTIME": "1"})
+def test_help_lists_every_command():
+    done = program("--help")
     assert done.returncode == 0
-    imported = set(re.findall(r"\| +(\w+)", done.stderr))
-    assert "typer" in imported
-    assert not imported & {"numpy", "scipy", "pandas", "matplotlib", "xarray"}
     for name in COMMANDS:
         assert name in done.stdout
 

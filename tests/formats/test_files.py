@@ -1,6 +1,4 @@
-"""The registry: every reader is in it, every file finds its own format and no other, and importing
-it costs little.
-"""
+"""The registry: every reader is in it, every file finds its own format and no other."""
 
 import inspect
 import os
@@ -12,7 +10,7 @@ from every_format import every_format
 
 import fowtio
 from fowtio.errors import FormatError
-from fowtio.files import FORMATS, load_format, read, recognise
+from fowtio.files import FORMATS, read, recognise
 from fowtio.files import inspect as inspect_file
 from fowtio.formats.format import Format
 
@@ -27,17 +25,19 @@ def sample_files(tmp_path_factory):
 
 def constants() -> dict[str, Format]:
     """Return every format by the name of its constant."""
-    return {name.partition(":")[2]: load_format(name) for name in FORMATS}
+    return {
+        name: v for name, v in vars(fowtio.files).items() if isinstance(v, Format) and v in FORMATS
+    }
 
 
 def test_every_format_is_listed():
     written = {
-        ".".join(path.relative_to(folder.parent).with_suffix("").parts) + f":{name}"
+        name
         for folder in FOLDERS
         for path in folder.rglob("*.py")
         for name in re.findall(r"(?m)^([A-Z0-9_]+) = Format\(", path.read_text())
     }
-    assert written == set(FORMATS)
+    assert written == set(constants())
 
 
 def test_formats_have_different_names():

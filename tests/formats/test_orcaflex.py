@@ -157,3 +157,18 @@ def test_real_file_of_a_box():
     force = h.excitation[0, 0]
     assert np.angle(force[2]) == pytest.approx(18.5 * h.omega[0] ** 2 / h.gravity, rel=1e-2)
     assert np.angle(force[0]) - np.angle(force[2]) == pytest.approx(np.pi / 2, abs=1e-3)
+
+
+def test_yaml_syntax_of_edited_files(tmp_path):
+    text = orcaflex_text(synthetic()).replace("UnitsSystem: SI", "UnitsSystem: 'SI'  # checked")
+    assert_equal(read_orcaflex(write(tmp_path / "a.yml", text)), synthetic(), ROUNDING)
+
+
+@pytest.mark.parametrize(
+    ("value", "words"),
+    [("[" * 500 + "]" * 500, "levels"), ("!!python/object/apply:sys.exit [1]", "one value")],
+    ids=["nesting", "code"],
+)
+def test_hostile_yaml_is_an_input_error(tmp_path, value, words):
+    with pytest.raises(FormatError, match=words):
+        read_orcaflex(write(tmp_path / "a.yml", f"General:\n  UnitsSystem: {value}"))

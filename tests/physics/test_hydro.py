@@ -7,7 +7,6 @@ import numpy as np
 import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
-from scipy.interpolate import CubicSpline
 
 from fowtio.formats.hydro.wamit import read_wamit
 from model.conventions import move_force, point_motion, rigid_mass
@@ -20,7 +19,6 @@ from model.hydro.coefficients import (
     radiation_at,
     refined,
 )
-from model.hydro.interpolation import spline_weights
 
 OC4 = Path(__file__).parents[2] / "validation/oc4_deepcwind/input/hydro/oc4"
 EXACT = 1e-12  # a few operations in double precision
@@ -150,15 +148,6 @@ def test_refined_coefficients_follow_a_cubic():
     w = fine.omega[:, None, None]
     assert np.allclose(fine.added_mass, (2 - w**3) * shape, atol=1e-12)
     assert np.allclose(fine.radiation_damping, (w + w**3) * shape, atol=1e-12)
-
-
-def test_spline_through_many_uneven_points():
-    """That of scipy. Rounding is 1e-16 times the ratio of the widest step to the least, 1e4."""
-    rng = np.random.default_rng(1)
-    x = np.cumsum(rng.uniform(1e-4, 1.0, 400))
-    at, values = np.linspace(x[0], x[-1], 1000), np.sin(x / 20)
-    expected = CubicSpline(x, values)(at)
-    np.testing.assert_allclose(spline_weights(x, at) @ values, expected, atol=1e-11)
 
 
 def test_a_spline_meets_left_out_data_better_than_straight_lines():
@@ -467,12 +456,3 @@ class TestCommittedOc4:
         np.testing.assert_allclose(
             moved.excitation, move_force(self.hydro.excitation, (0.0, 0.0, -13.46)), rtol=EXACT
         )
-
-
-def test_the_spline_is_that_of_scipy():
-    """Also with two frequencies close together, as files with rounded periods have them."""
-    omega = np.array([0.05, 0.2, 0.4, 0.4001, 0.7, 1.1, 1.3, 2.0, 2.2])
-    hydro = random_hydro(n=9, omega=omega)
-    fine = refined(hydro)
-    expected = CubicSpline(omega, hydro.added_mass)(fine.omega)
-    assert np.allclose(fine.added_mass, expected, rtol=1e-9, atol=1e-9 * np.ptp(expected))

@@ -9,10 +9,12 @@ gravity setting in SI: 9.80665 m/s2.
 
 from __future__ import annotations
 
-import re
+import reprlib
 from pathlib import Path
+from typing import Any
 
 import numpy as np
+import yaml
 
 from fowtio.errors import FormatError
 from fowtio.formats.format import Format
@@ -46,7 +48,8 @@ _EVENTS = {
     "trough": np.pi,
     "zero down-crossing": -0.5 * np.pi,
 }
-_KEY = re.compile(r"([^\s#:\[-][^:#]*?)\s*:(?:\s+(.*))?$")
+_LOADER = getattr(yaml, "CBaseLoader", yaml.BaseLoader)  # builds only texts, lists and mappings
+_MAX_NESTING = 100  # the loader is recursive; OrcaFlex writes about ten levels
 
 
 def read_orcaflex(
@@ -78,7 +81,7 @@ def read_orcaflex(
         Also for units other than SI and for constant added mass.
     """
     path = Path(path)
-    tree = _Tree(path, read_lines(path)).parse()
+    tree = _parse(path)
     units = _get(path, tree, "General", "UnitsSystem")
     if units != "SI":
         raise FormatError(
@@ -87,10 +90,10 @@ def read_orcaflex(
             found=str(units),
             hint="Change the units in OrcaFlex and save again",
         )
-    types = _get(path, tree, "VesselTypes")
-    vessel = types[choose_body(path, body, [t.get("Name") for t in types], "vessel type")]
-    draughts = _get(path, vessel, "Draughts")
-    own = draughts[choose_body(path, draught, [d.get("Name") for d in draughts], "draught")]
+    types = _get(path, tree, "VesselTypes", kind=list)
+    vessel = types[choose_body(path, body, [_get(path, t, "Name") for t in types], "vessel type")]
+    draughts = _get(path, vessel, "Draughts", kind=list)
+    own = draughts[choose_body(path, draught, [_get(path, d, "Name") for d in draughts], "draught")]
     density = _KILO * _number(path, _get(path, tree, "Environment", "Density"))
     depth = _number(path, _get(path, tree, "Environment", "WaterDepth")) if depth is None else depth
     to_omega = _frequency(path, vessel)
@@ -117,140 +120,43 @@ def read_orcaflex(
     )
 
 
-class _Tree:
-    """The part of YAML that OrcaFlex writes.
-
-    Nested keys, lists of '-', flow lists that may go on over lines.
-    """
-
-    def __init__(self, path: Path, lines: list[str]):
-        self.path, self.items = path, []
-        pending = None
-        for k, line in enumerate(lines):
-            text = line.strip()
-            if pending is not None:
-                pending[2] += " " + text
-            elif not text or text.startswith(("#", "%", "---", "...")):
-                continue
-            else:
-                pending = [k + 1, len(line) - len(line.lstrip(" ")), text]
-            if (
-                pending[2].count("[") <= pending[2].count("]")
-                or "[" not in self._value(pending[2])[:1]
-            ):
-                self.items.append(tuple(pending))
-                pending = None
-        if pending is not None:
-            raise FormatError(
-                path,
-                pending[0],
-                expected="a list closed by ]",
-                found=pending[2],
-                hint="Is the file complete?",
-            )
-        self.at = 0
-
-    @staticmethod
-    def _value(text: str) -> str:
-        """Return what follows a dash or a key."""
-        text = re.sub(r"^(-\s+)+", "", text)
-        key = _KEY.match(text) if not text.startswith("[") else None
-        return (key.group(2) or "") if key else text
-
-    def parse(self):
-        """Return the whole as dictionaries, lists and texts."""
-        out = self._block(self.items[0][1] if self.items else 0)
-        if self.at < len(self.items):
-            line, _, text = self.items[self.at]
-            raise FormatError(
-                self.path,
-                line,
-                expected="a key at the same indentation as its neighbours",
-                found=text,
-            )
-        if not isinstance(out, dict):
-            raise FormatError(self.path, expected="keys of an OrcaFlex text file", found="none")
-        return out
-
-    def _block(self, indent: int):
-        first = self.items[self.at][2] if self.at < len(self.items) else ""
-        return self._list(indent) if first.startswith("-") else self._dict(indent)
-
-    def _dict(self, indent: int) -> dict:
-        out: dict = {}
-        while self.at < len(self.items):
-            line, own, text = self.items[self.at]
-            if own != indent or text.startswith("- "):
-                break
-            key = _KEY.match(text)
-            if key is None:
-                raise FormatError(self.path, line, expected="'name: value'", found=text)
-            self.at += 1
-            out[key.group(1)] = self._rest(key.group(2), indent, line)
-        return out
-
-    def _list(self, indent: int) -> list:
-        out: list = []
-        while self.at < len(self.items):
-            line, own, text = self.items[self.at]
-            if own != indent or not text.startswith("-"):
-                break
-            rest = text[1:].lstrip()
-            inner = indent + len(text) - len(rest)
-            if rest and not rest.startswith(("[", '"')) and _KEY.match(rest):
-                self.items[self.at] = (line, inner, rest)
-                out.append(self._dict(inner))
-            else:
-                self.at += 1
-                out.append(self._rest(rest, indent, line))
-        return out
-
-    def _rest(self, text: str | None, indent: int, line: int):
-        """Return the value after a key or dash: what stands there, or the block below."""
-        if text:
-            return _flow(self.path, line, text) if text.startswith("[") else text.strip('"')
-        if self.at < len(self.items):
-            _, own, following = self.items[self.at]
-            if own > indent or (own == indent and following.startswith("- ")):
-                return self._block(own)
-        return None
+def _parse(path: Path) -> Any:
+    text, depth = "\n".join(read_lines(path)), 0
+    try:
+        for event in yaml.parse(text, _LOADER):
+            depth += isinstance(event, yaml.CollectionStartEvent)
+            depth -= isinstance(event, yaml.CollectionEndEvent)
+            if depth > _MAX_NESTING:
+                raise FormatError(path, expected=f"at most {_MAX_NESTING} levels", found="more")
+        return yaml.load(text, _LOADER)
+    except yaml.YAMLError as error:
+        mark = getattr(error, "problem_mark", None)
+        problem = getattr(error, "problem", None) or str(error).splitlines()[0]
+        hint = f"The YAML parser reports: {problem}. Is the file complete?"
+        raise FormatError(path, mark.line + 1 if mark else None, hint=hint) from None
 
 
-def _flow(path: Path, line: int, text: str) -> list:
-    """Return a flow list of texts '[a, b, [c, d]]'; comments are not allowed inside."""
-    stack: list[list] = [[]]
-    for token in re.findall(r"\[|\]|[^\[\],]+", text):
-        if token == "[":
-            stack.append([])
-        elif token == "]":
-            if len(stack) < 2:
-                raise FormatError(path, line, expected="a list in brackets", found=text)
-            inner = stack.pop()
-            stack[-1].append(inner)
-        elif token.strip():
-            stack[-1].append(token.strip())
-    if len(stack) != 1 or len(stack[0]) != 1:
-        raise FormatError(path, line, expected="a list in brackets", found=text)
-    return stack[0][0]
-
-
-def _get(path: Path, tree, *keys: str):
+def _get(path: Path, tree: Any, *keys: str, kind: type = str) -> Any:
+    """Return the text, list or mapping under nested keys."""
     for key in keys:
-        if not isinstance(tree, dict) or tree.get(key) is None:
+        if not isinstance(tree, dict) or not tree.get(key):
             raise FormatError(
                 path, expected=f"'{key}:' with a value", found="none", hint="Is the file complete?"
             )
         tree = tree[key]
+    if not isinstance(tree, kind):
+        what = {str: "one value", list: "a list", dict: "further keys"}[kind]
+        raise FormatError(path, expected=f"{what} under {keys[-1]}", found=reprlib.repr(tree))
     return tree
 
 
 def _number(path: Path, text) -> float:
-    if isinstance(text, float) or str(text) == "Infinity":
-        return float(str(text).replace("Infinity", "inf"))
+    if isinstance(text, float) or text == "Infinity":
+        return float(text)
     try:
         return number(text)
     except (ValueError, AttributeError, TypeError):
-        raise FormatError(path, expected="a number", found=str(text)) from None
+        raise FormatError(path, expected="a number", found=reprlib.repr(text).strip("'")) from None
 
 
 def _point(path: Path, tree, key: str, otherwise=None) -> np.ndarray:
@@ -258,9 +164,11 @@ def _point(path: Path, tree, key: str, otherwise=None) -> np.ndarray:
 
     '~' stands for the coordinate of `otherwise` where that is given.
     """
-    values = _get(path, tree, key)
-    if not isinstance(values, list) or len(values) != 3:
-        raise FormatError(path, expected=f"three coordinates under {key}", found=str(values))
+    values = _get(path, tree, key, kind=list)
+    if len(values) != 3:
+        raise FormatError(
+            path, expected=f"three coordinates under {key}", found=reprlib.repr(values)
+        )
     if otherwise is not None:
         values = [o if v == "~" else v for v, o in zip(values, otherwise, strict=True)]
     return np.array([_number(path, v) for v in values])
@@ -268,8 +176,8 @@ def _point(path: Path, tree, key: str, otherwise=None) -> np.ndarray:
 
 def _matrix(path: Path, tree, key: str, shape: tuple[int | None, int]) -> np.ndarray:
     """Return the table of numbers under a key; shape[0] None is any number of rows."""
-    rows = _get(path, tree, key)
-    widths = {len(r) if isinstance(r, list) else 0 for r in rows} if isinstance(rows, list) else {0}
+    rows = _get(path, tree, key, kind=list)
+    widths = {len(r) if isinstance(r, list) else 0 for r in rows}
     if widths != {shape[1]} or (shape[0] is not None and len(rows) != shape[0]):
         what = f"{shape[0] or 'rows'} x {shape[1]} numbers under {key.split(',')[0]}"
         raise FormatError(
@@ -280,7 +188,7 @@ def _matrix(path: Path, tree, key: str, shape: tuple[int | None, int]) -> np.nda
         )
     try:
         return np.array([[number(v) for v in row] for row in rows])
-    except (ValueError, AttributeError):
+    except (ValueError, AttributeError, TypeError):
         raise FormatError(
             path, expected=f"numbers under {key.split(',')[0]}", found="others"
         ) from None
@@ -304,7 +212,7 @@ def _radiation(path: Path, own: dict, to_omega, period: bool) -> dict:
     method = _get(path, own, "AMDMethod")
     if method != "Frequency dependent":
         raise FormatError(path, expected="AMDMethod 'Frequency dependent'", found=method)
-    blocks = _get(path, own, "FrequencyDependentAddedMassAndDamping")
+    blocks = _get(path, own, "FrequencyDependentAddedMassAndDamping", kind=list)
     values, added, damping = [], [], []
     for block in blocks:
         values.append(_number(path, _get(path, block, "AMDPeriodOrFrequency")))
@@ -348,7 +256,7 @@ def _load_raos(path: Path, vessel: dict, own: dict, to_omega, omega, depth: floa
 
     {} when there are none.
     """
-    raos = _get(path, own, "LoadRAOs")
+    raos = _get(path, own, "LoadRAOs", kind=dict)
     tables = raos.get("RAOs")
     if not tables:
         return {}

@@ -13,7 +13,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 import numpy as np
-import scipy
+from scipy.interpolate import CubicSpline
 
 from fowtio.atomic import atomic_folder, write_file
 from fowtio.errors import FormatError
@@ -342,7 +342,7 @@ def _interpolated(path, own: np.ndarray, force: np.ndarray, omega: np.ndarray) -
         expected = f"the {len(omega)} finite periods of the added mass"
         found = f"{len(own)} periods, not the same"
         raise FormatError(path, None, expected, found, "Are both files complete?")
-    return scipy.interpolate.CubicSpline(own, force, axis=1)(np.clip(omega, own[0], own[-1]))
+    return CubicSpline(own, force, axis=1)(np.clip(omega, own[0], own[-1]))
 
 
 def wamit_table(

@@ -11,6 +11,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 import numpy as np
+import pandas as pd
 
 from fowtio.atomic import atomic_file
 from fowtio.errors import FormatError
@@ -301,8 +302,6 @@ def _numbers(column, quantity: str, count: _Count) -> np.ndarray:
 
     What is no number is NaN and counted, missing apart from unreadable.
     """
-    import pandas as pd
-
     values = pd.to_numeric(column, errors="coerce").to_numpy(dtype=float)
     bad = ~np.isfinite(values)
     text = column[bad].map(lambda t: str(t).strip().lower())

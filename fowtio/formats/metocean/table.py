@@ -6,6 +6,8 @@ import re
 from pathlib import Path
 
 import numpy as np
+import pandas as pd
+import xarray as xr
 
 from fowtio.errors import FormatError
 from fowtio.formats.metocean.columns import quantities_of, split_heading
@@ -56,8 +58,6 @@ def _text(path: Path):
 
     Separator, heading and line of units are found by looking.
     """
-    import pandas as pd
-
     lines = read_lines(path)
     start = next((i for i, line in enumerate(lines) if is_heading(line)), None)
     if start is None or start + 1 >= len(lines):
@@ -114,8 +114,6 @@ def split_line(line: str, separator: str | None) -> list[str]:
 
 
 def _spreadsheet(path: Path):
-    import pandas as pd
-
     try:
         table = pd.read_excel(path, dtype=object)
     except Exception as error:  # openpyxl has no common class of errors for damaged files
@@ -126,8 +124,6 @@ def _spreadsheet(path: Path):
 
 
 def _netcdf(path: Path) -> tuple:
-    import xarray as xr
-
     try:
         with xr.open_dataset(path) as source:
             data = source.load().squeeze(drop=True)
@@ -184,8 +180,6 @@ def times(
     ------
     FormatError
     """
-    import pandas as pd
-
     parts = time_parts(table)
     if given is None and "year" in parts:
         frame = pd.DataFrame(
@@ -250,8 +244,6 @@ def time_parts(table) -> dict[str, str]:
 
 def _stamps(path: Path, column, day_first: bool | None, notes: list[str]):
     """Return a column of times as pandas timestamps."""
-    import pandas as pd
-
     if column.dtype.kind == "M" or not all(isinstance(t, str) for t in column.head(20)):
         stamps = pd.to_datetime(
             column,
@@ -300,8 +292,6 @@ def _day_and_month(path: Path, text, day_first: bool | None):
 
     Raise FormatError where both readings are possible and none is chosen.
     """
-    import pandas as pd
-
     if day_first is None:
         first, second = (
             pd.to_numeric(text.str.split(r"[/.-]", regex=True).str[k], errors="coerce")

@@ -11,18 +11,15 @@ from __future__ import annotations
 import struct
 from dataclasses import dataclass, replace
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 import numpy as np
+import pandas as pd
 
 from fowtio.atomic import atomic_file, write_file
 from fowtio.errors import FormatError, ModelError
 from fowtio.formats.format import Format, head_lines
 from fowtio.formats.text import number_table, numbers, read_bytes, read_lines
 from model.describe import brief_repr
-
-if TYPE_CHECKING:
-    import pandas as pd
 
 SHORT_NAME = 10  # characters of a name and unit in FileFmtID 1 to 3
 _LOW, _RANGE = -32768, 65535  # of 16-bit integers
@@ -64,8 +61,6 @@ class TimeSeries:
         pandas.DataFrame
             `attrs["units"]` holds the unit of every column.
         """
-        import pandas as pd
-
         table = pd.DataFrame(
             self.data, index=pd.Index(self.time, name="Time"), columns=list(self.names)
         )
