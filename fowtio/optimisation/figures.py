@@ -300,7 +300,7 @@ def parallel(result: OptimisationResult, name: str) -> Drawing:
     texts = [(k, y, f"{end[k]:.4g}") for k in x for y, end in ((-0.05, low), (1.05, high))]
     y = Axis(low=-0.1, high=1.1, categories=("minimum", "maximum"))
     plot = Plot(curves=curves, y=y, height=280, texts=texts)
-    axis = category_axis([fill(head, 20) for head in heads])
+    axis = category_axis([fill(head, 19) for head in heads])
     figure = Chart(panels=[Panel(title="", x=axis, plots=[plot], width=2 * _WIDTH)], columns=1)
     caption = "Every line is a design of the front; axes run from the minimum to the maximum."
     return Drawing(

@@ -26,7 +26,6 @@ Marker = Literal["circle", "square", "diamond", "triangle"]
 
 SMALL, HALF, FULL = 256.0, 372.0, 770.0  # panel widths
 FONT_SIZE, TITLE_SIZE, LINE_HEIGHT = 10.0, 11.5, 12.0
-X_TICK_COUNT = 6
 _LEFT, _RIGHT, _TOP, _BOTTOM = 40.0, 8.0, 23.0, 32.0  # minimum margins of a panel
 _PLOT_GAP, _PANEL_GAP = 9.0, 12.0
 _LETTER = 6.0  # mean width of a character
@@ -138,7 +137,7 @@ class Plot:
     @property
     def tick_count(self) -> int:
         """Approximate number of ticks on the y axis."""
-        return 5 if self.height > 90 else 2
+        return max(5, int(self.height / 45)) if self.height > 90 else 2
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -162,11 +161,19 @@ class Panel:
     width: float = SMALL
 
     @property
+    def tick_count(self) -> int:
+        """Approximate number of ticks on the x axis."""
+        return max(6, int(self.plot_width / 80))
+
+    @property
     def left(self) -> float:
         """Margin for the ticks and labels of the y axes [px]."""
         texts = [text for plot in self.plots for _, text in plot.y.ticks(plot.tick_count)]
         label = LINE_HEIGHT if any(plot.y.label for plot in self.plots) else 0.0
-        return label + max(_LEFT, 4 + _LETTER * max(map(len, texts), default=0))
+        return label + max(
+            _LEFT,
+            _LETTER * max((len(text) + 1.6 + text.count("m") / 2 for text in texts), default=0),
+        )
 
     @property
     def bottom(self) -> float:
@@ -246,7 +253,7 @@ class LineStyle(TypedDict):
     dash: str
 
 
-PHASE = Axis(low=-190, high=190, step=180)  # [deg]
+PHASE = Axis(low=-190, high=190, step=180, label="Phase [°]")
 
 
 def single_panel(

@@ -17,6 +17,7 @@ import numpy as np
 from matplotlib.artist import Artist
 from matplotlib.axes import Axes
 from matplotlib.axis import Axis as FigureAxis
+from matplotlib.collections import LineCollection
 from matplotlib.figure import Figure
 from matplotlib.ticker import FuncFormatter, Locator, NullLocator
 
@@ -28,7 +29,6 @@ from fowtio.report.chart import (
     GRID,
     INK,
     TITLE_SIZE,
-    X_TICK_COUNT,
     Axis,
     Chart,
     Curve,
@@ -87,8 +87,7 @@ _CHART_RC = RC | {
     ),
     "axes.titlesize": TITLE_SIZE * _POINTS,
     "axes.titlepad": 10 * _POINTS,
-    "axes.spines.left": False,
-    "axes.spines.bottom": False,
+    "axes.linewidth": 0.8 * _POINTS,
     "xtick.bottom": False,
     "ytick.left": False,
     "xtick.major.size": 0,
@@ -169,7 +168,7 @@ def _draw_axes(ax: Axes, panel: Panel, plot: Plot) -> None:
         ax.set_yscale("log", nonpositive="mask")
     ax.set(xlim=(panel.x.low, panel.x.high), ylim=(plot.y.low, plot.y.high))
     for target, source, count in (
-        (ax.xaxis, panel.x, X_TICK_COUNT),
+        (ax.xaxis, panel.x, panel.tick_count),
         (ax.yaxis, plot.y, plot.tick_count),
     ):
         ticks = _Ticks(target, source, count)
@@ -208,8 +207,16 @@ def _dashes(dash: str) -> str | tuple[float, list[float]]:
 
 
 def _annotate(ax: Axes, panel: Panel, plot: Plot) -> None:
-    for x, colour in panel.marks:
-        ax.axvline(x, color=colour, lw=0.8 * _POINTS, ls=_dashes(DASHED), zorder=1)
+    if panel.marks:
+        marks = LineCollection(
+            [[(x, 0), (x, 1)] for x, _ in panel.marks],
+            colors=[colour for _, colour in panel.marks],
+            linewidths=0.8 * _POINTS,
+            linestyles=[_dashes(DASHED)],
+            transform=ax.get_xaxis_transform(),
+            zorder=1,
+        )
+        ax.add_collection(marks, autolim=False)
     for x, y, text in plot.texts:
         ax.text(x, y, text, ha="center", va="center_baseline")
     if plot.note:

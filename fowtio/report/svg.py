@@ -14,11 +14,11 @@ import numpy as np
 from fowtio.report.chart import (
     DASHED,
     FONT_SIZE,
+    GREY,
     GRID,
     INK,
     LINE_HEIGHT,
     TITLE_SIZE,
-    X_TICK_COUNT,
     Axis,
     Chart,
     Curve,
@@ -93,7 +93,7 @@ def _axes(panel: Panel, plot: Plot, top: float) -> str:
     """Return the grid and the ticks of a plot whose upper edge is at `top`."""
     left, width, last = panel.left, panel.plot_width, plot is panel.plots[-1]
     lines, texts = [], []
-    for value, text in panel.x.ticks(X_TICK_COUNT):
+    for value, text in panel.x.ticks(panel.tick_count):
         x = left + width * float(panel.x.position(value))
         if not panel.x.categories:
             lines.append(f"M{x:.1f} {top:g}l0 {plot.height:g}")
@@ -137,7 +137,11 @@ def _plot(panel: Panel, plot: Plot, top: float, labels: Sequence[str]) -> str:
 
 
 def _annotations(panel: Panel, plot: Plot, top: float) -> str:
-    parts = [_text(panel.left + panel.plot_width - 3, top + 12, plot.note, "end")]
+    frame = f"M{panel.left:g} {top:g}v{plot.height:g}h{panel.plot_width:g}"
+    parts = [
+        f'<path d="{frame}" fill="none" stroke="{GREY}" stroke-width="0.8"/>',
+        _text(panel.left + panel.plot_width - 3, top + 12, plot.note, "end"),
+    ]
     for x, y, text in plot.texts:
         right, down = _pixels(panel, plot, x, y)
         parts.append(_text(panel.left + right, top + down + _BASELINE, text))

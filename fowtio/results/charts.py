@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 
 import numpy as np
 
@@ -107,7 +107,7 @@ def transfer_chart(
         plots = [_plot(magnitudes, x, TRANSFER_DECADES), Plot(curves=phases, y=PHASE, height=50)]
         title = f"{panel_label(name)} [{unit}/{per}]"
         panels.append(Panel(title=title, x=x, plots=plots, marks=_marks(curves, name, over)))
-    return Chart(panels=panels)
+    return _chart(panels)
 
 
 def spectrum_chart(
@@ -129,6 +129,18 @@ def spectrum_chart(
         plots = [_plot(lines, x, SPECTRUM_DECADES)]
         title = f"{panel_label(name)} [{squared(unit)}/{per}]"
         panels.append(Panel(title=title, x=x, plots=plots, marks=_marks(curves, name, over)))
+    return _chart(panels)
+
+
+def _chart(panels: list[Panel]) -> Chart:
+    """Return panels as a chart, enlarged if there are only one or two."""
+    if len(panels) <= 2:
+        panels = [
+            replace(
+                p, width=1.5 * p.width, plots=[replace(q, height=1.5 * q.height) for q in p.plots]
+            )
+            for p in panels
+        ]
     return Chart(panels=panels)
 
 

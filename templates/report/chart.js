@@ -66,13 +66,13 @@ function drawPanel(panel) {
     const y = (plot.shown = limits(plot.y, visible, panel.linear, panel.changed));
     let lines = "", texts = "";
     const text = (a, b, words, anchor) => { texts += `<text x="${a}" y="${b}" text-anchor="${anchor}" fill="var(--c-222222)">${words}</text>`; };
-    for (const v of ticksOf(x, 6)) {
+    for (const v of ticksOf(x, Math.max(6, Math.floor(box.width / 80)))) {
       const across = box.x + box.width * part(x, v);
       lines += `M${across} ${box.y}v${box.height}`;
       const words = digits(v, 4), right = panel.svg.viewBox.baseVal.width, edge = across > right - 3 * words.length;
       if (last) text(edge ? right : across, box.y + box.height + 13, words, edge ? "end" : "middle");
     }
-    for (const v of plot.y.high === 190 ? [-180, 0, 180] : ticksOf(y, box.height > 90 ? 5 : 2)) {
+    for (const v of plot.y.high === 190 ? [-180, 0, 180] : ticksOf(y, box.height > 90 ? Math.max(5, Math.floor(box.height / 45)) : 2)) {
       const up = box.y + box.height * (1 - part(y, v));
       lines += `M${box.x} ${up}h${box.width}`;
       text(box.x - 4, up + 3.5, digits(v, 4), "end");

@@ -367,7 +367,7 @@ class TestWorkbook:
             headings, values = rows[0], np.array(rows[1:], dtype=float)
             assert headings[0] == "Frequency [Hz]"
             # workbooks hold 16 significant digits
-        np.testing.assert_allclose(
+            np.testing.assert_allclose(
                 values[:, 0], item.response.excitation.omega / (2 * np.pi), rtol=1e-15
             )
             for name, unit, factor in (
@@ -376,7 +376,7 @@ class TestWorkbook:
             ):
                 k = item.channels.index(name)
                 column = headings.index(f"{name} [{unit}]")
-                # numbers are written with all their digits; one product is rounded
+                # numbers are written with 16 digits; one product is rounded
                 np.testing.assert_allclose(
                     values[:, column], np.abs(item.channels.to_wave[0, :, k]) * factor, rtol=1e-14
                 )
