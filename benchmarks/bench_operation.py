@@ -12,7 +12,8 @@ from time import process_time
 import numpy as np
 
 import fowtio
-from fowtio.lifetime.state_loads import table_loads
+from fowtio.analysis.build import build as build_model
+from fowtio.lifetime.load_table import load_table
 
 STUDY = Path(__file__).parent.parent / "validation/oc4_deepcwind/oc4_operating.fowt"
 
@@ -31,7 +32,7 @@ if __name__ == "__main__":
         for height in np.linspace(0.5, 6, 5)
         for period in np.linspace(6, 15, 10)
     ]
-    table_loads(case, states[:1])  # imports
+    load_table(build_model(case), states[:1], case.settings)  # imports
     start = process_time()
-    table_loads(case, states)
+    load_table(build_model(case), states, case.settings)
     print(f"{len(states)} load cases with their operating points: {process_time() - start:.1f} s")

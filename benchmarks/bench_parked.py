@@ -17,8 +17,9 @@ from time import process_time
 import numpy as np
 
 import fowtio
+from fowtio.analysis.build import build as build_model
 from fowtio.formats.hydro.wamit_qtf import write_wamit_drift
-from fowtio.lifetime.state_loads import table_loads
+from fowtio.lifetime.load_table import load_table
 
 STUDY = Path(__file__).parent.parent / "validation/oc4_deepcwind/oc4.fowt"
 
@@ -56,7 +57,7 @@ if __name__ == "__main__":
         options = replace(case.options, line_dynamics="dynamic")
         case = replace(case, drift_file=drift, options=options)
         states = parked_states(case)
-        table_loads(case, states[:1])  # imports
+        load_table(build_model(case), states[:1], case.settings)  # imports
         start = process_time()
-        table_loads(case, states)
+        load_table(build_model(case), states, case.settings)
         print(f"{len(states)} parked sea states: {process_time() - start:.1f} s")

@@ -1,9 +1,8 @@
 """The public names of fowtio. `fowtio/__init__.py` imports each one from here when it is first used."""
 
-from fowtio.analysis.analyse import channel_loads as channel_loads
-from fowtio.analysis.analyse import solve_states as solve
-from fowtio.analysis.assembly import Assembly as Model
-from fowtio.analysis.assembly import build as build
+from fowtio.analysis.build import build as build
+from fowtio.analysis.model import Model as Model
+from fowtio.analysis.results import LoadCaseResult as LoadCaseResult
 from fowtio.checks import all_alerts as all_alerts
 from fowtio.conversion import convert as convert
 from fowtio.deck.deck import read_deck as read_deck
@@ -29,7 +28,10 @@ from fowtio.optimisation.run import optimise_study as optimise_study
 from fowtio.results.explorer.page import write_explorer as write_explorer
 from fowtio.results.report import write_results as write_results
 from fowtio.results.study_results import StudyResults as StudyResults
+from fowtio.results.study_results import analyse as analyse
+from fowtio.results.study_results import channel_loads as channel_loads
 from fowtio.results.study_results import run_study as run_study
+from fowtio.results.study_results import solve as solve
 from fowtio.study.case import Study as Study
 from fowtio.study.case import load as load
 from fowtio.study.load_cases import LoadCase as LoadCase

@@ -17,6 +17,8 @@ import pytest
 from hypothesis import HealthCheck, settings
 
 import fowtio
+from fowtio.analysis.analyse import solve_cases
+from fowtio.analysis.assembly import build
 from model.conventions import PLATFORM_DOFS
 from model.drag.elements import DragMembers, no_drag
 from model.hydro.coefficients import HydroCoefficients
@@ -40,13 +42,13 @@ def oc4_folder() -> Path:
 @pytest.fixture(scope="session")
 def oc4():
     """The embedded study, read and assembled."""
-    return fowtio.build(fowtio.load(OC4 / "oc4.fowt"))
+    return build(fowtio.load(OC4 / "oc4.fowt"))
 
 
 @pytest.fixture(scope="session")
 def oc4_loads(oc4):
     """Loads and statistics of the states of the embedded study, by name."""
-    return {item.state.name: item for item in fowtio.channel_loads(fowtio.solve(oc4))}
+    return {item.state.name: item for item in solve_cases(oc4).loads}
 
 
 @pytest.fixture(scope="session")

@@ -22,6 +22,8 @@ from pathlib import Path
 import numpy as np
 
 import fowtio
+from fowtio.analysis.analyse import solve_cases
+from fowtio.analysis.assembly import build
 from fowtio.report.table import Table, columns
 from fowtio.validation.decay import compare_decay
 from model.mooring.system import mooring_state
@@ -46,7 +48,7 @@ def main() -> None:
     parser.add_argument("--page", type=Path, default=ROOT / "docs" / "peers.md")
     parser.add_argument("--repeat", type=int, default=3, help="runs of each program")
     options = parser.parse_args()
-    model = fowtio.build(fowtio.load(CASE / "oc4_rigid_tower.fowt"))
+    model = build(fowtio.load(CASE / "oc4_rigid_tower.fowt"))
     estimate, sample = openfast(model)
     rows = [openfast_row(estimate)]
     for count in FREQUENCIES:
@@ -85,7 +87,7 @@ def openfast(model: fowtio.Assembly) -> tuple[Estimate, float]:
 def openfast_row(estimate: Estimate) -> tuple:
     """Return periods of OpenFAST's decay tests and standard deviations in white noise."""
     case = fowtio.load(CASE / "oc4.fowt")
-    model = fowtio.build(case)
+    model = build(case)
     decays = {d.channel: compare_decay(model, d).period_reference for d in case.decays}
     periods = [decays[name] for name in MOTIONS.values()]
     return ("OpenFAST", *[None] * 3, *periods, *shown_std(estimate.std), *[None] * 3)
@@ -96,10 +98,10 @@ def own_run(case: fowtio.Study, repeat: int) -> dict:
     setup, seconds = [], []
     for _ in range(repeat):
         start = time.process_time()
-        model = fowtio.build(case)
+        model = build(case)
         setup.append(time.process_time() - start)
         start = time.process_time()
-        (item,) = fowtio.channel_loads(fowtio.solve(model))
+        (item,) = solve_cases(model).loads
         seconds.append(time.process_time() - start)
     omega, channels = item.response.excitation.omega, item.channels
     rao = {dof: channels.to_wave[0][:, channels.index(n)] for dof, n in MOTIONS.items()}

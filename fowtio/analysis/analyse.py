@@ -1,294 +1,212 @@
-"""Responses and loads of the states of a study."""
+"""The analysis of load cases, which every command uses."""
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections import defaultdict
+from collections.abc import Hashable, Iterator, Sequence
 from dataclasses import dataclass, replace
-from functools import cached_property
-from typing import TYPE_CHECKING
 
 import numpy as np
 
-from fowtio.analysis.assembly import Assembly, OperatingPoint
-from fowtio.analysis.turbine.blade_root import BLADE_ROOT
+from fowtio.analysis.assembly import Assembly, _omega, assemble_model
+from fowtio.analysis.excitation import batch_excitation, case_excitation, wave_drifts
+from fowtio.analysis.model import Model
+from fowtio.analysis.operating_point import OperatingPoint
+from fowtio.analysis.results import LoadCaseResult, Results, rotating_spectra
 from fowtio.analysis.turbine.controlled import ClosedLoopRotor, closed_loop_rotors
-from fowtio.analysis.wind import turbulent_wind
 from fowtio.errors import ModelError
-from fowtio.progress import accepts_progress, log
-from fowtio.results.labelled import Labelled
-from fowtio.study.case import Study
+from fowtio.progress import log
 from fowtio.study.load_cases import LoadCase
-from model.describe import brief_repr
-from model.dynamics.excitation import Excitation, input_spectra
-from model.environment.sea import directional_spectrum
-from model.environment.wind import WindState
-from model.frequencies import integration_weights
-from model.hydro.slow_drift import with_drift_of, with_wave_drift
-from model.loads.channels import ChannelResponse, channel_response, response_spectra
-from model.loads.statistics import Statistics, statistics
-from model.rotor.closed_loop import RotorStatistics
-from model.system.assemble import System
-from model.system.response import HydroOnGrid, Response, prepare, solve
+from model.dynamics.excitation import Excitation, wave_headings
+from model.dynamics.settings import Settings
+from model.hydro.qtf import QTF
+from model.loads.statistics import statistics
+from model.system.response import Response, prepare, solve
 
-if TYPE_CHECKING:
-    from fowtio.formats.openfast.output import TimeSeries
-
-
-TABLE_TOLERANCE = 1e-2  # of the drag coefficients; standard deviations change by up to 0.4 %
-TABLE_FREQUENCIES = 200  # standard deviations and equivalent loads are within 1 % of those of 3,200
+BATCH_FREQUENCIES = 25_600  # load cases times frequencies in one batch; bounds the memory
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
-class StateResponse(Labelled):
-    """The response to one state about its operating point; with a controller at work, the
-    statistics of the rotor.
-    """
+class _Batch:
+    """Load cases that differ in their wave spectra only, on one frequency grid [rad/s]."""
 
-    state: LoadCase
+    cases: Sequence[LoadCase]
     point: OperatingPoint
-    response: Response
-    rotor: RotorStatistics | None = None
-
-    __repr__ = brief_repr
-
-    def solved_states(self) -> tuple[StateLoads, ...]:
-        """Return channels, spectra and statistics of the response."""
-        return channel_loads([self])
+    omega: np.ndarray
+    drift: QTF | None
+    rotor: ClosedLoopRotor | None
 
 
-@dataclass(frozen=True, eq=False, kw_only=True)
-class StateLoads(Labelled):
-    """Channels of one state: transfer functions, response spectra (n, c) and statistics."""
-
-    state: LoadCase
-    point: OperatingPoint
-    response: Response
-    channels: ChannelResponse
-    spectra: np.ndarray
-    statistics: Statistics
-    resultants: Statistics
-    rotor: RotorStatistics | None = None
-
-    __repr__ = brief_repr
-
-    def solved_states(self) -> tuple[StateLoads, ...]:
-        """Return these results."""
-        return (self,)
-
-    @property
-    def peak_period(self) -> np.ndarray:
-        """Periods (c,) at which the PSDs have their maxima [s]."""
-        return 2 * np.pi / self.response.excitation.omega[self.spectra.argmax(axis=0)]
-
-    @cached_property
-    def largest(self) -> dict[str, float]:
-        """Expected maxima of the absolute values of all channels and resultants, in SI units."""
-        s, vectors = self.statistics, self.resultants
-        values = [*np.maximum(s.mean + s.extreme, s.extreme_below - s.mean), *vectors.maximum]
-        return dict(zip((*self.channels.names, *vectors.names), map(float, values), strict=True))
-
-    def time_series(self, duration: float = 3600.0, step: float = 0.5, seed: int = 1) -> TimeSeries:
-        """Return one realisation of all channels, with OpenFAST's names and units.
-
-        Parameters
-        ----------
-        duration, step : float
-            [s]
-        seed : int
-            Seed of the random phases.
-        """
-        from fowtio.results.histories import state_series
-
-        return state_series(self, duration, step, seed)
-
-    def _repr_html_(self) -> str:
-        """Return the statistics as HTML, for notebooks."""
-        from fowtio.results.tables import state_statistics
-
-        return state_statistics(self)._repr_html_()
-
-
-@accepts_progress
-def solve_states(
-    model: Assembly, states: Sequence[LoadCase] | None = None
-) -> tuple[StateResponse, ...]:
-    """Return the responses to the states, by default those of the study; raise ModelError when drag
-    does not converge.
-    """
-    grids: dict[tuple, HydroOnGrid] = {}
-    out = []
-    for state in model.states if states is None else states:
-        log.info(f"solving {state.name}")
-        point = model.at_state(state)
-        drive = state_spectra(model, state)
-        key = tuple(drive.heading), state.current
-        if key not in grids:
-            grids[key] = _prepare(point.system, drive, model)
-        response, rotor = state_response(model, point, drive, grids[key])
-        if not response.converged:
-            raise ModelError(
-                f"state {state.name!r}: drag did not converge in {response.iterations} iterations"
-            )
-        out.append(StateResponse(state=state, point=point, response=response, rotor=rotor))
-    return tuple(out)
-
-
-def state_response(
-    model: Assembly, point: OperatingPoint, drive: Excitation, grid: HydroOnGrid
-) -> tuple[Response, RotorStatistics | None]:
-    """Response to the spectra of a state, with the controller at work if there is one.
-
-    Returns
-    -------
-    response : Response
-    rotor : RotorStatistics or None
-        None without a controller at work.
+def analyse(model: Model, cases: Sequence[LoadCase], settings: Settings) -> Results:
+    """Solve each load case about its own operating point, independently of the others.
 
     Raises
     ------
+    CaseError
+        The hydrodynamic coefficients do not cover the waves of a load case.
     ModelError
-        The moorings cannot follow the motion.
+        A load case has no operating point, or its iteration does not converge.
     """
-    options, system, rotor = model.case.options, point.system, None
-    if point.controlled is not None and np.any(drive.wind_spectrum):
-        rotor = model.rotors[model.points.index(point)]
-        system = replace(system, rotor=rotor.response)
-        drive = replace(drive, effective_wind=rotor.effective_wind)
-    try:
-        response = solve(
-            system,
-            point.mean,
-            drive,
-            grid=grid,
-            drag=options.drag_model,
-            tolerance=model.case.settings.tolerance,
-            limit=model.case.settings.max_iterations,
-        )
-    except ValueError as error:
-        height = 4 * np.sqrt(
-            np.max(drive.wave_spectrum.sum(axis=-2) @ integration_weights(drive.omega))
-        )
-        raise ModelError(
-            f"{point.label}, significant wave height up to {height:.3g} m: the moorings cannot"
-            f" follow the motion; check the state and the lines: {error}"
-        ) from None
-    return response, None if rotor is None else rotor.statistics(response)
+    return solve_cases(assemble_model(model, cases, settings))
 
 
-def simulated_rotors(model: Assembly) -> tuple[ClosedLoopRotor | None, ...]:
-    """Rotor with its controller on the moving floater at each operating point, None without one in
-    turbulence.
-    """
-    places = {}
-    for k, point in enumerate(model.points):
-        near = [s for s in model.states if model.at_state(s) is point and s.turbulence is not None]
-        if point.controlled is not None and near:
-            typical = sorted(near, key=lambda s: s.sea.significant_height)[len(near) // 2]
-            drive = state_spectra(model, typical)
-            places[k] = (point.controlled, point.system, point.mean, drive)
-    if not places:
-        return (None,) * len(model.points)
-    found = closed_loop_rotors(list(places.values()), model.case.options.low_frequency_excitation)
-    return tuple(dict(zip(places, found, strict=True)).get(k) for k in range(len(model.points)))
-
-
-def as_tables_do(case: Study) -> Study:
-    """Return a study with the frequencies and the tolerance of drag that tables of states take."""
-    count = min(case.settings.frequency_count, TABLE_FREQUENCIES)
-    return replace(
-        case, settings=replace(case.settings, frequency_count=count, tolerance=TABLE_TOLERANCE)
+def solve_cases(assembly: Assembly, cases: Sequence[LoadCase] | None = None) -> Results:
+    """Return the results of an assembly's load cases, or of others; see `analyse`."""
+    assembly = assembly if cases is None else assembly.with_cases(cases)
+    found = {item.case: item for item in iter_results(assembly)}
+    return Results(
+        model=assembly.model,
+        settings=assembly.settings,
+        cases=assembly.cases,
+        points=assembly.points,
+        loads=tuple(found[case] for case in assembly.cases),
     )
 
 
-def channel_loads(
-    responses: Sequence[StateResponse], duration: float = 3600.0
-) -> tuple[StateLoads, ...]:
-    """Return channels, spectra and statistics of responses; duration [s] is that of the expected
-    extremes.
+def iter_results(assembly: Assembly) -> Iterator[LoadCaseResult]:
+    """Yield the results batch by batch, not in the order of the load cases, and retain none."""
+    solved, total = 0, len(assembly.cases)
+    for batch in _batches(assembly):
+        log.info(f"solving {batch.cases[0].name} ({solved} of {total} load cases solved)")
+        yield from _solve_batch(assembly.model, batch, assembly.settings)
+        solved += len(batch.cases)
+
+
+def _batches(assembly: Assembly) -> Iterator[_Batch]:
+    rotors = dict(zip(assembly.cases, _rotors(assembly), strict=True))
+    for point, cases in assembly.cases_by_point.items():
+        groups = defaultdict(list)
+        for case, drift in zip(cases, wave_drifts(assembly.model, point, cases), strict=True):
+            groups[drift, rotors[case], _sea_type(case)].append(case)
+        for (drift, rotor, _), group in groups.items():
+            omega = _omega(assembly.settings, group[:1], [point])
+            size = max(BATCH_FREQUENCIES // len(omega), 1)
+            for start in range(0, len(group), size):
+                part = group[start : start + size]
+                yield _Batch(cases=part, point=point, omega=omega, drift=drift, rotor=rotor)
+
+
+def _sea_type(case: LoadCase) -> Hashable:
+    """Return what the seas of a batch must share.
+
+    Headings and band limits determine the discretisation. Still water and a regular wave, which a
+    tabulated spectrum can represent, have no slow drift.
     """
-    out = []
-    for item in responses:
-        channels = state_channels(item.point, item.response)
-        spectra = response_spectra(channels, item.response)
-        figures = point_statistics(item.point, item.response, item.rotor, duration)
-        out.append(
-            StateLoads(
-                state=item.state,
-                point=item.point,
-                response=item.response,
-                channels=channels,
-                spectra=spectra,
-                statistics=figures.select(channels.names),
-                resultants=figures.select(list(figures.cross_moments)),
-                rotor=item.rotor,
-            )
+    if any(sea.kind in ("table", "still") or sea.significant_height == 0 for sea in case.seas):
+        return case
+    return tuple(wave_headings(case.seas)), frozenset(sea.band for sea in case.seas)
+
+
+def _rotors(assembly: Assembly) -> list[ClosedLoopRotor | None]:
+    """Return the closed-loop rotor of each load case, None without one in turbulence."""
+    places, model = {}, assembly.model
+    for point, cases in assembly.cases_by_point.items():
+        if point.controlled is not None and point.wind is not None:
+            typical = sorted(cases, key=lambda c: c.sea.significant_height or 0)[len(cases) // 2]
+            omega = _omega(assembly.settings, [typical], [point])
+            drive = case_excitation(model, point, typical, omega)
+            places[point.operation] = (point.controlled, point.system, point.mean, drive)
+    low = model.options.low_frequency_excitation
+    found = closed_loop_rotors(list(places.values()), low) if places else []
+    rotors = dict(zip(places, found, strict=True))
+    return [rotors.get(case.operation) for case in assembly.cases]
+
+
+def _solve_batch(model: Model, batch: _Batch, settings: Settings) -> Iterator[LoadCaseResult]:
+    point, cases = batch.point, batch.cases
+    excitation = batch_excitation(point, cases, batch.omega, (batch.drift, model.sum_forces))
+    try:
+        response = point_response(model, point, excitation, settings, batch.rotor)
+    except ValueError as error:
+        if len(cases) == 1:
+            raise ModelError(
+                f"{_label(cases[0])}: the moorings cannot follow the motion; check the load case"
+                f" and the lines: {error}"
+            ) from None
+        for case in cases:  # one by one, so that the error names its load case
+            yield from _solve_batch(model, replace(batch, cases=[case]), settings)
+        return
+    _require_convergence(cases, response)
+    rotor = batch.rotor and batch.rotor.statistics(response)
+    added = rotating_spectra(point, batch.omega)
+    found = statistics(
+        point.all_outputs, response, settings.duration, rotor=rotor, added_spectra=added
+    )
+    for k, case in enumerate(cases):
+        own = response.take(k)
+        yield LoadCaseResult(
+            model=model,
+            case=case,
+            settings=settings,
+            point=point,
+            response=own,
+            all_statistics=found.take(k),
+            drift=batch.drift,
+            rotor=batch.rotor and batch.rotor.statistics(own),
         )
-    return tuple(out)
 
 
-def state_channels(point: OperatingPoint, response: Response) -> ChannelResponse:
-    """Return all channels of a response about its operating point."""
-    channels = channel_response(point.all_outputs, response)
-    if point.blade_root is None:
-        return channels
-    turning = np.zeros_like(channels.incoherent)
-    spectrum = point.blade_root.turning_spectrum(response.excitation.omega)
-    turning[:, channels.index(BLADE_ROOT)] = spectrum
-    return replace(channels, turning=turning)
+def point_response(
+    model: Model,
+    point: OperatingPoint,
+    excitation: Excitation,
+    settings: Settings,
+    rotor: ClosedLoopRotor | None = None,
+) -> Response:
+    """Solve the equations of motion about an operating point.
+
+    Raises
+    ------
+    ValueError
+        The mooring lines have no solution for the motion.
+    """
+    system = point.system
+    if rotor is not None:
+        system = replace(system, rotor=rotor.response)
+        excitation = replace(excitation, effective_wind=rotor.effective_wind)
+    low = model.options.low_frequency_excitation
+    return solve(
+        system,
+        point.mean,
+        excitation,
+        grid=prepare(system, excitation.omega, excitation.heading, low_frequency=low),
+        drag=model.options.drag_model,
+        tolerance=settings.tolerance,
+        limit=settings.max_iterations,
+    )
 
 
-def point_statistics(
-    point: OperatingPoint, response: Response, rotor: RotorStatistics | None, duration: float
-) -> Statistics:
-    """Return the statistics of all channels and resultants of an operating point."""
-    added = {}
-    if point.blade_root is not None:
-        added[BLADE_ROOT] = point.blade_root.turning_spectrum(response.excitation.omega)
-    return statistics(point.all_outputs, response, duration, rotor=rotor, added_spectra=added)
+def _require_convergence(cases: Sequence[LoadCase], response: Response) -> None:
+    for k in np.flatnonzero(~np.asarray(response.converged)):
+        raise ModelError(f"{_label(cases[k])}: drag did not converge")
+
+
+def _label(case: LoadCase) -> str:
+    return f"line {case.line}, " * bool(case.line) + f"load case {case.name!r}"
+
+
+# Transitional: for the explorer, the replay and the FMU until they use `analyse`
 
 
 def state_spectra(model: Assembly, state: LoadCase, omega=None) -> Excitation:
-    """Return the spectra of a state on the model's frequencies, or on others (n) [rad/s]."""
-    wind, rotor = state_wind(model, state), model.at_state(state).rotor
+    """Return the spectra of a load case."""
     omega = model.omega if omega is None else omega
-    spectra = input_spectra(omega, state.seas, wind, rotor=rotor)
-    for forces in (model.drift, model.sum_forces):
-        if forces is not None:
-            spectra = with_wave_drift(spectra, forces, state.seas)
-    return spectra
+    return case_excitation(model.model, model.at_state(state), state, omega)
 
 
 def spectra_of_states(model: Assembly, states: Sequence[LoadCase]) -> Excitation:
-    """Return the spectra (s, ...) of states with one operating point and the same wave headings."""
-    wind, rotor = state_wind(model, states[0]), model.at_state(states[0]).rotor
-    one = input_spectra(model.omega, states[0].seas, wind, rotor=rotor)
-
-    def waves(omega: np.ndarray) -> np.ndarray:
-        return np.array([directional_spectrum(s.seas, omega, one.heading) for s in states])
-
-    shape = (len(states), len(one.omega))
-    many = replace(
-        one,
-        wave_spectrum=waves(one.omega),
-        wind_spectrum=np.broadcast_to(one.wind_spectrum, shape),
-        lateral_spectrum=np.broadcast_to(one.lateral_spectrum, shape),
-        gradient_spectrum=np.broadcast_to(one.gradient_spectrum, shape),
-    )
-    for forces in (model.drift, model.sum_forces):
-        if forces is not None:
-            many = with_drift_of(many, forces, waves(forces.grid))
-    return many
+    """Return the spectra of several load cases."""
+    qtfs = model.drift, model.sum_forces
+    return batch_excitation(model.at_state(states[0]), states, model.omega, qtfs)
 
 
-def state_wind(model: Assembly, state: LoadCase) -> WindState | None:
-    """Return the turbulent wind of a state, None when it is calm or steady."""
-    return turbulent_wind(state, model.deck.elastodyn.structure, model.case.options)
+def state_wind(model: Assembly, state: LoadCase):
+    """Return the turbulent wind of a load case."""
+    return model.at_state(state).wind
 
 
-def _prepare(system: System, drive: Excitation, model: Assembly) -> HydroOnGrid:
-    return prepare(
-        system,
-        drive.omega,
-        drive.heading,
-        low_frequency=model.case.options.low_frequency_excitation,
-    )
+def state_response(model: Assembly, point: OperatingPoint, drive: Excitation, grid):
+    """Return response and rotor statistics."""
+    rotor = model.rotors[model.points.index(point)] if point.controlled else None
+    response = point_response(model.model, point, drive, model.settings, rotor)
+    return response, rotor and rotor.statistics(response)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass, replace
 from functools import cached_property
@@ -116,9 +116,14 @@ class OperatingPoint:
 
 
 def operating_points(
-    model: Model, cases: Sequence[LoadCase], settings: Settings
+    model: Model,
+    cases: Sequence[LoadCase],
+    settings: Settings,
+    known: Mapping[Operation, OperatingPoint] | None = None,
 ) -> tuple[OperatingPoint, ...]:
     """Return the operating point of each load case. Equal operating conditions share one object.
+
+    Points of this model and these settings that are `known` are not computed again.
 
     Raises
     ------
@@ -128,15 +133,17 @@ def operating_points(
         No turbine model covers a load case, or the floater has no stable equilibrium.
     """
     _check_headings(model, cases)
+    points = dict(known or {})
+    new = dict.fromkeys(case.operation for case in cases if case.operation not in points)
     try:
-        turbines = _turbines(model, list(dict.fromkeys(case.operation for case in cases)), settings)
+        turbines = _turbines(model, list(new), settings)
     except OperatingPointError as error:
         operating = (case for case in cases if case.parked is None)
         case = min(operating, key=lambda case, speed=error.wind_speed: abs(case.wind_speed - speed))
         where = f"line {case.line}, state {case.name!r}" if case.line else f"state {case.name!r}"
         remedy = "Below cut-in and above cut-out, set Turbine to parked."
         raise ModelError(f"{where}: {error}. {remedy}") from None
-    points = {o: _operating_point(model, o, turbine) for o, turbine in turbines.items()}
+    points |= {o: _operating_point(model, o, turbine) for o, turbine in turbines.items()}
     return tuple(points[case.operation] for case in cases)
 
 

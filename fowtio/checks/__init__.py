@@ -10,9 +10,10 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 
 from fowtio.alerts import INFO, Alert, by_severity, require_plausible
-from fowtio.analysis.analyse import StateLoads
+from fowtio.analysis.assembly import Assembly
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
+from fowtio.analysis.results import LoadCaseResult
 from fowtio.checks import conditions, equilibrium, hull, moorings, results, site, turbine
 from fowtio.checks.registry import run_checks
 from fowtio.checks.results import require_stable
@@ -20,7 +21,14 @@ from fowtio.study.load_cases import LoadCase, Operation
 from fowtio.study.site import Site
 from model.dynamics.settings import Settings
 
-__all__ = ["all_alerts", "loads_alerts", "model_alerts", "require_stable", "site_alerts"]
+__all__ = [
+    "all_alerts",
+    "assembly_alerts",
+    "loads_alerts",
+    "model_alerts",
+    "require_stable",
+    "site_alerts",
+]
 SUBJECTS = (turbine, hull, moorings, equilibrium, conditions, results, site)
 """Modules whose import registers their checks."""
 
@@ -60,7 +68,7 @@ def model_alerts(
     return tuple(by_severity([*_merged(out), *_notes(model, distinct)]))
 
 
-def loads_alerts(model: Model, loads: Iterable[StateLoads]) -> tuple[Alert, ...]:
+def loads_alerts(model: Model, loads: Iterable[LoadCaseResult]) -> tuple[Alert, ...]:
     """Return what is wrong or doubtful in the results of states.
 
     Returns
@@ -74,17 +82,16 @@ def loads_alerts(model: Model, loads: Iterable[StateLoads]) -> tuple[Alert, ...]
     return tuple(by_severity(_merged(out)))
 
 
-def all_alerts(
-    model: Model, loads: Iterable[StateLoads], settings: Settings | None = None
-) -> tuple[Alert, ...]:
-    """Return the alerts of a model and its results, errors first.
+def assembly_alerts(assembly: Assembly) -> tuple[Alert, ...]:
+    """Return the `model_alerts` of an assembly."""
+    return model_alerts(assembly.model, assembly.cases, assembly.points, assembly.settings)
 
-    The default settings are those of the model's study.
-    """
+
+def all_alerts(model: Model, loads: Iterable[LoadCaseResult]) -> tuple[Alert, ...]:
+    """Return the alerts of a model and of the results of its load cases, errors first."""
     items = list(loads)
-    settings = settings or (model.source.study.settings if model.source else Settings())
-    cases, points = [item.state for item in items], [item.point for item in items]
-    before = model_alerts(model, cases, points, settings)
+    cases, points = [item.case for item in items], [item.point for item in items]
+    before = model_alerts(model, cases, points, items[0].settings if items else Settings())
     return tuple(by_severity([*before, *loads_alerts(model, items)]))
 
 

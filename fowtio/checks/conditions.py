@@ -8,9 +8,9 @@ from pathlib import Path
 import numpy as np
 
 from fowtio.alerts import ERROR, WARNING
-from fowtio.analysis.analyse import StateLoads
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
+from fowtio.analysis.results import LoadCaseResult
 from fowtio.analysis.turbine.controlled import ControlledTurbine
 from fowtio.analysis.wind import shear_exponent
 from fowtio.checks.registry import Finding, check
@@ -142,7 +142,7 @@ def _covered(model: Model, case: LoadCase, settings: Settings) -> Iterator[Findi
 
 
 @check("loads", "sea_spectrum", WARNING, "Increase NFreq, or add frequencies to FreqFile.")
-def _resolved(model: Model, item: StateLoads) -> Iterator[Finding]:
+def _resolved(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     case, grid = item.state, item.response.excitation.omega
     for sea in case.seas:
         exact = _variance(sea, grid[0], grid[-1])

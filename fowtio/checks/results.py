@@ -7,9 +7,9 @@ from collections.abc import Iterator
 import numpy as np
 
 from fowtio.alerts import ERROR, INFO, WARNING, Alert, require_plausible
-from fowtio.analysis.analyse import StateLoads
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
+from fowtio.analysis.results import LoadCaseResult
 from fowtio.checks.hull import cube_side, draft
 from fowtio.checks.registry import Finding, check
 from fowtio.report.quantities import dof_label, tension_channels
@@ -38,7 +38,7 @@ _STIFFENING = 2.5  # ratio of stiffnesses; 1.5 at most in studies that agree wit
     "Give every platform motion viscous damping (drag members, AddBLin or AddBQuad), or set "
     "LineDynamics to dynamic.",
 )
-def _mooring_convergence(model: Model, item: StateLoads) -> Iterator[Finding]:
+def _mooring_convergence(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     """The iteration moves an almost undamped resonance between the frequencies of the grid."""
     restoring = item.response.restoring
     if restoring is not None and restoring.residual >= MOORING_STIFFNESS_RTOL:
@@ -49,7 +49,7 @@ def _mooring_convergence(model: Model, item: StateLoads) -> Iterator[Finding]:
 
 
 @check("loads", "unstable", ERROR, "Check the damping.")
-def _unstable(model: Model, item: StateLoads) -> Iterator[Finding]:
+def _unstable(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     """Drag ends the growth of a motion; a small one matters little beside that in waves."""
     system, modes = item.point.system, item.point.modes
     for name, ratio, text in _unstable_modes(item.point, item.response, item.state.name):
@@ -133,7 +133,7 @@ _SHUTDOWN = 1.2
 
 
 @check("loads", "overspeed", WARNING, "Check gains and floating feedback of the controller.")
-def _overspeed(model: Model, item: StateLoads) -> Iterator[Finding]:
+def _overspeed(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     """A turbine that shuts down has other loads than one that runs on."""
     if item.rotor is None or item.point.controlled is None:
         return
@@ -152,7 +152,7 @@ def _overspeed(model: Model, item: StateLoads) -> Iterator[Finding]:
 
 
 @check("loads", "undamped", WARNING, "Add drag: members with Cd, or AddBQuad in HydroDyn's file.")
-def _undamped(model: Model, item: StateLoads) -> Iterator[Finding]:
+def _undamped(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     """Without drag a resonance has radiation damping alone, which is near zero for slow motions."""
     system = item.point.system
     dragless = not len(system.drag) and not np.any(system.quadratic_damping)
@@ -186,7 +186,7 @@ _MOTIONS = {
 
 
 @check("loads", "large_motion", WARNING, "The model is linear: reduce the sea, or simulate it.")
-def _large_motions(model: Model, item: StateLoads) -> Iterator[Finding]:
+def _large_motions(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     """Beyond 15° the restoring moment of usual hulls leaves its tangent; beyond 60° they
     capsize.
     """
@@ -206,7 +206,7 @@ def _large_motions(model: Model, item: StateLoads) -> Iterator[Finding]:
 
 
 @check("loads", "air_gap", WARNING, "Raise the tower base, or leave the state out.")
-def _air_gap(model: Model, item: StateLoads) -> Iterator[Finding]:
+def _air_gap(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     """Crest against the tower base and trough against the keel, both in the moving hull's axes."""
     response, dofs = item.response, item.response.dofs
     if "heave" not in dofs:
@@ -226,7 +226,7 @@ def _air_gap(model: Model, item: StateLoads) -> Iterator[Finding]:
 
 
 @check("loads", "slack_line", WARNING, "Simulate the state in time: slack lines snap.")
-def _slack_lines(model: Model, item: StateLoads) -> Iterator[Finding]:
+def _slack_lines(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     """Lines snap when they are taut again; one state in twenty is worth a simulation."""
     lines, s = tension_channels(item.channels.names), item.statistics
     mean, std, period = s.mean[lines], s.std[lines], s.zero_crossing_period[lines]
@@ -243,7 +243,7 @@ def _slack_lines(model: Model, item: StateLoads) -> Iterator[Finding]:
 
 
 @check("loads", "stiffening", WARNING, "Simulate the state in time (fowtio openfast).")
-def _stiffening_moorings(model: Model, item: StateLoads) -> Iterator[Finding]:
+def _stiffening_moorings(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     """A linear model gives the floater one natural period, whatever its offset.
 
     The DTU 10 MW turbine of the validation has moorings that are three times as stiff one standard

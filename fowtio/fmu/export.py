@@ -19,6 +19,7 @@ import numpy as np
 from fowtio.alerts import Alert, concerning
 from fowtio.analysis.assembly import Assembly, OperatingPoint, build
 from fowtio.atomic import atomic_file, inside, remove_file, work_folder
+from fowtio.checks import assembly_alerts
 from fowtio.errors import ModelError
 from fowtio.fmu.description import GROUPS, Description, OperatingRange, describe
 from fowtio.fmu.linear_model import Linearised, jonswap_sea, linearise
@@ -171,7 +172,7 @@ def export_fmu(
         log.info(f"compiling for FMI {version}")
         target = path if len(versions) == 1 else path.with_name(f"{path.stem}_fmi{version[0]}.fmu")
         files[version] = write_fmu(description, target, version=version, platform=platform)
-    alerts = concerning(model.alerts, [linearised.state.name])
+    alerts = concerning(assembly_alerts(model), [linearised.state.name])
     return Exported(files=files, description=description, linearised=linearised, alerts=alerts)
 
 

@@ -11,7 +11,7 @@ import numpy as np
 from fowtio.alerts import require_plausible
 from fowtio.analysis.analyse import state_spectra
 from fowtio.analysis.assembly import Assembly, OperatingPoint, build
-from fowtio.checks import require_stable
+from fowtio.checks import assembly_alerts, require_stable
 from fowtio.errors import ModelError
 from fowtio.fmu.description import GROUPS, SEAS
 from fowtio.fmu.tables import DragTable
@@ -163,7 +163,7 @@ def linearise(
     headings = tuple(headings) or (entry.sea.heading,)
     _check_headings(point.system.hydro, headings)
     log.info(f"solving {entry.name}")
-    require_plausible(model.alerts, entry.name)
+    require_plausible(assembly_alerts(model), entry.name)
     response, column, drag = _respond(model, entry, point, headings)
     require_stable(point, response, entry.name)
     low_frequency = model.case.options.low_frequency_excitation

@@ -8,16 +8,21 @@ IEC TS 61400-3-2:2019, Part 3-2: Design requirements for floating offshore wind 
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
 
 import numpy as np
 
+from fowtio.alerts import INFO, WARNING, Alert, counted
+from fowtio.analysis.model import Model
+from fowtio.analysis.wind import turbulence_intensity
 from fowtio.lifetime.contours.isolines import hub_wind_range, site_isolines, site_reliability_index
 from fowtio.report.quantities import parked_label
 from fowtio.study.load_cases import LoadCase
 from fowtio.study.site import Site
 from model.aero.parked import Parked
 from model.conventions import HOURS_PER_YEAR
+from model.dynamics.settings import Settings
 from model.environment.sea import SeaState, shortest_period
 from model.environment.wind import REFERENCE_SPEED, turbulence_sigma
 from model.metocean.bins import binned_states, expected_sea
@@ -67,6 +72,52 @@ def site_load_cases(site: Site, return_period: float = 50.0) -> tuple[LoadCase, 
         for k, case in enumerate(cases, start=1)
         for j, direction in enumerate(site.directions, start=1)
     )
+
+
+def site_settings(settings: Settings, site: Site) -> tuple[Settings, tuple[Alert, ...]]:
+    """Return the settings for the load cases of a site, with an alert if the durations differ.
+
+    The site's state duration replaces the default `Duration`, but no other value.
+    """
+    duration = 3600 * site.state_duration
+    if duration == settings.duration:
+        return settings, ()
+    if settings.duration == Settings.duration:
+        text = f"Extremes refer to the site's state duration of {duration:g} s, not to one hour."
+        note = Alert(severity=INFO, code="site_duration", message=text)
+        return replace(settings, duration=duration), (note,)
+    text = f"Extremes refer to {settings.duration:g} s, but the site's states last {duration:g} s."
+    remedy = "Remove Duration from the study, or give it the site's value."
+    return settings, (Alert(severity=WARNING, code="site_duration", message=text, remedy=remedy),)
+
+
+def within_turbine_data(
+    model: Model, cases: Sequence[LoadCase]
+) -> tuple[list[LoadCase], tuple[Alert, ...]]:
+    """Limit the wind speeds of a site's load cases to the tabulated turbine, with a warning.
+
+    A limited wind keeps its standard deviation. Below the table it is reduced in proportion to the
+    wind speed, because thrust is quadratic in it. The returned load cases show what is analysed.
+    """
+    speeds, limited = model.wind_speeds, {}
+    for case in cases if speeds else ():
+        covered = any(turbine.covers(case.operation) for turbine in model.turbines)
+        if case.wind_speed and case.parked is None and not covered:
+            speed = float(np.clip(case.wind_speed, speeds[0], speeds[-1]))
+            ratio = case.wind_speed / speed
+            intensity = turbulence_intensity(case, model.options) * ratio * min(ratio, 1.0)
+            limited[case] = replace(case, wind_speed=speed, turbulence=intensity or None)
+    if not limited:
+        return list(cases), ()
+    alert = Alert(
+        severity=WARNING,
+        code="wind_range",
+        message=f"The turbine data cover {speeds[0]:g} to {speeds[-1]:g} m/s. The wind speed of "
+        f"{counted(len(limited), 'load case')} of the site is limited to this range.",
+        remedy="Add linearisations from cut-in to cut-out, or use a deck with its controller.",
+        states=tuple(case.name for case in limited),
+    )
+    return [limited.get(case, case) for case in cases], (alert,)
 
 
 def _state(

@@ -16,13 +16,14 @@ from typing import Any
 import numpy as np
 
 from fowtio import __version__
+from fowtio.analysis.build import build as build_model
 from fowtio.atomic import copy_path, write_file
 from fowtio.errors import FowtioError, ModelError
 from fowtio.floater.from_hull import NewStudy, in_depth, write_study
 from fowtio.floater.site_states import start_states
 from fowtio.floater.turbine import read_turbine
 from fowtio.lifetime.fatigue.study import FatigueStudy, fatigue_study
-from fowtio.lifetime.state_loads import TableLoads, table_loads
+from fowtio.lifetime.load_table import LoadTable, load_table
 from fowtio.optimisation.design_basis import Reference, cost_rules
 from fowtio.study.case import Study, load
 from fowtio.study.hull import changed_hull, read_hull
@@ -104,12 +105,12 @@ class HullDesign:
         return 1
 
     @cached_property
-    def loads(self) -> TableLoads:
+    def loads(self) -> LoadTable:
         """Loads in all states."""
         case = self._case
         extras = ExtraOutputs(air_gap_points=tuple(map(tuple, self._edges)))
         case = replace(case, options=replace(case.options, extras=extras))
-        return table_loads(case, self.basis.states, duration=case.settings.duration)
+        return load_table(build_model(case), self.basis.states, case.settings)
 
     @cached_property
     def lifetime(self) -> FatigueStudy | None:
@@ -148,7 +149,9 @@ class HullDesign:
         offset = np.zeros(6)
         if state is not None:
             channels = [f"Ptfm{dof.capitalize()}" for dof in PLATFORM_DOFS]
-            offset = self.loads.mean[self.row(state), [self.loads.index(c) for c in channels]]
+            offset = self.loads.statistics.mean[
+                self.row(state), [self.loads.statistics.index(c) for c in channels]
+            ]
         return mooring_state(self.new.moorings.mooring, offset)
 
     def line_shapes(self, state: str | None = None) -> np.ndarray:
@@ -180,11 +183,13 @@ class HullDesign:
         return HULL_QUANTITIES[name](self, state)
 
     def _of(self, values: np.ndarray, channel: str, state: str) -> float:
-        return float(values[self.row(state), self.loads.index(channel)])
+        return float(values[self.row(state), self.loads.statistics.index(channel)])
 
     def _lines(self, values: np.ndarray) -> np.ndarray:
         """Return values (s, l) of the fairleads' tensions."""
-        return values[:, [k for k, c in enumerate(self.loads.channels) if c.startswith("T[")]]
+        return values[
+            :, [k for k, c in enumerate(self.loads.statistics.names) if c.startswith("T[")]
+        ]
 
 
 def _motion(kind: str, resultant: str) -> Callable[[HullDesign, str], float]:
@@ -199,7 +204,7 @@ def _tension(kind: str) -> Callable[[HullDesign, str], float]:
 
 def _period(dof: str) -> Callable[[HullDesign, str], float]:
     def value(design: HullDesign, state: str) -> float:
-        entry = design.loads.states[design.row(state)]
+        entry = design.loads.cases[design.row(state)]
         modes = design.loads.model.at_state(entry).modes
         return float(2 * np.pi / modes.frequency[modes.names.index(dof)])
 
@@ -214,18 +219,20 @@ def _slack(design: HullDesign, _: str) -> float:
 
 def _air_gap(design: HullDesign, state: str) -> float:
     edges, loads = design._edges, design.loads
-    highest = [design._of(loads.highest, f"RelElev{k + 1}", state) for k in range(len(edges))]
+    highest = [
+        design._of(loads.statistics.maximum, f"RelElev{k + 1}", state) for k in range(len(edges))
+    ]
     return float(np.min(edges[:, 2] - highest))
 
 
-def _lifetime_ranges(loads: TableLoads) -> np.ndarray:
+def _lifetime_ranges(loads: LoadTable) -> np.ndarray:
     """Return the DELs (c,) at 1 Hz that do the damage of all load cases in a year."""
     damage = loads.relative_damage.sum(axis=0) / HOURS_PER_YEAR
-    return damage ** (1 / wohler_exponents(loads.channels))
+    return damage ** (1 / wohler_exponents(loads.statistics.names))
 
 
 def _equivalent_moment(design: HullDesign, _: str) -> float:
-    return float(_lifetime_ranges(design.loads)[design.loads.index(BASE_MOMENT)])
+    return float(_lifetime_ranges(design.loads)[design.loads.statistics.index(BASE_MOMENT)])
 
 
 def _equivalent_tension(design: HullDesign, _: str) -> float:
@@ -254,7 +261,7 @@ HULL_QUANTITIES: Mapping[str, Callable[[HullDesign, str], float]] = {
     "line_slack": _slack,
     "mooring_stiffness": lambda d, _: float(d.mooring_at(None).stiffness[0, 0]),
     "mean_surge": _motion("mean", OFFSET),
-    "mean_heave": lambda d, s: d._of(d.loads.mean, "PtfmHeave", s),
+    "mean_heave": lambda d, s: d._of(d.loads.statistics.mean, "PtfmHeave", s),
     "mean_pitch": _motion("mean", HEEL),
     "offset_ratio": lambda d, s: d.quantity("mean_surge", s) / d.basis.depth,
     "mean_tension": _tension("mean"),
@@ -264,7 +271,7 @@ HULL_QUANTITIES: Mapping[str, Callable[[HullDesign, str], float]] = {
     "pitch_period": _period("pitch"),
     "cost": lambda d, _: float(total_cost(d.account())),
     "surge_std": _motion("std", OFFSET),
-    "heave_std": lambda d, s: d._of(d.loads.std, "PtfmHeave", s),
+    "heave_std": lambda d, s: d._of(d.loads.statistics.std, "PtfmHeave", s),
     "pitch_std": _motion("std", HEEL),
     "tower_moment": lambda d, s: (
         d.quantity("tower_moment_mean", s) + d.quantity("tower_moment_std", s)

@@ -70,7 +70,7 @@ def _run(study: Study, folder: Path, figures: bool) -> Document:
         return document
     attachments = dict(document.attachments)
     if figures and document.passed:
-        attachments[EXPLORER] = partial(write_beside_report, results.model)
+        attachments[EXPLORER] = partial(write_beside_report, results)
     document = replace(
         document,
         cover=document.cover if figures else None,

@@ -10,8 +10,8 @@ import numpy as np
 
 from fowtio import __version__
 from fowtio.alerts import Alert
-from fowtio.analysis.analyse import StateLoads
 from fowtio.analysis.assembly import Assembly
+from fowtio.analysis.results import LoadCaseResult
 from fowtio.report.netcdf import Variable
 from fowtio.report.quantities import channel_label, display_unit
 from fowtio.results.inputs import repeat_command
@@ -38,7 +38,7 @@ _SPECTRUM = f"({_CHANNEL})2/(rad/s)"
 
 
 def attributes(
-    model: Assembly, loads: Sequence[StateLoads], alerts: Sequence[Alert] = ()
+    model: Assembly, loads: Sequence[LoadCaseResult], alerts: Sequence[Alert] = ()
 ) -> dict[str, Any]:
     """Return the global attributes of the results of a study.
 
@@ -46,7 +46,7 @@ def attributes(
     ----------
     model : Assembly
         Model of the study.
-    loads : sequence of StateLoads
+    loads : sequence of LoadCaseResult
         Results of its states.
     alerts : sequence of Alert
         Of the model and its results.
@@ -71,7 +71,7 @@ def attributes(
     }
 
 
-def state_attributes(loads: Sequence[StateLoads]) -> dict[str, Any]:
+def state_attributes(loads: Sequence[LoadCaseResult]) -> dict[str, Any]:
     """Return the global attributes of the results of states without their model."""
     return {
         "source": f"fowtio {__version__}",
@@ -81,14 +81,14 @@ def state_attributes(loads: Sequence[StateLoads]) -> dict[str, Any]:
     }
 
 
-def variables(model: Assembly, loads: Sequence[StateLoads]) -> dict[str, Variable]:
+def variables(model: Assembly, loads: Sequence[LoadCaseResult]) -> dict[str, Variable]:
     """Return the results of a study as labelled arrays.
 
     Parameters
     ----------
     model : Assembly
         Model of the study.
-    loads : sequence of StateLoads
+    loads : sequence of LoadCaseResult
         Results of its states.
 
     Returns
@@ -108,12 +108,12 @@ def variables(model: Assembly, loads: Sequence[StateLoads]) -> dict[str, Variabl
     }
 
 
-def state_variables(loads: Sequence[StateLoads]) -> dict[str, Variable]:
+def state_variables(loads: Sequence[LoadCaseResult]) -> dict[str, Variable]:
     """Return transfer functions, spectra and statistics of states as labelled arrays.
 
     Parameters
     ----------
-    loads : sequence of StateLoads
+    loads : sequence of LoadCaseResult
         Results of states of one model.
 
     Returns
@@ -124,7 +124,7 @@ def state_variables(loads: Sequence[StateLoads]) -> dict[str, Variable]:
     return {**_coordinates(loads), **_states(loads), **_responses(loads), **_statistics(loads)}
 
 
-def _coordinates(loads: Sequence[StateLoads]) -> dict[str, Variable]:
+def _coordinates(loads: Sequence[LoadCaseResult]) -> dict[str, Variable]:
     dofs, channels = loads[0].point.system.dofs, loads[0].channels
     omega = loads[0].response.excitation.omega
     return {
@@ -144,7 +144,7 @@ def _coordinates(loads: Sequence[StateLoads]) -> dict[str, Variable]:
     }
 
 
-def _states(loads: Sequence[StateLoads]) -> dict[str, Variable]:
+def _states(loads: Sequence[LoadCaseResult]) -> dict[str, Variable]:
     states, responses = [item.state for item in loads], [item.response for item in loads]
     drives = [r.excitation for r in responses]
 
@@ -191,7 +191,7 @@ def _states(loads: Sequence[StateLoads]) -> dict[str, Variable]:
     }
 
 
-def _responses(loads: Sequence[StateLoads]) -> dict[str, Variable]:
+def _responses(loads: Sequence[LoadCaseResult]) -> dict[str, Variable]:
     out = {}
     for name, results in (
         ("dof", [item.response for item in loads]),
@@ -233,7 +233,7 @@ def _responses(loads: Sequence[StateLoads]) -> dict[str, Variable]:
     return out
 
 
-def _statistics(loads: Sequence[StateLoads]) -> dict[str, Variable]:
+def _statistics(loads: Sequence[LoadCaseResult]) -> dict[str, Variable]:
     return {
         name: Variable(
             "state channel",
@@ -387,7 +387,7 @@ def _moorings(model: Assembly) -> dict[str, Variable]:
     return out
 
 
-def _moving_lines(model: Assembly, loads: Sequence[StateLoads]) -> dict[str, Variable]:
+def _moving_lines(model: Assembly, loads: Sequence[LoadCaseResult]) -> dict[str, Variable]:
     """Return the deviation of the tension along moving lines."""
     if model.deck.mooring is None or any(item.response.lines is None for item in loads):
         return {}

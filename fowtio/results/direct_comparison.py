@@ -7,8 +7,8 @@ from dataclasses import dataclass
 
 import numpy as np
 
-from fowtio.analysis.analyse import StateResponse
 from fowtio.analysis.assembly import Assembly
+from fowtio.analysis.results import LoadCaseResult
 from fowtio.errors import ModelError
 from fowtio.formats.openfast.linearisation import read_linearisation
 from fowtio.report.chart import DASHED, INK, Chart, Curve, frequency_axis, single_panel
@@ -53,7 +53,7 @@ class DirectComparison:
     __repr__ = brief_repr
 
 
-def compare_direct(model: Assembly, item: StateResponse) -> DirectComparison:
+def compare_direct(model: Assembly, item: LoadCaseResult) -> DirectComparison:
     """Compare a linearisation of the whole system with the response to one state.
 
     A linearisation has no quadratic drag: compare with a state without drag or with small waves.
@@ -62,7 +62,7 @@ def compare_direct(model: Assembly, item: StateResponse) -> DirectComparison:
     ----------
     model : Assembly
         Model of a study that names such a linearisation (DirectLin).
-    item : StateResponse
+    item : LoadCaseResult
         Response to the state.
 
     Raises

@@ -6,8 +6,8 @@ from collections.abc import Iterator, Sequence
 
 import numpy as np
 
-from fowtio.analysis.analyse import StateLoads
 from fowtio.analysis.assembly import Assembly
+from fowtio.analysis.results import LoadCaseResult
 from fowtio.floater.scene import deck_scene
 from fowtio.floater.scene_drawing import draw_scene
 from fowtio.report.chart import (
@@ -56,14 +56,14 @@ _TOGETHER = 8  # curves in one panel; with more, a figure for every operating po
 _PERIODS = 3.0, 35.0  # s, of linear transfer functions
 
 
-def drawings(model: Assembly, loads: Sequence[StateLoads]) -> Iterator[Drawing]:
+def drawings(model: Assembly, loads: Sequence[LoadCaseResult]) -> Iterator[Drawing]:
     """Give all figures of a study, one after the other.
 
     Parameters
     ----------
     model : Assembly
         Model of the study.
-    loads : sequence of StateLoads
+    loads : sequence of LoadCaseResult
         Results of its states.
     """
     tensions = _tensions(loads[0].channels.names)
@@ -82,12 +82,12 @@ def drawings(model: Assembly, loads: Sequence[StateLoads]) -> Iterator[Drawing]:
         yield _mooring_curve(model)
 
 
-def _in_waves(loads: Sequence[StateLoads]) -> list[tuple[str, list[Curves]]]:
+def _in_waves(loads: Sequence[LoadCaseResult]) -> list[tuple[str, list[Curves]]]:
     """Return transfer functions from waves, all together or by operating point."""
     together = wave_transfers(loads)
     if len(together) <= _TOGETHER:
         return [("", together)]
-    groups: dict[str, list[StateLoads]] = {}
+    groups: dict[str, list[LoadCaseResult]] = {}
     for item in loads:
         groups.setdefault(item.point.label, []).append(item)
     return [(where, wave_transfers(items)) for where, items in groups.items()]
@@ -134,7 +134,7 @@ def _logarithmic(
     )
 
 
-def _rao_wind(loads: Sequence[StateLoads]) -> Drawing:
+def _rao_wind(loads: Sequence[LoadCaseResult]) -> Drawing:
     """Return magnitude and phase of motions and loads per m/s of the wind over the rotor."""
     transfers = wind_transfers(loads)
     first = next(item for item in loads if has_wind(item))
@@ -181,7 +181,7 @@ def _bode(transfers: Sequence[Curves], channels: Sequence[str], per: str) -> tup
     return transfer_chart(transfers, shown, per=per), note
 
 
-def _spectra(item: StateLoads) -> Drawing:
+def _spectra(item: LoadCaseResult) -> Drawing:
     """Return the response spectra of a state with the parts that waves and wind cause."""
     drive, std, windy = item.response.excitation, item.statistics.std, has_wind(item)
     per_hertz = 2 * np.pi

@@ -8,10 +8,11 @@ from pathlib import Path
 import numpy as np
 
 from fowtio.alerts import Alert, concerning, require_plausible
-from fowtio.analysis.analyse import StateLoads, channel_loads, solve_states
+from fowtio.analysis.analyse import solve_cases
 from fowtio.analysis.assembly import build
+from fowtio.analysis.results import LoadCaseResult
 from fowtio.atomic import safe_name
-from fowtio.checks import all_alerts
+from fowtio.checks import all_alerts, assembly_alerts
 from fowtio.errors import ModelError
 from fowtio.formats.openfast.output import TimeSeries
 from fowtio.formats.series import write_series_csv
@@ -27,14 +28,14 @@ class HistoryFile:
 
     Attributes
     ----------
-    item : StateLoads
+    item : LoadCaseResult
         The state and its responses.
     alerts : tuple of Alert
         Warnings about the load case.
     """
 
     file: Path
-    item: StateLoads
+    item: LoadCaseResult
     series: TimeSeries
     alerts: tuple[Alert, ...] = ()
 
@@ -69,8 +70,8 @@ def write_history(
     chosen = next((s for s in model.states if state in (None, s.name)), None)
     if chosen is None:
         raise ModelError(f"no state {state!r}; there are {', '.join(s.name for s in model.states)}")
-    require_plausible(model.alerts, chosen.name)
-    item = channel_loads(solve_states(model, [chosen]))[0]
+    require_plausible(assembly_alerts(model), chosen.name)
+    item = solve_cases(model, [chosen])[0]
     alerts = concerning(all_alerts(model.model, [item]), [chosen.name])
     require_plausible(alerts)
     series = state_series(item, duration, step, seed)
@@ -79,7 +80,7 @@ def write_history(
 
 
 def state_series(
-    item: StateLoads, duration: float = 3600.0, step: float = 0.5, seed: int = 1
+    item: LoadCaseResult, duration: float = 3600.0, step: float = 0.5, seed: int = 1
 ) -> TimeSeries:
     """Return one realisation of all channels of a state, with OpenFAST's names and units.
 

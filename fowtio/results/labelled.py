@@ -15,13 +15,13 @@ if TYPE_CHECKING:
     import xarray as xr
     from matplotlib.figure import Figure
 
-    from fowtio.analysis.analyse import StateLoads
+    from fowtio.analysis.results import LoadCaseResult
 
 
 class Labelled:
     """What the results of one state and of a whole study have in common."""
 
-    def solved_states(self) -> Sequence[StateLoads]:
+    def case_results(self) -> Sequence[LoadCaseResult]:
         """Return the results of every state."""
         raise NotImplementedError
 
@@ -42,7 +42,7 @@ class Labelled:
         from fowtio.report.netcdf import to_dataset
         from fowtio.results.dataset import state_attributes, state_variables
 
-        loads = self.solved_states()
+        loads = self.case_results()
         return to_dataset(state_variables(loads), state_attributes(loads))
 
     def to_pandas(self) -> pd.DataFrame:
@@ -63,7 +63,7 @@ class Labelled:
 
         rows = {
             (item.state.name, name): row
-            for item in self.solved_states()
+            for item in self.case_results()
             for name, row in channel_statistics(item).items()
         }
         index = pd.MultiIndex.from_tuples(rows, names=["state", "channel"])
@@ -72,7 +72,7 @@ class Labelled:
     @property
     def plot(self) -> Plots:
         """Figures of the results: `plot.rao()` and `plot.spectrum()`."""
-        loads = self.solved_states()
+        loads = self.case_results()
         return Plots(
             waves=lambda: wave_transfers(loads),
             wind=lambda: wind_transfers(loads),
@@ -141,7 +141,7 @@ class Plots:
         return chart_figure(spectrum_chart(self._spectra(), channels, over=over, log=log))
 
 
-def channel_statistics(item: StateLoads) -> dict[str, dict[str, Any]]:
+def channel_statistics(item: LoadCaseResult) -> dict[str, dict[str, Any]]:
     """Return the statistics of every channel of a state by their names, in SI units."""
     figures, channels = item.statistics, item.channels
     return {
@@ -161,7 +161,7 @@ def channel_statistics(item: StateLoads) -> dict[str, dict[str, Any]]:
     }
 
 
-def wave_transfers(loads: Sequence[StateLoads]) -> list[Curves]:
+def wave_transfers(loads: Sequence[LoadCaseResult]) -> list[Curves]:
     """Return the transfer functions of states to their main wave headings."""
     from fowtio.results.tables import main_headings
 
@@ -181,7 +181,7 @@ def wave_transfers(loads: Sequence[StateLoads]) -> list[Curves]:
     ]
 
 
-def wind_transfers(loads: Sequence[StateLoads]) -> list[Curves]:
+def wind_transfers(loads: Sequence[LoadCaseResult]) -> list[Curves]:
     """Return the transfer functions to the wind of the states that have turbulence.
 
     Raises
@@ -197,12 +197,12 @@ def wind_transfers(loads: Sequence[StateLoads]) -> list[Curves]:
     return [_curves(item, item.channels.to_wind) for item in windy]
 
 
-def response_curves(loads: Sequence[StateLoads]) -> list[Curves]:
+def response_curves(loads: Sequence[LoadCaseResult]) -> list[Curves]:
     """Return the response spectra of states."""
     return [_curves(item, item.spectra) for item in loads]
 
 
-def _curves(item: StateLoads, values: np.ndarray, label: str = "") -> Curves:
+def _curves(item: LoadCaseResult, values: np.ndarray, label: str = "") -> Curves:
 
     modes = item.point.modes
     return Curves(

@@ -9,8 +9,9 @@ from typing import Any
 import numpy as np
 
 from fowtio.alerts import has_errors, notes_of
-from fowtio.analysis.analyse import StateLoads
 from fowtio.analysis.assembly import Assembly, OperatingPoint
+from fowtio.analysis.results import LoadCaseResult
+from fowtio.checks import assembly_alerts
 from fowtio.report.document import Block, Bullets, Document, Rows
 from fowtio.results import tables
 from fowtio.results.labelled import channel_statistics
@@ -39,7 +40,7 @@ class NaturalMode:
 
 def run_data(results: StudyResults) -> dict:
     """Return the load cases without errors as data; the top level repeats the first one."""
-    model, loads, rotor = results.model, results.loads, results.flexible_rotor
+    model, loads, rotor = results, results.loads, results.flexible_rotor
     states = {item.state.name: _state(item) for item in loads}
     common = {
         "case": model.case.path,
@@ -83,7 +84,7 @@ def modes_document(model: Assembly) -> Document:
         "case": model.case.path,
         "modes": points[0]["modes"],
         "operating_points": points,
-        "notes": [*notes_of(model.alerts), note],
+        "notes": [*notes_of(assembly_alerts(model)), note],
     }
     summary = [tables.natural_periods(model), tables.published_periods(model)]
     return _model_document(model, "", summary, data)
@@ -108,7 +109,7 @@ def check_document(model: Assembly) -> Document:
         "drag_elements": len(model.points[0].system.drag),
         "states": [s.name for s in model.states],
         "operating_points": [_contributions(p) for p in model.points],
-        "notes": notes_of(model.alerts),
+        "notes": notes_of(assembly_alerts(model)),
     }
     summary: list[Block] = [_contents(model), tables.conditions(model)]
     for point in model.points:
@@ -119,10 +120,10 @@ def check_document(model: Assembly) -> Document:
 def _model_document(model: Assembly, title: str, summary: Sequence[Block], data: dict) -> Document:
     return Document(
         title=title,
-        alerts=model.alerts,
-        summary=[*summary, Bullets("Notes", notes_of(model.alerts))],
+        alerts=assembly_alerts(model),
+        summary=[*summary, Bullets("Notes", notes_of(assembly_alerts(model)))],
         data=data,
-        passed=not has_errors(model.alerts),
+        passed=not has_errors(assembly_alerts(model)),
         ignores_quiet=True,
     )
 
@@ -183,7 +184,7 @@ def _modes(point: OperatingPoint) -> list[NaturalMode]:
     ]
 
 
-def _state(item: StateLoads) -> dict[str, Any]:
+def _state(item: LoadCaseResult) -> dict[str, Any]:
     """Return the mean position and the statistics of one state."""
     point, v = item.point, item.resultants
     out = {

@@ -11,10 +11,10 @@ from typing import TYPE_CHECKING, Any
 import numpy as np
 
 from fowtio.alerts import has_errors, notes_of, plausibility
-from fowtio.analysis.analyse import StateLoads
 from fowtio.analysis.assembly import Assembly
 from fowtio.analysis.member_qtf import write_member_drift
-from fowtio.checks import all_alerts
+from fowtio.analysis.model import Model
+from fowtio.analysis.results import LoadCaseResult
 from fowtio.progress import accepts_progress
 from fowtio.report.document import Bullets, Card, Cover, Document, Figures, Rows, Section
 from fowtio.report.folder import write_document
@@ -26,13 +26,8 @@ from fowtio.results.dataset import attributes, variables
 from fowtio.results.direct_comparison import direct_drawing, direct_table
 from fowtio.results.inputs import input_files, repeat_command
 from fowtio.results.output import run_data
-from fowtio.results.rotor_comparison import (
-    compare_flexible_rotor,
-    comparison_table,
-    rotor_drawing,
-    whirl_table,
-)
-from fowtio.results.study_results import StudyResults
+from fowtio.results.rotor_comparison import comparison_table, rotor_drawing, whirl_table
+from fowtio.results.study_results import StudyResults, collect_results
 from fowtio.results.workbook import sheets
 from model.loads.resultants import BASE_MOMENT, HEEL, OFFSET
 
@@ -59,8 +54,8 @@ _CONVENTIONS = (
 
 @accepts_progress
 def write_results(
-    model: Assembly,
-    loads: Sequence[StateLoads],
+    model: Model,
+    loads: Sequence[LoadCaseResult],
     folder: str | Path,
     *,
     figures: bool = True,
@@ -72,7 +67,7 @@ def write_results(
     ----------
     model : Assembly
         Model of the study.
-    loads : sequence of StateLoads
+    loads : sequence of LoadCaseResult
         Results of its states.
     folder : str or Path
         Folder for `results.nc`, `results.xlsx`, `report.html` and `figures/`.
@@ -89,16 +84,7 @@ def write_results(
     ValueError
         Without results.
     """
-    if not loads:
-        raise ValueError("there are no results to write: the study has no states")
-    results = StudyResults(
-        model=model,
-        loads=tuple(loads),
-        alerts=all_alerts(model.model, loads),
-        flexible_rotor=compare_flexible_rotor(model, loads),
-        direct_route=None,
-    )
-    document = run_document(results)
+    document = run_document(collect_results(model, loads))
     if not report:
         document = replace(document, cover=None)
     return list(write_document(document, folder, figures=figures).files)
@@ -106,7 +92,7 @@ def write_results(
 
 def run_document(results: StudyResults) -> Document:
     """Return the results of a study. If every load case has an error, there is nothing to write."""
-    model, loads = results.model, results.loads
+    model, loads = results, results.loads
     document = Document(
         title=model.case.title or model.case.path.stem,
         alerts=results.alerts,
@@ -165,7 +151,7 @@ def _second_order_file(model: Assembly) -> dict[str, Callable[[Path], Any]]:
 
 def _lead(results: StudyResults) -> str:
     """Return in two sentences what was analysed."""
-    model = results.model
+    model = results
     structure, deck = model.deck.elastodyn.structure, model.deck
     lines = f", {len(deck.mooring.line_names)} mooring lines" if deck.mooring else ""
     names = [item.state.name for item in results.loads]
@@ -181,7 +167,7 @@ def _lead(results: StudyResults) -> str:
 def _drawings(results: StudyResults) -> Iterator[Drawing]:
     from fowtio.results.figures import drawings
 
-    yield from drawings(results.model, results.loads)
+    yield from drawings(results, results.loads)
     if results.flexible_rotor is not None:
         yield rotor_drawing(results.flexible_rotor)
     if results.direct_route is not None:
@@ -189,7 +175,7 @@ def _drawings(results: StudyResults) -> Iterator[Drawing]:
 
 
 def _sections(results: StudyResults) -> list[Section]:
-    model, loads, direct = results.model, results.loads, results.direct_route
+    model, loads, direct = results, results.loads, results.direct_route
     first, *others = map(tables.contributions, model.points)
     assumptions = Bullets("Assumptions", tables.assumptions(model))
     periods = [
@@ -224,7 +210,7 @@ def _sections(results: StudyResults) -> list[Section]:
     ]
 
 
-def _load_case_section(item: StateLoads) -> Section:
+def _load_case_section(item: LoadCaseResult) -> Section:
     name, iterations = item.state.name, item.response.iterations
     text = f"{tables.state_label(item.state)}. Drag converged in {iterations} iterations."
     return Section(
@@ -233,7 +219,7 @@ def _load_case_section(item: StateLoads) -> Section:
     )
 
 
-def _cards(model: Assembly, loads: Sequence[StateLoads]) -> list[Card]:
+def _cards(model: Assembly, loads: Sequence[LoadCaseResult]) -> list[Card]:
     """Return the key numbers: natural periods, largest expected motions and loads."""
     first = model.points[0]
     where = first.label

@@ -7,8 +7,8 @@ from dataclasses import dataclass, replace
 
 import numpy as np
 
-from fowtio.analysis.analyse import StateLoads
 from fowtio.analysis.assembly import Assembly, OperatingPoint
+from fowtio.analysis.results import LoadCaseResult
 from fowtio.report.chart import DASHED, ORANGE, Chart, Curve, frequency_axis, log_axis, single_panel
 from fowtio.report.quantities import display_unit, panel_label, point_label, worth_drawing
 from fowtio.report.style import Drawing
@@ -105,14 +105,16 @@ class RotorComparison:
     __repr__ = brief_repr
 
 
-def compare_flexible_rotor(model: Assembly, loads: Sequence[StateLoads]) -> RotorComparison | None:
+def compare_flexible_rotor(
+    model: Assembly, loads: Sequence[LoadCaseResult]
+) -> RotorComparison | None:
     """Compare a flexible rotor with a condensed one.
 
     Parameters
     ----------
     model : Assembly
         Model of the study.
-    loads : sequence of StateLoads
+    loads : sequence of LoadCaseResult
         Results of its states.
 
     Returns
@@ -181,7 +183,7 @@ def _rotor_dofs(point: OperatingPoint) -> tuple[str, ...]:
     return tuple(d for d in point.system.dofs if d not in PLATFORM_DOFS + TOWER_MODES + ROTOR_DOFS)
 
 
-def _condensed(model: Assembly, item: StateLoads) -> tuple[ChannelResponse, np.ndarray]:
+def _condensed(model: Assembly, item: LoadCaseResult) -> tuple[ChannelResponse, np.ndarray]:
     """Return channels and spectra (n, c) of a state with a rotor that follows statically."""
     point, system = item.point, item.point.system
     dofs = tuple(d for d in system.dofs if d not in _rotor_dofs(point))

@@ -2,89 +2,210 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
-from dataclasses import dataclass
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass, fields, replace
+from functools import cached_property
 from pathlib import Path
-from typing import TYPE_CHECKING
+
+import xarray as xr
 
 from fowtio.alerts import Alert, by_severity, has_errors
-from fowtio.analysis.analyse import StateLoads, channel_loads, solve_states
-from fowtio.analysis.assembly import Assembly, build
-from fowtio.checks import loads_alerts
+from fowtio.analysis.analyse import solve_cases
+from fowtio.analysis.assembly import Assembly, assemble_model, build, steady_case
+from fowtio.analysis.model import Model
+from fowtio.analysis.results import LoadCaseResult, Results
+from fowtio.checks import assembly_alerts, loads_alerts
+from fowtio.errors import ModelError
+from fowtio.formats.openfast.output import TimeSeries
 from fowtio.progress import accepts_progress
+from fowtio.report.html import alerts_html
+from fowtio.report.netcdf import to_dataset
+from fowtio.results import tables
+from fowtio.results.dataset import attributes, variables
 from fowtio.results.direct_comparison import DirectComparison, compare_direct
+from fowtio.results.histories import state_series
 from fowtio.results.labelled import Labelled
 from fowtio.results.rotor_comparison import RotorComparison, compare_flexible_rotor
 from fowtio.study.case import Study, load
 from fowtio.study.load_cases import LoadCase
 from model.describe import brief_repr
+from model.dynamics.settings import Settings
 
-if TYPE_CHECKING:
-    import xarray as xr
+
+class LabelledResult(LoadCaseResult, Labelled):
+    """The result of one load case, with tables, figures and time series."""
+
+    @classmethod
+    def of(cls, result: LoadCaseResult) -> LabelledResult:
+        """Wrap the result of a load case."""
+        return cls(**{item.name: getattr(result, item.name) for item in fields(result)})
+
+    def case_results(self) -> tuple[LoadCaseResult, ...]:
+        """Return this result as a sequence."""
+        return (self,)
+
+    def time_series(self, duration: float = 3600.0, step: float = 0.5, seed: int = 1) -> TimeSeries:
+        """Return one realisation of all channels, with OpenFAST's names and units.
+
+        The duration and the time step are in seconds.
+        """
+        return state_series(self, duration, step, seed)
+
+    def _repr_html_(self) -> str:
+        return tables.state_statistics(self)._repr_html_()
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
-class StudyResults(Labelled):
-    """Results of a study.
+class StudyResults(Results, Labelled):
+    """The results of load cases, with alerts, tables and figures.
+
+    `results["storm"]` or `results[0]` is the result of one load case.
 
     Attributes
     ----------
-    loads : tuple of StateLoads
-        Results of the states without an error among the alerts.
+    model, cases, settings
+        The input of the analysis.
+    points : tuple of OperatingPoint
+        With mean position and natural modes, in ascending order of wind speed.
+    loads : tuple of LabelledResult
+        In the order of the load cases. `run_study` omits those with an error among the alerts.
     alerts : tuple of Alert
-        What is wrong or doubtful in the study and its results, errors first.
-    flexible_rotor : RotorComparison or None
-        Comparison with a rigid rotor, for a study that keeps blades or drivetrain.
-    direct_route : DirectComparison or None
-        Comparison with a linearisation of the whole system, for a study that names one.
+        What is wrong or doubtful in the model and its results, errors first.
     """
 
-    model: Assembly
-    loads: tuple[StateLoads, ...]
+    loads: tuple[LabelledResult, ...]
     alerts: tuple[Alert, ...]
-    flexible_rotor: RotorComparison | None
-    direct_route: DirectComparison | None
 
     __repr__ = brief_repr
 
-    def solved_states(self) -> tuple[StateLoads, ...]:
-        """Return the results of every state."""
+    @classmethod
+    def of(cls, assembly: Assembly, loads: Iterable[LoadCaseResult]) -> StudyResults:
+        """Check and wrap the results of an assembly's load cases."""
+        wrapped = tuple(map(LabelledResult.of, loads))
+        return cls(
+            model=assembly.model,
+            settings=assembly.settings,
+            cases=assembly.cases,
+            points=assembly.points,
+            loads=wrapped,
+            alerts=tuple(
+                by_severity([*assembly_alerts(assembly), *loads_alerts(assembly.model, wrapped)])
+            ),
+        )
+
+    @cached_property
+    def flexible_rotor(self) -> RotorComparison | None:
+        """Comparison with a rigid rotor, for a study that keeps blades or drivetrain."""
+        return compare_flexible_rotor(self, self.loads) if self.loads else None
+
+    @cached_property
+    def direct_route(self) -> DirectComparison | None:
+        """Comparison with a linearisation of the whole system, for a study that names one."""
+        named = self.model.source is not None and self.model.source.study.direct
+        return compare_direct(self, self.loads[0]) if named and self.loads else None
+
+    def case_results(self) -> tuple[LoadCaseResult, ...]:
+        """Return the result of every load case."""
         return self.loads
 
     def to_xarray(self) -> xr.Dataset:
         """Return everything that the file results.nc holds, in SI units.
 
-        Returns
-        -------
-        xarray.Dataset
-            Transfer functions, spectra and statistics of the states, natural modes, matrices,
-            hydrodynamic coefficients and moorings.
+        These are transfer functions, spectra and statistics of the load cases, natural modes,
+        matrices, hydrodynamic coefficients and moorings. The attributes hold the settings.
         """
-        from fowtio.report.netcdf import to_dataset
-        from fowtio.results.dataset import attributes, variables
-
-        return to_dataset(
-            variables(self.model, self.loads), attributes(self.model, self.loads, self.alerts)
-        )
+        return to_dataset(variables(self, self.loads), attributes(self, self.loads, self.alerts))
 
     def _repr_html_(self) -> str:
-        """Return the key figures as HTML, for notebooks."""
-        from fowtio.results.tables import natural_periods, summary
+        summary = [tables.summary(self.loads)] if self.loads else []
+        shown = [tables.natural_periods(self), *summary]
+        return "\n".join([alerts_html(self.alerts), *(table._repr_html_() for table in shown)])
 
-        shown = [natural_periods(self.model), *([summary(self.loads)] if self.loads else [])]
-        return "\n".join(table._repr_html_() for table in shown)
+
+@accepts_progress
+def analyse(
+    model: Model, cases: Iterable[LoadCase] | None = None, settings: Settings | None = None
+) -> StudyResults:
+    """Solve each load case about its own operating point, and check the results.
+
+    A result depends only on the model, its load case and the settings. Every load case has a
+    result, even an implausible one, so read the `alerts`.
+
+    Parameters
+    ----------
+    cases, settings : optional
+        The defaults are those of the study from which the model was built.
+
+    Raises
+    ------
+    CaseError
+        The hydrodynamic coefficients do not cover the waves of a load case.
+    ModelError
+        A load case has no operating point, or its iteration does not converge.
+
+    Examples
+    --------
+    >>> results = fowtio.analyse(model, [storm], fowtio.Settings(duration=10800.0))
+    >>> results.to_pandas().loc[("storm", "PtfmPitch"), "expected_maximum"]
+    """
+    source = model.source
+    if cases is None:
+        cases = source.load_cases if source else ()
+    if not (cases := tuple(cases)):
+        raise ModelError("there are no load cases to analyse; pass a list of fowtio.LoadCase")
+    settings = settings or (source.study.settings if source else Settings())
+    assembly = assemble_model(model, cases, settings)
+    return StudyResults.of(assembly, solve_cases(assembly))
+
+
+@accepts_progress
+def solve(model: Model, states: Sequence[LoadCase] | None = None) -> tuple[LabelledResult, ...]:
+    """Return the result of each load case: `analyse(model, states).loads`."""
+    return analyse(model, states).loads
+
+
+def channel_loads(
+    responses: Sequence[LabelledResult], duration: float | None = None
+) -> tuple[LabelledResult, ...]:
+    """Return results with expected extremes in a duration [s], by default that of their settings.
+
+    The results of `solve` already hold channels, spectra and statistics.
+    """
+    return tuple(
+        item
+        if duration is None or duration == item.settings.duration
+        else analyse(item.model, [item.case], replace(item.settings, duration=duration)).loads[0]
+        for item in responses
+    )
+
+
+def collect_results(model: Model, loads: Iterable[LoadCaseResult]) -> StudyResults:
+    """Return the results of single load cases as one study.
+
+    Raises
+    ------
+    ValueError
+        There are no results, or they do not all belong to this model and the same settings.
+    """
+    if not (loads := tuple(loads)):
+        raise ValueError("there are no results to write: the study has no load cases")
+    if any(item.model is not model or item.settings != loads[0].settings for item in loads):
+        raise ValueError("the results must all come from the given model and the same settings")
+    points = tuple(item.point for item in loads)
+    known = Assembly(model=model, settings=loads[0].settings, cases=(), points=points)
+    return StudyResults.of(known.with_cases([item.case for item in loads]), loads)
 
 
 @accepts_progress
 def run_study(case: Study | str | Path, states: Sequence[LoadCase] | None = None) -> StudyResults:
-    """Build the model of a study and solve its states.
+    """Analyse a study as `fowtio run` does, which omits the load cases with an error alert.
 
     Parameters
     ----------
     case : Study, str or Path
         Study to analyse, or its file (.fowt, .fst).
     states : sequence of LoadCase, optional
-        Sea and wind in place of those of the study.
+        Load cases in place of those of the study.
 
     Raises
     ------
@@ -96,42 +217,24 @@ def run_study(case: Study | str | Path, states: Sequence[LoadCase] | None = None
     >>> results = fowtio.run_study("my_study/oc4.fowt")
     >>> results.plot.rao("PtfmPitch")
     """
-    case = case if isinstance(case, Study) else load(case)
-    model = build(case, states=states)
-    states = [s for s in model.states if not has_errors(model.alerts, s.name)]
-    solved = channel_loads(solve_states(model, states), case.settings.duration)
-    alerts = tuple(by_severity([*model.alerts, *loads_alerts(model.model, solved)]))
-    loads = tuple(item for item in solved if not has_errors(alerts, item.state.name))
-    return StudyResults(
-        model=model,
-        loads=loads,
-        alerts=alerts,
-        flexible_rotor=compare_flexible_rotor(model, loads) if loads else None,
-        direct_route=compare_direct(model, loads[0]) if case.direct and loads else None,
-    )
+    assembly = build(case if isinstance(case, Study) else load(case), states=states)
+    alerts = assembly_alerts(assembly)
+    plausible = [c for c in assembly.cases if not has_errors(alerts, c.name)]
+    results = StudyResults.of(assembly, solve_cases(assembly, plausible))
+    valid = (item for item in results.loads if not has_errors(results.alerts, item.case.name))
+    return replace(results, loads=tuple(valid))
 
 
 def check_study(path: str | Path) -> Assembly:
-    """Read everything that a study names and build the model at all of its wind speeds.
-
-    Parameters
-    ----------
-    path : str or Path
-        Study file or OpenFAST primary file.
-
-    Returns
-    -------
-    Model
-        At the wind speeds of the turbine in operation and of the linearisations.
+    """Read a study or deck, and assemble it at its load cases and at all its linearisations.
 
     Raises
     ------
     FowtioError
         For input that cannot be used.
     """
-    case = load(path)
-    if not case.states and not case.linearisations:
-        return build(case)
-    speeds = {state.wind_speed for state in case.states if state.parked is None} or {0.0}
-    speeds |= {entry.wind_speed for entry in case.linearisations}
-    return build(case, speeds=sorted(speeds))
+    study = load(path)
+    assembly = build(study)
+    used = {case.wind_speed for case in assembly.cases if case.parked is None}
+    unused = [steady_case(e.wind_speed) for e in study.linearisations if e.wind_speed not in used]
+    return replace(assembly.with_cases([*assembly.cases, *unused]), cases=assembly.cases)

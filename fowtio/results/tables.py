@@ -6,8 +6,8 @@ from collections.abc import Sequence
 
 import numpy as np
 
-from fowtio.analysis.analyse import StateLoads
 from fowtio.analysis.assembly import Assembly, OperatingPoint
+from fowtio.analysis.results import LoadCaseResult
 from fowtio.report.quantities import (
     EQUIVALENT_RANGES,
     LOAD_UNITS,
@@ -73,23 +73,23 @@ _CONTRIBUTIONS = (  # entries of matrices and forces that the table shows, with 
 )
 
 
-def has_wind(item: StateLoads) -> bool:
+def has_wind(item: LoadCaseResult) -> bool:
     """Tell whether turbulence drives a state.
 
     Parameters
     ----------
-    item : StateLoads
+    item : LoadCaseResult
         Results of one state.
     """
     return bool(np.any(item.response.excitation.wind_spectrum))
 
 
-def main_headings(item: StateLoads) -> list[int]:
+def main_headings(item: LoadCaseResult) -> list[int]:
     """Return the indices of the headings with the most wave energy, several if they are equal.
 
     Parameters
     ----------
-    item : StateLoads
+    item : LoadCaseResult
         Results of one state.
     """
     energy = item.response.excitation.wave_spectrum.max(axis=1)
@@ -97,14 +97,14 @@ def main_headings(item: StateLoads) -> list[int]:
     return [int(k) for k in largest]
 
 
-def split_spectra(item: StateLoads) -> tuple[np.ndarray, np.ndarray]:
+def split_spectra(item: LoadCaseResult) -> tuple[np.ndarray, np.ndarray]:
     """Return the parts of the response spectra that waves and wind cause.
 
     The weight of turning blades counts with the wind.
 
     Parameters
     ----------
-    item : StateLoads
+    item : LoadCaseResult
         Results of one state.
 
     Returns
@@ -180,12 +180,12 @@ def conditions(model: Assembly) -> Table:
     )
 
 
-def summary(loads: Sequence[StateLoads]) -> Table:
+def summary(loads: Sequence[LoadCaseResult]) -> Table:
     """Return main motions, tower-base moment and largest tension of every state.
 
     Parameters
     ----------
-    loads : sequence of StateLoads
+    loads : sequence of LoadCaseResult
         Results of its states.
     """
     figures = [_key_figures(item) for item in loads]
@@ -198,7 +198,7 @@ def summary(loads: Sequence[StateLoads]) -> Table:
     )
 
 
-def _key_figures(item: StateLoads) -> dict[str, float]:
+def _key_figures(item: LoadCaseResult) -> dict[str, float]:
     """Return one row of `summary` by column heading, in engineering units."""
     out = {}
     for name, figure in (
@@ -303,12 +303,12 @@ def published_periods(model: Assembly) -> Table | None:
     )
 
 
-def damping_with_drag(loads: Sequence[StateLoads]) -> Table:
+def damping_with_drag(loads: Sequence[LoadCaseResult]) -> Table:
     """Return the damping ratios of the natural modes with the drag linearised for each state.
 
     Parameters
     ----------
-    loads : sequence of StateLoads
+    loads : sequence of LoadCaseResult
         Results of its states.
     """
     names = tuple(dict.fromkeys(n for item in loads for n in item.point.modes.names))
@@ -348,7 +348,7 @@ def mean_offsets(model: Assembly) -> Table:
     )
 
 
-def rotor_operation(loads: Sequence[StateLoads]) -> Table | None:
+def rotor_operation(loads: Sequence[LoadCaseResult]) -> Table | None:
     """Return speed, pitch, torque, power and thrust of a rotor with its controller at work.
 
     Returns
@@ -377,14 +377,14 @@ def rotor_operation(loads: Sequence[StateLoads]) -> Table | None:
     )
 
 
-def mooring_tensions(model: Assembly, loads: Sequence[StateLoads]) -> Table | None:
+def mooring_tensions(model: Assembly, loads: Sequence[LoadCaseResult]) -> Table | None:
     """Return the statistics of the mooring tensions; None without moorings.
 
     Parameters
     ----------
     model : Assembly
         Model of the study.
-    loads : sequence of StateLoads
+    loads : sequence of LoadCaseResult
         Results of its states.
     """
     system = model.deck.mooring
@@ -465,12 +465,12 @@ def mooring_lines(model: Assembly) -> Table | None:
     )
 
 
-def state_statistics(item: StateLoads) -> Table:
+def state_statistics(item: LoadCaseResult) -> Table:
     """Return the statistics of every channel, in turbulence also by cause.
 
     Parameters
     ----------
-    item : StateLoads
+    item : LoadCaseResult
         Results of one state.
     """
     figures, omega = item.statistics, item.response.excitation.omega
@@ -602,7 +602,7 @@ def _moorings(model: Assembly) -> list[str]:
     return ["Mooring lines move about the catenaries at the mean offset; their drag is linearised."]
 
 
-def _extremes(item: StateLoads) -> str:
+def _extremes(item: LoadCaseResult) -> str:
     duration, thrust = item.statistics.duration, "" if item.rotor is None else ", simulated thrust"
     return (
         f"Expected maximum and minimum in {duration:g} s (Davenport 1964), with skewness and"

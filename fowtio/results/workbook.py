@@ -8,8 +8,8 @@ import numpy as np
 
 from fowtio import __version__
 from fowtio.alerts import Alert
-from fowtio.analysis.analyse import StateLoads
 from fowtio.analysis.assembly import Assembly
+from fowtio.analysis.results import LoadCaseResult
 from fowtio.report.quantities import display_unit, squared
 from fowtio.report.table import Table, columns, joined
 from fowtio.report.workbook import Numbers
@@ -20,7 +20,7 @@ from fowtio.results.tables import has_wind, main_headings, split_spectra, state_
 
 
 def sheets(
-    model: Assembly, loads: Sequence[StateLoads], alerts: Sequence[Alert] = ()
+    model: Assembly, loads: Sequence[LoadCaseResult], alerts: Sequence[Alert] = ()
 ) -> list[tuple[str, Sequence[Table] | Numbers]]:
     """Return the sheets of the workbook of a study.
 
@@ -28,7 +28,7 @@ def sheets(
     ----------
     model : Assembly
         Model of the study.
-    loads : sequence of StateLoads
+    loads : sequence of LoadCaseResult
         Results of its states.
     alerts : sequence of Alert
         Of the model and its results.
@@ -46,7 +46,9 @@ def sheets(
     return [*_first_sheets(model, loads), *numbers, *_last_sheets(model, loads, alerts)]
 
 
-def _first_sheets(model: Assembly, loads: Sequence[StateLoads]) -> list[tuple[str, list[Table]]]:
+def _first_sheets(
+    model: Assembly, loads: Sequence[LoadCaseResult]
+) -> list[tuple[str, list[Table]]]:
     """Return the sheets before the plain numbers."""
     by_state = [(item.state.name, tables.state_statistics(item)) for item in loads]
     sheets = {
@@ -64,7 +66,7 @@ def _first_sheets(model: Assembly, loads: Sequence[StateLoads]) -> list[tuple[st
 
 
 def _last_sheets(
-    model: Assembly, loads: Sequence[StateLoads], alerts: Sequence[Alert] = ()
+    model: Assembly, loads: Sequence[LoadCaseResult], alerts: Sequence[Alert] = ()
 ) -> list[tuple[str, list[Table]]]:
     """Return the sheets after the plain numbers."""
     sheets = [("Matrices", [table for p in model.points for table in tables.matrices(p)])]
@@ -79,7 +81,7 @@ def _last_sheets(
     return [*sheets, ("Notes", [_notes(model, loads, alerts)])]
 
 
-def _rao(item: StateLoads) -> Numbers:
+def _rao(item: LoadCaseResult) -> Numbers:
     """Return magnitudes and phases of all channels per wave amplitude and per wind speed."""
     channels, drive = item.channels, item.response.excitation
     main = main_headings(item)
@@ -98,7 +100,7 @@ def _rao(item: StateLoads) -> Numbers:
     return Numbers(headings=headings, values=np.stack(values, axis=1), formats=formats)
 
 
-def _spectra(item: StateLoads) -> Numbers:
+def _spectra(item: LoadCaseResult) -> Numbers:
     """Return the spectra of waves, wind and all channels, and the part of each that wind causes."""
     drive, channels = item.response.excitation, item.channels
     per_hertz = 2 * np.pi
@@ -118,7 +120,7 @@ def _spectra(item: StateLoads) -> Numbers:
     return Numbers(headings=headings, values=np.stack(values, axis=1), formats=formats)
 
 
-def _notes(model: Assembly, loads: Sequence[StateLoads], alerts: Sequence[Alert] = ()) -> Table:
+def _notes(model: Assembly, loads: Sequence[LoadCaseResult], alerts: Sequence[Alert] = ()) -> Table:
     """Return origin, states, assumptions and conventions."""
     rows = [
         ("Study", f"{model.case.path.name}: {model.case.title}"),

@@ -11,7 +11,7 @@ import pandas as pd
 import xarray as xr
 
 from fowtio.alerts import INFO
-from fowtio.analysis.analyse import StateLoads
+from fowtio.analysis.results import LoadCaseResult
 from fowtio.atomic import atomic_file
 from fowtio.errors import CheckError, ModelError
 from fowtio.results.study_results import run_study
@@ -33,7 +33,7 @@ class CaseScore:
 
     Attributes
     ----------
-    loads : StateLoads or None
+    loads : LoadCaseResult or None
         None when `run` gives no result; all channels are then missing.
     alerts : tuple of str
         Warnings and errors of `run`.
@@ -44,7 +44,7 @@ class CaseScore:
     name: str
     state: LoadCase
     reference: xr.Dataset
-    loads: StateLoads | None
+    loads: LoadCaseResult | None
     alerts: tuple[str, ...]
     channels: pd.DataFrame
 
@@ -165,7 +165,7 @@ def changes(baseline: pd.DataFrame, scores: pd.DataFrame) -> list[str]:
     ]
 
 
-def _predicted(loads: StateLoads | None) -> pd.DataFrame:
+def _predicted(loads: LoadCaseResult | None) -> pd.DataFrame:
     if loads is None:
         return pd.DataFrame(columns=list(STATISTICS), dtype=float)
     s = loads.statistics

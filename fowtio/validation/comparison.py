@@ -10,7 +10,7 @@ from typing import Any
 import numpy as np
 from scipy.stats import kurtosis
 
-from fowtio.analysis.analyse import solve_states, state_wind
+from fowtio.analysis.analyse import solve_cases, state_wind
 from fowtio.analysis.assembly import Assembly
 from fowtio.analysis.turbine.blade_root import BLADE_ROOT
 from fowtio.deck.deck import Deck
@@ -276,7 +276,7 @@ def _compare_short(
     model: Assembly, state: LoadCase, reference: Reference, records: Records, slowest: float
 ) -> Validation:
     """Compare the means of records too short for spectra, and judge nothing."""
-    (solved,) = solve_states(model, [state])
+    (solved,) = solve_cases(model, [state])
     finding = Finding(ERROR, "record length", too_short(records.duration, slowest))
     return _compare_means(
         about_mean(solved.point.all_outputs, solved.response),

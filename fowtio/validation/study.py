@@ -6,6 +6,7 @@ from dataclasses import dataclass
 
 from fowtio.alerts import Alert, concerning, require_plausible
 from fowtio.analysis.assembly import Assembly, build
+from fowtio.checks import assembly_alerts
 from fowtio.errors import CaseError, Problem
 from fowtio.report.table import Table
 from fowtio.study.case import Study
@@ -48,7 +49,7 @@ class StudyValidation:
     @property
     def alerts(self) -> tuple[Alert, ...]:
         """Warnings about the model in the compared load cases."""
-        return concerning(self.model.alerts, (c.state for c in self.comparisons))
+        return concerning(assembly_alerts(self.model), (c.state for c in self.comparisons))
 
     @property
     def choice_tables(self) -> tuple[Table, ...]:
@@ -77,7 +78,7 @@ def validate_study(
         text = "the study names no reference time series (table NRef)"
         raise CaseError([Problem(text, case.path)])
     model = build(case)
-    require_plausible(model.alerts)
+    require_plausible(assembly_alerts(model))
     comparisons = tuple(
         validate(model, reference, quadratic_drag=quadratic_drag) for reference in case.references
     )

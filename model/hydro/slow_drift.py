@@ -28,22 +28,24 @@ _LEAST_ENERGY = 1e-3  # of all waves; headings with less have no slow drift
 def with_wave_drift(
     spectra: Excitation, drift: QTF, seas: SeaState | Sequence[SeaState]
 ) -> Excitation:
-    """Return the spectra of one state with the second-order forces of its seas.
+    """Return the spectra of one load case with the second-order forces of its seas."""
+    return with_drift_of(spectra, drift, waves_on_grid(drift, seas, spectra.heading))
 
-    A sea that is narrower than a step of the grid stands for a regular wave, which has no groups:
-    its drift is constant.
-    """
+
+def waves_on_grid(
+    drift: QTF, seas: SeaState | Sequence[SeaState], headings: np.ndarray
+) -> np.ndarray:
+    """Return the wave spectra (m, k) [m²/(rad/s)], averaged over each step of a QTF's grid."""
     inside = ((np.arange(_PARTS) + 0.5) / _PARTS - 0.5) * drift.step
-    fine = (drift.grid[:, None] + inside).ravel()
-    waves = directional_spectrum(seas, fine, spectra.heading)
-    waves = waves.reshape(len(waves), -1, _PARTS).mean(axis=-1)
-    found = with_drift_of(spectra, drift, waves)
-    regular = np.count_nonzero(waves.sum(axis=0)) <= 2 and not drift.sums
-    return replace(found, added_force=None, drifting_sea=None) if regular else found
+    waves = directional_spectrum(seas, (drift.grid[:, None] + inside).ravel(), headings)
+    return waves.reshape(len(waves), -1, _PARTS).mean(axis=-1)
 
 
 def with_drift_of(spectra: Excitation, drift: QTF, waves: np.ndarray) -> Excitation:
     """Return spectra of one state or of many with the second-order forces of their waves.
+
+    A sea that is narrower than a step of the grid stands for a regular wave, which has no groups:
+    its drift is constant.
 
     Parameters
     ----------
@@ -66,6 +68,8 @@ def with_drift_of(spectra: Excitation, drift: QTF, waves: np.ndarray) -> Excitat
         before = spectra.added_force
         both = force if force is None or before is None else force + before
         return replace(spectra, added_force=before if both is None else both)
+    if np.all(np.count_nonzero(waves.sum(axis=-2), axis=-1) <= 2):
+        force = None
     sea = None if force is None else DriftingSea(drift=drift, waves=waves)
     return replace(spectra, mean_force=mean, added_force=force, drifting_sea=sea)
 
@@ -83,6 +87,8 @@ def _force_spectra(
         omega <= min(drift.band[1], at_pairs[-1])
     )
     out = np.zeros((*waves.shape[:-2], len(omega), 6, 6), dtype=complex)
+    variance = waves.sum(axis=-1, keepdims=True)
+    waves = waves * (variance > _LEAST_ENERGY * variance.sum(axis=-2, keepdims=True))
     for heading, pairs in _pairs(headings, waves).items():
         kernel = drift.kernel(heading)
         d = len(kernel.dofs)
@@ -104,8 +110,7 @@ def _force_spectra(
 
 def _pairs(headings: np.ndarray, waves: np.ndarray) -> dict[float, list[tuple[int, int]]]:
     """Return the pairs of wave directions by the direction between them."""
-    energy = waves.sum(axis=-1).reshape(-1, len(headings)).max(axis=0)
-    kept = np.flatnonzero(energy > _LEAST_ENERGY * energy.sum())
+    kept = np.flatnonzero(waves.any(axis=-1).reshape(-1, len(headings)).any(axis=0))
     out = defaultdict(list)
     for a in kept:
         for b in kept:

@@ -10,8 +10,9 @@ import numpy as np
 import pytest
 
 import fowtio
+from fowtio.analysis.assembly import build
 from fowtio.analysis.validity import REMEDIES
-from fowtio.checks import all_alerts
+from fowtio.checks import all_alerts, assembly_alerts
 from fowtio.checks.registry import CHECKS, run_checks
 from fowtio.deck.deck import read_deck
 from fowtio.errors import CheckError
@@ -58,16 +59,16 @@ def test_unstable_models_are_not_exported(trial, tmp_path):
     hydrodyn = study.parent / "input" / "HydroDyn.dat"
     replaced(hydrodyn, "0  0  0  0  0  0   AddBLin", "-4e5 0 0 0 0 0   AddBLin")
     with pytest.raises(CheckError, match="Surge"):
-        fowtio.export_fmu(fowtio.build(fowtio.load(study)), tmp_path / "a.fmu")
+        fowtio.export_fmu(build(fowtio.load(study)), tmp_path / "a.fmu")
 
 
 def test_a_missing_azimuth(trial):
     row = '11 "linearisation/turbine/U11/m.*.lin" "linearisation/turbine/U11/turbine.fst" auto'
     study = trial(rows=[row], copy=["turbine"], wind=11.0)
-    model = fowtio.build(fowtio.load(study))
-    assert "azimuths" not in {a.code for a in model.alerts}
+    model = build(fowtio.load(study))
+    assert "azimuths" not in {a.code for a in assembly_alerts(model)}
     next(study.parent.glob("linearisation/turbine/U11/m.3.lin")).unlink()
-    assert "azimuths" in {a.code for a in fowtio.build(fowtio.load(study)).alerts}
+    assert "azimuths" in {a.code for a in assembly_alerts(build(fowtio.load(study)))}
 
 
 @pytest.mark.parametrize(
@@ -103,7 +104,7 @@ def test_every_code_is_documented(oc4_folder):
 
 
 def test_the_box_of_the_report_is_escaped(oc4):
-    assert "<script>" not in alerts_html(oc4.alerts)
+    assert "<script>" not in alerts_html(assembly_alerts(oc4))
     assert alerts_html(()) == ""
 
 
@@ -142,5 +143,5 @@ def test_moorings_of_another_depth(trial):
         text, count = re.subn(rf"(?m)^\s*\S+(\s+{name}\s)", rf"{value}\1", text)
         assert count == 1, name
     fst.write_text(text)
-    (alert,) = (a for a in fowtio.build(fowtio.load(study)).alerts if a.code == "mooring_depth")
+    (alert,) = (a for a in assembly_alerts(build(fowtio.load(study))) if a.code == "mooring_depth")
     assert "200 m of water, the hull in 210 m" in alert.message

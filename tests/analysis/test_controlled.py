@@ -7,11 +7,12 @@ import numpy as np
 import pytest
 
 import fowtio
-from fowtio.analysis.analyse import channel_loads, solve_states, state_spectra
-from fowtio.analysis.build import build
+from fowtio.analysis.analyse import solve_cases, state_spectra
+from fowtio.analysis.assembly import build
+from fowtio.analysis.build import build as build_model
 from fowtio.analysis.turbine.linearised import linearised_rotor
 from fowtio.analysis.turbine.read import with_turbine
-from fowtio.checks import loads_alerts, results
+from fowtio.checks import assembly_alerts, loads_alerts, results
 from fowtio.deck.deck import read_deck
 from fowtio.deck.servodyn import VariableSpeed
 from fowtio.study.rotor import RotorEntry
@@ -25,13 +26,13 @@ from model.system.response import solve
 
 @pytest.fixture(scope="module")
 def operating(oc4_folder):
-    return fowtio.build(fowtio.load(oc4_folder / "oc4_operating.fowt"))
+    return build(fowtio.load(oc4_folder / "oc4_operating.fowt"))
 
 
 @pytest.fixture(scope="module")
 def recorded(oc4_folder):
     """The turbine of OpenFAST's records, which have no drag of the tower."""
-    return fowtio.build(fowtio.load(oc4_folder / "oc4_records.fowt"))
+    return build(fowtio.load(oc4_folder / "oc4_records.fowt"))
 
 
 def test_rotor_that_follows_the_wind_at_once_is_a_damper(operating):
@@ -65,7 +66,7 @@ def test_rotor_that_follows_the_wind_at_once_is_a_damper(operating):
 
 def test_deck_alone_runs_with_its_controller(operating):
     """Below rated wind the torque follows the wind, above it pitch holds speed and power."""
-    loads = {item.state.name: item for item in channel_loads(solve_states(operating))}
+    loads = {item.state.name: item for item in solve_cases(operating).loads}
     low, high = (loads[name].rotor for name in ("op08", "op18"))
     speed, pitch, power = (
         ROTOR_SIGNALS.index(name) for name in ("rotor_speed", "blade_pitch", "generator_power")
@@ -86,7 +87,7 @@ def test_thrust_makes_pitch_skewed(recorded):
     """
     skewness = {
         item.state.name: item.statistics.skewness[item.channels.index("PtfmPitch")]
-        for item in channel_loads(solve_states(recorded))
+        for item in solve_cases(recorded).loads
     }
     assert skewness["op08"] == pytest.approx(0.31, abs=0.08)
     assert skewness["op12"] == pytest.approx(-0.20, abs=0.08)
@@ -139,9 +140,9 @@ def test_linearisations_with_a_free_generator_run_with_the_controller(recorded, 
     of the tower.
     """
     state = recorded.states[1]
-    model = fowtio.build(linearised, states=[state])
+    model = build(linearised, states=[state])
     assert "3 linearisations" in model.points[0].controlled.note
-    ours, theirs = (channel_loads(solve_states(m, [state]))[0] for m in (model, recorded))
+    ours, theirs = (solve_cases(m, [state])[0] for m in (model, recorded))
     # the blade-element model is within 1.3 % of OpenFAST
     assert ours.statistics.std == pytest.approx(theirs.statistics.std, rel=0.02)
     assert ours.rotor.std == pytest.approx(theirs.rotor.std, rel=0.02)
@@ -151,7 +152,7 @@ def test_still_water_and_steady_wind_move_nothing(oc4_folder):
     """A deck without waves and turbulence has a mean position and no response."""
     case = fowtio.load(oc4_folder / "oc4_operating.fowt")
     calm = replace(case.states[0], turbulence=None, sea=SeaState(kind="still"))
-    loads = fowtio.channel_loads(fowtio.solve(fowtio.build(replace(case, states=(calm,)))))
+    loads = solve_cases(build(replace(case, states=(calm,)))).loads
     assert np.allclose(loads[0].statistics.std, 0.0)
 
 
@@ -169,8 +170,8 @@ def test_surge_that_the_controller_drives_is_no_fault_of_the_study(oc4_folder):
     """Near rated wind speed thrust falls as the wind rises; drag in the states holds the
     floater.
     """
-    model = fowtio.build(fowtio.load(oc4_folder / "oc4_operating.fowt"), speeds=[11.5])
-    (alert,) = [a for a in model.alerts if a.code == "damping"]
+    model = build(fowtio.load(oc4_folder / "oc4_operating.fowt"), speeds=[11.5])
+    (alert,) = [a for a in assembly_alerts(model) if a.code == "damping"]
     assert alert.severity == "info"
     assert "the controller drives it" in alert.message
 
@@ -189,7 +190,7 @@ def test_simple_variable_speed_control_runs_on_its_torque_curve(oc4_folder):
     study = fowtio.load(deck.path)
     table = RotorEntry(path=oc4_folder / "input" / "rotor.txt", rated_power=5e6, rated_speed=1.267)
     model, _ = with_turbine(
-        build(study), replace(study, rotor=table), replace(deck, servodyn=simple)
+        build_model(study), replace(study, rotor=table), replace(deck, servodyn=simple)
     )
     rotor = model.turbines[0].rotor(model)
     speed, pitch, torque = settle(rotor, 8.0, 0.2)[1][:3, 0]
@@ -201,7 +202,7 @@ def test_simple_variable_speed_control_runs_on_its_torque_curve(oc4_folder):
 def test_overspeed_and_small_negative_damping(operating, monkeypatch):
     """Beyond the controller's own shutdown speed, and by the margin of the damping."""
     state = next(s for s in operating.states if s.name == "op18")
-    loads = fowtio.channel_loads(fowtio.solve(operating, [state]))
+    loads = solve_cases(operating, [state]).loads
     discon = operating.deck.servodyn.discon
     top = float(np.max(loads[0].rotor.highest[..., 0]))
     for ratio, limit, found in ((-0.002, 1.01, {}), (-0.01, 0.99, {"overspeed": "warning"})):

@@ -8,7 +8,7 @@ from dataclasses import replace
 import numpy as np
 import pytest
 
-import fowtio
+from fowtio.analysis.analyse import solve_cases
 from fowtio.fmu.linear_model import linearise
 from fowtio.formats.openfast.linearisation import read_linearisation
 from model.conventions import PLATFORM_DOFS
@@ -89,7 +89,7 @@ def test_direct_route_is_the_assembled_model(still, full):
     record, shift, worst = full
     state = next(s for s in still.states if s.wind_speed == 0 and s.sea.kind == "white_noise")
     calm = replace(state, sea=replace(state.sea, significant_height=0.1))  # linear moorings
-    item = fowtio.solve(still, [calm])[0]
+    item = solve_cases(still, [calm])[0]
     channels = channel_response(item.point.outputs, item.response)
     omega = item.response.excitation.omega
     away = np.abs(np.log(omega[:, None] / item.point.modes.frequency_infinite)).min(axis=1) > 0.08

@@ -7,6 +7,8 @@ from dataclasses import replace
 import pytest
 
 import fowtio
+from fowtio.analysis.analyse import solve_cases
+from fowtio.analysis.assembly import build
 from fowtio.deck.aerodyn import read_aerodynamics
 from fowtio.deck.blade import flap_mode
 from fowtio.deck.deck import read_deck
@@ -29,12 +31,12 @@ def case(oc4_folder):
 
 @pytest.fixture(scope="module")
 def flexible(case):
-    return fowtio.build(case)
+    return build(case)
 
 
 @pytest.fixture(scope="module")
 def results(flexible):
-    return fowtio.channel_loads(fowtio.solve(flexible))
+    return solve_cases(flexible).loads
 
 
 @pytest.fixture(scope="module")
@@ -60,11 +62,7 @@ def test_whirling_modes_of_a_real_linearisation_lie_two_rotor_speeds_apart(compa
 def test_condensed_model_is_that_of_a_study_with_seven_dofs(case, comparison):
     assert len(comparison.condensed) == 10
     seven = replace(case, dofs=(*PLATFORM_DOFS, "tower_fa1"))
-    own = next(
-        i
-        for i in fowtio.channel_loads(fowtio.solve(fowtio.build(seven)))
-        if i.state.name == comparison.state
-    )
+    own = next(i for i in solve_cases(build(seven)).loads if i.state.name == comparison.state)
     for name, channel in comparison.channels.items():
         # the two studies have frequency grids of their own, 400 points that integrate to 0.5 %
         std = own.statistics.std[own.channels.index(name)]

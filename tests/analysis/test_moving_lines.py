@@ -7,7 +7,8 @@ import numpy as np
 import pytest
 
 import fowtio
-from fowtio.analysis.analyse import channel_loads, solve_states, state_spectra
+from fowtio.analysis.analyse import solve_cases, state_spectra
+from fowtio.analysis.assembly import build
 from fowtio.resources import case_folder
 from fowtio.results import tables
 from model.frequencies import integration_weights
@@ -24,12 +25,12 @@ NAMES = {f"T[{k}]": f"FAIRTEN{k}" for k in (1, 2)} | {f"T_a[{k}]": f"ANCHTEN{k}"
 @pytest.fixture(scope="module")
 def storm():
     """Return the model, the record of an hour, and the loads of the storm in waves as high."""
-    model = fowtio.build(fowtio.load(STUDY))
+    model = build(fowtio.load(STUDY))
     record = fowtio.read_timeseries(STUDY.parent / "reference" / "storm_moordyn.outb")
     state = model.states[0]
     height = 4 * record.channel("Wave1Elev").std()
     state = replace(state, sea=replace(state.sea, significant_height=height))
-    (loads,) = channel_loads(solve_states(model, [state]))
+    (loads,) = solve_cases(model, [state]).loads
     return model, loads, record
 
 
@@ -90,8 +91,8 @@ def test_lines_follow_the_mean_drift(storm):
 def test_the_study_switches_the_lines(storm):
     model, loads, _ = storm
     options = replace(model.case.options, line_dynamics="quasi_static")
-    still = fowtio.build(replace(model.case, options=options))
-    (slow,) = fowtio.channel_loads(fowtio.solve(still))
+    still = build(replace(model.case, options=options))
+    (slow,) = solve_cases(still).loads
     upwind = loads.channels.index("T[2]")
     assert slow.statistics.std[upwind] < 0.6 * loads.statistics.std[upwind]
     assert slow.response.lines is None

@@ -9,7 +9,7 @@ import pytest
 from scipy.integrate import trapezoid
 
 import fowtio
-from fowtio.analysis.analyse import channel_loads, solve_states
+from fowtio.analysis.analyse import solve_cases
 from fowtio.analysis.assembly import build
 from fowtio.formats.openfast.linearisation import read_linearisation
 from fowtio.study.load_cases import LoadCase
@@ -184,7 +184,7 @@ def test_study_without_linearisations_gives_the_same_motions(oc4, oc4_loads):
     follow each model's modes.
     """
     model = build(replace(oc4.case, linearisations=(), states=oc4.states[:1]))
-    item = channel_loads(solve_states(model))[0]
+    item = solve_cases(model)[0]
     a, b = item.statistics.std, oc4_loads["white_noise"].statistics.std
     for name in (
         "PtfmSurge",
@@ -364,7 +364,7 @@ def in_white_noise(oc4, dofs=None, **options):
         states=oc4.states[:1],
         options=replace(oc4.case.options, **options),
     )
-    return channel_loads(solve_states(build(case)))[0]
+    return solve_cases(build(case))[0]
 
 
 def test_six_and_seven_degrees_of_freedom(oc4_folder, oc4, tmp_path):
@@ -381,7 +381,7 @@ def test_six_and_seven_degrees_of_freedom(oc4_folder, oc4, tmp_path):
     (tmp_path / "six.fowt").write_text(text)
     case = fowtio.load(tmp_path / "six.fowt")
     model = build(replace(case, states=case.states[:1]))
-    six, seven = channel_loads(solve_states(model))[0], in_white_noise(oc4)
+    six, seven = solve_cases(model)[0], in_white_noise(oc4)
     assert len(model.points[0].modes.names) == 6
     assert "TTDspFA" not in six.channels.names
     for name in ("PtfmSurge", "PtfmHeave"):
@@ -398,7 +398,7 @@ def test_a_very_stiff_tower_is_rigid(oc4):
     six.
     """
     deck_only = replace(oc4.case, linearisations=(), states=oc4.states[:1])
-    six = channel_loads(solve_states(build(replace(deck_only, dofs=deck_only.dofs[:6]))))[0]
+    six = solve_cases(build(replace(deck_only, dofs=deck_only.dofs[:6])))[0]
     model = build(deck_only)
     point = model.points[0]
     stiff = [
@@ -410,7 +410,7 @@ def test_a_very_stiff_tower_is_rigid(oc4):
     system = replace(point.system, parts=tuple(stiff))
     mean = replace(point.mean, stiffness=point.mean.stiffness + np.diag([0.0] * 6 + [1e12]))
     model = replace(model, points=(replace(point, system=system, mean=mean),))
-    seven = channel_loads(solve_states(model))[0]
+    seven = solve_cases(model)[0]
     for name in ("PtfmSurge", "PtfmHeave", "PtfmPitch"):
         # the two frequency grids differ about their modes
         assert seven.statistics.std[seven.channels.index(name)] == pytest.approx(
@@ -440,7 +440,7 @@ def test_a_few_degrees_of_freedom_by_name(oc4):
 def test_grid_converges(oc4, oc4_loads):
     """400 frequencies against 3000: every channel that moves within 0.5 % in all states."""
     fine = build(replace(oc4.case, settings=replace(oc4.case.settings, frequency_count=3000)))
-    for item in channel_loads(solve_states(fine)):
+    for item in solve_cases(fine).loads:
         coarse = oc4_loads[item.state.name].statistics.std
         moving = (
             item.statistics.std
@@ -503,7 +503,7 @@ def state(heading, **sea):
 @pytest.fixture(scope="module")
 def at_headings(oc4):
     model = build(replace(oc4.case, linearisations=(), states=(state(0.0),)))
-    return {h: channel_loads(solve_states(model, [state(h)]))[0] for h in (0.0, 45.0, -45.0, 120.0)}
+    return {h: solve_cases(model, [state(h)])[0] for h in (0.0, 45.0, -45.0, 120.0)}
 
 
 def test_mirrored_headings(at_headings):
@@ -573,4 +573,4 @@ def test_a_deck_alone_is_a_study(oc4_folder):
     assert entry.sea.significant_height == pytest.approx(2.0)
     assert entry.sea.peak_period == pytest.approx(10.0)
     assert model.points[0].system.dofs[-1] == "tower_fa1"
-    assert channel_loads(solve_states(model))[0].statistics.std[0] > 0
+    assert solve_cases(model)[0].statistics.std[0] > 0

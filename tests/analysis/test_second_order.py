@@ -11,8 +11,10 @@ sys.path.insert(0, str(Path(__file__).parents[1] / "formats"))
 import openfast_samples as samples
 
 import fowtio
-from fowtio.analysis.analyse import channel_loads, solve_states
+from fowtio.analysis.analyse import solve_cases
+from fowtio.analysis.assembly import build
 from fowtio.analysis.member_qtf import write_member_drift
+from fowtio.checks import assembly_alerts
 from fowtio.formats.hydro.wamit_qtf import write_wamit_drift
 from model.dynamics.excitation import input_spectra
 from model.environment.sea import SeaState, moments, wave_spectrum
@@ -53,8 +55,8 @@ def folder(tmp_path_factory):
 def solved(folder, use="full", heading=0.0, lines="deck"):
     path = folder / f"{use}_{heading:g}_{lines}.fowt"
     path.write_text(STUDY.format(use=use, heading=heading, lines=lines))
-    model = fowtio.build(fowtio.load(path))
-    return model, channel_loads(solve_states(model))[0]
+    model = build(fowtio.load(path))
+    return model, solve_cases(model)[0]
 
 
 def test_drift_moves_the_mean_and_adds_slow_surge(folder):
@@ -109,7 +111,7 @@ def test_forces_of_members_for_a_file_that_is_missing(folder):
     samples.set_value(folder / "HydroDyn.dat", "NewmanApp", "0")
     samples.set_value(folder / "HydroDyn.dat", "DiffQTF", "12")
     model, estimated = solved(folder)
-    assert "estimated from the members of the hull" in " ".join(map(str, model.alerts))
+    assert "estimated from the members of the hull" in " ".join(map(str, assembly_alerts(model)))
     write_member_drift(model.drift, model.hydro, folder / "hydro" / "oc4.12d")
     model, read = solved(folder)
     assert model.drift.source == "oc4.12d, full difference-frequency transfer functions"
@@ -125,7 +127,7 @@ def test_tensions_of_a_floater_that_is_pushed_aside(study, error):
     OC4's stiffness in surge grows by 3 % on the way.
     """
     validation = Path(__file__).parents[2] / "validation"
-    model = fowtio.build(fowtio.load(validation / f"{study}.fowt"), speeds=[0.0])
+    model = build(fowtio.load(validation / f"{study}.fowt"), speeds=[0.0])
     point, system = model.points[0], model.points[0].system
     push = np.zeros(len(system.dofs))
     push[0] = 2 * point.mean.stiffness[0, 0]

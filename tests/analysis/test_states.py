@@ -6,7 +6,8 @@ import numpy as np
 import pytest
 
 import fowtio
-from fowtio.analysis.analyse import state_wind
+from fowtio.analysis.analyse import solve_cases, state_wind
+from fowtio.analysis.assembly import build
 from fowtio.errors import CaseError
 from model.environment.sea import SeaState, wave_spectrum
 from model.environment.wind import standard_deviation
@@ -20,9 +21,7 @@ def rewrite(study, old, new):
 
 def test_a_spectrum_from_a_file_is_that_sea(trial):
     study = trial(height=2.0)
-    expected = fowtio.channel_loads(fowtio.solve(fowtio.build(fowtio.load(study))))[
-        0
-    ].statistics.std
+    expected = solve_cases(build(fowtio.load(study))).loads[0].statistics.std
     hertz = np.linspace(0.02, 0.9, 3000)
     density = (
         wave_spectrum(
@@ -37,9 +36,9 @@ def test_a_spectrum_from_a_file_is_that_sea(trial):
         + "\n".join(f"{f:.8g},{s:.8g}" for f, s in zip(hertz, density, strict=True))
     )
     rewrite(study, "jonswap      2.0       10.0  3.3", '"buoy.csv"   -         -     -')
-    model = fowtio.build(fowtio.load(study))
+    model = build(fowtio.load(study))
     assert model.states[0].sea.kind == "table"
-    found = fowtio.channel_loads(fowtio.solve(model))[0].statistics.std
+    found = solve_cases(model)[0].statistics.std
     np.testing.assert_allclose(
         found, expected, rtol=0.01, atol=1e-6 * expected.max()
     )  # cut at 0.02 and 0.9 Hz, drag to 1e-3
@@ -69,7 +68,7 @@ def test_extreme_turbulence(oc4_folder, tmp_path):
     old = "operating     11.0       B           jonswap"
     assert old in text
     (tmp_path / "x.fowt").write_text(text.replace(old, old.replace("B    ", "ETM-B")))
-    model = fowtio.build(fowtio.load(tmp_path / "x.fowt"), speeds=[11.0])
+    model = build(fowtio.load(tmp_path / "x.fowt"), speeds=[11.0])
     state = next(s for s in model.states if s.name == "operating")
     assert state.turbulence == "ETM-B"
     wind = state_wind(model, state)

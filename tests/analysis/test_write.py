@@ -22,6 +22,8 @@ from hypothesis import strategies as st
 from PIL import Image
 
 import fowtio
+from fowtio.analysis.analyse import solve_cases
+from fowtio.analysis.assembly import build
 from fowtio.report.chart import COLOURS
 from fowtio.report.netcdf import write_netcdf
 from fowtio.report.provenance import input_table, sha256
@@ -290,7 +292,7 @@ class TestNetcdf:
                 sea=dataclasses.replace(spread, spreading=None),
             ),
         ]
-        found = fowtio.channel_loads(fowtio.solve(oc4, states))
+        found = solve_cases(oc4, states).loads
         write_netcdf(tmp_path / "a.nc", variables(oc4, found), attributes(oc4, found))
         data = xr.load_dataset(tmp_path / "a.nc")
         several = len(found[0].response.excitation.heading)
@@ -520,10 +522,8 @@ class TestReport:
         free = re.sub(r"^(\s*)1(\s+CompMooring)", r"\g<1>0\2", text, flags=re.MULTILINE)
         assert free != text
         deck.write_text(free)
-        model = fowtio.build(fowtio.load(deck))
-        written = write_results(
-            model, fowtio.channel_loads(fowtio.solve(model)), tmp_path / "out", figures=False
-        )
+        model = build(fowtio.load(deck))
+        written = write_results(model, solve_cases(model).loads, tmp_path / "out", figures=False)
         page = next(p for p in written if p.suffix == ".html").read_text(encoding="utf-8")
         assert "drifts freely" in page
         assert "Mooring tensions" not in page

@@ -9,6 +9,8 @@ from dataclasses import replace
 import pytest
 
 import fowtio
+from fowtio.analysis.analyse import solve_cases
+from fowtio.analysis.assembly import build
 from fowtio.errors import CheckError, FowtioError, ModelError
 from fowtio.results.study_results import run_study
 
@@ -365,11 +367,11 @@ def test_nothing_wrong_is_silent(study, oc4_folder, row):
 
 def test_a_sea_that_tears_the_lines_is_named(oc4_folder):
     """A wave height typed ten times too large."""
-    barge = fowtio.build(fowtio.load(oc4_folder.parent / "iti_barge" / "iti.fowt"))
+    barge = build(fowtio.load(oc4_folder.parent / "iti_barge" / "iti.fowt"))
     state = barge.states[-1]
     sea = replace(state.sea, kind="jonswap", significant_height=120.0, peak_period=15.0)
     with pytest.raises(ModelError, match="wave height up to 120 m: the moorings cannot follow"):
-        fowtio.solve(barge, [replace(state, sea=sea)])
+        solve_cases(barge, [replace(state, sea=sea)])
 
 
 def test_moorings_that_stiffen_within_the_motion_are_named(oc4_folder):

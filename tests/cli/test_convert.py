@@ -18,6 +18,7 @@ from hydro_samples import assert_equal, put, synthetic
 from hydro_writers import ah1_text, write_nemoh
 
 import fowtio
+from fowtio.analysis.assembly import build
 from fowtio.deck.deck import read_deck
 from fowtio.deck.hydro import deck_hydro
 from fowtio.errors import FormatError
@@ -286,7 +287,7 @@ def test_study_with_moordyn_and_capytaine_has_the_same_periods(converted, trial,
     same model.
     """
     study = trial()
-    want = fowtio.build(fowtio.load(study)).points[0]
+    want = build(fowtio.load(study)).points[0]
     folder = study.parent / "input"
     converted(folder / "MAP.dat", folder / "MoorDyn.dat", "--depth", 200)
     converted(folder / "hydro" / "oc4", folder / "oc4.nc", *OPTIONS)
@@ -295,7 +296,7 @@ def test_study_with_moordyn_and_capytaine_has_the_same_periods(converted, trial,
     samples.set_value(folder / "oc4.fst", "CompMooring", "3")
     samples.set_value(folder / "oc4.fst", "MooringFile", '"MoorDyn.dat"')
     study.write_text(study.read_text().replace('"DEFAULT"  ', '"input/oc4.nc"'))
-    model = fowtio.build(fowtio.load(study))
+    model = build(fowtio.load(study))
     got = model.points[0]
     assert model.deck.mooring_path.name == "MoorDyn.dat"
     # numbers are written in full in both formats: what differs is rounding

@@ -12,7 +12,8 @@ import quickjs
 from browser import FITS, looked_at, needs_chromium
 
 import fowtio
-from fowtio.analysis.analyse import channel_loads, solve_states
+from fowtio.analysis.analyse import solve_cases
+from fowtio.analysis.assembly import build
 from fowtio.report.quantities import display_unit
 from fowtio.results.explorer import data
 from fowtio.results.explorer.page import write_explorer
@@ -65,7 +66,7 @@ def test_the_page_shows_the_numbers_of_the_model(page, speed, height, period, he
         significant_height=height, peak_period=period, gamma=2.0, heading=np.radians(heading)
     )
     state = LoadCase(name="x", wind_speed=speed, turbulence=state.turbulence, sea=sea)
-    exact = channel_loads(solve_states(model, [state]))[0]
+    exact = solve_cases(model, [state])[0]
     point = next(p for p in model.points if p.wind_speed == speed)
     browser.eval(f"var known = DATA.designs[0].points.find((p) => p.speed === {speed}).turbulence")
     sizes = {"height": height, "period": period, "gamma": 2.0, "heading": heading}
@@ -91,13 +92,13 @@ def test_wind_speeds_of_the_control(oc4):
 def test_the_rotor_is_that_of_the_controller(oc4_folder, tmp_path):
     """The page opens on the study's first state, with the rotor's σ and extremes of `run`."""
     case = fowtio.load(oc4_folder / "oc4_operating.fowt")
-    model = fowtio.build(replace(case, states=case.states[2:]))
+    model = build(replace(case, states=case.states[2:]))
     browser = opened(model, tmp_path / "page.html")[1]
     start = json.loads(browser.eval("JSON.stringify(DATA.designs[0].start)"))
     assert start == {"speed": 18.0, "hs": 3.6, "tp": 10.5, "gamma": 1.5, "heading": 0.0}
     sea = {"height": 3.6, "period": 10.5, "gamma": 1.5, "heading": 0}
     shown = respond(browser, 18.0, sea, browser.eval("DATA.designs[0].points[0].turbulence"))
-    exact = channel_loads(solve_states(model))[0]
+    exact = solve_cases(model)[0]
     for name in ROTOR_CHANNELS:
         k, figures = exact.channels.index(name), exact.statistics
         ends = figures.mean + figures.extreme, figures.mean - figures.extreme_below

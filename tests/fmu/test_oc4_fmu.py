@@ -8,6 +8,7 @@ import pytest
 from fmu_samples import make
 from scipy.optimize import least_squares
 
+from fowtio.analysis.assembly import build
 from fowtio.errors import ModelError
 from fowtio.fmu.check import LARGEST, MAGNITUDE, PHASE, check_file, check_fmu, compare_responses
 from fowtio.fmu.description import OperatingRange, describe
@@ -81,7 +82,7 @@ def test_other_studies(oc4_folder, tmp_path, study):
     """
     import fowtio
 
-    model = fowtio.build(fowtio.load(oc4_folder.parent / f"{study}.fowt"))
+    model = build(fowtio.load(oc4_folder.parent / f"{study}.fowt"))
     findings = check_fmu(
         export_fmu(model, tmp_path / "other.fmu", inputs=("wave_force", "elevation"))
     )
@@ -94,10 +95,8 @@ def test_a_rigid_tower(parked, oc4, tmp_path):
     """
     from dataclasses import replace
 
-    import fowtio
-
     case = replace(oc4.case, dofs=PLATFORM_DOFS)
-    six = fowtio.build(case)
+    six = build(case)
     found = linearise(six, "white_noise", inputs=("wave_force",))
     modal = modal_form(found.space)
     operating = OperatingRange(ports=found.ports)

@@ -10,16 +10,18 @@ import pytest
 from typer.testing import CliRunner
 
 import fowtio
-from fowtio.analysis.analyse import channel_loads, solve_states
+from fowtio.analysis.analyse import solve_cases
 from fowtio.analysis.build import build
+from fowtio.analysis.build import build as build_model
 from fowtio.checks import site_alerts
 from fowtio.cli import app
 from fowtio.errors import CheckError, ModelError
 from fowtio.lifetime.contours.isolines import site_isolines
 from fowtio.lifetime.contours.worst_state import find_worst_state
+from fowtio.lifetime.fatigue.rainflow import stress_spectra
 from fowtio.lifetime.fatigue.study import FatigueSettings, fatigue_study, tower_section
 from fowtio.lifetime.load_cases import site_load_cases
-from fowtio.lifetime.state_loads import stress_spectra, table_loads
+from fowtio.lifetime.load_table import load_table
 from fowtio.study.load_cases import LoadCase, Parked
 from fowtio.study.site import load_site
 from model.conventions import HOURS_PER_YEAR
@@ -53,7 +55,7 @@ def case(oc4_folder):
 
 @pytest.fixture(scope="module")
 def three(case):
-    return table_loads(case, STATES)
+    return load_table(build_model(case), STATES, case.settings)
 
 
 @pytest.fixture(scope="module")
@@ -70,17 +72,21 @@ def study(case):
 
 def test_many_states_at_once_are_those_of_the_main_job(case, three):
     """Every channel against the main job, state by state."""
-    for k, item in enumerate(channel_loads(solve_states(three.model, STATES))):
+    for k, item in enumerate(solve_cases(three.model, STATES).loads):
         c, expected = len(item.channels.names), item.statistics
-        assert three.channels == item.channels.names + item.resultants.names
+        assert three.statistics.names == item.channels.names + item.resultants.names
         # the same iteration: what is left is rounding, single precision in the third-order terms
-        assert three.std[k] == pytest.approx([*expected.std, *item.resultants.std], rel=1e-6)
+        assert three.statistics.std[k] == pytest.approx(
+            [*expected.std, *item.resultants.std], rel=1e-6
+        )
         mean = [*expected.mean, *item.resultants.mean]
-        assert three.mean[k] == pytest.approx(mean, rel=1e-9, abs=1e-12)
-        assert 1 / three.rate[k, :c] == pytest.approx(expected.zero_crossing_period, rel=1e-6)
+        assert three.statistics.mean[k] == pytest.approx(mean, rel=1e-9, abs=1e-12)
+        assert 1 / three.statistics.rate[k, :c] == pytest.approx(
+            expected.zero_crossing_period, rel=1e-6
+        )
         highest = [*(expected.mean + expected.extreme), *item.resultants.maximum]
-        assert three.highest[k] == pytest.approx(highest, rel=1e-5, abs=1e-9)
-        assert three.equivalent[k, :c] == pytest.approx(expected.equivalent, rel=1e-5)
+        assert three.statistics.maximum[k] == pytest.approx(highest, rel=1e-5, abs=1e-9)
+        assert three.statistics.equivalent[k, :c] == pytest.approx(expected.equivalent, rel=1e-5)
 
 
 def test_the_stress_spectrum_of_a_point_has_the_moments_of_the_damage(three):
@@ -94,8 +100,10 @@ def test_the_stress_spectrum_of_a_point_has_the_moments_of_the_damage(three):
 
 def test_the_stress_spectrum_of_one_of_many_states_has_its_wind(case, monkeypatch):
     """Many wind speeds are rounded to whole ones, also when the spectrum of one state is wanted."""
-    monkeypatch.setattr("fowtio.lifetime.state_loads._MOST_SPEEDS", 1)
-    loads = table_loads(case, [entry(11.4, 4.7, 9.1), entry(14.0, 5.2, 9.8)])
+    monkeypatch.setattr("fowtio.lifetime.load_table._MOST_SPEEDS", 1)
+    loads = load_table(
+        build_model(case), [entry(11.4, 4.7, 9.1), entry(14.0, 5.2, 9.8)], case.settings
+    )
     row = stress_rows(TubeSection(diameter=6.5, thickness=0.027), np.zeros(1))
     m0 = moments(stress_spectra(loads, [0], row[0]), loads.model.omega, 0)
     # tables have single precision
@@ -160,34 +168,43 @@ def test_ultimate_loads_are_in_their_order(study):
 
 
 def test_a_heavier_sea_and_a_parked_turbine(case, three):
-    k = three.index("TwrBsMyt")
-    assert abs(three.mean[2, k]) < 0.3 * abs(three.mean[0, k])  # parked: drag, no thrust
+    k = three.statistics.index("TwrBsMyt")
+    assert abs(three.statistics.mean[2, k]) < 0.3 * abs(
+        three.statistics.mean[0, k]
+    )  # parked: drag, no thrust
     assert (
-        three.std[2, three.index("PtfmHeave")] > three.std[0, three.index("PtfmHeave")]
+        three.statistics.std[2, three.statistics.index("PtfmHeave")]
+        > three.statistics.std[0, three.statistics.index("PtfmHeave")]
     )  # 8 m of waves
     assert any("arked turbine in wind" in n for n in three.notes)
 
 
 def test_winds_outside_the_linearisations_take_the_nearest(case):
-    found = table_loads(case, [entry(5.0, 1.0, 6.0), entry(25.0, 6.0, 11.0)])
+    found = load_table(
+        build_model(case), [entry(5.0, 1.0, 6.0), entry(25.0, 6.0, 11.0)], case.settings
+    )
     assert [p.wind_speed for p in found.model.points] == [8.0, 24.0]
     assert any("winds of 2 states are beyond 8 to 24 m/s" in n for n in found.notes)
 
 
 def test_extreme_turbulence_shakes_more(case):
-    both = table_loads(case, [entry(11.0, 2.0, 8.0, "ETM-B"), entry(11.0, 2.0, 8.0)])
-    k = both.index("TwrBsMyt")
-    assert both.std[0, k] > 1.2 * both.std[1, k]
+    both = load_table(
+        build_model(case), [entry(11.0, 2.0, 8.0, "ETM-B"), entry(11.0, 2.0, 8.0)], case.settings
+    )
+    k = both.statistics.index("TwrBsMyt")
+    assert both.statistics.std[0, k] > 1.2 * both.statistics.std[1, k]
 
 
 def test_the_search_on_the_contour_is_worse_than_its_crest(case):
     found = find_worst_state(case, SITE, 50.0, "TwrBsMyt", around=12, refinements=1)
     crests = site_isolines(SITE, 50.0, found.by_speed[:, 0])
     states = [entry(c.hub_wind_speed, c.max_hs, c.tp_at_max_hs) for c in crests]
-    at_crest = table_loads(case, states)
-    k = at_crest.index("TwrBsMyt")
+    at_crest = load_table(build_model(case), states, case.settings)
+    k = at_crest.statistics.index("TwrBsMyt")
     assert (
-        found.value > at_crest.mean[:, k].max() + 3 * at_crest.std[at_crest.mean[:, k].argmax(), k]
+        found.value
+        > at_crest.statistics.mean[:, k].max()
+        + 3 * at_crest.statistics.std[at_crest.statistics.mean[:, k].argmax(), k]
     )
     assert (found.by_speed[:, 1] <= [c.max_hs + 1e-6 for c in crests]).all()
     with pytest.raises(ModelError, match="no channel Nonsense"):

@@ -13,15 +13,17 @@ from typer.testing import CliRunner
 import fowtio
 from fowtio.alerts import Alert
 from fowtio.analysis import analyse as analysis_states
-from fowtio.analysis.analyse import channel_loads, solve_states
+from fowtio.analysis.analyse import solve_cases
+from fowtio.analysis.assembly import build
+from fowtio.analysis.build import build as build_model
 from fowtio.cli import app
 from fowtio.errors import CaseError, ModelError
-from fowtio.lifetime import state_loads
 from fowtio.lifetime.fatigue.design_loads import design_loads
 from fowtio.lifetime.fatigue.governing import alike_alerts
 from fowtio.lifetime.fatigue.output import fatigue_document
 from fowtio.lifetime.fatigue.study import FatigueSettings, fatigue_study
 from fowtio.lifetime.fatigue.tables import design_table, tower_table, verdict_table
+from fowtio.lifetime.load_table import load_table
 from fowtio.report.folder import write_document
 from fowtio.report.serialise import plain
 from fowtio.report.terminal import print_document
@@ -52,15 +54,17 @@ def test_a_state_has_the_loads_of_the_main_job(oc4_folder, study):
     """The study has op12 and op18 of its own; the rotor's response is that in its own typical
     sea.
     """
-    model = fowtio.build(fowtio.load(oc4_folder / "oc4_operating.fowt"))
+    model = build(fowtio.load(oc4_folder / "oc4_operating.fowt"))
     states = [s for s in model.states if s.name in ("op12", "op18")]
-    for k, item in enumerate(channel_loads(solve_states(model, states))):
-        at = [study.loads.index(name) for name in item.channels.names]
-        assert study.loads.states[k].name == item.state.name
+    for k, item in enumerate(solve_cases(model, states).loads):
+        at = [study.loads.statistics.index(name) for name in item.channels.names]
+        assert study.loads.cases[k].name == item.state.name
         # the same solution on frequencies that other operating points refine elsewhere
-        std = study.loads.std[k, at]
+        std = study.loads.statistics.std[k, at]
         assert std == pytest.approx(item.statistics.std, rel=0.02, abs=1e-4 * np.abs(std).max())
-        above = (study.loads.highest - study.loads.mean)[k, at]  # with skewness and kurtosis
+        above = (study.loads.statistics.maximum - study.loads.statistics.mean)[
+            k, at
+        ]  # with skewness and kurtosis
         assert above == pytest.approx(item.statistics.extreme, rel=0.03, abs=1e-4 * above.max())
 
 
@@ -70,16 +74,19 @@ def test_few_frequencies_are_enough(study, monkeypatch):
     """
     monkeypatch.setattr(analysis_states, "TABLE_FREQUENCIES", 1600)
     monkeypatch.setattr(analysis_states, "TABLE_TOLERANCE", 1e-4)
-    settings = replace(study.loads.model.case.settings, frequency_count=1600)
-    case = replace(study.loads.model.case, settings=settings)
-    fine = state_loads.table_loads(case, study.loads.states[1:])
-    for found, exact in ((study.loads.std, fine.std), (study.loads.equivalent, fine.equivalent)):
+    settings = replace(study.loads.model.source.study.settings, frequency_count=1600)
+    case = replace(study.loads.model.source.study, settings=settings)
+    fine = load_table(build_model(case), study.loads.cases[1:], case.settings)
+    for found, exact in (
+        (study.loads.statistics.std, fine.statistics.std),
+        (study.loads.statistics.equivalent, fine.statistics.equivalent),
+    ):
         np.testing.assert_allclose(found[1:], exact, rtol=0.01, atol=1e-4 * exact.max())
 
 
 def test_equivalent_loads_of_the_life_weigh_the_hours(study):
-    k = study.loads.index("TwrBsMyt")
-    hours, ranges = np.array([6570, 2190]), study.loads.equivalent[:2, k]
+    k = study.loads.statistics.index("TwrBsMyt")
+    hours, ranges = np.array([6570, 2190]), study.loads.statistics.equivalent[:2, k]
     assert study.design.exponent[k] == 4
     assert study.design.equivalent[k] == pytest.approx(np.average(ranges**4, weights=hours) ** 0.25)
     assert study.design.share[:, k].sum() == pytest.approx(1)
@@ -89,11 +96,15 @@ def test_equivalent_loads_of_the_life_weigh_the_hours(study):
 def test_extremes_carry_their_safety_factor_and_case(study):
     design, loads = study.design, study.loads
     assert design.design_cases == ("1.3", "6.1")
-    k, surge = loads.index("TwrBsMyt"), loads.index("PtfmSurge")
-    assert design.extreme[0, k] == pytest.approx(1.35 * loads.extreme[2, k])
-    assert design.extreme[0, surge] == pytest.approx(loads.extreme[2, surge])  # no load: no factor
-    line = loads.index("T[1]")  # factors on the mean and on the rest of the tension
-    tension = 1.3 * loads.mean[2, line] + 1.75 * (loads.highest[2, line] - loads.mean[2, line])
+    k, surge = loads.statistics.index("TwrBsMyt"), loads.statistics.index("PtfmSurge")
+    assert design.extreme[0, k] == pytest.approx(1.35 * loads.statistics.largest[2, k])
+    assert design.extreme[0, surge] == pytest.approx(
+        loads.statistics.largest[2, surge]
+    )  # no load: no factor
+    line = loads.statistics.index("T[1]")  # factors on the mean and on the rest of the tension
+    tension = 1.3 * loads.statistics.mean[2, line] + 1.75 * (
+        loads.statistics.maximum[2, line] - loads.statistics.mean[2, line]
+    )
     assert design.extreme[0, line] == pytest.approx(tension)
     assert design.states[0][k].name == "gusts"
     governing = design.governing[k]
@@ -102,11 +113,11 @@ def test_extremes_carry_their_safety_factor_and_case(study):
 
 def test_only_the_blade_root_is_extrapolated(study):
     """Once in 50 years is more than in an hour; everything else has the extremes of an hour."""
-    marked = [replace(s, design_case="1.1", safety=1.25) for s in study.loads.states[:2]]
+    marked = [replace(s, design_case="1.1", safety=1.25) for s in study.loads.cases[:2]]
     loads = replace(study.loads.take(lambda s: s.hours > 0), states=tuple(marked))
-    design, root = design_loads(loads), loads.index("RootMyb1")
+    design, root = design_loads(loads), loads.statistics.index("RootMyb1")
     assert design.design_cases == ("1.1",)
-    hour = np.abs(loads.extreme).max(axis=0) * design.safety[0]
+    hour = np.abs(loads.statistics.largest).max(axis=0) * design.safety[0]
     assert abs(design.extreme[0, root]) > 1.1 * hour[root]
     others = np.arange(len(hour)) != root
     assert np.abs(design.extreme[0, others]) == pytest.approx(hour[others])
@@ -130,13 +141,13 @@ def test_warnings_of_governing_load_cases_stand_on_top(study):
 
 
 def test_a_safety_factor_below_one_gets_a_warning(study):
-    states = tuple(replace(s, safety=0.35) for s in study.loads.states)
+    states = tuple(replace(s, safety=0.35) for s in study.loads.cases)
     reduced = replace(study, loads=replace(study.loads, states=states))
     assert "safety_factor" in [alert.code for alert in reduced.alerts]
 
 
 def test_alike_warnings_are_one(study):
-    gusts, storm = study.loads.states[2:]
+    gusts, storm = study.loads.cases[2:]
 
     def alert(angle, *states):
         text = f"A blade vibrates at {angle}° in {states[0]!r}."
@@ -154,7 +165,7 @@ def test_alike_warnings_are_one(study):
 
 def test_a_life_below_the_design_life_fails(study):
     """The factor that makes the damage of the worst point exactly one, a little less and more."""
-    case, states = study.loads.model.case, [replace(study.loads.states[0], hours=8760)]
+    case, states = study.loads.model.source.study, [replace(study.loads.cases[0], hours=8760)]
     worst = fatigue_study(case, states=states).tower.total.max()
     for factor, verdict in ((0.99 / worst, "reached"), (1.01 / worst, "not reached")):
         found = fatigue_study(case, states=states, settings=FatigueSettings(design_factor=factor))
@@ -172,7 +183,7 @@ def test_the_verdict_of_a_line_says_that_its_strength_is_assumed(study):
     assert "--mooring-diameter" in study.checks[1].reason
     assert "assumed" not in study.checks[0].verdict.title
     diameter = study.lines.diameter[0]
-    case, states = study.loads.model.case, [replace(study.loads.states[0], hours=8760)]
+    case, states = study.loads.model.source.study, [replace(study.loads.cases[0], hours=8760)]
     lives = []
     for size in (diameter, 2 * diameter):
         found = fatigue_study(case, states=states, settings=FatigueSettings(mooring_diameter=size))
@@ -183,7 +194,7 @@ def test_the_verdict_of_a_line_says_that_its_strength_is_assumed(study):
 
 def with_states(study, **changes):
     """The study with changed fatigue load cases, without solving again."""
-    states = tuple(replace(s, **changes) if s.hours else s for s in study.loads.states)
+    states = tuple(replace(s, **changes) if s.hours else s for s in study.loads.cases)
     return replace(study, loads=replace(study.loads, states=states))
 
 
@@ -223,7 +234,7 @@ def test_a_pass_must_not_depend_on_missing_hours(study):
 
 def test_unconservative_settings_are_named(oc4_folder, study):
     case = fowtio.load(oc4_folder / "oc4.fowt")
-    year = replace(study.loads.states[1], hours=8760)
+    year = replace(study.loads.cases[1], hours=8760)
     found = fatigue_study(
         replace(case, dofs=case.dofs[:6]),
         states=[year, replace(year, name="blank", hours=0)],
@@ -286,14 +297,14 @@ def test_a_turbine_above_cut_out_names_the_line(oc4_folder, tmp_path):
     path.write_text("Name,WindSpeed,Hs,Tp,Hours\nop,12,2,8,100\nstorm,80,8,12,10\n")
     case = fowtio.load(oc4_folder / "oc4_operating.fowt")
     with pytest.raises(ModelError, match=r"line 3, state 'storm': .* set Turbine to parked"):
-        fowtio.build(case, states=read_load_cases(path))
+        build(case, states=read_load_cases(path))
 
 
 def test_a_current_pushes_the_floater(oc4_folder, tmp_path):
     """Its drag in still water over the stiffness of the moorings, which a small offset leaves."""
     path = tmp_path / "cases.csv"
     path.write_text("WindSpeed,Hs,Tp,Current,CurrentDir\n0,2,9,,\n0,2,9,0.3,0\n0,2,9,0.3,180\n")
-    model = fowtio.build(fowtio.load(oc4_folder / "oc4.fowt"), states=read_load_cases(path))
+    model = build(fowtio.load(oc4_folder / "oc4.fowt"), states=read_load_cases(path))
     still, ahead, back = (model.at_state(state) for state in model.states)
     drag = next(p.force for p in ahead.system.parts if p.name == "steady current")
     offset = np.linalg.solve(still.mean.stiffness, drag)
@@ -308,16 +319,16 @@ def test_wind_and_waves_from_another_side_of_a_symmetric_floater(oc4_folder, tmp
         "WindSpeed,Turbulence,Hs,Tp,WaveDir,WindDir\n12,B,2,9,0,0\n12,B,2,9,120,120\n12,B,2,9,0,120\n"
     )
     case = fowtio.load(oc4_folder / "oc4_operating.fowt")
-    loads = state_loads.table_loads(case, read_load_cases(path))
+    loads = load_table(build_model(case), read_load_cases(path), case.settings)
 
     def values(table, *names):
-        return table[:, [loads.index(name) for name in names]]
+        return table[:, [loads.statistics.index(name) for name in names]]
 
-    ahead, turned, across = values(loads.mean, "PtfmSurge", "PtfmSway") @ [1, 1j]
+    ahead, turned, across = values(loads.statistics.mean, "PtfmSurge", "PtfmSway") @ [1, 1j]
     # 1 %: panels and drag elements of the hull are not quite symmetric
     assert turned == pytest.approx(ahead * np.exp(2j * np.pi / 3), rel=0.01)
     assert across == pytest.approx(turned, rel=0.01)
-    for table in (loads.mean, loads.std):
+    for table in (loads.statistics.mean, loads.statistics.std):
         lines = values(table, "T[1]", "T[2]", "T[3]")
         np.testing.assert_allclose(lines[1], np.roll(lines[0], 1), rtol=0.02)
         same = values(table, "PtfmHeave", "TTDspFA", "RotSpeed", "NcIMUTAxs", "RootMyb1")

@@ -6,9 +6,11 @@ import numpy as np
 import pytest
 
 import fowtio
+from fowtio.analysis.analyse import solve_cases
+from fowtio.analysis.build import build as build_model
 from fowtio.checks import loads_alerts
 from fowtio.lifetime.fatigue.design_loads import design_loads
-from fowtio.lifetime.state_loads import table_loads
+from fowtio.lifetime.load_table import load_table
 from fowtio.results.tables import summary
 from fowtio.study.load_cases import LoadCase
 from model.environment.sea import SeaState
@@ -36,18 +38,20 @@ def weather(degrees):
 @pytest.fixture(scope="module")
 def loads(oc4_folder):
     case = fowtio.load(oc4_folder / "oc4_operating.fowt")
-    return table_loads(case, [weather(angle) for angle in (10, 130, -110)])
+    return load_table(
+        build_model(case), [weather(angle) for angle in (10, 130, -110)], case.settings
+    )
 
 
 @pytest.fixture(scope="module")
 def results(loads):
-    return fowtio.channel_loads(fowtio.solve(loads.model))
+    return solve_cases(loads.model).loads
 
 
 def test_headlines_have_the_symmetry_of_the_floater(loads, results):
     """2 %: the panels and drag elements of OC4 are not exactly symmetric under 120 degrees."""
-    vectors = [loads.index(name) for name in COMPONENTS]
-    designs = [design_loads(loads.take(lambda s, one=one: s is one)) for one in loads.states]
+    vectors = [loads.statistics.index(name) for name in COMPONENTS]
+    designs = [design_loads(loads.take(lambda s, one=one: s is one)) for one in loads.cases]
     for values in (
         [design.extreme[0, vectors] for design in designs],
         [design.equivalent[vectors] for design in designs],
@@ -78,11 +82,13 @@ def test_a_vector_with_one_component_is_that_component(results):
 
 def test_damage_accumulates_at_fixed_points_of_the_section(loads):
     """Equal uniaxial loads 120 degrees apart: the mean of cos⁴ is 3/8 at every point."""
-    angles, k = np.radians([10, 130, 250]), loads.index("TwrBsMyt")
+    angles, k = np.radians([10, 130, 250]), loads.statistics.index("TwrBsMyt")
     axes = np.stack([np.cos(angles), np.sin(angles)], axis=1)
-    cross = np.einsum("si,sj,v,m->svmij", axes, axes, np.ones(5), loads.moments[0, k])
-    found = design_loads(replace(loads, cross_moments=cross)).equivalent[loads.index(BASE_MOMENT)]
-    assert found == pytest.approx((3 / 8) ** 0.25 * loads.equivalent[0, k])
+    cross = np.einsum("si,sj,v,m->svmij", axes, axes, np.ones(5), loads.statistics.moments[0, k])
+    found = design_loads(replace(loads, cross_moments=cross)).equivalent[
+        loads.statistics.index(BASE_MOMENT)
+    ]
+    assert found == pytest.approx((3 / 8) ** 0.25 * loads.statistics.equivalent[0, k])
 
 
 def test_a_diagonal_offset_raises_the_alert(loads, results):

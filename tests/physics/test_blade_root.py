@@ -6,7 +6,8 @@ import numpy as np
 import pytest
 
 import fowtio
-from fowtio.analysis.analyse import channel_loads, solve_states
+from fowtio.analysis.analyse import solve_cases
+from fowtio.analysis.assembly import build
 from fowtio.results.tables import state_statistics
 from model.environment.rotor_wind import blade_spectrum, rotor_sensitivity, rotor_spectra
 from model.environment.sea import SeaState
@@ -43,8 +44,8 @@ def test_one_blade_has_the_variance_of_its_line_of_sections():
 
 def test_turbulence_over_blades_is_that_of_openfast(oc4_folder):
     """Nothing is fitted."""
-    model = fowtio.build(fowtio.load(oc4_folder / "oc4_operating.fowt"))
-    for item in channel_loads(solve_states(model)):
+    model = build(fowtio.load(oc4_folder / "oc4_operating.fowt"))
+    for item in solve_cases(model).loads:
         k = item.channels.index("RootMyb1")
         mean, std, equivalent, thrust = _OPENFAST[item.state.name]
         stronger = item.rotor.std[..., ROTOR_SIGNALS.index("rotor_thrust")] / 1e3 / thrust
@@ -61,8 +62,8 @@ def test_the_weight_of_the_turning_blade_is_not_of_waves(oc4_folder):
     windy = next(s for s in case.states if s.wind_speed == 18.0)
     still = replace(windy, sea=SeaState(kind="still"))
     options = replace(case.options, drag_model="relative")
-    model = fowtio.build(replace(case, states=(still,), options=options))
-    table = state_statistics(channel_loads(solve_states(model))[0])
+    model = build(replace(case, states=(still,), options=options))
+    table = state_statistics(solve_cases(model)[0])
     k = table.column("Channel").index("RootMyb1")
     whole, waves, turning = (
         table.column(name)[k] for name in ("Std", "Std, waves", "Std, wind and rotation")
@@ -76,8 +77,8 @@ def test_a_parked_blade_in_a_storm_without_wind_has_its_inertia_and_weight(oc4_f
     case = fowtio.load(oc4_folder / "oc4_operating.fowt")
     storm = SeaState(kind="jonswap", significant_height=9.0, peak_period=13.0, gamma=3.3)
     calm = replace(case.states[0], name="calm", wind_speed=0.0, turbulence=None, sea=storm)
-    model = fowtio.build(replace(case, states=(case.states[0], calm)))
-    found = channel_loads(solve_states(model, [calm]))[0]
+    model = build(replace(case, states=(case.states[0], calm)))
+    found = solve_cases(model, [calm])[0]
     k = found.channels.index("RootMyb1")
     assert found.statistics.mean[k] == pytest.approx(149e3, rel=0.01)
     assert found.statistics.std[k] == pytest.approx(190e3, rel=0.03)  # one hour of waves

@@ -8,6 +8,7 @@ import numpy as np
 import pytest
 
 import fowtio
+from fowtio.analysis.assembly import build
 from model.aero.performance import RotorPerformance
 from model.aero.turbulent_thrust import linearise_thrust, with_turbulent_thrust
 from model.structure.turbine import TurbineMatrices
@@ -93,7 +94,7 @@ def test_openfasts_thrust_in_turbulence_is_smaller_on_average():
     """The embedded turbine at 11 m/s: mean thrust of three turbulent records less that of steady
     wind.
     """
-    model = fowtio.build(fowtio.load(VALIDATION / "oc4_deepcwind" / "oc4.fowt"))
+    model = build(fowtio.load(VALIDATION / "oc4_deepcwind" / "oc4.fowt"))
     note = next(n for n in model.notes if n.startswith("thrust at 11 m/s"))
     predicted = 1e3 * float(note.split("mean ")[1].split(" kN")[0])
     folder = VALIDATION / "oc4_deepcwind" / "reference"

@@ -7,6 +7,7 @@ import pytest
 
 import fowtio
 from fowtio.analysis.analyse import state_wind
+from fowtio.analysis.assembly import build
 from fowtio.formats.openfast.output import read_timeseries
 from fowtio.resources import case_folder
 from fowtio.validation.reference.records import reference_records
@@ -22,7 +23,7 @@ from fowtio.validation.reference.rotor_wind import (
 @pytest.fixture(scope="module")
 def recorded(oc4_folder):
     """The OC4 semisubmersible of OpenFAST's records in operation."""
-    return fowtio.build(fowtio.load(oc4_folder / "oc4_records.fowt"))
+    return build(fowtio.load(oc4_folder / "oc4_records.fowt"))
 
 
 def errors(model, name):
@@ -63,7 +64,7 @@ def test_loads_in_operation_are_those_of_openfast_with_rosco(recorded, name, lim
 @pytest.mark.parametrize(("name", "limit"), [("rated", 0.1), ("above_rated", 0.05)])
 def test_another_turbine_and_floater_need_nothing_of_their_own(name, limit):
     """The IEA 15 MW turbine on a hull of `fowtio new`: limits as above, but for pitch."""
-    model = fowtio.build(fowtio.load(case_folder("iea15_semi") / "semi.fowt"))
+    model = build(fowtio.load(case_folder("iea15_semi") / "semi.fowt"))
     found = errors(model, name)
     for evaluated in (*EVALUATED[:5], "T[1]", "RotSpeed", "BldPitch1"):
         most = 0.1 if evaluated == "PtfmPitch" else limit  # 9 % above rated wind speed

@@ -7,6 +7,8 @@ import numpy as np
 import pytest
 
 import fowtio
+from fowtio.analysis.analyse import solve_cases
+from fowtio.analysis.assembly import build
 from fowtio.formats.openfast.output import TimeSeries
 from fowtio.study.load_cases import Parked
 from fowtio.study.references import Reference
@@ -30,7 +32,7 @@ def storm(trial):
     """The embedded deck in head waves of Hs 9 m and Tp 13 s."""
     study = trial(height=9.0)
     study.write_text(study.read_text().replace(" 10.0  3.3", " 13.0  3.3"))
-    return fowtio.build(fowtio.load(study))
+    return build(fowtio.load(study))
 
 
 def test_a_storm_is_compared_with_quadratic_drag(storm):
@@ -39,7 +41,7 @@ def test_a_storm_is_compared_with_quadratic_drag(storm):
     Sway, roll and yaw are noise in head waves and must not hold up the iteration. The wave spectrum
     is 1e-300 at low frequencies, where a ratio of spectra overflows.
     """
-    point, response = storm.points[0], fowtio.solve(storm)[0].response
+    point, response = storm.points[0], solve_cases(storm)[0].response
     prepared = record_model(point.system, point.mean, COUNT, STEP, 0.0, response.drag_damping)
     series = []
     for seed in (0, 1):
@@ -70,8 +72,8 @@ def test_a_parked_turbine_keeps_its_wind_load(oc4):
     """Records of the model itself, in which the rotor has no thrust: the tower's drag moves it."""
     operating = next(s for s in oc4.states if s.name == "operating")
     state = replace(operating, name="parked", wind_speed=40.0, parked=Parked())
-    model = fowtio.build(oc4.case, states=[state])
-    own = fowtio.channel_loads(fowtio.solve(model))[0].time_series(6000.0, STEP)
+    model = build(oc4.case, states=[state])
+    own = solve_cases(model)[0].time_series(6000.0, STEP)
     record = replace(
         own,
         data=np.column_stack([own.data, np.random.default_rng(1).normal(size=len(own.time))]),

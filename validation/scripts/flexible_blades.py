@@ -19,6 +19,7 @@ import numpy as np
 from scipy.signal import welch
 
 import fowtio
+from fowtio.analysis.assembly import build
 from fowtio.analysis.rainflow import counted_equivalent
 from fowtio.formats.openfast.output import TimeSeries, read_timeseries
 from fowtio.report.chart import BLUE, INK
@@ -75,7 +76,7 @@ def rigid_study(folder: Path) -> Path:
 
 def in_records(folder: Path) -> Validation:
     """Compare the model with the record near rated wind speed."""
-    model = fowtio.build(fowtio.load(folder / "semi.fowt"))
+    model = build(fowtio.load(folder / "semi.fowt"))
     return fowtio.validate(model, model.case.references[0])
 
 

@@ -14,21 +14,21 @@ from dataclasses import replace
 from pathlib import Path
 
 import fowtio
-from fowtio.analysis.analyse import StateLoads, channel_loads, solve_states
+from fowtio.analysis.analyse import solve_cases
+from fowtio.analysis.assembly import build
+from fowtio.analysis.results import LoadCaseResult
 from fowtio.study.case import Study
 
 CHANNELS = "PtfmSurge", "PtfmHeave", "PtfmPitch", "TwrBsMyt", "T[2]"
 
 
-def solved(case: Study, use: str, drift_file: Path | None) -> tuple[StateLoads, ...]:
+def solved(case: Study, use: str, drift_file: Path | None) -> tuple[LoadCaseResult, ...]:
     """Return the loads with one use of the second-order forces."""
     options = replace(case.options, wave_drift=use)
-    return channel_loads(
-        solve_states(fowtio.build(replace(case, options=options, drift_file=drift_file)))
-    )
+    return solve_cases(build(replace(case, options=options, drift_file=drift_file))).loads
 
 
-def figures(item: StateLoads) -> list[float]:
+def figures(item: LoadCaseResult) -> list[float]:
     """Return the standard deviations of the channels and the mean surge."""
     at = [item.channels.index(name) for name in CHANNELS]
     return [*item.statistics.std[at], item.statistics.mean[at[0]]]

@@ -9,6 +9,7 @@ import matplotlib.pyplot as plt
 import numpy as np
 
 import fowtio
+from fowtio.analysis.assembly import build
 from fowtio.report.chart import BLUE, INK
 from fowtio.report.plot import RC
 from fowtio.validation.results import Validation
@@ -62,7 +63,7 @@ def draw(comparison: Validation, speed: float) -> Path:
 
 def main() -> None:
     """Draw the first hour of each state."""
-    model = fowtio.build(fowtio.load(ROOT / "validation" / "oc4_deepcwind" / "oc4_records.fowt"))
+    model = build(fowtio.load(ROOT / "validation" / "oc4_deepcwind" / "oc4_records.fowt"))
     for reference in model.case.references:
         speed = next(s.wind_speed for s in model.states if s.name == reference.state)
         print(draw(fowtio.validate(model, reference), speed))

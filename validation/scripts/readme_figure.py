@@ -6,6 +6,7 @@ import matplotlib as mpl
 import numpy as np
 
 import fowtio
+from fowtio.analysis.assembly import build
 from fowtio.floater.scene import deck_scene
 from fowtio.floater.scene_drawing import draw_scene
 from fowtio.report.chart import BLUE, INK
@@ -19,7 +20,7 @@ CHANNELS = {
 
 
 def main() -> None:
-    model = fowtio.build(fowtio.load(ROOT / "validation" / "oc4_deepcwind" / "oc4.fowt"))
+    model = build(fowtio.load(ROOT / "validation" / "oc4_deepcwind" / "oc4.fowt"))
     comparison = fowtio.validate(model, model.case.references[0], quadratic_drag=False)
     names = [channel.name for channel in comparison.channels]
     frequency = comparison.estimate.frequency

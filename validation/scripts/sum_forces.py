@@ -13,7 +13,7 @@ import sys
 import numpy as np
 
 import fowtio
-from fowtio.analysis.assembly import Assembly
+from fowtio.analysis.assembly import Assembly, build
 from model.conventions import PLATFORM_DOFS
 from model.dynamics.excitation import input_spectra
 from model.system.response import solve
@@ -48,7 +48,7 @@ def added_motion(model: Assembly, waves: np.ndarray, step: float) -> dict[str, n
 
 def main() -> None:
     """Print the comparison."""
-    model = fowtio.build(fowtio.load(sys.argv[1]))
+    model = build(fowtio.load(sys.argv[1]))
     without, with_forces = (fowtio.read_timeseries(path) for path in sys.argv[2:4])
     time = without.time[:-1]
     found = added_motion(model, without.channel("Wave1Elev")[:-1], time[1] - time[0])

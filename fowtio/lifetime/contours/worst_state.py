@@ -3,18 +3,21 @@
 from __future__ import annotations
 
 from dataclasses import dataclass, replace
-from functools import partial
 
 import numpy as np
 
+from fowtio.analysis.analyse import iter_results
+from fowtio.analysis.assembly import Assembly, assemble_model
+from fowtio.analysis.build import build
 from fowtio.errors import ModelError
 from fowtio.lifetime.contours.isolines import hub_wind_range, site_reliability_index
-from fowtio.lifetime.state_loads import loads_of_states, table_loads
+from fowtio.lifetime.load_cases import site_settings
 from fowtio.study.case import Study
 from fowtio.study.load_cases import LoadCase
 from fowtio.study.site import Site
 from model.environment.sea import SeaState
 from model.loads.resultants import BASE_MOMENT
+from model.loads.statistics import Statistics, stack
 from model.metocean.contours import isoline
 
 SHORTEST_PERIOD = 3.0  # s: shorter waves carry no load at the heights that go with them
@@ -81,7 +84,7 @@ def find_worst_state(
     beta, rows = site_reliability_index(site, return_period), np.arange(len(speeds))
     centre, half = np.zeros(len(speeds)), np.full(len(speeds), np.pi)
     worst, value = np.zeros((len(speeds), 3)), np.zeros(len(speeds))
-    solve = partial(table_loads, case)
+    assembly = assemble_model(build(case), (), site_settings(case.settings, site)[0])
     for refinement in range(1 + refinements):
         steps = np.linspace(-1, 1, around, endpoint=refinement > 0)
         angles = centre[:, None] + half[:, None] * steps
@@ -89,9 +92,9 @@ def find_worst_state(
             [_on_isoline(site, beta, s, a) for s, a in zip(speeds, angles, strict=True)]
         )
         entries = [entry for state in states.reshape(-1, 3) for entry in _entries(state, site)]
-        loads = solve(entries, duration=3600 * site.state_duration)
-        solve = partial(loads_of_states, loads.model)
-        extremes = loads.extreme[:, loads.index(channel)].reshape(len(speeds), around, -1)
+        assembly = assembly.with_cases(entries)
+        loads = _statistics(assembly, channel)
+        extremes = loads.largest[:, loads.index(channel)].reshape(len(speeds), around, -1)
         direction = np.abs(extremes).argmax(axis=-1, keepdims=True)
         largest = np.take_along_axis(extremes, direction, axis=-1)[..., 0]
         best = np.abs(largest).argmax(axis=1)
@@ -108,6 +111,15 @@ def find_worst_state(
         by_speed=worst,
         values=value,
     )
+
+
+def _statistics(assembly: Assembly, channel: str) -> Statistics:
+    """Return the statistics (s, 1) of one channel in the load cases of an assembly."""
+    try:
+        rows = {item.case: item.all_statistics.select([channel]) for item in iter_results(assembly)}
+    except KeyError as error:
+        raise ModelError(error.args[0]) from None
+    return stack([rows[case] for case in assembly.cases])
 
 
 def _on_isoline(site: Site, beta: float, speed: float, angles: np.ndarray) -> np.ndarray:

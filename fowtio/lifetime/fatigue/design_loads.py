@@ -8,7 +8,7 @@ import numpy as np
 
 from fowtio.analysis.turbine.blade_root import BLADE_ROOT
 from fowtio.lifetime.load_cases import FATIGUE, NORMAL
-from fowtio.lifetime.state_loads import TableLoads
+from fowtio.lifetime.load_table import LoadTable
 from fowtio.report.quantities import LOAD_UNITS
 from fowtio.study.load_cases import LoadCase
 from model.loads.extremes import contributions, long_term_extreme
@@ -57,7 +57,7 @@ class DesignLoads:
 
 
 def design_loads(
-    loads: TableLoads, return_period: float = 50.0, *, from_site: bool = False
+    loads: LoadTable, return_period: float = 50.0, *, from_site: bool = False
 ) -> DesignLoads:
     """Design loads of the load cases of a table.
 
@@ -73,28 +73,28 @@ def design_loads(
         Whether the load cases are those of a site, whose DLC 1.2 also gives DLC 1.1. Otherwise it
         has the states that are named so.
     """
-    exponent = wohler_exponents(loads.channels)
-    hours = np.array([state.hours for state in loads.states])
+    exponent = wohler_exponents(loads.statistics.names)
+    hours = np.array([state.hours for state in loads.cases])
     damage = loads.relative_damage
     total = damage.sum(axis=0)
-    names = dict.fromkeys(s.design_case for s in loads.states if s.safety > 0)
+    names = dict.fromkeys(s.design_case for s in loads.cases if s.safety > 0)
     rows = {
         name: _extremes(loads.take(lambda s, n=name: s.design_case == n and s.safety > 0))
         for name in names
     }
     running = loads.take(lambda s: _is_extrapolated(s, from_site))
-    if BLADE_ROOT in loads.channels and _covers(running, return_period):
-        none = np.zeros(len(exponent)), np.ones(len(exponent)), [running.states[0]] * len(exponent)
+    if BLADE_ROOT in loads.statistics.names and _covers(running, return_period):
+        none = np.zeros(len(exponent)), np.ones(len(exponent)), [running.cases[0]] * len(exponent)
         rows = {EXTRAPOLATED: none, **rows}
-        k = loads.index(BLADE_ROOT)
-        factor = EXTRAPOLATION_FACTOR if from_site else max(s.safety for s in running.states)
+        k = loads.statistics.index(BLADE_ROOT)
+        factor = EXTRAPOLATION_FACTOR if from_site else max(s.safety for s in running.cases)
         value, state = _extrapolated(running, k, return_period)
         for column, entry in zip(rows[EXTRAPOLATED], (factor * value, factor, state), strict=True):
             column[k] = entry
     values = list(zip(*rows.values(), strict=True)) or [np.zeros((0, len(exponent)))] * 3
     return DesignLoads(
-        channels=loads.channels,
-        units=loads.units,
+        channels=loads.statistics.names,
+        units=loads.statistics.units,
         exponent=exponent,
         equivalent=(total / max(hours.sum(), 1e-300)) ** (1 / exponent),
         share=damage / np.maximum(total, 1e-300),
@@ -112,50 +112,52 @@ def _is_extrapolated(state: LoadCase, from_site: bool) -> bool:
     return runs and (state.design_case == FATIGUE if from_site else marked)
 
 
-def _covers(running: TableLoads, return_period: float) -> bool:
+def _covers(running: LoadTable, return_period: float) -> bool:
     """Whether states with hours come more than once in the return period."""
-    once = running.duration / 3600 / return_period
-    return sum(state.hours for state in running.states) > once
+    once = running.settings.duration / 3600 / return_period
+    return sum(state.hours for state in running.cases) > once
 
 
-def _extrapolated(loads: TableLoads, k: int, return_period: float) -> tuple[float, LoadCase]:
+def _extrapolated(loads: LoadTable, k: int, return_period: float) -> tuple[float, LoadCase]:
     """Value of a channel that is exceeded once in the return period, and the state that does
     most.
     """
-    mean, growth = loads.mean[:, k], loads.growth[:, k]
+    mean, growth = loads.statistics.mean[:, k], loads.statistics.growth[:, k]
     sign = -1 if np.average(mean, weights=loads.probability) < 0 else 1
-    known = sign * mean, loads.std[:, k], loads.rate[:, k], loads.probability
-    value = long_term_extreme(*known, return_period, loads.duration, growth)
-    often = contributions(value, *known, loads.duration, growth).argmax()
-    return sign * float(value), loads.states[often]
+    known = sign * mean, loads.statistics.std[:, k], loads.statistics.rate[:, k], loads.probability
+    value = long_term_extreme(*known, return_period, loads.settings.duration, growth)
+    often = contributions(value, *known, loads.settings.duration, growth).argmax()
+    return sign * float(value), loads.cases[often]
 
 
-def _extremes(loads: TableLoads) -> tuple[np.ndarray, np.ndarray, list[LoadCase]]:
+def _extremes(loads: LoadTable) -> tuple[np.ndarray, np.ndarray, list[LoadCase]]:
     """Extremes (c,) of some states, their safety factors (c,) and the states (c,) where they
     occur.
     """
     factored = _factored(loads)
     worst = np.abs(factored).argmax(axis=0)
     columns = np.arange(len(worst))
-    extreme, plain = factored[worst, columns], loads.extreme[worst, columns]
+    extreme, plain = factored[worst, columns], loads.statistics.largest[worst, columns]
     safety = np.where(plain != 0, extreme / np.where(plain != 0, plain, 1.0), 1.0)
-    return extreme, safety, [loads.states[k] for k in worst]
+    return extreme, safety, [loads.cases[k] for k in worst]
 
 
-def _factored(loads: TableLoads) -> np.ndarray:
+def _factored(loads: LoadTable) -> np.ndarray:
     """Extremes (s, c) times the partial safety factors.
 
     In normal design situations the mean and the dynamic part of a tension have factors of their
     own.
     """
-    safety = np.array([state.safety for state in loads.states])[:, None]
-    factored = np.where(_is_load(loads), safety, 1.0) * loads.extreme
+    safety = np.array([state.safety for state in loads.cases])[:, None]
+    factored = np.where(_is_load(loads), safety, 1.0) * loads.statistics.largest
     on_mean, on_rest = MOORING_FACTORS
-    tension = on_mean * loads.mean + on_rest * (loads.extreme - loads.mean)
-    moored = np.array([name.startswith("T[") for name in loads.channels])
+    tension = on_mean * loads.statistics.mean + on_rest * (
+        loads.statistics.largest - loads.statistics.mean
+    )
+    moored = np.array([name.startswith("T[") for name in loads.statistics.names])
     return np.where(moored & (safety == NORMAL), tension, factored)
 
 
-def _is_load(loads: TableLoads) -> np.ndarray:
+def _is_load(loads: LoadTable) -> np.ndarray:
     """Whether each channel (c,) is a force or moment."""
-    return np.array([unit in LOAD_UNITS for unit in loads.units])
+    return np.array([unit in LOAD_UNITS for unit in loads.statistics.units])

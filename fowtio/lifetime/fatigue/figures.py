@@ -16,7 +16,7 @@ from fowtio.lifetime.fatigue.rainflow import RainflowCheck
 from fowtio.lifetime.fatigue.study import FatigueStudy
 from fowtio.lifetime.fatigue.tables import MEGA, speed_table
 from fowtio.lifetime.fatigue.ultimate import UltimateLoads
-from fowtio.lifetime.state_loads import TableLoads
+from fowtio.lifetime.load_table import LoadTable
 from fowtio.report.chart import (
     AMBER,
     BLUE,
@@ -95,7 +95,7 @@ def _extremes(design: DesignLoads, shown: list[int], height: float) -> Panel:
 
 def _damage_by_wind(study: FatigueStudy, shown: list[int], height: float) -> Panel:
     """Contribution of each wind speed to the damage of some channels."""
-    design, speeds = study.design, np.array([s.wind_speed for s in study.loads.states])
+    design, speeds = study.design, np.array([s.wind_speed for s in study.loads.cases])
     edges = np.arange(0.0, max(float(speeds.max()), 2.0) + 2.0, 2.0)
     curves = []
     for k, colour in zip(shown, COLOURS, strict=False):
@@ -191,10 +191,10 @@ def _damage_by_state(study: FatigueStudy) -> Drawing:
     )
 
 
-def _states(loads: TableLoads) -> Drawing:
+def _states(loads: LoadTable) -> Drawing:
     """The load cases with their probability."""
     figure, axes = grid(1, 2, width=9.5, height=2.5, top=0.4, between=0.75)
-    speed = np.array([s.wind_speed for s in loads.states])
+    speed = np.array([s.wind_speed for s in loads.cases])
     norm = Normalize(0, max(float(speed.max()), 1.0))
     size = 3 + 160 * loads.probability / max(loads.probability.max(), 1e-300)
     _scatter(axes[0], loads, slice(None), s=size, c=speed, norm=norm, alpha=0.8)
@@ -204,11 +204,11 @@ def _states(loads: TableLoads) -> Drawing:
     )
 
 
-def _scatter(axes: np.ndarray, loads: TableLoads, shown, **style) -> None:
+def _scatter(axes: np.ndarray, loads: LoadTable, shown, **style) -> None:
     """Load cases over Tp and Hs, and over wind speed and Hs."""
     rows = [
         (s.sea.peak_period or np.nan, s.wind_speed, s.sea.significant_height or 0.0)
-        for s in loads.states
+        for s in loads.cases
     ]
     period, speed, height = np.array(rows).T
     for ax, label, x in zip(

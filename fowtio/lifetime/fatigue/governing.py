@@ -12,9 +12,8 @@ from typing import TYPE_CHECKING
 
 import numpy as np
 
-from fowtio.alerts import INFO, WARNING, Alert, by_severity, counted, without_values
-from fowtio.analysis.analyse import channel_loads, solve_states
-from fowtio.checks import loads_alerts
+from fowtio.alerts import INFO, WARNING, Alert, by_severity, counted, notes_of, without_values
+from fowtio.analysis.analyse import analyse
 from fowtio.lifetime.fatigue.basis import some_names
 from fowtio.lifetime.load_cases import load_case_label
 from fowtio.study.load_cases import LoadCase
@@ -31,28 +30,30 @@ def governing_states(study: FatigueStudy) -> dict[str, LoadCase]:
         found = [design.states[r][k] for k, r in enumerate(design.governing) if loaded[k]]
     damages = [study.tower.by_state[:, study.worst]]
     damages += [] if study.lines is None else list(study.lines.damage.by_state.T)
-    found += [study.loads.states[int(damage.argmax())] for damage in damages if damage.any()]
+    found += [study.loads.cases[int(damage.argmax())] for damage in damages if damage.any()]
     return {state.name: state for state in found}
 
 
 def lifetime_alerts(study: FatigueStudy) -> tuple[Alert, ...]:
-    """Return what is doubtful in the load cases that govern, alike findings as one.
+    """Return the errors and warnings of all load cases, with similar ones merged."""
+    found = [alert for alert in study.loads.alerts if alert.severity != INFO]
+    return tuple(by_severity([*study.site_alerts, *alike_alerts(found, governing_states(study))]))
 
-    Returns
-    -------
-    tuple of Alert
-        Errors first. Warnings that concern other load cases only are notes.
-    """
-    model, governing = study.loads.model, governing_states(study)
-    solved = [state for state in model.states if state.name in governing]
-    results = channel_loads(solve_states(model, solved), study.loads.duration)
-    found = [a for a in (*model.alerts, *loads_alerts(model.model, results)) if a.severity != INFO]
-    return tuple(by_severity([*study.site_alerts, *alike_alerts(found, governing)]))
+
+def merged_notes(alerts: Iterable[Alert]) -> tuple[str, ...]:
+    """Return the first of the notes that differ only in their numbers, and how many there are."""
+    groups = defaultdict(list)
+    for note in notes_of(alerts):
+        groups[without_values(note)].append(note)
+    return tuple(
+        first if not more else f"{first} ({len(more)} more notes like this one)"
+        for first, *more in groups.values()
+    )
 
 
 def assumption_alerts(study: FatigueStudy) -> Iterator[Alert]:
     """Yield warnings about settings that make a design load too small or a life too long."""
-    if reduced := [s for s in study.loads.states if 0 < s.safety < 1]:
+    if reduced := [s for s in study.loads.cases if 0 < s.safety < 1]:
         text = f"Safety is below 1 in {some_names(reduced)}, which reduces the design loads."
         remedy = "Give the whole factor, such as 1.35, or 0 for fatigue only."
         yield Alert(severity=WARNING, code="safety_factor", message=text, remedy=remedy)
@@ -61,18 +62,19 @@ def assumption_alerts(study: FatigueStudy) -> Iterator[Alert]:
 
 
 def _unconservative(study: FatigueStudy) -> Iterator[tuple[str, str]]:
-    model, modes = study.loads.model, study.loads.model.points[0].modes
+    (first,) = analyse(study.loads.model, study.loads.cases[:1], study.loads.settings)
+    modes = first.point.modes
     tower = dict(zip(modes.names, modes.frequency, strict=True)).get("tower_fa1", 0.0)
-    if "tower_fa1" not in model.points[0].system.dofs:
+    if "tower_fa1" not in first.point.system.dofs:
         yield "The tower is rigid, so its resonance does no damage.", "Set DOFs to 7 or more."
-    elif tower > model.omega[-1]:
+    elif tower > first.omega[-1]:
         text = f"The tower mode at {tower / (2 * np.pi):.2f} Hz lies above the frequency grid"
         yield f"{text}, so its resonance does no damage.", "Raise FreqMax."
     for name in ("design_factor", "mooring_factor", "concentration"):
         if (value := getattr(study.settings, name)) is not None and value < 1:
             text = f"--{name.replace('_', '-')} is {value:g}, which lengthens the fatigue life."
             yield text, "Give a factor of 1 or more."
-    if unused := [s for s in study.loads.states if not s.hours and not s.safety]:
+    if unused := [s for s in study.loads.cases if not s.hours and not s.safety]:
         text = f"Neither fatigue nor extremes include {some_names(unused)}."
         yield text, "Give Hours or Safety, or remove the rows."
 
@@ -100,7 +102,7 @@ def alike_alerts(alerts: Iterable[Alert], governing: dict[str, LoadCase]) -> Ite
             yield replace(worst, states=names)
         elif not concerned:
             text = f"{worst.message} This concerns no governing load case."
-            yield replace(worst, severity=INFO, message=text, states=names)
+            yield replace(worst, message=text, states=names)
         else:
             example = next(name for name in worst.states if name in governing)
             such = ", such as" if len(concerned) > 1 else ":"

@@ -28,14 +28,14 @@ _NO_VERDICT = Verdict(
 
 def fatigue_document(study: FatigueStudy) -> Document:
     """Return fatigue and ultimate loads with their verdicts."""
-    case, sheets, cards = study.loads.model.case, _tables(study), _cards(study)
+    case, sheets, cards = study.loads.model.source.study, _tables(study), _cards(study)
     details = ("Tower", "Load cases", "Ultimate loads", "Notes")
     return Document(
         name="loads",
         title=(case.title or case.path.stem) + (f" · {study.site.title}" if study.site else ""),
         cover=Cover(
             kind="Design loads over a lifetime",
-            origin=f"Study {case.path.name}, {len(study.loads.states)} load cases",
+            origin=f"Study {case.path.name}, {len(study.loads.cases)} load cases",
             commission=case.commission,
             verdicts=[_NO_VERDICT] if study.objections else [c.verdict for c in study.checks],
             cards=cards,
@@ -84,16 +84,16 @@ def _data(study: FatigueStudy) -> dict:
         optional["return_period"] = study.ultimate.return_period
         optional["ultimate"] = _ultimate(study.ultimate)
     return {
-        "case": study.loads.model.case.path,
+        "case": study.loads.model.source.study.path,
         "site": study.site.path if study.site else None,
         "life_years": study.tower.years,
         "design_factor": study.settings.design_factor,
         "mooring_factor": study.settings.mooring_factor,
         "verdicts": [_verdict(check) for check in study.checks],
         "curve": study.curve.name,
-        "states": len(study.loads.states),
-        "total_hours": total_hours(study.loads.states),
-        "turbulence": turbulence_summary(study.loads.states),
+        "states": len(study.loads.cases),
+        "total_hours": total_hours(study.loads.cases),
+        "turbulence": turbulence_summary(study.loads.cases),
         "design": {name: _design(study.design, k) for k, name in enumerate(study.design.channels)},
         "tower": _tower(study),
         "notes": [*notes_of(study.alerts), *study.notes],
@@ -260,8 +260,8 @@ def _cards(study: FatigueStudy) -> list[Card]:
         study.design,
     )
     cards, k = _extreme_cards(design), design.channels.index(BASE_MOMENT)
-    if hours := total_hours(study.loads.states):
-        note = f"turbulence: {turbulence_summary(study.loads.states)}"
+    if hours := total_hours(study.loads.cases):
+        note = f"turbulence: {turbulence_summary(study.loads.cases)}"
         cards.append(Card(label="Total hours", value=f"{hours:g} h", note=note))
     if not study.has_verdict:
         return cards

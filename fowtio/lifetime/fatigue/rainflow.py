@@ -6,12 +6,14 @@ from dataclasses import dataclass
 
 import numpy as np
 
+from fowtio.analysis.analyse import analyse
 from fowtio.analysis.rainflow import counted_equivalent
-from fowtio.lifetime.state_loads import TableLoads, stress_spectra
+from fowtio.lifetime.load_table import LoadTable
 from fowtio.progress import log
 from fowtio.study.load_cases import LoadCase
 from model.loads.fatigue import equivalent_range, gaussian_histories, range_distribution
-from model.loads.lifetime import Damage
+from model.loads.lifetime import Damage, combined_spectra
+from model.loads.resultants import BASE_MOMENT, COMPONENTS
 
 SLOPES = (3.0, 4.0, 5.0)  # of the damage-equivalent ranges
 MOST_STATES = 10
@@ -46,7 +48,7 @@ class RainflowCheck:
 
 
 def rainflow_check(
-    loads: TableLoads, damage: Damage, point: int, row: np.ndarray, *, hours: int = 5, seed: int = 1
+    loads: LoadTable, damage: Damage, point: int, row: np.ndarray, *, hours: int = 5, seed: int = 1
 ) -> RainflowCheck:
     """Compare the spectral method with rainflow counting.
 
@@ -68,14 +70,16 @@ def rainflow_check(
     states = states[by_state[states] > 0]
     log.info("stress histories for rainflow")
     rng, counted = np.random.default_rng(seed), []
-    for k, spectrum in enumerate(stress_spectra(loads, states.tolist(), row), start=1):
+    results = analyse(loads.model, [loads.cases[k] for k in states], loads.settings)
+    for k, item in enumerate(results, start=1):
+        spectrum = combined_spectra(item.point.outputs, item.response, COMPONENTS[BASE_MOMENT], row)
         log.info(f"rainflow of {k} of {len(states)} states")
-        histories = gaussian_histories(spectrum, loads.model.omega, 3600.0, STEP, rng, hours)
+        histories = gaussian_histories(spectrum, item.omega, 3600.0, STEP, rng, hours)
         slopes = np.array(SLOPES)[:, None]
         counted.append(counted_equivalent(histories[..., None], STEP, slopes)[:, 0])
     distribution = range_distribution(damage.moments[states, point])
     return RainflowCheck(
-        states=tuple(loads.states[k] for k in states),
+        states=tuple(loads.cases[k] for k in states),
         slopes=SLOPES,
         hours=hours,
         spectral=np.stack([equivalent_range(distribution, m) for m in SLOPES], axis=-1),

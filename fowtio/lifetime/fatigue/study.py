@@ -10,16 +10,23 @@ import numpy as np
 
 from fowtio.alerts import Alert, by_severity, has_errors
 from fowtio.analysis.build import build
+from fowtio.analysis.model import Model
 from fowtio.checks import site_alerts
 from fowtio.errors import ModelError
 from fowtio.lifetime.fatigue.basis import basis_alerts, no_verdict, some_names, total_hours
 from fowtio.lifetime.fatigue.design_loads import DesignLoads, design_loads
-from fowtio.lifetime.fatigue.governing import assumption_alerts, lifetime_alerts
+from fowtio.lifetime.fatigue.governing import assumption_alerts, lifetime_alerts, merged_notes
 from fowtio.lifetime.fatigue.rainflow import RainflowCheck, rainflow_check
 from fowtio.lifetime.fatigue.ultimate import UltimateLoads, ultimate_loads
 from fowtio.lifetime.fatigue.verdicts import LifeCheck, life_checks
-from fowtio.lifetime.load_cases import FATIGUE, FATIGUE_PARKED, site_load_cases
-from fowtio.lifetime.state_loads import TableLoads, table_loads
+from fowtio.lifetime.load_cases import (
+    FATIGUE,
+    FATIGUE_PARKED,
+    site_load_cases,
+    site_settings,
+    within_turbine_data,
+)
+from fowtio.lifetime.load_table import LoadTable, load_table
 from fowtio.progress import accepts_progress, log
 from fowtio.report.html import alerts_html
 from fowtio.study.case import Study
@@ -136,7 +143,7 @@ class FatigueStudy:
     ----------
     site : Site, or None
         With the hub height of the deck; None for load cases of a table.
-    loads : TableLoads
+    loads : LoadTable
         Loads in all load cases.
     section : TubeSection
         Tower base.
@@ -154,7 +161,7 @@ class FatigueStudy:
 
     site: Site | None
     settings: FatigueSettings
-    loads: TableLoads
+    loads: LoadTable
     design: DesignLoads
     section: TubeSection
     curve: EnduranceCurve
@@ -188,7 +195,7 @@ class FatigueStudy:
     @cached_property
     def objections(self) -> tuple[Alert, ...]:
         """Reasons why there is no fatigue verdict although load cases have hours."""
-        states, found = self.loads.states, basis_alerts(self.loads.states)
+        states, found = self.loads.cases, basis_alerts(self.loads.cases)
         if invalid := [s for s in states if s.hours and has_errors(self._governing_alerts, s.name)]:
             reason = f"the results of {some_names(invalid)} have errors"
             return (*found, no_verdict("fatigue_errors", reason, "Correct them first.", invalid))
@@ -208,7 +215,7 @@ class FatigueStudy:
     @property
     def coverage(self) -> float:
         """Fraction of a year of 365 days that the load cases cover, at most 1."""
-        return min(total_hours(self.loads.states) / (365 * 24), 1.0)
+        return min(total_hours(self.loads.cases) / (365 * 24), 1.0)
 
     @property
     def checks(self) -> tuple[LifeCheck, ...]:
@@ -252,25 +259,15 @@ def fatigue_study(
     CheckError
         The hull touches the seabed of the site.
     """
-    settings, found = settings or FatigueSettings(), ()
-    if site is not None:
-        site, found = _under_deck(site, case)
-    if states is None:
-        states = case.states if site is None else site_load_cases(site, return_period)
-    if not any(state.hours or state.safety for state in states):
-        raise ModelError(f"{case.path}: no load cases; name a site or a table of load cases")
-    duration = case.settings.duration if site is None else 3600 * site.state_duration
-    try:
-        loads = table_loads(case, states, duration=duration)
-    except ModelError as error:
-        if causes := basis_alerts(states):  # nearly steady wind can prevent convergence
-            raise ModelError("\n".join(map(str, (error, *causes)))) from error
-        raise
-    if BASE_MOMENT not in loads.channels or not loads.tower.any():
+    settings, model = settings or FatigueSettings(), build(case)
+    on_site = site_alerts(model, site) if site else ()
+    site = site and replace(site, hub_height=model.structure.hub_height)
+    loads, found = _analyse(case, model, site, states, return_period)
+    if BASE_MOMENT not in loads.statistics.names or not loads.tower.any():
         raise ModelError(f"{case.path}: no tower-base moments; the study has no turbine")
-    section, notes = settings.section, loads.notes
+    section, notes = settings.section, merged_notes(loads.alerts)
     if section is None:
-        section = equal_tube(loads.model.deck.elastodyn.structure.tower)
+        section = equal_tube(loads.model.tower)
         notes = (*notes, _section_note(section))
     curve, concentration = sn_curve(settings.detail, settings.environment), settings.concentration
     if concentration is None:
@@ -283,7 +280,7 @@ def fatigue_study(
     life = loads.take(lambda state: state.design_case in (FATIGUE, FATIGUE_PARKED))
     severe = loads.take(lambda state: state.design_case == "1.6")
     ultimate = None
-    if site is not None and life.states and severe.states:
+    if site is not None and life.cases and severe.cases:
         ultimate = ultimate_loads(life, severe, return_period)
     check = None
     if verify and tower.total.any():
@@ -303,16 +300,33 @@ def fatigue_study(
         lines=lines,
         ultimate=ultimate,
         check=check,
-        site_alerts=found,
+        site_alerts=(*on_site, *found),
         notes=tuple(notes),
     )
 
 
-def _under_deck(site: Site, case: Study) -> tuple[Site, tuple[Alert, ...]]:
-    """Return a site with the hub height of a study's deck, and what else differs between them."""
-    model = build(case)
-    found = site_alerts(model, site)
-    return replace(site, hub_height=model.structure.hub_height), found
+def _analyse(
+    study: Study,
+    model: Model,
+    site: Site | None,
+    cases: Sequence[LoadCase] | None,
+    return_period: float,
+) -> tuple[LoadTable, tuple[Alert, ...]]:
+    """Analyse the given load cases, or the site's, or the study's; the alerts list adjustments."""
+    settings, alerts = study.settings, tuple[Alert, ...]()
+    if cases is None and site is not None:
+        settings, on_duration = site_settings(settings, site)
+        cases, on_wind = within_turbine_data(model, site_load_cases(site, return_period))
+        alerts = (*on_duration, *on_wind)
+    cases = study.states if cases is None else cases
+    if not any(case.hours or case.safety for case in cases):
+        raise ModelError(f"{study.path}: no load cases; name a site or a table of load cases")
+    try:
+        return load_table(model, cases, settings), alerts
+    except ModelError as error:
+        if causes := basis_alerts(cases):  # nearly steady wind can prevent convergence
+            raise ModelError("\n".join(map(str, (error, *causes)))) from error
+        raise
 
 
 def equal_tube(tower: Tower) -> TubeSection:
@@ -350,7 +364,7 @@ def _section_note(section: TubeSection) -> str:
 
 def _damage(
     moments: np.ndarray,
-    loads: TableLoads,
+    loads: LoadTable,
     curve: EnduranceCurve,
     factor: float,
     settings: FatigueSettings,
@@ -367,10 +381,10 @@ def _damage(
     )
 
 
-def _line_fatigue(loads: TableLoads, settings: FatigueSettings) -> LineFatigue | None:
+def _line_fatigue(loads: LoadTable, settings: FatigueSettings) -> LineFatigue | None:
     """Fatigue at the fairleads, None without moorings."""
-    mooring = loads.model.deck.mooring
-    names = tuple(n for n in loads.channels if n.startswith("T["))
+    mooring = loads.model.mooring
+    names = tuple(n for n in loads.statistics.names if n.startswith("T["))
     if mooring is None or not names:
         return None
     mass = np.atleast_1d(mooring.mass_per_length)[: len(names)]
@@ -378,12 +392,12 @@ def _line_fatigue(loads: TableLoads, settings: FatigueSettings) -> LineFatigue |
     if settings.mooring_diameter is not None:
         diameter = np.full(len(names), settings.mooring_diameter)
     area = np.array([mooring_area(settings.mooring, d) for d in diameter])
-    places = [loads.index(n) for n in names]
-    moments = loads.moments[:, places] / area[:, None] ** 2
+    places = [loads.statistics.index(n) for n in names]
+    moments = loads.statistics.moments[:, places] / area[:, None] ** 2
     curve = mooring_stress_curve(settings.mooring)
     return LineFatigue(
         names=names,
         diameter=diameter,
         curve=curve,
-        damage=_damage(moments, loads, curve, 1.0, settings, loads.growth[:, places]),
+        damage=_damage(moments, loads, curve, 1.0, settings, loads.statistics.growth[:, places]),
     )

@@ -34,7 +34,7 @@ _VERDICT = "the design life is judged with the design factor of"
 
 def basis_table(study: FatigueStudy) -> Table:
     """Return the settings and data that the fatigue is based on."""
-    curve, section, states = study.curve, study.section, study.loads.states
+    curve, section, states = study.curve, study.section, study.loads.cases
     slopes = f"{curve.slope:g}"
     if curve.knee:
         slopes += f", {curve.second_slope:g} below {curve.knee * MEGA:.1f} MPa"
@@ -56,7 +56,7 @@ def basis_table(study: FatigueStudy) -> Table:
             ("Turbulence", turbulence_summary(states)),
         )
     if study.lines is not None:
-        dynamic = study.loads.model.deck.mooring.dynamics is not None
+        dynamic = study.loads.model.mooring.dynamics is not None
         static = "quasi-static, which can underestimate tension ranges (option LineDynamics)"
         rows += (("Mooring lines", "dynamic" if dynamic else static),)
     return Table(name="basis", title="Basis", columns=columns("Quantity | Value"), rows=rows)
@@ -134,14 +134,16 @@ def _verdicts(damage: Damage, factor: float, coverage: float) -> list[str]:
 
 def speed_table(study: FatigueStudy) -> Table:
     """Return the share of every operating point in time and damage."""
-    k = study.loads.index(BASE_MOMENT)
+    k = study.loads.statistics.index(BASE_MOMENT)
     loads = study.loads
     damage, probability = study.tower.by_state[:, study.worst], loads.probability
-    speeds = np.array([0.0 if s.parked else s.wind_speed for s in loads.states])
+    speeds = np.array([0.0 if s.parked else s.wind_speed for s in loads.cases])
     rows = []
     for speed in np.unique(speeds[probability > 0]):
         states = (speeds == speed) & (probability > 0)
-        variance = np.average(loads.std[states, k] ** 2, weights=probability[states] + 1e-300)
+        variance = np.average(
+            loads.statistics.std[states, k] ** 2, weights=probability[states] + 1e-300
+        )
         share = damage[states].sum() / max(damage.sum(), 1e-300)
         rows.append(
             (
@@ -165,8 +167,8 @@ def speed_table(study: FatigueStudy) -> Table:
 
 def state_table(study: FatigueStudy) -> Table:
     """Return all load cases with the tower-base moment, its equivalent range and damage."""
-    loads, states, k = study.loads, study.loads.states, study.loads.index(BASE_MOMENT)
-    damage, options = study.tower.by_state[:, study.worst], loads.model.case.options
+    loads, states, k = study.loads, study.loads.cases, study.loads.statistics.index(BASE_MOMENT)
+    damage, options = study.tower.by_state[:, study.worst], loads.model.options
     cells = {
         "Load case": lambda i: states[i].name,
         "DLC": lambda i: states[i].design_case,
@@ -180,10 +182,10 @@ def state_table(study: FatigueStudy) -> Table:
         "Wind heading [deg:.0f]": lambda i: float(np.degrees(states[i].wind_heading)),
         "Turbine": lambda i: operation_label(states[i]),
         "Hours per year [:.2f]": lambda i: float(states[i].hours),
-        "Mean moment [MN m:.2f]": lambda i: float(loads.mean[i, k] * MEGA),
-        "σ of moment [MN m:.2f]": lambda i: float(loads.std[i, k] * MEGA),
-        "Equivalent range [MN m:.2f]": lambda i: float(loads.equivalent[i, k] * MEGA),
-        "Expected extreme [MN m:.2f]": lambda i: float(loads.extreme[i, k] * MEGA),
+        "Mean moment [MN m:.2f]": lambda i: float(loads.statistics.mean[i, k] * MEGA),
+        "σ of moment [MN m:.2f]": lambda i: float(loads.statistics.std[i, k] * MEGA),
+        "Equivalent range [MN m:.2f]": lambda i: float(loads.statistics.equivalent[i, k] * MEGA),
+        "Expected extreme [MN m:.2f]": lambda i: float(loads.statistics.largest[i, k] * MEGA),
     }
     if study.has_verdict:
         cells["Damage [:.3e]"] = lambda i: float(damage[i])

@@ -6,7 +6,7 @@ from dataclasses import dataclass
 
 import numpy as np
 
-from fowtio.lifetime.state_loads import TableLoads
+from fowtio.lifetime.load_table import LoadTable
 from fowtio.study.load_cases import LoadCase
 from model.loads.extremes import (
     expected_largest,
@@ -50,49 +50,54 @@ class UltimateLoads:
     contour_state: tuple[LoadCase, ...]
 
 
-def ultimate_loads(life: TableLoads, severe: TableLoads, return_period: float) -> UltimateLoads:
+def ultimate_loads(life: LoadTable, severe: LoadTable, return_period: float) -> UltimateLoads:
     """Ultimate loads of a lifetime.
 
     Parameters
     ----------
-    life : TableLoads
+    life : LoadTable
         Loads in all states of the lifetime.
-    severe : TableLoads
+    severe : LoadTable
         Loads in the states of the contour.
     return_period : float
         [years]
     """
-    extreme = np.take_along_axis(life.mean, np.abs(life.mean).argmax(axis=0)[None], axis=0)[0]
+    extreme = np.take_along_axis(
+        life.statistics.mean, np.abs(life.statistics.mean).argmax(axis=0)[None], axis=0
+    )[0]
     sign = np.where(extreme < 0, -1.0, 1.0)
 
-    def expected(item: TableLoads) -> np.ndarray:
-        return np.where(sign > 0, item.highest, -item.lowest)
+    def expected(item: LoadTable) -> np.ndarray:
+        return np.where(sign > 0, item.statistics.maximum, -item.statistics.minimum)
 
-    def fractile(item: TableLoads) -> np.ndarray:
-        mean, rare = sign * item.mean, short_term_fractile(0.0, 1.0, item.rate, item.duration, 0.9)
-        rare = rare / expected_largest(0.0, 1.0, item.rate, item.duration)
+    def fractile(item: LoadTable) -> np.ndarray:
+        mean, rare = (
+            sign * item.statistics.mean,
+            short_term_fractile(0.0, 1.0, item.statistics.rate, item.settings.duration, 0.9),
+        )
+        rare = rare / expected_largest(0.0, 1.0, item.statistics.rate, item.settings.duration)
         return sign * (mean + rare * (expected(item) - mean)).max(axis=0)
 
     long_term = long_term_extreme(
-        sign * life.mean,
-        life.std,
-        life.rate,
+        sign * life.statistics.mean,
+        life.statistics.std,
+        life.statistics.rate,
         life.probability,
         return_period,
-        life.duration,
-        life.growth,
+        life.settings.duration,
+        life.statistics.growth,
     )
     largest, largest_on_contour = expected(life), expected(severe)
     return UltimateLoads(
-        channels=life.channels,
-        units=life.units,
+        channels=life.statistics.names,
+        units=life.statistics.units,
         return_period=return_period,
-        objective=sign * mean_plus_deviation(life.mean, life.std).max(axis=0),
+        objective=sign * mean_plus_deviation(life.statistics.mean, life.statistics.std).max(axis=0),
         expected=sign * largest.max(axis=0),
         fractile=fractile(life),
-        governing=tuple(life.states[k] for k in largest.argmax(axis=0)),
+        governing=tuple(life.cases[k] for k in largest.argmax(axis=0)),
         long_term=sign * long_term,
         contour=sign * largest_on_contour.max(axis=0),
         contour_fractile=fractile(severe),
-        contour_state=tuple(severe.states[k] for k in largest_on_contour.argmax(axis=0)),
+        contour_state=tuple(severe.cases[k] for k in largest_on_contour.argmax(axis=0)),
     )

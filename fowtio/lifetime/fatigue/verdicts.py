@@ -102,7 +102,7 @@ def life_checks(study: FatigueStudy) -> Iterator[LifeCheck]:
         ]
     for part, channel, damage, k, factor in parts:
         share = damage.by_state[:, k] / max(damage.total[k], 1e-300)
-        state = study.loads.states[int(share.argmax())]
+        state = study.loads.cases[int(share.argmax())]
         yield LifeCheck(
             part=part,
             channel=channel,

@@ -9,7 +9,7 @@ from typing import Any
 
 import numpy as np
 
-from fowtio.analysis.analyse import as_tables_do, spectra_of_states, state_response, state_wind
+from fowtio.analysis.analyse import spectra_of_states, state_response, state_wind
 from fowtio.analysis.assembly import Assembly, OperatingPoint, build
 from fowtio.analysis.turbine.controlled import ClosedLoopRotor
 from fowtio.floater.scene import Scene, deck_scene
@@ -140,7 +140,7 @@ def _at_all_speeds(model: Assembly) -> Assembly:
     """
     further, windy = further_speeds(model), [s for s in model.states if s.wind_speed]
     states = [replace(windy[0], name=f"{speed:g} m/s", wind_speed=speed) for speed in further]
-    return build(as_tables_do(model.case), states=[*model.states, *states])
+    return build(model.case, states=[*model.states, *states])
 
 
 def _start(states: Sequence[LoadCase]) -> dict[str, float]:

@@ -15,6 +15,7 @@ from fowtio import __version__
 from fowtio.alerts import require_plausible
 from fowtio.analysis.assembly import Assembly
 from fowtio.atomic import write_file
+from fowtio.checks import assembly_alerts
 from fowtio.progress import accepts_progress
 from fowtio.report.serialise import plain
 from fowtio.resources import template_folder
@@ -45,7 +46,7 @@ def write_explorer(models: Sequence[Assembly], path: str | Path, *, brief: bool 
     if not 1 <= len(models) <= 2:
         raise ValueError(f"the explorer shows one design or two, not {len(models)}")
     for model in models:
-        require_plausible(model.alerts)
+        require_plausible(assembly_alerts(model))
     designs = [design_data(model, brief=brief) for model in models]
     errors = np.abs(np.concatenate([p.pop("errors") for d in designs for p in d["points"]]))
     data = {

@@ -8,8 +8,9 @@ from typing import Any
 
 import numpy as np
 
-from fowtio.analysis.analyse import state_channels, state_response, state_spectra, state_wind
+from fowtio.analysis.analyse import state_response, state_spectra, state_wind
 from fowtio.analysis.assembly import Assembly, OperatingPoint
+from fowtio.analysis.results import point_channels
 from fowtio.study.load_cases import LoadCase
 from model.conventions import platform_indices
 from model.environment.wind import wind_spectrum
@@ -257,7 +258,7 @@ def _solution(
     point: OperatingPoint, response: Response, names: Sequence[str], frequency: np.ndarray
 ) -> dict[str, Any]:
     """Return the fields of a `TransferModel` that depend on its response."""
-    channels, omega = state_channels(point, response), response.excitation.omega
+    channels, omega = point_channels(point, response), response.excitation.omega
     index = [channels.index(n) for n in names]
     solved = (2 * np.pi * frequency <= omega[-1] * (1 + 1e-9))[:, None]
     alone = (channels.incoherent + channels.turning)[:, index]

@@ -1,0 +1,137 @@
+"""The results of an analysis as data."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import dataclass, replace
+from functools import cached_property
+
+import numpy as np
+
+from fowtio.analysis.assembly import Assembly
+from fowtio.analysis.model import Model
+from fowtio.analysis.operating_point import OperatingPoint
+from fowtio.analysis.turbine.blade_root import BLADE_ROOT
+from fowtio.study.load_cases import LoadCase
+from model.describe import brief_repr
+from model.dynamics.settings import Settings
+from model.hydro.qtf import QTF
+from model.loads.channels import ChannelResponse, channel_response, response_spectra
+from model.loads.statistics import Statistics, stack
+from model.rotor.closed_loop import RotorStatistics
+from model.system.response import Response
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class LoadCaseResult:
+    """The result of one load case, which depends only on `model`, `case` and `settings`.
+
+    Attributes
+    ----------
+    point : OperatingPoint
+        Equations, mean position and natural modes in the mean wind and current, without waves.
+    response : Response
+        Transfer functions of the degrees of freedom, and the input spectra.
+    all_statistics : Statistics
+        Of the channels, followed by the resultants.
+    drift : QTF or None
+        The difference-frequency QTF that was used.
+    rotor : RotorStatistics or None
+        None without a closed-loop simulation.
+    """
+
+    model: Model
+    case: LoadCase
+    settings: Settings
+    point: OperatingPoint
+    response: Response
+    all_statistics: Statistics
+    drift: QTF | None = None
+    rotor: RotorStatistics | None = None
+
+    __repr__ = brief_repr
+
+    @property
+    def state(self) -> LoadCase:
+        """The name of `case` in version 0.3."""
+        return self.case
+
+    @property
+    def omega(self) -> np.ndarray:
+        """Frequency grid (n,) of this load case [rad/s]."""
+        return self.response.excitation.omega
+
+    @cached_property
+    def channels(self) -> ChannelResponse:
+        """Transfer functions of the c channels."""
+        return point_channels(self.point, self.response)
+
+    @cached_property
+    def spectra(self) -> np.ndarray:
+        """One-sided PSDs (n, c) of the channels [unit²/(rad/s)]."""
+        return response_spectra(self.channels, self.response)
+
+    @cached_property
+    def statistics(self) -> Statistics:
+        """Statistics (c,) of the channels."""
+        found = self.all_statistics
+        return found.select([name for name in found.names if name not in found.cross_moments])
+
+    @cached_property
+    def resultants(self) -> Statistics:
+        """Offset, heel, nacelle acceleration and tower-base loads in their worst directions."""
+        return self.all_statistics.select(list(self.all_statistics.cross_moments))
+
+    @property
+    def peak_period(self) -> np.ndarray:
+        """Periods (c,) at which the PSDs have their maxima [s]."""
+        return 2 * np.pi / self.omega[self.spectra.argmax(axis=0)]
+
+    @property
+    def largest(self) -> dict[str, float]:
+        """Larger magnitude of expected maximum and minimum, by channel and resultant."""
+        found = self.all_statistics
+        return dict(zip(found.names, np.abs(found.largest).tolist(), strict=True))
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class Results(Assembly):
+    """The results of load cases, by position (`results[0]`) or by name (`results["storm"]`)."""
+
+    loads: tuple[LoadCaseResult, ...]
+
+    __repr__ = brief_repr
+
+    def __len__(self) -> int:
+        return len(self.loads)
+
+    def __iter__(self) -> Iterator[LoadCaseResult]:
+        return iter(self.loads)
+
+    def __getitem__(self, key: int | str) -> LoadCaseResult:
+        if not isinstance(key, str):
+            return self.loads[key]
+        names = [item.case.name for item in self.loads]
+        if (count := names.count(key)) != 1:
+            raise KeyError(f"{count} results are named {key!r}; the names are {', '.join(names)}")
+        return self.loads[names.index(key)]
+
+    @cached_property
+    def statistics(self) -> Statistics:
+        """Statistics (s, c) of channels and resultants, NaN where a load case lacks a channel."""
+        return stack([item.all_statistics for item in self.loads])
+
+
+def point_channels(point: OperatingPoint, response: Response) -> ChannelResponse:
+    """Return all channels of a response about its operating point."""
+    channels = channel_response(point.all_outputs, response)
+    turning = np.zeros_like(channels.incoherent)
+    for name, spectrum in rotating_spectra(point, response.excitation.omega).items():
+        turning[..., channels.index(name)] = spectrum
+    return replace(channels, turning=turning)
+
+
+def rotating_spectra(point: OperatingPoint, omega: np.ndarray) -> dict[str, np.ndarray]:
+    """Return the PSDs (n,), by channel, of gravity and turbulence on a single rotating blade."""
+    blade = point.blade_root
+    return {} if blade is None else {BLADE_ROOT: blade.turning_spectrum(omega)}
