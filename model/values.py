@@ -24,15 +24,14 @@ def leaves(value: object, name: str = "") -> Iterator[tuple[str, object]]:
 
 
 def differences(first: object, second: object, name: str = "") -> list[str]:
-    """Return the dotted names of the leaves in which two values differ."""
+    """Return the dotted names of the fields in which two values differ."""
     if first is second:
         return []
-    one, other = dict(leaves(first, name)), dict(leaves(second, name))
-    return [
-        key
-        for key in one | other
-        if not np.array_equal(np.asarray(one.get(key)), np.asarray(other.get(key)))
-    ]
+    if is_dataclass(first) and type(first) is type(second):
+        prefix, keys = f"{name}." if name else "", [item.name for item in fields(first)]
+        pairs = ((getattr(first, key), getattr(second, key), prefix + key) for key in keys)
+        return [difference for pair in pairs for difference in differences(*pair)]
+    return [] if np.array_equal(np.asarray(first), np.asarray(second)) else [name]
 
 
 def fingerprint(*values: object) -> bytes:

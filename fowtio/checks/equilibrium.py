@@ -65,7 +65,7 @@ def _offset(model: Model, point: OperatingPoint) -> Iterator[Finding]:
         yield f"The mean yaw is {turn:.1f}° ({where})."
 
 
-_PERIODS = {
+_PERIODS: dict[str, tuple[float, float]] = {
     "surge": (20, 600),
     "sway": (20, 600),
     "heave": (1, 60),

@@ -1,7 +1,7 @@
 """Wind blade by blade and node by node, from a linearisation with AeroDyn's node inputs.
 
 AeroDyn's loads depend on the velocity of the air past a node, so an input that moves a node by -u
-is a wind u there. Its sum over the nodes is a uniform wind; weighted with the place in the rotor
+is a wind u there. Its sum over the nodes is a uniform wind; weighted with the position in the rotor
 disk it gives the wind's gradients; node by node it shows how strongly each radius drives the
 thrust.
 """
@@ -129,11 +129,11 @@ def sensitivity(wind: BladeWind, rotor_speed: float) -> RotorSensitivity:
 def _node_forces(records, found: SecondOrder, blades: int) -> tuple[np.ndarray, np.ndarray]:
     """Forces (z, b, r, q) per m/s at each node, azimuth and blade, and azimuths (z, b) [rad]."""
     first = records[0]
-    place = {
+    input_index = {
         (int(m[1]), int(m[2])): k for k, m in enumerate(map(_NODE.match, first.input_names)) if m
     }
-    nodes = sorted({n for _, n in place})
-    columns = np.array([[place[b, n] for n in nodes] for b in range(1, blades + 1)])
+    nodes = sorted({n for _, n in input_index})
+    columns = np.array([[input_index[b, n] for n in nodes] for b in range(1, blades + 1)])
     pairs = list(zip(first.state_dof, first.state_rate, strict=True))
     rates = [pairs.index((dof, 1)) for dof in found.dofs]
     force = np.stack(

@@ -32,13 +32,13 @@ class Groups:
 
     Attributes
     ----------
-    places : (g, n) array
+    indices : (g, n) array
         Indices of the members of each group, in the order of the blades.
     labels : tuple of str
         Names of the groups.
     """
 
-    places: NDArray
+    indices: NDArray
     labels: tuple[str, ...]
 
 
@@ -96,20 +96,20 @@ def blade_groups(names: Sequence[str], rotating: NDArray, blades: int) -> Groups
         A rotating signal has no counterpart on every other blade.
     """
     kinds: dict[str, dict[int, int]] = {}
-    for place, (name, turns) in enumerate(zip(names, rotating, strict=True)):
+    for index, (name, turns) in enumerate(zip(names, rotating, strict=True)):
         if turns:
             label, blade = _blade_of(name)
-            kinds.setdefault(label, {})[blade] = place
+            kinds.setdefault(label, {})[blade] = index
     for label, members in kinds.items():
         if sorted(members) != list(range(1, blades + 1)):
             raise ValueError(
                 f"rotating signal {label!r} is there for blades {sorted(members)}, "
                 f"needs 1 to {blades}"
             )
-    places = np.array(
+    indices = np.array(
         [[m[b] for b in range(1, blades + 1)] for m in kinds.values()], dtype=int
     ).reshape(-1, blades)
-    return Groups(places=places, labels=tuple(kinds))
+    return Groups(indices=indices, labels=tuple(kinds))
 
 
 def to_fixed_frame(record: Linearisation, blades: int) -> Linearisation:
@@ -156,18 +156,18 @@ def _fixed_frames(
         raise ValueError(f"{first.source}: rotating positions and velocities do not pair")
     order = [v.labels.index(label) for label in q.labels]
     turn, turned = np.zeros_like(a) + np.eye(a.shape[-1]), np.zeros_like(a)
-    for p, w in zip(q.places, v.places[order], strict=True):
+    for p, w in zip(q.indices, v.indices[order], strict=True):
         turn[:, p[:, None], p], turn[:, w[:, None], w] = one, one
         turn[:, w[:, None], p] = rate * slope
         turned[:, p[:, None], p] = turned[:, w[:, None], w] = rate * slope
         turned[:, w[:, None], p] = rate**2 * second
-    for p in x.places:
+    for p in x.indices:
         turn[:, p[:, None], p], turned[:, p[:, None], p] = one, rate * slope
     back, one_back = np.linalg.inv(turn), np.linalg.inv(one)
     driven, measured, through = back @ b, c[:, keep] @ turn, d[:, keep]
-    for p in blade_groups(first.input_names, first.input_rotating, blades).places:
+    for p in blade_groups(first.input_names, first.input_rotating, blades).indices:
         driven[..., p], through[..., p] = driven[..., p] @ one, through[..., p] @ one
-    for p in blade_groups(output_names, first.output_rotating[keep], blades).places:
+    for p in blade_groups(output_names, first.output_rotating[keep], blades).indices:
         measured[:, p], through[:, p] = one_back @ measured[:, p], one_back @ through[:, p]
     shared = {
         "state_dof": _renamed(first.state_dof, (q, v), blades),
@@ -218,7 +218,7 @@ def azimuth_average(records: Sequence[Linearisation], blades: int) -> Linearisat
 
 
 def _whole_outputs(record: Linearisation, blades: int) -> list[int]:
-    """Places of the outputs without the rotating ones that only some blades have."""
+    """Indices of the outputs without the rotating ones that only some blades have."""
     labels = [
         _blade_of(n)[0] if r else ""
         for n, r in zip(record.output_names, record.output_rotating, strict=True)
@@ -245,8 +245,8 @@ def _renamed(dofs: tuple[str, ...], groups: tuple[Groups, Groups], blades: int) 
     """Degrees of freedom with those of the blades replaced by their fixed-frame coordinates."""
     out = list(dofs)
     for group in groups:
-        for label, places in zip(group.labels, group.places, strict=True):
+        for label, indices in zip(group.labels, group.indices, strict=True):
             kind = label.split("_", 1)[-1]
-            for place, coordinate in zip(places, coordinate_labels(blades), strict=True):
-                out[place] = f"{kind}_{coordinate}"
+            for index, coordinate in zip(indices, coordinate_labels(blades), strict=True):
+                out[index] = f"{kind}_{coordinate}"
     return tuple(out)

@@ -48,11 +48,11 @@ def linearised_rotor_point(
     rigid = condense(turbine, keep)
     by_pitch = condense(replace(turbine, wind_force=np.asarray(pitch_force)), keep).wind_force
     moved = [k for k, d in enumerate(PLATFORM_DOFS[:3]) if d in rigid.dofs]
-    places, along = [rigid.dofs.index(PLATFORM_DOFS[k]) for k in moved], np.asarray(axis)[moved]
+    indices, along = [rigid.dofs.index(PLATFORM_DOFS[k]) for k in moved], np.asarray(axis)[moved]
     turning = rigid.dofs.index(_FREE)
 
     def split(force: NDArray) -> tuple[float, float]:
-        return float(along @ force[places] / (along @ along)), float(force[turning])
+        return float(along @ force[indices] / (along @ along)), float(force[turning])
 
     thrust = float(rigid.force[rigid.dofs.index("surge")] / np.asarray(axis)[0])
     (thrust_wind, torque_wind), (thrust_pitch, torque_pitch) = map(

@@ -23,13 +23,13 @@ def wave_input(record: Linearisation) -> int:
     ValueError
         When the linearisation has none, or nothing depends on it.
     """
-    places = [k for k, n in enumerate(record.input_names) if n.startswith(WAVE_INPUTS)]
-    for place in places:
-        if np.any(record.B[:, place]) or np.any(record.D[:, place]):
-            return place
+    indices = [k for k, n in enumerate(record.input_names) if n.startswith(WAVE_INPUTS)]
+    for index in indices:
+        if np.any(record.B[:, index]) or np.any(record.D[:, index]):
+            return index
     raise ValueError(
         f"{record.source} has"
-        f" {'a wave-elevation input that drives nothing' if places else 'no wave-elevation input'}:"
+        f" {'a wave-elevation input that drives nothing' if indices else 'no wave-elevation input'}:"
         " linearise with HydroDyn's state-space excitation (ExctnMod 2) and radiation (RdtnMod 2)"
     )
 

@@ -92,9 +92,9 @@ def in_model_axes(record: Linearisation, euler_angles: bool = False) -> Linearis
     change = np.diag(sign)
     if euler_angles and set(PLATFORM_DOFS[3:]) <= set(record.state_dof):
         pairs = list(zip(record.state_dof, record.state_rate, strict=True))
-        places = [[pairs.index((d, rate)) for d in PLATFORM_DOFS[3:]] for rate in (0, 1)]
-        axes = _euler_axes(record.state_point[places[0]])
-        for rows in places:
+        indices = [[pairs.index((d, rate)) for d in PLATFORM_DOFS[3:]] for rate in (0, 1)]
+        axes = _euler_axes(record.state_point[indices[0]])
+        for rows in indices:
             change[np.ix_(rows, rows)] = axes
     if np.array_equal(change, np.eye(len(sign))):
         return record
@@ -126,15 +126,15 @@ def mechanical_dofs(record: Linearisation) -> tuple[tuple[str, ...], list[int], 
         If there are none, or one lacks its velocity.
     """
     pairs = list(zip(record.state_dof, record.state_rate, strict=True))
-    places = [k for k, (dof, rate) in enumerate(pairs) if dof and not rate]
-    dofs = tuple(record.state_dof[k] for k in places)
+    indices = [k for k, (dof, rate) in enumerate(pairs) if dof and not rate]
+    dofs = tuple(record.state_dof[k] for k in indices)
     missing = [d for d in dofs if (d, 1) not in pairs]
     if missing or not dofs:
         raise ValueError(
             f"{record.source} lacks the velocity state of "
             f"{missing[0] if missing else 'every degree of freedom'}"
         )
-    return dofs, places, [pairs.index((d, 1)) for d in dofs]
+    return dofs, indices, [pairs.index((d, 1)) for d in dofs]
 
 
 def with_mass(
@@ -154,10 +154,10 @@ def with_mass(
     Linearisation
         `second_order` finds the mass matrix in the new inputs.
     """
-    dofs, places, rates = mechanical_dofs(record)
+    dofs, indices, rates = mechanical_dofs(record)
     inverse = np.linalg.inv(np.asarray(mass, dtype=float))
     a, b = np.array(record.A), np.zeros((len(record.A), len(dofs)))
-    a[np.ix_(rates, places)] += inverse @ np.broadcast_to(stiffness_error, inverse.shape)
+    a[np.ix_(rates, indices)] += inverse @ np.broadcast_to(stiffness_error, inverse.shape)
     b[rates] = inverse
     return replace(
         record,
@@ -166,7 +166,7 @@ def with_mass(
         D=np.hstack([record.D, np.zeros((len(record.D), len(dofs)))]),
         input_names=(*record.input_names, *(_GENERALISED_FORCE + d for d in dofs)),
         input_point=(*record.input_point, *[0.0] * len(dofs)),
-        input_rotating=np.append(record.input_rotating, record.state_rotating[places]),
+        input_rotating=np.append(record.input_rotating, record.state_rotating[indices]),
     )
 
 
@@ -244,7 +244,7 @@ def second_order(
         If the records are of different runs, or lack loads that give the mass matrix.
     """
     record = azimuth_average(records, blades)
-    dofs, places, rates = _fixed_dofs(record)
+    dofs, indices, rates = _fixed_dofs(record)
     mass = np.linalg.inv(_inverse_mass(record, np.asarray(tower_top, dtype=float)))
     if all(d in PLATFORM_DOFS + TOWER_MODES for d in dofs):
         mass = (mass + mass.T) / 2
@@ -257,10 +257,10 @@ def second_order(
         dofs=dofs,
         mass=mass,
         damping=-mass @ record.A[np.ix_(rates, rates)],
-        stiffness=-mass @ record.A[np.ix_(rates, places)],
+        stiffness=-mass @ record.A[np.ix_(rates, indices)],
         wind_force=force_of(WIND_INPUTS),
         pitch_force=force_of(_PITCH_INPUTS),
-        point=record.state_point[places],
+        point=record.state_point[indices],
         rotor_speed=record.rotor_speed,
     )
 

@@ -64,7 +64,7 @@ class RotorSchedule:
 
 @dataclass(frozen=True, kw_only=True)
 class Controller:
-    """A linear controller on the slow shaft about an operating point.
+    """A linear controller on the low-speed shaft about an operating point.
 
     Attributes
     ----------
@@ -76,7 +76,7 @@ class Controller:
         Blade pitch to feather per downwind velocity of the hub along the shaft [rad per m/s].
         Positive values add damping.
     torque_slope : float
-        Generator torque on the slow shaft per rotor speed [N m per rad/s].
+        Generator torque on the low-speed shaft per rotor speed [N m per rad/s].
     """
 
     pitch_proportional: float = 0.0
@@ -98,7 +98,7 @@ def torque_slope(law: str, rotor: RotorDerivatives) -> float:
     Returns
     -------
     float
-        On the slow shaft [N m per rad/s].
+        On the low-speed shaft [N m per rad/s].
 
     Raises
     ------
@@ -126,7 +126,7 @@ def pitch_gains(
     Parameters
     ----------
     inertia : float
-        Of rotor and generator on the slow shaft [kg m²].
+        Of rotor and generator on the low-speed shaft [kg m²].
     frequency : float
         [rad/s]
     damping_ratio : float
@@ -198,8 +198,8 @@ def _close_loop(
     damping[q, q] = controller.torque_slope - rotor.torque_speed
     damping -= np.outer(load_pitch, pitch_rate)
     if controller.pitch_integral:
-        leaning = np.cross(frame.axis, [1.0, 0.0, 0.0]) @ frame.rotation
-        stiffness[q, :q] = -rotor.wind_speed / frame.axis[0] * rotor.torque_wind * leaning
+        tilting = np.cross(frame.axis, [1.0, 0.0, 0.0]) @ frame.rotation
+        stiffness[q, :q] = -rotor.wind_speed / frame.axis[0] * rotor.torque_wind * tilting
         stiffness -= np.outer(load_pitch, controller.pitch_integral * _unit(q + 1))
     else:
         stiffness[q, q] = mass[q, q] * _SOFT_FREQUENCY**2
@@ -233,7 +233,7 @@ def controlled_turbine(
     structure, modes, rotor, gradient_arm
         As in `operating_turbine`.
     generator_inertia : float
-        On the slow shaft: gear ratio squared times that of the generator [kg m²].
+        On the low-speed shaft: gear ratio squared times that of the generator [kg m²].
 
     Returns
     -------

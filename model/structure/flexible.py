@@ -203,33 +203,33 @@ class _Bodies:
     Attributes
     ----------
     mass : (n,) array
-    place : (..., n, 3) array
+    position : (..., n, 3) array
     ends : (b + 1,) array
         Number of the first point of each body, and n.
     """
 
     mass: NDArray
-    place: NDArray
+    position: NDArray
     ends: NDArray
 
     @classmethod
     def of(cls, bodies: Sequence[tuple[NDArray, NDArray]]) -> _Bodies:
-        """Join bodies, each with masses and places."""
+        """Join bodies, each with masses and positions."""
         return cls(
             mass=np.concatenate([mass for mass, _ in bodies]),
-            place=np.concatenate([place for _, place in bodies], axis=-2),
+            position=np.concatenate([position for _, position in bodies], axis=-2),
             ends=np.cumsum([0] + [len(mass) for mass, _ in bodies]),
         )
 
     def moving(self, first: int, last: int, velocity: NDArray) -> NDArray:
         """Return velocities (..., n, 3) that are zero except in the bodies `first` to `last`."""
-        out = np.zeros_like(self.place)
+        out = np.zeros_like(self.position)
         out[..., self.ends[first] : self.ends[last], :] = velocity
         return out
 
     def turning(self, first: int, axis: NDArray, centre: NDArray) -> NDArray:
         """Return velocities (..., n, 3) of the bodies from `first` on, turning about an axis."""
-        arm = self.place[..., self.ends[first] :, :] - centre[..., None, :]
+        arm = self.position[..., self.ends[first] :, :] - centre[..., None, :]
         return self.moving(first, -1, np.cross(axis[..., None, :], arm))
 
 
@@ -262,10 +262,10 @@ def _partial_velocities(
     bodies = _Bodies.of(
         [
             _placed(structure.platform, origin, level),
-            (tower.mass, origin[..., None, :] + tower.place @ np.swapaxes(level, -1, -2)),
+            (tower.mass, origin[..., None, :] + tower.position @ np.swapaxes(level, -1, -2)),
             _placed(structure.nacelle, top, yawed),
             _placed(_stiff_rotor(rotor) if stiff else _hub(rotor), apex, shaft),
-            *((rotor.node_mass, apex[..., None, :] + place) for place, _, _ in blades),
+            *((rotor.node_mass, apex[..., None, :] + position) for position, _, _ in blades),
         ]
     )
     moving, turning, axes = bodies.moving, bodies.turning, np.eye(3)
@@ -330,16 +330,16 @@ def _stiff_rotor(rotor: Rotor) -> RigidBody:
 
 
 def _placed(body: RigidBody, origin, frame) -> tuple[NDArray, NDArray]:
-    """Point masses (7) and their places (..., 7, 3) with the inertia of a rigid body in a frame.
+    """Point masses (7) and their positions (..., 7, 3) with the inertia of a rigid body in a frame.
 
     Pairs on the body's axes carry the inertia; the mass left in the centre may be negative.
     """
     moments, axes = np.linalg.eigh(np.trace(body.inertia) / 2 * np.eye(3) - body.inertia)
     pairs = np.repeat(moments / (2 * _ARM**2), 2)
     arms = np.stack([_ARM * axes.T, -_ARM * axes.T], axis=1).reshape(6, 3)
-    place = body.centre + np.concatenate([np.zeros((1, 3)), arms])
+    position = body.centre + np.concatenate([np.zeros((1, 3)), arms])
     mass = np.concatenate([[body.mass - pairs.sum()], pairs])
-    return mass, origin[..., None, :] + place @ np.swapaxes(frame, -1, -2)
+    return mass, origin[..., None, :] + position @ np.swapaxes(frame, -1, -2)
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -349,7 +349,7 @@ class _BentTower:
     Attributes
     ----------
     mass : (n,) array
-    place, motion : (..., n, 3), (..., n, 3, 4) array
+    position, motion : (..., n, 3), (..., n, 3, 4) array
         Of the nodes; motion per unit of `TOWER_MODES`.
     top, top_motion : (..., 3), (..., 3, 4) array
     turn : (3, 4) array
@@ -357,7 +357,7 @@ class _BentTower:
     """
 
     mass: NDArray
-    place: NDArray
+    position: NDArray
     motion: NDArray
     top: NDArray
     top_motion: NDArray
@@ -374,16 +374,16 @@ def _bent_tower(structure: TurbineStructure, bent: NDArray) -> _BentTower:
     shortened = np.einsum("nij,...j->...ni", shortening, bent)
     motion = np.zeros(shortened.shape[:-1] + (3, 4))
     motion[..., 0, fore_aft], motion[..., 1, ~fore_aft] = shape[:, fore_aft], shape[:, ~fore_aft]
-    place = np.einsum("...nik,...k->...ni", motion, bent)
-    place[..., 2] = height - np.einsum("...ni,...i->...n", shortened, bent) / 2
+    position = np.einsum("...nik,...k->...ni", motion, bent)
+    position[..., 2] = height - np.einsum("...ni,...i->...n", shortened, bent) / 2
     motion[..., 2, :] = -shortened
     turn = np.zeros((3, 4))
     turn[1, fore_aft], turn[0, ~fore_aft] = modes.top_slope[fore_aft], -modes.top_slope[~fore_aft]
     return _BentTower(
         mass=modes.mass,
-        place=place[..., :-1, :],
+        position=position[..., :-1, :],
         motion=motion[..., :-1, :, :],
-        top=place[..., -1, :],
+        top=position[..., -1, :],
         top_motion=motion[..., -1, :, :],
         turn=turn,
     )
@@ -392,7 +392,8 @@ def _bent_tower(structure: TurbineStructure, bent: NDArray) -> _BentTower:
 def _bent_blade(
     turbine: FlexibleStructure, shaft: NDArray, azimuth: ArrayLike, blade: int, bent: NDArray
 ) -> tuple[NDArray, NDArray, NDArray]:
-    """Return places of a blade's nodes from the apex (..., n, 3), its frame and their motion in it.
+    """Return positions of a blade's nodes from the apex (..., n, 3), its frame and their motion in
+    it.
 
     The motion (..., n, 3, 3) is per unit of `BLADE_MODES`.
     """
@@ -401,8 +402,8 @@ def _bent_blade(
     frame = frame @ _about_axis(rotor.cone, 1) @ _about_axis(-turbine.pitch, 2)
     shortened = np.einsum("nij,...j->...ni", turbine.blade.shortening, bent)
     shape = np.broadcast_to(turbine.blade.shape, shortened.shape[:-1] + (2, 3))
-    place = np.einsum("...nik,...k->...ni", shape, bent)
+    position = np.einsum("...nik,...k->...ni", shape, bent)
     length = rotor.node_radius - np.einsum("...ni,...i->...n", shortened, bent) / 2
-    place = np.concatenate([place, length[..., None]], axis=-1)
+    position = np.concatenate([position, length[..., None]], axis=-1)
     motion = np.concatenate([shape, -shortened[..., None, :]], axis=-2)
-    return place @ np.swapaxes(frame, -1, -2), frame, motion
+    return position @ np.swapaxes(frame, -1, -2), frame, motion

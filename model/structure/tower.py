@@ -222,7 +222,7 @@ def tower_modes(tower: Tower, names: Sequence[str]) -> TowerModes:
     )
 
 
-def top_place(tower: Tower, names: Sequence[str], deflection: ArrayLike) -> NDArray:
+def top_position(tower: Tower, names: Sequence[str], deflection: ArrayLike) -> NDArray:
     """Return the position of the tower top.
 
     Parameters

@@ -145,7 +145,7 @@ class TurbineMatrices:
         Per m/s of wind over the whole rotor.
     gradient_force : (2, q) array
         Per (m/s)/m of the vertical and the lateral gradient of the wind. Of a parked rotor: per m/s
-        of vertical gusts, and zero.
+        of vertical turbulence, and zero.
     wind_speed : float
         [m/s]
     rotor_speed : float
@@ -215,8 +215,8 @@ def into_wind(dofs: Sequence[str], heading: float) -> NDArray:
     """
     out, turn = np.eye(len(dofs)), turn_about_z(-heading)
     kept = [(k, PLATFORM_DOFS.index(d)) for k, d in enumerate(dofs) if d in PLATFORM_DOFS]
-    places, rows = (list(x) for x in zip(*kept, strict=True))
-    out[np.ix_(places, places)] = turn[np.ix_(rows, rows)]
+    indices, rows = (list(x) for x in zip(*kept, strict=True))
+    out[np.ix_(indices, indices)] = turn[np.ix_(rows, rows)]
     return out
 
 
@@ -303,10 +303,10 @@ def rotor_nacelle(structure: TurbineStructure) -> RigidBody:
         [np.tile(rotor.node_mass, rotor.blades), [rotor.hub_mass, structure.nacelle.mass]]
     )
     hub = rotor.apex + rotor.hub_offset * axis
-    places = np.vstack([nodes.reshape(-1, 3), hub, structure.nacelle.centre])
+    positions = np.vstack([nodes.reshape(-1, 3), hub, structure.nacelle.centre])
     total = masses.sum()
-    centre = masses @ places / total if total > 0 else np.zeros(3)
-    r = places - centre
+    centre = masses @ positions / total if total > 0 else np.zeros(3)
+    r = positions - centre
     points = np.einsum("n,nk,nk->", masses, r, r) * np.eye(3) - (masses * r.T) @ r
     spinning = rotor.hub_inertia * np.outer(axis, axis)
     inertia, turn = points + spinning + structure.nacelle.inertia, structure.nacelle_axes
@@ -409,7 +409,7 @@ def tower_top_motion(
 
 
 def condense(turbine: TurbineMatrices, keep: Sequence[str]) -> TurbineMatrices:
-    """Return the turbine with the other degrees of freedom following statically.
+    """Return the turbine with the other degrees of freedom statically condensed.
 
     The others move as their own static equations say, and forces on them are passed on. Left and
     right transformation differ because the stiffness need not be symmetric.

@@ -117,7 +117,7 @@ HydroDyn | PtfmVol0 | 14200 | balance
 HydroDyn | PtfmVol0 | 0 | another_hull
 HydroDyn | PtfmVol0 | -13917 | another_hull
 HydroDyn | PtfmCOBxt | 10 | offset
-HydroDyn | WAMITULEN | 0 | another_hull
+HydroDyn | WAMITULEN | 0 | refused
 HydroDyn | WAMITULEN | 50 | refused
 HydroDyn | WAMITULEN | -1 | refused
 HydroDyn | WAMITULEN | 1.1 | another_hull
@@ -201,7 +201,7 @@ oc4.1 | * | 3 x -1 | added_mass
 oc4.1 | * | 3 x 10 | kramers_kronig
 oc4.1 | 1 5 | 3 x -1 | added_mass
 oc4.3 | * | 356 x 10 | haskind another_hull
-oc4.3 | * | 356 x 0 | haskind
+oc4.3 | * | 356 x 0 | refused
 oc4.3 | * | 356 x 0.1 | haskind another_hull
 oc4.hst | 3 3 | 2 x 10 | another_hull
 oc4.hst | 3 3 | 2 x -1 | another_hull

@@ -11,9 +11,11 @@ import numpy as np
 from fowtio.alerts import WARNING, Alert
 from fowtio.analysis.turbine.point import TurbinePoint
 from fowtio.analysis.turbine.subtracted_parts import has_ballast, subtracted_parts
+from fowtio.analysis.turbine.tabulated import with_structure
 from fowtio.deck.blade import flexible_structure
 from fowtio.deck.deck import Deck, read_deck
 from fowtio.errors import FormatError, ModelError
+from fowtio.formats.openfast.fast7 import read_fast7_lin
 from fowtio.formats.openfast.input import read_input
 from fowtio.formats.openfast.linearisation import read_linearisation
 from fowtio.study.case import LinearisationEntry
@@ -38,7 +40,7 @@ from model.structure.contributions import (
     widen,
 )
 from model.structure.flexible import finite_step_stiffness, mass_and_weight
-from model.structure.tower import TOWER_MODES, top_place
+from model.structure.tower import TOWER_MODES, top_position
 from model.structure.turbine import (
     TurbineMatrices,
     TurbineStructure,
@@ -46,6 +48,7 @@ from model.structure.turbine import (
     structural_matrices,
     tower_top_motion,
 )
+from model.values import differences
 
 FAST7 = "FAST v7"
 WIND_TOLERANCE = 0.1  # m/s between a file's header and the study; headers have four decimals
@@ -53,7 +56,7 @@ SPEED_TOLERANCE = 0.02  # of the rotor's speed; trimming leaves less
 PITCH_TOLERANCE = 0.5  # deg
 MASS_TOLERANCE = 0.01
 TOWER_TOLERANCE = 0.1  # of its stiffness; gravity and air change it by up to 5 %
-SLOWEST_HELD = 0.5  # rad/s; a softer degree of freedom does not follow waves statically
+SLOWEST_HELD = 0.5  # rad/s; a softer degree of freedom cannot be condensed statically
 
 
 def linearised_turbine(
@@ -75,17 +78,34 @@ def linearised_turbine(
     ModelError
         The matrices cannot be recovered.
     """
-    records, made_by, parts, notes = _checked_records(entry, deck)
+    records, lin_deck, parts, notes = _checked_records(entry, deck)
     try:
-        turbine, more = _turbine_alone(entry, records, made_by, parts, by_blades)
+        turbine, more = _turbine_alone(entry, records, lin_deck, parts, by_blades)
         turbine, free = _without_free_dofs(turbine)
-        notes += _check_tower(entry, condense(turbine, PLATFORM_DOFS + TOWER_MODES), made_by)
+        notes += _check_tower(entry, condense(turbine, PLATFORM_DOFS + TOWER_MODES), lin_deck)
     except ValueError as error:
         raise ModelError(str(error)) from None
     more += [f"{', '.join(free)} held, nothing restores it"] if free else []
+    own = deck.elastodyn.structure
+    original = _as_linearised(own, lin_deck.elastodyn.structure)
+    if changed := differences(original, own):
+        turbine = with_structure(turbine, original, own)
+        more.append(f"{', '.join(changed)} taken from the study's deck instead of LinDeck")
     notes += [f"{_span(entry.files)}: {note}" for note in more]
     turbine = replace(turbine, wind_speed=entry.wind_speed)
     return TurbinePoint(matrices=turbine, notes=tuple(notes), subtracted_parts=parts)
+
+
+def _as_linearised(own: TurbineStructure, linearised: TurbineStructure) -> TurbineStructure:
+    """Return a study's structure with the tower properties and top masses that were linearised."""
+    tower = replace(
+        linearised.tower,
+        base_height=own.tower.base_height,
+        top_height=own.tower.top_height,
+        modes=own.tower.modes,
+    )
+    rotor = replace(own.rotor, hub_mass=linearised.rotor.hub_mass)
+    return replace(own, tower=tower, nacelle=linearised.nacelle, rotor=rotor)
 
 
 def linearised_rotor(entry: LinearisationEntry, deck: Deck) -> RotorDerivatives:
@@ -103,13 +123,13 @@ def linearised_rotor(entry: LinearisationEntry, deck: Deck) -> RotorDerivatives:
     ModelError
         When the matrices cannot be recovered.
     """
-    records, made_by, parts, _ = _checked_records(entry, deck)
-    structure, record = made_by.elastodyn.structure, records[0]
-    gear_ratio = read_input(made_by.elastodyn.path).number("GBRatio", 1.0)
+    records, lin_deck, parts, _ = _checked_records(entry, deck)
+    structure, record = lin_deck.elastodyn.structure, records[0]
+    gear_ratio = read_input(lin_deck.elastodyn.path).number("GBRatio", 1.0)
     inputs = zip(record.input_names, record.input_point, strict=True)
     torque = next((v for name, v in inputs if name.startswith("ED Generator torque")), None)
     try:
-        linearised, _ = _in_second_order(entry, records, made_by, parts)
+        linearised, _ = _in_second_order(entry, records, lin_deck, parts)
     except ValueError as error:
         raise ModelError(str(error)) from None
     if linearised.pitch_force is None or linearised.wind_force is None or torque is None:
@@ -126,63 +146,65 @@ def linearised_rotor(entry: LinearisationEntry, deck: Deck) -> RotorDerivatives:
         replace(turbine, wind_speed=entry.wind_speed),
         linearised.pitch_force,
         rotor_frame(structure, modes, bent).axis,
-        pitch=_pitch(record, made_by),
+        pitch=_pitch(record, lin_deck),
         torque=float(torque) * gear_ratio,
     )
 
 
 def _checked_records(
     entry: LinearisationEntry, deck: Deck
-) -> tuple[list[Linearisation], Deck, tuple[Contribution, ...], list[str]]:
+) -> tuple[list[Linearisation], Deck, tuple[Contribution, ...], list[str | Alert]]:
     """Records in the model's axes, the deck that made them, its parts beside the turbine, and
     notes.
     """
     records = _records(entry)
-    made_by, notes = _deck_of(entry, deck, records[0])
-    _check_modules(records[0], made_by)
-    notes += _check_operating_point(entry, records, made_by)
-    euler_angles = FAST7 not in records[0].modules and read_input(made_by.path).has("CompSeaSt")
+    lin_deck, notes = _deck_of(entry, deck, records[0])
+    _check_modules(records[0], lin_deck)
+    notes += _check_operating_point(entry, records, lin_deck)
+    euler_angles = FAST7 not in records[0].modules and read_input(lin_deck.path).has("CompSeaSt")
     records = [in_model_axes(record, euler_angles) for record in records]
-    return records, made_by, subtracted_parts(made_by, _platform_offset(records)), notes
+    return records, lin_deck, subtracted_parts(lin_deck, _platform_offset(records)), notes
 
 
 def _in_second_order(
     entry: LinearisationEntry,
     records: list[Linearisation],
-    made_by: Deck,
+    lin_deck: Deck,
     parts: Sequence[Contribution],
 ) -> tuple[SecondOrder, bool]:
     """Second-order form of records, and whether its mass comes from the deck."""
-    from_deck = _takes_mass_from_deck(entry, records[0], made_by)
+    from_deck = _takes_mass_from_deck(entry, records[0], lin_deck)
     if from_deck:
-        records = _with_deck_mass(records, made_by, parts)
-    structure = made_by.elastodyn.structure
-    return second_order(records, _top_place(structure, records), structure.rotor.blades), from_deck
+        records = _with_deck_mass(records, lin_deck, parts)
+    structure = lin_deck.elastodyn.structure
+    return second_order(
+        records, _top_position(structure, records), structure.rotor.blades
+    ), from_deck
 
 
 def _turbine_alone(
     entry: LinearisationEntry,
     records: list[Linearisation],
-    made_by: Deck,
+    lin_deck: Deck,
     parts: Sequence[Contribution],
     by_blades: bool,
 ) -> tuple[TurbineMatrices, list[str]]:
     """Turbine of records less the other parts of their deck, and notes."""
-    structure, notes = made_by.elastodyn.structure, []
-    linearised, from_deck = _in_second_order(entry, records, made_by, parts)
+    structure, notes = lin_deck.elastodyn.structure, []
+    linearised, from_deck = _in_second_order(entry, records, lin_deck, parts)
     if from_deck and entry.deck is None:
-        notes.append(f"mass matrix from the structural data of {made_by.path.name}")
+        notes.append(f"mass matrix from the structural data of {lin_deck.path.name}")
     turbine = turbine_of_linearisation(
         linearised,
         parts,
         source=_span(entry.files),
-        gravity=None if from_deck else made_by.gravity,
-        rigid_mass=_rigid_mass(made_by, linearised.dofs, linearised.point),
+        gravity=None if from_deck else lin_deck.gravity,
+        rigid_mass=_rigid_mass(lin_deck, linearised.dofs, linearised.point),
         hub_motion=hub_motion(structure, linearised.dofs),
     )
     if linearised.wind_force is None and entry.wind_speed > 0:
         notes.append("no wind input; the wind's force is that of the damping in surge")
-    if has_ballast(made_by):
+    if has_ballast(lin_deck):
         turbine = _with_structural_weight(turbine, structure)
         notes.append(
             "HydroDyn linearises the restoring of filled members wrongly; "
@@ -221,8 +243,6 @@ def _records(entry: LinearisationEntry) -> list[Linearisation]:
     """Records of all files, one per azimuth; a FAST v7 file holds several."""
     if not _is_fast7(entry.files[0]):
         return [read_linearisation(path) for path in entry.files]
-    from fowtio.formats.openfast.fast7 import read_fast7_lin
-
     return [record for path in entry.files for record in read_fast7_lin(path)]
 
 
@@ -233,7 +253,7 @@ def _is_fast7(path: Path) -> bool:
 
 def _deck_of(
     entry: LinearisationEntry, deck: Deck, record: Linearisation
-) -> tuple[Deck, list[str]]:
+) -> tuple[Deck, list[str | Alert]]:
     """Deck that made a linearisation: the one named, the one beside it, or the study's own."""
     if entry.deck is not None:
         return read_deck(entry.deck), []
@@ -250,7 +270,7 @@ def _deck_of(
     return deck, [f"{source}: no LinDeck named, taken as made by the study's own deck"]
 
 
-def _check_modules(record: Linearisation, made_by: Deck) -> None:
+def _check_modules(record: Linearisation, lin_deck: Deck) -> None:
     """Check that the modules that were linked are those of the deck."""
     linked = {name.lower().split()[0] for name in record.modules}
     if "beamdyn" in linked:
@@ -263,8 +283,8 @@ def _check_modules(record: Linearisation, made_by: Deck) -> None:
     if not linked or FAST7 in record.modules:
         return
     wanted = (
-        (("HydroDyn",), made_by.hydrodyn is not None),
-        (("MAP++", "MoorDyn"), made_by.mooring is not None),
+        (("HydroDyn",), lin_deck.hydrodyn is not None),
+        (("MAP++", "MoorDyn"), lin_deck.mooring is not None),
     )
     for names, present in wanted:
         there = any(name.lower() in linked for name in names)
@@ -272,7 +292,7 @@ def _check_modules(record: Linearisation, made_by: Deck) -> None:
             has, not_ = ("was", "does not use it") if there else ("was not", "does")
             raise FormatError(
                 record.source,
-                expected=f"the modules of {made_by.path}",
+                expected=f"the modules of {lin_deck.path}",
                 found=", ".join(record.modules),
                 hint=f"{' or '.join(names)} {has} linked, but the deck {not_}; "
                 "name in LinDeck the deck that made the file",
@@ -280,8 +300,8 @@ def _check_modules(record: Linearisation, made_by: Deck) -> None:
 
 
 def _check_operating_point(
-    entry: LinearisationEntry, records: Sequence[Linearisation], made_by: Deck
-) -> list[str]:
+    entry: LinearisationEntry, records: Sequence[Linearisation], lin_deck: Deck
+) -> list[Alert]:
     """Notes on rotor speed and pitch that differ from the deck's.
 
     Another wind speed, or a mixture of rotor speeds, is an error: thrust and damping of another
@@ -289,8 +309,10 @@ def _check_operating_point(
     """
     first = records[0]
     for record in records:
-        known = record.wind_speed is not None
-        if known and abs(record.wind_speed - entry.wind_speed) > WIND_TOLERANCE:
+        if (
+            record.wind_speed is not None
+            and abs(record.wind_speed - entry.wind_speed) > WIND_TOLERANCE
+        ):
             raise FormatError(
                 record.source,
                 expected=f"a linearisation at {entry.wind_speed:g} m/s, as in the study",
@@ -306,12 +328,12 @@ def _check_operating_point(
                 found=f"{record.rotor_speed:g} rad/s",
                 hint="LinFiles must match the files of one operating point only",
             )
-    deck = made_by.elastodyn
+    deck = lin_deck.elastodyn
     notes = _check_azimuths(entry, records, deck.structure.rotor.blades)
     if entry.deck is None or "generator_azimuth" in first.state_dof:
         return notes
     turns = [x * 30 / np.pi for x in (first.rotor_speed, deck.rotor_speed)]
-    pitch = np.degrees([_pitch(first, made_by), deck.blade_pitch])
+    pitch = np.degrees([_pitch(first, lin_deck), deck.blade_pitch])
     for differs, name, unit, (found, expected) in (
         (
             abs(turns[0] - turns[1]) > SPEED_TOLERANCE * max(turns[1], 1.0),
@@ -334,12 +356,14 @@ def _check_operating_point(
     return notes
 
 
-def _check_tower(entry: LinearisationEntry, turbine: TurbineMatrices, made_by: Deck) -> list[Alert]:
+def _check_tower(
+    entry: LinearisationEntry, turbine: TurbineMatrices, lin_deck: Deck
+) -> list[Alert]:
     """Alert when the tower of a linearisation is not that of its deck."""
     name = TOWER_MODES[0]
     if name not in turbine.dofs:
         return []
-    parked = structural_matrices(made_by.elastodyn.structure, (name,))
+    parked = structural_matrices(lin_deck.elastodyn.structure, (name,))
     own, expected = (float(np.diag(t.stiffness)[t.dofs.index(name)]) for t in (turbine, parked))
     if abs(own / expected - 1) < TOWER_TOLERANCE:
         return []
@@ -348,7 +372,7 @@ def _check_tower(entry: LinearisationEntry, turbine: TurbineMatrices, made_by: D
             severity=WARNING,
             code="linearisation",
             message=f"{_span(entry.files)}: the tower's fore-aft stiffness is {own / expected:.1f} "
-            f"times that of {made_by.path.name}.",
+            f"times that of {lin_deck.path.name}.",
             remedy="Name in LinDeck the deck that made the files.",
         )
     ]
@@ -377,7 +401,7 @@ def _check_azimuths(
     ]
 
 
-def _pitch(record: Linearisation, made_by: Deck) -> float:
+def _pitch(record: Linearisation, lin_deck: Deck) -> float:
     """Blade pitch [rad] at the operating point: of an input or an output, else the deck's."""
     for name, value in zip(record.input_names, record.input_point, strict=True):
         if name.startswith(
@@ -387,7 +411,7 @@ def _pitch(record: Linearisation, made_by: Deck) -> float:
     for name, value in zip(record.output_names, record.output_point, strict=True):
         if name.startswith(("ED BldPitch1,", "ED BlPitch1,")):
             return float(np.radians(value))
-    return made_by.elastodyn.blade_pitch
+    return lin_deck.elastodyn.blade_pitch
 
 
 def _span(files: Sequence[Path]) -> str:
@@ -402,7 +426,7 @@ def _span(files: Sequence[Path]) -> str:
 # --- mass -----------------------------------------------------------------------------------------
 
 
-def _takes_mass_from_deck(entry: LinearisationEntry, record: Linearisation, made_by: Deck) -> bool:
+def _takes_mass_from_deck(entry: LinearisationEntry, record: Linearisation, lin_deck: Deck) -> bool:
     """Whether the mass matrix comes from the deck.
 
     Load inputs give it where each degree of freedom that moves freely has a load of its own and all
@@ -414,19 +438,19 @@ def _takes_mass_from_deck(entry: LinearisationEntry, record: Linearisation, made
     return (
         not has_load_inputs(record)
         or not without_load.isdisjoint(record.state_dof)
-        or has_ballast(made_by)
+        or has_ballast(lin_deck)
     )
 
 
 def _with_deck_mass(
-    records: Sequence[Linearisation], made_by: Deck, subtracted_parts: Sequence[Contribution]
+    records: Sequence[Linearisation], lin_deck: Deck, subtracted_parts: Sequence[Contribution]
 ) -> list[Linearisation]:
     """Records with generalised forces of the deck's structure, free of ElastoDyn's finite steps."""
-    alone = flexible_structure(made_by.elastodyn, _pitch(records[0], made_by))
-    loaded = replace(alone, structure=made_by.elastodyn.structure)
+    alone = flexible_structure(lin_deck.elastodyn, _pitch(records[0], lin_deck))
+    loaded = replace(alone, structure=lin_deck.elastodyn.structure)
     own = loaded if FAST7 in records[0].modules else alone
-    dofs, places, rates = mechanical_dofs(records[0])
-    point = np.stack([record.state_point[places] for record in records])
+    dofs, indices, rates = mechanical_dofs(records[0])
+    point = np.stack([record.state_point[indices] for record in records])
     azimuth = np.array([record.azimuth for record in records])
     acceleration = np.stack(
         [
@@ -462,31 +486,31 @@ def _mass_of_file(record: Linearisation, dofs: Sequence[str], expected: np.ndarr
 
 def _platform_offset(records: Sequence[Linearisation]) -> list[float]:
     """Mean position (6) of the platform at the operating point."""
-    dofs, places, _ = mechanical_dofs(records[0])
-    mean = dict(zip(dofs, np.mean([r.state_point[places] for r in records], axis=0), strict=True))
+    dofs, indices, _ = mechanical_dofs(records[0])
+    mean = dict(zip(dofs, np.mean([r.state_point[indices] for r in records], axis=0), strict=True))
     return [float(mean.get(d, 0.0)) for d in PLATFORM_DOFS]
 
 
-def _top_place(structure: TurbineStructure, records: Sequence[Linearisation]) -> np.ndarray:
-    """Place (3) of the tower top at the operating point."""
-    dofs, places, _ = mechanical_dofs(records[0])
-    modes = [(d, k) for d, k in zip(dofs, places, strict=True) if d in TOWER_MODES]
+def _top_position(structure: TurbineStructure, records: Sequence[Linearisation]) -> np.ndarray:
+    """Position (3) of the tower top at the operating point."""
+    dofs, indices, _ = mechanical_dofs(records[0])
+    modes = [(d, k) for d, k in zip(dofs, indices, strict=True) if d in TOWER_MODES]
     bent = np.mean([[r.state_point[k] for _, k in modes] for r in records], axis=0)
-    return top_place(structure.tower, tuple(d for d, _ in modes), bent)
+    return top_position(structure.tower, tuple(d for d, _ in modes), bent)
 
 
-def _rigid_mass(made_by: Deck, dofs: Sequence[str], point: np.ndarray) -> np.ndarray:
+def _rigid_mass(lin_deck: Deck, dofs: Sequence[str], point: np.ndarray) -> np.ndarray:
     """Structural mass (r, r) of a deck in platform motions and tower modes."""
     rigid = [d for d in dofs if d in PLATFORM_DOFS + TOWER_MODES]
     modes = tuple(d for d in rigid if d in TOWER_MODES)
     turbine = structural_matrices(
-        made_by.elastodyn.structure, modes, [point[list(dofs).index(m)] for m in modes]
+        lin_deck.elastodyn.structure, modes, [point[list(dofs).index(m)] for m in modes]
     )
     parts = (
         turbine_contribution(turbine),
-        platform_contribution(made_by.elastodyn.structure.platform, made_by.gravity, ""),
+        platform_contribution(lin_deck.elastodyn.structure.platform, lin_deck.gravity, ""),
     )
-    return sum(widen(p, rigid).mass for p in parts)
+    return np.sum([widen(p, rigid).mass for p in parts], axis=0)
 
 
 # --- degrees of freedom ---------------------------------------------------------------------------
@@ -500,17 +524,17 @@ def _with_structural_weight(
     parked = structural_matrices(
         structure, modes, [turbine.point[turbine.dofs.index(m)] for m in modes]
     )
-    places = [k for k, d in enumerate(turbine.dofs) if d in PLATFORM_DOFS]
-    known = [PLATFORM_DOFS.index(turbine.dofs[k]) for k in places]
+    indices = [k for k, d in enumerate(turbine.dofs) if d in PLATFORM_DOFS]
+    known = [PLATFORM_DOFS.index(turbine.dofs[k]) for k in indices]
     stiffness = np.array(turbine.stiffness)
-    stiffness[np.ix_(places, places)] = parked.stiffness[np.ix_(known, known)]
+    stiffness[np.ix_(indices, indices)] = parked.stiffness[np.ix_(known, known)]
     return replace(turbine, stiffness=stiffness)
 
 
 def _without_free_dofs(turbine: TurbineMatrices) -> tuple[TurbineMatrices, list[str]]:
     """Turbine with rotor and nacelle held where nothing restores them, and what is held.
 
-    Such a degree of freedom has no static position that it could follow.
+    Such a degree of freedom cannot be condensed statically.
     """
     own = np.diag(turbine.stiffness) / np.diag(turbine.mass)
     free = [

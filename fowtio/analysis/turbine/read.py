@@ -8,7 +8,7 @@ from pathlib import Path
 
 import numpy as np
 
-from fowtio.analysis.model import Model
+from fowtio.analysis.model import Model, TurbineModel
 from fowtio.analysis.turbine.controlled import ControlledTurbine
 from fowtio.analysis.turbine.linearised import linearised_rotor, linearised_turbine
 from fowtio.analysis.turbine.point import TurbinePoint
@@ -39,7 +39,7 @@ def with_turbine(model: Model, study: Study, deck: Deck) -> tuple[Model, list[st
         model,
         aerodynamics=air,
         edge_mode=None if air is None else _edge_mode(deck),
-        thrust_table=study.thrust_table and read_rotor_table(study.thrust_table),
+        thrust_table=read_rotor_table(study.thrust_table) if study.thrust_table else None,
     )
     controller, table = _controller(study, deck)
     closed_loop = isinstance(controller, RotorController)
@@ -55,7 +55,7 @@ def with_turbine(model: Model, study: Study, deck: Deck) -> tuple[Model, list[st
         return replace(model, turbines=tabulated), notes
     elastodyn = read_input(deck.elastodyn.path)
     controlled = ControlledTurbine(
-        table=table and read_rotor_table(table),
+        table=read_rotor_table(table) if table else None,
         loads=study.options.rotor_loads if closed_loop else "table",
         linearised=tuple(linearised_rotor(entry, deck) for entry in in_loop),
         inflow=_dynamic_inflow(deck, study.options.inflow) if closed_loop else None,
@@ -63,7 +63,7 @@ def with_turbine(model: Model, study: Study, deck: Deck) -> tuple[Model, list[st
         generator_inertia=elastodyn.number("GenIner", 0.0),
     )
     flap = flap_mode(deck.elastodyn) if closed_loop else None
-    turbines = (*tabulated, controlled)
+    turbines: tuple[TurbineModel, ...] = (*tabulated, controlled)
     return replace(model, turbines=turbines, controller=controller, flap_mode=flap), notes
 
 

@@ -8,6 +8,7 @@ import numpy as np
 
 from fowtio.deck.deck import Deck
 from fowtio.deck.hydro import deck_hydro
+from fowtio.deck.hydrodyn import HydroDyn
 from fowtio.deck.morison_elements import drag_members
 from model.drag.elements import element_motion, linear_drag, resisted_directions
 from model.structure.contributions import (
@@ -22,12 +23,12 @@ from model.structure.contributions import (
 from model.structure.flexible import ROTATION_STEP
 
 
-def subtracted_parts(made_by: Deck, offset: Sequence[float]) -> tuple[Contribution, ...]:
+def subtracted_parts(lin_deck: Deck, offset: Sequence[float]) -> tuple[Contribution, ...]:
     """Parts of a linearised deck beside its turbine.
 
     Parameters
     ----------
-    made_by : Deck
+    lin_deck : Deck
         The deck that was linearised.
     offset : (6,) sequence
         Position of the platform at the operating point [m, rad].
@@ -38,34 +39,33 @@ def subtracted_parts(made_by: Deck, offset: Sequence[float]) -> tuple[Contributi
         Platform, hydrostatics, infinite-frequency added mass, additional springs and dampers,
         moorings, and what HydroDyn's linearisation adds.
     """
-    platform, hydrodyn = made_by.elastodyn.structure.platform, made_by.hydrodyn
-    out = [platform_contribution(platform, made_by.gravity, made_by.elastodyn.path.name)]
+    platform, hydrodyn = lin_deck.elastodyn.structure.platform, lin_deck.hydrodyn
+    out = [platform_contribution(platform, lin_deck.gravity, lin_deck.elastodyn.path.name)]
     if hydrodyn is not None:
         name = hydrodyn.path.name
         if hydrodyn.floats:
-            hydro = deck_hydro(made_by)
+            hydro = deck_hydro(lin_deck)
             out += [hydrostatic_contribution(hydro, name), added_mass_contribution(hydro, name)]
         springs = (hydrodyn.preload, hydrodyn.stiffness, hydrodyn.damping)
         out.append(additional_contribution(*springs, name))
-        if made_by.has_drag:
-            out.append(_drag_of_finite_steps(made_by))
-        if has_ballast(made_by) and not hydrodyn.input.has("NPropSetsCyl"):
-            out.append(_early_ballast(made_by))
-    if made_by.mooring is not None:
-        out.append(mooring_contribution(made_by.mooring, offset, made_by.mooring_path.name))
+        if lin_deck.has_drag:
+            out.append(_drag_of_finite_steps(lin_deck, hydrodyn))
+        if has_ballast(lin_deck) and not hydrodyn.input.has("NPropSetsCyl"):
+            out.append(_early_ballast(lin_deck, hydrodyn))
+    if lin_deck.mooring is not None and lin_deck.mooring_path is not None:
+        out.append(mooring_contribution(lin_deck.mooring, offset, lin_deck.mooring_path.name))
     return tuple(out)
 
 
-def has_ballast(made_by: Deck) -> bool:
+def has_ballast(lin_deck: Deck) -> bool:
     """Whether HydroDyn carries ballast in filled members."""
-    return made_by.hydrodyn is not None and bool(made_by.hydrodyn.fillings)
+    return lin_deck.hydrodyn is not None and bool(lin_deck.hydrodyn.fillings)
 
 
-def _drag_of_finite_steps(made_by: Deck) -> Contribution:
+def _drag_of_finite_steps(lin_deck: Deck, hydrodyn: HydroDyn) -> Contribution:
     """Damping that HydroDyn's finite velocity steps make of quadratic drag in still water."""
-    hydrodyn = made_by.hydrodyn
-    members = drag_members(hydrodyn.members, made_by.density)
-    step = np.radians(0.02) * max(made_by.depth, 1.0) if np.isfinite(made_by.depth) else 0.0
+    members = drag_members(hydrodyn.members, lin_deck.density)
+    step = np.radians(0.02) * max(lin_deck.depth, 1.0) if np.isfinite(lin_deck.depth) else 0.0
     damping = hydrodyn.quadratic_damping * np.repeat([step, ROTATION_STEP], 3)
     if len(members):
         motion = element_motion(members, resisted_directions(members))
@@ -73,26 +73,25 @@ def _drag_of_finite_steps(made_by: Deck) -> Contribution:
     return contribution("drag at HydroDyn's velocity step", hydrodyn.path.name, damping=damping)
 
 
-def _early_ballast(made_by: Deck) -> Contribution:
+def _early_ballast(lin_deck: Deck, hydrodyn: HydroDyn) -> Contribution:
     """What HydroDyn before OpenFAST 4.1 adds to the mass of filled members.
 
     The inertia of each element about its own centre has the opposite sign there (corrected in
     OpenFAST pull request 2646). Input files of those versions have no NPropSetsCyl.
     """
-    members, inertia = made_by.hydrodyn.members, np.zeros((3, 3))
-    for filling in made_by.hydrodyn.fillings:
+    members, inertia = hydrodyn.members, np.zeros((3, 3))
+    assert members.thickness is not None  # every HydroDyn file gives it
+    for filling in hydrodyn.fillings:
         for i in filling.members:
-            low, high = sorted((members.start[i], members.end[i]), key=lambda place: place[2])
+            low, high = sorted((members.start[i], members.end[i]), key=lambda end: end[2])
             length = np.linalg.norm(high - low)
             axis = (high - low) / length
             if axis[2] > 0:
                 length = min(length, max(filling.level - low[2], 0.0) / axis[2])
             diameter = np.mean(members.diameter[i] - 2 * members.thickness[i])
-            density = made_by.density if filling.density is None else filling.density
+            density = lin_deck.density if filling.density is None else filling.density
             mass = density * np.pi / 4 * diameter**2 * length
             inertia += mass * diameter**2 / 16 * (np.eye(3) + np.outer(axis, axis))
     out = np.zeros((6, 6))
     out[3:, 3:] = -2 * inertia
-    return contribution(
-        "ballast's own inertia (as added mass)", made_by.hydrodyn.path.name, mass=out
-    )
+    return contribution("ballast's own inertia (as added mass)", hydrodyn.path.name, mass=out)

@@ -24,7 +24,6 @@ from model.values import differences
 
 # Data that enter the matrices linearly and leave the aerodynamic terms unchanged
 _ADJUSTABLE = (
-    "platform.",
     "accelerometer",
     "gravity",
     "nacelle.",
@@ -115,7 +114,7 @@ class TabulatedTurbine:
     def _adapted(self, point: TurbinePoint, model: Model) -> TurbinePoint:
         """Return a point with the degrees of freedom and the structure of a model."""
         turbine, notes = point.matrices, point.notes
-        changed = differences(self.structure, model.structure)
+        changed = differences(replace(self.structure, platform=model.platform), model.structure)
         if turbine.wind_speed > 0:
             changed += differences(self.aerodynamics, model.aerodynamics, "aerodynamics")
             changed += differences(self.air_density, model.air_density, "air_density")
@@ -125,8 +124,8 @@ class TabulatedTurbine:
                 f"{turbine.source}. Linearise the changed turbine, or use a study without "
                 "linearisations."
             )
-        if any(not name.startswith("platform.") for name in changed):
-            turbine = _with_structure(turbine, self.structure, model.structure)
+        if changed:
+            turbine = with_structure(turbine, self.structure, model.structure)
         if model.dofs != ALL_DOFS:
             turbine = condense(turbine, (*PLATFORM_DOFS, *TOWER_MODES, *model.dofs))
             turbine, missing = with_locked_dofs(turbine, model.structure, model.dofs)
@@ -136,7 +135,7 @@ class TabulatedTurbine:
         return replace(point, matrices=turbine, notes=notes)
 
 
-def _with_structure(
+def with_structure(
     turbine: TurbineMatrices, old: TurbineStructure, new: TurbineStructure
 ) -> TurbineMatrices:
     """Exchange the structural terms of a turbine, at its tower deflection and platform offset."""
@@ -187,14 +186,14 @@ def with_locked_dofs(
     names = (*turbine.dofs, *missing)
     wide = widen(turbine_contribution(parked), names)
     known = len(turbine.dofs)
-    values = {"mass": wide.mass, "damping": wide.damping, "stiffness": wide.stiffness}
-    for name, matrix in values.items():
-        values[name] = np.array(matrix)
-        values[name][:known, :known] = getattr(turbine, name)
+    matrices = np.array([wide.mass, wide.damping, wide.stiffness])
+    matrices[:, :known, :known] = turbine.mass, turbine.damping, turbine.stiffness
     blank = np.zeros(len(missing))
     return replace(
         turbine,
-        **values,
+        mass=matrices[0],
+        damping=matrices[1],
+        stiffness=matrices[2],
         dofs=names,
         force=np.append(turbine.force, wide.force[known:]),
         point=np.append(turbine.point, wide.point[known:]),

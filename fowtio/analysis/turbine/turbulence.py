@@ -13,7 +13,7 @@ from fowtio.errors import ModelError
 from model.aero.performance import rotor_performance
 from model.aero.turbulent_thrust import linearise_thrust, with_turbulent_thrust
 from model.conventions import PLATFORM_DOFS
-from model.environment.rotor_wind import RotorSensitivity, rotor_sensitivity
+from model.environment.rotor_wind import GustSensitivity, RotorSensitivity, rotor_sensitivity
 from model.environment.wind import WindState, standard_deviation
 from model.structure.tower import TOWER_MODES
 from model.structure.turbine import (
@@ -27,7 +27,7 @@ from model.structure.turbine import (
 
 def with_gradients(
     turbine: TurbineMatrices, structure: TurbineStructure, speed: float
-) -> tuple[TurbineMatrices, RotorSensitivity]:
+) -> tuple[TurbineMatrices, RotorSensitivity | GustSensitivity]:
     """Turbine with the forces of the wind's gradients, and the sampling of its rotor.
 
     Parameters
@@ -38,7 +38,7 @@ def with_gradients(
     rotor = turbine.sampling or rotor_sensitivity(
         structure.rotor.diameter, structure.rotor.blades, turbine.rotor_speed, speed
     )
-    if np.any(turbine.gradient_force):
+    if np.any(turbine.gradient_force) or not isinstance(rotor, RotorSensitivity):
         return turbine, rotor
     return replace(turbine, gradient_force=_gradient_forces(structure, turbine, rotor)), rotor
 
@@ -46,7 +46,7 @@ def with_gradients(
 def _gradient_forces(
     structure: TurbineStructure, turbine: TurbineMatrices, rotor: RotorSensitivity
 ) -> np.ndarray:
-    """Forces (2, q) of the wind's gradients; flexible blades follow statically."""
+    """Forces (2, q) of the wind's gradients; flexible blades are statically condensed."""
     rigid = condense(turbine, [d for d in turbine.dofs if d in PLATFORM_DOFS + TOWER_MODES])
     out = np.zeros((2, len(turbine.dofs)))
     out[:, [turbine.dofs.index(d) for d in rigid.dofs]] = gradient_forces(

@@ -48,7 +48,7 @@ NREL 5 MW on OC4 DeepCwind semi, 11 m/s, flexible blades and drivetrain
 "SeaState.dat"   SeaStFile      - SeaState
 "HydroDyn.dat"   HydroFile      - HydroDyn
       "unused"   SubFile        - SubDyn
-"../../input/MAP.dat"   MooringFile    - moorings
+"../parked/MAP.dat"   MooringFile    - moorings
       "unused"   IceFile        - ice
       "unused"   SoilFile       - soil
 ---------------------- OUTPUT --------------------------------------------------

@@ -38,7 +38,7 @@ NREL 5 MW on OC4 DeepCwind semi, parked linearisation
            200   WtrDpth        - water depth (m)
              0   MSL2SWL        - still water above mean sea level (m)
 ---------------------- FILES ---------------------------------------------------
-"../../input/ElastoDyn.dat"   EDFile         - ElastoDyn
+"ElastoDyn.dat"   EDFile         - ElastoDyn
       "unused"   BDBldFile(1)   - BeamDyn, blade 1
       "unused"   BDBldFile(2)   - BeamDyn, blade 2
       "unused"   BDBldFile(3)   - BeamDyn, blade 3
@@ -48,7 +48,7 @@ NREL 5 MW on OC4 DeepCwind semi, parked linearisation
 "SeaState.dat"   SeaStFile      - SeaState
 "HydroDyn.dat"   HydroFile      - HydroDyn
       "unused"   SubFile        - SubDyn
-"../../input/MAP.dat"   MooringFile    - moorings
+"MAP.dat"   MooringFile    - moorings
       "unused"   IceFile        - ice
       "unused"   SoilFile       - soil
 ---------------------- OUTPUT --------------------------------------------------
