@@ -30,7 +30,6 @@ from model.design.moored import LineType, MooredHull, moor_hull
 from model.design.population import mean_positions, platform_mass, population_matrices
 from model.design.station_keeping import breaking_load
 from model.drag.linearisation import elements_in_waves
-from model.dynamics.equilibrium import MeanPosition
 from model.dynamics.excitation import Excitation
 from model.hydro.database import HydroBatch, HydroDatabase, interpolate
 from model.loads.channels import (
@@ -53,6 +52,7 @@ from model.loads.sn_curves import EnduranceCurve
 from model.mooring.coupling import PlatformLines, platform_lines
 from model.mooring.system import MooringState, line_profiles, usual_dynamics
 from model.structure.turbine import TurbineMatrices
+from model.system.assemble import MeanPosition
 from model.system.response import HydroOnGrid, Response, hydro_on_grid, respond
 
 

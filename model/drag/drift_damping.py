@@ -87,8 +87,6 @@ class SlowDrift:
         Force per product of two wave amplitudes [N/m², N m/m²].
     variance : (s, k) array
         Of the wave elevation around each frequency [m²].
-    inputs : int
-        Number of inputs of the equations before the factors of the spectra of these forces.
     surface : SurfaceWaves or None
         Where drag above still water acts.
     """
@@ -96,7 +94,6 @@ class SlowDrift:
     omega: np.ndarray
     transfer: np.ndarray
     variance: np.ndarray
-    inputs: int
     surface: SurfaceWaves | None = None
 
     @property
@@ -105,19 +102,13 @@ class SlowDrift:
         return self.omega[:, 1] - self.omega[:, 0]
 
 
-def slow_drift(
-    drift: QTF, waves: np.ndarray, heading: float, rows: np.ndarray, inputs: int
-) -> SlowDrift:
-    """Return the forces of seas of one heading [rad] on some platform motions.
+def slow_drift(drift: QTF, waves: np.ndarray, heading: float) -> SlowDrift:
+    """Return the forces of seas of one heading [rad].
 
     Parameters
     ----------
     waves : (s, k) array
         Wave spectra on `drift.grid` [m²/(rad/s)].
-    rows : (p,) int array
-        Of the platform motions.
-    inputs : int
-        See `SlowDrift`.
     """
     kernel, count = drift.kernel(heading), waves.shape[1]
     below = np.pad(np.cumsum(waves, axis=1) * drift.step, [(0, 0), (1, 0)])
@@ -129,7 +120,7 @@ def slow_drift(
     transfer = np.zeros((count, count, 6), dtype=_Complex)
     transfer[..., kernel.dofs] = kernel.transfer
     inside = np.minimum(places, count - 1)
-    transfer = transfer[..., rows][inside[:, :, None], inside[:, None]]
+    transfer = transfer[inside[:, :, None], inside[:, None]]
     apart = np.abs(places[:, :, None] - places[:, None]) * drift.step
     transfer[(apart < drift.band[0]) | (apart > drift.band[1])] = 0.0
     surface = None
@@ -137,8 +128,8 @@ def slow_drift(
         velocity, elevation = drift.surface.in_waves(drift.grid, heading)
         surface = SurfaceWaves(
             factor=drift.surface.members.factor,
-            motion=drift.surface.motion[:, rows],
-            rise=drift.surface.rise[:, rows],
+            motion=drift.surface.motion,
+            rise=drift.surface.rise,
             omega=drift.grid,
             velocity=velocity,
             elevation=elevation,
@@ -149,7 +140,6 @@ def slow_drift(
         omega=drift.grid[0] + places * drift.step,
         transfer=transfer,
         variance=np.diff(_at_places(below, np.clip(edges, 0, count))),
-        inputs=inputs,
         surface=surface,
     )
 
@@ -214,14 +204,6 @@ class DriftDrag:
         mean = np.zeros((*self.mean_force.shape[:-1], count))
         force[..., rows], mean[..., rows] = self.force, self.mean_force
         return replace(self, force=force, mean_force=mean)
-
-
-def joined_drag(parts: list[DriftDrag]) -> DriftDrag | None:
-    """Return the drag of several parts as one, None without any."""
-    if not parts:
-        return None
-    names = vars(parts[0])
-    return DriftDrag(**{n: np.concatenate([getattr(p, n) for p in parts]) for n in names})
 
 
 def _side_by_side(one: DriftDrag, other: DriftDrag) -> DriftDrag:

@@ -16,10 +16,11 @@ import numpy as np
 from model.drag.elements import (
     DragMembers,
     borgman_coefficients,
-    element_motion,
     mean_flow_coefficients,
     resisted_directions,
 )
+from model.dynamics.dofs import PLATFORM, Body
+from model.dynamics.motion import as_real
 from model.environment.airy import depth_profiles, phase_factor, wavenumber
 
 DRAG_MODELS = ("relative", "third_order", "body", "global", "none")
@@ -28,7 +29,6 @@ _ALIKE = 9  # decimals to which positions and directions are compared
 _BLOCK = 128  # elements whose velocities are computed together, in the processor's memory
 _DESIGNS = 4  # whose water velocities are squared together, in the processor's memory
 _SMALLEST = 1e-13  # of the variance of the water: rounding error where water and body move alike
-_MIXED_STEPS = 2
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -74,17 +74,6 @@ class DragElements:
         out = self.selection.T @ as_real(water.reshape(a, w, m * n))
         return out.view(water.dtype).reshape(a, self.selection.shape[1], m, n)
 
-    def take(self, index: np.ndarray | slice) -> DragElements:
-        """Return the elements of some items."""
-        if len(self.factor) == 1:
-            return self
-        arrays = {n: getattr(self, n)[index] for n in ("factor", "motion", "water", "axial")}
-        return replace(self, **arrays)
-
-    def keep(self, rows: np.ndarray) -> DragElements:
-        """Return the elements for some of the platform motions, the others locked."""
-        return replace(self, motion=np.ascontiguousarray(self.motion[..., rows]))
-
     def rounded(self) -> DragElements:
         """Return the elements with velocities in single precision."""
         return replace(
@@ -104,6 +93,7 @@ def elements_in_waves(
     gravity: float,
     designs: int = 1,
     current: np.ndarray | None = None,
+    body: Body = PLATFORM,
 ) -> DragElements:
     """Return drag members with their velocities in unit waves.
 
@@ -131,7 +121,9 @@ def elements_in_waves(
         _unit_waves(water[:, column], points, ways, omega, depth, gravity, angle)
     return DragElements(
         factor=members.factor.reshape(designs, count),
-        motion=element_motion(members, directions).reshape(designs, 2 * count, 6),
+        motion=(directions @ body.displacement(members.position)).reshape(
+            designs, 2 * count, len(body.dofs)
+        ),
         water=water.reshape(designs, len(places), len(heading), len(omega)),
         selection=selection,
         axial=members.axial.reshape(designs, count),
@@ -206,25 +198,6 @@ class DragProblem:
     def waves_drive(self) -> bool:
         """Whether drag depends on the velocity of the water."""
         return follows_water(self.model)
-
-    def take(self, index: np.ndarray | slice) -> DragProblem:
-        """Return the problem of some items."""
-        covariance = self.water_covariance[index]
-        return replace(self, elements=self.elements.take(index), water_covariance=covariance)
-
-    def at(self, index: np.ndarray) -> DragProblem:
-        """Return the problem at some of the frequencies; the others have no energy."""
-        elements = replace(self.elements, water=self.elements.water.take(index, axis=-1))
-        return replace(self, elements=elements)
-
-    def rounded(self) -> DragProblem:
-        """Return the problem with velocities in single precision."""
-        return replace(self, elements=self.elements.rounded())
-
-
-def as_real(numbers: np.ndarray) -> np.ndarray:
-    """Return complex numbers (..., n) as (..., 2 n) real and imaginary parts."""
-    return numbers.view(numbers.real.dtype)
 
 
 def follows_water(model: str) -> bool:
@@ -382,39 +355,3 @@ def _global_coefficients(elements: DragElements, covariance: np.ndarray) -> np.n
             size = np.sqrt(8 / np.pi * variance)[:, None, None, None]
             out[:, group] = size * np.diag([1.0, directions - 1.0])
     return out
-
-
-def next_coefficients(history: list[tuple[np.ndarray, np.ndarray]], motions: int) -> np.ndarray:
-    """Return the coefficients to try next, by Anderson mixing of each item's last steps.
-
-    An item whose extrapolation would make a damping coefficient negative takes its last
-    coefficients unmixed.
-
-    Parameters
-    ----------
-    history : list of (old, new)
-        Coefficients (s, 4 e + p) that responses were computed with, and those that follow from
-        the velocities of these responses.
-    motions : int
-        Number p of platform motions.
-
-    References
-    ----------
-    Walker and Ni, "Anderson acceleration for fixed-point iterations", SIAM J. Numer. Anal. 49,
-    2011, https://doi.org/10.1137/10078356X
-    """
-    history = history[-1 - _MIXED_STEPS :]
-    old, new = history[-1]
-    if len(history) == 1:
-        return new
-    residual = new - old
-    steps = np.stack([residual - (b - a) for a, b in history[:-1]], axis=1)
-    moves = np.stack([new - b for _, b in history[:-1]], axis=1)
-    products = steps @ steps.swapaxes(1, 2)
-    size = np.trace(products, axis1=1, axis2=2)[:, None, None] + 1e-300
-    products += 1e-10 * size * np.eye(steps.shape[1])
-    share = np.linalg.solve(products, steps @ residual[..., None])
-    mixed = new - (share * moves).sum(axis=1)
-    linear = mixed[:, :-motions].reshape(len(mixed), -1, 4)
-    negative = (linear[..., ::3] < 0).any(axis=(1, 2)) | (mixed[:, -motions:] < 0).any(axis=1)
-    return np.where(negative[:, None], new, mixed)

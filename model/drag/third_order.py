@@ -115,10 +115,6 @@ class ElementGroups:
     water: np.ndarray
     step: np.ndarray
 
-    def take(self, index: np.ndarray) -> ElementGroups:
-        """Return the groups of some items."""
-        return ElementGroups(**{f.name: getattr(self, f.name)[index] for f in fields(self)})
-
 
 class LagGrid:
     """Uniform time lags of s items, and the uniform frequencies that belong to them.

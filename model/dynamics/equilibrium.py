@@ -1,97 +1,99 @@
-"""Mean position of one floating turbine or of many."""
+"""Static equilibrium of forces on named degrees of freedom."""
 
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import dataclass
 
 import numpy as np
 
-from model.conventions import PLATFORM_DOFS, platform_indices
-from model.describe import brief_repr
-from model.mooring.system import MooringState, MooringSystem, mooring_state
-from model.rotor.response import ROTOR_DOFS
+from model.dynamics.dofs import Dofs, reindex
+from model.dynamics.force import Force, LinearTerms
 
-_LARGEST_STEP = (10.0, 0.2)  # m, rad
-
-
-@dataclass(frozen=True, eq=False, kw_only=True)
-class MeanPosition:
-    """Mean position of one floater, or of many with a leading axis.
-
-    Attributes
-    ----------
-    offset : (..., q) array
-        Offset of the degrees of freedom [m, rad].
-    mooring : MooringState or None
-        The moorings there; None without moorings.
-    stiffness : (..., q, q) array
-        Total stiffness, moorings included.
-    iterations : int
-        Newton steps.
-    converged : (...) bool array
-    """
-
-    offset: np.ndarray
-    mooring: MooringState | None
-    stiffness: np.ndarray
-    iterations: int
-    converged: np.ndarray
-
-    __repr__ = brief_repr
+MAX_STEPS = 100
+ENERGY_RTOL = 1e-19  # work of the residual over that of the largest forces; steps are below 1 µm
 
 
-def balance(
-    dofs: Sequence[str],
-    force: np.ndarray,
-    stiffness: np.ndarray,
-    mooring: MooringSystem,
-    *,
-    tolerance: float = 1e-10,
-    limit: int = 50,
-) -> MeanPosition:
-    """Return the position where constant forces, linear stiffness and moorings balance.
+class NoEquilibrium(ValueError):
+    """The static forces do not balance."""
 
-    Newton iteration with steps of at most 10 m and 0.2 rad.
+
+def static_terms(
+    forces: Sequence[Force], dofs: Dofs, position: np.ndarray
+) -> tuple[np.ndarray, np.ndarray]:
+    """Return each of f forces (f, b, q) at positions (b, q), and the total stiffness (b, q, q)."""
+    loads = np.zeros((len(forces), *position.shape))
+    total = np.zeros((*position.shape, len(dofs)))
+    for k, force in enumerate(forces):
+        load, stiffness = force.static(reindex(position, dofs, force.dofs))
+        terms = LinearTerms(mean_force=load, stiffness=stiffness)
+        terms = terms.checked(force.name, b=len(position), d=len(force.dofs))
+        terms = terms.reindexed(force.dofs, dofs)
+        loads[k] = terms.mean_force
+        total += np.asarray(terms.stiffness)
+    return loads, total
+
+
+def equilibrium(
+    forces: Sequence[Force],
+    dofs: Dofs,
+    start: np.ndarray | None = None,
+    load: np.ndarray | float = 0.0,
+) -> np.ndarray:
+    """Return the positions (b, q) at which the static forces balance, by Newton's method.
 
     Parameters
     ----------
-    dofs : sequence of str
-        The q degrees of freedom.
-    force : (..., q) array
-        Constant force at zero offset.
-    stiffness : (..., q, q) array
-        Linear stiffness without moorings.
-    mooring : MooringSystem
-        Of one floater, or of many with the same leading axis.
-    tolerance : float
-        Largest next step, over the largest step allowed, of a position that has converged.
-    limit : int
-        Largest number of steps.
+    dofs : tuple of str
+        The q free degrees of freedom; all others are locked at zero.
+    start : (b, q) array, optional
+        First positions, by default one at zero.
+    load : (b, q) array
+        Additional constant force.
 
     Raises
     ------
-    ValueError
-        When a line cannot reach its anchor on the way.
+    NoEquilibrium
+        There is no equilibrium. The message names the DOF, its residual and the forces on it.
     """
-    force, stiffness = np.asarray(force, dtype=float), np.asarray(stiffness, dtype=float)
-    places, rows = platform_indices(tuple(dofs))
-    largest = np.array([_LARGEST_STEP[d in PLATFORM_DOFS[3:]] for d in dofs])
-    largest[[d in ROTOR_DOFS for d in dofs]] = np.inf
-    offset, state = np.zeros(force.shape), None
-    for step in range(1, limit + 1):
-        platform = np.zeros((*force.shape[:-1], 6))
-        platform[..., rows] = offset[..., places]
-        state = mooring_state(mooring, platform, near=state)
-        residual = force - (stiffness @ offset[..., None])[..., 0]
-        residual[..., places] += state.force[..., rows]
-        total = stiffness.copy()
-        total[..., places[:, None], places] += state.stiffness[..., rows[:, None], rows]
-        change = np.linalg.solve(total, residual[..., None])[..., 0]
-        size = np.max(np.abs(change) / largest, axis=-1)
-        if np.all(size < tolerance) or step == limit:
-            break
-        offset = offset + change / np.maximum(1.0, size)[..., None]
-    return MeanPosition(
-        offset=offset, mooring=state, stiffness=total, iterations=step, converged=size < tolerance
+    position = np.zeros((1, len(dofs))) if start is None else start
+    per_step = np.max([reindex(1 / f.max_step(), f.dofs, dofs) for f in forces], axis=0)
+    scale = np.zeros(len(position))
+    for _ in range(MAX_STEPS):
+        loads, stiffness = static_terms(forces, dofs, position)
+        residual, diagonal = loads.sum(axis=0) + load, np.abs(np.einsum("bii->bi", stiffness))
+        diagonal[diagonal == 0] = np.inf
+        scale = np.maximum(
+            scale, ((np.abs(loads).sum(axis=0) + np.abs(load)) ** 2 / diagonal).sum(axis=1)
+        )
+        step = static_displacement(stiffness, residual, dofs)
+        work = np.abs(step * residual)
+        if np.all(work.sum(axis=1) <= ENERGY_RTOL * scale):
+            return position + step
+        position = position + step / np.abs(step * per_step).max(axis=1, initial=1.0, keepdims=True)
+    case, dof = np.unravel_index(np.argmax(work), work.shape)
+    acting = zip(forces, loads[:, case, dof], strict=True)
+    raise NoEquilibrium(
+        f"no mean offset found: after {MAX_STEPS} steps, {dofs[dof]} is {position[case, dof]:.4g} "
+        f"with a residual force of {residual[case, dof]:.3g} (SI units) from "
+        + ", ".join(f"{force.name} ({value:.3g})" for force, value in acting if value)
     )
+
+
+def static_displacement(stiffness: np.ndarray, force: np.ndarray, dofs: Dofs) -> np.ndarray:
+    """Solve K x = f for x (b, q). A DOF with neither stiffness nor force stays at zero.
+
+    Raises
+    ------
+    NoEquilibrium
+        A force acts on a degree of freedom without stiffness, or K is singular.
+    """
+    free = np.einsum("bii->bi", stiffness) == 0
+    loaded = free & (np.abs(force) > 1e-9 * np.abs(force).max(initial=0.0))
+    if loaded.any():
+        names = ", ".join(np.array(dofs)[loaded.any(axis=0)])
+        raise NoEquilibrium(f"no mean offset: no stiffness resists the mean force in {names}")
+    stiffness = np.where(free[..., None], np.eye(len(dofs)), stiffness)
+    try:
+        return np.linalg.solve(stiffness, np.where(free, 0.0, force)[..., None])[..., 0]
+    except np.linalg.LinAlgError:
+        raise NoEquilibrium("no mean offset found: the static stiffness is singular") from None

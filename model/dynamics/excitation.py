@@ -14,6 +14,8 @@ from model.environment.sea import SeaState, directional_spectrum, wave_spectrum
 from model.environment.wind import WindState
 from model.hydro.qtf import QTF
 
+WIND_INPUTS = 4  # longitudinal and lateral wind speed, vertical and lateral gradient
+
 
 @dataclass(frozen=True, eq=False, kw_only=True)
 class DriftingSea:
@@ -83,7 +85,17 @@ class Excitation:
 
     __repr__ = brief_repr
 
-    def take(self, index: int | slice) -> Excitation:
+    def batched(self) -> Excitation:
+        """Return the spectra with a leading axis of load cases."""
+        return self if self.wind_spectrum.ndim > 1 else self.take(np.newaxis)
+
+    @property
+    def active_inputs(self) -> int:
+        """Number of inputs up to the last that has energy; all wave headings count."""
+        active = np.flatnonzero(self.batched().stacked().any(axis=(0, 2)))
+        return int((active + 1).max(initial=len(self.heading)))
+
+    def take(self, index: int | slice | np.ndarray | None) -> Excitation:
         """Return the spectra of one load case of a batch, or of several."""
         sea = self.drifting_sea
         return replace(
@@ -110,6 +122,19 @@ class Excitation:
         gusts = (self.wind_spectrum, self.lateral_spectrum, *[self.gradient_spectrum] * 2)
         wind = np.stack(gusts, axis=-2)
         return np.concatenate([self.wave_spectrum, wind], axis=-2)[..., :count, :]
+
+
+def calm(omega: np.ndarray, headings: Sequence[float]) -> Excitation:
+    """Return spectra without energy at frequencies (n,) [rad/s] and wave headings [rad]."""
+    zero = np.zeros(len(omega))
+    return Excitation(
+        omega=omega,
+        heading=np.array(headings, dtype=float),
+        wave_spectrum=np.zeros((len(headings), len(omega))),
+        wind_spectrum=zero,
+        lateral_spectrum=zero,
+        gradient_spectrum=zero,
+    )
 
 
 def wave_headings(seas: Sequence[SeaState]) -> list[float]:

@@ -52,7 +52,8 @@ def _eliminate(work: np.ndarray) -> np.ndarray:
 def semidefinite_factor(matrices: np.ndarray) -> np.ndarray:
     """Return F with F Fᴴ = A for Hermitian matrices A that may be singular.
 
-    Cholesky's factorisation, with a column of zeros for every pivot that vanishes.
+    Cholesky's factorisation, with a column of zeros for every pivot that vanishes. Where
+    rounding makes a matrix indefinite, its diagonal is kept and its coherences are limited to 1.
 
     Parameters
     ----------
@@ -71,8 +72,11 @@ def semidefinite_factor(matrices: np.ndarray) -> np.ndarray:
         pivot = work[k, k].real
         sound = pivot > _SINGULAR * size[k]
         root = np.sqrt(np.where(sound, pivot, 1.0))
-        out[k:, k] = np.where(sound, work[k:, k] / root, 0.0)
-        work[k:, k:] -= out[k:, k, None] * out[None, k:, k].conj()
+        column = work[k:, k] * (sound / root)
+        bound = np.maximum(np.einsum("ii...->i...", work[k:, k:]).real, 0.0)
+        power = np.maximum(column.real**2 + column.imag**2, np.finfo(float).tiny)
+        out[k:, k] = column = column * np.sqrt(np.minimum(bound, power) / power)
+        work[k + 1 :, k + 1 :] -= column[1:, None] * column[None, 1:].conj()
     out = out[:, np.any(out, axis=(0, *range(2, out.ndim)))]
     whole = np.zeros((len(matrices), *out.shape[1:]), dtype=complex)
     whole[alive] = out

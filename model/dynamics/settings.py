@@ -50,7 +50,7 @@ class Settings:
     frequency_count: int = 400
     frequencies: tuple[float, ...] = ()
     tolerance: float = 1e-4
-    max_iterations: int = 40
+    max_iterations: int = 100
     realisations: int = 80
     seed: int = 0
     duration: float = 3600.0

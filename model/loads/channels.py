@@ -4,23 +4,25 @@ mooring tensions.
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 
 import numpy as np
 from numpy.typing import ArrayLike
 
-from model.conventions import platform_indices
+from model.conventions import DOF_UNITS, PLATFORM_DOFS, platform_indices
 from model.describe import brief_repr
-from model.drag.linearisation import as_real
+from model.dynamics.dofs import reindex
 from model.dynamics.excitation import Excitation
+from model.dynamics.motion import as_real
+from model.dynamics.solve import to_input
 from model.environment.airy import wavenumber
 from model.mooring.dynamic import at_frequencies, growth_factor
 from model.mooring.system import MooringState, mooring_state
 from model.rotor.response import ROTOR_SIGNALS
 from model.structure.turbine import TurbineMatrices, TurbineStructure, into_wind, tower_top_motion
 from model.system.assemble import MeanPosition, System, to_platform
-from model.system.response import Response, to_input
+from model.system.response import Response
 
 MOTION_CHANNELS = {
     "surge": ("PtfmSurge", "m"),
@@ -183,7 +185,33 @@ def linear_outputs(
         parts.append(tower_base_loads(system.turbine, system.dofs, mean.offset, base))
     if mean.mooring is not None:
         parts.append(_tensions(system, mean, mean.mooring))
-    return join_outputs(parts)
+    outputs = join_outputs([*parts, *_user_outputs(system, mean)])
+    if repeated := sorted({name for name in outputs.names if outputs.names.count(name) > 1}):
+        raise ValueError(f"each channel needs its own name; repeated: {', '.join(repeated)}")
+    return outputs
+
+
+def _user_outputs(system: System, mean: MeanPosition) -> Iterator[LinearOutputs]:
+    """Yield the motions of further bodies and the channels of the user's forces."""
+    for dof, row in zip(system.dofs, np.eye(len(system.dofs)), strict=True):
+        if "." in dof:
+            unit = DOF_UNITS.get(dof.rpartition(".")[2], "m")
+            yield make_outputs([dof], [unit], system.dofs, position=row, mean=row @ mean.offset)
+    for force in system.user_forces:
+        for channel in force.channels(reindex(mean.offset, system.dofs, force.dofs)):
+            position, velocity, acceleration = (
+                reindex(np.broadcast_to(row, len(force.dofs)), force.dofs, system.dofs)
+                for row in (channel.position, channel.velocity, channel.acceleration)
+            )
+            yield make_outputs(
+                [channel.name],
+                [channel.unit],
+                system.dofs,
+                position=position,
+                velocity=velocity,
+                acceleration=acceleration,
+                mean=channel.mean,
+            )
 
 
 def make_outputs(
@@ -261,16 +289,12 @@ def channel_response(outputs: LinearOutputs, response: Response) -> ChannelRespo
 
 def about_mean(outputs: LinearOutputs, response: Response) -> LinearOutputs:
     """Return channels about the mean position of a response, tensions averaged over its motion."""
-    restoring = response.restoring
-    if restoring is None:
-        return outputs
-    places, moored = platform_indices(response.dofs)[0], np.flatnonzero(outputs.line_end >= 0)
-    items, ends = response.offset.shape[:-1], outputs.line_end[moored]
-    mean = outputs.mean + (outputs.position @ response.offset[..., None])[..., 0]
-    position = outputs.position
-    if len(moored):
-        position = np.array(np.broadcast_to(position, (*items, *position.shape[-2:])))
-        position[..., moored[:, None], places] = restoring.gradient[..., ends, :]
+    restoring, position, moored = response.restoring, outputs.position, outputs.line_end >= 0
+    mean = outputs.mean + (position @ response.offset[..., None])[..., 0]
+    if restoring is not None and moored.any():
+        ends = outputs.line_end[moored]
+        position = np.array(np.broadcast_to(position, (*mean.shape, len(response.dofs))))
+        position[..., moored, :] = of_platform(response.dofs, restoring.gradient[..., ends, :])
         mean[..., moored] = restoring.tension[..., ends]
     return replace(outputs, position=position, mean=mean)
 
@@ -318,7 +342,8 @@ def _line_rows(outputs: LinearOutputs, response: Response, omega: np.ndarray) ->
     if response.lines is None or not len(moored):
         return None
     tension = response.lines.tension
-    ends = tension.reshape(*tension.shape[:-4], -1, *tension.shape[-2:])
+    free = np.r_[platform_indices(response.dofs)[1], len(PLATFORM_DOFS) : tension.shape[-2]]
+    ends = tension.reshape(*tension.shape[:-4], -1, *tension.shape[-2:])[..., free, :]
     return ends[..., moored, :, :] @ at_frequencies(response.lines.omega, omega)
 
 
@@ -517,7 +542,4 @@ def _tension_curvature(system: System, mean: MeanPosition) -> np.ndarray:
 
 def of_platform(dofs: Sequence[str], rows: np.ndarray) -> np.ndarray:
     """Return rows (..., 6) on the platform motions as rows (..., q) on degrees of freedom."""
-    places, kept = platform_indices(tuple(dofs))
-    out = np.zeros((*np.shape(rows)[:-1], len(dofs)))
-    out[..., places] = np.asarray(rows)[..., kept]
-    return out
+    return reindex(np.array(rows, dtype=float), PLATFORM_DOFS, tuple(dofs))

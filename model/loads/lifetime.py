@@ -8,7 +8,7 @@ from dataclasses import dataclass, replace
 import numpy as np
 from numpy.typing import ArrayLike
 
-from model.drag.linearisation import as_real
+from model.dynamics.motion import as_real
 from model.frequencies import integration_weights
 from model.loads.channels import (
     LinearOutputs,

@@ -34,8 +34,9 @@ def tension_along(
     """
     assert response.lines is not None
     (places, rows), drive = platform_indices(response.dofs), response.excitation
-    lines = platform_lines(system, state, drive.heading).keep(rows)
+    lines = platform_lines(system, state, drive.heading)
     tension = element_tension(lines, response.lines.coefficients[None])[0]
+    tension = tension[..., np.r_[rows, lines.motions : tension.shape[-2]], :]
     static = tension[..., :1]
     per_drive = static + (tension - static) @ at_frequencies(lines.omega, drive.omega)
     p = len(places)

@@ -19,8 +19,8 @@ from dataclasses import replace
 import numpy as np
 
 from model.conventions import platform_indices
-from model.drag.linearisation import as_real
 from model.dynamics.excitation import DriftingSea, EffectiveWind, Excitation
+from model.dynamics.motion import as_real
 from model.frequencies import integration_weights
 from model.loads.channels import LinearOutputs, about_mean, channel_rows, channel_transfer
 from model.system.response import Response

@@ -7,12 +7,11 @@ from dataclasses import dataclass
 import numpy as np
 
 from model.conventions import point_motion
-from model.dynamics.equilibrium import MeanPosition
 from model.loads.channels import LinearOutputs, join_outputs, make_outputs, of_platform
 from model.mooring.system import MooringState
 from model.structure.tower import TOWER_MODES, Tower, polynomial, tower_modes
 from model.structure.turbine import TurbineStructure
-from model.system.assemble import System
+from model.system.assemble import MeanPosition, System
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 
 import numpy as np
 
 from model.describe import brief_repr
+from model.dynamics import batch
 from model.environment.airy import wave_kinematics, wavenumber
 from model.mooring.line_model import ENDS, LineShapes, line_shapes
 from model.mooring.system import MooringState, MooringSystem, point_motions, solved_lines
@@ -39,7 +40,7 @@ class FreePoints:
     imposed: np.ndarray
     stiffness: np.ndarray
     follow: np.ndarray
-    mass: np.ndarray
+    mass: np.ndarray = field(metadata=batch.UNBATCHED)
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -67,10 +68,10 @@ class PlatformLines:
         Quasi-static tension at fairleads and anchors.
     """
 
-    omega: np.ndarray
+    omega: np.ndarray = field(metadata=batch.UNBATCHED)
     motions: int
     shapes: LineShapes
-    places: np.ndarray
+    places: np.ndarray = field(metadata=batch.UNBATCHED)
     imposed: np.ndarray
     pull: np.ndarray
     gradient: np.ndarray
@@ -78,31 +79,10 @@ class PlatformLines:
 
     __repr__ = brief_repr
 
-    def take(self, index: np.ndarray | slice) -> PlatformLines:
-        """Return the lines of some items."""
-        if len(self.imposed) == 1:
-            return self
-        arrays = {name: getattr(self, name)[index] for name in ("imposed", "pull", "gradient")}
-        free = self.free
-        if free is not None:
-            own = {name: getattr(free, name)[index] for name in ("imposed", "stiffness", "follow")}
-            free = replace(free, **own)
-        return replace(self, shapes=self.shapes.take(index), free=free, **arrays)
-
     def rounded(self) -> PlatformLines:
         """Return the lines in single precision, with free points in double precision."""
         shapes = LineShapes(**{n: v.astype(np.float32) for n, v in vars(self.shapes).items()})
         return replace(self, shapes=shapes, imposed=self.imposed.astype(np.complex64))
-
-    def keep(self, rows: np.ndarray) -> PlatformLines:
-        """Return the lines for some of the platform motions, the others locked."""
-        kept = np.concatenate([rows, np.arange(6, self.imposed.shape[-1])])
-        free = self.free
-        if free is not None:
-            own = np.concatenate([rows, np.arange(6, free.stiffness.shape[-1])])
-            free = replace(free, stiffness=free.stiffness[..., own], follow=free.follow[..., rows])
-        imposed, gradient = self.imposed[..., kept], self.gradient[..., kept]
-        return replace(self, motions=len(rows), imposed=imposed, gradient=gradient, free=free)
 
 
 def platform_lines(

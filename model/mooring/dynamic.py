@@ -9,7 +9,7 @@ power of it, from a second solution in a higher sea; see `growth_factor`.
 
 from __future__ import annotations
 
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field
 from functools import partial
 
 import numpy as np
@@ -18,8 +18,9 @@ import scipy
 from model.conventions import STANDARD_GRAVITY
 from model.describe import brief_repr
 from model.drag.elements import borgman_coefficients
-from model.drag.linearisation import as_real
+from model.dynamics import batch
 from model.dynamics.linalg import solve_elementwise
+from model.dynamics.motion import as_real
 from model.mooring.coupling import FREQUENCIES, PlatformLines
 from model.mooring.line_model import ACROSS, ENDS, IN_PLANE, LineShapes
 
@@ -58,35 +59,13 @@ class LineResponse:
         Of linearised drag [m/s].
     """
 
-    omega: np.ndarray
+    omega: np.ndarray = field(metadata=batch.UNBATCHED)
     force: np.ndarray
     tension: np.ndarray
     growth: np.ndarray
     coefficients: np.ndarray
 
     __repr__ = brief_repr
-
-    def take(self, index: int | slice) -> LineResponse:
-        """Return some items."""
-        return replace(self, **{n: value[index] for n, value in vars(self).items() if n != "omega"})
-
-    def at(self, line: np.ndarray) -> LineResponse:
-        """Return one line (s,) of each item."""
-        items = np.arange(len(line))
-        return replace(
-            self,
-            tension=self.tension[items, :, line][:, :, None],
-            growth=self.growth[items, :, line][:, :, None],
-            coefficients=self.coefficients[items, line][:, None],
-        )
-
-
-def joined_lines(parts: list[LineResponse]) -> LineResponse | None:
-    """Return the responses of several parts as one, None without any."""
-    if not parts:
-        return None
-    names = vars(parts[0]).keys() - {"omega"}
-    return replace(parts[0], **{n: np.concatenate([getattr(p, n) for p in parts]) for n in names})
 
 
 def in_bands(grid: np.ndarray, omega: np.ndarray) -> np.ndarray:
@@ -118,9 +97,9 @@ def line_response(
     start : (s, l, 3, e) array, optional
         Drag coefficients to start from.
     """
-    coefficients = settled_drag(lines, spectra, start, _TOLERANCE)
+    coefficients = converged_drag(lines, spectra, start, _TOLERANCE)
     force = _end_forces(lines, coefficients)
-    higher = settled_drag(lines, _HIGHER**2 * spectra, _HIGHER * coefficients, _TOLERANCE)
+    higher = converged_drag(lines, _HIGHER**2 * spectra, _HIGHER * coefficients, _TOLERANCE)
     growth = _growth(
         lines, force[:, :, _DRAG_GRID], _end_forces(lines, higher, _DRAG_GRID), spectra[0]
     )
@@ -141,17 +120,9 @@ def _end_forces(
     return _follow_points(lines, _transfer(lines, coefficients, at, ends_only=True)[1], at)[0]
 
 
-def force_on_platform(
-    lines: PlatformLines, coefficients: np.ndarray, omega: np.ndarray, *, rough: bool = False
-) -> np.ndarray:
-    """Return the forces from the platform (s, p, g, n) on lines with drag coefficients (s, l, 3,
-    e).
-
-    At frequencies omega (n,). A rough result is interpolated from fewer frequencies of the lines.
-    """
-    at = _DRAG_GRID if rough else _EVERY
-    weights = at_frequencies(lines.omega[at], omega).astype(omega.dtype)
-    return _on_platform(lines, _end_forces(lines, coefficients, at)) @ weights
+def force_on_platform(lines: PlatformLines, coefficients: np.ndarray) -> np.ndarray:
+    """Return the forces (s, p, g, c) of the platform on lines with the given drag (s, l, 3, e)."""
+    return _on_platform(lines, _end_forces(lines, coefficients))
 
 
 def _on_platform(lines: PlatformLines, force: np.ndarray) -> np.ndarray:
@@ -184,7 +155,7 @@ def growth_factor(growth: np.ndarray) -> np.ndarray:
     )
 
 
-def settled_drag(
+def converged_drag(
     lines: PlatformLines, spectra: np.ndarray, coefficients: np.ndarray | None, tolerance: float
 ) -> np.ndarray:
     """Return the drag coefficients (s, l, 3, e) after a change below a tolerance.
@@ -197,7 +168,7 @@ def settled_drag(
         coefficients = np.full((len(rates), *lines.shapes.drag.shape[1:]), speed)
     coefficients, left = np.array(coefficients), np.arange(len(rates))
     for _ in range(_LIMIT):
-        some, before = lines.take(left), coefficients[left]
+        some, before = batch.take(lines, left), coefficients[left]
         motion, force = _transfer(some, before.astype(np.float32), _DRAG_GRID)
         imposed = _follow_points(some, force, _DRAG_GRID)[1]
         new = _coefficients(some.shapes, motion @ imposed, rates[left])

@@ -211,6 +211,11 @@ class MooringSystem:
         return float(np.sqrt(self.gravity / self.length_scale))
 
     @cached_property
+    def line_models(self) -> dict[tuple[float, ...], Any]:
+        """Cache of `DynamicMooring`: reduced line models by platform offset and wave headings."""
+        return {}
+
+    @cached_property
     def weight_per_length(self) -> NDArray:
         """Submerged weight per length (..., l) [N/m], negative for a buoyant line."""
         return frozen(

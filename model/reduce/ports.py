@@ -18,7 +18,6 @@ import numpy as np
 from numpy.typing import NDArray
 
 from model.conventions import PLATFORM_DOFS, freeze, point_motion
-from model.dynamics.equilibrium import MeanPosition
 from model.loads.channels import LinearOutputs, join_outputs, make_outputs, of_platform
 from model.loads.sections import anchor_tensions
 from model.mooring.system import MooringState, MooringSystem, mooring_state
@@ -26,7 +25,7 @@ from model.reduce.state_space import StateSpace, mechanical_dofs
 from model.rotor.response import ROTOR_SIGNALS
 from model.structure.tower import TOWER_MODES, polynomial
 from model.structure.turbine import TurbineStructure, tower_top_motion
-from model.system.assemble import System
+from model.system.assemble import MeanPosition, System
 
 GROUPS = ("wave_force", "wind", "rotor", "platform_force", "tower_force", "points")
 AXES = ("x", "y", "z", "xx", "yy", "zz")

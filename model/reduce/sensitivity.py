@@ -14,11 +14,10 @@ import numpy as np
 from numpy.typing import ArrayLike, NDArray
 
 from model.conventions import freeze, platform_indices
-from model.dynamics.equilibrium import MeanPosition
 from model.hydro.coefficients import infinite_added_mass
 from model.hydro.radiation import retardation_transform
 from model.loads.channels import LinearOutputs
-from model.system.assemble import System
+from model.system.assemble import MeanPosition, System
 
 # A phase error of 2 degrees counts as much as a relative error of 2 % in the magnitude.
 PHASE_WEIGHT = 0.02 / np.radians(2.0)

@@ -14,12 +14,11 @@ from numpy.typing import ArrayLike, NDArray
 from scipy.linalg import cholesky, matrix_balance, solve_continuous_lyapunov, svd
 
 from model.conventions import PLATFORM_DOFS, freeze, platform_indices
-from model.dynamics.equilibrium import MeanPosition
 from model.hydro.coefficients import infinite_added_mass
 from model.reduce.excitation import ExcitationFit
 from model.reduce.radiation import RadiationFit
 from model.rotor.response import ROTOR_DOFS
-from model.system.assemble import System
+from model.system.assemble import MeanPosition, System
 
 _RATE = {"m": "m/s", "rad": "rad/s", "m/s": "m/s^2", "rad/s": "rad/s^2"}
 _WORST_CONDITION = 1e9  # of the eigenvectors

@@ -14,11 +14,10 @@ from numpy.typing import NDArray
 from scipy.interpolate import make_interp_spline
 
 from model.conventions import freeze, point_motion
-from model.dynamics.equilibrium import MeanPosition
 from model.loads.channels import of_platform
 from model.mooring.system import mooring_state
 from model.reduce.state_space import mechanical_dofs
-from model.system.assemble import System
+from model.system.assemble import MeanPosition, System
 
 CELLS = 12  # of the table in each direction
 _STEPS = 5  # Newton steps to the heave that follows

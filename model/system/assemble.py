@@ -2,28 +2,33 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass, replace
-from functools import partial
+from functools import cached_property
 
 import numpy as np
+from numpy.typing import ArrayLike
 
-from model.aero.flap import FLAP_MOTIONS
 from model.conventions import PLATFORM_DOFS, freeze, platform_indices, rotation
 from model.describe import brief_repr
 from model.drag.elements import DragMembers
-from model.dynamics.assignment import paired_columns
-from model.dynamics.equilibrium import MeanPosition, balance
-from model.hydro.coefficients import HydroCoefficients, infinite_added_mass, radiation_at
-from model.mooring.system import MooringSystem
-from model.rotor.response import ROTOR_DOFS, ROTOR_SIGNALS, THRUST, RotorResponse
+from model.dynamics import equilibrium as statics
+from model.dynamics.dofs import reindex
+from model.dynamics.excitation import calm
+from model.dynamics.force import ConstantMatrices, Force, LinearTerms
+from model.dynamics.modes import DRIFT, Modes, damped_modes
+from model.dynamics.solve import linear_terms
+from model.hydro.coefficients import HydroCoefficients
+from model.hydro.forces import PotentialFlow
+from model.mooring.quasi_static import QuasiStaticMooring
+from model.mooring.system import MooringState, MooringSystem, mooring_state
+from model.rotor.forces import RotorFeedback
+from model.rotor.response import ROTOR_DOFS, ROTOR_SIGNALS, RotorResponse
 from model.structure.contributions import Contribution, added_mass_contribution, contribution, widen
 from model.structure.tower import TOWER_MODES
 from model.structure.turbine import TurbineMatrices
 
-DRIFT = 2 * np.pi / 3600  # rad/s
-_SETTLED = 1e-8  # last change of a damped mode over its frequency; the next is a tenth of it
-_REAL = 1e-9  # rad/s; an eigenvalue with a smaller imaginary part does not oscillate
+SHAPE_LEVER = 50.0  # m; mode shapes are normalised with their rotations times this length
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -45,6 +50,10 @@ class System:
         Steady current at the drag members [m/s].
     rotor : RotorResponse or None
         Frequency responses of a controlled rotor.
+    low_frequency : str
+        See `PotentialFlow`.
+    user_forces : tuple of Force
+        Further forces, which may bring further bodies.
     """
 
     dofs: tuple[str, ...]
@@ -59,6 +68,8 @@ class System:
     quadratic_damping: np.ndarray
     current: np.ndarray | None = None
     rotor: RotorResponse | None = None
+    low_frequency: str = "hold"
+    user_forces: tuple[Force, ...] = ()
 
     __repr__ = brief_repr
 
@@ -72,9 +83,27 @@ class System:
         """Forces (4, q) per unit of wind, lateral wind, and vertical and lateral gradient."""
         return np.vstack([self.wind_force, self.lateral_force, self.gradient_force])
 
+    @cached_property
+    def constant(self) -> ConstantMatrices:
+        """The sum of the constant parts."""
+        return ConstantMatrices(
+            "structure, hydrostatics and steady loads",
+            self.dofs,
+            mass=self.mass,
+            damping=self.damping,
+            stiffness=self.stiffness,
+            force=sum(part.force + part.stiffness @ part.point for part in self.parts),
+        )
+
+    @property
+    def linear_forces(self) -> list[Force]:
+        """The constant parts, potential flow and the closed-loop rotor."""
+        rotor = [] if self.rotor is None else [RotorFeedback(self.rotor, self.dofs)]
+        return [self.constant, PotentialFlow(self.hydro, low_frequency=self.low_frequency), *rotor]
+
     @property
     def platform(self) -> list[int]:
-        """Places of the platform motions that are kept, among the degrees of freedom."""
+        """Indices of the platform motions that are kept, among the degrees of freedom."""
         return [self.dofs.index(d) for d in PLATFORM_DOFS if d in self.dofs]
 
     @property
@@ -94,27 +123,22 @@ class System:
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
-class Modes:
-    """Natural modes.
+class MeanPosition:
+    """Static equilibrium in still water.
 
     Attributes
     ----------
-    names : tuple of str
-        Leading degree of freedom of each of the k modes.
-    frequency, damping_ratio : (k,) array
-        [rad/s], [-]
-    shape : (q, k) complex array
-        Largest motion 1, with rotations times the lever of `natural_modes`.
-    frequency_infinite : (k,) array
-        Natural frequencies with the infinite-frequency added mass, as a linearisation without
-        radiation memory has them [rad/s].
+    offset : (q,) array
+        [m, rad]
+    mooring : MooringState or None
+        None without moorings.
+    stiffness : (q, q) array
+        Of all forces.
     """
 
-    names: tuple[str, ...]
-    frequency: np.ndarray
-    damping_ratio: np.ndarray
-    shape: np.ndarray
-    frequency_infinite: np.ndarray
+    offset: np.ndarray
+    mooring: MooringState | None
+    stiffness: np.ndarray
 
     __repr__ = brief_repr
 
@@ -129,6 +153,9 @@ def assemble(
     quadratic_damping=None,
     current=None,
     rotor: RotorResponse | None = None,
+    *,
+    low_frequency: str = "hold",
+    user_forces: Sequence[Force] = (),
 ) -> System:
     """Return the model in some degrees of freedom, all others locked.
 
@@ -151,11 +178,8 @@ def assemble(
                 f"degree of freedom {dof!r} is in no part of the model; there are"
                 f" {', '.join(known)}"
             )
-    winds = turbine.wind_inputs
-    winds = np.stack(
-        [winds[:, turbine.dofs.index(d)] if d in turbine.dofs else np.zeros(4) for d in dofs],
-        axis=1,
-    )
+    dofs = (*dofs, *_user_dofs(dofs, user_forces))
+    winds = reindex(turbine.wind_inputs, turbine.dofs, dofs)
     return System(
         dofs=tuple(dofs),
         parts=tuple(widen(p, dofs) for p in parts),
@@ -169,43 +193,61 @@ def assemble(
         quadratic_damping=np.zeros((6, 6)) if quadratic_damping is None else quadratic_damping,
         current=current,
         rotor=rotor,
+        low_frequency=low_frequency,
+        user_forces=tuple(user_forces),
     )
 
 
-def to_platform(system: System, offset) -> np.ndarray:
+def _user_dofs(dofs: Sequence[str], forces: Sequence[Force]) -> tuple[str, ...]:
+    """Return the degrees of freedom of further bodies; raise ValueError for unknown ones."""
+    known = dict.fromkeys((*PLATFORM_DOFS, *TOWER_MODES, *dofs))
+    for force in forces:
+        if not (isinstance(force, Force) and hasattr(force, "name") and hasattr(force, "dofs")):
+            raise ValueError(f"{force!r} is not an instance of Force with a name and dofs")
+        if not (isinstance(force.dofs, tuple) and 0 < len(force.dofs) == len(set(force.dofs))):
+            raise ValueError(f"force {force.name!r}: dofs must be a tuple of different names")
+        if unknown := [d for d in force.dofs if "." not in d and d not in (*known, *ROTOR_DOFS)]:
+            raise ValueError(
+                f"force {force.name!r}: unknown degrees of freedom {unknown}; expected some of "
+                f"{', '.join(known)}, or BODY.NAME for a further body"
+            )
+    return tuple(dict.fromkeys(d for f in forces for d in f.dofs if "." in d and d not in dofs))
+
+
+def to_platform(system: System, offset: ArrayLike) -> np.ndarray:
     """Return the six platform motions (..., 6) of offsets (..., q); locked ones are zero."""
-    offset = np.asarray(offset)
-    out = np.zeros(offset.shape[:-1] + (6,), dtype=offset.dtype)
-    for k, dof in enumerate(PLATFORM_DOFS):
-        if dof in system.dofs:
-            out[..., k] = offset[..., system.dofs.index(dof)]
-    return out
+    return reindex(np.array(offset), system.dofs, PLATFORM_DOFS)
 
 
 def equilibrium(system: System) -> MeanPosition:
-    """Return the mean position, where constant forces, linear stiffness and moorings balance.
-
-    Constant parts are linear about their own points, the moorings exact.
+    """Return the static equilibrium. Unrestrained motions of a free floater stay at zero.
 
     Raises
     ------
     ValueError
-        When the moorings cannot hold the mean force, or nothing holds it.
+        The moorings cannot hold the mean force, or nothing holds it.
     """
-    constant, stiffness = _constant_force(system), system.stiffness
-    if system.mooring is None:
-        return _without_moorings(system, constant, stiffness)
-    try:
-        mean = balance(system.dofs, constant, stiffness, system.mooring)
-    except np.linalg.LinAlgError:
-        mean = None
-    if mean is None or not mean.converged:
-        last = "singular" if mean is None else np.round(mean.offset, 3)
-        raise ValueError(
-            f"no mean offset found (last {last}); can the moorings hold the mean force "
-            f"{np.round(constant[:3] / 1e3, 1)} kN, and does the buoyancy carry the weight?"
-        )
-    return mean
+    forces, free, mooring = [system.constant, *system.user_forces], system.dofs, system.mooring
+    if mooring is None:
+        loads, stiffness = statics.static_terms(forces, free, np.zeros((1, len(free))))
+        check_restrained(system, stiffness[0], to_platform(system, loads.sum(axis=0)))
+        free = tuple(dof for dof in free if dof not in _unrestrained(system, stiffness[0]))
+    else:
+        forces.append(QuasiStaticMooring(mooring))
+    offset = np.zeros((1, len(system.dofs)))
+    if free:
+        try:
+            offset = reindex(statics.equilibrium(forces, free), free, system.dofs)
+        except statics.NoEquilibrium as error:
+            raise ValueError(
+                f"{error}; can the moorings hold the mean force, and does the buoyancy carry "
+                "the weight?"
+            ) from None
+    return MeanPosition(
+        offset=offset[0],
+        mooring=mooring and mooring_state(mooring, to_platform(system, offset[0])),
+        stiffness=statics.static_terms(forces, system.dofs, offset)[1][0],
+    )
 
 
 def in_mean_position(system: System, mean: MeanPosition) -> System:
@@ -225,33 +267,22 @@ def in_mean_position(system: System, mean: MeanPosition) -> System:
     return replace(system, parts=tuple(parts))
 
 
-def _without_moorings(system: System, constant, stiffness) -> MeanPosition:
-    """Return the mean position of a floater without moorings."""
-    held = np.abs(np.diag(stiffness)) > 1e-6 * np.abs(stiffness).max()
-    _check_held(system, constant, held)
-    offset = np.zeros(len(system.dofs))
-    offset[held] = np.linalg.solve(stiffness[np.ix_(held, held)], constant[held])
-    return MeanPosition(
-        offset=offset, mooring=None, stiffness=stiffness, iterations=1, converged=np.array(True)
-    )
+def _unrestrained(system: System, stiffness: np.ndarray) -> list[str]:
+    """Return the platform motions without moorings whose natural period exceeds an hour."""
+    slow = np.abs(np.diag(stiffness)) < DRIFT**2 * np.diag(system.mass)
+    return [system.dofs[k] for k in system.platform if slow[k] and system.mooring is None]
 
 
-def _check_held(system: System, force: np.ndarray, held: np.ndarray) -> None:
-    """Raise ValueError when a mean force of any size (against the weight) acts where nothing holds
-    the floater.
-    """
-    weight = max(np.abs(p.force).max() for p in system.parts)
-    for dof, f, hold in zip(system.dofs, force, held, strict=True):
-        if not hold and dof in PLATFORM_DOFS[:2] and abs(f) > 1e-4 * weight:
+def check_restrained(system: System, stiffness: np.ndarray, force: np.ndarray) -> None:
+    """Raise ValueError if a mean platform force (..., 6) makes a free floater drift away."""
+    weight = max(np.abs(part.force).max() for part in system.parts)
+    for k, dof in enumerate(PLATFORM_DOFS[:2]):
+        largest = np.abs(force[..., k]).max()
+        if dof in _unrestrained(system, stiffness) and largest > 1e-4 * weight:
             raise ValueError(
-                f"no mean offset: nothing holds the mean force of {f / 1e3:.1f} kN in {dof}; it"
-                " needs moorings"
+                f"no mean offset: nothing holds the mean force of {largest / 1e3:.1f} kN in "
+                f"{dof}; it needs moorings"
             )
-
-
-def _constant_force(system: System) -> np.ndarray:
-    """Return the force (q) of the constant parts at zero offset."""
-    return np.asarray(sum(p.force + p.stiffness @ p.point for p in system.parts))
 
 
 def all_parts(system: System, mean: MeanPosition) -> list[Contribution]:
@@ -276,237 +307,63 @@ def all_parts(system: System, mean: MeanPosition) -> list[Contribution]:
 
 
 def natural_modes(
-    system: System, mean: MeanPosition, drag_damping=None, *, lever: float = 50.0
+    system: System, mean: MeanPosition, drag_damping: np.ndarray | None = None
 ) -> Modes:
-    """Return the natural modes about the mean offset with the added mass and radiation damping of
-    their own frequency.
-
-    Each mode is iterated: complex eigenvalues of the second-order system with A(ω) and B(ω) at the
-    mode's last frequency. Among them it is the one whose mass-weighted shape is that of the
-    undamped mode, each taken once. A mode that is damped beyond oscillating has its undamped
-    frequency and modal damping. Motions that nothing brings back within an hour are drift and left
-    out.
+    """Return the natural modes about the mean position; a closed-loop rotor is condensed.
 
     Parameters
     ----------
-    drag_damping : (6, 6) array or None
-        Added to the radiation damping.
-    lever : float
-        Weighs rotations against translations where shapes are normalised [m].
+    drag_damping : (6, 6) array, optional
+        Linearised drag of the platform.
 
     Raises
     ------
     ValueError
-        For a floater that is statically unstable.
+        The floater is statically unstable.
     """
-    if ROTOR_SIGNALS[0] in system.dofs:
-        return _modes_with_rotor(system, mean, drag_damping, lever)
-    return _modes(system, mean, drag_damping, lever, None)
+    rotor = [d for d in system.dofs if d in ROTOR_DOFS] if ROTOR_SIGNALS[0] in system.dofs else []
+    dofs = tuple(d for d in system.dofs if d not in rotor)
+    order, q = (*dofs, *rotor), len(dofs)
+    moorings = None if mean.mooring is None else mean.mooring.stiffness
+    tangent = ConstantMatrices("tangent", PLATFORM_DOFS, damping=drag_damping, stiffness=moorings)
+    position = reindex(mean.offset, system.dofs, order)
 
+    def terms(omega: np.ndarray) -> LinearTerms:
+        own = linear_terms([*system.linear_forces, tangent], order, position, calm(omega, []))
+        return own + linear_terms(system.user_forces, order, position, calm(omega, [0.0]))
 
-def _modes(
-    system: System,
-    mean: MeanPosition,
-    drag_damping,
-    lever: float,
-    rotor: Callable[[np.ndarray], np.ndarray] | None,
-) -> Modes:
-    """Return the natural modes; a rotor adds dynamic stiffness (m, q, q) at frequencies (m)."""
-    scale = np.array([lever if d in PLATFORM_DOFS[3:] else 1.0 for d in system.dofs])
-    platform_index = np.ix_(system.platform, system.platform)
-    rows = [PLATFORM_DOFS.index(d) for d in system.dofs if d in PLATFORM_DOFS]
-    inner = np.ix_(rows, rows)
+    def blocks(omega: np.ndarray) -> np.ndarray:
+        """Return the dynamic stiffness (2, m, q, q) of the floater and of the condensed rotor."""
+        grid = np.union1d(omega, [DRIFT, 2 * DRIFT])  # forces expect ascending frequencies
+        z = terms(grid).impedance(grid, np.searchsorted(grid, omega))
+        return np.stack([z[:, :q, :q], -z[:, :q, q:] @ np.linalg.solve(z[:, q:, q:], z[:, q:, :q])])
 
-    def matrices(omega: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
-        """Return mass and damping (m, q, q) at frequencies (m)."""
-        added, radiated = radiation_at(system.hydro, omega)
-        mass, damping = (np.tile(a, (len(omega), 1, 1)) for a in (system.mass, system.damping))
-        mass[:, platform_index[0], platform_index[1]] += added[:, inner[0], inner[1]]
-        damping[:, platform_index[0], platform_index[1]] += radiated[:, inner[0], inner[1]] + (
-            0 if drag_damping is None else drag_damping[inner]
-        )
-        if rotor is not None:
-            added, each = rotor(omega), omega[:, None, None]
-            damping += added.imag / each
-            mass -= added.real / each**2
-        return mass, damping
-
-    ordinary = all(d in PLATFORM_DOFS + TOWER_MODES for d in system.dofs)
-    if ordinary:
-        start, first = _undamped_modes(system, mean, platform_index, inner)
-        weight = system.mass.copy()
-        weight[platform_index] += infinite_added_mass(system.hydro)[inner]
-    else:  # blades in multi-blade coordinates: gyroscopic, the matrices not symmetric
-        values, first = (x[0] for x in _complex_modes(*matrices(np.array([1e3])), mean.stiffness))
-        first = first[:, values.imag > _REAL]
-        start, weight = np.abs(values[values.imag > _REAL]), np.diag(scale**2)
-    values, ratios, shapes = _damped_modes(matrices, mean.stiffness, start, first, weight)
-    if rotor is not None:  # as a mass, per unit of that of the mode
-        carried = np.einsum("qm,mqr,rm->m", first.conj(), rotor(values), first).real / values**2
-        start = start / np.sqrt(np.maximum(1 - carried, 0.1))
-    order = np.argsort(values)
-    values, ratios, start, shapes = values[order], ratios[order], start[order], shapes[:, order]
-    names = _names(system.dofs, shapes * scale[:, None], values, mean, system)
-    size = (shapes * scale[:, None])[
-        np.argmax(np.abs(shapes * scale[:, None]), axis=0), np.arange(len(values))
-    ]
-    return Modes(
-        names=names,
-        frequency=values,
-        damping_ratio=ratios,
-        shape=shapes / size,
-        frequency_infinite=start,
+    total = terms(np.array([DRIFT, 2 * DRIFT]))
+    mass, damping, stiffness = (
+        np.asarray(m)[:q, :q] for m in (total.mass, total.damping, total.stiffness)
     )
-
-
-def _modes_with_rotor(system: System, mean: MeanPosition, drag_damping, lever: float) -> Modes:
-    """Return the modes of platform and tower with a controlled rotor, which follows their
-    motion.
-    """
-    index = np.array([k for k, d in enumerate(system.dofs) if d not in ROTOR_DOFS])
-    dofs = tuple(system.dofs[k] for k in index)
-    plain = replace(
-        system,
-        dofs=dofs,
-        parts=tuple(widen(part, dofs) for part in system.parts),
-        wind_force=system.wind_force[index],
-        lateral_force=system.lateral_force[index],
-        gradient_force=system.gradient_force[:, index],
+    scale = np.array([SHAPE_LEVER if d in PLATFORM_DOFS[3:] else 1.0 for d in dofs])
+    gyroscopic = not all(d in PLATFORM_DOFS + TOWER_MODES or "." in d for d in dofs)
+    modes = damped_modes(
+        dofs,
+        (mass, damping, stiffness),
+        lambda w: blocks(w).sum(axis=0),
+        scale,
+        gyroscopic=gyroscopic,
     )
-    place = replace(
-        mean, offset=mean.offset[index], stiffness=mean.stiffness[index[:, None], index]
+    if rotor:
+        modes = _with_rotor_inertia(modes, mass, blocks(modes.frequency)[1])
+    return replace(modes, shape=reindex(modes.shape, dofs, system.dofs, 0))
+
+
+def _with_rotor_inertia(modes: Modes, mass: np.ndarray, rotor: np.ndarray) -> Modes:
+    """Include the rotor's dynamic stiffness (m, q, q) in `frequency_infinite`, as a modal mass."""
+    added = -np.einsum("qm,mqr,rm->m", modes.shape.conj(), rotor, modes.shape).real
+    ratio = (
+        added
+        / modes.frequency**2
+        / np.einsum("qm,qr,rm->m", modes.shape.conj(), mass, modes.shape).real
     )
-    rotor = None if system.rotor is None else partial(_rotor_stiffness, system, index)
-    modes = _modes(plain, place, drag_damping, lever, rotor)
-    shape = np.zeros((len(system.dofs), modes.shape.shape[1]), dtype=complex)
-    shape[index] = modes.shape
-    return replace(modes, shape=shape)
-
-
-def _rotor_stiffness(system: System, index: np.ndarray, omega: np.ndarray) -> np.ndarray:
-    """Return the dynamic stiffness (m, q, q) that thrust and flapping blades add at frequencies
-    (m).
-
-    index (q) are the places of platform and tower among the degrees of freedom.
-    """
-    assert system.rotor is not None
-    flap = np.array([k for k, d in enumerate(system.dofs) if d in FLAP_MOTIONS], dtype=int)
-    kept, q, iw = np.concatenate([index, flap]), len(index), 1j * omega[:, None, None]
-    square = np.ix_(kept, kept)
-    out = system.stiffness[square] + iw * system.damping[square] + iw**2 * system.mass[square]
-    out[:, :q, :q] = 0.0
-    follow = system.rotor.to_velocity(omega, system.dofs)[THRUST][kept].T
-    out -= iw * system.rotor.nacelle.rows(system.dofs)[2][kept, None] * follow[:, None, :]
-    bent = np.linalg.solve(out[:, q:, q:], out[:, q:, :q])
-    return out[:, :q, :q] - out[:, :q, q:] @ bent
-
-
-def _damped_modes(
-    matrices: Callable[[np.ndarray], tuple[np.ndarray, np.ndarray]],
-    stiffness: np.ndarray,
-    start: np.ndarray,
-    first: np.ndarray,
-    weight: np.ndarray,
-) -> tuple[np.ndarray, np.ndarray, np.ndarray]:
-    """Return frequencies (m), damping ratios (m) and shapes (q, m) of the damped modes.
-
-    start (m) and first (q, m) are frequencies and shapes without damping.
-    """
-    mass, damping = (
-        np.einsum("qm,mqr,rm->m", first.conj(), matrix, first).real for matrix in matrices(start)
+    return replace(
+        modes, frequency_infinite=modes.frequency_infinite / np.sqrt(np.maximum(1 + ratio, 0.1))
     )
-    plain = damping / (2 * start * mass)
-    value, ratio, shape = start.astype(complex), plain.copy(), first.astype(complex)
-    left = np.flatnonzero((plain < 1) | np.iscomplexobj(first))
-    for _ in range(30):
-        if not len(left):
-            break
-        values, vectors = _complex_modes(*matrices(np.abs(value[left])), stiffness)
-        kept = []
-        for k, found, shapes in zip(left, values, vectors, strict=True):
-            found, shapes = found[found.imag > _REAL], shapes[:, found.imag > _REAL]
-            nearest = _partners(
-                _likeness(first, shapes, weight)
-                - 0.01 * np.log(np.abs(found) / start[:, None]) ** 2  # decides between equals
-            )[k]
-            if nearest < 0:
-                value[k], ratio[k], shape[:, k] = start[k], plain[k], first[:, k]
-                continue
-            if abs(found[nearest] - value[k]) >= _SETTLED * abs(value[k]):
-                kept.append(k)
-            value[k], shape[:, k] = found[nearest], shapes[:, nearest]
-            ratio[k] = -value[k].real / abs(value[k])
-        left = np.array(kept, dtype=int)
-    return np.abs(value), ratio, shape
-
-
-def _partners(likeness: np.ndarray) -> np.ndarray:
-    """Return for each row (m) the column that belongs to it, each column once; -1 without one."""
-    if likeness.shape[0] <= likeness.shape[1]:
-        best = likeness.argmax(axis=1)
-        if len(np.unique(best)) == len(best):
-            return best
-    if likeness.shape[0] <= likeness.shape[1]:
-        return paired_columns(-likeness)
-    out = np.full(len(likeness), -1)
-    out[paired_columns(-likeness.T)] = np.arange(likeness.shape[1])
-    return out
-
-
-def _likeness(one: np.ndarray, other: np.ndarray, weight: np.ndarray) -> np.ndarray:
-    """Return the modal assurance criterion (m, n) of shapes (q, m) and (q, n), with a mass matrix
-    as weight.
-    """
-    size = [np.einsum("qm,qr,rm->m", x.conj(), weight, x).real for x in (one, other)]
-    return np.abs(one.conj().T @ weight @ other) ** 2 / size[0][:, None] / size[1]
-
-
-def _undamped_modes(
-    system: System, mean: MeanPosition, platform_index, inner
-) -> tuple[np.ndarray, np.ndarray]:
-    """Return frequencies and shapes without damping, infinite-frequency added mass and the
-    symmetric part of the stiffness.
-    """
-    mass = (system.mass + system.mass.T) / 2
-    mass[platform_index] += infinite_added_mass(system.hydro)[inner]
-    inverse = np.linalg.inv(np.linalg.cholesky(mass))
-    values, shapes = np.linalg.eigh(inverse @ (mean.stiffness + mean.stiffness.T) @ inverse.T / 2)
-    shapes = inverse.T @ shapes
-    if values[0] < -(DRIFT**2):
-        leads = np.argmax(np.abs(shapes[:, 0]) * np.sqrt(np.diag(mass)))
-        raise ValueError(
-            f"the floater is statically unstable in {system.dofs[leads]} about its mean offset"
-            f" (stiffness {mean.stiffness[leads, leads]:.4g}); check the centre of mass, the"
-            " hydrostatic stiffness and the moorings"
-        )
-    kept = values > DRIFT**2
-    return np.sqrt(values[kept]), shapes[:, kept]
-
-
-def _complex_modes(mass, damping, stiffness) -> tuple[np.ndarray, np.ndarray]:
-    """Return eigenvalues (m, 2q) and shapes (m, q, 2q) of systems with mass and damping (m, q,
-    q).
-    """
-    q = len(stiffness)
-    state = np.zeros((len(mass), 2 * q, 2 * q))
-    state[:, :q, q:] = np.eye(q)
-    state[:, q:] = -np.linalg.solve(mass, np.concatenate([stiffness + 0 * mass, damping], axis=2))
-    values, vectors = np.linalg.eig(state)
-    return values, vectors[:, :q]
-
-
-def _names(dofs, shapes, values, mean, system) -> tuple[str, ...]:
-    """Give every mode the degree of freedom with the largest part of its kinetic energy, each one
-    once.
-    """
-    mass = system.mass.copy()
-    rows = [PLATFORM_DOFS.index(d) for d in system.dofs if d in PLATFORM_DOFS]
-    mass[np.ix_(system.platform, system.platform)] += infinite_added_mass(system.hydro)[
-        np.ix_(rows, rows)
-    ]
-    own = np.sqrt(np.diag(mean.stiffness).clip(1e-12) / np.diag(mass))
-    distance = np.abs(np.log(np.abs(values) / own[:, None]))
-    energy = np.abs(np.diag(mass)[:, None] * np.abs(shapes) ** 2)
-    likeness = np.log(energy / energy.sum(axis=0) + 1e-6) - distance
-    named = dict(zip(_partners(likeness), dofs, strict=True))
-    return tuple(named[k] for k in range(len(values)))

@@ -15,13 +15,15 @@ from dataclasses import dataclass
 
 import numpy as np
 
-from model.conventions import DOF_UNITS, platform_indices
-from model.dynamics.equilibrium import MeanPosition
+from model.conventions import DOF_UNITS, PLATFORM_DOFS, platform_indices
+from model.dynamics.dofs import reindex
+from model.dynamics.excitation import calm
+from model.dynamics.solve import linear_terms
 from model.loads.channels import LinearOutputs
 from model.mooring.dynamic import LineResponse, at_frequencies, growth_factor
 from model.mooring.quasi_static import MeanRestoring
-from model.system.assemble import System
-from model.system.response import constant_matrices, prepare, undamped_stiffness
+from model.system.assemble import MeanPosition, System, to_platform
+from model.system.response import platform_drag
 
 NEGLIGIBLE = 1e-4  # of the largest translation or rotation: smaller motions need not converge
 SLOW = 0.9  # ratio of successive changes above which the drag damping is updated
@@ -112,7 +114,6 @@ def record_model(
     drag_damping,
     *,
     highest: float = 2 * np.pi * 0.6,
-    low_frequency: str = "hold",
     restoring: MeanRestoring | None = None,
     lines: LineResponse | None = None,
 ) -> RecordModel:
@@ -132,8 +133,6 @@ def record_model(
         Linearised drag damping, the start of the iteration.
     highest : float
         Frequency above which nothing is solved [rad/s].
-    low_frequency : str
-        As in `model.hydro.coefficients.excitation_at`.
     restoring : MeanRestoring, optional
         Of moorings that were linearised over the motion.
     lines : LineResponse, optional
@@ -141,22 +140,20 @@ def record_model(
     """
     omega = 2 * np.pi * np.fft.rfftfreq(samples, step)
     omega = omega[1 : int(np.searchsorted(omega, highest))]
-    grid = prepare(system, omega, np.array([heading]), low_frequency=low_frequency)
-    places, rows = platform_indices(system.dofs)
+    rows, waves = platform_indices(system.dofs)[1], calm(omega, [heading])
     damping = np.asarray(drag_damping)[np.ix_(rows, rows)]
-    undamped = undamped_stiffness(constant_matrices(system, mean), grid)[:, :, 0]
-    stiffness = np.moveaxis(undamped, -1, 0)
-    force = np.zeros((len(omega), len(system.dofs)), dtype=complex)
-    force[:, places] = grid.wave_force[rows, 0, 0].T
-    if restoring is not None:
-        stiffness[:, places[:, None], places] += restoring.stiffening
+    terms = linear_terms(
+        [*system.linear_forces, *system.user_forces], system.dofs, mean.offset, waves
+    )
+    stiffness, force = terms.impedance(omega), np.asarray(terms.excitation)[..., 0].copy()
+    if moorings := restoring or mean.mooring:
+        stiffness += reindex(moorings.stiffness, PLATFORM_DOFS, system.dofs, 0, 1)
     if lines is not None:
-        moored, p = (
-            np.moveaxis(lines.force @ at_frequencies(lines.omega, omega), -1, 0),
-            len(places),
-        )
-        stiffness[:, places[:, None], places] += moored[..., :p]
-        force[:, places] -= moored[..., p:].sum(axis=-1)
+        moored = np.moveaxis(lines.force @ at_frequencies(lines.omega, omega), -1, 0)
+        own, by_waves = np.split(moored, [len(PLATFORM_DOFS)], axis=-1)
+        stiffness += reindex(own, PLATFORM_DOFS, system.dofs, 1, 2)
+        force -= reindex(by_waves.sum(axis=-1), PLATFORM_DOFS, system.dofs)
+    elements = platform_drag(system).elements(omega, waves.heading)
     return RecordModel(
         system=system,
         samples=samples,
@@ -165,8 +162,8 @@ def record_model(
         damping=damping,
         receptance=np.linalg.inv(_with_damping(stiffness, damping, omega, system.platform)),
         force=force,
-        water=grid.drag.water_along()[0, :, 0],
-        motion=grid.drag.motion[0][:, rows],
+        water=elements.water_along()[0, :, 0],
+        motion=elements.motion[0][:, rows],
         quadratic=system.quadratic_damping[np.ix_(rows, rows)],
         lines=lines,
     )
@@ -235,7 +232,7 @@ def solve_record(
                 step=prepared.step,
                 iterations=iterations,
                 change=change,
-                tension=_line_tension(prepared, amplitude[:, platform], waves),
+                tension=_line_tension(prepared, to_platform(prepared.system, amplitude), waves),
                 tension_scale=None
                 if prepared.lines is None
                 else np.sqrt(growth_factor(prepared.lines.growth)).ravel(),
@@ -283,7 +280,7 @@ def record_channels(outputs: LinearOutputs, response: RecordResponse, names=None
 def _line_tension(
     prepared: RecordModel, motion: np.ndarray, waves: np.ndarray
 ) -> np.ndarray | None:
-    """Return the dynamic tension (2 l, k) of moving lines for platform motions (k, r) and waves."""
+    """Return the dynamic tension (2 l, k) of moving lines for platform motions (k, 6) and waves."""
     if prepared.lines is None:
         return None
     per_drive = prepared.lines.tension @ at_frequencies(prepared.lines.omega, prepared.omega)

@@ -1,0 +1,254 @@
+"""Morison drag as forces: its statistical linearisation, and the terms of higher order."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field, replace
+
+import numpy as np
+
+from model.conventions import STANDARD_GRAVITY
+from model.drag.drift_damping import DriftDrag, changed_spectra, drag_in_groups, slow_drift
+from model.drag.elements import DragMembers
+from model.drag.linearisation import (
+    DragElements,
+    DragProblem,
+    coefficients_at_rest,
+    damping_and_force,
+    drag_coefficients,
+    drag_problem,
+    elements_in_waves,
+    relative_covariance,
+)
+from model.drag.third_order import (
+    ElementGroups,
+    PlatformRates,
+    ThirdOrderTerms,
+    group_elements,
+    third_order_terms,
+)
+from model.dynamics.dofs import PLATFORM, Body, Dofs
+from model.dynamics.excitation import Excitation
+from model.dynamics.force import Force, LinearisedForce, LinearTerms, relative_change
+from model.dynamics.motion import Motion
+from model.frequencies import integration_weights
+
+_MIN_AMPLITUDE = 1e-6  # of the largest; the powers of smaller ones underflow in single precision
+
+
+@dataclass(frozen=True, eq=False)
+class MorisonDrag(Force):
+    """Quadratic drag of members on a body, linearised for a Gaussian velocity (Borgman 1967).
+
+    Its result is the damping matrix (b, d, d).
+
+    Attributes
+    ----------
+    depth, gravity : float
+        For the wave kinematics [m], [m/s²].
+    current : (e, 3) array, optional
+        Steady current at the members [m/s]. Its mean force is not part of this force.
+    quadratic_damping : (d, d) array, optional
+        Additional damping B with the force -B (|x'| x').
+    model : str
+        Velocity of the linearisation: "relative" between water and element, "body" of the element
+        alone, or "global" with one coefficient for all strips and one for all end plates.
+    """
+
+    members: DragMembers
+    depth: float
+    body: Body = PLATFORM
+    name: str = "Morison drag"
+    gravity: float = STANDARD_GRAVITY
+    current: np.ndarray | None = None
+    quadratic_damping: np.ndarray | None = None
+    model: str = "relative"
+    _elements: dict[tuple[bytes, bytes], DragElements] = field(
+        default_factory=dict, init=False, repr=False
+    )
+
+    def __post_init__(self) -> None:
+        object.__setattr__(self, "dofs", self.body.dofs)
+
+    def elements(self, omega: np.ndarray, heading: np.ndarray) -> DragElements:
+        """Return the elements in unit waves; those of the last grid are kept."""
+        key = omega.tobytes(), heading.tobytes()
+        if key not in self._elements:
+            self._elements.clear()
+            self._elements[key] = elements_in_waves(
+                self.members,
+                omega,
+                heading,
+                depth=self.depth,
+                gravity=self.gravity,
+                current=self.current,
+                body=self.body,
+            )
+        return self._elements[key]
+
+    def problem(self, excitation: Excitation) -> DragProblem:
+        """Return the part of the linearisation that does not depend on the motion."""
+        quadratic = self.quadratic_damping
+        return drag_problem(
+            self.elements(excitation.omega, excitation.heading),
+            np.zeros((len(self.dofs),) * 2) if quadratic is None else quadratic,
+            self.model,
+            excitation.wave_spectrum * integration_weights(excitation.omega),
+        )
+
+    def linearise(self, position: np.ndarray, excitation: Excitation) -> LinearisedForce:
+        """Return the drag with the wave kinematics at the undisplaced members."""
+        return _LinearDrag(self.problem(excitation))
+
+
+@dataclass(frozen=True, eq=False)
+class _LinearDrag(LinearisedForce):
+    problem: DragProblem
+
+    def initial(self) -> np.ndarray:
+        return coefficients_at_rest(self.problem)
+
+    def terms(self, coefficients: np.ndarray) -> LinearTerms:
+        damping, force = damping_and_force(self.problem, coefficients)
+        return LinearTerms(
+            damping=damping, excitation=None if force is None else np.moveaxis(force, -1, 1)
+        )
+
+    def update(self, motion: Motion, coefficients: np.ndarray) -> np.ndarray:
+        return drag_coefficients(self.problem, *_velocity_products(self.problem, motion))
+
+    def result(self, motion: Motion, coefficients: np.ndarray) -> np.ndarray:
+        return damping_and_force(self.problem, coefficients)[0]
+
+
+def _velocity_products(problem: DragProblem, motion: Motion) -> tuple[np.ndarray, np.ndarray]:
+    """Return the covariance of the body's velocities, and their products with the waves."""
+    m = problem.elements.water.shape[-2]
+    return motion.velocity_covariance, motion.velocity[:, :, :m] * motion.amplitude[:, None, :m]
+
+
+def _rates(problem: DragProblem, motion: Motion) -> PlatformRates:
+    """Return the velocities due to waves and to other causes, in single precision."""
+    m = problem.elements.water.shape[-2]
+    kept = motion.amplitude > _MIN_AMPLITUDE * motion.amplitude.max(axis=-1, keepdims=True)
+    velocity = (motion.velocity * kept[:, None]).astype(np.complex64)
+    others = velocity[:, :, m:]
+    return PlatformRates(
+        omega=motion.omega.astype(np.float32),
+        amplitude=(motion.amplitude * kept)[:, :m].astype(np.float32),
+        waves=np.ascontiguousarray(velocity[:, :, :m]),
+        others=(others[:, :, None] * others[:, None].conj()).sum(axis=3),
+    )
+
+
+def _receptance(motion: Motion) -> np.ndarray:
+    return motion.receptance().astype(np.complex64, order="C")
+
+
+def _groups(problem: DragProblem, motion: Motion, rates: PlatformRates) -> ElementGroups:
+    """Return the groups of elements with similar velocities.
+
+    A current U multiplies the third Hermite coefficient of |U + u| (U + u) by exp(-U² / 2 σ²).
+    """
+    elements = problem.elements.rounded()
+    covariance = relative_covariance(problem, *_velocity_products(problem, motion))
+    if elements.current is not None:
+        variance = np.maximum(np.trace(covariance, axis1=2, axis2=3), 1e-30)
+        reduction = np.exp(-(elements.current**2).sum(axis=1) / (2 * variance))
+        elements = replace(elements, factor=elements.factor * np.maximum(reduction, _MIN_AMPLITUDE))
+    return group_elements(elements, problem.quadratic, covariance, rates)
+
+
+@dataclass(frozen=True, eq=False)
+class ThirdOrderDrag(Force):
+    """The cubic term of a Morison drag, which its linearisation omits; see `third_order`."""
+
+    drag: MorisonDrag
+    name: str = "third-order drag"
+
+    def __post_init__(self) -> None:
+        object.__setattr__(self, "dofs", self.drag.dofs)
+
+    def linearise(self, position: np.ndarray, excitation: Excitation) -> LinearisedForce:
+        """Return the force, which is evaluated once drag and moorings have converged."""
+        return _CubicDrag(self.drag.problem(excitation), excitation.omega)
+
+
+@dataclass(frozen=True, eq=False)
+class _CubicCoefficients:
+    groups: ElementGroups
+    terms: ThirdOrderTerms
+    linear: np.ndarray  # drag coefficients of the motion that the terms belong to
+
+
+@dataclass(frozen=True, eq=False)
+class _CubicDrag(LinearisedForce):
+    problem: DragProblem
+    omega: np.ndarray
+    stage = 3
+
+    def terms(self, coefficients: _CubicCoefficients) -> LinearTerms:
+        terms = coefficients.terms
+        return LinearTerms(
+            dynamic_stiffness=np.moveaxis(
+                1j * self.omega.astype(np.float32) * terms.damping, -1, 1
+            ),
+            excitation=np.moveaxis(terms.wave_force, -1, 1),
+            residual_psd=np.moveaxis(terms.force_spectrum, -1, 1),
+        )
+
+    def update(self, motion: Motion, coefficients: _CubicCoefficients | None) -> _CubicCoefficients:
+        rates = _rates(self.problem, motion)
+        groups = coefficients.groups if coefficients else _groups(self.problem, motion, rates)
+        terms = third_order_terms(groups, rates, _receptance(motion))
+        return _CubicCoefficients(groups, terms, self._linear(motion))
+
+    def residual(self, motion: Motion, coefficients: _CubicCoefficients) -> np.ndarray:
+        return relative_change(coefficients.linear, self._linear(motion))
+
+    def result(self, motion: Motion, coefficients: _CubicCoefficients) -> np.ndarray:
+        return np.abs(coefficients.terms.kurtosis).max(axis=1)
+
+    def _linear(self, motion: Motion) -> np.ndarray:
+        return drag_coefficients(self.problem, *_velocity_products(self.problem, motion))
+
+
+@dataclass(frozen=True, eq=False)
+class DriftDamping(Force):
+    """The contribution of a Morison drag to the difference-frequency QTF; see `drift_damping`.
+
+    It is a perturbation of the response with linearised drag, and is evaluated once.
+    """
+
+    drag: MorisonDrag
+    name: str = "drift damping"
+    dofs: Dofs = PLATFORM.dofs
+
+    def linearise(
+        self, position: np.ndarray, excitation: Excitation
+    ) -> LinearTerms | LinearisedForce:
+        """Return the force, which acts on the slow drift of long-crested seas only."""
+        if excitation.drifting_sea is None or len(excitation.heading) > 1:
+            return LinearTerms()
+        return _DriftDamping(self.drag.problem(excitation), excitation)
+
+
+class _DriftDamping(LinearisedForce):
+    stage = 3
+
+    def __init__(self, problem: DragProblem, excitation: Excitation):
+        sea = excitation.drifting_sea
+        assert sea is not None
+        self.problem, self.omega = problem, excitation.omega
+        self.drift = slow_drift(sea.drift, sea.waves[:, 0], excitation.heading[0])
+
+    def terms(self, coefficients: DriftDrag) -> LinearTerms:
+        change = changed_spectra(self.drift, coefficients, self.omega)
+        return LinearTerms(residual_psd=change, mean_force=coefficients.mean_force)
+
+    def update(self, motion: Motion, coefficients: None) -> DriftDrag:
+        rates = _rates(self.problem, motion)
+        groups = _groups(self.problem, motion, rates)
+        return drag_in_groups(self.drift, groups, rates, _receptance(motion))
+
+    def residual(self, motion: Motion, coefficients: DriftDrag) -> np.ndarray:
+        return np.zeros(len(motion.mean))

@@ -1,0 +1,91 @@
+"""Bodies and their named degrees of freedom (DOFs).
+
+A DOF is identified by its name. Those of the floating turbine have plain names ("surge",
+"tower_fa1"); those of further bodies begin with the name of the body ("buoy.heave").
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from functools import lru_cache
+from typing import Protocol
+
+import numpy as np
+from numpy.typing import ArrayLike
+
+from model.conventions import PLATFORM_DOFS, point_motion
+
+Dofs = tuple[str, ...]
+
+
+class Body(Protocol):
+    """Kinematics of a rigid or flexible body."""
+
+    @property
+    def dofs(self) -> Dofs:
+        """Names of the d degrees of freedom."""
+
+    def displacement(self, points: ArrayLike) -> np.ndarray:
+        """Return the displacement (..., 3, d) of points (..., 3) [m] per unit of each DOF."""
+
+
+@dataclass(frozen=True)
+class RigidMotion:
+    """A `Body` that translates and rotates about a reference point.
+
+    Attributes
+    ----------
+    name : str
+        Prefix of its degrees of freedom: "buoy" has "buoy.surge" to "buoy.yaw".
+    origin : (3,) tuple of float
+        Reference point in the global frame [m].
+    motions : tuple of str
+        The rigid-body motions that are free; all six by default.
+
+    Raises
+    ------
+    ValueError
+        A motion is unknown.
+    """
+
+    name: str
+    origin: tuple[float, float, float] = (0.0, 0.0, 0.0)
+    motions: tuple[str, ...] = PLATFORM_DOFS
+
+    def __post_init__(self) -> None:
+        if not set(self.motions) <= set(PLATFORM_DOFS):
+            raise ValueError(f"motions are {self.motions!r}, expected some of {PLATFORM_DOFS}")
+
+    @property
+    def dofs(self) -> Dofs:
+        """Names of the free motions."""
+        return tuple(f"{self.name}.{motion}".lstrip(".") for motion in self.motions)
+
+    def displacement(self, points: ArrayLike) -> np.ndarray:
+        """Return the displacement (..., 3, d) of global points (..., 3) per unit of each DOF."""
+        columns = [PLATFORM_DOFS.index(motion) for motion in self.motions]
+        return point_motion(np.subtract(points, self.origin))[..., columns]
+
+
+PLATFORM = RigidMotion("")
+"""The platform of the floating turbine, with the reference point at the global origin."""
+
+
+def reindex(values: np.ndarray, source: Dofs, target: Dofs, *axes: int) -> np.ndarray:
+    """Return values over other degrees of freedom along some axes, by default the last.
+
+    DOFs that the source lacks are zero. Those that the target lacks are locked and left out.
+    """
+    if source == target:
+        return values
+    index, missing = _indices(source, target)
+    for axis in axes or (-1,):
+        values = np.take(values, index, axis=axis)
+        values.swapaxes(axis, 0)[missing] = 0
+    return values
+
+
+@lru_cache(maxsize=256)
+def _indices(source: Dofs, target: Dofs) -> tuple[np.ndarray, np.ndarray]:
+    index = np.array([source.index(dof) if dof in source else -1 for dof in target], dtype=int)
+    return index, np.flatnonzero(index < 0)

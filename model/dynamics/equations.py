@@ -1,0 +1,154 @@
+"""The linear equations of motion, condensed onto the degrees of freedom whose terms change.
+
+Work arrays have the matrix axes first, (row, column, load case, frequency), for the elimination.
+"""
+
+from __future__ import annotations
+
+from functools import cache
+
+import numpy as np
+
+from model.dynamics.dofs import Dofs, reindex
+from model.dynamics.equilibrium import static_displacement
+from model.dynamics.force import LinearTerms
+from model.dynamics.linalg import semidefinite_factor, solve_elementwise
+from model.dynamics.motion import Motion
+from model.frequencies import integration_weights
+
+
+class Equations:
+    """Equations of q degrees of freedom, of which p are retained and the others are condensed.
+
+    Parameters
+    ----------
+    constant : LinearTerms
+        Over all q degrees of freedom. Incoherent forces act on retained ones only.
+    position : (b, q) array
+        Position of the linearisation.
+    spectra : (b, r, n) array
+        Of the inputs, at the frequencies omega (n,) [rad/s].
+    """
+
+    def __init__(
+        self,
+        dofs: Dofs,
+        retained: Dofs,
+        constant: LinearTerms,
+        position: np.ndarray,
+        omega: np.ndarray,
+        spectra: np.ndarray,
+    ):
+        self.dofs, self.retained, self.constant, self.position = dofs, retained, constant, position
+        self.order = (*retained, *(dof for dof in dofs if dof not in retained))
+        self.omega, self.weights = omega, integration_weights(omega)
+        self.amplitude = np.sqrt(spectra * self.weights)
+        self.condensed, self.recovery = self._condense()
+        self.hold(LinearTerms())
+
+    def _condense(self) -> tuple[np.ndarray, np.ndarray]:
+        """Return the Schur complement (p, p + r, ...) and the matrix that recovers the others."""
+        terms = self.constant.reindexed(self.dofs, self.order)
+        p, q, (_, r, n) = len(self.retained), len(self.dofs), self.amplitude.shape
+        varying = (
+            terms.mass,
+            terms.damping,
+            terms.stiffness,
+            terms.dynamic_stiffness,
+            terms.excitation,
+        )
+        whole = np.zeros(
+            (q, q + r, max(len(a) for a in varying if a is not None), n), dtype=complex
+        )
+        self._add(whole, terms)
+        driving = np.r_[:p, q : q + r]
+        if p == q:
+            return whole, whole[:0]
+        recovery = solve_elementwise(lambda: whole[p:].take(np.r_[p:q, driving], axis=1))
+        return whole[:p, driving] - np.einsum(
+            "ik...,kj...->ij...", whole[:p, p:q], recovery
+        ), recovery
+
+    def _add(self, system: np.ndarray, terms: LinearTerms) -> np.ndarray:
+        """Add terms to the dynamic stiffness and the excitation, which stand side by side."""
+        p = len(system)
+        for part, matrix, factor in (
+            (system.real, terms.stiffness, 1.0),
+            (system.imag, terms.damping, self.omega),
+            (system.real, terms.mass, -(self.omega**2)),
+        ):
+            if matrix is not None:
+                part[:, :p] += matrix.transpose(1, 2, 0)[..., None] * factor
+        if terms.dynamic_stiffness is not None:
+            system[:, :p] += terms.dynamic_stiffness.transpose(2, 3, 0, 1)
+        if terms.excitation is not None:
+            force = terms.excitation[..., : self.amplitude.shape[1]]
+            system[:, p : p + force.shape[-1]] += force.transpose(2, 3, 0, 1)
+        return system
+
+    def hold(self, terms: LinearTerms) -> None:
+        """Set the terms of the retained DOFs that the following solutions have in common."""
+        self.held = terms
+        self.system, self.causes = self._assemble(terms)
+
+    def _assemble(self, terms: LinearTerms) -> tuple[np.ndarray, np.ndarray]:
+        """Return equations and amplitudes in which factors of incoherent forces are inputs."""
+        p, (b, r, n) = len(self.retained), self.amplitude.shape
+        own = LinearTerms(residual_psd=self.constant.residual_psd)
+        psd = (own.reindexed(self.dofs, self.retained) + terms).residual_psd
+        factor = (
+            np.zeros((p, 0, 1, 1))
+            if psd is None
+            else semidefinite_factor(psd.transpose(2, 3, 0, 1))
+        )
+        system = np.empty((p, p + r + factor.shape[1], b, n), dtype=complex)
+        system[:, : p + r], system[:, p + r :] = self.condensed, factor
+        unit = np.broadcast_to(np.sqrt(self.weights), (b, factor.shape[1], n))
+        return self._add(system, terms), np.concatenate([self.amplitude, unit], axis=1)
+
+    def solve(self, terms: LinearTerms) -> Motion:
+        """Return the motion of the retained DOFs with terms in addition to the held ones."""
+        p, system, causes = len(self.retained), self.system, self.causes
+        mean = reindex(self.mean_position(terms), self.dofs, self.retained)
+        if terms.residual_psd is not None:
+            (system, causes), terms = self._assemble(self.held + terms), LinearTerms()
+
+        def with_unit_forces() -> np.ndarray:
+            matrix = self._add(system.copy(), terms)[:, :p]
+            unit = np.broadcast_to(np.eye(p)[..., None, None], matrix.shape)
+            return np.concatenate([matrix, unit], axis=1)
+
+        transfer = solve_elementwise(lambda: self._add(system.copy(), terms))
+        return Motion(
+            dofs=self.retained,
+            omega=self.omega,
+            mean=mean,
+            transfer=transfer.transpose(2, 0, 1, 3),
+            amplitude=causes,
+            receptance=cache(lambda: solve_elementwise(with_unit_forces).transpose(2, 0, 1, 3)),
+        )
+
+    def mean_position(self, terms: LinearTerms) -> np.ndarray:
+        """Return the positions (b, q) at which the mean forces of the linearisations balance."""
+        q = len(self.dofs)
+        held, added = (
+            LinearTerms(stiffness=t.stiffness, mean_force=t.mean_force) for t in (self.held, terms)
+        )
+        total = (held + added).reindexed(self.retained, self.dofs)
+        total += LinearTerms(stiffness=self.constant.stiffness)
+        position = self.position
+        if total.mean_force is not None:
+            stiffness = np.zeros((1, q, q)) if total.stiffness is None else total.stiffness
+            position = position + static_displacement(stiffness, total.mean_force, self.dofs)
+        return np.broadcast_to(position, (len(self.amplitude), q))
+
+    def expand(self, motion: Motion) -> tuple[np.ndarray, np.ndarray]:
+        """Return the motion of all DOFs per input (b, q, r, n) and per incoherent force."""
+        p, r = len(self.retained), self.amplitude.shape[1]
+        retained = motion.transfer.transpose(1, 2, 0, 3)
+        others = -np.einsum("kp...,pr...->kr...", self.recovery[:, :p], retained)
+        others[:, :r] += self.recovery[:, p:]
+        whole = reindex(np.concatenate([retained, others]), self.order, self.dofs, 0).transpose(
+            2, 0, 1, 3
+        )
+        return np.ascontiguousarray(whole[:, :, :r]), whole[:, :, r:]

@@ -1,0 +1,294 @@
+"""The interface between physical effects and the solver.
+
+Axes: b load cases, n frequencies, d degrees of freedom of a force, r inputs. The inputs are the
+waves of m headings, followed by the wind inputs of `Excitation`.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
+from typing import Any
+
+import numpy as np
+from numpy.typing import ArrayLike
+
+from model.conventions import freeze
+from model.describe import brief_repr
+from model.dynamics.dofs import Dofs, reindex
+from model.dynamics.excitation import Excitation
+from model.dynamics.motion import Motion
+
+_AXES = {
+    "mass": "bdd",
+    "damping": "bdd",
+    "stiffness": "bdd",
+    "dynamic_stiffness": "bndd",
+    "excitation": "bndr",
+    "residual_psd": "bndd",
+    "mean_force": "bd",
+}
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class LinearTerms:
+    """Contribution of one force to (K + iω B - ω² M + Z) X = F, in SI units.
+
+    Every term is optional. Leading axes may be omitted or have length 1.
+
+    Attributes
+    ----------
+    mass, damping, stiffness : (b, d, d) array
+        M, B and K.
+    dynamic_stiffness : (b, n, d, d) complex array
+        Z, for any other dependence on frequency. It does not act on the mean position.
+    excitation : (b, n, d, r) complex array
+        F per unit of the first r inputs.
+    residual_psd : (b, n, d, d) complex array
+        One-sided cross-spectral density per rad/s of a force that is incoherent with the inputs.
+    mean_force : (b, d) array
+        Mean force in addition to that of `Force.static`, at the position of the linearisation.
+    """
+
+    mass: np.ndarray | None = None
+    damping: np.ndarray | None = None
+    stiffness: np.ndarray | None = None
+    dynamic_stiffness: np.ndarray | None = None
+    excitation: np.ndarray | None = None
+    residual_psd: np.ndarray | None = None
+    mean_force: np.ndarray | None = None
+
+    __repr__ = brief_repr
+
+    def checked(self, name: str, **sizes: int) -> LinearTerms:
+        """Return the terms with all leading axes; raise ValueError unless they fit b, n, d, r."""
+        terms = {}
+        for key, value in self._given().items():
+            axes = _AXES[key]
+            terms[key] = array = np.array(value, ndmin=len(axes), copy=None)
+            fits = (
+                size == sizes[axis]
+                or (size == 1 and axis in "bn")
+                or (size < sizes[axis] and axis == "r")
+                for axis, size in zip(axes, array.shape, strict=True)
+            )
+            if array.ndim > len(axes) or not all(fits):
+                raise ValueError(
+                    f"force {name!r}: {key} has shape {np.shape(value)}, expected "
+                    f"({', '.join(axes)}) = {tuple(sizes[axis] for axis in axes)}"
+                )
+            if "n" not in axes and np.iscomplexobj(array):
+                raise ValueError(f"force {name!r}: {key} is complex; use dynamic_stiffness")
+            if not np.isfinite(array.sum()):
+                raise ValueError(f"force {name!r}: {key} is not finite")
+        return LinearTerms(**terms)
+
+    def reindexed(self, source: Dofs, target: Dofs) -> LinearTerms:
+        """Return checked terms over other degrees of freedom; see `reindex`."""
+        if source == target:
+            return self
+        return LinearTerms(
+            **{
+                key: reindex(
+                    value, source, target, *(k for k, a in enumerate(_AXES[key]) if a == "d")
+                )
+                for key, value in self._given().items()
+            }
+        )
+
+    def __add__(self, other: LinearTerms) -> LinearTerms:
+        total = self._given()
+        for key, value in other._given().items():
+            total[key] = _padded_sum(total[key], value) if key in total else value
+        return LinearTerms(**total)
+
+    def _given(self) -> dict[str, np.ndarray]:
+        return {key: value for key, value in vars(self).items() if value is not None}
+
+    def impedance(self, omega: np.ndarray, index: np.ndarray | slice = slice(None)) -> np.ndarray:
+        """Return K + iω B - ω² M + Z (..., k, d, d) at the frequencies `omega[index]` [rad/s]."""
+        s = 1j * omega[index, None, None]
+        total = np.zeros_like(s)
+        for power, matrix in enumerate((self.stiffness, self.damping, self.mass)):
+            if matrix is not None:
+                total = total + s**power * matrix[..., None, :, :]
+        if (dynamic := self.dynamic_stiffness) is not None:
+            total = total + (dynamic if dynamic.shape[-3] == 1 else dynamic[..., index, :, :])
+        return total
+
+
+def _padded_sum(one: np.ndarray, other: np.ndarray) -> np.ndarray:
+    """Add arrays whose last axes may end early, as the inputs of an excitation do."""
+    short, long = sorted((one, other), key=lambda array: array.shape[-1])
+    if missing := long.shape[-1] - short.shape[-1]:
+        short = np.concatenate([short, np.zeros((*short.shape[:-1], missing))], axis=-1)
+    return short + long
+
+
+class LinearisedForce:
+    """A force whose linear terms depend on the response, through coefficients.
+
+    Attributes
+    ----------
+    stage : int
+        Stage 1 is updated in every iteration. Its coefficients are a real array (b, ...) of
+        quantities of similar size. A higher stage is updated when all lower ones have converged
+        and its `residual` is too large. Its coefficients may be a dataclass of arrays (b, ...).
+    """
+
+    stage = 1
+
+    def initial(self) -> Any:
+        """Return the coefficients of the first iteration; None omits the force from it."""
+        return None
+
+    def terms(self, coefficients: Any) -> LinearTerms:
+        """Return the linear terms that belong to the coefficients."""
+        raise NotImplementedError(f"{type(self).__name__} needs a method terms(coefficients)")
+
+    def update(self, motion: Motion, coefficients: Any) -> Any:
+        """Return the coefficients for the motion that the previous coefficients gave."""
+        raise NotImplementedError(f"{type(self).__name__} needs update(motion, coefficients)")
+
+    def residual(self, motion: Motion, coefficients: Any) -> np.ndarray:
+        """Return the relative mismatch (b,) between the coefficients and a motion.
+
+        A force of a higher stage can override this with an estimate that costs less than `update`.
+        """
+        return relative_change(coefficients, self.update(motion, coefficients))
+
+    def result(self, motion: Motion, coefficients: Any) -> Any:
+        """Return what the response keeps of this force; by default the coefficients."""
+        return coefficients
+
+
+def relative_change(old: np.ndarray, new: np.ndarray) -> np.ndarray:
+    """Return the largest change (b,) of values (b, ...) relative to the largest value."""
+    axes = tuple(range(1, new.ndim))
+    size = np.maximum(np.abs(new), np.abs(old)).max(axis=axes, initial=np.finfo(np.float32).tiny)
+    return np.abs(new - old).max(axis=axes, initial=0.0) / size
+
+
+@dataclass(frozen=True, eq=False)
+class Channel:
+    """An output y = mean + P x + V x' + A x'' of the motion x about the operating point.
+
+    Attributes
+    ----------
+    unit : str
+        SI unit, such as "N" or "m".
+    position, velocity, acceleration : (d,) array
+        P, V and A over the degrees of freedom of the force.
+    """
+
+    name: str
+    unit: str
+    mean: float = 0.0
+    position: ArrayLike = 0.0
+    velocity: ArrayLike = 0.0
+    acceleration: ArrayLike = 0.0
+
+
+class Force:
+    """A physical effect on named degrees of freedom. A subclass overrides what it needs.
+
+    Attributes
+    ----------
+    name : str
+        Unique in a model; it identifies the force in messages and results.
+    dofs : tuple of str
+        The d degrees of freedom over which all arrays of the force are given.
+    """
+
+    name: str
+    dofs: Dofs
+
+    def static(self, position: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
+        """Return the steady force (b, d) at positions (b, d), and its stiffness (b, d, d)."""
+        return np.zeros(len(self.dofs)), np.zeros((len(self.dofs),) * 2)
+
+    def max_step(self) -> np.ndarray:
+        """Return the displacements (d,) over which the static stiffness may be extrapolated."""
+        return np.full(len(self.dofs), np.inf)
+
+    def linearise(
+        self, position: np.ndarray, excitation: Excitation
+    ) -> LinearTerms | LinearisedForce:
+        """Return the force about equilibrium positions (b, d), including its static stiffness.
+
+        A linear force returns its terms. The default is the stiffness of `static` alone.
+        """
+        return LinearTerms(stiffness=self.static(position)[1])
+
+    def channels(self, position: np.ndarray) -> Sequence[Channel]:
+        """Return the output channels about an equilibrium position (d,)."""
+        return ()
+
+
+@dataclass(frozen=True, eq=False, init=False)
+class ConstantMatrices(Force):
+    """The linear force f - K (x - x0) - B x' - M x'' in SI units. Omitted terms are zero.
+
+    Attributes
+    ----------
+    mass, damping, stiffness : (d, d) array
+        M, B and K.
+    force, point : (d,) array
+        f and x0.
+    source : str
+        Origin of the values, for reports.
+
+    Raises
+    ------
+    ValueError
+        A shape does not match the degrees of freedom.
+    """
+
+    name: str
+    dofs: Dofs
+    mass: np.ndarray
+    damping: np.ndarray
+    stiffness: np.ndarray
+    force: np.ndarray
+    point: np.ndarray
+    source: str
+
+    __repr__ = brief_repr
+
+    def __init__(
+        self,
+        name: str,
+        dofs: Sequence[str],
+        *,
+        mass: ArrayLike | None = None,
+        damping: ArrayLike | None = None,
+        stiffness: ArrayLike | None = None,
+        force: ArrayLike | None = None,
+        point: ArrayLike | None = None,
+        source: str = "",
+    ):
+        d = len(dofs)
+        given = {"mass": mass, "damping": damping, "stiffness": stiffness}
+        shapes = dict.fromkeys(given, (d, d)) | {"force": (d,), "point": (d,)}
+        given |= {"force": force, "point": point}
+        arrays = {key: np.zeros(shapes[key]) if v is None else v for key, v in given.items()}
+        vars(self).update(arrays, name=name, dofs=tuple(dofs), source=source)
+        freeze(self, **shapes)
+
+    def static(self, position: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
+        """Return f - K (x - x0) and K."""
+        return self.force - (position - self.point) @ self.stiffness.T, self.stiffness
+
+    def linearise(self, position: np.ndarray, excitation: Excitation) -> LinearTerms:
+        """Return M, B and K, which hold at any position."""
+        return LinearTerms(mass=self.mass, damping=self.damping, stiffness=self.stiffness)
+
+
+def widen(part: ConstantMatrices, dofs: Sequence[str]) -> ConstantMatrices:
+    """Return constant matrices over other degrees of freedom; see `reindex`."""
+    arrays: dict[str, Any] = {
+        key: reindex(value, part.dofs, tuple(dofs), *range(value.ndim))
+        for key, value in vars(part).items()
+        if isinstance(value, np.ndarray)
+    }
+    return replace(part, dofs=tuple(dofs), **arrays)

@@ -1,0 +1,185 @@
+"""The staged fixed-point iteration of all linearised forces.
+
+Each step solves the equations and updates the lowest stage that has not converged. A load case
+whose forces of that stage have converged keeps its coefficients, so its sequence of updates does
+not depend on the other load cases of the batch.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from typing import Any
+
+import numpy as np
+
+from model.dynamics import batch
+from model.dynamics.dofs import Dofs
+from model.dynamics.equations import Equations
+from model.dynamics.force import Force, LinearisedForce, LinearTerms, relative_change
+from model.dynamics.motion import Motion
+from model.dynamics.settings import Settings
+
+ANDERSON_DEPTH = 2
+
+
+@dataclass(frozen=True, eq=False)
+class Convergence:
+    """Relative residual, number of updates and verdict of one force, each (b,)."""
+
+    residual: np.ndarray
+    iterations: np.ndarray
+    converged: np.ndarray
+
+
+class Iterate:
+    """The current coefficients, terms and residual of one force."""
+
+    def __init__(self, force: Force, linearised: LinearisedForce, retained: Dofs, **sizes: int):
+        self.force, self.linearised, self.retained = force, linearised, retained
+        self.sizes = sizes | {"d": len(force.dofs)}
+        self.residual = np.full(sizes["b"], np.inf)
+        self.iterations = np.zeros(sizes["b"], dtype=int)
+        self.coefficients, self.terms = linearised.initial(), LinearTerms()
+        if self.coefficients is not None:
+            self._evaluate()
+
+    def _evaluate(self) -> None:
+        terms = self.linearised.terms(self.coefficients).checked(self.force.name, **self.sizes)
+        self.terms = terms.reindexed(self.force.dofs, self.retained)
+
+    def propose(self, motion: Motion) -> Any:
+        """Return the coefficients that follow from a motion."""
+        return self.linearised.update(motion.of(self.force.dofs), self.coefficients)
+
+    def pending(self, tolerance: float, limit: int) -> np.ndarray:
+        """Return the load cases (b,) that have not converged and may be updated again."""
+        return ~(self.residual <= tolerance) & (self.iterations < limit)
+
+    def accept(self, coefficients: Any, cases: np.ndarray) -> None:
+        """Replace the coefficients of the load cases in a mask (b,)."""
+        self.coefficients = batch.where(cases, coefficients, self.coefficients)
+        self.iterations = self.iterations + cases
+        self._evaluate()
+
+
+def converge(
+    equations: Equations, iterates: Sequence[Iterate], settings: Settings
+) -> tuple[Motion, LinearTerms, dict[str, Convergence]]:
+    """Return the final motion, the terms of stage 1 in it, and the convergence of each force.
+
+    Stage 1 converges to `settings.tolerance`. The higher stages are corrections to it and converge
+    to the square root of that tolerance, which also suffices for stage 1 while they change.
+    """
+    first = [item for item in iterates if item.linearised.stage <= 1]
+    higher = [item for item in iterates if item.linearised.stage > 1]
+    coarse, limit = np.sqrt(settings.tolerance), settings.max_iterations
+    mixer = _Anderson(len(equations.amplitude))
+    equations.hold(_total(higher))
+    motion = equations.solve(_total(first))
+    for tolerance in (coarse, settings.tolerance):
+        while True:
+            if not _update_first_stage(first, motion, mixer, tolerance, limit):
+                changed = _update_higher_stage(higher, motion, coarse, limit)
+                if not changed.any():
+                    break
+                mixer.interrupt(changed)
+                equations.hold(_total(higher))
+            motion = equations.solve(_total(first))
+    convergence = {
+        item.force.name: Convergence(item.residual, item.iterations, item.residual <= allowed)
+        for items, allowed in ((first, settings.tolerance), (higher, coarse))
+        for item in items
+    }
+    return motion, _total(first), convergence
+
+
+def _total(iterates: Sequence[Iterate]) -> LinearTerms:
+    return sum((item.terms for item in iterates), LinearTerms())
+
+
+def _update_first_stage(
+    iterates: Sequence[Iterate], motion: Motion, mixer: _Anderson, tolerance: float, limit: int
+) -> bool:
+    """Update all forces of stage 1 together; return whether any load case needed it."""
+    new = [np.asarray(item.propose(motion), dtype=float) for item in iterates]
+    for item, values in zip(iterates, new, strict=True):
+        if values.shape[:1] != (len(motion.mean),):
+            raise ValueError(
+                f"force {item.force.name!r}: update returned shape {values.shape}, expected "
+                f"{len(motion.mean)} load cases along the first axis"
+            )
+        if item.coefficients is not None:
+            item.residual = relative_change(item.coefficients, values)
+    cases = np.any([item.pending(tolerance, limit) for item in iterates], axis=0)
+    if not cases.any():
+        return False
+    if all(item.coefficients is not None for item in iterates):
+        new = mixer.mix([item.coefficients for item in iterates], new, cases)
+    for item, values in zip(iterates, new, strict=True):
+        item.accept(values, cases)
+    return True
+
+
+def _update_higher_stage(
+    iterates: Sequence[Iterate], motion: Motion, tolerance: float, limit: int
+) -> np.ndarray:
+    """Update the lowest stage that has not converged; return the load cases (b,) that changed."""
+    changed = np.zeros(len(motion.mean), dtype=bool)
+    for stage in sorted({item.linearised.stage for item in iterates}):
+        for item in (item for item in iterates if item.linearised.stage == stage):
+            if item.coefficients is not None:
+                own = motion.of(item.force.dofs)
+                item.residual = item.linearised.residual(own, item.coefficients)
+            if (cases := item.pending(tolerance, limit)).any():
+                item.accept(item.propose(motion), cases)
+                changed |= cases
+        if changed.any():
+            break
+    return changed
+
+
+class _Anderson:
+    """Anderson acceleration of each load case's coefficients.
+
+    Walker and Ni, SIAM J. Numer. Anal. 49, 2011, https://doi.org/10.1137/10078356X
+    """
+
+    def __init__(self, count: int):
+        self.continued = np.zeros(count, dtype=bool)
+        self.last = np.zeros((count, 2, 1))  # residual and proposed coefficients
+        self.differences = [self.last] * ANDERSON_DEPTH
+
+    def interrupt(self, cases: np.ndarray) -> None:
+        """Take no difference across a change of the equations; earlier ones remain useful."""
+        self.continued &= ~cases
+
+    def mix(
+        self, old: list[np.ndarray], new: list[np.ndarray], cases: np.ndarray
+    ) -> list[np.ndarray]:
+        """Return extrapolated coefficients of several forces; none changes its sign."""
+        b = len(cases)
+        flat = [values.reshape(b, -1) for values in new]
+        sizes = [values.shape[1] for values in flat]
+        scale = np.repeat(
+            np.stack([np.abs(v).max(axis=1, initial=1e-30) for v in flat], axis=1), sizes, axis=1
+        )
+        proposed = np.hstack(flat)
+        residual = np.hstack([(n - o).reshape(b, -1) for n, o in zip(new, old, strict=True)])
+        self._record(np.stack([residual, proposed], axis=1), cases)
+        steps, moves = np.stack(self.differences, axis=2).swapaxes(0, 1)
+        steps = steps / scale[:, None]
+        products = steps @ steps.swapaxes(1, 2)
+        products += (1e-6 * products + 1e-100) * np.eye(ANDERSON_DEPTH)
+        weights = np.linalg.solve(products, steps @ (residual / scale)[..., None])
+        mixed = proposed - (weights * moves).sum(axis=1)
+        mixed = np.where(mixed * proposed > 0, mixed, proposed - residual / 2)
+        parts = np.split(mixed, np.cumsum(sizes)[:-1], axis=1)
+        return [part.reshape(values.shape) for part, values in zip(parts, new, strict=True)]
+
+    def _record(self, current: np.ndarray, cases: np.ndarray) -> None:
+        earlier = [np.broadcast_to(d, current.shape) for d in self.differences]
+        shifted = zip([current - self.last, *earlier[:-1]], earlier, strict=True)
+        self.differences = [batch.where(cases & self.continued, a, b) for a, b in shifted]
+        self.last = batch.where(cases, current, self.last)
+        self.continued |= cases

@@ -1,0 +1,86 @@
+"""The response of one iteration, from which forces update their linearisations."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import dataclass
+from functools import cached_property
+
+import numpy as np
+
+from model.describe import brief_repr
+from model.dynamics.dofs import Dofs, reindex
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class Motion:
+    """Gaussian motion of d degrees of freedom in b load cases, at n frequencies.
+
+    The motion has k uncorrelated causes: the waves of m headings, the wind inputs, and the
+    components of the forces that are incoherent with both.
+
+    Attributes
+    ----------
+    omega : (n,) array
+        [rad/s]
+    mean : (b, d) array
+        Mean position [m, rad].
+    transfer : (b, d, k, n) complex array
+        Motion per unit of each cause.
+    amplitude : (b, k, n) array
+        Standard deviation of each cause in each frequency band.
+    receptance : callable
+        Computes the motion (b, d, d, n) per unit of force.
+    """
+
+    dofs: Dofs
+    omega: np.ndarray
+    mean: np.ndarray
+    transfer: np.ndarray
+    amplitude: np.ndarray
+    receptance: Callable[[], np.ndarray]
+
+    __repr__ = brief_repr
+
+    @cached_property
+    def displacement(self) -> np.ndarray:
+        """Complex displacement (b, d, k, n) whose squared modulus is the variance in a band."""
+        return np.multiply(self.transfer, self.amplitude[:, None], order="C")
+
+    @cached_property
+    def velocity(self) -> np.ndarray:
+        """The time derivative (b, d, k, n) of `displacement`."""
+        return np.multiply(self.transfer, (1j * self.omega * self.amplitude)[:, None], order="C")
+
+    @cached_property
+    def covariance(self) -> np.ndarray:
+        """Covariance (b, d, d) of the displacements."""
+        return _covariance(self.displacement)
+
+    @cached_property
+    def velocity_covariance(self) -> np.ndarray:
+        """Covariance (b, d, d) of the velocities."""
+        return _covariance(self.velocity)
+
+    def of(self, dofs: Dofs) -> Motion:
+        """Return the motion of other degrees of freedom; locked ones are zero."""
+        if dofs == self.dofs:
+            return self
+        return Motion(
+            dofs=dofs,
+            omega=self.omega,
+            mean=reindex(self.mean, self.dofs, dofs),
+            transfer=reindex(self.transfer, self.dofs, dofs, 1),
+            amplitude=self.amplitude,
+            receptance=lambda: reindex(self.receptance(), self.dofs, dofs, 1, 2),
+        )
+
+
+def as_real(numbers: np.ndarray) -> np.ndarray:
+    """Return complex numbers (..., n) as (..., 2 n) real and imaginary parts."""
+    return numbers.view(numbers.real.dtype)
+
+
+def _covariance(amplitudes: np.ndarray) -> np.ndarray:
+    numbers = as_real(amplitudes.reshape(*amplitudes.shape[:2], -1))
+    return numbers @ numbers.swapaxes(1, 2)

@@ -1,0 +1,274 @@
+"""Response of any set of forces to waves and wind."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
+from functools import cached_property
+from typing import Any, Self
+
+import numpy as np
+
+from model.describe import brief_repr
+from model.dynamics import batch
+from model.dynamics.dofs import Dofs, reindex
+from model.dynamics.equations import Equations
+from model.dynamics.equilibrium import equilibrium
+from model.dynamics.excitation import WIND_INPUTS, Excitation
+from model.dynamics.force import Force, LinearisedForce, LinearTerms
+from model.dynamics.iteration import Convergence, Iterate, converge
+from model.dynamics.motion import as_real
+from model.dynamics.settings import Settings
+from model.frequencies import integration_weights
+
+CHUNK = 4096  # load cases times frequencies that are solved together; they fit the CPU cache
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class Solution:
+    """Response of q degrees of freedom in one load case, or in many with a leading axis.
+
+    Attributes
+    ----------
+    motion : (..., q, r, n) complex array
+        Motion per unit of each input: waves of m headings, then the wind inputs.
+    incoherent : (..., n, q, q) complex array
+        One-sided cross spectra per rad/s of the motion that is incoherent with the inputs.
+    offset : (..., q) array
+        Mean position relative to the static equilibrium in still water [m, rad].
+    convergence : dict of str to Convergence
+        Of each iterated force, by name.
+    forces : dict
+        `LinearisedForce.result` of each iterated force, by name.
+    constant, linearised : LinearTerms
+        Left-hand sides of the linear forces on all DOFs, and of the iterated ones on `retained`.
+    """
+
+    dofs: Dofs
+    excitation: Excitation
+    motion: np.ndarray
+    incoherent: np.ndarray
+    offset: np.ndarray
+    convergence: dict[str, Convergence]
+    forces: dict[str, Any]
+    constant: LinearTerms
+    linearised: LinearTerms
+    retained: Dofs
+
+    __repr__ = brief_repr
+
+    def take(self, index: batch.Index) -> Self:
+        """Return some load cases of a batch; an integer removes the batch axis."""
+        own = {name: getattr(self, name) for name in self.__dataclass_fields__}
+        excitation = own.pop("excitation").take(index)
+        return replace(self, excitation=excitation, **batch.take(own, index))
+
+    @property
+    def converged(self) -> np.ndarray:
+        """Whether all forces have converged (...)."""
+        each = [force.converged for force in self.convergence.values()]
+        return np.all([np.ones(self.offset.shape[:-1]), *each], axis=0)
+
+    @property
+    def iterations(self) -> np.ndarray:
+        """Largest number of updates (...) of any force."""
+        each = [force.iterations for force in self.convergence.values()]
+        return np.max([np.zeros(self.offset.shape[:-1], dtype=int), *each], axis=0)
+
+    @property
+    def failure(self) -> str:
+        """The forces that have not converged, the largest residual first; empty without any."""
+        ranked = sorted(self.convergence.items(), key=lambda item: -item[1].residual.max())
+        return "; ".join(
+            f"the force {name!r} did not converge in {force.iterations.max()} iterations "
+            f"(relative residual {force.residual.max():.2g})"
+            for name, force in ranked
+            if not force.converged.all()
+        )
+
+    @property
+    def to_wave(self) -> np.ndarray:
+        """Motion (..., m, n, q) per metre of wave amplitude at each heading."""
+        return np.moveaxis(self.motion[..., : len(self.excitation.heading), :], -3, -1)
+
+    @property
+    def to_wind(self) -> np.ndarray:
+        """Motion (..., n, q) per m/s of wind."""
+        return to_input(self.motion, len(self.excitation.heading))
+
+    @property
+    def to_lateral(self) -> np.ndarray:
+        """Motion (..., n, q) per m/s of lateral wind."""
+        return to_input(self.motion, len(self.excitation.heading) + 1)
+
+    @property
+    def to_gradients(self) -> np.ndarray:
+        """Motion (..., 2, n, q) per 1/s of the vertical and the lateral wind gradient."""
+        first = len(self.excitation.heading) + 2
+        return np.stack([to_input(self.motion, first + k) for k in (0, 1)], axis=-3)
+
+    @cached_property
+    def covariance(self) -> np.ndarray:
+        """Covariance (..., q, q) of the motions."""
+        weights = integration_weights(self.excitation.omega)
+        energy = self.excitation.stacked(self.motion.shape[-2]) * weights
+        size = np.sqrt(energy).astype(self.motion.real.dtype)
+        motion = self.motion * size[..., None, :, :]
+        motion = as_real(motion.reshape(*motion.shape[:-2], -1)).astype(float, copy=False)
+        spectra = self.incoherent
+        numbers = as_real(np.ascontiguousarray(spectra).reshape(*spectra.shape[:-2], -1))
+        incoherent = (weights.astype(numbers.dtype) @ numbers)[..., ::2]
+        incoherent = incoherent.reshape(*spectra.shape[:-3], *spectra.shape[-2:])
+        return motion @ motion.swapaxes(-2, -1) + incoherent
+
+    @cached_property
+    def dynamic_stiffness(self) -> np.ndarray:
+        """Dynamic stiffness (..., n, q, q) that was solved, drag included."""
+        return self.stiffness_at(np.arange(len(self.excitation.omega)))
+
+    def stiffness_at(self, index: np.ndarray) -> np.ndarray:
+        """Return the dynamic stiffness (..., k, q, q) at the frequencies of some indices."""
+        omega, p = self.excitation.omega, len(self.retained)
+        added = self.linearised.impedance(omega, index) + np.zeros(
+            (*self.offset.shape[:-1], 1, p, p)
+        )
+        return self.constant.impedance(omega, index) + reindex(
+            added, self.retained, self.dofs, -2, -1
+        )
+
+
+def to_input(transfer: np.ndarray, index: int) -> np.ndarray:
+    """Return transfer functions (..., n, q) to one input of (..., q, r, n), zero if it is absent."""
+    if index < transfer.shape[-2]:
+        return np.moveaxis(transfer[..., index, :], -2, -1)
+    return np.zeros((*transfer.shape[:-3], transfer.shape[-1], transfer.shape[-3]), dtype=complex)
+
+
+def solve(
+    forces: Sequence[Force],
+    excitation: Excitation,
+    settings: Settings = Settings(),
+    *,
+    dofs: Dofs | None = None,
+    position: np.ndarray | None = None,
+) -> Solution:
+    """Solve Z(ω) X = F with every force linearised for the response that results.
+
+    Parameters
+    ----------
+    excitation : Excitation
+        Of one load case, or of many with a leading axis.
+    dofs : tuple of str, optional
+        The q free degrees of freedom, by default all that the forces name.
+    position : (q,) array, optional
+        The static equilibrium of the forces, if it is known.
+
+    Returns
+    -------
+    Solution
+        Its `failure` names the forces that have not converged.
+
+    Raises
+    ------
+    ValueError
+        Names are not unique, a force returns invalid terms, or there is no equilibrium.
+    """
+    names = [force.name for force in forces]
+    if repeated := sorted({name for name in names if names.count(name) > 1}):
+        raise ValueError(f"each force needs its own name; repeated: {', '.join(repeated)}")
+    dofs = dofs or tuple(dict.fromkeys(dof for force in forces for dof in force.dofs))
+    start = equilibrium(forces, dofs) if position is None else position[None]
+    cases = excitation.batched()
+    count, inputs = len(cases.wave_spectrum), cases.active_inputs
+    chunks = np.array_split(
+        np.arange(count), min(count, math.ceil(count * len(cases.omega) / CHUNK))
+    )
+    parts = [
+        _solve_chunk(forces, dofs, start, cases.take(chunk), settings, inputs) for chunk in chunks
+    ]
+    solution = Solution(
+        dofs=dofs, excitation=cases, **batch.concatenate(parts, [len(c) for c in chunks])
+    )
+    return solution if cases is excitation else replace(solution.take(0), excitation=excitation)
+
+
+def _solve_chunk(
+    forces: Sequence[Force],
+    dofs: Dofs,
+    start: np.ndarray,
+    excitation: Excitation,
+    settings: Settings,
+    inputs: int,
+) -> dict[str, Any]:
+    """Return the fields of `Solution` that depend on the load case."""
+    position = start
+    constant, iterated, retained = _linearise(forces, dofs, position, excitation)
+    if constant.mean_force is not None:  # the load cases have their own equilibria
+        load = constant.mean_force
+        position = equilibrium(forces, dofs, start.repeat(len(load), axis=0), load)
+        constant, iterated, retained = _linearise(forces, dofs, position, excitation)
+    if constant.excitation is not None:  # the wind has a transfer function even without turbulence
+        inputs = max(inputs, min(constant.excitation.shape[-1], len(excitation.heading) + 1))
+    equations = Equations(
+        dofs, retained, constant, position, excitation.omega, excitation.stacked(inputs)
+    )
+    iterates = [Iterate(*pair, retained, **_sizes(excitation)) for pair in iterated]
+    motion, terms, convergence = converge(equations, iterates, settings)
+    transfer, incoherent = equations.expand(motion)
+    factor = incoherent.transpose(0, 3, 1, 2).astype(np.complex64, order="C")
+    return {
+        "motion": transfer,
+        "incoherent": factor @ factor.conj().swapaxes(2, 3),
+        "offset": equations.mean_position(terms) - start,
+        "convergence": convergence,
+        "forces": {
+            item.force.name: item.linearised.result(motion.of(item.force.dofs), item.coefficients)
+            for item in iterates
+        },
+        "constant": _left_hand_side(constant),
+        "linearised": _left_hand_side(equations.held) + _left_hand_side(terms),
+        "retained": retained,
+    }
+
+
+def _left_hand_side(terms: LinearTerms) -> LinearTerms:
+    return replace(terms, excitation=None, residual_psd=None, mean_force=None)
+
+
+def _sizes(excitation: Excitation) -> dict[str, int]:
+    b, m, n = excitation.wave_spectrum.shape
+    return {"b": b, "n": n, "r": m + WIND_INPUTS}
+
+
+def _linearise(
+    forces: Sequence[Force], dofs: Dofs, position: np.ndarray, excitation: Excitation
+) -> tuple[LinearTerms, list[tuple[Force, LinearisedForce]], Dofs]:
+    """Return the sum of the linear forces, the iterated forces, and the DOFs to retain."""
+    constant, iterated, needed, sizes = LinearTerms(), [], set(), _sizes(excitation)
+    for force in forces:
+        found = force.linearise(reindex(position, dofs, force.dofs), excitation)
+        if isinstance(found, LinearTerms):
+            terms = found.checked(force.name, d=len(force.dofs), **sizes)
+            constant += terms.reindexed(force.dofs, dofs)
+        elif isinstance(found, LinearisedForce):
+            iterated.append((force, found))
+        else:
+            raise ValueError(
+                f"force {force.name!r}: linearise returned {type(found).__name__}, expected "
+                "LinearTerms or a LinearisedForce"
+            )
+        if isinstance(found, LinearisedForce) or found.residual_psd is not None:
+            needed |= set(force.dofs)
+    return constant, iterated, tuple(dof for dof in dofs if dof in needed) or dofs
+
+
+def linear_terms(
+    forces: Sequence[Force], dofs: Dofs, position: np.ndarray, excitation: Excitation
+) -> LinearTerms:
+    """Return the sum of forces about a position (q,), with their initial coefficients."""
+    excitation = excitation.batched()
+    total, iterated, _ = _linearise(forces, dofs, position[None], excitation)
+    for pair in iterated:
+        total += Iterate(*pair, dofs, **_sizes(excitation)).terms
+    return batch.take(total, 0)

@@ -1,0 +1,110 @@
+"""Inertia and drag of mooring lines as a force, in addition to the quasi-static moorings."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+import numpy as np
+
+from model.dynamics import batch
+from model.dynamics.dofs import PLATFORM, Dofs
+from model.dynamics.excitation import Excitation
+from model.dynamics.force import Force, LinearisedForce, LinearTerms, relative_change
+from model.dynamics.motion import Motion
+from model.mooring.coupling import PlatformLines, platform_lines
+from model.mooring.dynamic import (
+    LineResponse,
+    at_frequencies,
+    converged_drag,
+    force_on_platform,
+    in_bands,
+    line_response,
+)
+from model.mooring.system import MooringSystem, mooring_state
+
+OFFSET_STEP = 5e-4  # of the water depth; load cases with the same rounded drift share a line model
+MAX_LINE_MODELS = 128  # kept by a mooring system
+DRAG_RTOL = 0.1  # last change of the line drag within an update; a fifth of it remains
+
+
+@dataclass(frozen=True, eq=False)
+class DynamicMooring(Force):
+    """Line dynamics on the six motions of a rigid body. Its result is a `LineResponse`.
+
+    Attributes
+    ----------
+    system : MooringSystem
+        With `dynamics`.
+    rest : (6,) array
+        Equilibrium position of the body in still water.
+    """
+
+    system: MooringSystem
+    rest: np.ndarray
+    dofs: Dofs = PLATFORM.dofs
+    name: str = "mooring line dynamics"
+
+    def linearise(self, position: np.ndarray, excitation: Excitation) -> LinearisedForce:
+        """Return the lines about their shapes at the mean drift offset of each load case."""
+        step = OFFSET_STEP * self.system.length_scale
+        offsets = np.tile(self.rest, (len(position), 1))
+        offsets[:, :2] += step * np.rint((position - self.rest)[:, :2] / step)
+        parts = [self._lines(offset, excitation.heading) for offset in offsets]
+        return _LinearLines(batch.concatenate(parts, [1] * len(parts)), excitation.omega)
+
+    def _lines(self, offset: np.ndarray, heading: np.ndarray) -> PlatformLines:
+        known, key = self.system.line_models, (*offset, *heading)
+        if key not in known:
+            if len(known) >= MAX_LINE_MODELS:
+                del known[next(iter(known))]
+            known[key] = platform_lines(self.system, mooring_state(self.system, offset), heading)
+        return known[key]
+
+
+@dataclass(frozen=True, eq=False)
+class _Coefficients:
+    drag: np.ndarray  # (b, l, 3, e)
+    speed: np.ndarray  # (b, l), of the line ends in the motion that the drag belongs to
+
+
+class _LinearLines(LinearisedForce):
+    stage = 2
+
+    def __init__(self, lines: PlatformLines, omega: np.ndarray):
+        self.lines, self.interpolation = lines, at_frequencies(lines.omega, omega)
+        bands = in_bands(lines.omega, omega)
+        self.bands = np.concatenate([bands, bands * omega**2]).T
+        ends = lines.imposed[:, :, 0, :, : lines.motions].real
+        if lines.free is not None:
+            ends = ends + lines.free.imposed @ lines.free.follow[:, None]
+        self.end_products = ends.swapaxes(-1, -2) @ ends
+
+    def terms(self, coefficients: _Coefficients) -> LinearTerms:
+        force = force_on_platform(self.lines, coefficients.drag) @ self.interpolation
+        force, d = np.moveaxis(force, -1, 1), self.lines.motions
+        return LinearTerms(dynamic_stiffness=force[..., :d], excitation=-force[..., d:])
+
+    def update(self, motion: Motion, coefficients: _Coefficients | None) -> _Coefficients:
+        start = coefficients.drag if coefficients else None
+        drag = converged_drag(self.lines, self._spectra(motion), start, DRAG_RTOL)
+        return _Coefficients(drag, self._speed(motion))
+
+    def residual(self, motion: Motion, coefficients: _Coefficients) -> np.ndarray:
+        return relative_change(coefficients.speed, self._speed(motion))
+
+    def result(self, motion: Motion, coefficients: _Coefficients) -> LineResponse:
+        return line_response(self.lines, self._spectra(motion), coefficients.drag)
+
+    def _speed(self, motion: Motion) -> np.ndarray:
+        return np.sqrt(
+            np.abs((self.end_products * motion.velocity_covariance[:, None]).sum(axis=(2, 3)))
+        )
+
+    def _spectra(self, motion: Motion) -> np.ndarray:
+        """Return the band covariances (2, b, c, g, g) of motions and waves, and of their rates."""
+        waves = np.eye(self.lines.imposed.shape[-1] - self.lines.motions, motion.amplitude.shape[1])
+        drive = np.concatenate(
+            [motion.displacement, waves[..., None] * motion.amplitude[:, None]], axis=1
+        )
+        both = np.einsum("birn,bjrn->bijn", drive, drive.conj()) @ self.bands
+        return np.moveaxis(both.reshape(*both.shape[:3], 2, -1), (3, 0, 4), (0, 1, 2)).copy()
