@@ -139,7 +139,7 @@ class Solution:
 
 
 def to_input(transfer: np.ndarray, index: int) -> np.ndarray:
-    """Return transfer functions (..., n, q) to one input of (..., q, r, n), zero if it is absent."""
+    """Return transfer functions (..., n, q) to one input of (..., q, r, n), zero if absent."""
     if index < transfer.shape[-2]:
         return np.moveaxis(transfer[..., index, :], -2, -1)
     return np.zeros((*transfer.shape[:-3], transfer.shape[-1], transfer.shape[-3]), dtype=complex)

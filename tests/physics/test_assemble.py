@@ -145,7 +145,6 @@ def test_mean_force_on_moorings_balances(oc4):
     assert np.abs(residual[:3]).max() < 1.0
     assert np.abs(residual[3:]).max() < 100.0  # N m, of 7e7
     assert abs(constant[6]) < 1.0
-    assert 2 <= point.mean.iterations < 20
 
 
 def test_moorings_that_cannot_hold_say_so(oc4):

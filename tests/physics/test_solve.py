@@ -28,7 +28,9 @@ from model.structure.contributions import (
 )
 from model.structure.turbine import RigidBody, TurbineMatrices, platform_matrices
 from model.system.assemble import assemble, equilibrium, to_platform
-from model.system.response import prepare, solve
+from model.system.response import solve
+from model.dynamics.settings import Settings
+from model.dynamics.excitation import calm
 
 STILL = SeaState(kind="still")
 G = 9.80665
@@ -285,7 +287,7 @@ def test_a_body_of_drag_alone_moves_with_the_water(simple_body, plate):
         dofs=("heave",),
         drag=plate(1e5, position=(0, 0, -5.0)),
     )
-    response = solve(system, equilibrium(system), input_spectra(grid, sea, None), limit=400)
+    response = solve(system, equilibrium(system), input_spectra(grid, sea, None), Settings(max_iterations=400))
     # K sqrt(8/pi) s^2 balances (C - w^2 M) times the motion, 0.6 N: a relative velocity s of 2e-3
     # m/s
     assert response.to_wave[0, 10, 0] == pytest.approx(np.exp(-(omega**2) / G * 5.0), abs=4e-3)
@@ -387,12 +389,11 @@ def test_many_states_are_those_solved_one_by_one(oc4, speed, drag):
     ]
     seas.append(STILL)
     singles = [input_spectra(oc4.omega, sea, wind, rotor=point.rotor) for sea in seas]
-    grid = prepare(point.system, oc4.omega, singles[0].heading)
-    many = solve(point.system, point.mean, many_spectra(singles), grid=grid, drag=drag, workers=2)
+    many = solve(point.system, point.mean, many_spectra(singles), drag=drag)
     assert many.converged.all()
     moments = channel_moments(point.outputs, many)
     for k, spectra in enumerate(singles):
-        one = solve(point.system, point.mean, spectra, grid=grid, drag=drag)
+        one = solve(point.system, point.mean, spectra, drag=drag)
         size = np.abs(one.motion).max()
         assert many.iterations[k] == one.iterations
         np.testing.assert_allclose(many.motion[k], one.motion, rtol=2e-6, atol=1e-8 * size)
@@ -407,7 +408,7 @@ def test_more_frequencies_than_are_solved_together(oc4, monkeypatch):
     seas = [SeaState(kind="jonswap", significant_height=h, peak_period=12.0) for h in (2.0, 6.0)]
     spectra = many_spectra([input_spectra(omega, sea) for sea in seas])
     together = solve(point.system, point.mean, spectra, drag="third_order")
-    monkeypatch.setattr("model.system.response._EQUATIONS", len(omega) // 2)
+    monkeypatch.setattr("model.dynamics.solve.CHUNK", len(omega) // 2)
     apart = solve(point.system, point.mean, spectra, drag="third_order")
     size = np.abs(together.motion).max()
     np.testing.assert_allclose(apart.motion, together.motion, rtol=1e-7, atol=1e-9 * size)
@@ -418,7 +419,7 @@ def test_drag_that_has_not_settled_is_reported(oc4, drag):
     point = oc4.at(0.0)
     sea = SeaState(kind="jonswap", significant_height=9.0, peak_period=12.0)
     spectra = input_spectra(oc4.omega, sea)
-    assert not solve(point.system, point.mean, spectra, drag=drag, limit=2).converged
+    assert not solve(point.system, point.mean, spectra, Settings(max_iterations=2), drag=drag).converged
     assert solve(point.system, point.mean, spectra, drag=drag).converged
 
 
@@ -566,14 +567,14 @@ def test_a_spread_sea_is_the_sum_of_its_headings(oc4):
 
 
 def test_a_heading_without_data_is_refused(symmetric):
-    system, _ = symmetric
+    system, mean = symmetric
     hydro = replace(
         system.hydro, heading=system.hydro.heading[6:8], excitation=system.hydro.excitation[6:8]
     )
     with pytest.raises(
         ValueError, match=r"heading 90.0 deg lies outside the excitation data \(0.0 to 30.0 deg\)"
     ):
-        prepare(replace(system, hydro=hydro), OMEGA, [np.pi / 2])
+        solve(replace(system, hydro=hydro), mean, calm(OMEGA, [np.pi / 2]))
 
 
 def test_rigid_mass_is_what_the_platform_part_holds():
