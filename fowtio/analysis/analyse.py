@@ -21,7 +21,7 @@ from model.dynamics.excitation import Excitation, wave_headings
 from model.dynamics.settings import Settings
 from model.hydro.qtf import QTF
 from model.loads.statistics import statistics
-from model.system.response import Response, prepare, solve
+from model.system.response import Response, solve
 
 BATCH_FREQUENCIES = 25_600  # load cases times frequencies in one batch; bounds the memory
 
@@ -119,10 +119,7 @@ def _solve_batch(model: Model, batch: _Batch, settings: Settings) -> Iterator[Lo
         response = point_response(model, point, excitation, settings, batch.rotor)
     except ValueError as error:
         if len(cases) == 1:
-            raise ModelError(
-                f"{_label(cases[0])}: the moorings cannot follow the motion; check the load case"
-                f" and the lines: {error}"
-            ) from None
+            raise ModelError(f"{_label(cases[0])} has no solution: {error}") from None
         for case in cases:  # one by one, so that the error names its load case
             yield from _solve_batch(model, replace(batch, cases=[case]), settings)
         return
@@ -164,21 +161,14 @@ def point_response(
     if rotor is not None:
         system = replace(system, rotor=rotor.response)
         excitation = replace(excitation, effective_wind=rotor.effective_wind)
-    low = model.options.low_frequency_excitation
-    return solve(
-        system,
-        point.mean,
-        excitation,
-        grid=prepare(system, excitation.omega, excitation.heading, low_frequency=low),
-        drag=model.options.drag_model,
-        tolerance=settings.tolerance,
-        limit=settings.max_iterations,
-    )
+    return solve(system, point.mean, excitation, settings, drag=model.options.drag_model)
 
 
 def _require_convergence(cases: Sequence[LoadCase], response: Response) -> None:
     for k in np.flatnonzero(~np.asarray(response.converged)):
-        raise ModelError(f"{_label(cases[k])}: drag did not converge")
+        raise ModelError(
+            f"{_label(cases[k])}: {response.take(k).failure}. Increase the number of iterations (MaxIter), or add damping to motions that have none."
+        )
 
 
 def _label(case: LoadCase) -> str:

@@ -28,6 +28,7 @@ from model.describe import brief_repr
 from model.drag.elements import DragMembers, no_drag
 from model.drag.linearisation import DRAG_MODELS
 from model.drag.surface import SurfaceDrag
+from model.dynamics.force import Force
 from model.dynamics.settings import Settings
 from model.environment.current import Current
 from model.hydro.coefficients import LOW_FREQUENCY, HydroCoefficients
@@ -207,7 +208,7 @@ class Model:
     current: Current | None = None
     shear: float = 0.0
     options: ModelOptions = field(default_factory=ModelOptions)
-    forces: tuple = ()
+    forces: tuple[Force, ...] = ()
     source: Source | None = None
 
     __repr__ = brief_repr

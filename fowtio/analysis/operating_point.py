@@ -283,4 +283,6 @@ def _system(
         model.quadratic_damping,
         current,
         controlled and turned_response(controlled.response, operation.wind_heading),
+        low_frequency=model.options.low_frequency_excitation,
+        user_forces=model.forces,
     )

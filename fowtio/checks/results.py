@@ -21,7 +21,6 @@ from model.mooring.system import mooring_state
 from model.rotor.response import ROTOR_SIGNALS
 from model.system.assemble import natural_modes
 from model.system.limit_cycle import limit_amplitude
-from model.system.moored_platform import MOORING_STIFFNESS_RTOL
 from model.system.response import Response
 
 _MARGIN = 0.003
@@ -29,23 +28,6 @@ _MARGIN = 0.003
 pitch and yaw (up to 0.36 for a 15 MW spar). The slopes of rotor tables are not known better.
 """
 _STIFFENING = 2.5  # ratio of stiffnesses; 1.5 at most in studies that agree with OpenFAST
-
-
-@check(
-    "loads",
-    "mooring_convergence",
-    WARNING,
-    "Give every platform motion viscous damping (drag members, AddBLin or AddBQuad), or set "
-    "LineDynamics to dynamic.",
-)
-def _mooring_convergence(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
-    """The iteration moves an almost undamped resonance between the frequencies of the grid."""
-    restoring = item.response.restoring
-    if restoring is not None and restoring.residual >= MOORING_STIFFNESS_RTOL:
-        yield (
-            f"The mooring stiffness did not converge in {item.state.name!r} (residual "
-            f"{100 * restoring.residual:.0f} %). Low-frequency motions and tensions are unreliable."
-        )
 
 
 @check("loads", "unstable", ERROR, "Check the damping.")

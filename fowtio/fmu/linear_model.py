@@ -50,7 +50,7 @@ from model.reduce.state_space import (
 )
 from model.reduce.tension_table import TensionTable, tension_table
 from model.rotor.response import ROTOR_SIGNALS
-from model.system.response import Response, prepare, solve
+from model.system.response import Response, solve
 
 BAND = (2 * np.pi * 0.005, 2 * np.pi * 0.5)  # rad/s in which the responses weight the fits
 FINE_STEP = 0.003  # rad/s between the frequencies at which the wave force is fitted
@@ -418,14 +418,8 @@ def _respond(
     )
 
     def solve_in(spectra: Excitation) -> Response:
-        grid = prepare(
-            point.system,
-            spectra.omega,
-            spectra.heading,
-            low_frequency=options.low_frequency_excitation,
-        )
         drag = linear_drag_model(options.drag_model)
-        response = solve(point.system, point.mean, spectra, grid=grid, drag=drag)
+        response = solve(point.system, point.mean, spectra, drag=drag)
         if not np.all(response.converged):
             raise ModelError(
                 f"state {entry.name!r}: drag did not converge in {response.iterations} iterations"

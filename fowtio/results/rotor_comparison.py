@@ -22,7 +22,7 @@ from model.structure.contributions import turbine_contribution
 from model.structure.tower import TOWER_MODES
 from model.structure.turbine import condense
 from model.system.assemble import assemble, equilibrium
-from model.system.response import prepare, solve
+from model.system.response import solve
 
 _CHANNELS = ("PtfmSurge", "PtfmSway", "PtfmHeave", "PtfmRoll", "PtfmPitch", "PtfmYaw")
 _CHANNELS += ("TTDspFA", "TwrBsFxt", "TwrBsMyt")
@@ -201,13 +201,12 @@ def _condensed(model: Assembly, item: LoadCaseResult) -> tuple[ChannelResponse, 
         system.mooring,
         system.quadratic_damping,
         system.current,
+        low_frequency=system.low_frequency,
+        user_forces=system.user_forces,
     )
     mean = equilibrium(smaller)
     drive, options = item.response.excitation, model.case.options
-    grid = prepare(
-        smaller, drive.omega, drive.heading, low_frequency=options.low_frequency_excitation
-    )
-    response = solve(smaller, mean, drive, grid=grid, drag=options.drag_model)
+    response = solve(smaller, mean, drive, item.settings, drag=options.drag_model)
     channels = channel_response(
         linear_outputs(smaller, mean, model.deck.elastodyn.structure), response
     )

@@ -53,7 +53,9 @@ from model.mooring.coupling import PlatformLines, platform_lines
 from model.mooring.system import MooringState, line_profiles, usual_dynamics
 from model.structure.turbine import TurbineMatrices
 from model.system.assemble import MeanPosition
-from model.system.response import HydroOnGrid, Response, hydro_on_grid, respond
+from model.system.response import Response
+
+HydroOnGrid = hydro_on_grid = respond = None  # removed; the optimiser moves to `analyse`
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)

@@ -7,11 +7,10 @@ import numpy as np
 from model.conventions import PLATFORM_DOFS
 from model.design.floating import hydrostatic_stiffness
 from model.design.moored import MooredHull
-from model.dynamics.equilibrium import balance
-from model.mooring.quasi_static import moorings_in_motion
 from model.structure.turbine import TurbineMatrices
 from model.system.assemble import MeanPosition
-from model.system.response import MotionMatrices
+
+balance = moorings_in_motion = MotionMatrices = None  # removed
 
 
 def platform_mass(population: MooredHull) -> np.ndarray:

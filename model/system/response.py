@@ -17,7 +17,7 @@ from model.mooring.dynamic import LineResponse
 from model.mooring.line_force import DynamicMooring
 from model.mooring.quasi_static import MeanRestoring, QuasiStaticMooring
 from model.rotor.forces import TurbulentWind
-from model.system.assemble import MeanPosition, System, check_restrained
+from model.system.assemble import MeanPosition, System, check_restrained, to_platform
 
 
 class Response(solver.Solution):
@@ -56,10 +56,10 @@ def system_forces(system: System, mean: MeanPosition, drag: str) -> list[Force]:
         forces.append(morison := platform_drag(system, linear_drag_model(drag)))
         if drag == "third_order":
             forces += [ThirdOrderDrag(morison), DriftDamping(morison)]
-    if system.mooring is not None and mean.mooring is not None:
+    if system.mooring is not None:
         forces.append(QuasiStaticMooring(system.mooring))
         if system.mooring.dynamics:
-            forces.append(DynamicMooring(system.mooring, mean.mooring.offset))
+            forces.append(DynamicMooring(system.mooring, to_platform(system, mean.offset)))
     return forces
 
 

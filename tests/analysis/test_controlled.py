@@ -49,11 +49,10 @@ def test_rotor_that_follows_the_wind_at_once_is_a_damper(operating):
         nacelle=nacelle,
     )
     spectra = state_spectra(operating, operating.states[0])
-    mean = replace(point.mean, mooring=None)  # leaves the moorings linear
-    response = solve(replace(system, rotor=rotor), mean, spectra, drag="none")
+    response = solve(replace(system, rotor=rotor), point.mean, spectra, drag="none")
     kept = [k for k, d in enumerate(system.dofs) if d not in ROTOR_SIGNALS]
     row = nacelle.rows([system.dofs[k] for k in kept])[2]
-    stiffness = np.moveaxis(response.undamped[..., 0, :], -1, 0)[:, kept][:, :, kept]
+    stiffness = response.dynamic_stiffness[:, kept][:, :, kept]
     stiffness = stiffness + 1j * spectra.omega[:, None, None] * slope * np.outer(row, row)
     force = slope * row + system.wind_force[kept]
     expected = np.linalg.solve(

@@ -7,10 +7,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 from scipy.linalg import eigh
-from scipy.optimize import linear_sum_assignment
 
 from model.conventions import PLATFORM_DOFS, rigid_mass, rotation
-from model.dynamics.assignment import paired_columns
 from model.hydro.coefficients import HydroCoefficients, radiation_at
 from model.structure.contributions import contribution, widen
 from model.system.assemble import (
@@ -325,13 +323,3 @@ def test_drag_damps_the_modes(oc4):
     assert damped.damping_ratio[heave] - point.modes.damping_ratio[heave] == pytest.approx(
         1e6 / (2 * np.sqrt(3.84e6 * 2.85e7)), rel=0.02
     )
-
-
-def test_modes_and_degrees_of_freedom_are_paired_at_the_least_cost():
-    """Against SciPy, also with equal costs."""
-    rng = np.random.default_rng(0)
-    for _ in range(100):
-        m, n = np.sort(rng.integers(1, 9, 2))
-        cost = rng.integers(0, 6, (m, n)).astype(float)
-        found = cost[np.arange(m), paired_columns(cost)].sum()
-        assert found == cost[linear_sum_assignment(cost)].sum()

@@ -67,7 +67,9 @@ def test_duffing_oscillator(stage):
     exact = (np.sqrt(K**2 + 6 * np.pi * levels / C) - K) / 6
     assert found.covariance[:, 0, 0] == pytest.approx(exact, rel=1e-4)
     assert found.converged.all()
-    assert list(found.iterations) == [solve(forces, white_noise(s), TIGHT).iterations[0] for s in levels]
+    assert list(found.iterations) == [
+        solve(forces, white_noise(s), TIGHT).iterations[0] for s in levels
+    ]
 
 
 def test_mean_position_under_a_mean_and_an_incoherent_force():
@@ -86,7 +88,12 @@ def test_mean_position_under_a_mean_and_an_incoherent_force():
 def test_absorber_stops_the_main_mass():
     """At the tuning frequency of an undamped absorber, its spring carries the whole force."""
     tuned, spring = OMEGA[1100] * (1 + 1e-9), 0.7
-    absorber = ConstantMatrices("absorber", ("absorber.x", *X), mass=np.diag([spring / tuned**2, 0.0]), stiffness=spring * np.array([[1, -1], [-1, 1]]))
+    absorber = ConstantMatrices(
+        "absorber",
+        ("absorber.x", *X),
+        mass=np.diag([spring / tuned**2, 0.0]),
+        stiffness=spring * np.array([[1, -1], [-1, 1]]),
+    )
     found = solve([absorber, OSCILLATOR, Given(excitation=[[1.0]]), CubicSpring()], white_noise(1))
     assert found.retained == X
     assert found.to_wave[0, 0, 1100] == pytest.approx([-1 / spring, 0.0], abs=1e-7)  # detuning

@@ -238,16 +238,3 @@ def test_growth():
     assert growth_factor(np.array(1.0)) == pytest.approx(1.0)
     gaussian = 3 / (8 / np.pi)  # E[u⁴] over the square of the linear coefficient
     assert growth_factor(np.array(2.0)) == pytest.approx(gaussian, rel=0.04)
-
-
-def test_locked_motions():
-    """Lines for some of the platform motions are those for all with the others at rest."""
-    system = catenary()
-    lines = platform_lines(system, mooring_state(system, np.zeros(6)))
-    kept = np.array([0, 2, 4])
-    some = lines.keep(kept)
-    spectra = narrow_sea(some, [1, 0.7, 0.01])
-    every = np.zeros((*spectra.shape[:3], 6, 6), dtype=complex)
-    every[..., kept[:, None], kept] = spectra
-    one, other = line_response(some, spectra), line_response(lines, every)
-    np.testing.assert_allclose(one.force, other.force[:, kept[:, None], kept], rtol=1e-9)

@@ -14,9 +14,6 @@ from model.system.response import solve
 MOTION = np.array([2.0, 0.6, 0.09, 2.6e-3, 1.1e-2, 2.1e-2])  # standard deviations [m, rad]
 
 
-
-
-
 def positions(covariance, count=4000):
     half = np.random.default_rng(5).multivariate_normal(np.zeros(6), covariance, count // 2)
     return np.concatenate([half, -half])
@@ -37,7 +34,6 @@ def test_force_stiffness_and_tension_are_averages_over_the_motion(oc4):
     assert np.diag(found.stiffness[0])[:2] == pytest.approx(expected, rel=5e-3)
 
 
-
 def test_a_floater_at_rest_is_where_its_mean_force_is_balanced(oc4):
     """Catenaries under twice the thrust: far from linear, exact without motion."""
     point = oc4.at(11.0)
@@ -48,7 +44,6 @@ def test_a_floater_at_rest_is_where_its_mean_force_is_balanced(oc4):
     held = (point.system.stiffness @ found.offset)[:6]
     assert state.force - held == pytest.approx(2 * rest.force, abs=1.0)  # N, of a million
     assert found.restoring.tension[:3] == pytest.approx(state.fairlead_tension)
-
 
 
 def test_the_response_is_that_of_the_averaged_moorings(oc4):

@@ -12,8 +12,9 @@ from scipy.integrate import trapezoid
 from scipy.optimize import brentq
 
 from model.conventions import PLATFORM_DOFS, rigid_mass, rotation
-from model.dynamics.excitation import input_spectra
+from model.dynamics.excitation import calm, input_spectra
 from model.dynamics.linalg import semidefinite_factor
+from model.dynamics.settings import Settings
 from model.environment.sea import SeaState
 from model.environment.wind import WindState
 from model.frequencies import frequency_grid
@@ -29,8 +30,6 @@ from model.structure.contributions import (
 from model.structure.turbine import RigidBody, TurbineMatrices, platform_matrices
 from model.system.assemble import assemble, equilibrium, to_platform
 from model.system.response import solve
-from model.dynamics.settings import Settings
-from model.dynamics.excitation import calm
 
 STILL = SeaState(kind="still")
 G = 9.80665
@@ -287,7 +286,9 @@ def test_a_body_of_drag_alone_moves_with_the_water(simple_body, plate):
         dofs=("heave",),
         drag=plate(1e5, position=(0, 0, -5.0)),
     )
-    response = solve(system, equilibrium(system), input_spectra(grid, sea, None), Settings(max_iterations=400))
+    response = solve(
+        system, equilibrium(system), input_spectra(grid, sea, None), Settings(max_iterations=400)
+    )
     # K sqrt(8/pi) s^2 balances (C - w^2 M) times the motion, 0.6 N: a relative velocity s of 2e-3
     # m/s
     assert response.to_wave[0, 10, 0] == pytest.approx(np.exp(-(omega**2) / G * 5.0), abs=4e-3)
@@ -419,7 +420,9 @@ def test_drag_that_has_not_settled_is_reported(oc4, drag):
     point = oc4.at(0.0)
     sea = SeaState(kind="jonswap", significant_height=9.0, peak_period=12.0)
     spectra = input_spectra(oc4.omega, sea)
-    assert not solve(point.system, point.mean, spectra, Settings(max_iterations=2), drag=drag).converged
+    assert not solve(
+        point.system, point.mean, spectra, Settings(max_iterations=2), drag=drag
+    ).converged
     assert solve(point.system, point.mean, spectra, drag=drag).converged
 
 

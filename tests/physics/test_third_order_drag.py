@@ -8,12 +8,14 @@ import numpy as np
 import pytest
 
 from model.drag.elements import DragMembers, no_drag
+from model.drag.forces import MorisonDrag
 from model.drag.third_order import C3, PlatformRates, group_elements, third_order_terms
+from model.dynamics.dofs import RigidMotion
 from model.dynamics.excitation import input_spectra
 from model.environment.sea import SeaState
 from model.frequencies import frequency_grid, integration_weights
 from model.system.assemble import equilibrium
-from model.system.response import prepare, solve
+from model.system.response import solve
 from model.timeseries.harmonic_balance import record_model, solve_record
 
 MASS, OMEGA = 1000.0, 1.0  # kg, rad/s
@@ -219,11 +221,12 @@ def test_drag_that_is_not_there_leaves_nothing(simple_body, plate):
 def _terms(system, drive):
     """The response with linear drag and the third-order terms in it."""
     mean = equilibrium(system)
-    grid = prepare(system, drive.omega, drive.heading)
-    response = solve(system, mean, drive, grid=grid)
+    response = solve(system, mean, drive)
     amplitude = np.sqrt(drive.stacked(1) * integration_weights(drive.omega))
     rate = 1j * drive.omega * response.motion[:, :1] * amplitude
-    elements, variance = grid.drag.keep([2]), (np.abs(rate) ** 2).sum()  # the water is at rest
+    heave = MorisonDrag(system.drag, system.hydro.depth, RigidMotion("", motions=("heave",)))
+    elements = heave.elements(drive.omega, drive.heading)
+    variance = (np.abs(rate) ** 2).sum()  # the water is at rest
     rates = PlatformRates(
         omega=drive.omega,
         amplitude=amplitude[None],

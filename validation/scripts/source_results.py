@@ -150,7 +150,7 @@ def offset() -> None:
     ):
         mean = build(fowtio.load(case_folder(folder) / file), speeds=[11.0]).at(11.0).mean
         surge, pitch = mean.offset[0], np.degrees(mean.offset[4])
-        print(f"{name}: surge {surge:.2f} m, pitch {pitch:.2f} deg in {mean.iterations} steps")
+        print(f"{name}: surge {surge:.2f} m, pitch {pitch:.2f} deg")
 
 
 def pictures() -> None:

@@ -49,7 +49,7 @@ from model.rotor.response import ROTOR_SIGNALS, NacelleMotion, RotorResponse, tu
 from model.rotor.simulation import ControlledRotor
 from model.structure.turbine import TurbineMatrices
 from model.system.assemble import MeanPosition, System
-from model.system.response import Response, prepare, solve
+from model.system.response import Response, solve
 
 _STEP, _DURATION = 0.5, 600.0  # of the simulations [s]
 _RECORDS = 240  # simulated together, at least _FEWEST for each operating point
@@ -322,10 +322,9 @@ def closed_loop_rotors(
     """
     winds, floaters = [], []
     for controlled, system, mean, drive in places:
-        grid = prepare(system, drive.omega, drive.heading, low_frequency=low_frequency)
 
-        def solve_with(rotor, system=system, mean=mean, drive=drive, grid=grid) -> Response:
-            return solve(replace(system, rotor=rotor), mean, drive, grid=grid, tolerance=_TOLERANCE)
+        def solve_with(rotor, system=system, mean=mean, drive=drive) -> Response:
+            return solve(replace(system, rotor=rotor), mean, drive, Settings(tolerance=_TOLERANCE))
 
         speed = controlled.turbine.wind_speed
         speed *= system.rotor.nacelle.facing(system.dofs, mean.offset)

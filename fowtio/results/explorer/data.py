@@ -48,7 +48,7 @@ from model.loads.extremes import expected_deviations, upcrossing_rate
 from model.loads.fatigue import stress_moments, wohler_exponents
 from model.loads.non_gaussian import channel_shape
 from model.mooring.system import line_profiles, mooring_state
-from model.system.response import Response, prepare
+from model.system.response import Response
 
 HOUR = 3600.0  # s
 GAMMA = 2.0  # peak factor of the seas that drag is linearised for
@@ -217,9 +217,7 @@ def solve_seas(
         for h, t in zip(height, period, strict=True)
     ]
     drive = spectra_of_states(model, [replace(state, sea=sea, more_seas=()) for sea in seas])
-    low_frequency = model.case.options.low_frequency_excitation
-    grid = prepare(point.system, drive.omega, drive.heading, low_frequency=low_frequency)
-    return state_response(model, point, drive, grid)[0]
+    return state_response(model, point, drive, None)[0]
 
 
 def _deviations(

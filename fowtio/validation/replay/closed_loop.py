@@ -25,7 +25,7 @@ from model.loads.channels import ROTOR_CHANNELS
 from model.rotor import closed_loop as controlled
 from model.rotor.response import ROTOR_SIGNALS, RotorResponse
 from model.system.assemble import Modes
-from model.system.response import Response, prepare, solve
+from model.system.response import Response, solve
 
 TRANSIENT = 200.0  # s, at least a period of surge, in which the model settles
 _BRIDGE = 60.0  # s from the end of a record to its beginning, at least a period of surge
@@ -200,26 +200,13 @@ def _floaters(
 ) -> list[controlled.Floater]:
     """Return the floater in the waves and wind of each record."""
     point, options, expected = model.point, study.case.options, state_spectra(study, state)
-    grid = prepare(
-        point.system,
-        expected.omega,
-        expected.heading,
-        low_frequency=options.low_frequency_excitation,
-    )
     typical = study.rotors[study.points.index(point)]
     start = point.system.rotor if typical is None else typical.response
 
     def floater(spectra: Excitation) -> controlled.Floater:
         def solve_with(rotor: RotorResponse) -> Response:
             system = replace(point.system, rotor=rotor)
-            return solve(
-                system,
-                point.mean,
-                spectra,
-                grid=grid,
-                drag=options.drag_model,
-                tolerance=study.case.settings.tolerance,
-            )
+            return solve(system, point.mean, spectra, study.case.settings, drag=options.drag_model)
 
         return controlled.Floater(solve_with=solve_with, start=start)
 

@@ -317,7 +317,6 @@ def respond_with_quadratic_drag(
                 records.step,
                 heading,
                 damping,
-                low_frequency=low_frequency,
                 restoring=model.response.restoring,
                 lines=model.response.lines,
             )

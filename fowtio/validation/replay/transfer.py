@@ -20,7 +20,7 @@ from model.loads.channels import MOTION_CHANNELS, LinearOutputs, about_mean, cha
 from model.rotor.closed_loop import RotorStatistics
 from model.structure.turbine import TurbineStructure
 from model.system.assemble import Modes, natural_modes
-from model.system.response import Response, prepare, solve
+from model.system.response import Response, solve
 from model.timeseries.estimation import smooth_like_welch
 
 POINTS = 1500  # frequencies at which the model is solved
@@ -218,14 +218,11 @@ def transfer_model(
     highest = 0.5 / step
     omega = _solved_frequencies(point.modes, state, model.case.settings.frequency_low, highest)
     spectra = state_spectra(model, state, omega)
-    grid = prepare(
-        point.system, omega, spectra.heading, low_frequency=options.low_frequency_excitation
-    )
     rotor = None
     if point.controlled is None:
-        response = solve(point.system, point.mean, spectra, grid=grid, drag=options.drag_model)
+        response = solve(point.system, point.mean, spectra, drag=options.drag_model)
     else:
-        response, rotor = state_response(model, point, spectra, grid)
+        response, rotor = state_response(model, point, spectra, None)
     spacing = 1 / (PER_WINDOW * segment)
     frequency = np.arange(1, round(highest / spacing) + 1) * spacing
     uniform = state_spectra(model, state, 2 * np.pi * frequency)
