@@ -72,6 +72,7 @@ nav:
       - Alerts: alerts.md
       - Reference studies: reference_studies.md
       - Python: python.md
+      - extending.md
   - Explanation:
       - Conventions: conventions.md
       - Theory: theory.md

@@ -39,6 +39,16 @@ from fowtio.study.optimisation import load_optimisation as load_optimisation
 from fowtio.study.site import load_site as load_site
 from fowtio.validation.compare.comparison import compare as compare
 from fowtio.validation.comparison import validate as validate
+from model.dynamics.dofs import PLATFORM as PLATFORM
+from model.dynamics.dofs import Body as Body
+from model.dynamics.dofs import RigidMotion as RigidMotion
+from model.dynamics.excitation import Excitation as Excitation
+from model.dynamics.force import Channel as Channel
+from model.dynamics.force import ConstantMatrices as ConstantMatrices
+from model.dynamics.force import Force as Force
+from model.dynamics.force import LinearisedForce as LinearisedForce
+from model.dynamics.force import LinearTerms as LinearTerms
+from model.dynamics.motion import Motion as Motion
 from model.dynamics.settings import Settings as Settings
 from model.environment.sea import SeaState as SeaState
 

@@ -21,8 +21,8 @@ from fowtio.analysis.analyse import solve_cases
 from fowtio.analysis.assembly import build
 from model.conventions import PLATFORM_DOFS
 from model.drag.elements import DragMembers, no_drag
+from model.dynamics.force import ConstantMatrices
 from model.hydro.coefficients import HydroCoefficients
-from model.structure.contributions import contribution
 from model.structure.turbine import TurbineMatrices
 from model.system.assemble import assemble
 
@@ -104,8 +104,14 @@ def simple_body():
             point=line,
             wind_force=line if wind_force is None else wind_force,
         )
-        part = contribution(
-            "body", "test", mass=mass, damping=damping, stiffness=stiffness, force=force
+        part = ConstantMatrices(
+            "body",
+            PLATFORM_DOFS,
+            mass=mass,
+            damping=damping,
+            stiffness=stiffness,
+            force=force,
+            source="test",
         )
         hydro = _flat_hydro(
             zero if added_mass is None else added_mass,

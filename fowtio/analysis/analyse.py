@@ -167,7 +167,8 @@ def point_response(
 def _require_convergence(cases: Sequence[LoadCase], response: Response) -> None:
     for k in np.flatnonzero(~np.asarray(response.converged)):
         raise ModelError(
-            f"{_label(cases[k])}: {response.take(k).failure}. Increase the number of iterations (MaxIter), or add damping to motions that have none."
+            f"{_label(cases[k])}: {response.take(k).failure}. Increase the number of iterations"
+            " (MaxIter), or add damping to motions that have none."
         )
 
 

@@ -28,7 +28,7 @@ from model.describe import brief_repr
 from model.drag.elements import DragMembers, no_drag
 from model.drag.linearisation import DRAG_MODELS
 from model.drag.surface import SurfaceDrag
-from model.dynamics.force import Force
+from model.dynamics.force import ConstantMatrices, Force
 from model.dynamics.settings import Settings
 from model.environment.current import Current
 from model.hydro.coefficients import LOW_FREQUENCY, HydroCoefficients
@@ -38,7 +38,6 @@ from model.loads.sections import ExtraOutputs
 from model.mooring.system import MooringSystem
 from model.rotor.controller import RotorController
 from model.rotor.linear_controller import RotorSchedule
-from model.structure.contributions import Contribution
 from model.structure.dampers import Damper
 from model.structure.tower import TOWER_MODES, Tower
 from model.structure.turbine import RigidBody, Rotor, TurbineStructure
@@ -131,7 +130,7 @@ class Model:
         Morison drag elements below still water.
     quadratic_damping : (6, 6) array
         HydroDyn's AddBQuad.
-    additional : Contribution or None
+    additional : ConstantMatrices or None
         Constant matrices and force, such as HydroDyn's AddCLin, AddBLin and AddF0.
     mooring : MooringSystem or None
         None for a free floater.
@@ -187,7 +186,7 @@ class Model:
     hydro: HydroCoefficients
     drag: DragMembers = field(default_factory=no_drag)
     quadratic_damping: NDArray = field(default_factory=lambda: np.zeros((6, 6)))
-    additional: Contribution | None = None
+    additional: ConstantMatrices | None = None
     mooring: MooringSystem | None = None
     drift: QTF | None = None
     sum_forces: QTF | None = None

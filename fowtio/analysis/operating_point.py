@@ -23,8 +23,10 @@ from fowtio.report.quantities import point_label
 from fowtio.study.case import ALL_DOFS
 from fowtio.study.load_cases import SAME_SPEED, LoadCase, Operation
 from model.aero.parked import yawed
+from model.conventions import PLATFORM_DOFS
 from model.describe import brief_repr
 from model.drag.elements import steady_drag
+from model.dynamics.force import ConstantMatrices
 from model.dynamics.settings import Settings
 from model.environment.current import current_velocity
 from model.environment.rotor_wind import RotorSensitivity
@@ -36,8 +38,6 @@ from model.rotor.blade_root import BladeRoot
 from model.rotor.linear_controller import ROTOR_AZIMUTH, RotorSchedule
 from model.rotor.response import ROTOR_DOFS, ROTOR_SIGNALS, turned_response, with_idle_dofs
 from model.structure.contributions import (
-    Contribution,
-    contribution,
     hydrostatic_contribution,
     platform_contribution,
     turbine_contribution,
@@ -93,7 +93,7 @@ class OperatingPoint:
     outputs: LinearOutputs
     blade_channel: LinearOutputs | None
     blade_root: BladeRoot | None
-    subtracted_parts: tuple[Contribution, ...]
+    subtracted_parts: tuple[ConstantMatrices, ...]
     controlled: ControlledPoint | None = None
     wind: WindState | None = None
     notes: tuple[str | Alert, ...] = ()
@@ -264,7 +264,11 @@ def _system(
     if profile is not None:
         current = current_velocity(replace(profile, depth=model.depth), model.drag.position[:, 2])
         force = steady_drag(model.drag, current)
-        parts.append(contribution("steady current", "drag members in still water", force=force))
+        parts.append(
+            ConstantMatrices(
+                "steady current", PLATFORM_DOFS, force=force, source="drag members in still water"
+            )
+        )
     excluded = set(ROTOR_DOFS)
     if isinstance(model.controller, RotorSchedule) and ParkedTurbine().covers(operation):
         excluded.add(ROTOR_AZIMUTH)

@@ -18,9 +18,9 @@ from fowtio.results.labelled import channel_statistics
 from fowtio.results.study_results import StudyResults
 from model.conventions import DOF_UNITS
 from model.describe import quantity
+from model.dynamics.force import ConstantMatrices
 from model.hydro.morison import added_mass_of
 from model.hydro.radiation import consistency_text
-from model.structure.contributions import Contribution
 from model.system.assemble import all_parts
 
 _MATRICES = ("mass", "damping", "stiffness")
@@ -206,7 +206,7 @@ def _state(item: LoadCaseResult) -> dict[str, Any]:
 def _contributions(point: OperatingPoint) -> dict[str, Any]:
     """Return the parts of the equation of motion, and their sums."""
 
-    def part(item: Contribution) -> dict[str, Any]:
+    def part(item: ConstantMatrices) -> dict[str, Any]:
         return {key: getattr(item, key) for key in ("name", "source", *_MATRICES, "force")}
 
     parts = all_parts(point.system, point.mean)

@@ -23,11 +23,11 @@ from fowtio.report.quantities import (
 from fowtio.report.table import ROW, Column, Table, columns
 from fowtio.study.load_cases import LoadCase
 from model.conventions import DOF_UNITS
+from model.dynamics.force import ConstantMatrices
 from model.environment.sea import moments
 from model.loads.channels import spectra_by_cause
 from model.loads.resultants import BASE_MOMENT, HEEL, NACELLE_ACCELERATION, OFFSET
 from model.rotor.response import ROTOR_DOFS, ROTOR_SIGNALS
-from model.structure.contributions import Contribution
 from model.system.assemble import all_parts, natural_modes
 
 _SEAS = {
@@ -638,7 +638,7 @@ def _contribution_columns() -> tuple[Column, ...]:
     return columns("Contribution", *(heading for *_, heading, _ in _CONTRIBUTIONS), "Source")
 
 
-def _contribution(part: Contribution, force: np.ndarray) -> tuple:
+def _contribution(part: ConstantMatrices, force: np.ndarray) -> tuple:
     """Return the row of one part of the equation of motion, with its force (q)."""
     values = {"mass": np.diag(part.mass), "stiffness": np.diag(part.stiffness), "force": force}
     entries = (

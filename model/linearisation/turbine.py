@@ -14,9 +14,9 @@ import numpy as np
 from numpy.typing import ArrayLike, NDArray
 
 from model.conventions import PLATFORM_DOFS, freeze, rotation
+from model.dynamics.force import ConstantMatrices, widen
 from model.linearisation.mbc import azimuth_average
 from model.linearisation.state_space import Linearisation
-from model.structure.contributions import Contribution, widen
 from model.structure.flexible import ROTATION_STEP
 from model.structure.tower import TOWER_MODES
 from model.structure.turbine import TurbineMatrices
@@ -267,7 +267,7 @@ def second_order(
 
 def turbine_of_linearisation(
     linearised: SecondOrder,
-    subtracted_parts: Sequence[Contribution],
+    subtracted_parts: Sequence[ConstantMatrices],
     *,
     source: str,
     gravity: float | None = None,

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 import numpy as np
 
 from model.conventions import PLATFORM_DOFS, freeze, point_motion
-from model.structure.contributions import Contribution
+from model.dynamics.force import ConstantMatrices
 from model.structure.tower import TOWER_MODES, polynomial
 from model.structure.turbine import TurbineStructure, tower_top_motion
 
@@ -48,7 +48,7 @@ class Damper:
 
 def damper_contributions(
     dampers: Sequence[Damper], structure: TurbineStructure
-) -> list[Contribution]:
+) -> list[ConstantMatrices]:
     """Return the terms that moving dampers add to a structure in which they are fixed.
 
     The new degrees of freedom `damper1_x`, `damper1_y`, ... are displacements along the axes.
@@ -60,7 +60,7 @@ def damper_contributions(
     ]
 
 
-def _contribution(damper: Damper, number: int, structure: TurbineStructure) -> Contribution:
+def _contribution(damper: Damper, number: int, structure: TurbineStructure) -> ConstantMatrices:
     motion, gravity = _attachment_motion(damper, structure), structure.gravity
     rigid, free = len(_RIGID), len(damper.axis)
     names = tuple(f"damper{number}_{'xyz'[int(np.argmax(axis))]}" for axis in damper.axis)
@@ -74,7 +74,7 @@ def _contribution(damper: Damper, number: int, structure: TurbineStructure) -> C
         # a mass displaced along its axis sinks when its support turns
         sinking = axis[1] * motion[3] - axis[0] * motion[4]
         stiffness[i, :rigid] = stiffness[:rigid, i] = weight[k] * sinking
-    return Contribution(
+    return ConstantMatrices(
         name=f"damper {damper.name}",
         source="structural control",
         dofs=_RIGID + names,

@@ -15,7 +15,7 @@ from model.drag.elements import DragMembers
 from model.dynamics import equilibrium as statics
 from model.dynamics.dofs import reindex
 from model.dynamics.excitation import calm
-from model.dynamics.force import ConstantMatrices, Force, LinearTerms
+from model.dynamics.force import ConstantMatrices, Force, LinearTerms, widen
 from model.dynamics.modes import DRIFT, Modes, damped_modes
 from model.dynamics.solve import linear_terms
 from model.hydro.coefficients import HydroCoefficients
@@ -24,7 +24,7 @@ from model.mooring.quasi_static import QuasiStaticMooring
 from model.mooring.system import MooringState, MooringSystem, mooring_state
 from model.rotor.forces import RotorFeedback
 from model.rotor.response import ROTOR_DOFS, ROTOR_SIGNALS, RotorResponse
-from model.structure.contributions import Contribution, added_mass_contribution, contribution, widen
+from model.structure.contributions import added_mass_contribution
 from model.structure.tower import TOWER_MODES
 from model.structure.turbine import TurbineMatrices
 
@@ -57,7 +57,7 @@ class System:
     """
 
     dofs: tuple[str, ...]
-    parts: tuple[Contribution, ...]
+    parts: tuple[ConstantMatrices, ...]
     turbine: TurbineMatrices
     hydro: HydroCoefficients
     drag: DragMembers
@@ -146,7 +146,7 @@ class MeanPosition:
 def assemble(
     dofs: Sequence[str],
     turbine: TurbineMatrices,
-    parts: Sequence[Contribution],
+    parts: Sequence[ConstantMatrices],
     hydro: HydroCoefficients,
     drag: DragMembers,
     mooring: MooringSystem | None,
@@ -285,7 +285,7 @@ def check_restrained(system: System, stiffness: np.ndarray, force: np.ndarray) -
             )
 
 
-def all_parts(system: System, mean: MeanPosition) -> list[Contribution]:
+def all_parts(system: System, mean: MeanPosition) -> list[ConstantMatrices]:
     """Return every contribution, moorings at the mean offset and infinite-frequency added mass too,
     for people to read.
     """
@@ -295,12 +295,13 @@ def all_parts(system: System, mean: MeanPosition) -> list[Contribution]:
     )
     if mean.mooring is not None:
         at = to_platform(system, mean.offset)
-        moorings = contribution(
+        moorings = ConstantMatrices(
             "moorings",
-            "mooring file, at the mean offset",
+            PLATFORM_DOFS,
             stiffness=mean.mooring.stiffness,
             force=mean.mooring.force,
             point=at,
+            source="mooring file, at the mean offset",
         )
         out.append(widen(moorings, system.dofs))
     return out

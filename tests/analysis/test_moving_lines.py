@@ -11,10 +11,11 @@ from fowtio.analysis.analyse import solve_cases, state_spectra
 from fowtio.analysis.assembly import build
 from fowtio.resources import case_folder
 from fowtio.results import tables
+from model.conventions import PLATFORM_DOFS
+from model.dynamics.force import ConstantMatrices, widen
 from model.frequencies import integration_weights
 from model.loads.line_tension import tension_along
 from model.mooring.dynamic import growth_factor
-from model.structure.contributions import contribution, widen
 from model.system.assemble import equilibrium
 from model.system.response import solve
 
@@ -81,7 +82,7 @@ def test_lines_follow_the_mean_drift(storm):
     model, loads, _ = storm
     point, spectra = loads.point, state_spectra(model, loads.state)
     force = 1.5 * point.mean.stiffness[0, 0] * np.eye(6)[0]
-    aside = widen(contribution("push", "", force=force), point.system.dofs)
+    aside = widen(ConstantMatrices("push", PLATFORM_DOFS, force=force), point.system.dofs)
     pushed = replace(point.system, parts=(*point.system.parts, aside))
     exact = solve(pushed, equilibrium(pushed), spectra).lines.tension[0, 1, 0]
     found = solve(point.system, point.mean, replace(spectra, mean_force=force)).lines.tension

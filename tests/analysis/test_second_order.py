@@ -16,11 +16,12 @@ from fowtio.analysis.assembly import build
 from fowtio.analysis.member_qtf import write_member_drift
 from fowtio.checks import assembly_alerts
 from fowtio.formats.hydro.wamit_qtf import write_wamit_drift
+from model.conventions import PLATFORM_DOFS
 from model.dynamics.excitation import input_spectra
+from model.dynamics.force import ConstantMatrices, widen
 from model.environment.sea import SeaState, moments, wave_spectrum
 from model.loads.channels import channel_mean
 from model.mooring.system import mooring_state
-from model.structure.contributions import contribution, widen
 from model.system.assemble import equilibrium
 from model.system.response import solve
 
@@ -131,7 +132,7 @@ def test_tensions_of_a_floater_that_is_pushed_aside(study, error):
     point, system = model.points[0], model.points[0].system
     push = np.zeros(len(system.dofs))
     push[0] = 2 * point.mean.stiffness[0, 0]
-    aside = widen(contribution("push", "", force=push[:6]), system.dofs)
+    aside = widen(ConstantMatrices("push", PLATFORM_DOFS, force=push[:6]), system.dofs)
     exact = equilibrium(replace(system, parts=(*system.parts, aside))).mooring.fairlead_tension
     lines = [f"T[{k}]" for k in range(1, len(exact) + 1)]
     drive = replace(input_spectra(OMEGA[::50], SeaState(kind="still")), mean_force=push[:6])

@@ -9,8 +9,8 @@ from hypothesis import strategies as st
 from scipy.linalg import eigh
 
 from model.conventions import PLATFORM_DOFS, rigid_mass, rotation
+from model.dynamics.force import ConstantMatrices, widen
 from model.hydro.coefficients import HydroCoefficients, radiation_at
-from model.structure.contributions import contribution, widen
 from model.system.assemble import (
     all_parts,
     assemble,
@@ -50,7 +50,9 @@ def test_unknown_degree_of_freedom(simple_body):
 
 
 def test_a_part_in_a_wider_model_keeps_its_place():
-    part = contribution("a", "b", stiffness=np.diag(np.arange(1.0, 7.0)), force=np.arange(6.0))
+    part = ConstantMatrices(
+        "a", PLATFORM_DOFS, stiffness=np.diag(np.arange(1.0, 7.0)), force=np.arange(6.0), source="b"
+    )
     wide = widen(part, ("yaw", "tower_fa1", "surge"))
     assert np.array_equal(np.diag(wide.stiffness), [6.0, 0.0, 1.0])
     assert np.array_equal(wide.force, [5.0, 0.0, 0.0])
@@ -64,8 +66,10 @@ def test_linear_equilibrium(seed):
     rng = np.random.default_rng(seed)
     root = rng.normal(size=(6, 6))
     k, force, point = root @ root.T + 6 * np.eye(6), rng.normal(size=6), rng.normal(size=6)
-    a = contribution("a", "", stiffness=k, force=force, mass=np.eye(6))
-    b = contribution("a", "", stiffness=k, force=force - k @ point, point=point, mass=np.eye(6))
+    a = ConstantMatrices("a", PLATFORM_DOFS, stiffness=k, force=force, mass=np.eye(6))
+    b = ConstantMatrices(
+        "a", PLATFORM_DOFS, stiffness=k, force=force - k @ point, point=point, mass=np.eye(6)
+    )
     for part in (a, b):
         system = _system([part])
         assert np.allclose(equilibrium(system).offset, np.linalg.solve(k, force), atol=1e-9)
@@ -148,7 +152,7 @@ def test_mean_force_on_moorings_balances(oc4):
 def test_moorings_that_cannot_hold_say_so(oc4):
     """Fifty times the thrust: 35 MN on three chains."""
     point = oc4.at(0.0)
-    push = contribution("push", "test", force=[1e9, 0, 0, 0, 0, 0])
+    push = ConstantMatrices("push", PLATFORM_DOFS, force=[1e9, 0, 0, 0, 0, 0], source="test")
     system = replace(point.system, parts=(*point.system.parts, widen(push, point.system.dofs)))
     with pytest.raises(ValueError, match="moorings"):
         equilibrium(system)
@@ -184,9 +188,9 @@ def test_oscillator(mass, added, stiffness, ratio):
         added_mass_infinite=added * np.eye(6),
     )
     scatter = np.diag([1.0, 2.0, 4.0, 8.0, 16.0, 32.0])  # apart, so that modes can be told
-    part = contribution(
+    part = ConstantMatrices(
         "a",
-        "",
+        PLATFORM_DOFS,
         mass=mass * np.eye(6),
         stiffness=stiffness * scatter,
         damping=2 * ratio * natural * (mass + added) * np.sqrt(scatter),
@@ -230,7 +234,9 @@ def test_added_mass_of_the_modes_own_frequency():
         added_mass_zero=3 * np.eye(6),
         added_mass_infinite=np.eye(6),
     )
-    part = contribution("a", "", mass=np.eye(6), stiffness=np.diag([3.0, 1e4, 2e4, 3e4, 4e4, 5e4]))
+    part = ConstantMatrices(
+        "a", PLATFORM_DOFS, mass=np.eye(6), stiffness=np.diag([3.0, 1e4, 2e4, 3e4, 4e4, 5e4])
+    )
     system = _system([part], hydro)
     found = natural_modes(system, equilibrium(system))
     assert found.frequency[0] == pytest.approx(1.0, abs=1e-8)

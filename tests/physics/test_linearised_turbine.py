@@ -13,6 +13,7 @@ from fowtio.analysis.assembly import build
 from fowtio.deck.deck import read_deck
 from fowtio.formats.openfast.linearisation import read_linearisation
 from model.conventions import PLATFORM_DOFS, rigid_mass, rotation
+from model.dynamics.force import ConstantMatrices
 from model.linearisation.state_space import Linearisation
 from model.linearisation.turbine import (
     PLATFORM_LOADS,
@@ -24,7 +25,6 @@ from model.linearisation.turbine import (
     turbine_of_linearisation,
     with_mass,
 )
-from model.structure.contributions import contribution
 from model.structure.turbine import structural_matrices
 
 DOFS = (*PLATFORM_DOFS, "tower_fa1")
@@ -251,9 +251,9 @@ def test_contained_parts_are_taken_out():
     mass, damping, stiffness, wind = matrices(8)
     stiffness = stiffness * 1e9
     extra = np.diag(np.arange(1.0, 7.0))
-    spring = contribution("springs", "", stiffness=2 * extra, damping=3 * extra)
-    body = contribution("platform", "", mass=4 * extra)
-    added = contribution("infinite-frequency added mass", "", mass=5 * extra)
+    spring = ConstantMatrices("springs", PLATFORM_DOFS, stiffness=2 * extra, damping=3 * extra)
+    body = ConstantMatrices("platform", PLATFORM_DOFS, mass=4 * extra)
+    added = ConstantMatrices("infinite-frequency added mass", PLATFORM_DOFS, mass=5 * extra)
     wide = np.pad(extra, ((0, 1), (0, 1)))
     found = second_order(
         [record(mass + 9 * wide, damping + 3 * wide, stiffness + 2 * wide, wind)], TOP

@@ -6,6 +6,7 @@ import numpy as np
 import pytest
 
 from model.dynamics.excitation import input_spectra
+from model.dynamics.force import ConstantMatrices
 from model.environment.sea import SeaState
 from model.environment.wind import WindState
 from model.loads.channels import channel_response, linear_outputs, response_spectra
@@ -181,11 +182,13 @@ def test_wind_acts_on_the_section_directly(oc4):
     With every motion stiff, dFx/du = wind force, and the moment is taken about the base.
     """
     point = oc4.at(11.0)
-    stiff = replace(point.mean, stiffness=point.mean.stiffness + 1e16 * np.eye(7))
+    spring = ConstantMatrices(
+        "spring", point.system.dofs, stiffness=1e16 * np.eye(7), point=point.mean.offset
+    )
     omega = np.array([1e-4, 2e-4])
     wind = WindState(mean_speed=11.0, hub_height=90.0, turbulence_class="B")
     spectra = input_spectra(omega, SeaState(kind="still"), wind, rotor=point.rotor)
-    response = solve(point.system, stiff, spectra, drag="none")
+    response = solve(replace(point.system, user_forces=(spring,)), point.mean, spectra, drag="none")
     channels = channel_response(
         linear_outputs(point.system, point.mean, oc4.deck.elastodyn.structure), response
     )

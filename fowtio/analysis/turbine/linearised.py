@@ -21,6 +21,7 @@ from fowtio.formats.openfast.linearisation import read_linearisation
 from fowtio.study.case import LinearisationEntry
 from model.aero.performance import RotorDerivatives, rotor_frame
 from model.conventions import PLATFORM_DOFS
+from model.dynamics.force import ConstantMatrices, widen
 from model.linearisation.blade_inputs import sensitivity, wind_from_blade_inputs
 from model.linearisation.rotor import linearised_rotor_point
 from model.linearisation.state_space import Linearisation
@@ -33,12 +34,7 @@ from model.linearisation.turbine import (
     turbine_of_linearisation,
     with_mass,
 )
-from model.structure.contributions import (
-    Contribution,
-    platform_contribution,
-    turbine_contribution,
-    widen,
-)
+from model.structure.contributions import platform_contribution, turbine_contribution
 from model.structure.flexible import finite_step_stiffness, mass_and_weight
 from model.structure.tower import TOWER_MODES, top_position
 from model.structure.turbine import (
@@ -153,7 +149,7 @@ def linearised_rotor(entry: LinearisationEntry, deck: Deck) -> RotorDerivatives:
 
 def _checked_records(
     entry: LinearisationEntry, deck: Deck
-) -> tuple[list[Linearisation], Deck, tuple[Contribution, ...], list[str | Alert]]:
+) -> tuple[list[Linearisation], Deck, tuple[ConstantMatrices, ...], list[str | Alert]]:
     """Records in the model's axes, the deck that made them, its parts beside the turbine, and
     notes.
     """
@@ -170,7 +166,7 @@ def _in_second_order(
     entry: LinearisationEntry,
     records: list[Linearisation],
     lin_deck: Deck,
-    parts: Sequence[Contribution],
+    parts: Sequence[ConstantMatrices],
 ) -> tuple[SecondOrder, bool]:
     """Second-order form of records, and whether its mass comes from the deck."""
     from_deck = _takes_mass_from_deck(entry, records[0], lin_deck)
@@ -186,7 +182,7 @@ def _turbine_alone(
     entry: LinearisationEntry,
     records: list[Linearisation],
     lin_deck: Deck,
-    parts: Sequence[Contribution],
+    parts: Sequence[ConstantMatrices],
     by_blades: bool,
 ) -> tuple[TurbineMatrices, list[str]]:
     """Turbine of records less the other parts of their deck, and notes."""
@@ -443,7 +439,7 @@ def _takes_mass_from_deck(entry: LinearisationEntry, record: Linearisation, lin_
 
 
 def _with_deck_mass(
-    records: Sequence[Linearisation], lin_deck: Deck, subtracted_parts: Sequence[Contribution]
+    records: Sequence[Linearisation], lin_deck: Deck, subtracted_parts: Sequence[ConstantMatrices]
 ) -> list[Linearisation]:
     """Records with generalised forces of the deck's structure, free of ElastoDyn's finite steps."""
     alone = flexible_structure(lin_deck.elastodyn, _pitch(records[0], lin_deck))

@@ -7,9 +7,9 @@ from dataclasses import dataclass
 from fowtio.alerts import Alert
 from model.aero.performance import RotorPerformance, performance_in_turbulence
 from model.describe import brief_repr
+from model.dynamics.force import ConstantMatrices
 from model.rotor.response import RotorResponse
 from model.rotor.simulation import ControlledRotor
-from model.structure.contributions import Contribution
 from model.structure.turbine import TurbineMatrices
 
 
@@ -58,7 +58,7 @@ class TurbinePoint:
 
     matrices: TurbineMatrices
     notes: tuple[str | Alert, ...] = ()
-    subtracted_parts: tuple[Contribution, ...] = ()
+    subtracted_parts: tuple[ConstantMatrices, ...] = ()
     controlled: ControlledPoint | None = None
 
     __repr__ = brief_repr

@@ -10,12 +10,12 @@ from fowtio.deck.deck import Deck
 from fowtio.deck.hydro import deck_hydro
 from fowtio.deck.hydrodyn import HydroDyn
 from fowtio.deck.morison_elements import drag_members
+from model.conventions import PLATFORM_DOFS
 from model.drag.elements import element_motion, linear_drag, resisted_directions
+from model.dynamics.force import ConstantMatrices
 from model.structure.contributions import (
-    Contribution,
     added_mass_contribution,
     additional_contribution,
-    contribution,
     hydrostatic_contribution,
     mooring_contribution,
     platform_contribution,
@@ -23,7 +23,7 @@ from model.structure.contributions import (
 from model.structure.flexible import ROTATION_STEP
 
 
-def subtracted_parts(lin_deck: Deck, offset: Sequence[float]) -> tuple[Contribution, ...]:
+def subtracted_parts(lin_deck: Deck, offset: Sequence[float]) -> tuple[ConstantMatrices, ...]:
     """Parts of a linearised deck beside its turbine.
 
     Parameters
@@ -62,7 +62,7 @@ def has_ballast(lin_deck: Deck) -> bool:
     return lin_deck.hydrodyn is not None and bool(lin_deck.hydrodyn.fillings)
 
 
-def _drag_of_finite_steps(lin_deck: Deck, hydrodyn: HydroDyn) -> Contribution:
+def _drag_of_finite_steps(lin_deck: Deck, hydrodyn: HydroDyn) -> ConstantMatrices:
     """Damping that HydroDyn's finite velocity steps make of quadratic drag in still water."""
     members = drag_members(hydrodyn.members, lin_deck.density)
     step = np.radians(0.02) * max(lin_deck.depth, 1.0) if np.isfinite(lin_deck.depth) else 0.0
@@ -70,10 +70,15 @@ def _drag_of_finite_steps(lin_deck: Deck, hydrodyn: HydroDyn) -> Contribution:
     if len(members):
         motion = element_motion(members, resisted_directions(members))
         damping = damping + linear_drag(members, motion, step * np.eye(2))[0]
-    return contribution("drag at HydroDyn's velocity step", hydrodyn.path.name, damping=damping)
+    return ConstantMatrices(
+        "drag at HydroDyn's velocity step",
+        PLATFORM_DOFS,
+        source=hydrodyn.path.name,
+        damping=damping,
+    )
 
 
-def _early_ballast(lin_deck: Deck, hydrodyn: HydroDyn) -> Contribution:
+def _early_ballast(lin_deck: Deck, hydrodyn: HydroDyn) -> ConstantMatrices:
     """What HydroDyn before OpenFAST 4.1 adds to the mass of filled members.
 
     The inertia of each element about its own centre has the opposite sign there (corrected in
@@ -94,4 +99,6 @@ def _early_ballast(lin_deck: Deck, hydrodyn: HydroDyn) -> Contribution:
             inertia += mass * diameter**2 / 16 * (np.eye(3) + np.outer(axis, axis))
     out = np.zeros((6, 6))
     out[3:, 3:] = -2 * inertia
-    return contribution("ballast's own inertia (as added mass)", hydrodyn.path.name, mass=out)
+    return ConstantMatrices(
+        "ballast's own inertia (as added mass)", PLATFORM_DOFS, source=hydrodyn.path.name, mass=out
+    )

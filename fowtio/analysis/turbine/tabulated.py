@@ -15,9 +15,10 @@ from fowtio.study.load_cases import SAME_SPEED, Operation
 from model.aero.aerodynamics import Aerodynamics
 from model.conventions import PLATFORM_DOFS
 from model.describe import brief_repr
+from model.dynamics.force import widen
 from model.dynamics.settings import Settings
 from model.linearisation.table import interpolated_turbine
-from model.structure.contributions import turbine_contribution, widen
+from model.structure.contributions import turbine_contribution
 from model.structure.tower import TOWER_MODES
 from model.structure.turbine import TurbineMatrices, TurbineStructure, condense, structural_matrices
 from model.values import differences
