@@ -9,7 +9,7 @@ import numpy as np
 from model.dynamics.dofs import Dofs, reindex
 from model.dynamics.force import Force, LinearTerms
 
-MAX_STEPS = 100
+MAX_STEPS = 50
 ENERGY_RTOL = 1e-19  # work of the residual over that of the largest forces; steps are below 1 µm
 
 
