@@ -73,7 +73,8 @@ def _incoherent_moments(outputs: LinearOutputs, response: Response) -> np.ndarra
     omega, spectra = response.excitation.omega, response.incoherent
     moored = np.flatnonzero(outputs.line_end >= 0)
     if response.lines is not None and len(moored):
-        out = _incoherent_moments(outputs, replace(response, lines=None))
+        linear = replace(outputs, line_end=np.full_like(outputs.line_end, -1))
+        out = _incoherent_moments(linear, response)
         rows = channel_rows(outputs.select([outputs.names[k] for k in moored]), response)
         out[..., moored] = (
             _orders(omega) @ np.einsum("...ci,...ci->...c", rows @ spectra, rows.conj()).real

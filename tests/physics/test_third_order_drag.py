@@ -12,6 +12,7 @@ from model.drag.forces import MorisonDrag
 from model.drag.third_order import C3, PlatformRates, group_elements, third_order_terms
 from model.dynamics.dofs import RigidMotion
 from model.dynamics.excitation import input_spectra
+from model.dynamics.settings import Settings
 from model.environment.sea import SeaState
 from model.frequencies import frequency_grid, integration_weights
 from model.system.assemble import equilibrium
@@ -188,7 +189,7 @@ def test_a_quadratic_damping_matrix_is_drag_like_any_other(simple_body, plate):
     """AddBQuad against a plate in water at rest; and with half of the damping in each."""
     one = oscillator(simple_body, plate, 60.0, 5.0, 100.0)
     drive = noise(one)
-    settled = {"drag": "third_order", "tolerance": 1e-7, "limit": 200}
+    settled = {"drag": "third_order", "settings": Settings(tolerance=1e-7, max_iterations=200)}
     expected = solve(one, equilibrium(one), drive, **settled)
     half = replace(one.drag, factor=[30.0])
     for drag, factor in ((no_drag(), 60.0), (half, 30.0)):
