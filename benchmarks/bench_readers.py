@@ -18,7 +18,7 @@ from pathlib import Path
 import numpy as np
 
 from fowtio.errors import FowtioError
-from fowtio.files import recognise
+from fowtio.files.registry import recognise
 
 ROOT = Path(__file__).parents[1]
 OC4 = ROOT / "validation" / "oc4_deepcwind"

@@ -4,7 +4,6 @@ from fowtio.analysis.build import build as build
 from fowtio.analysis.model import Model as Model
 from fowtio.analysis.results import LoadCaseResult as LoadCaseResult
 from fowtio.checks import all_alerts as all_alerts
-from fowtio.conversion import convert as convert
 from fowtio.deck.deck import read_deck as read_deck
 from fowtio.errors import CaseError as CaseError
 from fowtio.errors import CheckError as CheckError
@@ -12,7 +11,8 @@ from fowtio.errors import FormatError as FormatError
 from fowtio.errors import FowtioError as FowtioError
 from fowtio.errors import ModelError as ModelError
 from fowtio.errors import OutputError as OutputError
-from fowtio.files import read as read
+from fowtio.files.convert import convert as convert
+from fowtio.files.registry import read as read
 from fowtio.floater.from_hull import new_study as new_study
 from fowtio.floater.references import start_study as start_study
 from fowtio.fmu.check import check_fmu as check_fmu

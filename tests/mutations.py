@@ -24,7 +24,7 @@ import numpy as np
 from fowtio.cli import main
 from fowtio.deck.deck import read_deck
 from fowtio.errors import FowtioError
-from fowtio.files import inspect
+from fowtio.files.registry import inspect
 from fowtio.lifetime.cost.study import cost_study
 from fowtio.study.case import load
 from fowtio.study.hull import read_hull

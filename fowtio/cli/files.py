@@ -150,7 +150,7 @@ def convert(
 
     Hydrodynamic coefficients, moorings, time series, metocean records, results of fowtio.
     """
-    from fowtio.conversion import convert as change
+    from fowtio.files.convert import convert as change
 
     if (mass is None) != (centre is None):
         raise typer.BadParameter("--mass and --centre belong together")

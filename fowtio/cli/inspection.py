@@ -6,7 +6,7 @@ from collections.abc import Callable
 from pathlib import Path
 
 from fowtio.alerts import counted
-from fowtio.files import inspect
+from fowtio.files.registry import inspect
 from fowtio.formats.format import Inspection
 from fowtio.formats.text import read_lines
 from fowtio.report.document import Bullets, Document, Rows

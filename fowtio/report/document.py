@@ -14,10 +14,10 @@ from fowtio.alerts import Alert, Verdict
 from fowtio.errors import FowtioError
 from fowtio.report.table import Table
 from fowtio.report.workbook import Numbers
-from fowtio.study.case import Commission
 
 if TYPE_CHECKING:
     from fowtio.report.style import Drawing
+    from fowtio.study.case import Commission
 
 EXPLORER = "explorer.html"
 """Attachment to which a report has a link."""

@@ -10,8 +10,8 @@ from every_format import every_format
 
 import fowtio
 from fowtio.errors import FormatError
-from fowtio.files import FORMATS, read, recognise
-from fowtio.files import inspect as inspect_file
+from fowtio.files.registry import FORMATS, read, recognise
+from fowtio.files.registry import inspect as inspect_file
 from fowtio.formats.format import Format
 
 ROOT = Path(fowtio.__file__).parent
@@ -26,7 +26,9 @@ def sample_files(tmp_path_factory):
 def constants() -> dict[str, Format]:
     """Return every format by the name of its constant."""
     return {
-        name: v for name, v in vars(fowtio.files).items() if isinstance(v, Format) and v in FORMATS
+        name: v
+        for name, v in vars(fowtio.files.registry).items()
+        if isinstance(v, Format) and v in FORMATS
     }
 
 

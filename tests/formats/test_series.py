@@ -10,7 +10,7 @@ import pytest
 from hydro_samples import flips, put, truncations, variants
 
 from fowtio.errors import FormatError, FowtioError, ModelError
-from fowtio.files import read, recognise
+from fowtio.files.registry import read, recognise
 from fowtio.formats.metocean.record import read_metocean, write_metocean
 from fowtio.formats.openfast.output import (
     TimeSeries,

@@ -11,7 +11,7 @@ import numpy as np
 
 from fowtio.analysis.rainflow import counted_equivalent
 from fowtio.errors import FormatError, ModelError
-from fowtio.files import recognise
+from fowtio.files.registry import recognise
 from fowtio.formats.openfast.output import OPENFAST_OUT, TimeSeries
 from fowtio.formats.raft import RAFT_SPECTRA, ResponseSpectra
 from fowtio.formats.results import RESULTS

@@ -11,7 +11,7 @@ import numpy as np
 
 from fowtio.atomic import atomic_file, atomic_folder, safe_name
 from fowtio.errors import FormatError
-from fowtio.files import recognise
+from fowtio.files.registry import recognise
 from fowtio.formats.hydro.capytaine import write_capytaine
 from fowtio.formats.hydro.read import hydro_options, is_hydro, read_hydro
 from fowtio.formats.hydro.wamit import wamit_stem, write_wamit
