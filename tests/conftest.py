@@ -19,6 +19,7 @@ from hypothesis import HealthCheck, settings
 import fowtio
 from fowtio.analysis.analyse import solve_cases
 from fowtio.analysis.assembly import build
+from fowtio.results.study_results import LabelledResult
 from model.conventions import PLATFORM_DOFS
 from model.drag.elements import DragMembers, no_drag
 from model.dynamics.force import ConstantMatrices
@@ -48,7 +49,7 @@ def oc4():
 @pytest.fixture(scope="session")
 def oc4_loads(oc4):
     """Loads and statistics of the states of the embedded study, by name."""
-    return {item.state.name: item for item in solve_cases(oc4).loads}
+    return {item.case.name: LabelledResult.of(item) for item in solve_cases(oc4)}
 
 
 @pytest.fixture(scope="session")

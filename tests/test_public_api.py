@@ -23,11 +23,12 @@ def calls(oc4_folder, oc4, tmp_path_factory):
     folder, nothing = tmp_path_factory.mktemp("calls"), Path("nothing")
     lin, outb = sorted(oc4_folder.rglob("*.lin"))[0], sorted(oc4_folder.rglob("*.outb"))[0]
     site = fowtio.load_site("tuscany")
-    small = replace(oc4, omega=oc4.omega[::40])
-    responses = fowtio.solve(small, small.states[:1])
+    small = oc4.model.with_value("options.drag_model", "relative")
+    responses = fowtio.solve(small, oc4.cases[:1])
     return {
         "all_alerts": ((small, fowtio.channel_loads(responses)), {}, None),
-        "build": ((oc4.case,), {"speeds": [0.0]}, None),
+        "analyse": ((small, []), {}, fowtio.FowtioError),
+        "build": ((fowtio.load(oc4.case.deck),), {}, None),
         "channel_loads": ((responses,), {}, None),
         "check_fmu": ((nothing,), {}, AttributeError),
         "compare": (([nothing],), {}, fowtio.FowtioError),
@@ -52,7 +53,7 @@ def calls(oc4_folder, oc4, tmp_path_factory):
         "read_timeseries": ((outb,), {}, None),
         "run_study": ((nothing,), {}, fowtio.FowtioError),
         "simulate_fmu": ((nothing,), {}, fowtio.FowtioError),
-        "solve": ((small, small.states[:1]), {}, None),
+        "solve": ((small, oc4.cases[:1]), {}, None),
         "start_study": ((folder / "start", "nothing"), {}, fowtio.FowtioError),
         "validate": ((oc4, oc4.case.references[0]), {"series": []}, ValueError),
         "write_explorer": (((), folder / "x.html"), {}, ValueError),

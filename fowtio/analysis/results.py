@@ -16,7 +16,12 @@ from fowtio.study.load_cases import LoadCase
 from model.describe import brief_repr
 from model.dynamics.settings import Settings
 from model.hydro.qtf import QTF
-from model.loads.channels import ChannelResponse, channel_response, response_spectra
+from model.loads.channels import (
+    ChannelResponse,
+    channel_response,
+    response_spectra,
+    spectra_by_cause,
+)
 from model.loads.statistics import Statistics, stack
 from model.rotor.closed_loop import RotorStatistics
 from model.system.response import Response
@@ -70,6 +75,11 @@ class LoadCaseResult:
     def spectra(self) -> np.ndarray:
         """One-sided PSDs (n, c) of the channels [unit²/(rad/s)]."""
         return response_spectra(self.channels, self.response)
+
+    @property
+    def spectra_by_cause(self) -> tuple[np.ndarray, np.ndarray]:
+        """The parts (n, c) of `spectra` due to waves, and due to wind and blade rotation."""
+        return spectra_by_cause(self.channels, self.response)
 
     @cached_property
     def statistics(self) -> Statistics:

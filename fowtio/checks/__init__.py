@@ -109,7 +109,7 @@ def _merged(alerts: Iterable[Alert]) -> list[Alert]:
 def _notes(model: Model, points: Sequence[OperatingPoint]) -> list[Alert]:
     """Return the assumptions that were made, and what the deck has that is not modelled."""
     texts = [*(model.source.notes if model.source else ()), *(n for p in points for n in p.notes)]
-    texts += [f"second-order wave forces of {source}" for source in _second_order_sources(model)]
+    texts += [f"second-order wave forces of {source}" for source in second_order_sources(model)]
     notes = _folded(
         [n if isinstance(n, Alert) else _note("assumption", n) for n in dict.fromkeys(texts)]
     )
@@ -120,7 +120,8 @@ def _notes(model: Model, points: Sequence[OperatingPoint]) -> list[Alert]:
     return notes
 
 
-def _second_order_sources(model: Model) -> Iterator[str]:
+def second_order_sources(model: Model) -> Iterator[str]:
+    """Yield a description of each source of second-order wave forces."""
     if model.drift_members is not None:
         mean = model.drift and f"the mean forces of {model.drift.source}"
         yield f"the members of the hull, with {mean or 'waves scattered by columns'}"

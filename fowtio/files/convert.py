@@ -228,10 +228,11 @@ def _convert_results(source: Path, target: Path, to: str, options: dict[str, Any
     data = without_complex(RESULTS.read(source))
     with atomic_folder(target) as folder:
         for name in data.data_vars:
-            table = data[[name]].reset_coords(drop=True)
-            table = table if data[name].ndim else table.expand_dims("value")
+            values = data[name] if data[name].ndim else data[name].expand_dims("value")
+            frame = values.to_dataframe()  # `frequency` is a column if the grids differ
+            table = frame.index.to_frame().assign(**frame)[[*values.dims, name]]
             with atomic_file(folder / f"{safe_name(str(name))}.csv") as temporary:
-                table.to_dataframe().reset_index().to_csv(temporary, index=False)
+                table.to_csv(temporary, index=False)
         names = sorted(p.name for p in folder.iterdir())
     return [target / name for name in names], []
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 from pathlib import Path
 
 import h5py
+import numpy as np
 import xarray as xr
 
 from fowtio.errors import FormatError
@@ -83,7 +84,7 @@ def _describe(data: xr.Dataset) -> list[tuple[str, str]]:
             "channels",
             f"{data.sizes['channel']}: {', '.join(map(str, data['channel'].values[:12]))}",
         ),
-        ("frequencies", f"{data.sizes['frequency']}, {span(data['frequency'].values, 'Hz')}"),
+        ("frequencies", f"{data.sizes['frequency']}, {span(np.unique(data['frequency']), 'Hz')}"),
         (
             "variables",
             f"{len(data.data_vars)}: {', '.join(map(str, list(data.data_vars)[:12]))}, ...",

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import datetime
+import json
 from collections.abc import Sequence
 from typing import Any
 
@@ -11,17 +12,21 @@ import numpy as np
 from fowtio import __version__
 from fowtio.alerts import Alert
 from fowtio.analysis.assembly import Assembly
+from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.report.netcdf import Variable
 from fowtio.report.quantities import channel_label, display_unit
-from fowtio.results.inputs import repeat_command
-from fowtio.results.tables import split_spectra
+from fowtio.report.serialise import plain
+from fowtio.results.inputs import origin, repeat_command
 from model.conventions import DOF_UNITS, PLATFORM_DOFS
 from model.frequencies import integration_weights
 from model.hydro.coefficients import infinite_added_mass, tabulated
+from model.loads.channels import ChannelResponse
 from model.loads.line_tension import tension_along
+from model.loads.statistics import ESTIMATES, Statistics, stack
 from model.mooring.system import force_offset_curve, line_profiles, mooring_state
 from model.system.assemble import all_parts, to_platform
+from model.system.response import Response
 
 CONVENTIONS = (
     "SI units, radians, rad/s. Complex amplitudes X in Re{X e^(+i omega t)}; phase 0 is a crest "
@@ -38,18 +43,9 @@ _SPECTRUM = f"({_CHANNEL})2/(rad/s)"
 
 
 def attributes(
-    model: Assembly, loads: Sequence[LoadCaseResult], alerts: Sequence[Alert] = ()
+    assembly: Assembly, loads: Sequence[LoadCaseResult], alerts: Sequence[Alert] = ()
 ) -> dict[str, Any]:
     """Return the global attributes of the results of a study.
-
-    Parameters
-    ----------
-    model : Assembly
-        Model of the study.
-    loads : sequence of LoadCaseResult
-        Results of its states.
-    alerts : sequence of Alert
-        Of the model and its results.
 
     Returns
     -------
@@ -58,15 +54,12 @@ def attributes(
     """
     now = datetime.datetime.now(datetime.UTC).isoformat(timespec="seconds")
     return {
-        "title": model.case.title,
-        "study": model.case.path.name,
-        "deck": model.deck.path.name,
-        "deck_title": model.deck.title,
-        "history": f"{now} {repeat_command(model)}",
+        **origin(assembly.model),
+        "history": f"{now} {repeat_command(assembly.model)}",
         "notes": "\n".join(f"{a.severity}: {a}" for a in alerts),
-        "gravity": model.deck.gravity,
-        "water_density": model.deck.density,
-        "water_depth": model.deck.depth,
+        "gravity": assembly.model.gravity,
+        "water_density": assembly.model.density,
+        "water_depth": assembly.model.depth,
         **state_attributes(loads),
     }
 
@@ -77,19 +70,13 @@ def state_attributes(loads: Sequence[LoadCaseResult]) -> dict[str, Any]:
         "source": f"fowtio {__version__}",
         "conventions": CONVENTIONS,
         "coordinates": "omega dof_unit channel_unit channel_people_unit channel_label",
+        "settings": json.dumps(plain(loads[0].settings)),
         "statistics_duration": float(loads[0].statistics.duration),
     }
 
 
-def variables(model: Assembly, loads: Sequence[LoadCaseResult]) -> dict[str, Variable]:
+def variables(assembly: Assembly, loads: Sequence[LoadCaseResult]) -> dict[str, Variable]:
     """Return the results of a study as labelled arrays.
-
-    Parameters
-    ----------
-    model : Assembly
-        Model of the study.
-    loads : sequence of LoadCaseResult
-        Results of its states.
 
     Returns
     -------
@@ -98,39 +85,53 @@ def variables(model: Assembly, loads: Sequence[LoadCaseResult]) -> dict[str, Var
         has fewer than others), dof, mode, channel, gradient, line, motion (the six of the
         platform), contribution, and those of the hydrodynamic coefficients.
     """
+    points = [point.operation for point in assembly.points]
+    own = [points.index(item.point.operation) for item in loads]
     return {
-        **state_variables(loads),
-        **_points(model),
-        **_contributions(model),
-        **_hydro(model),
-        **_moorings(model),
-        **_moving_lines(model, loads),
+        **state_variables(loads, assembly.points),
+        "state_operating_point": Variable("state", own, "index along operating_point"),
+        **_points(assembly),
+        **_contributions(assembly),
+        **_hydro(assembly),
+        **_moorings(assembly),
+        **_moving_lines(assembly, loads),
     }
 
 
-def state_variables(loads: Sequence[LoadCaseResult]) -> dict[str, Variable]:
-    """Return transfer functions, spectra and statistics of states as labelled arrays.
+def state_variables(
+    loads: Sequence[LoadCaseResult], points: Sequence[OperatingPoint] = ()
+) -> dict[str, Variable]:
+    """Return transfer functions, spectra and statistics of load cases as labelled arrays.
 
-    Parameters
-    ----------
-    loads : sequence of LoadCaseResult
-        Results of states of one model.
-
-    Returns
-    -------
-    dict of str to Variable
-        The variables of `variables` that need no model.
+    Where the frequency grids differ, the coordinates `frequency` and `omega` have a row for each
+    load case. A channel or degree of freedom that a load case lacks is NaN. The degrees of freedom
+    are those of the `points`, by default those of the load cases.
     """
-    return {**_coordinates(loads), **_states(loads), **_responses(loads), **_statistics(loads)}
-
-
-def _coordinates(loads: Sequence[LoadCaseResult]) -> dict[str, Variable]:
-    dofs, channels = loads[0].point.system.dofs, loads[0].channels
-    omega = loads[0].response.excitation.omega
+    if not loads:
+        raise ValueError("no load case has a result; the alerts give the reasons")
+    dofs = _dofs(points or [item.point for item in loads])
+    found = stack([item.statistics for item in loads])
     return {
-        "state": Variable("state", [item.state.name for item in loads]),
-        "frequency": Variable("frequency", omega / (2 * np.pi), "frequency", "Hz"),
-        "omega": Variable("frequency", omega, "angular frequency", "rad/s"),
+        **_coordinates(loads, dofs, found),
+        **_states(loads),
+        **_transfers("dof", dofs, [(item.response, item.response.dofs) for item in loads]),
+        **_transfers("channel", found.names, [(i.channels, i.channels.names) for i in loads]),
+        **_spectra(loads, found.names),
+        **_statistics(found),
+    }
+
+
+def _coordinates(
+    loads: Sequence[LoadCaseResult], dofs: Sequence[str], channels: Statistics
+) -> dict[str, Variable]:
+    grids = _padded([item.omega for item in loads])
+    dims, omega = (
+        ("frequency", grids[0]) if np.all(grids == grids[0]) else ("state frequency", grids)
+    )
+    return {
+        "state": Variable("state", [item.case.name for item in loads]),
+        "frequency": Variable(dims, omega / (2 * np.pi), "frequency", "Hz"),
+        "omega": Variable(dims, omega, "angular frequency", "rad/s"),
         "dof": Variable("dof", dofs),
         "dof_column": Variable("dof_column", dofs),
         "dof_unit": Variable("dof", [DOF_UNITS.get(d, "m") for d in dofs]),
@@ -145,7 +146,7 @@ def _coordinates(loads: Sequence[LoadCaseResult]) -> dict[str, Variable]:
 
 
 def _states(loads: Sequence[LoadCaseResult]) -> dict[str, Variable]:
-    states, responses = [item.state for item in loads], [item.response for item in loads]
+    states, responses = [item.case for item in loads], [item.response for item in loads]
     drives = [r.excitation for r in responses]
 
     def sea(name: str, text: str, unit: str = "") -> Variable:
@@ -155,9 +156,9 @@ def _states(loads: Sequence[LoadCaseResult]) -> dict[str, Variable]:
     turbulence = [str(s.turbulence or "none") for s in states]
     headings = _padded([d.heading for d in drives])
     waves = _padded([d.wave_spectrum for d in drives])
-    wind = [d.wind_spectrum for d in drives]
-    gradients = [d.gradient_spectrum for d in drives]
-    lateral = [d.lateral_spectrum for d in drives]
+    wind = _padded([d.wind_spectrum for d in drives])
+    gradients = _padded([d.gradient_spectrum for d in drives])
+    lateral = _padded([d.lateral_spectrum for d in drives])
     drag = [r.drag_damping for r in responses]
     return {
         "state_wind_speed": Variable("state", [s.wind_speed for s in states], "mean wind", "m/s"),
@@ -191,101 +192,92 @@ def _states(loads: Sequence[LoadCaseResult]) -> dict[str, Variable]:
     }
 
 
-def _responses(loads: Sequence[LoadCaseResult]) -> dict[str, Variable]:
-    out = {}
-    for name, results in (
-        ("dof", [item.response for item in loads]),
-        ("channel", [item.channels for item in loads]),
-    ):
-        text = f"transfer function of each {name} to"
-        out[f"{name}_to_wave"] = Variable(
-            f"state heading frequency {name}",
-            _padded([r.to_wave for r in results]),
-            f"{text} a wave of unit amplitude",
-            f"unit of the {name} per m",
-        )
-        out[f"{name}_to_wind"] = Variable(
-            f"state frequency {name}",
-            [r.to_wind for r in results],
-            f"{text} the wind speed",
-            f"unit of the {name} per (m/s)",
-        )
-        out[f"{name}_to_lateral"] = Variable(
-            f"state frequency {name}",
-            [r.to_lateral for r in results],
-            f"{text} the lateral wind speed",
-            f"unit of the {name} per (m/s)",
-        )
-        out[f"{name}_to_gradients"] = Variable(
-            f"state gradient frequency {name}",
-            [r.to_gradients for r in results],
-            f"{text} a gradient of the wind",
-            f"unit of the {name} per (m/s/m)",
-        )
-    spectra = np.array([split_spectra(item) for item in loads])
-    part = "part of the response spectrum that {} cause"
-    for name, values, text in (
-        ("spectrum", [item.spectra for item in loads], "response spectrum"),
-        ("spectrum_waves", spectra[:, 0], part.format("waves")),
-        ("spectrum_wind", spectra[:, 1], part.format("wind and rotation")),
-    ):
-        out[name] = Variable("state frequency channel", values, text, _SPECTRUM)
-    return out
-
-
-def _statistics(loads: Sequence[LoadCaseResult]) -> dict[str, Variable]:
+def _transfers(
+    kind: str,
+    names: Sequence[str],
+    responses: Sequence[tuple[Response | ChannelResponse, Sequence[str]]],
+) -> dict[str, Variable]:
+    """Return the transfer functions of degrees of freedom or channels, given with their names."""
     return {
-        name: Variable(
-            "state channel",
-            [getattr(i if name == "peak_period" else i.statistics, name) for i in loads],
-            text,
-            unit,
+        f"{kind}_{key}": Variable(
+            f"state {dimension} frequency {kind}",
+            _padded([_aligned(getattr(response, key), own, names) for response, own in responses]),
+            f"transfer function of each {kind} to {cause}",
+            f"unit of the {kind} per {unit}",
         )
+        for key, dimension, cause, unit in (
+            ("to_wave", "heading", "a wave of unit amplitude", "m"),
+            ("to_wind", "", "the wind speed", "(m/s)"),
+            ("to_lateral", "", "the lateral wind speed", "(m/s)"),
+            ("to_gradients", "gradient", "a gradient of the wind", "(m/s/m)"),
+        )
+    }
+
+
+def _spectra(loads: Sequence[LoadCaseResult], names: Sequence[str]) -> dict[str, Variable]:
+    spectra = [
+        _aligned(np.stack([i.spectra, *i.spectra_by_cause]), i.channels.names, names) for i in loads
+    ]
+    total, waves, wind = _padded(spectra).swapaxes(0, 1)
+    peaks = [_aligned(item.peak_period, item.channels.names, names) for item in loads]
+    dims, part = "state frequency channel", "part of the response spectrum that {} cause"
+    return {
+        "spectrum": Variable(dims, total, "response spectrum", _SPECTRUM),
+        "spectrum_waves": Variable(dims, waves, part.format("waves"), _SPECTRUM),
+        "spectrum_wind": Variable(dims, wind, part.format("wind and rotation"), _SPECTRUM),
+        "peak_period": Variable("state channel", peaks, "period of the spectral peak", "s"),
+    }
+
+
+def _statistics(found: Statistics) -> dict[str, Variable]:
+    deviation = "expected maximum deviation {} the mean in statistics_duration"
+    out = {
+        name: Variable("state channel", np.full(found.mean.shape, getattr(found, name)), text, unit)
         for name, text, unit in (
             ("mean", "mean", _CHANNEL),
             ("std", "standard deviation", _CHANNEL),
-            (
-                "extreme",
-                "expected largest deviation above the mean in statistics_duration",
-                _CHANNEL,
-            ),
-            (
-                "extreme_below",
-                "expected largest deviation below the mean in statistics_duration",
-                _CHANNEL,
-            ),
+            ("maximum", "expected maximum in statistics_duration", _CHANNEL),
+            ("minimum", "expected minimum in statistics_duration", _CHANNEL),
+            ("extreme", deviation.format("above"), _CHANNEL),
+            ("extreme_below", deviation.format("below"), _CHANNEL),
             ("skewness", "skewness", "1"),
             ("kurtosis", "excess kurtosis", "1"),
             ("zero_crossing_period", "mean zero-upcrossing period", "s"),
             ("equivalent", "damage-equivalent range at 1 Hz", _CHANNEL),
             ("exponent", "Wohler exponent of the damage-equivalent range", "1"),
-            ("peak_period", "period of the spectrum's largest value", "s"),
         )
     }
+    for k, name in enumerate(ESTIMATES):
+        text, errors = f"standard error of the {out[name].long_name}", found.standard_error[..., k]
+        out[f"{name}_standard_error"] = Variable("state channel", errors, text, _CHANNEL)
+    return out
 
 
-def _points(model: Assembly) -> dict[str, Variable]:
-    points, names = model.points, _modes(model)
+def _points(assembly: Assembly) -> dict[str, Variable]:
+    points, names, dofs = assembly.points, _modes(assembly), _dofs(assembly.points)
     square, by_mode = "operating_point dof dof_column", "operating_point mode"
-    shape = np.full((len(points), len(points[0].system.dofs), len(names)), np.nan, dtype=complex)
+    shape = np.full((len(points), len(dofs), len(names)), np.nan, dtype=complex)
     frequency, infinite, damping = np.full((3, len(points), len(names)), np.nan)
     for i, point in enumerate(points):
         at = [names.index(n) for n in point.modes.names]
         frequency[i, at], infinite[i, at] = point.modes.frequency, point.modes.frequency_infinite
-        damping[i, at], shape[i][:, at] = point.modes.damping_ratio, point.modes.shape
-    offset = [p.mean.offset for p in points]
+        damping[i, at] = point.modes.damping_ratio
+        shape[i][:, at] = _aligned(point.modes.shape.T, point.system.dofs, dofs).T
+    offset = [_on_dofs(p.mean.offset, p.system.dofs, dofs) for p in points]
     speed = [p.turbine.rotor_speed for p in points]
     undamped = "undamped natural frequency"
     at_infinity = f"{undamped} with the added mass at infinite frequency"
-    mass = [p.system.mass for p in points]
-    losses = [p.system.damping for p in points]
-    stiffness = [p.mean.stiffness for p in points]
+    mass = [_on_dofs(p.system.mass, p.system.dofs, dofs) for p in points]
+    losses = [_on_dofs(p.system.damping, p.system.dofs, dofs) for p in points]
+    stiffness = [_on_dofs(p.mean.stiffness, p.system.dofs, dofs) for p in points]
     speeds = [p.wind_speed for p in points]
     return {
         "operating_point": Variable("operating_point", speeds, "mean wind", "m/s"),
         "mode": Variable("mode", names),
-        "mean_offset": Variable("operating_point dof", offset, "mean offset", _DOF),
-        "rotor_speed": Variable("operating_point", speed, "rotor speed", "rad/s"),
+        "mean_offset": Variable("operating_point dof", offset, "equilibrium without waves", _DOF),
+        "rotor_speed": Variable(
+            "operating_point", speed, "rotor speed of the linearisation", "rad/s"
+        ),
         "mass": Variable(square, mass, "mass without added mass", _MATRIX),
         "damping": Variable(square, losses, "damping without radiation and drag", _MATRIX),
         "stiffness": Variable(square, stiffness, "total stiffness about the mean offset", _MATRIX),
@@ -296,12 +288,12 @@ def _points(model: Assembly) -> dict[str, Variable]:
     }
 
 
-def _contributions(model: Assembly) -> dict[str, Variable]:
+def _contributions(assembly: Assembly) -> dict[str, Variable]:
     """Return the parts of the equation of motion, zero where an operating point lacks one."""
-    parts = [{p.name: p for p in all_parts(point.system, point.mean)} for point in model.points]
+    parts = [{p.name: p for p in all_parts(point.system, point.mean)} for point in assembly.points]
     names = list(dict.fromkeys(n for of_point in parts for n in of_point))
     sources = [[p[n].source if n in p else "" for n in names] for p in parts]
-    line = "operating_point contribution dof"
+    line, dofs = "operating_point contribution dof", _dofs(assembly.points)
     out = {
         "contribution": Variable("contribution", names),
         "contribution_source": Variable("operating_point contribution", sources),
@@ -313,14 +305,15 @@ def _contributions(model: Assembly) -> dict[str, Variable]:
         ("force", line, "force of each part at its point", "N, N m"),
         ("point", line, "offset at which that force acts", _DOF),
     ):
-        nothing = np.zeros_like(getattr(parts[0][names[0]], key))
-        values = [[getattr(p[n], key) if n in p else nothing for n in names] for p in parts]
+        wide = [{n: _on_dofs(getattr(c, key), c.dofs, dofs) for n, c in p.items()} for p in parts]
+        nothing = np.zeros_like(wide[0][names[0]])
+        values = [[p.get(n, nothing) for n in names] for p in wide]
         out[f"contribution_{key}"] = Variable(dims, values, text, unit)
     return out
 
 
-def _hydro(model: Assembly) -> dict[str, Variable]:
-    hydro = tabulated(model.hydro)
+def _hydro(assembly: Assembly) -> dict[str, Variable]:
+    hydro = tabulated(assembly.model.hydro)
     frequency, heading, square = "hydro_frequency", "hydro_heading", "motion motion_column"
     omega_text = "angular frequency of the hydrodynamic coefficients"
     infinite = infinite_added_mass(hydro)
@@ -345,8 +338,8 @@ def _hydro(model: Assembly) -> dict[str, Variable]:
     return out
 
 
-def _moorings(model: Assembly) -> dict[str, Variable]:
-    system, states = model.deck.mooring, [p.mean.mooring for p in model.points]
+def _moorings(assembly: Assembly) -> dict[str, Variable]:
+    system, states = assembly.model.mooring, [p.mean.mooring for p in assembly.points]
     if system is None:
         return {}
     point, line = "operating_point", "operating_point line"
@@ -361,7 +354,7 @@ def _moorings(model: Assembly) -> dict[str, Variable]:
         "line_tension": Variable(
             f"{line} line_node",
             tensions,
-            "mean tension along the lines, from their first ends",
+            "static tension along the lines, from their first ends",
             "N",
         ),
         "mooring_offset": Variable("mooring_offset", offset, "platform moved along x", "m"),
@@ -376,8 +369,14 @@ def _moorings(model: Assembly) -> dict[str, Variable]:
         ),
     }
     for key, name, dims, text, unit in (
-        ("fairlead_tension", "", line, "mean tension at end B, the fairlead of a whole line", "N"),
-        ("anchor_tension", "", line, "mean tension at end A, the anchor of a whole line", "N"),
+        (
+            "fairlead_tension",
+            "",
+            line,
+            "static tension at end B, the fairlead of a whole line",
+            "N",
+        ),
+        ("anchor_tension", "", line, "static tension at end A, the anchor of a whole line", "N"),
         ("grounded_length", "", line, "length on the seabed", "m"),
         ("tension_gradient", "", f"{line} motion", "fairlead tension per motion", "N/m, N/rad"),
         ("force", "mooring_", f"{point} motion", "force of the moorings", "N, N m"),
@@ -387,28 +386,46 @@ def _moorings(model: Assembly) -> dict[str, Variable]:
     return out
 
 
-def _moving_lines(model: Assembly, loads: Sequence[LoadCaseResult]) -> dict[str, Variable]:
+def _moving_lines(assembly: Assembly, loads: Sequence[LoadCaseResult]) -> dict[str, Variable]:
     """Return the deviation of the tension along moving lines."""
-    if model.deck.mooring is None or any(item.response.lines is None for item in loads):
+    if assembly.model.mooring is None or any(item.response.lines is None for item in loads):
         return {}
     deviation = []
     for item in loads:
         system, offset = item.point.system, item.point.mean.offset + item.response.offset
-        state = mooring_state(model.deck.mooring, to_platform(system, offset))
-        _, spectra = tension_along(model.deck.mooring, state, item.response)
-        deviation.append(np.sqrt(spectra @ integration_weights(item.response.excitation.omega)))
+        state = mooring_state(assembly.model.mooring, to_platform(system, offset))
+        _, spectra = tension_along(assembly.model.mooring, state, item.response)
+        deviation.append(np.sqrt(spectra @ integration_weights(item.omega)))
     text = "standard deviation of the tension along moving lines, from their first ends"
     return {"line_tension_std": Variable("state line line_element", deviation, text, "N")}
 
 
 def _padded(arrays: Sequence[np.ndarray]) -> np.ndarray:
-    """Return arrays of different lengths as one, filled up with not-a-number."""
-    longest = max(len(a) for a in arrays)
-    out = np.full((len(arrays), longest, *arrays[0].shape[1:]), np.nan, dtype=arrays[0].dtype)
+    """Stack arrays of different shapes, padded with NaN."""
+    shape = np.max([array.shape for array in arrays], axis=0)
+    out = np.full((len(arrays), *shape), np.nan, dtype=arrays[0].dtype)
     for row, array in zip(out, arrays, strict=True):
-        row[: len(array)] = array
+        row[tuple(map(slice, array.shape))] = array
     return out
 
 
-def _modes(model: Assembly) -> list[str]:
-    return list(dict.fromkeys(n for p in model.points for n in p.modes.names))
+def _aligned(values: np.ndarray, own: Sequence[str], names: Sequence[str]) -> np.ndarray:
+    """Extend the last axis from its own names to all names, with NaN for the added ones."""
+    out = np.full((*values.shape[:-1], len(names)), np.nan, dtype=values.dtype)
+    out[..., [names.index(name) for name in own]] = values
+    return out
+
+
+def _on_dofs(values: np.ndarray, own: Sequence[str], dofs: Sequence[str]) -> np.ndarray:
+    """Extend a vector or a square matrix to all degrees of freedom."""
+    for _ in range(values.ndim):
+        values = _aligned(values, own, dofs).T
+    return values
+
+
+def _dofs(points: Sequence[OperatingPoint]) -> list[str]:
+    return list(dict.fromkeys(dof for point in points for dof in point.system.dofs))
+
+
+def _modes(assembly: Assembly) -> list[str]:
+    return list(dict.fromkeys(n for p in assembly.points for n in p.modes.names))

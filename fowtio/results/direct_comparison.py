@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Sequence
 from dataclasses import dataclass
+from pathlib import Path
 
 import numpy as np
 
-from fowtio.analysis.assembly import Assembly
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.errors import ModelError
 from fowtio.formats.openfast.linearisation import read_linearisation
@@ -53,26 +54,19 @@ class DirectComparison:
     __repr__ = brief_repr
 
 
-def compare_direct(model: Assembly, item: LoadCaseResult) -> DirectComparison:
+def compare_direct(files: Sequence[Path], item: LoadCaseResult) -> DirectComparison:
     """Compare a linearisation of the whole system with the response to one state.
 
     A linearisation has no quadratic drag: compare with a state without drag or with small waves.
-
-    Parameters
-    ----------
-    model : Assembly
-        Model of a study that names such a linearisation (DirectLin).
-    item : LoadCaseResult
-        Response to the state.
 
     Raises
     ------
     ModelError
         When the files have no wave elevation among their inputs or no channel of the model.
     """
-    records = [read_linearisation(path) for path in model.case.direct]
+    records = [read_linearisation(path) for path in files]
     try:
-        record = azimuth_average(records, model.deck.elastodyn.structure.rotor.blades)
+        record = azimuth_average(records, item.model.rotor.blades)
         column = wave_input(record)
     except ValueError as error:
         raise ModelError(str(error)) from None

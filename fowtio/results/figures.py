@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 
 import numpy as np
 
@@ -44,7 +45,7 @@ from fowtio.report.quantities import (
 from fowtio.report.style import Drawing
 from fowtio.results.charts import SPECTRUM_DECADES, Curves, transfer_chart
 from fowtio.results.labelled import wave_transfers, wind_transfers
-from fowtio.results.tables import has_wind, split_spectra, state_label
+from fowtio.results.tables import has_wind, state_label
 from model.hydro.coefficients import excitation_at, infinite_added_mass, radiation_at
 from model.loads.channels import ChannelResponse
 from model.mooring.system import force_offset_curve, line_profiles
@@ -56,16 +57,8 @@ _TOGETHER = 8  # curves in one panel; with more, a figure for every operating po
 _PERIODS = 3.0, 35.0  # s, of linear transfer functions
 
 
-def drawings(model: Assembly, loads: Sequence[LoadCaseResult]) -> Iterator[Drawing]:
-    """Give all figures of a study, one after the other.
-
-    Parameters
-    ----------
-    model : Assembly
-        Model of the study.
-    loads : sequence of LoadCaseResult
-        Results of its states.
-    """
+def drawings(assembly: Assembly, loads: Sequence[LoadCaseResult]) -> Iterator[Drawing]:
+    """Give all figures of a study, one after the other."""
     tensions = _tensions(loads[0].channels.names)
     for where, transfers in _in_waves(loads):
         yield _linear(where, transfers, (*MOTIONS, "TwrBsMyt", "TwrBsMxt", *tensions))
@@ -75,11 +68,13 @@ def drawings(model: Assembly, loads: Sequence[LoadCaseResult]) -> Iterator[Drawi
         yield _rao_wind(loads)
     for item in loads:
         yield _spectra(item)
-    yield draw_scene(deck_scene(model.deck, model.case.hull))
-    yield _hull(model)
-    if model.deck.mooring is not None:
-        yield _mooring_layout(model)
-        yield _mooring_curve(model)
+    if source := assembly.model.source:
+        deck = replace(source.deck, mooring=assembly.model.mooring)
+        yield draw_scene(deck_scene(deck, source.study.hull))
+    yield _hull(assembly)
+    if assembly.model.mooring is not None:
+        yield _mooring_layout(assembly)
+        yield _mooring_curve(assembly)
 
 
 def _in_waves(loads: Sequence[LoadCaseResult]) -> list[tuple[str, list[Curves]]]:
@@ -103,7 +98,7 @@ def _linear(where: str, transfers: Sequence[Curves], channels: Sequence[str]) ->
     inside = [(p >= _PERIODS[0]) & (p <= _PERIODS[1]) for p in period]
     size = [np.abs(t.values[rows]).max(axis=0) for t, rows in zip(transfers, inside, strict=True)]
     panels, x = [], Axis(low=_PERIODS[0], high=_PERIODS[1], label="Period [s]")
-    for name in _shown(transfers[0], channels, np.max(size, axis=0)):
+    for name in _shown(transfers[0], channels, _largest(transfers, size)):
         curves = [
             Curve(x=p[rows], y=np.abs(t.channel(name)[rows]), label=t.label, **line_style(n))
             for n, (t, p, rows) in enumerate(zip(transfers, period, inside, strict=True))
@@ -165,6 +160,14 @@ def _shown(item: Curves | ChannelResponse, channels: Sequence[str], size: np.nda
     return [names[i] for i in worth_drawing(names, units, size[wanted])]
 
 
+def _largest(transfers: Sequence[Curves], sizes: Sequence[np.ndarray]) -> np.ndarray:
+    """Return the maximum size (c,) over all load cases of each channel of the first one."""
+    named = [
+        dict(zip(t.names, size, strict=True)) for t, size in zip(transfers, sizes, strict=True)
+    ]
+    return np.array([max(row.get(name, 0.0) for row in named) for name in transfers[0].names])
+
+
 def _title(item: Curves, name: str, per: str) -> str:
     unit = display_unit(item.units[item.names.index(name)])[0]
     return f"{panel_label(name)} [{unit}/{per}]"
@@ -174,7 +177,7 @@ def _bode(transfers: Sequence[Curves], channels: Sequence[str], per: str) -> tup
     """Return magnitudes above phases over frequency, and a sentence on omitted channels."""
     first = transfers[0]
     shown = _shown(
-        first, channels, np.max([np.abs(t.values).max(axis=0) for t in transfers], axis=0)
+        first, channels, _largest(transfers, [np.abs(t.values).max(axis=0) for t in transfers])
     )
     omitted = [channel_label(c).lower() for c in channels if c in first.names and c not in shown]
     note = f" Not drawn, below 2 % of the largest: {', '.join(omitted)}." if omitted else ""
@@ -186,7 +189,7 @@ def _spectra(item: LoadCaseResult) -> Drawing:
     drive, std, windy = item.response.excitation, item.statistics.std, has_wind(item)
     per_hertz = 2 * np.pi
     hertz = drive.omega / per_hertz
-    waves, wind = split_spectra(item)
+    waves, wind = item.spectra_by_cause
     shown = [("Wave elevation", "m", drive.wave_spectrum.sum(axis=0) * per_hertz, None, None)]
     if windy:
         shown.append(("Wind at the rotor", "m/s", None, drive.wind_spectrum * per_hertz, None))
@@ -200,10 +203,10 @@ def _spectra(item: LoadCaseResult) -> Drawing:
         shown.append((label, unit, waves[:, k] * scale, from_wind, std[k] * factor))
     x = _content(hertz, shown)
     return Drawing(
-        name=f"spectra_{slug(item.state.name)}",
-        group=f"spectra {item.state.name}",
-        title=f"Response spectra: {item.state.name}",
-        caption=f"{state_label(item.state)}. One-sided spectra; σ is the standard deviation.",
+        name=f"spectra_{slug(item.case.name)}",
+        group=f"spectra {item.case.name}",
+        title=f"Response spectra: {item.case.name}",
+        caption=f"{state_label(item.case)}. One-sided spectra; σ is the standard deviation.",
         figure=Chart(panels=[_spectrum(x, hertz, *panel) for panel in shown]),
     )
 
@@ -242,15 +245,15 @@ def _spectrum(
     return Panel(title=f"{label} [{squared(unit)}/Hz]", x=x, plots=[plot])
 
 
-def _hull(model: Assembly) -> Drawing:
+def _hull(assembly: Assembly) -> Drawing:
     """Return added mass, radiation damping and excitation of the hull in surge, heave and pitch."""
-    hydro = model.hydro
+    hydro = assembly.model.hydro
     omega = np.linspace(hydro.omega[0], min(hydro.omega[-1], 2 * np.pi * 0.35), 400)
     hertz = omega / (2 * np.pi)
     added, damping = radiation_at(hydro, omega)
     infinite = infinite_added_mass(hydro)
     headings = sorted(
-        {float(s.sea.heading) for s in model.states if s.sea.kind != "still"} or {0.0}
+        {float(s.sea.heading) for s in assembly.cases if s.sea.kind != "still"} or {0.0}
     )
     force = np.abs(excitation_at(hydro, omega, np.array(headings)))
     x = Axis(low=0.0, high=hertz[-1], label="Frequency [Hz]")
@@ -288,12 +291,12 @@ def _hull(model: Assembly) -> Drawing:
     )
 
 
-def _mooring_layout(model: Assembly) -> Drawing:
+def _mooring_layout(assembly: Assembly) -> Drawing:
     """Return the moorings from the side and from above at every mean offset."""
-    system = model.deck.mooring
+    system = assembly.model.mooring
     depth, size = system.depth, 240.0
     curves: dict[int, list[Curve]] = {1: [], 2: []}  # by the coordinate upwards
-    for n, point in enumerate(model.points):
+    for n, point in enumerate(assembly.points):
         state, label, style = point.mean.mooring, point.label, line_style(n)
         position = state.offset[:3]
         for k, drawn in curves.items():
@@ -337,10 +340,10 @@ def _mooring_layout(model: Assembly) -> Drawing:
     )
 
 
-def _mooring_curve(model: Assembly) -> Drawing:
+def _mooring_curve(assembly: Assembly) -> Drawing:
     """Return the restoring force and the tensions of the moorings against horizontal offsets."""
-    system = model.deck.mooring
-    mean_offsets = [p.mean.mooring.offset for p in model.points]
+    system = assembly.model.mooring
+    mean_offsets = [p.mean.mooring.offset for p in assembly.points]
     forces, tensions = [], []
     for name, heading, colour in (("x", 0.0, BLUE), ("y", np.pi / 2, ORANGE)):
         offsets, force, state = force_offset_curve(system, heading, mean_offsets)
@@ -348,7 +351,7 @@ def _mooring_curve(model: Assembly) -> Drawing:
         for k, line in enumerate(system.line_names if name == "x" else ()):
             tension = state.fairlead_tension[:, k] * 1e-3
             tensions.append(Curve(x=offsets, y=tension, label=f"line {line}", **line_style(k + 2)))
-    for n, point in enumerate(model.points):
+    for n, point in enumerate(assembly.points):
         at = point.mean.mooring.offset[:1], -point.mean.mooring.force[:1] * 1e-3
         label = f"mean at {point.label}"
         dot = Curve(

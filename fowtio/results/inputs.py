@@ -5,52 +5,49 @@ from __future__ import annotations
 import os
 from pathlib import Path
 
-from fowtio.analysis.assembly import Assembly
+from fowtio.analysis.model import Model
 from fowtio.deck.deck import Deck, read_deck
 
 
-def input_files(model: Assembly) -> list[Path]:
-    """Return every file that a study reads.
-
-    Parameters
-    ----------
-    model : Assembly
-        Model of the study.
-
-    Returns
-    -------
-    list of Path
-        Absolute paths, each one once, the study file first.
-    """
-    case = model.case
-    files = [case.path, *model.deck.files, *_coefficients(model.deck, case.hydro)]
-    for entry in case.linearisations:
+def input_files(model: Model) -> list[Path]:
+    """Return the absolute paths of the files that a model was read from, the study file first."""
+    if model.source is None:
+        return []
+    study = model.source.study
+    files = [study.path, *model.source.deck.files, *_coefficients(model.source.deck, study.hydro)]
+    for entry in study.linearisations:
         files += entry.files
         if entry.deck is not None:
             deck = read_deck(entry.deck)
             files += [*deck.files, *_coefficients(deck)]
-    files += [entry.path for entry in (case.turbine, case.rotor) if entry is not None]
-    files += [case.drift_file] if case.drift_file is not None else []
-    for reference in case.references:
+    files += [entry.path for entry in (study.turbine, study.rotor) if entry is not None]
+    files += [study.drift_file] if study.drift_file is not None else []
+    for reference in study.references:
         files += reference.files
     return list({Path(os.path.abspath(f)): None for f in files if Path(f).is_file()})
 
 
-def repeat_command(model: Assembly, command: str = "run", folder: str = "results") -> str:
-    """Return the command line that repeats an analysis from the folder of the study.
-
-    Parameters
-    ----------
-    model : Assembly
-        Model of the study.
-    command : str
-        Name of the command.
-    folder : str
-        Folder for results.
-    """
-    name = model.case.path.name
+def repeat_command(model: Model, command: str = "run", folder: str = "results") -> str:
+    """Return the command line that analyses the study in its folder; empty without a study."""
+    if model.source is None:
+        return ""
+    name = model.source.study.path.name
     quoted = f'"{name}"' if " " in name else name
     return f"fowtio {command} {quoted} -o {folder}"
+
+
+def origin(model: Model) -> dict[str, str]:
+    """Return the title of a model, and the names of its study and deck."""
+    if model.source is None:
+        title = "Model built in Python"
+        return {"title": title, "study": "none", "deck": "none", "deck_title": ""}
+    study, deck = model.source.study, model.source.deck
+    return {
+        "title": study.title or study.path.stem,
+        "study": study.path.name,
+        "deck": deck.path.name,
+        "deck_title": deck.title,
+    }
 
 
 def _coefficients(deck: Deck, stem: Path | None = None) -> list[Path]:

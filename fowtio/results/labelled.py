@@ -3,19 +3,31 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from typing import TYPE_CHECKING, Any
 
 import numpy as np
+import pandas as pd
+import xarray as xr
+from matplotlib.figure import Figure
 
+from fowtio.analysis.results import LoadCaseResult
+from fowtio.report.netcdf import to_dataset
 from fowtio.report.plot import chart_figure
 from fowtio.results.charts import Curves, spectrum_chart, transfer_chart
+from fowtio.results.dataset import state_attributes, state_variables
+from fowtio.results.tables import has_wind, main_headings
+from model.loads.statistics import ESTIMATES, Statistics
 
-if TYPE_CHECKING:
-    import pandas as pd
-    import xarray as xr
-    from matplotlib.figure import Figure
-
-    from fowtio.analysis.results import LoadCaseResult
+_KEYS = {
+    "mean": "mean",
+    "std": "std",
+    "maximum": "expected_maximum",
+    "minimum": "expected_minimum",
+    "skewness": "skewness",
+    "kurtosis": "kurtosis",
+    "zero_crossing_period": "zero_crossing_period",
+    "equivalent": "equivalent_range",
+    "exponent": "wohler_exponent",
+}
 
 
 class Labelled:
@@ -39,35 +51,32 @@ class Labelled:
         >>> data = results.to_xarray()
         >>> rao = abs(data.channel_to_wave.sel(channel="PtfmPitch").isel(heading=0))
         """
-        from fowtio.report.netcdf import to_dataset
-        from fowtio.results.dataset import state_attributes, state_variables
 
         loads = self.case_results()
         return to_dataset(state_variables(loads), state_attributes(loads))
 
-    def to_pandas(self) -> pd.DataFrame:
-        """Return the statistics of every channel in SI units.
+    def to_pandas(self, *, resultants: bool = False) -> pd.DataFrame:
+        """Return the statistics of every channel in SI units, and optionally of the resultants.
 
         Returns
         -------
         pandas.DataFrame
             A row for every state and channel; columns unit, mean, std, expected_maximum,
             expected_minimum, skewness, kurtosis, zero_crossing_period [s], equivalent_range and its
-            wohler_exponent.
+            wohler_exponent. Columns such as std_standard_error hold the sampling errors.
 
         Examples
         --------
         >>> results.to_pandas().loc[("white_noise", "PtfmPitch"), "std"]
         """
-        import pandas as pd
 
-        rows = {
-            (item.state.name, name): row
-            for item in self.case_results()
-            for name, row in channel_statistics(item).items()
-        }
-        index = pd.MultiIndex.from_tuples(rows, names=["state", "channel"])
-        return pd.DataFrame(list(rows.values()), index=index)
+        keys, rows = [], []
+        for item in self.case_results():
+            found = item.all_statistics if resultants else item.statistics
+            for name, row in channel_statistics(found).items():
+                keys.append((item.case.name, name))
+                rows.append(row)
+        return pd.DataFrame(rows, pd.MultiIndex.from_tuples(keys, names=["state", "channel"]))
 
     @property
     def plot(self) -> Plots:
@@ -141,29 +150,19 @@ class Plots:
         return chart_figure(spectrum_chart(self._spectra(), channels, over=over, log=log))
 
 
-def channel_statistics(item: LoadCaseResult) -> dict[str, dict[str, Any]]:
-    """Return the statistics of every channel of a state by their names, in SI units."""
-    figures, channels = item.statistics, item.channels
+def channel_statistics(found: Statistics) -> dict[str, dict[str, str | float]]:
+    """Return the statistics of one load case by channel, with the keys of JSON and pandas."""
+    values = {key: getattr(found, attribute) for attribute, key in _KEYS.items()}
+    for attribute, errors in zip(ESTIMATES, found.standard_error.T, strict=True):
+        values[f"{_KEYS[attribute]}_standard_error"] = errors
     return {
-        name: {
-            "unit": channels.units[k],
-            "mean": figures.mean[k],
-            "std": figures.std[k],
-            "expected_maximum": figures.mean[k] + figures.extreme[k],
-            "expected_minimum": figures.mean[k] - figures.extreme_below[k],
-            "skewness": figures.skewness[k],
-            "kurtosis": figures.kurtosis[k],
-            "zero_crossing_period": figures.zero_crossing_period[k],
-            "equivalent_range": figures.equivalent[k],
-            "wohler_exponent": figures.exponent[k],
-        }
-        for k, name in enumerate(channels.names)
+        name: {"unit": found.units[k], **{key: float(row[k]) for key, row in values.items()}}
+        for k, name in enumerate(found.names)
     }
 
 
 def wave_transfers(loads: Sequence[LoadCaseResult]) -> list[Curves]:
     """Return the transfer functions of states to their main wave headings."""
-    from fowtio.results.tables import main_headings
 
     headings = {
         (n, k): float(np.degrees(item.response.excitation.heading[k]))
@@ -175,7 +174,7 @@ def wave_transfers(loads: Sequence[LoadCaseResult]) -> list[Curves]:
         _curves(
             loads[n],
             loads[n].channels.to_wave[k],
-            f"{loads[n].state.name}, {heading:g}°" if several else "",
+            f"{loads[n].case.name}, {heading:g}°" if several else "",
         )
         for (n, k), heading in headings.items()
     ]
@@ -189,7 +188,6 @@ def wind_transfers(loads: Sequence[LoadCaseResult]) -> list[Curves]:
     ValueError
         No state has turbulence.
     """
-    from fowtio.results.tables import has_wind
 
     windy = [item for item in loads if has_wind(item)]
     if not windy:
@@ -206,8 +204,8 @@ def _curves(item: LoadCaseResult, values: np.ndarray, label: str = "") -> Curves
 
     modes = item.point.modes
     return Curves(
-        label=label or item.state.name,
-        omega=item.response.excitation.omega,
+        label=label or item.case.name,
+        omega=item.omega,
         names=tuple(item.channels.names),
         units=tuple(item.channels.units),
         values=values,

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
+from pathlib import Path
 from typing import Any
 
 import numpy as np
@@ -11,9 +12,10 @@ import numpy as np
 from fowtio.alerts import has_errors, notes_of
 from fowtio.analysis.assembly import Assembly, OperatingPoint
 from fowtio.analysis.results import LoadCaseResult
-from fowtio.checks import assembly_alerts
+from fowtio.checks import assembly_alerts, second_order_sources
 from fowtio.report.document import Block, Bullets, Document, Rows
 from fowtio.results import tables
+from fowtio.results.inputs import origin
 from fowtio.results.labelled import channel_statistics
 from fowtio.results.study_results import StudyResults
 from model.conventions import DOF_UNITS
@@ -21,6 +23,8 @@ from model.describe import quantity
 from model.dynamics.force import ConstantMatrices
 from model.hydro.morison import added_mass_of
 from model.hydro.radiation import consistency_text
+from model.loads.channels import ROTOR_CHANNELS
+from model.rotor.response import ROTOR_SIGNALS
 from model.system.assemble import all_parts
 
 _MATRICES = ("mass", "damping", "stiffness")
@@ -40,18 +44,22 @@ class NaturalMode:
 
 def run_data(results: StudyResults) -> dict:
     """Return the load cases without errors as data; the top level repeats the first one."""
-    model, loads, rotor = results, results.loads, results.flexible_rotor
-    states = {item.state.name: _state(item) for item in loads}
+    loads, rotor = results.loads, results.flexible_rotor
+    states = {item.case.name: _state(item) for item in loads}
     common = {
-        "case": model.case.path,
-        "title": model.case.title,
+        "case": _study_path(results),
+        "title": origin(results.model)["title"],
+        "settings": results.settings,
         "states": states,
-        "modes": _modes(model.points[0]),
+        "modes": _modes(results.points[0]),
         "notes": notes_of(results.alerts),
     }
     if not loads:
         return common
-    channels, vectors = loads[0].channels, loads[0].resultants
+    vectors = loads[0].resultants
+    channels = results.statistics.select(
+        [n for n in results.statistics.names if n not in vectors.names]
+    )
     units = {
         "mean_offset": {d: DOF_UNITS.get(d, "m") for d in loads[0].point.system.dofs},
         "mooring.stiffness": "N/m, N, N m",
@@ -63,17 +71,17 @@ def run_data(results: StudyResults) -> dict:
         "resultants": dict(zip(vectors.names, vectors.units, strict=True)),
     }
     return {
-        **states[loads[0].state.name],
+        **states[loads[0].case.name],
         "units": units,
-        "state": loads[0].state.name,
+        "state": loads[0].case.name,
         **common,
         **({"flexible_rotor": rotor, "whirling": rotor.whirling} if rotor else {}),
     }
 
 
-def modes_document(model: Assembly) -> Document:
+def modes_document(assembly: Assembly) -> Document:
     """Return the natural modes; the key `modes` has those of the first operating point."""
-    points = [{"wind_speed": p.wind_speed, "modes": _modes(p)} for p in model.points]
+    points = [{"wind_speed": p.wind_speed, "modes": _modes(p)} for p in assembly.points]
     note = (
         "periods use the added mass at the frequency of each mode; period_infinite_added_mass_s "
         "uses "
@@ -81,16 +89,16 @@ def modes_document(model: Assembly) -> Document:
     )
     data = {
         "units": {"wind_speed": "m/s"},
-        "case": model.case.path,
+        "case": _study_path(assembly),
         "modes": points[0]["modes"],
         "operating_points": points,
-        "notes": [*notes_of(assembly_alerts(model)), note],
+        "notes": [note],
     }
-    summary = [tables.natural_periods(model), tables.published_periods(model)]
-    return _model_document(model, "", summary, data)
+    summary = [tables.natural_periods(assembly), tables.published_periods(assembly)]
+    return _model_document(assembly, "", summary, data)
 
 
-def check_document(model: Assembly) -> Document:
+def check_document(assembly: Assembly) -> Document:
     """Return the contents of a study and the contributions at every operating point."""
     units = {
         "mass": "kg, kg m, kg m2",
@@ -101,40 +109,53 @@ def check_document(model: Assembly) -> Document:
         "gravity": "m/s2",
     }
     data = {
-        **{key: getattr(model.deck, key) for key in ("files", "depth", "density", "gravity")},
+        "files": assembly.model.source and assembly.model.source.deck.files,
+        **{key: getattr(assembly.model, key) for key in ("depth", "density", "gravity")},
         "units": units,
-        "case": model.case.path,
-        "frequencies": len(model.hydro.omega),
-        "headings": len(model.hydro.heading),
-        "drag_elements": len(model.points[0].system.drag),
-        "states": [s.name for s in model.states],
-        "operating_points": [_contributions(p) for p in model.points],
-        "notes": notes_of(assembly_alerts(model)),
+        "case": _study_path(assembly),
+        "frequencies": len(assembly.model.hydro.omega),
+        "headings": len(assembly.model.hydro.heading),
+        "drag_elements": len(assembly.points[0].system.drag),
+        "states": [s.name for s in assembly.cases],
+        "operating_points": [_contributions(p) for p in assembly.points],
     }
-    summary: list[Block] = [_contents(model), tables.conditions(model)]
-    for point in model.points:
+    summary: list[Block] = [_contents(assembly), tables.conditions(assembly)]
+    for point in assembly.points:
         summary += [tables.subtracted_parts(point), tables.contributions(point)]
-    return _model_document(model, f"{model.case.path}: {model.case.title}", summary, data)
+    return _model_document(
+        assembly, f"{_study_path(assembly)}: {origin(assembly.model)['title']}", summary, data
+    )
 
 
-def _model_document(model: Assembly, title: str, summary: Sequence[Block], data: dict) -> Document:
+def _model_document(
+    assembly: Assembly, title: str, summary: Sequence[Block], data: dict
+) -> Document:
+    alerts = assembly_alerts(assembly)
     return Document(
         title=title,
-        alerts=assembly_alerts(model),
-        summary=[*summary, Bullets("Notes", notes_of(assembly_alerts(model)))],
-        data=data,
-        passed=not has_errors(assembly_alerts(model)),
+        alerts=alerts,
+        summary=[*summary, Bullets("Notes", notes_of(alerts))],
+        data=data | {"notes": [*notes_of(alerts), *data.get("notes", ())]},
+        passed=not has_errors(alerts),
         ignores_quiet=True,
     )
 
 
-def _contents(model: Assembly) -> Rows:
-    deck, hydro, system = model.deck, model.hydro, model.points[0].system
-    water = f"depth {deck.depth:g} m, density {deck.density:g} kg/m³, gravity {deck.gravity:g} m/s²"
+def _study_path(assembly: Assembly) -> Path | None:
+    return assembly.model.source and assembly.model.source.study.path
+
+
+def _contents(assembly: Assembly) -> Rows:
+    model, hydro, system = assembly.model, assembly.model.hydro, assembly.points[0].system
+    assert model.source is not None  # `check` reads a study
+    deck = model.source.deck
+    water = (
+        f"depth {model.depth:g} m, density {model.density:g} kg/m³, gravity {model.gravity:g} m/s²"
+    )
     omega = f"{len(hydro.omega)} frequencies {hydro.omega[0]:.3g} to {hydro.omega[-1]:.3g} rad/s"
     lines = "none"
-    if deck.mooring is not None:
-        lines = f"{len(deck.mooring.line_names)} lines ({deck.mooring_path.name})"
+    if model.mooring is not None and deck.mooring_path is not None:
+        lines = f"{len(model.mooring.line_names)} lines ({deck.mooring_path.name})"
     drag = f"{len(system.drag)} ({int(system.drag.axial.sum())} end plates)"
     if np.any(system.quadratic_damping):
         drag += " and the quadratic damping matrix (AddBQuad)"
@@ -142,14 +163,11 @@ def _contents(model: Assembly) -> Rows:
         ("deck", f"{deck.path}, {len(deck.files)} files"),
         ("water", water),
         ("hydrodynamics", f"{omega}, {len(hydro.heading)} headings"),
-        (
-            "second-order waves",
-            "; ".join(f.source for f in (model.drift, model.sum_forces) if f) or "none",
-        ),
+        ("second-order waves", "; ".join(second_order_sources(model)) or "none"),
         ("drag elements", drag),
         ("moorings", lines),
         ("degrees of freedom", ", ".join(system.dofs)),
-        ("states", ", ".join(s.name for s in model.states)),
+        ("states", ", ".join(s.name for s in assembly.cases)),
     ]
     if consistency := consistency_text(hydro):
         rows.insert(3, ("radiation", consistency))
@@ -186,15 +204,16 @@ def _modes(point: OperatingPoint) -> list[NaturalMode]:
 
 def _state(item: LoadCaseResult) -> dict[str, Any]:
     """Return the mean position and the statistics of one state."""
-    point, v = item.point, item.resultants
+    point, found = item.point, item.statistics
+    offset = dict(zip(point.system.dofs, point.mean.offset, strict=True))
+    for signal, channel in zip(ROTOR_SIGNALS, ROTOR_CHANNELS, strict=True):
+        if signal in offset:
+            offset[signal] = found.mean[found.index(channel)]
     out = {
-        "wind_speed": item.state.wind_speed,
-        "mean_offset": dict(zip(point.system.dofs, point.mean.offset, strict=True)),
-        "statistics": channel_statistics(item),
-        "resultants": {
-            name: {"mean": v.mean[k], "std": v.std[k], "expected_maximum": v.maximum[k]}
-            for k, name in enumerate(v.names)
-        },
+        "wind_speed": item.case.wind_speed,
+        "mean_offset": offset,
+        "statistics": channel_statistics(found),
+        "resultants": channel_statistics(item.resultants),
         "drag_iterations": item.response.iterations,
     }
     if point.mean.mooring is not None:

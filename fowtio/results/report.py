@@ -6,7 +6,7 @@ from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 from functools import partial
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 import numpy as np
 
@@ -24,7 +24,7 @@ from fowtio.report.table import Table, number
 from fowtio.results import tables
 from fowtio.results.dataset import attributes, variables
 from fowtio.results.direct_comparison import direct_drawing, direct_table
-from fowtio.results.inputs import input_files, repeat_command
+from fowtio.results.inputs import input_files, origin, repeat_command
 from fowtio.results.output import run_data
 from fowtio.results.rotor_comparison import comparison_table, rotor_drawing, whirl_table
 from fowtio.results.study_results import StudyResults, collect_results
@@ -65,10 +65,6 @@ def write_results(
 
     Parameters
     ----------
-    model : Assembly
-        Model of the study.
-    loads : sequence of LoadCaseResult
-        Results of its states.
     folder : str or Path
         Folder for `results.nc`, `results.xlsx`, `report.html` and `figures/`.
     figures, report : bool
@@ -92,14 +88,14 @@ def write_results(
 
 def run_document(results: StudyResults) -> Document:
     """Return the results of a study. If every load case has an error, there is nothing to write."""
-    model, loads = results, results.loads
+    loads, source, names = results.loads, results.model.source, origin(results.model)
     document = Document(
-        title=model.case.title or model.case.path.stem,
+        title=names["title"],
         alerts=results.alerts,
         summary=[
-            tables.natural_periods(model),
-            tables.published_periods(model),
-            tables.mean_offsets(model),
+            tables.natural_periods(results),
+            tables.published_periods(results),
+            tables.mean_offsets(results),
             *([tables.summary(loads), tables.rotor_operation(loads)] if loads else []),
             *_rotor_tables(results),
             Bullets("Notes", notes_of(results.alerts)),
@@ -113,24 +109,24 @@ def run_document(results: StudyResults) -> Document:
         document,
         cover=Cover(
             kind="Frequency-domain analysis of a floating wind turbine",
-            origin=f"Study {model.case.path.name}, OpenFAST deck {model.deck.path.name}",
-            commission=model.case.commission,
+            origin=f"Study {names['study']}, OpenFAST deck {names['deck']}",
+            commission=source and source.study.commission,
             lead=_lead(results),
             verdicts=[plausibility(results.alerts)],
-            cards=_cards(model, loads),
-            tables=(tables.summary(loads), tables.conditions(model)),
-            inputs=input_files(model),
-            command=repeat_command(model),
+            cards=_cards(results, loads),
+            tables=(tables.summary(loads), tables.conditions(results)),
+            inputs=input_files(results.model),
+            command=repeat_command(results.model),
         ),
         sections=_sections(results),
         drawings=lambda: _drawings(results),
-        sheets=sheets(model, loads, results.alerts),
+        sheets=sheets(results, loads, results.alerts),
         workbook="results",
         attachments={
             "results.nc": lambda path: write_netcdf(
-                path, variables(model, loads), attributes(model, loads, results.alerts)
+                path, variables(results, loads), attributes(results, loads, results.alerts)
             ),
-            **_second_order_file(model),
+            **_second_order_file(results),
         },
     )
 
@@ -140,25 +136,23 @@ def _rotor_tables(results: StudyResults) -> list[Table | None]:
     return [comparison_table(rotor), whirl_table(rotor.whirling)] if rotor else []
 
 
-def _second_order_file(model: Assembly) -> dict[str, Callable[[Path], Any]]:
-    """Return the file of the second-order forces that the hull's members give, none without
-    them.
-    """
-    if model.case.options.wave_drift != "members" or model.drift is None:
+def _second_order_file(results: StudyResults) -> dict[str, Callable[[Path], None]]:
+    """Return the writer of the members' QTF in the highest sea; empty without such a QTF."""
+    highest = max(results, key=lambda item: item.case.sea.significant_height or 0.0)
+    if results.model.drift_members is None or highest.drift is None:
         return {}
-    return {"second_order.12d": partial(write_member_drift, model.drift, model.hydro)}
+    return {"second_order.12d": partial(write_member_drift, highest.drift, results.model.hydro)}
 
 
 def _lead(results: StudyResults) -> str:
     """Return in two sentences what was analysed."""
-    model = results
-    structure, deck = model.deck.elastodyn.structure, model.deck
-    lines = f", {len(deck.mooring.line_names)} mooring lines" if deck.mooring else ""
-    names = [item.state.name for item in results.loads]
+    model = results.model
+    lines = f", {len(model.mooring.line_names)} mooring lines" if model.mooring else ""
+    names = [item.case.name for item in results.loads]
     states = names[0] if len(names) == 1 else f"{len(names)} states of sea and wind"
     return (
-        f"A turbine with a rotor of {structure.rotor.diameter:.4g} m on a floater that displaces"
-        f" {number(model.hydro.volume, 'm³')} m³ in {deck.depth:g} m of water{lines}. Natural"
+        f"A turbine with a rotor of {model.rotor.diameter:.4g} m on a floater that displaces"
+        f" {number(model.hydro.volume, 'm³')} m³ in {model.depth:g} m of water{lines}. Natural"
         f" periods, motions, tower-base loads and line tensions in {states}, from the linearised"
         " equation of motion in the frequency domain."
     )
@@ -175,22 +169,22 @@ def _drawings(results: StudyResults) -> Iterator[Drawing]:
 
 
 def _sections(results: StudyResults) -> list[Section]:
-    model, loads, direct = results, results.loads, results.direct_route
-    first, *others = map(tables.contributions, model.points)
-    assumptions = Bullets("Assumptions", tables.assumptions(model))
+    loads, direct = results.loads, results.direct_route
+    first, *others = map(tables.contributions, results.points)
+    assumptions = Bullets("Assumptions", tables.assumptions(results))
     periods = [
-        tables.natural_periods(model),
-        tables.published_periods(model),
+        tables.natural_periods(results),
+        tables.published_periods(results),
         tables.damping_with_drag(loads),
-        tables.mean_offsets(model),
+        tables.mean_offsets(results),
         tables.rotor_operation(loads),
     ]
-    moorings = [tables.mooring_tensions(model, loads), tables.mooring_lines(model)]
+    moorings = [tables.mooring_tensions(results, loads), tables.mooring_lines(results)]
     return [
         Section(
             "Model",
-            [Figures(group="system"), _description(model), first, assumptions],
-            fold=[*others, *map(tables.subtracted_parts, model.points)],
+            [Figures(group="system"), _description(results), first, assumptions],
+            fold=[*others, *map(tables.subtracted_parts, results.points)],
         ),
         Section("Natural periods and mean offsets", periods),
         Section("Transfer functions", [Figures(group="rao")]),
@@ -199,29 +193,33 @@ def _sections(results: StudyResults) -> list[Section]:
         Section(
             "Hull and matrices",
             [Figures(group="hull"), "Matrices of the equation of motion in SI units."],
-            fold=[t for p in model.points for t in tables.matrices(p)],
+            fold=[t for p in results.points for t in tables.matrices(p)],
         ),
         Section("Flexible rotor", [*_rotor_tables(results), Figures(group="flexible_rotor")]),
         Section(
             "Linearisation of the whole system",
             [direct_table(direct) if direct else None, Figures(group="direct_route")],
         ),
+        Section("Settings", [tables.settings_table(results.settings)]),
         Section("Conventions and units", [Bullets("", _CONVENTIONS)]),
     ]
 
 
 def _load_case_section(item: LoadCaseResult) -> Section:
-    name, iterations = item.state.name, item.response.iterations
-    text = f"{tables.state_label(item.state)}. Drag converged in {iterations} iterations."
+    name, iterations = item.case.name, item.response.iterations
+    text = f"{tables.state_label(item.case)}. Drag converged in {iterations} iterations."
+    hertz = item.omega / (2 * np.pi)
+    text += f" The grid has {len(hertz)} frequencies from {hertz[0]:.3g} to {hertz[-1]:.3g} Hz."
     return Section(
         f"Responses and loads: {name}",
         [text, tables.state_statistics(item), Figures(group=f"spectra {name}")],
+        fold=[tables.standard_errors([item])],
     )
 
 
-def _cards(model: Assembly, loads: Sequence[LoadCaseResult]) -> list[Card]:
+def _cards(assembly: Assembly, loads: Sequence[LoadCaseResult]) -> list[Card]:
     """Return the key numbers: natural periods, largest expected motions and loads."""
-    first = model.points[0]
+    first = assembly.points[0]
     where = first.label
     hertz = dict(zip(first.modes.names, first.modes.frequency / (2 * np.pi), strict=True))
     out = [
@@ -232,12 +230,12 @@ def _cards(model: Assembly, loads: Sequence[LoadCaseResult]) -> list[Card]:
     if "tower_fa1" in hertz:
         frequency = f"{hertz['tower_fa1']:.3f} Hz"
         out.append(Card(label="Tower, natural frequency", value=frequency, note=where))
-    channels, vectors = loads[0].channels, loads[0].resultants
-    units = dict(zip(channels.names + vectors.names, channels.units + vectors.units, strict=True))
+    channels = loads[0].all_statistics
+    units = dict(zip(channels.names, channels.units, strict=True))
     shown = {"offset": [OFFSET], "heel": [HEEL], "tower-base moment": [BASE_MOMENT]}
     shown["tension"] = [channels.names[k] for k in tension_channels(channels.names)]
     for label, names in shown.items():
-        extremes = [(i.largest[n], n, i.state.name) for i in loads for n in names if n in units]
+        extremes = [(i.largest[n], n, i.case.name) for i in loads for n in names if n in units]
         if extremes:
             value, name, state = max(extremes)
             unit, factor = display_unit(units[name])
@@ -247,11 +245,11 @@ def _cards(model: Assembly, loads: Sequence[LoadCaseResult]) -> list[Card]:
     return out
 
 
-def _description(model: Assembly) -> Rows:
+def _description(assembly: Assembly) -> Rows:
     """Return the main data of turbine, floater and site."""
-    structure, hydro, deck = model.deck.elastodyn.structure, model.hydro, model.deck
-    tower, hertz = structure.tower, model.omega / (2 * np.pi)
-    dofs = ", ".join(dof_label(d).lower() for d in model.points[0].system.dofs)
+    model = assembly.model
+    structure, tower, hydro = model.structure, model.tower, model.hydro
+    dofs = ", ".join(dof_label(d).lower() for d in assembly.points[0].system.dofs)
     values = (
         ("Rotor diameter", structure.rotor.diameter, "m"),
         ("Hub height above still water", structure.hub_height, "m"),
@@ -259,12 +257,11 @@ def _description(model: Assembly) -> Rows:
         ("Mass of the platform", structure.platform.mass * 1e-3, "t"),
         ("Centre of mass of the platform, z", float(structure.platform.centre[2]), "m"),
         ("Displaced volume", hydro.volume, "m³"),
-        ("Water depth", deck.depth, "m"),
-        ("Density of the water", deck.density, "kg/m³"),
+        ("Water depth", model.depth, "m"),
+        ("Density of the water", model.density, "kg/m³"),
     )
     rows = [(name, f"{number(value)} {unit}") for name, value, unit in values]
-    if deck.mooring is not None:
-        rows.append(("Mooring lines", str(len(deck.mooring.line_names))))
+    if model.mooring is not None:
+        rows.append(("Mooring lines", str(len(model.mooring.line_names))))
     rows.append(("Degrees of freedom", dofs))
-    rows.append(("Frequencies", f"{len(hertz)} from {hertz[0]:.3g} to {hertz[-1]:.3g} Hz"))
     return Rows("Main data", rows)

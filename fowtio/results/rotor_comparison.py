@@ -106,16 +106,9 @@ class RotorComparison:
 
 
 def compare_flexible_rotor(
-    model: Assembly, loads: Sequence[LoadCaseResult]
+    assembly: Assembly, loads: Sequence[LoadCaseResult]
 ) -> RotorComparison | None:
     """Compare a flexible rotor with a condensed one.
-
-    Parameters
-    ----------
-    model : Assembly
-        Model of the study.
-    loads : sequence of LoadCaseResult
-        Results of its states.
 
     Returns
     -------
@@ -126,7 +119,7 @@ def compare_flexible_rotor(
     if item is None:
         return None
     full, drive = item.channels, item.response.excitation
-    condensed, spectra = _condensed(model, item)
+    condensed, spectra = _condensed(assembly, item)
     names = [n for n in _CHANNELS if n in full.names and n in condensed.names]
     a, b = ([c.index(n) for n in names] for c in (full, condensed))
     heading = int(np.argmax(drive.wave_spectrum.sum(axis=1)))
@@ -144,7 +137,7 @@ def compare_flexible_rotor(
     )
     keys = ("std", "std_condensed", "wave_difference", "wind_difference")
     return RotorComparison(
-        state=item.state.name,
+        state=item.case.name,
         wind_speed=item.point.wind_speed,
         condensed=_rotor_dofs(item.point),
         channels={
@@ -154,7 +147,7 @@ def compare_flexible_rotor(
         omega=drive.omega,
         to_wave=to_wave,
         to_wind=to_wind,
-        whirling=tuple(pair for point in model.points for pair in _whirling(point)),
+        whirling=tuple(pair for point in assembly.points for pair in _whirling(point)),
     )
 
 
@@ -183,7 +176,7 @@ def _rotor_dofs(point: OperatingPoint) -> tuple[str, ...]:
     return tuple(d for d in point.system.dofs if d not in PLATFORM_DOFS + TOWER_MODES + ROTOR_DOFS)
 
 
-def _condensed(model: Assembly, item: LoadCaseResult) -> tuple[ChannelResponse, np.ndarray]:
+def _condensed(assembly: Assembly, item: LoadCaseResult) -> tuple[ChannelResponse, np.ndarray]:
     """Return channels and spectra (n, c) of a state with a rotor that follows statically."""
     point, system = item.point, item.point.system
     dofs = tuple(d for d in system.dofs if d not in _rotor_dofs(point))
@@ -205,11 +198,9 @@ def _condensed(model: Assembly, item: LoadCaseResult) -> tuple[ChannelResponse, 
         user_forces=system.user_forces,
     )
     mean = equilibrium(smaller)
-    drive, options = item.response.excitation, model.case.options
+    drive, options = item.response.excitation, assembly.model.options
     response = solve(smaller, mean, drive, item.settings, drag=options.drag_model)
-    channels = channel_response(
-        linear_outputs(smaller, mean, model.deck.elastodyn.structure), response
-    )
+    channels = channel_response(linear_outputs(smaller, mean, assembly.model.structure), response)
     return channels, response_spectra(channels, response)
 
 

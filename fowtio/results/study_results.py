@@ -101,8 +101,8 @@ class StudyResults(Results, Labelled):
     @cached_property
     def direct_route(self) -> DirectComparison | None:
         """Comparison with a linearisation of the whole system, for a study that names one."""
-        named = self.model.source is not None and self.model.source.study.direct
-        return compare_direct(self, self.loads[0]) if named and self.loads else None
+        files = self.model.source and self.model.source.study.direct
+        return compare_direct(files, self.loads[0]) if files and self.loads else None
 
     def case_results(self) -> tuple[LoadCaseResult, ...]:
         """Return the result of every load case."""

@@ -21,11 +21,13 @@ from fowtio.report.quantities import (
     tension_channels,
 )
 from fowtio.report.table import ROW, Column, Table, columns
+from fowtio.study.case import SETTINGS
 from fowtio.study.load_cases import LoadCase
 from model.conventions import DOF_UNITS
 from model.dynamics.force import ConstantMatrices
+from model.dynamics.settings import Settings
 from model.environment.sea import moments
-from model.loads.channels import spectra_by_cause
+from model.loads.channels import ROTOR_CHANNELS
 from model.loads.resultants import BASE_MOMENT, HEEL, NACELLE_ACCELERATION, OFFSET
 from model.rotor.response import ROTOR_DOFS, ROTOR_SIGNALS
 from model.system.assemble import all_parts, natural_modes
@@ -74,45 +76,15 @@ _CONTRIBUTIONS = (  # entries of matrices and forces that the table shows, with 
 
 
 def has_wind(item: LoadCaseResult) -> bool:
-    """Tell whether turbulence drives a state.
-
-    Parameters
-    ----------
-    item : LoadCaseResult
-        Results of one state.
-    """
+    """Tell whether turbulence drives a state."""
     return bool(np.any(item.response.excitation.wind_spectrum))
 
 
 def main_headings(item: LoadCaseResult) -> list[int]:
-    """Return the indices of the headings with the most wave energy, several if they are equal.
-
-    Parameters
-    ----------
-    item : LoadCaseResult
-        Results of one state.
-    """
+    """Return the indices of the headings with the most wave energy, several if they are equal."""
     energy = item.response.excitation.wave_spectrum.max(axis=1)
     largest = np.flatnonzero(energy >= 0.999 * energy.max()) if np.any(energy) else [0]
     return [int(k) for k in largest]
-
-
-def split_spectra(item: LoadCaseResult) -> tuple[np.ndarray, np.ndarray]:
-    """Return the parts of the response spectra that waves and wind cause.
-
-    The weight of turning blades counts with the wind.
-
-    Parameters
-    ----------
-    item : LoadCaseResult
-        Results of one state.
-
-    Returns
-    -------
-    waves, wind : (n, c) array
-        [unit²/(rad/s)]
-    """
-    return spectra_by_cause(item.channels, item.response)
 
 
 def state_label(state: LoadCase) -> str:
@@ -144,16 +116,10 @@ def _turbulence(state: LoadCase) -> str:
     return f"{100 * state.turbulence:g} %"
 
 
-def conditions(model: Assembly) -> Table:
-    """Return the sea and wind states of a study.
-
-    Parameters
-    ----------
-    model : Assembly
-        Model of the study.
-    """
+def conditions(assembly: Assembly) -> Table:
+    """Return the sea and wind states of a study."""
     rows = []
-    for state in model.states:
+    for state in assembly.cases:
         sea, still = state.sea, state.sea.kind == "still"
         spreading = "long-crested" if sea.spreading is None else f"cos²ˢ, s = {sea.spreading:g}"
         rows.append(
@@ -181,26 +147,20 @@ def conditions(model: Assembly) -> Table:
 
 
 def summary(loads: Sequence[LoadCaseResult]) -> Table:
-    """Return main motions, tower-base moment and largest tension of every state.
-
-    Parameters
-    ----------
-    loads : sequence of LoadCaseResult
-        Results of its states.
-    """
+    """Return main motions, tower-base moment and largest tension of every state."""
     figures = [_key_figures(item) for item in loads]
     return Table(
         name="summary",
         title="Key figures",
         columns=columns("State", *figures[0]),
-        rows=tuple((i.state.name, *f.values()) for i, f in zip(loads, figures, strict=True)),
+        rows=tuple((i.case.name, *f.values()) for i, f in zip(loads, figures, strict=True)),
         note=f"{WORST_DIRECTION} {_extremes(loads[0])}",
     )
 
 
 def _key_figures(item: LoadCaseResult) -> dict[str, float]:
     """Return one row of `summary` by column heading, in engineering units."""
-    out = {}
+    out, found = {}, item.all_statistics
     for name, figure in (
         (OFFSET, "mean"),
         (OFFSET, "std"),
@@ -210,26 +170,19 @@ def _key_figures(item: LoadCaseResult) -> dict[str, float]:
         (NACELLE_ACCELERATION, "std"),
         (BASE_MOMENT, "std"),
     ):
-        for channels, values in ((item.channels, item.statistics), (item.resultants,) * 2):
-            if name in channels.names:
-                k = channels.names.index(name)
-                unit, factor = display_unit(channels.units[k])
-                heading = f"{channel_label(name)}, {figure} [{unit}]"
-                out[heading] = float(getattr(values, figure)[k]) * factor
-    if lines := tension_channels(item.channels.names):
-        highest = (item.statistics.mean + item.statistics.extreme)[lines].max()
+        if name in found.names:
+            k = found.index(name)
+            unit, factor = display_unit(found.units[k])
+            heading = f"{channel_label(name)}, {figure} [{unit}]"
+            out[heading] = float(getattr(found, figure)[k]) * factor
+    if lines := tension_channels(item.statistics.names):
+        highest = item.statistics.maximum[lines].max()
         out["Largest expected tension [kN]"] = float(highest) * 1e-3
     return out
 
 
-def natural_periods(model: Assembly) -> Table:
-    """Return the natural modes of every operating point about its mean offset.
-
-    Parameters
-    ----------
-    model : Assembly
-        Model of the study.
-    """
+def natural_periods(assembly: Assembly) -> Table:
+    """Return the natural modes of every operating point about its mean offset."""
     rows = [
         (
             point.label,
@@ -239,7 +192,7 @@ def natural_periods(model: Assembly) -> Table:
             100 * float(damping),
             _period(infinite),
         )
-        for point in model.points
+        for point in assembly.points
         for name, frequency, damping, infinite in zip(
             point.modes.names,
             point.modes.frequency,
@@ -261,15 +214,9 @@ def natural_periods(model: Assembly) -> Table:
     )
 
 
-def published_periods(model: Assembly) -> Table | None:
-    """Return the natural periods and the published ones; None without any.
-
-    Parameters
-    ----------
-    model : Assembly
-        Model of the study.
-    """
-    point = model.points[0]
+def published_periods(assembly: Assembly) -> Table | None:
+    """Return the natural periods and the published ones; None without any."""
+    point, source = assembly.points[0], assembly.model.source
     periods = {
         name: (2 * np.pi / float(frequency), 2 * np.pi / float(infinite))
         for name, frequency, infinite in zip(
@@ -282,7 +229,7 @@ def published_periods(model: Assembly) -> Table | None:
             published,
             *(v for p in periods[name] for v in (p, 100 * (p / published - 1))),
         )
-        for name, published in model.case.published
+        for name, published in (source.study.published if source else ())
         if name in periods
     )
     if not rows:
@@ -304,19 +251,13 @@ def published_periods(model: Assembly) -> Table | None:
 
 
 def damping_with_drag(loads: Sequence[LoadCaseResult]) -> Table:
-    """Return the damping ratios of the natural modes with the drag linearised for each state.
-
-    Parameters
-    ----------
-    loads : sequence of LoadCaseResult
-        Results of its states.
-    """
+    """Return the damping ratios of the natural modes with the drag linearised for each state."""
     names = tuple(dict.fromkeys(n for item in loads for n in item.point.modes.names))
     rows = []
     for item in loads:
         modes = natural_modes(item.point.system, item.point.mean, item.response.drag_damping)
         ratios = dict(zip(modes.names, 100 * modes.damping_ratio, strict=True))
-        rows.append((item.state.name, *(float(ratios[n]) if n in ratios else None for n in names)))
+        rows.append((item.case.name, *(float(ratios[n]) if n in ratios else None for n in names)))
     return Table(
         name="damping_with_drag",
         title="Damping ratios with drag",
@@ -326,86 +267,115 @@ def damping_with_drag(loads: Sequence[LoadCaseResult]) -> Table:
     )
 
 
-def mean_offsets(model: Assembly) -> Table:
-    """Return the mean position of every operating point.
-
-    Parameters
-    ----------
-    model : Assembly
-        Model of the study.
-    """
-    dofs = [d for d in model.points[0].system.dofs if d not in ROTOR_DOFS]
-    units, factors = zip(*(display_unit(DOF_UNITS.get(d, "m")) for d in dofs), strict=True)
+def mean_offsets(assembly: Assembly) -> Table:
+    """Return the equilibrium position of every operating point."""
+    offsets = [
+        dict(zip(p.system.dofs, p.mean.offset.tolist(), strict=True)) for p in assembly.points
+    ]
+    units = {
+        dof: display_unit(DOF_UNITS.get(dof, "m"))
+        for offset in offsets
+        for dof in offset
+        if dof not in ROTOR_DOFS
+    }
     return Table(
         name="mean_offsets",
-        title="Mean offsets",
-        columns=columns(
-            "Operating point", *(f"{dof_label(d)} [{u}]" for d, u in zip(dofs, units, strict=True))
-        ),
+        title="Mean offsets without waves",
+        columns=columns("Operating point", *(f"{dof_label(d)} [{units[d][0]}]" for d in units)),
         rows=tuple(
-            (p.label, *(p.mean.offset[: len(dofs)] * factors).tolist()) for p in model.points
+            (point.label, *(offset.get(d, 0.0) * units[d][1] for d in units))
+            for point, offset in zip(assembly.points, offsets, strict=True)
         ),
+        note="Equilibrium in the mean wind and current. The means of a load case also include "
+        "wave drift and the effect of the motions.",
     )
 
 
-def rotor_operation(loads: Sequence[LoadCaseResult]) -> Table | None:
-    """Return speed, pitch, torque, power and thrust of a rotor with its controller at work.
+def is_simulated(item: LoadCaseResult) -> bool:
+    """Return whether the rotor of a load case was simulated in closed loop."""
+    return item.point.controlled is not None and has_wind(item)
 
-    Returns
-    -------
-    Table or None
-        None when the deck's controller is not at work in any state.
-    """
+
+def rotor_operation(loads: Sequence[LoadCaseResult]) -> Table | None:
+    """Return the statistics of the rotor channels; None without a closed-loop simulation."""
     rows = []
-    for item in (item for item in loads if item.rotor is not None):
-        figures = item.rotor
-        for k, dof in enumerate(ROTOR_SIGNALS):
+    for item in filter(is_simulated, loads):
+        found = item.statistics.select(ROTOR_CHANNELS)
+        values = np.transpose([found.mean, found.std, found.minimum, found.maximum])
+        for dof, row in zip(ROTOR_SIGNALS, values, strict=True):
             unit, factor = display_unit(DOF_UNITS[dof])
-            values = (figures.mean, figures.std, figures.lowest, figures.highest)
-            label = f"{dof_label(dof)} [{unit}]"
-            rows.append((item.state.name, label, *(float(v[k]) * factor for v in values)))
+            rows.append((item.case.name, f"{dof_label(dof)} [{unit}]", *(row * factor).tolist()))
     if not rows:
         return None
-    duration = next(item.rotor.duration for item in loads if item.rotor is not None)
     return Table(
         name="rotor_operation",
         title="Rotor in operation",
         columns=columns("State", "Signal", "Mean", "Std", "Expected min", "Expected max"),
         rows=tuple(rows),
-        note="Simulated with the deck's controller and the motion of the hub; torque on the "
-        f"generator's shaft. Extremes in {duration:.0f} s.",
+        note="Simulated in closed loop with the motion of the hub. The torque is that of the "
+        f"high-speed shaft. Extremes in {loads[0].settings.duration:g} s.",
     )
 
 
-def mooring_tensions(model: Assembly, loads: Sequence[LoadCaseResult]) -> Table | None:
-    """Return the statistics of the mooring tensions; None without moorings.
+def standard_errors(loads: Sequence[LoadCaseResult]) -> Table | None:
+    """Return the sampling errors of the statistics; None without a closed-loop simulation."""
+    rows = []
+    for item in filter(is_simulated, loads):
+        found = item.all_statistics
+        for name, si, errors in zip(found.names, found.units, found.standard_error, strict=True):
+            unit, factor = display_unit(si)
+            rows.append((item.case.name, name, unit, *(errors * factor).tolist()))
+    if not rows:
+        return None
+    headings = ("Mean", "Std", "Equivalent range", "Expected max", "Expected min")
+    return Table(
+        name="standard_errors",
+        title="Standard errors of the statistics",
+        columns=columns("State", "Channel", "Unit", *(f"{name} [{ROW}]" for name in headings)),
+        rows=tuple(rows),
+        note=f"Sampling error of {loads[0].settings.realisations} closed-loop realisations. Four "
+        "times as many (NRealisations) halve it. It does not include the error of the model.",
+    )
 
-    Parameters
-    ----------
-    model : Assembly
-        Model of the study.
-    loads : sequence of LoadCaseResult
-        Results of its states.
-    """
-    system = model.deck.mooring
+
+def settings_table(settings: Settings) -> Table:
+    """Return the numerical settings with their names in a study file."""
+    rows = []
+    for entry in SETTINGS:
+        value = getattr(settings, entry.key)
+        if isinstance(value, tuple):
+            text = f"{len(value)} from {value[0]:g} to {value[-1]:g} Hz" if value else "none"
+        else:
+            text = "automatic" if value is None else f"{entry.kind.write(value)} {entry.kind.unit}"
+        rows.append((entry.name, text.strip(), entry.help))
+    return Table(
+        name="settings",
+        title="Numerical settings",
+        columns=columns("Name | Value | Meaning"),
+        rows=tuple(rows),
+    )
+
+
+def mooring_tensions(assembly: Assembly, loads: Sequence[LoadCaseResult]) -> Table | None:
+    """Return the statistics of the mooring tensions; None without moorings."""
+    system = assembly.model.mooring
     if system is None:
         return None
     kinds = [[system.point_kind[k] for k in end] for end in (system.end_a, system.end_b)]
     rows = []
     for item in loads:
         state, figures = item.point.mean.mooring, item.statistics
-        for line, k in enumerate(tension_channels(item.channels.names)):
-            mean = figures.mean[k]
+        for line, k in enumerate(tension_channels(item.statistics.names)):
             tensions = (
-                mean,
+                figures.mean[k],
                 figures.std[k],
-                mean + figures.extreme[k],
-                mean - figures.extreme_below[k],
+                figures.maximum[k],
+                figures.minimum[k],
                 state.anchor_tension[line],
             )
             rows.append(
                 (
-                    item.state.name,
+                    item.case.name,
                     str(system.line_names[line]),
                     *(_ENDS[kind[line]] for kind in kinds),
                     *(1e-3 * float(v) for v in tensions),
@@ -419,24 +389,20 @@ def mooring_tensions(model: Assembly, loads: Sequence[LoadCaseResult]) -> Table 
         name="mooring_tensions",
         title="Mooring tensions",
         columns=columns(
-            "State | Line | End A | End B | Mean [kN] | Std [kN] | Expected max [kN] | "
-            "Expected min [kN] | Mean at A [kN] | Anchor uplift [deg:.1f] | On seabed [m:.1f]"
+            "State | Line | End A | End B | Mean [kN] | Std [kN] | Expected max [kN] | Expected min"
+            " [kN] | At A without waves [kN] | Anchor uplift [deg:.1f] | On seabed [m:.1f]"
         ),
         rows=tuple(rows),
-        note="Tension at end B. Tension at end A, uplift and length on the seabed at the mean "
-        f"offset. {_extremes(loads[0])}",
+        note=(
+            "Tension at end B. Tension at end A, uplift and length on the seabed are those "
+            f"of the equilibrium without waves. {_extremes(loads[0])}"
+        ),
     )
 
 
-def mooring_lines(model: Assembly) -> Table | None:
-    """Return the mooring lines of the deck; None without moorings.
-
-    Parameters
-    ----------
-    model : Assembly
-        Model of the study.
-    """
-    system = model.deck.mooring
+def mooring_lines(assembly: Assembly) -> Table | None:
+    """Return the mooring lines of the deck; None without moorings."""
+    system = assembly.model.mooring
     if system is None:
         return None
     ends = system.position[np.stack([system.end_a, system.end_b], axis=1)].reshape(-1, 6)
@@ -466,50 +432,26 @@ def mooring_lines(model: Assembly) -> Table | None:
 
 
 def state_statistics(item: LoadCaseResult) -> Table:
-    """Return the statistics of every channel, in turbulence also by cause.
-
-    Parameters
-    ----------
-    item : LoadCaseResult
-        Results of one state.
-    """
-    figures, omega = item.statistics, item.response.excitation.omega
-    parts = split_spectra(item) if has_wind(item) else ()
-    deviations = [np.sqrt(moments(p.T, omega, 0)) for p in parts]
+    """Return the statistics of every channel, in turbulence also by cause."""
+    found, peak_period = item.statistics, item.peak_period
+    parts = _std_by_cause(item) if has_wind(item) else []
+    values = np.transpose([found.mean, found.std, found.maximum, found.minimum, *parts])
     rows = []
-    for k, name in enumerate(item.channels.names):
-        unit, factor = display_unit(item.channels.units[k])
-        mean, std, above, below, *of_parts = (
-            float(v[k]) * factor
-            for v in (
-                *(figures.mean, figures.std, figures.extreme, figures.extreme_below),
-                *deviations,
-            )
-        )
-        periods = (float(figures.zero_crossing_period[k]), _peak(item.peak_period[k], omega))
-        is_load = item.channels.units[k] in LOAD_UNITS
-        rows.append(
-            (
-                name,
-                channel_label(name),
-                unit,
-                mean,
-                std,
-                mean + above,
-                mean - below,
-                *((None, None) if at_rest(std, unit) else periods),
-                *of_parts,
-                float(figures.equivalent[k]) * factor if is_load else None,
-            )
-        )
+    for k, name in enumerate(found.names):
+        unit, factor = display_unit(found.units[k])
+        row = (values[k] * factor).tolist()
+        periods = [float(found.zero_crossing_period[k]), _peak(peak_period[k], item.omega)]
+        row[4:4] = [None, None] if at_rest(row[1], unit) else periods
+        equivalent = float(found.equivalent[k]) * factor if found.units[k] in LOAD_UNITS else None
+        rows.append((name, channel_label(name), unit, *row, equivalent))
     headings = [f"{name} [{ROW}]" for name in ("Mean", "Std", "Expected max", "Expected min")]
     turning = np.any(item.channels.turning)
     causes = ("waves", "wind and rotation" if turning else "wind") if parts else ()
     by_cause = [f"Std, {cause} [{ROW}]" for cause in causes]
     rotation = " Rotation: weight of the turning blade, at the blade root." if turning else ""
     return Table(
-        name=f"statistics_{slug(item.state.name)}",
-        title=f"Statistics, {item.state.name}",
+        name=f"statistics_{slug(item.case.name)}",
+        title=f"Statistics, {item.case.name}",
         columns=columns(
             "Channel",
             "Quantity",
@@ -524,6 +466,13 @@ def state_statistics(item: LoadCaseResult) -> Table:
         note=f"{_extremes(item)} {EQUIVALENT_RANGES} No peak period is given for a channel at rest "
         f"or a spectrum that still rises at the lowest frequency.{rotation}",
     )
+
+
+def _std_by_cause(item: LoadCaseResult) -> list[np.ndarray]:
+    """Divide the variance of each channel between waves and wind in the ratio of their PSDs."""
+    variances = np.array([moments(part.T, item.omega, 0) for part in item.spectra_by_cause])
+    total = variances.sum(axis=0)
+    return list(item.statistics.std * np.sqrt(variances / np.where(total > 0, total, np.inf)))
 
 
 def matrices(point: OperatingPoint) -> list[Table]:
@@ -572,29 +521,23 @@ def subtracted_parts(point: OperatingPoint) -> Table | None:
     )
 
 
-def assumptions(model: Assembly) -> list[str]:
-    """Return the assumptions of a model and of its options.
-
-    Parameters
-    ----------
-    model : Assembly
-        Model of the study.
-    """
-    options = model.case.options
+def assumptions(assembly: Assembly) -> list[str]:
+    """Return the assumptions of a model and of its options."""
+    options = assembly.model.options
     seen = "as the rotating blades see it" if options.wind_averaging == "rotor" else "at one point"
-    turbulent = any(s.turbulence is not None for s in model.states)
+    turbulent = any(s.turbulence is not None for s in assembly.cases)
     wind = [f"Turbulence: {_WINDS[options.wind_spectrum]} spectrum, {seen}."] if turbulent else []
     return [
         "Responses are linear about the mean offset and Gaussian; waves and wind are uncorrelated.",
         _DRAG[options.drag_model],
         _LOW_FREQUENCY[options.low_frequency_excitation],
         *wind,
-        *_moorings(model),
+        *_moorings(assembly),
     ]
 
 
-def _moorings(model: Assembly) -> list[str]:
-    mooring = model.deck.mooring
+def _moorings(assembly: Assembly) -> list[str]:
+    mooring = assembly.model.mooring
     if mooring is None:
         return []
     if mooring.dynamics is None:
@@ -603,7 +546,7 @@ def _moorings(model: Assembly) -> list[str]:
 
 
 def _extremes(item: LoadCaseResult) -> str:
-    duration, thrust = item.statistics.duration, "" if item.rotor is None else ", simulated thrust"
+    duration, thrust = item.statistics.duration, ", simulated thrust" if is_simulated(item) else ""
     return (
         f"Expected maximum and minimum in {duration:g} s (Davenport 1964), with skewness and"
         f" kurtosis of slow drift{thrust} and stiffening moorings (Winterstein 1994)."

@@ -15,23 +15,14 @@ from fowtio.report.table import Table, columns, joined
 from fowtio.report.workbook import Numbers
 from fowtio.results import tables
 from fowtio.results.dataset import CONVENTIONS
-from fowtio.results.inputs import repeat_command
-from fowtio.results.tables import has_wind, main_headings, split_spectra, state_label
+from fowtio.results.inputs import origin, repeat_command
+from fowtio.results.tables import has_wind, main_headings, state_label
 
 
 def sheets(
-    model: Assembly, loads: Sequence[LoadCaseResult], alerts: Sequence[Alert] = ()
+    assembly: Assembly, loads: Sequence[LoadCaseResult], alerts: Sequence[Alert] = ()
 ) -> list[tuple[str, Sequence[Table] | Numbers]]:
     """Return the sheets of the workbook of a study.
-
-    Parameters
-    ----------
-    model : Assembly
-        Model of the study.
-    loads : sequence of LoadCaseResult
-        Results of its states.
-    alerts : sequence of Alert
-        Of the model and its results.
 
     Returns
     -------
@@ -39,46 +30,48 @@ def sheets(
         Name and content of every sheet.
     """
     numbers = [
-        (f"{kind} {item.state.name}", content(item))
+        (f"{kind} {item.case.name}", content(item))
         for item in loads
         for kind, content in (("RAO", _rao), ("Spectra", _spectra))
     ]
-    return [*_first_sheets(model, loads), *numbers, *_last_sheets(model, loads, alerts)]
+    return [*_first_sheets(assembly, loads), *numbers, *_last_sheets(assembly, loads, alerts)]
 
 
 def _first_sheets(
-    model: Assembly, loads: Sequence[LoadCaseResult]
+    assembly: Assembly, loads: Sequence[LoadCaseResult]
 ) -> list[tuple[str, list[Table]]]:
     """Return the sheets before the plain numbers."""
-    by_state = [(item.state.name, tables.state_statistics(item)) for item in loads]
+    by_state = [(item.case.name, tables.state_statistics(item)) for item in loads]
     sheets = {
         "Summary": tables.summary(loads),
-        "States": tables.conditions(model),
-        "Natural periods": tables.natural_periods(model),
+        "States": tables.conditions(assembly),
+        "Natural periods": tables.natural_periods(assembly),
         "Damping with drag": tables.damping_with_drag(loads),
-        "Mean offsets": tables.mean_offsets(model),
+        "Mean offsets": tables.mean_offsets(assembly),
         "Rotor": tables.rotor_operation(loads),
-        "Mooring tensions": tables.mooring_tensions(model, loads),
-        "Mooring lines": tables.mooring_lines(model),
+        "Mooring tensions": tables.mooring_tensions(assembly, loads),
+        "Mooring lines": tables.mooring_lines(assembly),
         "Statistics": joined("statistics", "Statistics", "State", by_state),
+        "Standard errors": tables.standard_errors(loads),
     }
     return [(name, [table]) for name, table in sheets.items() if table is not None]
 
 
 def _last_sheets(
-    model: Assembly, loads: Sequence[LoadCaseResult], alerts: Sequence[Alert] = ()
+    assembly: Assembly, loads: Sequence[LoadCaseResult], alerts: Sequence[Alert] = ()
 ) -> list[tuple[str, list[Table]]]:
     """Return the sheets after the plain numbers."""
-    sheets = [("Matrices", [table for p in model.points for table in tables.matrices(p)])]
+    sheets = [("Matrices", [table for p in assembly.points for table in tables.matrices(p)])]
     for name, title, table_of in (
         ("Contributions", "Contributions to the equation of motion", tables.contributions),
         ("Subtracted", "Subtracted from the linearisations", tables.subtracted_parts),
     ):
-        by_point = [(p.label, table_of(p)) for p in model.points]
+        by_point = [(p.label, table_of(p)) for p in assembly.points]
         by_point = [(label, table) for label, table in by_point if table is not None]
         if by_point:
             sheets.append((name, [joined(name.lower(), title, "Operating point", by_point)]))
-    return [*sheets, ("Notes", [_notes(model, loads, alerts)])]
+    sheets.append(("Settings", [tables.settings_table(assembly.settings)]))
+    return [*sheets, ("Notes", [_notes(assembly, loads, alerts)])]
 
 
 def _rao(item: LoadCaseResult) -> Numbers:
@@ -106,7 +99,7 @@ def _spectra(item: LoadCaseResult) -> Numbers:
     per_hertz = 2 * np.pi
     headings = ["Frequency [Hz]", "Waves [m²/Hz]"]
     values = [drive.omega / per_hertz, drive.wave_spectrum.sum(axis=0) * per_hertz]
-    wind = split_spectra(item)[1] if has_wind(item) else None
+    wind = item.spectra_by_cause[1] if has_wind(item) else None
     if wind is not None:
         headings.append("Wind [(m/s)²/Hz]")
         values.append(drive.wind_spectrum * per_hertz)
@@ -120,16 +113,19 @@ def _spectra(item: LoadCaseResult) -> Numbers:
     return Numbers(headings=headings, values=np.stack(values, axis=1), formats=formats)
 
 
-def _notes(model: Assembly, loads: Sequence[LoadCaseResult], alerts: Sequence[Alert] = ()) -> Table:
+def _notes(
+    assembly: Assembly, loads: Sequence[LoadCaseResult], alerts: Sequence[Alert] = ()
+) -> Table:
     """Return origin, states, assumptions and conventions."""
+    names = origin(assembly.model)
     rows = [
-        ("Study", f"{model.case.path.name}: {model.case.title}"),
-        ("Deck", f"{model.deck.path.name}: {model.deck.title}"),
+        ("Study", f"{names['study']}: {names['title']}"),
+        ("Deck", f"{names['deck']}: {names['deck_title']}"),
         ("Software", f"fowtio {__version__}"),
-        ("Command", repeat_command(model)),
-        *((f"State {item.state.name}", state_label(item.state)) for item in loads),
+        ("Command", repeat_command(assembly.model)),
+        *((f"State {item.case.name}", state_label(item.case)) for item in loads),
         *((alert.severity.capitalize(), str(alert)) for alert in alerts),
-        *(("Assumption", text) for text in tables.assumptions(model)),
+        *(("Assumption", text) for text in tables.assumptions(assembly)),
         *(("Convention", f"{text.rstrip('.')}.") for text in CONVENTIONS.split(". ")),
         ("Units", "Rotations in deg, forces in kN, moments in MN m; matrices in SI units."),
         ("Phases", "In deg; positive phases lead the wave crest."),

@@ -63,7 +63,7 @@ def score_study(name: str, case: Study) -> list[CaseScore]:
     references = [read_reference(case, state) for state in case.states]
     try:
         results = run_study(case)
-        solved = {item.state.name: item for item in results.loads}
+        solved = {item.case.name: item for item in results.loads}
         alerts = [(a.states, a.message) for a in results.alerts if a.severity != INFO]
     except (ModelError, CheckError) as error:
         solved, alerts = {}, [((), str(error))]
@@ -169,5 +169,5 @@ def _predicted(loads: LoadCaseResult | None) -> pd.DataFrame:
     if loads is None:
         return pd.DataFrame(columns=list(STATISTICS), dtype=float)
     s = loads.statistics
-    values = (s.mean, s.std, s.equivalent, s.mean + s.extreme, s.mean - s.extreme_below)
-    return pd.DataFrame(dict(zip(STATISTICS, values, strict=True)), list(loads.channels.names))
+    values = (s.mean, s.std, s.equivalent, s.maximum, s.minimum)
+    return pd.DataFrame(dict(zip(STATISTICS, values, strict=True)), list(s.names))

@@ -105,7 +105,7 @@ def validation_document(study: StudyValidation) -> Document:
             verdicts=[_verdict(study)],
             cards=cards(study),
             inputs=inputs,
-            command=repeat_command(study.model, "validate", "validation"),
+            command=repeat_command(study.model.model, "validate", "validation"),
         ),
         alerts=study.alerts,
         summary=list(_summary(study)),
@@ -326,7 +326,7 @@ def _sheets(study: StudyValidation, inputs: Sequence[Path]) -> list[Sheet]:
 
 def _inputs(study: StudyValidation) -> list[Path]:
     """Input files of the study, with all time series."""
-    return [*input_files(study.model), *(Path(d.file).absolute() for d in study.decays)]
+    return [*input_files(study.model.model), *(Path(d.file).absolute() for d in study.decays)]
 
 
 def _write_csv(numbers: Numbers, path: Path) -> None:

@@ -35,7 +35,6 @@ from fowtio.results.dataset import attributes, variables
 from fowtio.results.inputs import input_files
 from fowtio.results.report import write_results
 from fowtio.results.study_results import StudyResults
-from fowtio.results.tables import split_spectra
 from fowtio.results.workbook import sheets
 from fowtio.study.load_cases import LoadCase
 from model.environment.sea import SeaState
@@ -54,7 +53,7 @@ def loads(oc4_loads):
 def folder(oc4, loads, tmp_path_factory):
     """Everything written once."""
     path = tmp_path_factory.mktemp("results") / "oc4"
-    written = write_results(oc4, loads, path)
+    written = write_results(oc4.model, loads, path)
     assert written
     assert all(p.is_file() for p in written)
     assert sorted(written) == sorted(p for p in path.rglob("*") if p.is_file())
@@ -89,7 +88,7 @@ def test_results_fail_whole(oc4, loads, tmp_path, monkeypatch, existing):
         (tmp_path / "out").mkdir()
         (tmp_path / "out" / "results.nc").write_text("old")
     with pytest.raises(OSError, match="no space"):
-        write_results(oc4, loads, tmp_path / "out", figures=False)
+        write_results(oc4.model, loads, tmp_path / "out", figures=False)
     left = [p for p in tmp_path.rglob("*") if p.is_file()]
     assert [p.read_text() for p in left] == (["old"] if existing else [])
     assert [p.name for p in tmp_path.iterdir()] == (["out"] if existing else [])
@@ -100,7 +99,7 @@ def test_results_replace_those_of_the_earlier_run(oc4, loads, folder, tmp_path):
     shutil.copytree(folder, tmp_path / "out")
     for mine in ("notes.txt", "figures/mine.png"):
         (tmp_path / "out" / mine).write_text("keep")
-    written = write_results(oc4, loads, tmp_path / "out", figures=False, report=False)
+    written = write_results(oc4.model, loads, tmp_path / "out", figures=False, report=False)
     files = {p.relative_to(tmp_path / "out").as_posix() for p in written}
     assert files == {"results.nc", "results.xlsx"}
     there = {p for p in (tmp_path / "out").rglob("*") if p.is_file()}
@@ -108,8 +107,8 @@ def test_results_replace_those_of_the_earlier_run(oc4, loads, folder, tmp_path):
 
 
 def test_no_states_is_an_error(oc4, tmp_path):
-    with pytest.raises(ValueError, match="no states"):
-        write_results(oc4, [], tmp_path / "out")
+    with pytest.raises(ValueError, match="no load cases"):
+        write_results(oc4.model, [], tmp_path / "out")
 
 
 class TestTable:
@@ -196,7 +195,7 @@ class TestTables:
         # variances of uncorrelated parts add; both come from the same quadrature, so to rounding
         np.testing.assert_allclose(waves**2 + wind**2, whole**2, rtol=1e-9)
         for item in loads:
-            np.testing.assert_allclose(sum(split_spectra(item)), item.spectra, rtol=1e-12)
+            np.testing.assert_allclose(sum(item.spectra_by_cause), item.spectra, rtol=1e-12)
 
     def test_contributions_add_up(self, oc4):
         for point in oc4.points:
@@ -307,9 +306,7 @@ class TestNetcdf:
 
 class TestLabelled:
     def test_dataset_is_what_the_file_holds(self, oc4, loads, folder):
-        results = StudyResults(
-            model=oc4, loads=tuple(loads), alerts=(), flexible_rotor=None, direct_route=None
-        )
+        results = StudyResults.of(oc4, loads)
         memory, file = results.to_xarray(), fowtio.read(folder / "results.nc")
         xr.testing.assert_equal(memory, file)
         for name, variable in memory.variables.items():
@@ -423,7 +420,7 @@ class TestWorkbook:
             "wind/wave: [case] that goes on and on 2",
         ]
         renamed = [
-            dataclasses.replace(i, state=dataclasses.replace(i.state, name=n))
+            dataclasses.replace(i, case=dataclasses.replace(i.state, name=n))
             for i, n in zip(loads, names, strict=True)
         ]
         write_workbook(tmp_path / "a.xlsx", sheets(oc4, renamed))
@@ -470,7 +467,13 @@ class TestFigures:
 
 def _page(model, loads, folder, **more) -> str:
     """Return the report of a study without figures."""
-    write_results(model, loads, folder, figures=False, **more)
+    write_results(
+        model,
+        [dataclasses.replace(item, model=model) for item in loads],
+        folder,
+        figures=False,
+        **more,
+    )
     return (folder / "report.html").read_text(encoding="utf-8")
 
 
@@ -504,11 +507,9 @@ class TestReport:
         assert str(oc4.case.path.resolve().parent).encode() not in text
 
     def test_text_is_escaped(self, oc4, loads, tmp_path):
-        named = dataclasses.replace(
-            oc4, case=dataclasses.replace(oc4.case, title="<script>alert(1)</script> & Co")
-        )
+        named = oc4.model.with_value("source.study.title", "<script>alert(1)</script> & Co")
         item = dataclasses.replace(
-            loads[1], state=dataclasses.replace(loads[1].state, name="<b>bold</b>")
+            loads[1], case=dataclasses.replace(loads[1].state, name="<b>bold</b>")
         )
         text = _page(named, [item], tmp_path)
         assert "<script>alert" not in text
@@ -523,7 +524,9 @@ class TestReport:
         assert free != text
         deck.write_text(free)
         model = build(fowtio.load(deck))
-        written = write_results(model, solve_cases(model).loads, tmp_path / "out", figures=False)
+        written = write_results(
+            model.model, solve_cases(model).loads, tmp_path / "out", figures=False
+        )
         page = next(p for p in written if p.suffix == ".html").read_text(encoding="utf-8")
         assert "drifts freely" in page
         assert "Mooring tensions" not in page
@@ -536,7 +539,8 @@ def test_report_in_a_browser(folder, loads, tmp_path):
     """
     script = """
     const panel = readPanel(document.querySelector("svg.panel")), at = [5, 8.3, 12, 20, 30];
-    const read = () => panel.plots[0].paths.map((curve) => at.map((period) => window.interpolate(panel, panel.plots[0], curve, period)));
+    const read = () => panel.plots[0].paths.map(
+        (curve) => at.map((period) => window.interpolate(panel, panel.plots[0], curve, period)));
     const menu = document.querySelector(".tools select");
     menu.value = "rad/s";
     menu.dispatchEvent(new window.Event("change"));
@@ -564,7 +568,7 @@ def test_first_page_names_the_commission(oc4, loads, tmp_path):
     lines = f'"{oc4.deck.path}" Deck', '"A & B" Client', "3 Revision", f'"{logo}" Logo'
     study.write_text("\n".join(["--- FOWTIO STUDY FILE ---", "A title", *lines]))
     case = dataclasses.replace(oc4.case, commission=fowtio.load(study).commission)
-    named = dataclasses.replace(oc4, case=case)
+    named = oc4.model.with_value("source.study", case)
     text = _page(named, loads, tmp_path / "out")
     assert "<dt>Client</dt><dd>A &amp; B</dd>" in text
     assert "<dt>Revision</dt><dd>3</dd>" in text
@@ -580,7 +584,7 @@ class TestProvenance:
         )
 
     def test_every_input_once(self, oc4):
-        files = input_files(oc4)
+        files = input_files(oc4.model)
         assert len(files) == len(set(files))
         names = {p.name for p in files}
         assert {

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import shlex
 import textwrap
+from dataclasses import replace
 
 import pytest
 from hypothesis import given
@@ -57,13 +58,7 @@ def test_version(cli):
 def test_results_fit_the_terminal(oc4, oc4_loads, width, monkeypatch, capsys):
     monkeypatch.setenv("COLUMNS", str(width))
     alert = Alert(severity=WARNING, code="trial", message="word " * 60, states=("storm",))
-    results = StudyResults(
-        model=oc4,
-        loads=tuple(oc4_loads.values()),
-        alerts=(alert,),
-        flexible_rotor=None,
-        direct_route=None,
-    )
+    results = replace(StudyResults.of(oc4, oc4_loads.values()), alerts=(alert,))
     print_document(run_document(results))
     print_document(output.check_document(oc4))
     lines = capsys.readouterr().out.splitlines()

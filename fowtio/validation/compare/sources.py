@@ -173,11 +173,15 @@ def _of_results(data: xr.Dataset, label: str, path: Path, kind: str) -> Source:
 
 
 def _of_state(data: xr.Dataset, label: str) -> Side:
+    data = data.isel(
+        frequency=np.isfinite(data.omega.values), channel=np.isfinite(data["mean"].values)
+    )
     names, units = (tuple(map(str, data[k].values)) for k in ("channel", "channel_unit"))
     omega, waves = data.omega.values, np.nan_to_num(data.wave_spectrum.values)
     mean = data["mean"].values
+    # Files of version 0.3 do not name the operating point of a load case
     near = int(np.argmin(np.abs(data.operating_point.values - float(data.state_wind_speed))))
-    natural = data.natural_frequency.values[near]
+    natural = data.natural_frequency.values[int(data.get("state_operating_point", near))]
     of_state = {
         "label": label,
         "omega": omega,
