@@ -23,7 +23,7 @@ class Alert:
     Attributes
     ----------
     severity : str
-        Of SEVERITIES. No statistics are shown for a state with an error.
+        Of SEVERITIES. No statistics are shown for a load case with an error.
     code : str
         Name of the check.
     message : str
@@ -31,7 +31,7 @@ class Alert:
     remedy : str
         What to do about it.
     states : tuple of str
-        States that it concerns; empty: all.
+        Names of the load cases that it concerns; empty: all.
     """
 
     severity: str
@@ -46,16 +46,12 @@ class Alert:
 
 @dataclass(frozen=True, kw_only=True)
 class Verdict:
-    """A judgement on the first page of a report.
+    """The outcome of a check, on the first page of a report.
 
     Attributes
     ----------
     result : str
         PASSED, ATTENTION or FAILED.
-    title : str
-        What was judged, and how.
-    reason : str
-        Why.
     """
 
     result: str
@@ -101,7 +97,7 @@ def has_errors(alerts: Iterable[Alert], state: str | None = None) -> bool:
     Parameters
     ----------
     state : str, optional
-        Only errors that concern this state.
+        Only errors that concern this load case.
     """
     return any(
         a.severity == ERROR and (state is None or not a.states or state in a.states) for a in alerts
@@ -123,7 +119,7 @@ def require_plausible(
     Parameters
     ----------
     state : str, optional
-        Only errors that concern this state.
+        Only errors that concern this load case.
     path : Path, optional
         Study or deck, for the message.
 

@@ -20,13 +20,7 @@ _LIBRARIES = ("numpy", "scipy", "xarray", "h5netcdf", "xlsxwriter", "matplotlib"
 
 
 def versions() -> Table:
-    """Return the versions of fowtio, Python and the libraries that results depend on.
-
-    Returns
-    -------
-    Table
-        Software and version.
-    """
+    """Return the versions of fowtio, Python and the libraries that results depend on."""
     rows = [
         ("fowtio", __version__),
         ("Python", platform.python_version()),
@@ -75,18 +69,7 @@ def input_table(files: Sequence[Path]) -> Table:
 
 
 def sha256(*paths: Path) -> str:
-    """Return the SHA-256 of the contents of files, one after the other.
-
-    Parameters
-    ----------
-    *paths : Path
-        Files to read.
-
-    Returns
-    -------
-    str
-        64 hexadecimal digits.
-    """
+    """Return the hexadecimal SHA-256 of the concatenated contents of files."""
     digest = hashlib.sha256()
     for path in paths:
         with path.open("rb") as stream:

@@ -68,31 +68,12 @@ _TENSION = re.compile(r"T\[(\d+)\]")
 
 
 def display_unit(unit: str) -> tuple[str, float]:
-    """Return the engineering unit of an SI unit.
-
-    Parameters
-    ----------
-    unit : str
-        SI unit.
-
-    Returns
-    -------
-    str
-        Unit in tables and figures.
-    float
-        Factor from the SI unit.
-    """
+    """Return the engineering unit of an SI unit, and the factor that converts to it."""
     return _UNITS.get(unit, (unit, 1.0))
 
 
 def dof_label(dof: str) -> str:
-    """Return the label of a degree of freedom or mode.
-
-    Parameters
-    ----------
-    dof : str
-        Such as "surge" or "tower_fa1".
-    """
+    """Return the label of a degree of freedom or mode, such as "surge" or "tower_fa1"."""
     tower = {"tower_fa": "Tower fore-aft ", "tower_ss": "Tower side-side "}
     if dof[:-1] in tower:
         return tower[dof[:-1]] + dof[-1]
@@ -101,13 +82,7 @@ def dof_label(dof: str) -> str:
 
 
 def channel_label(name: str) -> str:
-    """Return the label of an OpenFAST channel.
-
-    Parameters
-    ----------
-    name : str
-        Such as "PtfmSurge" or "T[1]".
-    """
+    """Return the label of an OpenFAST channel, such as "PtfmSurge" or "T[1]"."""
     line = _TENSION.fullmatch(name)
     if line:
         return f"Line tension {line[1]}"
@@ -115,26 +90,12 @@ def channel_label(name: str) -> str:
 
 
 def panel_label(name: str) -> str:
-    """Return the short label of an OpenFAST channel, for the panels of figures.
-
-    Parameters
-    ----------
-    name : str
-        Such as "PtfmSurge" or "T[1]".
-    """
+    """Return the short label of an OpenFAST channel, for the panels of figures."""
     return _CHANNELS[name][1] if name in _CHANNELS else channel_label(name)
 
 
 def point_label(speed: float, parked: Parked | None = None) -> str:
-    """Return the label of an operating point.
-
-    Parameters
-    ----------
-    speed : float
-        Wind speed [m/s].
-    parked : Parked, optional
-        A turbine that does not run in this wind.
-    """
+    """Return the label of the operating point at a wind speed [m/s]."""
     if not speed:
         return "parked, no wind"
     return f"{speed:.4g} m/s" + (f", {parked_label(parked)}" if parked else "")
@@ -153,13 +114,7 @@ def squared(unit: str) -> str:
 
 
 def tension_channels(names: Sequence[str]) -> list[int]:
-    """Return the indices of the fairlead tensions among channel names.
-
-    Parameters
-    ----------
-    names : sequence of str
-        Channel names.
-    """
+    """Return the indices of the fairlead tensions among channel names."""
     return [k for k, name in enumerate(names) if _TENSION.fullmatch(name)]
 
 
@@ -183,13 +138,7 @@ def unique_labels(paths: Sequence[str | Path]) -> list[str]:
 
 
 def at_rest(std: float, unit: str) -> bool:
-    """Tell whether a standard deviation in its engineering unit is below what tables show.
-
-    Parameters
-    ----------
-    unit : str
-        Engineering unit.
-    """
+    """Return whether a standard deviation in its engineering unit rounds to zero in tables."""
     return abs(std) < _AT_REST.get(unit, 0.0)
 
 

@@ -151,7 +151,7 @@ class Table:
     def fitted(self, width: int | None = None) -> str:
         """Return the table as text of at most a width.
 
-        Long texts are broken over several lines. Columns that still have no place follow in further
+        Long texts are broken over several lines. Columns that still do not fit follow in further
         blocks, which repeat the first columns.
 
         Parameters
@@ -160,9 +160,9 @@ class Table:
             Characters; by default as wide as the table is.
         """
         left = [all(isinstance(row[k], str) for row in self.rows) for k in range(len(self.columns))]
-        widths, lowest = self._widths(" "), self._widths(" -")
+        widths, minimum = self._widths(" "), self._widths(" -")
         blocks = (
-            [dict(enumerate(widths))] if width is None else _blocks(widths, lowest, left, width)
+            [dict(enumerate(widths))] if width is None else _blocks(widths, minimum, left, width)
         )
         texts = "\n\n".join(self._block(block, left) for block in blocks)
         return f"{self.title}\n{texts}\n{self.note}".rstrip("\n")
@@ -251,13 +251,13 @@ def _wrapped(text: str, width: int) -> list[str]:
 
 
 def _blocks(
-    widths: Sequence[int], lowest: Sequence[int], left: Sequence[bool], width: int
+    widths: Sequence[int], minimum: Sequence[int], left: Sequence[bool], width: int
 ) -> list[dict[int, int]]:
     """Return the columns of every block, and their widths.
 
     Parameters
     ----------
-    widths, lowest : sequence of int
+    widths, minimum : sequence of int
         Width of each column with headings broken at blanks, and at hyphens too.
     left : sequence of bool
         Whether a column holds texts, which can be broken.
@@ -265,7 +265,7 @@ def _blocks(
         Largest width of a block.
     """
     one = list(widths)
-    floor = [min(w, _NARROWEST_TEXT) if t else w for w, t in zip(lowest, left, strict=True)]
+    floor = [min(w, _NARROWEST_TEXT) if t else w for w, t in zip(minimum, left, strict=True)]
     floor[0] = min(widths[0], width // 3)  # the first texts name the rows
     texts = [k for k, to_left in enumerate(left) if to_left]
     headings = [k for k, to_left in enumerate(left) if not to_left]
@@ -297,7 +297,7 @@ def _total(widths: Sequence[int]) -> int:
 
 
 def _html_width(columns: Sequence[Column], text: Sequence[Sequence[str]]) -> float:
-    """Return the least width of a table in a page, in letters."""
+    """Return the minimum width of a table in a page, in characters."""
     total = 0
     for k, column in enumerate(columns):
         cells = [min(len(row[k]), _SHORT) for row in text]
@@ -322,34 +322,14 @@ def table_of(
 ) -> Table:
     """Return a table with a row for every item.
 
-    Parameters
-    ----------
-    name, title, note : str
-        As in `Table`.
-    items : iterable
-        What the rows describe.
-    cells : mapping of str to callable
-        Heading of every column, as in `columns`, and the function that returns its cell for an
-        item.
+    `cells` maps each heading, written as in `columns`, to the function that gives its cell.
     """
     rows = tuple(tuple(cell(item) for cell in cells.values()) for item in items)
     return Table(name=name, title=title, columns=columns(*cells), rows=rows, note=note)
 
 
 def joined(name: str, title: str, label: str, tables: Sequence[tuple[str, Table]]) -> Table:
-    """Return tables of one kind as one, with a first column that distinguishes them.
-
-    Parameters
-    ----------
-    name : str
-        As in `Table`.
-    title : str
-        As in `Table`.
-    label : str
-        Heading of the first column.
-    tables : sequence of (str, Table)
-        Text of the first column and table.
-    """
+    """Return tables of one kind as one; a first column with the heading `label` has their keys."""
     columns = tuple(dict.fromkeys(c for _, t in tables for c in t.columns))
     rows = []
     for key, table in tables:
@@ -376,42 +356,30 @@ def number(value, unit: str = "", decimals: int | None = None) -> str:
     """
     if value is None or not math.isfinite(value):
         return "–"
-    places = DECIMALS.get(unit) if decimals is None else decimals
-    if places is None:
-        places = 3 if value == 0 else min(max(0, 3 - math.floor(math.log10(abs(value)))), 6)
-        text = f"{value:,.{places}f}"
+    digits = DECIMALS.get(unit) if decimals is None else decimals
+    if digits is None:
+        digits = 3 if value == 0 else min(max(0, 3 - math.floor(math.log10(abs(value)))), 6)
+        text = f"{value:,.{digits}f}"
         text = text.rstrip("0").rstrip(".") if "." in text else text
     else:
-        text = f"{value:,.{places}f}"
+        text = f"{value:,.{digits}f}"
     if not any(c in "123456789" for c in text):
         text = text.lstrip("-")
     return text.replace(",", "\N{NARROW NO-BREAK SPACE}").replace("-", "−")
 
 
 def scientific(value, digits: int) -> str:
-    """Return a number in scientific notation, "0" for zero and a dash for None.
-
-    Parameters
-    ----------
-    digits : int
-        Digits after the point.
-    """
+    """Return scientific notation with `digits` decimals, "0" for zero and a dash for None."""
     if value is None or not math.isfinite(value):
         return "–"
     return "0" if value == 0 else f"{value:.{digits}e}".replace("-", "−")
 
 
 def excel_format(column: Column, unit: str) -> str:
-    """Return the number format of a spreadsheet cell.
-
-    Parameters
-    ----------
-    unit : str
-        Unit of the cell.
-    """
+    """Return the number format of a spreadsheet cell with this unit."""
     if column.scientific is not None:
         return "0." + "0" * column.scientific + "E+00"
-    places = DECIMALS.get(unit) if column.decimals is None else column.decimals
-    if places is None:
+    digits = DECIMALS.get(unit) if column.decimals is None else column.decimals
+    if digits is None:
         return "General"
-    return "#,##0" + ("." + "0" * places if places else "")
+    return "#,##0" + ("." + "0" * digits if digits else "")

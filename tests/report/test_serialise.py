@@ -38,7 +38,8 @@ MODES = Modes(
 
 
 def test_document_of_nested_dataclasses():
-    found = plain(Document(data={**vars(MODES), "notes": ["one"], "units": {"period": "s"}}))
+    found = plain(Document(data={"result": MODES, "notes": ["one"], "units": {"period": "s"}}))
+    found |= found.pop("result")
     assert found.pop("alerts") == found.pop("files") == []
     assert found.pop("version")
     assert found == {

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 
@@ -105,6 +105,7 @@ def simulate_fmu(
     outputs: Sequence[str] | None = None,
     discard: float | None = None,
     allow_deck_libraries: bool = False,
+    note: Callable[[str], None] = log.warning,
 ) -> Simulation:
     """Simulate an FMU in co-simulation.
 
@@ -128,6 +129,8 @@ def simulate_fmu(
         Start of the comparison with the record, by default 2000 s, or half of a shorter record.
     allow_deck_libraries : bool
         Let ROSCO load an external controller that its input file names (Ext_Mode).
+    note : callable
+        Receives a line before each native library is loaded.
 
     Raises
     ------
@@ -144,7 +147,7 @@ def simulate_fmu(
 
     def announce(loaded: NativeLibrary) -> None:
         libraries.append(loaded)
-        log.warning(f"Loading the native library {loaded}")
+        note(f"Loading the native library {loaded}")
 
     with Runner(path) as runner:
         step, steps = _steps(runner, record, duration, step)
