@@ -53,7 +53,7 @@ def workers(
 def run_pieces(
     function: Callable[[Any], Any],
     pieces: Sequence,
-    files: Sequence[Path] | None = None,
+    files: Sequence[Path | None] | None = None,
     message: str = "",
 ) -> list:
     """Return the results of a function for every piece of work, in order, on the workers in use.

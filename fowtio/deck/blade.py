@@ -38,10 +38,10 @@ def _modal_stiffness(elastodyn: ElastoDyn, mode: str, rigidity: str) -> float:
     stations = blade.table(header="BlFract", rows=blade.integer("NBlInpSt"))
     length = deck.number("TipRad") - deck.number("HubRad")
     elements = len(elastodyn.own_structure.rotor.node_mass) - 1
-    place = (np.arange(elements) + 0.5) / elements
+    position = (np.arange(elements) + 0.5) / elements
     coefficients = [[blade.number(f"{mode}({k})") for k in range(2, 7)]]
-    curvature = polynomial(coefficients, place, 2)[:, 0] / length**2
-    known = np.interp(place, stations.numbers("BlFract"), stations.numbers(rigidity))
+    curvature = polynomial(coefficients, position, 2)[:, 0] / length**2
+    known = np.interp(position, stations.numbers("BlFract"), stations.numbers(rigidity))
     return float(known @ curvature**2) * length / elements
 
 

@@ -37,7 +37,7 @@ _REFUSED = {
     "CompHydro": ({}, (0, 1)),
     "MHK": ({1: "fixed", 2: "floating"}, (0,)),
 }
-_MOORINGS = {
+_MOORINGS: dict[int, tuple[Callable, Callable[..., MooringSystem]]] = {
     1: (read_map, map_mooring),
     2: (read_feamooring, feamooring_mooring),
     3: (read_moordyn, moordyn_mooring),
@@ -109,7 +109,7 @@ class Deck:
         table.
         """
         discon = self.servodyn.discon if self.servodyn is not None else None
-        if discon is None or not self.aerodynamics:
+        if self.servodyn is None or discon is None or not self.aerodynamics:
             return False
         published = discon.path == self.servodyn.path  # for the NREL 5 MW turbine alone
         if published and abs(self.elastodyn.structure.rotor.diameter / 126.0 - 1) > 0.01:
@@ -338,7 +338,7 @@ def _water(primary: InputFile, sea: DeckSea | None) -> tuple[float, float]:
             raise FormatError(primary.path, None, expected, "DEFAULT in both")
         values.append(value)
         if value is not None and value <= 0:
-            source = sea.input if own is not None else primary
+            source = sea.input if sea and own is not None else primary
             raise FormatError(source.path, source.line(name), f"{name} above zero", f"{value:g}")
     depth, density = values
     return depth if depth is not None else np.inf, density if density is not None else 1025.0
@@ -362,7 +362,7 @@ def _mooring(
     read, assemble = _MOORINGS[kind]
     file = read(path)
     if kind == 3:
-        notes.extend(moordyn_notes(file, water and water["depth"]))
+        notes.extend(moordyn_notes(file, water["depth"] if water else None))
     return None if water is None else assemble(file, **water), path
 
 
@@ -372,7 +372,7 @@ def _describe(deck: Deck) -> list[tuple[str, str]]:
     if deck.inflow is not None:
         speed = "" if deck.inflow.speed is None else f", {deck.inflow.speed:g} m/s"
         wind = deck.inflow.kind + speed
-    if deck.mooring is not None:
+    if deck.mooring is not None and deck.mooring_path is not None:
         lines = f"{len(deck.mooring.line_names)} lines ({deck.mooring_path.name})"
     return [
         ("title", deck.title),

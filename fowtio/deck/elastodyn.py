@@ -84,7 +84,7 @@ def read_elastodyn(
         nacelle=_nacelle(deck),
         rotor=_rotor(deck, blade_files, bool(beams), notes),
         platform=_platform(deck),
-        accelerometer=[deck.number(n) for n in ("NcIMUxn", "NcIMUyn", "NcIMUzn")],
+        accelerometer=np.array([deck.number(n) for n in ("NcIMUxn", "NcIMUyn", "NcIMUzn")]),
         gravity=gravity,
     )
     modes = [m for m, flag in zip(TOWER_MODES, _TOWER_FLAGS, strict=True) if deck.flag(flag)]
@@ -122,9 +122,13 @@ def _tower(deck: InputFile, tower: InputFile, notes: list[Problem]) -> Tower:
         mass_density=_positive(table, "TMassDen") * tower.number("AdjTwMa"),
         stiffness_fa=_positive(table, "TwFAStif") * tower.number("AdjFASt"),
         stiffness_ss=_positive(table, "TwSSStif") * tower.number("AdjSSSt"),
-        modes=[_mode_shape(tower, group, notes) for group in groups],
-        damping_ratio=[tower.number(f"Twr{d}Dmp({k})") / 100 for d in ("FA", "SS") for k in (1, 2)],
-        stiffness_tuner=[tower.number(f"{d}StTunr({k})") for d in ("FA", "SS") for k in (1, 2)],
+        modes=np.array([_mode_shape(tower, group, notes) for group in groups]),
+        damping_ratio=np.array(
+            [tower.number(f"Twr{d}Dmp({k})") / 100 for d in ("FA", "SS") for k in (1, 2)]
+        ),
+        stiffness_tuner=np.array(
+            [tower.number(f"{d}StTunr({k})") for d in ("FA", "SS") for k in (1, 2)]
+        ),
         nodes=_node_count(deck, "TwrNodes"),
     )
 
@@ -180,10 +184,10 @@ def _nacelle(deck: InputFile) -> RigidBody:
     """
     mass, bearing = deck.number("NacMass"), deck.number("YawBrMass")
     centre = np.array([deck.number(n) for n in ("NacCMxn", "NacCMyn", "NacCMzn")])
-    least = mass * (centre[0] ** 2 + centre[1] ** 2)
-    yaw = deck.number("NacYIner") - least
+    minimum = mass * (centre[0] ** 2 + centre[1] ** 2)
+    yaw = deck.number("NacYIner") - minimum
     if yaw < 0:
-        expected = f"at least {least:.4g} (mass times offset squared)"
+        expected = f"at least {minimum:.4g} (mass times offset squared)"
         raise FormatError(deck.path, deck.line("NacYIner"), expected, deck.text("NacYIner"))
     total = mass + bearing
     joint = mass * centre / total if total > 0 else centre
@@ -215,7 +219,9 @@ def _rotor(
         blades=len(blade_files),
         tilt=tilt,
         cone=cone.mean(),
-        apex=[overhang * np.cos(tilt), 0.0, deck.number("Twr2Shft") + overhang * np.sin(tilt)],
+        apex=np.array(
+            [overhang * np.cos(tilt), 0.0, deck.number("Twr2Shft") + overhang * np.sin(tilt)]
+        ),
         hub_mass=deck.number("HubMass"),
         hub_inertia=deck.number("HubIner"),
         hub_offset=deck.number("HubCM"),
@@ -275,7 +281,7 @@ def _platform(deck: InputFile) -> RigidBody:
     for name, (i, j) in {"PtfmXYIner": (0, 1), "PtfmYZIner": (1, 2), "PtfmXZIner": (0, 2)}.items():
         inertia[i, j] = inertia[j, i] = deck.number(name, 0.0)
     centre = [deck.number(n) for n in ("PtfmCMxt", "PtfmCMyt", "PtfmCMzt")]
-    return RigidBody(mass=deck.number("PtfmMass"), centre=centre, inertia=inertia)
+    return RigidBody(mass=deck.number("PtfmMass"), centre=np.array(centre), inertia=inertia)
 
 
 def _describe(deck: ElastoDyn) -> list[tuple[str, str]]:

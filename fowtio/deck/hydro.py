@@ -7,11 +7,12 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import replace
 from pathlib import Path
+from typing import Any
 
 import numpy as np
 
 from fowtio.deck.deck import Deck
-from fowtio.deck.hydrodyn import PotentialBody
+from fowtio.deck.hydrodyn import HydroDyn, PotentialBody
 from fowtio.deck.morison_elements import inertia_elements
 from fowtio.errors import FormatError
 from fowtio.formats.hydro.read import hydro_options, read_hydro
@@ -59,13 +60,14 @@ def deck_hydro(deck: Deck, path: Path | None = None) -> HydroCoefficients:
             found=f"one down to {members.position[:, 2].min():g} m",
         )
     if path is None and not deck.hydrodyn.potential_flow:
+        assert members is not None  # a hull without wet members was rejected above
         return of_members(members, **water)
     potential = _potential_hydro(deck, path, water)
     if members is None:
         return potential
     if potential.excitation is None or potential.hydrostatic_stiffness is None:
         raise FormatError(
-            path or deck.hydrodyn.coefficients,
+            path or deck.hydrodyn.bodies[0].coefficients,
             expected="excitation (.3) and hydrostatic stiffness (.hst)",
             found="not both",
         )
@@ -74,9 +76,10 @@ def deck_hydro(deck: Deck, path: Path | None = None) -> HydroCoefficients:
 
 def _potential_hydro(deck: Deck, path: Path | None, water: dict[str, float]) -> HydroCoefficients:
     """Return the coefficients of the potential flow."""
+    assert deck.hydrodyn is not None
     if path is None:
-        parts = [_placed(body, water) for body in deck.hydrodyn.bodies]
-        hydro = parts[0] if len(parts) == 1 else _joined(deck, parts)
+        parts = [_about_origin(body, water) for body in deck.hydrodyn.bodies]
+        hydro = parts[0] if len(parts) == 1 else _joined(deck.hydrodyn, parts)
     else:
         hydro = _other_hydro(deck, Path(path), water)
     if hydro.volume is not None and hydro.centre_of_buoyancy is not None:
@@ -85,27 +88,33 @@ def _potential_hydro(deck: Deck, path: Path | None, water: dict[str, float]) -> 
     return replace(hydro, volume=deck.hydrodyn.volume, centre_of_buoyancy=cob)
 
 
-def _placed(body: PotentialBody, water: dict[str, float]) -> HydroCoefficients:
+def _about_origin(body: PotentialBody, water: dict[str, float]) -> HydroCoefficients:
     """Return the coefficients of a body about the origin."""
-    hydro = read_wamit(body.coefficients, length=body.length_scale, **water)
-    if not np.any(body.place):
+    hydro = read_wamit(
+        body.coefficients,
+        length=body.length_scale,
+        density=water["density"],
+        gravity=water["gravity"],
+        depth=water["depth"],
+    )
+    if not np.any(body.position):
         return hydro
-    if hydro.excitation is not None:
+    if hydro.excitation is not None and hydro.heading is not None:
         phase = body.wave_phase(wavenumber(hydro.omega, hydro.depth, hydro.gravity), hydro.heading)
         hydro = replace(hydro, excitation=hydro.excitation * phase[..., None])
-    moved = move_coefficients(replace(hydro, volume=body.volume), -body.place)
+    moved = move_coefficients(replace(hydro, volume=body.volume), -body.position)
     return replace(moved, volume=None)
 
 
-def _joined(deck: Deck, parts: Sequence[HydroCoefficients]) -> HydroCoefficients:
+def _joined(hydrodyn: HydroDyn, parts: Sequence[HydroCoefficients]) -> HydroCoefficients:
     """Return the coefficients of bodies that move as one and do not disturb each other's waves."""
     first = parts[0]
     for name in ("omega", "heading"):
         if any(not np.array_equal(getattr(part, name), getattr(first, name)) for part in parts):
             expected = f"bodies with the same {'frequencies' if name == 'omega' else 'headings'}"
-            line = deck.hydrodyn.input.line("PotFile")
-            raise FormatError(deck.hydrodyn.path, line, expected, "different ones")
-    sums: dict[str, np.ndarray | None] = {}
+            line = hydrodyn.input.line("PotFile")
+            raise FormatError(hydrodyn.path, line, expected, "different ones")
+    sums: dict[str, Any] = {}
     for name in _ADDITIVE:
         values = [getattr(part, name) for part in parts]
         sums[name] = None if any(v is None for v in values) else sum(values)

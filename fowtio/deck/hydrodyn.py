@@ -17,7 +17,7 @@ from fowtio.formats.text import find_file
 from model.conventions import move_force, move_matrix
 from model.describe import brief_repr
 
-_PLACES = ("PtfmRefxt", "PtfmRefyt", "PtfmRefzt")
+_REFERENCE_POINT = ("PtfmRefxt", "PtfmRefyt", "PtfmRefzt")
 _ADDED = {"stiffness": "AddCLin", "damping": "AddBLin", "quadratic_damping": "AddBQuad"}
 _PHASE_AT_BODY = 2  # NBodyMod of coefficients that were computed with the body at the origin
 
@@ -32,7 +32,7 @@ class PotentialBody:
         Stem of the WAMIT files.
     length_scale : float
         WAMITULEN [m].
-    place : (3,) array
+    position : (3,) array
         Its reference point [m].
     phase_at_body : bool
         Whether the wave of its excitation has phase 0 at the body.
@@ -44,7 +44,7 @@ class PotentialBody:
 
     coefficients: Path
     length_scale: float
-    place: np.ndarray
+    position: np.ndarray
     phase_at_body: bool
     volume: float
     centre_of_buoyancy: np.ndarray
@@ -54,7 +54,7 @@ class PotentialBody:
 
         The n wavenumbers are in 1/m and the m headings in rad.
         """
-        x, y = self.place[:2] if self.phase_at_body else (0.0, 0.0)
+        x, y = self.position[:2] if self.phase_at_body else (0.0, 0.0)
         return np.exp(-1j * np.outer(x * np.cos(heading) + y * np.sin(heading), wavenumber))
 
 
@@ -176,7 +176,7 @@ def _bodies(deck: InputFile) -> tuple[PotentialBody, ...]:
     if count < 1 or (count > 1 and mode == 1):
         expected = "one body, or several without coupling (NBodyMod 2 or 3)"
         raise FormatError(deck.path, deck.line("NBody"), expected, f"{count} with NBodyMod {mode}")
-    names = (*_PLACES, "PtfmRefztRot", "PtfmVol0", "PtfmCOBxt", "PtfmCOByt", "WAMITULEN")
+    names = (*_REFERENCE_POINT, "PtfmRefztRot", "PtfmVol0", "PtfmCOBxt", "PtfmCOByt", "WAMITULEN")
     values = {name: _each(deck, name, count) for name in names}
     if np.any(values["PtfmRefztRot"]):
         expected, found = "PtfmRefztRot = 0", deck.text("PtfmRefztRot")
@@ -189,7 +189,7 @@ def _bodies(deck: InputFile) -> tuple[PotentialBody, ...]:
         PotentialBody(
             coefficients=_stem(deck, unquote(stem)),
             length_scale=values["WAMITULEN"][k],
-            place=np.array([values[name][k] for name in _PLACES]),
+            position=np.array([values[name][k] for name in _REFERENCE_POINT]),
             phase_at_body=mode == _PHASE_AT_BODY,
             volume=values["PtfmVol0"][k],
             centre_of_buoyancy=np.array([values[f"PtfmCOB{c}t"][k] for c in "xy"]),
@@ -221,15 +221,20 @@ def _preload(deck: InputFile, bodies: Sequence[PotentialBody]) -> np.ndarray:
         columns = deck.array("AddF0", 1, 6)
     else:
         columns = deck.array("AddF0", 6, max(len(bodies), 1)).T
-    places = [body.place for body in bodies] or [np.zeros(3)]
-    return sum(move_force(f, -place) for f, place in zip(columns, places, strict=True))
+    positions = [body.position for body in bodies] or [np.zeros(3)]
+    return np.sum(
+        [move_force(f, -position) for f, position in zip(columns, positions, strict=True)], axis=0
+    )
 
 
 def _added_matrix(deck: InputFile, name: str, bodies: Sequence[PotentialBody]) -> np.ndarray:
     """Return a matrix (6, 6) about the origin, where each body has six columns."""
     blocks = np.split(deck.array(name, 6, 6 * max(len(bodies), 1)), max(len(bodies), 1), axis=1)
-    places = [body.place for body in bodies] or [np.zeros(3)]
-    return sum(move_matrix(block, -place) for block, place in zip(blocks, places, strict=True))
+    positions = [body.position for body in bodies] or [np.zeros(3)]
+    return np.sum(
+        [move_matrix(block, -position) for block, position in zip(blocks, positions, strict=True)],
+        axis=0,
+    )
 
 
 def _describe(deck: HydroDyn) -> list[tuple[str, str]]:
@@ -238,8 +243,8 @@ def _describe(deck: HydroDyn) -> list[tuple[str, str]]:
         names = ", ".join(body.coefficients.name for body in deck.bodies)
         flow = f"{names}, length {deck.length_scale:g} m, volume {deck.volume:g} m3"
     plates, filled = len(members.plate_coefficient), sum(len(f.members) for f in deck.fillings)
-    names = ("preload", "stiffness", "damping", "quadratic_damping")
-    added = [name.replace("_", " ") for name in names if np.any(getattr(deck, name))]
+    matrices = ("preload", "stiffness", "damping", "quadratic_damping")
+    added = [name.replace("_", " ") for name in matrices if np.any(getattr(deck, name))]
     return [
         ("potential flow", flow),
         ("members", f"{len(members.names)}, end plates {plates}, filled {filled}"),

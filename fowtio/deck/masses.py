@@ -17,7 +17,7 @@ def joined(bodies: Sequence[RigidBody]) -> RigidBody:
     mass = sum(body.mass for body in bodies)
     if mass == 0:
         return bodies[0]
-    centre = sum(body.mass * body.centre for body in bodies) / mass
+    centre = np.sum([body.mass * body.centre for body in bodies], axis=0) / mass
     inertia = np.zeros((3, 3))
     for body in bodies:
         arm = body.centre - centre
@@ -69,9 +69,9 @@ def _with_blade_mass(rotor: Rotor, control: StructuralControl) -> Rotor:
     """Return a rotor with a mass on each blade; the position counts from the blade's root."""
     radius = rotor.node_radius[0] - (rotor.node_radius[1] - rotor.node_radius[0]) / 2
     radius = radius + control.position[2]
-    place = int(np.searchsorted(rotor.node_radius, radius))
+    index = int(np.searchsorted(rotor.node_radius, radius))
     return replace(
         rotor,
-        node_radius=np.insert(rotor.node_radius, place, radius),
-        node_mass=np.insert(rotor.node_mass, place, control.mass),
+        node_radius=np.insert(rotor.node_radius, index, radius),
+        node_mass=np.insert(rotor.node_mass, index, control.mass),
     )

@@ -142,7 +142,7 @@ def read_members(deck: InputFile, potential_flow: bool = True) -> Members:
     """
     joints = deck.table("NJoints", columns=JOINTS)
     ids = _identifiers(deck, joints, "JointID")
-    place = dict(
+    position = dict(
         zip(ids, np.stack([joints.numbers(f"Joint{c}i") for c in "xyz"], axis=1), strict=True)
     )
     section_of = _sections(deck)
@@ -153,7 +153,7 @@ def read_members(deck: InputFile, potential_flow: bool = True) -> Members:
     sets = [[str(i) for i in table.integers(f"MPropSetID{k}")] for k in (1, 2)]
     for row, line in enumerate(table.numbers_of_lines):
         for k in (0, 1):
-            if ends[k][row] not in place:
+            if ends[k][row] not in position:
                 raise FormatError(
                     deck.path, line, "a joint of the joint table", f"JointID {ends[k][row]}"
                 )
@@ -161,13 +161,13 @@ def read_members(deck: InputFile, potential_flow: bool = True) -> Members:
                 raise FormatError(
                     deck.path, line, "a cylindrical property set", f"MPropSetID {sets[k][row]}"
                 )
-    start, end = (np.array([place[j] for j in ends[k]]).reshape(n, 3) for k in (0, 1))
+    start, end = (np.array([position[j] for j in ends[k]]).reshape(n, 3) for k in (0, 1))
     section = np.array([[section_of[i] for i in sets[k]] for k in (0, 1)]).reshape(2, n, 2)
     diameter, thickness = section[..., 0].T, section[..., 1].T
     inside = [potential_flow and _is_true(flag) for flag in table.column("PropPot")]
     outside = ~np.array(inside, dtype=bool)
     ends_at = _Ends(
-        place=place, joints=ends, outward=_outward(table, start, end), diameter=diameter
+        position=position, joints=ends, outward=_outward(table, start, end), diameter=diameter
     )
     return Members(
         names=tuple(names),
@@ -328,14 +328,14 @@ def _inertia(deck: InputFile, table: Table, start, end, outside: np.ndarray) -> 
 class _Ends:
     """Ends of the members: places of joints, joints of both ends, outward axes, diameters."""
 
-    place: dict[str, np.ndarray]
+    position: dict[str, np.ndarray]
     joints: list[list[str]]
     outward: np.ndarray
     diameter: np.ndarray
 
     def summed(self, size: np.ndarray, counted: np.ndarray) -> dict[str, np.ndarray]:
         """Return by joint the sum of the outward axes times sizes (m, 2) of counted members."""
-        out = {joint: np.zeros(3) for joint in self.place}
+        out = {joint: np.zeros(3) for joint in self.position}
         for k in (0, 1):
             for row in np.flatnonzero(counted):
                 joint = self.joints[k][row]
@@ -357,7 +357,7 @@ def _joints(deck: InputFile, joints, ends: _Ends, outside: np.ndarray) -> dict[s
     """Return plates with axial drag and the joints of members outside the potential flow."""
     axial = deck.table("NAxCoef", columns=AXIAL)
     rows = {str(i): row for row, i in enumerate(axial.integers("AxCoefID"))} if len(axial) else {}
-    use = dict(zip(ends.place, (str(i) for i in joints.integers("JointAxID")), strict=True))
+    use = dict(zip(ends.position, (str(i) for i in joints.integers("JointAxID")), strict=True))
     for joint, line in zip(use, joints.numbers_of_lines, strict=True):
         if use[joint] not in rows:
             raise FormatError(
@@ -380,10 +380,10 @@ def _joints(deck: InputFile, joints, ends: _Ends, outside: np.ndarray) -> dict[s
         if any(outside[row] for k in (0, 1) for row, at in enumerate(ends.joints[k]) if at == j)
     ]
     return {
-        "plate_position": picked(ends.place, plates),
+        "plate_position": picked(ends.position, plates),
         "plate_coefficient": np.array([drag[j] for j in plates]),
         "plate_area": picked(ends.summed(area, np.ones(len(area), bool)), plates),
-        "joint_position": picked(ends.place, free),
+        "joint_position": picked(ends.position, free),
         "joint_area": picked(ends.summed(area, outside), free),
         "joint_volume": picked(ends.summed(np.pi / 12 * ends.diameter**3, outside), free),
         "joint_added_mass": coefficient("AxCa", free),

@@ -20,7 +20,7 @@ from model.structure.turbine import RigidBody
 _WHOLE = (
     0.15  # most that the members' volume may differ from the hull's for forces of the whole hull
 )
-_UPRIGHT = 0.999  # least cosine of a column's lean
+_UPRIGHT = 0.999  # minimum cosine of a column's tilt
 _STRIP_LENGTH = 0.42  # of the length scale (10 m for OC4): a Gauss point for each, and one more
 
 
@@ -72,9 +72,9 @@ def surface_drag(
     if not len(through):
         return None
     start, end = members.start[through], members.end[through]
-    share = start[:, 2:] / (start - end)[:, 2:]
+    fraction = start[:, 2:] / (start - end)[:, 2:]
     diameter, drag = (
-        ((1 - share) * v[through, :1] + share * v[through, 1:])[:, 0]
+        ((1 - fraction) * v[through, :1] + fraction * v[through, 1:])[:, 0]
         for v in (members.diameter, members.drag_coefficient)
     )
     axis = (end - start) / np.linalg.norm(end - start, axis=1, keepdims=True)
@@ -84,7 +84,7 @@ def surface_drag(
     if not wet.any():
         return None
     strips = DragMembers(
-        position=(start + share * (end - start))[wet],
+        position=(start + fraction * (end - start))[wet],
         axis=axis[wet],
         factor=factor[wet],
         axial=np.zeros(wet.sum()),
@@ -100,8 +100,8 @@ def drift_members(members: Members, hydro: HydroCoefficients) -> DriftMembers | 
     With the added mass of the hull in long waves: that of cylinders, and of half spheres on free
     ends, scaled for each direction.
     """
-    wet = np.flatnonzero(np.minimum(members.start[:, 2], members.end[:, 2]) < 0)
-    if not len(wet) or hydro.volume is None:
+    wet = np.flatnonzero(np.minimum(members.start[:, 2], members.end[:, 2]) < 0).tolist()
+    if not wet or hydro.volume is None:
         return None
     parts = [_slender_strips(members, i, hydro.density) for i in wet]
     position, added, radius = (np.concatenate(column) for column in zip(*parts, strict=True))
@@ -111,9 +111,9 @@ def drift_members(members: Members, hydro: HydroCoefficients) -> DriftMembers | 
     ends, half_spheres = _free_ends(members, hydro.density)
     added, none = np.concatenate([added, half_spheres]), np.zeros(len(ends))
     own, hull = np.einsum("saa->a", added), np.diagonal(hydro.added_mass[0])[:3]
-    share = np.sqrt(np.maximum(hull, 0.0) / np.maximum(own, 1e-4 * hydro.density * hydro.volume))
+    fraction = np.sqrt(np.maximum(hull, 0.0) / np.maximum(own, 1e-4 * hydro.density * hydro.volume))
     surface = [_at_surface(members, i) for i in wet if members.start[i, 2] * members.end[i, 2] < 0]
-    place, axis, width = (
+    at_surface, axis, width = (
         np.array([s[k] for s in surface]).reshape(len(surface), *shape)
         for k, shape in enumerate([(3,), (3,), ()])
     )
@@ -122,11 +122,15 @@ def drift_members(members: Members, hydro: HydroCoefficients) -> DriftMembers | 
     return DriftMembers(
         position=np.concatenate([position, ends]),
         volume=np.concatenate([volume, none]),
-        added_mass=share[:, None] * added * share,
+        added_mass=fraction[:, None] * added * fraction,
         radius=np.concatenate([radius, none]),
-        surface_position=place,
+        surface_position=at_surface,
         surface_area=area,
-        surface_added_mass=share[:, None] * hydro.density * area[:, None, None] * across * share,
+        surface_added_mass=fraction[:, None]
+        * hydro.density
+        * area[:, None, None]
+        * across
+        * fraction,
         surface_radius=np.where(np.abs(axis[:, 2]) > _UPRIGHT, width / 2, 0.0),
         depth=hydro.depth,
         gravity=hydro.gravity,
@@ -162,9 +166,13 @@ def _slender_strips(
 def _at_surface(members: Members, i: int) -> tuple[np.ndarray, np.ndarray, float]:
     """Return place, axis and diameter of a member where it leaves still water."""
     start, end, diameter = members.start[i], members.end[i], members.diameter[i]
-    share = start[2] / (start[2] - end[2])
+    fraction = start[2] / (start[2] - end[2])
     axis = (end - start) / np.linalg.norm(end - start)
-    return start + share * (end - start), axis, diameter[0] + share * (diameter[1] - diameter[0])
+    return (
+        start + fraction * (end - start),
+        axis,
+        diameter[0] + fraction * (diameter[1] - diameter[0]),
+    )
 
 
 def _free_ends(members: Members, density: float) -> tuple[np.ndarray, np.ndarray]:
@@ -175,15 +183,15 @@ def _free_ends(members: Members, density: float) -> tuple[np.ndarray, np.ndarray
     axis = way / np.linalg.norm(way, axis=1, keepdims=True)
     volume = np.pi / 12 * members.diameter**3
     spheres = np.concatenate([-axis * volume[:, :1], axis * volume[:, 1:]])
-    place, joint = np.unique(
+    position, joint = np.unique(
         np.round(np.concatenate([members.start, members.end]), 6), axis=0, return_inverse=True
     )
-    total = np.zeros(place.shape)
+    total = np.zeros(position.shape)
     np.add.at(total, joint.ravel(), spheres)
     none = np.zeros(3)
     added = [joint_end(none, v, added=1.0, pressure=0.0, density=density)[0] for v in total]
-    under = place[:, 2] < 0
-    return place[under], np.array(added)[under]
+    under = position[:, 2] < 0
+    return position[under], np.array(added)[under]
 
 
 def ballast_body(
@@ -200,9 +208,9 @@ def ballast_body(
     mass = np.concatenate([p[0] for p in parts]) if parts else np.zeros(0)
     if not mass.sum() > 0:
         return None
-    place, own = (np.concatenate([p[k] for p in parts]) for k in (1, 2))
-    centre = mass @ place / mass.sum()
-    arm = place - centre
+    position, own = (np.concatenate([p[k] for p in parts]) for k in (1, 2))
+    centre = mass @ position / mass.sum()
+    arm = position - centre
     square = np.einsum("s,si,sj->ij", mass, arm, arm)
     return RigidBody(
         mass=mass.sum(),
@@ -214,12 +222,12 @@ def ballast_body(
 def _filled(
     members: Members, i: int, filling: Filling, density: float
 ) -> tuple[np.ndarray, np.ndarray, np.ndarray]:
-    """Return mass (s), place (s, 3) and own inertia (s, 3, 3) of Gauss slices of the fluid in one
-    member.
+    """Return mass (s), position (s, 3) and own inertia (s, 3, 3) of Gauss slices of the fluid in
+    one member.
     """
     rows = (0, 1) if members.start[i, 2] <= members.end[i, 2] else (1, 0)
     low, high = ((members.start[i], members.end[i])[k] for k in rows)
-    inner = (members.diameter[i] - 2 * members.thickness[i])[list(rows)]
+    inner = (members.diameter[i] - 2 * np.asarray(members.thickness)[i])[list(rows)]
     rise = high[2] - low[2]
     full = (
         float(np.clip((filling.level - low[2]) / rise, 0, 1))
@@ -301,7 +309,7 @@ def inertia_elements(members: Members, density: float, gravity: float) -> Inerti
             pressure=members.joint_pressure[k],
             density=density,
         )
-        parts.append((members.joint_position[k, None], *(x[None] for x in end)))
+        parts.append((members.joint_position[k, None], end[0][None], end[1][None], end[2][None]))
     floats = [
         buoyancy(
             members.start[i],
@@ -321,6 +329,8 @@ def inertia_elements(members: Members, density: float, gravity: float) -> Inerti
         pressure_area=area,
         names=tuple(members.names[i] for i in chosen),
         volume=volume,
-        centre=sum(v * c for v, c, _ in floats) / volume if volume > 0 else np.zeros(3),
-        stiffness=sum(s for _, _, s in floats),
+        centre=np.sum([v * c for v, c, _ in floats], axis=0) / volume
+        if volume > 0
+        else np.zeros(3),
+        stiffness=sum((s for _, _, s in floats), np.zeros((6, 6))),
     )

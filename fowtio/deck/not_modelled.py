@@ -32,8 +32,8 @@ class NotModelled:
     line: int | None = None
 
     def __str__(self) -> str:
-        place = f"{self.path.name}, line {self.line}" if self.line else self.path.name
-        return f"{self.name} ({place}): {self.effect}"
+        location = f"{self.path.name}, line {self.line}" if self.line else self.path.name
+        return f"{self.name} ({location}): {self.effect}"
 
 
 def _is_set(text: str) -> bool:
@@ -153,12 +153,13 @@ def find_not_modelled(
 
 def _asked(sources: Iterable[InputFile], rules: Iterable[_Rule]) -> list[NotModelled]:
     """Return what files ask for, each thing once."""
-    found = {}
+    found: dict[str, NotModelled] = {}
     for rule in rules:
         for source in sources:
             for key in (k for k in rule.keys if source.has(k) and rule.asks(source.text(k))):
-                place = {"path": source.path, "line": source.line(key)}
-                item = NotModelled(name=rule.name, effect=rule.effect, **place)
+                item = NotModelled(
+                    name=rule.name, effect=rule.effect, path=source.path, line=source.line(key)
+                )
                 found.setdefault(rule.name, item)
     return list(found.values())
 

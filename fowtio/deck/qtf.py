@@ -8,6 +8,7 @@ from pathlib import Path
 import numpy as np
 
 from fowtio.deck.deck import Deck
+from fowtio.deck.hydrodyn import HydroDyn
 from fowtio.deck.morison_elements import surface_drag
 from fowtio.errors import FormatError
 from fowtio.formats.hydro.aqwa_lis import read_aqwa_centre
@@ -58,7 +59,7 @@ def deck_drift(deck: Deck, path: Path | None = None, use: str = "full") -> QTF |
     if deck.hydrodyn is None or use == "none":
         return None
     if path is None:
-        asked, path = _asked_file(deck)
+        asked, path = _asked_file(deck.hydrodyn)
         if path is None:
             return None
         drift = _about_origin(deck, _read(deck, path))
@@ -139,7 +140,7 @@ def deck_sum_forces(deck: Deck, path: Path | None = None, use: str = "full") -> 
     if kind not in (10, 11, 12):
         expected = "SumQTF 0, 10, 11 or 12"
         raise FormatError(deck.hydrodyn.path, hydrodyn.line("SumQTF"), expected, str(kind))
-    path = _file_beside(deck, f".{kind}s", "SumQTF")
+    path = _file_beside(deck.hydrodyn, f".{kind}s", "SumQTF")
     forces = _about_origin(deck, replace(_read(deck, path), sums=True))
     water = deck.sea.input if deck.sea is not None else hydrodyn
     return replace(
@@ -159,24 +160,24 @@ def _step(deck: Deck) -> float:
     return RELATIVE_STEP * float(np.sqrt(deck.gravity / length))
 
 
-def _asked_file(deck: Deck) -> tuple[str, Path | None]:
+def _asked_file(module: HydroDyn) -> tuple[str, Path | None]:
     """Return how HydroDyn uses second-order forces and their file, None when it does not."""
-    hydrodyn = deck.hydrodyn.input
+    hydrodyn = module.input
     names = [n for n in _ASKED if hydrodyn.has(n) and hydrodyn.integer(n) != 0]
-    if not names or not deck.hydrodyn.potential_flow:
+    if not names or not module.potential_flow:
         return "none", None
     name, kind = names[0], hydrodyn.integer(names[0])
     use, kinds = _ASKED[name]
     if len(names) > 1 or kind not in kinds:
         expected = f"{name} 0 or one of {', '.join(map(str, kinds))}, and 0 for the other two"
         found = ", ".join(f"{n} {hydrodyn.text(n)}" for n in names)
-        raise FormatError(deck.hydrodyn.path, hydrodyn.line(name), expected, found)
-    return use, _file_beside(deck, f".{kind}d" if kind >= 10 else f".{kind}", name)
+        raise FormatError(module.path, hydrodyn.line(name), expected, found)
+    return use, _file_beside(module, f".{kind}d" if kind >= 10 else f".{kind}", name)
 
 
-def _file_beside(deck: Deck, suffix: str, name: str) -> Path:
+def _file_beside(module: HydroDyn, suffix: str, name: str) -> Path:
     """Return the file with a suffix beside the coefficients that a name in HydroDyn asks for."""
-    stem, hydrodyn = deck.hydrodyn.coefficients, deck.hydrodyn.input
+    stem, hydrodyn = module.bodies[0].coefficients, module.input
     path = find_file(stem.parent, stem.name + suffix)
     if path is None:
         hint = (
@@ -184,25 +185,27 @@ def _file_beside(deck: Deck, suffix: str, name: str) -> Path:
         )
         line = hydrodyn.line(name)
         expected = f"a file {stem.name}{suffix}"
-        raise NoSecondOrderFile(deck.hydrodyn.path, line, expected, "none", hint)
+        raise NoSecondOrderFile(module.path, line, expected, "none", hint)
     return path
 
 
 def _about_origin(deck: Deck, forces: QTF) -> QTF:
     """Move the forces of the deck's first body from its reference point to the origin."""
+    assert deck.hydrodyn is not None
     body, transfer = deck.hydrodyn.bodies[0], forces.transfer
     if transfer is not None:
         first = body.wave_phase(wavenumber(forces.omega, deck.depth, deck.gravity), forces.heading)
         second = first if forces.sums else first.conj()
         phase = first[:, :, None] * second[:, None, :]
-        transfer = move_force(transfer * phase[..., None], -body.place)
-    return replace(forces, mean=move_force(forces.mean, -body.place), transfer=transfer)
+        transfer = move_force(transfer * phase[..., None], -body.position)
+    return replace(forces, mean=move_force(forces.mean, -body.position), transfer=transfer)
 
 
 def _read(deck: Deck, path: Path) -> QTF:
     """Return the forces of a file."""
     if path.suffix.lower() == ".qtf":
         return _aqwa(deck, path)
+    assert deck.hydrodyn is not None
     scale = deck.density * deck.gravity * deck.hydrodyn.length_scale ** np.repeat([1.0, 2.0], 3)
     whole = path.suffix.lower()[-1:] in "ds"
     data = read_wamit_second_order(path) if whole else read_wamit_drift(path)

@@ -254,8 +254,8 @@ def _spreading(deck: InputFile) -> float | None:
             expected = f"{name} above zero (and up to 360 degrees)"
             raise FormatError(deck.path, deck.line(name), expected, deck.text(name))
     x = (np.arange(2000) + 0.5) / 2000 * span - span / 2
-    share = np.cos(np.pi * x / span) ** (2 * exponent)
-    mean = float((share * np.cos(x)).sum() / share.sum())
+    weight = np.cos(np.pi * x / span) ** (2 * exponent)
+    mean = float((weight * np.cos(x)).sum() / weight.sum())
     return mean / (1 - mean)
 
 
@@ -267,7 +267,7 @@ def _sea(deck: InputFile, name: str, **values) -> SeaState:
 
 
 def _describe(sea: DeckSea) -> list[tuple[str, str]]:
-    kind = WAVE_MODELS.get(int(re.match(r"\d+", sea.wave_model)[0]), "unknown")
+    kind = WAVE_MODELS.get(int(re.split(r"\D", sea.wave_model)[0]), "unknown")
     if sea.sea is not None and sea.sea.peak_period is not None:
         kind += f", Hs {sea.sea.significant_height:g} m, Tp {sea.sea.peak_period:g} s"
     return [

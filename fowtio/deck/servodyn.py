@@ -241,12 +241,12 @@ def read_structural_control(path: str | Path, part: str = "platform") -> Structu
         path=deck.path,
         line=deck.line(f"{prefix}_DOF_MODE"),
         part=part,
-        position=[value(f"P_{c}") for c in "XYZ"],
+        position=np.array([value(f"P_{c}") for c in "XYZ"]),
         mass=total,
         axis=np.eye(3)[axes],
-        free_mass=[free[k] for k in axes],
-        stiffness=[value(f"{'XYZ'[k]}_K") for k in axes],
-        damping=[value(f"{'XYZ'[k]}_C") for k in axes],
+        free_mass=np.array([free[k] for k in axes]),
+        stiffness=np.array([value(f"{'XYZ'[k]}_K") for k in axes]),
+        damping=np.array([value(f"{'XYZ'[k]}_C") for k in axes]),
         liquid=mode == _LIQUID,
     )
 

@@ -36,14 +36,14 @@ def read_subdyn(path: str | Path) -> RigidBody:
         hint = "fowtio models floating turbines"
         raise FormatError(deck.path, deck.line("NReact"), "NReact 0", deck.text("NReact"), hint)
     joints = deck.table("NJoints")
-    place = dict(
+    position = dict(
         zip(
             joints.integers("JointID").tolist(),
             np.stack([joints.numbers(f"Joint{c}ss") for c in "XYZ"], axis=1),
             strict=True,
         )
     )
-    bodies = [*_member_bodies(deck, place), *_joint_masses(deck, place)]
+    bodies = [*_member_bodies(deck, position), *_joint_masses(deck, position)]
     return (
         joined(bodies)
         if bodies
@@ -51,7 +51,7 @@ def read_subdyn(path: str | Path) -> RigidBody:
     )
 
 
-def _member_bodies(deck: InputFile, place: dict[int, np.ndarray]) -> list[RigidBody]:
+def _member_bodies(deck: InputFile, position: dict[int, np.ndarray]) -> list[RigidBody]:
     members = deck.table("NMembers", columns=_MEMBERS)
     kinds = ["1"] * len(members)
     if "mtype" in [c.lower() for c in members.columns]:
@@ -61,12 +61,12 @@ def _member_bodies(deck: InputFile, place: dict[int, np.ndarray]) -> list[RigidB
     bodies = []
     for kind, line, *values in zip(kinds, members.numbers_of_lines, *columns, strict=True):
         ends, sets = values[:2], values[2:]
-        if missing := [end for end in ends if end not in place]:
+        if missing := [end for end in ends if end not in position]:
             raise FormatError(deck.path, line, "a joint of the joint table", str(missing[0]))
         if missing := [s for s in sets if s not in sections[kind]]:
             expected = f"a property set of members of type {kind}"
             raise FormatError(deck.path, line, expected, str(missing[0]))
-        bodies.append(_tube([place[e] for e in ends], [sections[kind][s] for s in sets]))
+        bodies.append(_tube([position[e] for e in ends], [sections[kind][s] for s in sets]))
     return bodies
 
 
@@ -76,7 +76,7 @@ def _sections(deck: InputFile, kind: str) -> dict[int, tuple[float, float]]:
     """
     name, mass = _SECTIONS.get(kind, ("", None))
     count = next((n for n in name.split() if deck.has(n)), "")
-    if not count or deck.integer(count) == 0:
+    if mass is None or not count or deck.integer(count) == 0:
         return {}
     table = deck.table(count)
     values = zip(*mass(table), strict=True)
@@ -131,7 +131,7 @@ def _tube(ends: list[np.ndarray], sections: list[tuple[float, float]]) -> RigidB
     return RigidBody(mass=float(mass.sum()), centre=centre, inertia=inertia)
 
 
-def _joint_masses(deck: InputFile, place: dict[int, np.ndarray]) -> list[RigidBody]:
+def _joint_masses(deck: InputFile, position: dict[int, np.ndarray]) -> list[RigidBody]:
     """Return the concentrated masses; their inertia is about the joint, MCG their offset from
     it.
     """
@@ -152,7 +152,7 @@ def _joint_masses(deck: InputFile, place: dict[int, np.ndarray]) -> list[RigidBo
         inertia = np.array([[xx, xy, xz], [xy, yy, yz], [xz, yz, zz]])
         arm = np.array(offset)
         inertia = inertia - mass * ((arm @ arm) * np.eye(3) - np.outer(arm, arm))
-        bodies.append(RigidBody(mass=mass, centre=place[joint] + arm, inertia=inertia))
+        bodies.append(RigidBody(mass=mass, centre=position[joint] + arm, inertia=inertia))
     return bodies
 
 

@@ -34,8 +34,6 @@ class Conversion:
     ----------
     read_as, written_as : str
         Names of the formats.
-    files : tuple of Path
-        Files written.
     notes : tuple of str
         What was assumed or left out.
     """

@@ -45,8 +45,6 @@ class ResponseSpectra:
         OpenFAST's names and SI units.
     spectra : (n, c) array
         [unit²/(rad/s)]
-    source : str
-        Path of the file.
     """
 
     omega: np.ndarray

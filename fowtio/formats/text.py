@@ -133,8 +133,6 @@ def find_file(folder: str | Path, name: str) -> Path | None:
     ----------
     folder : str or Path
         Folder that a relative name starts from.
-    name : str
-        Path of the file.
     """
     return next((p for p in find_paths(folder, glob.escape(name)) if p.is_file()), None)
 

@@ -139,7 +139,7 @@ def _state(
 def _fatigue(site: Site) -> Iterator[dict]:
     """The joint distribution in bins, operating or parked (1.2 and 6.4)."""
     edges = np.unique([*np.arange(0.0, 31.0, 2.0), site.cut_in, site.cut_out])
-    bins = binned_states(site.model, site.to_hub, wind_edges=edges, least=_LEAST)
+    bins = binned_states(site.model, site.to_hub, wind_edges=edges, min_probability=_LEAST)
     for speed, height, period, probability in zip(*bins, strict=True):
         operates = site.cut_in <= speed <= site.cut_out
         yield {

@@ -15,7 +15,7 @@ from fowtio.floater.turbine import turbine_folder
 from fowtio.formats.hydro.capytaine import write_capytaine
 from fowtio.optimisation.run import OptimisationResult
 from fowtio.study.case import STUDY_FILE
-from fowtio.study.load_cases import state_row
+from fowtio.study.load_cases import load_case_row
 from fowtio.study.writing import form_text
 from model.design.moored import MooredHull
 
@@ -58,7 +58,7 @@ def _study(result: OptimisationResult, name: str, semi: MooredHull) -> str:
         "hydro": Path("input/hydro") / f"{name}.nc",
         "turbine": Path("input/turbine.json"),
         "dofs": "7",
-        "states": [state_row(state) for state in states],
+        "states": [load_case_row(state) for state in states],
         "frequencies": Path("input/frequencies.txt"),
         "tolerance": result.basis.drag_tolerance,
         "drag_model": result.basis.drag_model,

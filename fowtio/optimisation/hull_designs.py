@@ -27,7 +27,7 @@ from fowtio.lifetime.load_table import LoadTable, load_table
 from fowtio.optimisation.design_basis import Reference, cost_rules
 from fowtio.study.case import Study, load
 from fowtio.study.hull import changed_hull, read_hull
-from fowtio.study.load_cases import LoadCase, state_row
+from fowtio.study.load_cases import LoadCase, load_case_row
 from fowtio.study.optimisation import OptimisationStudy, site_states
 from fowtio.study.site import Site, site_text
 from model.conventions import HOURS_PER_YEAR, PLATFORM_DOFS
@@ -419,7 +419,7 @@ class HullModel:
         """Write a design (d) as hull file, deck and study, with the states of the optimisation."""
         site = self.study.site
         known = {s.name for s, _ in site_states(site, all_round=True)} if site else set()
-        rows = [state_row(s) for s in self.study.states if s.name not in known]
+        rows = [load_case_row(s) for s in self.study.states if s.name not in known]
         with TemporaryDirectory() as place:
             hull_file = Path(place) / f"{name}.toml"
             new = self.basis.write(design, hull_file, folder, rows)

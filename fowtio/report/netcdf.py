@@ -41,8 +41,6 @@ def write_netcdf(
 
     Parameters
     ----------
-    path : str or Path
-        File to write.
     variables : mapping of str to Variable
         A variable with the name of its only dimension is the coordinate of that dimension.
     attributes : mapping

@@ -80,7 +80,7 @@ RC: dict[Any, Any] = {
     "path.simplify_threshold": 0.2,
     "axes.unicode_minus": True,
 }
-_CHART_RC = RC | {
+_CHART_RC: dict[Any, Any] = RC | {
     **dict.fromkeys(
         ("font.size", "axes.labelsize", "xtick.labelsize", "ytick.labelsize", "legend.fontsize"),
         FONT_SIZE * _POINTS,
@@ -109,7 +109,8 @@ class NotebookFigure(Figure):
 
 def chart_figure(chart: Chart) -> Figure:
     """Draw a chart in the layout of its SVG image, with one `Axes` for each plot."""
-    layout, artists = chart.layout(), {}
+    layout = chart.layout()
+    artists: dict[Curve, Artist] = {}
     size = np.array([layout.width, layout.height])
     with mpl.rc_context(_CHART_RC):
         figure = NotebookFigure(figsize=tuple(size / _PIXELS_PER_INCH))
@@ -250,7 +251,6 @@ def grid(
 
     Returns
     -------
-    figure : Figure
     axes : (rows, columns) array of Axes
     """
     left, right, bottom = 0.7, 0.22, 0.5

@@ -15,7 +15,7 @@ from fowtio.atomic import inside, safe_name
 from fowtio.errors import ModelError
 from fowtio.formats.openfast.output import TimeSeries, read_timeseries
 from fowtio.study.case import Study
-from fowtio.study.load_cases import LoadCase, state_row
+from fowtio.study.load_cases import LoadCase, load_case_row
 from fowtio.validation.openfast.deck_values import deck_values
 from fowtio.validation.reference.records import ERROR, Finding, find_channel, in_si
 from model.loads.fatigue import wohler_exponents
@@ -149,7 +149,7 @@ def fingerprint(case: Study, state: LoadCase) -> str:
 
     Comments and file names do not enter it, so they can be edited without repeating the runs.
     """
-    row = state_row(state) | {"spreading": state.sea.spreading, "seas": len(state.more_seas)}
+    row = load_case_row(state) | {"spreading": state.sea.spreading, "seas": len(state.more_seas)}
     values = [f"{v:.6g}" if isinstance(v, float) else str(v) for _, v in sorted(row.items())]
     return hashlib.sha256(" ".join(values + deck_values(case.deck)).encode()).hexdigest()
 

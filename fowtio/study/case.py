@@ -32,12 +32,12 @@ from fowtio.study.kinds import (
     opened,
 )
 from fowtio.study.load_cases import (
+    LOAD_CASES,
     NOISE_BAND,
     SAME_SPEED,
-    STATES,
     LoadCase,
+    parse_load_cases,
     read_columns,
-    read_states,
 )
 from fowtio.study.references import REFERENCE_TABLES, DecayReference, Reference, read_references
 from fowtio.study.rotor import ROTOR, RotorEntry, rotor_entry
@@ -62,13 +62,7 @@ _DOFS = (*PLATFORM_DOFS, *TOWER_MODES, *_ROTOR_DOFS)
 
 @dataclass(frozen=True, eq=False, kw_only=True)
 class TurbineEntry:
-    """Matrices of the turbine by wind speed.
-
-    Attributes
-    ----------
-    path : Path
-        The file.
-    """
+    """Matrices of the turbine by wind speed."""
 
     path: Path
     table: TurbineTable
@@ -128,8 +122,8 @@ _POINTS = Kind(expected='points "x y z; x y z"', read=_read_points, unit="m")
 _FREQUENCIES = opened(_read_frequencies, "a file with one frequency (Hz) in a line")
 _MATRICES = opened(lambda path: TurbineEntry(path=path, table=read_turbine_table(path)))
 _HZ = number("Hz", above=0)
-_COUNTS = {key: number(whole=True, least=minimum) for key, minimum in MINIMUM_COUNTS.items()}
-_NFREQ = number(whole=True, least=MINIMUM_COUNTS["frequency_count"], most=20000)
+_COUNTS = {key: number(whole=True, minimum=minimum) for key, minimum in MINIMUM_COUNTS.items()}
+_NFREQ = number(whole=True, minimum=MINIMUM_COUNTS["frequency_count"], maximum=20000)
 _DRAG, _LOW, _SPECTRUM = choice(DRAG_MODELS), choice(LOW_FREQUENCY), choice(WIND_SPECTRA)
 _AVERAGING, _INPUTS = choice(("rotor", "point")), choice(("rotor", "blades"))
 _DRIFT, _LINES = choice((*DRIFT_USES, "members")), choice(("deck", "dynamic", "quasi_static"))
@@ -318,7 +312,7 @@ STUDY_FILE = Form(
     sections={
         "MODEL": entries(Study) + ROTOR,
         "LINEARISATIONS": (_LINEARISATIONS,),
-        "SEA AND WIND STATES": (STATES,),
+        "SEA AND WIND STATES": (LOAD_CASES,),
         "OPTIONS": SETTINGS + entries(Options) + NOISE_BAND + _EXTRAS,
         "PUBLISHED NATURAL PERIODS": (Table("NPub", "published", "published periods", _PERIODS),),
         "REFERENCES": REFERENCE_TABLES,
@@ -347,7 +341,7 @@ def load(path: str | Path) -> Study:
         return Study(path=path, title=path.stem, deck=path)
     contents = read_form(STUDY_FILE, path)
     linearisations = _linearisations(contents)
-    states, rotor = read_states(contents), rotor_entry(contents)
+    states, rotor = parse_load_cases(contents), rotor_entry(contents)
     references, decays = read_references(contents)
     _check_frequencies(contents)
     _check_references(contents, [s.name for s in states])
@@ -429,8 +423,8 @@ def _check_wind_speeds(
         and _has_controller(contents["deck"])
     ):
         return
-    for state in states:
-        speed = state.wind_speed
+    for case in states:
+        speed = case.wind_speed
         linearised = speeds and min(speeds) - SAME_SPEED <= speed <= max(speeds) + SAME_SPEED
         if speed == 0 or linearised or (table is not None and table.covers(speed)):
             continue
@@ -443,5 +437,5 @@ def _check_wind_speeds(
                 "the study has no linearisation in wind, no TurbineFile and no RotorTable, and its "
                 "deck no controller of ROSCO with a rotor table"
             )
-        text = f"state {state.name!r} has a wind speed of {speed:g} m/s; {reason}"
-        contents.problem("states", text, state.line)
+        text = f"state {case.name!r} has a wind speed of {speed:g} m/s; {reason}"
+        contents.problem("states", text, case.line)

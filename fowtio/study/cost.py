@@ -17,7 +17,7 @@ from model.design.hull import STEEL_DENSITY, Semisubmersible
 from model.design.moored import LineType
 
 _LENGTH, _PLAIN, _KG = number("m", above=0), number(above=0), number("EUR/kg", above=0)
-_EUR = number("EUR", least=0)
+_EUR = number("EUR", minimum=0)
 _MASS, _FORCE = number("kg", above=0), number("N", above=0)
 
 
@@ -47,7 +47,7 @@ class CostFile:
     line: LineType
     line_kind: str = entry("Line", choice(("chain", "wire")), "kind of mooring line", "chain")
     hanging_share: float = entry(
-        "HangingShare", number(least=0), "fraction of the lines' weight on the hull", 0.15
+        "HangingShare", number(minimum=0), "fraction of the lines' weight on the hull", 0.15
     )
     anchor: str = entry("Anchor", choice(("drag", "pile")), "kind of anchor", "drag")
     soil: str = entry("Soil", choice((*DRAG_SOILS, *PILE_SOILS)), "seabed at the anchors", None)
@@ -62,7 +62,7 @@ _HULL = defaults_of(
     Semisubmersible,
     Value("MainDiameter", "central_diameter", _LENGTH, "diameter of the central column"),
     Value("MainFreeboard", "central_freeboard", _LENGTH, "central column above still water"),
-    Value("NColumns", "columns", number(whole=True, least=3), "offset columns, one line each"),
+    Value("NColumns", "columns", number(whole=True, minimum=3), "offset columns, one line each"),
     Value("ColumnFreeboard", "column_freeboard", _LENGTH, "offset columns above still water"),
     Value("PlateHeight", "plate_height", _LENGTH, "height of the heave plates"),
     Value("BraceDiameter", "brace_diameter", _LENGTH, "diameter of braces and pontoons"),
@@ -102,7 +102,7 @@ _FINANCE = defaults_of(
     Finance,
     Value("OtherCost", "other_cost", _EUR, "turbine, installation and grid connection"),
     Value("YearlyCost", "yearly_cost", _EUR, "operation and maintenance of a year"),
-    Value("DiscountRate", "discount_rate", number("%", least=0), "for the cost of energy"),
+    Value("DiscountRate", "discount_rate", number("%", minimum=0), "for the cost of energy"),
 )
 _DESIGNS = (
     Value("Name", "name", TEXT, "name of the design"),

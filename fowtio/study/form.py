@@ -9,6 +9,7 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import MISSING, dataclass, field, fields, replace
+from inspect import signature
 from pathlib import Path
 from typing import Any, TypeVar
 
@@ -31,8 +32,6 @@ class Value:
 
     Attributes
     ----------
-    name : str
-        Name in the file.
     key : str
         Name in the program.
     kind : Kind
@@ -55,8 +54,6 @@ def entry(name: str, kind: Kind, help: str, default: Any = REQUIRED) -> Any:
 
     Parameters
     ----------
-    name : str
-        Name in the file.
     kind : Kind
         Type, unit and bounds.
     help : str
@@ -110,7 +107,7 @@ class Table:
         Meaning.
     further : Kind, optional
         Type of columns beyond these, whose names the user chooses.
-    least : int
+    minimum : int
         Smallest number of rows.
     """
 
@@ -119,7 +116,7 @@ class Table:
     help: str
     columns: tuple[Value, ...]
     further: Kind | None = None
-    least: int = 0
+    minimum: int = 0
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -194,7 +191,7 @@ class Contents:
 
     def make(self, kind: Callable[..., T], **further: Any) -> T:
         """Dataclass whose fields are the values of the same keys and those given here."""
-        names = {f.name for f in fields(kind)} & self.values.keys() - further.keys()
+        names = signature(kind).parameters.keys() & self.values.keys() - further.keys()
         return kind(**{name: self.values[name] for name in names}, **further)
 
     def rows(self, key: str, make: Callable[..., T]) -> tuple[T, ...]:
@@ -291,8 +288,6 @@ def read_table(form: Form, path: Path, rows: Sequence[tuple[int, list[str]]]) ->
     ----------
     form : Form
         With one table; other values take their defaults.
-    path : Path
-        The file.
     rows : sequence of (int, list of str)
         Line and cells of the headings and of every row; units may follow the headings in brackets.
 
@@ -306,7 +301,7 @@ def read_table(form: Form, path: Path, rows: Sequence[tuple[int, list[str]]]) ->
     known = {c.name.lower(): c for c in table.columns}
     line, headings = rows[0]
     names = []
-    for name, unit in (_HEADING.match(heading).groups("") for heading in headings):
+    for name, unit in (_HEADING.findall(heading)[0] for heading in headings):
         column = known.get(name.lower())
         if column is None:
             all_names = [c.name for c in table.columns]
@@ -338,8 +333,6 @@ def check_mapping(form: Form, path: Path, data: Mapping[str, Any], text: str = "
     ----------
     form : Form
         Description of the table.
-    path : Path
-        The file.
     data : mapping
         Values by name.
     text : str
@@ -377,7 +370,7 @@ def _scan(form: Form, lines: Sequence[str], contents: Contents) -> dict[str, tup
         ended = ended or text.upper().startswith("END")  # what follows may be notes
         named = None if is_rule(text) else named_value(tokens(text))
         item = items.get(named[1].lower()) if named else None
-        if item is not None:
+        if named and item is not None:
             written: Any = " ".join(map(unquote, named[0]))
             if isinstance(item, Table):
                 rows = list(_table_lines(lines, line, items))
@@ -444,10 +437,11 @@ def _value(item: Value, contents: Contents, key: str, line: int | None, written:
 def _rows(table: Table, contents: Contents, line: int | None, written: Any) -> Iterator[dict]:
     """Rows of a table by key, each with its line; rows with a problem are left out."""
     text, lines = written or ("0", [])
-    size = Value(table.name, table.key, number(whole=True, least=table.least))
+    size = Value(table.name, table.key, number(whole=True, minimum=table.minimum))
     count = _value(size, contents, table.key, line, text) or 0
     heading = [cells for _, cells in lines[:2]]
-    rows = lines[2 if len(heading) > 1 and heading[1][0].startswith("(") else 1 :]
+    has_units = len(heading) > 1 and heading[1][0].startswith("(")
+    rows: list[tuple[int, list[str]]] = lines[1 + has_units :]
     if len(rows) < count:
         words = f"{table.name} is {count}, but the table has {len(rows)} rows"
         contents.problem(table.key, words, line)
@@ -463,8 +457,8 @@ def _rows(table: Table, contents: Contents, line: int | None, written: Any) -> I
             contents.problem(table.key, words, at)
             continue
         known, row = len(contents.problems), {}
-        for column, place in columns:
-            cell = unquote(cells[place]) if place < len(cells) else None
+        for column, index in columns:
+            cell = unquote(cells[index]) if index < len(cells) else None
             row[column.key] = _value(column, contents, table.key, at, cell)
         if len(contents.problems) == known:
             yield row | {"line": at}
@@ -474,9 +468,9 @@ def _columns(
     table: Table, contents: Contents, header: Sequence[str], line: int
 ) -> list[tuple[Value, int]]:
     """Columns of a table with their places in its rows; none after noting what is wrong."""
-    places = {name.lower(): k for k, name in enumerate(header)}
+    indices = {name.lower(): k for k, name in enumerate(header)}
     columns = {c.name.lower(): c for c in table.columns}
-    missing = [c for name, c in columns.items() if name not in places]
+    missing = [c for name, c in columns.items() if name not in indices]
     further = [name for name in header if name.lower() not in columns]
     for name in () if table.further else further:
         if hint := nearest(name, [c.name for c in missing]):
@@ -487,4 +481,4 @@ def _columns(
         contents.problem(table.key, text, line)
         return []
     chosen = [Value(n, n, table.further, default=None) for n in further if table.further]
-    return [(c, places.get(c.name.lower(), len(places))) for c in (*table.columns, *chosen)]
+    return [(c, indices.get(c.name.lower(), len(indices))) for c in (*table.columns, *chosen)]

@@ -98,10 +98,10 @@ def _relative(path: Path, folder: Path) -> Path:
 # --- linearisations -------------------------------------------------------------------------------
 
 
-def _linearisations(place: Path, folder: Path) -> tuple[list[dict[str, Any]], list[str]]:
+def _linearisations(location: Path, folder: Path) -> tuple[list[dict[str, Any]], list[str]]:
     """Rows of the table of linearisations: files of a folder and two levels below."""
     groups: dict[tuple[Path, float], int] = {}
-    for file in (f for depth in ("", "*/", "*/*/") for f in place.glob(f"{depth}*.lin")):
+    for file in (f for depth in ("", "*/", "*/*/") for f in location.glob(f"{depth}*.lin")):
         speed = _header_speed(file)
         if speed is not None:
             root = file.with_name(re.sub(r"(\.\d+)?\.lin$", "", file.name))
@@ -116,7 +116,7 @@ def _linearisations(place: Path, folder: Path) -> tuple[list[dict[str, Any]], li
         pattern = single if single.is_file() else root.with_name(root.name + ".*[0-9].lin")
         row = {"wind_speed": speed, "files": _relative(pattern, folder).as_posix()}
         decks = list(root.parent.glob("*.fst"))
-        if len(decks) == 1 and decks[0].stem != root.name and root.parent != place:
+        if len(decks) == 1 and decks[0].stem != root.name and root.parent != location:
             row["deck"] = _relative(decks[0], folder)
         rows.append(row)
         notes.append(f"linearisation at {speed:g} m/s: {count} file{'s' * (count > 1)} {root}")
@@ -145,8 +145,8 @@ def _rotor(deck: Deck) -> tuple[dict[str, Any], list[str]]:
         settings = _controller_settings(controller)
         tables = [
             path
-            for place in (controller.parent, deck.path.parent)
-            for path in find_paths(place, settings["PerfFileName"].strip("\"'"))
+            for location in (controller.parent, deck.path.parent)
+            for path in find_paths(location, settings["PerfFileName"].strip("\"'"))
         ]
         read_rotor_table(tables[0])
         rotor = {"path": tables[0], **_operation(settings)}
@@ -210,13 +210,15 @@ def _operating_speeds(deck: Deck, rotor: Mapping[str, Any]) -> list[float]:
 
 def _speeds_about_rated(deck: Deck) -> list[float]:
     """Wind speeds [m/s] below, at and above rated for a usual power coefficient."""
+    assert deck.servodyn is not None
+    assert deck.servodyn.discon is not None
     law, radius = (
         deck.servodyn.discon.controller.torque,
         deck.elastodyn.structure.rotor.diameter / 2,
     )
     disk = deck.air_density / 2 * np.pi * radius**2
     rated = np.cbrt(law.rated_power / law.efficiency / (_USUAL_POWER * disk))
-    return [round(2 * float(share * rated)) / 2 for share in (0.7, 1.0, 1.5)]
+    return [round(2 * float(ratio * rated)) / 2 for ratio in (0.7, 1.0, 1.5)]
 
 
 # --- states ---------------------------------------------------------------------------------------
@@ -268,8 +270,8 @@ def _sea(deck: Deck) -> tuple[dict[str, Any], dict[str, Any], list[str]]:
     columns = {"spectrum": sea.kind, "heading": sea.heading}
     names = ("significant_height", "peak_period", "gamma", "spreading")
     columns |= {name: getattr(sea, name) for name in names if getattr(sea, name) is not None}
-    if "gamma" in columns:
-        columns["gamma"] = _rounded(columns["gamma"], 1.0)
+    if sea.gamma is not None:
+        columns["gamma"] = _rounded(sea.gamma, 1.0)
     more = dict(zip(("noise_low", "noise_high"), sea.band, strict=True)) if sea.band else {}
     return columns, more, notes
 

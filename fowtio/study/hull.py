@@ -75,11 +75,11 @@ def _named(name: str, kind: Kind, words: str, default: Any = REQUIRED) -> Value:
     return Value(name, name, kind, words, default)
 
 
-_SIZE, _ZERO = number("m", above=0), number("m", least=0)
+_SIZE, _ZERO = number("m", above=0), number("m", minimum=0)
 _PROFILE = Kind(expected="two or more pairs [radius, elevation]", read=_read_profile, unit="m")
 _SEMI = defaults_of(
     Semisubmersible,
-    _named("plate_ratio", number(least=1), "diameter of the heave plates over the columns'"),
+    _named("plate_ratio", number(minimum=1), "diameter of the heave plates over the columns'"),
     _named("plate_height", _SIZE, "height of the heave plates"),
     _named("central_diameter", _SIZE, "diameter of the central column"),
     _named("column_freeboard", _SIZE, "height of the offset columns above still water"),
@@ -145,11 +145,11 @@ _BEM = (
     _named("frequency_low", number("rad/s", above=0), "lowest frequency", 0.05),
     _named("frequency_high", number("rad/s", above=0), "highest frequency", 3.0),
     _named(
-        "frequency_count", number(whole=True, least=2), "number of evenly spaced frequencies", 60
+        "frequency_count", number(whole=True, minimum=2), "number of evenly spaced frequencies", 60
     ),
     _named("headings", replace(numbers(), unit="deg"), "directions of the waves", _HEADINGS),
     _named("panel_size", _SIZE, "length of a panel on the coarse mesh", 4.0),
-    _named("around", number(whole=True, least=4), "number of panels around a column", 16),
+    _named("around", number(whole=True, minimum=4), "number of panels around a column", 16),
     _named(
         "method",
         choice(("direct", "indirect")),
@@ -186,10 +186,12 @@ _PLATFORM = (
         "roll, pitch and yaw inertia of the platform about it, if known",
         None,
     ),
-    _named("drag", number(least=0), "drag coefficient; by default that of the kind of hull", None),
+    _named(
+        "drag", number(minimum=0), "drag coefficient; by default that of the kind of hull", None
+    ),
 )
 _MOORING = (
-    _named("lines", number(whole=True, least=3), "number of lines, 3, or of tendons, 4", None),
+    _named("lines", number(whole=True, minimum=3), "number of lines, 3, or of tendons, 4", None),
     _named("first_line", number("deg"), "direction of the first line, 180: upwind", np.pi),
     _named("fairlead_radius", _SIZE, "distance of the fairleads from the tower axis", None),
     _named("fairlead_depth", _ZERO, "depth of the fairleads", None),
@@ -241,6 +243,7 @@ def read_hull(path: str | Path) -> HullFile:
         The file does not exist or is no hull file.
     """
     path = Path(path)
+    data: dict[str, Any]
     if path.suffix.lower() != ".toml":
         text, data = "", {"kind": "mesh", "file": path.name}
     else:
@@ -280,10 +283,11 @@ def hull_dimensions(path: str | Path) -> dict[str, tuple[float, str]]:
     data = tomllib.loads(read_text(Path(path)))
     forms = {"": HULLS[read_hull(path).kind], **TABLES}
     return {
-        ".".join(filter(None, (table, name))): (float(value), form.items()[name].kind.unit)
+        ".".join(filter(None, (table, name))): (float(value), item.kind.unit)
         for table, form in forms.items()
         for name, value in (data.get(table, {}) if table else data).items()
         if isinstance(value, int | float) and not isinstance(value, bool)
+        if isinstance(item := form.items()[name], Value)
     }
 
 

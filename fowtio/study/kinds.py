@@ -47,8 +47,6 @@ def nearest(word: str, known: Iterable[str]) -> str:
 
     Parameters
     ----------
-    word : str
-        As written.
     known : iterable of str
         Correct words.
 
@@ -66,8 +64,8 @@ def number(
     unit: str = "",
     *,
     above: float | None = None,
-    least: float | None = None,
-    most: float | None = None,
+    minimum: float | None = None,
+    maximum: float | None = None,
     whole: bool = False,
     infinite: bool = False,
 ) -> Kind:
@@ -77,7 +75,7 @@ def number(
     ----------
     unit : str
         Unit in the file; those in `IN_FILES` are converted.
-    above, least, most : float, optional
+    above, minimum, maximum : float, optional
         Bounds in the unit of the file: exclusive lower, inclusive lower, inclusive upper.
     whole : bool
         Accept whole numbers only and return int.
@@ -86,10 +84,10 @@ def number(
     """
     factor = IN_FILES.get(unit, 1.0)
     expected = "a whole number" if whole else "a number"
-    if None not in (least, most):
-        expected += f" from {least:g} to {most:g}"
-    elif least is not None:
-        expected += f" of {least:g} or more"
+    if None not in (minimum, maximum):
+        expected += f" from {minimum:g} to {maximum:g}"
+    elif minimum is not None:
+        expected += f" of {minimum:g} or more"
     elif above is not None:
         expected += f" above {above:g}"
 
@@ -98,8 +96,8 @@ def number(
             value = np.inf if infinite and str(written) == "inf" else texts.number(str(written))
         except ValueError:
             raise ValueError from None
-        low = (above is None or value > above) and (least is None or value >= least)
-        if not low or (most is not None and value > most) or (whole and value != int(value)):
+        low = (above is None or value > above) and (minimum is None or value >= minimum)
+        if not low or (maximum is not None and value > maximum) or (whole and value != int(value)):
             raise ValueError
         return int(value) if whole else value / factor
 

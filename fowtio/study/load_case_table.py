@@ -8,28 +8,29 @@ import csv
 import re
 from dataclasses import replace
 from pathlib import Path
+from typing import Any
 
 import openpyxl
 
 from fowtio.errors import FormatError
 from fowtio.formats.text import read_lines
 from fowtio.study.form import REQUIRED, Form, read_table
-from fowtio.study.load_cases import NOISE_BAND, STATES, LoadCase, read_states
+from fowtio.study.load_cases import LOAD_CASES, NOISE_BAND, LoadCase, parse_load_cases
 
 LEAP_YEAR_HOURS = 8784
-_COLUMNS = {
+_COLUMNS: dict[str, dict[str, Any]] = {
     "Name": {"default": None, "help": "name; -: the line of the row"},
     "WindSpeed": {"default": REQUIRED},
 }
-LOAD_CASES = Form(
+LOAD_CASE_FILE = Form(
     what="table of load cases",
     sections={
         "": (
             replace(
-                STATES,
+                LOAD_CASES,
                 name="load cases",
-                columns=tuple(replace(c, **_COLUMNS.get(c.name, {})) for c in STATES.columns),
-                least=1,
+                columns=tuple(replace(c, **_COLUMNS.get(c.name, {})) for c in LOAD_CASES.columns),
+                minimum=1,
             ),
             *NOISE_BAND,
         )
@@ -69,14 +70,14 @@ def read_load_cases(path: str | Path) -> tuple[LoadCase, ...]:
     for at, cells in rows[1:]:
         if any(cells[count:]):
             raise FormatError(path, at, expected=f"{count} columns", found=", ".join(cells))
-    contents = read_table(LOAD_CASES, path, rows)
-    states = read_states(contents)
-    hours = sum(state.hours for state in states)
+    contents = read_table(LOAD_CASE_FILE, path, rows)
+    cases = parse_load_cases(contents)
+    hours = sum(case.hours for case in cases)
     if hours > LEAP_YEAR_HOURS:
         text = f"Hours add up to {hours:g}; a year has {LEAP_YEAR_HOURS} at most"
         contents.problem("states", f"{text}. Divide the hours of a lifetime by its years")
     contents.raise_problems()
-    return states
+    return cases
 
 
 def _text(path: Path) -> list[tuple[int, list[str]]]:

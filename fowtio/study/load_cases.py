@@ -24,7 +24,7 @@ SAME_SPEED = 0.05  # m/s: closer wind speeds are one operating point
 
 
 class Operation(NamedTuple):
-    """All but the sea: states that share it share an operating point."""
+    """The conditions other than the sea state, which determine the operating point."""
 
     wind_speed: float
     turbulence: str | float | None = None
@@ -62,8 +62,6 @@ class LoadCase:
         Partial safety factor on the extremes; 0 for a state that counts for fatigue only.
     design_case : str
         Design load case of IEC 61400-3-2 that the state belongs to.
-    line : int
-        Line in the file.
     """
 
     name: str
@@ -88,7 +86,7 @@ class LoadCase:
 
     @property
     def operation(self) -> Operation:
-        """All but the sea: states that share it share an operating point."""
+        """The conditions other than the sea state, which determine the operating point."""
         heading = self.wind_heading if self.wind_speed else 0.0
         return Operation(self.wind_speed, self.turbulence, self.parked, self.current, heading)
 
@@ -165,7 +163,7 @@ _SPECTRUM = Kind(
     read=lambda written, folder: (_FILE if "." in written else _NAMED).read(written, folder),
 )
 _CLASSES = (*TURBULENCE_CLASSES, *(EXTREME + c for c in TURBULENCE_CLASSES))
-_TURBULENCE = turbulence_kind(_CLASSES, number("%", least=0, most=100))
+_TURBULENCE = turbulence_kind(_CLASSES, number("%", minimum=0, maximum=100))
 _PARKED = ("yaw_error", "blade_pitch", "azimuth")
 _SEA = {  # what a spectrum takes from the table
     "jonswap": ("significant_height", "peak_period", "gamma"),
@@ -180,7 +178,7 @@ _COLUMNS = (
     Value(
         "WindSpeed",
         "wind_speed",
-        number("m/s", least=0),
+        number("m/s", minimum=0),
         "mean wind speed at hub height; 0: parked",
         0.0,
     ),
@@ -192,7 +190,7 @@ _COLUMNS = (
         None,
     ),
     Value("Spectrum", "spectrum", _SPECTRUM, "wave spectrum", "jonswap"),
-    Value("Hs", "significant_height", number("m", least=0), "significant wave height", None),
+    Value("Hs", "significant_height", number("m", minimum=0), "significant wave height", None),
     Value("Tp", "peak_period", number("s", above=0), "peak period", None),
     Value(
         "Gamma", "gamma", number(), "JONSWAP peak factor; -: by Hs and Tp after IEC 61400-3", None
@@ -215,7 +213,7 @@ _COLUMNS = (
 _SHARE = Value(
     "Share",
     "share",
-    number(least=0, most=1),
+    number(minimum=0, maximum=1),
     "fraction of the time, for the fatigue of designs",
     None,
 )
@@ -244,7 +242,7 @@ _LOAD_CASE = (
     Value(
         "Shear",
         "shear",
-        number(least=-1, most=1),
+        number(minimum=-1, maximum=1),
         "power-law exponent of the wind profile; only OpenFAST runs apply it; -: that of the deck",
         None,
     ),
@@ -259,24 +257,24 @@ _LOAD_CASE = (
     Value(
         "Current",
         "current",
-        number("m/s", least=0),
+        number("m/s", minimum=0),
         "steady current at the surface, by the 1/7 power law below; 0: that of the deck",
         0.0,
     ),
     Value("CurrentDir", "current_heading", number("deg"), "direction that the current goes", 0.0),
-    Value("Hours", "hours", number("h", least=0), "hours in a year, for fatigue", 0.0),
+    Value("Hours", "hours", number("h", minimum=0), "hours in a year, for fatigue", 0.0),
     Value(
         "Safety",
         "safety",
-        number(least=0),
+        number(minimum=0),
         "partial safety factor on extremes; 0: fatigue only",
         1.0,
     ),
     Value("DLC", "design_case", TEXT, "design load case that the state belongs to", ""),
 )
-STATES = Table("NStates", "states", "states of sea and wind", (*_COLUMNS, *_LOAD_CASE))
-DESIGN_STATES = replace(
-    STATES,
+LOAD_CASES = Table("NStates", "states", "states of sea and wind", (*_COLUMNS, *_LOAD_CASE))
+DESIGN_LOAD_CASES = replace(
+    LOAD_CASES,
     columns=(
         *_COLUMNS,
         *(c for c in _LOAD_CASE if c.key not in ("hours", "safety", "design_case")),
@@ -289,7 +287,7 @@ NOISE_BAND = (
 )
 
 
-def state_row(state: LoadCase) -> dict[str, Any]:
+def load_case_row(state: LoadCase) -> dict[str, Any]:
     """Row of a study file for a state of one sea.
 
     Returns
@@ -320,13 +318,13 @@ def state_row(state: LoadCase) -> dict[str, Any]:
     }
 
 
-def read_states(contents: Contents) -> tuple[LoadCase, ...]:
+def parse_load_cases(contents: Contents) -> tuple[LoadCase, ...]:
     """States of a file; problems are added to its contents.
 
     Parameters
     ----------
     contents : Contents
-        With the table `STATES` and the values `NOISE_BAND`.
+        With the table `LOAD_CASES` and the values `NOISE_BAND`.
     """
     band = (contents["noise_low"], contents["noise_high"])
 

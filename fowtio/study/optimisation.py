@@ -16,7 +16,7 @@ from fowtio.study.cost import CostFile, read_cost
 from fowtio.study.form import Contents, Form, Table, Value, entries, entry, read_form
 from fowtio.study.hull import hull_dimensions
 from fowtio.study.kinds import FILE, FLAG, TEXT, WORDS, Kind, choice, nearest, number, numbers
-from fowtio.study.load_cases import DESIGN_STATES, NOISE_BAND, LoadCase, read_states
+from fowtio.study.load_cases import DESIGN_LOAD_CASES, NOISE_BAND, LoadCase, parse_load_cases
 from fowtio.study.site import Site, load_site
 from model.describe import brief_repr
 from model.design.quantities import LIFE, check_name, level_of
@@ -51,13 +51,13 @@ def _read_limit(written: str, folder: Path) -> tuple[float, str | None]:
 _COST = Kind(expected="a cost file, or the name of one that comes with fowtio", read=_read_cost)
 _SITE = Kind(expected="a site file, or the name of one that comes with fowtio", read=_read_site)
 _LIMIT = Kind(expected="a number, reference, reference*0.98, or STAGE*1.15", read=_read_limit)
-_WIND_STEP, _HEIGHTS, _LEAST = 3.0, (0.0, 1.0, 2.0, 3.5, 20.0), 1e-3
-"""Bins of the load cases of a site: wind speed [m/s], edges of Hs [m], least share of the time."""
+_WIND_STEP, _HEIGHTS, _MIN_PROBABILITY = 3.0, (0.0, 1.0, 2.0, 3.5, 20.0), 1e-3
+"""Bins of the load cases of a site: wind speed [m/s], edges of Hs [m], minimum probability."""
 _LENGTH, _HZ, _PLAIN = number("m", above=0), number("Hz", above=0), number("m")
 _COUNT, _WHOLE, _PART = (
-    number(whole=True, least=1),
-    number(whole=True, least=0),
-    number(least=0, most=1),
+    number(whole=True, minimum=1),
+    number(whole=True, minimum=0),
+    number(minimum=0, maximum=1),
 )
 _SECONDS, _YEARS = number("s", above=0), number("years", above=0)
 
@@ -72,8 +72,6 @@ class ConstraintEntry:
         Limit in the unit of the quantity, or factor on the value of another design.
     of : str or None
         That design: "reference", or the optimum of the stage of this name.
-    line : int
-        Line in the file.
     """
 
     stage: str = entry("Stage", TEXT, "stage, or all")
@@ -130,7 +128,9 @@ class FrequencyBand:
 
     low: float = entry("Low", _HZ, "lowest frequency, above the band before")
     high: float = entry("High", _HZ, "highest frequency")
-    count: int = entry("Count", number(whole=True, least=2, most=20000), "number of frequencies")
+    count: int = entry(
+        "Count", number(whole=True, minimum=2, maximum=20000), "number of frequencies"
+    )
 
 
 DEFAULT_BANDS = tuple(
@@ -265,15 +265,15 @@ OPTIMISATION_FILE = Form(
     suffix=".opt",
     sections={
         "SYSTEM": entries(OptimisationStudy) + _FURTHER + NOISE_BAND,
-        "SEA AND WIND STATES": (DESIGN_STATES,),
+        "SEA AND WIND STATES": (DESIGN_LOAD_CASES,),
         "FREQUENCIES": (Table("NFrequencies", "bands", "frequency bands", entries(FrequencyBand)),),
-        "DESIGN VARIABLES": (Table("NVariables", "spaces", "variables", _VARIABLES, least=1),),
+        "DESIGN VARIABLES": (Table("NVariables", "spaces", "variables", _VARIABLES, minimum=1),),
         "CONSTRAINTS": (
             Table(
                 "NConstraints", "constraints", "constraints", (*entries(ConstraintEntry), _LIMITS)
             ),
         ),
-        "STAGES": (Table("NStages", "stages", "searches", entries(Stage), least=1),),
+        "STAGES": (Table("NStages", "stages", "searches", entries(Stage), minimum=1),),
         "PUBLISHED": (
             Table(
                 "NPublished",
@@ -307,8 +307,8 @@ def load_optimisation(name: str | Path) -> OptimisationStudy:
     shares = {r["name"]: r["share"] for r in contents["states"] if r["share"] is not None}
     if contents.sound("site") and contents["site"] is not None:
         of_site = site_states(contents["site"], all_round=contents["hull"] is not None)
-        states = (*states, *(state for state, _ in of_site))
-        shares |= {state.name: share for state, share in of_site}
+        states = (*states, *(case for case, _ in of_site))
+        shares |= {case.name: probability for case, probability in of_site}
     names = [s.name for s in states]
     dimensions = _dimensions(contents)
     tower = (contents["tower_diameter"], contents["tower_wall"])
@@ -360,7 +360,7 @@ def _dimensions(contents: Contents) -> dict[str, tuple[float | None, str]]:
             text = f"{name} is for parametric semisubmersibles; leave it out with a HullFile"
             contents.problem(key, text)
     try:
-        return hull_dimensions(contents["hull"])
+        return dict(hull_dimensions(contents["hull"]))
     except FowtioError as error:
         contents.problem("hull", f"HullFile: {error}")
         return {}
@@ -381,16 +381,16 @@ def site_states(site: Site, *, all_round: bool = False) -> list[tuple[LoadCase, 
         wind_edges=np.concatenate([[0.0], winds, [np.inf]]),
         height_edges=_HEIGHTS,
         period_edges=(0.0, np.inf),
-        least=_LEAST,
+        min_probability=_MIN_PROBABILITY,
     )
     out = []
-    for speed, height, period, share in zip(*bins, strict=True):
+    for speed, height, period, probability in zip(*bins, strict=True):
         if site.cut_in <= speed <= site.cut_out:
             period = max(period, 1.001 * shortest_period(height))
             for k, (heading, part, wind) in enumerate(
                 site.directions if all_round else Site.directions
             ):
-                state = LoadCase(
+                case = LoadCase(
                     name=f"u{speed:.1f}h{height:.1f}" + f"-{k + 1}" * (k > 0),
                     wind_speed=float(speed),
                     wind_heading=wind,
@@ -402,19 +402,19 @@ def site_states(site: Site, *, all_round: bool = False) -> list[tuple[LoadCase, 
                         heading=float(np.angle(np.exp(1j * (wind + heading)))),
                     ),
                 )
-                out.append((state, float(share * part)))
+                out.append((case, float(probability * part)))
     return out
 
 
 def _states(contents: Contents) -> tuple[LoadCase, ...]:
     """Read the load cases and refuse inflow that would have no effect on the designs."""
-    states = read_states(contents)
+    states = parse_load_cases(contents)
     if not states and contents.sound("states"):
         contents.problem("states", "the file names no states (NStates)")
-    for state in states:
-        if state.yaw_error or (state.shear and state.wind_speed):
+    for case in states:
+        if case.yaw_error or (case.shear and case.wind_speed):
             text = "an optimisation models neither Shear nor the YawError of an operating turbine"
-            contents.problem("states", f"{text}; set them to 0", state.line)
+            contents.problem("states", f"{text}; set them to 0", case.line)
     return states
 
 

@@ -22,9 +22,9 @@ from model.metocean.joint_distribution import (
     Variable,
 )
 
-_LENGTH, _SPEED = number("m", above=0), number("m/s", least=0)
+_LENGTH, _SPEED = number("m", above=0), number("m/s", minimum=0)
 _HOURS = number("h", above=0)
-_TURBULENCE = turbulence_kind(TURBULENCE_CLASSES, number("%", above=0, most=100))
+_TURBULENCE = turbulence_kind(TURBULENCE_CLASSES, number("%", above=0, maximum=100))
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -49,7 +49,7 @@ class Site:
     depth: float = entry("WaterDepth", _LENGTH, "depth of the water")
     wind_height: float = entry("WindHeight", _LENGTH, "height of the wind speeds below", 10.0)
     hub_height: float = entry("HubHeight", _LENGTH, "height of the turbine's hub")
-    shear: float = entry("ShearExp", number(least=0), "exponent of the wind profile", 0.14)
+    shear: float = entry("ShearExp", number(minimum=0), "exponent of the wind profile", 0.14)
     state_duration: float = entry("StateDuration", _HOURS, "duration of a state", 1.0)
     cut_in: float = entry("CutIn", _SPEED, "lowest wind speed of operation, at the hub", 4.0)
     cut_out: float = entry("CutOut", _SPEED, "highest wind speed of operation, at the hub", 25.0)
@@ -102,7 +102,9 @@ SITE_FILE = Form(
     sections={
         "SITE": entries(Site),
         "JOINT DISTRIBUTION": (
-            Table("NPar", "parameters", "the parameters of the distribution", _PARAMETERS, least=1),
+            Table(
+                "NPar", "parameters", "the parameters of the distribution", _PARAMETERS, minimum=1
+            ),
         ),
         "DIRECTIONS": (Table("NDir", "directions", "directions of waves and wind", _DIRECTIONS),),
     },
@@ -132,7 +134,7 @@ def load_site(name: str | Path) -> Site:
     directions = tuple(
         (row["heading"], row["share"], row["wind_heading"]) for row in contents["directions"]
     )
-    total = sum(share for _, share, _ in directions)
+    total = sum(probability for _, probability, _ in directions)
     if directions and contents.sound("directions") and abs(total - 1) > 1e-3:
         contents.problem("directions", f"the shares of the directions add up to {total:g}, not 1")
     contents.raise_problems()

@@ -17,7 +17,7 @@ from model.metocean.joint_distribution import HEIGHT, WIND, family_log_density, 
 
 ANY_SIGN = ("mean_log", "location")  # parameters that may be negative
 _CLASS_WIDTH = {WIND: 1.0, HEIGHT: 0.25}  # m/s, m
-_LEAST_STATES = 30  # in a class
+_MIN_STATES = 30  # in a class
 _EXPONENTS = np.concatenate([np.linspace(-2, -0.05, 14), np.linspace(0.05, 5, 34)])
 
 
@@ -145,17 +145,17 @@ def _weibull_likelihood(x, steps: int = 40) -> tuple[float, float]:
 
 def _likely_location(x) -> float:
     """Return the location of the largest likelihood, profiled over scale and shape."""
-    least, span = float(x.min()), float(x.mean() - x.min())
+    minimum, span = float(x.min()), float(x.mean() - x.min())
 
     def loss(log_gap):
-        location = least - np.exp(log_gap)
+        location = minimum - np.exp(log_gap)
         scale, shape = _weibull_likelihood(x - location)
         p = {"scale": scale, "shape": shape, "location": location}
         return -family_log_density("weibull", x, p).sum()
 
     # closer to the smallest value than the spacing of values, the likelihood is unbounded
     bounds = (np.log(max(span / len(x), 1e-6 * span)), np.log(5 * span))
-    return least - float(np.exp(_minimise(loss, bounds, 1e-4)))
+    return minimum - float(np.exp(_minimise(loss, bounds, 1e-4)))
 
 
 def _weibull_least_squares(form: VariableForm, x: NDArray) -> dict[str, float]:
@@ -219,11 +219,11 @@ def fit_classes(form: VariableForm, x: NDArray, given: NDArray, method: str) -> 
     number = np.floor(given / width + (0.5 if form.given == WIND else 0.0)).astype(int)
     order = np.argsort(number, kind="stable")
     _, start = np.unique(number[order], return_index=True)
-    groups = [g for g in np.split(order, start[1:]) if len(g) >= _LEAST_STATES and np.ptp(x[g]) > 0]
+    groups = [g for g in np.split(order, start[1:]) if len(g) >= _MIN_STATES and np.ptp(x[g]) > 0]
     if len(groups) < 3:
         raise ValueError(
             f"{form.name}: only {len(groups)} classes of {form.given} of width {width:g} have "
-            f"{_LEAST_STATES} states or more; three are needed"
+            f"{_MIN_STATES} states or more; three are needed"
         )
     constant = [p for p, kind in form.forms.items() if kind == "constant"]
     plain = VariableForm(
@@ -263,7 +263,7 @@ def fit_form(form: VariableForm, name: str, classes: Classes) -> tuple[float, ..
     if kind == "constant":
         return (fixed.get(0, float(np.average(y, weights=classes.count))),)
 
-    least = -np.inf if name in ANY_SIGN else 0.1 * y.min()
+    minimum = -np.inf if name in ANY_SIGN else 0.1 * y.min()
     free = [k for k in (0, 1) if k not in fixed]
 
     def solve(third: float) -> tuple[float, tuple[float, float, float]]:
@@ -275,11 +275,11 @@ def fit_form(form: VariableForm, name: str, classes: Classes) -> tuple[float, ..
             rows, target = w[:, None] * basis[:, free], w * (y - basis @ c)
             c[free] = np.linalg.lstsq(rows, target, rcond=None)[0]
         low = ends[np.argmin(c[0] + c[1] * ends)]  # forms are monotonic: an end of the span decides
-        if c[0] + c[1] * low < least and len(free) == 2:
+        if c[0] + c[1] * low < minimum and len(free) == 2:
             above = w * (g - low)
-            c[1] = (above @ (w * (y - least))) / (above @ above)
-            c[0] = least - c[1] * low
-        valid = np.min(c[0] + c[1] * ends) > 0 or least < 0
+            c[1] = (above @ (w * (y - minimum))) / (above @ above)
+            c[0] = minimum - c[1] * low
+        valid = np.min(c[0] + c[1] * ends) > 0 or minimum < 0
         loss = np.sum((w * (y - basis @ c)) ** 2) if valid else 1e300
         return float(loss), (float(c[0]), float(c[1]), float(third))
 

@@ -26,7 +26,7 @@ def binned_states(
     wind_edges=None,
     height_edges=None,
     period_edges=None,
-    least: float = 0.0,
+    min_probability: float = 0.0,
 ) -> tuple[NDArray, NDArray, NDArray, NDArray]:
     """Return wind speed, Hs, Tp and probability of the bins of a joint distribution.
 
@@ -42,7 +42,7 @@ def binned_states(
     wind_edges, height_edges, period_edges : array, optional
         Edges of the bins: hub wind speed [m/s], [m], [s]; by default 2 m/s, 1 m and 2 s wide. The
         outermost bins take what lies beyond them.
-    least : float
+    min_probability : float
         Bins less probable than this are left out, and their probability is spread over the others.
 
     Returns
@@ -77,7 +77,7 @@ def binned_states(
         return values.reshape(shape).sum(axis=(1, 3, 5)).ravel()
 
     p = over_bins(weight)
-    keep = p > max(least, 1e-300)
+    keep = p > max(min_probability, 1e-300)
     wind, sea, peak = (over_bins(weight * g) for g in grids)
     by_wind = (len(wind_edges) - 1, -1)
     speed = wind.reshape(by_wind).sum(axis=1) / np.maximum(p.reshape(by_wind).sum(axis=1), 1e-300)
@@ -101,9 +101,9 @@ def _split(variable, given, edges, nodes: int):
     low, high = ndtr(z[..., :-1]), ndtr(z[..., 1:])
     sf_low, sf_high = ndtr(-z[..., :-1]), ndtr(-z[..., 1:])
     size = np.where(z[..., :-1] > 0, sf_low - sf_high, high - low)
-    share = (point + 1) / 2
-    below = low[..., None] + size[..., None] * share
-    above = sf_high[..., None] + size[..., None] * (1 - share)
+    fraction = (point + 1) / 2
+    below = low[..., None] + size[..., None] * fraction
+    above = sf_high[..., None] + size[..., None] * (1 - fraction)
     with np.errstate(divide="ignore"):
         u = np.where(z[..., :-1, None] > 0, -ndtri(above), ndtri(below))
     u = np.clip(u, -8.0, 8.0).reshape(*size.shape[:-1], -1)
@@ -120,6 +120,6 @@ def expected_sea(
     """
     speeds = np.asarray(speeds, dtype=float)
     _, height, period = model.variables
-    share = (np.arange(400) + 0.5) / 400
-    h = variable_from_normal(height, ndtri(share), speeds[:, None] / to_hub).mean(axis=-1)
+    fraction = (np.arange(400) + 0.5) / 400
+    h = variable_from_normal(height, ndtri(fraction), speeds[:, None] / to_hub).mean(axis=-1)
     return h, variable_from_normal(period, 0.0, h)

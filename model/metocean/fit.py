@@ -82,8 +82,6 @@ class FittedVariable:
     ----------
     classes : Classes, optional
         Of a conditional variable.
-    method : str
-        Of METHODS.
     """
 
     variable: Variable
@@ -235,13 +233,16 @@ def _goodness(
     p = ndtr(u)
     rank = np.arange(n)
     distance = float(max(np.max((rank + 1) / n - p), np.max(p - rank / n)))
-    shares = (np.arange(points) + 0.5) / points
+    probabilities = (np.arange(points) + 0.5) / points
     tail = 1 - np.geomspace(1 / points, 0.5 / n, 60) if n > points else np.array([])
-    shares = np.sort(np.concatenate([shares, tail]))
+    probabilities = np.sort(np.concatenate([probabilities, tail]))
     if given is None:
-        theory, data = variable_from_normal(variable, ndtri(shares)), np.quantile(x, shares)
+        theory, data = (
+            variable_from_normal(variable, ndtri(probabilities)),
+            np.quantile(x, probabilities),
+        )
     else:
-        theory, data = ndtri(shares), np.quantile(u, shares)
+        theory, data = ndtri(probabilities), np.quantile(u, probabilities)
     return Goodness(
         log_likelihood=total,
         free=free,

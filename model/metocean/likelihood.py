@@ -42,10 +42,10 @@ class Likelihood:
     def __init__(self, form: VariableForm, x, given, start: Mapping[str, Sequence[float]]):
         self.form, self.x, self.given = form, np.asarray(x, dtype=float), given
         self.middle = 0.0 if given is None else float(np.median(given))
-        places = [(p, k) for p, kind in form.forms.items() for k in range(FORMS[kind])]
-        first = {p: places.index((p, 0)) for p in form.forms}
+        indices = [(p, k) for p, kind in form.forms.items() for k in range(FORMS[kind])]
+        first = {p: indices.index((p, 0)) for p in form.forms}
         self.parts = {p: slice(k, k + FORMS[form.forms[p]]) for p, k in first.items()}
-        c = [form.fixed.get((p, k), start[p][k]) for p, k in places]
+        c = [form.fixed.get((p, k), start[p][k]) for p, k in indices]
         fixed = {p for p, _ in form.fixed}
         self.centred = [
             p
@@ -53,9 +53,9 @@ class Likelihood:
             if kind in ("power", "exponential") and p not in fixed
         ]
         self.moving = np.flatnonzero(
-            [key not in form.fixed and key[0] != "location" for key in places]
+            [key not in form.fixed and key[0] != "location" for key in indices]
         )
-        self.free = len(places) - len(form.fixed)
+        self.free = len(indices) - len(form.fixed)
         self.t = self._change_coordinates(c, _to_middle)
 
     def _change_coordinates(self, values, change) -> NDArray:
@@ -154,12 +154,12 @@ class Likelihood:
         steps = np.linalg.solve(self._curvature(), gradient.T).T
         out = []
         for step in steps:
-            t, share = self.t.copy(), 1.0
+            t, fraction = self.t.copy(), 1.0
             t[self.moving] += step
             # a step out of the range is shortened
-            while _out_of_range(self.parameters(t)) and share > 1e-3:
-                share /= 2
-                t[self.moving] = self.t[self.moving] + share * step
+            while _out_of_range(self.parameters(t)) and fraction > 1e-3:
+                fraction /= 2
+                t[self.moving] = self.t[self.moving] + fraction * step
             out.append(self.variable(t))
         return out
 

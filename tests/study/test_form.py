@@ -20,8 +20,8 @@ FORM = Form(
     sections={
         "HULL": (
             Value("Length", "length", number("m", above=0), "length over all"),
-            Value("Heel", "heel", number("deg", least=-90, most=90), "heel", 0.0),
-            Value("NMasts", "masts", number(whole=True, least=0), "masts", 1),
+            Value("Heel", "heel", number("deg", minimum=-90, maximum=90), "heel", 0.0),
+            Value("NMasts", "masts", number(whole=True, minimum=0), "masts", 1),
             Value("Rig", "rig", choice(("sloop", "none"), {"bermudan": "sloop"}), "rig", "sloop"),
             Value("Painted", "painted", FLAG, "whether the hull is painted", True),
             Value("Plan", "plan", FILE, "drawing", None),
@@ -35,7 +35,7 @@ FORM = Form(
                 "sailors",
                 (
                     Value("Name", "name", TEXT, "name"),
-                    Value("Share", "share", number("%", least=0, most=100), "share"),
+                    Value("Share", "share", number("%", minimum=0, maximum=100), "share"),
                     Value("Duties", "duties", WORDS, "duties", None),
                 ),
             ),

@@ -51,17 +51,17 @@ def read_aqwa_ah1(path: str | Path, *, body: int | None = None) -> HydroCoeffici
     )
     sections, end = _sections(lines, first)
     heading, omega, count = _ah1_head(path, lines, first, end)
-    place = choose_body(path, body, range(1, count + 1), "structure")
+    body_index = choose_body(path, body, range(1, count + 1), "structure")
     general = _ah1_rows(path, lines, sections, "GENERAL", (3, 4, 5, 6, 7))[0]
     depth, density, gravity = general[1:4] if general[0] == 1 and len(general) > 3 else general[:3]
-    centre = np.array(_ah1_rows(path, lines, sections, "COG", (4,))[place][1:])
-    added = _ah1_matrices(path, lines, sections, "ADDEDMASS", count, len(omega), place)
-    damping = _ah1_matrices(path, lines, sections, "DAMPING", count, len(omega), place)
-    force = _ah1_force(path, lines, sections, count, len(heading), len(omega), place)
+    centre = np.array(_ah1_rows(path, lines, sections, "COG", (4,))[body_index][1:])
+    added = _ah1_matrices(path, lines, sections, "ADDEDMASS", count, len(omega), body_index)
+    damping = _ah1_matrices(path, lines, sections, "DAMPING", count, len(omega), body_index)
+    force = _ah1_force(path, lines, sections, count, len(heading), len(omega), body_index)
     volume = _ah1_rows(path, lines, sections, "DISPLACEMENT", (2,), needed=False)
     buoyancy = _ah1_rows(path, lines, sections, "COB", (4,), needed=False)
     limits = {
-        name: _ah1_matrices(path, lines, sections, section, count, 1, place)[0]
+        name: _ah1_matrices(path, lines, sections, section, count, 1, body_index)[0]
         if section in sections
         else None
         for name, section in (
@@ -71,7 +71,7 @@ def read_aqwa_ah1(path: str | Path, *, body: int | None = None) -> HydroCoeffici
     }
     stiffness = None
     if "HYDSTIFFNESS" in sections and volume:
-        stiffness = _ah1_blocks(path, lines, sections["HYDSTIFFNESS"], 1, count)[place]
+        stiffness = _ah1_blocks(path, lines, sections["HYDSTIFFNESS"], 1, count)[body_index]
     return aqwa_coefficients(
         path,
         centre,
@@ -82,8 +82,8 @@ def read_aqwa_ah1(path: str | Path, *, body: int | None = None) -> HydroCoeffici
         radiation_damping=damping,
         **limits,
         hydrostatic_stiffness=stiffness,
-        volume=volume[place][1] if volume else None,
-        centre_of_buoyancy=buoyancy[place][1:] if buoyancy else None,
+        volume=volume[body_index][1] if volume else None,
+        centre_of_buoyancy=buoyancy[body_index][1:] if buoyancy else None,
         density=density,
         gravity=gravity,
         depth=depth,
@@ -173,7 +173,7 @@ def _ah1_blocks(path, lines, where: tuple[int, int], indices: int, count: int) -
 
 
 def _ah1_matrices(
-    path, lines, sections, name: str, count: int, frequencies: int, place: int
+    path, lines, sections, name: str, count: int, frequencies: int, body_index: int
 ) -> np.ndarray:
     """Return the structure's own matrices (n, 6, 6) of a section.
 
@@ -190,7 +190,7 @@ def _ah1_matrices(
     index = np.array([numbers_of(path, k, lines[k])[:indices] for k in given])
     want = np.indices((count, count, frequencies)[:indices]).reshape(indices, -1).T + 1
     _in_order(path, index, want, given)
-    return blocks.reshape(count, count, frequencies, 6, 6)[place, place]
+    return blocks.reshape(count, count, frequencies, 6, 6)[body_index, body_index]
 
 
 def _in_order(path, index: np.ndarray, want: np.ndarray, lines: list[int]) -> None:
@@ -207,7 +207,7 @@ def _in_order(path, index: np.ndarray, want: np.ndarray, lines: list[int]) -> No
 
 
 def _ah1_force(
-    path, lines, sections, count, headings: int, frequencies: int, place: int
+    path, lines, sections, count, headings: int, frequencies: int, body_index: int
 ) -> np.ndarray:
     """Return the structure's force (m, n, 6), e^{+i omega t}.
 
@@ -234,7 +234,7 @@ def _ah1_force(
     want = np.indices((count, headings, frequencies)).reshape(3, -1).T + 1
     _in_order(path, table[::2, :3], want, (line[::2] - 1).tolist())
     force = from_lags(path, table[::2, 3:9], table[1::2, :6], line[1::2])
-    return force.reshape(count, headings, frequencies, 6)[place]
+    return force.reshape(count, headings, frequencies, 6)[body_index]
 
 
 def _is_ah1(path, head: bytes) -> bool:

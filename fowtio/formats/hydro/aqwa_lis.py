@@ -236,7 +236,9 @@ def _lis_grid(path, lines, pages, structure: int) -> tuple[np.ndarray, np.ndarra
         raise FormatError(
             path, expected="the table of wave frequencies and directions", found="none"
         )
-    omega, heading, current, directions = [], [], 0, False
+    omega: list[float] = []
+    heading: list[float] = []
+    current, directions = 0, False
     for k in range(page.first, page.last):
         frequency = _GRID_ROW.match(lines[k])
         if "DIRECTIONS" in lines[k]:
@@ -285,7 +287,7 @@ def _lis_statics(path, lines, own: Iterable[_Page]) -> dict:
                 )
             out["volume"] = number_at(path, page.first, volume.group(1))
             out["centre_of_buoyancy"] = np.array(
-                [number_at(path, page.first, b.group(1)) for b in buoyancy]
+                [number_at(path, page.first, b.group(1)) for b in buoyancy if b]
             )
         match = re.search(
             rf"CENTRE OF GRAVITY\s+AT \(\s*{_NUMBER},\s*{_NUMBER},\s*{_NUMBER}\)", text
@@ -310,7 +312,7 @@ def _lis_statics(path, lines, own: Iterable[_Page]) -> dict:
 def _lis_matrices(path, lines, own, omega) -> dict:
     """Return added mass and damping on the frequencies, and the limits if listed."""
     found: dict[float, tuple[np.ndarray, np.ndarray]] = {}
-    out = {"added_mass_zero": None, "added_mass_infinite": None}
+    out: dict[str, np.ndarray | None] = {"added_mass_zero": None, "added_mass_infinite": None}
     for page in own:
         for k in range(page.first, page.last):
             value = re.search(rf"WAVE FREQUENCY =\s*{_NUMBER}", lines[k])
@@ -352,7 +354,7 @@ def _lis_matrices(path, lines, own, omega) -> dict:
 
 def _matrix(path, lines, start: int, last: int) -> tuple[np.ndarray, int]:
     """Return the next matrix (6, 6), rows labelled X to RZ, and the line after it."""
-    rows = []
+    rows: list[list[float]] = []
     for k in range(start, last):
         label, _, rest = lines[k].strip().partition(" ")
         values = _maybe(rest) if label == _LABELS[len(rows)] else None
@@ -394,7 +396,7 @@ def _lis_force(path, lines, own, heading, omega) -> np.ndarray:
             path, expected=_TOTAL.capitalize(), found="none", hint="Is the file complete?"
         )
     parts = [_lis_table(path, lines, own, title, heading, omega) for title in _PARTS]
-    if all(p is not None for p in parts):
+    if parts[0] is not None and parts[1] is not None:
         scale = np.repeat(np.abs(total).reshape(-1, 2, 3).max(axis=(0, 2)), 3)
         error = (np.abs(parts[0] + parts[1] - total) / scale).max()
         if error > 0.02:  # three digits of each

@@ -69,14 +69,14 @@ def read_capytaine(
         raise FormatError(
             path,
             expected="added_mass and radiation_damping of Capytaine",
-            found=", ".join(data) or "nothing",
+            found=", ".join(map(str, data)) or "nothing",
         )
     data = _single_problem(path, data)
     frequency, omega = _omega(path, data)
     radiating = _bodies(data["radiating_dof"].values)
     names = list(radiating)
-    place = choose_body(path, body, names)
-    name = names[place]
+    body_index = choose_body(path, body, names)
+    name = names[body_index]
     labels = _six(path, radiating[name], name)
     force_labels = _six(path, _bodies(data["influenced_dof"].values).get(name, {}), name)
     select = {"radiating_dof": labels, "influenced_dof": force_labels}
@@ -84,7 +84,7 @@ def read_capytaine(
     added = data["added_mass"].sel(select).transpose(*dims).values.astype(float)
     damping = data["radiation_damping"].sel(select).transpose(*dims).values.astype(float)
     finite = np.isfinite(omega) & (omega > 0)
-    point = _centre(path, data, "rotation_center", place, name)
+    point = _centre(path, data, "rotation_center", body_index, name)
     fields = {
         "omega": omega[finite],
         "added_mass": added[finite],
@@ -94,8 +94,8 @@ def read_capytaine(
         "density": float(data["rho"]),
         "gravity": float(data["g"]),
         "depth": float(data["water_depth"]),
-        "volume": volume if volume is not None else _scalar(data, "disp_volume", place),
-        "centre_of_buoyancy": _centre(path, data, "center_of_buoyancy", place, name),
+        "volume": volume if volume is not None else _scalar(data, "disp_volume", body_index),
+        "centre_of_buoyancy": _centre(path, data, "center_of_buoyancy", body_index, name),
     }
     check_damping(path, fields["radiation_damping"], fields["omega"])
     force = _excitation(path, data, frequency, force_labels)
@@ -106,7 +106,7 @@ def read_capytaine(
         }
     point = np.zeros(3) if point is None else point
     fields["hydrostatic_stiffness"] = _stiffness(
-        path, data, select, place, name, weight, point, fields["gravity"]
+        path, data, select, body_index, name, weight, point, fields["gravity"]
     )
     return coefficients(path, point=point, **fields)
 
@@ -155,7 +155,7 @@ def _omega(path, data: xr.Dataset) -> tuple[str, np.ndarray]:
         raise FormatError(
             path,
             expected=f"a dimension {', '.join(_FREQUENCY_DIMS)}",
-            found=", ".join(data["added_mass"].dims),
+            found=", ".join(map(str, data["added_mass"].dims)),
         )
     with np.errstate(divide="ignore"):
         if "omega" in data.coords:
@@ -231,7 +231,7 @@ def _complex(array: xr.DataArray, frequency: str, labels: list[str]) -> np.ndarr
     )
 
 
-def _stiffness(path, data, select, place, name, weight, point, gravity) -> np.ndarray | None:
+def _stiffness(path, data, select, body_index, name, weight, point, gravity) -> np.ndarray | None:
     """Return the buoyancy stiffness (6, 6) about the rotation centre, None when unknown."""
     if "hydrostatic_stiffness" not in data:
         return None
@@ -240,8 +240,8 @@ def _stiffness(path, data, select, place, name, weight, point, gravity) -> np.nd
     if array.attrs.get("weight") == "excluded":
         return matrix
     if weight is None:
-        centre = _centre(path, data, "center_of_mass", place, name)
-        mass = _scalar(data, "disp_mass", place)
+        centre = _centre(path, data, "center_of_mass", body_index, name)
+        mass = _scalar(data, "disp_mass", body_index)
         if mass is None and "inertia_matrix" in data:
             inertia = (
                 data["inertia_matrix"]
@@ -256,7 +256,7 @@ def _stiffness(path, data, select, place, name, weight, point, gravity) -> np.nd
     return without_weight(matrix, weight[0], weight[1], point, gravity)
 
 
-def _centre(path, data: xr.Dataset, variable: str, place: int, name: str) -> np.ndarray | None:
+def _centre(path, data: xr.Dataset, variable: str, body_index: int, name: str) -> np.ndarray | None:
     """Return the point (3) of one body, or None."""
     if variable not in data:
         return None
@@ -264,7 +264,7 @@ def _centre(path, data: xr.Dataset, variable: str, place: int, name: str) -> np.
     if array.ndim == 2:
         component = next(d for d in array.dims if d != "point_coordinates")
         labels = [str(v) for v in data[component].values] if component in data.coords else []
-        array = array.isel({component: labels.index(name) if name in labels else place})
+        array = array.isel({component: labels.index(name) if name in labels else body_index})
     values = np.asarray(array.values, dtype=float)
     if values.shape != (3,) or not np.all(np.isfinite(values)):
         raise FormatError(
@@ -273,11 +273,11 @@ def _centre(path, data: xr.Dataset, variable: str, place: int, name: str) -> np.
     return values
 
 
-def _scalar(data: xr.Dataset, variable: str, place: int) -> float | None:
+def _scalar(data: xr.Dataset, variable: str, body_index: int) -> float | None:
     if variable not in data:
         return None
     values = np.atleast_1d(data[variable].values)
-    return float(values[place if values.size > 1 else 0])
+    return float(values[body_index if values.size > 1 else 0])
 
 
 def _limit(values: np.ndarray, mask: np.ndarray) -> np.ndarray | None:
@@ -304,7 +304,7 @@ def write_capytaine(
     added = np.concatenate([added[: pad[0]], hydro.added_mass, added[pad[0] :]])
     damping = np.pad(hydro.radiation_damping, (pad, (0, 0), (0, 0)))
     matrix = ("omega", "radiating_dof", "influenced_dof")
-    data = {
+    data: dict[str, tuple | float] = {
         "added_mass": (matrix, np.swapaxes(added, 1, 2)),
         "radiation_damping": (matrix, np.swapaxes(damping, 1, 2)),
         "rotation_center": (("point_coordinates",), np.zeros(3)),
@@ -324,7 +324,7 @@ def write_capytaine(
     number[finite] = wavenumber(omega[finite], hydro.depth, hydro.gravity)
     coordinates |= {"wavenumber": ("omega", number)}
     if hydro.excitation is not None:
-        data["excitation_force"] = _complex_force(hydro, pad)
+        data["excitation_force"] = _complex_force(hydro.excitation, pad)
         coordinates |= {"complex": ["re", "im"], "wave_direction": hydro.heading}
     if hydro.hydrostatic_stiffness is not None:
         dims = ("influenced_dof", "radiating_dof")
@@ -337,14 +337,14 @@ def write_capytaine(
     return write_dataset(path, xr.Dataset(data, coords=coordinates, attrs=attributes))
 
 
-def _complex_force(hydro: HydroCoefficients, pad: tuple[int, int]) -> tuple:
+def _complex_force(excitation: np.ndarray, pad: tuple[int, int]) -> tuple:
     """Return the excitation as Capytaine stores it.
 
     (complex, omega, wave_direction, influenced_dof).
     """
-    force = np.pad(
-        np.conj(hydro.excitation), ((0, 0), pad, (0, 0)), constant_values=np.nan
-    ).swapaxes(0, 1)
+    force = np.pad(np.conj(excitation), ((0, 0), pad, (0, 0)), constant_values=np.nan).swapaxes(
+        0, 1
+    )
     return ("complex", "omega", "wave_direction", "influenced_dof"), np.stack(
         [force.real, force.imag]
     )

@@ -339,13 +339,13 @@ def hydro_problems(hydro: HydroCoefficients) -> list[str]:
     )
     out = [text for value, text in missing if value is None]
     diagonal = np.diagonal(hydro.radiation_damping, axis1=1, axis2=2)
-    share = diagonal.min(axis=0) / np.maximum(diagonal.max(axis=0), 1e-300)
-    for mode in np.flatnonzero(share < -1e-3):
+    fraction = diagonal.min(axis=0) / np.maximum(diagonal.max(axis=0), 1e-300)
+    for mode in np.flatnonzero(fraction < -1e-3):
         count = int(np.sum(diagonal[:, mode] < 0))
         at = "1 frequency" if count == 1 else f"{count} frequencies"
         out.append(
             f"the radiation damping in {PLATFORM_DOFS[mode]} is negative at {at}, "
-            f"down to {100 * share[mode]:.2g} % of its largest"
+            f"down to {100 * fraction[mode]:.2g} % of its largest"
         )
     for name, values in (
         ("added mass", hydro.added_mass),

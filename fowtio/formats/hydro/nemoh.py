@@ -3,13 +3,15 @@
 Source of the format: Nemoh's manual (input and output files) and the files it writes. A folder
 holds Nemoh.cal, Results/ with RadiationCoefficients.tec and ExcitationForce.tec, and Mesh/ with
 KH.dat and Hydrostatics.dat where they were made. Nemoh's stiffness is about the centre of gravity,
-where the weight has no share; it is brought to the origin here.
+where the weight has no term; it is brought to the origin here.
 """
 
 from __future__ import annotations
 
 import re
+from dataclasses import replace
 from pathlib import Path
+from typing import Any
 
 import numpy as np
 
@@ -54,19 +56,19 @@ def read_nemoh(path: str | Path, *, body: int | None = None) -> HydroCoefficient
     FormatError
     """
     folder = _folder(Path(path))
-    case = _read_cal(_find(folder, "Nemoh.cal"))
-    place = _place(folder, case, body)
-    own = case["bodies"][place]
-    results = _find(folder, "Results", directory=True)
-    radiation = _find(results, "RadiationCoefficients.tec")
-    omega, added, damping = _radiation(radiation, case, place)
+    case = _read_cal(_required(folder, "Nemoh.cal"))
+    body_index = _body_index(folder, case, body)
+    own = case["bodies"][body_index]
+    results = _required(folder, "Results", directory=True)
+    radiation = _required(results, "RadiationCoefficients.tec")
+    omega, added, damping = _radiation(radiation, case, body_index)
     _check_frequencies(radiation, case, omega)
     check_damping(radiation, damping, omega)
     fields = {"omega": omega, "added_mass": added, "radiation_damping": damping}
-    excitation = _find(results, "ExcitationForce.tec", needed=False)
+    excitation = _find(results, "ExcitationForce.tec")
     if excitation:
-        fields |= _excitation(excitation, results, case, place, omega)
-    statics = _statics(folder, len(case["bodies"]), place)
+        fields |= _excitation(excitation, results, case, body_index, omega)
+    statics = _statics(folder, len(case["bodies"]), body_index)
     hydro = coefficients(
         folder,
         point=own["point"],
@@ -83,29 +85,28 @@ def read_nemoh(path: str | Path, *, body: int | None = None) -> HydroCoefficient
     stiffness = stiffness_about(
         statics["stiffness"], statics["centre_of_gravity"], np.zeros(3), lift
     )
-    fields = {name: getattr(hydro, name) for name in hydro.__dataclass_fields__}
-    return HydroCoefficients(**(fields | {"hydrostatic_stiffness": stiffness}))
+    return replace(hydro, hydrostatic_stiffness=stiffness)
 
 
 def _folder(path: Path) -> Path:
     folder = path if path.is_dir() else path.parent
-    if folder.name.lower() in ("results", "mesh") and not _find(folder, "Nemoh.cal", needed=False):
+    if folder.name.lower() in ("results", "mesh") and not _find(folder, "Nemoh.cal"):
         folder = folder.parent
     return folder
 
 
-def _find(folder: Path, name: str, *, directory: bool = False, needed: bool = True) -> Path | None:
-    """Return the file or folder of that name, whatever its case.
+def _find(folder: Path, name: str, *, directory: bool = False) -> Path | None:
+    """Return the file or folder of that name, in upper or lower case."""
+    paths = sorted(folder.iterdir()) if folder.is_dir() else []
+    return next(
+        (p for p in paths if p.name.lower() == name.lower() and p.is_dir() == directory), None
+    )
 
-    Raise FormatError when it is needed and not there.
-    """
-    if folder.is_dir():
-        for path in sorted(folder.iterdir()):
-            if path.name.lower() == name.lower() and path.is_dir() == directory:
-                return path
-    if needed:
-        raise FormatError(folder, expected=f"{name} in a Nemoh folder", found="none")
-    return None
+
+def _required(folder: Path, name: str, *, directory: bool = False) -> Path:
+    if path := _find(folder, name, directory=directory):
+        return path
+    raise FormatError(folder, expected=f"{name} in a Nemoh folder", found="none")
 
 
 class _Cal:
@@ -150,7 +151,10 @@ def _read_cal(path: Path) -> dict:
     """
     cal = _Cal(path)
     cal.rule()
-    case = {"density": cal.row("water density", 1)[0], "gravity": cal.row("gravity", 1)[0]}
+    case: dict[str, Any] = {
+        "density": cal.row("water density", 1)[0],
+        "gravity": cal.row("gravity", 1)[0],
+    }
     depth = cal.row("water depth", 1)[0]
     case["depth"] = depth if depth > 0 else np.inf  # 0 means infinite
     case["wave_point"] = np.array(cal.row("wave measurement point x, y", 2))
@@ -215,19 +219,19 @@ def _mode(cal: _Cal, row: list[float]) -> int:
     return 3 * (kind - 1) + int(np.argmax(axis))
 
 
-def _place(folder: Path, case: dict, body: int | None) -> int:
+def _body_index(folder: Path, case: dict, body: int | None) -> int:
     count = len(case["bodies"])
     if body is None and count > 1:
         raise SeveralBodies(folder, [str(k + 1) for k in range(count)])
-    place = (body or 1) - 1
-    if not 0 <= place < count:
+    body_index = (body or 1) - 1
+    if not 0 <= body_index < count:
         raise FormatError(folder, expected=f"body {body}", found=f"{count} bodies")
-    own = case["bodies"][place]
+    own = case["bodies"][body_index]
     if sorted(own["modes"]) != list(range(6)) or sorted(own["forces"]) != list(range(6)):
         raise FormatError(
             folder, expected="the six rigid motions and forces of the body", found=f"{own['modes']}"
         )
-    return place
+    return body_index
 
 
 def _zones(path: Path, columns: int, count: int) -> tuple[np.ndarray, list[str], np.ndarray]:
@@ -244,7 +248,7 @@ def _zones(path: Path, columns: int, count: int) -> tuple[np.ndarray, list[str],
             found=f"{len(starts)}",
             hint="Is the file complete?",
         )
-    tables = []
+    tables: list[np.ndarray] = []
     for first, last in zip(starts, [*starts[1:], len(lines)], strict=True):
         table, _ = coefficient_table(
             path, lines[first + 1 : last], first + 2, (columns,), f"a row of {columns} numbers"
@@ -273,7 +277,9 @@ def _zones(path: Path, columns: int, count: int) -> tuple[np.ndarray, list[str],
     return _UNITS[unit](column), [lines[k] for k in starts], values[:, :, 1:]
 
 
-def _radiation(path: Path, case: dict, place: int) -> tuple[np.ndarray, np.ndarray, np.ndarray]:
+def _radiation(
+    path: Path, case: dict, body_index: int
+) -> tuple[np.ndarray, np.ndarray, np.ndarray]:
     """Return omega and the body's added mass and damping (n, 6, 6).
 
     A zone a motion, two columns a force.
@@ -282,20 +288,20 @@ def _radiation(path: Path, case: dict, place: int) -> tuple[np.ndarray, np.ndarr
     motions = sum(len(b["modes"]) for b in case["bodies"])
     omega, _, values = _zones(path, 1 + 2 * forces, motions)
     order = np.argsort(omega)
-    rows, columns = _own(case, place, "modes"), _own(case, place, "forces")
+    rows, columns = _own(case, body_index, "modes"), _own(case, body_index, "forces")
     pairs = values.reshape(motions, len(omega), forces, 2)[rows][:, :, columns][:, order]
     added, damping = np.moveaxis(pairs, -1, 0).transpose(0, 2, 3, 1)
     return omega[order], added, damping
 
 
-def _own(case: dict, place: int, what: str) -> list[int]:
+def _own(case: dict, body_index: int, what: str) -> list[int]:
     """Return where the body's six motions or forces are, in the order surge to yaw."""
-    start = sum(len(b[what]) for b in case["bodies"][:place])
-    own = case["bodies"][place][what]
+    start = sum(len(b[what]) for b in case["bodies"][:body_index])
+    own = case["bodies"][body_index][what]
     return [start + own.index(k) for k in range(6)]
 
 
-def _force(path: Path, case: dict, place: int) -> tuple[np.ndarray, np.ndarray, np.ndarray]:
+def _force(path: Path, case: dict, body_index: int) -> tuple[np.ndarray, np.ndarray, np.ndarray]:
     """Return omega, heading [deg] and the body's force (m, n, 6), e^{-i omega t}."""
     forces = sum(len(b["forces"]) for b in case["bodies"])
     omega, titles, values = _zones(path, 1 + 2 * forces, case["headings"])
@@ -304,8 +310,10 @@ def _force(path: Path, case: dict, place: int) -> tuple[np.ndarray, np.ndarray, 
         raise FormatError(
             path, expected="'beta =' in the title of every zone", found=titles[found.index(None)]
         )
-    heading = np.array([number_at(path, None, f.group(1)) for f in found])
-    polar = values.reshape(len(titles), len(omega), forces, 2)[:, :, _own(case, place, "forces")]
+    heading = np.array([number_at(path, None, f.group(1)) for f in found if f])
+    polar = values.reshape(len(titles), len(omega), forces, 2)[
+        :, :, _own(case, body_index, "forces")
+    ]
     if np.any(np.abs(polar[..., 1]) > 2 * np.pi + 1e-3):
         raise FormatError(
             path, expected="phases in radians", found=f"{np.abs(polar[..., 1]).max():g}"
@@ -314,21 +322,21 @@ def _force(path: Path, case: dict, place: int) -> tuple[np.ndarray, np.ndarray, 
     return omega[order], heading, (polar[..., 0] * np.exp(1j * polar[..., 1]))[:, order]
 
 
-def _excitation(path: Path, results: Path, case: dict, place: int, omega: np.ndarray) -> dict:
+def _excitation(path: Path, results: Path, case: dict, body_index: int, omega: np.ndarray) -> dict:
     """Return heading and excitation, conjugated and with the crest at the origin.
 
     Checked against its two parts.
     """
-    own, heading, force = _force(path, case, place)
+    own, heading, force = _force(path, case, body_index)
     if len(own) != len(omega) or not np.allclose(own, omega, rtol=1e-5):
         raise FormatError(
             path,
             expected=f"the {len(omega)} frequencies of the radiation",
             found=f"{len(own)}, not the same",
         )
-    parts = [_find(results, name, needed=False) for name in ("FKForce.tec", "DiffractionForce.tec")]
+    parts = [_find(results, name) for name in ("FKForce.tec", "DiffractionForce.tec")]
     if all(parts):
-        total = sum(_force(p, case, place)[2] for p in parts)
+        total = sum(_force(p, case, body_index)[2] for p in parts if p)
         error = np.abs(total - force).max(axis=(0, 1)) / np.repeat(
             np.abs(force).reshape(-1, 2, 3).max(axis=(0, 2)), 3
         )
@@ -361,17 +369,17 @@ def _check_frequencies(path: Path, case: dict, omega: np.ndarray) -> None:
         )
 
 
-def _statics(folder: Path, count: int, place: int) -> dict:
+def _statics(folder: Path, count: int, body_index: int) -> dict:
     """Return volume, centres and the stiffness about the centre of gravity, if in Mesh/."""
-    mesh = _find(folder, "Mesh", directory=True, needed=False)
+    mesh = _find(folder, "Mesh", directory=True)
     if mesh is None:
         return {}
-    tag = "" if count == 1 else f"_{place}"
-    summary = _find(mesh, f"Hydrostatics{tag}.dat", needed=False)
+    tag = "" if count == 1 else f"_{body_index}"
+    summary = _find(mesh, f"Hydrostatics{tag}.dat")
     if summary is None:
         return {}
     out = _summary(summary)
-    matrix = _find(mesh, f"KH{tag}.dat", needed=False)
+    matrix = _find(mesh, f"KH{tag}.dat")
     if matrix:
         table, _ = coefficient_table(matrix, read_lines(matrix), 1, (6,), "a row of 6 numbers")
         if table.shape != (6, 6):
@@ -404,7 +412,7 @@ def _summary(path: Path) -> dict:
 def _recognises(path, head: bytes) -> bool:
     path = Path(path)
     if path.is_dir():
-        return _find(path, "Nemoh.cal", needed=False) is not None
+        return _find(path, "Nemoh.cal") is not None
     return path.name.lower() == "nemoh.cal" or (
         path.suffix.lower() == ".tec" and b"VARIABLES=" in head and b'"w (rad' in head
     )

@@ -3,7 +3,7 @@
 Source of the format: OrcaFlex's help, pages on vessel types (conventions, structure, load RAOs,
 stiffness, added mass and damping). SI there means tonnes, kilonewtons, metres. The file states its
 own conventions of frequency, phase and sign, and they are obeyed. OrcaFlex's hydrostatic stiffness
-has the weight's share; it is taken off with the draught's mass and centre of mass. OrcaFlex has no
+has the weight's term; it is taken off with the draught's mass and centre of mass. OrcaFlex has no
 gravity setting in SI: 9.80665 m/s2.
 """
 
@@ -145,7 +145,7 @@ def _get(path: Path, tree: Any, *keys: str, kind: type = str) -> Any:
             )
         tree = tree[key]
     if not isinstance(tree, kind):
-        what = {str: "one value", list: "a list", dict: "further keys"}[kind]
+        what = {"str": "one value", "list": "a list", "dict": "further keys"}[kind.__name__]
         raise FormatError(path, expected=f"{what} under {keys[-1]}", found=reprlib.repr(tree))
     return tree
 
@@ -213,12 +213,9 @@ def _radiation(path: Path, own: dict, to_omega, period: bool) -> dict:
     if method != "Frequency dependent":
         raise FormatError(path, expected="AMDMethod 'Frequency dependent'", found=method)
     blocks = _get(path, own, "FrequencyDependentAddedMassAndDamping", kind=list)
-    values, added, damping = [], [], []
-    for block in blocks:
-        values.append(_number(path, _get(path, block, "AMDPeriodOrFrequency")))
-        added.append(_matrix(path, block, ", ".join(f"AddedMassMatrix{a}" for a in _AXES), (6, 6)))
-        damping.append(_matrix(path, block, ", ".join(f"Damping{a}" for a in _AXES), (6, 6)))
-    values, added, damping = np.array(values), _KILO * np.array(added), _KILO * np.array(damping)
+    values = np.array([_number(path, _get(path, b, "AMDPeriodOrFrequency")) for b in blocks])
+    keys = [", ".join(name + axis for axis in _AXES) for name in ("AddedMassMatrix", "Damping")]
+    added, damping = _KILO * np.array([[_matrix(path, b, k, (6, 6)) for b in blocks] for k in keys])
     infinite, zero = (values == 0, np.isinf(values)) if period else (np.isinf(values), values == 0)
     finite = ~(infinite | zero)
     if np.any(values < 0) or not np.any(finite):
@@ -238,7 +235,7 @@ def _stiffness(path: Path, own: dict, point, lift: float, buoyancy) -> np.ndarra
     """Return the buoyancy stiffness (6, 6) about the reference origin.
 
     The file has the heave, roll and pitch columns of weight and buoyancy together; the weight's
-    share is taken off and the yaw column of the buoyancy added, which moves nothing but is part of
+    term is taken off and the yaw column of the buoyancy added, which moves nothing but is part of
     a buoyancy alone.
     """
     matrix = np.zeros((6, 6))

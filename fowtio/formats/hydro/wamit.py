@@ -31,7 +31,7 @@ from model.hydro.coefficients import HydroCoefficients, tabulated
 
 SUFFIXES = (".1", ".2", ".3", ".hst")
 FREQUENCIES = ("period", "omega")
-_MOST_BODIES = 1000  # a larger mode number is corrupt
+_MAX_BODIES = 1000  # a larger mode number is corrupt
 _ROTATIONS = np.array([0, 0, 0, 1, 1, 1])
 
 
@@ -418,7 +418,7 @@ def choose_modes(path, table, lines, columns, body: int | None) -> tuple[np.ndar
     FormatError
     """
     modes = table[:, columns]
-    wrong = np.any((modes < 1) | (modes > 6 * _MOST_BODIES) | (modes != np.round(modes)), axis=1)
+    wrong = np.any((modes < 1) | (modes > 6 * _MAX_BODIES) | (modes != np.round(modes)), axis=1)
     if np.any(wrong):
         k = int(np.argmax(wrong))
         raise FormatError(
@@ -568,6 +568,7 @@ def _radiation_rows(hydro: HydroCoefficients, length: float) -> list[str]:
 
 
 def _excitation_rows(hydro: HydroCoefficients, length: float) -> list[str]:
+    assert hydro.heading is not None
     force = hydro.excitation / (hydro.density * hydro.gravity * length ** (2.0 + _ROTATIONS))
     modulus, phase = np.abs(force), np.degrees(np.angle(force))
     rows = []
@@ -618,7 +619,7 @@ def _describe_hydrostatics(data: np.ndarray) -> list[tuple[str, str]]:
         (
             "convention",
             (
-                "non-dimensional (density, gravity, ULEN); with the weight's share unless the run's"
+                "non-dimensional (density, gravity, ULEN); with the weight's term unless the run's"
                 " was at the origin"
             ),
         ),

@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import re
 from pathlib import Path
+from typing import Any
 
 import numpy as np
 
@@ -69,20 +70,20 @@ def read_wamit_out(
     path = Path(path)
     lines = read_lines(path)
     head = _head(path, lines)
-    place = _body_place(path, head["bodies"], body)
+    body_index = _body_index(path, head["bodies"], body)
     blocks = _blocks(path, lines)
     radiation = _radiation(path, lines, blocks, body)
     length, gravity = head["length"], head["gravity"]
     out = dimensional_radiation(path, radiation, length, density)
     data = _excitation(path, lines, blocks, excitation, body)
-    origin = head["bodies"][place]["origin"]
+    origin = head["bodies"][body_index]["origin"]
     if data is not None:
         out |= dimensional_excitation(path, data, out["omega"], length, density * gravity)
     return coefficients(
         path,
         point=origin,
         **out,
-        **_hydrostatics(head["bodies"][place], length, density, gravity),
+        **_hydrostatics(head["bodies"][body_index], length, density, gravity),
         density=density,
         gravity=gravity,
         depth=head["depth"],
@@ -91,7 +92,7 @@ def read_wamit_out(
 
 def _head(path, lines) -> dict:
     """Return gravity, length scale, depth and what the head says of each body."""
-    head = {"bodies": []}
+    head: dict[str, Any] = {"bodies": []}
     for k, line in enumerate(lines):
         if line.lstrip().startswith("Wave period"):
             break
@@ -155,7 +156,7 @@ def _hydrostatics(body: dict, length: float, density: float, gravity: float) -> 
     if "volumes" not in body:
         return {}
     volume = float(np.median(body["volumes"]))
-    out = {"volume": volume}
+    out: dict[str, float | np.ndarray] = {"volume": volume}
     if "buoyancy" in body:
         out["centre_of_buoyancy"] = body["buoyancy"] + body["origin"]
     if "stiffness" in body and "gravity" in body:
@@ -284,6 +285,7 @@ def _excitation(path, lines, blocks, kind: str, body) -> WamitExcitation | None:
     rows = [
         _headings(path, lines, s, last, body)
         for s, (_, _, last) in zip(starts, finite, strict=True)
+        if s is not None
     ]
     heading = np.array(sorted(rows[0]))
     for row, (_, first, _) in zip(rows, finite, strict=True):
@@ -328,7 +330,7 @@ def _headings(path, lines, start: int, last: int, body) -> dict[float, np.ndarra
     return out
 
 
-def _body_place(path, bodies, body) -> int:
+def _body_index(path, bodies, body) -> int:
     if len(bodies) > 1 and body is None:
         raise SeveralBodies(path, [str(k + 1) for k in range(len(bodies))])
     if body is not None and not 1 <= body <= len(bodies):

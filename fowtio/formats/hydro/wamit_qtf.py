@@ -16,7 +16,7 @@ from fowtio.errors import FormatError
 from fowtio.formats.format import Format, span
 from fowtio.formats.hydro.wamit import as_period, check_polar, numeric_head, wamit_table
 
-_LEAST = 1e-4  # of the largest force or moment: what is below is zero by symmetry
+_NEGLIGIBLE = 1e-4  # of the largest force or moment: what is below is zero by symmetry
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -173,9 +173,10 @@ def write_wamit_second_order(
         without a force.
     """
     size = np.abs(force).max(axis=(0, 1, 2))
-    modes = [k for k in range(6) if size[k] > _LEAST * size[3 * (k // 3) :][:3].max()]
+    modes = [k for k in range(6) if size[k] > _NEGLIGIBLE * size[3 * (k // 3) :][:3].max()]
     rows = [
-        f"{2 * np.pi / omega[i]:12.5E}{2 * np.pi / omega[j]:12.5E}{beta:9.3f}{beta:9.3f}{mode + 1:3d}"
+        f"{2 * np.pi / omega[i]:12.5E}{2 * np.pi / omega[j]:12.5E}"
+        f"{beta:9.3f}{beta:9.3f}{mode + 1:3d}"
         f"{abs(value):13.5E}{np.degrees(np.angle(value)):9.3f}{value.real:13.5E}{value.imag:13.5E}"
         for m, beta in enumerate(np.degrees(heading))
         for i in range(len(omega))

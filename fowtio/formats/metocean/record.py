@@ -69,8 +69,6 @@ class MetoceanReport:
 
     Attributes
     ----------
-    rows : int
-        Rows read.
     columns : tuple of (str, str, str, float)
         Quantity, heading, unit, factor to SI.
     missing, sentinel, out_of_range, unreadable : mapping of int

@@ -37,7 +37,6 @@ def read_table(path: Path) -> tuple:
 
     Returns
     -------
-    table : pandas.DataFrame
     units : dict of str
         Unit by heading where the file has them as attributes.
 
@@ -129,7 +128,7 @@ def _netcdf(path: Path) -> tuple:
             data = source.load().squeeze(drop=True)
     except Exception as error:  # the back ends raise errors of many kinds for damaged files
         raise FormatError(path, expected="a readable netCDF file", found=str(error)) from None
-    time = next((n for n in data.variables if is_time(n) or data[n].dtype.kind == "M"), None)
+    time = next((n for n in data.variables if is_time(str(n)) or data[n].dtype.kind == "M"), None)
     if time is None:
         raise FormatError(
             path, expected="a variable of time", found=", ".join(map(str, data.variables))
@@ -223,7 +222,7 @@ def time_parts(table) -> dict[str, str]:
     dict of str
         Heading by part, empty without them.
     """
-    plain = {}
+    plain: dict[str, str] = {}
     for heading in table:
         plain.setdefault(heading.strip("# "), heading)
     exact = {"YY": "year", "YYYY": "year", "MM": "month", "DD": "day", "hh": "hour", "mm": "minute"}
@@ -231,15 +230,8 @@ def time_parts(table) -> dict[str, str]:
     if {"year", "month", "day"} <= set(out):
         return out
     lower = {split_heading(h)[0]: h for h in table}
-    out = {
-        part: next((lower[n] for n in names if n in lower), None)
-        for part, names in TIME_PARTS.items()
-    }
-    return (
-        {k: v for k, v in out.items() if v is not None}
-        if out["year"] and out["month"] and out["day"]
-        else {}
-    )
+    out = {part: lower[n] for part, names in TIME_PARTS.items() for n in names[::-1] if n in lower}
+    return out if {"year", "month", "day"} <= set(out) else {}
 
 
 def _stamps(path: Path, column, day_first: bool | None, notes: list[str]):

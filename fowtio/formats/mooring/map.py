@@ -61,8 +61,9 @@ def read_map(path: str | Path) -> MooringFile:
     """
     path = Path(path)
     sections = read_sections(path, _SECTIONS, comment="!")
-    tables = {name: read_table(path, name, lines) for name, lines in sections.items()}
-    columns, units, rows = ({name: t[k] for name, t in tables.items()} for k in range(3))
+    columns, units, rows = {}, {}, {}
+    for name, lines in sections.items():
+        columns[name], units[name], rows[name] = read_table(path, name, lines)
     file = MooringFile(path=path, columns=columns, units=units, rows=rows)
     check_width(file, {"line types": 5, "nodes": 10, "lines": 5})
     return file
@@ -135,14 +136,14 @@ def write_map(system: MooringSystem, path: str | Path) -> Path:
 
 def _node_text(system: MooringSystem, i: int) -> str:
     """Return a row of the node table; '#' marks what MAP++ determines."""
-    kind, place = system.point_kind[i], [repr(float(v)) for v in system.position[i]]
+    kind, position = system.point_kind[i], [repr(float(v)) for v in system.position[i]]
     force = "#  #  #"
     if kind == "connect":
-        place, force = [f"#{v}" for v in place], row_text(system.point_force[i])
+        position, force = [f"#{v}" for v in position], row_text(np.asarray(system.point_force)[i])
     elif kind == "fixed" and system.position[i, 2] == -system.depth:
-        place[2] = "depth"
-    body = row_text([system.point_mass[i], system.point_volume[i]])
-    return f"{i + 1}  {_WORDS[kind]}  {'  '.join(place)}  {body}  {force}"
+        position[2] = "depth"
+    body = row_text([np.asarray(system.point_mass)[i], np.asarray(system.point_volume)[i]])
+    return f"{i + 1}  {_WORDS[kind]}  {'  '.join(position)}  {body}  {force}"
 
 
 def _repeat(file: MooringFile) -> list[float]:
@@ -161,7 +162,7 @@ def _node(path: Path, i: int, row: list[str], depth: float) -> tuple:
     kind = _KINDS.get(row[1].lower())
     if kind is None:
         raise FormatError(path, i, "Fix, Vessel or Connect", row[1])
-    place = [
+    position = [
         -depth if text.lower().lstrip("#") == "depth" else _value(path, i, text)
         for text in row[2:5]
     ]
@@ -172,7 +173,7 @@ def _node(path: Path, i: int, row: list[str], depth: float) -> tuple:
     if kind == "vessel" and (mass or volume):
         hint = "Count them in the platform's mass"
         raise FormatError(path, i, "mass 0 and volume 0 of a Vessel node", " ".join(row[5:7]), hint)
-    return kind, np.array(place), mass, volume, np.array(force) * (kind == "connect")
+    return kind, np.array(position), mass, volume, np.array(force) * (kind == "connect")
 
 
 def _line(

@@ -85,7 +85,6 @@ _DYNAMICS = {  # columns of the line types in version 2 and 1
     "axial_added_mass": ("caax", "cat"),
 }
 _WATER = ("waterkin", "wavekin")
-_ALONG = ("axial_stiffness", "length", "mass_per_length")
 _ITERATIONS = 10  # between tension and stiffness, which change each other little
 _DEPTH = ("wtrdpth", "depth", "seafloorfile", "bathymetryfile")
 
@@ -112,8 +111,9 @@ def read_moordyn(path: str | Path) -> MooringFile:
             raise FormatError(path, i, "an option: value, name", text)
         options[parts[1].lower()] = (i, parts[0].strip("\"'"))
     sections.pop("outputs", None)
-    tables = {name: read_table(path, name, lines) for name, lines in sections.items()}
-    columns, units, rows = ({name: t[k] for name, t in tables.items()} for k in range(3))
+    columns, units, rows = {}, {}, {}
+    for name, lines in sections.items():
+        columns[name], units[name], rows[name] = read_table(path, name, lines)
     file = MooringFile(path=path, columns=columns, units=units, rows=rows, options=options)
     check_width(file, {"line types": 4, "points": 7, "lines": 6})
     return file
@@ -163,14 +163,14 @@ def moordyn_mooring(
         system = MooringSystem(
             point_names=tuple(ids),
             point_kind=kinds,
-            position=positions,
-            point_mass=masses,
-            point_volume=volumes,
-            point_force=forces,
+            position=np.array(positions),
+            point_mass=np.array(masses),
+            point_volume=np.array(volumes),
+            point_force=np.array(forces),
             line_names=tuple(names),
-            end_a=end_a,
-            end_b=end_b,
-            length=lengths,
+            end_a=np.array(end_a),
+            end_b=np.array(end_b),
+            length=np.array(lengths),
             mass_per_length=mass,
             diameter=diameter,
             axial_stiffness=stiffness,
@@ -275,8 +275,12 @@ def _points_text(system: MooringSystem, version: int) -> list[str]:
         f"(#)  (word)  (m)  (m)  (m)  (kg)  (m^3)  {units}(m^2)  (-)",
     ]
     for i, kind in enumerate(system.point_kind):
-        values = [*system.position[i], system.point_mass[i], system.point_volume[i]]
-        values += system.point_force[i].tolist() if version == 1 else []
+        values = [
+            *system.position[i],
+            np.asarray(system.point_mass)[i],
+            np.asarray(system.point_volume)[i],
+        ]
+        values += np.asarray(system.point_force)[i].tolist() if version == 1 else []
         text.append(f"{i + 1}  {_WORDS[version][kind]}  {row_text(values)}  0  0")
     return text
 
@@ -351,8 +355,8 @@ def moordyn_notes(file: MooringFile, depth: float | None = None) -> list[Problem
     for i, row in file.rows.get("failure", [])[:1]:
         text = f"lines stay whole: the failure of {' '.join(row)} is passed over"
         notes.append(Problem(text, file.path, i))
-    name = next((name for name in _DEPTH if name in file.options), None)
-    if name is not None and depth is not None:
+    name = next((name for name in _DEPTH if name in file.options), "")
+    if name and depth is not None:
         i, text = file.options[name]
         if not is_number(text):
             text = f"the seabed of {text} is taken as flat at {depth:g} m"
@@ -374,8 +378,8 @@ def _reach_of_bending(file: MooringFile, i: int, row: list[str]) -> float:
 def _bending_stiffness(file: MooringFile, i: int, row: list[str]) -> float:
     """Return the bending stiffness EI of a line type [N m²], zero where a curve gives it."""
     columns = file.columns["line types"]
-    place = columns.index("ei") if "ei" in columns else len(row)
-    text = row[place].split("|")[0] if place < len(row) else "0"
+    index = columns.index("ei") if "ei" in columns else len(row)
+    text = row[index].split("|")[0] if index < len(row) else "0"
     return number_at(file.path, i, text) if is_number(text) else 0.0
 
 
@@ -448,7 +452,7 @@ def _at_rest(system: MooringSystem, curves: list[tuple | None]) -> MooringSystem
     for _ in range(_ITERATIONS):
         state = mooring_state(system, np.zeros(6))
         tension = (state.fairlead_tension + state.anchor_tension) / 2
-        values = [np.array(getattr(original, name)) for name in _ALONG]
+        stiffness, factor = original.axial_stiffness.copy(), np.ones(len(curves))
         for k, curve in enumerate(curves):
             if curve is None:
                 continue
@@ -456,10 +460,9 @@ def _at_rest(system: MooringSystem, curves: list[tuple | None]) -> MooringSystem
             at = np.clip(np.searchsorted(force, tension[k]), 1, len(force) - 1)
             slope = np.diff(force)[at - 1] / np.diff(strain)[at - 1]
             stretch = strain[at] + (tension[k] - force[at]) / slope
-            longer = (1 + stretch) / (1 + tension[k] / slope)
-            for value, new in zip(values, (slope, longer, 1 / longer), strict=True):
-                value[k] = new if new is slope else value[k] * new
-        system = replace(original, **dict(zip(_ALONG, values, strict=True)))
+            stiffness[k], factor[k] = slope, (1 + stretch) / (1 + tension[k] / slope)
+        length, mass = original.length * factor, original.mass_per_length / factor
+        system = replace(original, axial_stiffness=stiffness, length=length, mass_per_length=mass)
     return system
 
 
@@ -471,8 +474,8 @@ def _dynamics(file: MooringFile) -> LineDynamics:
         _, kind = types[row[_column(file, _COLUMN_NAMES["type"])].lower()]
         where, values = types[kind[0].lower()][0], {}
         for name, columns_of in _DYNAMICS.items():
-            place = next((columns.index(c) for c in columns_of if c in columns), len(kind))
-            values[name] = number_at(file.path, where, kind[place]) if place < len(kind) else 0.0
+            index = next((columns.index(c) for c in columns_of if c in columns), len(kind))
+            values[name] = number_at(file.path, where, kind[index]) if index < len(kind) else 0.0
         length = number_at(file.path, i, row[_column(file, _COLUMN_NAMES["length"])])
         segments = number_at(file.path, i, row[_column(file, ("numsegs",))])
         if segments < 1:
@@ -515,12 +518,12 @@ def _body(file: MooringFile, i: int, row: list[str]) -> tuple[str, np.ndarray, n
 
 def _point(file: MooringFile, i: int, row: list[str], bodies: dict) -> tuple:
     """Return kind, position, mass, volume and force of a point."""
-    place = np.array([number_at(file.path, i, text) for text in row[2:5]])
+    position = np.array([number_at(file.path, i, text) for text in row[2:5]])
     mass, volume = (number_at(file.path, i, text) for text in row[5:7])
-    kind, place = _attached(file, i, row[1], place, bodies)
+    kind, position = _attached(file, i, row[1], position, bodies)
     if kind == "vessel":
         mass = volume = 0.0
-    return kind, place, mass, volume, _force(file, i, row) * (kind == "connect")
+    return kind, position, mass, volume, _force(file, i, row) * (kind == "connect")
 
 
 def _rod_ends(file: MooringFile, i: int, row: list[str], bodies: dict) -> list[tuple]:
@@ -532,11 +535,11 @@ def _rod_ends(file: MooringFile, i: int, row: list[str], bodies: dict) -> list[t
     if found[0][0] == "connect":
         hint = "Free and pinned rods are not modelled"
         raise FormatError(file.path, i, "a rod that is Fixed or Coupled", row[2], hint)
-    return [(kind, place, 0.0, 0.0, np.zeros(3)) for kind, place in found]
+    return [(kind, position, 0.0, 0.0, np.zeros(3)) for kind, position in found]
 
 
 def _attached(
-    file: MooringFile, i: int, attachment: str, place: np.ndarray, bodies: dict
+    file: MooringFile, i: int, attachment: str, position: np.ndarray, bodies: dict
 ) -> tuple[str, np.ndarray]:
     """Return kind and position of a point with an attachment."""
     word = attachment.lower()
@@ -544,7 +547,7 @@ def _attached(
         if on_body[1] not in bodies:
             raise FormatError(file.path, i, "a body of the list of bodies", attachment)
         kind, origin, turn = bodies[on_body[1]]
-        place = origin + turn @ place
+        position = origin + turn @ position
     elif turbine := re.fullmatch(r"t(?:urbine)?(\d+)", word):
         if turbine[1] != "1":
             hint = "Moorings shared between turbines are not modelled"
@@ -555,7 +558,7 @@ def _attached(
     else:
         expected = "Fixed, Vessel (Coupled), Connect (Free) or a body"
         raise FormatError(file.path, i, expected, attachment)
-    return kind, place
+    return kind, position
 
 
 def _force(file: MooringFile, i: int, row: list[str]) -> np.ndarray:
@@ -591,13 +594,13 @@ def _line(file: MooringFile, i: int, row: list[str], types: dict, ids: list[str]
 
 
 def _column(file: MooringFile, names: tuple[str, ...]) -> int:
-    """Return the place of a column of the list of lines."""
+    """Return the index of a column of the list of lines."""
     columns = file.columns["lines"]
-    place = next((columns.index(name) for name in names if name in columns), None)
-    if place is None:
+    index = next((columns.index(name) for name in names if name in columns), None)
+    if index is None:
         expected = f"a column {' or '.join(names)} in the list of lines"
         raise FormatError(file.path, file.rows["lines"][0][0], expected, " ".join(columns))
-    return place
+    return index
 
 
 def _recognises(path, head: bytes) -> bool:

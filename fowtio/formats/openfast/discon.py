@@ -40,7 +40,7 @@ from model.rotor.controller import (
 )
 
 _NAMED = re.compile(r"([^!]*)!\s*([A-Za-z]\w*)")
-_SCHEDULE_SHARE, _SCHEDULE_DAMPING = 0.25, 0.7  # ROSCO: filters of pitch and torque
+_SCHEDULE_FRACTION, _SCHEDULE_DAMPING = 0.25, 0.7  # ROSCO: filters of pitch and torque
 _NEW_WITH_MODE = {
     "PRC_Mode": {"PRC_Comm": 0},
     "OL_Mode": {"OL_BP_Mode": 0, "OL_BP_FiltFreq": 0},
@@ -302,15 +302,15 @@ def _notches(file: InputFile, signal: str) -> list[Filter]:
 
 def _pitch_control(file: InputFile, ratio: float) -> PitchControl:
     schedule, proportional, integral = _table(file, "PC_GS_angles", "PC_GS_KP", "PC_GS_KI")
-    wind, least = np.zeros((2, 0))
+    wind, minimum = np.zeros((2, 0))
     if file.integer("PS_Mode", 0):
-        wind, least = _table(file, "PS_WindSpeeds", "PS_BldPitchMin")
+        wind, minimum = _table(file, "PS_WindSpeeds", "PS_BldPitchMin")
     order = file.integer("PA_Mode", 0)
     actuator = PASS
     if order:
         damping = file.number("PA_Damping") if order == 2 else None
         actuator = low_pass(file.number("PA_CornerFreq"), damping)
-    corner = _SCHEDULE_SHARE * file.number("F_LPFCornerFreq")
+    corner = _SCHEDULE_FRACTION * file.number("F_LPFCornerFreq")
     return PitchControl(
         speed=file.number("PC_RefSpd") / ratio,
         schedule=schedule,
@@ -322,7 +322,7 @@ def _pitch_control(file: InputFile, ratio: float) -> PitchControl:
         fine=file.number("PC_FinePit"),
         rate=file.number("PC_MaxRat"),
         minimum_wind=wind,
-        minimum_pitch=least,
+        minimum_pitch=minimum,
         actuator=actuator,
     )
 

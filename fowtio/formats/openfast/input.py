@@ -243,13 +243,13 @@ class InputFile:
                     for i, ln in enumerate(self.lines)
                     if ln.split()[:1] and ln.split()[0].lower() == header.lower()
                 ),
-                None,
+                -1,
             )
-            if start is None:
+            if start < 0:
                 raise FormatError(
                     self.path, expected=f"a table whose first column is {header}", found="none"
                 )
-        if rows < 0:
+        if rows is None or rows < 0:
             raise FormatError(self.path, start, expected=f"{count} of at least 0", found=str(rows))
         table = _table(self, start, rows, count or header)
         if table.rows:
@@ -382,14 +382,14 @@ def by_position(names: Sequence[str], layout: str, count: int | None = None) -> 
     for kind, i, i_end, j, j_end in blocks:
         if kind != "replace":
             continue
-        places = [
+        indices = [
             k for k in range(i, i_end) if given[k] not in expected or given.count(given[k]) > 1
         ]
         missing = [known[k] for k in range(j, j_end) if expected[k] not in given]
-        if len(places) != len(missing):
+        if len(indices) != len(missing):
             missing = [name for name in missing if not name.endswith("?")]
-        if len(places) == len(missing) or (count is not None and i_end == len(out)):
-            for k, name in zip(places, missing, strict=False):
+        if len(indices) == len(missing) or (count is not None and i_end == len(out)):
+            for k, name in zip(indices, missing, strict=False):
                 out[k] = name.strip("?")
     return out
 
@@ -457,14 +457,15 @@ def _table(source: InputFile, start: int, rows: int, what: str) -> Table:
     i += 1
     if i < len(source.lines) and source.lines[i].lstrip().startswith("("):
         i += 1
-    found, where = [], []
+    found: list[list[str]] = []
+    where = []
     while len(found) < rows:
         line = source.lines[i] if i < len(source.lines) else "---"
         if is_rule(line) and not is_comment(line):
-            place = min(i + 1, len(source.lines))
+            line_number = min(i + 1, len(source.lines))
             raise FormatError(
                 source.path,
-                place,
+                line_number,
                 expected=f"{rows} rows in the table of {what}",
                 found=f"{len(found)} rows",
             )

@@ -104,36 +104,37 @@ def read_linearisation(path: str | Path) -> Linearisation:
     inputs = _signals(path, lines, "Order of inputs:", counts["inputs"])
     outputs = _signals(path, lines, "Order of outputs:", counts["outputs"])
     matrices = _checked(path, lines, _matrices(path, lines), counts)
+    has_wind = any(line.strip().startswith("Wind Speed:") for line in lines[:60])
     return Linearisation(
         **{name: matrices.pop(name) for name in _SHAPES},
         state_names=states[0],
         input_names=inputs[0],
         output_names=outputs[0],
-        state_point=[p if np.isscalar(p) else p[0] for p in states[1]],
+        state_point=np.array([p if np.isscalar(p) else p[0] for p in states[1]]),
         input_point=inputs[1],
         output_point=outputs[1],
-        state_rotating=states[2],
-        input_rotating=inputs[2],
-        output_rotating=outputs[2],
-        state_order=_orders(path, states),
+        state_rotating=np.array(states[2]),
+        input_rotating=np.array(inputs[2]),
+        output_rotating=np.array(outputs[2]),
+        state_order=np.array(_orders(path, states)),
         state_dof=tuple(state_dof(name) for name in states[0]),
-        state_rate=[_RATE in name for name in states[0]],
+        state_rate=np.array([_RATE in name for name in states[0]]),
         state_derivative=_derivatives(path, lines, counts["states"]),
         azimuth=_header(path, lines, "Azimuth:"),
         rotor_speed=_header(path, lines, "Rotor Speed:"),
-        wind_speed=_header(path, lines, "Wind Speed:", required=False),
+        wind_speed=_header(path, lines, "Wind Speed:") if has_wind else None,
         modules=_modules(lines),
         source=str(path),
         jacobians=matrices,
     )
 
 
-def _derivatives(path: Path, lines: list[str], count: int) -> list[float] | None:
+def _derivatives(path: Path, lines: list[str], count: int) -> np.ndarray | None:
     """Return the states' derivatives at the operating point, None when not in the file."""
     title = "Order of continuous state derivatives:"
     if count == 0 or not any(line.strip() == title for line in lines[: 20 + 2 * count]):
         return None
-    return [p if np.isscalar(p) else p[0] for p in _signals(path, lines, title, count)[1]]
+    return np.array([np.ravel(p)[0] for p in _signals(path, lines, title, count)[1]])
 
 
 def _count(path: Path, lines: list[str], label: str) -> int:
@@ -191,7 +192,7 @@ def state_dof(name: str) -> str:
     return _DOF_NAMES.get(match[1], "")
 
 
-def _header(path: Path, lines: list[str], label: str, required: bool = True) -> float | None:
+def _header(path: Path, lines: list[str], label: str) -> float:
     """Return the number behind a label of the 'Simulation information' block."""
     for i, line in enumerate(lines[:60], start=1):
         if line.strip().startswith(label):
@@ -202,8 +203,6 @@ def _header(path: Path, lines: list[str], label: str, required: bool = True) -> 
                 raise FormatError(
                     path, i, expected=f"a number after '{label}'", found=line
                 ) from None
-    if not required:
-        return None
     raise FormatError(path, expected=f"a line '{label}'", found="none in the first 60 lines")
 
 
@@ -233,7 +232,7 @@ def _signals(
     first, rows = start + 4, lines[start + 3 : start + 3 + count]
     found = [_row(row) for row in rows]
     for k in range(count):
-        if k >= len(found) or found[k] is None or int(found[k][0]) != k + 1:
+        if k >= len(found) or (cells := found[k]) is None or int(cells[0]) != k + 1:
             line = rows[k] if k < len(rows) else "end of file"
             raise FormatError(
                 path, first + k, expected=f"row {k + 1} of {count} under '{title}'", found=line

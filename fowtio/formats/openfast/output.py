@@ -35,10 +35,6 @@ class TimeSeries:
     time : (n,) array
         [s]
     data : (n, channels) array
-    names, units : tuple of str
-        As written in the file.
-    source : str
-        Path of the file.
     trailing_bytes : int
         Bytes of a binary file behind its last step, as when it was written over a longer one.
     """
@@ -364,7 +360,7 @@ def outb_bytes(series: TimeSeries) -> bytes:
     out += [np.int32(len(text)).tobytes(), text]
     out += [_field(n, width) for n in ("Time", *series.names)]
     out += [_field(f"({u})", width) for u in ("s", *series.units)]
-    if form == 1:
+    if time is not None:
         out.append(time.tobytes())
     out.append(series.data.astype("<f8").tobytes() if form == 3 else packed.astype("<i2").tobytes())
     return b"".join(out)
@@ -453,8 +449,10 @@ def _field(text: str, width: int) -> bytes:
 
 def _recognises(path, head: bytes) -> bool:
     if _is_outb(head):
-        at = 4 if head[:2] == b"\x04\x00" else 2
-        channels, steps = struct.unpack_from("<ii", head, at) if len(head) >= at + 8 else (0, 0)
+        start = 4 if head[:2] == b"\x04\x00" else 2
+        channels, steps = (
+            struct.unpack_from("<ii", head, start) if len(head) >= start + 8 else (0, 0)
+        )
         return 0 < channels < 100_000 and steps > 0
     lines = head_lines(head)
     at = next(

@@ -30,10 +30,8 @@ _TITLES = {
     "thrust": "thrust coefficient",
     "torque": "torque coefficient",
 }
-_IDENTITY = (
-    0.01,
-    2e-3,
-)  # Cp and TSR Cq may differ by this part and this amount: files in use differ by 0.1 % and rounding
+# Relative and absolute tolerance between Cp and TSR Cq; published files differ by 0.1 %.
+_IDENTITY = 0.01, 2e-3
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -49,8 +47,6 @@ class RotorTable:
         [m/s]
     power, thrust, torque : (w, t, p) array
         Coefficients [-].
-    source : str
-        Path of the file.
     """
 
     pitch: np.ndarray
@@ -176,9 +172,9 @@ def _vector(path: Path, name: str, blocks: dict) -> np.ndarray:
             raise FormatError(
                 path, i, expected=f"numbers of the {_TITLES[name]}", found=line, hint=str(error)
             ) from None
-    said = re.search(r"(\d+) entries", title)
-    if said and int(said[1]) != len(values):
-        raise FormatError(path, at, expected=f"{said[1]} entries", found=f"{len(values)} numbers")
+    stated = re.search(r"(\d+) entries", title)
+    if stated and int(stated[1]) != len(values):
+        raise FormatError(path, at, expected=f"{stated[1]} entries", found=f"{len(values)} numbers")
     if np.any(np.diff(values) <= 0):
         raise FormatError(
             path, lines[0][0], expected=f"an ascending {_TITLES[name]}", found=lines[0][1]

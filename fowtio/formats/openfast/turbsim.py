@@ -41,8 +41,6 @@ class WindField:
         At hub height, as the header says [m/s].
     hub_height : float
         [m]
-    source : str
-        Path of the file.
     """
 
     time: np.ndarray
@@ -156,8 +154,8 @@ def _interpolated(axis: np.ndarray, value: float, data: np.ndarray) -> np.ndarra
     k = int(np.clip(np.searchsorted(axis, value) - 1, 0, max(len(axis) - 2, 0)))
     if len(axis) == 1:
         return data[:, 0]
-    share = np.clip((value - axis[k]) / (axis[k + 1] - axis[k]), 0, 1)
-    return (1 - share) * data[:, k] + share * data[:, k + 1]
+    fraction = np.clip((value - axis[k]) / (axis[k + 1] - axis[k]), 0, 1)
+    return (1 - fraction) * data[:, k] + fraction * data[:, k + 1]
 
 
 def _describe(field: WindField) -> list[tuple[str, str]]:
