@@ -63,6 +63,14 @@ class Assembly:
             points=tuple(sorted(points, key=lambda point: point.wind_speed)),
         )
 
+    def named_case(self, name: str) -> LoadCase:
+        """Return a load case by its name; raise ModelError with the known names."""
+        for case in self.cases:
+            if case.name == name:
+                return case
+        names = ", ".join(case.name for case in self.cases)
+        raise ModelError(f"no load case is named {name!r}; there are {names}")
+
     def at_state(self, case: LoadCase) -> OperatingPoint:
         """Return the operating point of any load case."""
         return self.with_cases([case]).points[0]
@@ -133,6 +141,24 @@ def build(
 def assemble_model(model: Model, cases: Sequence[LoadCase], settings: Settings) -> Assembly:
     """Compute the operating points of load cases; see `operating_points` for the errors."""
     return Assembly(model=model, settings=settings, cases=(), points=()).with_cases(cases)
+
+
+def as_assembly(model: Model | Assembly) -> Assembly:
+    """Return a model with the load cases and settings of its study; results keep their own.
+
+    Raises
+    ------
+    ModelError
+        The model was not built from a study.
+    """
+    if isinstance(model, Assembly):
+        return model
+    if model.source is None:
+        raise ModelError(
+            "the model has no study and therefore no load cases; pass"
+            " fowtio.analyse(model, cases, settings) in its place"
+        )
+    return assemble_model(model, model.source.load_cases, model.source.study.settings)
 
 
 def steady_case(wind_speed: float) -> LoadCase:

@@ -3,16 +3,18 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 
 import numpy as np
 
-from fowtio.analysis.assembly import Assembly
+from fowtio.analysis.assembly import Assembly, assemble_model
+from fowtio.errors import ModelError
 from fowtio.progress import log
 from fowtio.report.table import Table, table_of
 from fowtio.study.references import Reference
 from fowtio.validation.comparison import validate
-from fowtio.validation.results import Validation
+from fowtio.validation.results import SpectralValidation, Validation
+from model.describe import quantity
 from model.timeseries.errors import amplitude_error, rao_error
 
 DRAG_MODELS = {
@@ -66,8 +68,8 @@ class TowerComparison:
         Error with inertia, gravity and air loads above the section.
     modal : float
         Error with the stiffness of the tower mode alone (option ModalTowerLoads).
-    share : float
-        Share of the variance of the load.
+    fraction : float
+        Fraction of the variance of the load.
     """
 
     state: str
@@ -75,10 +77,10 @@ class TowerComparison:
     band: tuple[float, float]
     full: float
     modal: float
-    share: float
+    fraction: float = quantity(key="share")
 
 
-def compare_drag_models(model: Assembly, reference: Reference) -> tuple[DragComparison, ...]:
+def compare_drag_models(assembly: Assembly, reference: Reference) -> tuple[DragComparison, ...]:
     """Compare all drag models with time series in waves.
 
     Parameters
@@ -96,30 +98,34 @@ def compare_drag_models(model: Assembly, reference: Reference) -> tuple[DragComp
     ModelError, FormatError
         As `fowtio.validation.comparison.validate`.
     """
-    found: dict[str, Validation] = {}
+    found, raos, cases = {}, {}, [assembly.named_case(reference.state)]
     for drag in DRAG_MODELS:
         log.info(f"drag model {drag}")
-        options = replace(model.case.options, drag_model=drag)
-        changed = replace(model, case=replace(model.case, options=options))
-        found[drag] = validate(changed, reference, quadratic_drag=False)
+        changed = assemble_model(
+            assembly.model.with_value("options.drag_model", drag), cases, assembly.settings
+        )
+        comparison = validate(changed, reference, quadratic_drag=False)
+        if not isinstance(comparison, SpectralValidation) or comparison.replay.rao is None:
+            raise ModelError(f"the records of load case {reference.state!r} give no RAOs")
+        found[drag], raos[drag] = comparison, comparison.replay.rao.magnitude
 
-    def near_resonance(comparison: Validation, k: int, frequency: float) -> float:
-        estimate, band = comparison.estimate, (0.85 * frequency, 1.15 * frequency)
-        raos = comparison.replay.rao[:, [k]], estimate.energy_rao[:, [k]]
-        return float(rao_error(*raos, estimate.input_spectrum, estimate.frequency, band)[0])
+    def near_resonance(drag: str, k: int, frequency: float) -> float:
+        estimate, band = found[drag].estimate, (0.85 * frequency, 1.15 * frequency)
+        pair = raos[drag][:, [k]], estimate.energy_rao[:, [k]]
+        return float(rao_error(*pair, estimate.input_spectrum, estimate.frequency, band)[0])
 
     return tuple(
         DragComparison(
             channel=channel.name,
             frequency=channel.peak_frequency,
             whole={d: v.channels[k].rao_error for d, v in found.items()},
-            resonance={d: near_resonance(v, k, channel.peak_frequency) for d, v in found.items()},
+            resonance={d: near_resonance(d, k, channel.peak_frequency) for d in found},
         )
         for k, channel in enumerate(found["relative"].channels)
     )
 
 
-def compare_tower_loads(model: Assembly, comparison: Validation) -> tuple[TowerComparison, ...]:
+def compare_tower_loads(assembly: Assembly, comparison: Validation) -> tuple[TowerComparison, ...]:
     """Compare two ways to the tower-base loads with a reference.
 
     The loads of the modal stiffness are C77 q7, and that times the length of the tower ([1], eq.
@@ -131,13 +137,12 @@ def compare_tower_loads(model: Assembly, comparison: Validation) -> tuple[TowerC
         Empty without a tower deflection in the records.
     """
     names = [c.name for c in comparison.channels]
-    if comparison.replay is None or "TTDspFA" not in names:
+    if not isinstance(comparison, SpectralValidation) or "TTDspFA" not in names:
         return ()
-    state = next(s for s in model.states if s.name == comparison.state)
-    system = model.at_state(state).system
+    system = assembly.at_state(assembly.named_case(comparison.state)).system
     mode = system.dofs.index("tower_fa1")
     stiffness = system.stiffness[mode, mode]
-    length = model.deck.elastodyn.structure.tower.length
+    length = assembly.model.tower.length
     frequency, spectrum = comparison.estimate.frequency, comparison.replay.spectrum
     deflection = np.sqrt(spectrum[:, names.index("TTDspFA")])
     out = []
@@ -147,8 +152,8 @@ def compare_tower_loads(model: Assembly, comparison: Validation) -> tuple[TowerC
         modal = deflection * stiffness * (length if name == "TwrBsMyt" else 1.0)
         for band in TOWER_BANDS:
             inside = (frequency >= band[0]) & (frequency <= band[1])
-            share = float((reference[inside] ** 2).sum() / (reference**2).sum())
-            if share < MIN_FRACTION:
+            fraction = float((reference[inside] ** 2).sum() / (reference**2).sum())
+            if fraction < MIN_FRACTION:
                 continue
             full_error, modal_error = (
                 float(amplitude_error(a[:, None], reference[:, None], frequency, band)[0])
@@ -161,7 +166,7 @@ def compare_tower_loads(model: Assembly, comparison: Validation) -> tuple[TowerC
                     band=band,
                     full=full_error,
                     modal=modal_error,
-                    share=share,
+                    fraction=fraction,
                 )
             )
     return tuple(out)
@@ -188,11 +193,11 @@ def _drag_table(rows: Sequence[DragComparison]) -> Table:
 
 def _tower_table(rows: Sequence[TowerComparison]) -> Table:
     cells = {
-        "State": lambda r: r.state,
+        "Load case": lambda r: r.state,
         "Load": lambda r: r.channel,
         "From [Hz:.3f]": lambda r: r.band[0],
         "To [Hz:.3f]": lambda r: r.band[1],
-        "Share of variance [%:.1f]": lambda r: 100 * r.share,
+        "Fraction of variance [%:.1f]": lambda r: 100 * r.fraction,
         "Integrated [%:.1f]": lambda r: 100 * r.full,
         "Modal stiffness [%:.1f]": lambda r: 100 * r.modal,
     }

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import asdict, replace
 from pathlib import Path
 from typing import Any
@@ -10,24 +10,22 @@ from typing import Any
 import numpy as np
 from scipy.stats import kurtosis
 
-from fowtio.analysis.analyse import solve_cases, state_wind
-from fowtio.analysis.assembly import Assembly
+from fowtio.alerts import concerning
+from fowtio.analysis.analyse import solve_cases
+from fowtio.analysis.assembly import Assembly, as_assembly
+from fowtio.analysis.model import Model
+from fowtio.analysis.results import LoadCaseResult
 from fowtio.analysis.turbine.blade_root import BLADE_ROOT
+from fowtio.checks import loads_alerts
 from fowtio.deck.deck import Deck
-from fowtio.errors import FormatError, ModelError
+from fowtio.errors import FormatError
 from fowtio.formats.openfast.input import read_input
 from fowtio.formats.openfast.output import TimeSeries, read_timeseries
 from fowtio.formats.openfast.turbsim import read_turbsim
 from fowtio.progress import accepts_progress, log
-from fowtio.study.load_cases import LoadCase
 from fowtio.study.references import Reference, Tolerance
 from fowtio.validation.record_checks import MIN_PERIODS, check_records, too_short
-from fowtio.validation.reference.counting import (
-    ChannelStatistics,
-    counted,
-    of_all,
-    statistics_of_state,
-)
+from fowtio.validation.reference.counting import SampleStatistics, counted, of_all
 from fowtio.validation.reference.records import ERROR, Finding, Records, reference_records
 from fowtio.validation.reference.rotor_wind import recorded_rotor_wind
 from fowtio.validation.reference.wind_field import SAME, start_in_field
@@ -54,10 +52,13 @@ from fowtio.validation.results import (
     ChannelComparison,
     ChannelErrors,
     Histories,
+    SpectralValidation,
     Validation,
 )
+from fowtio.validation.tables import channel_tables
 from fowtio.validation.unmodelled import unmodelled_terms
-from model.loads.channels import ROTOR_CHANNELS, LinearOutputs, about_mean
+from model.loads.channels import ROTOR_CHANNELS
+from model.loads.statistics import ESTIMATES, Statistics
 from model.system.assemble import Modes
 from model.timeseries.errors import (
     BANDS,
@@ -79,16 +80,19 @@ MIN_DAMPING = 0.02  # damping ratio that drag gives a resonance at least
 
 @accepts_progress
 def validate(
-    model: Assembly,
+    model: Model | Assembly,
     reference: Reference,
     *,
     quadratic_drag: bool = True,
     series: Sequence[TimeSeries] | None = None,
 ) -> Validation:
-    """Compare a state of the model with reference time series of all seeds.
+    """Compare the prediction of a load case, and then its replay, with reference time series.
 
     Parameters
     ----------
+    model : Model or StudyResults
+        A model has the load cases and settings of its study; the results of `analyse` have their
+        own.
     reference : Reference
         Row of the study's reference table: state, files, tolerances.
     quadratic_drag : bool
@@ -102,67 +106,81 @@ def validate(
     ModelError, FormatError
         The state is not in the study, a file cannot be read, or nothing in it can be compared.
     """
-    state = next((s for s in model.states if s.name == reference.state), None)
-    if state is None:
-        raise ModelError(
-            f"the reference names state {reference.state!r}, which the study does not have"
-        )
+    assembly = as_assembly(model)
+    (prediction,) = solve_cases(assembly, [assembly.named_case(reference.state)])
     if series is None:
         log.info(f"reading {len(reference.files)} time series")
         series = [read_timeseries(path) for path in reference.files]
-    point = model.at_state(state)
-    outputs = point.all_outputs
-    left_out: tuple[str, ...] = ()
-    if point.controlled is None:  # no controller at work, and an idling blade can be anywhere
-        parked = point.operation.parked
-        moving = parked is not None and parked.idling
-        left_out = (*ROTOR_CHANNELS, BLADE_ROOT) if moving else ROTOR_CHANNELS
-    compared = [
-        (name, unit)
-        for name, unit in zip(outputs.names, outputs.units, strict=True)
-        if name not in left_out
-    ]
-    records = reference_records(series, reference, *zip(*compared, strict=True))
+    channels = prediction.statistics.select(_comparable(prediction))
+    records = reference_records(series, reference, channels.names, channels.units)
+    slowest = slowest_period(prediction.point.modes, records.names)
     if not _excited(records):
-        return _compare_means(outputs, reference, records)
-    slowest = slowest_period(point.modes, records.names)
-    if records.duration < FEWEST * slowest:
-        return _compare_short(model, state, reference, records, slowest)
-    log.info("evaluating the model")
-    stationary = (
-        _without_transient(records, point.modes) if point.controlled is not None else records
-    )
+        found = _compare_means(prediction, reference, records)
+    elif records.duration < FEWEST * slowest:
+        finding = Finding(ERROR, "record length", too_short(records.duration, slowest))
+        found = _compare_means(
+            prediction,
+            replace(reference, tolerances=(Tolerance(channel="*", std=None),)),
+            replace(records, findings=(*records.findings, finding)),
+        )
+    else:
+        found = _compare_spectra(prediction, reference, records, quadratic_drag)
+    alerts = concerning(loads_alerts(assembly.model, [prediction]), [reference.state])
+    return replace(found, alerts=alerts, tables=channel_tables(found))
+
+
+def _comparable(prediction: LoadCaseResult) -> list[str]:
+    """Return the channels without those of a fixed rotor and the root moment of an idling blade."""
+    point, parked = prediction.point, prediction.case.parked
+    omitted = [*ROTOR_CHANNELS] if point.controlled is None else []
+    omitted += [BLADE_ROOT] if parked is not None and parked.idling else []
+    return [name for name in prediction.statistics.names if name not in omitted]
+
+
+def _compare_spectra(
+    prediction: LoadCaseResult, reference: Reference, records: Records, quadratic_drag: bool
+) -> SpectralValidation:
+    point = prediction.point
+    stationary = records if point.controlled is None else _without_transient(records, point.modes)
     segment = _segment(point.modes, stationary.duration)
-    solved = transfer_model(model, state, records.names, segment, records.step)
+    model = transfer_model(prediction, records.names, segment, records.step)
     log.info("estimating spectra")
     spectra = estimate(
         stationary.cut(records.waves), stationary.cut(records.channels), records.step, segment
     )
-    wind = None
+    replay = _replay(model, reference, stationary, spectra, quadratic_drag)
+    return _compare(model, reference, records, stationary, spectra, replay)
+
+
+def _replay(
+    model: TransferModel,
+    reference: Reference,
+    records: Records,
+    spectra: Estimate,
+    quadratic_drag: bool,
+) -> Replay:
+    """Replay the records with as much of their waves and wind as their channels reveal."""
+    point, source = model.point, model.prediction.model.source
     if point.controlled is not None:
-        fields = reference.wind_fields or _field_of_deck(model.deck, records)
-        wind = recorded_rotor_wind(point, stationary, state_wind(model, state), fields)
-    if wind is not None:
-        log.info(f"simulating the rotor in the wind of {len(records.files)} records")
-        found = respond_in_operation(model, state, solved, stationary, wind)
-        replay = replay_closed_loop(solved, stationary, wind, found)
-    elif solved.in_long_crested_waves:
-        replay = replay_waves(solved, stationary, spectra)
-        if quadratic_drag and point.system.current is None:
-            responses = respond_with_quadratic_drag(
-                solved,
-                stationary,
-                low_frequency=model.case.options.low_frequency_excitation,
-                radiation_memory=_radiation_memory(model.deck),
+        fields = reference.wind_fields or (_field_of_deck(source.deck, records) if source else ())
+        if wind := recorded_rotor_wind(point, records, point.wind, fields):
+            log.info(f"simulating the rotor in the wind of {len(records.files)} records")
+            return replay_closed_loop(
+                model, records, wind, respond_in_operation(model, records, wind)
             )
-            replay = replace(replay, responses=replay.responses | responses)
-    else:
-        replay = replay_spectra(solved, stationary, spectra)
-    return _compare(solved, reference, records, stationary, spectra, replay)
+    if not model.in_long_crested_waves:
+        return replay_spectra(model, records, spectra)
+    replay = replay_waves(model, records, spectra)
+    # The harmonic balance includes neither a current nor the user's forces.
+    if not quadratic_drag or point.system.current is not None or model.prediction.model.forces:
+        return replay
+    memory = _radiation_memory(source.deck) if source else None
+    responses = respond_with_quadratic_drag(model, records, radiation_memory=memory)
+    return replace(replay, responses=replay.responses | responses)
 
 
 def _without_transient(records: Records, modes: Modes) -> Records:
-    """Return records without the time in which the model of a turbine in operation settles."""
+    """Return records without the initial transient of a closed-loop replay."""
     seconds = max(TRANSIENT, surge_period(modes))
     start = min(round(seconds / records.step), min(map(len, records.waves)) // 2)
     return replace(records, start=max(records.start, start))
@@ -217,29 +235,26 @@ def _compare(
     stationary: Records,
     spectra: Estimate,
     replay: Replay,
-) -> Validation:
-    """Compare estimated spectra with predicted ones.
-
-    The records are settled where the model in their inputs is compared; the state is compared with
-    all of them.
-    """
+) -> SpectralValidation:
+    """Compare the prediction with the whole records, and the replay with their stationary part."""
     kind = WAVES if model.in_long_crested_waves else SPECTRA
     histories, correlations = _histories(model, stationary, replay)
-    from_state, predicted_spectrum = statistics_of_state(model, records.duration)
-    together = records.duration * len(records.files)
-    interval = deviation_interval(predicted_spectrum, model.spacing, together)
+    seen, predicted = seen_by_record(model.frequency, records.duration), model.predicted_spectrum
+    resolved = predicted if kind == WAVES else predicted * seen[:, None]
+    interval = deviation_interval(resolved, model.spacing, records.duration * len(records.files))
+    bias = model.std(predicted) / np.maximum(model.std(resolved), 1e-300) - 1
     figures = (
         _variants(spectra, replay)
-        | _amplitude_errors(kind, model, spectra, replay)
+        | _amplitude_errors(model, spectra, replay)
         | _record_figures(model, stationary, spectra)
-        | {"interval": interval}
+        | {"interval": interval, "record_bias": bias}
         | correlations
     )
     each = _counted(stationary)
     errors = _errors(replay.statistics, of_all(each, records.names))
-    parts = {"from_state": _errors(from_state, of_all(_counted(records), records.names))}
-    if replay.each:
-        # of a sum whose random part, a share r of the variance, is another one in the records
+    parts: dict[str, Sequence] = {"prediction": _prediction_errors(model.prediction, records)}
+    if replay.random_fraction is not None:
+        # of a sum whose random part, a fraction r of the variance, is another one in the records
         fraction = replay.random_fraction
         figures["interval_in_records"] = interval * np.sqrt(fraction * (2 - fraction))
         one_by_one = [_errors(a, b) for a, b in zip(replay.each, each, strict=True)]
@@ -249,17 +264,17 @@ def _compare(
     )
     evaluated = records.duration >= MIN_PERIODS * slowest_period(model.modes, model.names)
     widths = [2 * z * f for f, z in model.resonances if WHOLE_BAND[0] < f < WHOLE_BAND[1]]
-    seen = seen_by_record(model.frequency, records.duration)
     top = np.inf if replay.each else THRUST_TOP
     rotor_wind = np.where(model.frequency < top, model.wind, 0.0)
-    return Validation(
-        **_description(kind, reference, records),
+    return SpectralValidation(
+        **_description(kind, model.prediction, reference, records),
         channels=_channels(kind, reference, records, errors, figures | parts, by_spectra=evaluated),
         findings=check_records(
             model, records, spectra, by_spectra=by_spectra, as_series=bool(replay.each)
         ),
         estimate=spectra,
-        replay=replace(replay, predicted_spectrum=model.through_window(predicted_spectrum)),
+        replay=replay,
+        predicted_spectrum=model.through_window(predicted),
         histograms=_histograms(records),
         histories=histories,
         unmodelled=()
@@ -272,43 +287,38 @@ def _compare(
     )
 
 
-def _compare_short(
-    model: Assembly, state: LoadCase, reference: Reference, records: Records, slowest: float
+def _compare_means(
+    prediction: LoadCaseResult, reference: Reference, records: Records
 ) -> Validation:
-    """Compare the means of records too short for spectra, and judge nothing."""
-    (solved,) = solve_cases(model, [state])
-    finding = Finding(ERROR, "record length", too_short(records.duration, slowest))
-    return _compare_means(
-        about_mean(solved.point.all_outputs, solved.response),
-        replace(reference, tolerances=(Tolerance(channel="*", std=None),)),
-        replace(records, findings=(*records.findings, finding)),
-    )
+    """Compare records without waves and turbulence, or too short for spectra, by their means.
 
-
-def _compare_means(outputs: LinearOutputs, reference: Reference, records: Records) -> Validation:
-    """Compare means alone."""
-    cut = records.cut(records.channels)
-    mean = np.mean([c.mean(axis=0) for c in cut], axis=0)
-    std = np.sqrt(np.mean([c.var(axis=0) for c in cut], axis=0))
-    model = outputs.mean[[outputs.names.index(n) for n in records.names]]
-    error = relative_mean_error(model, mean, std)
+    The former are compared with the static equilibrium of the load case.
+    """
+    predicted = _prediction_errors(prediction, records)
+    source = prediction.statistics if _excited(records) else prediction.point.all_outputs
     errors = [
         ChannelErrors(
-            mean=float(model[k]),
-            mean_reference=float(mean[k]),
-            mean_error=float(error[k]),
-            std_reference=float(std[k]),
+            mean=float(mean),
+            mean_reference=own.mean_reference,
+            mean_error=float(relative_mean_error(mean, own.mean_reference, own.std_reference)),
+            std_reference=own.std_reference,
         )
-        for k in range(len(mean))
+        for mean, own in zip(source.select(records.names).mean, predicted, strict=True)
     ]
+    figures: dict[str, Sequence] = {
+        "prediction": predicted if _excited(records) else errors,
+        "mean_error_rest": [own.mean_error for own in errors],
+    }
     return Validation(
-        **_description(MEAN, reference, records),
-        channels=_channels(MEAN, reference, records, errors, {"mean_error_rest": error}),
+        **_description(MEAN, prediction, reference, records),
+        channels=_channels(MEAN, reference, records, errors, figures),
         findings=records.findings,
     )
 
 
-def _description(kind: str, reference: Reference, records: Records) -> dict:
+def _description(
+    kind: str, prediction: LoadCaseResult, reference: Reference, records: Records
+) -> dict:
     """Fields of a Validation that describe its records."""
     return {
         "state": reference.state,
@@ -317,24 +327,31 @@ def _description(kind: str, reference: Reference, records: Records) -> dict:
         "tolerance": reference.tolerance,
         "discard": reference.discard,
         "duration": records.duration,
+        "prediction_duration": prediction.settings.duration,
         "step": records.step,
         "unmatched": records.unmatched,
         "missing": records.missing,
     }
 
 
-def _counted(records: Records) -> list[ChannelStatistics]:
+def _counted(records: Records) -> list[SampleStatistics]:
     """Statistics of each record."""
     return [counted(c, records.step, records.names) for c in records.cut(records.channels)]
 
 
-def _errors(model: ChannelStatistics, reference: ChannelStatistics) -> list[ChannelErrors]:
+def _prediction_errors(prediction: LoadCaseResult, records: Records) -> list[ChannelErrors]:
+    predicted = prediction.statistics.select(records.names)
+    return _errors(predicted, of_all(_counted(records), records.names))
+
+
+def _errors(
+    model: Statistics | SampleStatistics, reference: SampleStatistics
+) -> list[ChannelErrors]:
     """Statistics of model and records beside each other, for each channel."""
-    figures = {
-        f"{name}{suffix}": getattr(statistics, name)
-        for statistics, suffix in ((model, ""), (reference, "_reference"))
-        for name in ("mean", "std", "equivalent", "extreme")
-    }
+    figures = {}
+    for side, suffix in ((model, ""), (reference, "_reference")):
+        figures |= {name + suffix: getattr(side, name) for name in ESTIMATES}
+        figures[f"extreme{suffix}"] = np.maximum(side.maximum - side.mean, side.mean - side.minimum)
     with np.errstate(divide="ignore", invalid="ignore"):
         figures |= {
             "mean_error": relative_mean_error(model.mean, reference.mean, reference.std),
@@ -354,13 +371,13 @@ def _variants(spectra: Estimate, replay: Replay) -> dict[str, np.ndarray]:
 
 
 def _amplitude_errors(
-    kind: str, model: TransferModel, spectra: Estimate, replay: Replay
+    model: TransferModel, spectra: Estimate, replay: Replay
 ) -> dict[str, np.ndarray]:
     """Errors (c) of amplitudes over frequency: of RAOs in waves, else of the roots of spectra."""
     frequency = spectra.frequency
-    if kind == WAVES:
+    if replay.rao is not None:
         target, amplitude, unsmoothed = map(
-            np.nan_to_num, (spectra.energy_rao, replay.rao, replay.rao_unsmoothed)
+            np.nan_to_num, (spectra.energy_rao, replay.rao.magnitude, replay.rao.unsmoothed)
         )
         weight, confidence = np.sqrt(spectra.input_spectrum)[:, None], spectra.coherence
     else:
@@ -371,7 +388,7 @@ def _amplitude_errors(
             np.sqrt(np.nan_to_num(s))
             for s in (spectra.output_spectrum, replay.spectrum, unsmoothed)
         )
-        weight, confidence = 1.0, np.ones_like(target)
+        weight, confidence = np.ones((1, 1)), np.ones_like(target)
 
     def error(values: np.ndarray, against: np.ndarray = target, band=WHOLE_BAND) -> np.ndarray:
         return amplitude_error(
@@ -449,23 +466,23 @@ def _histories(
     reference = [y - y.mean(axis=0) for y in records.cut(records.channels)]
     phases, replayed, correlations = None, None, {}
     if replay.fine_spectrum is not None:
-        phases = [_with_phases(y, records.step, model, replay) for y in reference]
+        phases = [_with_phases(y, records.step, model, replay.fine_spectrum) for y in reference]
         correlations["correlation"] = _mean_correlation(phases, reference)
     if replay.series is not None:
         correlations["correlation_same_waves"] = _mean_correlation(replay.series, reference)
         replayed = replay.series[0] - replay.series[0].mean(axis=0)
     time = (records.start + np.arange(len(reference[0]))) * records.step
     first = Histories(
-        time=time, reference=reference[0], phases=phases and phases[0], replayed=replayed
+        time=time, reference=reference[0], phases=phases[0] if phases else None, replayed=replayed
     )
     return first, correlations
 
 
 def _with_phases(
-    reference: np.ndarray, step: float, model: TransferModel, replay: Replay
+    reference: np.ndarray, step: float, model: TransferModel, spectrum: np.ndarray
 ) -> np.ndarray:
     """Series (t, c) with the amplitudes of the model and the phases of a record."""
-    columns = zip(reference.T, replay.fine_spectrum.T, strict=True)
+    columns = zip(reference.T, spectrum.T, strict=True)
     return np.stack(
         [with_phases_of(y, step, s, model.frequency, MAX_FREQUENCY) for y, s in columns], axis=1
     )
@@ -498,11 +515,13 @@ def _channels(
     reference: Reference,
     records: Records,
     errors: Sequence[ChannelErrors],
-    figures: dict[str, Sequence],
+    figures: Mapping[str, Sequence | np.ndarray],
     *,
     by_spectra: bool = True,
 ) -> tuple[ChannelComparison, ...]:
-    """Figures (c) of all channels with their verdicts; short records are not judged by spectra."""
+    """Figures (c) of all channels with their verdicts; short records are not evaluated by
+    spectra.
+    """
     out = []
     for k, name in enumerate(records.names):
         channel = ChannelComparison(
@@ -513,7 +532,7 @@ def _channels(
             **asdict(errors[k]),
             **{key: _plain(values[k]) for key, values in figures.items()},
         )
-        out.append(replace(channel, **_verdicts(kind, channel, by_spectra)))
+        out.append(_with_verdicts(kind, channel, by_spectra))
     return tuple(out)
 
 
@@ -524,30 +543,30 @@ def _plain(value: Any) -> Any:
     return float(value) if isinstance(value, np.floating) else value
 
 
-def _verdicts(kind: str, channel: ChannelComparison, by_spectra: bool) -> dict[str, str]:
+def _with_verdicts(kind: str, channel: ChannelComparison, by_spectra: bool) -> ChannelComparison:
     """Verdicts on one channel; the length of the records is allowed for where chance matters."""
     allowed = channel.tolerance
     if kind == MEAN:
-        return {"mean_verdict": _verdict(channel.mean_error, allowed.mean)}
+        return replace(channel, mean_verdict=_verdict(channel.mean_error, allowed.mean))
     if not by_spectra:
         allowed = replace(allowed, std=None, rao=None)
-    interval = channel.interval if kind == SPECTRA else 0.0
-    in_records = interval
+    in_records = channel.interval if kind == SPECTRA else 0.0
     if np.isfinite(channel.std_error_same_waves):
         in_records = 0.0
     elif channel.in_each_record:
         in_records = channel.interval_in_records
     alone = kind == SPECTRA and not channel.in_each_record
     mean_interval = channel.mean_interval if alone else 0.0
-    return {
-        "std_verdict": _verdict(channel.std_error, allowed.std, in_records),
-        "same_waves_verdict": _verdict(channel.std_error_quadratic_drag, allowed.same_waves),
-        "state_verdict": _verdict(channel.std_error_state, allowed.std, interval)
-        if kind == SPECTRA
-        else NOT_EVALUATED,
-        "mean_verdict": _verdict(channel.mean_error, allowed.mean, mean_interval),
-        "rao_verdict": _verdict(channel.rao_error, allowed.rao, channel.rao_error - _own(channel)),
-    }
+    error = channel.prediction.std_error
+    uncertainty = channel.interval + (channel.record_bias if error > 0 else 0.0)
+    return replace(
+        channel,
+        prediction_verdict=_verdict(error, allowed.std, uncertainty),
+        std_verdict=_verdict(channel.std_error, allowed.std, in_records),
+        same_waves_verdict=_verdict(channel.std_error_quadratic_drag, allowed.same_waves),
+        mean_verdict=_verdict(channel.mean_error, allowed.mean, mean_interval),
+        rao_verdict=_verdict(channel.rao_error, allowed.rao, channel.rao_error - _own(channel)),
+    )
 
 
 def _own(channel: ChannelComparison) -> float:

@@ -32,7 +32,8 @@ from fowtio.report.chart import (
 from fowtio.report.quantities import display_unit, panel_label, slug, squared, tension_channels
 from fowtio.report.style import Drawing
 from fowtio.validation.decay import DecayComparison
-from fowtio.validation.results import HISTOGRAM_EDGES, MEAN, WAVES, Validation
+from fowtio.validation.replay.responses import ModelRaos
+from fowtio.validation.results import HISTOGRAM_EDGES, WAVES, SpectralValidation, Validation
 from model.timeseries.decay import amplitude_history
 from model.timeseries.errors import WHOLE_BAND
 
@@ -48,11 +49,13 @@ def drawings(
 ) -> Iterator[Drawing]:
     """Give all figures of comparisons and decay tests, one after the other."""
     for comparison in comparisons:
-        if comparison.kind == MEAN:
+        if not isinstance(comparison, SpectralValidation):
             continue
-        draw = _rao_figure if comparison.kind == WAVES else _spectra_figure
         for label, names in _groups(comparison).items():
-            yield draw(comparison, names, label)
+            if raos := comparison.replay.rao:
+                yield _rao_figure(comparison, raos, names, label)
+            else:
+                yield _spectra_figure(comparison, names, label)
         shown = _present(comparison, (*MOTIONS, TOWER[0]))
         closed_loop = _present(comparison, ROTOR) if comparison.in_operation else []
         yield _history_figure(comparison, [*shown, *closed_loop])
@@ -61,7 +64,7 @@ def drawings(
         yield _decay_figure(decays)
 
 
-def _groups(comparison: Validation) -> dict[str, list[str]]:
+def _groups(comparison: SpectralValidation) -> dict[str, list[str]]:
     """Channels of each figure by its label."""
     names = [c.name for c in comparison.channels]
     lines = tension_channels(names)
@@ -72,13 +75,13 @@ def _groups(comparison: Validation) -> dict[str, list[str]]:
     return {label: names for label, names in groups.items() if names}
 
 
-def _present(comparison: Validation, names: Sequence[str]) -> list[str]:
+def _present(comparison: SpectralValidation, names: Sequence[str]) -> list[str]:
     known = [c.name for c in comparison.channels]
     return [n for n in names if n in known]
 
 
 def _panels(
-    comparison: Validation, names: Sequence[str], panel: Callable[[int, str, float], Panel]
+    comparison: SpectralValidation, names: Sequence[str], panel: Callable[[int, str, float], Panel]
 ) -> Chart:
     """Return a panel for each channel, made from its index, its display unit and their factor."""
     known = [c.name for c in comparison.channels]
@@ -89,7 +92,7 @@ def _panels(
 
 
 def _drawing(
-    comparison: Validation, label: str, title: str, caption: str, figure: Chart
+    comparison: SpectralValidation, label: str, title: str, caption: str, figure: Chart
 ) -> Drawing:
     return Drawing(
         name=f"validation_{slug(comparison.state)}_{slug(label)}",
@@ -100,12 +103,14 @@ def _drawing(
     )
 
 
-def _records(comparison: Validation) -> str:
+def _records(comparison: SpectralValidation) -> str:
     count = len(comparison.files)
     return "one record" if count == 1 else f"{count} records"
 
 
-def _rao_figure(comparison: Validation, names: Sequence[str], label: str) -> Drawing:
+def _rao_figure(
+    comparison: SpectralValidation, raos: ModelRaos, names: Sequence[str], label: str
+) -> Drawing:
     """RAO magnitudes and phases with confidence bounds, and coherences."""
     estimate = comparison.estimate
     inside = (estimate.frequency >= WHOLE_BAND[0]) & (estimate.frequency <= WHOLE_BAND[1])
@@ -113,9 +118,9 @@ def _rao_figure(comparison: Validation, names: Sequence[str], label: str) -> Dra
 
     def panel(k: int, unit: str, factor: float) -> Panel:
         plots = [
-            _magnitude(comparison, inside, k, factor),
-            _phase(comparison, inside, k),
-            _coherence(comparison, inside, k),
+            _magnitude(comparison, raos, inside, k, factor),
+            _phase(comparison, raos, inside, k),
+            _coherence(comparison, raos, inside, k),
         ]
         return Panel(
             title=f"{panel_label(comparison.channels[k].name)} [{unit}/m]",
@@ -125,7 +130,7 @@ def _rao_figure(comparison: Validation, names: Sequence[str], label: str) -> Dra
         )
 
     caption = (
-        f"State {comparison.state}: {_records(comparison)} of {comparison.duration:.0f} "
+        f"Load case {comparison.state}: {_records(comparison)} of {comparison.duration:.0f} "
         f"s, {estimate.averages:.0f} independent averages of {estimate.segment:g} s. Magnitude "
         "√(Syy/Sηη) with 95 % bounds, phase of Sηy/Sηη, coherence γ²; the model seen through the "
         "same window."
@@ -138,22 +143,24 @@ def _hertz(frequency: np.ndarray) -> Axis:
     return frequency_axis(frequency[0], frequency[-1])
 
 
-def _magnitude(comparison: Validation, inside: np.ndarray, k: int, factor: float) -> Plot:
+def _magnitude(
+    comparison: SpectralValidation, raos: ModelRaos, inside: np.ndarray, k: int, factor: float
+) -> Plot:
     """Return the RAO magnitudes of channel k."""
     estimate, replay = comparison.estimate, comparison.replay
     f = estimate.frequency[inside]
     low, high = (bound[inside, k] * factor for bound in estimate.energy_bounds())
     curves = [Curve(x=f, y=high, low=low, label="reference, 95 %", colour=GREY)]
     shown = [
-        ("model, unsmoothed", replay.rao_unsmoothed, BLUE, DOTTED, 0.8),
-        ("model", replay.rao, BLUE, "", 2.2),
+        ("model, unsmoothed", raos.unsmoothed, BLUE, DOTTED, 0.8),
+        ("model", raos.magnitude, BLUE, "", 2.2),
     ]
     for name, text, colour in (
         ("quadratic_drag", "quadratic drag", AMBER),
         ("memory", "and HydroDyn's memory", ORANGE),
     ):
-        if name in replay.responses:
-            shown.append((text, replay.responses[name].rao, colour, DASHED, 1.0))
+        if name in replay.responses and (rao := replay.responses[name].rao) is not None:
+            shown.append((text, rao, colour, DASHED, 1.0))
     shown.append(("reference", estimate.energy_rao, INK, "", 1.0))
     curves += [
         Curve(x=f, y=rao[inside, k] * factor, label=text, colour=colour, dash=dash, width=width)
@@ -169,7 +176,7 @@ def _magnitude(comparison: Validation, inside: np.ndarray, k: int, factor: float
     )
 
 
-def _phase(comparison: Validation, inside: np.ndarray, k: int) -> Plot:
+def _phase(comparison: SpectralValidation, raos: ModelRaos, inside: np.ndarray, k: int) -> Plot:
     """Return the phases of channel k."""
     estimate = comparison.estimate
     f, rao = estimate.frequency[inside], estimate.coherent_rao[inside, k]
@@ -178,7 +185,7 @@ def _phase(comparison: Validation, inside: np.ndarray, k: int) -> Plot:
     spread = np.degrees(np.arcsin(np.clip(radius, 0, 1)))
     gap = np.isnan(without_jumps(phase)) | np.isnan(without_jumps(phase[::-1])[::-1])
     middle = np.where(gap, np.nan, phase)
-    model = without_jumps(np.degrees(comparison.replay.phase[inside, k]))
+    model = without_jumps(np.degrees(raos.phase[inside, k]))
     curves = [
         Curve(x=f, y=middle + spread, low=middle - spread, label="reference, 95 %", colour=GREY),
         Curve(x=f, y=model, label="model", width=2.0),
@@ -187,10 +194,10 @@ def _phase(comparison: Validation, inside: np.ndarray, k: int) -> Plot:
     return Plot(curves=curves, y=PHASE, height=52)
 
 
-def _coherence(comparison: Validation, inside: np.ndarray, k: int) -> Plot:
+def _coherence(comparison: SpectralValidation, raos: ModelRaos, inside: np.ndarray, k: int) -> Plot:
     """Return the coherences of channel k."""
     estimate, f = comparison.estimate, comparison.estimate.frequency[inside]
-    reference, model = estimate.coherence[inside, k], comparison.replay.coherence[inside, k]
+    reference, model = estimate.coherence[inside, k], raos.coherence[inside, k]
     curves = [
         Curve(x=f, y=model, label="model", width=2.0),
         Curve(x=f, y=reference, label="reference", colour=INK, width=1.0),
@@ -198,7 +205,7 @@ def _coherence(comparison: Validation, inside: np.ndarray, k: int) -> Plot:
     return Plot(curves=curves, y=_COHERENCE, height=38)
 
 
-def _spectra_figure(comparison: Validation, names: Sequence[str], label: str) -> Drawing:
+def _spectra_figure(comparison: SpectralValidation, names: Sequence[str], label: str) -> Drawing:
     """Spectra with confidence bounds."""
     estimate = comparison.estimate
     top = min(0.5 / comparison.step, 1.0)
@@ -209,44 +216,46 @@ def _spectra_figure(comparison: Validation, names: Sequence[str], label: str) ->
         title = f"{panel_label(comparison.channels[k].name)} [{squared(unit)}/Hz]"
         return Panel(title=title, x=x, plots=[_spectrum(comparison, inside, k, factor)], width=HALF)
 
-    wind = " and the wind that its rotor felt" if comparison.replay.rotor_wind else ""
     caption = (
-        f"State {comparison.state}: {_records(comparison)} of {comparison.duration:.0f} "
+        f"Load case {comparison.state}: {_records(comparison)} of {comparison.duration:.0f} "
         f"s. Spectra with 95 % bounds ({estimate.degrees_of_freedom:.0f} degrees of freedom), the "
-        f"model in the waves of the reference{wind}, and in the spectra of the state alone."
+        "prediction and the replay."
     )
     title = f"Wind and waves against time series: {label}"
     return _drawing(comparison, label, title, caption, _panels(comparison, names, panel))
 
 
-def _spectrum(comparison: Validation, inside: np.ndarray, k: int, factor: float) -> Plot:
+def _spectrum(comparison: SpectralValidation, inside: np.ndarray, k: int, factor: float) -> Plot:
     """Return the spectra of channel k."""
     estimate, replay = comparison.estimate, comparison.replay
     f, n = estimate.frequency[inside], estimate.degrees_of_freedom
-    reference, model, waves, state = (
+    reference, model, waves, predicted = (
         s[inside, k] * factor**2
         for s in (
             estimate.output_spectrum,
             replay.spectrum,
             replay.wave_spectrum,
-            replay.predicted_spectrum,
+            comparison.predicted_spectrum,
         )
     )
     low, high = reference * n / chi2.ppf(0.975, n), reference * n / chi2.ppf(0.025, n)
     curves = [
         Curve(x=f, y=high, low=low, label="reference, 95 %", colour=GREY),
-        Curve(x=f, y=state, label="model, state alone", colour=AMBER, dash=DOTTED, width=1.2),
-        Curve(x=f, y=model, label="model"),
-        Curve(x=f, y=waves, label="model, waves alone", colour=GREEN, dash=DASHED, width=1.0),
+        Curve(x=f, y=predicted, label="prediction", colour=AMBER, dash=DOTTED, width=1.2),
+        Curve(x=f, y=model, label="replay"),
+        Curve(x=f, y=waves, label="replay, waves alone", colour=GREEN, dash=DASHED, width=1.0),
         Curve(x=f, y=reference, label="reference", colour=INK, width=1.0),
     ]
     y = log_axis(reference, 5.5, headroom=30)
     return Plot(
-        curves=curves, y=y, height=150, note=f"σ {_signed(comparison.channels[k].std_error)} %"
+        curves=curves,
+        y=y,
+        height=150,
+        note=f"σ, prediction {_signed(comparison.channels[k].prediction.std_error)} %",
     )
 
 
-def _history_figure(comparison: Validation, names: Sequence[str]) -> Drawing:
+def _history_figure(comparison: SpectralValidation, names: Sequence[str]) -> Drawing:
     """Parts of the first record beside the model driven by the same waves."""
     histories = comparison.histories
     part = histories.time < histories.time[0] + WINDOW
@@ -272,14 +281,14 @@ def _history_figure(comparison: Validation, names: Sequence[str]) -> Drawing:
         return Panel(title=title, x=x, plots=[Plot(curves=curves, y=y, height=96)], width=FULL)
 
     caption = (
-        f"State {comparison.state}: first {WINDOW:.0f} s of the first record after the transient, "
-        "deviations from the mean."
+        f"Load case {comparison.state}: first {WINDOW:.0f} s of the first record after the"
+        " transient, deviations from the mean."
     )
     chart = _panels(comparison, names, panel)
     return _drawing(comparison, "histories", "Time histories", caption, chart)
 
 
-def _distribution_figure(comparison: Validation, names: Sequence[str]) -> Drawing:
+def _distribution_figure(comparison: SpectralValidation, names: Sequence[str]) -> Drawing:
     """Distributions of the reference beside the normal one."""
     x = Axis(low=-4.5, high=4.5, label="Deviation / σ")
     edges, line = np.repeat(HISTOGRAM_EDGES, 2)[1:-1], np.linspace(-4.5, 4.5, 91)
@@ -295,7 +304,7 @@ def _distribution_figure(comparison: Validation, names: Sequence[str]) -> Drawin
         plot = Plot(curves=curves, y=linear_axis([0, 0.45, density.max()]), height=90, note=note)
         return Panel(title=panel_label(channel.name), x=x, plots=[plot], width=HALF / 2)
 
-    caption = f"State {comparison.state}: densities of all records, and excess kurtosis."
+    caption = f"Load case {comparison.state}: densities of all records, and excess kurtosis."
     chart = _panels(comparison, names, panel)
     return _drawing(comparison, "distributions", "Distributions", caption, chart)
 

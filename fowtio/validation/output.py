@@ -2,22 +2,22 @@
 
 from __future__ import annotations
 
-from fowtio.validation.results import Validation
+from fowtio.validation.results import SpectralValidation, Validation
 from fowtio.validation.study import StudyValidation
 
 MEANING = {
-    "in_records": (
-        "the model in the waves and rotor wind of the records; std_error, mean_error, "
-        "equivalent_error and so on beside it are the same figures"
+    "prediction": "the result of fowtio run; nothing is taken from the reference",
+    "replay": (
+        "the model with the inputs that replay_takes_from_reference lists; std_error, mean_error"
+        " and the other statistics directly under a channel are those of the replay"
     ),
-    "in_each_record": "the same for each of the files by itself",
-    "from_state": (
-        "the model from the state alone, as fowtio run has it; nothing taken from the records"
-    ),
+    "in_each_record": "the replay of each file",
+    "from_state": "the name of prediction in version 0.3",
+    "in_records": "the name of replay in version 0.3",
     "interval_in_records": (
         "95 % interval of std_error, for what follows neither waves nor wind of the records"
     ),
-    "interval": "95 % interval of from_state.std_error that the length of the records allows",
+    "interval": "95 % interval of prediction.std_error that the length of the records allows",
 }
 
 
@@ -26,7 +26,7 @@ def validation_data(study: StudyValidation) -> dict:
     references = [_reference(c) for c in study.comparisons]
     choices = {"drag_models": study.drag_models, "tower_loads": study.tower_loads}
     return {
-        "units": {"errors": "fraction", "segment": "s"},
+        "units": {"errors": "fraction", "segment": "s", "prediction_duration": "s"},
         "meaning": MEANING,
         "channels": references[0]["channels"] if references else {},
         "passed": study.passed,
@@ -37,7 +37,7 @@ def validation_data(study: StudyValidation) -> dict:
 
 
 def _reference(comparison: Validation) -> dict:
-    estimate = comparison.estimate
+    spectral = comparison if isinstance(comparison, SpectralValidation) else None
     return {
         "state": comparison.state,
         "kind": comparison.kind,
@@ -48,11 +48,13 @@ def _reference(comparison: Validation) -> dict:
         "channels_without_counterpart": comparison.unmatched,
         "channels_missing": comparison.missing,
         "findings": comparison.findings,
-        "averages": None if estimate is None else estimate.averages,
-        "segment": None if estimate is None else estimate.segment,
-        "wave_std_error": comparison.wave_error,
-        "hub_wind_std_error": comparison.wind_error,
-        "rotor_wind_std_error": comparison.rotor_wind_error,
-        "rotor_wind_found_from": comparison.replay and comparison.replay.rotor_wind_source,
-        "lacking": {t.dof: t for t in comparison.unmodelled},
+        "prediction_duration": comparison.prediction_duration,
+        "replay_takes_from_reference": spectral.replay.from_reference if spectral else (),
+        "averages": spectral and spectral.estimate.averages,
+        "segment": spectral and spectral.estimate.segment,
+        "wave_std_error": spectral and spectral.wave_error,
+        "hub_wind_std_error": spectral and spectral.wind_error,
+        "rotor_wind_std_error": spectral and spectral.rotor_wind_error,
+        "rotor_wind_found_from": spectral and spectral.replay.rotor_wind_source,
+        "lacking": {t.dof: t for t in spectral.unmodelled} if spectral else {},
     }

@@ -10,8 +10,7 @@ from scipy.integrate import trapezoid
 from fowtio.validation.reference.records import ERROR, NOTE, WAVE, Finding, Records, file_name
 from fowtio.validation.replay.transfer import TransferModel, slowest_period
 from model.environment.airy import wavenumber
-from model.environment.sea import moments
-from model.loads.channels import ROTOR_CHANNELS, channel_response, response_spectra
+from model.loads.channels import ROTOR_CHANNELS
 from model.timeseries.estimation import Estimate, estimate
 
 FACTORS = {
@@ -47,7 +46,8 @@ def check_records(
     spectra : Estimate
         Spectra of the records.
     by_spectra : bool
-        Whether anything is judged by these spectra. If so, records too short for them are an error.
+        Whether anything is evaluated by these spectra. If so, records too short for them are an
+        error.
     as_series : bool
         Whether the model is compared as time series, which need no averages.
 
@@ -56,11 +56,9 @@ def check_records(
     tuple of Finding
         With those of the records themselves.
     """
-    outputs = model.point.all_outputs
-    response = response_spectra(channel_response(outputs, model.response), model.response)
-    std = np.sqrt(moments(response.T, model.response.excitation.omega, 0))
-    expected = dict(zip(outputs.names, std, strict=True))
-    units = dict(zip(outputs.names, outputs.units, strict=True))
+    predicted = model.prediction.statistics
+    expected = dict(zip(predicted.names, predicted.std, strict=True))
+    units = dict(zip(predicted.names, predicted.units, strict=True))
     largest = {u: max(expected[n] for n, v in units.items() if v == u) for u in units.values()}
     relative = {n: s / max(largest[units[n]], 1e-300) for n, s in expected.items()}
     findings = [
@@ -247,7 +245,7 @@ class _Alignment:
     size : (c,) array
         Coherent part over the model's.
     fraction : (c,) array
-        Share of the waves in the response.
+        Fraction of the waves in the response.
     """
 
     def __init__(self, spectra: Estimate, model: TransferModel):
@@ -285,9 +283,9 @@ class _Alignment:
         """The finding on waves and time axis of the record, None without any."""
         if not self.belongs:
             text = (
-                f"the wave channel is not what drove this record: coherence {self.fraction.max():.2f} "
-                "at most; "
-                f"waves of another record, or a time axis shifted by more than {SHIFTS[-1]:.0f} s"
+                "the wave channel is not what drove this record: coherence"
+                f" {self.fraction.max():.2f} at most; waves of another record, or a time axis"
+                f" shifted by more than {SHIFTS[-1]:.0f} s"
             )
         elif self.is_late:
             word = "after" if self.delay > 0 else "before"

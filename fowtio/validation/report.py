@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from functools import partial
 from html import escape
+from operator import attrgetter
 from pathlib import Path
 from typing import NamedTuple
 
@@ -32,21 +33,27 @@ from fowtio.validation import tables
 from fowtio.validation.figures import drawings
 from fowtio.validation.output import validation_data
 from fowtio.validation.reference.records import ERROR
-from fowtio.validation.results import FAIL, INCONCLUSIVE, MEAN, NOT_EVALUATED, PASS, Validation
+from fowtio.validation.results import (
+    FAIL,
+    INCONCLUSIVE,
+    MEAN,
+    NOT_EVALUATED,
+    PASS,
+    SpectralValidation,
+    Validation,
+)
 from fowtio.validation.study import StudyValidation
 
 METHOD = (
     (
-        "In the waves and wind of the records: the model is taken in the wave spectrum of the"
-        " reference and, as far as its channels tell it, in the wind that its rotor felt. Of a"
-        " turbine in operation rotor and controller are simulated in that wind, and model and"
-        " reference are compared as time series. This judges the floater and the turbine."
+        "Prediction: the result of fowtio run, with nothing taken from the reference. The 95 %"
+        " interval is the sampling uncertainty of σ for a Gaussian process with the predicted"
+        " spectrum."
     ),
     (
-        "From the state alone: nothing is taken from the records, as in fowtio run. This judges the"
-        " spectra of waves and wind too. Records of finite length differ from the state by chance;"
-        " the 95 % interval is that of the standard deviation of a Gaussian process with the"
-        " spectrum of the model."
+        "Replay: the model is driven by the recorded waves and, if the channels allow it, the"
+        " rotor-effective wind speed. This removes most of the sampling error, but also the error"
+        " of the wave and turbulence models. Each table lists what is taken from the reference."
     ),
     "σ error: standard deviation of the model over that of the reference, less one.",
     (
@@ -67,10 +74,6 @@ METHOD = (
         " reference. Memory: besides, with the radiation kernel of HydroDyn, its length, step and"
         " lag."
     ),
-    (
-        "Verdicts: within the tolerance of the study; within scatter, where the 95 % interval"
-        " reaches into the tolerance (only from the state alone); outside."
-    ),
 )
 _CHECKS = (
     "Checked: signs, units, time axes, wave channels, wave height and period, lengths of the "
@@ -78,10 +81,9 @@ _CHECKS = (
     "channels, repeated records."
 )
 _LEGEND = (
-    "Errors in per cent, followed by the tolerance. ✓ within the tolerance of the study, ▲ outside,"
-    " but the length of the records does not allow to tell, ✕ outside; no sign: without a"
-    " tolerance. In wind, σ is judged in a replay of the waves and wind of the records, and from"
-    " the state alone, which is the prediction of fowtio run."
+    "Errors in per cent are followed by the tolerance. ✓ pass, ▲ inconclusive (the excess is within"
+    " the sampling uncertainty), ✕ fail; no sign: not evaluated. The prediction is the result of"
+    " fowtio run. The replay uses the recorded waves and wind."
 )
 _SIGNS = {  # sign, and its colour by that of verdicts
     PASS: ("✓", PASSED),
@@ -93,14 +95,15 @@ _SIGNS = {  # sign, and its colour by that of verdicts
 
 def validation_document(study: StudyValidation) -> Document:
     """Return all comparisons and decay tests, with the spectra attached as CSV files."""
-    case, inputs = study.model.case, _inputs(study)
+    source, inputs = study.model.model.source, _inputs(study)
+    assert source is not None  # references belong to a study file
     return Document(
         name="validation",
-        title=case.title or case.path.stem,
+        title=source.study.title or source.study.path.stem,
         cover=Cover(
             kind="Code-to-code validation against time-domain simulations",
-            origin=f"Study {case.path.name}, OpenFAST deck {study.model.deck.path.name}",
-            commission=case.commission,
+            origin=f"Study {source.study.path.name}, OpenFAST deck {source.deck.path.name}",
+            commission=source.study.commission,
             lead=_lead(study),
             verdicts=[_verdict(study)],
             cards=cards(study),
@@ -115,7 +118,7 @@ def validation_document(study: StudyValidation) -> Document:
         attachments={
             f"{slug(c.state)}_{c.kind}.csv": partial(_write_csv, tables.spectra_numbers(c))
             for c in study.comparisons
-            if c.estimate is not None
+            if isinstance(c, SpectralValidation)
         },
         data=validation_data(study),
         passed=study.passed,
@@ -124,7 +127,7 @@ def validation_document(study: StudyValidation) -> Document:
 
 def _summary(study: StudyValidation) -> Iterator[Block]:
     for comparison in study.comparisons:
-        yield from tables.channel_tables(comparison)
+        yield from comparison.tables
         yield tables.unmodelled(comparison)
         yield tables.mapping(comparison).note
     yield tables.decay_table(study.decays)
@@ -135,7 +138,7 @@ def _summary(study: StudyValidation) -> Iterator[Block]:
 def _lead(study: StudyValidation) -> str:
     """Return in a sentence what was compared."""
     states = ", ".join(dict.fromkeys(c.state for c in study.comparisons))
-    parts = [f"the states {states}"] if states else []
+    parts = [f"the load cases {states}"] if states else []
     parts += [f"{len(study.decays)} decay tests"] if study.decays else []
     return (
         "Standard deviations, means, response amplitude operators and natural periods of the "
@@ -146,10 +149,10 @@ def _lead(study: StudyValidation) -> str:
 def _verdict(study: StudyValidation) -> Verdict:
     """Return whether all errors are within their tolerances."""
     channels = [(c.state, v) for c in study.comparisons for v in c.channels]
-    outside = [f"{channel.name} in {state}" for state, channel in channels if not channel.passed]
-    outside += [f"decay of {d.channel}" for d in study.decays if not d.passed]
-    if outside:
-        reason = f"Outside: {', '.join(outside)}."
+    failed = [f"{channel.name} in {state}" for state, channel in channels if not channel.passed]
+    failed += [f"decay of {d.channel}" for d in study.decays if not d.passed]
+    if failed:
+        reason = f"Failed: {', '.join(failed)}."
         return Verdict(result=FAILED, title="Errors exceed their tolerances", reason=reason)
     wrong = [
         f"{c.state}: {f.subject} {f.text}."
@@ -162,7 +165,7 @@ def _verdict(study: StudyValidation) -> Verdict:
             result=ATTENTION, title="The reference data have errors", reason=" ".join(wrong[:3])
         )
     return Verdict(
-        result=PASSED, title="No error exceeds its tolerance beyond the scatter of the records"
+        result=PASSED, title="No error exceeds its tolerance beyond the sampling uncertainty"
     )
 
 
@@ -170,9 +173,9 @@ def cards(study: StudyValidation) -> list[Card]:
     """Return the key numbers: verdicts, and the largest error of each comparison."""
     verdicts = [v for c in study.comparisons for channel in c.channels for v in channel.verdicts]
     verdicts += [PASS if d.passed else FAIL for d in study.decays]
-    scatter = verdicts.count(INCONCLUSIVE)
+    inconclusive = verdicts.count(INCONCLUSIVE)
     wrong = sum(f.severity == ERROR for c in study.comparisons for f in c.findings)
-    notes = [f"{scatter} more within the scatter of the records"] if scatter else []
+    notes = [f"{inconclusive} inconclusive"] if inconclusive else []
     notes.append(
         f"{wrong} errors in the reference data" if wrong else "reference data without errors"
     )
@@ -186,10 +189,9 @@ def cards(study: StudyValidation) -> list[Card]:
     for comparison in study.comparisons:
         quantity = "mean" if comparison.kind == MEAN else "σ"
         field = "mean_error" if comparison.kind == MEAN else "std_error"
-        errors = {c.name: getattr(c, field) for c in comparison.channels if c.verdicts}
+        errors = {c.name: getattr(c.prediction, field) for c in comparison.channels if c.verdicts}
         if errors:
-            replay = "" if comparison.kind == MEAN else " (replay)"
-            label = f"Largest error of {quantity}, {comparison.state}{replay}"
+            label = f"Largest error of the predicted {quantity}, {comparison.state}"
             out.append(_largest(label, errors, 1))
     if study.decays:
         errors = {d.channel: d.period_error for d in study.decays}
@@ -205,7 +207,7 @@ def _largest(label: str, errors: dict[str, float], decimals: int) -> Card:
 
 def _sections(study: StudyValidation) -> list[Section]:
     comparisons, decays = study.comparisons, study.decays
-    options = study.model.case.options
+    options = study.model.model.options
     settings = (
         f"Drag model {options.drag_model}; excitation below the data "
         f"{options.low_frequency_excitation}; "
@@ -227,19 +229,19 @@ def _sections(study: StudyValidation) -> list[Section]:
 
 
 def _state_section(study: StudyValidation, comparison: Validation) -> Section:
-    state = next(s for s in study.model.states if s.name == comparison.state)
+    case = study.model.named_case(comparison.state)
     unmodelled = tables.unmodelled(comparison)
     drawn = Figures(group=f"validation {comparison.state}") if comparison.kind != MEAN else None
     bands = [tables.bands(comparison)] if comparison.kind != MEAN else []
     return Section(
         f"{comparison.state}: {tables.KINDS[comparison.kind]}",
-        (f"{state_label(state)}.", *tables.channel_tables(comparison), drawn, unmodelled),
+        (f"{state_label(case)}.", *comparison.tables, drawn, unmodelled),
         fold=(*bands, tables.mapping(comparison)),
     )
 
 
 class _Light(NamedTuple):
-    """A judged error with its tolerance and verdict."""
+    """An error with its tolerance and verdict."""
 
     error: float
     tolerance: float | None
@@ -266,9 +268,9 @@ def _verdict_table(study: StudyValidation) -> str:
 def _verdict_columns(study: StudyValidation) -> Iterator[tuple[str, str, dict[str, _Light]]]:
     """Yield comparison, quantity and the errors by channel of every column with a verdict."""
     quantities = {
-        "σ": ("std_error", "std", "std_verdict"),
+        "σ, prediction": ("prediction.std_error", "std", "prediction_verdict"),
+        "σ, replay": ("std_error", "std", "std_verdict"),
         "σ, same waves": ("std_error_quadratic_drag", "same_waves", "same_waves_verdict"),
-        "σ, state alone": ("std_error_state", "std", "state_verdict"),
         "mean": ("mean_error", "mean", "mean_verdict"),
         "RAO": ("rao_error", "rao", "rao_verdict"),
     }
@@ -276,12 +278,14 @@ def _verdict_columns(study: StudyValidation) -> Iterator[tuple[str, str, dict[st
         for label, (error, tolerance, verdict) in quantities.items():
             cells = {
                 c.name: _Light(
-                    getattr(c, error), getattr(c.tolerance, tolerance), getattr(c, verdict)
+                    attrgetter(error)(c), getattr(c.tolerance, tolerance), getattr(c, verdict)
                 )
                 for c in comparison.channels
-                if np.isfinite(getattr(c, error))
+                if np.isfinite(attrgetter(error)(c))
             }
-            if cells and (label == "σ" or any(c.verdict != NOT_EVALUATED for c in cells.values())):
+            if cells and (
+                tolerance == "std" or any(c.verdict != NOT_EVALUATED for c in cells.values())
+            ):
                 yield tables.title(comparison), label, cells
     if study.decays:
         cells = {
@@ -311,9 +315,9 @@ def _sheets(study: StudyValidation, inputs: Sequence[Path]) -> list[Sheet]:
     ]
     for comparison in comparisons:
         bands = tables.bands(comparison) if comparison.kind != MEAN else None
-        sheet = [*tables.channel_tables(comparison), tables.unmodelled(comparison), bands]
+        sheet = [*comparison.tables, tables.unmodelled(comparison), bands]
         sheets.append((tables.title(comparison), [*sheet, tables.mapping(comparison)]))
-        if comparison.kind != MEAN:
+        if isinstance(comparison, SpectralValidation):
             sheets.append((f"{comparison.state} numbers", tables.spectra_numbers(comparison)))
     return [
         *sheets,

@@ -3,9 +3,12 @@
 from __future__ import annotations
 
 from dataclasses import dataclass, fields
+from operator import attrgetter
 
 import numpy as np
 
+from fowtio.alerts import Alert
+from fowtio.report.table import Table
 from fowtio.study.references import Tolerance
 from fowtio.validation.reference.records import ERROR, Finding
 from fowtio.validation.replay.responses import Replay
@@ -31,9 +34,11 @@ class ChannelErrors:
     std, std_reference, std_error : float
         Standard deviation.
     equivalent, equivalent_reference, equivalent_error : float
-        Damage-equivalent range at 1 Hz.
+        DEL at 1 Hz.
+    maximum, minimum, maximum_reference, minimum_reference : float
+        Extremes in a record; those of the prediction are expected in `Settings.duration`.
     extreme, extreme_reference : float
-        Largest deviation from the mean in a record.
+        The larger of their distances from the mean.
     """
 
     mean: float = quantity(_UNIT)
@@ -45,6 +50,10 @@ class ChannelErrors:
     equivalent: float = quantity(_UNIT, default=NAN)
     equivalent_reference: float = quantity(_UNIT, default=NAN)
     equivalent_error: float = NAN
+    maximum: float = quantity(_UNIT, default=NAN)
+    maximum_reference: float = quantity(_UNIT, default=NAN)
+    minimum: float = quantity(_UNIT, default=NAN)
+    minimum_reference: float = quantity(_UNIT, default=NAN)
     extreme: float = quantity(_UNIT, default=NAN)
     extreme_reference: float = quantity(_UNIT, default=NAN)
 
@@ -53,7 +62,7 @@ class ChannelErrors:
 class ChannelComparison(ChannelErrors):
     """One channel of the model against the reference.
 
-    The figures of `ChannelErrors` are those in the waves (and the rotor wind) of the records.
+    The figures of `ChannelErrors` are those of the replay.
     Errors are fractions of the reference; NaN where a figure does not apply. `docs/validate.md`
     defines them.
 
@@ -61,11 +70,13 @@ class ChannelComparison(ChannelErrors):
     ----------
     in_each_record : tuple of ChannelErrors
         The same figures for each record by itself, of a turbine in operation.
-    from_state : ChannelErrors or None
-        The model from the state alone, with nothing taken from the records.
+    prediction : ChannelErrors
+        The result of `fowtio run`, with nothing taken from the records.
     interval : float
-        Half width of the 95 % interval of `from_state.std_error` that the length of the records
+        Half width of the 95 % interval of `prediction.std_error` that the length of the records
         allows.
+    record_bias : float
+        The `prediction.std_error` of a perfect model, because a record omits slower variations.
     interval_in_records : float
         The same of `std_error` of a turbine in operation: for the part that follows neither waves
         nor wind of the records.
@@ -92,7 +103,7 @@ class ChannelComparison(ChannelErrors):
     peak_frequency, peak_frequency_error, peak_error : float
         Largest resonance of the reference, and errors of its frequency and height.
     peak_leakage : float
-        Share of the model's peak that the window of the estimate takes away.
+        Fraction of the model's peak that the window of the estimate takes away.
     coherence_mean : float
         Mean coherence of the reference with its waves.
     excess_kurtosis : float
@@ -101,15 +112,16 @@ class ChannelComparison(ChannelErrors):
         Of the reference with a series of the model's amplitudes and the reference's phases.
     correlation_same_waves : float
         Of the reference with the model driven by its waves (and rotor wind).
-    std_verdict, same_waves_verdict, state_verdict, mean_verdict, rao_verdict : str
-        WITHIN, SCATTER, OUTSIDE or NOT_EVALUATED.
+    std_verdict, same_waves_verdict, prediction_verdict, mean_verdict, rao_verdict : str
+        PASS, INCONCLUSIVE, FAIL or NOT_EVALUATED.
     """
 
     name: str = internal()
     unit: str
     name_in_files: str
+    prediction: ChannelErrors
     in_each_record: tuple[ChannelErrors, ...] = ()
-    from_state: ChannelErrors | None = None
+    record_bias: float = 0.0
     interval: float = NAN
     interval_in_records: float = NAN
     std_error_hub_wind: float = NAN
@@ -137,19 +149,20 @@ class ChannelComparison(ChannelErrors):
     tolerance: Tolerance = internal()
     std_verdict: str = NOT_EVALUATED
     same_waves_verdict: str = NOT_EVALUATED
-    state_verdict: str = NOT_EVALUATED
+    prediction_verdict: str = NOT_EVALUATED
     mean_verdict: str = NOT_EVALUATED
     rao_verdict: str = NOT_EVALUATED
 
     @reported
-    def in_records(self) -> ChannelErrors:
-        """The figures in the inputs of the records by themselves, beside those of `from_state`."""
+    def replay(self) -> ChannelErrors:
+        """The statistics of the replay alone."""
         return ChannelErrors(**{f.name: getattr(self, f.name) for f in fields(ChannelErrors)})
 
-    @reported
-    def std_error_state(self) -> float:
-        """Error of the standard deviation with nothing taken from the records."""
-        return NAN if self.from_state is None else self.from_state.std_error
+    # The names and JSON keys of version 0.3
+    from_state = reported(attrgetter("prediction"))
+    in_records = reported(attrgetter("replay"))
+    std_error_state = reported(attrgetter("prediction.std_error"))
+    state_verdict = reported(attrgetter("prediction_verdict"))
 
     @property
     def verdicts(self) -> list[str]:
@@ -157,7 +170,7 @@ class ChannelComparison(ChannelErrors):
         verdicts = (
             self.std_verdict,
             self.same_waves_verdict,
-            self.state_verdict,
+            self.prediction_verdict,
             self.mean_verdict,
             self.rao_verdict,
         )
@@ -216,19 +229,12 @@ class Validation:
         Channels of the files that are not compared, and of the model that the files do not have.
     findings : tuple of Finding
         Remarks on the reference data.
-    estimate : Estimate, or None
-        Spectra of the reference.
-    replay : Replay, or None
-        Those of the model, on the same frequencies.
-    histograms : (b, c) array, or None
-        Densities of the reference over HISTOGRAM_EDGES.
-    unmodelled : tuple of UnmodelledTerms
-        Damping and stiffness that the linear model does not have.
-    narrowest : float
-        Smallest half-power width of a resonance [Hz].
-    wave_error, wind_error, rotor_wind_error : float
-        Errors of the standard deviation of the state's waves, wind at the hub and wind over the
-        rotor.
+    prediction_duration : float
+        Reference period of the predicted extremes [s].
+    alerts : tuple of Alert
+        Errors and warnings about the predicted response.
+    tables : tuple of Table
+        Errors by channel, those of the prediction first.
     """
 
     state: str
@@ -242,28 +248,15 @@ class Validation:
     unmatched: tuple[str, ...]
     missing: tuple[str, ...]
     findings: tuple[Finding, ...]
-    estimate: Estimate | None = None
-    replay: Replay | None = None
-    histograms: np.ndarray | None = None
-    histories: Histories | None = None
-    unmodelled: tuple[UnmodelledTerms, ...] = ()
-    narrowest: float = NAN
-    wave_error: float = NAN
-    wind_error: float = NAN
-    rotor_wind_error: float = NAN
+    prediction_duration: float
+    alerts: tuple[Alert, ...] = ()
+    tables: tuple[Table, ...] = ()
 
     __repr__ = brief_repr
 
     def _repr_html_(self) -> str:
         """Return the errors of every channel as HTML, for notebooks."""
-        from fowtio.validation.tables import channel_tables
-
-        return "\n".join(table._repr_html_() for table in channel_tables(self))
-
-    @property
-    def in_operation(self) -> bool:
-        """Whether the rotor was simulated in the wind of the records."""
-        return self.replay is not None and bool(self.replay.each)
+        return "\n".join(table._repr_html_() for table in self.tables)
 
     @property
     def passed(self) -> bool:
@@ -271,3 +264,45 @@ class Validation:
         return all(c.passed for c in self.channels) and not any(
             f.severity == ERROR for f in self.findings
         )
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class SpectralValidation(Validation):
+    """A comparison with records that are long enough for spectra and a replay.
+
+    Attributes
+    ----------
+    predicted_spectrum : (n, c) array
+        Spectra of the prediction per Hz, through the window of the estimate.
+    estimate : Estimate
+        Spectra of the reference.
+    replay : Replay
+        Those of the model, on the same frequencies.
+    histograms : (b, c) array
+        Densities of the reference over HISTOGRAM_EDGES.
+    unmodelled : tuple of UnmodelledTerms
+        Damping and stiffness that the linear model does not have.
+    narrowest : float
+        Smallest half-power width of a resonance [Hz].
+    wave_error, wind_error, rotor_wind_error : float
+        Errors of the standard deviation of the state's waves, wind at the hub and wind over the
+        rotor.
+    """
+
+    predicted_spectrum: np.ndarray
+    estimate: Estimate
+    replay: Replay
+    histograms: np.ndarray
+    histories: Histories
+    unmodelled: tuple[UnmodelledTerms, ...]
+    narrowest: float
+    wave_error: float
+    wind_error: float
+    rotor_wind_error: float
+
+    __repr__ = brief_repr
+
+    @property
+    def in_operation(self) -> bool:
+        """Whether the closed-loop rotor was simulated in the wind of the records."""
+        return bool(self.replay.each)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from fowtio.alerts import Alert, concerning, require_plausible
+from fowtio.alerts import Alert, by_severity, concerning, require_plausible
 from fowtio.analysis.assembly import Assembly, build
 from fowtio.checks import assembly_alerts
 from fowtio.errors import CaseError, Problem
@@ -44,12 +44,13 @@ class StudyValidation:
     @property
     def passed(self) -> bool:
         """Whether everything is within its tolerance and the reference data have no error."""
-        return all(c.passed for c in (*self.comparisons, *self.decays))
+        return all(c.passed for c in self.comparisons) and all(d.passed for d in self.decays)
 
     @property
     def alerts(self) -> tuple[Alert, ...]:
         """Warnings about the model in the compared load cases."""
-        return concerning(assembly_alerts(self.model), (c.state for c in self.comparisons))
+        alerts = concerning(assembly_alerts(self.model), (c.state for c in self.comparisons))
+        return tuple(by_severity([*alerts, *(a for c in self.comparisons for a in c.alerts)]))
 
     @property
     def choice_tables(self) -> tuple[Table, ...]:
@@ -58,7 +59,7 @@ class StudyValidation:
 
 
 def validate_study(
-    case: Study, *, quadratic_drag: bool = True, choices: bool = False
+    study: Study, *, quadratic_drag: bool = True, choices: bool = False
 ) -> StudyValidation:
     """Compare a study with all references that it names.
 
@@ -74,18 +75,18 @@ def validate_study(
     CaseError, ModelError, FormatError
         The study names no reference, cannot be built, or a reference cannot be compared.
     """
-    if not case.references and not case.decays:
+    if not study.references and not study.decays:
         text = "the study names no reference time series (table NRef)"
-        raise CaseError([Problem(text, case.path)])
-    model = build(case)
+        raise CaseError([Problem(text, study.path)])
+    model = build(study)
     require_plausible(assembly_alerts(model))
     comparisons = tuple(
-        validate(model, reference, quadratic_drag=quadratic_drag) for reference in case.references
+        validate(model, reference, quadratic_drag=quadratic_drag) for reference in study.references
     )
-    decays = tuple(compare_decay(model, d) for d in case.decays)
+    decays = tuple(compare_decay(model, d) for d in study.decays)
     if not choices:
         return StudyValidation(model=model, comparisons=comparisons, decays=decays)
-    in_waves = [r for r, c in zip(case.references, comparisons, strict=True) if c.kind == WAVES]
+    in_waves = [r for r, c in zip(study.references, comparisons, strict=True) if c.kind == WAVES]
     return StudyValidation(
         model=model,
         comparisons=comparisons,

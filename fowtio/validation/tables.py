@@ -22,24 +22,20 @@ from fowtio.validation.results import (
     WAVES,
     ChannelComparison,
     ChannelErrors,
+    SpectralValidation,
     Validation,
 )
 from model.timeseries.errors import BANDS, WHOLE_BAND
 
 KINDS = {WAVES: "RAOs", SPECTRA: "spectra", MEAN: "means"}
 Cells = Mapping[str, Callable[[Any], Any]]  # heading of a column, and its cell for an item
-_EQUIVALENT = (
-    "Equivalent range: error of the damage-equivalent range at 1 Hz (Dirlik) against rainflow "
-    "counting of the records."
-)
+_SPECTRAL_DEL = "The DEL at 1 Hz (Dirlik) is compared with rainflow counting of the records."
 _AT_RANDOM = (
-    " 95 % interval: for what follows neither these waves nor this wind, such as the response to"
-    " gusts on one side of the rotor."
+    " The 95 % interval is due to the response that is incoherent with the recorded waves and wind."
 )
 _COUNTED = (
-    "Equivalent range: error of the damage-equivalent range at 1 Hz by rainflow counting. Left out"
-    f" here is the beginning of a record in which the model settles: {TRANSIENT:.0f} s, at least a"
-    " period of surge."
+    "The DEL at 1 Hz is computed by rainflow counting. The initial transient is omitted:"
+    f" {TRANSIENT:.0f} s, or one surge period if that is longer."
 )
 _CHANNEL: Cells = {"Channel": lambda c: c.name, "Unit": lambda c: display_unit(c.unit)[0]}
 _VERDICT: Cells = {"Verdict": lambda c: c.verdict}
@@ -51,16 +47,16 @@ def title(comparison: Validation) -> str:
 
 
 def overview(comparisons: Sequence[Validation], decays: Sequence[DecayComparison] = ()) -> Table:
-    """Return all judged errors with their tolerances and verdicts."""
+    """Return all evaluated errors with their tolerances and verdicts."""
     rows = []
     for comparison in comparisons:
         for c in comparison.channels:
             allowed = c.tolerance
             values = (
+                c.prediction.std_error,
+                c.interval,
                 c.std_error,
                 allowed.std,
-                c.std_error_state,
-                c.interval,
                 c.mean_error if allowed.mean else None,
                 allowed.mean,
                 c.rao_error,
@@ -70,18 +66,17 @@ def overview(comparisons: Sequence[Validation], decays: Sequence[DecayComparison
             )
             rows.append((title(comparison), c.name, c.verdict, *map(_in_percent, values)))
     for d in decays:
-        values = (*[None] * 8, d.period_error, d.tolerance)
+        period = (*[None] * 8, d.period_error, d.tolerance)
         name = f"decay, {d.wind_speed:g} m/s"
-        rows.append((name, d.channel, _passed(d), *map(_in_percent, values)))
+        rows.append((name, d.channel, _passed(d), *map(_in_percent, period)))
     note = (
-        "Errors of the model relative to the reference. Within: inside the tolerance of the study. "
-        "Within scatter: outside, but the 95 % interval reaches into it. Not judged: without a "
-        "tolerance, or records too short for it. σ error is that of a replay in the waves and "
-        "wind of the records; the column for the state alone is the prediction of fowtio run."
+        "Errors are relative to the reference. Pass: within the tolerance of the study."
+        " Inconclusive: the excess is within the sampling uncertainty. Not evaluated: there is no"
+        " tolerance, or the records are too short. Mean and RAO errors are those of the replay."
     )
     headings = columns(
-        "Comparison | Channel | Verdict | σ error [%] | σ allowed [%:.1f]",
-        "σ error, state alone [%] | 95 % interval [±%:.1f]",
+        "Comparison | Channel | Verdict | σ error, prediction [%] | 95 % interval [±%:.1f]",
+        "σ error, replay [%] | σ allowed [%:.1f]",
         "mean error [%] | mean allowed [%:.1f] | RAO error [%] | RAO allowed [%:.1f]",
         "period error [%] | period allowed [%:.1f]",
     )
@@ -89,12 +84,14 @@ def overview(comparisons: Sequence[Validation], decays: Sequence[DecayComparison
 
 
 def channel_tables(comparison: Validation) -> tuple[Table, ...]:
-    """Return the main figures of every channel."""
-    make = {WAVES: _wave_tables, SPECTRA: _wind_tables, MEAN: _mean_tables}[comparison.kind]
-    return make(comparison)
+    """Return the statistics of every channel: first the prediction, then the replay."""
+    if not isinstance(comparison, SpectralValidation):
+        return _mean_tables(comparison)
+    replay = _wave_tables if comparison.kind == WAVES else _wind_tables
+    return (_prediction(comparison), _predicted_loads(comparison), *replay(comparison))
 
 
-def _wave_tables(comparison: Validation) -> tuple[Table, ...]:
+def _wave_tables(comparison: SpectralValidation) -> tuple[Table, ...]:
     """Standard deviations and RAOs in one long-crested sea."""
     deviations = {
         **_CHANNEL,
@@ -105,8 +102,7 @@ def _wave_tables(comparison: Validation) -> tuple[Table, ...]:
         "quadratic drag [%]": _percent("std_error_quadratic_drag"),
         "and memory [%]": _percent("std_error_memory"),
         "scatter of seeds [%:.1f]": _percent("scatter"),
-        "state's spectrum [%]": _percent("std_error_state"),
-        "equivalent range [%]": _load_error,
+        "DEL error [%]": _load_error,
         **_VERDICT,
     }
     raos = {
@@ -122,29 +118,26 @@ def _wave_tables(comparison: Validation) -> tuple[Table, ...]:
         "coherence [:.2f]": lambda c: c.coherence_mean,
     }
     note = (
-        "σ error: the model in the wave spectrum of the reference. Same waves: driven by its wave "
-        "records. Quadratic drag: besides, without linearisation of the drag. And memory: besides, "
-        "with the radiation memory of HydroDyn. State's spectrum: nothing taken from the records. "
-        f"{_EQUIVALENT}"
+        f"{_from_reference(comparison)} Same waves: driven by the recorded wave elevation."
+        " Quadratic drag: in addition, drag is not linearised. And memory: in addition, with the"
+        f" radiation memory of HydroDyn. {_SPECTRAL_DEL}"
     )
     estimator = "Estimator: sampling error, the RAO error that a perfect model would have."
-    heading = f"State {comparison.state}: RAOs"
+    heading = f"Load case {comparison.state}: RAOs"
     return (
         table_of("validation", _heading(comparison), comparison.channels, deviations, note),
         table_of("validation_rao", heading, comparison.channels, raos, estimator),
     )
 
 
-def _wind_tables(comparison: Validation) -> tuple[Table, ...]:
-    """Figures in wind or several wave headings: in the inputs of the records, and from the
-    state.
-    """
-    found = (_in_records(comparison), _means(comparison), _each_record(comparison))
-    return (*(table for table in found if table is not None), _from_state(comparison))
+def _wind_tables(comparison: SpectralValidation) -> tuple[Table, ...]:
+    """The replay in turbulence or in several wave headings."""
+    found = (_replay(comparison), _means(comparison), _each_record(comparison))
+    return tuple(table for table in found if table is not None)
 
 
-def _in_records(comparison: Validation) -> Table:
-    """Standard deviations and equivalent ranges in the waves and wind of the records."""
+def _replay(comparison: SpectralValidation) -> Table:
+    """Standard deviations and DELs in the waves and wind of the records."""
     variants, more = {"95 % interval [±%:.1f]": _percent("interval_in_records")}, _AT_RANDOM
     if not comparison.in_operation:
         variants = {
@@ -162,25 +155,21 @@ def _in_records(comparison: Validation) -> Table:
         "σ reference [:.4f]": _displayed("std_reference"),
         "σ error [%]": _percent("std_error"),
         **variants,
-        "equivalent range [%]": _load_error,
+        "DEL error [%]": _load_error,
         "spectrum error [%:.1f]": _percent("rao_error"),
         "correlation [:.3f]": lambda c: c.correlation_same_waves,
         "Verdict": lambda c: c.std_verdict,
     }
     note = (
-        f"The model in the waves of the reference and {rotor_wind(comparison)}.{more} "
-        f"{_COUNTED if comparison.in_operation else _EQUIVALENT}"
+        f"{_from_reference(comparison)}{more} "
+        f"{_COUNTED if comparison.in_operation else _SPECTRAL_DEL}"
     )
-    heading = f"State {comparison.state}: model in the waves and wind of the records"
+    heading = f"Load case {comparison.state}: replay"
     return table_of("validation", heading, comparison.channels, cells, note)
 
 
-def rotor_wind(comparison: Validation) -> str:
-    """Return which wind the model has in the place of the records'."""
-    source = comparison.replay.rotor_wind_source
-    if not source:
-        return "the wind of the state, because the records do not tell theirs"
-    return f"the wind that its rotor felt, found from {source}"
+def _from_reference(comparison: SpectralValidation) -> str:
+    return f"The replay takes from the reference: {'; '.join(comparison.replay.from_reference)}."
 
 
 def _means(comparison: Validation) -> Table:
@@ -190,17 +179,13 @@ def _means(comparison: Validation) -> Table:
         "mean model [:.4f]": _displayed("mean"),
         "mean reference [:.4f]": _displayed("mean_reference"),
         "mean error [%]": _percent("mean_error"),
-        "from the state [%]": _percent("mean_error_rest"),
-        "largest, model [:.3f]": _displayed("extreme"),
-        "largest, reference [:.3f]": _displayed("extreme_reference"),
+        "extreme, model [:.3f]": _displayed("extreme"),
+        "extreme, reference [:.3f]": _displayed("extreme_reference"),
         "excess kurtosis [:.2f]": lambda c: c.excess_kurtosis,
         "Verdict": lambda c: c.mean_verdict,
     }
-    note = (
-        "Mean error: with the mean thrust in the "
-        "records; from the state: without. Largest: deviation from the mean in a record."
-    )
-    heading = f"State {comparison.state}: means and extremes in the waves and wind of the records"
+    note = "The extreme is the maximum deviation from the mean in a record."
+    heading = f"Load case {comparison.state}: replay, means and extremes"
     return table_of("validation_means", heading, comparison.channels, cells, note)
 
 
@@ -220,32 +205,45 @@ def _each_record(comparison: Validation) -> Table | None:
     cells = {
         "Channel": _CHANNEL["Channel"],
         **{f"σ, {name} [%]": error(k, "std_error") for k, name in enumerate(names)},
-        **{f"equivalent range, {name} [%]": range_error(k) for k, name in enumerate(names)},
+        **{f"DEL, {name} [%]": range_error(k) for k, name in enumerate(names)},
         **{f"mean, {name} [%]": error(k, "mean_error") for k, name in enumerate(names)},
     }
-    heading = f"State {comparison.state}: errors in the waves and wind of each record"
+    heading = f"Load case {comparison.state}: replay of each record"
     return table_of("validation_each", heading, comparison.channels, cells, _COUNTED)
 
 
-def _from_state(comparison: Validation) -> Table:
-    """Errors with nothing taken from the records."""
+def _prediction(comparison: Validation) -> Table:
     cells = {
         **_CHANNEL,
-        "σ model [:.4f]": _displayed("from_state.std"),
-        "σ reference [:.4f]": _displayed("from_state.std_reference"),
-        "σ error [%]": _percent("std_error_state"),
+        "σ model [:.4f]": _displayed("prediction.std"),
+        "σ reference [:.4f]": _displayed("prediction.std_reference"),
+        "σ error [%]": _percent("prediction.std_error"),
         "95 % interval [±%:.1f]": _percent("interval"),
-        "equivalent range [%]": lambda c: _load_error(c, c.from_state),
-        "mean error [%]": _percent("from_state.mean_error"),
-        "Verdict": lambda c: c.state_verdict,
+        "record bias [%:.1f]": _percent("record_bias"),
+        "DEL error [%]": lambda c: _load_error(c, c.prediction),
+        "mean error [%]": _percent("prediction.mean_error"),
+        "Verdict": lambda c: c.prediction_verdict,
     }
     note = (
-        "The model of the state as fowtio run has it, with nothing taken from the records. 95 %"
-        " interval: how far σ of records of this number and length is from that of the state by"
-        f" chance. {_EQUIVALENT}"
+        "These are the results of fowtio run; nothing is taken from the reference. The interval is"
+        " the sampling uncertainty of σ in the records. The record bias is the σ error of a perfect"
+        f" model, because a record omits variations slower than its length. {_SPECTRAL_DEL}"
     )
-    heading = f"State {comparison.state}: model from the state alone"
-    return table_of("validation_state", heading, comparison.channels, cells, note)
+    heading = f"Load case {comparison.state}: prediction"
+    return table_of("validation_prediction", heading, comparison.channels, cells, note)
+
+
+def _predicted_loads(comparison: Validation) -> Table:
+    cells = dict(_CHANNEL)
+    for label, name in (("mean", "mean"), ("DEL", "equivalent"), ("maximum", "maximum")):
+        cells[f"{label} model [:.3f]"] = _displayed(f"prediction.{name}")
+        cells[f"{label} reference [:.3f]"] = _displayed(f"prediction.{name}_reference")
+    note = (
+        f"The maximum of the model is expected in {comparison.prediction_duration:g} s. That of the"
+        f" reference is the average over records of {comparison.duration:.0f} s."
+    )
+    heading = f"Load case {comparison.state}: prediction, means, DELs and maxima"
+    return table_of("validation_prediction_loads", heading, comparison.channels, cells, note)
 
 
 def _mean_tables(comparison: Validation) -> tuple[Table, ...]:
@@ -257,7 +255,7 @@ def _mean_tables(comparison: Validation) -> tuple[Table, ...]:
         "mean error [%]": _percent("mean_error"),
         **_VERDICT,
     }
-    heading = f"State {comparison.state}: means"
+    heading = f"Load case {comparison.state}: means"
     note = "Error relative to the reference's mean, or to its standard deviation if that is larger."
     return (table_of("validation", heading, comparison.channels, cells, note),)
 
@@ -281,13 +279,13 @@ def bands(comparison: Validation) -> Table:
         "Amplitude errors weighted by the energy of the reference; logarithmic: root mean square of"
         " ln(model/reference), weighted by coherence."
     )
-    heading = f"State {comparison.state}: errors by band"
+    heading = f"Load case {comparison.state}: errors by band"
     return table_of("bands", heading, comparison.channels, cells, note)
 
 
 def unmodelled(comparison: Validation) -> Table | None:
     """Return the damping and stiffness that the linear model does not have, None without any."""
-    if not comparison.unmodelled:
+    if not isinstance(comparison, SpectralValidation) or not comparison.unmodelled:
         return None
     cells = {
         "Motion": lambda t: dof_label(t.dof),
@@ -307,7 +305,7 @@ def unmodelled(comparison: Validation) -> Table | None:
         " (least squares of amplitudes, all motions together). Negative damping: the model damps"
         " too much."
     )
-    heading = f"State {comparison.state}: damping and stiffness missing in the model"
+    heading = f"Load case {comparison.state}: damping and stiffness missing in the model"
     return table_of("unmodelled", heading, comparison.unmodelled, cells, note)
 
 
@@ -368,15 +366,15 @@ def mapping(comparison: Validation) -> Table:
     if comparison.missing:
         missing = ", ".join(comparison.missing)
         note += f" Channels of the model that the files do not have: {missing}."
-    heading = f"State {comparison.state}: channels"
+    heading = f"Load case {comparison.state}: channels"
     return table_of("mapping", heading, comparison.channels, cells, note)
 
 
 def settings(comparisons: Sequence[Validation]) -> Table:
     """Return how the spectra were estimated, and how the inputs of the state compare."""
 
-    def estimated(value: Callable[[Any], float]) -> Callable[[Any], float | None]:
-        return lambda v: None if v.estimate is None else value(v)
+    def estimated(value: Callable[[Any], float | None]) -> Callable[[Any], float | None]:
+        return lambda v: value(v) if isinstance(v, SpectralValidation) else None
 
     cells = {
         "Comparison": title,
@@ -389,9 +387,9 @@ def settings(comparisons: Sequence[Validation]) -> Table:
         "Degrees of freedom [:.0f]": estimated(lambda v: v.estimate.degrees_of_freedom),
         "Width of the window [Hz:.5f]": estimated(lambda v: 1.44 / v.estimate.segment),
         "Narrowest peak [Hz:.5f]": estimated(lambda v: v.narrowest),
-        "σ of waves, state over records [%:.1f]": _percent("wave_error"),
-        "σ of hub wind, state over records [%:.1f]": _percent("wind_error"),
-        "σ of rotor wind, state over records [%:.1f]": _percent("rotor_wind_error"),
+        "σ of waves, model over records [%:.1f]": estimated(_percent("wave_error")),
+        "σ of hub wind, model over records [%:.1f]": estimated(_percent("wind_error")),
+        "σ of rotor wind, model over records [%:.1f]": estimated(_percent("rotor_wind_error")),
     }
     note = (
         "Welch's method, Hann window, half overlap; widths at half power. A peak narrower than the"
@@ -401,13 +399,13 @@ def settings(comparisons: Sequence[Validation]) -> Table:
     return table_of("settings", "Estimation of the spectra", comparisons, cells, note)
 
 
-def spectra_numbers(comparison: Validation) -> Numbers:
+def spectra_numbers(comparison: SpectralValidation) -> Numbers:
     """Return the spectra of reference and model by channel, as numbers for workbook and CSV."""
     estimate, replay = comparison.estimate, comparison.replay
     f = estimate.frequency
     top = 0.2 if comparison.kind == WAVES else 0.5 / comparison.step
     inside = (f > 0.5 / estimate.segment) & (f <= top)
-    if comparison.kind == WAVES:
+    if replay.rao is not None:
         low, high = estimate.energy_bounds()
         drag = replay.responses.get("quadratic_drag")
         parts = {
@@ -415,9 +413,9 @@ def spectra_numbers(comparison: Validation) -> Numbers:
             "low": low,
             "high": high,
             "|H₁|": np.abs(estimate.coherent_rao),
-            "model": replay.rao,
-            "model unsmoothed": replay.rao_unsmoothed,
-        } | ({"quadratic drag": drag.rao} if drag else {})
+            "model": replay.rao.magnitude,
+            "model unsmoothed": replay.rao.unsmoothed,
+        } | ({"quadratic drag": drag.rao} if drag and drag.rao is not None else {})
         power, per = 1, "{}/m"
     else:
         parts = {
@@ -443,7 +441,7 @@ def _displayed(field: str) -> Callable[[Any], float]:
 
 
 def _load_error(channel: ChannelComparison, errors: ChannelErrors | None = None) -> float | None:
-    """Error of the damage-equivalent range of a load, by default in the inputs of the records."""
+    """Error of the DEL of a load, by default in the inputs of the records."""
     found = errors or channel
     return _in_percent(found.equivalent_error) if channel.unit in LOAD_UNITS else None
 
@@ -457,7 +455,7 @@ def _in_percent(value: float | None) -> float | None:
 
 
 def _heading(comparison: Validation) -> str:
-    return f"State {comparison.state}: model against {len(comparison.files)} time series"
+    return f"Load case {comparison.state}: replay of {len(comparison.files)} time series"
 
 
 def _passed(decay: DecayComparison) -> str:

@@ -263,7 +263,7 @@ def test_coherence_in_white_noise(oc4_validation):
     inside = (f > 0.007) & (f < 0.195)
     for name in ("PtfmHeave", "PtfmPitch", "TTDspFA"):
         k = [c.name for c in oc4_validation.channels].index(name)
-        model, reference = oc4_validation.prediction.coherence[inside, k], found[inside, k]
+        model, reference = oc4_validation.replay.rao.coherence[inside, k], found[inside, k]
         # an estimate's own scatter is sqrt(2 / n) gamma (1 - gamma^2), 0.03 where coherence is 0.76
         # and n = 63; four of them among 190 bins
         scatter = np.sqrt(2 / oc4_validation.estimate.averages) * np.sqrt(model) * (1 - model)
@@ -272,7 +272,7 @@ def test_coherence_in_white_noise(oc4_validation):
         np.argmin(np.abs(f - 0.039)),
         [c.name for c in oc4_validation.channels].index("PtfmPitch"),
     )
-    assert oc4_validation.prediction.coherence[at, pitch] == pytest.approx(
+    assert oc4_validation.replay.rao.coherence[at, pitch] == pytest.approx(
         found[at, pitch], abs=0.06
     )
 

@@ -5,7 +5,7 @@ from fowtio.validation.choices import compare_drag_models, compare_tower_loads
 
 def test_integrated_loads_are_closer_than_modal_stiffness(oc4, oc4_validation):
     """Six seeds of white noise, every band with more than 1 % of the variance."""
-    rows = [r for r in compare_tower_loads(oc4, oc4_validation) if r.share > 0.01]
+    rows = [r for r in compare_tower_loads(oc4, oc4_validation) if r.fraction > 0.01]
     assert {r.channel for r in rows} == {"TwrBsFxt", "TwrBsMyt"}
     for row in rows:
         assert row.full < row.modal, row

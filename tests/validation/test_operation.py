@@ -6,7 +6,6 @@ import numpy as np
 import pytest
 
 import fowtio
-from fowtio.analysis.analyse import state_wind
 from fowtio.analysis.assembly import build
 from fowtio.formats.openfast.output import read_timeseries
 from fowtio.resources import case_folder
@@ -57,7 +56,7 @@ def test_loads_in_operation_are_those_of_openfast_with_rosco(recorded, name, lim
         assert len(found["PtfmSurge"].in_each_record) == 3
         # nothing taken from the records: what three hours allow
         for channel in found.values():
-            assert channel.state_verdict != "fail", channel.name
+            assert channel.prediction_verdict != "fail", channel.name
 
 
 @pytest.mark.slow
@@ -81,7 +80,7 @@ def test_records_without_torque_tell_the_wind_too(recorded, oc4_folder):
     series = read_timeseries(oc4_folder / "reference" / "op18.outb")
     outputs = point.all_outputs
     records = reference_records([series], reference, outputs.names, outputs.units)
-    turbulence = state_wind(recorded, state)
+    turbulence = point.wind
 
     def effective(*without):
         rotor = {name: values for name, values in records.rotor.items() if name not in without}

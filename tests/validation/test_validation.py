@@ -6,6 +6,7 @@ import numpy as np
 import pytest
 
 import fowtio
+from fowtio.analysis.assembly import as_assembly
 from fowtio.errors import ModelError
 from fowtio.formats.openfast.output import TimeSeries
 from fowtio.study.references import Reference, Tolerance
@@ -32,9 +33,7 @@ SI = {"deg": np.pi / 180, "kN": 1e3, "kN-m": 1e3}
 @pytest.fixture(scope="module")
 def oc4(oc4):
     """With linear drag: what follows the waves is then all of the response."""
-    return replace(
-        oc4, case=replace(oc4.case, options=replace(oc4.case.options, drag_model="relative"))
-    )
+    return as_assembly(oc4.model.with_value("options.drag_model", "relative"))
 
 
 @pytest.fixture(scope="module", autouse=True)
@@ -47,7 +46,9 @@ def coarse_model():
 
 @pytest.fixture(scope="module")
 def side(oc4, coarse_model):
-    return transfer.transfer_model(oc4, oc4.states[0], list(CHANNELS), 500.0, STEP)
+    return transfer.transfer_model(
+        fowtio.analyse(oc4.model, oc4.cases[:1])[0], list(CHANNELS), 500.0, STEP
+    )
 
 
 def waves(seed):

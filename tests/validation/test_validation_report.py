@@ -71,11 +71,11 @@ def test_the_state_s_own_wind_is_inside_the_seeds_interval(wind):
         ("TwrBsFxt", 0.05),
         ("TwrBsMyt", 0.05),
     ):
-        assert abs(of(wind, name).std_error_state) < tolerance, name
+        assert abs(of(wind, name).prediction.std_error) < tolerance, name
     for name in ("PtfmSurge", "PtfmHeave", "PtfmPitch", "TTDspFA", "TwrBsFxt", "TwrBsMyt", "T[2]"):
         c = of(wind, name)
-        assert abs(c.std_error_state) < c.interval, name
-        assert c.state_verdict in ("pass", "inconclusive")
+        assert abs(c.prediction.std_error) < c.interval, name
+        assert c.prediction_verdict in ("pass", "inconclusive")
 
 
 def test_histories_follow_from_waves_and_thrust(wind):
@@ -169,7 +169,9 @@ def test_workbook_has_the_same_numbers(written, wind):
     rows = list(book["operating, spectra"].iter_rows(values_only=True))
     head = next(r for r in rows if r[0] == "Channel")
     pitch = next(r for r in rows if r[0] == "PtfmPitch")
-    assert pitch[head.index("σ error [%]")] == pytest.approx(100 * of(wind, "PtfmPitch").std_error)
+    assert pitch[head.index("σ error [%]")] == pytest.approx(
+        100 * of(wind, "PtfmPitch").prediction.std_error
+    )
 
 
 def test_pictures_are_drawn(written):
@@ -189,7 +191,7 @@ def test_tables_for_other_programs(written, oc4_validation):
     at = np.argmin(np.abs(values[:, 0] - 0.1))
     f = oc4_validation.estimate.frequency
     assert values[at, k] == pytest.approx(
-        oc4_validation.replay.rao[np.argmin(np.abs(f - 0.1)), 1], rel=1e-4
+        oc4_validation.replay.rao.magnitude[np.argmin(np.abs(f - 0.1)), 1], rel=1e-4
     )
 
 

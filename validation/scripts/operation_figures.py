@@ -40,7 +40,7 @@ def draw(comparison: Validation, speed: float) -> Path:
             series, spectra = (
                 (past.predicted[time, k], past.reference[time, k]),
                 (
-                    comparison.prediction.spectrum[inside, k],
+                    comparison.replay.spectrum[inside, k],
                     comparison.estimate.output_spectrum[inside, k],
                 ),
             )

@@ -35,7 +35,7 @@ def main() -> None:
             axes = figure.add_axes((0.56, 0.60 - 0.47 * place, 0.42, 0.31))
             k = names.index(name)
             for rao, style in (
-                (comparison.prediction.rao, {"color": BLUE, "lw": 3.0, "label": "fowtio"}),
+                (comparison.replay.rao.magnitude, {"color": BLUE, "lw": 3.0, "label": "fowtio"}),
                 (comparison.estimate.energy_rao, {"color": INK, "lw": 1.0, "label": "OpenFAST"}),
             ):
                 axes.plot(frequency[inside], factor * rao[inside, k], **style)

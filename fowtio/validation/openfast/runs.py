@@ -14,7 +14,9 @@ from pathlib import Path
 
 import numpy as np
 
-from fowtio.analysis.assembly import Assembly, OperatingPoint, build
+from fowtio.analysis.assembly import Assembly, OperatingPoint, as_assembly
+from fowtio.analysis.build import build
+from fowtio.analysis.model import Source
 from fowtio.analysis.wind import shear_exponent, turbulence_intensity
 from fowtio.atomic import inside, move_file, remove_file, work_folder, write_file
 from fowtio.deck.deck import Deck, read_deck
@@ -107,11 +109,18 @@ def write_runs(case: Study, folder: Path, plan: Plan) -> tuple[Study, tuple[Run,
         A state cannot be run, the deck names a library that is not allowed, or the folder has
         records of another input.
     """
-    model = build(case)
-    states = _chosen(model, plan.states)
+    if not isinstance(case, Study):
+        raise ModelError(
+            "OpenFAST runs the files of a study, which do not contain changes made to a Model in"
+            " Python. Make the changes in the deck and pass fowtio.load(path)."
+        )
+    model = as_assembly(build(case))
+    source = model.model.source
+    assert source is not None
+    states = [model.named_case(name) for name in plan.states] or model.cases
     if plan.duration >= TEST_RUN:
         _note_short_records(model, states, plan.duration)
-    deck = model.deck
+    deck = source.deck
     require_coefficients(deck)
     if not plan.as_is and not is_version_5(deck):
         if deck.blades is None and any(state.wind_speed for state in states):
@@ -122,16 +131,16 @@ def write_runs(case: Study, folder: Path, plan: Plan) -> tuple[Study, tuple[Run,
         log.info("converting the deck to OpenFAST 5")
         deck = read_deck(write_version_5(deck, work_folder(folder, "deck")))
     runs = [
-        _write_run(_planned(model, state, seed, plan), model, deck, folder, plan)
+        _write_run(_planned(model, source, state, seed, plan), model, source, deck, folder, plan)
         for state in states
         for seed in range(plan.first_seed, plan.first_seed + plan.seeds)
     ]
     return _with_references(case, model, runs, folder, plan.transient), tuple(runs)
 
 
-def _planned(model: Assembly, state: LoadCase, seed: int, plan: Plan) -> Run:
+def _planned(model: Assembly, source: Source, state: LoadCase, seed: int, plan: Plan) -> Run:
     """Return a run. Without load cases, a deck keeps a wind that the model cannot represent."""
-    deck, own = model.deck, not model.case.states
+    deck, own = source.deck, not source.study.states
     has_wind = deck.aerodynamics and deck.blades is not None
     has_wind &= deck.inflow is not None and deck.inflow.speed != 0
     has_wind &= all(missing.name != "FileName_BTS" for missing in missing_files(deck))
@@ -143,24 +152,26 @@ def _planned(model: Assembly, state: LoadCase, seed: int, plan: Plan) -> Run:
         step=plan.step,
         clearance=plan.clearance,
         shear=shear_exponent(state, deck.inflow.shear if deck.inflow else 0.0),
-        intensity=turbulence_intensity(state, model.case.options) if state.wind_speed else 0.0,
+        intensity=turbulence_intensity(state, model.model.options) if state.wind_speed else 0.0,
         keeps_waves=own and deck.sea is not None and state.sea is deck.sea.sea,
         keeps_turbine=own and has_wind and not state.wind_speed,
     )
 
 
-def _write_run(run: Run, model: Assembly, deck: Deck, folder: Path, plan: Plan) -> Run:
+def _write_run(
+    run: Run, model: Assembly, source: Source, deck: Deck, folder: Path, plan: Plan
+) -> Run:
     """Write the input of a run, unless it has a record; return it with its deck and libraries."""
     point, run_folder = model.at_state(run.state), work_folder(folder, run.name)
-    description, done = _description(run, model.deck), record(folder, run).exists()
+    description, done = _description(run, source.deck), record(folder, run).exists()
     if plan.library is not None and plan.library.is_file():
         description += f"library {hashlib.sha256(plan.library.read_bytes()).hexdigest()}\n"
     if done:
         claim_folder(run_folder, "description.txt", description)
     operating = run.keeps_turbine or point.controlled is not None
-    controller = _controller(model.deck, operating, plan, folder)
+    controller = _controller(source.deck, operating, plan, folder)
     if not done or not (run_folder / MAIN).exists():
-        pitch = _held_pitch(model.case, deck, run.state, point)
+        pitch = _held_pitch(source.study, deck, run.state, point)
         write_input(run, deck, point, pitch, run_folder, controller)
         write_file(run_folder / "description.txt", description)
     libraries = _libraries(run_folder, controller, done or plan.allow_deck_libraries)
@@ -342,22 +353,15 @@ def _reason(log: str) -> str:
     return "\n".join(lines[max(last - 6, 0) : last])
 
 
-def _chosen(model: Assembly, names: Sequence[str]) -> list[LoadCase]:
-    known = {state.name: state for state in model.states}
-    if unknown := [name for name in names if name not in known]:
-        raise ModelError(f"no state {unknown[0]!r}; states are {', '.join(known)}")
-    return [known[name] for name in names] or list(model.states)
-
-
 def _note_short_records(model: Assembly, states: Sequence[LoadCase], duration: float) -> None:
     """Say before the runs that their records are too short for the slowest motion."""
     points = [model.at_state(state) for state in states]
     slowest = max(slowest_period(p.modes, p.outputs.names) for p in points)
     if duration < MIN_PERIODS * slowest:
         log.warning(
-            f"Records of {duration:.0f} s are too short to be judged: they need {MIN_PERIODS:.0f}"
-            f" periods of the slowest motion, {np.ceil(MIN_PERIODS * slowest):.0f} s"
-            " (--duration)."
+            f"Records of {duration:.0f} s are too short to be evaluated: they need"
+            f" {MIN_PERIODS:.0f} periods of the slowest motion,"
+            f" {np.ceil(MIN_PERIODS * slowest):.0f} s (--duration)."
         )
 
 
@@ -377,7 +381,7 @@ def _with_references(
         if old := given.get(state):
             new = replace(new, tolerances=old.tolerances, tolerance=old.tolerance)
         references.append(new)
-    return replace(case, states=model.states, references=tuple(references), decays=())
+    return replace(case, states=model.cases, references=tuple(references), decays=())
 
 
 def _wind_fields(runs: Sequence[Run], folder: Path) -> tuple[Path, ...]:

@@ -1,4 +1,4 @@
-"""Statistics of channels, counted in time series or expected from spectra."""
+"""Statistics of channels in time series."""
 
 from __future__ import annotations
 
@@ -8,112 +8,52 @@ from dataclasses import dataclass
 import numpy as np
 
 from fowtio.analysis.rainflow import counted_equivalent
-from fowtio.validation.replay.transfer import TransferModel
-from model.loads.channels import ROTOR_CHANNELS, channel_growth
-from model.loads.fatigue import stress_moments, wohler_exponents
-from model.loads.non_gaussian import channel_shape
-from model.loads.statistics import moment_statistics
-from model.timeseries.errors import seen_by_record
+from model.loads.fatigue import wohler_exponents
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
-class ChannelStatistics:
+class SampleStatistics:
     """Statistics of c channels.
 
     Attributes
     ----------
     mean, std : (c,) array
     equivalent : (c,) array
-        Damage-equivalent range at 1 Hz.
-    extreme : (c,) array
-        Largest deviation from the mean in a record.
+        DEL at 1 Hz.
+    maximum, minimum : (c,) array
+        Extremes of a record, averaged over the records.
     """
 
     mean: np.ndarray
     std: np.ndarray
     equivalent: np.ndarray
-    extreme: np.ndarray
+    maximum: np.ndarray
+    minimum: np.ndarray
 
 
-def counted(series: np.ndarray, step: float, names: Sequence[str]) -> ChannelStatistics:
+def counted(series: np.ndarray, step: float, names: Sequence[str]) -> SampleStatistics:
     """Return the statistics of a time series (t, c) by rainflow counting."""
     mean = series.mean(axis=0)
-    return ChannelStatistics(
+    return SampleStatistics(
         mean=mean,
         std=series.std(axis=0),
         equivalent=counted_equivalent([series - mean], step, wohler_exponents(names)),
-        extreme=np.abs(series - mean).max(axis=0),
+        maximum=series.max(axis=0),
+        minimum=series.min(axis=0),
     )
 
 
-def of_all(each: Sequence[ChannelStatistics], names: Sequence[str]) -> ChannelStatistics:
+def of_all(each: Sequence[SampleStatistics], names: Sequence[str]) -> SampleStatistics:
     """Return the statistics of several records of one length together."""
     exponent = wohler_exponents(names)
-    mean, std, equivalent, extreme = (
+    mean, std, equivalent, maximum, minimum = (
         np.array([getattr(one, name) for one in each])
-        for name in ("mean", "std", "equivalent", "extreme")
+        for name in ("mean", "std", "equivalent", "maximum", "minimum")
     )
-    return ChannelStatistics(
+    return SampleStatistics(
         mean=mean.mean(axis=0),
         std=np.sqrt((std**2).mean(axis=0)),
         equivalent=(equivalent**exponent).mean(axis=0) ** (1 / exponent),
-        extreme=extreme.mean(axis=0),
+        maximum=maximum.mean(axis=0),
+        minimum=minimum.mean(axis=0),
     )
-
-
-def expected(
-    model: TransferModel, spectrum: np.ndarray, mean: np.ndarray, std: np.ndarray, duration: float
-) -> ChannelStatistics:
-    """Return the statistics for response spectra (k, c) per Hz.
-
-    Parameters
-    ----------
-    spectrum : (k, c) array
-    mean, std : (c,) array
-    duration : float
-        For which the largest deviation is expected [s].
-    """
-    found = moment_statistics(
-        model.names,
-        model.outputs_at_rest.units,
-        mean,
-        stress_moments(spectrum.T / (2 * np.pi), 2 * np.pi * model.frequency),
-        duration,
-        growth=channel_growth(model.outputs_at_rest, model.response),
-        shape=channel_shape(
-            model.outputs_at_rest, model.response, spectrum.sum(axis=0) * model.spacing
-        ),
-    )
-    return ChannelStatistics(
-        mean=mean,
-        std=std,
-        equivalent=found.equivalent,
-        extreme=np.maximum(found.extreme, found.extreme_below),
-    )
-
-
-def statistics_of_state(
-    model: TransferModel, duration: float
-) -> tuple[ChannelStatistics, np.ndarray]:
-    """Return the statistics of a state, with nothing taken from its records, and its spectra.
-
-    Parameters
-    ----------
-    duration : float
-        Of a record, which does not show what is slower [s].
-
-    Returns
-    -------
-    statistics : ChannelStatistics
-    spectrum : (k, c) array
-        Per Hz.
-    """
-    spectrum = sum(model.response_spectra(model.waves, model.wind, model.cross_wind))
-    if not model.in_long_crested_waves:
-        spectrum = spectrum * seen_by_record(model.frequency, duration)[:, None]
-    std = model.std(spectrum)
-    if model.rotor is not None:  # as simulated, with the switches of the controller
-        for channel, simulated in zip(ROTOR_CHANNELS, model.rotor.std, strict=True):
-            if channel in model.names:
-                std[model.names.index(channel)] = simulated
-    return expected(model, spectrum, model.mean, std, duration), spectrum

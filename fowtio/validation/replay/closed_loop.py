@@ -11,9 +11,7 @@ from dataclasses import dataclass, replace
 
 import numpy as np
 
-from fowtio.analysis.analyse import state_spectra, state_wind
-from fowtio.analysis.assembly import Assembly
-from fowtio.study.load_cases import LoadCase
+from fowtio.analysis.analyse import point_response
 from fowtio.validation.reference.records import Records
 from fowtio.validation.reference.rotor_wind import RotorWind
 from fowtio.validation.replay.drift import recorded_drift
@@ -25,15 +23,15 @@ from model.loads.channels import ROTOR_CHANNELS
 from model.rotor import closed_loop as controlled
 from model.rotor.response import ROTOR_SIGNALS, RotorResponse
 from model.system.assemble import Modes
-from model.system.response import Response, solve
+from model.system.response import Response
 
-TRANSIENT = 200.0  # s, at least a period of surge, in which the model settles
+TRANSIENT = 200.0  # s, at least a period of surge, of the initial transient of the model
 _BRIDGE = 60.0  # s from the end of a record to its beginning, at least a period of surge
 _STEP = 0.25  # s, of the simulation
 _SIMULATIONS = 3  # at most; a fourth changes standard deviations by less than 0.5 %
 _SMOOTH = 13  # lines of a record's spectrum that are averaged for the linearisation of drag
 _DRAWS = 6  # of random phases: one changes equivalent ranges by 2 to 3 %
-_SPEEDS = 7  # of the rotor, at which its blades pass through gusts
+_SPEEDS = 7  # of the rotor, at which the blade-passing spectra are computed
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -50,7 +48,7 @@ class OperationInRecord:
     by_waves : (t, c) array
         The part that follows the waves.
     random_fraction : (c,) array
-        Share of the variance that has random phases.
+        Fraction of the variance that has random phases.
     """
 
     model: TransferModel
@@ -60,7 +58,7 @@ class OperationInRecord:
 
 
 def respond_in_operation(
-    study: Assembly, state: LoadCase, model: TransferModel, records: Records, wind: RotorWind
+    model: TransferModel, records: Records, wind: RotorWind
 ) -> list[OperationInRecord]:
     """Simulate a turbine in operation in the waves and wind of each record of a state.
 
@@ -71,12 +69,13 @@ def respond_in_operation(
     wind : RotorWind
         That of the records.
     """
+    assert model.point.controlled is not None
     harmonics, recorded = _harmonics(model, records), inputs_of_records(model, records, wind)
-    floaters = _floaters(study, state, model, [rotor_input.records for rotor_input in recorded])
+    floaters = _floaters(model, [rotor_input.records for rotor_input in recorded])
     found = controlled.solve_controlled(
         model.point.controlled.rotor, recorded, floaters, limit=_SIMULATIONS
     )
-    cross_wind = _CrossWind(wind=state_wind(study, state), rotor=model.point.rotor)
+    cross_wind = _CrossWind(wind=model.point.wind, rotor=model.point.rotor)
     return [
         _in_record(
             with_response(model, one.response),
@@ -195,18 +194,17 @@ def _random_phases(shape: tuple[int, ...], seed: int = 0) -> np.ndarray:
     return np.exp(2j * np.pi * np.random.default_rng(seed).random(shape))
 
 
-def _floaters(
-    study: Assembly, state: LoadCase, model: TransferModel, inputs: list[controlled.Records]
-) -> list[controlled.Floater]:
+def _floaters(model: TransferModel, inputs: list[controlled.Records]) -> list[controlled.Floater]:
     """Return the floater in the waves and wind of each record."""
-    point, options, expected = model.point, study.case.options, state_spectra(study, state)
-    typical = study.rotors[study.points.index(point)]
-    start = point.system.rotor if typical is None else typical.response
+    result, point = model.prediction, model.point
+    expected = replace(result.response.excitation, effective_wind=None)
+    start = point.system.rotor
+    assert start is not None
 
     def floater(spectra: Excitation) -> controlled.Floater:
         def solve_with(rotor: RotorResponse) -> Response:
-            system = replace(point.system, rotor=rotor)
-            return solve(system, point.mean, spectra, study.case.settings, drag=options.drag_model)
+            changed = replace(point, system=replace(point.system, rotor=rotor))
+            return point_response(result.model, changed, spectra, result.settings)
 
         return controlled.Floater(solve_with=solve_with, start=start)
 
@@ -305,7 +303,7 @@ def _from_start(
 ) -> np.ndarray:
     """Return what channels (total, c) lack because the record begins with the floater elsewhere.
 
-    Surge remembers more than its first period. Two pulses of force before the record bring the
+    The surge transient outlasts its first period. Two pulses of force before the record bring the
     model to the surge that the record has in that period.
     """
     width = round(surge_period(model.modes) / 4 / harmonics.step)

@@ -33,6 +33,7 @@ def recorded_drift(model: TransferModel, records: Records) -> tuple[np.ndarray, 
         return np.zeros_like(model.incoherent), [0 * c for c in records.cut(records.channels)]
     drift = sea.drift if drag is None else damped(sea.drift, heading, drag)
     expected = with_drift_of(excitation, drift, sea.waves).added_force
+    assert expected is not None  # with_drift_of adds it
     transfer, omega = model.to_platform_force(), excitation.omega
     for waves in records.waves:
         force = force_in_record(drift, heading, waves[:-1], records.step)
@@ -40,7 +41,7 @@ def recorded_drift(model: TransferModel, records: Records) -> tuple[np.ndarray, 
             driven_by(force[:, k], records.step, transfer[..., k], model.frequency)
             for k in np.flatnonzero(force.any(axis=0))
         ]
-        series.append(whole(sum(parts), records))
+        series.append(whole(np.sum(parts, axis=0), records))
     spectra = interpolated(expected.reshape(len(omega), -1) * 2 * np.pi, omega, model.frequency)
     spectra = spectra.reshape(-1, 6, 6)
     return ((transfer @ spectra) * transfer.conj()).sum(axis=-1).real, series

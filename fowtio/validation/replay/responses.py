@@ -1,4 +1,4 @@
-"""What the model predicts for the records of a reference, in their waves and wind."""
+"""Responses of the model to the recorded waves and wind of a reference."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ import numpy as np
 
 from fowtio.errors import ModelError
 from fowtio.progress import log
-from fowtio.validation.reference.counting import ChannelStatistics, counted, expected, of_all
+from fowtio.validation.reference.counting import SampleStatistics, counted, of_all
 from fowtio.validation.reference.records import Records
 from fowtio.validation.reference.rotor_wind import RotorWind
 from fowtio.validation.replay.closed_loop import OperationInRecord
@@ -18,6 +18,8 @@ from fowtio.validation.replay.drift import whole, with_drift_of_records
 from fowtio.validation.replay.transfer import TransferModel
 from model.hydro.convolution import convolved_radiation
 from model.hydro.slow_drift import force_in_record
+from model.loads.fatigue import stress_moments
+from model.loads.statistics import Statistics, moment_statistics
 from model.timeseries.errors import WHOLE_BAND, seen_by_record
 from model.timeseries.estimation import Estimate, estimate
 from model.timeseries.harmonic_balance import record_channels, record_model, solve_record
@@ -25,6 +27,9 @@ from model.timeseries.reconstruct import driven_by
 
 THRUST_TOP = 0.2  # Hz: below the passing of the blades
 WORKERS = 2
+_THRUST_WIND = (
+    f"the rotor-effective wind speed below {THRUST_TOP:g} Hz, computed from thrust and hub motion"
+)
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -44,32 +49,43 @@ class RecordsResponse:
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
+class ModelRaos:
+    """RAOs (n, c) of the model through the window of the spectral estimate.
+
+    `unsmoothed` is the magnitude without the window. The phase is in rad.
+    """
+
+    magnitude: np.ndarray
+    unsmoothed: np.ndarray
+    phase: np.ndarray
+    coherence: np.ndarray
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
 class Replay:
     """The model on the frequencies (n) and for the channels (c) of a reference.
 
     Attributes
     ----------
-    statistics : ChannelStatistics
-        In the inputs of the records.
-    each : tuple of ChannelStatistics
+    statistics : Statistics or SampleStatistics
+        From spectra, or from time series in closed loop.
+    from_reference : tuple of str
+        Everything that the replay takes from the reference.
+    each : tuple of SampleStatistics
         In the inputs of each record; only of a turbine in operation.
     random_fraction : (c,) array, or None
-        Share of the variance in operation that follows neither waves nor wind of the records.
+        Fraction of the variance in operation that follows neither waves nor wind of the records.
     std_hub_wind : (c,) array, or None
         Standard deviations in the wind of the state, scaled to the spectrum of the records at the
         hub.
     spectrum, wave_spectrum : (n, c) arrays
         Response spectra per Hz in the inputs of the records, and the part that waves cause.
-    predicted_spectrum : (n, c) array, or None
-        Those in the spectra of the state.
     spectrum_unsmoothed : (n, c) array, or None
         The first as it is, without the window of the estimate.
     fine_spectrum : (k, c) array, or None
         Response spectra per Hz on the frequencies of the `TransferModel`; None in operation.
-    rao, rao_unsmoothed : (n, c) arrays, or None
-        RAO magnitudes, seen through the window of the estimate and as they are; only in waves.
-    phase, coherence : (n, c) arrays, or None
-        Phase of the RAOs [rad], and coherence with the waves.
+    rao : ModelRaos or None
+        Only in one long-crested sea without turbulence.
     series : list of (t, c) arrays, or None
         Time series of the model for the waves (and the rotor wind) of each record.
     responses : dict of str to RecordsResponse
@@ -78,24 +94,21 @@ class Replay:
     waves, wind : (m, k) and (k,) arrays
         Input spectra per Hz; the wind is None without any.
     rotor_wind : list of (t,) arrays, or None
-        Wind speed that the rotor felt in each record [m/s].
+        Rotor-effective wind speed in each record [m/s].
     rotor_wind_source : str
         Channels that it was found from.
     """
 
-    statistics: ChannelStatistics
-    each: tuple[ChannelStatistics, ...] = ()
+    statistics: Statistics | SampleStatistics
+    from_reference: tuple[str, ...]
+    each: tuple[SampleStatistics, ...] = ()
     random_fraction: np.ndarray | None = None
     std_hub_wind: np.ndarray | None = None
     spectrum: np.ndarray
     wave_spectrum: np.ndarray
-    predicted_spectrum: np.ndarray | None = None
     spectrum_unsmoothed: np.ndarray | None = None
     fine_spectrum: np.ndarray | None = None
-    rao: np.ndarray | None = None
-    rao_unsmoothed: np.ndarray | None = None
-    phase: np.ndarray | None = None
-    coherence: np.ndarray | None = None
+    rao: ModelRaos | None = None
     series: list[np.ndarray] | None
     responses: dict[str, RecordsResponse] = field(default_factory=dict)
     waves: np.ndarray
@@ -105,7 +118,7 @@ class Replay:
 
 
 def replay_waves(model: TransferModel, records: Records, reference: Estimate) -> Replay:
-    """Predict the records of one long-crested sea without wind.
+    """Replay the records of one long-crested sea without wind.
 
     Parameters
     ----------
@@ -130,13 +143,13 @@ def replay_waves(model: TransferModel, records: Records, reference: Estimate) ->
         + model.incoherent
     )
     std = np.sqrt(spectrum.sum(axis=0) * frequency[1] + outside_waves)
-    mean = model.mean if model.drift is None else _moving_mean(model, records)
+    mean = _moving_mean(model, records)
     return Replay(
-        statistics=expected(model, fine, mean, std, records.duration),
-        rao=rao,
-        rao_unsmoothed=unsmoothed,
-        phase=_phase(model),
-        coherence=_coherence(model),
+        statistics=_statistics(model, fine, mean, std, records.duration),
+        from_reference=("the wave spectrum", *_drift_source(drift), *_mean_source(model, records)),
+        rao=ModelRaos(
+            magnitude=rao, unsmoothed=unsmoothed, phase=_phase(model), coherence=_coherence(model)
+        ),
         spectrum=spectrum,
         spectrum_unsmoothed=np.nan_to_num(unsmoothed) ** 2 * waves,
         wave_spectrum=spectrum,
@@ -153,7 +166,7 @@ def replay_waves(model: TransferModel, records: Records, reference: Estimate) ->
 
 
 def replay_spectra(model: TransferModel, records: Records, reference: Estimate) -> Replay:
-    """Predict the records of any sea and wind with the rotor's speed and pitch held, or parked.
+    """Replay the records of any sea and wind with the rotor's speed and pitch held, or parked.
 
     Parameters
     ----------
@@ -169,7 +182,7 @@ def replay_spectra(model: TransferModel, records: Records, reference: Estimate) 
     seen = seen_by_record(model.frequency, records.duration)[:, None]
 
     def std(*inputs: np.ndarray) -> np.ndarray:
-        return model.std(sum(model.response_spectra(*inputs)) * seen)
+        return model.std(np.add(*model.response_spectra(*inputs)) * seen)
 
     series, responses = None, {}
     if rotor_wind is not None and len(model.waves) == 1:
@@ -183,7 +196,13 @@ def replay_spectra(model: TransferModel, records: Records, reference: Estimate) 
         series = [a + b for a, b in zip(series, drift, strict=True)]
     mean, deviation = _moving_mean(model, records), std(waves, wind, model.cross_wind)
     return Replay(
-        statistics=expected(model, spectrum, mean, deviation, records.duration),
+        statistics=_statistics(model, spectrum, mean, deviation, records.duration),
+        from_reference=(
+            "the wave spectrum",
+            *_drift_source(drift),
+            *([_THRUST_WIND] if rotor_wind is not None else []),
+            *_mean_source(model, records),
+        ),
         spectrum=model.through_window(spectrum),
         spectrum_unsmoothed=model.at_estimate(spectrum),
         wave_spectrum=model.through_window(of_waves),
@@ -203,7 +222,7 @@ def replay_spectra(model: TransferModel, records: Records, reference: Estimate) 
 def replay_closed_loop(
     model: TransferModel, records: Records, wind: RotorWind, found: Sequence[OperationInRecord]
 ) -> Replay:
-    """Predict the records of a turbine in operation.
+    """Replay the records of a turbine in operation.
 
     Parameters
     ----------
@@ -221,14 +240,21 @@ def replay_closed_loop(
 
     def spectrum(draws: Sequence[Sequence[np.ndarray]]) -> np.ndarray:
         inputs = records.cut(records.waves)
-        pairs = [(wave, draw) for wave, some in zip(inputs, draws, strict=True) for draw in some]
-        return estimate(*zip(*pairs, strict=True), records.step, model.segment).output_spectrum
+        waves = [wave for wave, own in zip(inputs, draws, strict=True) for _ in own]
+        return estimate(
+            waves, [draw for own in draws for draw in own], records.step, model.segment
+        ).output_spectrum
 
     return Replay(
         statistics=of_all(each, model.names),
+        from_reference=(
+            "the wave elevation",
+            f"the rotor-effective wind speed and its mean, computed from {wind.source}",
+            *(["the initial surge position and velocity"] if "PtfmSurge" in model.names else []),
+        ),
         each=each,
         random_fraction=np.mean([one.random_fraction for one in found], axis=0),
-        spectrum=spectrum([one.series for one in found]),
+        spectrum=spectrum([list(one.series) for one in found]),
         wave_spectrum=spectrum([[one.by_waves] for one in found]),
         series=[one.series[0] for one in found],
         waves=model.waves,
@@ -238,8 +264,33 @@ def replay_closed_loop(
     )
 
 
+def _statistics(
+    model: TransferModel, spectrum: np.ndarray, mean: np.ndarray, std: np.ndarray, duration: float
+) -> Statistics:
+    """Return the statistics of replayed spectra (k, c) per Hz in a record of a duration [s].
+
+    The non-Gaussian parameters are those of the prediction. `std` is the part that a record
+    resolves.
+    """
+    predicted = model.prediction.statistics.select(model.names)
+    moments = stress_moments(spectrum.T / (2 * np.pi), 2 * np.pi * model.frequency)
+    shape = predicted.skewness, predicted.kurtosis
+    found = moment_statistics(
+        model.names, predicted.units, mean, moments, duration, growth=predicted.growth, shape=shape
+    )
+    return replace(found, moments=np.column_stack([std**2, moments[:, 1:]]))
+
+
+def _drift_source(drift: Sequence[np.ndarray]) -> list[str]:
+    return ["the wave groups, for the variance of slow drift"] if np.any(drift[0]) else []
+
+
+def _mean_source(model: TransferModel, records: Records) -> list[str]:
+    return ["the mean thrust and mean platform pitch"] if _mean_wind_change(model, records) else []
+
+
 def effective_wind(model: TransferModel, records: Records) -> list[np.ndarray] | None:
-    """Wind speed that a rotor of constant speed and pitch felt, from its thrust and motion.
+    """Rotor-effective wind speed at constant rotor speed and pitch, from thrust and motion.
 
     With the model's thrust per wind speed k and the velocity v of the hub, the thrust is
     F = F0 + k (u - v), so that u = (F - F0) / k + v. Frequencies above 0.2 Hz are left out.
@@ -255,7 +306,11 @@ def effective_wind(model: TransferModel, records: Records) -> list[np.ndarray] |
         return None
     if records.thrust is None or "PtfmSurge" not in records.names:
         return None
-    arms = {"PtfmSurge": 1.0, "PtfmPitch": model.structure.hub_height, "TTDspFA": 1.0}
+    arms = {
+        "PtfmSurge": 1.0,
+        "PtfmPitch": model.prediction.model.structure.hub_height,
+        "TTDspFA": 1.0,
+    }
     out = []
     for thrust, channels in zip(records.thrust, records.channels, strict=True):
         hub = sum(
@@ -263,7 +318,7 @@ def effective_wind(model: TransferModel, records: Records) -> list[np.ndarray] |
             for n, arm in arms.items()
             if n in records.names
         )
-        effective = thrust * np.cos(model.structure.rotor.tilt) / per_speed
+        effective = thrust * np.cos(model.prediction.model.structure.rotor.tilt) / per_speed
         count = len(effective) - 1
         hertz = np.fft.rfftfreq(count, records.step)
         wind = np.fft.rfft(effective[:count]) + 2j * np.pi * hertz * np.fft.rfft(hub[:count])
@@ -274,11 +329,7 @@ def effective_wind(model: TransferModel, records: Records) -> list[np.ndarray] |
 
 
 def respond_with_quadratic_drag(
-    model: TransferModel,
-    records: Records,
-    *,
-    low_frequency: str,
-    radiation_memory: tuple[float, float] | None,
+    model: TransferModel, records: Records, *, radiation_memory: tuple[float, float] | None
 ) -> dict[str, RecordsResponse]:
     """Solve every wave record with quadratic drag instead of its linearisation.
 
@@ -286,8 +337,6 @@ def respond_with_quadratic_drag(
     ----------
     model : TransferModel
         Model of one long-crested sea.
-    low_frequency : str
-        Excitation below the data, as in `model.hydro.coefficients.excitation_at`.
     radiation_memory : tuple of float, or None
         Length and step [s] of HydroDyn's radiation kernel.
 
@@ -329,8 +378,8 @@ def respond_with_quadratic_drag(
         log.info(f"quadratic drag on record {k + 1} of {len(records.waves)}")
         out, start, elevation = [], None, records.waves[k][:-1]
         force = None
-        if model.drift is not None:
-            force = force_in_record(model.drift, heading, elevation, records.step)
+        if model.prediction.drift is not None:
+            force = force_in_record(model.prediction.drift, heading, elevation, records.step)
         for system in prepared[len(elevation)]:
             try:
                 response = solve_record(system, elevation, added_force=force, start=start)
@@ -401,7 +450,7 @@ def _recorded_waves(model: TransferModel, reference: Estimate) -> np.ndarray:
 
 
 def _recorded_wind(model: TransferModel, records: Records, rotor_wind) -> np.ndarray:
-    """Spectrum (k) of the wind that the rotor felt, above 0.2 Hz that of the state."""
+    """Spectrum (k) of the rotor-effective wind speed, above 0.2 Hz that of the state."""
     if rotor_wind is None:
         return model.wind
     recorded = _spectrum(rotor_wind, model, records)
@@ -446,6 +495,6 @@ def _mean_wind_change(model: TransferModel, records: Records) -> float:
     column = records.names.index("PtfmPitch")
     pitch = np.mean([c[:, column].mean() for c in records.cut(records.channels)])
     thrust = np.mean([t.mean() for t in records.cut(records.thrust)])
-    thrust *= np.cos(model.structure.rotor.tilt - pitch)
+    thrust *= np.cos(model.prediction.model.structure.rotor.tilt - pitch)
     pushed = thrust + point.turbine.tower_drag
     return float((pushed + point.mean.mooring.force[0]) / per_speed)

@@ -1,4 +1,4 @@
-"""The linear model of one state as a spectral estimate of its records would show it."""
+"""Transfer functions of one load case on the uniform frequencies that a replay needs."""
 
 from __future__ import annotations
 
@@ -8,24 +8,19 @@ from typing import Any
 
 import numpy as np
 
-from fowtio.analysis.analyse import state_response, state_spectra, state_wind
+from fowtio.analysis.analyse import solve_cases
 from fowtio.analysis.assembly import Assembly, OperatingPoint
-from fowtio.analysis.results import point_channels
-from fowtio.study.load_cases import LoadCase
+from fowtio.analysis.results import LoadCaseResult, point_channels
 from model.conventions import platform_indices
+from model.dynamics.excitation import input_spectra
 from model.environment.wind import wind_spectrum
-from model.frequencies import frequency_grid
-from model.hydro.qtf import QTF
 from model.loads.channels import MOTION_CHANNELS, LinearOutputs, about_mean, channel_rows
-from model.rotor.closed_loop import RotorStatistics
-from model.structure.turbine import TurbineStructure
 from model.system.assemble import Modes, natural_modes
-from model.system.response import Response, solve
+from model.system.response import Response
 from model.timeseries.estimation import smooth_like_welch
 
 POINTS = 1500  # frequencies at which the model is solved
 PER_WINDOW = 10  # uniform frequencies per frequency of the estimate
-MIN_DAMPING = {"tower": 0.004, "platform": 0.02}  # for the frequencies around resonances
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -34,6 +29,8 @@ class TransferModel:
 
     Attributes
     ----------
+    prediction : LoadCaseResult
+        The load case as `fowtio run` solves it.
     response : Response
         Solution on its own frequencies.
     modes : Modes
@@ -50,20 +47,15 @@ class TransferModel:
         Channels per m/s of wind, and per unit of `cross_wind`.
     incoherent : (k, c) array
         Spectra per Hz that follow neither waves nor wind: of quadratic drag, of slow drift, and of
-        what turning blades feel alone.
+        the loads on a single rotating blade.
     mean : (c,) array
         Channels at the mean position.
     waves, wind, gusts, hub_wind : (m, k), (k,), (3, k) and (k,) arrays
         Spectra of the state per Hz: waves, wind over the rotor, then the lateral wind and the
         vertical and lateral gradient over the rotor, and the wind at the hub.
-    drift : QTF or None
-        Second-order forces of the waves.
-    rotor : RotorStatistics or None
-        Of a turbine with its controller at work.
     """
 
-    point: OperatingPoint
-    structure: TurbineStructure
+    prediction: LoadCaseResult
     response: Response
     modes: Modes
     names: tuple[str, ...]
@@ -79,8 +71,18 @@ class TransferModel:
     wind: np.ndarray
     cross_wind: np.ndarray
     hub_wind: np.ndarray
-    drift: QTF | None = None
-    rotor: RotorStatistics | None = None
+
+    @property
+    def point(self) -> OperatingPoint:
+        """The operating point of the load case."""
+        return self.prediction.point
+
+    @property
+    def predicted_spectrum(self) -> np.ndarray:
+        """Response spectra (k, c) of the prediction per Hz."""
+        result = self.prediction
+        spectra = result.spectra[:, [result.channels.index(name) for name in self.names]]
+        return _in_bands(spectra * 2 * np.pi, result.omega, self.frequency)
 
     @property
     def spacing(self) -> float:
@@ -203,33 +205,31 @@ def slowest_period(modes: Modes, names: Sequence[str]) -> float:
 
 
 def transfer_model(
-    model: Assembly, state: LoadCase, names: Sequence[str], segment: float, step: float
+    prediction: LoadCaseResult, names: Sequence[str], segment: float, step: float
 ) -> TransferModel:
-    """Solve one state for a comparison with records.
+    """Analyse a load case again on a fine grid up to the Nyquist frequency of its records.
 
     Parameters
     ----------
     names : sequence of str
         Channels (c).
     segment, step : float
-        Length of the segments and time step of the estimate to compare with [s].
+        Segment length and time step of the spectral estimate [s].
     """
-    point, options = model.at_state(state), model.case.options
-    highest = 0.5 / step
-    omega = _solved_frequencies(point.modes, state, model.case.settings.frequency_low, highest)
-    spectra = state_spectra(model, state, omega)
-    rotor = None
-    if point.controlled is None:
-        response = solve(point.system, point.mean, spectra, drag=options.drag_model)
-    else:
-        response, rotor = state_response(model, point, spectra, None)
+    point, case, nyquist = prediction.point, prediction.case, 0.5 / step
+    fine = replace(
+        prediction.settings, frequencies=(), frequency_high=nyquist, frequency_count=POINTS
+    )
+    (result,) = solve_cases(
+        Assembly(model=prediction.model, settings=fine, cases=(case,), points=(point,))
+    )
     spacing = 1 / (PER_WINDOW * segment)
-    frequency = np.arange(1, round(highest / spacing) + 1) * spacing
-    uniform = state_spectra(model, state, 2 * np.pi * frequency)
-    wind = state_wind(model, state)
+    frequency = np.arange(1, round(nyquist / spacing) + 1) * spacing
+    omega = 2 * np.pi * frequency
+    uniform = input_spectra(omega, case.seas, point.wind, rotor=point.rotor)
+    hub = np.zeros_like(omega) if point.wind is None else wind_spectrum(point.wind, omega)
     return TransferModel(
-        point=point,
-        structure=model.deck.elastodyn.structure,
+        prediction=prediction,
         names=tuple(names),
         segment=segment,
         step=step,
@@ -237,12 +237,8 @@ def transfer_model(
         waves=uniform.wave_spectrum * 2 * np.pi,
         wind=uniform.wind_spectrum * 2 * np.pi,
         cross_wind=uniform.stacked()[-3:] * 2 * np.pi,
-        hub_wind=np.zeros_like(frequency)
-        if wind is None
-        else wind_spectrum(wind, 2 * np.pi * frequency) * 2 * np.pi,
-        drift=model.drift,
-        rotor=rotor,
-        **_solution(point, response, names, frequency),
+        hub_wind=hub * 2 * np.pi,
+        **_solution(point, result.response, names, frequency),
     )
 
 
@@ -303,18 +299,3 @@ def _in_bands(spectra: np.ndarray, omega: np.ndarray, frequency: np.ndarray) -> 
     below = np.concatenate([np.zeros((1, spectra.shape[1])), np.cumsum(parts, axis=0)])
     means = np.diff(interpolated(below, omega, edges / (2 * np.pi)), axis=0) / step
     return np.maximum(means, 0.0)  # rounding
-
-
-def _solved_frequencies(modes: Modes, state: LoadCase, lowest: float, highest: float):
-    """Frequencies [rad/s] between two [Hz], dense around resonances."""
-    least = [MIN_DAMPING["tower" if n.startswith("tower") else "platform"] for n in modes.names]
-    order = np.argsort(modes.frequency)
-    edges = {2 * np.pi * f for sea in state.seas if sea.band is not None for f in sea.band}
-    return frequency_grid(
-        2 * np.pi * lowest,
-        2 * np.pi * highest,
-        POINTS,
-        modes.frequency[order],
-        np.maximum(modes.damping_ratio, least)[order],
-        edges=sorted(edges),
-    )
