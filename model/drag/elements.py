@@ -16,6 +16,7 @@ from dataclasses import dataclass
 
 import numpy as np
 from numpy.typing import NDArray
+from scipy.special import erf, erfc
 
 from model.conventions import freeze, point_motion
 from model.describe import brief_repr
@@ -164,18 +165,33 @@ def mean_flow_coefficients(covariance: NDArray, mean: NDArray) -> NDArray:
     (..., 2, 2) array
         [m/s]
     """
-    from scipy.special import erf
+    n, steady, width = _projections(covariance, mean)
+    ratio = steady / np.maximum(width, 1e-100)
+    speed = width * np.exp(-(ratio**2)) / np.sqrt(np.pi) + steady * erf(ratio)
+    return 3 * np.pi / 4 * (n * (_WEIGHTS * speed)[..., None, :]) @ n.swapaxes(-1, -2)
 
+
+def mean_drag_increase(covariance: NDArray, mean: NDArray) -> NDArray:
+    """Return E[|v| v] - |mean| mean (..., 2) [m²/s²]; see `mean_flow_coefficients`.
+
+    |v| v is 3/4 of the integral of |n'v| (n'v) n over half a turn of n.
+    """
+    n, steady, width = _projections(covariance, mean)
+    ratio = steady / np.maximum(width, 1e-100)
+    increase = width**2 / 2 * erf(ratio) - steady * np.abs(steady) * erfc(np.abs(ratio))
+    increase += steady * width * np.exp(-(ratio**2)) / np.sqrt(np.pi)
+    return 3 * np.pi / 8 * (n * (_WEIGHTS * increase)[..., None, :]).sum(axis=-1)
+
+
+def _projections(covariance: NDArray, mean: NDArray) -> tuple[NDArray, NDArray, NDArray]:
+    """Return directions n (..., 2, k) over half a turn, and the mean and √2 σ (..., k) of n'v."""
     # The integrand can have a kink only on the minor axis of E[v v'], so the half turn ends there.
     moment = covariance + mean[..., :, None] * mean[..., None, :]
     major = np.arctan2(2 * moment[..., 0, 1], moment[..., 0, 0] - moment[..., 1, 1]) / 2
     angle = major[..., None] + np.pi / 2 * _NODES
     n = np.stack([np.cos(angle), np.sin(angle)], axis=-2)
-    steady = (mean[..., None] * n).sum(axis=-2)
     width = np.sqrt(2 * np.maximum((covariance @ n * n).sum(axis=-2), 0.0))
-    ratio = steady / np.maximum(width, 1e-100)
-    speed = width * np.exp(-(ratio**2)) / np.sqrt(np.pi) + steady * erf(ratio)
-    return 3 * np.pi / 4 * (n * (_WEIGHTS * speed)[..., None, :]) @ n.swapaxes(-1, -2)
+    return n, (mean[..., None] * n).sum(axis=-2), width
 
 
 def steady_drag(members: DragMembers, velocity: NDArray) -> NDArray:

@@ -2,13 +2,15 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
+from typing import Self
 
 import numpy as np
 
 from model.conventions import STANDARD_GRAVITY
 from model.drag.drift_damping import DriftDrag, changed_spectra, drag_in_groups, slow_drift
-from model.drag.elements import DragMembers
+from model.drag.elements import DragMembers, mean_drag_increase
 from model.drag.linearisation import (
     DragElements,
     DragProblem,
@@ -52,6 +54,8 @@ class MorisonDrag(Force):
     model : str
         Velocity of the linearisation: "relative" between water and element, "body" of the element
         alone, or "global" with one coefficient for all strips and one for all end plates.
+    designs : int
+        Number of designs whose members are listed one after another; see `stack`.
     """
 
     members: DragMembers
@@ -62,12 +66,26 @@ class MorisonDrag(Force):
     current: np.ndarray | None = None
     quadratic_damping: np.ndarray | None = None
     model: str = "relative"
+    designs: int = 1
     _elements: dict[tuple[bytes, bytes], DragElements] = field(
         default_factory=dict, init=False, repr=False
     )
 
     def __post_init__(self) -> None:
         object.__setattr__(self, "dofs", self.body.dofs)
+
+    @classmethod
+    def stack(cls, designs: Sequence[Self]) -> MorisonDrag:
+        """Fill up the members of each design with elements that have no drag."""
+        damping = np.array([design.quadratic_damping for design in designs])
+        if np.any(damping != damping[0]):
+            raise ValueError("the designs of a batch need the same quadratic damping matrix")
+        index, parts = np.arange(max(len(design.members) for design in designs)), []
+        for members in (design.members for design in designs):
+            arrays = {k: v.take(index, axis=0, mode="clip") for k, v in vars(members).items()}
+            parts.append(arrays | {"factor": arrays["factor"] * (index < len(members))})
+        members = DragMembers(**{k: np.concatenate([p[k] for p in parts]) for k in parts[0]})
+        return replace(designs[0], members=members, designs=len(designs))
 
     def elements(self, omega: np.ndarray, heading: np.ndarray) -> DragElements:
         """Return the elements in unit waves; those of the last grid are kept."""
@@ -82,6 +100,7 @@ class MorisonDrag(Force):
                 gravity=self.gravity,
                 current=self.current,
                 body=self.body,
+                designs=self.designs,
             )
         return self._elements[key]
 
@@ -168,6 +187,11 @@ class ThirdOrderDrag(Force):
     def __post_init__(self) -> None:
         object.__setattr__(self, "dofs", self.drag.dofs)
 
+    @classmethod
+    def stack(cls, designs: Sequence[Self]) -> Force:
+        """Stack the Morison drag of the designs."""
+        return replace(designs[0], drag=MorisonDrag.stack([design.drag for design in designs]))
+
     def linearise(self, position: np.ndarray, excitation: Excitation) -> LinearisedForce:
         """Return the force, which is evaluated once drag and moorings have converged."""
         return _CubicDrag(self.drag.problem(excitation), excitation.omega)
@@ -210,6 +234,37 @@ class _CubicDrag(LinearisedForce):
 
     def _linear(self, motion: Motion) -> np.ndarray:
         return drag_coefficients(self.problem, *_velocity_products(self.problem, motion))
+
+
+@dataclass(frozen=True, eq=False)
+class WaveCurrentDrag(Force):
+    """The increase of the mean drag of a current by the oscillating relative velocity."""
+
+    drag: MorisonDrag
+    name: str = "mean drag in waves and current"
+
+    def __post_init__(self) -> None:
+        object.__setattr__(self, "dofs", self.drag.dofs)
+
+    def linearise(self, position: np.ndarray, excitation: Excitation) -> LinearisedForce:
+        """Return the force, whose coefficients are those of the elements (b, 2 e) [N]."""
+        return _MeanDrag(self.drag.problem(excitation))
+
+
+@dataclass(frozen=True, eq=False)
+class _MeanDrag(LinearisedForce):
+    problem: DragProblem
+    stage = 2
+
+    def terms(self, coefficients: np.ndarray) -> LinearTerms:
+        return LinearTerms(mean_force=coefficients @ self.problem.elements.motion[0])
+
+    def update(self, motion: Motion, coefficients: np.ndarray | None) -> np.ndarray:
+        elements = self.problem.elements
+        assert elements.current is not None
+        covariance = relative_covariance(self.problem, *_velocity_products(self.problem, motion))
+        increase = elements.factor[..., None] * mean_drag_increase(covariance, elements.current)
+        return increase.reshape(len(increase), -1)
 
 
 @dataclass(frozen=True, eq=False)

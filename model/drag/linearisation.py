@@ -345,13 +345,11 @@ def _linear_coefficients(problem: DragProblem, covariance: np.ndarray) -> np.nda
 
 def _global_coefficients(elements: DragElements, covariance: np.ndarray) -> np.ndarray:
     """Return one coefficient for all strips and one for all end plates of each item."""
-    out, axial = np.zeros_like(covariance), elements.axial[0] > 0
+    out, axial = np.zeros_like(covariance), elements.axial > 0
+    square = np.trace(covariance, axis1=2, axis2=3)
     for group, directions in ((axial, 1), (~axial, 2)):
-        if group.any():
-            factor = elements.factor[:, group]
-            share = factor / factor.sum(axis=1, keepdims=True)
-            square = np.trace(covariance[:, group], axis1=2, axis2=3)
-            variance = (share * square).sum(axis=1) / directions
-            size = np.sqrt(8 / np.pi * variance)[:, None, None, None]
-            out[:, group] = size * np.diag([1.0, directions - 1.0])
+        factor = elements.factor * group
+        variance = (factor * square).sum(axis=1) / np.maximum(factor.sum(axis=1), 1e-300)
+        speed = np.sqrt(8 / np.pi * variance / directions)[:, None] * group
+        out += speed[..., None, None] * np.diag([1.0, directions - 1.0])
     return out

@@ -43,7 +43,7 @@ def where(mask: np.ndarray, new: Data, old: Data) -> Data:
     return _map(lambda a, b: np.where(mask.reshape(-1, *[1] * (a.ndim - 1)), a, b), new, old)
 
 
-def _map(function: Callable[..., np.ndarray], *data: Any) -> Any:
+def _map(function: Callable[..., Any], *data: Any) -> Any:
     first = data[0]
     if isinstance(first, np.ndarray):
         return function(*data)

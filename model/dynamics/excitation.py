@@ -90,6 +90,12 @@ class Excitation:
         return self if self.wind_spectrum.ndim > 1 else self.take(np.newaxis)
 
     @property
+    def sizes(self) -> dict[str, int]:
+        """Numbers of load cases b, frequencies n and inputs r of a batch."""
+        b, m, n = self.wave_spectrum.shape
+        return {"b": b, "n": n, "r": m + WIND_INPUTS}
+
+    @property
     def active_inputs(self) -> int:
         """Number of inputs up to the last that has energy; all wave headings count."""
         active = np.flatnonzero(self.batched().stacked().any(axis=(0, 2)))

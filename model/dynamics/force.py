@@ -8,13 +8,14 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
-from typing import Any
+from typing import Any, Self
 
 import numpy as np
 from numpy.typing import ArrayLike
 
 from model.conventions import freeze
 from model.describe import brief_repr
+from model.dynamics import batch
 from model.dynamics.dofs import Dofs, reindex
 from model.dynamics.excitation import Excitation
 from model.dynamics.motion import Motion
@@ -223,6 +224,32 @@ class Force:
     def channels(self, position: np.ndarray) -> Sequence[Channel]:
         """Return the output channels about an equilibrium position (d,)."""
         return ()
+
+    @classmethod
+    def stack(cls, designs: Sequence[Self]) -> Force:
+        """Return one force whose batch axis runs over designs. The default suits linear forces."""
+        return _Stacked(designs[0].name, designs[0].dofs, designs)
+
+
+@dataclass(frozen=True, eq=False)
+class _Stacked(Force):
+    name: str
+    dofs: Dofs
+    designs: Sequence[Force]
+
+    def static(self, position: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
+        each = [force.static(x[None]) for force, x in zip(self.designs, position, strict=True)]
+        loads, stiffness = zip(*each, strict=True)
+        return np.reshape(loads, position.shape), np.reshape(stiffness, (*position.shape, -1))
+
+    def linearise(self, position: np.ndarray, excitation: Excitation) -> LinearTerms:
+        case, parts = excitation.take(slice(1)), []
+        for force, x in zip(self.designs, position, strict=True):
+            terms = force.linearise(x[None], case)
+            if not isinstance(terms, LinearTerms):
+                raise ValueError(f"force {self.name!r} is iterated and needs a method stack")
+            parts.append(terms.checked(self.name, d=len(self.dofs), **case.sizes))
+        return batch.concatenate(parts, [1] * len(parts))
 
 
 @dataclass(frozen=True, eq=False, init=False)

@@ -35,7 +35,9 @@ class Convergence:
 class Iterate:
     """The current coefficients, terms and residual of one force."""
 
-    def __init__(self, force: Force, linearised: LinearisedForce, retained: Dofs, **sizes: int):
+    def __init__(
+        self, force: Force, linearised: LinearisedForce, retained: Dofs, sizes: dict[str, int]
+    ):
         self.force, self.linearised, self.retained = force, linearised, retained
         self.sizes = sizes | {"d": len(force.dofs)}
         self.residual = np.full(sizes["b"], np.inf)

@@ -15,7 +15,7 @@ from model.dynamics import batch
 from model.dynamics.dofs import Dofs, reindex
 from model.dynamics.equations import Equations
 from model.dynamics.equilibrium import equilibrium
-from model.dynamics.excitation import WIND_INPUTS, Excitation
+from model.dynamics.excitation import Excitation
 from model.dynamics.force import Force, LinearisedForce, LinearTerms
 from model.dynamics.iteration import Convergence, Iterate, converge
 from model.dynamics.motion import as_real
@@ -162,7 +162,8 @@ def solve(
     dofs : tuple of str, optional
         The q free degrees of freedom, by default all that the forces name.
     position : (q,) array, optional
-        The static equilibrium of the forces, if it is known.
+        The static equilibrium of the forces, if it is known. Forces that are stacked over b
+        designs need their b positions (b, q).
 
     Returns
     -------
@@ -178,12 +179,11 @@ def solve(
     if repeated := sorted({name for name in names if names.count(name) > 1}):
         raise ValueError(f"each force needs its own name; repeated: {', '.join(repeated)}")
     dofs = dofs or tuple(dict.fromkeys(dof for force in forces for dof in force.dofs))
-    start = equilibrium(forces, dofs) if position is None else position[None]
+    start = equilibrium(forces, dofs) if position is None else np.atleast_2d(position)
     cases = excitation.batched()
     count, inputs = len(cases.wave_spectrum), cases.active_inputs
-    chunks = np.array_split(
-        np.arange(count), min(count, math.ceil(count * len(cases.omega) / CHUNK))
-    )
+    pieces = 1 if len(start) > 1 else min(count, math.ceil(count * len(cases.omega) / CHUNK))
+    chunks = np.array_split(np.arange(count), pieces)
     parts = [
         _solve_chunk(forces, dofs, start, cases.take(chunk), settings, inputs) for chunk in chunks
     ]
@@ -213,7 +213,7 @@ def _solve_chunk(
     equations = Equations(
         dofs, retained, constant, position, excitation.omega, excitation.stacked(inputs)
     )
-    iterates = [Iterate(*pair, retained, **_sizes(excitation)) for pair in iterated]
+    iterates = [Iterate(*pair, retained, excitation.sizes) for pair in iterated]
     motion, terms, convergence = converge(equations, iterates, settings)
     transfer, incoherent = equations.expand(motion)
     factor = incoherent.transpose(0, 3, 1, 2).astype(np.complex64, order="C")
@@ -236,16 +236,11 @@ def _left_hand_side(terms: LinearTerms) -> LinearTerms:
     return replace(terms, excitation=None, residual_psd=None, mean_force=None)
 
 
-def _sizes(excitation: Excitation) -> dict[str, int]:
-    b, m, n = excitation.wave_spectrum.shape
-    return {"b": b, "n": n, "r": m + WIND_INPUTS}
-
-
 def _linearise(
     forces: Sequence[Force], dofs: Dofs, position: np.ndarray, excitation: Excitation
 ) -> tuple[LinearTerms, list[tuple[Force, LinearisedForce]], Dofs]:
     """Return the sum of the linear forces, the iterated forces, and the DOFs to retain."""
-    constant, iterated, needed, sizes = LinearTerms(), [], set(), _sizes(excitation)
+    constant, iterated, needed, sizes = LinearTerms(), [], set(), excitation.sizes
     for force in forces:
         found = force.linearise(reindex(position, dofs, force.dofs), excitation)
         if isinstance(found, LinearTerms):
@@ -270,5 +265,5 @@ def linear_terms(
     excitation = excitation.batched()
     total, iterated, _ = _linearise(forces, dofs, position[None], excitation)
     for pair in iterated:
-        total += Iterate(*pair, dofs, **_sizes(excitation)).terms
+        total += Iterate(*pair, dofs, excitation.sizes).terms
     return batch.take(total, 0)

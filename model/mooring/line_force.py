@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import dataclass
+from typing import Self
 
 import numpy as np
 
@@ -44,6 +46,11 @@ class DynamicMooring(Force):
     dofs: Dofs = PLATFORM.dofs
     name: str = "mooring line dynamics"
 
+    @classmethod
+    def stack(cls, designs: Sequence[Self]) -> Force:
+        """Return the lines of all designs about their equilibria in still water."""
+        return _StackedLines(designs[0].name, designs[0].dofs, designs)
+
     def linearise(self, position: np.ndarray, excitation: Excitation) -> LinearisedForce:
         """Return the lines about their shapes at the mean drift offset of each load case."""
         step = OFFSET_STEP * self.system.length_scale
@@ -59,6 +66,17 @@ class DynamicMooring(Force):
                 del known[next(iter(known))]
             known[key] = platform_lines(self.system, mooring_state(self.system, offset), heading)
         return known[key]
+
+
+@dataclass(frozen=True, eq=False)
+class _StackedLines(Force):
+    name: str
+    dofs: Dofs
+    designs: Sequence[DynamicMooring]
+
+    def linearise(self, position: np.ndarray, excitation: Excitation) -> LinearisedForce:
+        parts = [design._lines(design.rest, excitation.heading) for design in self.designs]
+        return _LinearLines(batch.concatenate(parts, [1] * len(parts)), excitation.omega)
 
 
 @dataclass(frozen=True, eq=False)

@@ -10,8 +10,10 @@ Roberts and Spanos, Random Vibration and Statistical Linearization, Wiley 1990, 
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from functools import cached_property
+from typing import Any, Self
 
 import numpy as np
 
@@ -68,6 +70,22 @@ class QuasiStaticMooring(Force):
     dofs: Dofs = PLATFORM.dofs
     name: str = "mooring stiffness"
 
+    @classmethod
+    def stack(cls, designs: Sequence[Self]) -> Force:
+        """Stack mooring systems that differ in the positions of points and in line properties."""
+        names = (
+            "position",
+            "length",
+            "mass_per_length",
+            "diameter",
+            "axial_stiffness",
+            "seabed_friction",
+        )
+        arrays: dict[str, Any] = {
+            n: np.stack([getattr(d.system, n) for d in designs]) for n in names
+        }
+        return replace(designs[0], system=replace(designs[0].system, **arrays))
+
     def static(self, position: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
         """Solve the catenaries; raise ValueError if a line has no solution."""
         state = mooring_state(self.system, position)
@@ -83,23 +101,25 @@ class QuasiStaticMooring(Force):
 
     @cached_property
     def scale(self) -> np.ndarray:
-        """Fairlead displacement over the water depth (6,) per unit of each motion."""
+        """Fairlead displacement over the water depth (1 or b, 6) per unit of each motion."""
         fairleads = self.system.position[..., np.array(self.system.point_kind) == "vessel", :]
         length = self.system.length_scale
-        lever = np.linalg.norm(fairleads, axis=-1).max(initial=length / 200)
-        return np.repeat([1.0, lever], 3) / length
+        lever = np.linalg.norm(fairleads, axis=-1).max(axis=-1, initial=length / 200)
+        return np.reshape(lever, (-1, 1)) ** np.repeat([0, 1], 3) / length
 
     def averaged(self, mean: np.ndarray, covariance: np.ndarray) -> MeanRestoring:
         """Return the expected loads for mean positions (b, 6) and covariances (b, 6, 6)."""
-        variance, axes = np.linalg.eigh(covariance * np.outer(self.scale, self.scale))
+        variance, axes = np.linalg.eigh(covariance * self.scale[:, None] * self.scale[..., None])
         std = np.sqrt(np.where(variance > NEGLIGIBLE_MOTION**2, variance, 0.0))
-        nodes = (_NODE * std[..., None] * axes.swapaxes(1, 2) / self.scale)[:, std.any(axis=0)]
+        nodes = (_NODE * std[..., None] * axes.swapaxes(1, 2) / self.scale[:, None])[
+            :, std.any(axis=0)
+        ]
         points = np.concatenate([np.zeros_like(mean[:, None]), nodes, -nodes], axis=1)
-        state = mooring_state(self.system, mean[:, None] + points)
+        state = mooring_state(self.system, mean + points.swapaxes(0, 1))
 
         def expected(*parts: np.ndarray) -> np.ndarray:
             values = np.concatenate(parts, axis=2)
-            return values[:, 0] + _WEIGHT * (values[:, 1:] - values[:, :1]).sum(axis=1)
+            return values[0] + _WEIGHT * (values[1:] - values[0]).sum(axis=0)
 
         return MeanRestoring(
             mean=mean,
@@ -158,4 +178,6 @@ class _AveragedMooring(LinearisedForce):
     def _std(self, covariance: np.ndarray) -> np.ndarray:
         """Return the two largest principal standard deviations (b, 2) of the scaled motion."""
         scale = self.force.scale
-        return np.sqrt(np.abs(np.linalg.eigvalsh(covariance * np.outer(scale, scale))[:, -2:]))
+        return np.sqrt(
+            np.abs(np.linalg.eigvalsh(covariance * scale[:, None] * scale[..., None])[:, -2:])
+        )

@@ -245,7 +245,7 @@ def equilibrium(system: System) -> MeanPosition:
             ) from None
     return MeanPosition(
         offset=offset[0],
-        mooring=mooring and mooring_state(mooring, to_platform(system, offset[0])),
+        mooring=None if mooring is None else mooring_state(mooring, to_platform(system, offset[0])),
         stiffness=statics.static_terms(forces, system.dofs, offset)[1][0],
     )
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import numpy as np
 
 from model.drag.drift_damping import DriftDrag
-from model.drag.forces import DriftDamping, MorisonDrag, ThirdOrderDrag
+from model.drag.forces import DriftDamping, MorisonDrag, ThirdOrderDrag, WaveCurrentDrag
 from model.drag.linearisation import DRAG_MODELS, linear_drag_model
 from model.dynamics import solve as solver
 from model.dynamics.dofs import PLATFORM
@@ -54,6 +54,8 @@ def system_forces(system: System, mean: MeanPosition, drag: str) -> list[Force]:
         forces.append(TurbulentWind(system.wind_inputs, system.dofs))
     if drag != "none" and (system.drag.factor.any() or system.quadratic_damping.any()):
         forces.append(morison := platform_drag(system, linear_drag_model(drag)))
+        if system.current is not None:
+            forces.append(WaveCurrentDrag(morison))
         if drag == "third_order":
             forces += [ThirdOrderDrag(morison), DriftDamping(morison)]
     if system.mooring is not None:

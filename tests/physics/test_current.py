@@ -12,6 +12,7 @@ from fowtio.analysis.assembly import build
 from model.drag.elements import (
     DragMembers,
     borgman_coefficients,
+    mean_drag_increase,
     mean_flow_coefficients,
     steady_drag,
 )
@@ -120,3 +121,14 @@ def test_a_current_moves_the_floater_and_damps_it(trial):
     flowing = solve_cases(build(fowtio.load(study)))[0]
     assert flowing.point.mean.offset[0] > 1.0 > abs(calm.point.mean.offset[0])
     assert flowing.response.drag_damping[0, 0] > 2 * calm.response.drag_damping[0, 0]
+
+
+@pytest.mark.parametrize("root", [[[1.0, 0.0], [0.4, 0.5]], [[0.6, 0.0], [0.8, 0.0]]])
+def test_mean_drag_in_waves_and_current(root):
+    """Against a sum over a fine grid of the Gaussian velocity, which is accurate to 1e-4."""
+    root, mean, x = np.array(root), np.array([0.7, -0.3]), np.linspace(-7, 7, 301)
+    unit = np.stack(np.meshgrid(x, x), axis=-1).reshape(-1, 2)
+    velocity, weight = mean + unit @ root.T, np.exp(-(unit**2).sum(axis=1) / 2)
+    exact = weight * np.linalg.norm(velocity, axis=1) @ velocity / weight.sum()
+    found = np.linalg.norm(mean) * mean + mean_drag_increase(root @ root.T, mean)
+    assert found == pytest.approx(exact, abs=1e-4)

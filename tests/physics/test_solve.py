@@ -12,6 +12,7 @@ from scipy.integrate import trapezoid
 from scipy.optimize import brentq
 
 from model.conventions import PLATFORM_DOFS, rigid_mass, rotation
+from model.dynamics import batch
 from model.dynamics.excitation import calm, input_spectra
 from model.dynamics.linalg import semidefinite_factor
 from model.dynamics.settings import Settings
@@ -21,7 +22,7 @@ from model.frequencies import frequency_grid
 from model.loads.channels import about_mean, channel_response, response_spectra
 from model.loads.fatigue import stress_moments
 from model.loads.lifetime import channel_moments
-from model.mooring.system import mooring_state
+from model.mooring.system import mooring_state, usual_dynamics
 from model.structure.contributions import (
     hydrostatic_contribution,
     platform_contribution,
@@ -29,6 +30,7 @@ from model.structure.contributions import (
 )
 from model.structure.turbine import RigidBody, TurbineMatrices, platform_matrices
 from model.system.assemble import assemble, equilibrium, to_platform
+from model.system.designs import equilibria, solve_designs
 from model.system.response import solve
 
 STILL = SeaState(kind="still")
@@ -585,3 +587,19 @@ def test_rigid_mass_is_what_the_platform_part_holds():
     mass, _, force = platform_matrices(body, G)
     assert np.allclose(mass, rigid_mass(3.0, [1, 2, 3], np.eye(3)))
     assert np.allclose(force, [0, 0, -3 * G, -2 * 3 * G, 3 * G, 0])
+
+
+@pytest.mark.parametrize("drag", ["global", "third_order"])
+def test_a_batch_of_designs_equals_each_design_alone(oc4, drag):
+    """With other lines and another number of drag elements; 1e-5 allows for single precision."""
+    first = oc4.at(11.0).system
+    lines = first.mooring
+    lines = replace(lines, dynamics=usual_dynamics(lines.mass_per_length, lines.diameter))
+    shorter, fewer = replace(lines, length=lines.length - 5), batch.take(first.drag, slice(9, None))
+    systems = [replace(first, mooring=lines), replace(first, mooring=shorter, drag=fewer)]
+    sea = input_spectra(OMEGA, SeaState(kind="jonswap", significant_height=6.0, peak_period=10.0))
+    together = solve_designs(systems, equilibria(systems), sea, Settings(), drag=drag)
+    for k, system in enumerate(systems):
+        alone = solve(system, equilibrium(system), sea, drag=drag)
+        np.testing.assert_allclose(together.motion[k], alone.motion, rtol=1e-5, atol=1e-8)
+        assert together.restoring.tension[k] == pytest.approx(alone.restoring.tension)

@@ -1,0 +1,73 @@
+"""Many designs in one load case, as one batch of the solver.
+
+The designs share the degrees of freedom, the water, the layout of the moorings and the frequency
+grid. Each gives the result that it gives alone.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+import numpy as np
+
+from model.conventions import PLATFORM_DOFS
+from model.dynamics import batch
+from model.dynamics import equilibrium as statics
+from model.dynamics import solve as solver
+from model.dynamics.dofs import reindex
+from model.dynamics.excitation import Excitation
+from model.dynamics.force import Force
+from model.dynamics.settings import Settings
+from model.mooring.quasi_static import QuasiStaticMooring
+from model.mooring.system import mooring_state
+from model.system.assemble import MeanPosition, System
+from model.system.response import Response, system_forces
+
+
+def equilibria(systems: Sequence[System]) -> list[MeanPosition]:
+    """Return the static equilibria of moored designs; raise ValueError if any has none."""
+    each = [
+        [QuasiStaticMooring(s.mooring), s.constant, *s.user_forces] for s in systems if s.mooring
+    ]
+    forces, dofs = _stacked(each), systems[0].dofs
+    offset = statics.equilibrium(forces, dofs, np.zeros((len(systems), len(dofs))))
+    stiffness = statics.static_terms(forces, dofs, offset)[1]
+    assert isinstance(forces[0], QuasiStaticMooring)
+    state = mooring_state(forces[0].system, reindex(offset, dofs, PLATFORM_DOFS))
+    return [
+        MeanPosition(offset=offset[k], mooring=batch.take(state, k), stiffness=stiffness[k])
+        for k in range(len(systems))
+    ]
+
+
+def solve_designs(
+    systems: Sequence[System],
+    means: Sequence[MeanPosition],
+    excitation: Excitation,
+    settings: Settings,
+    *,
+    drag: str,
+) -> Response:
+    """Return the responses to one load case, with the designs along the leading axis.
+
+    Raises
+    ------
+    ValueError
+        The designs have different forces, a current or second-order wave forces; see also
+        `model.system.response.solve`.
+    """
+    if excitation.mean_force is not None or any(system.current is not None for system in systems):
+        raise ValueError("designs in a current or with a QTF must be solved one at a time")
+    forces = _stacked(
+        [system_forces(s, mean, drag) for s, mean in zip(systems, means, strict=True)]
+    )
+    cases = excitation.batched().take(np.zeros(len(systems), dtype=int))
+    position = np.array([mean.offset for mean in means])
+    found = solver.solve(forces, cases, settings, dofs=systems[0].dofs, position=position)
+    return Response(**vars(found))
+
+
+def _stacked(designs: Sequence[Sequence[Force]]) -> list[Force]:
+    if len({tuple((force.name, force.dofs) for force in forces) for forces in designs}) != 1:
+        raise ValueError("the designs of a batch need the same forces and degrees of freedom")
+    return [forces[0].stack(forces) for forces in zip(*designs, strict=True)]
