@@ -23,15 +23,14 @@ from fowtio.floater.bem.family import (
 )
 from fowtio.floater.bem.output import COEFFICIENT_TITLES
 from fowtio.floater.bem.solver import green_function
-from fowtio.floater.semisubmersible import semisubmersible
+from fowtio.floater.references import ten_megawatt_floater
 from fowtio.floater.turbine import ten_megawatt
 from fowtio.parallel import workers
 from fowtio.report.chart import COLOURS, HALF, INK, Chart, Curve, single_panel
 from fowtio.report.document import Document, Rows
 from fowtio.report.plot import save_figure
 from model.describe import internal, quantity, reported
-from model.design.floating import hydrostatic_stiffness, platform_body
-from model.design.hull import Semisubmersible
+from model.design.families import semisubmersible
 from model.hydro.database import HydroDatabase, full_matrix, interpolate
 from model.structure.contributions import platform_contribution, turbine_contribution
 
@@ -240,11 +239,10 @@ def _rao_peaks(size, gravity: float, omega: np.ndarray, curves: ComparedCoeffici
     The hull carries the parked 10 MW turbine on three lines and has 5 % of critical damping besides
     radiation.
     """
-    semi = semisubmersible(Semisubmersible(**dict(zip(DIMENSIONS, size, strict=True))))
+    floater = ten_megawatt_floater(semisubmersible(*size))
     turbine = turbine_contribution(ten_megawatt(0.0))
-    body = platform_contribution(platform_body(semi.floating), gravity, "")
-    stiffness = hydrostatic_stiffness(semi.floating) + semi.at_rest.stiffness
-    stiffness = stiffness + body.stiffness + turbine.stiffness[:6, :6]
+    body = platform_contribution(floater.body, gravity, "")
+    stiffness = floater.stiffness + turbine.stiffness[:6, :6]
     pick = (omega > 2 * np.pi / 60) & (omega < 2 * np.pi / 4)
     w, motions = omega[pick, None, None], np.ix_([0, 2, 4], [0, 2, 4])
     mass = body.mass + turbine.mass[:6, :6] + full_matrix(curves.added_mass[pick])

@@ -1,20 +1,21 @@
 """A hull as a ready study: an OpenFAST deck with coefficients, members, moorings and turbine, and
 the study file.
 
-The files of the embedded case serve as the form; values and tables are replaced by name.
+The files of the bundled example serve as the form; values and tables are replaced by name.
 """
 
 from __future__ import annotations
 
 import os
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Any
 
 import numpy as np
 
 from fowtio.atomic import copy_path, inside, write_file
+from fowtio.deck.morison import Members
 from fowtio.floater.turbine import MATRICES, TURBINES, read_turbine
 from fowtio.formats.hydro.wamit import write_wamit
 from fowtio.formats.mooring.map import write_map
@@ -22,7 +23,8 @@ from fowtio.formats.openfast.edit import set_matrix, set_table, set_values
 from fowtio.resources import case_folder
 from fowtio.study.case import STUDY_FILE
 from fowtio.study.writing import form_text
-from model.design.hull import HullMember
+from model.design.floater import Floater
+from model.design.hull import Member
 from model.hydro.coefficients import HydroCoefficients
 from model.mooring.system import MooringSystem
 from model.structure.turbine import RigidBody
@@ -46,7 +48,7 @@ class DeckPlan:
         A key of TURBINES.
     platform : RigidBody
         The platform without turbine.
-    members : sequence of HullMember
+    members : sequence of Member
         Cylinders with drag.
     added_stiffness, added_damping : (6, 6) array, optional
         Of HydroDyn.
@@ -73,7 +75,7 @@ class DeckPlan:
     turbine: str
     platform: RigidBody
     hydro: HydroCoefficients
-    members: Sequence[HullMember]
+    members: Sequence[Member]
     mooring: MooringSystem
     added_stiffness: np.ndarray | None = None
     added_damping: np.ndarray | None = None
@@ -84,6 +86,67 @@ class DeckPlan:
     operating: bool = False
     hull_file: str | None = None
     published: Sequence[tuple[str, float]] = ()
+
+
+def floater_plan(
+    floater: Floater, hydro: HydroCoefficients, turbine: str, name: str, title: str
+) -> DeckPlan:
+    """Return the plan with the mass, drag members and moorings of a floater."""
+    return DeckPlan(
+        name=name,
+        title=title,
+        turbine=turbine,
+        platform=floater.body,
+        hydro=hydro,
+        members=[_cylindrical(m) for m in floater.hull.members if not m.hole],
+        mooring=floater.mooring,
+    )
+
+
+def _cylindrical(member: Member) -> Member:
+    """Replace a rectangular column by its wetted inscribed cylinder with the same drag."""
+    if member.sides is None or not member.upright:
+        return member
+    ratio = member.diameter / min(member.sides)
+    return replace(
+        member.wetted(),
+        diameter=min(member.sides),
+        end_diameter=None,
+        drag=member.drag * ratio,
+        axial_drag=member.axial_drag * ratio**2,
+    )
+
+
+def morison_members(members: Sequence[Member]) -> Members:
+    """Return members as they are read from the HydroDyn file that `write_deck` writes."""
+    start, end = np.array([m.start for m in members]), np.array([m.end for m in members])
+    diameter, axial = (
+        np.array([m.diameters for m in members]),
+        np.array([m.axial_drag for m in members]),
+    )
+    outwards = (start - end) / np.linalg.norm(start - end, axis=1, keepdims=True)
+    no_inertia, no_joints = np.zeros_like(diameter), np.zeros((0, 3))
+    return Members(
+        names=tuple(m.name for m in members),
+        start=start,
+        end=end,
+        diameter=diameter,
+        drag_coefficient=np.array([(m.drag, m.drag) for m in members]),
+        potential=np.ones(len(members)),
+        plate_position=start[axial > 0],
+        plate_area=(np.pi / 4 * diameter[:, :1] ** 2 * outwards)[axial > 0],
+        plate_coefficient=axial[axial > 0],
+        added_mass_coefficient=no_inertia,
+        pressure_coefficient=no_inertia,
+        axial_added_mass=no_inertia,
+        axial_pressure=no_inertia,
+        buoyancy_coefficient=no_inertia,
+        joint_position=no_joints,
+        joint_area=no_joints,
+        joint_volume=no_joints,
+        joint_added_mass=np.zeros(0),
+        joint_pressure=np.zeros(0),
+    )
 
 
 def write_deck(plan: DeckPlan, folder: str | Path) -> Path:
@@ -200,12 +263,12 @@ def _hydrodyn(plan: DeckPlan, text: str) -> str:
     return _titled(text, f"{plan.title}: potential flow, strip drag on its members")
 
 
-def _member_tables(plan_members: Sequence[HullMember]):
+def _member_tables(plan_members: Sequence[Member]):
     """Return the rows of HydroDyn's tables: joints, members, drag coefficients, sections, axial
     coefficients.
     """
     axial_values = sorted({m.axial_drag for m in plan_members} | {0.0})
-    ends = [(float(m.diameter), float(_end_diameter(m))) for m in plan_members]
+    ends = [m.diameters for m in plan_members]
     diameters = sorted({diameter for pair in ends for diameter in pair})
     joints, members, coefficients = [], [], []
     for k, m in enumerate(plan_members, start=1):
@@ -229,10 +292,6 @@ def _member_tables(plan_members: Sequence[HullMember]):
         for k, v in enumerate(axial_values, start=1)
     ]
     return joints, members, coefficients, sections, axial
-
-
-def _end_diameter(member: HullMember):
-    return member.diameter if member.end_diameter is None else member.end_diameter
 
 
 def _study(plan: DeckPlan, folder: Path) -> str:

@@ -2,16 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
-
 import numpy as np
 
 from fowtio.errors import ModelError
-from fowtio.floater.bem.quick import hull_columns
 from fowtio.floater.turbine import Turbine
 from fowtio.study.hull import HullFile
-from model.design.hull import wetted
-from model.design.members import ClosedMember, displaced_volume
+from model.design.hull import Hull
 from model.design.station_keeping import (
     StationKeeping,
     catenary_mooring,
@@ -21,94 +17,31 @@ from model.design.station_keeping import (
 from model.mooring.system import mooring_state
 
 
-def hull_draft(hull: HullFile) -> float:
-    """Return the draft of a hull [m]; 0 for a mesh."""
-    return -hull.shape["profile"][-1][1] if hull.kind == "spar" else hull.shape.get("draft", 0.0)
+def water_load(file: HullFile, hull: Hull, current: float, height: float) -> float:
+    """Return the steady force [N] of a current [m/s] and of waves of a significant height [m].
 
-
-def water_load(
-    hull: HullFile, members: Sequence[ClosedMember], current: float, height: float
-) -> float:
-    """Return the steady force of a current and waves.
-
-    Waves are taken as short, which columns reflect: 2/3 ρ g a ζ² a column (T. H. Havelock, 1940).
-
-    Parameters
-    ----------
-    members : sequence of ClosedMember
-        Of the hull.
-    current : float
-        [m/s]
-    height : float
-        Significant height of the waves [m].
-
-    Returns
-    -------
-    float
-        [N]
+    The waves are taken as short, so that each column reflects them: 2/3 ρ g a ζ² (Havelock 1940).
     """
-    density, gravity = hull.bem["density"], hull.bem["gravity"]
-    way = np.array([m.end - m.start for m in wetted(members)])
-    across = np.hypot(way[:, 1], way[:, 2])
-    drag = sum(m.drag * m.diameter * s for m, s in zip(wetted(members), across, strict=True))
-    drift = sum(density * gravity * radius * height**2 / 12 for *_, radius in hull_columns(hull))
+    density, gravity = file.bem["density"], file.bem["gravity"]
+    drag = sum(m.drag * m.diameter * np.hypot(*(m.end - m.start)[1:]) for m in hull.wetted)
+    drift = sum(
+        density * gravity * radius * height**2 / 12 for *_, radius in hull.waterline_circles
+    )
     return float(density / 2 * drag * current**2 + drift)
 
 
-def propose_moorings(
-    hull: HullFile, members: Sequence[ClosedMember], turbine: Turbine, load: float
-) -> StationKeeping:
-    """Return lines or tendons that hold a steady load.
-
-    Parameters
-    ----------
-    members : sequence of ClosedMember
-        Of the hull.
-    load : float
-        [N]
-
-    Raises
-    ------
-    ModelError
-        When none holds the load.
-    """
-    water = {name: hull.bem[name] for name in ("depth", "density", "gravity")}
-    points, settings = _fairleads(hull), hull.mooring
-    given = {"anchor_radius": settings["anchor_radius"], "length": settings["line_length"]}
-    line = {"kind": settings["line"], "diameter": settings["line_diameter"]}
-    try:
-        if None not in given.values() and hull.kind != "tlp":
-            return given_mooring(points, load, **given, **line, **water)
-        if hull.kind != "tlp":
-            offset = settings["offset"] * water["depth"]
-            return catenary_mooring(points, load, offset=offset, **water)
-        weight = water["density"] * water["gravity"] * displaced_volume(members)
+def propose_moorings(file: HullFile, hull: Hull, turbine: Turbine, load: float) -> StationKeeping:
+    """Return lines or tendons that hold a steady load [N]; raise ValueError if none do."""
+    water, points, settings = file.water, hull.fairleads, file.mooring
+    if hull.family == "tlp":
+        weight = water["density"] * water["gravity"] * hull.volume
         arm = turbine.structure.hub_height - points[0, 2]
         return tendon_mooring(points, load, arm, settings["pretension"] * weight, **water)
-    except ValueError as error:
-        raise ModelError(f"{hull.path}: {error}") from None
-
-
-def _fairleads(hull: HullFile) -> np.ndarray:
-    """Return the fairleads (l, 3) [m], evenly spaced around the tower axis."""
-    shape, given = hull.shape, hull.mooring
-    draft = hull_draft(hull)
-    if hull.kind == "spar":
-        depth = given["fairlead_depth"] or 0.6 * draft
-        profile = np.array(shape["profile"], dtype=float)[::-1]
-        radius = float(np.interp(-depth, profile[:, 1], profile[:, 0]))
-    elif hull.kind == "semi":
-        semi = hull.semi
-        radius = float(semi.radius + semi.plate_diameter / 2)
-        depth = draft - float(semi.plate_height)
-    elif hull.kind == "barge":
-        radius, depth = min(shape["length"], shape["width"]) / 2, draft
-    else:
-        radius, depth = shape["diameter"] / 2 + shape.get("pontoon_length", 0.0), draft
-    radius, depth = given["fairlead_radius"] or radius, given["fairlead_depth"] or depth
-    count = given["lines"] or (4 if hull.kind == "tlp" else 3)
-    angle = given["first_line"] + 2 * np.pi * np.arange(count) / count
-    return np.column_stack([radius * np.cos(angle), radius * np.sin(angle), np.full(count, -depth)])
+    given = {"anchor_radius": settings["anchor_radius"], "length": settings["line_length"]}
+    if None in given.values():
+        return catenary_mooring(points, load, offset=settings["offset"] * water["depth"], **water)
+    line = {"kind": settings["line"], "diameter": settings["line_diameter"]}
+    return given_mooring(points, load, **given, **line, **water)
 
 
 def leg_length(hull: HullFile, moorings: StationKeeping, stiffness: float) -> float:

@@ -61,8 +61,8 @@ def _quantities(new: NewStudy) -> list[tuple[str, str, float, str]]:
         "tendon": "tendons (spiral strand)",
     }[m.kind]
     rows = (
-        ("displaced_volume", "displaced volume", p.volume, "m3"),
-        ("steel_mass", "steel", p.steel_mass / 1e3, "t"),
+        ("displaced_volume", "displaced volume", p.hull.volume, "m3"),
+        ("steel_mass", "steel", p.hull.steel_mass / 1e3, "t"),
         ("ballast_mass", "ballast", p.ballast_mass / 1e3, "t"),
         ("ballast_level", "ballast up to", p.ballast_level, "m"),
         ("platform_mass", "platform", p.body.mass / 1e3, "t"),
@@ -81,6 +81,6 @@ def _quantities(new: NewStudy) -> list[tuple[str, str, float, str]]:
         ("steady_tension", "greatest steady tension", m.steady_tension / 1e3, "kN"),
         ("breaking_load", "breaking load", m.breaking_load / 1e3, "kN"),
         ("offset", "mean offset under the load", m.offset, "m"),
-        ("mooring_pull", "pull of the lines downwards", new.pull / 1e3, "kN"),
+        ("mooring_pull", "pull of the lines downwards", p.mooring_pull / 1e3, "kN"),
     )
     return [(key, label, float(value), unit) for key, label, value, unit in rows]

@@ -3,7 +3,7 @@ semisubmersibles.
 
 Numbers come from the definitions of these platforms. The three 5 MW hulls carry the turbine and
 tower of OC3 and OC4 (tower base 10 m above still water), whose linearisations come with the
-embedded case.
+bundled example.
 """
 
 from __future__ import annotations
@@ -17,12 +17,15 @@ from fowtio.atomic import atomic_folder, copy_path, write_file
 from fowtio.deck.deck import read_deck
 from fowtio.deck.hydro import deck_hydro
 from fowtio.errors import FowtioError, ModelError
-from fowtio.floater.deck_writer import STORM, DeckPlan, write_deck
-from fowtio.floater.semisubmersible import CHAIN, TUSCANY_CHAIN, WIRE, semisubmersible, write_semi
+from fowtio.floater.bem.sources import database_coefficients
+from fowtio.floater.deck_writer import STORM, DeckPlan, floater_plan, write_deck
+from fowtio.floater.turbine import ten_megawatt, turbine_mass
 from fowtio.resources import case_folder
 from fowtio.study.from_deck import write_deck_study
-from model.design.hull import OC4, HullMember, Semisubmersible, upscaled
-from model.design.moored import LineType, MooredHull, length_for_stiffness, mooring_lines
+from model.design.families import cylinder, oc4, semisubmersible
+from model.design.floater import Floater, float_hull
+from model.design.hull import Hull
+from model.design.lines import LineType, length_for_stiffness, mooring_lines, spread_mooring
 from model.hydro.coefficients import HydroCoefficients
 from model.mooring.system import MooringSystem
 from model.structure.turbine import RigidBody
@@ -34,6 +37,17 @@ LINEARISATIONS = (
     (14.0, "U14"),
     (18.0, "U18"),
     (24.0, "U24"),
+)
+CHAIN = LineType(mass_per_length=226.7, diameter=0.1083, axial_stiffness=1.507e9)
+"""OC4's chain with twice its section, as the thrust is twice that of 5 MW."""
+TUSCANY_CHAIN = LineType(mass_per_length=207.0, diameter=0.1832, axial_stiffness=9.364e8)
+"""Studless chain of 0.102 m, with which the mean offsets of [1], table 32, come out."""
+WIRE = LineType(mass_per_length=76.5, diameter=0.1215, axial_stiffness=1.353e9)
+"""Spiral strand of 0.1215 m ([1], table 22)."""
+OPERATING = (
+    ("rated", 11.4, "B", "jonswap", 4.0, 9.0),
+    ("cut_out", 25.0, "B", "jonswap", 7.0, 12.0),
+    STORM,
 )
 OC4_SURGE_STIFFNESS = 7.08e4  # N/m, NREL/TP-5000-60601
 OPERATION = ("operating", 11.0, "B", "jonswap", 4.0, 9.0)
@@ -54,12 +68,6 @@ def _body(mass: float, height: float, roll: float, pitch: float, yaw: float) -> 
     return RigidBody(
         mass=mass, centre=np.array([0.0, 0.0, height]), inertia=np.diag([roll, pitch, yaw])
     )
-
-
-def _column(name: str, bottom: float, top: float, diameter: float, drag: float) -> HullMember:
-    """Return a cylinder on the tower axis [m]."""
-    start, end = np.array([[0.0, 0.0, bottom], [0.0, 0.0, top]])
-    return HullMember(name=name, start=start, end=end, diameter=diameter, drag=drag)
 
 
 def _ring(angles, radius: float, elevation: float) -> np.ndarray:
@@ -94,9 +102,9 @@ def oc3_spar(hydro: HydroCoefficients) -> DeckPlan:
         platform=_body(7.46633e6, -89.9155, 4.22923e9, 4.22923e9, 1.6423e8),
         hydro=hydro,
         members=[
-            _column("spar 1", -120.0, -12.0, 9.4, 0.6),
-            _column("spar 2", -12.0, -4.0, 7.95, 0.6),
-            _column("spar 3", -4.0, 2.0, 6.5, 0.6),
+            cylinder("spar 1", -120.0, -12.0, 9.4, 0.6),
+            cylinder("spar 2", -12.0, -4.0, 7.95, 0.6),
+            cylinder("spar 3", -4.0, 2.0, 6.5, 0.6),
         ],
         mooring=_lines(
             _ring(angles, 853.87, -320.0),
@@ -132,7 +140,7 @@ def iti_barge(hydro: HydroCoefficients) -> DeckPlan:
         turbine="nrel5mw",
         platform=_body(5.452e6, -0.281768, 7.269e8, 7.269e8, 1.45393e9),
         hydro=replace(hydro, volume=6000.0),
-        members=[_column("bottom", -4.0, -3.0, 40.0, 0.0)],
+        members=[cylinder("bottom", -4.0, -3.0, 40.0, 0.0)],
         mooring=_lines(
             _ring(corners + np.tile([-21.0356, 21.0356], 4), 423.42, -150.0),
             _ring(corners, 28.2843, -4.0),
@@ -162,7 +170,7 @@ def mit_tlp(hydro: HydroCoefficients) -> DeckPlan:
         turbine="nrel5mw",
         platform=_body(8.6e6, -40.612, 5.716e8, 5.716e8, 3.614e8),
         hydro=hydro,
-        members=[_column("column", -47.89, 2.0, 18.0, 0.6)],
+        members=[cylinder("column", -47.89, 2.0, 18.0, 0.6)],
         mooring=_lines(
             _ring(angles, 27.0, -200.0),
             _ring(angles, 27.0, -47.89),
@@ -190,22 +198,67 @@ SEMISUBMERSIBLES = {
 REFERENCES = (*PLATFORMS, *SEMISUBMERSIBLES)
 
 
-def reference_semi(name: str) -> MooredHull:
+def ten_megawatt_floater(
+    hull: Hull,
+    anchor_radius: float = 837.6,
+    length: float = 835.0,
+    *,
+    line: LineType = CHAIN,
+    depth: float = 200.0,
+    **water: float,
+) -> Floater:
+    """Return a hull on a `spread_mooring` under the DTU 10 MW turbine.
+
+    Raises
+    ------
+    ModelError
+        If the hull cannot float upright or the lines do not reach their anchors.
+    """
+    try:
+        mooring = spread_mooring(
+            hull.fairleads, anchor_radius, length, line=line, depth=depth, **water
+        )
+        return float_hull(hull, turbine_mass(ten_megawatt(0.0)), mooring)
+    except ValueError as error:
+        raise ModelError(str(error)) from None
+
+
+def write_semi(
+    floater: Floater,
+    folder: str | Path,
+    *,
+    title: str,
+    name: str = "semi",
+    hydro: HydroCoefficients | None = None,
+    states=OPERATING,
+) -> Path:
+    """Write the deck of a `ten_megawatt_floater` and return its study file.
+
+    The default coefficients are those of the database. See `DeckPlan` for the other arguments.
+    """
+    hydro = hydro or database_coefficients(floater.hull, depth=floater.mooring.depth)
+    plan = floater_plan(floater, hydro, "dtu10mw", name, title)
+    return write_deck(replace(plan, states=states), folder)
+
+
+def reference_semi(name: str) -> Floater:
     """Return one of SEMISUBMERSIBLES with its lines.
 
     The upscaled one has OC4's anchor radius and the line length that gives OC4's surge stiffness.
     """
     if name == "semi_10mw":
-        hull = replace(upscaled(OC4, 2.0, central_diameter=8.3), ballast_density=2400.0)
-        length = length_for_stiffness(hull, 837.6, OC4_SURGE_STIFFNESS, line=CHAIN, depth=200.0)
-        return semisubmersible(hull, 837.6, length)
+        hull = oc4(2.0, central_diameter=8.3)
+        length = length_for_stiffness(
+            hull.fairleads, 837.6, OC4_SURGE_STIFFNESS, line=CHAIN, depth=200.0
+        )
+        return ten_megawatt_floater(hull, 837.6, float(length))
     size, anchor_radius, length, depth, line = {
         "table31": ((20.0, 45.0, 31.5), 840.0, 825.0, 200.0, TUSCANY_CHAIN),
         "table34": ((14.5, 44.5, 24.0), 850.0, 845.0, 200.0, TUSCANY_CHAIN),
         "table38": ((14.0, 45.0, 24.5), 810.0, 850.0, 370.0, WIRE),
     }[name]
-    hull = Semisubmersible(**dict(zip(("diameter", "radius", "draft"), size, strict=True)))
-    return semisubmersible(hull, anchor_radius, length, depth=depth, line=line)
+    hull = semisubmersible(*size)
+    return ten_megawatt_floater(hull, anchor_radius, length, depth=depth, line=line)
 
 
 def _write_reference(name: str, folder: str | Path, hydro: HydroCoefficients | None = None) -> Path:
@@ -231,10 +284,10 @@ def _write_reference(name: str, folder: str | Path, hydro: HydroCoefficients | N
     """
     if name not in REFERENCES:
         raise ModelError(f"no reference study {name!r}; there are {', '.join(REFERENCES)}")
-    if hydro is None and not name.startswith("table"):
+    if hydro is None and name == "semi_10mw":
         hydro = _stored(name)
     if name in PLATFORMS:
-        return write_deck(PLATFORMS[name](hydro), folder)
+        return write_deck(PLATFORMS[name](hydro or _stored(name)), folder)
     title, states = SEMISUBMERSIBLES[name]
     return write_semi(
         reference_semi(name), folder, name=name, title=title, hydro=hydro, states=states
@@ -255,7 +308,7 @@ def start_study(
     folder : path
         New or empty, except for a study of a deck.
     name : str
-        "oc4", the embedded case with its linearisations, or one of REFERENCES.
+        "oc4", the bundled example with its linearisations, or one of REFERENCES.
     hydro : path, optional
         Coefficients to put into a reference study: file, folder or stem.
     deck : path, optional
@@ -280,13 +333,13 @@ def start_study(
         raise FowtioError(f"{folder} exists and is not empty; name a new folder")
     if name == "oc4" and hydro is not None:
         raise ModelError(
-            "the embedded case keeps its coefficients; name others in its study file (HydroFile)"
+            "the bundled example keeps its coefficients; name others in its study file (HydroFile)"
         )
     if name not in ("oc4", *REFERENCES):
         raise ModelError(f"no study {name!r}; there are oc4, {', '.join(REFERENCES)}")
     with atomic_folder(folder) as temporary:
         if name == "oc4":
-            study = _copy_embedded_case(temporary)
+            study = _copy_example(temporary)
         else:
             study = _write_reference(
                 name, temporary, None if hydro is None else _stored(name, hydro)
@@ -294,8 +347,8 @@ def start_study(
     return folder / study.name, []
 
 
-def _copy_embedded_case(folder: Path) -> Path:
-    """Copy the embedded case into a folder and return its study file."""
+def _copy_example(folder: Path) -> Path:
+    """Copy the bundled example into a folder and return its study file."""
     source, study = case_folder("oc4_deepcwind"), folder / "oc4.fowt"
     for name in ("input", "linearisation", "reference"):
         if (source / name).is_dir():

@@ -9,6 +9,10 @@ from pathlib import Path
 import numpy as np
 
 from fowtio.deck.deck import Deck
+from fowtio.floater.bem.mesh import whole
+from fowtio.floater.bem.shapes import hull_meshes
+from fowtio.study.hull import read_hull
+from model.design.floater import Floater
 from model.mooring.system import MooringSystem, line_profiles, mooring_state
 from model.structure.turbine import TurbineStructure
 
@@ -47,6 +51,19 @@ class Scene:
         return list(line_profiles(self.mooring, mooring_state(self.mooring, np.zeros(6)))[0])
 
 
+def floater_scene(floater: Floater, structure: TurbineStructure) -> Scene:
+    """Return the scene of a moored hull, with its members as cylinders."""
+    members = floater.hull.members
+    return Scene(
+        structure=structure,
+        start=np.array([m.start for m in members]),
+        end=np.array([m.end for m in members]),
+        diameter=np.array([m.diameters for m in members]),
+        mooring=floater.mooring,
+        depth=floater.mooring.depth,
+    )
+
+
 def deck_scene(deck: Deck, hull: Path | None = None) -> Scene:
     """Return the scene of a deck: its members, and a hull that they do not show.
 
@@ -56,11 +73,7 @@ def deck_scene(deck: Deck, hull: Path | None = None) -> Scene:
         Hull file or mesh.
     """
     panels = np.zeros((0, 4, 3))
-    if hull is not None:  # the modules take long to import
-        from fowtio.floater.bem.mesh import whole
-        from fowtio.floater.bem.shapes import hull_meshes
-        from fowtio.study.hull import read_hull
-
+    if hull is not None:
         mesh = hull_meshes(read_hull(hull))[0]
         panels = np.concatenate([whole(mesh), whole(mesh, lid=True)])
     members = deck.hydrodyn.members

@@ -10,14 +10,15 @@ import numpy as np
 
 from fowtio.atomic import atomic_folder
 from fowtio.floater.new_output import quantity_rows
-from fowtio.floater.scene import Scene
+from fowtio.errors import ModelError
+from fowtio.floater.references import CHAIN, WIRE, ten_megawatt_floater, write_semi
+from fowtio.floater.scene import floater_scene
 from fowtio.floater.scene_drawing import draw_scene
-from fowtio.floater.semisubmersible import CHAIN, WIRE, semisubmersible, write_semi
 from fowtio.floater.turbine import ten_megawatt_structure
 from fowtio.report.document import Document, Verbatim
 from fowtio.report.plot import save_figure
-from model.design.hull import Semisubmersible, hull_members
-from model.design.moored import MooredHull
+from model.design.families import semisubmersible
+from model.design.floater import Floater
 
 
 def describe_semi(
@@ -29,7 +30,7 @@ def describe_semi(
     wire: bool = False,
     figure: Path | None = None,
     folder: Path | None = None,
-) -> tuple[MooredHull, Path | None]:
+) -> tuple[Floater, Path | None]:
     """Return a semisubmersible under the 10 MW turbine, with a picture and a study of it where they
     are asked for.
 
@@ -48,15 +49,20 @@ def describe_semi(
 
     Returns
     -------
-    MooredHull
+    Floater
     Path or None
         The study file.
     """
     diameter, radius, draft = size
-    hull = Semisubmersible(diameter=diameter, radius=radius, draft=draft)
-    semi = semisubmersible(hull, anchor_radius, length, depth=depth, line=WIRE if wire else CHAIN)
+    try:
+        hull = semisubmersible(*size)
+    except ValueError as error:
+        raise ModelError(f"the hull cannot be built: {error}") from None
+    semi = ten_megawatt_floater(
+        hull, anchor_radius, length, depth=depth, line=WIRE if wire else CHAIN
+    )
     if figure is not None:
-        _draw_semi(semi, figure)
+        save_figure(draw_scene(floater_scene(semi, ten_megawatt_structure())).figure, figure)
     title = f"a semisubmersible {diameter:g} x {radius:g} x {draft:g} m"
     if folder is None:
         return semi, None
@@ -65,42 +71,28 @@ def describe_semi(
     return semi, Path(folder) / study.name
 
 
-def _draw_semi(semi: MooredHull, path: Path) -> None:
-    """Draw hull, tower, rotor and mooring lines in three dimensions, all axes to the same scale."""
-    members = hull_members(semi.hull)
-    start, end = (np.array([getattr(m, name) for m in members]) for name in ("start", "end"))
-    scene = Scene(
-        structure=ten_megawatt_structure(),
-        start=start,
-        end=end,
-        diameter=np.array([[m.diameter, m.diameter] for m in members]),
-        mooring=semi.mooring,
-        depth=semi.depth,
-    )
-    save_figure(draw_scene(scene).figure, path)
-
-
-def _quantities(semi: MooredHull) -> list[tuple[str, str, float, str]]:
+def _quantities(semi: Floater) -> list[tuple[str, str, float, str]]:
     """Return key, label, value and unit of the quantities of a semisubmersible."""
-    f, rest = semi.floating, semi.at_rest
+    hull, body, rest = semi.hull, semi.body, semi.at_rest
+    inertia, buoyancy = np.diag(body.inertia), hull.centre_of_buoyancy[2]
     rows = (
-        ("displaced_volume", "displaced volume", f.volume, "m3"),
-        ("steel_mass", "steel", f.steel_mass, "kg"),
-        ("ballast_mass", "ballast", f.ballast_mass, "kg"),
-        ("ballast_level", "ballast level above the keel", f.ballast_level, "m"),
-        ("platform_mass", "platform", f.mass, "kg"),
-        ("centre_of_mass", "its centre of mass above still water", f.centre_of_mass, "m"),
-        ("centre_of_buoyancy", "centre of buoyancy above still water", f.centre_of_buoyancy, "m"),
-        ("roll_inertia", "roll and pitch inertia about the centre of mass", f.inertia[0], "kg m2"),
-        ("yaw_inertia", "yaw inertia", f.inertia[2], "kg m2"),
-        ("metacentric_height", "metacentric height with the turbine", f.metacentric_height, "m"),
+        ("displaced_volume", "displaced volume", hull.volume, "m3"),
+        ("steel_mass", "steel", hull.steel_mass, "kg"),
+        ("ballast_mass", "ballast", semi.ballast_mass, "kg"),
+        ("ballast_level", "ballast level above the keel", semi.ballast_level + hull.draft, "m"),
+        ("platform_mass", "platform", body.mass, "kg"),
+        ("centre_of_mass", "its centre of mass above still water", body.centre[2], "m"),
+        ("centre_of_buoyancy", "centre of buoyancy above still water", buoyancy, "m"),
+        ("roll_inertia", "roll and pitch inertia about the centre of mass", inertia[0], "kg m2"),
+        ("yaw_inertia", "yaw inertia", inertia[2], "kg m2"),
+        ("metacentric_height", "metacentric height with the turbine", semi.metacentric_height, "m"),
         ("mooring_surge_stiffness", "mooring surge stiffness at rest", rest.stiffness[0, 0], "N/m"),
         ("mooring_pull", "pull of the lines downwards", -rest.force[2], "N"),
     )
     return [(key, label, float(value), unit) for key, label, value, unit in rows]
 
 
-def semi_document(semi: MooredHull, study: Path | None) -> Document:
+def semi_document(semi: Floater, study: Path | None) -> Document:
     """Return the masses and stability of a semisubmersible."""
     rows, data = quantity_rows(_quantities(semi))
     return Document(

@@ -25,7 +25,7 @@ from model.aero.performance import (
     rotor_performance,
 )
 from model.conventions import STANDARD_GRAVITY
-from model.design.floating import TurbineMass
+from model.design.floater import TurbineMass
 from model.linearisation.table import TurbineTable, turbine_at
 from model.structure.turbine import TurbineMatrices, TurbineStructure, rotor_nacelle
 
@@ -65,12 +65,12 @@ class Turbine:
 
     @property
     def thrust(self) -> float:
-        """Greatest thrust [N]."""
+        """Maximum thrust [N]."""
         return float(self.schedule.thrust.max())
 
     @property
     def rated_wind(self) -> float:
-        """Wind speed of the greatest thrust [m/s]."""
+        """Wind speed of the maximum thrust [m/s]."""
         return float(self.schedule.wind_speed[np.argmax(self.schedule.thrust)])
 
     @cached_property
@@ -132,8 +132,8 @@ def _schedule(discon: Discon, rotor: RotorPerformance) -> OperatingSchedule:
     if not len(pitch.minimum_wind):
         return schedule
     wind, ratio = schedule.wind_speed, schedule.rotor_speed * rotor.radius / schedule.wind_speed
-    least = np.interp(wind, pitch.minimum_wind, pitch.minimum_pitch)
-    shaved = np.maximum(schedule.pitch, least)
+    minimum = np.interp(wind, pitch.minimum_wind, pitch.minimum_pitch)
+    shaved = np.maximum(schedule.pitch, minimum)
     force = rotor.pressure_area * wind**2
     return replace(
         schedule,

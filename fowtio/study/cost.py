@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass, fields
+from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
@@ -13,8 +13,9 @@ from fowtio.study.kinds import TEXT, choice, number
 from model.design.anchors import DRAG_SOILS, PILE_SOILS, SAFETY
 from model.design.cost import PlateLayout, Prices
 from model.design.energy import Finance
-from model.design.hull import STEEL_DENSITY, Semisubmersible
-from model.design.moored import LineType
+from model.design.families import semisubmersible
+from model.design.hull import STEEL_DENSITY, Hull
+from model.design.lines import LineType
 
 _LENGTH, _PLAIN, _KG = number("m", above=0), number(above=0), number("EUR/kg", above=0)
 _EUR = number("EUR", minimum=0)
@@ -28,7 +29,7 @@ class CostFile:
     Attributes
     ----------
     hull : dict
-        Dimensions of `Semisubmersible`.
+        Dimensions of `semisubmersible`.
     designs : tuple of dict
         name, diameter, radius, draft, anchor_radius and length [m], and line in the file.
     """
@@ -57,9 +58,21 @@ class CostFile:
     finance: Finance
     designs: tuple[dict[str, Any], ...]
 
+    @property
+    def water(self) -> dict[str, float]:
+        """Depth, density and gravity as keyword arguments."""
+        return {"depth": self.depth, "density": self.density, "gravity": self.gravity}
+
+    def semisubmersible(self, diameter: float, radius: float, draft: float) -> Hull:
+        """Return the hull of a design [m]; raise ValueError if it cannot be built."""
+        dimensions = dict(self.hull)
+        if self.plate_diameter is not None and diameter > 0:
+            dimensions["plate_ratio"] = self.plate_diameter / diameter
+        return semisubmersible(diameter, radius, draft, **dimensions)
+
 
 _HULL = defaults_of(
-    Semisubmersible,
+    semisubmersible,
     Value("MainDiameter", "central_diameter", _LENGTH, "diameter of the central column"),
     Value("MainFreeboard", "central_freeboard", _LENGTH, "central column above still water"),
     Value("NColumns", "columns", number(whole=True, minimum=3), "offset columns, one line each"),
@@ -153,9 +166,7 @@ def read_cost(name: str | Path) -> CostFile:
         CostFile,
         path=contents.path,
         title=contents.title,
-        hull={
-            f.name: contents[f.name] for f in fields(Semisubmersible) if f.name in contents.lines
-        },
+        hull={v.key: contents[v.key] for v in _HULL if v.key in contents.lines},
         line=LineType(
             mass_per_length=mass,
             diameter=float(np.sqrt(4 * volume / np.pi)),

@@ -82,15 +82,10 @@ def entries(declared: type, *, optional: bool = False) -> tuple[Value, ...]:
     return tuple(values)
 
 
-def defaults_of(declared: type, *values: Value) -> tuple[Value, ...]:
-    """Values whose defaults are those of a dataclass.
-
-    Parameters
-    ----------
-    declared : type
-        Dataclass with a default for the field of every key.
-    """
-    return tuple(replace(value, default=getattr(declared, value.key)) for value in values)
+def defaults_of(declared: Callable, *values: Value) -> tuple[Value, ...]:
+    """Values whose defaults are those of the parameters of a function or dataclass."""
+    parameters = signature(declared).parameters
+    return tuple(replace(value, default=parameters[value.key].default) for value in values)
 
 
 @dataclass(frozen=True)

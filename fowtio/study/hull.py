@@ -20,7 +20,8 @@ from fowtio.errors import CaseError, FormatError, Problem
 from fowtio.formats.text import read_text
 from fowtio.study.form import REQUIRED, Contents, Form, Value, check_mapping, defaults_of
 from fowtio.study.kinds import FILE, FLAG, Kind, choice, nearest, number, numbers
-from model.design.hull import Semisubmersible, geometry_problems
+from model.design.families import barge, ring, semisubmersible, spar, tension_leg_platform
+from model.design.hull import Hull
 from model.design.station_keeping import LINES
 
 
@@ -32,6 +33,8 @@ class HullFile:
     ----------
     kind : str
         One of `HULLS`.
+    hull : Hull or None
+        None for a mesh file.
     shape : dict
         Dimensions that the file gives [m].
     bem : dict
@@ -43,25 +46,21 @@ class HullFile:
     path: Path
     title: str
     kind: str
+    hull: Hull | None
     shape: dict[str, Any]
     bem: dict[str, Any]
     platform: dict[str, Any]
     mooring: dict[str, Any]
 
     @property
-    def semi(self) -> Semisubmersible:
-        """Columns, heave plates and braces of a semisubmersible."""
-        return _semisubmersible(self.shape)
+    def water(self) -> dict[str, float]:
+        """Depth, density and gravity as keyword arguments."""
+        return {name: float(self.bem[name]) for name in ("depth", "density", "gravity")}
 
     @property
     def braced(self) -> bool:
         """Whether the panel mesh has pontoons and braces; it never has rectangular pontoons."""
         return bool(self.bem["braces"]) and self.shape.get("pontoon_width") is None
-
-
-def _semisubmersible(shape: Mapping[str, Any]) -> Semisubmersible:
-    """Return a semisubmersible without its rectangular pontoons."""
-    return Semisubmersible(**{k: v for k, v in shape.items() if not k.startswith("pontoon")})
 
 
 def _read_profile(written: Any, folder: Path) -> np.ndarray:
@@ -78,7 +77,7 @@ def _named(name: str, kind: Kind, words: str, default: Any = REQUIRED) -> Value:
 _SIZE, _ZERO = number("m", above=0), number("m", minimum=0)
 _PROFILE = Kind(expected="two or more pairs [radius, elevation]", read=_read_profile, unit="m")
 _SEMI = defaults_of(
-    Semisubmersible,
+    semisubmersible,
     _named("plate_ratio", number(minimum=1), "diameter of the heave plates over the columns'"),
     _named("plate_height", _SIZE, "height of the heave plates"),
     _named("central_diameter", _SIZE, "diameter of the central column"),
@@ -227,13 +226,19 @@ TABLES = {
 }
 
 
-def read_hull(path: str | Path) -> HullFile:
+def read_hull(
+    path: str | Path, *, tower_base: float = 10.0, changes: Mapping[str, float] | None = None
+) -> HullFile:
     """Contents of a hull file, or a mesh with default settings.
 
     Parameters
     ----------
     path : str or Path
         Hull file (.toml), or mesh file (.gdf, .stl, .msh, ...).
+    tower_base : float
+        Elevation up to which the hull reaches unless the file gives a freeboard [m].
+    changes : mapping, optional
+        Values that replace some of its `hull_dimensions`.
 
     Raises
     ------
@@ -247,7 +252,7 @@ def read_hull(path: str | Path) -> HullFile:
     if path.suffix.lower() != ".toml":
         text, data = "", {"kind": "mesh", "file": path.name}
     else:
-        text = read_text(path)
+        text = changed_hull(path, changes or {})
         try:
             data = tomllib.loads(text)
         except tomllib.TOMLDecodeError as error:
@@ -273,7 +278,43 @@ def read_hull(path: str | Path) -> HullFile:
     if kind == "spar":
         data = {"profile": _spar_profile(shape.values).tolist()}
     values = {name: dict(part.values) for name, part in tables.items()}
-    return HullFile(path=path, title=title, kind=kind, shape=data, **values)
+    hull = None
+    if kind != "mesh":
+        dimensions = (
+            data if kind == "spar" else {n: v for n, v in shape.values.items() if n in shape.lines}
+        )
+        try:
+            hull = _hull(kind, dimensions, values["platform"], values["mooring"], tower_base)
+        except ValueError as error:
+            raise CaseError([Problem(str(error), path)]) from None
+    return HullFile(path=path, title=title, kind=kind, hull=hull, shape=data, **values)
+
+
+def _hull(kind: str, shape: dict, platform: dict, mooring: dict, tower_base: float) -> Hull:
+    """Return the hull of a family with the walls, drag, ballast and fairleads of a file."""
+    top, wall, depth = (
+        platform["freeboard"] or tower_base,
+        platform["wall"],
+        mooring["fairlead_depth"],
+    )
+    if kind == "semi":
+        hull = semisubmersible(**{"central_freeboard": top} | shape, column_wall=wall)
+    elif kind == "spar":
+        hull = spar(**shape, freeboard=top, wall=wall, fairlead_depth=depth)
+    elif kind == "barge":
+        hull = barge(**shape, freeboard=top, wall=wall)
+    else:
+        hull = tension_leg_platform(**shape, freeboard=top, wall=wall)
+    if platform["drag"] is not None:
+        hull = replace(hull, members=tuple(replace(m, drag=platform["drag"]) for m in hull.members))
+    x, _, z = hull.fairleads[0]
+    fairleads = ring(
+        mooring["fairlead_radius"] or -x,
+        z if depth is None else -depth,
+        mooring["lines"] or len(hull.fairleads),
+        mooring["first_line"],
+    )
+    return replace(hull, fairleads=fairleads, ballast_density=platform["ballast_density"])
 
 
 def hull_dimensions(path: str | Path) -> dict[str, tuple[float, str]]:
@@ -404,6 +445,8 @@ def _spar(shape: Mapping[str, Any], panel: float) -> Iterator[tuple[str, str]]:
         yield "profile", f"profile starts at {z[0]:g} m; it must start at still water, 0"
     if np.any(np.diff(z) > 0):
         yield "profile", "profile must go down: an elevation is above the one before it"
+    if z[-1] == z[0]:
+        yield "profile", "profile has no draft: all its elevations are equal"
     if radius[0] <= 0 or np.any(radius < 0):
         yield "profile", "profile has a radius below 0, or 0 at still water"
 
@@ -444,9 +487,10 @@ def _tlp(shape: Mapping[str, Any], panel: float) -> Iterator[tuple[str, str]]:
 
 
 def _semi(shape: Mapping[str, Any], panel: float) -> Iterator[tuple[str, str]]:
-    for wrong, text in geometry_problems(_semisubmersible(shape)):
-        if wrong:
-            yield "radius", str(text)
+    try:
+        semisubmersible(**{k: v for k, v in shape.items() if not k.startswith("pontoon")})
+    except ValueError as error:
+        yield from (("radius", reason) for reason in str(error).splitlines())
     width, height = shape["pontoon_width"], shape["pontoon_height"]
     if (width is None) != (height is None):
         yield "pontoon_width", "pontoon_width and pontoon_height belong together"

@@ -12,12 +12,10 @@ from dataclasses import dataclass
 
 import numpy as np
 
-from model.design.floating import steel_parts
-from model.design.hull import STEEL_DENSITY, Semisubmersible
+from model.design.hull import Plating
 
 # submerged arc welding, double K butt weld (Zhou et al. 2021, in [1] eq. 8.5): minutes per metre at
-# a
-# width in mm
+# a width in mm
 WELD_RATE, WELD_POWER = 0.1053, 1.94
 EXTRA_TIME = 0.3  # T3 over T2: slag, electrodes, turning
 
@@ -47,28 +45,6 @@ class Prices:
 
 
 @dataclass(frozen=True, kw_only=True)
-class Plating:
-    """Steel surfaces of one thickness, of one hull or of an array (...).
-
-    Attributes
-    ----------
-    area : (...) array
-        [m²]
-    thickness : (...) array
-        [m]
-    """
-
-    name: str
-    area: float | np.ndarray
-    thickness: float | np.ndarray
-
-    @property
-    def mass(self) -> float | np.ndarray:
-        """Mass of the steel (...) [kg]."""
-        return STEEL_DENSITY * self.area * self.thickness
-
-
-@dataclass(frozen=True, kw_only=True)
 class PlateLayout:
     """Plates as delivered, and how they are joined.
 
@@ -90,44 +66,16 @@ class PlateLayout:
         return (self.length + self.width) / (self.length * self.width)
 
 
-def hull_plating(hull: Semisubmersible) -> tuple[Plating, ...]:
-    """Return the steel of a hull by part, with the areas in the middle of the plates.
-
-    Parameters
-    ----------
-    hull : Semisubmersible
-        One hull or an array (...).
-
-    Returns
-    -------
-    tuple of Plating
-        Offset columns, heave plates, central column, pontoons and braces; their masses add up to
-        the hull's steel.
-    """
-    walls = {
-        "Side columns": hull.column_wall,
-        "Heave plates": hull.column_wall,
-        "Main column": hull.central_wall,
-        "Braces": hull.brace_wall,
-    }
-    steel = steel_parts(hull)
-    mass = {name: sum(p.mass for p in steel if p.name == name) for name in walls}
-    return tuple(
-        Plating(name=name, area=mass[name] / (STEEL_DENSITY * wall), thickness=wall)
-        for name, wall in walls.items()
-    )
-
-
 @dataclass(frozen=True, kw_only=True)
 class WeldTimes:
     """Times of fabrication [min]: preparation T1, welding T2, additional work T3."""
 
-    preparation: float | np.ndarray
-    welding: float | np.ndarray
-    additional: float | np.ndarray
+    preparation: float
+    welding: float
+    additional: float
 
     @property
-    def hours(self) -> float | np.ndarray:
+    def hours(self) -> float:
         """Their sum [h]."""
         return (self.preparation + self.welding + self.additional) / 60
 
@@ -159,29 +107,26 @@ class CostItem:
 
     Attributes
     ----------
-    quantity : float or (...) array
-    unit : str
-        Of the quantity.
     price : float
         Per unit [EUR].
     """
 
     name: str
-    quantity: float | np.ndarray
+    quantity: float
     unit: str
     price: float
 
     @property
-    def cost(self) -> float | np.ndarray:
+    def cost(self) -> float:
         """Cost [EUR]."""
         return self.quantity * self.price
 
 
 def cost_items(
     plating: Sequence[Plating],
-    ballast: float | np.ndarray,
-    mooring_mass: float | np.ndarray,
-    anchor_mass: float | np.ndarray,
+    ballast: float,
+    mooring_mass: float,
+    anchor_mass: float,
     *,
     line: str = "chain",
     anchor: str = "drag",
@@ -192,9 +137,7 @@ def cost_items(
 
     Parameters
     ----------
-    plating : sequence of Plating
-        Steel of the hull.
-    ballast, mooring_mass, anchor_mass : float or (...) array
+    ballast, mooring_mass, anchor_mass : float
         Total masses [kg].
     line : {"chain", "wire"}
     anchor : {"drag", "suction pile"}
@@ -228,12 +171,6 @@ def cost_items(
     )
 
 
-def total_cost(items: Sequence[CostItem]) -> float | np.ndarray:
-    """Return the sum of an account.
-
-    Returns
-    -------
-    float or (...) array
-        [EUR]
-    """
+def total_cost(items: Sequence[CostItem]) -> float:
+    """Return the sum of an account [EUR]."""
     return sum(item.cost for item in items)

@@ -1,7 +1,7 @@
 """Proposals for the station keeping of a floating turbine: catenary chains, or tendons.
 
-They hold the turbine's greatest thrust with the current, and are where a design starts: the loads
-in waves and gusts follow from an analysis.
+They hold the turbine's maximum thrust with the current, and are where a design starts: the loads
+in waves and turbulence follow from an analysis.
 
 References
 ----------
@@ -17,13 +17,13 @@ import numpy as np
 from numpy.typing import ArrayLike, NDArray
 from scipy.optimize import brentq
 
-from model.design.moored import LineType, mooring_lines, state_under_thrust
+from model.design.lines import LineType, mooring_lines, spread_mooring, state_under_thrust
 from model.mooring.system import MooringSystem, mooring_state
 
 SAFETY = 1.67
-DYNAMICS = 2.0  # greatest load in waves and gusts over the steady one
-_SHARE = 1.15  # of the load in the first line: the others pull with the load
-YAW_MARGIN = 1.2  # added yaw stiffness over the least one with which a turbine is stable in wind
+DYNAMICS = 2.0  # maximum load in waves and turbulence over the steady one
+_UPWIND_FACTOR = 1.15  # of the load in the first line: the others pull with the load
+YAW_MARGIN = 1.2  # added yaw stiffness over the minimum with which a turbine is stable in wind
 LONGEST = 5.0  # line length over the height of the fairleads above the seabed
 _SIZES = np.arange(0.04, 0.301, 0.005)  # m
 
@@ -41,7 +41,7 @@ class StationKeeping:
     breaking_load : float
         [N]
     steady_tension : float
-        Greatest tension under the steady load [N].
+        Maximum tension under the steady load [N].
     offset : float
         Mean surge under it [m].
     """
@@ -116,12 +116,12 @@ def catenary_mooring(
     """
     fairleads = np.asarray(fairleads, dtype=float)
     height, water = depth + float(fairleads[0, 2]), {"density": density, "gravity": gravity}
-    greatest = _SHARE * DYNAMICS * load
+    maximum = _UPWIND_FACTOR * DYNAMICS * load
     for size in _SIZES:
         line, strength = chain(float(size))
         weight = gravity * (line.mass_per_length - density * np.pi / 4 * line.diameter**2)
-        length = 1.1 * float(np.sqrt(height**2 + 2 * height * greatest / weight))
-        if length > LONGEST * height or SAFETY * (greatest + weight * height) > strength:
+        length = 1.1 * float(np.sqrt(height**2 + 2 * height * maximum / weight))
+        if length > LONGEST * height or SAFETY * (maximum + weight * height) > strength:
             continue
         found = _spread(fairleads, length, load, offset, line=line, depth=depth, **water)
         if found is not None and _holds(found, DYNAMICS * load, strength):
@@ -167,17 +167,10 @@ def given_mooring(
         When the lines do not reach, or do not hold the load.
     """
     fairleads = np.asarray(fairleads, dtype=float)
-    anchors = fairleads * (anchor_radius / np.hypot(*fairleads[:, :2].T))[:, None]
-    anchors[:, 2] = -depth
-    straight = float(np.linalg.norm(anchors - fairleads, axis=1).max())
-    if not length > straight:
-        raise ValueError(
-            f"lines of {length:g} m do not reach their anchors, {straight:.1f} m away from the hull"
-        )
     water = {"depth": depth, "density": density, "gravity": gravity}
     for size in _SIZES if diameter is None else [diameter]:
         line, strength = LINES[kind](float(size))
-        mooring = mooring_lines(anchors, fairleads, length, line=line, **water)
+        mooring = spread_mooring(fairleads, anchor_radius, length, line=line, **water)
         try:
             hard = state_under_thrust(mooring, DYNAMICS * load).fairlead_tension.max()
         except ValueError:
@@ -202,13 +195,11 @@ def _spread(
     fairleads: NDArray, length: float, load: float, offset: float, *, depth: float, **line
 ) -> MooringSystem | None:
     """Return lines whose anchors lie where the load causes the offset; None when none do."""
-    radius = np.hypot(fairleads[:, 0], fairleads[:, 1])
+    radius = np.hypot(*fairleads[0, :2])
     height = depth + fairleads[0, 2]
 
     def system(span: float) -> MooringSystem:
-        anchors = fairleads * ((radius + span) / radius)[:, None]
-        anchors[:, 2] = -depth
-        return mooring_lines(anchors, fairleads, length, depth=depth, **line)
+        return spread_mooring(fairleads, radius + span, length, depth=depth, **line)
 
     def excess(span: float) -> float:
         try:
@@ -260,21 +251,20 @@ def tendon_mooring(
     if DYNAMICS * change > pretension / count:
         raise ValueError(
             f"a tendon has {pretension / count / 1e6:.2f} MN and loses"
-            f" {DYNAMICS * change / 1e6:.2f} MN under the greatest thrust; take a larger pretension"
+            f" {DYNAMICS * change / 1e6:.2f} MN under the maximum thrust; take a larger pretension"
             " or fairlead_radius"
         )
-    greatest = pretension / count + DYNAMICS * change
+    maximum = pretension / count + DYNAMICS * change
     anchors = porches * [1.0, 1.0, 0.0] - [0.0, 0.0, depth]
     height = depth + float(porches[0, 2])
     for size in _SIZES:
         line, strength = strand(float(size))
-        if SAFETY * greatest <= strength:
+        if SAFETY * maximum <= strength:
             length = height / (1 + pretension / count / line.axial_stiffness)
             found = mooring_lines(anchors, porches, length, line=line, depth=depth, **water)
             return _summary("tendon", found, load, float(size), strength)
     raise ValueError(
-        f"no tendon up to {_SIZES[-1] * 1e3:.0f} mm holds {greatest / 1e6:.1f} MN; take more"
-        " tendons"
+        f"no tendon up to {_SIZES[-1] * 1e3:.0f} mm holds {maximum / 1e6:.1f} MN; take more tendons"
     )
 
 
@@ -293,7 +283,7 @@ def yaw_stiffness_in_wind(mass: ArrayLike, damping: ArrayLike, stiffness: ArrayL
     Returns
     -------
     float
-        `YAW_MARGIN` times the least one, 0 where none is needed [N m/rad].
+        `YAW_MARGIN` times the minimum, 0 where none is needed [N m/rad].
 
     Raises
     ------

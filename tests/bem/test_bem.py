@@ -23,9 +23,9 @@ from fowtio.floater.bem.shapes import (
     barge_mesh,
     closed_form,
     hull_meshes,
+    panel_mesh,
     semi_mesh,
     spar_mesh,
-    tlp_mesh,
 )
 from fowtio.floater.bem.solution import full_circle, solve_hull
 from fowtio.floater.bem.solver import (
@@ -39,8 +39,7 @@ from fowtio.formats.hydro.wamit import read_wamit
 from fowtio.formats.hydro.wamit_qtf import read_wamit_drift
 from fowtio.progress import sent_to
 from fowtio.study.hull import read_hull
-from model.design.floating import displaced
-from model.design.hull import OC4, Semisubmersible
+from model.design.families import oc4, semisubmersible, tension_leg_platform
 from model.environment.airy import wavenumber
 
 HEMISPHERE = [(10 * np.sin(a), -10 * np.cos(a)) for a in np.linspace(np.pi / 2, 0.0, 9)]
@@ -115,7 +114,7 @@ def test_the_far_field_is_nearer_to_the_limit_than_the_pressure_on_the_hull():
     # Against the extrapolated value the coarse mesh errs by 40 % from the pressure, 25 % from the
     # far field
     settings, omega = BemSettings(), 0.9
-    hull = Semisubmersible(diameter=16.0, radius=36.0, draft=24.0)
+    hull = semisubmersible(diameter=16.0, radius=36.0, draft=24.0)
     bodies = [
         capytaine_body(semi_mesh(hull, size=(4, 2, 1, 3), around=14, refine=k)) for k in (1, 2)
     ]
@@ -169,9 +168,9 @@ def test_meshes_have_the_volume_of_their_shapes():
     assert volume(capped) == pytest.approx(1600 * 4 - 100 * 3, rel=1e-12)
     closed = barge_mesh(40.0, 40.0, 4.0, moonpool=10.0, cap=0.0)
     assert volume(closed) == pytest.approx(6000, rel=1e-12)
-    semi = semi_mesh(OC4, braces=True)
-    assert volume(semi) == pytest.approx(float(displaced(OC4)[0]), rel=5e-4)  # joints' curved ends
-    tlp = tlp_mesh(18.0, 47.89, pontoon_length=18.0, pontoon_diameter=2.4)
+    semi = semi_mesh(oc4(), braces=True)
+    assert volume(semi) == pytest.approx(oc4().volume, rel=5e-4)  # joints' curved ends
+    tlp = panel_mesh(tension_leg_platform(18.0, 47.89, pontoon_length=18.0, pontoon_diameter=2.4))
     assert volume(tlp) == pytest.approx(np.pi * 81 * 47.89 + 4 * np.pi * 1.44 * 18, rel=5e-4)
     assert np.abs(mesh_hydrostatics(semi)[2][:2]).max() < 1e-9
 

@@ -9,10 +9,12 @@ import pytest
 
 import fowtio
 from fowtio.analysis.assembly import build
+from fowtio.deck.morison_elements import drag_members
 from fowtio.errors import CaseError, FowtioError, ModelError
 from fowtio.floater.bem.database import embedded_path, read_database
-from fowtio.floater.references import reference_semi, start_study
-from fowtio.floater.semisubmersible import semi_hydro, semisubmersible, write_semi
+from fowtio.floater.bem.sources import database_coefficients
+from fowtio.floater.deck_writer import morison_members
+from fowtio.floater.references import reference_semi, start_study, ten_megawatt_floater, write_semi
 from fowtio.floater.turbine import (
     MATRICES,
     ten_megawatt,
@@ -22,8 +24,7 @@ from fowtio.floater.turbine import (
 )
 from fowtio.formats.openfast.edit import set_values
 from model.conventions import PLATFORM_DOFS, STANDARD_GRAVITY, TOWER_FORE_AFT
-from model.design.floating import platform_body
-from model.design.hull import Semisubmersible, drag_elements
+from model.design.families import semisubmersible
 from model.environment.airy import wavenumber
 from model.hydro.database import interpolate
 from model.structure.contributions import (
@@ -41,7 +42,13 @@ def database():
 
 
 def design(depth=200.0):
-    return semisubmersible(Semisubmersible(diameter=17.0, radius=40.0, draft=26.0), depth=depth)
+    return ten_megawatt_floater(
+        semisubmersible(diameter=17.0, radius=40.0, draft=26.0), depth=depth
+    )
+
+
+def semi_hydro(semi, database=None):
+    return database_coefficients(semi.hull, depth=semi.mooring.depth, database=database)
 
 
 def semi_system(semi, wind_speed, hydro=None):
@@ -49,11 +56,18 @@ def semi_system(semi, wind_speed, hydro=None):
     turbine, hydro = ten_megawatt(wind_speed), hydro or semi_hydro(semi)
     parts = [
         turbine_contribution(turbine),
-        platform_contribution(platform_body(semi.floating), STANDARD_GRAVITY, "parametric hull"),
+        platform_contribution(semi.body, STANDARD_GRAVITY, "parametric hull"),
         hydrostatic_contribution(hydro, "parametric hull"),
     ]
     dofs = (*PLATFORM_DOFS, TOWER_FORE_AFT)
-    return assemble(dofs, turbine, parts, hydro, drag_elements(semi.hull), semi.mooring)
+    return assemble(
+        dofs,
+        turbine,
+        parts,
+        hydro,
+        drag_members(morison_members(semi.hull.members), 1025.0),
+        semi.mooring,
+    )
 
 
 def test_thrust_follows_the_tabulated_operating_points():
@@ -181,7 +195,7 @@ def test_coefficients_of_the_database_are_physical(database):
     assert np.linalg.eigvalsh(scaled).min() > -1e-9
     assert np.array_equal(hydro.added_mass, np.swapaxes(hydro.added_mass, 1, 2))
     # long waves lift the waterplane: X3 -> C33 (columns alone: braces' share 0.1 %)
-    assert hydro.excitation[12, 0, 2].real == pytest.approx(
+    assert hydro.excitation[6, 0, 2].real == pytest.approx(
         hydro.hydrostatic_stiffness[2, 2], rel=0.02
     )
     # the bottom matters to surge in long waves only: at 200 m and 0.05 rad/s, k is 4.4 times that
@@ -214,7 +228,7 @@ def test_hulls_outside_the_family_are_sent_to_bem(database):
         semi_hydro(semi, database=database)
     with pytest.raises(ModelError, match="diameter 13 m lies outside"):
         semi_hydro(
-            semisubmersible(Semisubmersible(diameter=13.0, radius=40.0, draft=26.0)),
+            ten_megawatt_floater(semisubmersible(diameter=13.0, radius=40.0, draft=26.0)),
             database=database,
         )
 

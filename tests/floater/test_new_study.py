@@ -12,18 +12,16 @@ from fowtio.errors import CaseError, ModelError
 from fowtio.floater.bem.quick import quick_coefficients
 from fowtio.floater.from_hull import new_study
 from fowtio.floater.new_output import write_examples
-from fowtio.floater.platform import closed_members, float_platform
 from fowtio.floater.turbine import read_turbine
 from fowtio.formats.openfast.rotor_table import read_rotor_table
 from fowtio.resources import case_folder
 from fowtio.results.study_results import check_study
 from fowtio.study.hull import read_hull
 from model.aero.performance import rotor_derivatives, rotor_performance
-from model.design.floating import TurbineMass, float_hull
-from model.design.hull import OC4
-from model.design.moored import state_under_thrust
+from model.design.lines import state_under_thrust
 from model.design.station_keeping import DYNAMICS, catenary_mooring
 from model.hydro.coefficients import excitation_at, radiation_at
+from dataclasses import replace
 
 DEPTHS = {"spar": 320.0, "semi": 200.0, "semi_pontoons": 200.0, "barge": 150.0, "tlp": 200.0}
 TURBINES = {"semi_pontoons": "iea15mw"}
@@ -58,7 +56,7 @@ def made(tmp_path_factory):
 def test_ballast_reproduces_the_published_platforms(made, kind, mass, centre, inertia):
     """The mass follows from the draft; the reports do not say where within the hull it lies."""
     platform = made[kind].platform
-    draft = -min(m.start[2] for m in platform.members)
+    draft = platform.hull.draft
     assert platform.body.mass == pytest.approx(mass, rel=0.03)  # pull of our lines, not theirs
     assert platform.body.centre[2] == pytest.approx(centre, abs=0.05 * draft + 1.5)
     assert platform.body.inertia[1, 1] == pytest.approx(inertia, rel=0.2)
@@ -106,8 +104,11 @@ def test_quick_coefficients_against_the_boundary_element_method(hull, deck, colu
     """Errors over the largest value, up to waves of 9 s: those of coarse panels for one column.
 
     Several columns reflect waves towards each other, which is left out and matters most beyond.
+    This tests the panel method. With the braces, the heave damping errs more (coefficients.md).
     """
-    quick = quick_coefficients(read_hull(case_folder(hull) / "hull.toml"))
+    file = read_hull(case_folder(hull) / "hull.toml")
+    upright = tuple(m for m in file.hull.members if m.upright)
+    quick = quick_coefficients(replace(file.hull, members=upright), **file.water)
     solved = deck_hydro(read_deck(case_folder("") / deck))
     omega = np.linspace(0.1, 0.7, 13)
     for ours, theirs in zip(radiation_at(quick, omega), radiation_at(solved, omega), strict=True):
@@ -157,19 +158,6 @@ def test_thrust_of_the_dtu_turbine_is_that_of_openfast(wind, speed, pitch, thrus
     rotor = rotor_performance(table, 89.2, 1.225)
     found = rotor_derivatives(rotor, wind, speed * np.pi / 30, np.radians(pitch)).thrust
     assert found / 1e3 == pytest.approx(thrust, rel=0.01)  # interpolation in the table
-
-
-def test_members_weigh_as_the_parametric_semisubmersible():
-    """Two derivations of the same masses: Gauss points here, closed forms of tubes there."""
-    hull = read_hull(case_folder("oc4_bem") / "hull.toml")
-    hull.platform.update(wall=0.06, ballast_density=1025.0)
-    turbine = TurbineMass(mass=6e5, height=70.0)
-    ours = float_platform(hull, closed_members(hull, 10.0), turbine, 1.84e6)
-    theirs = float_hull(OC4, turbine, mooring_pull=1.84e6)
-    assert ours.volume == pytest.approx(theirs.volume, rel=1e-6)
-    assert ours.waterplane_area == pytest.approx(theirs.waterplane_area, rel=1e-6)
-    assert ours.steel_mass == pytest.approx(theirs.steel_mass, rel=5e-3)  # overlaps of plates
-    assert ours.body.centre[2] == pytest.approx(theirs.centre_of_mass, abs=0.1)
 
 
 @pytest.mark.parametrize(("depth", "load"), [(60.0, 1e6), (200.0, 1e6), (320.0, 3e6)])

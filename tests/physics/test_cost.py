@@ -13,18 +13,10 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from model.design.anchors import drag_anchor, suction_pile
-from model.design.cost import (
-    PlateLayout,
-    Plating,
-    Prices,
-    cost_items,
-    hull_plating,
-    total_cost,
-    weld_times,
-)
-from model.design.floating import displaced
-from model.design.hull import Semisubmersible
-from model.design.moored import LineType, spread_mooring, state_under_thrust
+from model.design.cost import PlateLayout, Prices, cost_items, total_cost, weld_times
+from model.design.families import semisubmersible
+from model.design.hull import Plating
+from model.design.lines import LineType, spread_mooring, state_under_thrust
 
 # of the air on the DTU 10 MW at 11 m/s; thesis Table 27 adds the rotor's weight along the tilted
 # shaft
@@ -77,18 +69,18 @@ FIRST = {
 
 def design(site, dimensions, anchor_radius, length):
     """Return the account and the mean offset of a hull with three lines at a site."""
-    hull = Semisubmersible(**dimensions)
+    hull = semisubmersible(**dimensions)
     line, depth, kind = (CHAIN, 200.0, "chain") if site == "tuscany" else (WIRE, 370.0, "wire")
-    mooring = spread_mooring(hull, anchor_radius, length, line=line, depth=depth)
+    mooring = spread_mooring(hull.fairleads, anchor_radius, length, line=line, depth=depth)
     spread = state_under_thrust(mooring, THRUST)
     make = drag_anchor if site == "tuscany" else suction_pile
     anchor = make(spread.anchor_horizontal[0], spread.anchor_vertical[0])
-    plating = hull_plating(hull)
+    plating = hull.plating
     hanging = 0.15 * (mooring.length * mooring.weight_per_length).sum() / 9.80665
     carried = sum(p.mass for p in plating) + TURBINE + hanging
     items = cost_items(
         plating,
-        1025 * displaced(hull)[0] - carried,
+        1025 * hull.volume - carried,
         3 * length * line.mass_per_length,
         3 * anchor.mass,
         line=kind,
@@ -134,8 +126,8 @@ def test_the_upscaled_hull_and_the_first_stage(site, anchor_radius, length, cost
 
 def test_the_upscaled_hull_weighs_what_the_thesis_says():
     # Table 8: 3.846e7 kg with ballast
-    hull = Semisubmersible(**UPSCALED)
-    platform = 1025 * displaced(hull)[0] - TURBINE - 0.5e6  # turbine and the lines' pull
+    hull = semisubmersible(**UPSCALED)
+    platform = 1025 * hull.volume - TURBINE - 0.5e6  # turbine and the lines' pull
     assert platform == pytest.approx(3.846e7, rel=0.03)  # braces of the thesis are not itemised
 
 
@@ -160,8 +152,8 @@ def test_one_plate_by_hand():
 
 
 def test_the_surfaces_of_a_hull_by_hand():
-    """Two columns of 10 m on plates of 20 m by 5 m, 20 m deep, 10 m of freeboard."""
-    hull = Semisubmersible(
+    """Four columns of 10 m on plates of 20 m by 5 m, 20 m deep, 10 m of freeboard."""
+    hull = semisubmersible(
         diameter=10,
         radius=30,
         draft=20,
@@ -171,13 +163,13 @@ def test_the_surfaces_of_a_hull_by_hand():
         central_diameter=6,
         central_freeboard=8,
     )
-    areas = {p.name: p.area for p in hull_plating(hull)}
-    # areas by the outer surface; those in the middle of plates of 33 mm are 0.4 % smaller
-    side = 4 * (np.pi * 10 * 25 + np.pi * 25)
-    assert areas["Side columns"] == pytest.approx(side, rel=0.004)
-    plates = 4 * (np.pi * 20 * 5 + np.pi * 100 + np.pi * 75)
-    assert areas["Heave plates"] == pytest.approx(plates, rel=0.004)
-    assert areas["Main column"] == pytest.approx(np.pi * 6 * 28 + 2 * np.pi * 9, rel=0.005)
+    areas = {p.name: p.area for p in hull.plating}
+    # Walls count at mid-thickness, and end plates lie inside them; only rounding remains.
+    side = 4 * np.pi * (9.967 * 25 + 4.967**2)
+    assert areas["Side columns"] == pytest.approx(side, rel=1e-10)
+    plates = 4 * np.pi * (19.967 * 5 + 1.75 * 9.967**2)  # the column covers a quarter of the top
+    assert areas["Heave plates"] == pytest.approx(plates, rel=1e-10)
+    assert areas["Main column"] == pytest.approx(np.pi * (5.97 * 28 + 2 * 2.97**2), rel=1e-10)
     gap = 30 * np.sqrt(2)  # between neighbouring columns
     braces = (gap - 20) + (gap - 10) + (30 - 13) + (30 - 8)
     rise = (8 - 0.87) - (0.633 * 5 - 20)
@@ -190,7 +182,7 @@ def test_the_surfaces_of_a_hull_by_hand():
 def test_more_of_anything_costs_more(d, r, draft, factor):
     def cost(**change):
         values = {"diameter": d, "radius": r, "draft": draft} | change
-        return total_cost(cost_items(hull_plating(Semisubmersible(**values)), 1e7, 1e6, 1e4))
+        return total_cost(cost_items(semisubmersible(**values).plating, 1e7, 1e6, 1e4))
 
     assert cost(column_wall=0.033 * factor) > cost()
     assert cost(draft=draft * factor) > cost()

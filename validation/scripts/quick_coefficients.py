@@ -30,7 +30,8 @@ def compared(hydro) -> tuple[np.ndarray, ...]:
 
 if __name__ == "__main__":
     for hull, deck in HULLS.items():
-        quick = compared(quick_coefficients(read_hull(case_folder(hull) / "hull.toml")))
+        file = read_hull(case_folder(hull) / "hull.toml")
+        quick = compared(quick_coefficients(file.hull, **file.water))
         solved = compared(deck_hydro(read_deck(case_folder("") / deck)))
         print(hull)
         for name, a, b in zip(("excitation", "added mass", "damping"), quick, solved, strict=True):

@@ -31,7 +31,7 @@ from fowtio.floater.bem.solver import (
 )
 from fowtio.parallel import claim_folder, workers
 from model.conventions import STANDARD_GRAVITY
-from model.design.hull import Semisubmersible
+from model.design.families import semisubmersible
 from model.hydro.database import HydroDatabase, hull_frequency, lagrange
 
 DIMENSIONS = ("diameter", "radius", "draft")
@@ -253,7 +253,7 @@ def solve_size(
         method=plan.method,
         headings=tuple(np.radians(plan.headings_deg)),
     )
-    hull = Semisubmersible(
+    hull = semisubmersible(
         **dict(zip(DIMENSIONS, size, strict=True)),
         plate_ratio=plan.plate_ratio,
         plate_height=plan.plate_thickness,

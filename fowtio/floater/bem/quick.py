@@ -4,17 +4,15 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import replace
+from functools import partial
 
 import numpy as np
 
-from fowtio.errors import ModelError
-from fowtio.floater.bem.mesh import HullMesh, mesh_hydrostatics, whole
-from fowtio.floater.bem.shapes import hull_meshes
+from fowtio.floater.bem.mesh import HullMesh, whole
+from fowtio.floater.bem.shapes import panel_mesh
 from fowtio.floater.bem.solution import full_circle
 from fowtio.floater.bem.solver import extrapolated
-from fowtio.study.hull import HullFile
-from model.design.hull import around_columns
-from model.design.members import ClosedMember
+from model.design.hull import Hull, Member
 from model.hydro.coefficients import HydroCoefficients
 from model.hydro.haskind import far_field_damping
 from model.hydro.long_waves import (
@@ -36,44 +34,29 @@ _COEFFICIENT = np.array([2.23, 1.98, 1.70, 1.51, 1.36, 1.21, 1.14])  # over π/4
 _AROUND = 12  # panels on a circle of the coarse mesh
 
 
-def quick_coefficients(hull: HullFile, members: Sequence[ClosedMember] = ()) -> HydroCoefficients:
+def quick_coefficients(
+    hull: Hull, *, depth: float, density: float, gravity: float
+) -> HydroCoefficients:
     """Return the coefficients of a hull in the approximation of `model.hydro.long_waves`.
 
-    Parameters
-    ----------
-    hull : HullFile
-        With a depth, density and gravity in its settings.
-    members : sequence of ClosedMember
-        Of the hull; its pontoons and braces get Morison's inertia.
-
-    Returns
-    -------
-    HydroCoefficients
-        Up to 3 rad/s, at headings all around.
-
-    Raises
-    ------
-    ModelError
-        For a mesh file.
+    They reach 3 rad/s and cover all headings. Pontoons and braces have Morison's inertia.
     """
-    if hull.kind == "mesh":
-        raise ModelError(f"{hull.path}: a mesh file needs the boundary-element method; use bem")
-    meshes, columns = _meshes(hull), hull_columns(hull)
-    water = {name: float(hull.bem[name]) for name in ("depth", "density", "gravity")}
-    sunk = _meshes(hull, np.inf) if hull.shape.get("moonpool_cap") == 0 else (None, None)
+    meshes, columns = _meshes(hull), hull.waterline_circles
+    water = {"depth": depth, "density": density, "gravity": gravity}
+    capped = any(m.hole and m.end[2] == 0 for m in hull.members)
+    sunk = _meshes(hull, np.inf) if capped else (None, None)
     flows = [
         hull_flow(whole(mesh), None if deck is None else whole(deck))
         for mesh, deck in zip(meshes, sunk, strict=True)
     ]
     force = extrapolated(*(_wave_force(hull, flow, columns, water) for flow in flows))
-    added = (still_added_mass(flow, water["density"]) for flow in flows)
+    added = (still_added_mass(flow, density) for flow in flows)
     zero, infinite = (extrapolated(*pair) for pair in zip(*added, strict=True))
-    if (slender := slender_elements(members, water["density"])) is not None:
+    if (slender := slender_elements(hull.members, density)) is not None:
         force = force + wave_force_on(slender, OMEGA, HEADING, **water)
         zero, infinite = (matrix + added_mass_of(slender) for matrix in (zero, infinite))
     damping = [far_field_damping(force[:, n], "xz", w, **water) for n, w in enumerate(OMEGA)]
     heading, force = full_circle(HEADING, force, "xz")
-    stiffness, volume, centre = mesh_hydrostatics(meshes[-1], water["density"], water["gravity"])
     hydro = HydroCoefficients(
         omega=OMEGA,
         added_mass=np.broadcast_to(infinite, (len(OMEGA), 6, 6)),
@@ -81,10 +64,12 @@ def quick_coefficients(hull: HullFile, members: Sequence[ClosedMember] = ()) -> 
         added_mass_zero=zero,
         heading=heading,
         excitation=force,
-        hydrostatic_stiffness=stiffness,
-        volume=volume,
-        centre_of_buoyancy=centre,
-        **water,
+        hydrostatic_stiffness=hull.hydrostatic_stiffness(density, gravity),
+        volume=hull.volume,
+        centre_of_buoyancy=hull.centre_of_buoyancy,
+        depth=depth,
+        density=density,
+        gravity=gravity,
     )
     heave = np.arange(6) == 2  # its force has the flow of infinite frequency
     infinite = np.where(heave | heave[:, None], infinite, zero - zero_added_mass_of_damping(hydro))
@@ -92,7 +77,7 @@ def quick_coefficients(hull: HullFile, members: Sequence[ClosedMember] = ()) -> 
     return replace(hydro, added_mass=added_mass, added_mass_infinite=infinite)
 
 
-def _wave_force(hull: HullFile, flow: HullFlow, columns, water: dict) -> np.ndarray:
+def _wave_force(hull: Hull, flow: HullFlow, columns, water: dict) -> np.ndarray:
     """Return the wave force at OMEGA and HEADING, falling as ω⁻³ beyond the shortest waves.
 
     So does MacCamy and Fuchs's force on a column.
@@ -100,27 +85,14 @@ def _wave_force(hull: HullFile, flow: HullFlow, columns, water: dict) -> np.ndar
     widest = max(radius for *_, radius in columns)
     shortest = np.sqrt(water["gravity"] * SHORTEST / widest)
     omega = OMEGA[shortest >= OMEGA]
-    radius = panel_radius(flow.centre, columns) * (hull.kind != "barge")
+    radius = panel_radius(flow.centre, columns) * (hull.family != "barge")
     force = wave_force(flow, omega, HEADING, radius, **water)
     beyond = (omega[-1] / OMEGA[len(omega) :])[:, None] ** 3
     return np.concatenate([force, force[:, -1:] * beyond], axis=1)
 
 
-def slender_elements(members: Sequence[ClosedMember], density: float) -> InertiaElements | None:
-    """Return the inertia of pontoons and braces, without their buoyancy.
-
-    Parameters
-    ----------
-    members : sequence of ClosedMember
-        Of the hull; upright ones are left out.
-    density : float
-        Of the water [kg/m³].
-
-    Returns
-    -------
-    InertiaElements or None
-        None without any.
-    """
+def slender_elements(members: Sequence[Member], density: float) -> InertiaElements | None:
+    """Return the inertia of the wetted pontoons and braces, without their buoyancy."""
     slender = [m for m in members if not m.upright and m.start[2] < 0]
     if not slender:
         return None
@@ -156,7 +128,7 @@ def slender_elements(members: Sequence[ClosedMember], density: float) -> Inertia
     )
 
 
-def _section_factor(member: ClosedMember) -> np.ndarray:
+def _section_factor(member: Member) -> np.ndarray:
     """Return the matrix (3, 3) that turns the added mass of a circle into that of the section.
 
     Of a rectangle of equal area, by DNV-RP-C205, table D-1.
@@ -175,31 +147,9 @@ def _section_factor(member: ClosedMember) -> np.ndarray:
     return out
 
 
-def hull_columns(hull: HullFile) -> list[tuple[float, float, float]]:
-    """Return x, y and radius at still water [m] of the columns of a hull, or of a circle as
-    wide.
-    """
-    shape = hull.shape
-    if hull.kind == "spar":
-        return [(0.0, 0.0, shape["profile"][0][0])]
-    if hull.kind == "tlp":
-        return [(0.0, 0.0, shape["diameter"] / 2)]
-    if hull.kind == "barge":
-        return [(0.0, 0.0, max(shape["length"], shape["width"]) / 2)]
-    semi = hull.semi
-    places = around_columns(semi, semi.radius, 0.0)[:, :2]
-    return [
-        (0.0, 0.0, float(semi.central_diameter) / 2),
-        *((*place, float(semi.diameter) / 2) for place in places),
-    ]
-
-
-def _meshes(hull: HullFile, omega: float = 1.0) -> list[HullMesh]:
+def _meshes(hull: Hull, omega: float = 1.0) -> list[HullMesh]:
     """Return a coarse and a fine mesh of a hull without its pontoons and braces."""
-    size = 1.0
-    while True:
-        panels = {"panel_size": size, "around": _AROUND, "braces": False}
-        meshes = hull_meshes(replace(hull, bem=hull.bem | panels), omega)
-        if len(whole(meshes[0])) <= _PANELS:
-            return meshes
+    mesh, size = partial(panel_mesh, hull, around=_AROUND, braces=False, omega=omega), 1.0
+    while len(whole(mesh(size=size))) > _PANELS and size < 10 * np.cbrt(hull.volume):
         size *= 1.25
+    return [mesh(size=size, refine=k) for k in (1, 2)]

@@ -22,8 +22,7 @@ from fowtio.floater.bem.mesh import (
 )
 from fowtio.floater.bem.solver import load_capytaine
 from fowtio.study.hull import HullFile
-from model.design.floating import displaced, waterplane
-from model.design.hull import Semisubmersible, wetted_members
+from model.design.hull import Hull
 
 SUNK_DECK = 0.05  # m
 
@@ -32,42 +31,57 @@ HALF = (0.0, np.pi)
 QUARTER = (0.0, np.pi / 2)
 
 
-def hull_meshes(hull: HullFile, omega: float = 1.0) -> list[HullMesh]:
-    """Return the coarse and the fine mesh of a hull.
+def hull_meshes(file: HullFile, omega: float = 1.0) -> list[HullMesh]:
+    """Return the coarse and the fine `panel_mesh` of a hull file, or the mesh of a mesh file."""
+    if file.hull is None:
+        return [_file_mesh(file.path.parent / file.shape["file"], file.shape.get("scale", 1.0))]
+    panels = {"size": file.bem["panel_size"], "around": file.bem["around"], "braces": file.braced}
+    return [panel_mesh(file.hull, refine=k, omega=omega, **panels) for k in (1, 2)]
+
+
+def panel_mesh(
+    hull: Hull,
+    *,
+    size: float = 4.0,
+    around: int = 16,
+    refine: int = 1,
+    braces: bool = True,
+    omega: float = 1.0,
+) -> HullMesh:
+    """Return the mesh of the wetted members, with the symmetry of the hull's family.
 
     Parameters
     ----------
+    size, around, refine
+        As in `revolved`.
+    braces : bool
+        Whether circular pontoons and braces are included.
     omega : float
-        Frequency that the meshes are for [rad/s].
-
-    Returns
-    -------
-    list of HullMesh
-        One mesh of a mesh file.
+        Frequency [rad/s]. At infinity the Green function vanishes at still water, so a deck that
+        closes a moonpool there is lowered by SUNK_DECK.
     """
-    shape = hull.shape
-    if hull.kind == "mesh":
-        return [_file_mesh(hull.path.parent / shape["file"], shape.get("scale", 1.0))]
-    panels = {"size": hull.bem["panel_size"], "around": hull.bem["around"]}
-    if hull.kind == "semi":
-        return [semi_mesh(hull.semi, braces=hull.braced, refine=k, **panels) for k in (1, 2)]
-    if hull.kind == "spar":
-        return [spar_mesh(shape["profile"], refine=k, **panels) for k in (1, 2)]
-    if hull.kind == "barge":
-        size = shape["length"], shape["width"], shape["draft"]
-        deck = {"moonpool": shape.get("moonpool", 0.0), "cap": _deck_depth(shape, omega)}
-        return [barge_mesh(*size, **deck, size=panels["size"], refine=k) for k in (1, 2)]
-    return [tlp_mesh(**shape, refine=k, **panels) for k in (1, 2)]
+    if hull.family == "semi":
+        return semi_mesh(hull, braces=braces, size=size, around=around, refine=refine)
+    if sides := hull.members[0].sides:
+        moonpool, cap = 0.0, None
+        for member in hull.members:
+            if member.hole and member.sides:
+                moonpool, cap = member.sides[0], None if member.pierces else -float(member.end[2])
+        cap = SUNK_DECK if cap == 0 and np.isinf(omega) else cap
+        return barge_mesh(*sides, hull.draft, moonpool=moonpool, cap=cap, size=size, refine=refine)
+    column = spar_mesh(_profile(hull, (0.0, 0.0)), size=size, around=around, refine=refine)
+    pontoons = _radial_pontoons(hull, refine, *_brace_panels(size, around)) if braces else []
+    return replace(column, part=np.concatenate([column.part, *pontoons]))
 
 
-def _deck_depth(shape: dict, omega: float) -> float | None:
-    """Return how far below still water a deck closes the moonpool [m], None without one.
-
-    At infinite frequency the Green function vanishes at still water: a deck there is solved
-    SUNK_DECK below.
-    """
-    cap = shape.get("moonpool_cap")
-    return SUNK_DECK if cap == 0 and np.isinf(omega) else cap
+def _profile(hull: Hull, centre: tuple[float, float]) -> list[tuple[float, float]]:
+    """Return radius and elevation of the corners of the members on a vertical axis, downwards."""
+    stack = [m for m in hull.wetted if m.upright and np.allclose(m.start[:2], centre)]
+    corners = []
+    for member in sorted(stack, key=lambda m: -m.start[2]):
+        lower, upper = member.diameters
+        corners += [(upper / 2, member.end[2]), (lower / 2, member.start[2])]
+    return list(dict.fromkeys([*corners, (0.0, corners[-1][1])]))
 
 
 def _file_mesh(path: Path, scale: float = 1.0) -> HullMesh:
@@ -122,58 +136,22 @@ def _gmsh(path: Path):
     return meshio.read(path)
 
 
-def closed_form(hull: HullFile) -> dict[str, float]:
-    """Return the hydrostatics of a hull's shape in closed form.
+def closed_form(file: HullFile) -> dict[str, float]:
+    """Return volume [m³], C33 [N/m] and C55 [N m/rad] of the members that are in the mesh.
 
-    Returns
-    -------
-    dict
-        volume [m³], C33 [N/m] and C55 [N m/rad] of buoyancy; empty for mesh files and tension legs.
+    The result is empty for a mesh file.
     """
-    shape, weight = hull.shape, hull.bem["density"] * hull.bem["gravity"]
-    if hull.kind == "barge":
-        volume, height, area, moment = _barge_form(shape)
-    elif hull.kind == "spar":
-        volume, height, area, moment = _spar_form(np.array(shape["profile"], dtype=float))
-    elif hull.kind == "semi":
-        semi = hull.semi if hull.braced else replace(hull.semi, brace_diameter=1e-6)
-        (volume, height), (area, moment) = displaced(semi), waterplane(semi)
-    else:
+    if file.hull is None:
         return {}
-    return {
-        "volume": float(volume),
-        "C33": float(weight * area),
-        "C55": float(weight * (moment + volume * height)),
-    }
-
-
-def _barge_form(shape: dict) -> tuple[float, float, float, float]:
-    """Return volume, height of its centre, waterplane area and its second moment about the y axis
-    of a barge.
-    """
-    pool, cap = shape.get("moonpool", 0.0), shape.get("moonpool_cap")
-    area = shape["length"] * shape["width"] - pool**2
-    moment = (shape["length"] ** 3 * shape["width"] - pool**4) / 12
-    volume, height = area * shape["draft"], -shape["draft"] / 2
-    if cap is None:
-        return volume, height, area, moment
-    above = pool**2 * cap
-    height = (volume * height - above * cap / 2) / (volume + above)
-    return volume + above, height, area + pool**2, moment + pool**4 / 12
-
-
-def _spar_form(profile: np.ndarray) -> tuple[float, float, float, float]:
-    """Return the same of a body of revolution, a pile of truncated cones."""
-    (r1, z1), (r2, z2) = profile[:-1].T, profile[1:].T
-    volume = np.pi * (z1 - z2) * (r1**2 + r1 * r2 + r2**2) / 3
-    upper, lower = 3 * r1**2 + 2 * r1 * r2 + r2**2, r1**2 + 2 * r1 * r2 + 3 * r2**2
-    first = np.pi * (z1 - z2) * (z1 * upper + z2 * lower) / 12
-    radius = profile[0, 0]
-    return volume.sum(), first.sum() / volume.sum(), np.pi * radius**2, np.pi * radius**4 / 4
+    hull = replace(
+        file.hull, members=tuple(m for m in file.hull.members if file.braced or m.upright)
+    )
+    stiffness = hull.hydrostatic_stiffness(file.bem["density"], file.bem["gravity"])
+    return {"volume": hull.volume, "C33": float(stiffness[2, 2]), "C55": float(stiffness[4, 4])}
 
 
 def semi_mesh(
-    hull: Semisubmersible,
+    hull: Hull,
     *,
     braces: bool = False,
     size=6.0,
@@ -185,8 +163,6 @@ def semi_mesh(
 
     Parameters
     ----------
-    hull : Semisubmersible
-        One hull.
     braces : bool
         With pontoons and braces.
     size : float or sequence of int
@@ -199,20 +175,17 @@ def semi_mesh(
     power : float
         How fine the columns are near still water, see `revolved`.
     """
-    r, plate, middle = (
-        float(d) / 2 for d in (hull.diameter, hull.plate_diameter, hull.central_diameter)
-    )
-    centre, keel = (-float(hull.radius), 0.0), -float(hull.draft)
-    top = keel + float(hull.plate_height)
-    corners = [(r, 0.0), (r, top), (plate, top), (plate, keel), (0.0, keel)]
-    profile = list(dict.fromkeys(corners))  # columns without plates have a corner less
+    if len(hull.columns) != 4:
+        raise ValueError(f"the hull has {len(hull.columns) - 1} offset columns; the mesh takes 3")
+    (_, _, middle), (x, y, r), *_ = hull.waterline_circles
+    centre = (x, y)
+    profile, shaft = _profile(hull, centre), _profile(hull, (0.0, 0.0))
     rings, inner, inner_around = 2, (size[0], 1) if not np.isscalar(size) else size, 6
     if np.isscalar(size):
         rings = max(1, round(r / size))
         inner_around = 6 * max(1, round(2 * np.pi * middle / size / 6))
     column = {"refine": refine, "centre": centre, "sector": HALF}
     central = {"refine": refine, "sector": SIXTH}
-    shaft = [(middle, 0.0), (middle, keel), (0.0, keel)]
     parts = [
         revolved(profile, size, around, power=power, **column),
         revolved(shaft, inner, inner_around, power=power, **central),
@@ -281,18 +254,18 @@ def barge_mesh(
     )
 
 
-def _semi_braces(hull: Semisubmersible) -> list[tuple]:
+def _semi_braces(hull: Hull) -> list[tuple]:
     """Return the wet pontoons and braces of one sixth of a hull: (start, end, radius, side, start
     and end surface).
 
     They end on the columns' and plates' walls and at still water; their joints' small openings stay
     in the walls.
     """
-    central = ("wall", np.zeros(2), float(hull.central_diameter) / 2)
-    outer = ("wall", np.array([-float(hull.radius), 0.0]), float(hull.plate_diameter) / 2)
+    walls = {m.name: ("wall", m.start[:2], m.diameter / 2) for m in hull.members}
+    central, outer = walls["central column"], walls["heave plate 1"]
     half, whole = (-np.pi / 2, np.pi / 2), (0.0, 2 * np.pi)
-    out = []
-    for member in wetted_members(hull):
+    out: list[tuple] = []
+    for member in hull.wetted:
         if member.name.endswith("pontoons 1") or member.name == "cross braces 1":
             start, end, radius = member.start, member.end, float(member.diameter) / 2
             if "delta" in member.name:
@@ -342,53 +315,17 @@ def _reach(lines, direction, surface, nominal: float) -> np.ndarray:
     return both[np.arange(len(lines)), np.argmin(np.abs(both - nominal), axis=1)]
 
 
-def tlp_mesh(
-    diameter: float,
-    draft: float,
-    *,
-    pontoon_length: float = 0.0,
-    pontoon_diameter: float = 0.0,
-    pontoon_depth: float | None = None,
-    pontoons: int = 4,
-    size: float = 4.0,
-    around: int = 16,
-    refine: int = 1,
-) -> HullMesh:
-    """Return the mesh of a tension-leg platform: a column, and pontoons along ±x and ±y from its
-    wall.
-
-    Parameters
-    ----------
-    diameter, draft : float
-        Of the column [m].
-    pontoon_length, pontoon_diameter : float
-        Length from the wall, and diameter [m]; 0 for no pontoons.
-    pontoon_depth : float, optional
-        Of their axes [m]; by default they end at the column's bottom.
-    pontoons : int
-        4
-    size, around, refine
-        As in `revolved`.
-    """
-    column = spar_mesh(
-        [(diameter / 2, 0.0), (diameter / 2, -draft)], size=size, around=around, refine=refine
-    )
-    if not pontoon_length:
-        return column
-    if pontoons != 4:
-        raise ValueError(f"pontoons is {pontoons}; the mesh has two planes of symmetry and takes 4")
-    r, h = (
-        pontoon_diameter / 2,
-        -(draft - pontoon_diameter / 2 if pontoon_depth is None else pontoon_depth),
-    )
-    wall, half = ("wall", np.zeros(2), diameter / 2), (-np.pi / 2, np.pi / 2)
-    parts, panels = [column.part], _brace_panels(size, around)
-    for direction, side in (((1.0, 0.0, 0.0), (np.pi / 2, 3 * np.pi / 2)), ((0.0, 1.0, 0.0), half)):
-        d = np.array(direction)
-        start, end = d * diameter / 2 + [0, 0, h], d * (diameter / 2 + pontoon_length) + [0, 0, h]
-        parts.append(_brace(start, end, r, side, wall, None, refine, *panels))
-        parts.append(_cap(end, d, r, side, refine, panels[1] // 2))
-    return HullMesh(part=np.concatenate(parts), lid=column.lid, symmetry="xz yz")
+def _radial_pontoons(hull: Hull, refine: int, size: float, around: int) -> list[np.ndarray]:
+    """Return the panels of one quarter of the pontoons along ±x and ±y of a single column."""
+    pontoons = [m for m in hull.wetted if not m.upright]
+    if len(pontoons) not in (0, 4):
+        raise ValueError(f"the hull has {len(pontoons)} pontoons; the symmetric mesh takes 4")
+    sides, parts = ((np.pi / 2, 3 * np.pi / 2), (-np.pi / 2, np.pi / 2)), []
+    for m, side in zip(pontoons, sides, strict=False):
+        wall, radius = ("wall", np.zeros(2), np.hypot(*m.start[:2])), m.diameter / 2
+        parts.append(_brace(m.start, m.end, radius, side, wall, None, refine, size, around))
+        parts.append(_cap(m.end, (m.end - m.start) / m.length, radius, side, refine, around // 2))
+    return parts
 
 
 def _cap(centre, direction, radius: float, side, refine: int, around: int) -> np.ndarray:

@@ -102,7 +102,9 @@ def _frequencies(bem: dict) -> np.ndarray:
 def _description(hull: HullFile) -> str:
     """Return everything that the solutions of a hull depend on."""
     text = json.dumps([_FORM, hull.kind, hull.shape, hull.bem], sort_keys=True)
-    if hull.kind == "mesh":
+    if hull.hull is not None:  # the braces depend on the height of the tower base
+        text += repr([np.round(m.end, 6).tolist() for m in hull.hull.wetted])
+    else:
         text += hashlib.sha256((hull.path.parent / hull.shape["file"]).read_bytes()).hexdigest()
     return text
 

@@ -87,10 +87,10 @@ def _design_table(study: CostStudy) -> Table:
     """All designs with dimensions, anchors and cost."""
     cells = {
         "Design": lambda d: d.name,
-        "d [m:.1f]": lambda d: float(d.hull.diameter),
-        "r [m:.1f]": lambda d: float(d.hull.radius),
-        "draft [m:.1f]": lambda d: float(d.hull.draft),
-        "Steel [t]": lambda d: sum(p.mass for p in d.plating) / 1e3,
+        "d [m:.1f]": lambda d: d.hull.dimensions["diameter"],
+        "r [m:.1f]": lambda d: d.hull.dimensions["radius"],
+        "draft [m:.1f]": lambda d: d.hull.dimensions["draft"],
+        "Steel [t]": lambda d: d.hull.steel_mass / 1e3,
         "Ballast [t]": lambda d: d.ballast / 1e3,
         "Offset [m:.2f]": lambda d: float(d.spread.offset[0]),
         "Anchor load [kN:.0f]": lambda d: float(d.spread.anchor_horizontal[0]) / 1e3,
@@ -126,7 +126,7 @@ def _plate_table(study: CostStudy) -> Table:
         "Thickness [mm]": lambda pair: 1e3 * pair[1].thickness,
         "Steel [t]": lambda pair: pair[1].mass / 1e3,
     }
-    pairs = [(d, p) for d in study.designs for p in d.plating]
+    pairs = [(d, p) for d in study.designs for p in d.hull.plating]
     return table_of("plating", "Plating", pairs, cells)
 
 

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path
 
@@ -10,10 +9,9 @@ from fowtio.errors import CaseError, Problem
 from fowtio.study.cost import CostFile, read_cost
 from model.describe import brief_repr
 from model.design.anchors import Anchor, drag_anchor, suction_pile
-from model.design.cost import CostItem, Plating, cost_items, hull_plating, total_cost
-from model.design.floating import displaced
-from model.design.hull import Semisubmersible, geometry_problems
-from model.design.moored import spread_mooring, state_under_thrust
+from model.design.cost import CostItem, cost_items, total_cost
+from model.design.hull import Hull
+from model.design.lines import spread_mooring, state_under_thrust
 from model.mooring.system import MooringState, MooringSystem
 
 
@@ -30,8 +28,7 @@ class DesignCost:
     """
 
     name: str
-    hull: Semisubmersible
-    plating: tuple[Plating, ...]
+    hull: Hull
     spread: MooringState
     anchor: Anchor
     ballast: float
@@ -101,14 +98,11 @@ def cost_study(name: str | Path) -> CostStudy:
     )
 
 
-def _ballast(
-    file: CostFile, hull: Semisubmersible, plating: Sequence[Plating], mooring: MooringSystem
-) -> float:
+def _ballast(file: CostFile, hull: Hull, mooring: MooringSystem) -> float:
     """Return the ballast [kg] that brings a hull to its draft; raise ValueError when it sinks."""
     lines = float((mooring.length * mooring.weight_per_length).sum()) / file.gravity
-    steel = sum(part.mass for part in plating)
-    carried = steel + file.turbine_mass + file.hanging_share * lines
-    buoyancy = file.density * float(displaced(hull)[0])
+    carried = hull.steel_mass + file.turbine_mass + file.hanging_share * lines
+    buoyancy = file.density * hull.volume
     if carried > buoyancy:
         raise ValueError(
             f"{carried / 1e3:.0f} t do not float on {buoyancy / 1e3:.0f} t of displaced water; "
@@ -129,43 +123,24 @@ def _design(
     line: int,
 ) -> DesignCost:
     """Cost of one row of the table; raises ValueError for what cannot be built or held."""
-    dimensions = dict(file.hull)
-    if file.plate_diameter is not None:
-        dimensions["plate_ratio"] = file.plate_diameter / diameter
-    hull = Semisubmersible(diameter=diameter, radius=radius, draft=draft, **dimensions)
-    if reasons := [str(text) for mask, text in geometry_problems(hull) if mask]:
-        raise ValueError("; ".join(reasons))
-    mooring = spread_mooring(
-        hull,
-        anchor_radius,
-        length,
-        line=replace(file.line, seabed_friction=0.0),
-        depth=file.depth,
-        density=file.density,
-        gravity=file.gravity,
-    )
+    hull = file.semisubmersible(diameter, radius, draft)
+    frictionless = replace(file.line, seabed_friction=0.0)
+    mooring = spread_mooring(hull.fairleads, anchor_radius, length, line=frictionless, **file.water)
     spread = state_under_thrust(mooring, file.thrust)
     make = drag_anchor if file.anchor == "drag" else suction_pile
     uplift = max(float(spread.anchor_vertical[0]), 0.0)
     anchor = make(float(spread.anchor_horizontal[0]), uplift, file.soil, file.safety)
-    plating = hull_plating(hull)
-    ballast = _ballast(file, hull, plating, mooring)
+    ballast = _ballast(file, hull, mooring)
     items = cost_items(
-        plating,
+        hull.plating,
         ballast,
-        hull.columns * length * file.line.mass_per_length,
-        hull.columns * anchor.mass,
+        len(hull.fairleads) * length * file.line.mass_per_length,
+        len(hull.fairleads) * anchor.mass,
         line=file.line_kind,
         anchor=anchor.kind,
         prices=file.prices,
         layout=file.layout,
     )
     return DesignCost(
-        name=name,
-        hull=hull,
-        plating=plating,
-        spread=spread,
-        anchor=anchor,
-        ballast=ballast,
-        items=items,
+        name=name, hull=hull, spread=spread, anchor=anchor, ballast=ballast, items=items
     )
