@@ -178,7 +178,11 @@ def write_deck(plan: DeckPlan, folder: str | Path) -> Path:
     write_file(inputs / "HydroDyn.dat", _hydrodyn(plan, (form / "HydroDyn.dat").read_text()))
     write_map(plan.mooring, inputs / "MAP.dat")
     main = (form / ("operating.fst" if plan.operating else "oc4.fst")).read_text()
-    water = {"WtrDpth": plan.mooring.depth, "WtrDens": plan.mooring.density}
+    water = {
+        "WtrDpth": plan.mooring.depth,
+        "WtrDens": plan.mooring.density,
+        "Gravity": plan.mooring.gravity,
+    }
     values = {name: f"{value:g}" for name, value in water.items()}
     main = set_values(main, values | {"EDFile": '"ElastoDyn.dat"'})
     turbine = "with its controller" if plan.operating else "parked"
@@ -318,10 +322,12 @@ def _study(plan: DeckPlan, folder: Path) -> str:
     if plan.hull_file:
         values["hull"] = Path(_at_hand(plan.hull_file, folder, "hull.toml"))
     names = ("name", "wind_speed", "turbulence", "spectrum", "significant_height", "peak_period")
-    values["states"] = [
+    noise, *rows = [
         row if isinstance(row, dict) else dict(zip(names, row, strict=True))
         for row in (WHITE_NOISE, *plan.states)
     ]
+    replaced = any(row["name"] == noise["name"] for row in rows)
+    values["states"] = rows if replaced else [noise, *rows]
     if plan.published:
         values["published"] = [{"mode": mode, "period": s} for mode, s in plan.published]
     return form_text(STUDY_FILE, f"{TURBINES[plan.turbine][1]} on {plan.title}", values)

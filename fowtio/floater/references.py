@@ -285,9 +285,9 @@ def _write_reference(name: str, folder: str | Path, hydro: HydroCoefficients | N
     if name not in REFERENCES:
         raise ModelError(f"no reference study {name!r}; there are {', '.join(REFERENCES)}")
     if hydro is None and name == "semi_10mw":
-        hydro = _stored(name)
+        hydro = stored_hydro(name)
     if name in PLATFORMS:
-        return write_deck(PLATFORMS[name](hydro or _stored(name)), folder)
+        return write_deck(PLATFORMS[name](hydro or stored_hydro(name)), folder)
     title, states = SEMISUBMERSIBLES[name]
     return write_semi(
         reference_semi(name), folder, name=name, title=title, hydro=hydro, states=states
@@ -342,7 +342,7 @@ def start_study(
             study = _copy_example(temporary)
         else:
             study = _write_reference(
-                name, temporary, None if hydro is None else _stored(name, hydro)
+                name, temporary, None if hydro is None else stored_hydro(name, hydro)
             )
     return folder / study.name, []
 
@@ -361,7 +361,7 @@ def _copy_example(folder: Path) -> Path:
     return study
 
 
-def _stored(name: str, hydro: str | Path | None = None) -> HydroCoefficients:
+def stored_hydro(name: str, hydro: str | Path | None = None) -> HydroCoefficients:
     """Return the coefficients of a reference study's deck, or others in its water."""
     folder = case_folder(f"thesis_optima/{name}" if name.startswith("table") else name)
     deck = read_deck(next((folder / "input").glob("*.fst")))

@@ -10,16 +10,12 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 import numpy as np
+import xarray as xr
 
 from fowtio.errors import ModelError
 from fowtio.formats.netcdf import write_dataset
 from model.design.quantities import Constraint, Evaluation
 from model.design.space import DesignSpace
-
-CHUNK = 100
-"""Designs evaluated together: a constant, so that results do not depend on how many processors
-share them.
-"""
 
 
 @dataclass(eq=False, kw_only=True)
@@ -124,8 +120,6 @@ class Archive:
         """Write the archive to its file, whole or not at all."""
         if self.path is None:
             return
-        import xarray as xr
-
         members = (
             np.concatenate(
                 [np.stack([np.full(len(g), k), g], axis=1) for k, g in enumerate(self.generations)]
@@ -161,8 +155,6 @@ class Archive:
             ) from None
 
     def _load(self) -> None:
-        import xarray as xr
-
         try:
             with xr.open_dataset(self.path, engine="h5netcdf") as data:
                 data = data.load()
@@ -183,24 +175,6 @@ class Archive:
             reason=tuple(str(r) for r in data["reason"].values),
         )
         self._add(data["place"].values.astype(int), data["dimension"].values, found)
-
-
-def in_chunks(
-    evaluate_chunk: Callable[[np.ndarray], Evaluation],
-    designs: np.ndarray,
-    run: Callable,
-    size: int = CHUNK,
-) -> Evaluation:
-    """Return the evaluation of designs in chunks of constant size; run maps a function over
-    chunks.
-    """
-    parts = list(run(evaluate_chunk, [designs[k : k + size] for k in range(0, len(designs), size)]))
-    return Evaluation(
-        names=parts[0].names,
-        values=np.concatenate([p.values for p in parts]),
-        violation=np.concatenate([p.violation for p in parts]),
-        reason=tuple(r for p in parts for r in p.reason),
-    )
 
 
 def failed_constraints(

@@ -8,7 +8,6 @@ from pathlib import Path
 
 from fowtio.atomic import inside, output_folder, safe_name
 from fowtio.lifetime.fatigue.output import fatigue_document
-from fowtio.optimisation.export import export_design
 from fowtio.optimisation.report import optimisation_document
 from fowtio.optimisation.run import OptimisationResult, optimise_study
 from fowtio.optimisation.sensitivity import Findings, findings_of
@@ -41,7 +40,7 @@ def run_optimisation(
     stages : sequence of str
         Only these and those that they depend on; all without any.
     jobs : int
-        Number of threads, or of processes for designs of a hull file.
+        Number of processes.
     cluster : str or None
         Address of a Dask scheduler.
     fresh : bool
@@ -51,7 +50,7 @@ def run_optimisation(
     """
     study = load_optimisation(name)
     folder = output_folder(folder, study.path.stem)
-    with workers(jobs, cluster, threads=study.hull is None) as mapper:
+    with workers(jobs, cluster) as mapper:
         result = optimise_study(study, folder, stages=stages or None, fresh=fresh, mapper=mapper)
         findings = findings_of(result)
         document = write_document(optimisation_document(result, findings), folder, figures=figures)
@@ -69,7 +68,7 @@ def _write_loads(findings: Findings, designs: dict[str, Path], figures: bool) ->
     """
     files: list[Path] = []
     for name, study in designs.items():
-        lifetime = getattr(findings.shown[name].batch, "lifetime", None)
+        lifetime = findings.shown[name].site_loads
         if lifetime is not None:
             place = inside(study.parent, "loads")
             files += write_document(fatigue_document(lifetime), place, figures=figures).files
@@ -83,7 +82,7 @@ def _export_optima(result: OptimisationResult, folder: Path, fmu: bool) -> dict[
         if stage.best is not None:
             log.info(f"writing the design of stage {name}")
             target = inside(folder, "designs", safe_name(name))
-            out[name] = export_design(result, name, stage.optimum, target)
+            out[name] = result.model.export(name, stage.optimum, target)
             if fmu:
                 _export_fmu(out[name])
     return out

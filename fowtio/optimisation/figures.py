@@ -19,13 +19,7 @@ from fowtio.optimisation.run import (
     objective_bases,
     relative_values,
 )
-from fowtio.optimisation.sensitivity import (
-    Findings,
-    Sensitivity,
-    Shown,
-    relative_objectives,
-    slack_of,
-)
+from fowtio.optimisation.sensitivity import Findings, Sensitivity, Shown, relative_objectives
 from fowtio.optimisation.tables import dimension_label, label, lowered, relative_of, said, unit, why
 from fowtio.report.chart import (
     AMBER,
@@ -55,7 +49,7 @@ from fowtio.report.chart import (
 )
 from fowtio.report.plot import grid
 from fowtio.report.style import Drawing
-from model.design.hull import HullMember
+from model.design.hull import Member
 
 _WIDTH = 480.0  # of two panels in a row [px]
 
@@ -152,7 +146,7 @@ def variables(result: OptimisationResult, name: str) -> Drawing:
         for d in shown:
             curves[d] += _with_markers(x, designs[:, d], text, colour)
         if parametric:
-            straight = designs[:, 4] / slack_of(result.basis, designs)
+            straight = designs[:, 4] / result.model.line_slack(designs)
             text = "straight distance from fairlead to anchor"
             curves[4] += _with_markers(x, straight, text, colour, DASHED)
     axis, panels = _generation_axis(stage), []
@@ -361,7 +355,7 @@ def hulls(findings: Findings) -> Drawing:
     with the lines near them.
     """
     shown = findings.designs
-    one = [d.batch.members for d in shown]
+    one = [d.analysed.floater.hull.members for d in shown]
     ends = [(e, _half(m)) for members in one for m in members for e in (m.start, m.end)]
     reach = 1.14 * max(float(np.hypot(*e[:2])) + half for e, half in ends)
     keel, top = (9.0 + max(sign * float(e[2]) for e, _ in ends) for sign in (-1, 1))
@@ -385,11 +379,14 @@ def hulls(findings: Findings) -> Drawing:
         colour = COLOURS[(k - 1) % len(COLOURS)] if k else GREY
         _draw_plan(plan, h, colour)
         _draw_side(side, h, colour)
-        for profile in d.batch.line_shapes():
+        for profile in d.analysed.line_shapes():
             plan.plot(profile[:, 0], profile[:, 1], color=INK, lw=0.9)
             side.plot(profile[:, 0], profile[:, 2], color=INK, lw=0.9)
         _hull_axes(plan, side, reach, keel, top, first=k % across == 0)
-        sizes = ", ".join(f"{lowered(dimension_label(n)).split()[-1]} {v:.4g}" for n, v in d.sizes)
+        sizes = ", ".join(
+            f"{lowered(dimension_label(n)).split()[-1]} {v:.4g}"
+            for n, v in list(d.analysed.dimensions.items())[:3]
+        )
         plan.set_title(f"{d.label}\n{sizes}", fontsize=8.5 if across < 5 else 7.5)
     caption = (
         "From above and from the side, all to one scale; waves and wind along x. Lines at rest."
@@ -422,17 +419,17 @@ def _upright(ends: np.ndarray) -> bool:
     return np.allclose(ends[0, :2], ends[1, :2])
 
 
-def _half(member: HullMember) -> float:
+def _half(member: Member) -> float:
     """Return half the width of a member [m]."""
     top = member.diameter if member.end_diameter is None else member.end_diameter
-    sides = getattr(member, "sides", None)
+    sides = member.sides
     return float(max(member.diameter, top) if sides is None else max(sides)) / 2
 
 
-def _draw_plan(ax, members: Sequence[HullMember], colour: str) -> None:
+def _draw_plan(ax, members: Sequence[Member], colour: str) -> None:
     """Draw a hull from above: braces as lines, columns and plates as circles or rectangles."""
     for member in members:
-        ends, sides = np.stack([member.start, member.end]), getattr(member, "sides", None)
+        ends, sides = np.stack([member.start, member.end]), member.sides
         if not _upright(ends):
             ax.plot(*ends[:, :2].T, color=GREY, lw=1.2, zorder=1.5)
             continue
@@ -446,7 +443,7 @@ def _draw_plan(ax, members: Sequence[HullMember], colour: str) -> None:
         ax.add_patch(shape)
 
 
-def _draw_side(ax, members: Sequence[HullMember], colour: str) -> None:
+def _draw_side(ax, members: Sequence[Member], colour: str) -> None:
     """Draw a hull from the side; columns behind each other are drawn once."""
     ax.axhline(0, color=SKY, lw=1.1, zorder=3)
     drawn = set()
@@ -462,9 +459,9 @@ def _draw_side(ax, members: Sequence[HullMember], colour: str) -> None:
             ax.add_patch(_outline(member, x, low, high, colour, alpha))
 
 
-def _outline(member: HullMember, x, low, high, colour, alpha) -> Polygon:
+def _outline(member: Member, x, low, high, colour, alpha) -> Polygon:
     """Return an upright member from the side, tapered as it is."""
-    sides = getattr(member, "sides", None)
+    sides = member.sides
     top = member.diameter if member.end_diameter is None else member.end_diameter
     below, above = (
         (float(member.diameter) / 2, float(top) / 2) if sides is None else [sides[0] / 2] * 2
@@ -478,14 +475,14 @@ def lines(result: OptimisationResult, findings: Findings) -> Drawing:
     anchor.
     """
     shown, state = findings.designs, result.study.cost_state
-    shapes = [d.batch.line_shapes(s)[0] for d in shown for s in (None, state)]
+    shapes = [d.analysed.line_shapes(s)[0] for d in shown for s in ("", state)]
     reach = max(float(np.hypot(*(shape[-1, :2] - shape[0, :2]))) for shape in shapes)
-    depth, panels = result.basis.depth, []
+    depth, panels = result.study.cost.depth, []
     x = Axis(low=-0.02 * reach, high=1.04 * reach, label="Distance from the anchor [m]")
     y = Axis(low=-0.13 * depth, high=1.12 * depth, label="Height [m]")
     levels = [horizontal_line(x, depth, SKY, label="still water"), horizontal_line(x, 0.0, SEABED)]
     for d in shown:
-        title = f"{d.label}: {d.slack:.3f} times the straight distance"
+        title = f"{d.label}: {d.value('line_slack'):.3f} times the straight distance"
         curves = [*levels, *_line_profiles(d, state, depth)]
         panels.append(single_panel(title, curves, x, y, width=_WIDTH, height=140))
     figure = Chart(panels=panels, columns=2)
@@ -504,12 +501,12 @@ def lines(result: OptimisationResult, findings: Findings) -> Drawing:
 
 def _line_profiles(shown: Shown, case: str, depth: float) -> Iterator[Curve]:
     """Yield the most loaded line at rest and in a load case, and bars below its grounded parts."""
-    line = int(shown.batch.loaded_line(case)[0])
+    line = int(shown.analysed.moorings(case).fairlead_tension.argmax())
     for of, text, colour, dash, below in (
         (None, "at rest", GREY, DASHED, 0.04),
         (case, f"mean offset, load case {case}", BLUE, SOLID, 0.09),
     ):
-        points = shown.batch.line_shapes(of)[line]
+        points = shown.analysed.line_shapes(of)[line]
         along, up = np.hypot(*(points[:, :2] - points[0, :2]).T), points[:, 2] + depth
         yield Curve(x=along, y=up, label=text, colour=colour, dash=dash, width=1.8)
         grounded = np.where(up < 1e-6 * depth, -below * depth, np.nan)
@@ -519,7 +516,7 @@ def _line_profiles(shown: Shown, case: str, depth: float) -> Iterator[Curve]:
 def costs(findings: Findings) -> Drawing:
     """Return the account of every design as stacked bars."""
     accounts = {
-        d.label.replace(", ", ",\n"): {i.name: np.ravel(i.cost)[0] for i in d.account}
+        d.label.replace(", ", ",\n"): {i.name: i.cost for i in d.analysed.account}
         for d in findings.designs
     }
     caption = "Cost of the optima and of the reference by item."

@@ -88,7 +88,7 @@ def _dimensions(result: OptimisationResult, design: np.ndarray) -> dict[str, flo
 
 
 def _items(shown: Shown) -> dict[str, float]:
-    return {i.name: np.ravel(i.cost)[0] for i in shown.account}
+    return {i.name: i.cost for i in shown.analysed.account}
 
 
 def _design(result: OptimisationResult, stage: StageResult, row: int) -> dict:

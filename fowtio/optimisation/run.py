@@ -6,30 +6,25 @@ import hashlib
 import time
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
+from functools import partial
 from pathlib import Path
-from typing import Any
 
 import numpy as np
 
 from fowtio.atomic import inside, remove_file, safe_name
 from fowtio.errors import ModelError
-from fowtio.optimisation.archive import Archive, failed_constraints, in_chunks
-from fowtio.optimisation.design_model import DesignModel, Reference, design_model
+from fowtio.optimisation.archive import Archive, failed_constraints
+from fowtio.optimisation.design import Design
+from fowtio.optimisation.design_model import DesignModel
+from fowtio.optimisation.evaluate import evaluate
 from fowtio.optimisation.search import pareto_front, polish, polish_front, search
 from fowtio.progress import accepts_progress, log, prefixed
 from fowtio.study.optimisation import OptimisationStudy, Stage
 from model.describe import brief_repr
-from model.design.quantities import (
-    LIFE,
-    QUANTITIES,
-    Constraint,
-    Evaluation,
-    level_of,
-    quantity_value,
-)
+from model.design.quantities import LIFE, QUANTITIES, Constraint, level_of
 from model.design.space import DesignSpace
 
-MOST_PICKS = 12
+MAX_PICKS = 12
 SHOWN = ("cost", "total_mass", "mean_surge:{0}", "mean_pitch:{0}")
 
 
@@ -72,34 +67,24 @@ class OptimisationResult:
 
     Attributes
     ----------
-    model : DesignModel
-        How designs are judged.
+    reference : Design
+        The design that others are compared with.
     reference_values : dict of str to float
         By quantity, in the units that people see.
     """
 
     study: OptimisationStudy
     model: DesignModel
+    reference: Design
     reference_values: dict[str, float]
     stages: dict[str, StageResult]
 
     __repr__ = brief_repr
 
     @property
-    def basis(self) -> Any:
-        """What all designs have in common."""
-        return self.model.basis
-
-    @property
     def dimensions(self) -> dict[str, str]:
         """Units of the dimensions (d) of a design by name."""
-        names = next(iter(self.stages.values())).space.names
-        return {name: self.study.dimensions[name][1] for name in names}
-
-    @property
-    def reference(self) -> Reference:
-        """The design that others are compared with."""
-        return self.model.reference
+        return {name: self.study.dimensions[name][1] for name in self.model.names}
 
 
 @accepts_progress
@@ -130,15 +115,15 @@ def optimise_study(
         When a stage finds no design that keeps its constraints.
     """
     log.info("reading coefficients and turbine")
-    model = design_model(study)
-    reference = model.reference
-    values: dict[str, float] = {}
+    model = DesignModel(study)
+    reference = model.reference()
+    values = {name: reference.value(name) for name in _reference_names(study)}
     done: dict[str, StageResult] = {}
     wanted = _with_their_bases(study, stages)
     for stage in (s for s in study.stages if s.name in wanted):
         start = time.perf_counter()
         constraints = tuple(
-            _resolved(c, study, reference, values, done)
+            _resolved(c, study, values, done)
             for c in study.constraints
             if c.stage in ("all", stage.name)
         )
@@ -150,21 +135,23 @@ def optimise_study(
         archive = Archive(
             space=space,
             names=names,
-            evaluate=judge_of(model, names, constraints, mapper),
-            part=model.part,
+            evaluate=partial(
+                evaluate, model, names=names, constraints=constraints, mapper=mapper or map
+            ),
+            part=None if study.hull is None else 8,
             digest=f"{model.digest} {stage_digest(stage, space, constraints)}",
             path=_history(folder, stage, fresh),
         )
-        first = None if study.hull is None else space.places(reference.design)[0]
-        changed = 1 if model.chunk == 1 else 2  # variables of a neighbour; single designs take long
+        first = None if study.hull is None else space.places(list(reference.dimensions.values()))[0]
+        changed = 2 if study.hull is None else 1  # variables in which a neighbour differs
         with prefixed(f"stage {stage.name}"):
             _search(stage, archive, first)
             done[stage.name] = _result(
                 stage, space, constraints, archive, study, done, start, changed
             )
-    for name in _reference_names(study):
-        values.setdefault(name, reference_value(reference, name))
-    return OptimisationResult(study=study, model=model, reference_values=values, stages=done)
+    return OptimisationResult(
+        study=study, model=model, reference=reference, reference_values=values, stages=done
+    )
 
 
 def _history(folder: Path | None, stage: Stage, fresh: bool) -> Path | None:
@@ -209,10 +196,10 @@ def check_optimisation(study: OptimisationStudy) -> dict[str, int]:
     ModelError
         For what the search could not use.
     """
-    model = design_model(study)
-    reference = model.reference
+    model = DesignModel(study)
+    reference = model.reference()
     for name in _reference_names(study):
-        reference_value(reference, name)
+        reference.value(name)
     sizes: dict[str, int] = {}
     done: list[str] = []
     for stage in study.stages:
@@ -224,24 +211,10 @@ def check_optimisation(study: OptimisationStudy) -> dict[str, int]:
                     f"{study.path}, line {entry.line}: {entry.quantity} of stage {entry.of} is not "
                     f"known in stage {stage.name}; the stage must come before"
                 )
-        fixed = [c for c in constraints if c.of in (None, "reference")]
         if not stage.space.startswith("reduced:"):
-            space = _space(model, stage, {})
-            sizes[stage.name] = space.size
-            names = [*stage.objectives, *(c.quantity for c in constraints)]
-            limits = tuple(_resolved(c, study, reference, {}, {}) for c in fixed)
-            design = reference.design[None]
-            judge_of(model, names, limits)(design)
+            sizes[stage.name] = model.space(stage.space).size
         done.append(stage.name)
     return sizes
-
-
-def judge_of(
-    model: DesignModel, names: Sequence[str], constraints: Sequence[Constraint], mapper=None
-) -> Callable[[np.ndarray], Evaluation]:
-    """Return a function that evaluates designs (N, d) in chunks, which `mapper` may share out."""
-    judge = model.judge(tuple(dict.fromkeys(names)), tuple(constraints))
-    return lambda designs: in_chunks(judge, designs, mapper or map, model.chunk)
 
 
 def _result(
@@ -298,7 +271,7 @@ def _picks(
         inside = np.all(values <= np.array(stage.picks), axis=1)
         if inside.any():
             few = front[inside]
-            return few[np.unique(np.round(np.linspace(0, len(few) - 1, MOST_PICKS)).astype(int))]
+            return few[np.unique(np.round(np.linspace(0, len(few) - 1, MAX_PICKS)).astype(int))]
     scaled = (values - values.min(axis=0)) / np.maximum(np.ptp(values, axis=0), 1e-12)
     return front[np.argsort((scaled**2).sum(axis=1), kind="stable")[:5]]
 
@@ -337,13 +310,11 @@ def _space(model: DesignModel, stage: Stage, done: dict[str, StageResult]) -> De
     return base.space.reduced(base.archive.designs[rows])
 
 
-def _resolved(entry, study, reference, values, done) -> Constraint:
+def _resolved(entry, study, values, done) -> Constraint:
     """Return a constraint with its limit as a number."""
     if entry.of is None:
         return Constraint(quantity=entry.quantity, relation=entry.relation, limit=entry.factor)
     if entry.of == "reference":
-        if entry.quantity not in values:
-            values[entry.quantity] = reference_value(reference, entry.quantity)
         base = values[entry.quantity]
     else:
         result = done.get(entry.of)
@@ -355,11 +326,6 @@ def _resolved(entry, study, reference, values, done) -> Constraint:
             )
         base = float(result.archive.value(entry.quantity, result.best))
     return Constraint(quantity=entry.quantity, relation=entry.relation, limit=entry.factor * base)
-
-
-def reference_value(reference: Reference, name: str) -> float:
-    """Return a quantity of the reference design in the unit that people see."""
-    return float(quantity_value(reference.batch, name)[0])
 
 
 def _reference_names(study: OptimisationStudy) -> list[str]:

@@ -6,18 +6,17 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import dataclass
-from typing import Any
 
 import numpy as np
 
-from fowtio.optimisation.run import OptimisationResult, StageResult, judge_of
+from fowtio.lifetime.fatigue.study import FatigueStudy
+from fowtio.optimisation.design import Design
+from fowtio.optimisation.evaluate import evaluate
+from fowtio.optimisation.run import OptimisationResult, StageResult
 from fowtio.progress import log
 from fowtio.study.optimisation import Published
-from model.design.cost import CostItem
-from model.design.evaluate import Batch, DesignBasis, cost_account
-from model.design.moored import straight_distance
-from model.design.quantities import Constraint, Evaluation, quantity_value
-from model.design.space import DIMENSIONS, DesignSpace, DesignVariable
+from model.design.quantities import Constraint, Evaluation
+from model.design.space import DesignSpace, DesignVariable
 
 STEPS = 3  # of the grid to either side
 OUTSIDE = "outside the stage's reduced space"
@@ -32,36 +31,23 @@ class Shown:
     ----------
     stage : str
         Empty for the reference.
-    design : (d,) array
-        Dimensions.
-    batch : Batch or HullDesign
-        With this design alone.
+    site_loads : FatigueStudy or None
+        See `DesignModel.site_loads`.
     """
 
     label: str
     stage: str
-    design: np.ndarray
-    batch: Any
+    analysed: Design
+    site_loads: FatigueStudy | None
+
+    @property
+    def design(self) -> np.ndarray:
+        """Dimensions (d,)."""
+        return np.array(list(self.analysed.dimensions.values()))
 
     def value(self, name: str) -> float:
-        """Return a quantity in the unit that people see."""
-        return float(quantity_value(self.batch, name)[0])
-
-    @property
-    def sizes(self) -> list[tuple[str, float]]:
-        """Names and values of the first three dimensions."""
-        names = getattr(self.batch.basis, "names", DIMENSIONS)
-        return list(zip(names, self.design.tolist(), strict=True))[:3]
-
-    @property
-    def slack(self) -> float:
-        """Line length over the straight distance from fairlead to anchor."""
-        return self.value("line_slack")
-
-    @property
-    def account(self) -> tuple[CostItem, ...]:
-        """Cost by item."""
-        return cost_account(self.batch) if isinstance(self.batch, Batch) else self.batch.account()
+        """Return a quantity in the unit of the reports."""
+        return self.analysed.value(name)
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -152,9 +138,12 @@ class Findings:
 
 def findings_of(result: OptimisationResult) -> Findings:
     """Return what a report needs beside the result of an optimisation."""
-    reference = Shown(
-        label="Reference", stage="", design=result.reference.design, batch=result.reference.batch
-    )
+
+    def show(label: str, stage: str, design: Design) -> Shown:
+        loads = result.model.site_loads(design)
+        return Shown(label=label, stage=stage, analysed=design, site_loads=loads)
+
+    reference = show("Reference", "", result.reference)
     shown, moved = {}, {}
     for name, stage in result.stages.items():
         design = stage.archive.designs[shown_row(stage)]
@@ -163,24 +152,13 @@ def findings_of(result: OptimisationResult) -> Findings:
             if stage.best is not None
             else f"{name}, pick {1 + list(stage.picks).index(shown_row(stage))}"
         )
-        shown[name] = Shown(
-            label=label, stage=name, design=design, batch=result.model.batch(design)
-        )
+        shown[name] = show(label, name, result.model.design(design))
         if stage.best is not None:
             log.info(f"moving every variable around the optimum of stage {name}")
             moved[name] = sensitivities(result, name)
     log.info("evaluating the published designs")
     return Findings(
         reference=reference, shown=shown, sensitivities=moved, published=published_findings(result)
-    )
-
-
-def slack_of(basis: DesignBasis, designs: np.ndarray) -> np.ndarray:
-    """Return the line length over the straight distance from fairlead to anchor of designs (N,
-    5).
-    """
-    return designs[:, 4] / straight_distance(
-        basis.hulls(*designs[:, :3].T), designs[:, 3], basis.depth
     )
 
 
@@ -202,11 +180,6 @@ def widest_space(result: OptimisationResult, name: str) -> DesignSpace:
     """Return the space of a stage, or the one that it was reduced from."""
     kind, _, of = result.stages[name].stage.space.partition(":")
     return widest_space(result, of) if kind == "reduced" else result.stages[name].space
-
-
-def judged(result: OptimisationResult, designs: np.ndarray, names: Sequence[str]) -> Evaluation:
-    """Return quantities of designs (N, 5) whatever constraints they break."""
-    return judge_of(result.model, names, ())(designs)
 
 
 def broken(
@@ -233,7 +206,7 @@ def sensitivities(
     evaluated and marked.
     """
     stage, space = result.stages[name], widest_space(result, name)
-    steps = steps or (1 if result.model.chunk == 1 else STEPS)
+    steps = steps or (1 if result.study.hull is not None else STEPS)
     objective, centre = stage.stage.objectives[0], space.places(stage.optimum)[0]
     names = tuple(dict.fromkeys([objective, *(c.quantity for c in stage.constraints)]))
     moves = [
@@ -244,10 +217,10 @@ def sensitivities(
         [centre + np.outer(m, np.eye(len(centre), dtype=int)[k]) for k, m in enumerate(moves)]
     )
     designs = space.designs(places)
-    if result.model.chunk == 1 and space is stage.space:  # keeps what takes long
+    if result.study.hull is not None and space is stage.space:  # keeps what takes long
         found = stage.archive.evaluation(stage.archive.rows(places))
     else:
-        found = judged(result, designs, names)
+        found = evaluate(result.model, designs, names)
     inside = np.all(
         np.isclose(stage.space.designs(stage.space.places(designs)), designs, equal_nan=True),
         axis=1,
@@ -316,7 +289,7 @@ def published_findings(result: OptimisationResult) -> tuple[PublishedFinding, ..
         )
         wanted += relative_objectives(result)
         designs = stage.space.completed(np.stack([p.design for p in group]))
-        found = judged(result, designs, wanted)
+        found = evaluate(result.model, designs, wanted)
         out += [
             PublishedFinding(
                 published=p,

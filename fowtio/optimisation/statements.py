@@ -5,13 +5,7 @@ from __future__ import annotations
 import numpy as np
 
 from fowtio.optimisation.run import OptimisationResult, relative_values
-from fowtio.optimisation.sensitivity import (
-    Findings,
-    Sensitivity,
-    binding,
-    relative_objectives,
-    slack_of,
-)
+from fowtio.optimisation.sensitivity import Findings, Sensitivity, binding, relative_objectives
 from fowtio.optimisation.tables import (
     DIMENSION_LABELS,
     bound,
@@ -56,7 +50,7 @@ def _slack_span(result: OptimisationResult, moved: Sensitivity) -> str:
     """
     if moved.variable.name != "line_length":
         return ""
-    slack = slack_of(result.basis, moved.designs)
+    slack = result.model.line_slack(moved.designs)
     return f" (to lines of {slack.min():.3f} to {slack.max():.3f} straight distances)"
 
 
@@ -145,7 +139,7 @@ def _optimum_difference(result, findings, name: str, group) -> list[str]:
             )
         if not {"anchor_radius", "line_length"} & {v.name for v in stage.space.variables}:
             continue
-        ours, theirs = shown.slack, float(slack_of(result.basis, f.design[None])[0])
+        ours, theirs = shown.value("line_slack"), float(result.model.line_slack(f.design[None])[0])
         word = "slacker" if ours > theirs else "tauter"
         out.append(
             f"Stage {name}: line over straight distance {ours:.4f} here, {theirs:.4f} in published"
@@ -160,9 +154,9 @@ def _slack_before(result: OptimisationResult, findings: Findings, name: str) -> 
     kind, _, of = result.stages[name].stage.space.partition(":")
     if kind != "reduced" or not len(result.stages[of].picks):
         return ""
-    slack = slack_of(result.basis, result.stages[of].archive.designs[result.stages[of].picks])
+    slack = result.model.line_slack(result.stages[of].archive.designs[result.stages[of].picks])
     listed = np.array([f.design for f in findings.published if f.published.stage == of])
-    theirs = slack_of(result.basis, listed) if len(listed) else None
+    theirs = result.model.line_slack(listed) if len(listed) else None
     text = f" Picks of stage {of}: {slack.min():.4f} to {slack.max():.4f} here"
     return text + (
         f", {theirs.min():.4f} to {theirs.max():.4f} published." if theirs is not None else "."
@@ -212,33 +206,22 @@ def _front_difference(result, name: str, group) -> list[str]:
 
 def assumptions(result: OptimisationResult) -> list[str]:
     """Return what the numbers rest on."""
-    return _of_parametric(result) if result.study.hull is None else _of_hulls(result)
-
-
-def _of_hulls(result: OptimisationResult) -> list[str]:
-    """Return what the numbers of designs of a hull file rest on."""
-    study, reference = result.study, result.reference.batch
-    costs = study.cost
+    study = result.study
+    common = [
+        "Surge, pitch, nacelle acceleration and tower-base moment are those of the worst "
+        "horizontal direction, and tensions are the largest of all lines.",
+        f"Anchors are sized by {study.cost.safety:g} times the load at the mean offset of load case "
+        f"{study.cost_state}; prices are those of {study.cost.path.name}.",
+    ]
+    if study.hull is None:
+        return [*_of_parametric(result), *common]
     return [
-        (
-            f"Every design is a study of its own, written by `fowtio new` from {study.hull.name}"
-            " and solved with the controller of its deck. Ballast, moorings and legs follow from"
-            " its dimensions where the hull file does not give them."
-        ),
-        (
-            f"Load cases over the life: {sum(s.hours > 0 for s in result.basis.states)} winds and"
-            " seas with their share of the time. `fowtio loads` on the study of an optimum"
-            " evaluates all design load cases."
-        ),
-        (
-            "Surge, pitch, nacelle acceleration and tower-base moment are those of the worst "
-            "horizontal direction, and tensions are the largest of all lines."
-        ),
-        (
-            f"Anchors are sized by {costs.safety:g} times the mean load in state"
-            f" {study.cost_state}; prices are those of {costs.path.name}."
-        ),
-        *map(str, reference.new.notes),
+        f"Every design is made from {study.hull.name} as by `fowtio new`, and solved in closed "
+        "loop. Ballast, moorings and legs follow from its dimensions unless the file gives them.",
+        f"Load cases over the life: {len(study.fatigue_cases)} winds and seas with their "
+        "probabilities.",
+        *common,
+        *result.model.proposal({}).notes,
     ]
 
 
@@ -246,7 +229,7 @@ def _of_parametric(result: OptimisationResult) -> list[str]:
     """Return the same of parametric semisubmersibles; beside a publication, where its assumptions
     are known to differ.
     """
-    study, basis = result.study, result.basis
+    study = result.study
     names = {
         *result.reference_values,
         *(n for s in result.stages.values() for n in s.archive.names),
@@ -256,18 +239,13 @@ def _of_parametric(result: OptimisationResult) -> list[str]:
     def theirs(text: str) -> str:
         return f"; the publication: {text}" if study.published else ""
 
-    if any(np.any(s.spectra.wind_spectrum) for s in basis.states):
+    if any(case.wind_speed and case.turbulence for case in study.states):
         out.append(
             "Wind acts over the whole turning rotor, with the harmonics of its three"
             f" blades{theirs('the spectrum of one point at the hub')}."
         )
         kinds = sorted({str(s.turbulence) for s in study.states if s.turbulence is not None})
         out.append(f"Turbulence (class of IEC 61400-1, or intensity): {', '.join(kinds)}.")
-    if oblique := [s.name for s in basis.states if abs(np.sin(s.heading)) > 1e-6]:
-        out.append(
-            f"The waves of {', '.join(oblique)} are oblique, but objectives and constraints have "
-            "only the fore-aft components. Give a HullFile to evaluate the worst direction."
-        )
     if any("tower_moment" in n for n in names):
         out.append(
             "The tower-base moment sums the loads above the tower"
@@ -283,13 +261,8 @@ def _of_parametric(result: OptimisationResult) -> list[str]:
         "Walls and ballast of the hull are those of the cost file"
         + (", inferred where the publication does not print them." if study.published else ".")
     )
-    if basis.cost is not None and "cost" in names:
-        out.append(
-            f"Anchors are sized by {basis.cost.safety:g} times the mean load in state"
-            f" {basis.cost.state}."
-        )
     out.append(
-        f"Friction of the lines on the seabed: coefficient {basis.line.seabed_friction:g}, of the"
+        f"Friction of the lines on the seabed: coefficient {study.cost.line.seabed_friction:g}, of the"
         " source model."
     )
     if any(level_of(n) == LIFE for n in names):

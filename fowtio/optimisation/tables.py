@@ -11,13 +11,7 @@ import numpy as np
 
 from fowtio.optimisation.archive import failed_constraints
 from fowtio.optimisation.run import SHOWN, OptimisationResult, StageResult, relative_values
-from fowtio.optimisation.sensitivity import (
-    Findings,
-    binding,
-    relative_objectives,
-    shown_row,
-    slack_of,
-)
+from fowtio.optimisation.sensitivity import Findings, binding, relative_objectives, shown_row
 from fowtio.report.table import ROW, Table, columns, number, table_of
 from model.design.quantities import QUANTITIES, split_name
 from model.design.space import DIMENSIONS
@@ -160,7 +154,7 @@ def optima_table(result: OptimisationResult, findings: Findings) -> Table:
     cells = {
         "Design": lambda d: d.label,
         **dimension_cells(lambda d: d.design, result.dimensions),
-        "Line over straight [:.3f]": lambda d: d.slack,
+        "Line over straight [:.3f]": lambda d: d.value("line_slack"),
         **quantity_cells(names, lambda d, n: d.value(n)),
     }
     several = ", ".join(n for n, s in result.stages.items() if s.best is None)
@@ -184,7 +178,14 @@ def optimum_table(result: OptimisationResult, findings: Findings, name: str) -> 
         for k, (d, of) in enumerate(result.dimensions.items())
     ]
     if result.study.hull is None:
-        rows.append((label("line_slack"), "", slack_of(result.basis, a.designs[at]), base.slack))
+        rows.append(
+            (
+                label("line_slack"),
+                "",
+                result.model.line_slack(a.designs[at]),
+                base.value("line_slack"),
+            )
+        )
     rows += [
         (text, unit(n), a.value(n, at), result.reference_values.get(n))
         for n, text in labels(a.names).items()
@@ -292,7 +293,7 @@ def load_case_table(result: OptimisationResult, findings: Findings) -> Table | N
     """
     if result.study.hull is None or result.study.site is None:
         return None
-    studies = [d.batch.lifetime for d in findings.designs]
+    studies = [d.site_loads for d in findings.designs if d.site_loads]
     rows = []
     for text, channel, kind, shown, factor in _DESIGN_LOADS:
         values = []
@@ -367,9 +368,9 @@ def search_gap(result: OptimisationResult, name: str) -> float | None:
 
 def cost_table(findings: Findings) -> Table:
     """Return the account of every design, item by item."""
-    accounts = {d.label: d.account for d in findings.designs}
+    accounts = {d.label: d.analysed.account for d in findings.designs}
     rows = [
-        (items[0].name, "M€", *(float(np.ravel(i.cost)[0]) * 1e-6 for i in items))
+        (items[0].name, "M€", *(float(i.cost) * 1e-6 for i in items))
         for items in zip(*accounts.values(), strict=True)
     ]
     rows.append(("Sum", "M€", *(sum(column) for column in list(zip(*rows, strict=True))[2:])))
@@ -379,7 +380,7 @@ def cost_table(findings: Findings) -> Table:
 
 def quantity_table(findings: Findings) -> Table:
     """Return the quantities that are bought: steel, ballast, hours, paint, lines, anchors."""
-    accounts = {d.label: d.account for d in findings.designs}
+    accounts = {d.label: d.analysed.account for d in findings.designs}
     scale, rows = {"kg": ("t", 1e-3), "m2": ("m²", 1.0)}, []
     for items in zip(*accounts.values(), strict=True):
         shown, factor = scale.get(items[0].unit, (items[0].unit, 1.0))
@@ -542,7 +543,7 @@ def beside_table(result: OptimisationResult, findings: Findings) -> Table | None
         "Stage": lambda row: row[0],
         "Design": lambda row: row[1],
         **dimension_cells(lambda row: row[2]),
-        "Line over straight [:.4f]": lambda row: float(slack_of(result.basis, row[2][None])[0]),
+        "Line over straight [:.4f]": lambda row: float(result.model.line_slack(row[2][None])[0]),
         **quantity_cells(names, lambda row, n: row[3](n)),
     }
     title = "Our optima beside the published ones"

@@ -118,7 +118,12 @@ def _read_logo(written: str, folder: Path) -> Path:
 
 _STEM = Kind(expected="existing files", read=_read_stem, write=FILE.write)
 _DOF_NAMES = Kind(expected="6, 7, all or names of degrees of freedom", read=_read_dofs)
-_POINTS = Kind(expected='points "x y z; x y z"', read=_read_points, unit="m")
+_POINTS = Kind(
+    expected='points "x y z; x y z"',
+    read=_read_points,
+    write=lambda points: "; ".join(" ".join(f"{v:.10g}" for v in p) for p in points),
+    unit="m",
+)
 _FREQUENCIES = opened(_read_frequencies, "a file with one frequency (Hz) in a line")
 _MATRICES = opened(lambda path: TurbineEntry(path=path, table=read_turbine_table(path)))
 _HZ = number("Hz", above=0)

@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
+from functools import cached_property
 from pathlib import Path
 
 import numpy as np
@@ -18,6 +19,7 @@ from fowtio.study.hull import hull_dimensions
 from fowtio.study.kinds import FILE, FLAG, TEXT, WORDS, Kind, choice, nearest, number, numbers
 from fowtio.study.load_cases import DESIGN_LOAD_CASES, NOISE_BAND, LoadCase, parse_load_cases
 from fowtio.study.site import Site, load_site
+from model.conventions import HOURS_PER_YEAR
 from model.describe import brief_repr
 from model.design.quantities import LIFE, check_name, level_of
 from model.design.space import DIMENSIONS, DesignVariable
@@ -163,7 +165,7 @@ class OptimisationStudy:
     spaces : dict
         Variables by the name of the space.
     options : dict
-        Second-order wave forces on designs of a hull file, by the keys of a study file.
+        Second-order wave forces, by the keys of a study file.
     section : tuple or None
         Diameter and wall thickness of the tower base [m]; None: by mass and stiffness of the tower.
     """
@@ -217,6 +219,17 @@ class OptimisationStudy:
     polish: bool = entry("Polish", FLAG, "also search the neighbours of the results", True)
 
     __repr__ = brief_repr
+
+    @cached_property
+    def cases(self) -> dict[str, LoadCase]:
+        """The load cases by name, with their Share of the time as hours per year."""
+        hours = {name: fraction * HOURS_PER_YEAR for name, fraction in self.shares.items()}
+        return {case.name: replace(case, hours=hours.get(case.name, 0.0)) for case in self.states}
+
+    @property
+    def fatigue_cases(self) -> tuple[LoadCase, ...]:
+        """The load cases with hours."""
+        return tuple(case for case in self.cases.values() if case.hours)
 
     def stage(self, name: str) -> Stage:
         """Stage of a name; raises StopIteration."""
@@ -306,7 +319,7 @@ def load_optimisation(name: str | Path) -> OptimisationStudy:
     states = _states(contents)
     shares = {r["name"]: r["share"] for r in contents["states"] if r["share"] is not None}
     if contents.sound("site") and contents["site"] is not None:
-        of_site = site_states(contents["site"], all_round=contents["hull"] is not None)
+        of_site = site_states(contents["site"])
         states = (*states, *(case for case, _ in of_site))
         shares |= {case.name: probability for case, probability in of_site}
     names = [s.name for s in states]
@@ -366,14 +379,8 @@ def _dimensions(contents: Contents) -> dict[str, tuple[float | None, str]]:
         return {}
 
 
-def site_states(site: Site, *, all_round: bool = False) -> list[tuple[LoadCase, float]]:
-    """States of the operating turbine at a site, in coarse bins, and their shares of the time.
-
-    Parameters
-    ----------
-    all_round : bool
-        Give every state in all directions of wind and waves of the site.
-    """
+def site_states(site: Site) -> list[tuple[LoadCase, float]]:
+    """Operating load cases of a site in coarse bins and all directions, with probabilities."""
     winds = np.append(np.arange(site.cut_in, site.cut_out - 1.5, _WIND_STEP), site.cut_out)
     bins = binned_states(
         site.model,
@@ -387,9 +394,7 @@ def site_states(site: Site, *, all_round: bool = False) -> list[tuple[LoadCase, 
     for speed, height, period, probability in zip(*bins, strict=True):
         if site.cut_in <= speed <= site.cut_out:
             period = max(period, 1.001 * shortest_period(height))
-            for k, (heading, part, wind) in enumerate(
-                site.directions if all_round else Site.directions
-            ):
+            for k, (heading, part, wind) in enumerate(site.directions):
                 case = LoadCase(
                     name=f"u{speed:.1f}h{height:.1f}" + f"-{k + 1}" * (k > 0),
                     wind_speed=float(speed),

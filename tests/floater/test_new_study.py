@@ -1,5 +1,7 @@
 """From a hull's dimensions to a study, against the published platforms."""
 
+from dataclasses import replace
+
 import numpy as np
 import pytest
 
@@ -21,7 +23,6 @@ from model.aero.performance import rotor_derivatives, rotor_performance
 from model.design.lines import state_under_thrust
 from model.design.station_keeping import DYNAMICS, catenary_mooring
 from model.hydro.coefficients import excitation_at, radiation_at
-from dataclasses import replace
 
 DEPTHS = {"spar": 320.0, "semi": 200.0, "semi_pontoons": 200.0, "barge": 150.0, "tlp": 200.0}
 TURBINES = {"semi_pontoons": "iea15mw"}

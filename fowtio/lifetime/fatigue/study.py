@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from functools import cached_property
+from typing import NamedTuple
 
 import numpy as np
 
@@ -265,18 +266,11 @@ def fatigue_study(
     loads, found = _analyse(case, model, site, states, return_period)
     if BASE_MOMENT not in loads.statistics.names or not loads.tower.any():
         raise ModelError(f"{case.path}: no tower-base moments; the study has no turbine")
-    section, notes = settings.section, merged_notes(loads.alerts)
-    if section is None:
-        section = equal_tube(loads.model.tower)
-        notes = (*notes, _section_note(section))
-    curve, concentration = sn_curve(settings.detail, settings.environment), settings.concentration
-    if concentration is None:
-        concentration = weld_concentration(section.thickness, section.diameter, section.thickness)
-    factor = concentration * thickness_factor(curve, section.thickness)
-    angles = 2 * np.pi * np.arange(settings.points) / settings.points
-    rows = stress_rows(section, angles)
     log.info("damage")
-    tower = _damage(moments_around(rows, loads.tower), loads, curve, factor, settings)
+    section, curve, factor, angles, tower = tower_fatigue(loads, settings)
+    notes = merged_notes(loads.alerts)
+    if settings.section is None:
+        notes = (*notes, _section_note(section))
     life = loads.take(lambda state: state.design_case in (FATIGUE, FATIGUE_PARKED))
     severe = loads.take(lambda state: state.design_case == "1.6")
     ultimate = None
@@ -285,7 +279,9 @@ def fatigue_study(
     check = None
     if verify and tower.total.any():
         worst = int(np.argmax(tower.total))
-        check = rainflow_check(loads, tower, worst, rows[worst], hours=verify, seed=seed)
+        check = rainflow_check(
+            loads, tower, worst, stress_rows(section, angles)[worst], hours=verify, seed=seed
+        )
     lines = _line_fatigue(loads, settings)
     return FatigueStudy(
         site=site,
@@ -327,6 +323,29 @@ def _analyse(
         if causes := basis_alerts(cases):  # nearly steady wind can prevent convergence
             raise ModelError("\n".join(map(str, (error, *causes)))) from error
         raise
+
+
+class TowerFatigue(NamedTuple):
+    """Fatigue around the tower base; see the attributes of `FatigueStudy`."""
+
+    section: TubeSection
+    curve: EnduranceCurve
+    factor: float
+    angles: np.ndarray
+    damage: Damage
+
+
+def tower_fatigue(loads: LoadTable, settings: FatigueSettings) -> TowerFatigue:
+    """Return the damage of the tower base in the load cases that have hours."""
+    section = settings.section or equal_tube(loads.model.tower)
+    curve, concentration = sn_curve(settings.detail, settings.environment), settings.concentration
+    if concentration is None:
+        concentration = weld_concentration(section.thickness, section.diameter, section.thickness)
+    factor = concentration * thickness_factor(curve, section.thickness)
+    angles = 2 * np.pi * np.arange(settings.points) / settings.points
+    rows = stress_rows(section, angles)
+    damage = _damage(moments_around(rows, loads.tower), loads, curve, factor, settings)
+    return TowerFatigue(section, curve, factor, angles, damage)
 
 
 def equal_tube(tower: Tower) -> TubeSection:

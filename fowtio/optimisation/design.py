@@ -1,0 +1,226 @@
+"""One design: its floater as a `Model` in memory, the results of `analyse`, cost and fatigue."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass, field, replace
+from functools import cached_property
+
+import numpy as np
+
+from fowtio.analysis.analyse import analyse
+from fowtio.analysis.model import Model
+from fowtio.analysis.results import LoadCaseResult
+from fowtio.deck.morison_elements import drag_members, drift_members, surface_drag
+from fowtio.floater.deck_writer import DeckPlan, morison_members
+from fowtio.floater.turbine import read_turbine
+from fowtio.lifetime.fatigue.study import FatigueSettings, tower_fatigue, tower_section
+from fowtio.lifetime.load_table import LoadTable
+from fowtio.study.load_cases import LoadCase
+from fowtio.study.optimisation import OptimisationStudy
+from model.conventions import HOURS_PER_YEAR, PLATFORM_DOFS
+from model.describe import brief_repr
+from model.design.anchors import drag_anchor_mass, suction_pile_size
+from model.design.cost import CostItem, cost_items, total_cost
+from model.design.energy import PowerCurve, levelised_cost, yearly_energy
+from model.design.floater import Floater
+from model.design.quantities import quantity_value
+from model.dynamics.settings import Settings
+from model.loads.channels import MOTION_CHANNELS
+from model.loads.peaks import resonance_peak
+from model.loads.resultants import HEEL
+from model.loads.sections import ExtraOutputs
+from model.loads.statistics import Statistics, stack
+from model.mooring.system import MooringState, line_profiles, mooring_state, usual_dynamics
+from model.structure.contributions import additional_contribution
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class Foundation:
+    """The floater of a design.
+
+    Attributes
+    ----------
+    line_kind : {"chain", "wire", "tendon"}
+    breaking_load : float
+        Of one line [N].
+    plan : callable
+        Computes the hydrodynamic coefficients, which a design that fails at rest does not need.
+    """
+
+    floater: Floater
+    line_kind: str
+    breaking_load: float
+    plan: Callable[[], DeckPlan]
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class Design:
+    """A design whose load cases are analysed on first use.
+
+    It implements `model.design.quantities.AnalysedDesign`, which gives the units.
+
+    Attributes
+    ----------
+    dimensions : dict
+        In the units of the optimisation file.
+    template : Model
+        Supplies the turbine and the physical options.
+    results : dict
+        By the name of the load case.
+    """
+
+    study: OptimisationStudy
+    dimensions: dict[str, float]
+    foundation: Foundation
+    template: Model
+    settings: Settings
+    results: dict[str, LoadCaseResult] = field(default_factory=dict, init=False)
+    mean_moorings: dict[str, MooringState] = field(default_factory=dict, init=False)
+
+    __repr__ = brief_repr
+
+    @property
+    def floater(self) -> Floater:
+        """Hull, ballast and moorings."""
+        return self.foundation.floater
+
+    @property
+    def breaking_load(self) -> float:
+        """Of one mooring line [N]."""
+        return self.foundation.breaking_load
+
+    @cached_property
+    def model(self) -> Model:
+        """The model that `build` would read from the exported study."""
+        plan, template = self.foundation.plan(), self.template
+        members, hydro, mooring = morison_members(plan.members), plan.hydro, plan.mooring
+        tower, legs = template.tower, plan.added_stiffness
+        if self.study.line_dynamics:
+            dynamics = usual_dynamics(mooring.mass_per_length, mooring.diameter)
+            mooring = replace(mooring, dynamics=dynamics)
+        additional = None
+        if legs is not None and legs.any():
+            additional = additional_contribution(np.zeros(6), legs, 0 * legs, "mooring legs")
+        by_members = self.study.options["wave_drift"] == "members"
+        extras = ExtraOutputs(air_gap_points=tuple(map(tuple, self.floater.hull.deck_points)))
+        water = hydro.density, hydro.gravity, hydro.depth
+        return replace(
+            template,
+            platform=plan.platform,
+            tower=tower if plan.tower_modes is None else replace(tower, modes=plan.tower_modes),
+            hydro=hydro,
+            drag=drag_members(members, hydro.density),
+            mooring=mooring,
+            additional=additional,
+            drift_members=drift_members(members, hydro) if by_members else None,
+            surface_drag=template.surface_drag and surface_drag(members, *water),
+            options=replace(template.options, extras=extras),
+        )
+
+    def analyse(self, cases: Sequence[LoadCase]) -> list[LoadCaseResult]:
+        """Return the results of load cases of the study; see `fowtio.analyse` for the errors."""
+        if new := [case for case in cases if case.name not in self.results]:
+            self.results.update((r.case.name, r) for r in analyse(self.model, new, self.settings))
+        return [self.results[case.name] for case in cases]
+
+    def result(self, case: str) -> LoadCaseResult:
+        """Return the result of a load case by its name."""
+        return self.analyse([self.study.cases[case]])[0]
+
+    def value(self, quantity: str) -> float:
+        """Return "quantity" or "quantity:case" in the unit of the reports."""
+        return quantity_value(self, quantity)
+
+    def statistics(self, case: str) -> Statistics:
+        """Return the statistics of all channels and resultants."""
+        return self.result(case).all_statistics
+
+    def mean_offset(self, case: str) -> np.ndarray:
+        """Return the means (6,) of the platform motions."""
+        found = self.statistics(case)
+        return found.mean[[found.index(MOTION_CHANNELS[dof][0]) for dof in PLATFORM_DOFS]]
+
+    def moorings(self, case: str) -> MooringState:
+        """Return the mooring lines at the mean offset of a load case, or at rest for ""."""
+        if case and case not in self.mean_moorings:
+            self.mean_moorings[case] = mooring_state(self.floater.mooring, self.mean_offset(case))
+        return self.mean_moorings[case] if case else self.floater.at_rest
+
+    def line_shapes(self, case: str = "") -> np.ndarray:
+        """Return points (l, n, 3) along the `moorings` [m]."""
+        return line_profiles(self.floater.mooring, self.moorings(case), 301)[0]
+
+    def natural_frequency(self, case: str, dof: str) -> float:
+        """Return the natural frequency of a mode, NaN if nothing restores the motion."""
+        modes = self.result(case).point.modes
+        return dict(zip(modes.names, modes.frequency, strict=True)).get(dof, np.nan)
+
+    def rao_peak(self, case: str, dof: str) -> float:
+        """Return the resonance peak of the RAO at the wave heading with the most energy."""
+        result, natural = self.result(case), np.array([self.natural_frequency(case, dof)])
+        response = result.response
+        heading = response.excitation.wave_spectrum.sum(axis=-1).argmax()
+        rao = np.abs(response.to_wave[heading, :, response.dofs.index(dof)])
+        return float(resonance_peak(result.omega, rao[None], natural)[0][0])
+
+    @cached_property
+    def account(self) -> tuple[CostItem, ...]:
+        """Cost items of hull, lines and anchors. Tendons always have suction piles."""
+        file, floater, kind = self.study.cost, self.floater, self.foundation.line_kind
+        load = file.safety * self.moorings(self.study.cost_state).anchor_tension.max()
+        if file.anchor == "drag" and kind != "tendon":
+            anchor, mass = "drag", drag_anchor_mass(load, file.soil)
+        else:
+            soil = "soft_clay" if file.anchor == "drag" else file.soil
+            anchor, mass = "suction pile", suction_pile_size(load, soil)[3]
+        return cost_items(
+            floater.hull.plating,
+            floater.ballast_mass,
+            floater.mooring_mass,
+            len(floater.mooring.length) * float(mass),
+            line="chain" if kind == "chain" else "wire",
+            anchor=anchor,
+            prices=file.prices,
+            layout=file.layout,
+        )
+
+    @cached_property
+    def loads(self) -> LoadTable:
+        """Statistics of the load cases that have a Share of the time."""
+        cases = self.study.fatigue_cases
+        found = stack([result.all_statistics for result in self.analyse(cases)])
+        return LoadTable(model=self.model, settings=self.settings, cases=cases, statistics=found)
+
+    def lifetime_dels(self) -> dict[str, float]:
+        """Return the DELs at 1 Hz that cause the damage of a year, by channel."""
+        found, damage = self.loads.statistics, self.loads.relative_damage.sum(axis=0)
+        dels = (damage / HOURS_PER_YEAR) ** (1 / found.exponent)
+        return dict(zip(found.names, dels, strict=True))
+
+    def damage(self) -> float:
+        """Return the fatigue damage at the worst point of the tower base, as `loads` does."""
+        return float(tower_fatigue(self.loads, fatigue_settings(self.study)).damage.total.max())
+
+    def energy_cost(self) -> float:
+        """Return the levelised cost of energy, with the power curve of steady operation."""
+        turbine, loads = read_turbine(self.study.turbine), self.loads
+        power = turbine.efficiency * turbine.schedule.power
+        energy = yearly_energy(
+            PowerCurve(wind_speed=turbine.schedule.wind_speed, power=power),
+            [case.wind_speed for case in loads.cases],
+            loads.probability * [case.parked is None for case in loads.cases],
+            loads.statistics.mean[:, loads.statistics.index(HEEL)],
+        )
+        cost, study = total_cost(self.account), self.study
+        return float(levelised_cost(cost, energy, study.cost.finance, study.years))
+
+
+def fatigue_settings(study: OptimisationStudy) -> FatigueSettings:
+    """Return the S-N curve, design life and tower section of a study; raise ModelError."""
+    return FatigueSettings(
+        detail=study.detail,
+        environment=study.environment,
+        years=study.years,
+        section=study.section and tower_section(*study.section),
+    )
