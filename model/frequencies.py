@@ -1,76 +1,120 @@
-"""Frequency grids and integration over them."""
+"""Frequency grids, integration over them, and the error of that integration at narrow peaks.
+
+A grid is uniform in a variable u(ω). Near a resonance at ω₀ with the half-width b = ζ ω₀, this
+variable is asinh((ω - ω₀) / b), so the number of frequencies that a resonance needs grows only with
+the logarithm of 1/ζ. The trapezoidal rule with the step h integrates a resonance with a relative
+error of up to 2 / (exp(2π b / h) - 1).
+
+References
+----------
+L. N. Trefethen and J. A. C. Weideman, The exponentially convergent trapezoidal rule, SIAM Review 56
+(2014) 385, https://doi.org/10.1137/130932132.
+"""
 
 from __future__ import annotations
 
 from collections.abc import Sequence
 from functools import lru_cache
+from typing import NamedTuple
 
 import numpy as np
-from numpy.typing import NDArray
+from numpy.typing import ArrayLike, NDArray
 
-_SMOOTH = 2.0  # largest ratio of four steps that change smoothly
+_SMOOTH = 4.0  # largest ratio of four steps that change smoothly
+_BASE_DENSITY = 12.0  # du / d ln ω far from resonances, as at one with a damping ratio of 1/12
+_MINIMUM_DAMPING = 1e-7  # keeps the frequencies distinct
+_BAND_POINTS = 8  # minimum number of frequencies between two edges
+_NARROWEST = 0.05  # smallest half-width, in steps, that three values of a spectrum can indicate
 
 
 def frequency_grid(
     low: float,
     high: float,
     count: int,
-    natural: Sequence[float] | np.ndarray = (),
-    damping: Sequence[float] | np.ndarray = (),
+    natural: ArrayLike = (),
+    damping: ArrayLike = (),
     *,
     edges: Sequence[float] = (),
-    share: float = 0.5,
-    slow: float = 0.0,
+    uniform_below: float = 0.0,
 ) -> np.ndarray:
-    """Return logarithmic frequencies, denser around natural frequencies.
+    """Return `count` logarithmically spaced frequencies [rad/s], denser around resonances.
 
     Parameters
     ----------
     low, high : float
         First and last frequency [rad/s].
-    count : int
-        Number of frequencies.
     natural, damping : (k,) array
-        Natural frequencies [rad/s] and damping ratios. Around each the points follow a Lorentzian
-        as wide as the peak, so that narrow resonances are resolved as well as broad ones.
+        Frequencies [rad/s] and damping ratios of resonances and other peaks.
     edges : sequence of float
-        Cut-off frequencies of a spectrum [rad/s]; both sides of each are in the grid.
-    share : float
-        Share of the points that follow the natural frequencies.
-    slow : float
-        Frequency [rad/s] below which the others are spaced evenly, and not in proportion.
-
-    Returns
-    -------
-    (count,) array
-        Angular frequencies [rad/s].
+        Frequencies at which a spectrum is discontinuous [rad/s]. The grid has both sides of each.
+    uniform_below : float
+        Frequency [rad/s] below which the spacing becomes uniform.
 
     Raises
     ------
     ValueError
-        When low, high or count are not sensible.
+        The range is empty or the count is below 10.
     """
     if not 0 < low < high or count < 10:
         raise ValueError(
             "a frequency grid needs 0 < low < high and 10 points or more, "
             f"not {low:g}, {high:g}, {count}"
         )
-    edges = [e for e in edges if low < e < high]
-    natural, damping = np.asarray(natural, dtype=float), np.asarray(damping, dtype=float)
-    inside = (natural > low) & (natural < high)
-    natural, damping = natural[inside], np.clip(damping[inside], 1e-3, 0.3)
-    width = natural * damping
-    near = [w + b * np.linspace(-20, 20, 801) for w, b in zip(natural, width, strict=True)]
-    fine = np.unique(np.concatenate([np.geomspace(low, high, 4000), *near]))
-    fine = fine[(fine >= low) & (fine <= high)]
-    density = 1 / (fine + slow) / np.log((high + slow) / (low + slow))
-    if len(natural):
-        peaks = 1 / (np.pi * width * (1 + ((fine[:, None] - natural) / width) ** 2))
-        density = (1 - share) * density + share * peaks.mean(axis=1)
-    total = np.concatenate([[0.0], np.cumsum((density[1:] + density[:-1]) / 2 * np.diff(fine))])
-    grid = np.interp(np.linspace(0, total[-1], count - 2 * len(edges)), total, fine)
-    sides = [e * (1 + s) for e in edges for s in (-1e-9, 1e-9)]
-    return np.sort(np.concatenate([grid, sides]))
+    centre = np.asarray(natural, dtype=float)[:, None]
+    width = centre * np.maximum(np.abs(damping), _MINIMUM_DAMPING)[:, None]
+    near = centre + width * np.sinh(np.arcsinh(centre / width / 4) * np.linspace(-1, 1, 201))
+    fine = np.unique(np.append(np.geomspace(low, high, 1000), near.clip(low, high)))
+    at_peaks = (1 / ((fine - centre) ** 2 + width**2)).sum(axis=0)
+    density = np.sqrt((_BASE_DENSITY / (fine + uniform_below)) ** 2 + at_peaks)
+    u = np.append(0.0, np.cumsum((density[1:] + density[:-1]) / 2 * np.diff(fine)))
+    ends = np.interp([low, *sorted({e for e in edges if low < e < high}), high], fine, u)
+    minimum = min(_BAND_POINTS, count // (len(ends) - 1))
+    counts = minimum + np.diff(np.rint(ends / u[-1] * (count - minimum * (len(ends) - 1))))
+    bands = map(np.linspace, ends[:-1], ends[1:], counts.astype(int))
+    grid = np.interp(np.concatenate(list(bands)), u, fine)
+    above = np.cumsum(counts[:-1], dtype=int)
+    grid[above - 1] *= 1 - 1e-9
+    grid[above] *= 1 + 1e-9
+    return grid
+
+
+class Peak(NamedTuple):
+    """A peak of the spectrum with the index `channel`.
+
+    The frequency is in rad/s, and the damping ratio is the half-width over the frequency. The error
+    is the estimated relative error of the variance of the channel or of its time derivative.
+    """
+
+    channel: int
+    frequency: float
+    damping: float
+    error: float
+
+
+def unresolved_peaks(omega: NDArray, spectra: NDArray, tolerance: float) -> list[Peak]:
+    """Return the peaks of spectra (c, n) whose error exceeds a tolerance, the largest first.
+
+    Near a resonance, 1/S is the parabola a ((ω - ω₀)² + b²), which is fitted to three values. A
+    peak of several channels is returned once.
+    """
+    step, inner = np.diff(omega), spectra[:, 1:-1]
+    smooth = (step[1:] < 100 * step[:-1]) & (step[:-1] < 100 * step[1:])  # not at an edge
+    channel, k = np.nonzero((inner > spectra[:, :-2]) & (inner >= spectra[:, 2:]) & smooth)
+    top = np.maximum(inner[channel, k].astype(float), 1e-250)
+    before, after = (top / np.maximum(spectra[channel, j], 1e-6 * top) - 1 for j in (k, k + 2))
+    h = (step[k] + step[k + 1]) / 2
+    a = (before / step[k] + after / step[k + 1]) / (2 * h)
+    shift = (step[k + 1] - after / step[k + 1] / a) / 2
+    b = np.sqrt(np.maximum(1 / a - shift**2, (_NARROWEST * h) ** 2))
+    centre = omega[k + 1] + shift
+    error = top * np.pi / (a * b) * 2 / np.expm1(np.minimum(2 * np.pi * b / h, 100.0))
+    m0, m2 = ((spectra @ (integration_weights(omega) * omega**n))[channel] for n in (0, 2))
+    error /= np.maximum(np.minimum(m0, m2 / centre**2), 1e-200)
+    peaks: dict[int, Peak] = {}
+    for i in np.argsort(-error)[: np.count_nonzero(error > tolerance)]:
+        if not peaks.keys() & {k[i] - 1, k[i], k[i] + 1}:
+            peaks[k[i]] = Peak(int(channel[i]), centre[i], b[i] / centre[i], error[i])
+    return list(peaks.values())
 
 
 def integration_weights(omega: NDArray) -> NDArray:

@@ -192,6 +192,5 @@ def _omega(
         natural[apart],
         damping[apart],
         edges=edges,
-        share=0.4,
-        slow=_SLOW,
+        uniform_below=_SLOW,
     )

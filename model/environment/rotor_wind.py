@@ -21,6 +21,7 @@ from dataclasses import dataclass
 from functools import cached_property, lru_cache
 
 import numpy as np
+import scipy
 from numpy.typing import ArrayLike, NDArray
 
 from model.conventions import freeze
@@ -34,12 +35,12 @@ from model.environment.wind import (
 
 _HARMONICS = 2  # of the blade-passing frequency
 _PARTS = 8  # of a frequency band
-# Equally probable values of a normal variable that stand for a rotor speed which varies
-_SPEEDS = np.array([-1.663, -0.962, -0.530, -0.171, 0.171, 0.530, 0.962, 1.663])
+# Cells of the distance from a rotor harmonic, over the rotor speed; 7 % wide far from it
+_OFFSETS = 0.002 * np.sinh(np.linspace(-12, 12, 341))
 _ROOT = 0.15  # share of the radius without aerodynamic load
 _RADII, _ANGLES = 14, 48  # quadrature points over radius and azimuth
-_RATES = np.geomspace(1e-5, 10.0, 120)  # 1/m, at which the coherence is tabulated
-_REST_RATES = np.geomspace(1e-4, 10.0, 30)  # the same for structures at rest
+_RATES = np.geomspace(1e-5, 1e3, 160)  # 1/m, at which the coherence is tabulated
+_REST_RATES = np.geomspace(1e-4, 1e3, 42)  # the same for structures at rest
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -81,6 +82,11 @@ class RotorSensitivity:
         """Weighted coherence of the azimuthal modes, for collective loads and for moments."""
         orders = self.blades * _HARMONICS + 1
         return _ModeTable(self, 0, orders), _ModeTable(self, 1, orders)
+
+    @property
+    def harmonics(self) -> NDArray:
+        """Multiples of the rotor speed at which the blade loads have peaks [rad/s]."""
+        return self.rotor_speed * np.arange(1, self.blades * _HARMONICS + 1)
 
     @property
     def gradient_arm(self) -> float:
@@ -207,23 +213,38 @@ def rotor_spectra(
     aside = side_spectra(wind, omega)[0]
     if wind.averaging == "point" or wind.spectrum == "none":
         return wind_spectrum(wind, omega), aside, np.zeros_like(omega)
-    harmonics = range(-_HARMONICS, _HARMONICS + 1) if rotor.rotor_speed > 0 else (0,)
-    collective, gradient = np.zeros((2, len(omega)))
-    modes = rotor.mode_tables
-    for j in harmonics:
-        speeds = np.array([rotor.rotor_speed])
-        if j and rotor.speed_std > 0:
-            speeds = np.maximum(rotor.rotor_speed + rotor.speed_std * _SPEEDS, 0.0)
-        shifted = np.abs(omega - j * rotor.blades * speeds[:, None])
-        shifted = np.maximum(shifted, omega.min())
-        spectrum, rate = wind_spectrum(wind, shifted), coherence_rate(wind, shifted)
-        collective += np.mean(spectrum * modes[0](rotor.blades * j, rate), axis=0)
-        moments = modes[1](rotor.blades * j - 1, rate) + modes[1](rotor.blades * j + 1, rate)
-        gradient += np.mean(spectrum * moments, axis=0)
-    share = rotor.weight * rotor.step
-    per_gradient = share @ rotor.radius**2
-    common = modes[0](0, coherence_rate(wind, omega)) / share.sum() ** 2
-    return collective / share.sum() ** 2, aside * common, gradient / per_gradient**2
+    collective, gradient = _harmonic_spectra(wind, rotor, 0, omega)
+    for j in range(1, _HARMONICS + 1) if rotor.rotor_speed > 0 else ():
+        offset, spectra = _spread_harmonic(wind, rotor, j * rotor.blades)
+        distance = omega + j * rotor.blades * rotor.rotor_speed * np.array([[-1], [1]])
+        collective += np.interp(distance, offset, spectra[0], right=0.0).sum(axis=0)
+        gradient += np.interp(distance, offset, spectra[1], right=0.0).sum(axis=0)
+    weight = rotor.weight * rotor.step
+    per_gradient = weight @ rotor.radius**2
+    common = rotor.mode_tables[0](0, coherence_rate(wind, omega)) / weight.sum() ** 2
+    return collective / weight.sum() ** 2, aside * common, gradient / per_gradient**2
+
+
+def _harmonic_spectra(
+    wind: WindState, rotor: RotorSensitivity, order: int, offset: NDArray
+) -> NDArray:
+    """Return the spectra (2, n) of thrust and moments at offsets [rad/s] from a rotor harmonic."""
+    (thrust, moment), rate = rotor.mode_tables, coherence_rate(wind, offset)
+    coherence = [thrust(order, rate), moment(order - 1, rate) + moment(order + 1, rate)]
+    return wind_spectrum(wind, offset) * np.array(coherence)
+
+
+def _spread_harmonic(
+    wind: WindState, rotor: RotorSensitivity, order: int
+) -> tuple[NDArray, NDArray]:
+    """Return offsets (k,) and `_harmonic_spectra` averaged over a Gaussian rotor speed."""
+    cells = _OFFSETS * rotor.rotor_speed
+    offset = (cells[1:] + cells[:-1]) / 2
+    spectra = _harmonic_spectra(wind, rotor, order, np.abs(offset))
+    if rotor.speed_std > 0:
+        below = scipy.special.ndtr((cells[:, None] - offset) / (order * rotor.speed_std))
+        spectra = spectra @ np.diff(below, axis=0)
+    return offset, spectra
 
 
 def band_means(spectra: Callable[[NDArray], ArrayLike], omega: ArrayLike) -> NDArray:

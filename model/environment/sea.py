@@ -269,6 +269,18 @@ def wave_spectrum(sea: SeaState, omega: ArrayLike) -> NDArray:
     return np.where(kept, values, 0.0)
 
 
+def spectrum_edges(sea: SeaState) -> tuple[float, ...]:
+    """Return the frequencies [rad/s] at which a spectrum is cut off."""
+    low, high = sea.low_cutoff, sea.high_cutoff
+    if sea.band is not None:
+        low, high = max(low, 2 * np.pi * sea.band[0]), min(high, 2 * np.pi * sea.band[1])
+    if sea.omega is not None and sea.spectrum is not None and sea.spectrum.any():
+        ends = np.flatnonzero(sea.spectrum)[[0, -1]] + [-1, 1]
+        first, last = sea.omega.take(ends, mode="clip")
+        low, high = max(low, first), min(high, last)
+    return tuple(float(edge) for edge in (low, high) if 0 < edge < np.inf)
+
+
 def _white_noise(sea, omega):
     low, high = 2 * np.pi * np.asarray(sea.band)
     if sea.level is not None:
