@@ -1,0 +1,109 @@
+"""The frequency grid of a load case.
+
+The initial grid follows the natural modes of the operating point, so load cases at one operating
+point are solved together. Drag, moorings and the controller change the frequency and damping of a
+resonance. A load case whose response has a peak that this grid does not resolve gets its own.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+import numpy as np
+
+from fowtio.analysis.operating_point import OperatingPoint
+from fowtio.errors import ModelError
+from model.dynamics.settings import Settings
+from model.environment.rotor_wind import RotorSensitivity
+from model.environment.sea import SeaState, spectrum_edges
+from model.frequencies import Peak, frequency_grid, integration_weights, unresolved_peaks
+from model.loads.channels import LinearOutputs, channel_response, response_spectra
+from model.system.response import Response
+
+MAX_REFINEMENTS = 3
+PEAK_TOLERANCE = 0.004  # of a variance, or 0.2 % of a standard deviation
+LOWEST_IN_WIND = 2 * np.pi * 0.0003  # rad/s; slower changes belong to the hourly mean wind speed
+
+# In units of the frequency scale of the hull, with the values of OC4
+_WAVE_RANGE = 0.003, 10.0  # 0.0003 to 1 Hz
+_UNIFORM_BELOW = 0.1  # 0.01 Hz, near the natural frequency in surge
+_HIGHEST_MODE = 100.0  # 10 Hz; stiffer modes respond statically
+
+_MARGIN = 1.5  # highest frequency over that of the highest mode or rotor harmonic
+_MINIMUM_DAMPING = 1e-3  # assumed for a mode before its drag is known
+_NEGLIGIBLE = 1e-4  # standard deviation over the largest one of the same unit: zero by symmetry
+
+
+def resonances(point: OperatingPoint) -> dict[str, float]:
+    """Return the natural frequencies and rotor harmonics [rad/s] that a grid should include."""
+    limit = _HIGHEST_MODE * point.system.hydro.frequency_scale
+    modes = zip(point.modes.names, point.modes.frequency, strict=True)
+    found = {name: float(omega) for name, omega in modes if omega < limit}
+    if isinstance(point.rotor, RotorSensitivity):
+        found |= {f"{n}P": omega for n, omega in enumerate(point.rotor.harmonics, 1) if omega > 0}
+    return found
+
+
+def default_range(point: OperatingPoint) -> tuple[float, float]:
+    """Return the frequency range [rad/s] of the waves, the wind and all resonances."""
+    low, high = (limit * point.system.hydro.frequency_scale for limit in _WAVE_RANGE)
+    if point.wind_speed > 0:
+        low = LOWEST_IN_WIND
+    return low, max(high, _MARGIN * max(resonances(point).values(), default=0.0))
+
+
+def sea_edges(seas: Sequence[SeaState]) -> tuple[float, ...]:
+    """Return the cut-off frequencies [rad/s], which are all that a grid takes from the seas."""
+    return tuple(sorted({edge for sea in seas for edge in spectrum_edges(sea)}))
+
+
+def load_case_grid(
+    point: OperatingPoint, seas: Sequence[SeaState], settings: Settings, peaks: Sequence[Peak] = ()
+) -> np.ndarray:
+    """Return the frequencies (n,) [rad/s], refined at the peaks of earlier solutions.
+
+    Raises
+    ------
+    ModelError
+        One end of the range is given, and it lies beyond the default of the other.
+    """
+    if settings.frequencies:
+        return 2 * np.pi * np.array(settings.frequencies)
+    low, high = default_range(point)
+    low = low if settings.frequency_low is None else 2 * np.pi * settings.frequency_low
+    high = high if settings.frequency_high is None else 2 * np.pi * settings.frequency_high
+    if low >= high:
+        raise ModelError(
+            f"the frequency range from {low / 2 / np.pi:.3g} to {high / 2 / np.pi:.3g} Hz is empty;"
+            " check FreqMin and FreqMax"
+        )
+    damping = np.maximum(np.abs(point.modes.damping_ratio), _MINIMUM_DAMPING)
+    return frequency_grid(
+        low,
+        high,
+        settings.frequency_count,
+        [*point.modes.frequency, *(peak.frequency for peak in peaks)],
+        [*damping, *(peak.damping for peak in peaks)],
+        edges=sea_edges(seas),
+        uniform_below=_UNIFORM_BELOW * point.system.hydro.frequency_scale,
+    )
+
+
+def is_excited(std: np.ndarray, units: Sequence[str]) -> np.ndarray:
+    """Return which channels with standard deviations (..., c) are not numerically zero."""
+    same_unit = np.equal.outer(units, units)
+    return std > _NEGLIGIBLE * (std[..., None, :] * same_unit).max(axis=-1)
+
+
+def excited_spectra(outputs: LinearOutputs, response: Response) -> np.ndarray:
+    """Return the PSDs (..., c, n) of the channels, with zeros for those that are not excited."""
+    spectra = response_spectra(channel_response(outputs, response), response).swapaxes(-1, -2)
+    variance = spectra @ integration_weights(response.excitation.omega)
+    return spectra * is_excited(np.sqrt(np.abs(variance)), outputs.units)[..., None]
+
+
+def response_peaks(outputs: LinearOutputs, response: Response) -> list[list[Peak]]:
+    """Return the peaks that the grid does not resolve, for each load case of a response."""
+    omega, spectra = response.excitation.omega, excited_spectra(outputs, response)
+    cases = spectra.reshape(-1, *spectra.shape[-2:])
+    return [unresolved_peaks(omega, one, PEAK_TOLERANCE) for one in cases]
