@@ -5,11 +5,14 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Hashable, Iterator, Sequence
 from dataclasses import dataclass, replace
+from itertools import chain
 
 import numpy as np
 
-from fowtio.analysis.assembly import Assembly, _omega, assemble_model
-from fowtio.analysis.excitation import batch_excitation, case_excitation, wave_drifts
+from fowtio.analysis.assembly import Assembly, assemble_model
+from fowtio.analysis.excitation import batch_excitation, case_excitation, wave_drift
+from fowtio.analysis.frequencies import MAX_REFINEMENTS, load_case_grid, response_peaks, sea_edges
+from fowtio.analysis.member_qtf import reference_sea
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.analysis.results import LoadCaseResult, Results, rotating_spectra
@@ -19,6 +22,7 @@ from fowtio.progress import log
 from fowtio.study.load_cases import LoadCase
 from model.dynamics.excitation import Excitation, wave_headings
 from model.dynamics.settings import Settings
+from model.frequencies import Peak
 from model.hydro.qtf import QTF
 from model.loads.statistics import statistics
 from model.system.response import Response, solve
@@ -35,6 +39,7 @@ class _Batch:
     omega: np.ndarray
     drift: QTF | None
     rotor: ClosedLoopRotor | None
+    peaks: tuple[list[Peak], ...] = ()  # that the grid was refined at, step by step
 
 
 def analyse(model: Model, cases: Sequence[LoadCase], settings: Settings) -> Results:
@@ -76,10 +81,12 @@ def _batches(assembly: Assembly) -> Iterator[_Batch]:
     rotors = dict(zip(assembly.cases, _rotors(assembly), strict=True))
     for point, cases in assembly.cases_by_point.items():
         groups = defaultdict(list)
-        for case, drift in zip(cases, wave_drifts(assembly.model, point, cases), strict=True):
-            groups[drift, rotors[case], _sea_type(case)].append(case)
-        for (drift, rotor, _), group in groups.items():
-            omega = _omega(assembly.settings, group[:1], [point])
+        for case in cases:
+            sea = assembly.model.drift_members and reference_sea(case.seas, assembly.model.hydro)
+            groups[rotors[case], sea, _sea_type(case)].append(case)
+        for (rotor, *_), group in groups.items():
+            drift = wave_drift(assembly.model, point, group[0])
+            omega = load_case_grid(point, group[0].seas, assembly.settings)
             size = max(BATCH_FREQUENCIES // len(omega), 1)
             for start in range(0, len(group), size):
                 part = group[start : start + size]
@@ -94,7 +101,7 @@ def _sea_type(case: LoadCase) -> Hashable:
     """
     if any(sea.kind in ("table", "still") or sea.significant_height == 0 for sea in case.seas):
         return case
-    return tuple(wave_headings(case.seas)), frozenset(sea.band for sea in case.seas)
+    return tuple(wave_headings(case.seas)), sea_edges(case.seas)
 
 
 def _rotors(assembly: Assembly) -> list[ClosedLoopRotor | None]:
@@ -103,7 +110,7 @@ def _rotors(assembly: Assembly) -> list[ClosedLoopRotor | None]:
     for point, cases in assembly.cases_by_point.items():
         if point.controlled is not None and point.wind is not None:
             typical = sorted(cases, key=lambda c: c.sea.significant_height or 0)[len(cases) // 2]
-            omega = _omega(assembly.settings, [typical], [point])
+            omega = load_case_grid(point, typical.seas, assembly.settings)
             drive = case_excitation(model, point, typical, omega)
             places[point.operation] = (point.controlled, point.system, point.mean, drive)
     low = model.options.low_frequency_excitation
@@ -123,7 +130,7 @@ def _solve_batch(model: Model, batch: _Batch, settings: Settings) -> Iterator[Lo
         for case in cases:  # one by one, so that the error names its load case
             yield from _solve_batch(model, replace(batch, cases=[case]), settings)
         return
-    _require_convergence(cases, response)
+    peaks = response_peaks(point.outputs, response)
     rotor = batch.rotor and batch.rotor.statistics(response)
     added = rotating_spectra(point, batch.omega)
     found = statistics(
@@ -131,6 +138,10 @@ def _solve_batch(model: Model, batch: _Batch, settings: Settings) -> Iterator[Lo
     )
     for k, case in enumerate(cases):
         own = response.take(k)
+        if refined := _solve_refined(model, replace(batch, cases=[case]), settings, peaks[k]):
+            yield refined
+            continue
+        _require_convergence(case, own)
         yield LoadCaseResult(
             model=model,
             case=case,
@@ -141,6 +152,23 @@ def _solve_batch(model: Model, batch: _Batch, settings: Settings) -> Iterator[Lo
             drift=batch.drift,
             rotor=batch.rotor and batch.rotor.statistics(own),
         )
+
+
+def _solve_refined(
+    model: Model, batch: _Batch, settings: Settings, peaks: list[Peak]
+) -> LoadCaseResult | None:
+    """Solve one load case again, on a grid that resolves the peaks of its last solution.
+
+    The result is None if that is unnecessary or fails. A peak that remains gives an alert.
+    """
+    if not peaks or settings.frequencies or len(batch.peaks) == MAX_REFINEMENTS:
+        return None
+    steps = (*batch.peaks, peaks)
+    omega = load_case_grid(batch.point, batch.cases[0].seas, settings, list(chain(*steps)))
+    try:
+        return next(_solve_batch(model, replace(batch, omega=omega, peaks=steps), settings))
+    except ModelError:
+        return None
 
 
 def point_response(
@@ -164,10 +192,10 @@ def point_response(
     return solve(system, point.mean, excitation, settings, drag=model.options.drag_model)
 
 
-def _require_convergence(cases: Sequence[LoadCase], response: Response) -> None:
-    for k in np.flatnonzero(~np.asarray(response.converged)):
+def _require_convergence(case: LoadCase, response: Response) -> None:
+    if not response.converged:
         raise ModelError(
-            f"{_label(cases[k])}: {response.take(k).failure}. Increase the number of iterations"
+            f"{_label(case)}: {response.failure}. Increase the number of iterations"
             " (MaxIter), or add damping to motions that have none."
         )
 

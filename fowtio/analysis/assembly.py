@@ -6,10 +6,9 @@ from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from functools import cached_property
 
-import numpy as np
-
 from fowtio.analysis.build import build as build_model
-from fowtio.analysis.excitation import wave_drifts
+from fowtio.analysis.excitation import wave_drift
+from fowtio.analysis.frequencies import load_case_grid
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint, operating_points
 from fowtio.errors import ModelError
@@ -20,10 +19,6 @@ from fowtio.study.load_cases import SAME_SPEED, LoadCase
 from model.describe import brief_repr
 from model.dynamics.settings import Settings
 from model.environment.sea import SeaState
-from model.frequencies import frequency_grid
-
-_SLOW = 0.1  # rad/s, below which spectra of the wind change slowly
-_STIFF = 1.0  # rad/s, natural frequency of motions held by tendons, which drag damps little
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -90,8 +85,10 @@ class Assembly:
     hydro = property(lambda self: self.model.hydro)
     states = property(lambda self: self.cases)
     sum_forces = property(lambda self: self.model.sum_forces)
-    omega = cached_property(lambda self: _omega(self.settings, self.cases, self.points))
-    drift = cached_property(lambda self: wave_drifts(self.model, self.points[0], self.cases[:1])[0])
+    omega = cached_property(
+        lambda self: load_case_grid(self.at_state(self.cases[0]), self.cases[0].seas, self.settings)
+    )
+    drift = cached_property(lambda self: wave_drift(self.model, self.points[0], self.cases[0]))
 
     @cached_property
     def rotors(self):
@@ -165,32 +162,3 @@ def steady_case(wind_speed: float) -> LoadCase:
     """Return operation in steady wind [m/s] and still water; the turbine is parked at 0 m/s."""
     name, sea = point_label(wind_speed), SeaState(kind="still")
     return LoadCase(name=name, wind_speed=wind_speed, turbulence=None, sea=sea)
-
-
-def _omega(
-    settings: Settings, states: Sequence[LoadCase], points: Sequence[OperatingPoint]
-) -> np.ndarray:
-    """Return one frequency grid for all states: the study's own, or dense around the natural
-    frequencies of all operating points.
-    """
-    if settings.frequencies:
-        return 2 * np.pi * np.array(settings.frequencies)
-    natural = np.concatenate([p.modes.frequency for p in points])
-    by_drag = np.where(natural > _STIFF, 1.5e-3, 0.02)
-    on_tower = [n == "tower_fa1" for p in points for n in p.modes.names]
-    damping = np.maximum(
-        np.concatenate([p.modes.damping_ratio for p in points]), np.where(on_tower, 0.004, by_drag)
-    )
-    order = np.argsort(natural)
-    natural, damping = natural[order], damping[order]
-    apart = np.concatenate([[True], np.diff(np.log(natural)) > 0.02])
-    edges = sorted({2 * np.pi * f for s in states if s.sea.band is not None for f in s.sea.band})
-    return frequency_grid(
-        2 * np.pi * settings.frequency_low,
-        2 * np.pi * settings.frequency_high,
-        settings.frequency_count,
-        natural[apart],
-        damping[apart],
-        edges=edges,
-        uniform_below=_SLOW,
-    )

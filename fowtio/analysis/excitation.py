@@ -10,21 +10,32 @@ import numpy as np
 from fowtio.analysis.member_qtf import drift_of_members
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
-from fowtio.deck.qtf import with_surface_drag
 from fowtio.study.load_cases import LoadCase
 from model.dynamics.excitation import Excitation, input_spectra
 from model.environment.sea import directional_spectrum
-from model.hydro.qtf import QTF
+from model.hydro.qtf import QTF, RELATIVE_STEP
 from model.hydro.slow_drift import waves_on_grid, with_drift_of
 
 
-def wave_drifts(model: Model, point: OperatingPoint, cases: Sequence[LoadCase]) -> list[QTF | None]:
-    """Return the difference-frequency QTF of each load case of an operating point."""
-    surface = model.surface_drag if model.options.drag_model == "third_order" else None
-    if model.drift_members is None:
-        return [with_surface_drag(model.drift, surface, model.hydro)] * len(cases)
-    found = [drift_of_members(model.drift_members, point, [case], model.drift) for case in cases]
-    return [with_surface_drag(drift, surface, model.hydro) for drift in found]
+def wave_drift(model: Model, point: OperatingPoint, case: LoadCase) -> QTF | None:
+    """Return the difference-frequency QTF of a load case.
+
+    With surface drag alone it is zero, and provides the frequencies for that drag.
+    """
+    if model.drift_members is not None:
+        return drift_of_members(model.drift_members, point, case.seas, model.drift)
+    if model.drift or model.surface_drag is None or model.options.drag_model != "third_order":
+        return model.drift
+    step = RELATIVE_STEP * model.hydro.frequency_scale
+    return QTF(
+        omega=step * np.array([10, 300]),
+        step=step,
+        heading=np.array([-np.pi, np.pi]),
+        mean=np.zeros((2, 2, 6)),
+        transfer=None,
+        band=(0.0, np.inf),
+        source="drag between still water and the waves",
+    )
 
 
 def batch_excitation(
@@ -50,5 +61,5 @@ def case_excitation(
     model: Model, point: OperatingPoint, case: LoadCase, omega: np.ndarray
 ) -> Excitation:
     """Return the spectra of one load case at the frequencies omega (n,) [rad/s]."""
-    qtfs = [*wave_drifts(model, point, [case]), model.sum_forces]
+    qtfs = [wave_drift(model, point, case), model.sum_forces]
     return batch_excitation(point, [case], omega, qtfs).take(0)

@@ -30,7 +30,9 @@ _UNIFORM_BELOW = 0.1  # 0.01 Hz, near the natural frequency in surge
 _HIGHEST_MODE = 100.0  # 10 Hz; stiffer modes respond statically
 
 _MARGIN = 1.5  # highest frequency over that of the highest mode or rotor harmonic
-_MINIMUM_DAMPING = 1e-3  # assumed for a mode before its drag is known
+# The initial grid assumes this minimum half-width of a resonance, over the frequency scale. It is
+# a damping ratio of 2 % in surge, whose frequency changes with the motion, and 0.05 % in the tower.
+_MINIMUM_WIDTH = 0.002
 _NEGLIGIBLE = 1e-4  # standard deviation over the largest one of the same unit: zero by symmetry
 
 
@@ -77,15 +79,16 @@ def load_case_grid(
             f"the frequency range from {low / 2 / np.pi:.3g} to {high / 2 / np.pi:.3g} Hz is empty;"
             " check FreqMin and FreqMax"
         )
-    damping = np.maximum(np.abs(point.modes.damping_ratio), _MINIMUM_DAMPING)
+    scale, modes = point.system.hydro.frequency_scale, point.modes
+    damping = np.maximum(np.abs(modes.damping_ratio), _MINIMUM_WIDTH * scale / modes.frequency)
     return frequency_grid(
         low,
         high,
         settings.frequency_count,
-        [*point.modes.frequency, *(peak.frequency for peak in peaks)],
+        [*modes.frequency, *(peak.frequency for peak in peaks)],
         [*damping, *(peak.damping for peak in peaks)],
         edges=sea_edges(seas),
-        uniform_below=_UNIFORM_BELOW * point.system.hydro.frequency_scale,
+        uniform_below=_UNIFORM_BELOW * scale,
     )
 
 

@@ -4,36 +4,48 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 import numpy as np
 
+from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.formats.hydro.wamit_qtf import write_wamit_second_order
-from fowtio.study.load_cases import LoadCase
 from model.conventions import platform_indices
 from model.dynamics.excitation import Excitation, wave_headings
-from model.environment.sea import directional_spectrum
+from model.environment.sea import SeaState, moments, wave_spectrum
 from model.hydro.coefficients import HydroCoefficients
 from model.hydro.member_qtf import DriftMembers, member_drift, scattered_drift
 from model.hydro.qtf import QTF, RELATIVE_STEP, newman_transfer
 from model.system.response import solve
 
-if TYPE_CHECKING:
-    from fowtio.analysis.assembly import OperatingPoint
-
-_OMEGA = np.arange(0.1, 2.0, 0.02)  # rad/s: waves shorter than 30 m drive no slow drift
+# Over the frequency scale of the hull; 0.1 to 2 rad/s for OC4. Waves shorter than 0.65 times its
+# length scale drive no slow drift.
+_FREQUENCIES = np.arange(10, 200, 2) * RELATIVE_STEP
+_REFERENCE_RATIOS = np.array([2**0.5, 2**0.25])  # between reference seas, in Hs and in Tp
+_MEAN_OVER_PEAK = 1.25  # frequency, of a JONSWAP spectrum with γ = 2
 _HORIZONTAL = np.array([0, 1, 5])
 
 
+def reference_sea(seas: Sequence[SeaState], hydro: HydroCoefficients) -> tuple[float, ...]:
+    """Return Hs [m] and Tp [s] of the nearest sea of a fixed grid; empty in still water.
+
+    The QTF depends on the sea only through the drag in the first-order motions, so load cases with
+    the same reference sea share it.
+    """
+    omega = np.geomspace(0.05, 10, 1200) * hydro.frequency_scale  # resolves a regular wave
+    m0, m1 = moments(sum(wave_spectrum(sea, omega) for sea in seas), omega, [0, 1])
+    if not m0 > 0:
+        return ()
+    scale = np.array([hydro.length_scale, 1 / hydro.frequency_scale])
+    own = np.array([4 * np.sqrt(m0), 2 * np.pi * _MEAN_OVER_PEAK * m0 / m1]) / scale
+    return tuple(scale * _REFERENCE_RATIOS ** np.rint(np.log(own) / np.log(_REFERENCE_RATIOS)))
+
+
 def drift_of_members(
-    members: DriftMembers,
-    point: OperatingPoint,
-    states: Sequence[LoadCase],
-    mean: QTF | None = None,
+    members: DriftMembers, point: OperatingPoint, seas: Sequence[SeaState], mean: QTF | None = None
 ) -> QTF | None:
     """Return the forces at difference frequencies that the members of a hull give.
 
-    The motions are those at an operating point in the highest sea of the states.
+    The motions are those at an operating point in the `reference_sea` of a load case.
 
     Parameters
     ----------
@@ -46,24 +58,25 @@ def drift_of_members(
     QTF or None
         None in still water.
     """
-    waves = max((_waves(state) for state in states), key=np.sum)
-    if not waves.any():
+    hydro = point.system.hydro
+    if not (reference := reference_sea(seas, hydro)):
         return None
-    headings = np.array(sorted({h for s in states for h in wave_headings(s.seas)}))
+    omega, headings = _FREQUENCIES * hydro.frequency_scale, np.array(wave_headings(seas))
+    sea = SeaState(significant_height=reference[0], peak_period=reference[1], gamma=2.0)
     transfer = []
-    for heading, motion in zip(headings, _motions(point, waves, headings), strict=True):
-        forces = member_drift(members, _OMEGA, heading, motion)
+    for heading, motion in zip(headings, _motions(point, sea, omega, headings), strict=True):
+        forces = member_drift(members, omega, heading, motion)
         known = np.einsum("kkd->kd", forces).real
         wanted = known.copy()
         if mean is None:
-            wanted[:, :2] = scattered_drift(members, _OMEGA, heading, motion)
+            wanted[:, :2] = scattered_drift(members, omega, heading, motion)
         else:
-            _take_horizontal(wanted, mean, heading)
+            _take_horizontal(wanted, omega, mean, heading)
         transfer.append(forces + newman_transfer(wanted - known))
     of_file = "waves scattered by columns" if mean is None else f"the mean forces of {mean.source}"
     return QTF(
-        step=RELATIVE_STEP * point.system.hydro.frequency_scale,
-        omega=_OMEGA,
+        step=RELATIVE_STEP * hydro.frequency_scale,
+        omega=omega,
         heading=headings,
         mean=np.einsum("pnnk->pnk", transfer).real,
         transfer=np.array(transfer),
@@ -80,35 +93,30 @@ def write_member_drift(drift: QTF, hydro: HydroCoefficients, path: Path) -> None
     write_wamit_second_order(path, drift.omega[::2], drift.heading, transfer)
 
 
-def _take_horizontal(forces: np.ndarray, mean: QTF, heading: float) -> None:
+def _take_horizontal(forces: np.ndarray, omega: np.ndarray, mean: QTF, heading: float) -> None:
     """Replace mean forces (n, 6) in surge, sway and yaw by those that a file has."""
     known = np.einsum("kkd->kd", mean.on_grid(heading)).real
     for d in _HORIZONTAL:
         if known[:, d].any():
-            forces[:, d] = np.interp(_OMEGA, mean.grid, known[:, d])
+            forces[:, d] = np.interp(omega, mean.grid, known[:, d])
 
 
-def _waves(state: LoadCase) -> np.ndarray:
-    """Return the wave spectrum (n,) of all headings."""
-    return directional_spectrum(state.seas, _OMEGA, np.array(wave_headings(state.seas))).sum(axis=0)
-
-
-def _motions(point: OperatingPoint, waves: np.ndarray, headings: np.ndarray) -> np.ndarray:
-    """Return the platform motions (m, n, 6) per metre of waves of each heading, in seas of one
-    spectrum (n,).
-    """
-    count, calm = len(headings), np.zeros((len(headings), len(_OMEGA)))
+def _motions(
+    point: OperatingPoint, sea: SeaState, omega: np.ndarray, headings: np.ndarray
+) -> np.ndarray:
+    """Return the platform motions (m, n, 6) per metre of waves of each heading."""
+    count, calm = len(headings), np.zeros((len(headings), len(omega)))
     spectra = Excitation(
-        omega=_OMEGA,
+        omega=omega,
         heading=headings,
-        wave_spectrum=np.eye(count)[:, :, None] * waves,
+        wave_spectrum=np.eye(count)[:, :, None] * wave_spectrum(sea, omega),
         wind_spectrum=calm,
         lateral_spectrum=calm,
         gradient_spectrum=calm,
     )
     response = solve(point.system, point.mean, spectra)
-    places, rows = platform_indices(response.dofs)
-    out = np.zeros((count, len(_OMEGA), 6), dtype=complex)
+    indices, rows = platform_indices(response.dofs)
+    out = np.zeros((count, len(omega), 6), dtype=complex)
     for k in range(count):
-        out[k][:, rows] = response.motion[k, places, k].T
+        out[k][:, rows] = response.motion[k, indices, k].T
     return out

@@ -277,7 +277,7 @@ def _system(
     ]
     dofs += [d for damper in dampers for d in damper.dofs if d.startswith("damper")]
     dofs += [d for d in ROTOR_DOFS if d in turbine.dofs]
-    return assemble(
+    system = assemble(
         dofs,
         turbine,
         parts,
@@ -290,3 +290,4 @@ def _system(
         low_frequency=model.options.low_frequency_excitation,
         user_forces=model.forces,
     )
+    return replace(system, surface_drag=model.surface_drag)

@@ -18,7 +18,6 @@ from fowtio.formats.text import find_file
 from model.conventions import move_force
 from model.drag.surface import SurfaceDrag
 from model.environment.airy import wavenumber
-from model.hydro.coefficients import HydroCoefficients
 from model.hydro.qtf import QTF, RELATIVE_STEP
 
 DRIFT_USES = ("full", "newman", "mean", "none")
@@ -89,30 +88,6 @@ def deck_surface_drag(deck: Deck, choice: str) -> SurfaceDrag | None:
     if choice == "deck" and water.integer("WaveStMod", 0) == 0:
         return None
     return surface_drag(deck.hydrodyn.members, deck.density, deck.gravity, deck.depth)
-
-
-def with_surface_drag(
-    drift: QTF | None, surface: SurfaceDrag | None, hydro: HydroCoefficients
-) -> QTF | None:
-    """Return difference-frequency forces with the drag between still water and the surface."""
-    if surface is None:
-        return drift
-    members = f"{len(surface.members)} members, in waves of one direction"
-    words = f"drag between still water and the waves at {members}"
-    if drift is not None:
-        return replace(drift, surface=surface, source=f"{drift.source}, and {words}")
-    step = RELATIVE_STEP * hydro.frequency_scale
-    omega, headings = (np.linspace(10, 300, 30) * step, np.radians([-180.0, -60.0, 60.0, 180.0]))
-    return QTF(
-        omega=omega,
-        step=step,
-        heading=headings,
-        mean=np.zeros((len(headings), len(omega), 6)),
-        transfer=None,
-        band=(0.0, np.inf),
-        source=words,
-        surface=surface,
-    )
 
 
 def deck_sum_forces(deck: Deck, path: Path | None = None, use: str = "full") -> QTF | None:

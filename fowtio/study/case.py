@@ -287,8 +287,8 @@ class Study:
 
 SETTINGS = defaults_of(
     Settings,
-    Value("FreqMin", "frequency_low", _HZ, "lowest frequency of the grid"),
-    Value("FreqMax", "frequency_high", _HZ, "highest frequency of the grid"),
+    Value("FreqMin", "frequency_low", _HZ, "lowest frequency; DEFAULT: from the model"),
+    Value("FreqMax", "frequency_high", _HZ, "highest frequency; DEFAULT: from the model"),
     Value("NFreq", "frequency_count", _NFREQ, "number of frequencies of the grid"),
     Value("FreqFile", "frequencies", _FREQUENCIES, "frequencies in place of the grid"),
     Value("DragTol", "tolerance", number(above=0), "relative change that ends the iteration"),
@@ -385,7 +385,7 @@ def _linearisations(contents: Contents) -> tuple[LinearisationEntry, ...]:
 def _check_frequencies(contents: Contents) -> None:
     if contents.sound("frequency_low", "frequency_high"):
         low, high = contents["frequency_low"], contents["frequency_high"]
-        if low >= high:
+        if low and high and low >= high:
             text = f"FreqMin {low:g} is not below FreqMax {high:g}"
             contents.problem("frequency_low", text)
 

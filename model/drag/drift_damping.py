@@ -26,6 +26,7 @@ import numpy as np
 from numpy.lib.stride_tricks import sliding_window_view
 
 from model.describe import brief_repr
+from model.drag.surface import SurfaceDrag
 from model.drag.third_order import (
     C3,
     ElementGroups,
@@ -102,7 +103,9 @@ class SlowDrift:
         return self.omega[:, 1] - self.omega[:, 0]
 
 
-def slow_drift(drift: QTF, waves: np.ndarray, heading: float) -> SlowDrift:
+def slow_drift(
+    drift: QTF, waves: np.ndarray, heading: float, drag: SurfaceDrag | None
+) -> SlowDrift:
     """Return the forces of seas of one heading [rad].
 
     Parameters
@@ -124,12 +127,12 @@ def slow_drift(drift: QTF, waves: np.ndarray, heading: float) -> SlowDrift:
     apart = np.abs(places[:, :, None] - places[:, None]) * drift.step
     transfer[(apart < drift.band[0]) | (apart > drift.band[1])] = 0.0
     surface = None
-    if drift.surface is not None:
-        velocity, elevation = drift.surface.in_waves(drift.grid, heading)
+    if drag is not None:
+        velocity, elevation = drag.in_waves(drift.grid, heading)
         surface = SurfaceWaves(
-            factor=drift.surface.members.factor,
-            motion=drift.surface.motion,
-            rise=drift.surface.rise,
+            factor=drag.members.factor,
+            motion=drag.motion,
+            rise=drag.rise,
             omega=drift.grid,
             velocity=velocity,
             elevation=elevation,

@@ -21,6 +21,7 @@ from model.drag.linearisation import (
     elements_in_waves,
     relative_covariance,
 )
+from model.drag.surface import SurfaceDrag
 from model.drag.third_order import (
     ElementGroups,
     PlatformRates,
@@ -275,6 +276,7 @@ class DriftDamping(Force):
     """
 
     drag: MorisonDrag
+    surface: SurfaceDrag | None = None
     name: str = "drift damping"
     dofs: Dofs = PLATFORM.dofs
 
@@ -284,17 +286,17 @@ class DriftDamping(Force):
         """Return the force, which acts on the slow drift of long-crested seas only."""
         if excitation.drifting_sea is None or len(excitation.heading) > 1:
             return LinearTerms()
-        return _DriftDamping(self.drag.problem(excitation), excitation)
+        return _DriftDamping(self.drag.problem(excitation), excitation, self.surface)
 
 
 class _DriftDamping(LinearisedForce):
     stage = 3
 
-    def __init__(self, problem: DragProblem, excitation: Excitation):
+    def __init__(self, problem: DragProblem, excitation: Excitation, surface: SurfaceDrag | None):
         sea = excitation.drifting_sea
         assert sea is not None
         self.problem, self.omega = problem, excitation.omega
-        self.drift = slow_drift(sea.drift, sea.waves[:, 0], excitation.heading[0])
+        self.drift = slow_drift(sea.drift, sea.waves[:, 0], excitation.heading[0], surface)
 
     def terms(self, coefficients: DriftDrag) -> LinearTerms:
         change = changed_spectra(self.drift, coefficients, self.omega)

@@ -18,10 +18,11 @@ class Settings:
 
     Attributes
     ----------
-    frequency_low, frequency_high : float
-        Range of the frequency grid [Hz].
+    frequency_low, frequency_high : float, optional
+        Range of the frequency grid [Hz]. The default covers the waves, the wind, the natural modes
+        and the rotor harmonics.
     frequency_count : int
-        Number of frequencies in the grid of each operating point.
+        Number of frequencies in the grid of each load case.
     frequencies : tuple of float
         Ascending frequencies [Hz] that replace the grid.
     tolerance : float
@@ -45,8 +46,8 @@ class Settings:
     >>> three_hours = dataclasses.replace(study.settings, duration=10800.0)
     """
 
-    frequency_low: float = 0.0003
-    frequency_high: float = 1.0
+    frequency_low: float | None = None
+    frequency_high: float | None = None
     frequency_count: int = 400
     frequencies: tuple[float, ...] = ()
     tolerance: float = 1e-4
@@ -66,10 +67,11 @@ class Settings:
             if not isinstance(value, Integral) or value < minimum:
                 yield f"{name} is {value!r}, expected a whole number of {minimum} or more"
         for name in ("frequency_low", "frequency_high", "tolerance", "duration"):
-            if not _is_positive(value := getattr(self, name)):
+            value = getattr(self, name)
+            if not (_is_positive(value) or (value is None and name.startswith("frequency"))):
                 yield f"{name} is {value!r}, expected a finite number above 0"
         low, high = self.frequency_low, self.frequency_high
-        if _is_positive(low) and _is_positive(high) and low >= high:
+        if isinstance(low, float | int) and isinstance(high, float | int) and low >= high:
             yield f"frequency_low {low:g} Hz is not below frequency_high {high:g} Hz"
         ascending = all(a < b for a, b in pairwise((0.0, *self.frequencies, math.inf)))
         if not ascending or 0 < len(self.frequencies) < 10:

@@ -9,7 +9,6 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 from functools import cached_property
-from typing import TYPE_CHECKING
 
 import numpy as np
 from numpy.lib.stride_tricks import sliding_window_view
@@ -17,9 +16,6 @@ from numpy.lib.stride_tricks import sliding_window_view
 from model.conventions import turn_about_z
 from model.describe import brief_repr
 from model.hydro.interpolation import at_heading, bracket, full_turn, interpolate, within_headings
-
-if TYPE_CHECKING:
-    from model.drag.surface import SurfaceDrag
 
 RELATIVE_STEP = 1 / 64  # `QTF.step` over the frequency scale of the hull; 0.01 rad/s for OC4
 _NOISE = 1e-4  # of the largest force or moment; what is below is zero by symmetry
@@ -76,8 +72,6 @@ class QTF:
         What the forces were read from, and how they are used.
     sums : bool
         Whether the forces act at sum frequencies.
-    surface : SurfaceDrag or None
-        Drag above still water, which follows from the motions of each state.
 
     References
     ----------
@@ -94,7 +88,6 @@ class QTF:
     band: tuple[float, float]
     source: str
     sums: bool = False
-    surface: SurfaceDrag | None = None
 
     __repr__ = brief_repr
 

@@ -12,6 +12,7 @@ from numpy.typing import ArrayLike
 from model.conventions import PLATFORM_DOFS, freeze, platform_indices, rotation
 from model.describe import brief_repr
 from model.drag.elements import DragMembers
+from model.drag.surface import SurfaceDrag
 from model.dynamics import equilibrium as statics
 from model.dynamics.dofs import reindex
 from model.dynamics.excitation import calm
@@ -68,6 +69,7 @@ class System:
     quadratic_damping: np.ndarray
     current: np.ndarray | None = None
     rotor: RotorResponse | None = None
+    surface_drag: SurfaceDrag | None = None
     low_frequency: str = "hold"
     user_forces: tuple[Force, ...] = ()
 

@@ -57,7 +57,7 @@ def system_forces(system: System, mean: MeanPosition, drag: str) -> list[Force]:
         if system.current is not None:
             forces.append(WaveCurrentDrag(morison))
         if drag == "third_order":
-            forces += [ThirdOrderDrag(morison), DriftDamping(morison)]
+            forces += [ThirdOrderDrag(morison), DriftDamping(morison, system.surface_drag)]
     if system.mooring is not None:
         forces.append(QuasiStaticMooring(system.mooring))
         if system.mooring.dynamics:

@@ -90,7 +90,8 @@ def column(simple_body, plate):
         stiffness=STIFF * np.eye(6), dofs=("surge",), drag=plate(1e-6, position=(0.0, 0.0, -10.0))
     )
     members = plate(1.0, axial=False)
-    return system, QTF(
+    surface = SurfaceDrag(members=members, depth=np.inf, gravity=9.81)
+    return replace(system, surface_drag=surface), QTF(
         step=0.01,
         omega=DATA,
         heading=np.zeros(1),
@@ -98,7 +99,6 @@ def column(simple_body, plate):
         transfer=None,
         band=(0.0, np.inf),
         source="",
-        surface=SurfaceDrag(members=members, depth=np.inf, gravity=9.81),
     )
 
 

@@ -16,9 +16,9 @@ from model.dynamics import batch
 from model.dynamics.excitation import calm, input_spectra
 from model.dynamics.linalg import semidefinite_factor
 from model.dynamics.settings import Settings
-from model.environment.sea import SeaState
+from model.environment.sea import SeaState, moments
 from model.environment.wind import WindState
-from model.frequencies import frequency_grid
+from model.frequencies import frequency_grid, unresolved_peaks
 from model.loads.channels import about_mean, channel_response, response_spectra
 from model.loads.fatigue import stress_moments
 from model.loads.lifetime import channel_moments
@@ -51,7 +51,7 @@ def std(response, dof):
     drive = response.excitation
     place = response.dofs.index(dof)
     return np.sqrt(
-        trapezoid(np.abs(response.to_wave[0, :, place]) ** 2 * drive.wave_spectrum[0], drive.omega)
+        moments(np.abs(response.to_wave[0, :, place]) ** 2 * drive.wave_spectrum[0], drive.omega, 0)
     )
 
 
@@ -452,10 +452,22 @@ def test_grid_properties(low, span, count, natural, damping):
     assert len(near) >= 2  # the edge of a spectrum from both sides
 
 
-def test_grid_is_dense_where_modes_are():
-    grid = frequency_grid(0.02, 4.0, 400, [0.5], [0.005])
-    step = np.diff(grid)
-    assert step[np.searchsorted(grid, 0.5)] < 0.005 * 0.5 / 10  # ten points in a half width
+@pytest.mark.parametrize("damping", [0.1, 5e-3, 1e-5, 1e-7])
+def test_grid_integrates_a_resonance_of_any_width(damping):
+    grid, width = frequency_grid(0.02, 4.0, 200, [0.5], [damping]), 0.5 * damping
+    spectrum = width / ((grid - 0.5) ** 2 + width**2)
+    exact = np.arctan(3.5 / width) + np.arctan(0.48 / width)
+    assert moments(spectrum, grid, 0) == pytest.approx(exact, rel=0.004)  # as PEAK_TOLERANCE
+    assert not unresolved_peaks(grid, spectrum[None], 0.004)
+
+
+@pytest.mark.parametrize("centre", [0.7, 0.703, 0.709])
+def test_a_peak_between_the_frequencies_is_located(centre):
+    grid, width = frequency_grid(0.02, 4.0, 200), 0.003
+    spectrum = width / ((grid - centre) ** 2 + width**2)
+    (peak,) = unresolved_peaks(grid, np.stack([0 * grid, spectrum]), 0.004)
+    assert peak[:3] == pytest.approx((1, centre, width / centre))
+    assert peak.error > abs(np.pi / moments(spectrum, grid, 0) - 1)
 
 
 @pytest.mark.parametrize("arguments", [(0.0, 1.0, 100), (1.0, 0.5, 100), (0.1, 1.0, 5)])
