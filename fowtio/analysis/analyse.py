@@ -11,7 +11,13 @@ import numpy as np
 
 from fowtio.analysis.assembly import Assembly, assemble_model
 from fowtio.analysis.excitation import batch_excitation, case_excitation, wave_drift
-from fowtio.analysis.frequencies import MAX_REFINEMENTS, load_case_grid, response_peaks, sea_edges
+from fowtio.analysis.frequencies import (
+    ALERT_TOLERANCE,
+    MAX_REFINEMENTS,
+    load_case_grid,
+    response_peaks,
+    sea_edges,
+)
 from fowtio.analysis.member_qtf import reference_sea
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
@@ -141,7 +147,9 @@ def _solve_batch(model: Model, batch: _Batch, settings: Settings) -> Iterator[Lo
         if refined := _solve_refined(model, replace(batch, cases=[case]), settings, peaks[k]):
             yield refined
             continue
-        _require_convergence(case, own)
+        unresolved = tuple(peak for peak in peaks[k] if peak.error > ALERT_TOLERANCE)
+        if not unresolved:  # otherwise their alert reports a failed iteration with its cause
+            _require_convergence(case, own)
         yield LoadCaseResult(
             model=model,
             case=case,
@@ -150,6 +158,7 @@ def _solve_batch(model: Model, batch: _Batch, settings: Settings) -> Iterator[Lo
             response=own,
             all_statistics=found.take(k),
             drift=batch.drift,
+            unresolved_peaks=unresolved,
             rotor=batch.rotor and batch.rotor.statistics(own),
         )
 

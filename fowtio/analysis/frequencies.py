@@ -22,6 +22,7 @@ from model.system.response import Response
 
 MAX_REFINEMENTS = 3
 PEAK_TOLERANCE = 0.004  # of a variance, or 0.2 % of a standard deviation
+ALERT_TOLERANCE = 0.03  # of a variance, or 1.5 % of a standard deviation
 LOWEST_IN_WIND = 2 * np.pi * 0.0003  # rad/s; slower changes belong to the hourly mean wind speed
 
 # In units of the frequency scale of the hull, with the values of OC4

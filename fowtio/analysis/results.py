@@ -15,6 +15,7 @@ from fowtio.analysis.turbine.blade_root import BLADE_ROOT
 from fowtio.study.load_cases import LoadCase
 from model.describe import brief_repr
 from model.dynamics.settings import Settings
+from model.frequencies import Peak
 from model.hydro.qtf import QTF
 from model.loads.channels import (
     ChannelResponse,
@@ -52,6 +53,7 @@ class LoadCaseResult:
     response: Response
     all_statistics: Statistics
     drift: QTF | None = None
+    unresolved_peaks: tuple[Peak, ...] = ()
     rotor: RotorStatistics | None = None
 
     __repr__ = brief_repr

@@ -14,7 +14,16 @@ from fowtio.analysis.assembly import Assembly
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.analysis.results import LoadCaseResult
-from fowtio.checks import conditions, equilibrium, hull, moorings, results, site, turbine
+from fowtio.checks import (
+    conditions,
+    equilibrium,
+    frequencies,
+    hull,
+    moorings,
+    results,
+    site,
+    turbine,
+)
 from fowtio.checks.registry import run_checks
 from fowtio.checks.results import require_stable
 from fowtio.study.load_cases import LoadCase, Operation
@@ -29,7 +38,7 @@ __all__ = [
     "require_stable",
     "site_alerts",
 ]
-SUBJECTS = (turbine, hull, moorings, equilibrium, conditions, results, site)
+SUBJECTS = (turbine, hull, moorings, equilibrium, conditions, frequencies, results, site)
 """Modules whose import registers their checks."""
 
 

@@ -10,20 +10,15 @@ import numpy as np
 from fowtio.alerts import ERROR, WARNING
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
-from fowtio.analysis.results import LoadCaseResult
 from fowtio.analysis.turbine.controlled import ControlledTurbine
 from fowtio.analysis.wind import shear_exponent
+from fowtio.checks.hull import basin_scale
 from fowtio.checks.registry import Finding, check
 from fowtio.formats.openfast.rotor_table import RotorTable
 from fowtio.study.load_cases import LoadCase
-from model.conventions import PLATFORM_DOFS
 from model.dynamics.settings import Settings
-from model.environment.sea import SeaState, breaking_height, wave_spectrum
-from model.frequencies import integration_weights
+from model.environment.sea import breaking_height
 from model.rotor.linear_controller import RotorSchedule
-
-_WIDE = np.geomspace(0.01, 30, 250)  # rad/s, all frequencies of a sea
-_WIDE_BANDS = integration_weights(_WIDE)
 
 
 @check("input", "constants", WARNING, "Check density and gravity; OpenFAST's files are in SI.")
@@ -37,31 +32,13 @@ def _constants(model: Model) -> Iterator[Finding]:
         yield f"The density of the air is {model.air_density:g} kg/m³."
 
 
-def _frequency_range(settings: Settings) -> tuple[float, float]:
-    """Return the limits [Hz] that the settings impose on the frequency grid."""
-    if settings.frequencies:
-        return settings.frequencies[0], settings.frequencies[-1]
-    return settings.frequency_low or 0.0, settings.frequency_high or np.inf
-
-
-@check("settings", "frequency_grid", WARNING, "Check FreqMin, FreqMax, NFreq and FreqFile.")
-def _frequency_grid(settings: Settings, points: Sequence[OperatingPoint]) -> Iterator[Finding]:
-    low, high = _frequency_range(settings)
-    for point in points:
-        for name, w in zip(point.modes.names, point.modes.frequency / 2 / np.pi, strict=True):
-            if name in PLATFORM_DOFS and not low < w < high:
-                yield (
-                    f"The natural frequency in {name}, {w:.4g} Hz, lies outside the grid of "
-                    f"frequencies, {low:.3g} to {high:.3g} Hz."
-                )
-
-
 @check("settings", "options", WARNING, "Check the options of the study.")
 def _settings(settings: Settings, points: Sequence[OperatingPoint]) -> Iterator[Finding]:
     """Expected extremes need many waves; sea states are stationary for hours."""
     if settings.tolerance > 0.05:
         yield f"DragTol is {settings.tolerance:g}: the drag is not converged."
-    if not 300 <= settings.duration <= 1e6:
+    shortest = min((200 / point.system.hydro.frequency_scale for point in points), default=0.0)
+    if not min(shortest, 300) <= settings.duration <= 1e6:
         yield f"Expected extremes are those of {settings.duration:g} s."
 
 
@@ -89,69 +66,31 @@ def _inflow(model: Model, case: LoadCase) -> Iterator[Finding]:
 @check("case", "sea", WARNING, "Check Hs and Tp of the state.")
 def _seas(model: Model, case: LoadCase) -> Iterator[Finding]:
     """The highest measured Hs is 19 m (WMO, 2013); seas break at 0.6 of the depth."""
+    scale = basin_scale(model)
     for sea in case.seas:
         height, period = sea.significant_height, sea.peak_period
         if not height:
             if sea.kind not in ("still", "table") and height is not None:
                 yield f"The sea of {case.name!r} has a height of zero."
             continue
-        if height > 20:
-            severity = ERROR if height > 40 else WARNING
+        if height > 20 * scale:
+            severity = ERROR if height > 40 * scale else WARNING
             yield (
                 severity,
-                f"The sea of {case.name!r} has Hs {height:g} m; measured are up to 19 m.",
+                f"The sea of {case.name!r} has Hs {height:g} m; measured are "
+                f"up to {19 * scale:.2g} m.",
             )
         if height > 0.6 * model.depth:
             yield (f"The sea of {case.name!r} has Hs {height:g} m in {model.depth:g} m of water.")
         if period is None:
             continue
-        if height > breaking_height(period, model.gravity):
+        if height > (limit := scale * breaking_height(period / scale**0.5, model.gravity)):
             yield (
                 f"The sea of {case.name!r}, Hs {height:g} m with Tp {period:g} s, is steeper than "
-                f"waves can be: {breaking_height(period, model.gravity):.3g} m."
+                f"waves can be: {limit:.3g} m."
             )
-        if not 2 <= period <= 25:  # wind sea and swell, DNV-RP-C205
+        if not 2 <= period / scale**0.5 <= 25:  # wind sea and swell, DNV-RP-C205
             yield f"The sea of {case.name!r} has a peak period of {period:g} s."
-
-
-def _variance(sea: SeaState, low: float = 0.0, high: float = np.inf) -> float:
-    """Return the variance of the wave elevation [m²] between two frequencies [rad/s]."""
-    bands = wave_spectrum(sea, _WIDE) * _WIDE_BANDS
-    return float(bands[slice(*np.searchsorted(_WIDE, (low, high)))].sum())
-
-
-@check("case_settings", "sea_spectrum", WARNING, "Extend the data, or FreqMin and FreqMax.")
-def _covered(model: Model, case: LoadCase, settings: Settings) -> Iterator[Finding]:
-    """A tenth of the energy above the data matters little; the excitation is small there."""
-    omega, grid = model.hydro.omega, 2 * np.pi * np.array(_frequency_range(settings))
-    ranges = (
-        ("grid of frequencies", grid[0], grid[1], 0.05),
-        ("hydrodynamic data", min(omega[0], 0.2), omega[-1], 0.15),
-    )
-    for sea in case.seas:
-        if not (total := _variance(sea)) > 0:
-            continue
-        for name, low, high, limit in ranges:
-            outside = 1 - _variance(sea, low, high) / total
-            if outside > limit:
-                yield (
-                    ERROR if outside > 0.9 else WARNING,
-                    f"{100 * outside:.0f} % of the energy of the sea of {case.name!r} lies "
-                    f"outside the {name} ({low:.3g} to {high:.3g} rad/s).",
-                )
-
-
-@check("loads", "sea_spectrum", WARNING, "Increase NFreq, or add frequencies to FreqFile.")
-def _resolved(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
-    case, grid = item.state, item.response.excitation.omega
-    for sea in case.seas:
-        exact = _variance(sea, grid[0], grid[-1])
-        fraction = wave_spectrum(sea, grid) @ integration_weights(grid) / exact
-        if sea.kind in ("jonswap", "pierson_moskowitz") and abs(fraction - 1) > 0.05:
-            yield (
-                f"The grid has too few frequencies for the sea of {case.name!r}: "
-                f"{100 * fraction:.0f} % of its energy."
-            )
 
 
 @check("case", "heading", WARNING, "Compute the coefficients for the state's heading.")
@@ -216,12 +155,13 @@ def _operation(model: Model) -> Iterator[Finding]:
     ):
         yield f"The blade pitch below rated wind is {pitch:.3g}°."
     rating = controller if isinstance(controller, RotorSchedule) else controller.torque
-    if not 100 < (density := rating.rated_power / (np.pi * radius**2)) < 900:
+    speed = np.sqrt(basin_scale(model))
+    if not 100 < (density := rating.rated_power / (np.pi * radius**2)) / speed**3 < 900:
         yield (
             f"The rated power is {rating.rated_power / 1e6:.4g} MW, {density:.3g} W per square "
             "metre of the disk."
         )
-    if not 40 < rating.rated_speed * radius < 130:
+    if not 40 < rating.rated_speed * radius / speed < 130:
         yield f"At rated speed the blade tips move at {rating.rated_speed * radius:.3g} m/s."
     if rating.minimum_speed > rating.rated_speed:
         yield "The lowest speed of the rotor is above its rated speed."

@@ -9,7 +9,7 @@ import numpy as np
 from fowtio.alerts import ERROR, INFO, WARNING
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
-from fowtio.checks.hull import draft
+from fowtio.checks.hull import basin_scale, draft
 from fowtio.checks.registry import Finding, check
 from fowtio.report.quantities import dof_label
 from model.conventions import PLATFORM_DOFS
@@ -86,10 +86,11 @@ def _natural_periods(model: Model, point: OperatingPoint) -> Iterator[Finding]:
         low, high = _PERIODS.get(name, (0, np.inf))
         if name == "tower_fa1":
             low, high = 0.8, 10.0  # floating: 0.35 to 0.8 Hz for 5 to 22 MW
+        low, high = np.sqrt(basin_scale(model)) * np.array([low, high])
         if not low < 2 * np.pi / w < high:
             yield (
                 f"The natural period in {dof_label(name).lower()} is {2 * np.pi / w:.3g} s; "
-                f"floating turbines have {low:g} to {high:g} s ({where})."
+                f"floating turbines have {low:.3g} to {high:.3g} s ({where})."
             )
 
 

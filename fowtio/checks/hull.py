@@ -19,7 +19,7 @@ from model.hydro.coefficients import HydroCoefficients, infinite_added_mass
 from model.hydro.morison import buoyancy
 from model.hydro.radiation import radiation_consistency
 
-SHORT_WAVES = 3.0  # rad/s: 2 s, 7 m; shorter ones do not load a floater
+SHORT_WAVES = 4.7  # of the frequency scale (3 rad/s for OC4); shorter waves do not load a floater
 
 
 @check("hydrodyn", "switched_off", INFO, "Results differ from OpenFAST's with this deck.")
@@ -72,7 +72,7 @@ def _in_waves(hydro: HydroCoefficients) -> HydroCoefficients:
 
     Published data have irregular frequencies there, with large values of either sign.
     """
-    inside = hydro.omega <= SHORT_WAVES
+    inside = hydro.omega <= SHORT_WAVES * hydro.frequency_scale
     if inside.sum() < 10:
         return hydro
     return replace(
@@ -172,7 +172,7 @@ def _another_hull(model: Model, hydrodyn: HydroDyn) -> Iterator[Finding]:
     area = stiffness[2, 2]
     if area > 0 and hydro.hydrostatic_stiffness is not None:
         turning = (hydro.hydrostatic_stiffness / weight - stiffness)[[3, 4], [3, 4]]
-        if np.abs(turning).max() > 0.03 * volume * max(draft(model), 1.0):
+        if np.abs(turning).max() > 0.03 * volume * max(draft(model), basin_scale(model)):
             yield (
                 "The hydrostatic stiffness in roll and pitch differs from that of the members by "
                 f"{np.abs(turning).max() * weight:.3g} N m/rad."
@@ -222,6 +222,15 @@ def _of_members(members: Members) -> tuple[np.ndarray, float]:
         for place in zip(members.start, members.end, members.diameter, strict=True)
     ]
     return sum((p[2] for p in parts), np.zeros((6, 6))), sum(float(p[0]) for p in parts)
+
+
+def basin_scale(model: Model) -> float:
+    """Return the Froude scale of the plausibility limits: 1, or a basin model's size over OC4's.
+
+    Both hull and turbine must be small, so that a wrong unit in one of them is still reported.
+    """
+    hull, turbine = model.hydro.length_scale / 24.0, model.structure.hub_height / 90.0
+    return hull if max(hull, turbine) < 0.25 else 1.0
 
 
 def cube_side(hydro: HydroCoefficients) -> float:

@@ -9,7 +9,7 @@ import numpy as np
 from fowtio.alerts import WARNING
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
-from fowtio.checks.hull import cube_side, member_draft
+from fowtio.checks.hull import basin_scale, cube_side, member_draft
 from fowtio.checks.registry import Finding, check
 from model.mooring.system import mooring_state
 
@@ -23,7 +23,7 @@ def _anchors(model: Model) -> Iterator[Finding]:
     for name, kind, above, z in zip(
         mooring.point_names, mooring.point_kind, height, mooring.position[:, 2], strict=True
     ):
-        if kind == "fixed" and above > max(1.0, 0.01 * mooring.depth):
+        if kind == "fixed" and above > max(basin_scale(model), 0.01 * mooring.depth):
             yield f"Anchor {name} is {above:.4g} m above the seabed (z = {z:.4g} m)."
 
 
@@ -97,7 +97,7 @@ def _line_properties(model: Model) -> Iterator[Finding]:
         # polyester 1000, steel 7850, chain with the diameter of its bar 25,000
         ((density < 700) | (density > 40e3), "a density of", density, "kg/m³"),
         # chain 4e6, steel 2.7e7, synthetic ropes up to 1e8
-        ((ratio < 5e5) | (ratio > 2e8), "EA over mass of", ratio, "N m/kg"),
+        ((ratio < 5e5 * basin_scale(model)) | (ratio > 2e8), "EA over mass of", ratio, "N m/kg"),
         ((friction < 0) | (friction > 3), "a seabed friction of", friction, ""),
     ):
         if np.any(bad):

@@ -10,7 +10,7 @@ from fowtio.alerts import ERROR, INFO, WARNING, Alert, require_plausible
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.analysis.results import LoadCaseResult
-from fowtio.checks.hull import cube_side, draft
+from fowtio.checks.hull import basin_scale, cube_side, draft
 from fowtio.checks.registry import Finding, check
 from fowtio.report.quantities import dof_label, tension_channels
 from model.conventions import DOF_UNITS, PLATFORM_DOFS, platform_indices
@@ -147,7 +147,9 @@ def _undamped(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
             continue
         k = item.channels.names.index(channel)
         near = np.where(np.abs(np.log(omega / w)) < 0.2, item.spectra[:, k], 0)
-        seen = item.statistics.std[k] > (0.5 if name in PLATFORM_DOFS[:3] else np.radians(1))
+        seen = item.statistics.std[k] > (
+            0.5 * basin_scale(model) if name in PLATFORM_DOFS[:3] else np.radians(1)
+        )
         if seen and moments(near, omega, 0) > 0.5 * item.statistics.std[k] ** 2:
             ringing.append(f"{name} ({100 * ratio:.2g} %)")
     if ringing:
@@ -200,7 +202,7 @@ def _air_gap(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     mean = float(item.point.mean.offset[dofs.index("heave")])
     height, keel = (model.tower.base_height + mean, draft(model) - mean)
     state = item.state.name
-    if crest > height > 1:  # a lower base stands for the whole platform
+    if crest > height > basin_scale(model):  # a lower base stands for the whole platform
         text = f"A crest of {crest:.1f} m reaches the tower base"
         yield f"{text}, {height:.1f} m above still water, in {state!r}."
     if 0 < keel < crest:

@@ -9,7 +9,7 @@ import numpy as np
 from fowtio.alerts import WARNING
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
-from fowtio.checks.hull import cube_side, draft
+from fowtio.checks.hull import basin_scale, cube_side, draft
 from fowtio.checks.registry import Finding, check
 from model.aero.edgewise import edgewise_damping
 from model.environment.wind import standard_deviation
@@ -61,7 +61,7 @@ def _rotor_mass(model: Model) -> Iterator[Finding]:
     rotor = structure.rotor
     mass = structure.nacelle.mass + rotor.hub_mass + rotor.blades * float(np.sum(rotor.node_mass))
     area = np.pi / 4 * rotor.diameter**2
-    if not 10 < mass / area < 60:
+    if not 10 < mass / area / basin_scale(model) < 60:
         yield (
             f"Nacelle and rotor weigh {mass / 1e3:.4g} t, {mass / area:.3g} kg per square metre of "
             "the rotor's disk; turbines have 15 to 30."
@@ -112,7 +112,7 @@ def _length(vector: np.ndarray) -> float:
 
 
 def _gyration_radius(rotor: Rotor) -> float:
-    return float(np.sqrt(max(rotor.hub_inertia, 0.0) / max(rotor.hub_mass, 1.0)))
+    return float(np.sqrt(max(rotor.hub_inertia, 0.0) / max(rotor.hub_mass, 1e-6)))
 
 
 @check("input", "blade_masses", WARNING, "Check BMassDen and AdjBlMs of the blade files.")
@@ -135,7 +135,7 @@ def _tower(model: Model) -> Iterator[Finding]:
     tower = model.tower
     for name, stiffness in (("fore-aft", tower.stiffness_fa), ("side-side", tower.stiffness_ss)):
         radius = np.sqrt(2 * stiffness / np.maximum(tower.mass_density, 1e-9) * 7850 / 2.1e11)
-        if not (radius.max() < 15 and radius.min() > 0.3):
+        if not (radius.max() < 15 and radius.min() > 0.3 * basin_scale(model) ** 1.5):
             yield (
                 f"The tower's {name} stiffness over its mass is that of a steel tube of "
                 f"{2 * radius.min():.2g} to {2 * radius.max():.2g} m diameter."
@@ -156,7 +156,7 @@ def _tower_height(model: Model) -> Iterator[Finding]:
     """A blade tip below 10 m above still water meets waves; OC4's is 27 m high."""
     structure = model.structure
     tip = structure.hub_height - structure.rotor.diameter / 2
-    if not 10 < tip < 80:
+    if not 10 < tip / basin_scale(model) < 80:
         yield f"The lowest blade tip is {tip:.3g} m above still water."
     if structure.tower.base_height < 0:
         yield f"The tower stands on {structure.tower.base_height:g} m, below still water."

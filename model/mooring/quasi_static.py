@@ -161,7 +161,9 @@ class _AveragedMooring(LinearisedForce):
         secant = ((before * change).sum(axis=1) + 1e-30) / ((change**2).sum(axis=1) + 1e-30)
         factor = np.where(before.any(axis=1) & (secant > 0), secant, 2.0)
         relaxation = np.clip(coefficients.relaxation * factor, MIN_RELAXATION, 1.0)
-        covariance = old + relaxation[:, None, None] * (motion.covariance - old)
+        bound = self._std(old)[:, -1] + MAX_TRANSLATION  # for an undamped resonance
+        step = relaxation * (bound / np.maximum(self._std(motion.covariance)[:, -1], bound)) ** 2
+        covariance = old + step[:, None, None] * (motion.covariance - old)
         return _Coefficients(self.force.averaged(motion.mean, covariance), error, relaxation)
 
     def residual(self, motion: Motion, coefficients: _Coefficients) -> np.ndarray:

@@ -32,7 +32,7 @@ sea   0.0        none        jonswap   4.0  10.0  3.3    0.0
 --- OPTIONS ---
 100              NFreq         - frequencies
 0.0003           FreqMin       - lowest
-1.0              FreqMax       - highest
+2.0              FreqMax       - highest
 third_order      DragModel     - drag
 1e-3             DragTol       - drag
 3600             Duration      - of extremes

@@ -26,16 +26,6 @@ CAUSES = {
             f"PtfmSurge|PtfmPitch|TTDspFA|TwrBsFx|TwrBsMy|{LINES}|Ro|Bld|Gen|RtAero",
         )
     },
-    "the QTF of the members uses the motions in the highest sea of the table": {
-        "test_among_other_seas[qtf]": (1.2, f"Ptfm(Heave|Roll|Pitch|Yaw)|{TOWER}")
-    },
-    "the frequency grid depends on all load cases and does not resolve lightly damped modes": {
-        "test_among_other_winds_and_currents[waves-oc4_deepcwind]": (0.62, TOWER),
-        "test_among_other_winds_and_currents[waves-mit_tlp]": (
-            63,
-            rf"{HORIZONTAL}|PtfmHeave|NcIMUTAys|T\[",
-        ),
-    },
     "any current switches third-order drag off": {
         "test_vanishing_current[waves-third_order]": (1.8, ALL),
         "test_vanishing_current[qtf-third_order]": (2.0, ALL),
@@ -51,26 +41,6 @@ CAUSES = {
         ),
         "test_quarter_turn[parked+current+dynamic_mooring-mit_tlp]": (0.27, "PtfmHeave"),
         "test_spar_rotated_with_its_moorings[-150]": (2.9, r"PtfmYaw|T_a\[1"),
-    },
-    "the number of drag elements depends on the scale, and so does third-order drag": {
-        "test_froude_scaling[waves-0.02]": (1.4, f"{HORIZONTAL}|{TOWER}|{LINES}"),
-        "test_froude_scaling[waves-2.0]": (0.20, TOWER),
-        "test_froude_scaling[default_grid-2.0]": (0.20, TOWER),
-    },
-    "the default frequency grid ends at 1 Hz at any scale": {
-        "test_froude_scaling[default_grid-0.02]": (37, ALL)
-    },
-    "the spectrum and skewness of slow drift are integrated in fixed steps of frequency": {
-        "test_froude_scaling[qtf_file-0.02]": (8.1, ALL),
-        "test_froude_scaling[qtf_file-2.0]": (12, "(?!PtfmHeave)"),
-        "test_froude_scaling[qtf-2.0]": (14, "(?!PtfmHeave)"),
-    },
-    "the QTF of the members ends at 2 rad/s at any scale": {
-        "test_froude_scaling[qtf-0.02]": (73, ALL)
-    },
-    "dynamic mooring lines are solved at fixed frequencies up to 6.5 rad/s": {
-        "test_froude_scaling[dynamic_mooring-0.02]": (20, f"{HORIZONTAL}|{TOWER}|{LINES}"),
-        "test_froude_scaling[dynamic_mooring-2.0]": (0.69, f"{TOWER}|{LINES}"),
     },
     # Inputs of the deck
     "the wave excitation is interpolated linearly between headings 30° apart": {

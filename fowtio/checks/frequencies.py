@@ -1,0 +1,124 @@
+"""Checks of the range and the resolution of the frequency grid."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+import numpy as np
+
+from fowtio.alerts import ERROR, WARNING
+from fowtio.analysis.frequencies import ALERT_TOLERANCE, default_range, excited_spectra, resonances
+from fowtio.analysis.model import Model
+from fowtio.analysis.operating_point import OperatingPoint
+from fowtio.analysis.results import LoadCaseResult
+from fowtio.checks.hull import basin_scale
+from fowtio.checks.registry import Finding, check
+from fowtio.study.load_cases import LoadCase
+from model.dynamics.settings import Settings
+from model.environment.sea import SeaState, moments, wave_spectrum
+from model.frequencies import integration_weights
+
+_WAVE_FREQUENCIES = np.geomspace(0.01, 30, 250)  # rad/s, of any sea at full scale
+_EXTEND = "Set FreqMin and FreqMax to DEFAULT, or extend FreqFile."
+
+
+def _frequency_range(settings: Settings) -> tuple[float, float]:
+    """Return the limits [Hz] that the settings impose on the frequency grid."""
+    if settings.frequencies:
+        return settings.frequencies[0], settings.frequencies[-1]
+    return settings.frequency_low or 0.0, settings.frequency_high or np.inf
+
+
+@check("settings", "frequency_grid", WARNING, _EXTEND)
+def _resonances_in_range(settings: Settings, points: Sequence[OperatingPoint]) -> Iterator[Finding]:
+    low, high = _frequency_range(settings)
+    outside = {
+        name: f"{name} ({omega / 2 / np.pi:.3g} Hz)"
+        for point in points
+        for name, omega in resonances(point).items()
+        if not low < omega / 2 / np.pi < high
+    }
+    if outside:
+        yield (
+            f"The frequency range of {low:.3g} to {high:.3g} Hz excludes the response at these "
+            f"natural frequencies or rotor harmonics: {', '.join(outside.values())}."
+        )
+
+
+@check("loads", "frequency_grid", WARNING, _EXTEND)
+def _response_in_range(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
+    """The PSD is extrapolated to the default range, as a constant below and with ω⁻⁵ above."""
+    omega, outputs, (low, high) = item.omega, item.point.outputs, default_range(item.point)
+    widths = np.array([omega[0] - low, omega[-1] / 4 * (1 - (omega[-1] / high) ** 4)])
+    if np.all(widths < 1e-6 * low):
+        return
+    spectra = excited_spectra(outputs, item.response)
+    omitted = spectra[:, [0, -1]] @ widths.clip(0.0)
+    fraction = np.nan_to_num(omitted / (omitted + moments(spectra, omega, 0)))
+    if fraction.max() > ALERT_TOLERANCE:
+        yield (
+            f"An estimated {100 * fraction.max():.0f} % of the variance of "
+            f"{outputs.names[fraction.argmax()]} in {item.case.name!r} lies outside the frequency "
+            f"range of {omega[0] / 2 / np.pi:.3g} to {omega[-1] / 2 / np.pi:.3g} Hz."
+        )
+
+
+@check(
+    "loads",
+    "unresolved_resonance",
+    WARNING,
+    "Increase NFreq or refine FreqFile. Give a motion without damping drag, AddBLin or AddBQuad.",
+)
+def _peaks_resolved(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
+    found = [
+        f"{item.point.outputs.names[peak.channel]} at {peak.frequency / 2 / np.pi:.4g} Hz"
+        for peak in item.unresolved_peaks
+    ]
+    if found:
+        yield (
+            f"The frequency grid does not resolve the peak of {' and of '.join(found[:3])} in "
+            f"{item.case.name!r}. The statistics of all channels with this peak are unreliable."
+        )
+    if found and item.response.failure:
+        yield f"With that peak in {item.case.name!r}, {item.response.failure}."
+
+
+def _variance(model: Model, sea: SeaState, low: float = 0.0, high: float = np.inf) -> float:
+    """Return the variance of the wave elevation [m²] between two frequencies [rad/s]."""
+    omega = _WAVE_FREQUENCIES / np.sqrt(basin_scale(model))
+    bands = wave_spectrum(sea, omega) * integration_weights(omega)
+    return float(bands[slice(*np.searchsorted(omega, (low, high)))].sum())
+
+
+@check("case_settings", "sea_spectrum", WARNING, "Extend the data, or FreqMin and FreqMax.")
+def _covered(model: Model, case: LoadCase, settings: Settings) -> Iterator[Finding]:
+    """A tenth of the energy above the data matters little; the excitation is small there."""
+    omega, grid = model.hydro.omega, 2 * np.pi * np.array(_frequency_range(settings))
+    ranges = (
+        ("grid of frequencies", grid[0], grid[1], 0.05),
+        ("hydrodynamic data", min(omega[0], 0.2 / np.sqrt(basin_scale(model))), omega[-1], 0.15),
+    )
+    for sea in case.seas:
+        if not (total := _variance(model, sea)) > 0:
+            continue
+        for name, low, high, limit in ranges:
+            outside = 1 - _variance(model, sea, low, high) / total
+            if outside > limit:
+                yield (
+                    ERROR if outside > 0.9 else WARNING,
+                    f"{100 * outside:.0f} % of the energy of the sea of {case.name!r} lies "
+                    f"outside the {name} ({low:.3g} to {high:.3g} rad/s).",
+                )
+
+
+@check("loads", "sea_spectrum", WARNING, "Increase NFreq, or add frequencies to FreqFile.")
+def _resolved(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
+    case, grid = item.case, item.response.excitation.omega
+    for sea in case.seas:
+        exact = _variance(model, sea, grid[0], grid[-1])
+        fraction = wave_spectrum(sea, grid) @ integration_weights(grid) / exact
+        if sea.kind in ("jonswap", "pierson_moskowitz") and abs(fraction - 1) > 0.05:
+            yield (
+                f"The grid has too few frequencies for the sea of {case.name!r}: "
+                f"{100 * fraction:.0f} % of its energy."
+            )
