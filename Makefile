@@ -6,6 +6,7 @@ INSTALL = $(BIN)/python -m pip install --quiet --disable-pip-version-check --no-
     -c requirements.lock
 OUT ?= results
 SEEDS ?= 2
+REPEAT ?= 3
 EXTRAS ?= test
 CONDA ?= $(shell command -v micromamba || command -v mamba || command -v conda)
 OPENFAST_VERSION = 5.0.0
@@ -78,8 +79,9 @@ docs: $(VENV)/.tested
 	$(BIN)/mkdocs build --quiet
 	@echo build/site/index.html
 
+# Processor times and source lines beside version 0.3.0
 bench: $(VENV)/.tested
-	$(BIN)/python benchmarks/bench_main_job.py
+	$(BIN)/python benchmarks/bench_versions.py --repeat $(REPEAT)
 
 clean:
 	rm -rf $(VENV) $(OUT)

@@ -116,9 +116,9 @@ def main() -> None:
 
         timed("ten million draws against the contour", draws, 1)
     if options.study:
-        case = fowtio.load(options.study)
+        study = fowtio.load(options.study)
         found = timed(
-            "whole lifetime study with ultimate loads", lambda: fatigue_study(case, site), 1
+            "whole lifetime study with ultimate loads", lambda: fatigue_study(study, site), 1
         )
         print(
             f"{'':4s}{len(found.loads.table)} states, {len(found.loads.model.points)} operating"

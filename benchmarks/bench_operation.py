@@ -19,9 +19,9 @@ STUDY = Path(__file__).parent.parent / "validation/oc4_deepcwind/oc4_operating.f
 
 
 if __name__ == "__main__":
-    case = fowtio.load(STUDY)
-    typical = case.states[0]
-    states = [
+    study = fowtio.load(STUDY)
+    typical = study.states[0]
+    cases = [
         replace(
             typical,
             name=f"{wind}-{height}-{period}",
@@ -32,7 +32,7 @@ if __name__ == "__main__":
         for height in np.linspace(0.5, 6, 5)
         for period in np.linspace(6, 15, 10)
     ]
-    load_table(build_model(case), states[:1], case.settings)  # imports
+    load_table(build_model(study), cases[:1], study.settings)  # imports
     start = process_time()
-    load_table(build_model(case), states, case.settings)
-    print(f"{len(states)} load cases with their operating points: {process_time() - start:.1f} s")
+    load_table(build_model(study), cases, study.settings)
+    print(f"{len(cases)} load cases with their operating points: {process_time() - start:.1f} s")

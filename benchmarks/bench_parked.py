@@ -1,4 +1,4 @@
-"""Time 1,000 parked sea states with slow drift and moving mooring lines.
+"""Time 1,000 parked sea states with slow drift and dynamic mooring.
 
     python benchmarks/bench_parked.py [DRIFTFILE]
 
@@ -31,9 +31,9 @@ def write_drift(folder: str) -> Path:
     return write_wamit_drift(Path(folder) / "oc4.8", omega, np.zeros(1), force[None])
 
 
-def parked_states(case: fowtio.Study, heights: int = 25, periods: int = 40) -> list:
+def parked_cases(study: fowtio.Study, heights: int = 25, periods: int = 40) -> list:
     """Return sea states of one heading without wind."""
-    typical = case.states[2]
+    typical = study.states[2]
     return [
         replace(
             typical,
@@ -53,11 +53,11 @@ def parked_states(case: fowtio.Study, heights: int = 25, periods: int = 40) -> l
 if __name__ == "__main__":
     with TemporaryDirectory() as folder:
         drift = Path(sys.argv[1]) if len(sys.argv) > 1 else write_drift(folder)
-        case = fowtio.load(STUDY)
-        options = replace(case.options, line_dynamics="dynamic")
-        case = replace(case, drift_file=drift, options=options)
-        states = parked_states(case)
-        load_table(build_model(case), states[:1], case.settings)  # imports
+        study = fowtio.load(STUDY)
+        options = replace(study.options, line_dynamics="dynamic")
+        study = replace(study, drift_file=drift, options=options)
+        cases = parked_cases(study)
+        load_table(build_model(study), cases[:1], study.settings)  # imports
         start = process_time()
-        load_table(build_model(case), states, case.settings)
-        print(f"{len(states)} parked sea states: {process_time() - start:.1f} s")
+        load_table(build_model(study), cases, study.settings)
+        print(f"{len(cases)} parked sea states: {process_time() - start:.1f} s")

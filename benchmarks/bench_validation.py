@@ -1,5 +1,5 @@
 """The validation's speed and memory on this machine: six records of 8000 s read, processed and
-reported; and the whole embedded study.
+reported; and the whole bundled study.
 """
 
 from __future__ import annotations
@@ -47,7 +47,7 @@ def main() -> None:
     for name, study, options, wanted in (
         ("6 records of 8000 s, quadratic drag, report", SIX_RECORDS, (), "20 s, 1 GB"),
         ("the same without quadratic drag", SIX_RECORDS, ("--no-quadratic",), ""),
-        ("whole embedded study (16 records), report", WHOLE, (), ""),
+        ("whole bundled study (16 records), report", WHOLE, (), ""),
     ):
         wall, processor, memory = measure(case_folder("oc4_deepcwind") / study, *options)
         print(f"{name:52}{wall:7.1f} s{processor:9.1f} s{memory:7.2f} GB   {wanted}")

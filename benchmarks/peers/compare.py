@@ -52,8 +52,8 @@ def main() -> None:
     estimate, sample = openfast(model)
     rows = [openfast_row(estimate)]
     for count in FREQUENCIES:
-        case = replace(model.case, settings=replace(model.case.settings, frequency_count=count))
-        rows.append(row("fowtio", own_run(case, options.repeat), estimate, sample))
+        study = replace(model.case, settings=replace(model.case.settings, frequency_count=count))
+        rows.append(row("fowtio", own_run(study, options.repeat), estimate, sample))
     coefficients = ["--coefficients", str(CASE / "input/hydro/oc4")]
     for name, count, arguments in (
         *(("openraft, OpenFAST's coefficients", count, coefficients) for count in FREQUENCIES),
@@ -86,19 +86,19 @@ def openfast(model: fowtio.Assembly) -> tuple[Estimate, float]:
 
 def openfast_row(estimate: Estimate) -> tuple:
     """Return periods of OpenFAST's decay tests and standard deviations in white noise."""
-    case = fowtio.load(CASE / "oc4.fowt")
-    model = build(case)
-    decays = {d.channel: compare_decay(model, d).period_reference for d in case.decays}
+    study = fowtio.load(CASE / "oc4.fowt")
+    model = build(study)
+    decays = {d.channel: compare_decay(model, d).period_reference for d in study.decays}
     periods = [decays[name] for name in MOTIONS.values()]
     return ("OpenFAST", *[None] * 3, *periods, *shown_std(estimate.std), *[None] * 3)
 
 
-def own_run(case: fowtio.Study, repeat: int) -> dict:
+def own_run(study: fowtio.Study, repeat: int) -> dict:
     """Return fowtio's results in the form of the peers' scripts."""
     setup, seconds = [], []
     for _ in range(repeat):
         start = time.process_time()
-        model = build(case)
+        model = build(study)
         setup.append(time.process_time() - start)
         start = time.process_time()
         (item,) = solve_cases(model).loads

@@ -9,7 +9,6 @@ from typing import Any
 
 import numpy as np
 
-from fowtio.deck.elastodyn import ELASTODYN, ElastoDyn, read_elastodyn
 from fowtio.deck.hydrodyn import HYDRODYN, HydroDyn, read_hydrodyn
 from fowtio.deck.inflowwind import InflowWind, read_inflowwind
 from fowtio.deck.layouts import ELASTODYN_MAIN, PRIMARY
@@ -17,8 +16,9 @@ from fowtio.deck.masses import joined, with_controls
 from fowtio.deck.morison_elements import ballast_body
 from fowtio.deck.not_modelled import NotModelled, find_not_modelled
 from fowtio.deck.seastate import SEASTATE, DeckSea, deck_sea, read_seastate
-from fowtio.deck.servodyn import SERVODYN, ServoDyn, read_servodyn
 from fowtio.deck.subdyn import read_subdyn
+from fowtio.deck.turbine.elastodyn import ELASTODYN, ElastoDyn, read_elastodyn
+from fowtio.deck.turbine.servodyn import SERVODYN, ServoDyn, read_servodyn
 from fowtio.errors import FormatError, Problem
 from fowtio.formats.format import Format
 from fowtio.formats.mooring.feamooring import feamooring_mooring, read_feamooring

@@ -7,7 +7,7 @@ from dataclasses import replace
 
 import numpy as np
 
-from fowtio.deck.servodyn import StructuralControl
+from fowtio.deck.turbine.servodyn import StructuralControl
 from model.structure.tower import Tower
 from model.structure.turbine import RigidBody, Rotor, TurbineStructure
 

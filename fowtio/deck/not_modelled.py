@@ -11,7 +11,7 @@ import numpy as np
 from fowtio.deck.hydrodyn import HydroDyn
 from fowtio.deck.morison import coefficient_tables
 from fowtio.deck.seastate import DeckSea
-from fowtio.deck.servodyn import ServoDyn
+from fowtio.deck.turbine.servodyn import ServoDyn
 from fowtio.formats.openfast.input import InputFile
 from fowtio.formats.text import is_number, number
 

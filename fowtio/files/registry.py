@@ -8,12 +8,12 @@ from pathlib import Path
 from typing import Any
 
 from fowtio.deck.deck import OPENFAST_DECK
-from fowtio.deck.elastodyn import ELASTODYN
 from fowtio.deck.hydrodyn import HYDRODYN
 from fowtio.deck.inflowwind import INFLOWWIND
 from fowtio.deck.seastate import SEASTATE
-from fowtio.deck.servodyn import SERVODYN
 from fowtio.deck.subdyn import SUBDYN
+from fowtio.deck.turbine.elastodyn import ELASTODYN
+from fowtio.deck.turbine.servodyn import SERVODYN
 from fowtio.errors import FormatError
 from fowtio.formats.format import Format, Inspection, SeveralBodies, head_lines
 from fowtio.formats.hydro.aqwa_ah1 import AQWA_AH1

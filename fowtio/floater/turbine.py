@@ -10,7 +10,7 @@ from pathlib import Path
 
 import numpy as np
 
-from fowtio.deck.elastodyn import read_elastodyn
+from fowtio.deck.turbine.elastodyn import read_elastodyn
 from fowtio.errors import ModelError
 from fowtio.formats.openfast.discon import Discon, read_discon
 from fowtio.formats.openfast.rotor_table import read_rotor_table

@@ -11,8 +11,8 @@ import numpy as np
 
 from fowtio.atomic import write_file
 from fowtio.deck.deck import Deck, read_deck
-from fowtio.deck.elastodyn import read_elastodyn
 from fowtio.deck.hydro import deck_hydro
+from fowtio.deck.turbine.elastodyn import read_elastodyn
 from fowtio.errors import FormatError, ModelError
 from fowtio.formats.openfast.input import read_input
 from fowtio.report.chart import (

@@ -6,7 +6,7 @@ import numpy as np
 import pytest
 
 from fowtio.analysis.build import build
-from fowtio.deck.baseline_control import baseline_control
+from fowtio.deck.turbine.baseline_control import baseline_control
 from fowtio.study.case import load
 from model.rotor.simulation import settle
 

@@ -14,7 +14,7 @@ from fowtio.analysis.turbine.linearised import linearised_rotor
 from fowtio.analysis.turbine.read import with_turbine
 from fowtio.checks import assembly_alerts, loads_alerts, results
 from fowtio.deck.deck import read_deck
-from fowtio.deck.servodyn import VariableSpeed
+from fowtio.deck.turbine.servodyn import VariableSpeed
 from fowtio.study.rotor import RotorEntry
 from model.aero.performance import rotor_derivatives
 from model.environment.sea import SeaState

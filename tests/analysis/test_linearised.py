@@ -13,8 +13,8 @@ from fast7_samples import fast7_text
 from fowtio.analysis.assembly import build
 from fowtio.analysis.turbine.linearised import linearised_turbine
 from fowtio.analysis.turbine.tabulated import with_locked_dofs
-from fowtio.deck.blade import flexible_structure
 from fowtio.deck.deck import read_deck
+from fowtio.deck.turbine.blade import flexible_structure
 from fowtio.errors import FormatError
 from fowtio.formats.openfast.linearisation import read_linearisation
 from fowtio.study.case import LinearisationEntry, load

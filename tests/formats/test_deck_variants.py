@@ -12,10 +12,10 @@ import openfast_samples as samples
 import pytest
 from test_deck import filled, same_deck
 
-from fowtio.deck.blade import flap_mode
 from fowtio.deck.deck import read_deck
 from fowtio.deck.hydro import deck_hydro
 from fowtio.deck.seastate import read_seastate
+from fowtio.deck.turbine.blade import flap_mode
 from fowtio.errors import FormatError
 from fowtio.formats.hydro.wamit import write_wamit
 from fowtio.formats.openfast.input import read_input

@@ -14,7 +14,7 @@ from hypothesis import strategies as st
 
 import fowtio
 from fowtio.analysis.assembly import build
-from fowtio.deck.elastodyn import read_elastodyn
+from fowtio.deck.turbine.elastodyn import read_elastodyn
 from fowtio.formats.openfast.rotor_table import read_rotor_table
 from model.aero.performance import (
     RotorDerivatives,

@@ -11,7 +11,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 from scipy.optimize import brentq
 
-from fowtio.deck.elastodyn import read_elastodyn
+from fowtio.deck.turbine.elastodyn import read_elastodyn
 from model.conventions import rigid_mass
 from model.hydro.coefficients import infinite_added_mass
 from model.structure.tower import TOWER_MODES, Tower

@@ -13,8 +13,6 @@ import tempfile
 from collections.abc import Sequence
 from pathlib import Path
 
-import matplotlib as mpl
-import matplotlib.pyplot as plt
 import numpy as np
 from scipy.signal import welch
 
@@ -22,8 +20,9 @@ import fowtio
 from fowtio.analysis.assembly import build
 from fowtio.analysis.rainflow import counted_equivalent
 from fowtio.formats.openfast.output import TimeSeries, read_timeseries
-from fowtio.report.chart import BLUE, INK
-from fowtio.report.plot import RC
+from fowtio.report.chart import BLUE, DASHED, HALF, INK, SOLID, Axis, Chart, Curve, single_panel
+from fowtio.report.plot import save_figure
+from fowtio.report.quantities import squared
 from fowtio.validation.results import Validation
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -38,7 +37,7 @@ LOW, HIGH = 0.28, 0.6  # Hz
 def main() -> None:
     """Compare the runs with each other, and the model with both."""
     runs = [read_timeseries(STUDY / "reference" / f"{name}.outb") for name in RECORDS]
-    print("Changes in OpenFAST: mean, standard deviation, equivalent range")
+    print("Changes in OpenFAST: mean, standard deviation, DEL")
     for name in CHANNELS:
         flexible, rigid = (statistics(series, name) for series in runs)
         print(f"{name:10s}", *(f"{100 * change:+6.1f} %" for change in flexible / rigid - 1))
@@ -46,7 +45,7 @@ def main() -> None:
         studies = STUDY, rigid_study(Path(folder) / "study")
         found = [in_records(path) for path in studies]
     for blades, comparison in zip(BLADES, found, strict=True):
-        print(f"Errors of the model with {blades} blades: standard deviation, equivalent range")
+        print(f"Errors of the model with {blades} blades: standard deviation, DEL")
         for channel in comparison.channels:
             if channel.name in CHANNELS:
                 errors = channel.std_error, channel.equivalent_error
@@ -82,31 +81,24 @@ def in_records(folder: Path) -> Validation:
 
 def draw(found: Sequence[Validation]) -> Path:
     """Draw the spectra; return the file."""
-    with mpl.rc_context(RC):
-        figure, axes = plt.subplots(1, len(DRAWN), figsize=(9.0, 3.0), layout="constrained")
-        for ax, (name, (title, unit, factor)) in zip(axes, DRAWN.items(), strict=True):
-            for blades, comparison, dashes in zip(BLADES, found, ("-", "--"), strict=True):
-                k = [channel.name for channel in comparison.channels].index(name)
-                past = comparison.histories
-                rate = 1 / (past.time[1] - past.time[0])
-                for program, series, color, width in (
-                    ("fowtio", past.predicted, BLUE, 2.0),
-                    ("OpenFAST", past.reference, INK, 1.0),
-                ):
-                    x, y = welch(factor * series[:, k], rate, nperseg=round(100 * rate))
-                    inside = (x > LOW) & (x < HIGH)
-                    label = f"{program}, {blades} blades"
-                    ax.plot(x[inside], y[inside], color=color, lw=width, ls=dashes, label=label)
-            square = f"({unit})²" if " " in unit else f"{unit}²"
-            ax.set_title(f"{title} [{square}/Hz]")
-            ax.set_xlabel("Frequency [Hz]")
-            ax.set_xlim(LOW, HIGH)
-            ax.set_ylim(bottom=0)
-        axes[0].legend(fontsize="small")
-        path = ROOT / "docs" / "figures" / "flexible_blades.png"
-        figure.savefig(path, dpi=100)
-        plt.close(figure)
-    return path
+    axis, panels = Axis(low=LOW, high=HIGH, label="Frequency [Hz]"), []
+    for name, (title, unit, factor) in DRAWN.items():
+        curves = []
+        for blades, comparison, dash in zip(BLADES, found, (SOLID, DASHED), strict=True):
+            k = [channel.name for channel in comparison.channels].index(name)
+            past = comparison.histories
+            rate = 1 / (past.time[1] - past.time[0])
+            for program, series, colour, width in (
+                ("fowtio", past.predicted, BLUE, 2.4),
+                ("OpenFAST", past.reference, INK, 1.2),
+            ):
+                x, y = welch(factor * series[:, k], rate, nperseg=round(100 * rate))
+                y[(x < LOW) | (x > HIGH)] = np.nan
+                label = f"{program}, {blades} blades"
+                curves.append(Curve(x=x, y=y, label=label, colour=colour, width=width, dash=dash))
+        title = f"{title} [{squared(unit)}/Hz]"
+        panels.append(single_panel(title, curves, axis, width=HALF, height=200))
+    return save_figure(Chart(panels=panels), ROOT / "docs" / "figures" / "flexible_blades.png")
 
 
 if __name__ == "__main__":

@@ -12,8 +12,8 @@ from fowtio.alerts import WARNING, Alert
 from fowtio.analysis.turbine.point import TurbinePoint
 from fowtio.analysis.turbine.subtracted_parts import has_ballast, subtracted_parts
 from fowtio.analysis.turbine.tabulated import with_structure
-from fowtio.deck.blade import flexible_structure
 from fowtio.deck.deck import Deck, read_deck
+from fowtio.deck.turbine.blade import flexible_structure
 from fowtio.errors import FormatError, ModelError
 from fowtio.formats.openfast.fast7 import read_fast7_lin
 from fowtio.formats.openfast.input import read_input

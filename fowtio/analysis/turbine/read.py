@@ -13,10 +13,10 @@ from fowtio.analysis.turbine.controlled import ControlledTurbine
 from fowtio.analysis.turbine.linearised import linearised_rotor, linearised_turbine
 from fowtio.analysis.turbine.point import TurbinePoint
 from fowtio.analysis.turbine.tabulated import TabulatedTurbine
-from fowtio.deck.aerodyn import read_aerodynamics, read_dynamic_inflow
-from fowtio.deck.blade import edge_mode, flap_mode
 from fowtio.deck.deck import Deck
-from fowtio.deck.servodyn import VariableSpeed
+from fowtio.deck.turbine.aerodyn import read_aerodynamics, read_dynamic_inflow
+from fowtio.deck.turbine.blade import edge_mode, flap_mode
+from fowtio.deck.turbine.servodyn import VariableSpeed
 from fowtio.errors import FormatError, ModelError
 from fowtio.formats.openfast.input import read_input
 from fowtio.formats.openfast.rotor_table import read_rotor_table

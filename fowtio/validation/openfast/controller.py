@@ -7,9 +7,9 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from fowtio.atomic import atomic_file, work_folder
-from fowtio.deck.baseline_control import baseline_constants
 from fowtio.deck.deck import Deck
-from fowtio.deck.servodyn import ServoDyn
+from fowtio.deck.turbine.baseline_control import baseline_constants
+from fowtio.deck.turbine.servodyn import ServoDyn
 from fowtio.errors import ModelError
 from fowtio.fmu.export import PLATFORMS, find_compilers, this_platform
 from fowtio.fmu.simulation.discon import given_or_rosco, installed_rosco, is_current_rosco

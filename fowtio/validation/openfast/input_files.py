@@ -18,7 +18,7 @@ from fowtio.atomic import inside, remove_file, safe_name, write_file
 from fowtio.deck.deck import Deck
 from fowtio.deck.layouts import ELASTODYN_MAIN, HYDRODYN_FILE, INFLOW, PRIMARY, SEASTATE_FILE
 from fowtio.deck.seastate import DeckSea
-from fowtio.deck.servodyn import ServoDyn
+from fowtio.deck.turbine.servodyn import ServoDyn
 from fowtio.errors import ModelError
 from fowtio.formats.openfast.edit import moved, set_channels, set_values
 from fowtio.formats.openfast.input import InputFile, read_input, unquote

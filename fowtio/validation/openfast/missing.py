@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from fowtio.deck.deck import Deck
-from fowtio.deck.servodyn import control_files
+from fowtio.deck.turbine.servodyn import control_files
 from fowtio.errors import ModelError
 from fowtio.formats.openfast.input import read_input
 from fowtio.formats.text import find_file

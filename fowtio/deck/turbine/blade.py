@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import numpy as np
 
-from fowtio.deck.elastodyn import ElastoDyn
 from fowtio.deck.layouts import BLADE, ELASTODYN_MAIN
+from fowtio.deck.turbine.elastodyn import ElastoDyn
 from fowtio.formats.openfast.input import read_input
 from model.aero.edgewise import EdgeMode
 from model.aero.flap import FlapMode

@@ -7,8 +7,8 @@ from pathlib import Path
 
 import numpy as np
 
-from fowtio.deck.baseline_control import baseline_control
 from fowtio.deck.layouts import SERVO, STRUCTURAL_CONTROL
+from fowtio.deck.turbine.baseline_control import baseline_control
 from fowtio.errors import FormatError
 from fowtio.formats.format import Format
 from fowtio.formats.openfast.discon import Discon, read_discon

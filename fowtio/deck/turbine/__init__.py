@@ -1,0 +1,1 @@
+"""Input files of the turbine: structure, aerodynamics and control."""
