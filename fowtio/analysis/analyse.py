@@ -20,7 +20,7 @@ from fowtio.analysis.frequencies import (
 )
 from fowtio.analysis.member_qtf import reference_sea
 from fowtio.analysis.model import Model
-from fowtio.analysis.operating_point import OperatingPoint
+from fowtio.analysis.operating_point import OperatingPoint, design_points
 from fowtio.analysis.results import LoadCaseResult, Results, rotating_spectra
 from fowtio.analysis.turbine.controlled import ClosedLoopRotor, closed_loop_rotors
 from fowtio.errors import ModelError
@@ -30,7 +30,9 @@ from model.dynamics.excitation import Excitation, wave_headings
 from model.dynamics.settings import Settings
 from model.frequencies import Peak
 from model.hydro.qtf import QTF
+from model.loads.channels import stack_outputs
 from model.loads.statistics import statistics
+from model.system.designs import solve_designs
 from model.system.response import Response, solve
 
 BATCH_FREQUENCIES = 25_600  # load cases times frequencies in one batch; bounds the memory
@@ -81,6 +83,54 @@ def iter_results(assembly: Assembly) -> Iterator[LoadCaseResult]:
         log.info(f"solving {batch.cases[0].name} ({solved} of {total} load cases solved)")
         yield from _solve_batch(assembly.model, batch, assembly.settings)
         solved += len(batch.cases)
+
+
+def analyse_designs(
+    models: Sequence[Model], case: LoadCase, settings: Settings
+) -> list[LoadCaseResult]:
+    """Return what `analyse` gives for each of several floaters, solved as one batch.
+
+    The models may differ in platform, hydrodynamic coefficients, drag, moorings and air gap points.
+
+    Raises
+    ------
+    ValueError, FowtioError
+        The models do not meet `can_batch`, or one has no solution; `analyse` tells which and why.
+    """
+    first = models[0]
+    if not can_batch(first, case, settings):
+        raise ValueError(f"{_label(case)}: these models must be analysed one at a time")
+    points, omega = (
+        design_points(models, case, settings),
+        2 * np.pi * np.array(settings.frequencies),
+    )
+    systems, means = [point.system for point in points], [point.mean for point in points]
+    np.linalg.cholesky([mean.stiffness + mean.stiffness.T for mean in means])  # static stability
+    excitation = case_excitation(first, points[0], case, omega)
+    response = solve_designs(systems, means, excitation, settings, drag=first.options.drag_model)
+    if response.failure:
+        raise ModelError(f"{_label(case)}: {response.failure}")
+    outputs = stack_outputs([point.all_outputs for point in points])
+    added = rotating_spectra(points[0], omega)
+    found = statistics(outputs, response, settings.duration, added_spectra=added)
+    return [
+        LoadCaseResult(
+            model=model,
+            case=case,
+            settings=settings,
+            point=point,
+            response=response.take(k),
+            all_statistics=found.take(k),
+        )
+        for k, (model, point) in enumerate(zip(models, points, strict=True))
+    ]
+
+
+def can_batch(model: Model, case: LoadCase, settings: Settings) -> bool:
+    """Return whether grid and excitation are independent of the floater; see `analyse_designs`."""
+    second_order = model.drift or model.drift_members or model.sum_forces or model.surface_drag
+    excluded = model.closed_loop or second_order or case.current or model.current
+    return bool(settings.frequencies and model.mooring and not excluded)
 
 
 def _batches(assembly: Assembly) -> Iterator[_Batch]:

@@ -53,6 +53,7 @@ from model.system.assemble import (
     in_mean_position,
     natural_modes,
 )
+from model.system.designs import equilibria
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -89,7 +90,6 @@ class OperatingPoint:
     rotor: RotorSensitivity | None
     system: System
     mean: MeanPosition
-    modes: Modes
     outputs: LinearOutputs
     blade_channel: LinearOutputs | None
     blade_root: BladeRoot | None
@@ -104,6 +104,11 @@ class OperatingPoint:
     def label(self) -> str:
         """Wind speed, and how a turbine at rest stands in it."""
         return point_label(self.wind_speed, self.operation.parked)
+
+    @cached_property
+    def modes(self) -> Modes:
+        """Natural modes about the mean position; ValueError if that is statically unstable."""
+        return natural_modes(self.system, self.mean)
 
     @cached_property
     def all_outputs(self) -> LinearOutputs:
@@ -195,8 +200,28 @@ def _check_headings(model: Model, cases: Sequence[LoadCase]) -> None:
         raise CaseError(problems)
 
 
+def design_points(
+    models: Sequence[Model], case: LoadCase, settings: Settings
+) -> list[OperatingPoint]:
+    """Return the operating points of moored floaters under one turbine, without their modes."""
+    turbine = _turbines(models[0], [case.operation], settings)[case.operation]
+    return list(_points(models, case.operation, turbine))
+
+
 def _operating_point(model: Model, operation: Operation, point: TurbinePoint) -> OperatingPoint:
     log.info(f"operating point: {point_label(operation.wind_speed, operation.parked)}")
+    deck = model.source and model.source.deck
+    with _as_model_error(deck and deck.path):
+        (found,) = _points([model], operation, point)
+        _ = found.modes  # checks the static stability
+    return found
+
+
+def _points(
+    models: Sequence[Model], operation: Operation, point: TurbinePoint
+) -> Iterator[OperatingPoint]:
+    """Yield the operating points of models that all have the turbine of the first."""
+    model = models[0]
     structure, controlled = model.structure, point.controlled
     wind = turbulent_wind(operation, structure, model.options)
     if operation.parked is None:
@@ -214,30 +239,28 @@ def _operating_point(model: Model, operation: Operation, point: TurbinePoint) ->
     turbine = turned_turbine(turbine, operation.wind_heading)
     deck = model.source and model.source.deck
     with _as_model_error(deck and (deck.mooring_path or deck.path)):
-        system = _system(model, operation, turbine, controlled)
-        mean = equilibrium(system)
-        system = in_mean_position(system, mean)
-    with _as_model_error(deck and deck.path):
-        modes = natural_modes(system, mean)
+        systems = [_system(each, operation, turbine, controlled) for each in models]
+        means = equilibria(systems) if len(systems) > 1 else [equilibrium(systems[0])]
+    for model, upright, mean in zip(models, systems, means, strict=True):
+        system = in_mean_position(upright, mean)
         outputs = linear_outputs(system, mean, structure)
         outputs = with_extras(outputs, system, mean, structure, model.options.extras)
-    channel, blade = blade_root_channel(system, turbine, mean, model, operation)
-    return OperatingPoint(
-        wind_speed=operation.wind_speed,
-        operation=operation,
-        turbine=turbine,
-        rotor=rotor,
-        system=system,
-        mean=mean,
-        modes=modes,
-        outputs=outputs,
-        blade_channel=channel,
-        blade_root=blade,
-        subtracted_parts=point.subtracted_parts,
-        controlled=controlled,
-        wind=wind,
-        notes=point.notes,
-    )
+        channel, blade = blade_root_channel(system, turbine, mean, model, operation)
+        yield OperatingPoint(
+            wind_speed=operation.wind_speed,
+            operation=operation,
+            turbine=turbine,
+            rotor=rotor,
+            system=system,
+            mean=mean,
+            outputs=outputs,
+            blade_channel=channel,
+            blade_root=blade,
+            subtracted_parts=point.subtracted_parts,
+            controlled=controlled,
+            wind=wind,
+            notes=point.notes,
+        )
 
 
 @contextmanager

@@ -59,7 +59,7 @@ def optimise_command(
     stage: Annotated[
         list[str] | None, option("only this stage and those it depends on; repeatable")
     ] = None,
-    jobs: Annotated[int, option("number of threads")] = 2,
+    jobs: Annotated[int, option("number of processes")] = 2,
     dask: Annotated[str | None, option("address of a Dask scheduler (host:port)")] = None,
     fresh: Annotated[
         bool, typer.Option("--fresh", help="start again, without the history in the folder")

@@ -7,6 +7,8 @@ which lets the fluid in a member move with it and keeps its surface in place.
 
 from __future__ import annotations
 
+from functools import cache
+
 import numpy as np
 
 from fowtio.deck.morison import Filling, Members
@@ -22,6 +24,7 @@ _WHOLE = (
 )
 _UPRIGHT = 0.999  # minimum cosine of a column's tilt
 _STRIP_LENGTH = 0.42  # of the length scale (10 m for OC4): a Gauss point for each, and one more
+_gauss_points = cache(np.polynomial.legendre.leggauss)
 
 
 def drag_members(members: Members, density: float, *, water_level: float = 0.0) -> DragMembers:
@@ -263,7 +266,7 @@ def _strips(members: Members, i: int, density: float, level: float) -> tuple[np.
     full = np.linalg.norm(end - start)
     pieces = wet * full / (_STRIP_LENGTH * members.length_scale)
     count = int(np.ceil(pieces)) + int(pieces >= 0.1)
-    x, w = np.polynomial.legendre.leggauss(count) if count else (np.zeros(0), np.zeros(0))
+    x, w = _gauss_points(count) if count else (np.zeros(0), np.zeros(0))
     along = (x + 1) / 2 * wet
     length = w / 2 * wet * full
     diameter, drag = (

@@ -3,15 +3,16 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, field, fields, replace
 from functools import cached_property
 
 import numpy as np
 
-from fowtio.analysis.analyse import analyse
+from fowtio.analysis.analyse import analyse, analyse_designs, can_batch
 from fowtio.analysis.model import Model
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.deck.morison_elements import drag_members, drift_members, surface_drag
+from fowtio.errors import FowtioError
 from fowtio.floater.deck_writer import DeckPlan, morison_members
 from fowtio.floater.turbine import read_turbine
 from fowtio.lifetime.fatigue.study import FatigueSettings, tower_fatigue, tower_section
@@ -26,6 +27,7 @@ from model.design.energy import PowerCurve, levelised_cost, yearly_energy
 from model.design.floater import Floater
 from model.design.quantities import quantity_value
 from model.dynamics.settings import Settings
+from model.hydro.coefficients import HydroCoefficients
 from model.loads.channels import MOTION_CHANNELS
 from model.loads.peaks import resonance_peak
 from model.loads.resultants import HEEL
@@ -103,6 +105,9 @@ class Design:
         if legs is not None and legs.any():
             additional = additional_contribution(np.zeros(6), legs, 0 * legs, "mooring legs")
         by_members = self.study.options["wave_drift"] == "members"
+        omega = 2 * np.pi * np.array(self.settings.frequencies)
+        if np.array_equal(hydro.omega, omega) and not by_members:
+            hydro = _OnGrid(**{f.name: getattr(hydro, f.name) for f in fields(hydro) if f.init})
         extras = ExtraOutputs(air_gap_points=tuple(map(tuple, self.floater.hull.deck_points)))
         water = hydro.density, hydro.gravity, hydro.depth
         return replace(
@@ -214,6 +219,29 @@ class Design:
         )
         cost, study = total_cost(self.account), self.study
         return float(levelised_cost(cost, energy, study.cost.finance, study.years))
+
+
+class _OnGrid(HydroCoefficients):
+    """Coefficients that are given at the frequencies of the solver and need no refinement."""
+
+    @property
+    def refined(self) -> HydroCoefficients:
+        return self
+
+
+def analyse_together(designs: Sequence[Design], case: LoadCase) -> None:
+    """Analyse designs as one batch where possible. The others are analysed on first use."""
+    new = [design for design in designs if case.name not in design.results]
+    if len(new) < 2 or not can_batch(new[0].template, case, new[0].settings):
+        return
+    try:
+        results = analyse_designs([design.model for design in new], case, new[0].settings)
+    except (ValueError, FowtioError):  # bisection isolates the designs without a solution
+        analyse_together(new[::2], case)
+        analyse_together(new[1::2], case)
+        return
+    for design, result in zip(new, results, strict=True):
+        design.results[case.name] = result
 
 
 def fatigue_settings(study: OptimisationStudy) -> FatigueSettings:

@@ -339,5 +339,9 @@ def _rows(cases: Sequence[LoadCase], folder: Path) -> list[dict[str, Any]]:
     for case in cases:
         for sea in case.seas:
             row = load_case_row(replace(case, sea=sea))
+            if sea.omega is not None and sea.spectrum is not None:
+                row["spectrum"] = f"input/spectrum{len(rows) + 1}.txt"
+                pairs = zip(sea.omega / (2 * np.pi), 2 * np.pi * sea.spectrum, strict=True)
+                write_file(folder / row["spectrum"], "".join(f"{f} {s}\n" for f, s in pairs))
             rows.append(row | {"spreading": sea.spreading, "hours": case.hours})
     return rows

@@ -12,7 +12,7 @@ from itertools import groupby
 import numpy as np
 
 from fowtio.errors import CaseError, FowtioError
-from fowtio.optimisation.design import Design
+from fowtio.optimisation.design import Design, analyse_together
 from fowtio.optimisation.design_model import DesignModel
 from fowtio.study.load_cases import LoadCase
 from fowtio.study.optimisation import OptimisationStudy
@@ -89,6 +89,8 @@ def _evaluate_chunk(
     for (level, _), group in groupby(sorted(names, key=effort), key=effort):
         quantities = list(group)
         cases = _load_cases(model.study, quantities)
+        for case in cases:
+            analyse_together(list(feasible.values()), case)
         for outcome, design in feasible.items():
             with outcome.recording_errors():
                 design.analyse(cases)

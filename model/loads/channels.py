@@ -6,6 +6,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
+from typing import Any
 
 import numpy as np
 from numpy.typing import ArrayLike
@@ -62,7 +63,7 @@ class LinearOutputs:
     line_end : (c,) int array
         Line end whose tension a channel is, counted through all fairleads, then all anchors, -1 for
         none. The rows above hold its quasi-static part.
-    curvature : (c, q, q) array
+    curvature : (..., c, q, q) array
         Q
     depth, gravity : float
         Of the water for `wave_point` [m], [m/s²].
@@ -97,7 +98,7 @@ class LinearOutputs:
             mean=self.mean[..., index],
             wave_point=self.wave_point[..., index, :],
             line_end=self.line_end[index],
-            curvature=self.curvature[index],
+            curvature=self.curvature[..., index, :, :],
         )
 
     def rows(self, omega: np.ndarray) -> np.ndarray:
@@ -270,8 +271,15 @@ def join_outputs(parts: Sequence[LinearOutputs]) -> LinearOutputs:
         mean=join("mean", -1),
         wave_point=join("wave_point", -2),
         line_end=join("line_end", 0),
-        curvature=join("curvature", 0),
+        curvature=join("curvature", -3),
     )
+
+
+def stack_outputs(designs: Sequence[LinearOutputs]) -> LinearOutputs:
+    """Return the same channels of several floaters under one turbine, along a leading axis."""
+    names = ("position", "velocity", "acceleration", "mean", "wave_point", "curvature")
+    arrays: dict[str, Any] = {n: np.stack([getattr(d, n) for d in designs]) for n in names}
+    return replace(designs[0], **arrays)
 
 
 def channel_response(outputs: LinearOutputs, response: Response) -> ChannelResponse:

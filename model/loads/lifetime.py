@@ -40,7 +40,7 @@ def channel_moments(outputs: LinearOutputs, response: Response) -> np.ndarray:
         Of one state, or of many with a leading axis.
     """
     spectra, parts = response.excitation.stacked(response.motion.shape[-2]), []
-    if response.motion.ndim == 3:
+    if response.motion.ndim == 3 or outputs.mean.ndim > 1:  # one load case, or designs
         return _moments(outputs, response, spectra)
     for k in range(0, len(response.motion), _STATES):
         part = slice(k, k + _STATES)
@@ -113,9 +113,9 @@ def combined(
         acceleration=row @ some.acceleration,
         wind=row @ some.wind,
         mean=some.mean @ row[0, :, None],
-        wave_point=np.full((1, 2), np.nan),
+        wave_point=np.full((*outputs.wave_point.shape[:-2], 1, 2), np.nan),
         line_end=np.array([-1]),
-        curvature=np.tensordot(row, some.curvature, axes=1),
+        curvature=np.einsum("kc,...cij->...kij", row, some.curvature),
     )
 
 

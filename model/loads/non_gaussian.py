@@ -64,16 +64,16 @@ def channel_shape(
 def _tension_cumulants(outputs: LinearOutputs, response: Response) -> tuple[np.ndarray, np.ndarray]:
     """Return the third and fourth cumulants (..., c) due to the second derivatives of channels."""
     shape = (*response.motion.shape[:-3], len(outputs.names))
-    curved = np.flatnonzero(outputs.curvature.any(axis=(1, 2)))
+    curved = np.flatnonzero(np.atleast_2d(outputs.curvature.any(axis=(-2, -1))).any(axis=0))
     third, fourth = np.zeros((2, *shape))
     if len(curved):
         about = about_mean(outputs, response)
         covariance = response.covariance[..., None, :, :]
         slope = about.position[..., curved, :, None]
-        spread = outputs.curvature[curved] @ covariance
+        spread = outputs.curvature[..., curved, :, :] @ covariance
         linear = (covariance @ slope).swapaxes(-2, -1)
         square = spread @ spread
-        bent = outputs.curvature[curved] @ (covariance @ slope)
+        bent = outputs.curvature[..., curved, :, :] @ (covariance @ slope)
         third[..., curved] = 3 * (linear @ bent)[..., 0, 0] + _trace(square, spread)
         fourth[..., curved] = 12 * (linear @ (spread @ bent))[..., 0, 0] + 3 * _trace(
             square, square
