@@ -25,6 +25,7 @@ _BASE_DENSITY = 12.0  # du / d ln ω far from resonances, as at one with a dampi
 _MINIMUM_DAMPING = 1e-7  # keeps the frequencies distinct
 _BAND_POINTS = 8  # minimum number of frequencies between two edges
 _NARROWEST = 0.05  # smallest half-width, in steps, that three values of a spectrum can indicate
+_SUBSTEPS, _REACH = 32, 16  # resampling kernel: values per step, and steps to each side
 
 
 def frequency_grid(
@@ -115,6 +116,26 @@ def unresolved_peaks(omega: NDArray, spectra: NDArray, tolerance: float) -> list
         if not peaks.keys() & {k[i] - 1, k[i], k[i] + 1}:
             peaks[k[i]] = Peak(int(channel[i]), centre[i], b[i] / centre[i], error[i])
     return list(peaks.values())
+
+
+def resampling_weights(omega: NDArray, uniform: NDArray) -> tuple[NDArray, NDArray]:
+    """Return A and B (k, j) such that A H + B H* is a transfer function at uniform frequencies.
+
+    H is given at the first j frequencies of omega, and the k uniform ones are 0, Δ, 2Δ, ... Point
+    values would alias an impulse response that lasts longer than T = 2π/Δ, and so would depend on
+    where a resonance lies between them. These weights restrict it to -T/8 < t < 7T/8.
+    """
+    offset = np.arange(-_REACH * _SUBSTEPS, _REACH * _SUBSTEPS + 1) / _SUBSTEPS
+    kernel = np.sinc(offset) * np.exp(0.75j * np.pi * offset - 6 * (offset / _REACH) ** 2)
+    kernel /= kernel.sum()
+    fine = uniform[:, None] + offset * uniform[1]
+    index = np.interp(np.abs(fine), omega, np.arange(len(omega)))
+    below = np.minimum(index.astype(int), len(omega) - 2)
+    weights = np.zeros((2, len(uniform), below.max() + 2), dtype=complex)
+    rows = (fine < 0).astype(int), np.arange(len(uniform))[:, None]
+    np.add.at(weights, (*rows, below), kernel * (1 - index + below))
+    np.add.at(weights, (*rows, below + 1), kernel * (index - below))
+    return weights[0], weights[1]
 
 
 def integration_weights(omega: NDArray) -> NDArray:

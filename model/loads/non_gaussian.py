@@ -21,7 +21,7 @@ import numpy as np
 from model.conventions import platform_indices
 from model.dynamics.excitation import DriftingSea, EffectiveWind, Excitation
 from model.dynamics.motion import as_real
-from model.frequencies import integration_weights
+from model.frequencies import integration_weights, resampling_weights
 from model.loads.channels import LinearOutputs, about_mean, channel_rows, channel_transfer
 from model.system.response import Response
 
@@ -127,11 +127,9 @@ def _drift_cumulants(
         drag = replace(drag, force=drag.force[..., dofs])
     transfer = np.zeros((len(grid), len(grid), len(dofs)), dtype=np.complex64)
     transfer[..., np.searchsorted(dofs, kernel.dofs)] = kernel.transfer[::_EVERY, ::_EVERY]
-    omega, apart = (
-        response.excitation.omega,
-        np.arange(max(map(len, bands))) * _EVERY * sea.drift.step,
-    )
-    to_force = _channels_per_force(outputs, response, _nearest(omega, apart), dofs)
+    omega, step = response.excitation.omega, _EVERY * sea.drift.step
+    apart = np.arange(max(2, *map(len, bands))) * step
+    to_force = _channels_per_force(outputs, response, apart, dofs)
     to_force[..., apart > sea.drift.band[1], :, :] = 0.0
     waves = to_waves[..., _nearest(omega, grid)]
     to_force = to_force.reshape(-1, *to_force.shape[-3:])
@@ -146,7 +144,7 @@ def _drift_cumulants(
         if drag is not None:
             own = drag if drag.force.ndim == 2 else drag.take(k)
             forces = forces + own.at(grid[band]).transfer
-        amplitude = np.sqrt(2 * _EVERY * sea.drift.step * spectra[k, band]).astype(np.float32)
+        amplitude = np.sqrt(2 * step * spectra[k, band]).astype(np.float32)
         forces = forces * (amplitude[:, None] * amplitude)[..., None]
         out[:, k, moved] = _cumulants(to_force[k], forces, waves[k][:, band] * amplitude)
     third, fourth = out.reshape(2, *spectrum.shape[:-1], count)
@@ -202,17 +200,20 @@ def _products(one: np.ndarray, other: np.ndarray) -> np.ndarray:
 
 
 def _channels_per_force(
-    outputs: LinearOutputs, response: Response, at: np.ndarray, dofs: np.ndarray
+    outputs: LinearOutputs, response: Response, uniform: np.ndarray, dofs: np.ndarray
 ) -> np.ndarray:
-    """Return the channels (..., k, c, d) per unit of d forces on the platform at some
-    frequencies.
-    """
+    """Return the channels (..., k, c, d) per unit of d forces at uniform frequencies."""
     places, rows = platform_indices(response.dofs)
     force = np.zeros((len(response.dofs), 6))
     force[places, rows] = 1.0
-    at, back = np.unique(at, return_inverse=True)
-    motion = np.linalg.solve(response.stiffness_at(at), force[:, dofs])
-    return (channel_rows(outputs, response, at) @ motion)[..., back, :, :]
+    omega = response.excitation.omega
+    direct, mirrored = resampling_weights(omega, uniform)
+    motion = np.linalg.solve(response.stiffness_at(np.arange(direct.shape[1])), force[:, dofs])
+    flat = motion.reshape(*motion.shape[:-2], -1)
+    motion = (direct @ flat + mirrored @ flat.conj()).reshape(
+        *flat.shape[:-2], len(uniform), *motion.shape[-2:]
+    )
+    return channel_rows(outputs, response, _nearest(omega, uniform)) @ motion
 
 
 def _nearest(omega: np.ndarray, wanted: np.ndarray) -> np.ndarray:
