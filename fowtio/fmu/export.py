@@ -16,13 +16,17 @@ from pathlib import Path
 
 import numpy as np
 
-from fowtio.alerts import Alert, concerning
-from fowtio.analysis.assembly import Assembly, OperatingPoint, build
+from fowtio.alerts import Alert, by_severity, concerning
+from fowtio.analysis.assembly import Assembly, OperatingPoint, as_assembly
+from fowtio.analysis.build import build
+from fowtio.analysis.model import Model
+from fowtio.analysis.wind import turbulence_intensity
 from fowtio.atomic import atomic_file, inside, remove_file, work_folder
-from fowtio.checks import assembly_alerts
+from fowtio.checks import all_alerts
 from fowtio.errors import ModelError
 from fowtio.fmu.description import GROUPS, Description, OperatingRange, describe
-from fowtio.fmu.linear_model import Linearised, jonswap_sea, linearise
+from fowtio.fmu.linear_model import Linearised, linearise
+from fowtio.fmu.omissions import jonswap_sea, omission_alerts
 from fowtio.fmu.reference import write_reference
 from fowtio.fmu.sources import write_sources
 from fowtio.fmu.tables import (
@@ -40,7 +44,7 @@ from fowtio.progress import accepts_progress, log
 from fowtio.study.case import load
 from model.describe import brief_repr
 from model.environment.sea import SeaState
-from model.environment.wind import WindState, turbulence_sigma
+from model.environment.wind import WindState
 from model.reduce.state_space import mechanical_dofs, modal_form
 from model.reduce.wind_filter import averaging_filter, rotor_gain
 
@@ -85,7 +89,7 @@ class Exported:
     linearised : Linearised
         The model behind.
     alerts : tuple of Alert
-        Warnings about the model in the exported load case.
+        Warnings about the model in the exported load case, and what the FMU omits.
     """
 
     files: dict[str, Path]
@@ -98,7 +102,7 @@ class Exported:
 
 @accepts_progress
 def export_fmu(
-    model: Assembly,
+    model: Model | Assembly,
     path: str | Path,
     *,
     state: str | None = None,
@@ -116,6 +120,9 @@ def export_fmu(
 
     Parameters
     ----------
+    model : Model or StudyResults
+        A model has the load cases and settings of its study; the results of `analyse` have their
+        own.
     path : str or Path
         File to write, which gets the suffix .fmu, or a folder for one that is named after the
         study; with several versions "_fmi2" and "_fmi3" are added to its stem.
@@ -155,9 +162,11 @@ def export_fmu(
     _check_names("platform", [platform], (*PLATFORMS, "all"))
     _check_names("controller", [controller], CONTROLLERS)
     find_compilers(platform)  # before the work
-    path = _target(Path(path), model.case.path.stem)
+    assembly = as_assembly(model)
+    source = assembly.model.source
+    path = _target(Path(path), source.study.path.stem if source else "model")
     linearised = linearise(
-        model,
+        assembly,
         state,
         inputs=inputs,
         points=points,
@@ -166,13 +175,16 @@ def export_fmu(
         order=order,
     )
     log.info("splitting into modes")
-    description = _describe(model, linearised, path, inputs, controller, model_exchange)
+    complete = linearised.complete
+    omitted = list(omission_alerts(complete, linearised.exported, internal_sea="sea" in inputs))
+    doubts = concerning(all_alerts(assembly.model, [complete]), [complete.case.name])
+    alerts = tuple(by_severity([*doubts, *omitted]))
+    description = _describe(linearised, path, inputs, controller, model_exchange, omitted)
     files = {}
     for version in versions:
         log.info(f"compiling for FMI {version}")
         target = path if len(versions) == 1 else path.with_name(f"{path.stem}_fmi{version[0]}.fmu")
         files[version] = write_fmu(description, target, version=version, platform=platform)
-    alerts = concerning(assembly_alerts(model), [linearised.state.name])
     return Exported(files=files, description=description, linearised=linearised, alerts=alerts)
 
 
@@ -183,20 +195,20 @@ def _target(path: Path, name: str) -> Path:
     return path if path.suffix == ".fmu" else path.with_name(f"{path.name}.fmu")
 
 
-def export_study(case: Path, path: Path | None = None, **options) -> Exported:
+def export_study(study: Path, path: Path | None = None, **options) -> Exported:
     """Write a study as an FMU.
 
     Parameters
     ----------
-    case : Path
+    study : Path
         Study file.
     path : Path, optional
         As in `export_fmu`, by default named after the study.
     **options
         Of `export_fmu`.
     """
-    model = build(load(case))
-    return export_fmu(model, path or inside(".", f"{case.stem}.fmu"), **options)
+    model = build(load(study))
+    return export_fmu(model, path or inside(".", f"{study.stem}.fmu"), **options)
 
 
 def parse_options(
@@ -353,13 +365,14 @@ def _check_names(kind: str, names: Sequence[str], known: Sequence[str]) -> None:
 
 
 def _describe(
-    model: Assembly,
     linearised: Linearised,
     path: Path,
     inputs: Sequence[str],
     controller: str,
     model_exchange: bool,
+    omitted: Sequence[Alert],
 ) -> Description:
+    model = linearised.exported.model
     inside = _inside(model, linearised, inputs, controller)
     outside = {*inputs, "point"}
     if inside.rotor is not None and inside.rotor.control is not None:
@@ -374,14 +387,18 @@ def _describe(
         inside=inside,
         inputs=[n for n in linearised.ports[0].inputs if _group(n) in outside],
         model_exchange=model_exchange,
-        notes=_notes(model, linearised),
+        notes=_notes(model, linearised) | {"omitted": [alert.message for alert in omitted]},
     )
 
 
-def _title(model: Assembly, linearised: Linearised) -> str:
+def _study_title(model: Model) -> str:
+    return model.source.study.title if model.source else "Floating wind turbine"
+
+
+def _title(model: Model, linearised: Linearised) -> str:
     speeds = sorted({p.wind_speed for p in (linearised.points[0], linearised.points[-1])})
     wind = " to ".join(f"{s:g}" for s in speeds) + " m/s" if speeds[-1] > 0 else "parked"
-    return f"{model.case.title}, state {linearised.state.name}, {wind}"
+    return f"{_study_title(model)}, state {linearised.case.name}, {wind}"
 
 
 def _operating_range(linearised: Linearised) -> OperatingRange:
@@ -391,23 +408,21 @@ def _operating_range(linearised: Linearised) -> OperatingRange:
     return OperatingRange(
         ports=linearised.ports,
         wind_speed=tuple(speeds),
-        own=speeds.index(linearised.state.wind_speed),
+        own=speeds.index(linearised.case.wind_speed),
         start=np.pad(offsets, ((0, 0), (0, len(linearised.space.initial_names) - q))),
         reach=linearised.reach,
     )
 
 
-def _inside(
-    model: Assembly, linearised: Linearised, inputs: Sequence[str], controller: str
-) -> Inside:
+def _inside(model: Model, linearised: Linearised, inputs: Sequence[str], controller: str) -> Inside:
     """All that the FMU has inside beside the motions."""
     point, measured, turbulence = linearised.point, None, None
     rotor = _rotor(linearised, controller == "deck")
-    if linearised.state.wind_speed > 0 and point.rotor is not None:
+    if linearised.case.wind_speed > 0 and point.rotor is not None:
         if "turbulence" in inputs:
             turbulence = _turbulence(model, linearised, inputs)
         if "wind" in inputs and (rotor is not None or len(linearised.points) > 1):
-            winds = [(_wind(model, p.wind_speed), p.rotor) for p in linearised.points]
+            winds = [(_wind(model, p.wind_speed), p.rotor) for p in linearised.points if p.rotor]
             measured = np.stack([averaging_filter(wind, blades) for wind, blades in winds])
     return Inside(
         sea=_sea(linearised) if "sea" in inputs else None,
@@ -422,7 +437,7 @@ def _inside(
 def _rotor(linearised: Linearised, controller: bool) -> RotorTable | None:
     """Rotor of a turbine whose deck has a controller; None for another."""
     point = linearised.point
-    if point.controlled is None:
+    if point.controlled is None or point.system.rotor is None:
         return None
     dofs = mechanical_dofs(point.system.dofs)
     return rotor_table(
@@ -434,15 +449,15 @@ def _rotor(linearised: Linearised, controller: bool) -> RotorTable | None:
     )
 
 
-def _notes(model: Assembly, linearised: Linearised) -> dict:
+def _notes(model: Model, linearised: Linearised) -> dict:
     """What the FMU says of its origin and of the errors of its fits."""
-    state, radiation = linearised.state, linearised.radiation
+    case, radiation = linearised.case, linearised.radiation
     excitation = linearised.excitation.get("elevation")
     live = linearised.excitation.get("live_elevation")
     return {
-        "study": model.case.title,
-        "state": state.name,
-        "wind_speed_m_s": state.wind_speed,
+        "study": _study_title(model),
+        "state": case.name,
+        "wind_speed_m_s": case.wind_speed,
         "states": linearised.space.order,
         "radiation_error_of_peak": radiation.largest_error,
         "radiation_blocks": [list(b) for b in radiation.blocks],
@@ -453,7 +468,7 @@ def _notes(model: Assembly, linearised: Linearised) -> dict:
         "live_motion_error": None if live is None else [round(float(e), 3) for e in live.error],
         "reduction_bound": linearised.reduction_bound,
         "wave_heading_rad": linearised.headings,
-        "hub_height_m": model.deck.elastodyn.structure.hub_height,
+        "hub_height_m": model.structure.hub_height,
         **_rotor_gain(model, linearised),
         **_coefficients(linearised.point),
     }
@@ -471,7 +486,7 @@ def _group(column: str) -> str:
 
 def _sea(linearised: Linearised) -> SeaTable:
     """Table of the internal sea, at the start the state's or a JONSWAP sea as high."""
-    first, *others = linearised.state.seas
+    first, *others = linearised.case.seas
     none = SeaState(significant_height=0.0, peak_period=15.0, heading=first.heading)
     start = [jonswap_sea(sea) for sea in (first, *(others[:1] or [none]))]
     waves, data = linearised.waves, linearised.data
@@ -483,26 +498,20 @@ def _sea(linearised: Linearised) -> SeaTable:
     return sea_table(waves, headings, omega, start, linearised.drift)
 
 
-def _turbulence(model: Assembly, linearised: Linearised, inputs: Sequence[str]) -> TurbulenceTable:
+def _turbulence(model: Model, linearised: Linearised, inputs: Sequence[str]) -> TurbulenceTable:
     """Table of the internal wind, steady at the start where the wind can come from outside."""
-    speed, turbulence = linearised.state.wind_speed, linearised.state.turbulence
-    if "wind" in inputs or turbulence is None:
-        intensity = 0.0
-    elif isinstance(turbulence, str):
-        intensity = turbulence_sigma(turbulence, "NTM", speed) / speed
-    else:
-        intensity = float(turbulence)
+    intensity = 0.0 if "wind" in inputs else turbulence_intensity(linearised.case, model.options)
     points = linearised.points
     winds = [_wind(model, point.wind_speed) for point in points]
-    return turbulence_table(winds, [point.rotor for point in points], intensity)
+    return turbulence_table(winds, [point.rotor for point in points if point.rotor], intensity)
 
 
-def _wind(model: Assembly, speed: float) -> WindState:
+def _wind(model: Model, speed: float) -> WindState:
     """Turbulent wind of a study at a mean speed."""
-    options = model.case.options
+    options = model.options
     return WindState(
         mean_speed=speed,
-        hub_height=model.deck.elastodyn.structure.hub_height,
+        hub_height=model.structure.hub_height,
         spectrum="kaimal" if options.wind_spectrum == "api" else options.wind_spectrum,
         averaging=options.wind_averaging,
         turbulence_intensity=0.5,
@@ -518,9 +527,9 @@ def _coefficients(point: OperatingPoint) -> dict:
     return {"rotor": {name: values[name].round(6).tolist() for name in kept}}
 
 
-def _rotor_gain(model: Assembly, linearised: Linearised) -> dict:
+def _rotor_gain(model: Model, linearised: Linearised) -> dict:
     """Amplitude of the wind over the rotor for that at the hub, by frequency."""
-    speed, rotor = linearised.state.wind_speed, linearised.point.rotor
+    speed, rotor = linearised.case.wind_speed, linearised.point.rotor
     if speed == 0 or rotor is None:
         return {}
     hertz = np.geomspace(1e-3, 1.0, 31)

@@ -9,18 +9,19 @@ from dataclasses import dataclass, replace
 import numpy as np
 
 from fowtio.alerts import require_plausible
-from fowtio.analysis.analyse import state_spectra
-from fowtio.analysis.assembly import Assembly, OperatingPoint, build
+from fowtio.analysis.analyse import analyse, point_response, solve_cases
+from fowtio.analysis.assembly import Assembly, OperatingPoint
+from fowtio.analysis.model import Model
+from fowtio.analysis.results import LoadCaseResult
 from fowtio.checks import assembly_alerts, require_stable
 from fowtio.errors import ModelError
 from fowtio.fmu.description import GROUPS, SEAS
+from fowtio.fmu.omissions import exportable_model, jonswap_sea
 from fowtio.fmu.tables import DragTable
 from fowtio.progress import log
 from fowtio.study.load_cases import SAME_SPEED, LoadCase
-from model.drag.drift_damping import damped
-from model.drag.linearisation import linear_drag_model
 from model.dynamics.excitation import Excitation
-from model.environment.sea import SeaState, wave_spectrum
+from model.environment.sea import wave_spectrum
 from model.hydro.coefficients import HydroCoefficients, headings_cover
 from model.hydro.qtf import QTF
 from model.loads.channels import MOTION_CHANNELS
@@ -50,7 +51,7 @@ from model.reduce.state_space import (
 )
 from model.reduce.tension_table import TensionTable, tension_table
 from model.rotor.response import ROTOR_SIGNALS
-from model.system.response import Response, solve
+from model.system.response import Response
 
 BAND = (2 * np.pi * 0.005, 2 * np.pi * 0.5)  # rad/s in which the responses weight the fits
 FINE_STEP = 0.003  # rad/s between the frequencies at which the wave force is fitted
@@ -69,6 +70,8 @@ class Linearised:
 
     Attributes
     ----------
+    complete, exported : LoadCaseResult
+        The load case as `fowtio run` solves it, and without the forces that the FMU omits.
     response : Response
         Response of the state, with the headings of the internal sea after its own.
     columns : tuple of int
@@ -87,7 +90,7 @@ class Linearised:
     reach : (q,) array
         Largest deviations from the mean position for which the model is nearly linear.
     tension : TensionTable or None
-        Growth of the line tensions with the offset; None without moorings.
+        Nonlinear change of the line tensions with the offset; None without moorings.
     drag : DragTable, or None
         None without drag or without the internal sea.
     reduction_bound : float
@@ -96,8 +99,8 @@ class Linearised:
         Second-order forces of the internal sea.
     """
 
-    state: LoadCase
-    point: OperatingPoint
+    complete: LoadCaseResult
+    exported: LoadCaseResult
     response: Response
     columns: tuple[int, ...]
     waves: WaveForce
@@ -114,6 +117,16 @@ class Linearised:
     drift: QTF | None
 
     @property
+    def case(self) -> LoadCase:
+        """The load case about which the model is linearised."""
+        return self.exported.case
+
+    @property
+    def point(self) -> OperatingPoint:
+        """The operating point of the load case."""
+        return self.exported.point
+
+    @property
     def column(self) -> int:
         """Position of the heading of Wave.Elevation among those of the response."""
         return self.columns[0]
@@ -125,7 +138,7 @@ class Linearised:
 
 
 def linearise(
-    model: Assembly,
+    assembly: Assembly,
     state: str | None = None,
     *,
     inputs: Sequence[str] = GROUPS,
@@ -156,29 +169,31 @@ def linearise(
     ModelError
         There is no such state, its drag does not converge, or the order is not possible.
     """
-    entry = named_state(model, state)
-    _check_request(entry, inputs, order, alone=moorings and not points)
+    case = assembly.cases[0] if state is None else assembly.named_case(state)
+    _check_request(case, inputs, order, alone=moorings and not points)
     own = [_connection(name, position) for name, position in (points or {}).items()]
-    point = _with_static_lines(model.at_state(entry))
-    headings = tuple(headings) or (entry.sea.heading,)
-    _check_headings(point.system.hydro, headings)
-    log.info(f"solving {entry.name}")
-    require_plausible(assembly_alerts(model), entry.name)
-    response, column, drag = _respond(model, entry, point, headings)
-    require_stable(point, response, entry.name)
-    low_frequency = model.case.options.low_frequency_excitation
+    headings = tuple(headings) or (case.sea.heading,)
+    _check_headings(assembly.model.hydro, headings)
+    require_plausible(assembly_alerts(assembly), case.name)
+    (complete,) = solve_cases(assembly, [case])
+    model = exportable_model(complete)
+    results = analyse(model, [case], assembly.settings)
+    point = results[0].point
+    response, column, drag = _respond(results[0], headings)
+    require_stable(point, response, case.name)
+    low_frequency = model.options.low_frequency_excitation
     waves = wave_force(point.system.hydro, response, low_frequency=low_frequency)
     columns = (column, *range(len(waves.heading) - len(headings) + 1, len(waves.heading)))
-    fits = _fits(model, entry, point, response, waves, columns, inputs)
+    fits = _fits(model, case, point, response, waves, columns, inputs)
     space = floater_state_space(point.system, point.mean, response.drag_damping, *fits)
-    every = _operating_points(model, entry, point)
+    every = _operating_points(results, assembly.cases)
     ports = _ports(model, every, point, space, inputs, own, moorings)
     space, bound = _reduced(space, order)
     held = point.system.mooring if moorings else None
     reach = linear_range(held, point.mean, mechanical_dofs(point.system.dofs))
     return Linearised(
-        state=entry,
-        point=point,
+        complete=complete,
+        exported=results[0],
         response=response,
         columns=columns,
         waves=waves,
@@ -192,20 +207,20 @@ def linearise(
         tension=_tensions(point, every, reach) if moorings else None,
         drag=drag if "sea" in inputs else None,
         reduction_bound=bound,
-        drift=_drift(model, entry, point) if "sea" in inputs else None,
+        drift=model.drift if "sea" in inputs else None,
     )
 
 
 def _check_request(
-    entry: LoadCase, inputs: Sequence[str], order: int | None, *, alone: bool
+    case: LoadCase, inputs: Sequence[str], order: int | None, *, alone: bool
 ) -> None:
     """Raise ModelError when no state is kept or nothing acts; alone: without connection points."""
     if order is not None and order < 1:
         raise ModelError(f"the order is {order}; expected 1 or more states")
-    calm = {"wind", "turbulence", "rotor"} if entry.wind_speed == 0 else set()
+    calm = {"wind", "turbulence", "rotor"} if case.wind_speed == 0 else set()
     if alone and not set(inputs) - calm:
         raise ModelError(
-            f"nothing would act on the FMU: state {entry.name!r} has no wind, and the inputs are "
+            f"nothing would act on the FMU: state {case.name!r} has no wind, and the inputs are "
             f"{', '.join(inputs) or 'none'}; there are {', '.join(GROUPS)}"
         )
 
@@ -213,7 +228,7 @@ def _check_request(
 def _check_headings(hydro: HydroCoefficients, headings: Sequence[float]) -> None:
     """Raise ModelError for headings of the elevation without wave forces."""
     for heading in headings:
-        if not headings_cover(hydro, heading):
+        if hydro.heading is not None and not headings_cover(hydro, heading):
             first, last = np.degrees(hydro.heading[[0, -1]])
             raise ModelError(
                 f"there are no wave forces for the heading {np.degrees(heading):g} deg; the "
@@ -222,8 +237,8 @@ def _check_headings(hydro: HydroCoefficients, headings: Sequence[float]) -> None
 
 
 def _fits(
-    model: Assembly,
-    entry: LoadCase,
+    model: Model,
+    case: LoadCase,
     point: OperatingPoint,
     response: Response,
     waves: WaveForce,
@@ -260,7 +275,7 @@ def _fits(
         for fit, c in zip(found, columns, strict=True)
     ]
     first = fine[columns[0]]
-    spectrum = wave_spectrum(jonswap_sea(entry.sea), first.omega)
+    spectrum = wave_spectrum(jonswap_sea(case.sea), first.omega)
     live = fit_live_force(waves, columns[0], first.omega, spectrum, first.compliance)
     more = {f"elevation_{k}": fit for k, fit in enumerate(found[1:], start=2)}
     return radiation, {"elevation": found[0], "live_elevation": live, **more}
@@ -277,51 +292,24 @@ def _reduced(space: StateSpace, order: int | None) -> tuple[StateSpace, float]:
     return space, bound
 
 
-def jonswap_sea(sea: SeaState) -> SeaState:
-    """The sea itself if it is a JONSWAP sea, or one as high."""
-    if sea.kind in ("jonswap", "pierson_moskowitz"):
-        return sea
-    return SeaState(
-        kind="jonswap",
-        significant_height=sea.significant_height or 0.0,
-        peak_period=sea.peak_period or 10.0,
-        heading=sea.heading,
-        spreading=sea.spreading,
-    )
-
-
-def _with_static_lines(point: OperatingPoint) -> OperatingPoint:
-    """The operating point without the dynamics of its mooring lines, which the FMU has not."""
-    mooring = point.system.mooring
-    if mooring is None or mooring.dynamics is None:
-        return point
-    return replace(point, system=replace(point.system, mooring=replace(mooring, dynamics=None)))
-
-
-def _operating_points(
-    model: Assembly, entry: LoadCase, point: OperatingPoint
-) -> tuple[OperatingPoint, ...]:
-    """Operating points at all wind speeds of a study, the state's own among them."""
-    if entry.wind_speed == 0 or entry.parked is not None:
-        return (point,)
-    entries = {entry.wind_speed: entry}
-    for state in model.states:
-        if state.wind_speed > 0 and state.parked is None:
-            entries.setdefault(state.wind_speed, state)
-    points = {speed: model.at_state(state) for speed, state in entries.items()}
-    points[entry.wind_speed] = point
-    if point.controlled is None:
-        speeds = [
-            s for s in model.case.wind_speeds if all(abs(s - k) >= SAME_SPEED for k in points)
-        ]
-        states = [replace(entry, wind_speed=speed, name=f"{speed:g} m/s") for speed in speeds]
-        if states:
-            points |= {p.wind_speed: p for p in build(model.case, states=states).points}
-    return tuple(_with_static_lines(points[speed]) for speed in sorted(points))
+def _operating_points(exported: Assembly, cases: Sequence[LoadCase]) -> tuple[OperatingPoint, ...]:
+    """Operating points of the exported load case at the wind speeds of the study, ascending."""
+    (own,) = exported.cases
+    if own.wind_speed == 0 or own.parked is not None:
+        return exported.points
+    others = [(c.wind_speed, c.turbulence) for c in cases if c.wind_speed > 0 and c.parked is None]
+    others += [(speed, own.turbulence) for speed in exported.model.wind_speeds]
+    varied = [own]
+    for speed, turbulence in others:
+        if all(abs(speed - case.wind_speed) >= SAME_SPEED for case in varied):
+            varied.append(
+                replace(own, name=f"{speed:g} m/s", wind_speed=speed, turbulence=turbulence)
+            )
+    return exported.with_cases(varied).points
 
 
 def _ports(
-    model: Assembly,
+    model: Model,
     every: Sequence[OperatingPoint],
     reference: OperatingPoint,
     space: StateSpace,
@@ -336,36 +324,21 @@ def _ports(
     groups = groups - {"rotor"} if reference.controlled is None else groups | {"rotor", "wind"}
     q, out = len(mechanical_dofs(reference.system.dofs)), []
 
-    def matrices(point: OperatingPoint) -> np.ndarray:
-        return np.stack([point.mean.stiffness, point.system.damping])[:, :q, :q]
+    def matrices(point: OperatingPoint) -> tuple[np.ndarray, np.ndarray]:
+        return point.mean.stiffness[:q, :q].copy(), point.system.damping[:q, :q]
 
     for point in every:
         system, mean, here, held = point.system, point.mean, matrices(point), own
-        if not moorings and system.mooring is not None:
+        if not moorings and system.mooring is not None and mean.mooring is not None:
             held = own + fairlead_points(system.mooring, mean.mooring)
-            here[0] -= platform_matrix(system.dofs, mean.mooring.stiffness)[:q, :q]
+            here[0][:] -= platform_matrix(system.dofs, mean.mooring.stiffness)[:q, :q]
             system = replace(system, mooring=None)
         ports = floater_ports(
-            space,
-            system,
-            mean,
-            point.outputs,
-            model.deck.elastodyn.structure,
-            groups=groups,
-            points=held,
+            space, system, mean, point.outputs, model.structure, groups=sorted(groups), points=held
         )
         offset = (mean.offset - reference.mean.offset)[:q]
         out.append(about_reference(ports, offset, here, matrices(reference)))
     return tuple(out)
-
-
-def _drift(model: Assembly, entry: LoadCase, point: OperatingPoint) -> QTF | None:
-    """Second-order forces, with what drag in the wave groups of the state takes from them."""
-    if model.drift is None:
-        return None
-    drive, drag = state_spectra(model, entry), model.case.options.drag_model
-    found = solve(point.system, point.mean, drive, drag=drag).drift_drag
-    return model.drift if found is None else damped(model.drift, entry.sea.heading, found)
 
 
 def _tensions(
@@ -383,33 +356,21 @@ def _tensions(
 def _connection(name: str, position: Sequence[float]) -> ConnectionPoint:
     if not re.fullmatch(r"[A-Za-z]\w*", name) or len(position) != 3:
         raise ModelError(
-            f"point {name!r} at {tuple(position)}: expected a name of letters and digits and x, y, z"
-            " in m"
+            f"point {name!r} at {tuple(position)}: expected a name of letters and digits and x, y,"
+            " z in m"
         )
     return ConnectionPoint(name=name, position=np.array(position, dtype=float), force=np.zeros(3))
 
 
-def named_state(model: Assembly, name: str | None) -> LoadCase:
-    """Return the state of a name, the first for None; raise ModelError when there is none."""
-    if name is None:
-        return model.states[0]
-    for entry in model.states:
-        if entry.name == name:
-            return entry
-    raise ModelError(
-        f"no state is named {name!r}; there are {', '.join(s.name for s in model.states)}"
-    )
-
-
 def _respond(
-    model: Assembly, entry: LoadCase, point: OperatingPoint, headings: Sequence[float]
+    result: LoadCaseResult, headings: Sequence[float]
 ) -> tuple[Response, int, DragTable | None]:
     """Response of a state with headings of no energy after its own, and the position of the first.
 
     These are the first heading of the elevation, those of the internal sea, and the others of the
     elevation. The drag in lower and higher waves of the same spectrum comes with it.
     """
-    drive, options = state_spectra(model, entry), model.case.options
+    case, point, drive = result.case, result.point, result.response.excitation
     added = np.concatenate([headings[:1], _sea_headings(point.system.hydro), headings[1:]])
     wide = replace(
         drive,
@@ -418,15 +379,12 @@ def _respond(
     )
 
     def solve_in(spectra: Excitation) -> Response:
-        drag = linear_drag_model(options.drag_model)
-        response = solve(point.system, point.mean, spectra, drag=drag)
+        response = point_response(result.model, point, spectra, result.settings)
         if not np.all(response.converged):
-            raise ModelError(
-                f"state {entry.name!r}: drag did not converge in {response.iterations} iterations"
-            )
+            raise ModelError(f"load case {case.name!r}, FMU drag: {response.failure}")
         return response
 
-    response, height = solve_in(wide), _height(entry)
+    response, height = solve_in(wide), _height(case)
     if height == 0 or not np.any(response.drag_damping):
         return response, len(drive.heading), None
     factors = np.array([f for f in HEIGHTS if f <= 1 or f * height <= MAX_HEIGHT])
@@ -443,15 +401,16 @@ def _respond(
     return response, len(drive.heading), table
 
 
-def _height(entry: LoadCase) -> float:
+def _height(case: LoadCase) -> float:
     """Significant height of all seas of a state that the FMU has inside [m]."""
-    heights = [sea.significant_height or 0.0 for sea in entry.seas[: len(SEAS)]]
+    heights = [sea.significant_height or 0.0 for sea in case.seas[: len(SEAS)]]
     return float(np.hypot.reduce(heights))
 
 
 def _sea_headings(hydro: HydroCoefficients) -> np.ndarray:
     """Headings of the data [rad], closed to a full turn if they cover it."""
     heading = hydro.heading
+    assert heading is not None  # a Model always has wave excitation
     closed = len(heading) > 2 and np.all(headings_cover(hydro, np.linspace(-np.pi, np.pi, 73)))
     if closed and heading[-1] - heading[0] < 2 * np.pi - 1e-6:
         heading = np.append(heading, heading[0] + 2 * np.pi)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from dataclasses import astuple
 from pathlib import Path
 
 import numpy as np
@@ -11,6 +12,7 @@ from fowtio.atomic import atomic_file, atomic_folder, write_file
 from fowtio.fmu.check import Finding
 from fowtio.fmu.export import Exported
 from fowtio.fmu.linear_model import Linearised
+from fowtio.fmu.omissions import Difference, differences
 from fowtio.fmu.simulation.simulate import ChannelMatch, Simulation, reference_series
 from fowtio.report.chart import (
     BLUE,
@@ -26,8 +28,10 @@ from fowtio.report.chart import (
 from fowtio.report.document import Document, Rows
 from fowtio.report.quantities import display_unit
 from fowtio.report.style import Drawing, save
-from fowtio.report.table import ROW, Table, table_of
+from fowtio.report.table import ROW, Table, columns, table_of
+from fowtio.results.labelled import channel_statistics
 from model.conventions import PLATFORM_DOFS
+from model.loads.statistics import Statistics
 from model.reduce.radiation import error_bound
 
 SHOWN, PANELS = 600.0, 8  # s and outputs in the figure
@@ -36,7 +40,8 @@ _FMI_UNITS = {"N.m": "N m", "m/s2": "m/s^2", "rad/s2": "rad/s²"}  # as written 
 
 def export_document(exported: Exported, findings: Sequence[Finding] = ()) -> Document:
     """Return the files, inputs and fits of an exported FMU, and the results of its checks."""
-    description = exported.description
+    description, complete = exported.description, exported.linearised.complete
+    effects = differences(complete, exported.linearised.exported)
     names = {
         kind: [v.name for v in description.of_kind(kind)]
         for kind in ("input", "output", "parameter", "integer")
@@ -49,17 +54,54 @@ def export_document(exported: Exported, findings: Sequence[Finding] = ()) -> Doc
         "parameters": names["parameter"] + names["integer"],
         "time_shift": description.time_shift,
         "notes": description.notes,
+        "statistics": channel_statistics(complete.statistics),
+        "effect_of_omitted_forces": effects,
+        "settings": complete.settings,
         "checks": findings,
-        "units": {"time_shift": "s"},
+        "units": {"time_shift": "s", "effect_of_omitted_forces": "fraction"},
     }
     checks = [(f.name, ("ok: " if f.passed else "NOT MET: ") + f.text) for f in findings]
     return Document(
         title=description.title,
         alerts=exported.alerts,
-        summary=[Rows("", list(_export_rows(exported, bool(findings)))), Rows("checks", checks)],
+        summary=[
+            Rows("", list(_export_rows(exported, bool(findings)))),
+            _reference_table(complete.statistics, effects),
+            Rows("checks", checks),
+        ],
         data=data,
         passed=all(f.passed for f in findings),
     )
+
+
+def _reference_table(found: Statistics, effects: dict[str, Difference]) -> Table | None:
+    """Return the statistics of the exported load case; None if no channel responds."""
+    rows = []
+    for name, effect in effects.items():
+        k = found.index(name)
+        unit, factor = display_unit(found.units[k])
+        values = (
+            factor * float(v[k]) for v in (found.mean, found.std, found.equivalent, found.maximum)
+        )
+        rows.append((name, unit, *values, *(100 * change for change in astuple(effect))))
+    labels = "mean", "σ", "DEL", "maximum"
+    headings = columns(
+        "Channel | Unit",
+        *(f"{label} [{ROW}]" for label in labels),
+        *(f"Δ {label} [%:.1f]" for label in labels),
+    )
+    note = (
+        "The statistics are those of fowtio run. Δ is their change without the forces that the FMU"
+        " omits, computed in the frequency domain; the FMU is not simulated for this table."
+    )
+    table = Table(
+        name="statistics",
+        title="Reference statistics",
+        columns=headings,
+        rows=tuple(rows),
+        note=note,
+    )
+    return table if rows else None
 
 
 def write_simulation(
@@ -157,14 +199,14 @@ def _radiation_fit(linearised: Linearised, checked: bool) -> str:
     radiation = linearised.radiation
     parts = [
         f"largest error {100 * radiation.largest_error:.2f} % of a pair's peak",
-        f"least damping {radiation.min_damping[1]:.1e} of the peak",
+        f"minimum damping {radiation.min_damping[1]:.1e} of the peak",
     ]
     for k, dof in enumerate(PLATFORM_DOFS):
         if checked and radiation.error[k, k] > 0.01:
-            least = error_bound(linearised.point.system.hydro, k)
+            bound = error_bound(linearised.point.system.hydro, k)
             parts.append(
                 f"{dof} {100 * radiation.error[k, k]:.2f} %, where no passive kernel can have less "
-                f"than {100 * least:.2f} %"
+                f"than {100 * bound:.2f} %"
             )
     return "; ".join(parts)
 

@@ -4,65 +4,87 @@ const at = (id) => document.getElementById(id);
 DESIGNS.forEach(prepare);
 
 // ---------------------------------------------------------------- what the person chose
-const speeds = [...new Set(DESIGNS.flatMap((d) => d.points.map((p) => p.speed)))].sort((a, b) => a - b);
-const headings = [...new Set(DESIGNS.flatMap((d) => d.points.flatMap((p) => p.headings)))].sort((a, b) => a - b);
-const nearest = (design, speed) => design.points.reduce((best, p) => (Math.abs(p.speed - speed) < Math.abs(best.speed - speed) ? p : best));
-let chosen = 0, results = [], points = [], sea = null;
+const SLIDERS = {
+  height: (v) => `${+v.toFixed(2)} m`, period: (v) => `${+v.toFixed(2)} s`, gamma: (v) => `${+v.toFixed(2)}`,
+  heading: (v) => `${+v.toFixed(1)}°`, speed: (v) => `${+v.toFixed(2)} m/s`, turbulence: (v) => `${+(100 * v).toFixed(1)} %`,
+};
+const named = (d, name) => results[d].find((channel) => channel.name === name);
+let chosen = 0, points = [], positions = [], position = null, solved = [], operating = [], results = [];
 
-function readControls() {
-  const number = (id) => Number(at(id).value), period = number("tp"), top = highest(period);
-  const speed = speeds[number("wind")], wanted = headings[number("heading")];
-  points = DESIGNS.map((design) => nearest(design, speed));
-  sea = { height: Math.min(number("hs"), top), period, gamma: number("gamma"), heading: points[0].headings[headingIndex(points[0], wanted)] };
-  at("hs-value").textContent = `${sea.height.toFixed(1)} m`;
-  at("tp-value").textContent = `${period.toFixed(1)} s`;
-  at("gamma-value").textContent = sea.gamma.toFixed(1);
-  at("heading-value").textContent = `${sea.heading}°`;
-  at("heading-note").textContent = sea.heading === wanted ? "" : `At ${points[0].label} this page has waves along ${points[0].headings.join("°, ")}° only.`;
-  at("wind-value").textContent = points[0].label;
-  at("turbulence-value").textContent = `${number("turbulence").toFixed(1)} %`;
-  at("turbulence-label").hidden = !points.some((p) => p.turbulence);
-  at("steep").textContent = number("hs") > top ? `The page has seas of ${period.toFixed(1)} s up to ${top.toFixed(1)} m; higher ones are close to breaking or rare.` : "";
-  return { turbulence: number("turbulence") / 100 };
+function chooseCase(index, sliders = {}) {
+  at("case").value = index;
+  points = DESIGNS.map((design) => design.points[index]);
+  positions = points.flatMap((point) => [point, ...point.solved].map((s) => s.position));
+  position = (points.map((point) => solvedAt(point, sliders)).find(Boolean) ?? points[0]).position;
+  update();
+}
+
+function moveSlider(name) {
+  const before = position;
+  position = moved(positions, position, name, stops(positions, name)[at(name).value]);
+  update();
+  const others = Object.keys(position).filter((key) => key !== name && position[key] !== before[key]);
+  const labels = others.map((key) => at(key).parentElement.firstChild.textContent.trim().toLowerCase());
+  if (others.length) at("status").textContent += ` Moved to a solved load case: ${labels.join(", ")}.`;
+}
+
+function showControls() {
+  for (const [name, text] of Object.entries(SLIDERS)) {
+    at(name).parentElement.hidden = !(name in position);
+    if (!(name in position)) continue;
+    const values = stops(positions, name), own = position[name] === points[0].position[name];
+    Object.assign(at(name), { max: values.length - 1, value: values.indexOf(position[name]), disabled: values.length < 2 });
+    at(name).ariaValueText = at(`${name}-value`).textContent = (own && points[0].labels[name]) || text(position[name]);
+  }
+  for (const group of document.querySelectorAll("fieldset")) group.hidden = !group.querySelector("label:not([hidden])");
+  at("description").textContent = points[0].description;
+  at("status").textContent = DESIGNS.map((design, d) => (solved[d] ? "" : `${design.title} has no solution here.`)).join(" ");
+  const alerts = new Set(DESIGNS.flatMap((design, d) => [...(solved[d]?.alerts ?? []), ...points[d].omitted]));
+  at("alerts").hidden = !alerts.size;
+  at("alerts").firstElementChild.textContent = `Alerts (${alerts.size})`;
+  at("alerts").lastElementChild.replaceChildren(...[...alerts].map((textContent) => Object.assign(document.createElement("li"), { textContent })));
 }
 
 function update() {
-  const wind = readControls();
-  results = DESIGNS.map((design, d) => respond(design, points[d], sea, wind));
+  solved = points.map((point) => solvedAt(point, position));
+  operating = DESIGNS.map((design, d) => design.operating[solved[d]?.operating]);
+  results = DESIGNS.map((design, d) => respond(design, points[d], position));
+  showControls();
   showTable();
   showPlots();
+  showModes();
   prepareMotion();
-  const state = ["hs", "tp", "gamma", "heading", "wind", "turbulence"].map((id) => `${id}=${at(id).value}`).join("&");
-  if (location.protocol !== "about:") history.replaceState(null, "", `#${state}`); // a frame without address has none
+  const address = new URLSearchParams({ case: at("case").value, ...position });
+  if (location.protocol !== "about:") history.replaceState(null, "", `#${address}`); // a frame without address has none
 }
 
 // ---------------------------------------------------------------- table
 function figure(value) {
   const size = Math.abs(value);
-  if (size < 5e-4) return "0";
+  if (size < 0.1) return size < 1e-6 ? "0" : value.toPrecision(3).replace("-", "−");
   return value.toFixed(size >= 100 ? 0 : size >= 10 ? 1 : size >= 1 ? 2 : 3).replace("-", "−").replace(/\B(?=(\d{3})+(?!\d))/g, size >= 1000 ? " " : "");
 }
 
 function makeTable() {
-  at("rows").innerHTML = DESIGNS[0].channels.map((channel, c) =>
+  at("rows").innerHTML = DATA.channels.map((channel, c) =>
     `<tr><td><label><input type="radio" name="channel" value="${c}"${c === chosen ? " checked" : ""}>${channel.label}</label></td><td>${channel.unit[0]}</td>` +
-    '<td></td><td></td><td></td><td class="wide"></td></tr>').join("");
+    '<td></td><td></td><td></td><td class="wide"></td><td class="wide"></td></tr>').join("");
   at("rows").addEventListener("change", (event) => { chosen = Number(event.target.value); showPlots(); });
 }
 
 function showTable() {
   [...at("rows").rows].forEach((row, c) => {
-    const [unit, factor] = DESIGNS[0].channels[c].unit, load = unit.includes("N");
-    ["mean", "std", "largest", "equivalent"].forEach((name, k) => {
-      row.cells[k + 2].innerHTML = results.map((channels, d) => {
-        const found = channels[places[d][c]];
-        const text = found === undefined || (name === "equivalent" && !load) ? "" : figure(found[name] * factor);
+    const [unit, factor] = DATA.channels[c].unit, load = unit.includes("N");
+    row.hidden = !DESIGNS.some((_, d) => named(d, DATA.channels[c].name));
+    ["mean", "std", "maximum", "minimum", "del"].forEach((name, k) => {
+      row.cells[k + 2].innerHTML = DESIGNS.map((_, d) => {
+        const found = named(d, DATA.channels[c].name);
+        const text = found === undefined || (name === "del" && !load) ? "" : figure(found[name] * factor);
         return `<span class="${DESIGNS.length > 1 ? COLOURS[d] : ""}">${text}</span>`;
       }).join("");
     });
   });
 }
-const places = DESIGNS.map((design) => DESIGNS[0].channels.map((channel) => design.channels.findIndex((other) => other.name === channel.name)));
 
 // ---------------------------------------------------------------- plots
 function logTicks(low, high) {
@@ -76,7 +98,8 @@ function plot(svg, curves, decades) { // curves: {x, y, name, dashed}
   const largest = Math.max(...curves.flatMap((c) => Array.from(c.y)));
   svg.setAttribute("viewBox", `0 0 ${width} ${height}`);
   if (!(largest > 0)) { svg.innerHTML = `<text x="${width / 2}" y="${height / 2}" text-anchor="middle">no response</text>`; return; }
-  const span = [0.004, 0.7], range = [largest * 10 ** -decades, largest * 1.6];
+  const slowest = Math.max(...operating.find(Boolean).modes.map((mode) => mode.period));
+  const span = [Math.max(curves[0].x[0], 0.3 / slowest), curves[0].x.at(-1)], range = [largest * 10 ** -decades, largest * 1.6];
   const x = (v) => left + (width - left - right) * Math.log(v / span[0]) / Math.log(span[1] / span[0]);
   const y = (v) => height - bottom - (height - bottom - top) * Math.log(Math.max(v / range[0], 1e-3)) / Math.log(range[1] / range[0]);
   let out = `<clipPath id="${svg.id}-frame"><rect x="${left}" y="${top}" width="${width - left - right}" height="${height - bottom - top}"/></clipPath>`;
@@ -87,7 +110,7 @@ function plot(svg, curves, decades) { // curves: {x, y, name, dashed}
     curve.x.forEach((f, n) => { if (f >= span[0] && f <= span[1]) path += `${path ? "L" : "M"}${x(f).toFixed(1)} ${y(curve.y[n]).toFixed(1)}`; });
     out += `<path clip-path="url(#${svg.id}-frame)" class="${curve.name} ${curve.dashed ? "waves" : ""}" d="${path}"/>`;
   }
-  svg.innerHTML = out + `<text x="${width - right}" y="${height - 10}" text-anchor="end">Hz</text>`;
+  svg.innerHTML = out + `<text x="${width - right}" y="${height - bottom - 4}" text-anchor="end">Hz</text>`;
   svg.onpointermove = (event) => {
     const f = span[0] * (span[1] / span[0]) ** ((event.offsetX - left) / (width - left - right));
     if (f < span[0] || f > span[1]) return;
@@ -100,14 +123,14 @@ function plot(svg, curves, decades) { // curves: {x, y, name, dashed}
 }
 
 function showPlots() {
-  const channel = DESIGNS[0].channels[chosen], [unit, factor] = channel.unit;
+  const channel = DATA.channels[chosen], [unit, factor] = channel.unit;
   at("channel").textContent = channel.label;
   at("spectrum-unit").textContent = `[${/[ /]/.test(unit) ? `(${unit})` : unit}²/Hz]; dashed: from waves`;
   at("transfer-unit").textContent = `[${unit}/m]`;
   const curves = (key, scale, extra) => DESIGNS.flatMap((design, d) => {
-    const found = results[d][places[d][chosen]];
+    const found = named(d, channel.name);
     if (!found) return [];
-    const x = Array.from(design.omega, (w) => w / (2 * Math.PI));
+    const x = Array.from(found.omega, (w) => w / (2 * Math.PI));
     return [{ x, y: found[key].map((v) => v * scale), name: COLOURS[d], ...extra }];
   });
   const density = factor ** 2 * 2 * Math.PI;

@@ -1,6 +1,4 @@
-"""The explorer's page gives the model's numbers: its script runs in QuickJS beside the model."""
-
-from __future__ import annotations
+"""The explorer's page shows the results of `analyse` wherever its sliders stop."""
 
 import json
 import re
@@ -8,135 +6,114 @@ from dataclasses import replace
 
 import numpy as np
 import pytest
-import quickjs
 from browser import FITS, looked_at, needs_chromium
+from explorer_page import Page
 
 import fowtio
-from fowtio.analysis.analyse import solve_cases
-from fowtio.analysis.assembly import build
-from fowtio.report.quantities import display_unit
-from fowtio.results.explorer import data
+from fowtio.results.explorer import variations
 from fowtio.results.explorer.page import write_explorer
-from fowtio.study.load_cases import LoadCase
-from model.environment.sea import SeaState
-from model.loads.channels import ROTOR_CHANNELS
+
+MARKUP = "</script><b>bold"
 
 
 @pytest.fixture(scope="module")
-def page(oc4, tmp_path_factory):
-    """The page of the embedded case, and its script as a person's browser runs it."""
-    text, browser = opened(oc4, tmp_path_factory.mktemp("explorer") / "page.html")
-    return oc4, text, browser
+def results(oc4):
+    """The operating load case, with settings that are not the defaults."""
+    model = oc4.model.with_value("source.study.title", MARKUP)
+    settings = replace(oc4.settings, duration=10800.0, frequency_count=200)
+    return fowtio.analyse(model, [replace(oc4.named_case("operating"), name=MARKUP)], settings)
 
 
-def opened(model, path):
-    """Return the text of a model's page and a browser with its script."""
-    text = write_explorer([model], path, brief=True).read_text()
-    written = re.search(r'<script type="application/json" id="data">(.*?)</script>', text, re.S)[1]
-    script = re.findall(r"<script>(.*?)</script>", text, re.S)[0]
-    browser = quickjs.Context()
-    browser.set("written", written)
-    browser.eval(re.sub(r"JSON\.parse\(.*?\);", "JSON.parse(written);", script, count=1))
-    browser.eval("DATA.designs.forEach(prepare)")
-    return text, browser
+@pytest.fixture(scope="module")
+def page(results, tmp_path_factory):
+    return Page(write_explorer([results], tmp_path_factory.mktemp("explorer") / "page.html"))
 
 
-def respond(browser, speed, sea, turbulence):
-    """Return what the page shows for a sea and a wind."""
-    words = json.dumps(sea), json.dumps({"turbulence": turbulence})
-    browser.eval(
-        f"var point = DATA.designs[0].points.find((p) => p.speed === {speed});"
-        f"var found = respond(DATA.designs[0], point, {words[0]}, {words[1]} || 0)"
-    )
-    keys = "mean", "std", "largest", "equivalent"
-    shown = browser.eval(f"JSON.stringify(found.map((c) => {list(keys)}.map((k) => c[k])))")
-    return dict(zip(keys, np.array(json.loads(shown), dtype=float).T, strict=True))
+def assert_shown(shown, result):
+    """A case alone equals the case in a table within 0.2 %; 1e-6 covers channels at rest."""
+    table = result.to_pandas().loc[result.cases[0].name]
+    assert tuple(shown) == result[0].statistics.names
+    for name, values in shown.items():
+        for key, value in values.items():
+            assert value == pytest.approx(table.loc[name, key], rel=2e-3, abs=1e-6), (name, key)
 
 
-@pytest.mark.parametrize(
-    ("speed", "height", "period", "heading"), [(0.0, 6.3, 11.7, 30), (11.0, 2.2, 7.4, 0)]
-)
-def test_the_page_shows_the_numbers_of_the_model(page, speed, height, period, heading):
-    """σ within 0.5 % and what follows from it within 1 %, in a sea between those that were
-    solved.
-    """
-    model, _, browser = page
-    state = next(s for s in model.states if s.wind_speed == speed)
-    sea = SeaState(
-        significant_height=height, peak_period=period, gamma=2.0, heading=np.radians(heading)
-    )
-    state = LoadCase(name="x", wind_speed=speed, turbulence=state.turbulence, sea=sea)
-    exact = solve_cases(model, [state])[0]
-    point = next(p for p in model.points if p.wind_speed == speed)
-    browser.eval(f"var known = DATA.designs[0].points.find((p) => p.speed === {speed}).turbulence")
-    sizes = {"height": height, "period": period, "gamma": 2.0, "heading": heading}
-    shown = respond(browser, speed, sizes, browser.eval("known"))
-    figures = exact.statistics
-    large = figures.std > 0.05 * np.array(
-        [max(figures.std[np.array(exact.channels.units) == u]) for u in exact.channels.units]
-    )
-    np.testing.assert_allclose(shown["std"][large], figures.std[large], rtol=0.005)
-    np.testing.assert_allclose(shown["mean"], figures.mean, rtol=1e-3, atol=1e-3)
-    ends = figures.mean + figures.extreme, figures.mean - figures.extreme_below
-    largest = np.abs(ends).max(axis=0)
-    np.testing.assert_allclose(shown["largest"][large], largest[large], rtol=0.01)
-    np.testing.assert_allclose(shown["equivalent"][large], figures.equivalent[large], rtol=0.01)
-    assert point.outputs.names == exact.channels.names
+def test_random_slider_positions(page, results):
+    """Each slider is moved twice by the page's own functions, to a random stop."""
+    rng, (case,) = np.random.default_rng(1), results.cases
+    positions = "DATA.designs[0].points[0].solved.map((s) => s.position)"
+    own = at = page.value("DATA.designs[0].points[0].position")
+    assert set(own) == {"height", "period", "gamma", "heading", "speed", "turbulence"}
+    for name in [*own, *rng.permutation(list(own))]:
+        stop = rng.choice([s for s in page.value(f"stops({positions}, '{name}')") if s != at[name]])
+        at = page.value(f"moved({positions}, {json.dumps(at)}, '{name}', {stop})")
+        assert at[name] == stop
+        sea = fowtio.SeaState(
+            significant_height=at["height"],
+            peak_period=at["period"],
+            gamma=at["gamma"],
+            heading=np.radians(at["heading"]),
+        )
+        turbulence = case.turbulence if at["turbulence"] == own["turbulence"] else at["turbulence"]
+        varied = fowtio.LoadCase(name="x", wind_speed=at["speed"], turbulence=turbulence, sea=sea)
+        assert_shown(
+            page.statistics(0, at), fowtio.analyse(results.model, [varied], results.settings)
+        )
 
 
-def test_wind_speeds_of_the_control(oc4):
-    """Whole speeds between the linearisations at 8 and 24 m/s, beside those of the states."""
-    assert data.further_speeds(oc4) == [8, 9, 10, *range(12, 25)]
+def test_the_load_case_and_its_spectra(page, results):
+    """The 11-bit sixth root has an error of 1 % at the lower end of the five plotted decades."""
+    assert_shown(page.statistics(0), results)
+    for shown, spectrum in zip(page.channels(0), results[0].spectra.T, strict=True):
+        exact = spectrum[np.abs(results[0].omega[:, None] - shown["omega"]).argmin(axis=0)]
+        values = list(shown["spectrum"].values())
+        np.testing.assert_allclose(values, exact, rtol=0.012, atol=1e-7 * exact.max() + 1e-12)
 
 
-def test_the_rotor_is_that_of_the_controller(oc4_folder, tmp_path):
-    """The page opens on the study's first state, with the rotor's σ and extremes of `run`."""
-    case = fowtio.load(oc4_folder / "oc4_operating.fowt")
-    model = build(replace(case, states=case.states[2:]))
-    browser = opened(model, tmp_path / "page.html")[1]
-    start = json.loads(browser.eval("JSON.stringify(DATA.designs[0].start)"))
-    assert start == {"speed": 18.0, "hs": 3.6, "tp": 10.5, "gamma": 1.5, "heading": 0.0}
-    sea = {"height": 3.6, "period": 10.5, "gamma": 1.5, "heading": 0}
-    shown = respond(browser, 18.0, sea, browser.eval("DATA.designs[0].points[0].turbulence"))
-    exact = solve_cases(model)[0]
-    for name in ROTOR_CHANNELS:
-        k, figures = exact.channels.index(name), exact.statistics
-        ends = figures.mean + figures.extreme, figures.mean - figures.extreme_below
-        assert shown["std"][k] == pytest.approx(figures.std[k], rel=0.005)
-        assert shown["largest"][k] == pytest.approx(np.abs(ends).max(axis=0)[k], rel=0.01)
+def test_every_load_case_can_be_chosen(oc4):
+    cases = [replace(oc4.named_case("storm"), name=str(k)) for k in range(9)]
+    groups = variations.slider_stops(oc4.model, cases, brief=True)
+    assert [next(iter(group)) for group in groups] == cases
+    assert sum(len(group) > 1 for group in groups) == variations.MAX_VARIED
+
+
+def test_two_designs_and_a_position_without_solution(oc4, tmp_path, monkeypatch):
+    """The second design is changed in Python and has no files. There is no turbine at 60 m/s."""
+    monkeypatch.setattr(variations, "_changes", lambda *_: [{"speed": 60.0}, {"height": 5.0}])
+    changed = replace(oc4.model.scaled("mooring.length", 1.01), source=None)
+    both = [fowtio.analyse(model, [oc4.named_case("operating")]) for model in (oc4.model, changed)]
+    page = Page(write_explorer(both, tmp_path / "page.html"))
+    for design, results in enumerate(both):
+        assert_shown(page.statistics(0, design=design), results)
+        assert page.channels(0, {"height": 5.0}, design)
+        assert not page.channels(0, {"speed": 60.0}, design)
+        assert "speed 60" in page.value(f"DATA.designs[{design}].points[0].omitted[0]")
 
 
 def test_the_page_stands_alone(page):
     """Nothing is loaded from elsewhere; texts of the study cannot become markup."""
-    _, text, _ = page
-    text = text.replace('href="report.html"', "")
-    assert not re.search(r"(src|href)=|https?://(?!www\.w3\.org)|@import|fetch\(", text)
+    assert not re.search(r"(src|href)=|https?://(?!www\.w3\.org)|@import|fetch\(", page.text)
+    assert MARKUP not in page.text
 
 
 @needs_chromium
 def test_the_page_in_a_browser(page, tmp_path):
     """It fits every width and follows its controls; sea and floater are drawn."""
     script = """
-    const cell = () => document.querySelector("#rows tr td:nth-child(4)").textContent, before = cell();
-    const control = document.getElementById("hs");
-    control.value = 9;
-    control.dispatchEvent(new window.Event("input", { bubbles: true }));
-    const canvas = document.getElementById("scene"), paint = canvas.getContext("2d");
-    const drawn = paint.getImageData(0, 0, canvas.width, canvas.height).data.some((v) => v > 0);
-    return { fits, changed: cell() !== before, drawn, curves: document.querySelectorAll("#spectrum path").length };
+    const at = (id) => document.getElementById(id), canvas = at("scene");
+    const surge = () => Number(document.querySelector("#rows td:nth-child(4)").textContent);
+    at("turbulence").value = 0;
+    at("turbulence").dispatchEvent(new window.Event("input", { bubbles: true }));
+    const label = at("turbulence-value").textContent, moved = surge();
+    at("restore").click();
+    const image = canvas.getContext("2d").getImageData(0, 0, canvas.width, canvas.height);
+    const curves = document.querySelectorAll("#spectrum path").length;
+    return { fits, label, surge: [moved, surge()], drawn: image.data.some((v) => v > 0), curves };
     """
-    (tmp_path / "page.html").write_text(page[1])
-    for found in looked_at(tmp_path / "page.html", FITS + script, tmp_path).values():
+    expected = [page.statistics(0, at)["PtfmSurge"]["std"] for at in ({"turbulence": 0.06}, {})]
+    for found in looked_at(page.path, FITS + script, tmp_path).values():
         assert found["fits"] == {"page": True, "wide": []}
-        assert found["changed"]
+        assert found["label"] == "6 %"
+        assert found["surge"] == pytest.approx(expected, rel=5e-3)  # three digits
         assert found["drawn"]
         assert found["curves"] == 2
-
-
-def test_titles_are_text(oc4, tmp_path):
-    """A title with markup stays text."""
-    bad = "</script><b>bold"
-    model = replace(oc4, omega=oc4.omega[::8], case=replace(oc4.case, title=bad))
-    text = write_explorer([model], tmp_path / "page.html", brief=True).read_text()
-    assert bad not in text
-    assert display_unit("rad")[0] in text

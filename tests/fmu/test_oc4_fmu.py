@@ -227,7 +227,7 @@ def test_slow_drift_of_the_internal_sea(oc4, tmp_path):
     exported = export_fmu(
         replace(oc4, drift=drift), tmp_path / "drift.fmu", state="white_noise", inputs=["sea"]
     )
-    height = exported.linearised.state.sea.significant_height  # to which the drag belongs
+    height = exported.linearised.case.sea.significant_height  # to which the drag belongs
     start = {"Sea.Hs": height, "Sea.Tp": 11.0, "Sea.Gamma": 2.0}
     lines, period = _sea_lines(exported.files["2.0"], start)
     elevation = np.fft.irfft(lines[:, 0] * 18000, 36000)

@@ -73,7 +73,7 @@ def test_a_parked_turbine_keeps_its_wind_load(oc4):
     operating = next(s for s in oc4.states if s.name == "operating")
     state = replace(operating, name="parked", wind_speed=40.0, parked=Parked())
     model = build(oc4.case, states=[state])
-    own = solve_cases(model)[0].time_series(6000.0, STEP)
+    own = fowtio.analyse(model.model)[0].time_series(6000.0, STEP)
     record = replace(
         own,
         data=np.column_stack([own.data, np.random.default_rng(1).normal(size=len(own.time))]),

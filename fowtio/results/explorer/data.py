@@ -1,332 +1,151 @@
-"""What the explorer's page knows of a design: responses over sea and heading, scene, modes."""
+"""The data of one design in the explorer's page: solved load cases, natural modes and geometry."""
 
 from __future__ import annotations
 
 import string
-from collections.abc import Sequence
-from dataclasses import replace
+from collections.abc import Iterator, Sequence
 from typing import Any
 
 import numpy as np
 
-from fowtio.analysis.analyse import spectra_of_states, state_response, state_wind
-from fowtio.analysis.assembly import Assembly, OperatingPoint, build
-from fowtio.analysis.turbine.controlled import ClosedLoopRotor
-from fowtio.floater.scene import Scene, deck_scene
-from fowtio.progress import log
-from fowtio.report.quantities import (
-    CHANNEL_DOFS,
-    display_unit,
-    dof_label,
-    panel_label,
-    worth_drawing,
-)
-from fowtio.results.explorer.surface import (
-    HEIGHTS,
-    PERIODS,
-    compress,
-    highest,
-    node_seas,
-    node_weights,
-    polynomials,
-)
+from fowtio.alerts import ERROR, concerning
+from fowtio.analysis.analyse import solve_cases
+from fowtio.analysis.assembly import Assembly
+from fowtio.analysis.model import Model
+from fowtio.analysis.operating_point import OperatingPoint
+from fowtio.analysis.results import LoadCaseResult
+from fowtio.checks import all_alerts
+from fowtio.errors import CaseError, CheckError, ModelError
+from fowtio.floater.scene import deck_scene
+from fowtio.report.quantities import dof_label
+from fowtio.results.explorer.variations import Variations, slider_labels
+from fowtio.results.tables import state_label
 from fowtio.study.load_cases import LoadCase
 from model.conventions import PLATFORM_DOFS
-from model.environment.sea import SeaState, default_gamma, wave_spectrum
-from model.environment.wind import standard_deviation
-from model.frequencies import integration_weights
-from model.hydro.coefficients import headings_cover
-from model.loads.channels import (
-    ROTOR_CHANNELS,
-    ChannelResponse,
-    channel_mean,
-    channel_response,
-    response_spectra,
-    spectra_by_cause,
-)
-from model.loads.extremes import expected_deviations, upcrossing_rate
-from model.loads.fatigue import stress_moments, wohler_exponents
-from model.loads.non_gaussian import channel_shape
+from model.loads.channels import MOTION_CHANNELS, spectra_by_cause
 from model.mooring.system import line_profiles, mooring_state
-from model.system.response import Response
 
-HOUR = 3600.0  # s
-GAMMA = 2.0  # peak factor of the seas that drag is linearised for
-HEADINGS = np.radians(np.arange(-135.0, 181.0, 45.0))
-_BRIEF = 4  # operating points in the page beside a report
+_PLOTTED = 110  # frequencies in the plots, in addition to the natural frequencies
 _STEP = np.array([0.5] * 3 + [0.01] * 3)  # m, rad: of the platform, for shapes of moved lines
-_LEAST_WAVES = 1e-4  # of the largest wave spectrum: frequencies with less count as if they had it
 _LINE_POINTS = 31
-_SPECTRA = "jonswap", "pierson_moskowitz"
-_PARTS = "wave", "rest", "wind"
-_TRIALS = 12  # seas at each operating point that the interpolation is compared with
-_FINE, _COARSE = (
-    2e-4,
-    2e-3,
-)  # of a standard deviation, smaller parts are not stored: brief, whole page
-_NEGLIGIBLE = 0.05  # of a channel's largest standard deviation
 _LETTERS = np.array([*(string.ascii_letters + string.digits + "+/")], dtype="S1")
 
 
-def numbers(values: np.ndarray, letters: int = 2) -> dict[str, Any]:
-    """Return an array as text, some letters for each number, with a scale for each row of the last
-    axis.
+def encoded(values: np.ndarray, power: int = 1) -> dict[str, Any]:
+    """Return an array for drawing as text, with 12 bits per number and a scale per row.
+
+    The root of order `power` is stored, which resolves small non-negative values better.
     """
-    values = np.asarray(values, dtype=float)
-    rows = values.reshape(-1, values.shape[-1]) if values.size else np.zeros((0, 1))
-    largest = len(_LETTERS) ** letters // 2 - 1
-    scale = np.maximum(np.abs(rows).max(axis=1, initial=0.0), 1e-30) / largest
-    places = np.round(rows / scale[:, None]).astype(int) + largest
-    digits = places[..., None] // len(_LETTERS) ** np.arange(letters)[::-1] % len(_LETTERS)
-    return {
-        "shape": values.shape,
-        "scale": [float(f"{s:.6g}") for s in scale],
-        "data": _LETTERS[digits].tobytes().decode(),
-    }
+    rows = np.reshape(values, (-1, values.shape[-1])).astype(float)
+    scale = np.maximum(np.abs(rows).max(axis=1), 1e-30)
+    levels = np.sign(rows) * np.abs(rows / scale[:, None]) ** (1 / power)
+    digits = np.stack(np.divmod(np.round(2047 * (levels + 1)).astype(int), 64), axis=-1)
+    text = _LETTERS[digits].tobytes().decode()
+    return {"shape": values.shape, "scale": _rounded(scale), "power": power, "data": text}
 
 
-def design_data(model: Assembly, *, brief: bool = False) -> dict[str, Any]:
-    """Return all that the page needs of one design, in SI units.
+def design_data(assembly: Assembly, groups: Sequence[Variations]) -> dict[str, Any]:
+    """Solve all slider positions of one design, and return them in SI units.
 
-    Parameters
-    ----------
-    brief : bool
-        Only the operating points and headings of the study, and not more than four points.
+    A position for which `fowtio run` would report no statistics is omitted, with the reason.
     """
-    known, outputs, points, amplitudes = model.points, model.points[0].outputs, [], []
-    if brief:
-        chosen = known[:: -(-len(known) // _BRIEF)]
-    else:
-        compass = {point.wind_speed for point in known}
-        model = _at_all_speeds(model)
-        chosen = sorted(model.points, key=lambda p: p.wind_speed)
-    root = _band_roots(model.omega)
-    for point in chosen:
-        log.info(f"solving the seas of {point.label}")
-        around = not brief and point.wind_speed in compass
-        data, amplitude = _point_data(model, point, around)
-        points.append(data)
-        amplitudes.append({name: values * root[name] for name, values in amplitude.items()})
-    exponents = wohler_exponents(outputs.names).tolist()
+    model, points = assembly.model, []
+    operating: dict[tuple[OperatingPoint, bytes], LoadCaseResult] = {}
+    for group in groups:
+        omitted: list[str] = []
+        results, solved = list(_solvable(assembly, list(group), omitted)), []
+        alerts = all_alerts(model, results)
+        for result in results:
+            own = concerning(alerts, [result.case.name])
+            if errors := [alert.message for alert in own if alert.severity == ERROR]:
+                omitted.append(f"Omitted: {result.case.name}. {' '.join(errors)}")
+                continue
+            operating.setdefault(key := (result.point, result.omega.tobytes()), result)
+            solved.append(
+                {
+                    "position": group[result.case],
+                    "operating": list(operating).index(key),
+                    "alerts": [alert.message for alert in own],
+                    **_response(result),
+                }
+            )
+        points.append(_description(group) | {"solved": solved, "omitted": omitted})
+    study = model.source and model.source.study
     return {
-        "title": model.case.title or model.case.path.stem,
-        "start": _start(model.states),
-        "omega": model.omega,
-        "channels": [
-            {"name": n, "label": panel_label(n), "unit": display_unit(u), "exponent": m}
-            for n, u, m in zip(outputs.names, outputs.units, exponents, strict=True)
-        ],
-        "shapes": _packed(points, amplitudes, _FINE if brief else _COARSE),
-        "units": {name: 1 / values for name, values in root.items()},
+        "title": (study.title or study.path.stem) if study else "Floating wind turbine",
+        "settings": assembly.settings,
+        "duration": assembly.settings.duration,
         "points": points,
-        "scene": _scene(deck_scene(model.deck, model.case.hull)),
+        "operating": [_operating_point(result) for result in operating.values()],
+        "scene": _scene(model),
     }
 
 
-def further_speeds(model: Assembly) -> list[float]:
-    """Return whole wind speeds [m/s] between those of the study, for the page's control."""
-    known = [p.wind_speed for p in model.points]
-    windy = [*model.case.wind_speeds, *known] if any(known) else []
-    speeds = np.arange(
-        np.ceil(min(filter(None, windy), default=0.0)), max(windy, default=-1) + 0.01
-    )
-    return [float(s) for s in speeds if min(abs(s - k) for k in known) > 0.25]
+def _solvable(
+    assembly: Assembly, cases: Sequence[LoadCase], omitted: list[str]
+) -> Iterator[LoadCaseResult]:
+    """Yield the results of load cases; those that fail are found by bisection and listed."""
+    try:
+        assembly = assembly.with_cases(cases)
+        yield from solve_cases(assembly)
+    except (CaseError, CheckError, ModelError) as error:
+        if len(cases) == 1:
+            omitted.append(f"Omitted: {cases[0].name}. {error}")
+        else:
+            yield from _solvable(assembly, cases[: len(cases) // 2], omitted)
+            yield from _solvable(assembly, cases[len(cases) // 2 :], omitted)
 
 
-def _at_all_speeds(model: Assembly) -> Assembly:
-    """Return the model as tables of states have it, also at the further speeds of the control.
-
-    There in the wind of the study's first state with wind.
-    """
-    further, windy = further_speeds(model), [s for s in model.states if s.wind_speed]
-    states = [replace(windy[0], name=f"{speed:g} m/s", wind_speed=speed) for speed in further]
-    return build(model.case, states=[*model.states, *states])
-
-
-def _start(states: Sequence[LoadCase]) -> dict[str, float]:
-    """Return sea and wind speed of the first state with a spectrum that the controls have."""
-    state = next((s for s in states if s.sea.kind in _SPECTRA), states[0])
-    sea, out = state.sea, {"speed": state.wind_speed}
-    if sea.kind in _SPECTRA:
-        height, period = sea.significant_height, sea.peak_period
-        given = default_gamma(height, period) if sea.gamma is None else sea.gamma
-        out |= {"hs": height, "tp": period, "gamma": given if sea.kind == "jonswap" else 1.0}
-        out["heading"] = float(np.degrees(sea.heading))
-    return out
-
-
-def _point_data(
-    model: Assembly, point: OperatingPoint, compass: bool
-) -> tuple[dict[str, Any], dict[str, np.ndarray]]:
-    """Return mean values, statistics and modes of one operating point, and `_amplitudes`."""
-    state = next(s for s in model.states if model.at_state(s) is point)
-    wind, headings = state_wind(model, state), _headings(model, point, compass)
-    height, period = node_seas()
-    solved = [solve_seas(model, point, state, h, height, period) for h in headings]
-    channels = [channel_response(point.outputs, response) for response in solved]
-    amplitude = _amplitudes(channels, solved, height)
-    calm = solve_seas(model, point, state, headings[0], np.array([1e-3]), period[:1])
-    mean = channel_mean(point.outputs, calm)[0]
-    drift = np.stack([c.mean - mean for c in channels]) / height[:, None] ** 2
-    growth = np.stack([channel.growth for channel in channels])
-    rotor = None if wind is None else model.rotors[model.points.index(point)]
-    factors = [_deviations(point, rotor, r, c) for r, c in zip(solved, channels, strict=True)]
-    size, above, below = np.stack(factors, axis=2)
-    data = {
-        "label": point.label,
-        "speed": point.wind_speed,
-        "turbulence": 0.0 if wind is None else standard_deviation(wind) / point.wind_speed,
-        "headings": np.degrees(headings).round(6).tolist(),
-        "mean": mean,
-        "drift": _over_seas(np.moveaxis(drift, -1, 0)),
-        "growth": _over_seas(np.moveaxis(growth, -1, 0)),
-        "size": _over_seas(size),
-        "above": _over_seas(above),
-        "below": _over_seas(below),
-        "phase": numbers(_phases(channels)),
-        "modes": _modes(point),
-        "lines": _lines(point),
-        "errors": _errors(model, point, state, headings[0], amplitude),
-    }
-    return data, amplitude
-
-
-def _over_seas(values: np.ndarray) -> dict[str, Any]:
-    """Return values (..., k) at the nodes as factors of the polynomials between them."""
-    return numbers(values @ polynomials().T)
-
-
-def _headings(model: Assembly, point: OperatingPoint, compass: bool) -> np.ndarray:
-    """Return headings around the compass where the data have them, or those of the states."""
-    if compass and all(headings_cover(model.hydro, heading) for heading in HEADINGS):
-        return HEADINGS
-    return np.unique([s.sea.heading for s in model.states if model.at_state(s) is point])
-
-
-def solve_seas(
-    model: Assembly,
-    point: OperatingPoint,
-    state: LoadCase,
-    heading: float,
-    height: np.ndarray,
-    period: np.ndarray,
-) -> Response:
-    """Return the responses to seas of one heading [rad] in the wind of a state."""
-    seas = [
-        SeaState(significant_height=h, peak_period=t, gamma=GAMMA, heading=heading)
-        for h, t in zip(height, period, strict=True)
-    ]
-    drive = spectra_of_states(model, [replace(state, sea=sea, more_seas=()) for sea in seas])
-    return state_response(model, point, drive, None)[0]
-
-
-def _deviations(
-    point: OperatingPoint,
-    rotor: ClosedLoopRotor | None,
-    response: Response,
-    channels: ChannelResponse,
-) -> np.ndarray:
-    """Return σ and the largest deviations above and below the mean in an hour (3, c, k).
-
-    They are over the σ of the spectrum, from which that of a rotor with its controller differs.
-    """
-    spectra = response_spectra(channels, response).swapaxes(-1, -2)
-    m0, _, m2, _ = np.moveaxis(stress_moments(spectra, response.excitation.omega), -1, 0)
-    std, shape = np.sqrt(m0), channel_shape(point.outputs, response, m0)
-    both = expected_deviations(std, upcrossing_rate(m0, m2), HOUR, channels.growth, shape)
-    out = np.stack([std, *both])
-    if rotor is not None:
-        figures, index = rotor.statistics(response), [channels.index(n) for n in ROTOR_CHANNELS]
-        above, below = figures.highest - figures.mean, figures.mean - figures.lowest
-        out[..., index] = figures.std, above, below
-    return (out / np.maximum(std, 1e-30)).swapaxes(-1, -2)
-
-
-def _amplitudes(
-    channels: Sequence[ChannelResponse], solved: Sequence[Response], height: np.ndarray
-) -> dict[str, np.ndarray]:
-    """Return the amplitudes (h, k, c, n) of the three parts of the response spectra.
-
-    "wave" follows the wave, per metre of its amplitude; "rest" is what waves cause incoherently,
-    per metre of significant height; "wind" is what the wind causes.
-    """
-    wind = np.stack([spectra_by_cause(c, r)[1] for c, r in zip(channels, solved, strict=True)])
-    rest = np.stack([c.incoherent for c in channels]) / height[:, None, None] ** 2
+def _description(group: Variations) -> dict[str, Any]:
+    case = next(iter(group))
     return {
-        "wave": np.stack([np.abs(c.transfer[:, :, 0]) for c in channels]),
-        "rest": np.sqrt(np.maximum(rest, 0.0)).swapaxes(-1, -2),
-        "wind": np.sqrt(wind).swapaxes(-1, -2),
+        "name": case.name,
+        "description": state_label(case),
+        "position": group[case],
+        "labels": slider_labels(case),
     }
 
 
-def _band_roots(omega: np.ndarray) -> dict[str, np.ndarray]:
-    """Return factors (n,) on amplitudes whose squares then add up to variances in large waves."""
-    seas = [
-        SeaState(significant_height=h, peak_period=t, gamma=GAMMA)
-        for h, t in zip(*node_seas(), strict=True)
-    ]
-    waves = np.max([wave_spectrum(sea, omega) for sea in seas], axis=0)
-    weight = integration_weights(omega)
-    large = np.sqrt(weight * np.maximum(waves, _LEAST_WAVES * waves.max()))
-    return {"wave": large, "rest": np.sqrt(weight), "wind": np.sqrt(weight)}
+def _response(result: LoadCaseResult) -> dict[str, Any]:
+    """Return the statistics of a load case, and its spectra for the plots and the animation."""
+    found, channels, shown = result.statistics, result.channels, _plotted(result)
+    waves = result.response.excitation.wave_spectrum
+    rao = channels.to_wave[waves.max(axis=1).argmax()][shown].T
+    phase = dict(zip(channels.names, np.angle(rao), strict=True))
+    motions = [phase.get(MOTION_CHANNELS[dof][0], np.zeros(len(shown))) for dof in PLATFORM_DOFS]
+    table = np.column_stack([found.mean, found.std, found.maximum, found.minimum, found.equivalent])
+    data = {
+        "statistics": [_rounded(row) for row in table],
+        "spectrum": encoded(result.spectra[shown].T, 6),
+        "transfer": encoded(np.abs(rao), 4),
+        "phase": encoded(np.array(motions)),
+        "waves": encoded(waves.sum(axis=0)[shown], 2),
+    }
+    if result.point.wind is not None:
+        data["fromWaves"] = encoded(spectra_by_cause(channels, result.response)[0][shown].T, 6)
+    return data
 
 
-def _packed(
-    points: Sequence[dict[str, Any]], amplitudes: Sequence[dict[str, np.ndarray]], resolution: float
-) -> dict[str, list[dict[str, Any]]]:
-    """Return the shapes over frequency that all points combine their amplitudes of.
-
-    Each point is given its factors on them.
-    """
-    size = [np.sqrt(sum((a**2).sum(axis=-1) for a in parts.values())) for parts in amplitudes]
-    ends, shapes = np.cumsum([len(s) for s in size])[:-1], {}
-    for name in _PARTS:
-        values = np.concatenate([a[name] for a in amplitudes])
-        pairs = compress(values, np.concatenate(size), resolution)
-        shapes[name] = [numbers(right, letters=3) for _, right in pairs]
-        own = zip(*(np.split(left.swapaxes(1, 2), ends) for left, _ in pairs), strict=True)
-        for point, factors in zip(points, own, strict=True):
-            point[name] = [_over_seas(values) for values in factors]
-    return shapes
+def _plotted(result: LoadCaseResult) -> np.ndarray:
+    """Return indices into the frequency grid, including those of the resonance peaks."""
+    even = np.linspace(0, len(result.omega) - 1, _PLOTTED).round().astype(int)
+    peaks = np.abs(result.omega - result.point.modes.frequency[:, None]).argmin(axis=1)
+    return np.union1d(even, peaks)
 
 
-def _errors(
-    model: Assembly,
-    point: OperatingPoint,
-    state: LoadCase,
-    heading: float,
-    amplitude: dict[str, np.ndarray],
-) -> list[float]:
-    """Return relative errors of interpolated standard deviations in seas between the nodes.
-
-    At the first heading of the amplitudes.
-    """
-    rng, weight = np.random.default_rng(0), integration_weights(model.omega)
-    period = rng.uniform(*PERIODS, _TRIALS)
-    height = rng.uniform(HEIGHTS[0], highest(period))
-    response = solve_seas(model, point, state, heading, height, period)
-    exact = response_spectra(channel_response(point.outputs, response), response)
-    nodes = node_weights(height, period)
-    wave, rest, wind = (np.tensordot(nodes, amplitude[name][0], 1) ** 2 for name in _PARTS)
-    waves = response.excitation.wave_spectrum
-    spectrum = wave * waves + rest * height[:, None, None] ** 2 + wind
-    std, ours = np.sqrt(weight @ exact), np.sqrt(spectrum @ weight)
-    shown = std > _NEGLIGIBLE * std.max(axis=0)
-    large = worth_drawing(point.outputs.names, point.outputs.units, std.max(axis=0))
-    shown &= np.isin(np.arange(std.shape[1]), large)
-    return (ours[shown] / std[shown] - 1).tolist()
+def _rounded(values: np.ndarray) -> list[float]:
+    return [float(f"{value:.5g}") for value in values]
 
 
-def _phases(channels: Sequence[ChannelResponse]) -> np.ndarray:
-    """Return the phases (h, 6, n) of the platform motions [rad], in the middle of all seas."""
-    names = [name for name, dof in CHANNEL_DOFS.items() if dof in PLATFORM_DOFS]
-    middle = channels[0].transfer.shape[0] // 2
-    motion = np.zeros((len(channels), 6, channels[0].transfer.shape[-1]), dtype=complex)
-    for h, channel in enumerate(channels):
-        for k, name in enumerate(names):
-            if name in channel.names:
-                motion[h, k] = channel.transfer[middle, channel.index(name), 0]
-    return np.angle(motion)
+def _operating_point(result: LoadCaseResult) -> dict[str, Any]:
+    return {
+        "channels": result.statistics.names,
+        "units": result.statistics.units,
+        "omega": _rounded(result.omega[_plotted(result)]),
+        "rotating": result.case.wind_speed > 0 and result.case.parked is None,
+        "modes": _modes(result.point),
+        "lines": _lines(result.point),
+    }
 
 
 def _modes(point: OperatingPoint) -> list[dict[str, Any]]:
@@ -362,20 +181,17 @@ def _lines(point: OperatingPoint) -> dict[str, Any] | None:
         for step in np.diag(_STEP)
     ]
     flat = np.reshape(rates, (len(rates), -1))
-    return {"shape": numbers(shape(state.offset)), "rates": numbers(flat)}
+    return {"shape": encoded(shape(state.offset)), "rates": encoded(flat)}
 
 
-def _scene(scene: Scene) -> dict[str, Any]:
-    """Return the geometry of hull and turbine [m]."""
-    rotor, tower = scene.structure.rotor, scene.structure.tower
-    return {
-        "start": scene.start,
-        "end": scene.end,
-        "diameter": scene.diameter,
-        "panels": scene.panels.round(2),
-        "depth": scene.depth,
-        "tower": [tower.base_height, tower.top_height],
-        "hub": [float(rotor.apex[0]), scene.structure.hub_height],
-        "rotor": rotor.diameter / 2,
-        "blades": rotor.blades,
+def _scene(model: Model) -> dict[str, Any]:
+    """Return the geometry [m]; a model without a deck has no hull to draw."""
+    hull = model.source and deck_scene(model.source.deck, model.source.study.hull)
+    parts = ("start", "end", "diameter", "panels")
+    return {name: getattr(hull, name).round(3) if hull else [] for name in parts} | {
+        "depth": model.depth,
+        "tower": [model.tower.base_height, model.tower.top_height],
+        "hub": [float(model.rotor.apex[0]), model.structure.hub_height],
+        "rotor": model.rotor.diameter / 2,
+        "blades": model.rotor.blades,
     }

@@ -5,57 +5,57 @@ from __future__ import annotations
 import datetime
 import json
 from collections.abc import Sequence
+from dataclasses import replace
 from html import escape
 from pathlib import Path
 
 import jinja2
-import numpy as np
 
 from fowtio import __version__
 from fowtio.alerts import require_plausible
-from fowtio.analysis.assembly import Assembly
+from fowtio.analysis.assembly import Assembly, as_assembly
+from fowtio.analysis.model import Model
 from fowtio.atomic import write_file
 from fowtio.checks import assembly_alerts
+from fowtio.errors import ModelError
 from fowtio.progress import accepts_progress
+from fowtio.report.quantities import display_unit, panel_label
 from fowtio.report.serialise import plain
 from fowtio.resources import template_folder
 from fowtio.results.explorer.data import design_data
-from fowtio.results.explorer.surface import DEGREES, HEIGHTS, PERIODS, STEEPEST
+from fowtio.results.explorer.variations import slider_stops
+from model.values import fingerprint
 
 _REPORT = "report.html"  # beside which a brief page stands
 
 
 @accepts_progress
-def write_explorer(models: Sequence[Assembly], path: str | Path, *, brief: bool = False) -> Path:
+def write_explorer(
+    models: Sequence[Model | Assembly], path: str | Path, *, brief: bool = False
+) -> Path:
     """Write the explorer of one design, or of two side by side.
 
     Parameters
     ----------
+    models : sequence of Model or StudyResults
+        A model has the load cases and settings of its study; the results of `analyse` have their
+        own. Two designs are both solved for the load cases of either.
     path : str or Path
         HTML file.
     brief : bool
-        Only operating points and headings of the study, as in the page beside a report.
+        Vary only the sea, one quantity at a time, as in the page beside a report.
 
     Raises
     ------
     ValueError
         For more than two designs, or none.
     ModelError
-        For a design whose alerts are errors.
+        A design has an error alert, or no load case can be solved.
     """
     if not 1 <= len(models) <= 2:
         raise ValueError(f"the explorer shows one design or two, not {len(models)}")
-    for model in models:
-        require_plausible(assembly_alerts(model))
-    designs = [design_data(model, brief=brief) for model in models]
-    errors = np.abs(np.concatenate([p.pop("errors") for d in designs for p in d["points"]]))
-    data = {
-        "heights": HEIGHTS,
-        "periods": PERIODS,
-        "steepest": STEEPEST,
-        "degrees": DEGREES,
-        "designs": designs,
-    }
+    data = _page_data([as_assembly(model) for model in models], brief)
+    designs = data["designs"]
     environment = jinja2.Environment(
         loader=jinja2.FileSystemLoader(template_folder("explorer")),
         undefined=jinja2.StrictUndefined,
@@ -64,7 +64,6 @@ def write_explorer(models: Sequence[Assembly], path: str | Path, *, brief: bool 
         version=__version__,
         date=datetime.date.today().isoformat(),
         title=escape(designs[0]["title"] if len(designs) == 1 else "Two designs in the same sea"),
-        accuracy=_accuracy(errors),
         report=_REPORT if brief else "",
         data=json.dumps(plain(data), separators=(",", ":")).replace("<", "\\u003c"),
     )
@@ -72,16 +71,27 @@ def write_explorer(models: Sequence[Assembly], path: str | Path, *, brief: bool 
     return Path(path)
 
 
+def _page_data(assemblies: Sequence[Assembly], brief: bool) -> dict:
+    for assembly in assemblies:
+        require_plausible(assembly_alerts(assembly))
+    cases = {fingerprint(replace(case, line=0)): case for a in assemblies for case in a.cases}
+    groups = slider_stops(assemblies[0].model, list(cases.values()), brief=brief)
+    designs = [design_data(assembly, groups) for assembly in assemblies]
+    units: dict[str, str] = {}
+    for point in (point for design in designs for point in design["operating"]):
+        units.update(zip(point["channels"], point.pop("units"), strict=True))
+    if not units:
+        raise ModelError(f"no load case can be solved. {designs[0]['points'][0]['omitted'][0]}")
+    return {
+        "designs": designs,
+        "start": next(k for k, group in enumerate(groups) if next(iter(group)).sea.peak_period),
+        "channels": [
+            {"name": name, "label": panel_label(name), "unit": display_unit(unit)}
+            for name, unit in units.items()
+        ],
+    }
+
+
 def write_beside_report(model: Assembly, path: Path) -> Path:
-    """Write the explorer of the operating points and headings of a study, beside its report."""
+    """Write the brief explorer of a study beside its report."""
     return write_explorer([model], path, brief=True)
-
-
-def _accuracy(errors: np.ndarray) -> str:
-    """Return a sentence on the errors of interpolated standard deviations."""
-    middle, most = (f"{100 * np.quantile(errors, part):.2g} %" for part in (0.5, 0.95))
-    return (
-        "Interpolated between solved seas; between them the standard deviations differ from the "
-        f"model's by {middle} (median), 95 % of them by less than {most}. Every wind speed and "
-        "heading of the controls is solved."
-    )

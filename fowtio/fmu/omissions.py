@@ -1,0 +1,129 @@
+"""The parts of a model that an FMU omits, and their effect on the statistics."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import dataclass, replace
+
+import numpy as np
+
+from fowtio.alerts import INFO, WARNING, Alert
+from fowtio.analysis.model import Model
+from fowtio.analysis.results import LoadCaseResult
+from fowtio.fmu.description import SEAS
+from fowtio.report.quantities import worth_drawing
+from model.drag.drift_damping import damped
+from model.drag.linearisation import linear_drag_model
+from model.environment.sea import SeaState
+from model.timeseries.errors import relative_mean_error
+
+SIGNIFICANT = 0.02  # of a statistic; the tolerance of the FMU's RAOs in `check`
+
+
+@dataclass(frozen=True)
+class Difference:
+    """Relative change of the statistics of a channel.
+
+    Mean and maximum are relative to their value, or to the standard deviation if that is larger.
+    """
+
+    mean: float
+    std: float
+    equivalent_range: float
+    expected_maximum: float
+
+
+def exportable_model(result: LoadCaseResult) -> Model:
+    """Return the model of a result without the forces that an FMU cannot represent.
+
+    The QTF includes the contribution of drag in this load case.
+    """
+    model, drift, drag = result.model, result.drift, result.response.drift_drag
+    if drift is not None and drag is not None:
+        drift = damped(drift, result.case.sea.heading, drag)
+    return replace(
+        model,
+        mooring=model.mooring and replace(model.mooring, dynamics=None),
+        drift=drift,
+        drift_members=None,
+        sum_forces=None,
+        forces=(),
+        options=replace(model.options, drag_model=linear_drag_model(model.options.drag_model)),
+    )
+
+
+def jonswap_sea(sea: SeaState) -> SeaState:
+    """Return a JONSWAP sea unchanged, and for any other a JONSWAP sea of the same height."""
+    if sea.kind in ("jonswap", "pierson_moskowitz"):
+        return sea
+    return SeaState(
+        kind="jonswap",
+        significant_height=sea.significant_height or 0.0,
+        peak_period=sea.peak_period or 10.0,
+        heading=sea.heading,
+        spreading=sea.spreading,
+    )
+
+
+def differences(complete: LoadCaseResult, exported: LoadCaseResult) -> dict[str, Difference]:
+    """Return the effect of `exportable_model` on the channels that respond in a load case."""
+    new = exported.statistics
+    old = complete.statistics.select(new.names)
+    names = [old.names[k] for k in worth_drawing(old.names, old.units, old.std) if old.std[k] > 0]
+    old, new = old.select(names), new.select(names)
+    columns = [
+        relative_mean_error(new.mean, old.mean, old.std),
+        new.std / old.std - 1,
+        new.equivalent / old.equivalent - 1,
+        relative_mean_error(new.maximum, old.maximum, old.std),
+    ]
+    rows = np.transpose(columns).tolist()
+    return {name: Difference(*row) for name, row in zip(names, rows, strict=True)}
+
+
+def omission_alerts(
+    complete: LoadCaseResult, exported: LoadCaseResult, *, internal_sea: bool
+) -> Iterator[Alert]:
+    """Yield what the FMU omits, with the largest effect where `differences` contains it."""
+    model = complete.model
+    forces = [f"the force {force.name!r}" for force in model.forces]
+    if model.mooring is not None and model.mooring.dynamics is not None:
+        forces.append("mooring line dynamics (its lines are quasi-static)")
+    if model.sum_forces is not None:
+        forces.append("sum-frequency wave forces")
+    drag = ["third-order drag"] if model.options != exported.model.options else []
+    if forces or drag:
+        size, effect = _largest_effect(differences(complete, exported))
+        severity = WARNING if forces or size > SIGNIFICANT else INFO
+        yield _alert(severity, f"The FMU omits {' and '.join(forces + drag)}.{effect}")
+    for severity, text in _unquantified(complete, internal_sea):
+        yield _alert(severity, f"The FMU {text}. The effect is not quantified.")
+
+
+def _largest_effect(found: dict[str, Difference]) -> tuple[float, str]:
+    labels = "mean", "standard deviation", "DEL", "expected maximum"
+    effects = [
+        (abs(value), f" The largest effect is {100 * value:+.1f} % in the {label} of {name}.")
+        for name, difference in found.items()
+        for label, value in zip(labels, vars(difference).values(), strict=True)
+    ]
+    return max(effects, default=(0.0, ""))
+
+
+def _unquantified(result: LoadCaseResult, internal_sea: bool) -> Iterator[tuple[str, str]]:
+    """Yield severity and description of the simplifications that no `Model` represents."""
+    seas = [sea for sea in result.case.seas if sea.kind != "still"]
+    if result.point.controlled is not None:
+        yield WARNING, "has rigid blades and no dynamic inflow"
+    if result.drift is not None:
+        severity = INFO if internal_sea else WARNING
+        yield severity, "applies no mean or slow drift forces to waves from its inputs"
+    if internal_sea and (len(seas) > len(SEAS) or any(jonswap_sea(s) is not s for s in seas)):
+        yield WARNING, f"represents the sea of the load case by at most {len(SEAS)} JONSWAP spectra"
+    if result.model.mooring is not None:
+        yield INFO, "has the mooring stiffness of the static position, not its average in motion"
+
+
+def _alert(severity: str, message: str) -> Alert:
+    remedy = "Take design loads from fowtio run." if severity == WARNING else ""
+    return Alert(severity=severity, code="fmu_omission", message=message, remedy=remedy)

@@ -1,0 +1,131 @@
+"""The load cases at which the explorer's sliders stop.
+
+The page does not interpolate. Wave height and period are varied together; every other quantity is
+varied alone about a load case of the study.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from itertools import product
+
+import numpy as np
+
+from fowtio.analysis.model import Model
+from fowtio.analysis.wind import turbulence_intensity
+from fowtio.study.load_cases import LoadCase
+from model.environment.sea import SeaState, default_gamma
+from model.hydro.coefficients import headings_cover
+
+HEIGHTS = (1.0, 2.0, 3.0, 4.0, 6.0, 8.0, 10.0, 12.0, 14.0)  # m
+PERIODS = (5.0, 6.0, 8.0, 10.0, 12.0, 14.0, 17.0, 20.0)  # s
+MAX_STEEPNESS = 1 / 15  # Hs over the deep-water wavelength at Tp; DNV-RP-C205, section 3.5.4
+GAMMAS = (1.0, 2.0, 3.3, 5.0)
+HEADINGS = tuple(range(-135, 181, 45))  # deg
+OPERATING_SPEEDS = tuple(range(6, 25, 2))  # m/s
+PARKED_SPEEDS = (10, 20, 30, 40, 50)  # m/s
+INTENSITIES = (0.06, 0.1, 0.14, 0.2)
+MAX_VARIED = 4  # load cases; the variations of each add up to 2.5 MB to the page
+EXAMPLE_SEA = SeaState(significant_height=3.0, peak_period=10.0, gamma=2.0)
+
+Position = dict[str, float]
+"""Values of the sliders, in SI units except for the heading [deg]."""
+
+Variations = dict[LoadCase, Position]
+"""A load case of the study, followed by its variations."""
+
+
+def slider_stops(model: Model, cases: Sequence[LoadCase], *, brief: bool) -> list[Variations]:
+    """Return every load case, and variations of at most `MAX_VARIED` evenly spaced ones.
+
+    With `brief`, only the sea is varied, one quantity at a time, which needs no new operating
+    point.
+    """
+    if not any(case.sea.peak_period for case in cases):
+        sea = replace(EXAMPLE_SEA, heading=cases[0].sea.heading)
+        cases = [*cases, replace(cases[0], name="example sea", sea=sea, more_seas=(), line=0)]
+    varied = np.linspace(0, len(cases) - 1, MAX_VARIED).round()
+    groups = []
+    for k, case in enumerate(cases):
+        own = _position(model, case)
+        group = {case: own}
+        for change in _changes(model, case, own, brief) if k in varied else ():
+            if change := {name: value for name, value in change.items() if value != own[name]}:
+                group[_changed(case, change)] = own | change
+        groups.append(group)
+    return groups
+
+
+def slider_labels(case: LoadCase) -> dict[str, str]:
+    """Return the labels of the stops that stand for a rule, whose value follows other sliders."""
+    labels = {"gamma": "default"} if case.sea.gamma is None else {}
+    if isinstance(case.turbulence, str):
+        labels["turbulence"] = f"class {case.turbulence}"
+    return labels
+
+
+def _position(model: Model, case: LoadCase) -> Position:
+    """Return the values of the sliders that apply to a load case."""
+    sea, position = case.sea, {}
+    if sea.significant_height and sea.peak_period:
+        position = {"height": sea.significant_height, "period": sea.peak_period}
+        if sea.kind == "jonswap":
+            position["gamma"] = sea.gamma or default_gamma(sea.significant_height, sea.peak_period)
+    if sea.kind != "still":
+        position["heading"] = float(np.degrees(sea.heading))
+    if case.wind_speed:
+        position["speed"] = case.wind_speed
+        position["turbulence"] = turbulence_intensity(case, model.options)
+    return {name: round(float(value), 9) for name, value in position.items()}
+
+
+def _changes(model: Model, case: LoadCase, own: Position, brief: bool) -> Iterator[Position]:
+    if "height" in own:
+        for height, period in _seas(own["height"], own["period"], model.gravity):
+            if not brief or height == own["height"] or period == own["period"]:
+                yield {"height": height, "period": period}
+    stops: dict[str, Sequence[float]] = {"gamma": GAMMAS}
+    if not brief:
+        stops["heading"] = [h for h in HEADINGS if headings_cover(model.hydro, np.radians(h))]
+        stops["speed"] = _wind_speeds(model, case)
+        stops["turbulence"] = INTENSITIES
+    yield from ({name: float(value)} for name in stops if name in own for value in stops[name])
+
+
+def _seas(height: float, period: float, gravity: float) -> Iterator[tuple[float, float]]:
+    """Yield heights [m] and periods [s] that include the given ones, Froude-scaled for a basin."""
+    scale = 1.0 if period > PERIODS[0] * 2 / 3 else float(f"{period / 10:.1g}")
+    heights = {height, *(round(h * scale**2, 9) for h in HEIGHTS)}
+    periods = {period, *(round(t * scale, 9) for t in PERIODS)}
+    for h, t in product(sorted(heights), sorted(periods)):
+        if h <= MAX_STEEPNESS * gravity * t**2 / (2 * np.pi):
+            yield h, t
+
+
+def _wind_speeds(model: Model, case: LoadCase) -> Sequence[float]:
+    if case.parked is not None:
+        return PARKED_SPEEDS
+    if tabulated := model.wind_speeds:
+        return sorted(
+            {*tabulated, *(s for s in OPERATING_SPEEDS if tabulated[0] < s < tabulated[-1])}
+        )
+    return OPERATING_SPEEDS
+
+
+def _changed(case: LoadCase, change: Position) -> LoadCase:
+    sea = replace(
+        case.sea,
+        significant_height=change.get("height", case.sea.significant_height),
+        peak_period=change.get("period", case.sea.peak_period),
+        gamma=change.get("gamma", case.sea.gamma),
+        heading=float(np.radians(change["heading"])) if "heading" in change else case.sea.heading,
+    )
+    return replace(
+        case,
+        name=", ".join([case.name, *(f"{name} {value:g}" for name, value in change.items())]),
+        sea=sea,
+        wind_speed=change.get("speed", case.wind_speed),
+        turbulence=change.get("turbulence", case.turbulence),
+        line=0,
+    )
