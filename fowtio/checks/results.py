@@ -15,7 +15,8 @@ from fowtio.checks.registry import Finding, check
 from fowtio.report.quantities import dof_label, tension_channels
 from model.conventions import DOF_UNITS, PLATFORM_DOFS, platform_indices
 from model.environment.sea import moments
-from model.loads.extremes import exceedance, gaussian_amplitude
+from model.loads.extremes import exceedance, gaussian_amplitude, peak_factor, upcrossing_rate
+from model.loads.fatigue import stress_moments
 from model.loads.resultants import HEEL, OFFSET
 from model.mooring.system import mooring_state
 from model.rotor.response import ROTOR_SIGNALS
@@ -34,7 +35,7 @@ _STIFFENING = 2.5  # ratio of stiffnesses; 1.5 at most in studies that agree wit
 def _unstable(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     """Drag ends the growth of a motion; a small one matters little beside that in waves."""
     system, modes = item.point.system, item.point.modes
-    for name, ratio, text in _unstable_modes(item.point, item.response, item.state.name):
+    for name, ratio, text in _unstable_modes(item.point, item.response, item.case.name):
         remedy = _more_damping(item.point, name)
         amplitude = limit_amplitude(system, modes, modes.names.index(name))
         turns = DOF_UNITS.get(name) == "rad"
@@ -99,6 +100,8 @@ def _unstable_modes(
     """Yield name, damping ratio and a sentence for each mode that gains energy, with the drag of a
     state.
     """
+    if np.all(point.modes.damping_ratio >= 0):  # drag only dissipates energy
+        return
     modes = natural_modes(point.system, point.mean, response.drag_damping)
     for name, ratio in zip(modes.names, modes.damping_ratio, strict=True):
         if ratio < -1e-4:
@@ -127,7 +130,7 @@ def _overspeed(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     if highest > limit:
         rpm = 30 / np.pi
         yield (
-            f"The rotor is expected to reach {highest * rpm:.3g} rpm in {item.state.name!r}, "
+            f"The rotor is expected to reach {highest * rpm:.3g} rpm in {item.case.name!r}, "
             f"{highest / rated:.2f} times its rated speed. Turbines shut down at about "
             f"{limit * rpm:.3g} rpm; the model runs on."
         )
@@ -143,9 +146,9 @@ def _undamped(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     modes, omega = item.point.modes, item.response.excitation.omega
     ringing = []
     for name, w, ratio in zip(modes.names, modes.frequency, modes.damping_ratio, strict=True):
-        if (channel := _MOTIONS.get(name)) not in item.channels.names or ratio > 0.02:
+        if (channel := _MOTIONS.get(name)) not in item.statistics.names or ratio > 0.02:
             continue
-        k = item.channels.names.index(channel)
+        k = item.statistics.names.index(channel)
         near = np.where(np.abs(np.log(omega / w)) < 0.2, item.spectra[:, k], 0)
         seen = item.statistics.std[k] > (
             0.5 * basin_scale(model) if name in PLATFORM_DOFS[:3] else np.radians(1)
@@ -155,7 +158,7 @@ def _undamped(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     if ringing:
         yield (
             f"There is no drag, and resonance with next to no damping makes most of "
-            f"{', '.join(ringing)} in {item.state.name!r}."
+            f"{', '.join(ringing)} in {item.case.name!r}."
         )
 
 
@@ -174,7 +177,7 @@ def _large_motions(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     """Beyond 15° the restoring moment of usual hulls leaves its tangent; beyond 60° they
     capsize.
     """
-    largest, state = item.largest, item.state.name
+    largest, state = item.largest, item.case.name
     for label, channel in (("heel", HEEL), ("yaw", "PtfmYaw")):
         angle = np.degrees(largest.get(channel, 0.0))
         if angle > 15:
@@ -197,11 +200,11 @@ def _air_gap(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
         return
     drive = response.excitation
     gap = np.abs(1 - response.to_wave[:, :, dofs.index("heave")]) ** 2 * drive.wave_spectrum
-    sigma = float(np.sqrt(moments(gap.sum(axis=0), drive.omega, 0)))
-    crest = 3.7 * sigma  # expected in an hour of waves of 10 s
+    m0, _, m2, _ = stress_moments(gap.sum(axis=0), drive.omega)
+    crest = float(np.sqrt(m0) * peak_factor(upcrossing_rate(m0, m2), item.settings.duration))
     mean = float(item.point.mean.offset[dofs.index("heave")])
     height, keel = (model.tower.base_height + mean, draft(model) - mean)
-    state = item.state.name
+    state = item.case.name
     if crest > height > basin_scale(model):  # a lower base stands for the whole platform
         text = f"A crest of {crest:.1f} m reaches the tower base"
         yield f"{text}, {height:.1f} m above still water, in {state!r}."
@@ -212,16 +215,16 @@ def _air_gap(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
 @check("loads", "slack_line", WARNING, "Simulate the state in time: slack lines snap.")
 def _slack_lines(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     """Lines snap when they are taut again; one state in twenty is worth a simulation."""
-    lines, s = tension_channels(item.channels.names), item.statistics
+    lines, s = tension_channels(item.statistics.names), item.statistics
     mean, std, period = s.mean[lines], s.std[lines], s.zero_crossing_period[lines]
     if not np.any(std > 0):
         return
-    deepest = gaussian_amplitude(np.maximum(mean, 0.0), std, item.channels.growth[lines])
+    deepest = gaussian_amplitude(np.maximum(mean, 0.0), std, s.growth[lines])
     chance = exceedance(deepest, 0.0, std, 1 / np.where(std > 0, period, np.inf), s.duration)
     worst = int(np.argmax(chance))
     if chance[worst] > 0.05:
         yield (
-            f"Line {worst + 1} goes slack in {item.state.name!r} with a probability of "
+            f"Line {worst + 1} goes slack in {item.case.name!r} with a probability of "
             f"{100 * chance[worst]:.0f} % in {s.duration:g} s."
         )
 
@@ -247,7 +250,7 @@ def _stiffening_moorings(model: Model, item: LoadCaseResult) -> Iterator[Finding
         low, high = sorted(sides.stiffness @ axis @ axis)
         if high > _STIFFENING * low:
             yield (
-                f"Within one standard deviation of the offset in {item.state.name!r}, {std:.1f} m, "
+                f"Within one standard deviation of the offset in {item.case.name!r}, {std:.1f} m, "
                 f"the mooring stiffness grows from {low / 1e3:.0f} to {high / 1e3:.0f} kN/m: "
                 "offset and tensions are less certain than in other states."
             )

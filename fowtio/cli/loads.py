@@ -125,7 +125,8 @@ def loads(
     Load cases of IEC 61400-3-2 for a site, or those of a table.
     """
     from fowtio.lifetime.fatigue.output import fatigue_document
-    from fowtio.lifetime.fatigue.study import FatigueSettings, fatigue_study, tower_section
+    from fowtio.lifetime.fatigue.results import FatigueSettings
+    from fowtio.lifetime.fatigue.study import fatigue_study, tower_section
     from fowtio.report.folder import write_document
     from fowtio.study.case import load
     from fowtio.study.load_case_table import read_load_cases

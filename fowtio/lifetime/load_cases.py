@@ -94,10 +94,10 @@ def site_settings(settings: Settings, site: Site) -> tuple[Settings, tuple[Alert
 def within_turbine_data(
     model: Model, cases: Sequence[LoadCase]
 ) -> tuple[list[LoadCase], tuple[Alert, ...]]:
-    """Limit the wind speeds of a site's load cases to the tabulated turbine, with a warning.
+    """Limit the wind speeds of a lifetime's load cases to the turbine data, with a warning.
 
     A limited wind keeps its standard deviation. Below the table it is reduced in proportion to the
-    wind speed, because thrust is quadratic in it. The returned load cases show what is analysed.
+    wind speed, because thrust is quadratic in it.
     """
     speeds, limited = model.wind_speeds, {}
     for case in cases if speeds else ():
@@ -112,8 +112,8 @@ def within_turbine_data(
     alert = Alert(
         severity=WARNING,
         code="wind_range",
-        message=f"The turbine data cover {speeds[0]:g} to {speeds[-1]:g} m/s. The wind speed of "
-        f"{counted(len(limited), 'load case')} of the site is limited to this range.",
+        message=f"The turbine data cover {speeds[0]:g} to {speeds[-1]:g} m/s. The loads of "
+        f"{counted(len(limited), 'load case')} beyond this range are estimated at its ends.",
         remedy="Add linearisations from cut-in to cut-out, or use a deck with its controller.",
         states=tuple(case.name for case in limited),
     )

@@ -15,7 +15,8 @@ from fowtio.deck.morison_elements import drag_members, drift_members, surface_dr
 from fowtio.errors import FowtioError
 from fowtio.floater.deck_writer import DeckPlan, morison_members
 from fowtio.floater.turbine import read_turbine
-from fowtio.lifetime.fatigue.study import FatigueSettings, tower_fatigue, tower_section
+from fowtio.lifetime.fatigue.results import FatigueSettings
+from fowtio.lifetime.fatigue.study import tower_fatigue, tower_section
 from fowtio.lifetime.load_table import LoadTable
 from fowtio.study.load_cases import LoadCase
 from fowtio.study.optimisation import OptimisationStudy

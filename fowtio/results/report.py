@@ -6,7 +6,6 @@ from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 from functools import partial
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 import numpy as np
 
@@ -20,20 +19,18 @@ from fowtio.report.document import Bullets, Card, Cover, Document, Figures, Rows
 from fowtio.report.folder import write_document
 from fowtio.report.netcdf import write_netcdf
 from fowtio.report.quantities import display_unit, dof_label, tension_channels
+from fowtio.report.style import Drawing
 from fowtio.report.table import Table, number
 from fowtio.results import tables
 from fowtio.results.dataset import attributes, variables
 from fowtio.results.direct_comparison import direct_drawing, direct_table
+from fowtio.results.figures import drawings
 from fowtio.results.inputs import input_files, origin, repeat_command
 from fowtio.results.output import run_data
 from fowtio.results.rotor_comparison import comparison_table, rotor_drawing, whirl_table
 from fowtio.results.study_results import StudyResults, collect_results
 from fowtio.results.workbook import sheets
 from model.loads.resultants import BASE_MOMENT, HEEL, OFFSET
-
-if TYPE_CHECKING:
-    from fowtio.report.style import Drawing
-
 
 _CONVENTIONS = (
     "Origin on the tower axis at still water; x downwind, z up. Small rotations about the "
@@ -159,7 +156,6 @@ def _lead(results: StudyResults) -> str:
 
 
 def _drawings(results: StudyResults) -> Iterator[Drawing]:
-    from fowtio.results.figures import drawings
 
     yield from drawings(results, results.loads)
     if results.flexible_rotor is not None:

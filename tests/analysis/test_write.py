@@ -259,7 +259,7 @@ class TestNetcdf:
         )
 
     def test_spectrum_integrates_to_variance(self, data):
-        variance = integration_weights(data.omega.values) @ data.spectrum.values
+        variance = [integration_weights(s.omega.values) @ s.values for s in data.spectrum]
         # the same trapezoids as the statistics: rounding, and channels at rest
         np.testing.assert_allclose(variance, data["std"].values ** 2, rtol=1e-9, atol=1e-20)
 

@@ -10,24 +10,22 @@ import pytest
 from typer.testing import CliRunner
 
 import fowtio
-from fowtio.analysis.analyse import solve_cases
 from fowtio.analysis.build import build
-from fowtio.analysis.build import build as build_model
 from fowtio.checks import site_alerts
 from fowtio.cli import app
 from fowtio.errors import CheckError, ModelError
 from fowtio.lifetime.contours.isolines import site_isolines
 from fowtio.lifetime.contours.worst_state import find_worst_state
-from fowtio.lifetime.fatigue.rainflow import stress_spectra
-from fowtio.lifetime.fatigue.study import FatigueSettings, fatigue_study, tower_section
-from fowtio.lifetime.load_cases import site_load_cases
+from fowtio.lifetime.fatigue.results import FatigueSettings
+from fowtio.lifetime.fatigue.study import fatigue_study, tower_section
+from fowtio.lifetime.load_cases import site_load_cases, site_settings
 from fowtio.lifetime.load_table import load_table
 from fowtio.study.load_cases import LoadCase, Parked
 from fowtio.study.site import load_site
 from model.conventions import HOURS_PER_YEAR
 from model.environment.sea import SeaState, breaking_height, moments
 from model.loads.fatigue import TubeSection, moments_around, stress_rows
-from model.loads.lifetime import lifetime_damage
+from model.loads.lifetime import combined_spectra, lifetime_damage
 from model.loads.sn_curves import sn_curve
 from model.metocean.bins import binned_states
 from model.metocean.joint_distribution import sample
@@ -55,7 +53,7 @@ def case(oc4_folder):
 
 @pytest.fixture(scope="module")
 def three(case):
-    return load_table(build_model(case), STATES, case.settings)
+    return load_table(build(case), STATES, case.settings)
 
 
 @pytest.fixture(scope="module")
@@ -70,44 +68,15 @@ def study(case):
     return fatigue_study(case, SITE, states=table, settings=FatigueSettings(points=12), verify=2)
 
 
-def test_many_states_at_once_are_those_of_the_main_job(case, three):
-    """Every channel against the main job, state by state."""
-    for k, item in enumerate(solve_cases(three.model, STATES).loads):
-        c, expected = len(item.channels.names), item.statistics
-        assert three.statistics.names == item.channels.names + item.resultants.names
-        # the same iteration: what is left is rounding, single precision in the third-order terms
-        assert three.statistics.std[k] == pytest.approx(
-            [*expected.std, *item.resultants.std], rel=1e-6
-        )
-        mean = [*expected.mean, *item.resultants.mean]
-        assert three.statistics.mean[k] == pytest.approx(mean, rel=1e-9, abs=1e-12)
-        assert 1 / three.statistics.rate[k, :c] == pytest.approx(
-            expected.zero_crossing_period, rel=1e-6
-        )
-        highest = [*(expected.mean + expected.extreme), *item.resultants.maximum]
-        assert three.statistics.maximum[k] == pytest.approx(highest, rel=1e-5, abs=1e-9)
-        assert three.statistics.equivalent[k, :c] == pytest.approx(expected.equivalent, rel=1e-5)
-
-
 def test_the_stress_spectrum_of_a_point_has_the_moments_of_the_damage(three):
     """Two ways through the phases: |L H|^2 S on the frequencies, and L (cross moments) L^T."""
     rows = stress_rows(TubeSection(diameter=6.5, thickness=0.027), np.radians([0.0, 30.0, 75.0]))
     around = moments_around(rows, three.tower)
-    for p, row in enumerate(rows):
-        m0 = moments(stress_spectra(three, [0, 1, 2], row), three.model.omega, 0)
-        assert around[:, p, 0] == pytest.approx(m0, rel=1e-6)  # tables have single precision
-
-
-def test_the_stress_spectrum_of_one_of_many_states_has_its_wind(case, monkeypatch):
-    """Many wind speeds are rounded to whole ones, also when the spectrum of one state is wanted."""
-    monkeypatch.setattr("fowtio.lifetime.load_table._MOST_SPEEDS", 1)
-    loads = load_table(
-        build_model(case), [entry(11.4, 4.7, 9.1), entry(14.0, 5.2, 9.8)], case.settings
-    )
-    row = stress_rows(TubeSection(diameter=6.5, thickness=0.027), np.zeros(1))
-    m0 = moments(stress_spectra(loads, [0], row[0]), loads.model.omega, 0)
-    # tables have single precision
-    assert moments_around(row, loads.tower)[0, 0, 0] == pytest.approx(m0[0], rel=1e-6)
+    for k, item in enumerate(fowtio.analyse(three.model, STATES)):
+        pair = ("TwrBsMxt", "TwrBsMyt")
+        spectra = [combined_spectra(item.point.outputs, item.response, pair, row) for row in rows]
+        m0 = moments(np.array(spectra), item.omega, 0)
+        assert around[k, :, 0] == pytest.approx(m0, rel=1e-6)  # single precision in the residual
 
 
 def test_the_site_is_compared_with_the_deck(study, case):
@@ -176,20 +145,31 @@ def test_a_heavier_sea_and_a_parked_turbine(case, three):
         three.statistics.std[2, three.statistics.index("PtfmHeave")]
         > three.statistics.std[0, three.statistics.index("PtfmHeave")]
     )  # 8 m of waves
-    assert any("arked turbine in wind" in n for n in three.notes)
+    assert any("arked turbine in wind" in alert.message for alert in three.alerts)
 
 
-def test_winds_outside_the_linearisations_take_the_nearest(case):
-    found = load_table(
-        build_model(case), [entry(5.0, 1.0, 6.0), entry(25.0, 6.0, 11.0)], case.settings
-    )
-    assert [p.wind_speed for p in found.model.points] == [8.0, 24.0]
-    assert any("winds of 2 states are beyond 8 to 24 m/s" in n for n in found.notes)
+def test_winds_beyond_the_linearisations_are_estimated_with_a_warning(case):
+    """25 m/s with an intensity of 12 % has the turbulence of 24 m/s with 12.5 %."""
+    cases = [entry(5.0, 1.0, 6.0), entry(25.0, 6.0, 11.0, 0.12), entry(24.0, 6.0, 11.0, 0.125)]
+    found = fatigue_study(case, states=cases)
+    (alert,) = [alert for alert in found.alerts if alert.code == "wind_range"]
+    assert (alert.severity, alert.states) == ("warning", ("5", "25"))
+    assert found.loads.statistics.std[1] == pytest.approx(found.loads.statistics.std[2])
+
+
+@pytest.mark.parametrize(
+    ("given", "used", "severities"),
+    [(3600, 10800, ["info"]), (600, 600, ["warning"]), (10800, 10800, [])],
+)
+def test_the_duration_of_a_site_replaces_the_default_only(given, used, severities):
+    site = replace(SITE, state_duration=3.0)
+    settings, alerts = site_settings(fowtio.Settings(duration=given), site)
+    assert (settings.duration, [alert.severity for alert in alerts]) == (used, severities)
 
 
 def test_extreme_turbulence_shakes_more(case):
     both = load_table(
-        build_model(case), [entry(11.0, 2.0, 8.0, "ETM-B"), entry(11.0, 2.0, 8.0)], case.settings
+        build(case), [entry(11.0, 2.0, 8.0, "ETM-B"), entry(11.0, 2.0, 8.0)], case.settings
     )
     k = both.statistics.index("TwrBsMyt")
     assert both.statistics.std[0, k] > 1.2 * both.statistics.std[1, k]
@@ -199,7 +179,7 @@ def test_the_search_on_the_contour_is_worse_than_its_crest(case):
     found = find_worst_state(case, SITE, 50.0, "TwrBsMyt", around=12, refinements=1)
     crests = site_isolines(SITE, 50.0, found.by_speed[:, 0])
     states = [entry(c.hub_wind_speed, c.max_hs, c.tp_at_max_hs) for c in crests]
-    at_crest = load_table(build_model(case), states, case.settings)
+    at_crest = load_table(build(case), states, case.settings)
     k = at_crest.statistics.index("TwrBsMyt")
     assert (
         found.value

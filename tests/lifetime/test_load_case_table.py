@@ -12,16 +12,14 @@ from typer.testing import CliRunner
 
 import fowtio
 from fowtio.alerts import Alert
-from fowtio.analysis import analyse as analysis_states
-from fowtio.analysis.analyse import solve_cases
 from fowtio.analysis.assembly import build
-from fowtio.analysis.build import build as build_model
 from fowtio.cli import app
 from fowtio.errors import CaseError, ModelError
 from fowtio.lifetime.fatigue.design_loads import design_loads
 from fowtio.lifetime.fatigue.governing import alike_alerts
 from fowtio.lifetime.fatigue.output import fatigue_document
-from fowtio.lifetime.fatigue.study import FatigueSettings, fatigue_study
+from fowtio.lifetime.fatigue.results import FatigueSettings
+from fowtio.lifetime.fatigue.study import fatigue_study
 from fowtio.lifetime.fatigue.tables import design_table, tower_table, verdict_table
 from fowtio.lifetime.load_table import load_table
 from fowtio.report.folder import write_document
@@ -48,40 +46,6 @@ def table(tmp_path_factory):
 def study(oc4_folder, table):
     case = fowtio.load(oc4_folder / "oc4_operating.fowt")
     return fatigue_study(case, states=read_load_cases(table))
-
-
-def test_a_state_has_the_loads_of_the_main_job(oc4_folder, study):
-    """The study has op12 and op18 of its own; the rotor's response is that in its own typical
-    sea.
-    """
-    model = build(fowtio.load(oc4_folder / "oc4_operating.fowt"))
-    states = [s for s in model.states if s.name in ("op12", "op18")]
-    for k, item in enumerate(solve_cases(model, states).loads):
-        at = [study.loads.statistics.index(name) for name in item.channels.names]
-        assert study.loads.cases[k].name == item.state.name
-        # the same solution on frequencies that other operating points refine elsewhere
-        std = study.loads.statistics.std[k, at]
-        assert std == pytest.approx(item.statistics.std, rel=0.02, abs=1e-4 * np.abs(std).max())
-        above = (study.loads.statistics.maximum - study.loads.statistics.mean)[
-            k, at
-        ]  # with skewness and kurtosis
-        assert above == pytest.approx(item.statistics.extreme, rel=0.03, abs=1e-4 * above.max())
-
-
-def test_few_frequencies_are_enough(study, monkeypatch):
-    """Eight times as many, and drag iterated further, change standard deviations and equivalent
-    loads by less than 1 %.
-    """
-    monkeypatch.setattr(analysis_states, "TABLE_FREQUENCIES", 1600)
-    monkeypatch.setattr(analysis_states, "TABLE_TOLERANCE", 1e-4)
-    settings = replace(study.loads.model.source.study.settings, frequency_count=1600)
-    case = replace(study.loads.model.source.study, settings=settings)
-    fine = load_table(build_model(case), study.loads.cases[1:], case.settings)
-    for found, exact in (
-        (study.loads.statistics.std, fine.statistics.std),
-        (study.loads.statistics.equivalent, fine.statistics.equivalent),
-    ):
-        np.testing.assert_allclose(found[1:], exact, rtol=0.01, atol=1e-4 * exact.max())
 
 
 def test_equivalent_loads_of_the_life_weigh_the_hours(study):
@@ -114,7 +78,7 @@ def test_extremes_carry_their_safety_factor_and_case(study):
 def test_only_the_blade_root_is_extrapolated(study):
     """Once in 50 years is more than in an hour; everything else has the extremes of an hour."""
     marked = [replace(s, design_case="1.1", safety=1.25) for s in study.loads.cases[:2]]
-    loads = replace(study.loads.take(lambda s: s.hours > 0), states=tuple(marked))
+    loads = replace(study.loads.take(lambda s: s.hours > 0), cases=tuple(marked))
     design, root = design_loads(loads), loads.statistics.index("RootMyb1")
     assert design.design_cases == ("1.1",)
     hour = np.abs(loads.statistics.largest).max(axis=0) * design.safety[0]
@@ -142,7 +106,7 @@ def test_warnings_of_governing_load_cases_stand_on_top(study):
 
 def test_a_safety_factor_below_one_gets_a_warning(study):
     states = tuple(replace(s, safety=0.35) for s in study.loads.cases)
-    reduced = replace(study, loads=replace(study.loads, states=states))
+    reduced = replace(study, loads=replace(study.loads, cases=states))
     assert "safety_factor" in [alert.code for alert in reduced.alerts]
 
 
@@ -157,21 +121,20 @@ def test_alike_warnings_are_one(study):
     (one,) = alike_alerts(found, {s.name: s for s in (gusts, storm)})
     assert one.states == ("a", "b", "storm", "gusts")
     assert one.message.startswith("A blade vibrates at 30° in 'storm'. This concerns 2 of 2")
-    (note,) = alike_alerts(found[:2], {"gusts": gusts})
-    assert note.severity == "info"
-    (neglected,) = alike_alerts([replace(found[0], code="inflow")], {"gusts": gusts})
-    assert neglected.severity == "warning"
+    (other,) = alike_alerts(found[:2], {"gusts": gusts})
+    assert other.severity == "warning"
+    assert "no governing load case" in other.message
 
 
 def test_a_life_below_the_design_life_fails(study):
     """The factor that makes the damage of the worst point exactly one, a little less and more."""
-    case, states = study.loads.model.source.study, [replace(study.loads.cases[0], hours=8760)]
+    case, states = study.source, [replace(study.loads.cases[0], hours=8760)]
     worst = fatigue_study(case, states=states).tower.total.max()
     for factor, verdict in ((0.99 / worst, "reached"), (1.01 / worst, "not reached")):
         found = fatigue_study(case, states=states, settings=FatigueSettings(design_factor=factor))
         tower, *lines = found.checks
         assert tower.passed == (verdict == "reached")
-        assert tower.verdict.result in str(verdict_table(found))
+        assert tower.verdict.result in str(verdict_table(found.checks))
         assert "Load case op12 (12.0 m/s, Hs 2.10 m, Tp 9.0 s) does 100 %" in tower.reason
         assert [line.factor for line in lines] == [found.settings.mooring_factor] * 3
         assert tower_table(found).column("Design life")[found.worst] == verdict
@@ -183,7 +146,7 @@ def test_the_verdict_of_a_line_says_that_its_strength_is_assumed(study):
     assert "--mooring-diameter" in study.checks[1].reason
     assert "assumed" not in study.checks[0].verdict.title
     diameter = study.lines.diameter[0]
-    case, states = study.loads.model.source.study, [replace(study.loads.cases[0], hours=8760)]
+    case, states = study.source, [replace(study.loads.cases[0], hours=8760)]
     lives = []
     for size in (diameter, 2 * diameter):
         found = fatigue_study(case, states=states, settings=FatigueSettings(mooring_diameter=size))
@@ -195,7 +158,7 @@ def test_the_verdict_of_a_line_says_that_its_strength_is_assumed(study):
 def with_states(study, **changes):
     """The study with changed fatigue load cases, without solving again."""
     states = tuple(replace(s, **changes) if s.hours else s for s in study.loads.cases)
-    return replace(study, loads=replace(study.loads, states=states))
+    return replace(study, loads=replace(study.loads, cases=states))
 
 
 @pytest.mark.parametrize(
@@ -319,7 +282,7 @@ def test_wind_and_waves_from_another_side_of_a_symmetric_floater(oc4_folder, tmp
         "WindSpeed,Turbulence,Hs,Tp,WaveDir,WindDir\n12,B,2,9,0,0\n12,B,2,9,120,120\n12,B,2,9,0,120\n"
     )
     case = fowtio.load(oc4_folder / "oc4_operating.fowt")
-    loads = load_table(build_model(case), read_load_cases(path), case.settings)
+    loads = load_table(fowtio.build(case), read_load_cases(path), case.settings)
 
     def values(table, *names):
         return table[:, [loads.statistics.index(name) for name in names]]

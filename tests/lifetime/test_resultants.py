@@ -6,8 +6,6 @@ import numpy as np
 import pytest
 
 import fowtio
-from fowtio.analysis.analyse import solve_cases
-from fowtio.analysis.build import build as build_model
 from fowtio.checks import loads_alerts
 from fowtio.lifetime.fatigue.design_loads import design_loads
 from fowtio.lifetime.load_table import load_table
@@ -39,13 +37,13 @@ def weather(degrees):
 def loads(oc4_folder):
     case = fowtio.load(oc4_folder / "oc4_operating.fowt")
     return load_table(
-        build_model(case), [weather(angle) for angle in (10, 130, -110)], case.settings
+        fowtio.build(case), [weather(angle) for angle in (10, 130, -110)], case.settings
     )
 
 
 @pytest.fixture(scope="module")
 def results(loads):
-    return solve_cases(loads.model).loads
+    return fowtio.analyse(loads.model, loads.cases).loads
 
 
 def test_headlines_have_the_symmetry_of_the_floater(loads, results):
@@ -84,8 +82,9 @@ def test_damage_accumulates_at_fixed_points_of_the_section(loads):
     """Equal uniaxial loads 120 degrees apart: the mean of cos⁴ is 3/8 at every point."""
     angles, k = np.radians([10, 130, 250]), loads.statistics.index("TwrBsMyt")
     axes = np.stack([np.cos(angles), np.sin(angles)], axis=1)
-    cross = np.einsum("si,sj,v,m->svmij", axes, axes, np.ones(5), loads.statistics.moments[0, k])
-    found = design_loads(replace(loads, cross_moments=cross)).equivalent[
+    cross = np.einsum("si,sj,m->smij", axes, axes, loads.statistics.moments[0, k])
+    uniaxial = replace(loads.statistics, cross_moments={BASE_MOMENT: cross})
+    found = design_loads(replace(loads, statistics=uniaxial)).equivalent[
         loads.statistics.index(BASE_MOMENT)
     ]
     assert found == pytest.approx((3 / 8) ** 0.25 * loads.statistics.equivalent[0, k])
@@ -95,5 +94,5 @@ def test_a_diagonal_offset_raises_the_alert(loads, results):
     """The limit, a quarter of the depth, is 10 % above both surge and sway."""
     item, model = results[1], loads.model
     depth = 4.4 * max(item.largest["PtfmSurge"], item.largest["PtfmSway"])
-    shallow = model.model.with_value("hydro.depth", depth)
+    shallow = model.with_value("hydro.depth", depth)
     assert "large_motion" in {alert.code for alert in loads_alerts(shallow, [item])}

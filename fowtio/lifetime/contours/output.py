@@ -41,6 +41,7 @@ def _site_document(study: ContourStudy) -> Document:
             origin=f"Site {site.path.name}",
             cards=_site_cards(study),
         ),
+        alerts=study.worst.alerts if study.worst else (),
         summary=[Rows("", rows), fit, isolines, marginals, worst, Bullets("Notes", notes)],
         sections=[
             Section(
@@ -85,6 +86,7 @@ def _site_data(study: ContourStudy) -> dict:
             "hs": height,
             "tp": period,
             "expected_largest": study.worst.value,
+            "settings": study.worst.settings,
         }
     return {
         "return_period": study.return_period,

@@ -3,27 +3,22 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
 import numpy as np
 
 from fowtio.errors import ModelError
-from fowtio.lifetime.contours.isolines import (
-    Isoline,
-    hub_wind_range,
-    site_isolines,
-    site_reliability_index,
-)
+from fowtio.lifetime.contours.isolines import hub_wind_range, site_isolines, site_reliability_index
 from fowtio.lifetime.contours.pair import PairStudy, pair_study
 from fowtio.lifetime.contours.record_fit import RecordFit
 from fowtio.lifetime.contours.source import open_site, pair_record
-from fowtio.lifetime.contours.worst_state import WorstState, find_worst_state
+from fowtio.lifetime.contours.surface import ContourSurface, Marginal
+from fowtio.lifetime.contours.tables import isoline_table, marginal_table
+from fowtio.lifetime.contours.worst_state import find_worst_state
 from fowtio.progress import accepts_progress, log
 from fowtio.study.case import Study, load
 from fowtio.study.site import Site
-from model.describe import brief_repr
 from model.loads.resultants import BASE_MOMENT
 from model.metocean.contours import iform_surface
 from model.metocean.fit import bootstrap
@@ -33,64 +28,11 @@ from model.metocean.marginal import marginal_mean, marginal_return_value
 REFERENCE_PERIOD = 1.0  # years: of the isolines beside those of the return period
 
 
-@dataclass(frozen=True, kw_only=True)
-class Marginal:
-    """One quantity of a site, whatever the others are.
-
-    Attributes
-    ----------
-    variable : str
-        wind_speed (at the height of the distribution), significant_height or peak_period.
-    one_year, return_value : float
-        Exceeded once in a year, and once in the return period.
-    """
-
-    variable: str
-    mean: float
-    one_year: float
-    return_value: float
-
-
-@dataclass(frozen=True, eq=False, kw_only=True)
-class ContourStudy:
-    """The contour surface of a site.
-
-    Attributes
-    ----------
-    return_period, beta : float
-        Return period [years] and reliability index.
-    isolines, reference : tuple of Isoline
-        Isolines of the return period, and of one year.
-    surface : (k, l, 3) array
-        Hub wind speed [m/s], Hs [m], Tp [s].
-    hub_range : tuple of float
-        Hub wind speeds of the contour [m/s].
-    marginals : tuple of Marginal
-        Wind speed, Hs and Tp each alone.
-    worst : WorstState, or None
-        The state of the contour that makes a load largest.
-    fitted : RecordFit, or None
-        Fit of a site that comes from a record.
-    """
-
-    site: Site
-    return_period: float
-    beta: float
-    isolines: tuple[Isoline, ...]
-    reference: tuple[Isoline, ...]
-    surface: np.ndarray
-    hub_range: tuple[float, float]
-    marginals: tuple[Marginal, ...]
-    worst: WorstState | None = None
-    fitted: RecordFit | None = None
-    notes: tuple[str, ...] = ()
-
-    __repr__ = brief_repr
+class ContourStudy(ContourSurface):
+    """The contour surface of a site, which notebooks show as tables."""
 
     def _repr_html_(self) -> str:
         """Return contours and return values as HTML, for notebooks."""
-        from fowtio.lifetime.contours.tables import isoline_table, marginal_table
-
         return isoline_table(self)._repr_html_() + marginal_table(self)._repr_html_()
 
 

@@ -9,7 +9,7 @@ import numpy as np
 from fowtio.lifetime.contours.isolines import Isoline
 from fowtio.lifetime.contours.pair import PairStudy
 from fowtio.lifetime.contours.record_fit import RecordFit
-from fowtio.lifetime.contours.study import ContourStudy
+from fowtio.lifetime.contours.surface import ContourSurface
 from fowtio.lifetime.contours.worst_state import WorstState
 from fowtio.report.quantities import display_unit
 from fowtio.report.table import Table, columns, table_of
@@ -33,7 +33,7 @@ PARAMETERS = {
 }
 
 
-def isoline_table(study: ContourStudy) -> Table:
+def isoline_table(study: ContourSurface) -> Table:
     """Return the states of largest height and period on every isoline."""
     one_year = {i.hub_wind_speed: i for i in study.reference}
 
@@ -60,7 +60,7 @@ def isoline_table(study: ContourStudy) -> Table:
     return table_of("isolines", title, study.isolines, cells, note)
 
 
-def marginal_table(study: ContourStudy) -> Table:
+def marginal_table(study: ContourSurface) -> Table:
     """Return mean and extremes of wind speed, Hs and Tp, each alone."""
     cells = {
         "Quantity": lambda m: label(m.variable),
@@ -75,7 +75,7 @@ def marginal_table(study: ContourStudy) -> Table:
     return table_of("marginals", "Each quantity alone", study.marginals, cells, note)
 
 
-def line_table(study: ContourStudy) -> Table:
+def line_table(study: ContourSurface) -> Table:
     """Return the points of all isolines."""
     headings = columns("Hub wind speed [m/s] | Hs [m] | Tp [s:.3f]")
     rows = tuple(tuple(point) for i in study.isolines for point in i.line.tolist())

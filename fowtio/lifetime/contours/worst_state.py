@@ -6,15 +6,18 @@ from dataclasses import dataclass, replace
 
 import numpy as np
 
-from fowtio.analysis.analyse import iter_results
+from fowtio.alerts import Alert, require_plausible
+from fowtio.analysis.analyse import iter_results, solve_cases
 from fowtio.analysis.assembly import Assembly, assemble_model
 from fowtio.analysis.build import build
+from fowtio.checks import all_alerts
 from fowtio.errors import ModelError
 from fowtio.lifetime.contours.isolines import hub_wind_range, site_reliability_index
 from fowtio.lifetime.load_cases import site_settings
 from fowtio.study.case import Study
 from fowtio.study.load_cases import LoadCase
 from fowtio.study.site import Site
+from model.dynamics.settings import Settings
 from model.environment.sea import SeaState
 from model.loads.resultants import BASE_MOMENT
 from model.loads.statistics import Statistics, stack
@@ -35,6 +38,8 @@ class WorstState:
         Expected largest value of the channel in that state, in the worst direction of the site.
     by_speed, values : (k, 3) and (k,) arrays
         The worst state at each operating point, and the value there.
+    alerts : tuple of Alert
+        Those that `run` gives for the worst state.
     """
 
     channel: str
@@ -43,6 +48,8 @@ class WorstState:
     value: float
     by_speed: np.ndarray
     values: np.ndarray
+    settings: Settings
+    alerts: tuple[Alert, ...]
 
 
 def find_worst_state(
@@ -71,6 +78,8 @@ def find_worst_state(
     ------
     ModelError
         The study has no such channel, or no operating point on the contour.
+    CheckError
+        The model or its response in the worst state is implausible.
     """
     low, high = hub_wind_range(site, return_period)
     running = {s.wind_speed for s in case.states if s.parked is None}
@@ -84,7 +93,8 @@ def find_worst_state(
     beta, rows = site_reliability_index(site, return_period), np.arange(len(speeds))
     centre, half = np.zeros(len(speeds)), np.full(len(speeds), np.pi)
     worst, value = np.zeros((len(speeds), 3)), np.zeros(len(speeds))
-    assembly = assemble_model(build(case), (), site_settings(case.settings, site)[0])
+    settings, on_duration = site_settings(case.settings, site)
+    assembly = assemble_model(build(case), (), settings)
     for refinement in range(1 + refinements):
         steps = np.linspace(-1, 1, around, endpoint=refinement > 0)
         angles = centre[:, None] + half[:, None] * steps
@@ -94,7 +104,7 @@ def find_worst_state(
         entries = [entry for state in states.reshape(-1, 3) for entry in _entries(state, site)]
         assembly = assembly.with_cases(entries)
         loads = _statistics(assembly, channel)
-        extremes = loads.largest[:, loads.index(channel)].reshape(len(speeds), around, -1)
+        extremes = loads.largest[:, 0].reshape(len(speeds), around, -1)
         direction = np.abs(extremes).argmax(axis=-1, keepdims=True)
         largest = np.take_along_axis(extremes, direction, axis=-1)[..., 0]
         best = np.abs(largest).argmax(axis=1)
@@ -103,13 +113,17 @@ def find_worst_state(
         worst[better] = states[rows, best][better]
         centre, half = np.where(better, angles[rows, best], centre), half * 2 / around
     top = int(np.abs(value).argmax())
+    alerts = all_alerts(assembly.model, solve_cases(assembly, _entries(worst[top], site)))
+    require_plausible(alerts)
     return WorstState(
         channel=channel,
-        unit=loads.units[loads.index(channel)],
+        unit=loads.units[0],
         state=worst[top],
         value=float(value[top]),
         by_speed=worst,
         values=value,
+        settings=settings,
+        alerts=(*alerts, *on_duration),
     )
 
 

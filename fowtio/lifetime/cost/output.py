@@ -2,14 +2,11 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
+from fowtio.lifetime.cost.figures import cost_bars
 from fowtio.lifetime.cost.study import CostStudy, DesignCost
 from fowtio.report.document import Card, Cover, Document, Figures, Section
+from fowtio.report.style import Drawing
 from fowtio.report.table import Table, table_of
-
-if TYPE_CHECKING:
-    from fowtio.report.style import Drawing
 
 MILLION = 1e-6
 
@@ -132,8 +129,6 @@ def _plate_table(study: CostStudy) -> Table:
 
 def _bars(study: CostStudy) -> Drawing:
     """Cost by item as stacked bars, the cheapest design first."""
-    from fowtio.lifetime.cost.figures import cost_bars
-    from fowtio.report.style import Drawing
 
     figure = cost_bars({d.name: {i.name: float(i.cost) for i in d.items} for d in study.ranked})
     caption = "Cost of every design by item, the cheapest first."

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 import numpy as np
 
@@ -13,6 +13,7 @@ from fowtio.report.quantities import LOAD_UNITS
 from fowtio.study.load_cases import LoadCase
 from model.loads.extremes import contributions, long_term_extreme
 from model.loads.fatigue import wohler_exponents
+from model.loads.statistics import ESTIMATES
 
 EXTRAPOLATED, EXTRAPOLATION_FACTOR = "1.1", 1.25  # IEC 61400-1, 7.6.2
 MOORING_FACTORS = (1.3, 1.75)  # on mean and dynamic tension, DNV-ST-0119, consequence class 1
@@ -38,6 +39,8 @@ class DesignLoads:
         The factors; 1 for motions. For mooring lines the factored tension over the plain one.
     states : (f, c) tuple of tuples of LoadCase
         Where the extremes occur, for DLC 1.1 most often.
+    equivalent_error, extreme_error : (c,) array
+        Standard errors of the lifetime DELs and of the governing extremes; NaN if unknown.
     """
 
     channels: tuple[str, ...]
@@ -49,6 +52,8 @@ class DesignLoads:
     extreme: np.ndarray
     safety: np.ndarray
     states: tuple[tuple[LoadCase, ...], ...]
+    equivalent_error: np.ndarray
+    extreme_error: np.ndarray
 
     @property
     def governing(self) -> np.ndarray:
@@ -92,17 +97,35 @@ def design_loads(
         for column, entry in zip(rows[EXTRAPOLATED], (factor * value, factor, state), strict=True):
             column[k] = entry
     values = list(zip(*rows.values(), strict=True)) or [np.zeros((0, len(exponent)))] * 3
-    return DesignLoads(
+    equivalent = (total / max(hours.sum(), 1e-300)) ** (1 / exponent)
+    fraction = damage / np.maximum(total, 1e-300)
+    errors = loads.statistics.standard_error[..., ESTIMATES.index("equivalent")]
+    relative_errors = errors / np.maximum(loads.statistics.equivalent, 1e-300)
+    design = DesignLoads(
         channels=loads.statistics.names,
         units=loads.statistics.units,
         exponent=exponent,
-        equivalent=(total / max(hours.sum(), 1e-300)) ** (1 / exponent),
-        share=damage / np.maximum(total, 1e-300),
+        equivalent=equivalent,
+        share=fraction,
         design_cases=tuple(rows),
         extreme=np.array(values[0]),
         safety=np.array(values[1]),
         states=tuple(map(tuple, values[2])),
+        equivalent_error=equivalent * (fraction * relative_errors).sum(axis=0),
+        extreme_error=np.full(len(exponent), np.nan),
     )
+    return replace(design, extreme_error=_extreme_errors(loads, design)) if rows else design
+
+
+def _extreme_errors(loads: LoadTable, design: DesignLoads) -> np.ndarray:
+    """Return the standard errors (c,) of the governing extremes, with their safety factors."""
+    out = np.full(len(design.channels), np.nan)
+    for k, row in enumerate(design.governing):
+        if (design.design_cases[row], design.channels[k]) != (EXTRAPOLATED, BLADE_ROOT):
+            side = ESTIMATES.index("maximum" if design.extreme[row, k] > 0 else "minimum")
+            case = loads.cases.index(design.states[row][k])
+            out[k] = design.safety[row, k] * loads.statistics.standard_error[case, k, side]
+    return out
 
 
 def _is_extrapolated(state: LoadCase, from_site: bool) -> bool:

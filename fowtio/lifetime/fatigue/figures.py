@@ -13,7 +13,7 @@ from matplotlib.colors import LogNorm, Normalize
 
 from fowtio.lifetime.fatigue.design_loads import DesignLoads
 from fowtio.lifetime.fatigue.rainflow import RainflowCheck
-from fowtio.lifetime.fatigue.study import FatigueStudy
+from fowtio.lifetime.fatigue.results import LifetimeLoads
 from fowtio.lifetime.fatigue.tables import MEGA, speed_table
 from fowtio.lifetime.fatigue.ultimate import UltimateLoads
 from fowtio.lifetime.load_table import LoadTable
@@ -46,7 +46,7 @@ _WIDTH = 440.0  # of two panels in a row [px]
 _DESIGN = (OFFSET, HEEL, NACELLE_ACCELERATION, BASE_MOMENT, "RotSpeed", "RootMyb1")
 
 
-def drawings(study: FatigueStudy) -> Iterator[Drawing]:
+def drawings(study: LifetimeLoads) -> Iterator[Drawing]:
     """Draw all figures of a lifetime."""
     yield _design(study)
     if study.has_verdict:
@@ -59,7 +59,7 @@ def drawings(study: FatigueStudy) -> Iterator[Drawing]:
         yield _rainflow(study.check, study.settings.method.replace("_", " "))
 
 
-def _design(study: FatigueStudy) -> Drawing:
+def _design(study: LifetimeLoads) -> Drawing:
     """Extremes by design load case, and the damage by wind speed."""
     names = study.design.channels
     shown = [k for k, n in enumerate(names) if n in _DESIGN or n.startswith("T[")]
@@ -93,7 +93,7 @@ def _extremes(design: DesignLoads, shown: list[int], height: float) -> Panel:
     return single_panel("Extremes with safety factors", curves, x, y, width=_WIDTH, height=height)
 
 
-def _damage_by_wind(study: FatigueStudy, shown: list[int], height: float) -> Panel:
+def _damage_by_wind(study: LifetimeLoads, shown: list[int], height: float) -> Panel:
     """Contribution of each wind speed to the damage of some channels."""
     design, speeds = study.design, np.array([s.wind_speed for s in study.loads.cases])
     edges = np.arange(0.0, max(float(speeds.max()), 2.0) + 2.0, 2.0)
@@ -115,7 +115,7 @@ def _fatigue_channels(design: DesignLoads, shown: list[int]) -> list[int]:
     return [k for k in (*others, *worst) if design.equivalent[k] > 0]
 
 
-def _damage_around(study: FatigueStudy) -> Drawing:
+def _damage_around(study: LifetimeLoads) -> Drawing:
     """Damage around the tower base, and by operating point."""
     angle = np.degrees([*study.angles, study.angles[0] + 2 * np.pi])
     damage, worst = np.append(study.tower.total, study.tower.total[0]), [study.worst]
@@ -149,7 +149,7 @@ def _damage_around(study: FatigueStudy) -> Drawing:
     )
 
 
-def _damage_by_point(study: FatigueStudy) -> Panel:
+def _damage_by_point(study: LifetimeLoads) -> Panel:
     """Contribution of each operating point to damage and time."""
     table = speed_table(study)
     points = [t.removesuffix(" m/s") for t in table.column("Operating point")]
@@ -170,7 +170,7 @@ def _damage_by_point(study: FatigueStudy) -> Panel:
     return single_panel("Fraction of damage and time [%]", curves, axis, width=_WIDTH, height=220)
 
 
-def _damage_by_state(study: FatigueStudy) -> Drawing:
+def _damage_by_state(study: LifetimeLoads) -> Drawing:
     """Damage over Hs and Tp, and over wind speed and Hs."""
     damage = study.tower.by_state[:, study.worst]
     norm = LogNorm(damage.max() * 1e-4, damage.max())

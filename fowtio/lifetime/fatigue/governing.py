@@ -1,6 +1,4 @@
-"""Warnings about a lifetime: the load cases that govern are judged as `fowtio run` judges
-states.
-"""
+"""Alerts of a lifetime, merged and related to the load cases that govern."""
 
 from __future__ import annotations
 
@@ -8,21 +6,18 @@ import re
 from collections import defaultdict
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
-from typing import TYPE_CHECKING
 
 import numpy as np
 
 from fowtio.alerts import INFO, WARNING, Alert, by_severity, counted, notes_of, without_values
 from fowtio.analysis.analyse import analyse
 from fowtio.lifetime.fatigue.basis import some_names
+from fowtio.lifetime.fatigue.results import LifetimeLoads
 from fowtio.lifetime.load_cases import load_case_label
 from fowtio.study.load_cases import LoadCase
 
-if TYPE_CHECKING:
-    from fowtio.lifetime.fatigue.study import FatigueStudy
 
-
-def governing_states(study: FatigueStudy) -> dict[str, LoadCase]:
+def governing_states(study: LifetimeLoads) -> dict[str, LoadCase]:
     """Return the load cases with a design extreme or with most damage of a part, by name."""
     design, found = study.design, []
     if design.design_cases:
@@ -34,7 +29,7 @@ def governing_states(study: FatigueStudy) -> dict[str, LoadCase]:
     return {state.name: state for state in found}
 
 
-def lifetime_alerts(study: FatigueStudy) -> tuple[Alert, ...]:
+def lifetime_alerts(study: LifetimeLoads) -> tuple[Alert, ...]:
     """Return the errors and warnings of all load cases, with similar ones merged."""
     found = [alert for alert in study.loads.alerts if alert.severity != INFO]
     return tuple(by_severity([*study.site_alerts, *alike_alerts(found, governing_states(study))]))
@@ -51,7 +46,7 @@ def merged_notes(alerts: Iterable[Alert]) -> tuple[str, ...]:
     )
 
 
-def assumption_alerts(study: FatigueStudy) -> Iterator[Alert]:
+def assumption_alerts(study: LifetimeLoads) -> Iterator[Alert]:
     """Yield warnings about settings that make a design load too small or a life too long."""
     if reduced := [s for s in study.loads.cases if 0 < s.safety < 1]:
         text = f"Safety is below 1 in {some_names(reduced)}, which reduces the design loads."
@@ -61,7 +56,7 @@ def assumption_alerts(study: FatigueStudy) -> Iterator[Alert]:
         yield Alert(severity=WARNING, code="fatigue_assumption", message=message, remedy=remedy)
 
 
-def _unconservative(study: FatigueStudy) -> Iterator[tuple[str, str]]:
+def _unconservative(study: LifetimeLoads) -> Iterator[tuple[str, str]]:
     (first,) = analyse(study.loads.model, study.loads.cases[:1], study.loads.settings)
     modes = first.point.modes
     tower = dict(zip(modes.names, modes.frequency, strict=True)).get("tower_fa1", 0.0)
@@ -82,11 +77,7 @@ def _unconservative(study: FatigueStudy) -> Iterator[tuple[str, str]]:
 def alike_alerts(alerts: Iterable[Alert], governing: dict[str, LoadCase]) -> Iterator[Alert]:
     """Yield one of the alerts that differ in names and numbers only, with the load cases of all.
 
-    Parameters
-    ----------
-    governing : dict of str to LoadCase
-        The load cases that govern, by name. Alerts that concern none of them become notes,
-        except for neglected inflow, with which another load case might govern.
+    The message says how many of the governing load cases, given by name, it concerns.
     """
     groups = defaultdict(list)
     for alert in alerts:

@@ -19,6 +19,7 @@ from fowtio.lifetime.load_cases import state_label
 from fowtio.report.document import Block, Bullets, Card, Cover, Document, Figures, Rows, Section
 from fowtio.report.quantities import display_unit
 from fowtio.report.table import Table
+from fowtio.results.tables import settings_table
 from model.loads.resultants import BASE_MOMENT, COMPONENTS, HEEL, NACELLE_ACCELERATION, OFFSET
 
 _NO_VERDICT = Verdict(
@@ -28,8 +29,8 @@ _NO_VERDICT = Verdict(
 
 def fatigue_document(study: FatigueStudy) -> Document:
     """Return fatigue and ultimate loads with their verdicts."""
-    case, sheets, cards = study.loads.model.source.study, _tables(study), _cards(study)
-    details = ("Tower", "Load cases", "Ultimate loads", "Notes")
+    case, sheets, cards = study.source, _tables(study), _cards(study)
+    details = ("Tower", "Load cases", "Ultimate loads", "Standard errors", "Settings", "Notes")
     return Document(
         name="loads",
         title=(case.title or case.path.stem) + (f" · {study.site.title}" if study.site else ""),
@@ -62,9 +63,11 @@ def _sections(sheets: dict[str, Table], notes: Sequence[str]) -> list[Section]:
     tower = shown("By wind speed", "damage_around", "damage_by_state")
     return [
         Section("Verdicts", shown("Verdicts")),
-        Section("Design loads", shown("Design loads", "design")),
+        Section(
+            "Design loads", shown("Design loads", "design"), fold=[sheets.get("Standard errors")]
+        ),
         Section("Extremes by design load case", shown("Extremes")),
-        Section("Basis", [sheets["Basis"], Bullets("", notes)]),
+        Section("Basis", [sheets["Basis"], sheets["Settings"], Bullets("", notes)]),
         Section("Fatigue of the tower base", tower, fold=[sheets.get("Tower")]),
         Section("Fatigue of the moorings", shown("Moorings")),
         Section("Check by rainflow counting", shown("Rainflow", "rainflow")),
@@ -84,8 +87,9 @@ def _data(study: FatigueStudy) -> dict:
         optional["return_period"] = study.ultimate.return_period
         optional["ultimate"] = _ultimate(study.ultimate)
     return {
-        "case": study.loads.model.source.study.path,
+        "case": study.source.path,
         "site": study.site.path if study.site else None,
+        "settings": study.loads.settings,
         "life_years": study.tower.years,
         "design_factor": study.settings.design_factor,
         "mooring_factor": study.settings.mooring_factor,
@@ -179,6 +183,7 @@ def _design(design: DesignLoads, k: int) -> dict:
     out = {
         "unit": design.units[k],
         "equivalent_range": design.equivalent[k],
+        "equivalent_range_standard_error": design.equivalent_error[k],
         "wohler_exponent": design.exponent[k],
     }
     if design.extreme[:, k].any():
@@ -186,6 +191,7 @@ def _design(design: DesignLoads, k: int) -> dict:
         state = design.states[row][k]
         out |= {
             "extreme": design.extreme[row, k],
+            "extreme_standard_error": design.extreme_error[k],
             "design_case": design.design_cases[row],
             "safety_factor": design.safety[row, k],
             "load_case": state.name,
@@ -206,7 +212,7 @@ def _tables(study: FatigueStudy) -> dict[str, Table]:
         sheets["Extremes"] = tables.extremes_table(study.design)
     sheets["Basis"] = tables.basis_table(study)
     if study.has_verdict:
-        sheets = {"Verdicts": tables.verdict_table(study), **sheets}
+        sheets = {"Verdicts": tables.verdict_table(study.checks), **sheets}
         sheets["Tower"] = tables.tower_table(study)
         sheets["By wind speed"] = tables.speed_table(study)
         if study.lines is not None:
@@ -218,7 +224,10 @@ def _tables(study: FatigueStudy) -> dict[str, Table]:
     if study.check is not None:
         sheets["Rainflow"] = tables.rainflow_table(study.check)
     sheets["Load cases"] = tables.state_table(study)
-    sheets["Notes"] = tables.notes_table(study)
+    if study.loads.statistics.standard_error.any():
+        sheets["Standard errors"] = tables.error_table(study.design)
+    sheets["Settings"] = settings_table(study.loads.settings)
+    sheets["Notes"] = tables.notes_table(study.alerts, study.notes)
     return sheets
 
 

@@ -3,22 +3,24 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from functools import cached_property
 from typing import NamedTuple
 
 import numpy as np
 
-from fowtio.alerts import Alert, by_severity, has_errors
+from fowtio.alerts import Alert, by_severity
 from fowtio.analysis.build import build
 from fowtio.analysis.model import Model
 from fowtio.checks import site_alerts
 from fowtio.errors import ModelError
-from fowtio.lifetime.fatigue.basis import basis_alerts, no_verdict, some_names, total_hours
-from fowtio.lifetime.fatigue.design_loads import DesignLoads, design_loads
+from fowtio.lifetime.fatigue.basis import basis_alerts
+from fowtio.lifetime.fatigue.design_loads import design_loads
 from fowtio.lifetime.fatigue.governing import assumption_alerts, lifetime_alerts, merged_notes
-from fowtio.lifetime.fatigue.rainflow import RainflowCheck, rainflow_check
-from fowtio.lifetime.fatigue.ultimate import UltimateLoads, ultimate_loads
+from fowtio.lifetime.fatigue.rainflow import rainflow_check
+from fowtio.lifetime.fatigue.results import FatigueSettings, LifetimeLoads, LineFatigue
+from fowtio.lifetime.fatigue.tables import design_table, tower_table
+from fowtio.lifetime.fatigue.ultimate import ultimate_loads
 from fowtio.lifetime.fatigue.verdicts import LifeCheck, life_checks
 from fowtio.lifetime.load_cases import (
     FATIGUE,
@@ -33,8 +35,7 @@ from fowtio.report.html import alerts_html
 from fowtio.study.case import Study
 from fowtio.study.load_cases import LoadCase
 from fowtio.study.site import Site
-from model.describe import brief_repr
-from model.loads.fatigue import TubeSection, moments_around, range_distribution, stress_rows
+from model.loads.fatigue import TubeSection, moments_around, stress_rows
 from model.loads.lifetime import Damage, lifetime_damage
 from model.loads.resultants import BASE_MOMENT
 from model.loads.sn_curves import (
@@ -51,177 +52,25 @@ STEEL_MODULUS = 210e9  # Pa
 TOWER_DENSITY = 8500.0  # kg/m³, with paint and bolts, as in the towers of NREL and DTU
 LINE_MASS = {"studless_chain": 19.9e3, "studlink_chain": 21.9e3}  # kg/m over diameter squared
 ROPE_MASS = 5.2e3
-# Several times the largest that are built; larger values are in mm or cm and give false passes
-MAX_TOWER_DIAMETER, MAX_WALL, MAX_LINE_DIAMETER = 50.0, 1.0, 1.0  # m
 
 
-@dataclass(frozen=True, eq=False, kw_only=True)
-class FatigueSettings:
-    """Settings of a fatigue analysis.
-
-    Attributes
-    ----------
-    detail, environment : str
-        S-N curve of DNV-RP-C203.
-    years : float
-        Design life.
-    design_factor, mooring_factor : float
-        Design fatigue factors of tower and mooring lines, by which the damage is multiplied.
-    section : TubeSection, or None
-        Tower base; None: the tube of the mass and stiffness of the deck's tower.
-    concentration : float, or None
-        Stress concentration; None: a girth weld ([1], eq. 8.8) as wide as the wall is thick.
-    points : int
-        Around the tower.
-    method : str
-        Of `model.loads.fatigue.range_distribution`.
-    mooring : str
-        Component of DNV-OS-E301.
-    mooring_diameter : float, or None
-        Nominal diameter of the lines [m]; None: that of their mass per length.
-
-    Raises
-    ------
-    ModelError
-        A number is not positive, a dimension is not in metres, or a name is not known.
-    """
-
-    detail: str = "D"
-    environment: str = "air"
-    years: float = 25.0
-    design_factor: float = 3.0
-    mooring_factor: float = 5.0  # DNV-ST-0119 and DNV-OS-E301, consequence class 1
-    section: TubeSection | None = None
-    concentration: float | None = None
-    points: int = 36
-    method: str = "dirlik"
-    mooring: str = "studless_chain"
-    mooring_diameter: float | None = None
-
-    def __post_init__(self) -> None:
-        positive = "years", "design_factor", "mooring_factor", "concentration", "mooring_diameter"
-        for name in positive:
-            value = getattr(self, name)
-            if value is not None and not value > 0:
-                label = {"years": "life"}.get(name, name.replace("_", " "))
-                raise ModelError(f"the {label} is {value:g}; it must be positive")
-        for label, size, limit in (
-            ("tower diameter", self.section and self.section.diameter, MAX_TOWER_DIAMETER),
-            ("tower wall", self.section and self.section.thickness, MAX_WALL),
-            ("mooring diameter", self.mooring_diameter, MAX_LINE_DIAMETER),
-        ):
-            if size and size > limit:
-                raise ModelError(f"the {label} is {size:g} m; give it in metres, up to {limit:g}")
-        try:
-            sn_curve(self.detail, self.environment)
-            mooring_stress_curve(self.mooring)
-            range_distribution(np.ones(4), self.method)
-        except ValueError as error:
-            raise ModelError(str(error)) from None
-
-
-@dataclass(frozen=True, eq=False, kw_only=True)
-class LineFatigue:
-    """Fatigue of the mooring lines (k) at their fairleads.
-
-    Attributes
-    ----------
-    diameter : (k,) array
-        Nominal diameter [m].
-    """
-
-    names: tuple[str, ...]
-    diameter: np.ndarray
-    curve: EnduranceCurve
-    damage: Damage
-
-
-@dataclass(frozen=True, eq=False, kw_only=True)
-class FatigueStudy:
-    """Loads of a lifetime.
-
-    Attributes
-    ----------
-    site : Site, or None
-        With the hub height of the deck; None for load cases of a table.
-    loads : LoadTable
-        Loads in all load cases.
-    section : TubeSection
-        Tower base.
-    factor : float
-        On stress, by concentration and thickness.
-    angles : (p,) array
-        Points around the tower base [rad], from the platform's +x axis.
-    tower : Damage
-        Damage there in the given load cases. It is that of a lifetime only if `has_verdict`.
-    ultimate : UltimateLoads, or None
-        By other definitions; None without a site.
-    site_alerts : tuple of Alert
-        How the site differs from the deck.
-    """
-
-    site: Site | None
-    settings: FatigueSettings
-    loads: LoadTable
-    design: DesignLoads
-    section: TubeSection
-    curve: EnduranceCurve
-    factor: float
-    angles: np.ndarray
-    tower: Damage
-    lines: LineFatigue | None
-    ultimate: UltimateLoads | None
-    check: RainflowCheck | None = None
-    site_alerts: tuple[Alert, ...] = ()
-    notes: tuple[str, ...] = ()
-
-    __repr__ = brief_repr
-
-    def _repr_html_(self) -> str:
-        """Return design loads and the damage of the tower base as HTML, for notebooks."""
-        from fowtio.lifetime.fatigue.tables import design_table, tower_table
-
-        tables = [design_table(self.design), *([tower_table(self)] if self.has_verdict else [])]
-        return alerts_html(self.objections) + "".join(table._repr_html_() for table in tables)
-
-    @property
-    def worst(self) -> int:
-        """Index of the point with the largest damage."""
-        return int(np.argmax(self.tower.total))
-
-    @cached_property
-    def _governing_alerts(self) -> tuple[Alert, ...]:
-        return lifetime_alerts(self)
-
-    @cached_property
-    def objections(self) -> tuple[Alert, ...]:
-        """Reasons why there is no fatigue verdict although load cases have hours."""
-        states, found = self.loads.cases, basis_alerts(self.loads.cases)
-        if invalid := [s for s in states if s.hours and has_errors(self._governing_alerts, s.name)]:
-            reason = f"the results of {some_names(invalid)} have errors"
-            return (*found, no_verdict("fatigue_errors", reason, "Correct them first.", invalid))
-        return found
+class FatigueStudy(LifetimeLoads):
+    """Loads of a lifetime with their alerts and fatigue verdicts."""
 
     @cached_property
     def alerts(self) -> tuple[Alert, ...]:
-        """What is wrong or doubtful in the table and the governing load cases, errors first."""
-        found = [*self.objections, *assumption_alerts(self), *self._governing_alerts]
+        """What is wrong or doubtful in the table and its load cases, errors first."""
+        found = [*self.objections, *assumption_alerts(self), *lifetime_alerts(self)]
         return tuple(by_severity(found))
-
-    @property
-    def has_verdict(self) -> bool:
-        """Whether the damage is that of a lifetime, so that fatigue lives are reported."""
-        return bool(self.tower.total.any()) and not self.objections
-
-    @property
-    def coverage(self) -> float:
-        """Fraction of a year of 365 days that the load cases cover, at most 1."""
-        return min(total_hours(self.loads.cases) / (365 * 24), 1.0)
 
     @property
     def checks(self) -> tuple[LifeCheck, ...]:
         """Whether tower base and mooring lines reach the design life; empty without a verdict."""
         return tuple(life_checks(self)) if self.has_verdict else ()
+
+    def _repr_html_(self) -> str:
+        tables = [design_table(self.design), *([tower_table(self)] if self.has_verdict else [])]
+        return alerts_html(self.alerts) + "".join(table._repr_html_() for table in tables)
 
 
 @accepts_progress
@@ -284,6 +133,7 @@ def fatigue_study(
         )
     lines = _line_fatigue(loads, settings)
     return FatigueStudy(
+        source=case,
         site=site,
         settings=settings,
         loads=loads,
@@ -311,18 +161,19 @@ def _analyse(
     """Analyse the given load cases, or the site's, or the study's; the alerts list adjustments."""
     settings, alerts = study.settings, tuple[Alert, ...]()
     if cases is None and site is not None:
-        settings, on_duration = site_settings(settings, site)
-        cases, on_wind = within_turbine_data(model, site_load_cases(site, return_period))
-        alerts = (*on_duration, *on_wind)
+        settings, alerts = site_settings(settings, site)
+        cases = site_load_cases(site, return_period)
     cases = study.states if cases is None else cases
     if not any(case.hours or case.safety for case in cases):
         raise ModelError(f"{study.path}: no load cases; name a site or a table of load cases")
+    limited, on_wind = within_turbine_data(model, cases)
     try:
-        return load_table(model, cases, settings), alerts
+        table = load_table(model, limited, settings)
     except ModelError as error:
         if causes := basis_alerts(cases):  # nearly steady wind can prevent convergence
             raise ModelError("\n".join(map(str, (error, *causes)))) from error
         raise
+    return replace(table, cases=tuple(cases)), (*alerts, *on_wind)
 
 
 class TowerFatigue(NamedTuple):

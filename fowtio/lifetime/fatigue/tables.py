@@ -2,16 +2,16 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 
 import numpy as np
 
-from fowtio.alerts import ATTENTION, FAILED, PASSED
+from fowtio.alerts import ATTENTION, FAILED, PASSED, Alert
 from fowtio.analysis.wind import turbulence_intensity
 from fowtio.lifetime.fatigue.basis import total_hours, turbulence_summary
 from fowtio.lifetime.fatigue.design_loads import DesignLoads
 from fowtio.lifetime.fatigue.rainflow import RainflowCheck
-from fowtio.lifetime.fatigue.study import FatigueStudy, LineFatigue
+from fowtio.lifetime.fatigue.results import LifetimeLoads, LineFatigue
 from fowtio.lifetime.fatigue.ultimate import UltimateLoads
 from fowtio.lifetime.fatigue.verdicts import LifeCheck, fatigue_result
 from fowtio.lifetime.load_cases import operation_label, state_label
@@ -32,7 +32,7 @@ _DAMAGE = "Damage [:.3e] | Life [years:.1f] | Equivalent stress range [MPa:.2f] 
 _VERDICT = "the design life is judged with the design factor of"
 
 
-def basis_table(study: FatigueStudy) -> Table:
+def basis_table(study: LifetimeLoads) -> Table:
     """Return the settings and data that the fatigue is based on."""
     curve, section, states = study.curve, study.section, study.loads.cases
     slopes = f"{curve.slope:g}"
@@ -62,14 +62,14 @@ def basis_table(study: FatigueStudy) -> Table:
     return Table(name="basis", title="Basis", columns=columns("Quantity | Value"), rows=rows)
 
 
-def notes_table(study: FatigueStudy) -> Table:
+def notes_table(alerts: Sequence[Alert], notes: Sequence[str]) -> Table:
     """Return the warnings and notes for the workbook."""
-    rows = [(alert.severity.capitalize(), str(alert)) for alert in study.alerts]
-    rows += [("Note", note) for note in study.notes]
+    rows = [(alert.severity.capitalize(), str(alert)) for alert in alerts]
+    rows += [("Note", note) for note in notes]
     return Table(name="notes", title="Notes", columns=columns("Kind | Text"), rows=tuple(rows))
 
 
-def tower_table(study: FatigueStudy) -> Table:
+def tower_table(study: LifetimeLoads) -> Table:
     """Return the damage at every point around the tower base."""
     damage, factor = study.tower, study.settings.design_factor
     values = np.degrees(study.angles), damage.total, damage.life, damage.equivalent * MEGA
@@ -107,7 +107,7 @@ def line_table(lines: LineFatigue, factor: float, coverage: float) -> Table:
     )
 
 
-def verdict_table(study: FatigueStudy) -> Table:
+def verdict_table(checks: Sequence[LifeCheck]) -> Table:
     """Return whether each part reaches its design life, and why."""
     cells: dict[str, Callable[[LifeCheck], object]] = {
         "Part": lambda c: c.part,
@@ -121,9 +121,9 @@ def verdict_table(study: FatigueStudy) -> Table:
         "A part passes when its fatigue life over the design fatigue factor reaches the design"
         " life."
     )
-    if assumed := next((c.assumption for c in study.checks if c.assumption), ""):
+    if assumed := next((c.assumption for c in checks if c.assumption), ""):
         note = f"{note} Mooring lines: {assumed[0].lower()}{assumed[1:]}"
-    return table_of("verdicts", "Verdicts", study.checks, cells, note)
+    return table_of("verdicts", "Verdicts", checks, cells, note)
 
 
 def _verdicts(damage: Damage, factor: float, coverage: float) -> list[str]:
@@ -132,7 +132,7 @@ def _verdicts(damage: Damage, factor: float, coverage: float) -> list[str]:
     return [words[fatigue_result(total * factor, coverage)] for total in damage.total]
 
 
-def speed_table(study: FatigueStudy) -> Table:
+def speed_table(study: LifetimeLoads) -> Table:
     """Return the share of every operating point in time and damage."""
     k = study.loads.statistics.index(BASE_MOMENT)
     loads = study.loads
@@ -165,7 +165,7 @@ def speed_table(study: FatigueStudy) -> Table:
     )
 
 
-def state_table(study: FatigueStudy) -> Table:
+def state_table(study: LifetimeLoads) -> Table:
     """Return all load cases with the tower-base moment, its equivalent range and damage."""
     loads, states, k = study.loads, study.loads.cases, study.loads.statistics.index(BASE_MOMENT)
     damage, options = study.tower.by_state[:, study.worst], loads.model.options
@@ -191,6 +191,25 @@ def state_table(study: FatigueStudy) -> Table:
         cells["Damage [:.3e]"] = lambda i: float(damage[i])
     note = f"Tower-base moment. {WORST_DIRECTION} {EQUIVALENT_RANGES}"
     return table_of("states", "Load cases", range(len(states)), cells, note)
+
+
+def error_table(design: DesignLoads) -> Table:
+    """Return the standard errors of the design loads."""
+    rows = []
+    for k, name in enumerate(design.channels):
+        unit, factor = display_unit(design.units[k])
+        errors = factor * np.array([design.equivalent_error[k], design.extreme_error[k]])
+        rows.append((name, unit, *(float(e) if np.isfinite(e) else None for e in errors)))
+    return Table(
+        name="standard_errors",
+        title="Standard errors of the design loads",
+        columns=columns(
+            "Channel", "Unit", f"Lifetime equivalent range [{ROW}]", f"Design extreme [{ROW}]"
+        ),
+        rows=tuple(rows),
+        note="Sampling error of the closed-loop simulation. The errors of all load cases are taken "
+        "as fully correlated. An extrapolated extreme (DLC 1.1) has no estimate.",
+    )
 
 
 def design_table(design: DesignLoads) -> Table:

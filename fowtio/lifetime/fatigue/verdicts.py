@@ -4,14 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
 
 from fowtio.alerts import ATTENTION, FAILED, PASSED, Verdict
+from fowtio.lifetime.fatigue.results import LifetimeLoads
 from fowtio.lifetime.load_cases import load_case_label
 from model.loads.resultants import BASE_MOMENT
-
-if TYPE_CHECKING:
-    from fowtio.lifetime.fatigue.study import FatigueStudy
 
 
 def fatigue_result(utilisation: float, coverage: float) -> str:
@@ -91,7 +88,7 @@ class LifeCheck:
         return Verdict(result=self.result, title=title, reason=self.reason)
 
 
-def life_checks(study: FatigueStudy) -> Iterator[LifeCheck]:
+def life_checks(study: LifetimeLoads) -> Iterator[LifeCheck]:
     """Yield the checks of the tower base, and of every mooring line that has fatigue."""
     settings, tower, lines = study.settings, study.tower, study.lines
     parts = [("Tower base", BASE_MOMENT, tower, study.worst, settings.design_factor)]
@@ -117,7 +114,7 @@ def life_checks(study: FatigueStudy) -> Iterator[LifeCheck]:
         )
 
 
-def _assumed_line(study: FatigueStudy, k: int) -> str:
+def _assumed_line(study: LifetimeLoads, k: int) -> str:
     """Return what the strength of a mooring line rests on, nothing when its diameter is given."""
     settings, lines = study.settings, study.lines
     if lines is None or settings.mooring_diameter is not None:

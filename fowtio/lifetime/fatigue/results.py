@@ -1,0 +1,174 @@
+"""Settings and results of the analysis of a lifetime."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from functools import cached_property
+
+import numpy as np
+
+from fowtio.alerts import ERROR, Alert, has_errors
+from fowtio.errors import ModelError
+from fowtio.lifetime.fatigue.basis import basis_alerts, no_verdict, some_names, total_hours
+from fowtio.lifetime.fatigue.design_loads import DesignLoads
+from fowtio.lifetime.fatigue.rainflow import RainflowCheck
+from fowtio.lifetime.fatigue.ultimate import UltimateLoads
+from fowtio.lifetime.load_table import LoadTable
+from fowtio.study.case import Study
+from fowtio.study.site import Site
+from model.describe import brief_repr
+from model.loads.fatigue import TubeSection, range_distribution
+from model.loads.lifetime import Damage
+from model.loads.sn_curves import EnduranceCurve, mooring_stress_curve, sn_curve
+
+# Several times the largest that are built; larger values are in mm or cm and give false passes
+MAX_TOWER_DIAMETER, MAX_WALL, MAX_LINE_DIAMETER = 50.0, 1.0, 1.0  # m
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class FatigueSettings:
+    """Settings of a fatigue analysis.
+
+    Attributes
+    ----------
+    detail, environment : str
+        S-N curve of DNV-RP-C203.
+    years : float
+        Design life.
+    design_factor, mooring_factor : float
+        Design fatigue factors of tower and mooring lines, by which the damage is multiplied.
+    section : TubeSection, or None
+        Tower base; None: the tube of the mass and stiffness of the deck's tower.
+    concentration : float, or None
+        Stress concentration; None: a girth weld ([1], eq. 8.8) as wide as the wall is thick.
+    points : int
+        Around the tower.
+    method : str
+        Of `model.loads.fatigue.range_distribution`.
+    mooring : str
+        Component of DNV-OS-E301.
+    mooring_diameter : float, or None
+        Nominal diameter of the lines [m]; None: that of their mass per length.
+
+    Raises
+    ------
+    ModelError
+        A number is not positive, a dimension is not in metres, or a name is not known.
+    """
+
+    detail: str = "D"
+    environment: str = "air"
+    years: float = 25.0
+    design_factor: float = 3.0
+    mooring_factor: float = 5.0  # DNV-ST-0119 and DNV-OS-E301, consequence class 1
+    section: TubeSection | None = None
+    concentration: float | None = None
+    points: int = 36
+    method: str = "dirlik"
+    mooring: str = "studless_chain"
+    mooring_diameter: float | None = None
+
+    def __post_init__(self) -> None:
+        positive = "years", "design_factor", "mooring_factor", "concentration", "mooring_diameter"
+        for name in positive:
+            value = getattr(self, name)
+            if value is not None and not value > 0:
+                label = {"years": "life"}.get(name, name.replace("_", " "))
+                raise ModelError(f"the {label} is {value:g}; it must be positive")
+        for label, size, limit in (
+            ("tower diameter", self.section and self.section.diameter, MAX_TOWER_DIAMETER),
+            ("tower wall", self.section and self.section.thickness, MAX_WALL),
+            ("mooring diameter", self.mooring_diameter, MAX_LINE_DIAMETER),
+        ):
+            if size and size > limit:
+                raise ModelError(f"the {label} is {size:g} m; give it in metres, up to {limit:g}")
+        try:
+            sn_curve(self.detail, self.environment)
+            mooring_stress_curve(self.mooring)
+            range_distribution(np.ones(4), self.method)
+        except ValueError as error:
+            raise ModelError(str(error)) from None
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class LineFatigue:
+    """Fatigue of the mooring lines (k) at their fairleads.
+
+    Attributes
+    ----------
+    diameter : (k,) array
+        Nominal diameter [m].
+    """
+
+    names: tuple[str, ...]
+    diameter: np.ndarray
+    curve: EnduranceCurve
+    damage: Damage
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class LifetimeLoads:
+    """Loads of a lifetime.
+
+    Attributes
+    ----------
+    site : Site, or None
+        With the hub height of the deck; None for load cases of a table.
+    loads : LoadTable
+        Loads in all load cases.
+    section : TubeSection
+        Tower base.
+    factor : float
+        On stress, by concentration and thickness.
+    angles : (p,) array
+        Points around the tower base [rad], from the platform's +x axis.
+    tower : Damage
+        Damage there in the given load cases. It is that of a lifetime only if `has_verdict`.
+    ultimate : UltimateLoads, or None
+        By other definitions; None without a site.
+    site_alerts : tuple of Alert
+        How the site and the load cases differ from what the model and settings cover.
+    """
+
+    source: Study
+    site: Site | None
+    settings: FatigueSettings
+    loads: LoadTable
+    design: DesignLoads
+    section: TubeSection
+    curve: EnduranceCurve
+    factor: float
+    angles: np.ndarray
+    tower: Damage
+    lines: LineFatigue | None
+    ultimate: UltimateLoads | None
+    check: RainflowCheck | None = None
+    site_alerts: tuple[Alert, ...] = ()
+    notes: tuple[str, ...] = ()
+
+    __repr__ = brief_repr
+
+    @property
+    def worst(self) -> int:
+        """Index of the point with the largest damage."""
+        return int(np.argmax(self.tower.total))
+
+    @cached_property
+    def objections(self) -> tuple[Alert, ...]:
+        """Reasons why there is no fatigue verdict although load cases have hours."""
+        states, found = self.loads.cases, basis_alerts(self.loads.cases)
+        errors = [alert for alert in self.loads.alerts if alert.severity == ERROR]
+        if invalid := [s for s in states if s.hours and has_errors(errors, s.name)]:
+            reason = f"the results of {some_names(invalid)} have errors"
+            return (*found, no_verdict("fatigue_errors", reason, "Correct them first.", invalid))
+        return found
+
+    @property
+    def has_verdict(self) -> bool:
+        """Whether the damage is that of a lifetime, so that fatigue lives are reported."""
+        return bool(self.tower.total.any()) and not self.objections
+
+    @property
+    def coverage(self) -> float:
+        """Fraction of a year of 365 days that the load cases cover, at most 1."""
+        return min(total_hours(self.loads.cases) / (365 * 24), 1.0)
