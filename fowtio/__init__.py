@@ -10,8 +10,8 @@
 `run_study(case, states)` takes other seas and winds (`LoadCase`, `SeaState`); `compare` sets
 studies, results and time series side by side.
 
-The steps of `run_study`, to change things between them: `load` a study, `build` its model, `solve`
-its states, `channel_loads` of the responses, `write_results` into a folder.
+The steps of `run_study`, to change things between them: `load` a study, `build` its model,
+`analyse` load cases with `Settings`, `write_results` into a folder.
 
 Files: `read` any supported file, `convert` it, or call the reader of one kind: `read_deck`,
 `read_hydro`, `read_linearisation`, `read_timeseries`.

@@ -123,7 +123,7 @@ class Statistics:
     @property
     def largest(self) -> np.ndarray:
         """Expected maximum or minimum (..., c), whichever is farther from zero, with its sign."""
-        return np.where(self.maximum > -self.minimum, self.maximum, self.minimum)
+        return np.where(self.maximum >= -self.minimum, self.maximum, self.minimum)
 
     def index(self, name: str) -> int:
         """Return the index of a channel; raise KeyError with the known names."""

@@ -124,6 +124,7 @@ def test_a_closed_loop_case_among_other_seas(results):
     assert_same(table.statistics.take(3), results["rated"].all_statistics)
 
 
+@pytest.mark.extended
 def test_a_case_among_many_wind_speeds(oc4, monkeypatch):
     """More than 40 wind speeds, which version 0.3 rounded, in several parts."""
     monkeypatch.setattr("fowtio.lifetime.load_table.MAX_OPERATING_POINTS", 16)
@@ -155,6 +156,7 @@ def test_channel_loads_takes_another_duration(mixed):
     assert np.all(longer.statistics.maximum > mixed[0].statistics.maximum)
 
 
+@pytest.mark.extended
 def test_each_load_case_keeps_its_grid_and_channels_in_the_files(mixed, tmp_path):
     assert not np.array_equal(mixed[0].omega, mixed[1].omega)
     assert mixed[0].channels.names != mixed[1].channels.names

@@ -178,13 +178,11 @@ def test_no_output_has_a_life_without_a_verdict(study, changes, stated, tmp_path
     assert document["tower"]["fatigue_life_years"] is None
 
 
-def test_an_error_in_a_fatigue_load_case_prevents_the_verdict(study, monkeypatch):
+def test_an_error_in_a_fatigue_load_case_prevents_the_verdict(study):
     for name, expected in (("op12", False), ("storm", True)):
         error = Alert(severity="error", code="unstable", message="", states=(name,))
-        monkeypatch.setattr(
-            "fowtio.lifetime.fatigue.study.lifetime_alerts", lambda _, e=error: (e,)
-        )
-        assert bool(replace(study).checks) is expected
+        loads = replace(study.loads, alerts=(error,))
+        assert bool(replace(study, loads=loads).checks) is expected
 
 
 def test_a_pass_must_not_depend_on_missing_hours(study):

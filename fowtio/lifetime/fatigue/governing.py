@@ -10,7 +10,7 @@ from dataclasses import replace
 import numpy as np
 
 from fowtio.alerts import INFO, WARNING, Alert, by_severity, counted, notes_of, without_values
-from fowtio.analysis.analyse import analyse
+from fowtio.analysis.operating_point import operating_points
 from fowtio.lifetime.fatigue.basis import some_names
 from fowtio.lifetime.fatigue.results import LifetimeLoads
 from fowtio.lifetime.load_cases import load_case_label
@@ -57,13 +57,13 @@ def assumption_alerts(study: LifetimeLoads) -> Iterator[Alert]:
 
 
 def _unconservative(study: LifetimeLoads) -> Iterator[tuple[str, str]]:
-    (first,) = analyse(study.loads.model, study.loads.cases[:1], study.loads.settings)
-    modes = first.point.modes
-    tower = dict(zip(modes.names, modes.frequency, strict=True)).get("tower_fa1", 0.0)
-    if "tower_fa1" not in first.point.system.dofs:
+    settings = study.loads.settings
+    modes = operating_points(study.loads.model, study.loads.cases[:1], settings)[0].modes
+    tower = dict(zip(modes.names, modes.frequency / (2 * np.pi), strict=True)).get("tower_fa1", 0.0)
+    if "tower_fa1" not in study.loads.model.tower_modes:
         yield "The tower is rigid, so its resonance does no damage.", "Set DOFs to 7 or more."
-    elif tower > first.omega[-1]:
-        text = f"The tower mode at {tower / (2 * np.pi):.2f} Hz lies above the frequency grid"
+    elif tower > max(settings.frequencies, default=settings.frequency_high or np.inf):
+        text = f"The tower mode at {tower:.2f} Hz lies above the frequency grid"
         yield f"{text}, so its resonance does no damage.", "Raise FreqMax."
     for name in ("design_factor", "mooring_factor", "concentration"):
         if (value := getattr(study.settings, name)) is not None and value < 1:
