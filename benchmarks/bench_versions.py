@@ -29,9 +29,13 @@ JOBS = {
     "run, parked": "-m fowtio run oc4_parked.fowt --no-figures",
     "run, parked, with figures": "-m fowtio run oc4_parked.fowt",
     "run, operating": "-m fowtio run oc4_operating.fowt --no-figures",
-    "loads, 16 design load cases": "-m fowtio loads oc4_operating.fowt --cases load_cases.csv --no-figures",
+    "loads, 16 design load cases": (
+        "-m fowtio loads oc4_operating.fowt --cases load_cases.csv --no-figures"
+    ),
     "loads, 200 parked load cases": "-m fowtio loads oc4_parked.fowt --cases seas.csv --no-figures",
-    "optimise, 20 designs, 3 generations": "-m fowtio optimise small.opt --stage pitch3 --jobs 1 --no-figures",
+    "optimise, 20 designs, 3 generations": (
+        "-m fowtio optimise small.opt --stage pitch3 --jobs 1 --no-figures"
+    ),
     "Python: solve 200 load cases": "python_jobs.py solve",
     "Python: 10 line lengths, edited files": "python_jobs.py sweep_files",
     "Python: the same in memory (before: files)": "python_jobs.py sweep_memory",

@@ -47,6 +47,7 @@ def sweep_memory(study) -> None:
 if __name__ == "__main__":
     jobs = {job.__name__: job for job in (solve, sweep_files, sweep_memory)}
     parked = fowtio.load(STUDY)
+    parked = replace(parked, states=parked.states[:1], references=())
     fowtio.run_study(parked)  # imports the modules
     start = process_time()
     jobs[sys.argv[1]](parked)

@@ -9,7 +9,7 @@ from mpl_toolkits.mplot3d.art3d import Poly3DCollection
 
 from fowtio.floater.scene import Scene
 from fowtio.report.chart import BLUE, INK, SKY
-from fowtio.report.style import Drawing
+from fowtio.report.drawing import Drawing
 from model.structure.turbine import TurbineStructure
 
 STEEL, TOWER, LINE = np.array([0.82, 0.71, 0.30]), "#6c7177", BLUE

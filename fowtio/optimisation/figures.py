@@ -47,8 +47,8 @@ from fowtio.report.chart import (
     linear_axis,
     single_panel,
 )
+from fowtio.report.drawing import Drawing
 from fowtio.report.plot import grid
-from fowtio.report.style import Drawing
 from model.design.hull import Member
 
 _WIDTH = 480.0  # of two panels in a row [px]

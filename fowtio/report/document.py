@@ -16,7 +16,7 @@ from fowtio.report.table import Table
 from fowtio.report.workbook import Numbers
 
 if TYPE_CHECKING:
-    from fowtio.report.style import Drawing
+    from fowtio.report.drawing import Drawing
     from fowtio.study.case import Commission
 
 EXPLORER = "explorer.html"

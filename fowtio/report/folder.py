@@ -15,10 +15,10 @@ from fowtio.atomic import atomic_folder, inside, write_file
 from fowtio.errors import OutputError
 from fowtio.progress import log
 from fowtio.report.document import Document
+from fowtio.report.drawing import Drawing, Picture, save
 from fowtio.report.html import to_html
 from fowtio.report.plot import RC
 from fowtio.report.provenance import sha256
-from fowtio.report.style import Drawing, Picture, save
 from fowtio.report.workbook import Numbers, write_workbook
 
 

@@ -34,8 +34,8 @@ from fowtio.report.document import (
     Section,
     Verbatim,
 )
+from fowtio.report.drawing import Picture
 from fowtio.report.provenance import input_table, versions
-from fowtio.report.style import Picture
 from fowtio.report.table import Table, columns
 from fowtio.resources import template_folder
 from fowtio.study.case import IMAGES, Commission

@@ -14,7 +14,7 @@ from fowtio.alerts import Alert
 from fowtio.analysis.assembly import Assembly
 from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.analysis.results import LoadCaseResult
-from fowtio.report.netcdf import Variable
+from fowtio.formats.results import Variable
 from fowtio.report.quantities import channel_label, display_unit
 from fowtio.report.serialise import plain
 from fowtio.results.inputs import origin, repeat_command

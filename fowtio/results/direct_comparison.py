@@ -13,8 +13,8 @@ from fowtio.analysis.results import LoadCaseResult
 from fowtio.errors import ModelError
 from fowtio.formats.openfast.linearisation import read_linearisation
 from fowtio.report.chart import DASHED, INK, Chart, Curve, frequency_axis, single_panel
+from fowtio.report.drawing import Drawing
 from fowtio.report.quantities import display_unit
-from fowtio.report.style import Drawing
 from fowtio.report.table import Table, columns
 from model.describe import brief_repr
 from model.linearisation.mbc import azimuth_average

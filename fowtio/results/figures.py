@@ -31,6 +31,7 @@ from fowtio.report.chart import (
     log_axis,
     single_panel,
 )
+from fowtio.report.drawing import Drawing
 from fowtio.report.quantities import (
     MOTIONS,
     TOWER_BASE,
@@ -42,7 +43,6 @@ from fowtio.report.quantities import (
     tension_channels,
     worth_drawing,
 )
-from fowtio.report.style import Drawing
 from fowtio.results.charts import SPECTRUM_DECADES, Curves, transfer_chart
 from fowtio.results.labelled import wave_transfers, wind_transfers
 from fowtio.results.tables import has_wind, state_label

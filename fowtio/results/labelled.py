@@ -10,7 +10,7 @@ import xarray as xr
 from matplotlib.figure import Figure
 
 from fowtio.analysis.results import LoadCaseResult
-from fowtio.report.netcdf import to_dataset
+from fowtio.formats.results import to_dataset
 from fowtio.report.plot import chart_figure
 from fowtio.results.charts import Curves, spectrum_chart, transfer_chart
 from fowtio.results.dataset import state_attributes, state_variables

@@ -14,12 +14,12 @@ from fowtio.analysis.assembly import Assembly
 from fowtio.analysis.member_qtf import write_member_drift
 from fowtio.analysis.model import Model
 from fowtio.analysis.results import LoadCaseResult
+from fowtio.formats.results import write_netcdf
 from fowtio.progress import accepts_progress
 from fowtio.report.document import Bullets, Card, Cover, Document, Figures, Rows, Section
+from fowtio.report.drawing import Drawing
 from fowtio.report.folder import write_document
-from fowtio.report.netcdf import write_netcdf
 from fowtio.report.quantities import display_unit, dof_label, tension_channels
-from fowtio.report.style import Drawing
 from fowtio.report.table import Table, number
 from fowtio.results import tables
 from fowtio.results.dataset import attributes, variables

@@ -10,8 +10,8 @@ import numpy as np
 from fowtio.analysis.assembly import Assembly, OperatingPoint
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.report.chart import DASHED, ORANGE, Chart, Curve, frequency_axis, log_axis, single_panel
+from fowtio.report.drawing import Drawing
 from fowtio.report.quantities import display_unit, panel_label, point_label, worth_drawing
-from fowtio.report.style import Drawing
 from fowtio.report.table import Table, columns
 from model.conventions import PLATFORM_DOFS
 from model.describe import brief_repr, internal, quantity

@@ -17,9 +17,9 @@ from fowtio.analysis.results import LoadCaseResult, Results
 from fowtio.checks import assembly_alerts, loads_alerts
 from fowtio.errors import ModelError
 from fowtio.formats.openfast.output import TimeSeries
+from fowtio.formats.results import to_dataset
 from fowtio.progress import accepts_progress
 from fowtio.report.html import alerts_html
-from fowtio.report.netcdf import to_dataset
 from fowtio.results import tables
 from fowtio.results.dataset import attributes, variables
 from fowtio.results.direct_comparison import DirectComparison, compare_direct

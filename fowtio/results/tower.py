@@ -30,8 +30,8 @@ from fowtio.report.chart import (
     single_panel,
 )
 from fowtio.report.document import Block, Bullets, Cover, Document, Figures, Section, Verbatim
+from fowtio.report.drawing import Drawing
 from fowtio.report.serialise import to_json
-from fowtio.report.style import Drawing
 from fowtio.report.table import ROW, Table, columns
 from model.conventions import STANDARD_GRAVITY
 from model.describe import brief_repr

@@ -12,8 +12,8 @@ from matplotlib.patches import Patch
 from scipy.integrate import cumulative_trapezoid
 
 from fowtio.report.chart import INK, Axis, Chart, Curve, Panel, Plot
+from fowtio.report.drawing import Drawing
 from fowtio.report.quantities import display_unit, slug, squared
-from fowtio.report.style import Drawing
 from fowtio.scorecard.score import HOLDS, MISSING, CaseScore, exceedance
 from fowtio.scorecard.tables import channel_order
 

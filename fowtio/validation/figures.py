@@ -29,8 +29,8 @@ from fowtio.report.chart import (
     log_axis,
     without_jumps,
 )
+from fowtio.report.drawing import Drawing
 from fowtio.report.quantities import display_unit, panel_label, slug, squared, tension_channels
-from fowtio.report.style import Drawing
 from fowtio.validation.decay import DecayComparison
 from fowtio.validation.replay.responses import ModelRaos
 from fowtio.validation.results import HISTOGRAM_EDGES, WAVES, SpectralValidation, Validation

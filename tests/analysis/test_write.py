@@ -24,8 +24,8 @@ from PIL import Image
 import fowtio
 from fowtio.analysis.analyse import solve_cases
 from fowtio.analysis.assembly import build
+from fowtio.formats.results import write_netcdf
 from fowtio.report.chart import COLOURS
-from fowtio.report.netcdf import write_netcdf
 from fowtio.report.provenance import input_table, sha256
 from fowtio.report.table import ROW, Column, Table, columns, joined, number
 from fowtio.report.workbook import write_workbook

@@ -9,8 +9,8 @@ import pytest
 
 import fowtio
 from fowtio.formats.raft import read_raft_spectra
+from fowtio.formats.results import write_netcdf
 from fowtio.formats.series import write_series_csv
-from fowtio.report.netcdf import write_netcdf
 from fowtio.results.dataset import attributes, variables
 from fowtio.validation.compare.output import period_table, state_table
 

@@ -12,10 +12,10 @@ from fowtio.alerts import WARNING, Alert
 from fowtio.cli.options import presented
 from fowtio.progress import log
 from fowtio.report.document import Bullets, Cover, Document, Figures, Rows, Section, Verbatim
+from fowtio.report.drawing import Picture
 from fowtio.report.folder import write_document
 from fowtio.report.html import to_html
 from fowtio.report.serialise import plain
-from fowtio.report.style import Picture
 from fowtio.report.table import Table, columns
 from fowtio.report.terminal import to_text
 

@@ -30,8 +30,8 @@ from fowtio.report.chart import (
     linear_axis,
     single_panel,
 )
+from fowtio.report.drawing import Drawing
 from fowtio.report.plot import grid
-from fowtio.report.style import Drawing
 from model.metocean.joint_distribution import (
     UNITS,
     Variable,

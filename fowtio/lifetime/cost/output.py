@@ -5,7 +5,7 @@ from __future__ import annotations
 from fowtio.lifetime.cost.figures import cost_bars
 from fowtio.lifetime.cost.study import CostStudy, DesignCost
 from fowtio.report.document import Card, Cover, Document, Figures, Section
-from fowtio.report.style import Drawing
+from fowtio.report.drawing import Drawing
 from fowtio.report.table import Table, table_of
 
 MILLION = 1e-6

@@ -36,9 +36,9 @@ from fowtio.report.chart import (
     linear_axis,
     single_panel,
 )
+from fowtio.report.drawing import Drawing
 from fowtio.report.plot import grid
 from fowtio.report.quantities import panel_label
-from fowtio.report.style import Drawing
 from model.conventions import HOURS_PER_YEAR
 from model.loads.resultants import BASE_MOMENT, COMPONENTS, HEEL, NACELLE_ACCELERATION, OFFSET
 

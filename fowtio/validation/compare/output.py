@@ -6,6 +6,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from fowtio.report.document import Cover, Document, Figures, Section
+from fowtio.report.drawing import Drawing
 from fowtio.report.quantities import (
     EQUIVALENT_RANGES,
     LOAD_UNITS,
@@ -15,7 +16,6 @@ from fowtio.report.quantities import (
     dof_label,
     slug,
 )
-from fowtio.report.style import Drawing
 from fowtio.report.table import ROW, Column, Table
 from fowtio.results.charts import spectrum_chart, transfer_chart
 from fowtio.validation.compare.comparison import Comparison, StateComparison
