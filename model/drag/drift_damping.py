@@ -40,7 +40,7 @@ from model.hydro.qtf import QTF
 _COUNT = 32  # frequencies of the waves
 _TAILS = 0.005, 0.98  # of the energy of the waves, that lie outside of these frequencies
 _ROUNDS = 3  # each leaves a fifth to a third of the error of the one before
-_LEAST = 1e-3  # of the relative velocity; motions with less in the waves are left out
+_MIN_FRACTION = 1e-3  # of the relative velocity; motions with less in the waves are left out
 _STILL = 1e-9  # m/s, least deviation of a velocity
 _C1 = sqrt(8 / pi)  # of |u| u, as C3
 _Complex = np.complex64
@@ -62,7 +62,7 @@ class SurfaceWaves:
         Of the water per metre of amplitude, the velocity along the resisted directions [1/s].
     variance : (s, w) array
         Of the wave elevation at each frequency [m²].
-    places : (s, k) int array
+    indices : (s, k) int array
         Of the frequencies that slow drift is computed with.
     """
 
@@ -73,7 +73,7 @@ class SurfaceWaves:
     velocity: np.ndarray
     elevation: np.ndarray
     variance: np.ndarray
-    places: np.ndarray
+    indices: np.ndarray
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -118,13 +118,13 @@ def slow_drift(
     total = np.maximum(below[:, -1:], np.finfo(float).tiny)
     first, last = ((below < t * total).sum(axis=1, keepdims=True) - 1 for t in _TAILS)
     every = np.maximum(-(-(last - first) // (_COUNT - 1)), 1)
-    places = first + every * np.arange(_COUNT)
+    indices = first + every * np.arange(_COUNT)
     edges = first + every * (np.arange(_COUNT + 1) - 0.5) + 0.5
     transfer = np.zeros((count, count, 6), dtype=_Complex)
     transfer[..., kernel.dofs] = kernel.transfer
-    inside = np.minimum(places, count - 1)
+    inside = np.minimum(indices, count - 1)
     transfer = transfer[inside[:, :, None], inside[:, None]]
-    apart = np.abs(places[:, :, None] - places[:, None]) * drift.step
+    apart = np.abs(indices[:, :, None] - indices[:, None]) * drift.step
     transfer[(apart < drift.band[0]) | (apart > drift.band[1])] = 0.0
     surface = None
     if drag is not None:
@@ -137,12 +137,12 @@ def slow_drift(
             velocity=velocity,
             elevation=elevation,
             variance=waves * drift.step,
-            places=inside,
+            indices=inside,
         )
     return SlowDrift(
-        omega=drift.grid[0] + places * drift.step,
+        omega=drift.grid[0] + indices * drift.step,
         transfer=transfer,
-        variance=np.diff(_at_places(below, np.clip(edges, 0, count))),
+        variance=np.diff(_interpolated(below, np.clip(edges, 0, count))),
         surface=surface,
     )
 
@@ -186,16 +186,16 @@ class DriftDrag:
     def dofs(self) -> np.ndarray:
         """Platform motions that have a force, of the last axis of `force`."""
         size = np.abs(self.force).reshape(-1, 2, 3).max(axis=0)
-        return np.flatnonzero(size > _LEAST * size.max(axis=1, keepdims=True))
+        return np.flatnonzero(size > _MIN_FRACTION * size.max(axis=1, keepdims=True))
 
     def at(self, omega: np.ndarray) -> DriftDrag:
         """Return the drag at other frequencies of the waves (k,), zero outside of those it has."""
         first, step = self.omega[..., :1], self.omega[..., 1:2] - self.omega[..., :1]
-        place, last = (omega - first) / step, self.omega.shape[-1] - 1
-        inside = ((place >= 0) & (place <= last))[..., None, :]
-        place = np.clip(place, 0, last)
-        arrays = {n: inside * _at_places(getattr(self, n), place) for n in ("waves", "slow")}
-        return replace(self, omega=np.broadcast_to(omega, place.shape), **arrays)
+        index, last = (omega - first) / step, self.omega.shape[-1] - 1
+        inside = ((index >= 0) & (index <= last))[..., None, :]
+        index = np.clip(index, 0, last)
+        arrays = {n: inside * _interpolated(getattr(self, n), index) for n in ("waves", "slow")}
+        return replace(self, omega=np.broadcast_to(omega, index.shape), **arrays)
 
     def take(self, index: int | slice) -> DriftDrag:
         """Return some items."""
@@ -245,7 +245,7 @@ def drag_at_surface(drift: SlowDrift, rates: PlatformRates) -> DriftDrag:
     surface = drift.surface
     assert surface is not None
     body = rates.waves[:, :, 0] / np.maximum(rates.amplitude[:, :1], np.finfo(np.float32).tiny)
-    body = _at_places(body, _places(rates.omega, surface.omega)[None])
+    body = _interpolated(body, _fractional_indices(rates.omega, surface.omega)[None])
     both = surface.velocity - surface.motion @ body
     elevation = surface.elevation - surface.rise @ (body / (1j * surface.omega))
     pairs = both.reshape(len(both), -1, 2, both.shape[-1])
@@ -256,7 +256,7 @@ def drag_at_surface(drift: SlowDrift, rates: PlatformRates) -> DriftDrag:
     force, std = surface.factor[:, None] * motion, np.maximum(std, _STILL)[..., None]
     common = (velocity * elevation.conj()).real @ surface.variance[..., None]
     velocity, elevation = (
-        np.take_along_axis(a, surface.places[:, None], axis=-1) for a in (velocity, elevation)
+        np.take_along_axis(a, surface.indices[:, None], axis=-1) for a in (velocity, elevation)
     )
     slow = _C1 * std / 4 * elevation.conj() + 3 * C3 * common / (4 * std) * velocity.conj()
     return DriftDrag(
@@ -284,8 +284,8 @@ def drag_in_groups(
     """
     waves, std = relative_velocity(groups, rates)
     waves = waves[:, :, 0] / np.maximum(rates.amplitude[:, :1], np.finfo(np.float32).tiny)
-    waves = _at_places(waves, _places(rates.omega, drift.omega))
-    moving = np.flatnonzero(_share_of_motions(groups, rates, std) > _LEAST)
+    waves = _interpolated(waves, _fractional_indices(rates.omega, drift.omega))
+    moving = np.flatnonzero(_motion_fractions(groups, rates, std) > _MIN_FRACTION)
     force, motion = groups.force[..., moving], groups.motion[:, :, None, moving]
     to_slow = _slow_velocity(drift, rates.omega, receptance[:, moving[:, None], moving])
     weighted = 2 * drift.variance[:, None].astype(np.float32) * waves.conj()
@@ -328,11 +328,11 @@ def changed_spectra(drift: SlowDrift, drag: DriftDrag, omega: np.ndarray) -> np.
         a, b = now[:, first, second], added[:, first, second]
         out[:, j] = (a * energy).swapaxes(1, 2) @ b.conj()
         out[:, j] += (b * energy).swapaxes(1, 2) @ (a - b).conj()
-    place = np.minimum(omega / drift.step[:, None], k)
-    return np.moveaxis(_at_places(np.moveaxis(out, 1, -1), place), -1, 1)
+    index = np.minimum(omega / drift.step[:, None], k)
+    return np.moveaxis(_interpolated(np.moveaxis(out, 1, -1), index), -1, 1)
 
 
-def _share_of_motions(groups: ElementGroups, rates: PlatformRates, std: np.ndarray) -> np.ndarray:
+def _motion_fractions(groups: ElementGroups, rates: PlatformRates, std: np.ndarray) -> np.ndarray:
     """Return the largest share (p,) of each platform motion in relative velocities of elements."""
     size = np.sqrt((np.abs(rates.waves) ** 2).sum(axis=(2, 3)))
     return (np.abs(groups.motion) * size[:, None] / std[..., None]).max(axis=(0, 1))
@@ -353,15 +353,15 @@ def _slow_velocity(drift: SlowDrift, omega: np.ndarray, receptance: np.ndarray) 
     return sliding_window_view(both.reshape(s, p, p, 2 * k - 1), k, axis=-1)[..., ::-1]
 
 
-def _places(grid: np.ndarray, wanted: np.ndarray) -> np.ndarray:
+def _fractional_indices(grid: np.ndarray, wanted: np.ndarray) -> np.ndarray:
     """Return the places of frequencies (s, k) between those of a grid (n,)."""
     return np.interp(wanted, grid, np.arange(len(grid)))
 
 
-def _at_places(values: np.ndarray, place: np.ndarray) -> np.ndarray:
+def _interpolated(values: np.ndarray, index: np.ndarray) -> np.ndarray:
     """Return values (s, ..., n) of each item between its places (s, k), linearly interpolated."""
-    place = np.expand_dims(place, tuple(range(place.ndim - 1, values.ndim - 1)))
-    below = np.minimum(place.astype(int), values.shape[-1] - 2)
-    share = (place - below).astype(values.real.dtype)
+    index = np.expand_dims(index, tuple(range(index.ndim - 1, values.ndim - 1)))
+    below = np.minimum(index.astype(int), values.shape[-1] - 2)
+    weight = (index - below).astype(values.real.dtype)
     low, high = (np.take_along_axis(values, below + k, axis=-1) for k in (0, 1))
-    return (1 - share) * low + share * high
+    return (1 - weight) * low + weight * high

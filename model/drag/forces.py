@@ -34,6 +34,7 @@ from model.dynamics.excitation import Excitation
 from model.dynamics.force import Force, LinearisedForce, LinearTerms, relative_change
 from model.dynamics.motion import Motion
 from model.frequencies import integration_weights
+from model.hydro.slow_drift import DriftingSea
 
 _MIN_AMPLITUDE = 1e-6  # of the largest; the powers of smaller ones underflow in single precision
 
@@ -284,7 +285,7 @@ class DriftDamping(Force):
         self, position: np.ndarray, excitation: Excitation
     ) -> LinearTerms | LinearisedForce:
         """Return the force, which acts on the slow drift of long-crested seas only."""
-        if excitation.drifting_sea is None or len(excitation.heading) > 1:
+        if not isinstance(excitation, DriftingSea) or len(excitation.heading) > 1:
             return LinearTerms()
         return _DriftDamping(self.drag.problem(excitation), excitation, self.surface)
 
@@ -292,11 +293,9 @@ class DriftDamping(Force):
 class _DriftDamping(LinearisedForce):
     stage = 3
 
-    def __init__(self, problem: DragProblem, excitation: Excitation, surface: SurfaceDrag | None):
-        sea = excitation.drifting_sea
-        assert sea is not None
-        self.problem, self.omega = problem, excitation.omega
-        self.drift = slow_drift(sea.drift, sea.waves[:, 0], excitation.heading[0], surface)
+    def __init__(self, problem: DragProblem, sea: DriftingSea, surface: SurfaceDrag | None):
+        self.problem, self.omega = problem, sea.omega
+        self.drift = slow_drift(sea.drift, sea.waves[:, 0], sea.heading[0], surface)
 
     def terms(self, coefficients: DriftDrag) -> LinearTerms:
         change = changed_spectra(self.drift, coefficients, self.omega)

@@ -114,8 +114,8 @@ def elements_in_waves(
     count = len(members) // designs
     flat = directions.reshape(designs, 2 * count, 3)
     position = members.position.reshape(designs, count, 3)
-    places, selection = _distinct_velocities(position.repeat(2, axis=1), flat, heading)
-    points, ways = position[:, places // 2].reshape(-1, 3), flat[:, places].reshape(-1, 3)
+    indices, selection = _distinct_velocities(position.repeat(2, axis=1), flat, heading)
+    points, ways = position[:, indices // 2].reshape(-1, 3), flat[:, indices].reshape(-1, 3)
     water = np.empty((len(points), len(heading), len(omega)), dtype=complex)
     for column, angle in enumerate(heading):
         _unit_waves(water[:, column], points, ways, omega, depth, gravity, angle)
@@ -124,7 +124,7 @@ def elements_in_waves(
         motion=(directions @ body.displacement(members.position)).reshape(
             designs, 2 * count, len(body.dofs)
         ),
-        water=water.reshape(designs, len(places), len(heading), len(omega)),
+        water=water.reshape(designs, len(indices), len(heading), len(omega)),
         selection=selection,
         axial=members.axial.reshape(designs, count),
         current=None if current is None else np.einsum("eak,ek->ea", directions, current),
@@ -149,10 +149,10 @@ def _distinct_velocities(
     keys = np.round(np.concatenate([points, sign[:, None] * ways], axis=1), _ALIKE) + 0.0
     known: dict[bytes, int] = {}
     index = np.array([known.setdefault(keys[k].tobytes(), len(known)) for k in moving], dtype=int)
-    places = moving[np.unique(index, return_index=True)[1]]
-    selection = np.zeros((len(places), count))
-    selection[index, moving] = sign[moving] * sign[places[index]]
-    return places, selection
+    indices = moving[np.unique(index, return_index=True)[1]]
+    selection = np.zeros((len(indices), count))
+    selection[index, moving] = sign[moving] * sign[indices[index]]
+    return indices, selection
 
 
 def _unit_waves(out, position, direction, omega, depth, gravity, heading) -> None:
@@ -243,12 +243,12 @@ def _moving_both_ways(selection: np.ndarray) -> tuple[np.ndarray, ...]:
     """Return the elements with water velocity along both directions, which those are and the sign
     of their product.
     """
-    sign, place = selection.sum(axis=0), np.zeros(selection.shape[1], dtype=int)
-    moving, place_of = np.nonzero(selection.T)
-    place[moving] = place_of
+    sign, index = selection.sum(axis=0), np.zeros(selection.shape[1], dtype=int)
+    moving, index_of = np.nonzero(selection.T)
+    index[moving] = index_of
     sign = sign[::2] * sign[1::2]
     both = np.flatnonzero(sign)
-    return both, place[::2][both], place[1::2][both], sign[both]
+    return both, index[::2][both], index[1::2][both], sign[both]
 
 
 def coefficients_at_rest(problem: DragProblem) -> np.ndarray:

@@ -126,12 +126,12 @@ class LagGrid:
     def __init__(self, omega: np.ndarray, step: np.ndarray):
         items, n, lines = len(step), len(omega), _LAGS // 2 + 1
         self.step, self.width = step.astype(_Real), integration_weights(omega).astype(_Real)
-        place = omega * step[:, None] * _LAGS / (2 * np.pi)
-        below = np.minimum(place.astype(int), lines - 2)
-        above = place - below
-        shares = np.stack([1 - above, above], axis=-1) * (place < lines - 1)[..., None]
+        index = omega * step[:, None] * _LAGS / (2 * np.pi)
+        below = np.minimum(index.astype(int), lines - 2)
+        above = index - below
+        weights = np.stack([1 - above, above], axis=-1) * (index < lines - 1)[..., None]
         columns = (below + lines * np.arange(items)[:, None])[..., None] + [0, 1]
-        entries = (shares.astype(_Real).ravel(), columns.ravel(), 2 * np.arange(items * n + 1))
+        entries = (weights.astype(_Real).ravel(), columns.ravel(), 2 * np.arange(items * n + 1))
         self._from_lines = scipy.sparse.csr_array(entries, shape=(items * n, items * lines))
         self._to_lines = self._from_lines.T * _Real(_LAGS / 2)
 
@@ -199,12 +199,14 @@ def _grouped(
     motion = (
         first[..., None] * elements.motion[:, ::2] + second[..., None] * elements.motion[:, 1::2]
     )
-    share, factor = _shares(elements.factor, std, _alike(elements, first, second, motion, rates))
-    both = np.stack([share * first[:, None], share * second[:, None]], axis=-1)
-    both = (both.reshape(*share.shape[:2], -1) @ elements.selection.T).astype(_Real)
+    weights, factor = _group_weights(
+        elements.factor, std, _alike(elements, first, second, motion, rates)
+    )
+    both = np.stack([weights * first[:, None], weights * second[:, None]], axis=-1)
+    both = (both.reshape(*weights.shape[:2], -1) @ elements.selection.T).astype(_Real)
     water = (both @ elements.flat_water.astype(_Complex, copy=False).view(_Real)).view(_Complex)
-    water = water.reshape(*share.shape[:2], *elements.water.shape[2:])
-    motion = share @ motion
+    water = water.reshape(*weights.shape[:2], *elements.water.shape[2:])
+    motion = weights @ motion
     force = factor[..., None] * motion
     return force, motion, water
 
@@ -355,9 +357,9 @@ def _alike(
     rates: PlatformRates,
 ) -> np.ndarray:
     """Return the correlations (s, e, e) of the elements' velocities along their main directions."""
-    rates, some = rates.every(_THIN), elements.water_along(_THIN)
+    rates, sampled = rates.every(_THIN), elements.water_along(_THIN)
     one, two = (a.astype(_Real)[..., None, None] for a in (first, second))
-    water = one * some[:, ::2] + two * some[:, 1::2]
+    water = one * sampled[:, ::2] + two * sampled[:, 1::2]
     numbers = _in_waves(motion, water.astype(_Complex, copy=False), rates)
     numbers = numbers.reshape(*first.shape, -1).view(_Real)
     products = numbers @ numbers.swapaxes(1, 2)
@@ -367,7 +369,7 @@ def _alike(
     return products / size[:, :, None] / size[:, None]
 
 
-def _shares(
+def _group_weights(
     factor: np.ndarray, std: np.ndarray, alike: np.ndarray
 ) -> tuple[np.ndarray, np.ndarray]:
     """Return the shares (s, g, e) of elements in groups, and the factor K (s, g) of each group.
@@ -385,8 +387,8 @@ def _shares(
         nearest = np.maximum(nearest, np.abs(likeness))
     inside = group[:, None] == np.arange(min(_GROUPS, count))[:, None]
     total, energy = inside @ weight[..., None], inside @ drag[..., None]
-    shares = inside * (sign * weight)[:, None] / np.maximum(total, _TINY)
-    return shares, (total**2 / np.maximum(energy, _TINY))[..., 0]
+    weights = inside * (sign * weight)[:, None] / np.maximum(total, _TINY)
+    return weights, (total**2 / np.maximum(energy, _TINY))[..., 0]
 
 
 def _lag_step(rates: PlatformRates, motion: np.ndarray, in_waves: np.ndarray) -> np.ndarray:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from functools import lru_cache
+from typing import Self
 
 import numpy as np
 
@@ -12,17 +13,8 @@ from model.describe import brief_repr
 from model.environment.rotor_wind import RotorSensitivity, band_means, rotor_spectra
 from model.environment.sea import SeaState, directional_spectrum, wave_spectrum
 from model.environment.wind import WindState
-from model.hydro.qtf import QTF
 
 WIND_INPUTS = 4  # longitudinal and lateral wind speed, vertical and lateral gradient
-
-
-@dataclass(frozen=True, eq=False, kw_only=True)
-class DriftingSea:
-    """Second-order forces of waves, and the spectra (..., m, k) of these waves on its grid."""
-
-    drift: QTF
-    waves: np.ndarray
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -66,8 +58,6 @@ class Excitation:
         input, as slow drift.
     mean_force : (..., 6) array, optional
         Constant force on the platform that belongs to a state, as mean drift [N, N m].
-    drifting_sea : DriftingSea, optional
-        What the slow drift in `added_force` follows from.
     effective_wind : EffectiveWind, optional
         Of a rotor with its controller, whose thrust is not Gaussian.
     """
@@ -80,7 +70,6 @@ class Excitation:
     gradient_spectrum: np.ndarray
     added_force: np.ndarray | None = None
     mean_force: np.ndarray | None = None
-    drifting_sea: DriftingSea | None = None
     effective_wind: EffectiveWind | None = None
 
     __repr__ = brief_repr
@@ -101,9 +90,8 @@ class Excitation:
         active = np.flatnonzero(self.batched().stacked().any(axis=(0, 2)))
         return int((active + 1).max(initial=len(self.heading)))
 
-    def take(self, index: int | slice | np.ndarray | None) -> Excitation:
+    def take(self, index: int | slice | np.ndarray | None) -> Self:
         """Return the spectra of one load case of a batch, or of several."""
-        sea = self.drifting_sea
         return replace(
             self,
             wave_spectrum=self.wave_spectrum[index],
@@ -112,7 +100,6 @@ class Excitation:
             gradient_spectrum=self.gradient_spectrum[index],
             added_force=None if self.added_force is None else self.added_force[index],
             mean_force=None if self.mean_force is None else self.mean_force[index],
-            drifting_sea=sea and replace(sea, waves=sea.waves[index]),
         )
 
     def stacked(self, count: int | None = None) -> np.ndarray:
@@ -125,8 +112,8 @@ class Excitation:
         count : int, optional
             Number r of inputs to return, by default all m + 4.
         """
-        gusts = (self.wind_spectrum, self.lateral_spectrum, *[self.gradient_spectrum] * 2)
-        wind = np.stack(gusts, axis=-2)
+        turbulence = (self.wind_spectrum, self.lateral_spectrum, *[self.gradient_spectrum] * 2)
+        wind = np.stack(turbulence, axis=-2)
         return np.concatenate([self.wave_spectrum, wind], axis=-2)[..., :count, :]
 
 
@@ -186,18 +173,18 @@ def input_spectra(
         waves = wave_spectrum(seas[0], omega)[None]
     else:
         waves = directional_spectrum(seas, omega, directions)
-    gusts = np.zeros((3, len(omega)))
+    turbulence = np.zeros((3, len(omega)))
     if wind is not None:
         if rotor is None:
             raise ValueError("a turbulent wind needs the rotor that samples it")
-        gusts = _rotor_wind(wind, rotor, omega.tobytes())
+        turbulence = _rotor_wind(wind, rotor, omega.tobytes())
     return Excitation(
         omega=omega,
         heading=directions,
         wave_spectrum=waves,
-        wind_spectrum=gusts[0],
-        lateral_spectrum=gusts[1],
-        gradient_spectrum=gusts[2],
+        wind_spectrum=turbulence[0],
+        lateral_spectrum=turbulence[1],
+        gradient_spectrum=turbulence[2],
     )
 
 

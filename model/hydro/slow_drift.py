@@ -13,16 +13,29 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Sequence
-from dataclasses import replace
+from dataclasses import dataclass, replace
+from typing import Self
 
 import numpy as np
 
-from model.dynamics.excitation import DriftingSea, Excitation
+from model.dynamics.excitation import Excitation
 from model.environment.sea import SeaState, directional_spectrum
 from model.hydro.qtf import QTF
 
 _PARTS = 40  # of a step, over which a spectrum with edges is averaged
 _LEAST_ENERGY = 1e-3  # of all waves; headings with less have no slow drift
+
+
+@dataclass(frozen=True, eq=False, kw_only=True, repr=False)
+class DriftingSea(Excitation):
+    """An excitation with slow drift: its QTF, and the wave spectra (..., m, k) on that grid."""
+
+    drift: QTF
+    waves: np.ndarray
+
+    def take(self, index: int | slice | np.ndarray | None) -> Self:
+        """Return the spectra of one load case of a batch, or of several."""
+        return replace(super().take(index), waves=self.waves[index])
 
 
 def with_wave_drift(
@@ -70,8 +83,10 @@ def with_drift_of(spectra: Excitation, drift: QTF, waves: np.ndarray) -> Excitat
         return replace(spectra, added_force=before if both is None else both)
     if np.all(np.count_nonzero(waves.sum(axis=-2), axis=-1) <= 2):
         force = None
-    sea = None if force is None else DriftingSea(drift=drift, waves=waves)
-    return replace(spectra, mean_force=mean, added_force=force, drifting_sea=sea)
+    spectra = replace(spectra, mean_force=mean, added_force=force)
+    if force is None:
+        return spectra
+    return DriftingSea(**vars(spectra) | {"drift": drift, "waves": waves})
 
 
 def _force_spectra(

@@ -19,9 +19,10 @@ from dataclasses import replace
 import numpy as np
 
 from model.conventions import platform_indices
-from model.dynamics.excitation import DriftingSea, EffectiveWind, Excitation
+from model.dynamics.excitation import EffectiveWind, Excitation
 from model.dynamics.motion import as_real
 from model.frequencies import integration_weights, resampling_weights
+from model.hydro.slow_drift import DriftingSea
 from model.loads.channels import LinearOutputs, about_mean, channel_rows, channel_transfer
 from model.system.response import Response
 
@@ -46,7 +47,9 @@ def channel_shape(
     """
     third, fourth = _tension_cumulants(outputs, response)
     excitation, parts = response.excitation, []
-    sea = excitation.drifting_sea if len(excitation.heading) == 1 else None
+    sea = (
+        excitation if isinstance(excitation, DriftingSea) and len(excitation.heading) == 1 else None
+    )
     if sea is not None or excitation.effective_wind is not None:
         transfer = channel_transfer(outputs, response)
     if sea is not None:

@@ -28,7 +28,7 @@ from numpy.typing import ArrayLike, NDArray
 # A line lighter than this part of EA / L is given this weight. It is then straight when taut and
 # carries next to nothing when slack, which is the limit of neutrally buoyant ropes, and the
 # equations stay regular.
-_LEAST_WEIGHT = 1e-12
+_MIN_WEIGHT = 1e-12
 # Relative Newton step after which the quadratically convergent next state is exact to rounding.
 _STEP = 1e-8
 # Of the length: a line is vertical below this horizontal distance, flat below this height.
@@ -155,8 +155,8 @@ def line_profile(
     one_end = (state.vertical == 0) | (state.anchor_vertical == 0)
     drag = np.where((lying > 0) & one_end[..., None], cb * np.abs(w), 0.0)
     back = np.where(z < 0, flat, lying - flat)
-    left, most = np.maximum(pull - drag * back, 0.0), np.maximum(pull - drag * lying, 0.0)
-    edge = np.where(z < 0, pull**2 - left**2, left**2 - most**2)
+    left, at_anchor = np.maximum(pull - drag * back, 0.0), np.maximum(pull - drag * lying, 0.0)
+    edge = np.where(z < 0, pull**2 - left**2, left**2 - at_anchor**2)
     stretch = pull * (s - flat) + np.where(
         drag > 0, 0.5 * edge / np.where(drag > 0, drag, 1.0), pull * flat
     )
@@ -229,9 +229,9 @@ def _start_from(start, scale, turned):
 
 
 def _effective_weight(weight, length, stiffness) -> NDArray:
-    """Return the submerged weight per length [N/m], no closer to zero than _LEAST_WEIGHT EA / L."""
-    least = _LEAST_WEIGHT * stiffness / length
-    return np.where(np.abs(weight) < least, least, weight)
+    """Return the submerged weight per length [N/m], no closer to zero than _MIN_WEIGHT EA / L."""
+    minimum = _MIN_WEIGHT * stiffness / length
+    return np.where(np.abs(weight) < minimum, minimum, weight)
 
 
 # --- one state: (h, v) to (x, z) and its Jacobian
@@ -388,16 +388,16 @@ def _closed_flexibility(closed, h, v, z, e, cb, seabed, flexibility):
 
 def _newton(h, v, x, z, e, cb, seabed, closed, count):
     """Return h, v after damped Newton steps and which lines have not converged."""
-    some = closed.any()
+    any_closed = closed.any()
     for _ in range(count):
         gx, gz, fxx, fxz, fzx, fzz = _evaluate(h, v, e, cb, seabed)
         rx, rz = x - gx, z - gz
         det = fxx * fzz - fxz * fzx
-        if some:
+        if any_closed:
             det = np.where(closed, 1.0, det)
         dh, dv = (fzz * rx - fxz * rz) / det, (fxx * rz - fzx * rx) / det
         bad = ~((np.abs(dh) <= _STEP * h) & (np.abs(dv) <= _STEP * v))
-        if some:
+        if any_closed:
             dh, dv, bad = np.where(closed, 0.0, dh), np.where(closed, 0.0, dv), bad & ~closed
         short = dh < -0.9 * h
         h, v = np.where(short, 0.1 * h, h + dh), np.maximum(v + dv, 0.1 * v)

@@ -58,7 +58,7 @@ class PlatformLines:
         Number p of platform motions.
     shapes : LineShapes
         With leading axes (a, l), and the shapes of the water behind those of the lines.
-    places : (d,) int array
+    indices : (d,) int array
         Of the shapes that are imposed: ends that move, and the water.
     imposed : (a, l, 1 or c, d, g) array
         Their amplitudes per unit of what drives them, at c frequencies if waves do.
@@ -71,7 +71,7 @@ class PlatformLines:
     omega: np.ndarray = field(metadata=batch.UNBATCHED)
     motions: int
     shapes: LineShapes
-    places: np.ndarray = field(metadata=batch.UNBATCHED)
+    indices: np.ndarray = field(metadata=batch.UNBATCHED)
     imposed: np.ndarray
     pull: np.ndarray
     gradient: np.ndarray
@@ -120,7 +120,7 @@ def platform_lines(
         omega=FREQUENCIES * system.frequency_scale,
         motions=6,
         shapes=line_shapes(system, state),
-        places=ENDS.start + moving,
+        indices=ENDS.start + moving,
         imposed=ends[..., None, :, :6],
         pull=_pull(state)[..., None, None, :],
         gradient=gradient[..., None, :],
@@ -192,7 +192,7 @@ def _in_waves(
             motion=motion,
             stretch=np.pad(shapes.stretch, [(0, 0)] * 3 + [(0, j)]),
         ),
-        places=np.concatenate([lines.places, np.arange(r, r + j)]),
+        indices=np.concatenate([lines.indices, np.arange(r, r + j)]),
         imposed=imposed,
         gradient=np.pad(lines.gradient, [(0, 0)] * 4 + [(0, len(heading))]),
         free=free,

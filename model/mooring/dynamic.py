@@ -27,7 +27,7 @@ from model.mooring.line_model import ACROSS, ENDS, IN_PLANE, LineShapes
 _DRAG_GRID = np.r_[0, 2:10, 11:22:2, 25:44:6]  # indices of the frequencies that drag is iterated at
 _EVERY = np.arange(len(FREQUENCIES))
 _TOLERANCE = 0.05  # last change of a drag coefficient over the largest one of the line
-_SHARE = (
+_RELAXATION = (
     0.75  # of new coefficients in geometric means: alternating errors shrink, also in heavy drag
 )
 _LIMIT = 20
@@ -127,9 +127,9 @@ def force_on_platform(lines: PlatformLines, coefficients: np.ndarray) -> np.ndar
 
 def _on_platform(lines: PlatformLines, force: np.ndarray) -> np.ndarray:
     """Return the forces from the platform (s, p, g, c) that act on the ends (s, l, c, 6, g)."""
-    moving = np.flatnonzero(lines.places < ENDS.stop)
+    moving = np.flatnonzero(lines.indices < ENDS.stop)
     ends = lines.imposed[:, :, :1, moving, : lines.motions].real
-    on_ends = force[..., lines.places[moving] - ENDS.start, :]
+    on_ends = force[..., lines.indices[moving] - ENDS.start, :]
     return np.moveaxis((ends.swapaxes(-1, -2) @ on_ends).sum(axis=1), 1, -1)
 
 
@@ -168,12 +168,12 @@ def converged_drag(
         coefficients = np.full((len(rates), *lines.shapes.drag.shape[1:]), speed)
     coefficients, left = np.array(coefficients), np.arange(len(rates))
     for _ in range(_LIMIT):
-        some, before = batch.take(lines, left), coefficients[left]
-        motion, force = _transfer(some, before.astype(np.float32), _DRAG_GRID)
-        imposed = _follow_points(some, force, _DRAG_GRID)[1]
-        new = _coefficients(some.shapes, motion @ imposed, rates[left])
+        pending, before = batch.take(lines, left), coefficients[left]
+        motion, force = _transfer(pending, before.astype(np.float32), _DRAG_GRID)
+        imposed = _follow_points(pending, force, _DRAG_GRID)[1]
+        new = _coefficients(pending.shapes, motion @ imposed, rates[left])
         change = np.abs(new - before).max(axis=(-1, -2)) / new.max(axis=(-1, -2))
-        coefficients[left] = before ** (1 - _SHARE) * new**_SHARE
+        coefficients[left] = before ** (1 - _RELAXATION) * new**_RELAXATION
         left = left[change.max(axis=-1) >= tolerance]
         if not len(left):
             break
@@ -188,7 +188,7 @@ def _transfer(
     The amplitudes take much memory; they are empty where only the forces are wanted.
     """
     shapes, omega = lines.shapes, lines.omega[at].astype(lines.shapes.mass.dtype)
-    r, d, items = shapes.mass.shape[-1], len(lines.places), coefficients.shape[:2]
+    r, d, items = shapes.mass.shape[-1], len(lines.indices), coefficients.shape[:2]
     kind = np.result_type(omega, np.complex64)
     nodes = shapes.motion.reshape(*shapes.motion.shape[:2], -1, r)
     drag = (shapes.drag * coefficients).reshape(*items, 1, -1)
@@ -206,13 +206,13 @@ def _transfer(
 
     motion = np.zeros((0 if ends_only else r, d, *items, len(omega)), dtype=kind)
     if not ends_only:
-        motion[lines.places, np.arange(d)] = 1.0
+        motion[lines.indices, np.arange(d)] = 1.0
     force = np.zeros((6, d, *items, len(omega)), dtype=kind)
     for free, ends in (IN_PLANE, ACROSS):
         inner, outer = np.arange(free.start, free.stop), np.arange(ends.start, ends.stop)
-        acting = (lines.places >= ends.start) & (lines.places < ends.stop)
-        columns = np.flatnonzero(acting | (lines.places >= ENDS.stop))
-        driven = lines.places[columns]
+        acting = (lines.indices >= ends.start) & (lines.indices < ends.stop)
+        columns = np.flatnonzero(acting | (lines.indices >= ENDS.stop))
+        driven = lines.indices[columns]
         follow = -solve_elementwise(partial(dynamic, inner, np.concatenate([inner, driven])))
         if not ends_only:
             motion[inner[:, None], columns] = follow
@@ -233,10 +233,10 @@ def _follow_points(
     if lines.free is None:
         return force @ imposed, imposed
     free, p, f = lines.free, lines.motions, len(lines.free.mass)
-    ends = lines.places < ENDS.stop
+    ends = lines.indices < ENDS.stop
     own = free.imposed[:, :, None]
     turned = np.zeros((*own.shape[:3], f, 6))
-    turned[..., lines.places[ends] - ENDS.start] = own[..., ends, :].swapaxes(-1, -2)
+    turned[..., lines.indices[ends] - ENDS.start] = own[..., ends, :].swapaxes(-1, -2)
     coupling = (turned @ force @ imposed).sum(axis=1)
     coupling[..., :p] += free.stiffness[:, None, :, :p]
     matrix = (turned @ force @ own).sum(axis=1) + free.stiffness[:, None, :, p:]
@@ -244,7 +244,7 @@ def _follow_points(
     moved = -np.linalg.solve(matrix, coupling)[:, None]
     beyond = moved.copy()
     beyond[..., :p] -= free.follow[:, None, None]
-    static = lines.shapes.stiffness[:, :, None, ENDS, lines.places]
+    static = lines.shapes.stiffness[:, :, None, ENDS, lines.indices]
     imposed = imposed + own @ moved
     return force @ imposed + static @ own @ beyond, imposed
 
@@ -271,8 +271,8 @@ def _coefficients(shapes: LineShapes, motion: np.ndarray, rates: np.ndarray) -> 
     linear = borgman_coefficients(covariance)
     out = np.empty((*covariance.shape[:2], 3, covariance.shape[2]))
     for k in (0, 1):
-        share = covariance[..., 0, 1] / covariance[..., k, k]
-        out[..., k, :] = linear[..., k, k] + linear[..., 0, 1] * share
+        regression = covariance[..., 0, 1] / covariance[..., k, k]
+        out[..., k, :] = linear[..., k, k] + linear[..., 0, 1] * regression
     variance = ((along @ velocity) * along).sum(axis=-1)
     out[..., 2, :] = np.sqrt(8 / np.pi * np.maximum(variance, _STILL))
     return out

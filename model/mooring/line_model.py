@@ -39,7 +39,7 @@ _ELEMENTS = 20
 _SAMPLE_FREQUENCIES = np.array([0.9, 2.3, 4.1, 7.2, 13.5])  # of sqrt(g / h) in the depth h
 _SAMPLE_SPEEDS = np.array([0.0011, 0.011, 0.056])  # of sqrt(g h): 0.05 to 2.5 m/s in 200 m
 _SEABED_STIFFNESS = 3e6  # Pa/m, MoorDyn's default (kBot)
-_LEAST_TENSION = 1e-3  # of the line's weight: slack parts keep a stiffness
+_MIN_TENSION = 1e-3  # of the line's weight: slack parts keep a stiffness
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -76,16 +76,12 @@ class LineShapes:
     directions: NDArray
     stretch: NDArray
 
-    def take(self, index: slice | NDArray | None) -> LineShapes:
-        """Return some along the first axis; None adds an axis."""
-        return LineShapes(**{name: value[index] for name, value in vars(self).items()})
-
 
 @dataclass(frozen=True, eq=False, kw_only=True)
 class _Chain:
     """Lines (...) of e elements between e + 1 nodes, with axes along the line, up and across.
 
-    Elements have an unstretched length, a length and a tension; nodes have a place (3), a share of
+    Elements have an unstretched length, a length and a tension; nodes have a position (3), a part of
     the unstretched length, and some rest on the seabed. Directions are those of `LineShapes`.
     """
 
@@ -93,8 +89,8 @@ class _Chain:
     stretched: NDArray
     tension: NDArray
     elements: NDArray
-    place: NDArray
-    share: NDArray
+    position: NDArray
+    node_length: NDArray
     nodes: NDArray
     resting: NDArray
 
@@ -135,7 +131,7 @@ def line_shapes(system: MooringSystem, state: MooringState) -> LineShapes:
         motion=(chain.nodes[..., None] * moved).sum(axis=-2),
         drag=drag,
         inertia=_per_node(chain, [water + a for a in added]),
-        position=anchor + chain.place @ axes,
+        position=anchor + chain.position @ axes,
         directions=chain.nodes @ axes[..., None, :, :],
         stretch=system.axial_stiffness[..., None, None] / chain.unstretched[..., None] * longer,
     )
@@ -151,7 +147,7 @@ def _chain(system: MooringSystem, lines: LineState, span: tuple[NDArray, NDArray
     way = np.stack([np.diff(x), np.diff(z)], axis=-1)
     stretched, unstretched = np.linalg.norm(way, axis=-1), np.diff(part) * length
     tangent = way / stretched[..., None]
-    least = _LEAST_TENSION * np.abs(system.weight_per_length)[..., None] * length
+    minimum = _MIN_TENSION * np.abs(system.weight_per_length)[..., None] * length
     doubled = np.concatenate([tangent[..., :1, :], tangent, tangent[..., -1:, :]], axis=-2)
     around = doubled[..., 1:, :] + doubled[..., :-1, :]
     padded = np.concatenate([0 * length, unstretched, 0 * length], axis=-1)
@@ -159,10 +155,10 @@ def _chain(system: MooringSystem, lines: LineState, span: tuple[NDArray, NDArray
     return _Chain(
         unstretched=unstretched,
         stretched=stretched,
-        tension=np.maximum((tension[..., 1:] + tension[..., :-1]) / 2, least),
+        tension=np.maximum((tension[..., 1:] + tension[..., :-1]) / 2, minimum),
         elements=_directions(tangent),
-        place=np.stack([x, z, 0 * x], axis=-1),
-        share=(padded[..., 1:] + padded[..., :-1]) / 2,
+        position=np.stack([x, z, 0 * x], axis=-1),
+        node_length=(padded[..., 1:] + padded[..., :-1]) / 2,
         nodes=_directions(around / np.linalg.norm(around, axis=-1, keepdims=True)),
         resting=(last > first) & (part > first - 1e-9) & (part < last + 1e-9),
     )
@@ -191,7 +187,7 @@ def _directions(tangent: NDArray) -> NDArray:
 
 def _per_node(chain: _Chain, per_length: list[NDArray]) -> NDArray:
     """Return what three values per length (..., l) give the nodes (..., l, 3, e)."""
-    return np.stack([value[..., None] * chain.share for value in per_length], axis=-2)
+    return np.stack([value[..., None] * chain.node_length for value in per_length], axis=-2)
 
 
 def _stiffness(system: MooringSystem, chain: _Chain) -> NDArray:
@@ -201,14 +197,14 @@ def _stiffness(system: MooringSystem, chain: _Chain) -> NDArray:
     turn = chain.tension / chain.stretched
     stretch = system.axial_stiffness[..., None] / chain.unstretched
     out = _joined(_blocks(chain.elements, np.stack([turn, turn, stretch], axis=-2)))
-    up = 3 * np.arange(chain.share.shape[-1]) + 1
-    area = system.diameter[..., None] * chain.share
+    up = 3 * np.arange(chain.node_length.shape[-1]) + 1
+    area = system.diameter[..., None] * chain.node_length
     out[..., up, up] += _SEABED_STIFFNESS * area * chain.resting
     assert system.dynamics is not None
     bending = np.asarray(system.dynamics.bending_stiffness)
     if np.any(bending):
         turning = _turning(chain)
-        stiff = bending[..., None, None] / chain.share[..., None, 1:-1, None]
+        stiff = bending[..., None, None] / chain.node_length[..., None, 1:-1, None]
         out += (turning.swapaxes(-1, -2) @ (stiff * turning)).sum(axis=-3)
     return out
 
@@ -262,8 +258,8 @@ def _shapes(
     for (free, ends), kept in ((IN_PLANE, np.arange(n) % 3 < 2), (ACROSS, np.arange(n) % 3 == 2)):
         rows = np.flatnonzero(kept)
         d = (ends.stop - ends.start) // 2
-        some = [m[..., rows[:, None], rows] for m in (stiffness, damping, mass, drag)]
-        leading, static = _leading_shapes(system, some, d, free.stop - free.start)
+        blocks = [m[..., rows[:, None], rows] for m in (stiffness, damping, mass, drag)]
+        leading, static = _leading_shapes(system, blocks, d, free.stop - free.start)
         out[..., rows[d:-d], free], out[..., rows[d:-d], ends] = leading, static
         out[..., np.r_[rows[:d], rows[-d:]], np.arange(ends.start, ends.stop)] = 1.0
     return out

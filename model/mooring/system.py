@@ -12,9 +12,9 @@ a rotation vector.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 from contextlib import suppress
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from functools import cached_property
 from typing import Any
 
@@ -27,7 +27,7 @@ from model.mooring.catenary import EndForces, LineState, line_profile, solve_lin
 
 _POINT_KINDS = ("fixed", "vessel", "connect")
 _SEABED_TOLERANCE = 2e-4  # of the depth; a fixed or vessel point this close lies on the seabed
-_SETTLE_STEPS = 400
+_MAX_POINT_STEPS = 400
 _CURVE_POINTS = 61
 _CHAIN_DENSITY = 5000.0  # kg/m³; steel has 7850, ropes with their voids less than 4500
 _ROTATIONS = np.array([0.0, 0, 0, 1, 1, 1])
@@ -183,23 +183,6 @@ class MooringSystem:
             object.__setattr__(self, name, frozen(getattr(self, name), dtype=int))
         _check_system(self)
 
-    def take(self, index: NDArray | slice) -> MooringSystem:
-        """Return some designs of the first axis."""
-        return self._changed(lambda value: value[index]) if self._designs else self
-
-    def apart(self) -> MooringSystem:
-        """Return the designs with an axis of one behind theirs, for several offsets of each."""
-        return self._changed(lambda value: value[:, None])
-
-    def _changed(self, change: Callable[[NDArray], NDArray]) -> MooringSystem:
-        """Return the system with the arrays changed that have an entry for each design."""
-        own = {"position": 2, "length": 1, "mass_per_length": 1, "diameter": 1}
-        own |= {"axial_stiffness": 1, "seabed_friction": 1}
-        found = {name: getattr(self, name) for name in own}
-        several = {n: v for n, v in found.items() if v.ndim > own[n] and len(v) > 1}
-        changed: dict[str, Any] = {name: change(value) for name, value in several.items()}
-        return replace(self, **changed)
-
     @property
     def length_scale(self) -> float:
         """The water depth, or the length of the longest line in infinitely deep water [m]."""
@@ -318,12 +301,6 @@ class MooringState:
         for value in vars(self).values():
             value.setflags(write=False)
 
-    def take(self, index: NDArray | slice) -> MooringState:
-        """Return some items of the first axis; an axis of one is shared by all."""
-        if len(self.offset) == 1:
-            return self
-        return MooringState(**{name: value[index] for name, value in vars(self).items()})
-
     @property
     def anchor_uplift_angle(self) -> NDArray:
         """Angle of the line above the horizontal at the anchor (..., l) [rad]."""
@@ -377,7 +354,7 @@ def mooring_state(
     position = _positions(system, offset, arm, batch, start)
     seated = None
     if system._index["connect"].size:
-        position, seated = _settle(system, position)
+        position, seated = _point_equilibrium(system, position)
     forces = None
     if near is not None:
         at_fairlead = near.fairlead_horizontal, near.fairlead_vertical
@@ -598,7 +575,7 @@ def _free_rates(system, seated):
 # --- connect points
 
 
-def _settle(system, position):
+def _point_equilibrium(system, position):
     """Return the positions with all connect points in equilibrium, and which lie on the seabed.
 
     The energy of lines, weights and seabed is convex in the free coordinates, except for friction,
@@ -611,7 +588,7 @@ def _settle(system, position):
     force, stiffness, scale, lines = _balance(system, position)
     damping = np.zeros(force.shape[:-1])
     moving = np.ones(force.shape[:-1], dtype=bool)
-    for _ in range(_SETTLE_STEPS):
+    for _ in range(_MAX_POINT_STEPS):
         step = _damped_step(force, stiffness, damping, 0.3 * longest)
         trial = np.array(position)
         trial[..., free, :] += step.reshape(step.shape[:-1] + (-1, 3))
@@ -633,7 +610,7 @@ def _settle(system, position):
         stiff = np.trace(new_stiffness, axis1=-2, axis2=-1) / step.shape[-1]
         relaxed = np.where(damping > 1e-6 * stiff, 0.1 * damping, 0.0)
         damping = np.where(good, relaxed, np.maximum(8 * damping, 1e-3 * stiff))
-    _check_settled(system, force, scale)
+    _check_converged(system, force, scale)
     seated = position[..., free, 2] <= -system.depth
     position[..., free, 2] = np.maximum(position[..., free, 2], -system.depth)
     return position, seated
@@ -691,7 +668,7 @@ def _free_stiffness(system, rate, seated):
     return out.reshape(out.shape[:-3] + (3 * free.size, -1))
 
 
-def _check_settled(system, force, scale):
+def _check_converged(system, force, scale):
     lost = ~(np.abs(force) <= 1e-6 * scale[..., None])
     if lost.any():
         points = np.flatnonzero(

@@ -258,13 +258,13 @@ def in_mean_position(system: System, mean: MeanPosition) -> System:
     The centre of mass of a spar that leans by 3 degrees lies metres aside, which couples heave with
     pitch. HydroDyn's forces do not turn.
     """
-    places, rows = platform_indices(system.dofs)
-    inner = np.ix_(places, places)
-    lean = rotation(to_platform(system, mean.offset)[3:])
+    indices, rows = platform_indices(system.dofs)
+    inner = np.ix_(indices, indices)
+    heel = rotation(to_platform(system, mean.offset)[3:])
     parts = []
     for part in system.parts:
         turn, from_part = np.eye(len(system.dofs)), rotation(to_platform(system, part.point)[3:])
-        turn[inner] = np.kron(np.eye(2), lean @ from_part.T)[np.ix_(rows, rows)]
+        turn[inner] = np.kron(np.eye(2), heel @ from_part.T)[np.ix_(rows, rows)]
         parts.append(replace(part, mass=turn @ part.mass @ turn.T))
     return replace(system, parts=tuple(parts))
 

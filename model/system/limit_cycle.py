@@ -31,9 +31,9 @@ def limit_amplitude(system: System, modes: Modes, mode: int) -> float:
     ratio, omega, shape = modes.damping_ratio[mode], modes.frequency[mode], modes.shape[:, mode]
     if ratio >= 0:
         return 0.0
-    places, rows = platform_indices(system.dofs)
+    indices, rows = platform_indices(system.dofs)
     rate = np.zeros(6, dtype=complex)
-    rate[rows] = omega * shape[places]
+    rate[rows] = omega * shape[indices]
     lost = 0.0
     if len(system.drag):
         speed = element_motion(system.drag, resisted_directions(system.drag)) @ rate
@@ -41,7 +41,7 @@ def limit_amplitude(system: System, modes: Modes, mode: int) -> float:
     lost += float((rate.conj() @ system.quadratic_damping @ (np.abs(rate) * rate)).real)
     mass = np.array(system.mass)
     added = radiation_at(system.hydro, np.array([omega]))[0][0]
-    mass[np.ix_(places, places)] += added[np.ix_(rows, rows)]
+    mass[np.ix_(indices, indices)] += added[np.ix_(rows, rows)]
     gained = -ratio * omega**3 * float((shape.conj() @ mass @ shape).real)
     if not lost > 0:
         return np.inf

@@ -64,7 +64,7 @@ def test_slow_drift_is_that_of_the_drag_force_itself(floater):
     system, drift, spectra = floater
     mean, count, step = equilibrium(system), 8192, 0.7
     response = solve(system, mean, spectra, drag="third_order")
-    linear = solve(system, mean, replace(spectra, drifting_sea=None))
+    linear = solve(system, mean, spectra)
     ready = record_model(system, mean, count, step, 0.0, linear.drag_damping, highest=4.0)
     waves = np.interp(ready.omega, spectra.omega, spectra.wave_spectrum[0])
     size = np.sqrt(2 * waves * ready.omega[0]) * count / 2

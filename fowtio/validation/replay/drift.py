@@ -13,7 +13,7 @@ import numpy as np
 from fowtio.validation.reference.records import Records
 from fowtio.validation.replay.transfer import TransferModel, interpolated
 from model.drag.drift_damping import damped
-from model.hydro.slow_drift import force_in_record, with_drift_of
+from model.hydro.slow_drift import DriftingSea, force_in_record, with_drift_of
 from model.timeseries.reconstruct import driven_by
 
 
@@ -28,7 +28,8 @@ def recorded_drift(model: TransferModel, records: Records) -> tuple[np.ndarray, 
         In each record after the transient.
     """
     excitation, drag = model.response.excitation, model.response.drift_drag
-    sea, heading, series = excitation.drifting_sea, float(excitation.heading[0]), []
+    sea = excitation if isinstance(excitation, DriftingSea) else None
+    heading, series = float(excitation.heading[0]), []
     if sea is None or len(model.waves) > 1:
         return np.zeros_like(model.incoherent), [0 * c for c in records.cut(records.channels)]
     drift = sea.drift if drag is None else damped(sea.drift, heading, drag)
