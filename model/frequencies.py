@@ -108,7 +108,8 @@ def unresolved_peaks(omega: NDArray, spectra: NDArray, tolerance: float) -> list
     shift = (step[k + 1] - after / step[k + 1] / a) / 2
     b = np.sqrt(np.maximum(1 / a - shift**2, (_NARROWEST * h) ** 2))
     centre = omega[k + 1] + shift
-    error = top * np.pi / (a * b) * 2 / np.expm1(np.minimum(2 * np.pi * b / h, 100.0))
+    area, aliasing = np.pi / (a * b), 2 / np.expm1(np.minimum(2 * np.pi * b / h, 100.0))
+    error = top * np.maximum(area * aliasing, h - area)  # the latter for a single high value
     m0, m2 = ((spectra @ (integration_weights(omega) * omega**n))[channel] for n in (0, 2))
     error /= np.maximum(np.minimum(m0, m2 / centre**2), 1e-200)
     peaks: dict[int, Peak] = {}

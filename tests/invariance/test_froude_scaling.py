@@ -10,6 +10,8 @@ import numpy as np
 import pytest
 from floaters import STATISTICS, load_case
 
+import fowtio
+
 # Inputs by the exponent of the length scale
 VALUES = {
     "main.fst": {1: "WtrDpth"},
@@ -37,10 +39,10 @@ GRID = {"FreqMin": 0.0003, "FreqMax": 1.0}
 QUASI_STATIC = {"WaveDrift": "none", "LineDynamics": "quasi_static", "Duration": 3600.0}
 CASES = {
     "linear_drag": QUASI_STATIC | GRID | load_case("waves", DragModel="relative"),
-    "default_grid": QUASI_STATIC | load_case("waves"),
-    "qtf_file": QUASI_STATIC | GRID | load_case("waves", WaveDrift="full"),
+    "given_range": QUASI_STATIC | GRID | load_case("waves"),
+    "qtf_file": QUASI_STATIC | load_case("waves", WaveDrift="full"),
     **{
-        name: QUASI_STATIC | GRID | load_case(name)
+        name: QUASI_STATIC | load_case(name)
         for name in ("waves", "current", "qtf", "dynamic_mooring")
     },
 }
@@ -65,6 +67,18 @@ def scale_deck(deck, scale):
         (deck.folder / file).write_text("".join(" ".join(row) + "\n" for row in rows))
 
 
+def wave_only(deck):
+    deck.set("main.fst", CompAero=0, CompServo=0, CompMooring=3, MooringFile="MoorDyn.dat")
+    (deck.folder / "second_order.12d").rename(deck.folder / "hydro/oc4.12d")
+    return deck
+
+
+def scaled_case(case, scale):
+    return case | {
+        key: case[key] * scale**exponent for key, exponent in STUDY.items() if key in case
+    }
+
+
 def scaled_statistics(statistics, scale):
     out = statistics.copy()
     out[STATISTICS] = out[STATISTICS].mul(scale ** out.unit.map(UNITS.__getitem__), axis=0)
@@ -75,11 +89,21 @@ def scaled_statistics(statistics, scale):
 @pytest.mark.parametrize("scale", [0.02, pytest.param(2.0, marks=pytest.mark.extended)])
 @pytest.mark.parametrize("name", CASES)
 def test_froude_scaling(floater, assert_same, name, scale):
-    deck, case = floater(), CASES[name]
-    deck.set("main.fst", CompAero=0, CompServo=0, CompMooring=3, MooringFile="MoorDyn.dat")
-    (deck.folder / "second_order.12d").rename(deck.folder / "hydro/oc4.12d")
+    deck, case = wave_only(floater()), CASES[name]
     deck.set("HydroDyn.dat", DiffQTF=12 if name == "qtf_file" else 0)
     expected = scaled_statistics(deck.run(case), scale)
     scale_deck(deck, scale)
-    scaled = {key: case[key] * scale**exponent for key, exponent in STUDY.items() if key in case}
-    assert_same(deck.run(case | scaled), expected)
+    assert_same(deck.run(scaled_case(case, scale)), expected)
+
+
+def test_a_basin_model_has_the_warnings_of_the_prototype(floater):
+    def warnings(case):
+        deck.run(case)
+        alerts = fowtio.run_study(deck.folder / "study.fowt").alerts
+        return [alert for alert in alerts if alert.severity != "info"]
+
+    deck, case = wave_only(floater()), load_case("qtf+current", Duration=1800.0)
+    expected = [alert.code for alert in warnings(case)]
+    scale_deck(deck, 0.02)
+    found = warnings(scaled_case(case, 0.02))
+    assert [alert.code for alert in found] == expected, [alert.message for alert in found]

@@ -1,0 +1,108 @@
+"""The default frequency grid gives converged statistics, or an alert."""
+
+import runpy
+from dataclasses import replace
+from pathlib import Path
+
+import numpy as np
+import pytest
+
+import fowtio
+from fowtio.analysis.assembly import steady_case
+from fowtio.checks import all_alerts
+from model.environment.sea import SeaState, moments
+
+ROOT = Path(__file__).resolve().parents[2]
+BENCHMARK = runpy.run_path(str(ROOT / "benchmarks/convergence.py"))
+DEFAULT = fowtio.Settings()
+SCORECARD = sorted(path.parent.name for path in ROOT.glob("validation/scorecard/*/study.fowt"))
+
+
+def bundled(study, *names):
+    model = fowtio.build(fowtio.load(ROOT / f"validation/{study}.fowt"))
+    return model, [case for case in model.source.load_cases if case.name in names]
+
+
+def messages(model, cases, code, **changes):
+    settings = replace(DEFAULT, **changes)
+    alerts = all_alerts(model, fowtio.analyse(model, cases, settings))
+    return " ".join(alert.message for alert in alerts if alert.code == code)
+
+
+@pytest.fixture(scope="module")
+def tlp():
+    return bundled("mit_tlp/tlp", "operating", "storm")
+
+
+@pytest.mark.parametrize(
+    ("study", "names"),
+    [
+        ("mit_tlp/tlp", "white_noise operating storm"),  # heave damping ratio 3e-8
+        ("scorecard/barge_5mw/study", "storm"),  # the moorings shift an undamped sway resonance
+        ("oc4_deepcwind/oc4_drift", "storm"),
+        *(
+            pytest.param(f"scorecard/{name}/study", "rated storm", marks=pytest.mark.extended)
+            for name in SCORECARD
+        ),
+    ],
+)
+def test_four_times_the_frequencies(study, names):
+    table = BENCHMARK["changes"](*bundled(study, *names.split()), DEFAULT, realisations=False)
+    assert set(table.index.levels[0]) == set(names.split())
+    assert not table.pop("alert").any()
+    assert (table <= BENCHMARK["LIMITS"]).all(axis=None), table.max()
+
+
+def test_tlp_heave_against_the_variance_of_an_oscillator(tlp):
+    """A narrow resonance has the variance π S / (2 B C), with the force PSD S at its frequency."""
+    model, (_, storm) = tlp
+    (item,) = fowtio.analyse(replace(model, dofs=("heave",)), [storm], DEFAULT)
+    psd = item.spectra[:, item.channels.index("PtfmHeave")]
+    k, impedance = psd.argmax(), item.response.dynamic_stiffness[:, 0, 0]
+    force, damping = psd[k] * abs(impedance[k]) ** 2, impedance[k].imag / item.omega[k]
+    resonant = moments(psd * (item.omega > 0.9 * item.omega[k]), item.omega, 0)
+    expected = np.pi * force / (2 * damping * impedance[0].real)
+    assert resonant == pytest.approx(expected, rel=0.01)  # the added mass varies with frequency
+
+
+@pytest.mark.parametrize(
+    "sea",
+    [
+        SeaState(kind="white_noise", significant_height=2.0, band=(0.0700, 0.0703)),
+        SeaState(kind="table", omega=[0.1, 0.4, 0.402, 0.404, 2.0], spectrum=[0, 0, 125, 0, 0]),
+        SeaState(kind="ochi_hubble", systems=[[2.0, 15.0, 2000.0], [0.0, 6.0, 1.0]]),
+    ],
+    ids=lambda sea: sea.kind,
+)
+def test_a_narrow_swell_keeps_its_height(tlp, sea):
+    (item,) = fowtio.analyse(tlp[0], [replace(steady_case(0.0), sea=sea)], DEFAULT)
+    variance = moments(item.response.excitation.wave_spectrum[0], item.omega, 0)
+    assert 4 * np.sqrt(variance) == pytest.approx(2.0, rel=0.015)  # the requirement for σ
+
+
+def test_alerts_of_a_range_that_is_too_narrow(tlp):
+    assert not messages(*tlp, "frequency_grid")
+    text = messages(*tlp, "frequency_grid", frequency_high=0.5)
+    assert "tower_fa1" in text
+    assert "3P" in text
+    assert "variance" in messages(*tlp, "frequency_grid", frequency_low=0.005)
+    with pytest.raises(fowtio.ModelError, match="FreqMin"):
+        fowtio.analyse(*tlp, replace(DEFAULT, frequency_low=20.0))
+
+
+def test_alerts_of_unresolved_resonances(tlp):
+    assert messages(*tlp, "unresolved_resonance", frequencies=np.linspace(0.0003, 2, 150))
+    assert messages(*bundled("iti_barge/iti", "white_noise"), "unresolved_resonance")
+
+
+def test_slow_drift_extremes_do_not_depend_on_the_step_of_the_qtf():
+    """With the longer step, a difference frequency coincides with the surge resonance."""
+    model, (storm,) = bundled("oc4_deepcwind/oc4_drift", "storm")
+    case = replace(storm, sea=replace(storm.sea, significant_height=4.0, peak_period=9.0))
+    coarse, fine = (
+        fowtio.analyse(replace(model, drift=replace(model.drift, step=step)), [case], DEFAULT)
+        .statistics.select(["PtfmSurge", "PtfmPitch", "T[2]"])
+        .extreme
+        for step in (0.0141, 0.004)
+    )
+    np.testing.assert_allclose(coarse, fine, rtol=0.03)  # the requirement for maxima
