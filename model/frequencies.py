@@ -22,7 +22,7 @@ from numpy.typing import ArrayLike, NDArray
 
 _SMOOTH = 4.0  # largest ratio of four steps that change smoothly
 _BASE_DENSITY = 12.0  # du / d ln ω far from resonances, as at one with a damping ratio of 1/12
-_MINIMUM_DAMPING = 1e-7  # keeps the frequencies distinct
+_MINIMUM_DAMPING = 1e-10  # keeps the frequencies distinct
 _BAND_POINTS = 8  # minimum number of frequencies between two edges
 _NARROWEST = 0.05  # smallest half-width, in steps, that three values of a spectrum can indicate
 _SUBSTEPS, _REACH = 32, 16  # resampling kernel: values per step, and steps to each side
@@ -76,7 +76,7 @@ def frequency_grid(
     above = np.cumsum(counts[:-1], dtype=int)
     grid[above - 1] *= 1 - 1e-9
     grid[above] *= 1 + 1e-9
-    return grid
+    return np.sort(grid)
 
 
 class Peak(NamedTuple):

@@ -20,7 +20,7 @@ from model.frequencies import Peak, frequency_grid, integration_weights, unresol
 from model.loads.channels import LinearOutputs, channel_response, response_spectra
 from model.system.response import Response
 
-MAX_REFINEMENTS = 3
+MAX_REFINEMENTS = 4  # each reduces the step at a peak by a factor of up to 100
 PEAK_TOLERANCE = 0.004  # of a variance, or 0.2 % of a standard deviation
 ALERT_TOLERANCE = 0.03  # of a variance, or 1.5 % of a standard deviation
 LOWEST_IN_WIND = 2 * np.pi * 0.0003  # rad/s; slower changes belong to the hourly mean wind speed

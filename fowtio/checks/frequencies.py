@@ -19,6 +19,7 @@ from model.environment.sea import SeaState, moments, wave_spectrum
 from model.frequencies import integration_weights
 
 _WAVE_FREQUENCIES = np.geomspace(0.01, 30, 250)  # rad/s, of any sea at full scale
+_SEA_STATE = 10_800.0  # s, duration at full scale
 _EXTEND = "Set FreqMin and FreqMax to DEFAULT, or extend FreqFile."
 
 
@@ -81,6 +82,26 @@ def _peaks_resolved(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
         )
     if found and item.response.failure:
         yield f"With that peak in {item.case.name!r}, {item.response.failure}."
+
+
+@check("loads", "undamped", WARNING, "Add damping to this motion: AxCd, AddBLin or AddBQuad.")
+def _stationary(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
+    """A resonance of the half-width b builds up in the time 1/b, and its variance is π b S_max."""
+    omega, outputs = item.omega, item.point.outputs
+    width = 1 / (_SEA_STATE * np.sqrt(basin_scale(model)))
+    if np.diff(omega).min() > width:
+        return
+    spectra = excited_spectra(outputs, item.response)
+    centre = omega[spectra.argmax(axis=1)]
+    resonant = moments(spectra * (np.abs(omega - centre[:, None]) < 10 * width), omega, 0)
+    narrow = resonant < np.pi * width * spectra.max(axis=1)
+    fraction = np.where(narrow, resonant / moments(spectra, omega, 0), 0.0)
+    if fraction[k := fraction.argmax()] > 0.1:
+        yield (
+            f"An almost undamped resonance at {centre[k] / 2 / np.pi:.3g} Hz causes "
+            f"{100 * fraction[k]:.0f} % of the variance of {outputs.names[k]} in "
+            f"{item.case.name!r}. It builds up for longer than a sea state lasts."
+        )
 
 
 def _variance(model: Model, sea: SeaState, low: float = 0.0, high: float = np.inf) -> float:

@@ -95,6 +95,13 @@ def test_alerts_of_unresolved_resonances(tlp):
     assert messages(*bundled("iti_barge/iti", "white_noise"), "unresolved_resonance")
 
 
+def test_alert_of_a_resonance_that_does_not_become_stationary(tlp):
+    model, cases = tlp
+    assert "0.44 Hz" in messages(model, cases, "undamped")  # heave
+    damped = replace(model, quadratic_damping=np.diag([0, 0, 1e6, 0, 0, 0]))
+    assert not messages(damped, cases[1:], "undamped")
+
+
 def test_slow_drift_extremes_do_not_depend_on_the_step_of_the_qtf():
     """With the longer step, a difference frequency coincides with the surge resonance."""
     model, (storm,) = bundled("oc4_deepcwind/oc4_drift", "storm")

@@ -42,6 +42,17 @@ def _over_pairs(decay, density):
     return np.array([quad(lambda x, k=k: density(x) * np.exp(-k * x), 0, 1)[0] for k in decay])
 
 
+@pytest.mark.parametrize("std", [1e-4, 0.02, 0.12])
+def test_varying_speed_is_the_mean_over_constant_speeds(std):
+    """The tolerance allows for the cells of the convolution, which are 7 % wide."""
+    rotor, omega = rotor_sensitivity(126.0, 3, 1.1, 11.0), np.linspace(2.0, 8.0, 150)
+    x = np.linspace(-4, 4, 321)
+    each = [rotor_spectra(wind(), replace(rotor, rotor_speed=1.1 + std * v), omega) for v in x]
+    expected = np.average(each, axis=0, weights=np.exp(-(x**2) / 2))
+    found = rotor_spectra(wind(), replace(rotor, speed_std=std), omega)
+    np.testing.assert_allclose(found, expected, rtol=0.01)
+
+
 def test_standing_rotor_is_the_disk_average():
     """The distance x of two points of a disk has the density 16/pi x (acos x - x sqrt(1 - x^2)).
 
