@@ -19,6 +19,7 @@ from fowtio.study.load_cases import SAME_SPEED, LoadCase
 from model.describe import brief_repr
 from model.dynamics.settings import Settings
 from model.environment.sea import SeaState
+from model.mooring.system import MooringState
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -46,6 +47,11 @@ class Assembly:
         for case in self.cases:
             groups.setdefault(points[case.operation], []).append(case)
         return groups
+
+    @property
+    def mooring_states(self) -> list[MooringState]:
+        """The static moorings at each operating point; empty for a free floater."""
+        return [point.mean.mooring for point in self.points if point.mean.mooring is not None]
 
     def with_cases(self, cases: Sequence[LoadCase]) -> Assembly:
         """Return the model at other load cases; only new operating points are computed."""

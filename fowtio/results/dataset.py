@@ -339,7 +339,7 @@ def _hydro(assembly: Assembly) -> dict[str, Variable]:
 
 
 def _moorings(assembly: Assembly) -> dict[str, Variable]:
-    system, states = assembly.model.mooring, [p.mean.mooring for p in assembly.points]
+    system, states = assembly.model.mooring, assembly.mooring_states
     if system is None:
         return {}
     point, line = "operating_point", "operating_point line"

@@ -68,8 +68,8 @@ def compare_direct(files: Sequence[Path], item: LoadCaseResult) -> DirectCompari
     try:
         record = azimuth_average(records, item.model.rotor.blades)
         column = wave_input(record)
-    except ValueError as error:
-        raise ModelError(str(error)) from None
+    except ValueError as problem:
+        raise ModelError(str(problem)) from None
     channels = channel_response(item.point.outputs, item.response)
     found = [(k, *_parsed(name)) for k, name in enumerate(record.output_names)]
     shared = [(k, name, unit) for k, name, unit in found if name in channels.names]

@@ -48,7 +48,7 @@ from fowtio.results.labelled import wave_transfers, wind_transfers
 from fowtio.results.tables import has_wind, state_label
 from model.hydro.coefficients import excitation_at, infinite_added_mass, radiation_at
 from model.loads.channels import ChannelResponse
-from model.mooring.system import force_offset_curve, line_profiles
+from model.mooring.system import MooringSystem, force_offset_curve, line_profiles
 
 _NACELLE = ("NcIMUTAxs", "NcIMUTAys")
 _WIND_LOADS = ("PtfmSurge", "PtfmPitch", "PtfmYaw", "TTDspFA", "TwrBsFxt", "TwrBsMyt", "NcIMUTAxs")
@@ -73,8 +73,8 @@ def drawings(assembly: Assembly, loads: Sequence[LoadCaseResult]) -> Iterator[Dr
         yield draw_scene(deck_scene(deck, source.study.hull))
     yield _hull(assembly)
     if assembly.model.mooring is not None:
-        yield _mooring_layout(assembly)
-        yield _mooring_curve(assembly)
+        yield _mooring_layout(assembly, assembly.model.mooring)
+        yield _mooring_curve(assembly, assembly.model.mooring)
 
 
 def _in_waves(loads: Sequence[LoadCaseResult]) -> list[tuple[str, list[Curves]]]:
@@ -215,7 +215,7 @@ def _content(hertz: np.ndarray, shown: Sequence[tuple]) -> Axis:
     """Return the axis of those frequencies at which the spectra of panels are not negligible."""
     inside = np.zeros(len(hertz), dtype=bool)
     for _, _, *parts, _ in shown:
-        total = sum(p for p in parts if p is not None)
+        total = np.sum([p for p in parts if p is not None], axis=0)
         inside |= total > total.max() * 10**-SPECTRUM_DECADES
     drawn = hertz[inside] if np.any(inside) else hertz
     return frequency_axis(max(drawn[0] * 0.8, hertz[0]), min(drawn[-1] * 1.1, hertz[-1]))
@@ -231,9 +231,9 @@ def _spectrum(
     std: float | None,
 ) -> Panel:
     """Return one spectrum with its two parts."""
-    parts = [(waves, BLUE, "from waves"), (wind, ORANGE, "from wind")]
-    parts = [part for part in parts if part[0] is not None and np.any(part[0])]
-    total = sum(values for values, _, _ in parts)
+    causes = [(waves, BLUE, "from waves"), (wind, ORANGE, "from wind")]
+    parts = [(psd, colour, name) for psd, colour, name in causes if psd is not None and psd.any()]
+    total = np.sum([values for values, _, _ in parts], axis=0)
     curves = [
         Curve(x=hertz, y=values, colour=colour, label=name, width=1.3)
         for values, colour, name in parts
@@ -291,13 +291,12 @@ def _hull(assembly: Assembly) -> Drawing:
     )
 
 
-def _mooring_layout(assembly: Assembly) -> Drawing:
+def _mooring_layout(assembly: Assembly, system: MooringSystem) -> Drawing:
     """Return the moorings from the side and from above at every mean offset."""
-    system = assembly.model.mooring
     depth, size = system.depth, 240.0
     curves: dict[int, list[Curve]] = {1: [], 2: []}  # by the coordinate upwards
-    for n, point in enumerate(assembly.points):
-        state, label, style = point.mean.mooring, point.label, line_style(n)
+    for n, (point, state) in enumerate(zip(assembly.points, assembly.mooring_states, strict=True)):
+        label, style = point.label, line_style(n)
         position = state.offset[:3]
         for k, drawn in curves.items():
             for line, shape in enumerate(line_profiles(system, state)[0]):
@@ -340,10 +339,9 @@ def _mooring_layout(assembly: Assembly) -> Drawing:
     )
 
 
-def _mooring_curve(assembly: Assembly) -> Drawing:
+def _mooring_curve(assembly: Assembly, system: MooringSystem) -> Drawing:
     """Return the restoring force and the tensions of the moorings against horizontal offsets."""
-    system = assembly.model.mooring
-    mean_offsets = [p.mean.mooring.offset for p in assembly.points]
+    mean_offsets = [state.offset for state in assembly.mooring_states]
     forces, tensions = [], []
     for name, heading, colour in (("x", 0.0, BLUE), ("y", np.pi / 2, ORANGE)):
         offsets, force, state = force_offset_curve(system, heading, mean_offsets)
@@ -351,8 +349,8 @@ def _mooring_curve(assembly: Assembly) -> Drawing:
         for k, line in enumerate(system.line_names if name == "x" else ()):
             tension = state.fairlead_tension[:, k] * 1e-3
             tensions.append(Curve(x=offsets, y=tension, label=f"line {line}", **line_style(k + 2)))
-    for n, point in enumerate(assembly.points):
-        at = point.mean.mooring.offset[:1], -point.mean.mooring.force[:1] * 1e-3
+    for n, (point, state) in enumerate(zip(assembly.points, assembly.mooring_states, strict=True)):
+        at = state.offset[:1], -state.force[:1] * 1e-3
         label = f"mean at {point.label}"
         dot = Curve(
             x=at[0], y=at[1], colour=(INK, GREY)[n % 2], marker="square", width=6, label=label

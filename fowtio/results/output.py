@@ -114,7 +114,7 @@ def check_document(assembly: Assembly) -> Document:
         "units": units,
         "case": _study_path(assembly),
         "frequencies": len(assembly.model.hydro.omega),
-        "headings": len(assembly.model.hydro.heading),
+        "headings": np.asarray(assembly.model.hydro.heading).size,
         "drag_elements": len(assembly.points[0].system.drag),
         "states": [s.name for s in assembly.cases],
         "operating_points": [_contributions(p) for p in assembly.points],
@@ -142,7 +142,7 @@ def _model_document(
 
 
 def _study_path(assembly: Assembly) -> Path | None:
-    return assembly.model.source and assembly.model.source.study.path
+    return assembly.model.source.study.path if assembly.model.source else None
 
 
 def _contents(assembly: Assembly) -> Rows:
@@ -162,7 +162,7 @@ def _contents(assembly: Assembly) -> Rows:
     rows = [
         ("deck", f"{deck.path}, {len(deck.files)} files"),
         ("water", water),
-        ("hydrodynamics", f"{omega}, {len(hydro.heading)} headings"),
+        ("hydrodynamics", f"{omega}, {np.asarray(hydro.heading).size} headings"),
         ("second-order waves", "; ".join(second_order_sources(model)) or "none"),
         ("drag elements", drag),
         ("moorings", lines),

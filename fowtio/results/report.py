@@ -107,7 +107,7 @@ def run_document(results: StudyResults) -> Document:
         cover=Cover(
             kind="Frequency-domain analysis of a floating wind turbine",
             origin=f"Study {names['study']}, OpenFAST deck {names['deck']}",
-            commission=source and source.study.commission,
+            commission=source.study.commission if source else None,
             lead=_lead(results),
             verdicts=[plausibility(results.alerts)],
             cards=_cards(results, loads),

@@ -24,8 +24,17 @@ from model.structure.turbine import condense
 from model.system.assemble import assemble, equilibrium
 from model.system.response import solve
 
-_CHANNELS = ("PtfmSurge", "PtfmSway", "PtfmHeave", "PtfmRoll", "PtfmPitch", "PtfmYaw")
-_CHANNELS += ("TTDspFA", "TwrBsFxt", "TwrBsMyt")
+_CHANNELS = (
+    "PtfmSurge",
+    "PtfmSway",
+    "PtfmHeave",
+    "PtfmRoll",
+    "PtfmPitch",
+    "PtfmYaw",
+    "TTDspFA",
+    "TwrBsFxt",
+    "TwrBsMyt",
+)
 _DRAWN = ("PtfmSurge", "PtfmPitch", "TTDspFA", "TwrBsMyt")
 
 

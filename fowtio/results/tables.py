@@ -365,6 +365,7 @@ def mooring_tensions(assembly: Assembly, loads: Sequence[LoadCaseResult]) -> Tab
     rows = []
     for item in loads:
         state, figures = item.point.mean.mooring, item.statistics
+        assert state is not None
         for line, k in enumerate(tension_channels(item.statistics.names)):
             tensions = (
                 figures.mean[k],
@@ -481,7 +482,7 @@ def matrices(point: OperatingPoint) -> list[Table]:
     added = [p.mass for p in parts if "added mass" in p.name]
     values = {"Mass without added mass": point.system.mass}
     if added:
-        values["Added mass at infinite frequency"] = sum(added)
+        values["Added mass at infinite frequency"] = np.sum(added, axis=0)
     values |= {f"Stiffness of {p.name}": p.stiffness for p in parts if np.any(p.stiffness)}
     values["Total stiffness"] = point.mean.stiffness
     values["Damping without radiation and drag"] = point.system.damping

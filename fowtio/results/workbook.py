@@ -66,8 +66,7 @@ def _last_sheets(
         ("Contributions", "Contributions to the equation of motion", tables.contributions),
         ("Subtracted", "Subtracted from the linearisations", tables.subtracted_parts),
     ):
-        by_point = [(p.label, table_of(p)) for p in assembly.points]
-        by_point = [(label, table) for label, table in by_point if table is not None]
+        by_point = [(p.label, table) for p in assembly.points if (table := table_of(p))]
         if by_point:
             sheets.append((name, [joined(name.lower(), title, "Operating point", by_point)]))
     sheets.append(("Settings", [tables.settings_table(assembly.settings)]))

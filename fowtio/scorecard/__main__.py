@@ -51,7 +51,7 @@ def score(
             cases += score_study(name, study)
         print_document(write_document(scorecard_document(cases), out))
     scores = all_scores(cases)
-    if accept:
+    if accept and baseline is not None:
         write_scores(scores, baseline)
         if bundled:
             publish(Path(), out, cases)

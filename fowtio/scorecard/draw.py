@@ -40,7 +40,7 @@ _GROUPS: dict[str, dict[str, Sequence]] = {
         "turbine": 4 * ["idling"] + 3 * ["parked"],
     },
 }
-_COMMON: dict[str, Sequence] = {
+_COMMON: dict[str, Sequence | np.ndarray] = {
     "shear": (0, 0.08, 0.11, 0.14, 0.14, 0.17, 0.2),
     "yaw_error": np.radians([-10, -8, -4, 0, 0, 6, 8]),
     "wind_heading": np.radians([-60, 0, 0, 0, 0, 30, 90]),

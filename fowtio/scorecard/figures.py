@@ -101,7 +101,8 @@ def _governing_statistic(scores: pd.DataFrame) -> pd.Series:
 
 
 def _band_variances(case: CaseScore, channel: str, edges: np.ndarray) -> np.ndarray:
-    omega = case.loads.response.excitation.omega
+    assert case.loads is not None  # only channels with a result are drawn
+    omega = case.loads.omega
     spectrum = case.loads.spectra[:, case.loads.channels.index(channel)]
     cumulative = cumulative_trapezoid(spectrum, omega, initial=0)
     return np.diff(np.interp(2 * np.pi * edges, omega, cumulative))

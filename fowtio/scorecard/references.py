@@ -162,7 +162,7 @@ def _scored_channels(series: TimeSeries, state: LoadCase) -> tuple[dict[str, str
     units |= {name: "N" for name in tensions if find_channel(name, series.names)}
     found = {name: find_channel(name, series.names) for name in units}
     findings: list[Finding] = []
-    data = [in_si(series, found[n], unit, findings) for n, unit in units.items() if found[n]]
+    data = [in_si(series, c, units[name], findings) for name, c in found.items() if c]
     problems = [f"{name} is missing" for name in units if not found[name]]
     problems += [f"{f.subject}: {f.text}" for f in findings if f.severity == ERROR]
     if problems:

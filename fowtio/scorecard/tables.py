@@ -107,7 +107,10 @@ def _summary(label: str, groups: Iterable[tuple[str, pd.DataFrame]]) -> Table:
     rows = []
     for name, scores in groups:
         given = scores[scores["verdict"] != MISSING]
-        cells = [name, f"{(scores['verdict'] == HOLDS).sum()} of {len(scores)}"]
+        cells: list[str | float | None] = [
+            name,
+            f"{(scores['verdict'] == HOLDS).sum()} of {len(scores)}",
+        ]
         cells.append(len(scores) - len(given))
         positive = given["maximum_openfast"] >= -given["minimum_openfast"]
         extreme = given["maximum_error"].where(positive, -given["minimum_error"])

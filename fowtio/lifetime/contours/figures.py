@@ -9,6 +9,7 @@ import numpy as np
 from matplotlib import colormaps
 from matplotlib.colors import LogNorm, Normalize, to_hex
 from matplotlib.figure import Figure
+from mpl_toolkits.mplot3d import Axes3D
 from scipy.special import ndtr
 
 from fowtio.lifetime.contours.pair import PairStudy
@@ -104,7 +105,8 @@ def _isoline(line: np.ndarray, text: str, colour: str) -> Curve:
 def _surface(study: ContourStudy) -> Drawing:
     """The contour surface in space."""
     figure = Figure(figsize=(7.5, 5.0))
-    ax = figure.add_axes((0.0, 0.0, 0.96, 1.08), projection="3d")
+    ax = Axes3D(figure, (0.0, 0.0, 0.96, 1.08))
+    figure.add_axes(ax)
     speed, height, period = np.moveaxis(study.surface, -1, 0)
     ax.plot_surface(
         period,

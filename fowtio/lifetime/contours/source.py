@@ -44,8 +44,8 @@ def open_site(
         There is no such site, the file has errors, or the record cannot be fitted.
     """
     path = Path(name)
-    options = {"hub_height": hub_height, "depth": depth, "wind_height": wind_height, "shear": shear}
-    options = {key: value for key, value in options.items() if value is not None}
+    given = {"hub_height": hub_height, "depth": depth, "wind_height": wind_height, "shear": shear}
+    options: dict = {key: value for key, value in given.items() if value is not None}
     if path.suffix.lower() == SITE_FILE.suffix or (
         not path.is_file() and (str(name) in shipped_files(SITE_FILE.suffix) or not path.suffix)
     ):

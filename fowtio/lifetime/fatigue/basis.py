@@ -7,8 +7,8 @@ from collections.abc import Iterable, Iterator, Sequence
 import numpy as np
 
 from fowtio.alerts import WARNING, Alert, counted
+from fowtio.analysis.model import ModelOptions
 from fowtio.analysis.wind import turbulence_intensity
-from fowtio.study.case import Options
 from fowtio.study.load_case_table import LEAP_YEAR_HOURS
 from fowtio.study.load_cases import LoadCase
 from model.conventions import HOURS_PER_YEAR
@@ -90,7 +90,7 @@ def _turbulence(states: Sequence[LoadCase]) -> Iterator[Alert]:
         "14, not 0.14 or a cell formatted as 14%."
     )
     windy = [s for s in states if s.wind_speed > (0.0 if s.parked is None else CUT_IN)]
-    intensity = {s: turbulence_intensity(s, Options()) for s in windy}
+    intensity = {s: turbulence_intensity(s, ModelOptions()) for s in windy}
     if steady := [s for s in windy if not intensity[s]]:
         yield no_verdict(code, f"there is no turbulence in {some_names(steady)}", remedy, steady)
     if weak := [s for s in windy if 0 < intensity[s] <= MAX_MISREAD_INTENSITY]:

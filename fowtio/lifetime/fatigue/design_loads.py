@@ -83,10 +83,7 @@ def design_loads(
     damage = loads.relative_damage
     total = damage.sum(axis=0)
     names = dict.fromkeys(s.design_case for s in loads.cases if s.safety > 0)
-    rows = {
-        name: _extremes(loads.take(lambda s, n=name: s.design_case == n and s.safety > 0))
-        for name in names
-    }
+    rows = {name: _extremes(loads, name) for name in names}
     running = loads.take(lambda s: _is_extrapolated(s, from_site))
     if BLADE_ROOT in loads.statistics.names and _covers(running, return_period):
         none = np.zeros(len(exponent)), np.ones(len(exponent)), [running.cases[0]] * len(exponent)
@@ -94,8 +91,8 @@ def design_loads(
         k = loads.statistics.index(BLADE_ROOT)
         factor = EXTRAPOLATION_FACTOR if from_site else max(s.safety for s in running.cases)
         value, state = _extrapolated(running, k, return_period)
-        for column, entry in zip(rows[EXTRAPOLATED], (factor * value, factor, state), strict=True):
-            column[k] = entry
+        extremes, factors, cases = rows[EXTRAPOLATED]
+        extremes[k], factors[k], cases[k] = factor * value, factor, state
     values = list(zip(*rows.values(), strict=True)) or [np.zeros((0, len(exponent)))] * 3
     equivalent = (total / max(hours.sum(), 1e-300)) ** (1 / exponent)
     fraction = damage / np.maximum(total, 1e-300)
@@ -153,10 +150,9 @@ def _extrapolated(loads: LoadTable, k: int, return_period: float) -> tuple[float
     return sign * float(value), loads.cases[often]
 
 
-def _extremes(loads: LoadTable) -> tuple[np.ndarray, np.ndarray, list[LoadCase]]:
-    """Extremes (c,) of some states, their safety factors (c,) and the states (c,) where they
-    occur.
-    """
+def _extremes(table: LoadTable, design_case: str) -> tuple[np.ndarray, np.ndarray, list[LoadCase]]:
+    """Return the extremes (c,) of a DLC, their safety factors and their load cases."""
+    loads = table.take(lambda case: case.design_case == design_case and case.safety > 0)
     factored = _factored(loads)
     worst = np.abs(factored).argmax(axis=0)
     columns = np.arange(len(worst))

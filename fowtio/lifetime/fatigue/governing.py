@@ -21,7 +21,7 @@ def governing_states(study: LifetimeLoads) -> dict[str, LoadCase]:
     """Return the load cases with a design extreme or with most damage of a part, by name."""
     design, found = study.design, []
     if design.design_cases:
-        loaded = design.extreme.any(axis=0)
+        loaded = np.abs(design.extreme).max(axis=0)
         found = [design.states[r][k] for k, r in enumerate(design.governing) if loaded[k]]
     damages = [study.tower.by_state[:, study.worst]]
     damages += [] if study.lines is None else list(study.lines.damage.by_state.T)

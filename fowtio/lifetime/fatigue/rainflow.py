@@ -76,7 +76,7 @@ def rainflow_check(
         log.info(f"rainflow of {k} of {len(states)} states")
         histories = gaussian_histories(spectrum, item.omega, 3600.0, STEP, rng, hours)
         slopes = np.array(SLOPES)[:, None]
-        counted.append(counted_equivalent(histories[..., None], STEP, slopes)[:, 0])
+        counted.append(counted_equivalent(list(histories[..., None]), STEP, slopes)[:, 0])
     distribution = range_distribution(damage.moments[states, point])
     return RainflowCheck(
         states=tuple(loads.cases[k] for k in states),

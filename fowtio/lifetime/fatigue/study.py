@@ -218,7 +218,11 @@ def tower_section(diameter: float | None, wall: float | None) -> TubeSection | N
     if (diameter is None) != (wall is None):
         raise ModelError("give the diameter and the wall of the tower base, or neither")
     try:
-        return None if diameter is None else TubeSection(diameter=diameter, thickness=wall)
+        return (
+            None
+            if diameter is None or wall is None
+            else TubeSection(diameter=diameter, thickness=wall)
+        )
     except ValueError as error:
         raise ModelError(str(error)) from None
 

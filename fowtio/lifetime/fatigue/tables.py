@@ -38,7 +38,7 @@ def basis_table(study: LifetimeLoads) -> Table:
     slopes = f"{curve.slope:g}"
     if curve.knee:
         slopes += f", {curve.second_slope:g} below {curve.knee * MEGA:.1f} MPa"
-    rows = (
+    rows: tuple[tuple[str, str], ...] = (
         ("S–N curve", curve.name),
         ("Slopes", slopes),
         (
@@ -55,7 +55,7 @@ def basis_table(study: LifetimeLoads) -> Table:
             ("Total hours", f"{hours:g} h, {100 * hours / HOURS_PER_YEAR:.4g} % of a year"),
             ("Turbulence", turbulence_summary(states)),
         )
-    if study.lines is not None:
+    if study.loads.model.mooring is not None:
         dynamic = study.loads.model.mooring.dynamics is not None
         static = "quasi-static, which can underestimate tension ranges (option LineDynamics)"
         rows += (("Mooring lines", "dynamic" if dynamic else static),)
