@@ -15,7 +15,7 @@ from model.environment.wind import WindState
 from model.hydro.qtf import QTF
 from model.reduce.excitation import WaveForce
 from model.reduce.tension_table import TensionTable
-from model.rotor.simulation import ControlledRotor, RotorStep, settle
+from model.rotor.simulation import ControlledRotor, RotorStep, steady_state
 
 DRIFT_STEP, DRIFT_TOP = 0.05, 2.5  # rad/s, of the table of slow drift
 REPEAT_PERIOD = 3600.0  # s, after which internal sea and wind repeat
@@ -226,7 +226,7 @@ def rotor_table(
         performance.tip_speed_ratio[0], performance.tip_speed_ratio[-1], ROTOR_CELLS
     )
     pitch = np.linspace(performance.pitch[0], performance.pitch[-1], ROTOR_CELLS)
-    states, known = settle(rotor, wind_speed, CONTROL_STEP)[0].T, rotor.known or performance
+    states, known = steady_state(rotor, wind_speed, CONTROL_STEP)[0].T, rotor.known or performance
     return RotorTable(
         tip_speed_ratio=ratio,
         pitch=pitch,

@@ -12,28 +12,28 @@ turbines, Wind Energy Science 7 (2022), 53-73.
 
 from __future__ import annotations
 
-from collections.abc import Callable
 from dataclasses import dataclass
-from functools import lru_cache
+from functools import cached_property
 
 import numpy as np
 from numpy.typing import ArrayLike, NDArray
 
-from model.aero.dynamic_inflow import WAKE_STATES, DynamicInflow, settled_wake
+from model.aero.dynamic_inflow import DynamicInflow
+from model.rotor import time_step
+from scipy.interpolate import RegularGridInterpolator
 from model.aero.performance import RotorPerformance, performance_in_turbulence
 from model.conventions import freeze
-from model.rotor.controller import Filter, RotorController
+from model.rotor.controller import ESTIMATORS, PASS, TORQUE_MODES, Filter, RotorController, SetPointSmoother, WindEstimator
 
 OUTPUTS = ("rotor_speed", "pitch", "torque", "power", "thrust", "wind_estimate")
 _CELLS = (208, 210)  # of the table in the simulation, over tip speed ratio and pitch
 _WITHIN = 0.1  # intensity within the disk at which the effect of turbulence is tabulated
 _INTENSITY, _LENGTH = 0.18, 6.0  # turbulence that ROSCO's estimator assumes, length over the radius
 _SPEED_NOISE, _MODEL_NOISE, _MEAN_NOISE = 0.02, 1e-5, 2.0**2 / 600  # its noise covariances
-_SMOOTHING = np.radians(30.0)  # pitch that shifts the reference speed by the smoother's gain
-_HIGH_TORQUE = 1.01  # over the largest optimal torque, where PI control takes over
-_LONG_STEP, _LAST_SECONDS = 0.5, 20.0  # s, steps that a rotor settles in, then its own ones
-_GUESSES = 100  # largest number of winds whose steady operation is searched for at the start
-_LOWEST_WIND = 0.5  # m/s, so that the tip speed ratio stays finite
+_LONG_STEP, _LAST_SECONDS = 0.5, 20.0  # s: a transient decays in long steps, then in the given ones
+_START_WINDS = np.arange(0.5, 50.0, 0.5)  # m/s, at which the initial states are tabulated
+_NO_ESTIMATOR = WindEstimator(kind="filter", gain=0.0, measured=PASS, output=PASS)
+_NO_SMOOTHER = SetPointSmoother(torque_gain=0.0, pitch_gain=0.0, filter=PASS)
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -62,6 +62,43 @@ class ControlledRotor:
     known: RotorPerformance | None = None
     inflow: DynamicInflow | None = None
 
+    @cached_property
+    def load_table(self) -> time_step.Table:
+        """Thrust and torque coefficients, and their increments per squared intensity."""
+        grid = _uniform_grid(self.performance, _CELLS)
+        steady, turbulent = (
+            np.stack([p.thrust_spline(*grid), p.torque_spline(*grid)], axis=-1)
+            for p in (self.performance, performance_in_turbulence(self.performance, _WITHIN))
+        )
+        return _table(grid, np.concatenate([steady, (turbulent - steady) / _WITHIN**2], axis=-1))
+
+    @cached_property
+    def induction_table(self) -> time_step.Table:
+        """Axial induction in equilibrium; zero without dynamic inflow."""
+        grid = _uniform_grid(self.performance, _CELLS)
+        if self.inflow is None:
+            return _table(grid, np.zeros((2, 2)))
+        return _table(grid, self.performance.induction_spline(*grid))
+
+    @cached_property
+    def estimator_table(self) -> time_step.Table:
+        """Power coefficient as ROSCO interpolates it, linearly between the entries of its table.
+
+        An evenly spaced table keeps its grid: its optimum, where turbines operate, is a kink.
+        """
+        known = self.known or self.performance
+        axes = known.tip_speed_ratio, known.pitch
+        grid = _uniform_grid(known, tuple(map(_even_cells, axes, _CELLS)))
+        return _table(grid, RegularGridInterpolator(axes, known.power)(np.ix_(*grid)))
+
+    @cached_property
+    def _operating_curves(self) -> tuple[NDArray, NDArray, NDArray]:
+        return _steady_guess(self, _START_WINDS)
+
+    def approximate_state(self, wind: NDArray) -> list[NDArray]:
+        """Return rotor speed, blade pitch and torque (c) near the steady state in winds (c)."""
+        return [np.interp(wind, _START_WINDS, curve) for curve in self._operating_curves]
+
 
 @dataclass(frozen=True, eq=False, kw_only=True)
 class RotorHistory:
@@ -87,96 +124,21 @@ class RotorHistory:
         return self.values[OUTPUTS.index(name)]
 
 
-class _Table:
-    """Values over tip speed ratio and pitch by bilinear interpolation on a uniform grid.
-
-    Parameters
-    ----------
-    performance : RotorPerformance
-        Whose ranges the grid has.
-    values : callable
-        Returns the values (i, j, v) on a grid of tip speed ratios (i) and pitch angles (j).
-    cells : tuple of int
-        In both directions.
-    """
-
-    def __init__(
-        self,
-        performance: RotorPerformance,
-        values: Callable[[NDArray, NDArray], NDArray],
-        cells: tuple[int, int] = _CELLS,
-    ):
-        self.columns = cells[1]
-        ranges = performance.tip_speed_ratio, performance.pitch
-        grid = [np.linspace(x[0], x[-1], n + 1) for x, n in zip(ranges, cells, strict=True)]
-        self.scales = [(x[0], n / (x[-1] - x[0]), n) for x, n in zip(grid, cells, strict=True)]
-        known = values(grid[0], grid[1])
-        a, b, c, d = known[:-1, :-1], known[1:, :-1], known[:-1, 1:], known[1:, 1:]
-        factors = np.stack([a, b - a, c - a, a - b - c + d])  # of 1, x, y and x y
-        self.cells = np.moveaxis(factors, -1, 1).reshape(4, known.shape[2], -1).copy()
-
-    def at(self, ratio: NDArray, pitch: NDArray) -> NDArray:
-        """Return the values (v, c)."""
-        (i, x), (j, y) = map(_place, (ratio, pitch), self.scales)
-        cell = (i * self.columns + j).astype(np.intp)
-        one, along, across, both = self.cells.take(cell, axis=2, mode="clip")
-        return one + along * x + (across + both * x) * y
+def _uniform_grid(performance: RotorPerformance, cells: tuple[int, ...]) -> list[NDArray]:
+    axes = performance.tip_speed_ratio, performance.pitch
+    return [np.linspace(x[0], x[-1], n + 1) for x, n in zip(axes, cells, strict=True)]
 
 
-class _Curves:
-    """Values (k, v) over k evenly spaced points, linear between them and constant beyond."""
-
-    def __init__(self, points: NDArray, values: NDArray):
-        self.scale = points[0], 1 / (points[1] - points[0]), len(points) - 1
-        self.pieces = np.stack([values[:-1].T, np.diff(values, axis=0).T])
-
-    def at(self, point: NDArray) -> NDArray:
-        """Return the values (v, c)."""
-        piece, x = _place(point, self.scale)
-        start, rise = self.pieces.take(piece.astype(np.intp), axis=2, mode="clip")
-        return start + rise * x
+def _table(grid: list[NDArray], values: NDArray) -> time_step.Table:
+    ratio, pitch = grid
+    return time_step.Table(
+        ratio[0], ratio[1] - ratio[0], pitch[0], pitch[1] - pitch[0], np.atleast_3d(values).copy()
+    )
 
 
-def _place(value: NDArray, scale: tuple[float, float, int]) -> tuple[NDArray, NDArray]:
-    """Return the cells (c) of values on an even grid, as whole numbers, and the places in them."""
-    first, per_unit, count = scale
-    place = value - first
-    place *= per_unit
-    place.clip(0.0, count - 1e-9, out=place)
-    whole = np.floor(place)
-    place -= whole
-    return whole, place
-
-
-@lru_cache(maxsize=8)  # several simulations of one rotor follow each other
-def _rotor_table(performance: RotorPerformance) -> _Table:
-    """Return thrust and torque coefficient, and their changes in turbulence within the disk."""
-    turbulent = performance_in_turbulence(performance, _WITHIN)
-
-    def values(ratio: NDArray, pitch: NDArray) -> NDArray:
-        steady, changed = (
-            np.stack([p.thrust_spline(ratio, pitch), p.torque_spline(ratio, pitch)], axis=-1)
-            for p in (performance, turbulent)
-        )
-        return np.concatenate([steady, changed - steady], axis=-1)
-
-    return _Table(performance, values)
-
-
-@lru_cache(maxsize=8)  # several simulations of one rotor follow each other
-def _estimator_table(performance: RotorPerformance) -> _Table:
-    """Return the power coefficient as ROSCO interpolates it, linearly between the table's entries.
-
-    The cells are those of an evenly spaced table: its optimum, where turbines run, is a kink.
-    """
-    known = performance.tip_speed_ratio, performance.pitch
-    cells = _even_cells(known[0], _CELLS[0]), _even_cells(known[1], _CELLS[1])
-
-    def values(ratio: NDArray, pitch: NDArray) -> NDArray:
-        rows = np.stack([np.interp(pitch, known[1], row) for row in performance.power])
-        return np.stack([np.interp(ratio, known[0], row) for row in rows.T], axis=1)[..., None]
-
-    return _Table(performance, values, cells)
+def _curve(x: ArrayLike = (), y: ArrayLike = (), default: float = 0.0) -> NDArray:
+    """Return the points (2, k) of a curve, or a constant if there are none."""
+    return np.array([x, y] if np.size(x) else [[0.0], [default]], dtype=float)
 
 
 def _even_cells(values: NDArray, otherwise: int) -> int:
@@ -185,41 +147,12 @@ def _even_cells(values: NDArray, otherwise: int) -> int:
     return len(steps) if np.allclose(steps, steps[0], rtol=1e-3) else otherwise
 
 
-class _Discrete:
-    """A filter in discrete time (bilinear transformation); its states are rows of an array."""
-
-    def __init__(self, source: Filter, step: float, place: int):
-        self.order = len(source.denominator) - 1
-        self.rows = slice(place, place + self.order)
-        self.scale = 1.0  # of the states
-        if self.order:
-            self.a, self.b, self.c, self.d = _bilinear(source, step)
-            self.first = (self.a[0, 0], self.b[0, 0] * self.c[0]) if self.order == 1 else None
-            if self.first:
-                self.scale = self.c[0]
-                self.b, self.c = self.b * self.c[0], np.ones(1)
-
-    def advance(self, old: NDArray, new: NDArray, value: NDArray) -> NDArray:
-        """Return the filtered value (c) and write the next states."""
-        if not self.order:
-            return value
-        states = old[self.rows]
-        if self.first:
-            new[self.rows] = self.first[0] * states + self.first[1] * value
-            return states[0] + self.d * value
-        new[self.rows] = self.a @ states + self.b * value
-        return self.c @ states + self.d * value
-
-    def settle(self, state: NDArray, value: NDArray) -> None:
-        """Write the states for a constant value (c)."""
-        if self.order:
-            state[self.rows] = np.linalg.solve(np.eye(self.order) - self.a, self.b) * value
-
-
-def _bilinear(source: Filter, step: float) -> tuple[NDArray, NDArray, NDArray, float]:
-    """Return the state space of a filter in discrete time, from its controllable canonical form."""
+def _bilinear(source: Filter, step: float) -> NDArray:
+    """Return [[A, B], [C, D]] of a filter in discrete time, from its controllable canonical form."""
     denominator = source.denominator / source.denominator[0]
     order = len(denominator) - 1
+    if not order:
+        return np.ones((1, 1))
     numerator = np.zeros(order + 1)
     numerator[order + 1 - len(source.numerator) :] = source.numerator / source.denominator[0]
     a = np.eye(order, k=-1)
@@ -227,301 +160,156 @@ def _bilinear(source: Filter, step: float) -> tuple[NDArray, NDArray, NDArray, f
     c = numerator[1:] - numerator[0] * denominator[1:]
     implicit = np.linalg.inv(np.eye(order) - step / 2 * a)
     b = implicit[:, :1] * step
-    return (
-        implicit @ (np.eye(order) + step / 2 * a),
-        b,
-        c @ implicit,
-        float(numerator[0] + c @ b[:, 0] / 2),
-    )
-
-
-SPEED, PITCH, TORQUE = range(3)  # places in the states
-(_SPEED, _PITCH, _TORQUE, _POWER, _PITCH_SUM, _TORQUE_SUM, _LOW_SUM, _SHIFT) = range(8)
-_ESTIMATE = slice(8, 11)  # rotor speed, turbulence and mean wind of the estimator
-_LAST, _FILTERS = 11, 12  # last acceleration of the rotor
+    a = implicit @ (np.eye(order) + step / 2 * a)
+    return np.ascontiguousarray(np.block([[a, b], [c @ implicit, numerator[0] + c @ b / 2]]))
 
 
 class RotorStep:
-    """Advances rotor and controller by one time step.
+    """Rotor and controller in discrete time, with `size` states.
 
     Parameters
     ----------
     step : float
         Time step [s].
-    within : float or (c,) array
-        Standard deviation of the wind within the disk [m/s].
+    within : float
+        Standard deviation of the wind speed within the disk [m/s].
     """
 
-    def __init__(self, rotor: ControlledRotor, step: float, within: ArrayLike = 0.0):
-        control = rotor.controller
-        self.within = np.asarray(within, dtype=float) / _WITHIN
-        self.rotor, self.step, self.control = rotor, step, control
-        self.coefficients = _rotor_table(rotor.performance)
-        self.size, self.filters = _FILTERS, list[_Discrete]()
-        self.speed_filter = self._filter(control.speed_filter)
-        self.notches = self._filter(control.notches)
-        self.reference_filter = self._filter(control.torque.reference_filter)
-        self.feedback = [self._filter(part.filter) for part in control.feedback]
-        if control.pitch is not None:
-            self.schedule_filter = self._filter(control.pitch.schedule_filter)
-            self.actuator = self._filter(control.pitch.actuator)
-        if control.smoother is not None:
-            self.smoother = self._filter(control.smoother.filter)
-        if control.estimator is not None:
-            self.measured_wind = self._filter(control.estimator.measured)
-            self.slow_wind = self._filter(control.estimator.output)
-            self.known_torque = self._filter(control.estimator.torque)
-            self.estimator_table = _estimator_table(rotor.known or rotor.performance)
-            if control.estimator.kind == "kalman":
-                self.gain = _Curves(*kalman_gains(rotor, step))
+    def __init__(self, rotor: ControlledRotor, step: float, within: float = 0.0):
+        self.rotor, self.step, self.control = rotor, float(step), rotor.controller
+        self.size, pitch = time_step.FIRST_FILTER, self.control.pitch
+        radius, area = float(rotor.performance.radius), float(rotor.performance.pressure_area)
+        self.drivetrain = time_step.Drivetrain(
+            radius, area, float(rotor.inertia), float(within), rotor.load_table
+        )
+        fine = float(self.control.held_pitch if pitch is None else pitch.fine)
+        shaving = ((), ()) if pitch is None else (pitch.minimum_wind, pitch.minimum_pitch)
+        self.law = time_step.Controller(
+            speed_filter=self._filter(self.control.speed_filter),
+            notches=self._filter(self.control.notches),
+            fine_pitch=fine,
+            minimum_pitch=_curve(*shaving, fine),
+            torque=self._torque_law(),
+            feedback=self._feedback(),
+            pitch=self._pitch_law(),
+            estimator=self._estimator(),
+        )
+        self.wake = time_step.Wake(0, 0.0, radius, rotor.induction_table)
         if rotor.inflow is not None:
-            self.wake, self.size = (
-                slice(self.size, self.size + WAKE_STATES),
-                self.size + WAKE_STATES,
-            )
-            self.induction = _Table(
-                rotor.performance, lambda r, p: rotor.performance.induction_spline(r, p)[..., None]
-            )
+            lag = float(rotor.inflow.time_constant or 0.0)
+            self.wake = self.wake._replace(row=self.size, time_constant=lag)
+            self.size += time_step.WAKE_STATES
 
-    def _filter(self, source: Filter) -> _Discrete:
-        out = _Discrete(source, self.step, self.size)
-        self.size += out.order
-        self.filters.append(out)
+    def _filter(self, source: Filter) -> time_step.DiscreteFilter:
+        out = time_step.DiscreteFilter(self.size, _bilinear(source, self.step))
+        self.size += len(out.matrix) - 1
         return out
+
+    def _torque_law(self) -> time_step.TorqueLaw:
+        law = self.control.torque
+        derived = (
+            TORQUE_MODES.index(law.mode),
+            bool(law.constant_power),
+            _curve(law.curve_speed, law.curve_torque),
+            self._filter(law.reference_filter),
+            law.tip_speed_ratio / self.drivetrain.radius,
+        )
+        copied = time_step.TorqueLaw._fields[len(derived) :]
+        return time_step.TorqueLaw(*derived, *(float(getattr(law, name)) for name in copied))
+
+    def _feedback(self) -> tuple[time_step.Feedback, ...]:
+        parts = [
+            time_step.Feedback(1 + int(p.rotational), _curve(p.wind, p.gain), self._filter(p.filter))
+            for p in self.control.feedback
+        ]
+        neutral = time_step.Feedback(1, _curve(), self._filter(PASS))
+        return (*parts, *[neutral] * (2 - len(parts)))
+
+    def _pitch_law(self) -> time_step.PitchLaw:
+        law, smoother = self.control.pitch, self.control.smoother or _NO_SMOOTHER
+        if law is None:
+            none = self._filter(PASS)
+            return time_step.PitchLaw(0.0, 0.0, 0.0, 0.0, 0.0, _curve(), _curve(), none, none, none)
+        return time_step.PitchLaw(
+            speed=float(law.speed),
+            highest=float(law.highest),
+            rate=float(law.rate),
+            smoother_torque_gain=float(smoother.torque_gain),
+            smoother_pitch_gain=float(smoother.pitch_gain),
+            proportional=_curve(law.schedule, law.proportional),
+            integral=_curve(law.schedule, law.integral),
+            schedule=self._filter(law.schedule_filter),
+            actuator=self._filter(law.actuator),
+            smoother=self._filter(smoother.filter),
+        )
+
+    def _estimator(self) -> time_step.Estimator:
+        law, gains = self.control.estimator or _NO_ESTIMATOR, np.zeros((2, 3))
+        if law.kind == "kalman":
+            wind, gains = kalman_gains(self.rotor, self.step)
+            below = round(wind[0] / time_step.KALMAN_SPACING)
+            gains = np.pad(gains, ((below, 0), (0, 0)), mode="edge")
+        return time_step.Estimator(
+            kind=ESTIMATORS.index(law.kind),
+            immersion_gain=float(law.gain),
+            control_step=float(self.rotor.control_step),
+            decay=np.pi / (2 * _LENGTH * self.drivetrain.radius),
+            kalman_gains=gains,
+            power_coefficient=self.rotor.estimator_table,
+            measured=self._filter(law.measured),
+            output=self._filter(law.output),
+            torque=self._filter(law.torque),
+        )
 
     def start(self, wind: ArrayLike) -> NDArray:
-        """Return states (s, c) near the steady operation in winds (c) [m/s]."""
-        wind = np.atleast_1d(np.asarray(wind, dtype=float))
-        known = wind if len(wind) <= _GUESSES else np.linspace(wind.min(), wind.max(), _GUESSES)
-        speed, pitch, torque = (
-            np.interp(wind, known, values) if len(wind) > _GUESSES else values
-            for values in _steady_guess(self.rotor, known)
-        )
+        """Return states (s, c) near the steady state in winds (c) [m/s]."""
+        wind = np.maximum(np.atleast_1d(wind), _START_WINDS[0], dtype=float)
+        (speed, pitch, torque), law = self.rotor.approximate_state(wind), self.law
         state = np.zeros((self.size, len(wind)))
-        state[_SPEED], state[_PITCH], state[_TORQUE] = speed, pitch, torque
-        state[_POWER] = torque * speed * self.control.torque.efficiency
-        state[_PITCH_SUM], state[_TORQUE_SUM], state[_LOW_SUM] = pitch, torque, torque
-        state[_ESTIMATE] = speed, 0.0 * wind, wind
-        self.speed_filter.settle(state, speed)
-        self.notches.settle(state, speed)
-        self.reference_filter.settle(state, speed)
-        if self.control.pitch is not None:
-            self.schedule_filter.settle(state, pitch)
-            self.actuator.settle(state, pitch)
-        if self.control.estimator is not None:
-            self.measured_wind.settle(state, wind)
-            self.slow_wind.settle(state, wind)
-            self.known_torque.settle(state, torque)
-        if self.rotor.inflow is not None:
-            ratio = speed * self.rotor.performance.radius / wind
-            state[self.wake] = settled_wake(wind, self.induction.at(ratio, pitch)[0])
+        state[[time_step.SPEED, time_step.ESTIMATED_SPEED]] = speed
+        state[[time_step.PITCH, time_step.PITCH_INTEGRAL]] = pitch
+        state[[time_step.TORQUE, time_step.TORQUE_INTEGRAL, time_step.LOW_INTEGRAL]] = torque
+        state[time_step.POWER] = torque * speed * law.torque.efficiency
+        state[time_step.ESTIMATED_MEAN] = wind
+        for value, filters in (
+            (speed, [law.speed_filter, law.notches, law.torque.reference]),
+            (pitch, [law.pitch.schedule, law.pitch.actuator]),
+            (wind, [law.estimator.measured, law.estimator.output]),
+            (torque, [law.estimator.torque]),
+        ):
+            for row, matrix in filters:
+                a, b = matrix[:-1, :-1], matrix[:-1, -1:]
+                state[row : row + len(a)] = np.linalg.solve(np.eye(len(a)) - a, b) * value
+        if self.wake.row:
+            induction = time_step.look_up(self.wake.induction, self.wake.radius, speed, wind, pitch)
+            state[self.wake.row : -1], state[-1] = wind * induction, wind
         return state
 
-    def resumed(self, before: RotorStep, state: NDArray) -> NDArray:
-        """Return the states (s, c) that go on from those of another time step."""
-        out = state.copy()
-        for now, then in zip(self.filters, before.filters, strict=True):
-            out[now.rows] *= now.scale / then.scale
-        return out
+    def integrate(self, state: NDArray, inputs: NDArray) -> tuple[NDArray, NDArray]:
+        """Return the final states (s, c) and the `OUTPUTS` (t, o, c).
 
-    def __call__(
-        self, state: NDArray, wind: NDArray, velocity: NDArray, rate: NDArray
-    ) -> tuple[NDArray, NDArray]:
-        """Return the next states (s, c) and the outputs (o, c).
-
-        Parameters
-        ----------
-        state : (s, c) array
-        wind : (c,) array
-            Rotor-effective wind along the shaft [m/s].
-        velocity, rate : (c,) array
-            Of the nacelle downwind [m/s] and in pitch [rad/s].
+        The inputs (t, 3, c) are the rotor-effective wind speed along the shaft [m/s], the downwind
+        velocity of the nacelle [m/s] and its pitch rate [rad/s].
         """
-        performance = self.rotor.performance
-        speed, pitch, torque = state[_SPEED], state[_PITCH], state[_TORQUE]
-        relative = np.maximum(wind - velocity, _LOWEST_WIND)
-        wake = None
-        if self.rotor.inflow is not None:
-            relative, wake = self.rotor.inflow.advance(
-                state[self.wake],
-                relative,
-                lambda felt: self.induction.at(speed * performance.radius / felt, pitch)[0],
-                performance.radius,
-                self.step,
-            )
-        ratio = speed * performance.radius / relative
-        steady = self.coefficients.at(ratio, pitch)
-        thrust, moment = steady[:2] + (self.within / relative) ** 2 * steady[2:]
-        force = performance.pressure_area * relative**2
-        thrust, moment = thrust * force, moment * force * performance.radius
-        acceleration = (moment - torque) / self.rotor.inertia
-        later = speed + self.step * (1.5 * acceleration - 0.5 * state[_LAST])
-        new, estimate = self.control_at(state, later, wind, velocity, rate)
-        new[_LAST] = acceleration
-        if wake is not None:
-            new[self.wake] = wake
-        return new, np.stack([speed, pitch, torque, state[_POWER], thrust, estimate])
+        if state.shape != (self.size, inputs.shape[2]) or inputs.shape[1] != 3:
+            raise ValueError(f"states {state.shape} do not match inputs {inputs.shape}")
+        state, inputs = np.array(state, float, order="C"), np.require(inputs, float, ["C", "W"])
+        out = time_step.integrate(self.law, self.drivetrain, self.wake, self.step, state, inputs)
+        return state, out
 
-    def control_at(
-        self, state: NDArray, speed: NDArray, wind: NDArray, velocity: NDArray, rate: NDArray
-    ) -> tuple[NDArray, NDArray]:
-        """Return the next states (s, c) of the controller at a rotor speed (c), and the estimated
-        wind (c).
+    def __call__(self, state: NDArray, *inputs: NDArray) -> tuple[NDArray, NDArray]:
+        """Return the states (s, c) and outputs (o, c) after one step with three inputs (c)."""
+        state, outputs = self.integrate(state, np.array([inputs]))
+        return state, outputs[0]
 
-        The other parameters are those of a time step.
+    def control_at(self, state: NDArray, speed: NDArray, *inputs: NDArray) -> tuple[NDArray, NDArray]:
+        """Advance the controller alone, at a given rotor speed (c).
+
+        Returns the next states (s, c) and the estimated wind speed (c).
         """
-        new = np.empty_like(state)
-        new[_LAST], new[_SPEED] = 0.0, speed
-        measured = self.speed_filter.advance(state, new, speed)
-        estimate, slow = self._estimate_wind(state, new, wind, measured)
-        measured = self.notches.advance(state, new, measured)
-        lowest, shift = self._lowest_pitch(slow), state[_SHIFT]
-        new[_TORQUE] = self._control_torque(state, new, measured, estimate, shift, lowest)
-        extra = self._motion_feedback(state, new, slow, velocity, rate)
-        new[_PITCH] = self._control_pitch(state, new, measured, shift, lowest, extra)
-        new[_POWER] = new[_TORQUE] * speed * self.control.torque.efficiency
-        new[_SHIFT] = self._smooth(state, new, lowest)
-        return new, estimate
-
-    def _estimate_wind(
-        self, state: NDArray, new: NDArray, wind: NDArray, speed: NDArray
-    ) -> tuple[NDArray, NDArray]:
-        """Return the estimated wind (c) and its filtered value."""
-        estimator = self.control.estimator
-        if estimator is None or estimator.kind not in ("kalman", "immersion"):
-            new[_ESTIMATE] = state[_ESTIMATE]
-        if estimator is None:
-            return wind, wind
-        measured = self.measured_wind.advance(state, new, wind)
-        torque = self.known_torque.advance(state, new, state[_TORQUE])
-        if estimator.kind == "kalman":
-            estimate = self._kalman(state, new, speed, torque)
-        elif estimator.kind == "immersion":
-            estimate = self._immersion(state, new, speed, estimator.gain)
-        else:
-            estimate = measured
-        return estimate, self.slow_wind.advance(state, new, estimate)
-
-    def _rotor_torque(self, wind: NDArray, speed: NDArray, pitch: NDArray) -> NDArray:
-        performance = self.rotor.performance
-        power = self.estimator_table.at(speed * performance.radius / wind, pitch)[0]
-        return np.maximum(power, 0.0) * performance.pressure_area * wind * wind**2 / speed
-
-    def _kalman(self, state: NDArray, new: NDArray, speed: NDArray, torque: NDArray) -> NDArray:
-        rate, gust, mean = state[_ESTIMATE]
-        wind = np.maximum(gust + mean, _LOWEST_WIND)
-        moment = self._rotor_torque(wind, speed, state[_PITCH])
-        decay = np.pi / (2 * _LENGTH * self.rotor.performance.radius) * mean
-        change = (moment - torque) / self.rotor.inertia
-        predicted = rate + self.step * change
-        # ROSCO compares the measured speed with the estimate of its step before
-        error = speed - predicted + self.rotor.control_step * change
-        estimate = self.gain.at(wind) * error
-        estimate += predicted, gust - self.step * decay * gust, mean
-        new[_ESTIMATE] = estimate
-        return np.maximum(estimate[1] + estimate[2], _LOWEST_WIND)
-
-    def _immersion(self, state: NDArray, new: NDArray, speed: NDArray, gain: float) -> NDArray:
-        wind = np.maximum(state[_ESTIMATE][2], _LOWEST_WIND)
-        moment = self._rotor_torque(wind, speed, state[_PITCH])
-        known = wind - gain * state[_ESTIMATE][0]
-        known = known + self.step * gain / self.rotor.inertia * (state[_TORQUE] - moment)
-        new[_ESTIMATE] = speed, 0.0 * speed, known + gain * speed
-        return np.maximum(new[_ESTIMATE][2], _LOWEST_WIND)
-
-    def _lowest_pitch(self, wind: NDArray) -> NDArray | float:
-        pitch = self.control.pitch
-        if pitch is None:
-            return self.control.held_pitch
-        if not len(pitch.minimum_wind):
-            return pitch.fine
-        return np.maximum(np.interp(wind, pitch.minimum_wind, pitch.minimum_pitch), pitch.fine)
-
-    def _control_torque(self, state, new, speed, wind, shift, lowest) -> NDArray:
-        """Return the next torque (c) on the slow shaft."""
-        law = self.control.torque
-        top = np.full_like(speed, law.rated_torque)
-        if law.constant_power:
-            top = np.minimum(law.rated_power / law.efficiency / speed, law.highest)
-        new[_TORQUE_SUM], new[_LOW_SUM] = state[_TORQUE_SUM], state[_LOW_SUM]
-        if law.mode == "none":
-            return 0.0 * speed
-        if law.mode == "curve":
-            below = np.interp(speed, law.curve_speed, law.curve_torque)
-            return np.where(state[_PITCH] >= lowest + law.switch_pitch, top, below)
-        if law.mode == "wind_estimate":
-            asked = law.tip_speed_ratio * wind / self.rotor.performance.radius
-        elif law.mode == "power":
-            power = np.maximum(state[_POWER], 0.0) / law.efficiency
-            asked = np.cbrt(power / law.optimal_gain)
-        elif law.mode == "torque":
-            asked = np.sqrt(np.maximum(state[_TORQUE], 0.0) / law.optimal_gain)
-        else:
-            asked = np.full_like(speed, law.rated_speed)
-        asked = np.minimum(self.reference_filter.advance(state, new, asked), law.rated_speed)
-        asked = np.maximum(asked - np.maximum(shift, 0.0), law.minimum_speed)
-        if law.mode == "optimal":
-            wanted = self._optimal_torque(state, new, speed, asked, top, lowest)
-        else:
-            wanted = self._pi_torque(state, new, _TORQUE_SUM, asked - speed, law.lowest, top)
-        change = law.rate * self.step
-        wanted = np.minimum(np.maximum(wanted, law.lowest), np.minimum(top, law.highest))
-        return np.minimum(np.maximum(wanted, state[_TORQUE] - change), state[_TORQUE] + change)
-
-    def _pi_torque(self, state, new, place, error, lowest, highest) -> NDArray:
-        law = self.control.torque
-        change = self.step * law.integral * error
-        new[place] = np.minimum(np.maximum(state[place] + change, lowest), highest)
-        # half the last change is taken back, so that the sum does not lead by half a step
-        wanted = law.proportional * error - change / 2 + new[place]
-        return np.minimum(np.maximum(wanted, lowest), highest)
-
-    def _optimal_torque(self, state, new, speed, asked, top, lowest) -> NDArray:
-        """Return the torque of the quadratic law with PI control at its ends."""
-        law = self.control.torque
-        least, most = (law.optimal_gain * s**2 for s in (law.minimum_speed, law.rated_speed))
-        high = self._pi_torque(state, new, _TORQUE_SUM, asked - speed, most, law.transition)
-        error = law.minimum_speed - speed
-        low = self._pi_torque(state, new, _LOW_SUM, error, law.lowest, least)
-        middle = np.where(low < least, low, law.optimal_gain * speed**2)
-        below = np.where(high >= _HIGH_TORQUE * most, high, middle)
-        return np.where(state[_PITCH] >= lowest + law.switch_pitch, top, below)
-
-    def _motion_feedback(self, state, new, wind, velocity, rate) -> NDArray | float:
-        """Return the blade pitch (c) that follows the nacelle's motion."""
-        out: NDArray | float = 0.0
-        for part, source in zip(self.feedback, self.control.feedback, strict=True):
-            motion = part.advance(state, new, rate if source.rotational else velocity)
-            out = out + np.interp(wind, source.wind, source.gain) * motion
-        return out
-
-    def _control_pitch(self, state, new, speed, shift, lowest, extra) -> NDArray:
-        """Return the next blade pitch (c)."""
-        law = self.control.pitch
-        new[_PITCH_SUM] = state[_PITCH_SUM]
-        if law is None:
-            return state[_PITCH]
-        selected = self.schedule_filter.advance(state, new, state[_PITCH])
-        error = law.speed - np.minimum(shift, 0.0) - speed
-        change = self.step * np.interp(selected, law.schedule, law.integral) * error
-        new[_PITCH_SUM] = np.minimum(np.maximum(state[_PITCH_SUM] + change, lowest), law.highest)
-        wanted = np.interp(selected, law.schedule, law.proportional) * error - change / 2
-        wanted = wanted + new[_PITCH_SUM]
-        wanted = np.minimum(np.maximum(wanted, lowest), law.highest) + extra
-        wanted = np.minimum(np.maximum(wanted, lowest), law.highest)
-        wanted = self.actuator.advance(state, new, wanted)
-        change = law.rate * self.step
-        return np.minimum(np.maximum(wanted, state[_PITCH] - change), state[_PITCH] + change)
-
-    def _smooth(self, state, new, lowest) -> NDArray | float:
-        """Return the shift (c) of the reference speeds [rad/s]."""
-        smoother, law = self.control.smoother, self.control.torque
-        if smoother is None or self.control.pitch is None:
-            return 0.0
-        missing = 1 - new[_POWER] / law.rated_power
-        shift = (new[_PITCH] - lowest) / _SMOOTHING * smoother.torque_gain
-        shift = (shift - missing * smoother.pitch_gain) * self.control.pitch.speed
-        return self.smoother.advance(state, new, shift)
+        state, stacked = state.copy(), np.array(inputs, dtype=float)
+        state[time_step.SPEED] = speed
+        return state, time_step.control(self.law, self.drivetrain, self.step, state, stacked)
 
 
 def simulate(
@@ -552,13 +340,11 @@ def simulate(
     turned = still if rate is None else np.asarray(rate, dtype=float)
     advance = RotorStep(rotor, step)
     state = advance.start(wind.mean(axis=0)) if start is None else start
-    out = np.empty((len(wind), len(OUTPUTS), wind.shape[1]))
-    for k in range(len(wind)):
-        state, out[k] = advance(state, wind[k], moved[k], turned[k])
+    _, out = advance.integrate(state, np.stack([wind, moved, turned], axis=1))
     return RotorHistory(step=step, values=out.transpose(1, 0, 2))
 
 
-def settle(
+def steady_state(
     rotor: ControlledRotor, wind: ArrayLike, step: float, duration: float = 400.0
 ) -> tuple[NDArray, NDArray]:
     """Return the steady operation over the wind speed.
@@ -570,7 +356,7 @@ def settle(
     step : float
         Time step [s].
     duration : float
-        Time for the controller to settle [s].
+        Time in which the initial transient decays [s].
 
     Returns
     -------
@@ -579,14 +365,11 @@ def settle(
         Of `OUTPUTS`.
     """
     wind = np.atleast_1d(np.asarray(wind, dtype=float))
-    still, before, state = np.zeros_like(wind), None, np.zeros(0)
+    inputs, state = np.outer([1.0, 0.0, 0.0], wind), RotorStep(rotor, step).start(wind)
     for now, seconds in ((max(step, _LONG_STEP), duration), (step, _LAST_SECONDS)):
-        advance = RotorStep(rotor, now)
-        state = advance.start(wind) if before is None else advance.resumed(before, state)
-        for _ in range(max(2, round(seconds / now))):
-            state, outputs = advance(state, wind, still, still)
-        before = advance
-    return state, outputs
+        constant = np.tile(inputs, (max(2, round(seconds / now)), 1, 1))
+        state, outputs = RotorStep(rotor, now).integrate(state, constant)
+    return state, outputs[-1]
 
 
 def linear_response(
@@ -611,7 +394,7 @@ def linear_response(
         Complex response of `OUTPUTS` per wind [m/s], velocity of the nacelle downwind [m/s] and its
         pitch rate [rad/s].
     """
-    state, steady = settle(rotor, wind, step)
+    state, steady = steady_state(rotor, wind, step)
     size = len(state)
     scale = np.append(np.maximum(np.abs(state[:, 0]), 1e-3), [1.0, 1.0, 1.0]) * 1e-7
     changes = np.hstack([np.diag(scale), -np.diag(scale)])
@@ -644,20 +427,19 @@ def _steady_guess(rotor: ControlledRotor, wind: NDArray) -> tuple[NDArray, NDArr
         lowest = np.interp(wind, control.pitch.minimum_wind, control.pitch.minimum_pitch)
         enough &= pitch >= lowest[:, None]
     enough[:, -1] = True
-    place = np.argmax(enough, axis=1)
-    torque = np.clip(moment[np.arange(len(wind)), place], 0.0, law.rated_torque)
-    return speed, pitch[place], torque
+    index = np.argmax(enough, axis=1)
+    torque = np.clip(moment[np.arange(len(wind)), index], 0.0, law.rated_torque)
+    return speed, pitch[index], torque
 
 
-@lru_cache(maxsize=8)  # several simulations of one rotor follow each other
 def kalman_gains(rotor: ControlledRotor, step: float) -> tuple[NDArray, NDArray]:
     """Return winds (k) [m/s] and the steady gains (k, 3) of ROSCO's extended Kalman filter.
 
     The filter corrects its state at each step of the controller. In longer steps the noise of the
     measurement is smaller in proportion, which keeps the bandwidth.
     """
-    wind = np.arange(1.0, 40.0, 0.5)
-    speed, pitch, _ = _steady_guess(rotor, wind)
+    wind = np.arange(1.0, 40.0, time_step.KALMAN_SPACING)
+    speed, pitch, _ = rotor.approximate_state(wind)
     performance = rotor.known or rotor.performance
     length = _LENGTH * performance.radius
     ratio = speed * performance.radius / wind

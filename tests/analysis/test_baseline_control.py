@@ -8,7 +8,7 @@ import pytest
 from fowtio.analysis.build import build
 from fowtio.deck.turbine.baseline_control import baseline_control
 from fowtio.study.case import load
-from model.rotor.simulation import settle
+from model.rotor.simulation import steady_state
 
 
 def test_steady_operation_is_the_published_one(oc4_folder):
@@ -16,7 +16,7 @@ def test_steady_operation_is_the_published_one(oc4_folder):
     model = build(load(oc4_folder / "input" / "operating.fst"))
     published = baseline_control(r"ServoData\DISCON_win32.dll", model.source.deck.servodyn.path)
     rotor = model.turbines[0].rotor(replace(model, controller=published.controller))
-    found = settle(rotor, [8.0, 14.0, 18.0, 24.0], 0.2)[1]
+    found = steady_state(rotor, [8.0, 14.0, 18.0, 24.0], 0.2)[1]
     assert found[0, 0] * 30 / np.pi == pytest.approx(9.156, rel=0.01)
     # 0.5 deg: 1 % of the wind, by which the versions of AeroDyn differ
     np.testing.assert_allclose(np.degrees(found[1, 1:]), [8.70, 14.92, 22.35], atol=0.5)

@@ -20,7 +20,7 @@ from model.aero.performance import rotor_derivatives
 from model.environment.sea import SeaState
 from model.linearisation.rotor import performance_through
 from model.rotor.response import ROTOR_SIGNALS, RotorResponse
-from model.rotor.simulation import settle
+from model.rotor.simulation import steady_state
 from model.system.response import solve
 
 
@@ -192,7 +192,7 @@ def test_simple_variable_speed_control_runs_on_its_torque_curve(oc4_folder):
         build_model(study), replace(study, rotor=table), replace(deck, servodyn=simple)
     )
     rotor = model.turbines[0].rotor(model)
-    speed, pitch, torque = settle(rotor, 8.0, 0.2)[1][:3, 0]
+    speed, pitch, torque = steady_state(rotor, 8.0, 0.2)[1][:3, 0]
     assert torque == pytest.approx(2.332 * 97**3 * speed**2, rel=1e-3)  # lines between 50 points
     assert speed == pytest.approx(7.5 * 8 / 63, rel=0.03)  # K is that of the tip speed ratio 7.5
     assert pitch == pytest.approx(rotor.controller.held_pitch)

@@ -24,7 +24,7 @@ from model.reduce.ports import plain_ports
 from model.reduce.state_space import StateSpace
 from model.reduce.wind_filter import filter_response
 from model.rotor.response import ROTOR_SIGNALS
-from model.rotor.simulation import settle, simulate
+from model.rotor.simulation import steady_state, simulate
 
 WIND = 14.0  # m/s
 FILTER = (100.0, 80.0, 5.0)  # s
@@ -59,7 +59,7 @@ def _heavy_hub() -> StateSpace:
 
 def _rotor_fmu(rotor, path, controller: bool):
     """Write the FMU of a rotor on a hub at rest."""
-    space, (_, steady) = _heavy_hub(), settle(rotor, [WIND], CONTROL_STEP)
+    space, (_, steady) = _heavy_hub(), steady_state(rotor, [WIND], CONTROL_STEP)
     signals = ("wind", *ROTOR_SIGNALS)
     speed, pitch, torque = steady[:3, 0]
     start = np.array([WIND, speed, pitch, torque / rotor.gear_ratio, 0.0, 0.0])

@@ -3,7 +3,7 @@
 import numpy as np
 import pytest
 
-from model.aero.dynamic_inflow import DynamicInflow, settled_wake
+from model.rotor.time_step import Table, Wake, equivalent_wind
 
 RADIUS, STEP, WIND = 89.2, 0.05, 16.0
 # d(induced wind)/d(wind) that gives the ratio of OpenFAST's slopes of the thrust with a frozen wake
@@ -17,19 +17,20 @@ def induction(wind):
     return (MEAN * WIND + SLOPE * (wind - WIND)) / wind
 
 
-def felt_after_gust(time, gust=0.1):
+def wind_after_gust(time, gust=0.1):
     """Equivalent wind over a small gust that lasts, at given times after its start."""
-    wake = DynamicInflow(time_constant=5.0)
-    state, out = settled_wake(np.array([WIND]), np.array([MEAN])), []
+    # At 1 rad/s this induction is linear in the tip-speed ratio, so two rows hold it exactly.
+    values = np.repeat(induction(RADIUS / np.array([1.0, 11.0])), 2).reshape(2, 2, 1)
+    wake = Wake(2, 5.0, RADIUS, Table(1.0, 10.0, 0.0, 1.0, values))
+    state, out = np.array([1.0, 0.0, *[MEAN * WIND] * 3, WIND])[:, None].copy(), []
     for _ in range(round(time[-1] / STEP) + 1):
-        felt, state = wake.advance(state, np.array([WIND + gust]), induction, RADIUS, STEP)
-        out.append((felt[0] - WIND) / gust)
+        out.append((equivalent_wind(wake, STEP, state, np.array([WIND + gust]))[0] - WIND) / gust)
     return np.array(out)[np.round(np.asarray(time) / STEP).astype(int)]
 
 
 def test_gust_meets_a_frozen_wake_first_and_then_equilibrium():
     time = np.array([0.0, 2.0, 5.0, 10.0, 60.0])
-    found = felt_after_gust(time)
+    found = wind_after_gust(time)
     assert found[0] == pytest.approx(179.6 / 150.4, rel=5e-3)  # three iterations
     # step response of 0.6 + 0.4 / (1 + 5 s), then of 1 / (1 + t2 s)
     short = (0.39 - 0.26 * 0.7**2) * 5.0

@@ -15,7 +15,7 @@ from model.rotor.controller import (
     WindEstimator,
     low_pass,
 )
-from model.rotor.simulation import OUTPUTS, ControlledRotor, linear_response, settle, simulate
+from model.rotor.simulation import OUTPUTS, ControlledRotor, linear_response, steady_state, simulate
 
 RADIUS, INERTIA, SPEED, TORQUE = 63.0, 4.4e7, 1.267, 4.18e6
 NOTHING = np.zeros(0)
@@ -86,7 +86,7 @@ def output(values, name):
 
 @pytest.mark.parametrize("mode", ["wind_estimate", "power", "torque", "optimal"])
 def test_rotor_runs_at_its_best_tip_speed_ratio_below_rated_wind(mode):
-    _, steady = settle(rotor(mode), [7.0, 8.0], 0.2)
+    _, steady = steady_state(rotor(mode), [7.0, 8.0], 0.2)
     expected = 7.5 * np.array([7.0, 8.0]) / RADIUS
     # the estimator's model is the rotor itself; its bias and the grid of the table leave 1 %
     np.testing.assert_allclose(output(steady, "rotor_speed"), expected, rtol=0.01)
@@ -95,7 +95,7 @@ def test_rotor_runs_at_its_best_tip_speed_ratio_below_rated_wind(mode):
 
 @pytest.mark.parametrize("constant_power", [False, True])
 def test_rotor_runs_at_rated_speed_and_power_above_rated_wind(constant_power):
-    _, steady = settle(rotor(constant_power=constant_power), [15.0, 20.0], 0.2)
+    _, steady = steady_state(rotor(constant_power=constant_power), [15.0, 20.0], 0.2)
     np.testing.assert_allclose(output(steady, "rotor_speed"), SPEED, rtol=1e-4)
     np.testing.assert_allclose(output(steady, "power"), 5e6, rtol=1e-3)
     assert np.diff(output(steady, "pitch"))[0] > 0
@@ -104,7 +104,7 @@ def test_rotor_runs_at_rated_speed_and_power_above_rated_wind(constant_power):
 def test_linear_response_has_its_closed_form():
     """Constant torque and PI control without filters: a second-order system."""
     plain = rotor("optimal", speed_filter=low_pass(0), smoother=None, estimator=None)
-    steady = settle(plain, 16.0, 0.05)[1]
+    steady = steady_state(plain, 16.0, 0.05)[1]
     point = rotor_derivatives(plain.performance, 16.0, steady[0, 0], steady[1, 0])
     s = 1j * np.array([0.05, 0.2, 0.5, 1.0])
     gains = [np.interp(steady[1, 0], [0.0, 0.4], g) for g in ([-0.8, -0.4], [-0.08, -0.04])]
@@ -121,7 +121,7 @@ def test_linear_response_has_its_closed_form():
 def test_small_gusts_give_the_linear_response(wind):
     machine, omega, step = rotor(), 0.1, 0.1
     time = np.arange(0, 377.0, step)
-    state, steady = settle(machine, wind, step)
+    state, steady = steady_state(machine, wind, step)
     gust = 0.01 * np.cos(omega * time)[:, None]
     history = simulate(machine, wind + gust, step, start=state)
     last = time >= time[-1] - 2 * np.pi / omega * 3
@@ -161,5 +161,5 @@ def test_peak_shaving_holds_the_smallest_pitch():
         minimum_pitch=np.array([0.04, 0.04]),
     )
     shaved = replace(machine, controller=replace(machine.controller, pitch=pitch))
-    _, steady = settle(shaved, 9.0, 0.2)
+    _, steady = steady_state(shaved, 9.0, 0.2)
     assert output(steady, "pitch")[0] == pytest.approx(0.04)
