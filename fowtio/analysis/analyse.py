@@ -22,7 +22,7 @@ from fowtio.analysis.member_qtf import reference_sea
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint, design_points
 from fowtio.analysis.results import LoadCaseResult, Results, rotating_spectra
-from fowtio.analysis.turbine.controlled import ClosedLoopRotor, closed_loop_rotors
+from fowtio.analysis.turbine.simulation import rotor_simulations
 from fowtio.errors import ModelError
 from fowtio.progress import log
 from fowtio.study.load_cases import LoadCase
@@ -32,6 +32,7 @@ from model.frequencies import Peak
 from model.hydro.qtf import QTF
 from model.loads.channels import stack_outputs
 from model.loads.statistics import statistics
+from model.system.closed_loop import RotorSimulation
 from model.system.designs import solve_designs
 from model.system.response import Response, solve
 
@@ -46,7 +47,7 @@ class _Batch:
     point: OperatingPoint
     omega: np.ndarray
     drift: QTF | None
-    rotor: ClosedLoopRotor | None
+    rotor: RotorSimulation | None
     peaks: tuple[list[Peak], ...] = ()  # that the grid was refined at, step by step
 
 
@@ -134,12 +135,12 @@ def can_batch(model: Model, case: LoadCase, settings: Settings) -> bool:
 
 
 def _batches(assembly: Assembly) -> Iterator[_Batch]:
-    rotors = dict(zip(assembly.cases, _rotors(assembly), strict=True))
     for point, cases in assembly.cases_by_point.items():
         groups = defaultdict(list)
-        for case in cases:
+        rotors = rotor_simulations(assembly.model, point, cases, assembly.settings)
+        for case, rotor in zip(cases, rotors, strict=True):
             sea = assembly.model.drift_members and reference_sea(case.seas, assembly.model.hydro)
-            groups[rotors[case], sea, _sea_type(case)].append(case)
+            groups[rotor, sea, _sea_type(case)].append(case)
         for (rotor, *_), group in groups.items():
             drift = wave_drift(assembly.model, point, group[0])
             omega = load_case_grid(point, group[0].seas, assembly.settings)
@@ -160,21 +161,6 @@ def _sea_type(case: LoadCase) -> Hashable:
     return tuple(wave_headings(case.seas)), sea_edges(case.seas)
 
 
-def _rotors(assembly: Assembly) -> list[ClosedLoopRotor | None]:
-    """Return the closed-loop rotor of each load case, None without one in turbulence."""
-    places, model = {}, assembly.model
-    for point, cases in assembly.cases_by_point.items():
-        if point.controlled is not None and point.wind is not None:
-            typical = sorted(cases, key=lambda c: c.sea.significant_height or 0)[len(cases) // 2]
-            omega = load_case_grid(point, typical.seas, assembly.settings)
-            drive = case_excitation(model, point, typical, omega)
-            places[point.operation] = (point.controlled, point.system, point.mean, drive)
-    low = model.options.low_frequency_excitation
-    found = closed_loop_rotors(list(places.values()), low) if places else []
-    rotors = dict(zip(places, found, strict=True))
-    return [rotors.get(case.operation) for case in assembly.cases]
-
-
 def _solve_batch(model: Model, batch: _Batch, settings: Settings) -> Iterator[LoadCaseResult]:
     point, cases = batch.point, batch.cases
     excitation = batch_excitation(point, cases, batch.omega, (batch.drift, model.sum_forces))
@@ -187,11 +173,11 @@ def _solve_batch(model: Model, batch: _Batch, settings: Settings) -> Iterator[Lo
             yield from _solve_batch(model, replace(batch, cases=[case]), settings)
         return
     peaks = response_peaks(point.outputs, response)
-    rotor = batch.rotor and batch.rotor.statistics(response)
     added = rotating_spectra(point, batch.omega)
     found = statistics(
-        point.all_outputs, response, settings.duration, rotor=rotor, added_spectra=added
+        point.all_outputs, response, settings.duration, rotor=batch.rotor, added_spectra=added
     )
+    found = found.limited(*point.limits(found.names))
     for k, case in enumerate(cases):
         own = response.take(k)
         if refined := _solve_refined(model, replace(batch, cases=[case]), settings, peaks[k]):
@@ -209,7 +195,7 @@ def _solve_batch(model: Model, batch: _Batch, settings: Settings) -> Iterator[Lo
             all_statistics=found.take(k),
             drift=batch.drift,
             unresolved_peaks=unresolved,
-            rotor=batch.rotor and batch.rotor.statistics(own),
+            rotor=batch.rotor,
         )
 
 
@@ -235,7 +221,7 @@ def point_response(
     point: OperatingPoint,
     excitation: Excitation,
     settings: Settings,
-    rotor: ClosedLoopRotor | None = None,
+    rotor: RotorSimulation | None = None,
 ) -> Response:
     """Solve the equations of motion about an operating point.
 
@@ -247,7 +233,6 @@ def point_response(
     system = point.system
     if rotor is not None:
         system = replace(system, rotor=rotor.response)
-        excitation = replace(excitation, effective_wind=rotor.effective_wind)
     return solve(system, point.mean, excitation, settings, drag=model.options.drag_model)
 
 
@@ -287,4 +272,4 @@ def state_response(model: Assembly, point: OperatingPoint, drive: Excitation, gr
     """Return response and rotor statistics."""
     rotor = model.rotors[model.points.index(point)] if point.controlled else None
     response = point_response(model.model, point, drive, model.settings, rotor)
-    return response, rotor and rotor.statistics(response)
+    return response, rotor and rotor.signals

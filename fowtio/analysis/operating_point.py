@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Hashable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass, replace
 from functools import cached_property
@@ -32,7 +32,7 @@ from model.environment.current import current_velocity
 from model.environment.rotor_wind import RotorSensitivity
 from model.environment.wind import WindState
 from model.hydro.coefficients import headings_cover
-from model.loads.channels import LinearOutputs, join_outputs, linear_outputs
+from model.loads.channels import ROTOR_CHANNELS, LinearOutputs, join_outputs, linear_outputs
 from model.loads.sections import with_extras
 from model.rotor.blade_root import BladeRoot
 from model.rotor.linear_controller import ROTOR_AZIMUTH, RotorSchedule
@@ -53,6 +53,7 @@ from model.system.assemble import (
     in_mean_position,
     natural_modes,
 )
+from model.system.closed_loop import RotorSimulation
 from model.system.designs import equilibria
 
 
@@ -104,6 +105,18 @@ class OperatingPoint:
     def label(self) -> str:
         """Wind speed, and how a turbine at rest stands in it."""
         return point_label(self.wind_speed, self.operation.parked)
+
+    def limits(self, names: Sequence[str]) -> np.ndarray:
+        """Return the limits (2, c) that the controller sets to channels, infinite without."""
+        known = {}
+        if self.controlled is not None:
+            known = dict(zip(ROTOR_CHANNELS, self.controlled.rotor.limits.T, strict=True))
+        return np.transpose([known.get(name, (-np.inf, np.inf)) for name in names])
+
+    @cached_property
+    def simulations(self) -> dict[Hashable, RotorSimulation]:
+        """The closed-loop simulations that were made about this point, by reference sea."""
+        return {}
 
     @cached_property
     def modes(self) -> Modes:

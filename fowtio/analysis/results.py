@@ -24,7 +24,7 @@ from model.loads.channels import (
     spectra_by_cause,
 )
 from model.loads.statistics import Statistics, stack
-from model.rotor.closed_loop import RotorStatistics
+from model.system.closed_loop import RotorSimulation
 from model.system.response import Response
 
 
@@ -42,7 +42,7 @@ class LoadCaseResult:
         Of the channels, followed by the resultants.
     drift : QTF or None
         The difference-frequency QTF that was used.
-    rotor : RotorStatistics or None
+    rotor : RotorSimulation or None
         None without a closed-loop simulation.
     """
 
@@ -54,7 +54,7 @@ class LoadCaseResult:
     all_statistics: Statistics
     drift: QTF | None = None
     unresolved_peaks: tuple[Peak, ...] = ()
-    rotor: RotorStatistics | None = None
+    rotor: RotorSimulation | None = None
 
     __repr__ = brief_repr
 

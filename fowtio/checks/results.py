@@ -19,8 +19,8 @@ from model.loads.extremes import exceedance, gaussian_amplitude, peak_factor, up
 from model.loads.fatigue import stress_moments
 from model.loads.resultants import HEEL, OFFSET
 from model.mooring.system import mooring_state
-from model.rotor.response import ROTOR_SIGNALS
 from model.system.assemble import natural_modes
+from model.system.closed_loop import PASS_TOLERANCE
 from model.system.limit_cycle import limit_amplitude
 from model.system.response import Response
 
@@ -113,6 +113,17 @@ def _unstable_modes(
             )
 
 
+@check("loads", "rotor_convergence", WARNING, "Check the controller gains; compare with OpenFAST.")
+def _rotor_convergence(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
+    """The passes do not converge if the controller drives a strong limit cycle."""
+    if item.rotor is not None and not item.rotor.residual < PASS_TOLERANCE:
+        yield (
+            f"The force 'rotor' did not converge in {item.rotor.passes} passes of the closed-loop "
+            f"simulation of {item.case.name!r}: its residual is {item.rotor.residual:.2g}, and the "
+            f"tolerance is {PASS_TOLERANCE:g}. The fore-aft responses are uncertain."
+        )
+
+
 _SHUTDOWN = 1.2
 """Of the rated speed, as SD_MaxGenSpd in ROSCO's file of the MHK RM1 turbine."""
 
@@ -126,7 +137,7 @@ def _overspeed(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     own = servodyn.discon if servodyn else None
     rated = item.point.controlled.rotor.controller.torque.rated_speed
     limit = (own and own.shutdown_speed) or _SHUTDOWN * rated
-    highest = float(np.max(item.rotor.highest[..., ROTOR_SIGNALS.index("rotor_speed")]))
+    highest = float(item.statistics.maximum[item.statistics.index("RotSpeed")])
     if highest > limit:
         rpm = 30 / np.pi
         yield (

@@ -86,7 +86,7 @@ def history(
     out: Annotated[Path | None, folder_option("results/NAME")] = None,
     state: Annotated[str | None, option("name of the state; default: the first")] = None,
     duration: Annotated[float, option("duration [s]")] = 3600.0,
-    step: Annotated[float, option("time step [s]")] = 0.5,
+    step: Annotated[float | None, option("time step [s]; default: resolves all channels")] = None,
     seed: Annotated[int, option("seed of the random phases")] = 1,
 ) -> Document:
     """Synthesise time histories of a state as a CSV file."""

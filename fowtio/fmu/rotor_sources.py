@@ -8,6 +8,7 @@ from fowtio.fmu.c_arrays import braces, c_array, scaled_arrays
 from fowtio.fmu.description import Description
 from fowtio.fmu.tables import CONTROL_STEP, RotorTable
 from model.rotor.simulation import RotorStep, kalman_gains
+from model.rotor.time_step import DiscreteFilter
 
 _COLUMNS = {
     "SPEED": "rotor_speed",
@@ -69,6 +70,7 @@ def _rotor_numbers(r: RotorTable) -> dict[str, str]:
 def _controller(r: RotorTable, step: RotorStep) -> tuple[dict, list]:
     """Numbers of the deck's controller, filters in discrete time."""
     law, filters = step.control, _filters(step)
+    fed_back = [part.filter for part in step.law.feedback[: len(law.feedback)]]
     pitch, torque, estimator = law.pitch, law.torque, law.estimator
     kalman_wind, kalman_gain = np.zeros(0), np.zeros((0, 3))
     if estimator is not None and estimator.kind == "kalman":
@@ -76,7 +78,7 @@ def _controller(r: RotorTable, step: RotorStep) -> tuple[dict, list]:
     sizes = {
         "CONTROL_STEP": CONTROL_STEP,
         "N_CONTROL": step.size,
-        "FILTER_ORDER": max([1, *(f.order for f in (*filters.values(), *step.feedback) if f)]),
+        "FILTER_ORDER": max([1, *(len(f.matrix) - 1 for f in (*filters.values(), *fed_back))]),
         "TORQUE_LAW": {"none": "NO_TORQUE"}.get(torque.mode, torque.mode.upper()),
         "ESTIMATOR": "NO_ESTIMATOR" if estimator is None else estimator.kind.upper(),
         "HAS_PITCH_CONTROL": int(pitch is not None),
@@ -90,7 +92,7 @@ def _controller(r: RotorTable, step: RotorStep) -> tuple[dict, list]:
         "N_KALMAN": len(kalman_wind),
     }
     arrays = [c_array("double", name, *table) for name, table in _laws(step).items()]
-    feedback = "{" + ", ".join(_filter(f) for f in (*step.feedback, None)) + "}"
+    feedback = "{" + ", ".join(_filter(f) for f in (*fed_back, None)) + "}"
     return sizes | _control_numbers(step), [
         *arrays,
         c_array("double", "kalman_wind", kalman_wind, "N_KALMAN"),
@@ -101,21 +103,18 @@ def _controller(r: RotorTable, step: RotorStep) -> tuple[dict, list]:
     ]
 
 
-def _filters(step: RotorStep) -> dict:
-    """Filters of the controller by name, None for those that it has not."""
-    pitch, estimator, smoother = (
-        getattr(step.control, name) for name in ("pitch", "estimator", "smoother")
-    )
+def _filters(step: RotorStep) -> dict[str, DiscreteFilter]:
+    law = step.law
     return {
-        "speed": step.speed_filter,
-        "notches": step.notches,
-        "reference": step.reference_filter,
-        "schedule": None if pitch is None else step.schedule_filter,
-        "actuator": None if pitch is None else step.actuator,
-        "smoother": None if smoother is None else step.smoother,
-        "measured_wind": None if estimator is None else step.measured_wind,
-        "slow_wind": None if estimator is None else step.slow_wind,
-        "known_torque": None if estimator is None else step.known_torque,
+        "speed": law.speed_filter,
+        "notches": law.notches,
+        "reference": law.torque.reference,
+        "schedule": law.pitch.schedule,
+        "actuator": law.pitch.actuator,
+        "smoother": law.pitch.smoother,
+        "measured_wind": law.estimator.measured,
+        "slow_wind": law.estimator.output,
+        "known_torque": law.estimator.torque,
     }
 
 
@@ -171,9 +170,10 @@ def _laws(step: RotorStep) -> dict[str, tuple]:
     }
 
 
-def _filter(f) -> str:
+def _filter(f: DiscreteFilter | None) -> str:
     """C initialiser of a filter in discrete time, of one that passes everything for None."""
-    if f is None or not f.order:
+    if f is None or len(f.matrix) == 1:
         return "{0, 0, {{0}}, {0}, {0}, 1.0}"
-    a = "{" + ", ".join(braces(row) for row in f.a) + "}"
-    return f"{{{f.rows.start}, {f.order}, {a}, {braces(f.b)}, {braces(f.c)}, {f.d!r}}}"
+    a = "{" + ", ".join(braces(row) for row in f.matrix[:-1, :-1]) + "}"
+    b, c, d = f.matrix[:-1, -1], f.matrix[-1, :-1], float(f.matrix[-1, -1])
+    return f"{{{f.row}, {len(b)}, {a}, {braces(b)}, {braces(c)}, {d!r}}}"

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import numpy as np
 
-from fowtio.alerts import Alert, concerning, require_plausible
+from fowtio.alerts import WARNING, Alert, concerning, require_plausible
 from fowtio.analysis.analyse import solve_cases
 from fowtio.analysis.assembly import build
 from fowtio.analysis.results import LoadCaseResult
@@ -20,6 +20,8 @@ from fowtio.formats.units import openfast_unit
 from fowtio.report.document import Document, Verbatim
 from fowtio.study.case import Study
 from model.timeseries.synthesis import synthesise
+
+_SAMPLES_PER_PEAK = 12  # sampling then reduces the load ranges by (π / 12)² / 6 = 1.1 %
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -45,7 +47,7 @@ def write_history(
     folder: str | Path,
     state: str | None = None,
     duration: float = 3600.0,
-    step: float = 0.5,
+    step: float | None = None,
     seed: int = 1,
 ) -> HistoryFile:
     """Synthesise time histories of every channel of a state and write them as CSV.
@@ -75,19 +77,35 @@ def write_history(
     alerts = concerning(all_alerts(model.model, [item]), [chosen.name])
     require_plausible(alerts)
     series = state_series(item, duration, step, seed)
+    if step is not None and step > 2 * (needed := resolving_step(item)):
+        text = (
+            f"The time step of {step:g} s misses peaks of the fastest channels: their DELs are low."
+        )
+        remedy = f"Use a time step of {needed:g} s, the default."
+        alerts += (Alert(severity=WARNING, code="history_step", message=text, remedy=remedy),)
     file = Path(folder) / f"history_{safe_name(chosen.name)}_seed{seed}.csv"
     return HistoryFile(file=write_series_csv(series, file), item=item, series=series, alerts=alerts)
 
 
+def resolving_step(item: LoadCaseResult) -> float:
+    """Return a round time step [s], at most 0.5 s, that resolves the peaks of all channels."""
+    found = item.statistics
+    m0, _, _, m4 = found.moments[found.std > 1e-6].T  # in SI units, the rest is rounding noise
+    # A sine with the same ratio of curvature to amplitude has the frequency (m4 / m0)^¼.
+    longest = 1 / (_SAMPLES_PER_PEAK * np.max((m4 / m0) ** 0.25, initial=1 / 6))
+    steps = np.array([1, 2, 2.5, 5]) / 10 ** -np.floor(np.log10(longest))
+    return float(steps[steps <= longest * (1 + 1e-9)][-1])
+
+
 def state_series(
-    item: LoadCaseResult, duration: float = 3600.0, step: float = 0.5, seed: int = 1
+    item: LoadCaseResult, duration: float = 3600.0, step: float | None = None, seed: int = 1
 ) -> TimeSeries:
     """Return one realisation of all channels of a state, with OpenFAST's names and units.
 
     Parameters
     ----------
     duration, step : float
-        [s]
+        [s]. The default step is that of `resolving_step`.
     seed : int
         Seed of the random phases.
 
@@ -101,14 +119,16 @@ def state_series(
     ModelError
         Duration and step do not fit the spectra.
     """
+    step, outputs = resolving_step(item) if step is None else step, item.point.all_outputs
     try:
-        found = synthesise(item.channels, item.response, duration, step, seed)
+        found = synthesise(outputs, item.channels, item.response, duration, step, seed, item.rotor)
     except ValueError as error:
         raise ModelError(str(error)) from None
+    data = np.clip(found.data, *item.point.limits(found.names))
     units, factors = zip(*map(openfast_unit, found.names, found.units), strict=True)
     return TimeSeries(
         time=found.time,
-        data=np.column_stack([found.elevation, found.wind, found.data * factors]),
+        data=np.column_stack([found.elevation, found.wind, data * factors]),
         names=("Wave1Elev", "RotorWind", *found.names),
         units=("m", "m/s", *units),
         description=f"synthesised response to state {item.state.name}, seed {seed}",

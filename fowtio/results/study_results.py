@@ -44,7 +44,9 @@ class LabelledResult(LoadCaseResult, Labelled):
         """Return this result as a sequence."""
         return (self,)
 
-    def time_series(self, duration: float = 3600.0, step: float = 0.5, seed: int = 1) -> TimeSeries:
+    def time_series(
+        self, duration: float = 3600.0, step: float | None = None, seed: int = 1
+    ) -> TimeSeries:
         """Return one realisation of all channels, with OpenFAST's names and units.
 
         The duration and the time step are in seconds.

@@ -18,23 +18,6 @@ WIND_INPUTS = 4  # longitudinal and lateral wind speed, vertical and lateral gra
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
-class EffectiveWind:
-    """A periodic record of the wind that a rotor's thrust would follow linearly.
-
-    Attributes
-    ----------
-    omega : (f,) array
-        Multiples of the lowest frequency, with zero [rad/s].
-    whole, linear : (f,) complex array
-        Fourier amplitudes, and the part of them that is linear in the wind over the rotor [m/s].
-    """
-
-    omega: np.ndarray
-    whole: np.ndarray
-    linear: np.ndarray
-
-
-@dataclass(frozen=True, eq=False, kw_only=True)
 class Excitation:
     """One-sided spectra of the inputs of one state, or of many with leading axes.
 
@@ -58,8 +41,6 @@ class Excitation:
         input, as slow drift.
     mean_force : (..., 6) array, optional
         Constant force on the platform that belongs to a state, as mean drift [N, N m].
-    effective_wind : EffectiveWind, optional
-        Of a rotor with its controller, whose thrust is not Gaussian.
     """
 
     omega: np.ndarray
@@ -70,7 +51,6 @@ class Excitation:
     gradient_spectrum: np.ndarray
     added_force: np.ndarray | None = None
     mean_force: np.ndarray | None = None
-    effective_wind: EffectiveWind | None = None
 
     __repr__ = brief_repr
 

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from itertools import pairwise
 from numbers import Integral, Real
 
-MINIMUM_COUNTS = {"frequency_count": 50, "max_iterations": 1, "realisations": 2, "seed": 0}
+MINIMUM_COUNTS = {"frequency_count": 50, "max_iterations": 1, "realisations": 16, "seed": 0}
 """Smallest value of each setting that is a whole number."""
 
 
@@ -30,7 +30,8 @@ class Settings:
     max_iterations : int
         An iteration that has not converged after this number of steps has failed.
     realisations : int
-        Number of turbulent wind records in which the closed-loop rotor is simulated.
+        Number of ten-minute wind records in which the closed-loop rotor is simulated. Near rated
+        wind speed there are four times as many.
     seed : int
         Seed of the random phases of these records.
     duration : float
@@ -52,7 +53,7 @@ class Settings:
     frequencies: tuple[float, ...] = ()
     tolerance: float = 1e-4
     max_iterations: int = 100
-    realisations: int = 80
+    realisations: int = 256
     seed: int = 0
     duration: float = 3600.0
 

@@ -19,19 +19,22 @@ from dataclasses import replace
 import numpy as np
 
 from model.conventions import platform_indices
-from model.dynamics.excitation import EffectiveWind, Excitation
 from model.dynamics.motion import as_real
-from model.frequencies import integration_weights, resampling_weights
+from model.frequencies import resampling_weights
 from model.hydro.slow_drift import DriftingSea
 from model.loads.channels import LinearOutputs, about_mean, channel_rows, channel_transfer
+from model.rotor.cumulants import ThrustCumulants
 from model.system.response import Response
 
 _EVERY = 2  # of the frequencies of slow drift: moments need fewer than variances
-_LEAST_ENERGY = 1.5e-2  # of the largest value of the wave spectrum
+_MINIMUM_ENERGY = 1.5e-2  # of the largest value of the wave spectrum
 
 
 def channel_shape(
-    outputs: LinearOutputs, response: Response, variance: np.ndarray
+    outputs: LinearOutputs,
+    response: Response,
+    variance: np.ndarray,
+    thrust: ThrustCumulants | None = None,
 ) -> tuple[np.ndarray, np.ndarray]:
     """Return skewness and excess kurtosis (..., c) of channels.
 
@@ -41,7 +44,7 @@ def channel_shape(
     Parameters
     ----------
     response : Response
-        Of one state, or of many with a leading axis.
+        Of one load case, or of many with a leading axis.
     variance : (..., c) array
         Of the channels.
     """
@@ -50,13 +53,13 @@ def channel_shape(
     sea = (
         excitation if isinstance(excitation, DriftingSea) and len(excitation.heading) == 1 else None
     )
-    if sea is not None or excitation.effective_wind is not None:
+    if sea is not None or thrust is not None:
         transfer = channel_transfer(outputs, response)
     if sea is not None:
         parts.append(_drift_cumulants(outputs, response, sea, transfer[..., 0, :]))
-    if excitation.effective_wind is not None:
+    if thrust is not None:
         to_wind = transfer[..., len(excitation.heading), :]
-        parts.append(_thrust_cumulants(to_wind, excitation, excitation.effective_wind))
+        parts.append(thrust.of(excitation.omega, to_wind))
     for more in parts:
         third, fourth = third + more[0], fourth + more[1]
     alive = variance > 0
@@ -84,42 +87,12 @@ def _tension_cumulants(outputs: LinearOutputs, response: Response) -> tuple[np.n
     return third, fourth
 
 
-def _thrust_cumulants(
-    to_wind: np.ndarray, spectra: Excitation, felt: EffectiveWind
-) -> tuple[np.ndarray, np.ndarray]:
-    """Return the third and fourth cumulants (..., c) due to thrust that does not follow the wind.
-
-    Those of channels (..., c, n) per m/s of wind in the record, less those of the linear part,
-    which is Gaussian but for the record's length. Of many states, the mean transfer function has
-    them, and each state in proportion to the standard deviation that the wind causes.
-    """
-    typical = to_wind.reshape(-1, *to_wind.shape[-2:]).mean(axis=0)
-    at = np.array([np.interp(felt.omega, spectra.omega, row) for row in typical])
-    third, fourth = _record_cumulants(at * felt.whole) - _record_cumulants(at * felt.linear)
-    energy = spectra.wind_spectrum * integration_weights(spectra.omega)
-    own, usual = ((np.abs(w) ** 2 @ energy[..., None])[..., 0] for w in (to_wind, typical))
-    size = np.sqrt(own / np.where(usual > 0, usual, 1.0))
-    return third * size**3, fourth * size**4
-
-
-def _record_cumulants(amplitudes: np.ndarray) -> np.ndarray:
-    """Return the third and fourth cumulants (2, c) of periodic records with Fourier amplitudes (c,
-    f).
-    """
-    count = 4 * amplitudes.shape[1]  # enough for the mean of the fourth power
-    series = np.fft.irfft(amplitudes * (count / 2), count, axis=1)
-    series -= series.mean(axis=1, keepdims=True)
-    square = series**2
-    third, fourth = (square * series).mean(axis=1), (square**2).mean(axis=1)
-    return np.stack([third, fourth - 3 * square.mean(axis=1) ** 2])
-
-
 def _drift_cumulants(
     outputs: LinearOutputs, response: Response, sea: DriftingSea, to_waves: np.ndarray
 ) -> tuple[np.ndarray, np.ndarray]:
     """Return the third and fourth cumulants (..., c) due to the slow drift of one heading.
 
-    Each state is computed at the frequencies at which its own waves have energy.
+    Each load case is computed at the frequencies at which its own waves have energy.
     """
     kernel, spectrum = sea.drift.kernel(response.excitation.heading[0]), sea.waves[..., 0, ::_EVERY]
     spectra = spectrum.reshape(-1, spectrum.shape[-1])
@@ -155,17 +128,17 @@ def _drift_cumulants(
 
 
 def _with_energy(spectrum: np.ndarray) -> np.ndarray:
-    """Return the places from the first to the last frequency at which a wave spectrum has
+    """Return the indices from the first to the last frequency at which a wave spectrum has
     energy.
     """
-    kept = np.flatnonzero(spectrum >= _LEAST_ENERGY * spectrum.max())
+    kept = np.flatnonzero(spectrum >= _MINIMUM_ENERGY * spectrum.max())
     return np.arange(kept[0], kept[-1] + 1)
 
 
 def _cumulants(
     to_force: np.ndarray, forces: np.ndarray, waves: np.ndarray
 ) -> tuple[np.ndarray, np.ndarray]:
-    """Return the third and fourth cumulants (c,) of the channels of one state.
+    """Return the third and fourth cumulants (c,) of the channels of one load case.
 
     Parameters
     ----------
@@ -206,9 +179,9 @@ def _channels_per_force(
     outputs: LinearOutputs, response: Response, uniform: np.ndarray, dofs: np.ndarray
 ) -> np.ndarray:
     """Return the channels (..., k, c, d) per unit of d forces at uniform frequencies."""
-    places, rows = platform_indices(response.dofs)
+    indices, rows = platform_indices(response.dofs)
     force = np.zeros((len(response.dofs), 6))
-    force[places, rows] = 1.0
+    force[indices, rows] = 1.0
     omega = response.excitation.omega
     direct, mirrored = resampling_weights(omega, uniform)
     motion = np.linalg.solve(response.stiffness_at(np.arange(direct.shape[1])), force[:, dofs])
@@ -220,7 +193,7 @@ def _channels_per_force(
 
 
 def _nearest(omega: np.ndarray, wanted: np.ndarray) -> np.ndarray:
-    """Return the places of the nearest frequencies."""
+    """Return the indices of the nearest frequencies."""
     right = np.clip(np.searchsorted(omega, wanted), 1, len(omega) - 1)
     return right - (wanted - omega[right - 1] < omega[right] - wanted)
 

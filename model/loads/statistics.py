@@ -27,7 +27,8 @@ from model.loads.resultants import (
     resultant_names,
     with_projections,
 )
-from model.rotor.closed_loop import RotorStatistics
+from model.rotor.response import THRUST
+from model.system.closed_loop import RotorSimulation
 from model.system.response import Response
 
 ESTIMATES = ("mean", "std", "equivalent", "maximum", "minimum")
@@ -139,6 +140,14 @@ class Statistics:
             **{key: getattr(self, key)[rows] for key in _CHANNEL_AXIS},
         )
 
+    def limited(self, lowest: np.ndarray, highest: np.ndarray) -> Statistics:
+        """Return statistics whose expected extremes lie within limits (c,)."""
+        return replace(
+            self,
+            extreme=np.minimum(self.extreme, np.maximum(highest - self.mean, 0.0)),
+            extreme_below=np.minimum(self.extreme_below, np.maximum(self.mean - lowest, 0.0)),
+        )
+
     def select(self, names: Sequence[str]) -> Statistics:
         """Return the statistics of some channels, in the given order."""
         index = np.array([self.index(name) for name in names], dtype=int)
@@ -156,7 +165,7 @@ def statistics(
     response: Response,
     duration: float,
     *,
-    rotor: RotorStatistics | None = None,
+    rotor: RotorSimulation | None = None,
     added_spectra: Mapping[str, np.ndarray] | None = None,
 ) -> Statistics:
     """Return the statistics of the channels of a response, followed by those of their resultants.
@@ -167,8 +176,8 @@ def statistics(
         Of one load case, or of many with a leading axis.
     duration : float
         Reference period of the extremes [s].
-    rotor : RotorStatistics, optional
-        Of the closed-loop simulation. They replace the linear statistics of the rotor channels.
+    rotor : RotorSimulation, optional
+        Gives the statistics of the rotor channels, the cumulants of thrust and the standard errors.
     added_spectra : mapping of str to (n,) array, optional
         PSDs by channel that are independent of the response [unit²/(rad/s)].
     """
@@ -184,12 +193,13 @@ def statistics(
         moments,
         duration,
         growth=channel_growth(extended, response),
-        shape=channel_shape(extended, response, moments[..., 0]),
+        shape=channel_shape(
+            extended, response, moments[..., 0], rotor.cumulants if rotor else None
+        ),
     )
-    if rotor is not None:
-        found = _with_rotor(found, rotor)
     resultants = [_resultant(name, found) for name in resultant_names(outputs)]
-    return _join([found.select(outputs.names), *resultants])
+    found = _join([found.select(outputs.names), *resultants])
+    return found if rotor is None else _with_rotor(found, rotor)
 
 
 def moment_statistics(
@@ -267,18 +277,34 @@ def _join(parts: Sequence[Statistics]) -> Statistics:
     )
 
 
-def _with_rotor(linear: Statistics, rotor: RotorStatistics) -> Statistics:
-    """Return statistics in which the rotor channels have those of the simulation."""
+def _with_rotor(linear: Statistics, rotor: RotorSimulation) -> Statistics:
+    """Add the standard errors, and give the rotor channels the statistics of the simulation.
+
+    These are scaled from the reference sea as the linear statistics are. The thrust keeps its
+    spectral DEL, because it has cycles that are too fast for the time step of the simulation.
+    """
+    errors = [rotor.standard_error.get(name, np.zeros(len(ESTIMATES))) for name in linear.names]
+    linear = replace(linear, standard_error=linear.standard_error + errors)
     signals = linear.select(ROTOR_CHANNELS)
-    ratio = rotor.std / np.where(signals.std > 0, signals.std, np.inf)
+    moments = stress_moments(rotor.linear_spectra, rotor.omega)
+    spectral = np.array(
+        [np.sqrt(moments[:, 0]), equivalent_range(range_distribution(moments), rotor.exponent)]
+    )
+    reference, reference_del = np.where(spectral > 0, spectral, np.inf)
+    above, below = rotor.signals.deviations(linear.duration, signals.std / reference)
+    ratio = rotor.signals.std / reference
+    del_ratio = rotor.signals.equivalent(rotor.damage, rotor.exponent) / reference_del
+    del_ratio[THRUST] = ratio[THRUST]
     simulated = replace(
         signals,
-        moments=signals.moments * ratio[..., None] ** 2,
-        equivalent=signals.equivalent * ratio,
-        extreme=rotor.highest - rotor.mean,
-        extreme_below=rotor.mean - rotor.lowest,
+        mean=np.full(signals.mean.shape, rotor.signals.mean),
+        moments=signals.moments * ratio[:, None] ** 2,
+        equivalent=signals.equivalent * del_ratio,
+        extreme=above,
+        extreme_below=below,
     )
-    return _join([linear.select([n for n in linear.names if n not in ROTOR_CHANNELS]), simulated])
+    others = linear.select([name for name in linear.names if name not in ROTOR_CHANNELS])
+    return _join([others, simulated]).select(linear.names)
 
 
 def _resultant(name: str, channels: Statistics) -> Statistics:

@@ -17,13 +17,21 @@ from functools import cached_property
 
 import numpy as np
 from numpy.typing import ArrayLike, NDArray
+from scipy.interpolate import RegularGridInterpolator
 
 from model.aero.dynamic_inflow import DynamicInflow
-from model.rotor import time_step
-from scipy.interpolate import RegularGridInterpolator
 from model.aero.performance import RotorPerformance, performance_in_turbulence
 from model.conventions import freeze
-from model.rotor.controller import ESTIMATORS, PASS, TORQUE_MODES, Filter, RotorController, SetPointSmoother, WindEstimator
+from model.rotor import time_step
+from model.rotor.controller import (
+    ESTIMATORS,
+    PASS,
+    TORQUE_MODES,
+    Filter,
+    RotorController,
+    SetPointSmoother,
+    WindEstimator,
+)
 
 OUTPUTS = ("rotor_speed", "pitch", "torque", "power", "thrust", "wind_estimate")
 _CELLS = (208, 210)  # of the table in the simulation, over tip speed ratio and pitch
@@ -95,6 +103,27 @@ class ControlledRotor:
     def _operating_curves(self) -> tuple[NDArray, NDArray, NDArray]:
         return _steady_guess(self, _START_WINDS)
 
+    @property
+    def rated_wind_speed(self) -> float:
+        """Lowest wind speed with about the rated torque, rounded up to 0.5 m/s."""
+        torque = self._operating_curves[2]
+        rated = min(self.controller.torque.rated_torque, torque.max())
+        return float(_START_WINDS[np.argmax(torque >= 0.95 * rated)])
+
+    @property
+    def limits(self) -> NDArray:
+        """Lower and upper limits (2, 5) that the controller sets to the `ROTOR_SIGNALS`."""
+        pitch, law = self.controller.pitch, self.controller.torque
+        highest = law.highest if law.constant_power else law.rated_torque
+        torque = np.append(law.curve_torque, [min(law.lowest, 0.0), highest]) / self.gear_ratio
+        out = np.tile([[-np.inf], [np.inf]], 5)
+        out[:, OUTPUTS.index("torque")] = torque.min(), torque.max()
+        if torque.min() == 0:
+            out[0, OUTPUTS.index("power")] = 0.0
+        if pitch is not None:
+            out[:, OUTPUTS.index("pitch")] = pitch.fine, pitch.highest
+        return out
+
     def approximate_state(self, wind: NDArray) -> list[NDArray]:
         """Return rotor speed, blade pitch and torque (c) near the steady state in winds (c)."""
         return [np.interp(wind, _START_WINDS, curve) for curve in self._operating_curves]
@@ -148,7 +177,7 @@ def _even_cells(values: NDArray, otherwise: int) -> int:
 
 
 def _bilinear(source: Filter, step: float) -> NDArray:
-    """Return [[A, B], [C, D]] of a filter in discrete time, from its controllable canonical form."""
+    """Return [[A, B], [C, D]] of a discretised filter, from its controllable canonical form."""
     denominator = source.denominator / source.denominator[0]
     order = len(denominator) - 1
     if not order:
@@ -219,7 +248,9 @@ class RotorStep:
 
     def _feedback(self) -> tuple[time_step.Feedback, ...]:
         parts = [
-            time_step.Feedback(1 + int(p.rotational), _curve(p.wind, p.gain), self._filter(p.filter))
+            time_step.Feedback(
+                1 + int(p.rotational), _curve(p.wind, p.gain), self._filter(p.filter)
+            )
             for p in self.control.feedback
         ]
         neutral = time_step.Feedback(1, _curve(), self._filter(PASS))
@@ -302,7 +333,9 @@ class RotorStep:
         state, outputs = self.integrate(state, np.array([inputs]))
         return state, outputs[0]
 
-    def control_at(self, state: NDArray, speed: NDArray, *inputs: NDArray) -> tuple[NDArray, NDArray]:
+    def control_at(
+        self, state: NDArray, speed: NDArray, *inputs: NDArray
+    ) -> tuple[NDArray, NDArray]:
         """Advance the controller alone, at a given rotor speed (c).
 
         Returns the next states (s, c) and the estimated wind speed (c).

@@ -38,7 +38,7 @@ _HIGH_TORQUE = 1.01  # over the largest optimal torque; PI control takes over ab
 _MINIMUM_WIND = 0.5  # m/s, keeps the tip-speed ratio finite
 _WAKE_FEEDTHROUGH = 0.6  # of Øye's first filter
 _WAKE_RATIO = 0.39 - 0.26 * 0.7**2  # of Øye's time constants, at 70 % of the radius
-_WAKE_ITERATIONS = 3  # of the equivalent wind speed; each halves the error at least
+_WAKE_ITERATIONS = 3  # of the equivalent wind speed
 
 _compiled = njit(cache=True, error_model="numpy", no_cfunc_wrapper=True)
 
@@ -219,8 +219,9 @@ def equivalent_wind(wake: Wake, step: float, state: NDArray, wind: NDArray) -> N
     for _ in range(_WAKE_ITERATIONS):
         induction = look_up(wake.induction, wake.radius, state[SPEED], equivalent, state[PITCH])[0]
         for c in range(len(wind)):
-            at_blades = wind[c] - delayed[c]
-            equivalent[c] = max(at_blades / (1 - min(induction[c], 0.9)), 0.1 * wind[c])
+            # The induced velocity changes little with the wind speed, so this converges quickly.
+            induced = induction[c] * equivalent[c]
+            equivalent[c] = max(wind[c] - delayed[c] + induced, 0.1 * wind[c])
     induction = look_up(wake.induction, wake.radius, state[SPEED], wind, state[PITCH])[0]
     for c in range(len(wind)):
         lag = wake.time_constant
@@ -236,14 +237,15 @@ def equivalent_wind(wake: Wake, step: float, state: NDArray, wind: NDArray) -> N
 
 
 @_compiled
-def _accelerate(
-    rotor: Drivetrain, step: float, state: NDArray, wind: NDArray
-) -> NDArray:
+def _accelerate(rotor: Drivetrain, step: float, state: NDArray, wind: NDArray) -> NDArray:
     """Advance the rotor speed by the two-step Adams-Bashforth method, and return the thrust."""
     table = look_up(rotor.coefficients, rotor.radius, state[SPEED], wind, state[PITCH])
     thrust = np.empty(len(wind))
     for c in range(len(wind)):
-        steady, turbulent = rotor.pressure_area * wind[c] ** 2, rotor.pressure_area * rotor.within ** 2
+        steady, turbulent = (
+            rotor.pressure_area * wind[c] ** 2,
+            rotor.pressure_area * rotor.within**2,
+        )
         thrust[c] = table[0, c] * steady + table[2, c] * turbulent
         torque = (table[1, c] * steady + table[3, c] * turbulent) * rotor.radius
         acceleration = (torque - state[TORQUE, c]) / rotor.inertia
@@ -419,7 +421,10 @@ def control(
     for c in range(len(speed)):
         fine[c] = max(fine[c], law.fine_pitch)
     for part in law.feedback:
-        motion, gain = _filtered(part.filter, state, inputs[part.input]), _interpolate(part.gain, slow)
+        motion, gain = (
+            _filtered(part.filter, state, inputs[part.input]),
+            _interpolate(part.gain, slow),
+        )
         for c in range(len(speed)):
             feedback[c] += gain[c] * motion[c]
     _control_torque(law.torque, step, state, speed, estimate, fine)

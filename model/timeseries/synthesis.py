@@ -1,14 +1,35 @@
-"""Time histories of Gaussian responses with random phases."""
+"""Time histories of the channels of a load case, with random phases."""
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+import math
+from collections.abc import Iterator
 from dataclasses import dataclass
 
 import numpy as np
 
+from model import fourier
 from model.describe import brief_repr
-from model.loads.channels import ChannelResponse
+from model.environment.sea import moments
+from model.loads.channels import (
+    ROTOR_CHANNELS,
+    ChannelResponse,
+    LinearOutputs,
+    channel_rows,
+    response_spectra,
+)
+from model.loads.extremes import grown_amplitude, hermite_ratio
+from model.loads.non_gaussian import channel_shape
+from model.rotor.closed_loop import residual_thrust
+from model.rotor.records import STEP, Records
+from model.rotor.response import THRUST
+from model.system.closed_loop import (
+    MAX_PASSES,
+    RELAXATION,
+    RotorSimulation,
+    equivalent_winds,
+    simulate_pass,
+)
 from model.system.response import Response
 
 
@@ -41,91 +62,141 @@ class Histories:
 
 
 def synthesise(
+    outputs: LinearOutputs,
     channels: ChannelResponse,
     response: Response,
     duration: float,
     step: float,
     seed: int,
-    names: Sequence[str] | None = None,
+    rotor: RotorSimulation | None = None,
 ) -> Histories:
-    """Return one realisation of the channels of a state, all in the same waves and wind.
+    """Return one realisation of all channels in the same waves and wind.
 
-    Phases are random, amplitudes those of the spectra, as in OpenFAST with WaveNDAmp False. The
-    incoherent part of drag is not included.
-
-    Parameters
-    ----------
-    duration, step : float
-        [s]
-    seed : int
-        Of the random phases.
-    names : sequence of str, optional
-        Channels, by default all.
+    Phases are random and amplitudes are those of the spectra, as in OpenFAST with WaveNDAmp False.
+    A closed-loop rotor is simulated in this realisation, and its thrust drives the floater. The
+    histories contain all frequencies of the response and are then sampled with the time step [s].
 
     Raises
     ------
     ValueError
-        For a duration shorter than ten steps.
+        The duration [s] is shorter than ten time steps.
     """
-    count = round(duration / step)
-    if count < 10:
+    kept = round(duration / step) if step > 0 and math.isfinite(duration) else 0
+    if kept < 10:
         raise ValueError(
-            f"{duration:g} s in steps of {step:g} s are {count} samples; ten or more are needed"
+            f"{duration:g} s in steps of {step:g} s are {kept} samples; ten or more are needed"
         )
-    rng = np.random.default_rng(seed)
-    omega = 2 * np.pi * np.fft.rfftfreq(count, step)[1:]
-    width = omega[0]
-    drive = response.excitation
-    index = [channels.index(n) for n in (names or channels.names)]
-    total = np.zeros((len(omega), len(index)), dtype=complex)
-    elevation, wind = np.zeros((2, len(omega)), dtype=complex)
-    for k, spectrum in enumerate(drive.wave_spectrum):
-        amplitude = _amplitudes(rng, omega, drive.omega, spectrum, width)
-        elevation += amplitude
-        total += amplitude[:, None] * _on_grid(omega, drive.omega, channels.to_wave[k][:, index])
-    for transfer, spectrum, is_wind in (
-        (channels.to_wind, drive.wind_spectrum, True),
-        (channels.to_lateral, drive.lateral_spectrum, False),
-        *((g, drive.gradient_spectrum, False) for g in channels.to_gradients),
-    ):
-        amplitude = _amplitudes(rng, omega, drive.omega, spectrum, width)
-        wind += amplitude * is_wind
-        total += amplitude[:, None] * _on_grid(omega, drive.omega, transfer[:, index])
-    alone = np.broadcast_to(channels.turning, (len(drive.omega), len(channels.names)))[:, index]
-    for c in np.flatnonzero(alone.any(axis=0)):  # what one blade feels alone
-        total[:, c] += _amplitudes(rng, omega, drive.omega, alone[:, c], width)
-    return _histories(channels, index, total, elevation, wind, count, step)
+    excitation, m, rng = response.excitation, channels.headings, np.random.default_rng(seed)
+    omega, slowest = (
+        excitation.omega,
+        excitation.wind_spectrum.any() * 2 * np.pi / excitation.omega[0],
+    )
+    substeps = math.ceil(step * max(omega[-1] / np.pi, 1 / STEP))
+    count = max(kept, math.ceil(slowest / step)) * substeps
+    lines, time = fourier.harmonics(count, step / substeps), step * np.arange(kept)
+    spectra = excitation.stacked()
+    sizes = fourier.spectral_amplitudes(lines, omega, spectra.T).T
+    phasors = fourier.random_phasors(rng, sizes.shape[::-1]).T
+    waves, wind = sizes[:m] * phasors[:m], sizes[m] * phasors[m]
+    if rotor is not None:
+        signals, equivalent = _closed_loop(rotor, response, lines, waves, wind)
+        simulated = np.flatnonzero(sizes[m, : len(equivalent)])
+        phasors[m, simulated] = equivalent[simulated] / sizes[m, simulated]
+    total = np.zeros((len(lines), len(channels.names)), dtype=complex)
+    for k, transfer in enumerate(channels.transfer.swapaxes(0, 1)):
+        total += _amplitudes(lines, omega, (transfer * np.sqrt(spectra[k])).T) * phasors[k, :, None]
+    for factor in _incoherent_factors(outputs, channels, response):
+        total += _amplitudes(lines, omega, factor) * fourier.random_phasors(rng, (len(lines), 1))
 
+    def sampled(amplitudes: np.ndarray) -> np.ndarray:
+        return fourier.series(amplitudes, count)[::substeps][:kept]
 
-def _histories(channels, index, total, elevation, wind, count, step) -> Histories:
-    stacked = np.concatenate([elevation[:, None], wind[:, None], total], axis=1)
-    spectrum = np.concatenate([np.zeros((1, stacked.shape[1])), stacked]) * count / 2
-    series = np.fft.irfft(spectrum, count, axis=0)
+    data = _non_gaussian(outputs, channels, response, sampled(total), sampled(1j * total))
+    if rotor is not None:
+        columns, period = [channels.index(name) for name in ROTOR_CHANNELS], 2 * np.pi / lines[1]
+        own_time = np.linspace(0, period, len(signals), endpoint=False)
+        for column, signal in zip(columns, signals.T, strict=True):  # keeps the limits
+            data[:, column] = np.interp(time, own_time, signal, period=period)
+        thrust = total[:, columns[THRUST]]  # also follows turbulence faster than the simulation
+        thrust[: len(signals) // 2] = fourier.amplitudes(signals[:, THRUST])[: len(signals) // 2]
+        data[:, columns[THRUST]] = sampled(thrust)
     return Histories(
-        time=np.arange(count) * step,
-        elevation=series[:, 0],
-        wind=series[:, 1],
-        data=series[:, 2:] + channels.mean[index],
-        names=tuple(channels.names[i] for i in index),
-        units=tuple(channels.units[i] for i in index),
+        time=time,
+        elevation=sampled(waves.sum(axis=0)),
+        wind=sampled(wind),
+        data=data,
+        names=channels.names,
+        units=channels.units,
     )
 
 
-def _amplitudes(rng, omega, grid, spectrum, width) -> np.ndarray:
-    """Return complex amplitudes of random phase whose squares are twice the spectrum over a
-    line.
+def _amplitudes(lines: np.ndarray, omega: np.ndarray, factor: np.ndarray) -> np.ndarray:
+    """Return amplitudes (f, c) with the phases of a factor (n, c) and the PSD |factor|²."""
+    phase = np.sign(fourier.interpolated(lines, omega, factor.astype(complex)))
+    size = fourier.spectral_amplitudes(lines, omega, np.abs(factor) ** 2)
+    return size * np.where(phase == 0, 1, phase)
+
+
+def _incoherent_factors(
+    outputs: LinearOutputs, channels: ChannelResponse, response: Response
+) -> Iterator[np.ndarray]:
+    """Yield the spectral factors (n, c) of uncorrelated causes besides waves and wind.
+
+    These are second-order wave forces, the residual of drag, and the loads of a single blade.
     """
-    density = np.interp(omega, grid, spectrum, left=0.0, right=0.0)
-    return np.sqrt(2 * density * width) * np.exp(1j * rng.uniform(0, 2 * np.pi, len(omega)))
+    if np.any(channels.turning):
+        yield np.sqrt(channels.turning)
+    if np.any(response.incoherent):
+        scale = np.sqrt(np.abs(np.einsum("nqq->nq", response.incoherent))).astype(float) + 1e-100
+        values, vectors = np.linalg.eigh(response.incoherent / scale[:, None] / scale[..., None])
+        root = (vectors * np.sqrt(np.maximum(values, 0.0))[:, None]) @ vectors.conj().swapaxes(1, 2)
+        yield from np.moveaxis(channel_rows(outputs, response) @ (scale[..., None] * root), -1, 0)
 
 
-def _on_grid(omega, grid, transfer) -> np.ndarray:
-    """Return transfer functions (n, c) at other frequencies, zero outside the grid."""
-    return np.stack(
-        [
-            np.interp(omega, grid, t.real, left=0, right=0)
-            + 1j * np.interp(omega, grid, t.imag, left=0, right=0)
-            for t in transfer.T
-        ],
-        axis=1,
+def _non_gaussian(
+    outputs: LinearOutputs,
+    channels: ChannelResponse,
+    response: Response,
+    linear: np.ndarray,
+    quadrature: np.ndarray,
+) -> np.ndarray:
+    """Return histories (t, c) with their means, transformed as the expected extremes are.
+
+    The amplitude nonlinearity acts on the envelope of the linear histories and their Hilbert
+    transform. The Hermite model adds the skewness and kurtosis of slow drift and of the moorings.
+    """
+    variance = moments(response_spectra(channels, response).T, response.excitation.omega, 0)
+    std, active = np.sqrt(np.where(variance > 0, variance, 1.0)), linear != 0
+    envelope = np.where(active, np.hypot(linear, quadrature) / std, 1.0)
+    shape = channel_shape(outputs, response, variance)
+    ratio = hermite_ratio(np.where(active, linear / std, 1.0), *shape)
+    ratio *= grown_amplitude(envelope, 1.0, channels.growth) / envelope
+    varying = linear * ratio
+    return channels.mean + varying - (varying - linear).mean(axis=0)
+
+
+def _closed_loop(
+    rotor: RotorSimulation,
+    response: Response,
+    lines: np.ndarray,
+    waves: np.ndarray,
+    wind: np.ndarray,
+) -> tuple[np.ndarray, np.ndarray]:
+    """Simulate the rotor in waves (m, f) and wind (f), given by their Fourier amplitudes.
+
+    Returns the `ROTOR_SIGNALS` (t, k) over one period, and the first amplitudes of the wind that
+    gives their thrust through the linear response.
+    """
+    period = 2 * np.pi / lines[1]
+    half = min(round(period / STEP / 2), len(lines) - 1)
+    records = Records(
+        step=period / half / 2,
+        count=2 * half,
+        waves=waves[:, : half + 1, None],
+        wind=wind[: half + 1, None],
     )
+    thrust = np.zeros_like(records.wind)
+    for _ in range(MAX_PASSES):
+        sample = simulate_pass(rotor.wind, response, rotor.response, records, thrust)
+        thrust += RELAXATION * (residual_thrust(sample, rotor.response) - thrust)
+    return sample.signals[..., 0], np.add(*equivalent_winds(rotor.response, records, thrust))[:, 0]

@@ -19,6 +19,7 @@ from fowtio.study.rotor import RotorEntry
 from model.aero.performance import rotor_derivatives
 from model.environment.sea import SeaState
 from model.linearisation.rotor import performance_through
+from model.loads.channels import ROTOR_CHANNELS
 from model.rotor.response import ROTOR_SIGNALS, RotorResponse
 from model.rotor.simulation import steady_state
 from model.system.response import solve
@@ -66,12 +67,12 @@ def test_rotor_that_follows_the_wind_at_once_is_a_damper(operating):
 def test_deck_alone_runs_with_its_controller(operating):
     """Below rated wind the torque follows the wind, above it pitch holds speed and power."""
     loads = {item.state.name: item for item in solve_cases(operating).loads}
-    low, high = (loads[name].rotor for name in ("op08", "op18"))
+    low, high = (loads[name].statistics.select(ROTOR_CHANNELS) for name in ("op08", "op18"))
     speed, pitch, power = (
         ROTOR_SIGNALS.index(name) for name in ("rotor_speed", "blade_pitch", "generator_power")
     )
     assert low.mean[speed] == pytest.approx(7.5 * 8 / 63, rel=0.03)  # tip speed ratio of 7.5
-    assert np.degrees(low.highest[pitch]) < 2
+    assert np.degrees(low.maximum[pitch]) < 2
     assert high.mean[speed] == pytest.approx(1.267, rel=0.005)
     assert high.mean[power] == pytest.approx(5e6, rel=0.01)
     # pitch of the turbine at 18 m/s: NREL/TP-500-38060, table 7-1, 14.92 deg
@@ -144,7 +145,6 @@ def test_linearisations_with_a_free_generator_run_with_the_controller(recorded, 
     ours, theirs = (solve_cases(m, [state])[0] for m in (model, recorded))
     # the blade-element model is within 1.3 % of OpenFAST
     assert ours.statistics.std == pytest.approx(theirs.statistics.std, rel=0.02)
-    assert ours.rotor.std == pytest.approx(theirs.rotor.std, rel=0.02)
 
 
 def test_still_water_and_steady_wind_move_nothing(oc4_folder):
@@ -203,7 +203,7 @@ def test_overspeed_and_small_negative_damping(operating, monkeypatch):
     state = next(s for s in operating.states if s.name == "op18")
     loads = solve_cases(operating, [state]).loads
     discon = operating.deck.servodyn.discon
-    top = float(np.max(loads[0].rotor.highest[..., 0]))
+    top = loads[0].largest["RotSpeed"]
     for ratio, limit, found in ((-0.002, 1.01, {}), (-0.01, 0.99, {"overspeed": "warning"})):
         slow = replace(discon, shutdown_speed=limit * top)
         deck = replace(operating.deck, servodyn=replace(operating.deck.servodyn, discon=slow))

@@ -24,7 +24,7 @@ from model.reduce.ports import plain_ports
 from model.reduce.state_space import StateSpace
 from model.reduce.wind_filter import filter_response
 from model.rotor.response import ROTOR_SIGNALS
-from model.rotor.simulation import steady_state, simulate
+from model.rotor.simulation import simulate, steady_state
 
 WIND = 14.0  # m/s
 FILTER = (100.0, 80.0, 5.0)  # s

@@ -20,12 +20,6 @@ HORIZONTAL = "PtfmSurge|PtfmSway|PtfmYaw"
 
 CAUSES = {
     # Solver and discretisation
-    "load cases of one wind share a rotor simulation in the median sea of the table": {
-        "test_among_other_seas[operating]": (
-            3.9,
-            f"PtfmSurge|PtfmPitch|TTDspFA|TwrBsFx|TwrBsMy|{LINES}|Ro|Bld|Gen|RtAero",
-        )
-    },
     "any current switches third-order drag off": {
         "test_vanishing_current[waves-third_order]": (1.8, ALL),
         "test_vanishing_current[qtf-third_order]": (2.0, ALL),

@@ -48,7 +48,7 @@ def test_turbulence_over_blades_is_that_of_openfast(oc4_folder):
     for item in solve_cases(model).loads:
         k = item.channels.index("RootMyb1")
         mean, std, equivalent, thrust = _OPENFAST[item.state.name]
-        stronger = item.rotor.std[..., ROTOR_SIGNALS.index("rotor_thrust")] / 1e3 / thrust
+        stronger = item.rotor.signals.std[..., ROTOR_SIGNALS.index("rotor_thrust")] / 1e3 / thrust
         ranges = range_distribution(stress_moments(item.spectra[:, k], model.omega))
         assert item.statistics.mean[k] / 1e6 == pytest.approx(mean, rel=0.05)
         assert item.statistics.std[k] / 1e6 / stronger == pytest.approx(std, rel=0.10)

@@ -15,7 +15,7 @@ from model.rotor.controller import (
     WindEstimator,
     low_pass,
 )
-from model.rotor.simulation import OUTPUTS, ControlledRotor, linear_response, steady_state, simulate
+from model.rotor.simulation import OUTPUTS, ControlledRotor, linear_response, simulate, steady_state
 
 RADIUS, INERTIA, SPEED, TORQUE = 63.0, 4.4e7, 1.267, 4.18e6
 NOTHING = np.zeros(0)

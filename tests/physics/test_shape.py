@@ -5,13 +5,14 @@ from dataclasses import replace
 import numpy as np
 import pytest
 
-from model.dynamics.excitation import EffectiveWind, input_spectra
+from model.dynamics.excitation import input_spectra
 from model.environment.sea import SeaState, moments
 from model.hydro.qtf import QTF
 from model.hydro.slow_drift import with_wave_drift
 from model.loads.channels import channel_response, make_outputs, response_spectra
 from model.loads.extremes import hermite_ratio
 from model.loads.non_gaussian import channel_shape
+from model.rotor.cumulants import thrust_cumulants
 from model.system.assemble import equilibrium
 from model.system.response import solve
 
@@ -94,13 +95,13 @@ def test_a_stiff_floater_whose_thrust_grows_with_the_square_of_the_wind(simple_b
     wind /= wind.std()
     both = (np.fft.rfft(w)[: count // 2] * 2 / count for w in (wind + c * (wind**2 - 1), wind))
     whole, linear = both
-    felt = EffectiveWind(omega=np.linspace(0, 1.6, count // 2), whole=whole, linear=linear)
-    spectra = replace(
-        input_spectra(omega, SEA), wind_spectrum=np.full(100, 1 / 1.598), effective_wind=felt
-    )
+    group = linear[:, None], (whole - linear)[:, None], np.ones(1)
+    basis = np.array([1 + 1j * omega, 2 - 1j * omega])  # the floater's constant is their sum
+    thrust = thrust_cumulants(np.linspace(0, 1.6, count // 2), omega, basis, [group])
+    spectra = replace(input_spectra(omega, SEA), wind_spectrum=np.full(100, 1 / 1.598))
     response = solve(system, equilibrium(system), spectra, drag="none")
     outputs = make_outputs(["x"], ["m"], ("surge",), position=np.eye(1))
-    third, fourth = channel_shape(outputs, response, np.ones(1))
+    third, fourth = channel_shape(outputs, response, np.ones(1), thrust)
     a = slope / stiffness
     assert third[0] == pytest.approx(a**3 * (6 * c + 8 * c**3), rel=0.05)
     assert fourth[0] == pytest.approx(48 * a**4 * (c**2 + c**4), rel=0.05)

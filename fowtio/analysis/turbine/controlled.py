@@ -26,36 +26,25 @@ from model.aero.performance import (
     spinning_inertia,
 )
 from model.describe import brief_repr
-from model.dynamics.excitation import EffectiveWind, Excitation
+from model.dynamics.excitation import Excitation
 from model.dynamics.settings import Settings
 from model.environment.rotor_wind import RotorSensitivity, rotor_sensitivity, rotor_spectra
 from model.environment.wind import WindState, standard_deviation
 from model.linearisation.rotor import performance_through
 from model.rotor.closed_loop import (
-    Floater,
-    Records,
     RotorInWind,
-    RotorStatistics,
+    identify,
     linear_rotor,
-    random_records,
     rotor_statistics,
-    rotors_at_rest,
-    signal_deviations,
-    solve_controlled,
+    sample_at_rest,
 )
 from model.rotor.controller import RotorController
 from model.rotor.linear_controller import RotorSchedule
-from model.rotor.response import ROTOR_SIGNALS, NacelleMotion, RotorResponse, turbine_with_signals
+from model.rotor.records import random_records
+from model.rotor.response import ROTOR_SIGNALS, NacelleMotion, turbine_with_signals
 from model.rotor.simulation import ControlledRotor
 from model.structure.turbine import TurbineMatrices
-from model.system.assemble import MeanPosition, System
-from model.system.response import Response, solve
 
-_STEP, _DURATION = 0.5, 600.0  # of the simulations [s]
-_RECORDS = 240  # simulated together, at least _FEWEST for each operating point
-_FEWEST, _MOST = 16, 80
-_TOLERANCE = 1e-2  # of the floater's drag coefficients, as in tables of states
-_PASSES = 2  # simulations on the moving floater: a third changes loads by less than 0.5 %
 _OMEGA = 2 * np.pi * np.geomspace(3e-4, 2.0, 400)
 
 
@@ -111,14 +100,8 @@ class ControlledTurbine:
                 for speed in (operation.wind_speed for operation in operations)
             ]
         else:
-            winds = [
-                (o.wind_speed, turbulent_wind(o, model.structure, model.options))
-                for o in operations
-            ]
-            points = [
-                TurbinePoint(matrices=point.turbine, notes=(point.note,), controlled=point)
-                for point in controlled_turbines(model, self.rotor(model), model.tower_modes, winds)
-            ]
+            rotor = self.rotor(model)
+            points = [_closed_loop_point(model, rotor, o, settings) for o in operations]
         tower = model.aerodynamics and model.aerodynamics.tower
         if tower is None or self.linearised:  # the thrust of linearisations includes tower drag
             return points
@@ -156,51 +139,36 @@ class ControlledTurbine:
         return performance_through(performance, self.linearised) if self.linearised else performance
 
 
-def controlled_turbines(
-    model: Model,
-    rotor: ControlledRotor,
-    modes: Sequence[str],
-    winds: Sequence[tuple[float, WindState | None]],
-) -> list[ControlledPoint]:
-    """Turbines at operating points with their controller.
-
-    Parameters
-    ----------
-    modes : sequence of str
-        Tower modes.
-    winds : sequence of (float, WindState or None)
-        Mean wind speeds [m/s] with their turbulence, None in steady wind.
-
-    Raises
-    ------
-    ModelError
-        The rotor table does not reach an operating point.
-    """
-    count = sum(wind is not None for _, wind in winds)
-    turbulent = [_rotor_in_wind(model, rotor, speed, wind, count) for speed, wind in winds if wind]
-    at_rest = rotors_at_rest(rotor, turbulent) if turbulent else []
-    simulated = iter(zip(turbulent, at_rest, strict=True))
-    out = []
-    for speed, wind in winds:
-        if wind is None:
-            within, varying, (means, response) = 0.0, 0.0, linear_rotor(rotor, speed, _OMEGA)
-        else:
-            place, (signals, response) = next(simulated)
-            within, means = place.within, signals.mean(axis=(1, 2))
-            varying = float(signals[ROTOR_SIGNALS.index("rotor_speed")].std())
-        turbine, nacelle, note = _turbine_with_means(model, rotor, modes, speed, means)
-        response = replace(response, nacelle=nacelle)
-        out.append(
-            ControlledPoint(
-                turbine=turbine,
-                rotor=rotor,
-                response=response,
-                within=within,
-                speed_std=varying,
-                note=note,
-            )
-        )
-    return out
+def _closed_loop_point(
+    model: Model, rotor: ControlledRotor, operation: Operation, settings: Settings
+) -> TurbinePoint:
+    """Return the turbine about the means of a simulation with the hub at rest."""
+    speed, wind = operation.wind_speed, turbulent_wind(operation, model.structure, model.options)
+    if wind is None or not standard_deviation(wind):
+        means, response = linear_rotor(rotor, speed, _OMEGA)
+        within, wind_std, std, errors = 0.0, 0.0, np.zeros_like(means), np.zeros((1, len(means)))
+    else:
+        spectra = _rotor_turbulence(model, rotor, speed, wind)
+        wind_std = float(np.sqrt(np.trapezoid(spectra.wind_spectrum, _OMEGA)))
+        within = np.sqrt(max(standard_deviation(wind) ** 2 - wind_std**2, 0.0))
+        in_wind = RotorInWind(rotor=rotor, speed=speed, within=within)
+        groups = random_records(spectra, settings.realisations, settings.seed)
+        samples = [sample_at_rest(in_wind, records) for records in groups]
+        signals, response = rotor_statistics(samples), identify(samples)
+        means, std = signals.mean, signals.std
+        errors = np.array([s.mean - means for s in samples]) / np.sqrt(len(samples) - 1)
+    turbine, nacelle, note = _turbine_with_means(model, rotor, model.tower_modes, speed, means)
+    point = ControlledPoint(
+        turbine=turbine,
+        rotor=rotor,
+        response=replace(response, nacelle=nacelle),
+        within=within,
+        wind_std=wind_std,
+        speed_std=float(std[ROTOR_SIGNALS.index("rotor_speed")]),
+        mean_errors=errors,
+        note=note,
+    )
+    return TurbinePoint(matrices=turbine, notes=(note,), controlled=point)
 
 
 def _turbine_with_means(
@@ -229,9 +197,7 @@ def _turbine_with_means(
     note = (
         f"turbine at {speed:g} m/s with the deck's controller (thrust and torque from "
         f"{Path(rotor.performance.source).name}"
-        f"{', wake with a delay' if rotor.inflow else ''}): on average "
-        f"{mean['rotor_speed'] * 30 / np.pi:.2f} rpm, pitch {np.degrees(mean['blade_pitch']):.2f} "
-        f"deg, {mean['generator_power'] / 1e6:.3g} MW"
+        f"{', dynamic inflow' if rotor.inflow else ''})"
     )
     return turbine, nacelle, note
 
@@ -249,96 +215,20 @@ def _wind_sensitivity(model: Model, point: RotorDerivatives) -> RotorSensitivity
     )
 
 
-def _rotor_in_wind(
-    model: Model, rotor: ControlledRotor, speed: float, wind: WindState, points: int
-) -> RotorInWind:
-    """Records of the turbulence over the rotor."""
+def _rotor_turbulence(
+    model: Model, rotor: ControlledRotor, speed: float, wind: WindState
+) -> Excitation:
+    """Return the rotor-effective wind spectra at the nominal rotor speed."""
     blades, torque = model.structure.rotor, rotor.controller.torque
     turning = torque.tip_speed_ratio * speed / rotor.performance.radius or torque.rated_speed
     turning = float(np.clip(turning, torque.minimum_speed, torque.rated_speed))
     sampling = rotor_sensitivity(blades.diameter, blades.blades, turning, speed)
-    gusts, lateral, gradients = rotor_spectra(wind, sampling, _OMEGA)
-    spectra = Excitation(
+    axial, lateral, gradients = rotor_spectra(wind, sampling, _OMEGA)
+    return Excitation(
         omega=_OMEGA,
         heading=np.zeros(0),
         wave_spectrum=np.zeros((0, len(_OMEGA))),
-        wind_spectrum=gusts,
+        wind_spectrum=axial,
         lateral_spectrum=lateral,
         gradient_spectrum=gradients,
     )
-    within = np.sqrt(max(standard_deviation(wind) ** 2 - np.trapezoid(gusts, _OMEGA), 0.0))
-    return RotorInWind(speed=speed, within=float(within), records=_records(spectra, points))
-
-
-def _records(spectra: Excitation, points: int) -> Records:
-    """Records of one of several operating points."""
-    cases = 2 * round(min(max(_RECORDS / points, _FEWEST), _MOST) / 2)
-    return random_records(spectra, cases=cases, duration=_DURATION, step=_STEP)
-
-
-@dataclass(frozen=True, eq=False, kw_only=True)
-class ClosedLoopRotor:
-    """A rotor with its controller on a moving floater.
-
-    Attributes
-    ----------
-    signals : RotorStatistics
-        In a typical sea.
-    std : (k,) array
-        Standard deviations of `ROTOR_SIGNALS` in that sea, from the response.
-    effective_wind : EffectiveWind
-        In that sea.
-    """
-
-    response: RotorResponse
-    signals: RotorStatistics
-    std: np.ndarray
-    effective_wind: EffectiveWind
-
-    def statistics(self, response: Response) -> RotorStatistics:
-        """Statistics of the rotor in other seas: those of the typical one in proportion."""
-        ratio = signal_deviations(response) / np.maximum(self.std, 1e-12)
-        mean = np.broadcast_to(self.signals.mean, ratio.shape)
-        return replace(
-            self.signals,
-            mean=mean,
-            std=ratio * self.signals.std,
-            lowest=mean + ratio * (self.signals.lowest - self.signals.mean),
-            highest=mean + ratio * (self.signals.highest - self.signals.mean),
-        )
-
-
-def closed_loop_rotors(
-    places: Sequence[tuple[ControlledPoint, System, MeanPosition, Excitation]], low_frequency: str
-) -> list[ClosedLoopRotor]:
-    """Rotors on their floaters, all simulated together.
-
-    Parameters
-    ----------
-    places : sequence of (ControlledPoint, System, MeanPosition, Excitation)
-        The last are the spectra of a typical state.
-    low_frequency : str
-        See `prepare`.
-    """
-    winds, floaters = [], []
-    for controlled, system, mean, drive in places:
-
-        def solve_with(rotor, system=system, mean=mean, drive=drive) -> Response:
-            return solve(replace(system, rotor=rotor), mean, drive, Settings(tolerance=_TOLERANCE))
-
-        speed = controlled.turbine.wind_speed
-        speed *= system.rotor.nacelle.facing(system.dofs, mean.offset)
-        winds.append(
-            RotorInWind(speed=speed, within=controlled.within, records=_records(drive, len(places)))
-        )
-        floaters.append(Floater(solve_with=solve_with, start=system.rotor))
-    found = solve_controlled(places[0][0].rotor, winds, floaters, limit=_PASSES)
-    return [
-        ClosedLoopRotor(
-            response=item.rotor,
-            signals=rotor_statistics(item.signals, wind.records),
-            std=signal_deviations(item.response),
-            effective_wind=item.effective_wind,
-        )
-        for item, wind in zip(found, winds, strict=True)
-    ]

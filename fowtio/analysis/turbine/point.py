@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
+import numpy as np
+
 from fowtio.alerts import Alert
 from model.aero.performance import RotorPerformance, performance_in_turbulence
 from model.describe import brief_repr
@@ -23,15 +25,21 @@ class ControlledPoint:
         With the hub at rest.
     within : float
         Standard deviation of the wind within the disk [m/s].
+    wind_std : float
+        That of the rotor-effective wind speed [m/s].
     speed_std : float
         Standard deviation of the rotor speed with the hub at rest [rad/s].
+    mean_errors : (g, k) array
+        Replicates of the sampling error in the mean `ROTOR_SIGNALS` of the equilibrium.
     """
 
     turbine: TurbineMatrices
     rotor: ControlledRotor
     response: RotorResponse
     within: float
+    wind_std: float
     speed_std: float
+    mean_errors: np.ndarray
     note: str
 
     @property

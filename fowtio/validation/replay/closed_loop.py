@@ -12,23 +12,26 @@ from dataclasses import dataclass, replace
 import numpy as np
 
 from fowtio.analysis.analyse import point_response
+from fowtio.progress import log
 from fowtio.validation.reference.records import Records
 from fowtio.validation.reference.rotor_wind import RotorWind
 from fowtio.validation.replay.drift import recorded_drift
 from fowtio.validation.replay.transfer import TransferModel, interpolated, with_response
+from model import fourier
 from model.dynamics.excitation import Excitation
 from model.environment.rotor_wind import RotorSensitivity, rotor_spectra
 from model.environment.wind import WindState
 from model.loads.channels import ROTOR_CHANNELS
-from model.rotor import closed_loop as controlled
+from model.rotor.closed_loop import RotorInWind
+from model.rotor.records import Records as RotorRecords
 from model.rotor.response import ROTOR_SIGNALS, RotorResponse
 from model.system.assemble import Modes
+from model.system.closed_loop import PASS_TOLERANCE, ClosedLoopSolution, solve_closed_loop
 from model.system.response import Response
 
 TRANSIENT = 200.0  # s, at least a period of surge, of the initial transient of the model
 _BRIDGE = 60.0  # s from the end of a record to its beginning, at least a period of surge
 _STEP = 0.25  # s, of the simulation
-_SIMULATIONS = 3  # at most; a fourth changes standard deviations by less than 0.5 %
 _SMOOTH = 13  # lines of a record's spectrum that are averaged for the linearisation of drag
 _DRAWS = 6  # of random phases: one changes equivalent ranges by 2 to 3 %
 _SPEEDS = 7  # of the rotor, at which the blade-passing spectra are computed
@@ -69,29 +72,25 @@ def respond_in_operation(
     wind : RotorWind
         That of the records.
     """
-    assert model.point.controlled is not None
     harmonics, recorded = _harmonics(model, records), inputs_of_records(model, records, wind)
-    floaters = _floaters(model, [rotor_input.records for rotor_input in recorded])
-    found = controlled.solve_controlled(
-        model.point.controlled.rotor, recorded, floaters, limit=_SIMULATIONS
-    )
+    found = [_solve(model, rotor, inputs) for rotor, inputs in recorded]
     cross_wind = _CrossWind(wind=model.point.wind, rotor=model.point.rotor)
     return [
         _in_record(
             with_response(model, one.response),
             one,
-            rotor_input.records,
+            one.samples[0].records,
             records.only(k),
             harmonics,
             cross_wind,
         )
-        for k, (one, rotor_input) in enumerate(zip(found, recorded, strict=True))
+        for k, one in enumerate(found)
     ]
 
 
 def inputs_of_records(
     model: TransferModel, records: Records, wind: RotorWind
-) -> list[controlled.RotorInWind]:
+) -> list[tuple[RotorInWind, RotorRecords]]:
     """Return waves and wind of records as a simulation of the rotor takes them.
 
     Parameters
@@ -102,11 +101,12 @@ def inputs_of_records(
         That of the records.
     """
     harmonics = _harmonics(model, records)
+    assert model.point.controlled is not None
+    rotor = model.point.controlled.rotor
     return [
-        controlled.RotorInWind(
-            speed=float(effective.mean()),
-            within=within,
-            records=harmonics.inputs(waves, effective, model),
+        (
+            RotorInWind(rotor=rotor, speed=float(effective.mean()), within=within),
+            harmonics.inputs(waves, effective, model),
         )
         for waves, effective, within in zip(records.waves, wind.series, wind.within, strict=True)
     ]
@@ -141,23 +141,20 @@ class _Harmonics:
 
     def amplitudes(self, series: np.ndarray) -> np.ndarray:
         """Return the Fourier amplitudes (f,) of a series (total,) without its mean."""
-        lines = np.fft.rfft(series)[: len(self.hertz)] * (2 / self.total)
+        lines = fourier.amplitudes(series)[: len(self.hertz)]
         lines[0] = 0.0
         return np.pad(lines, (0, len(self.hertz) - len(lines)))
 
     def series(self, amplitudes: np.ndarray) -> np.ndarray:
         """Return time series (total, c) of Fourier amplitudes (f, c)."""
-        lines = amplitudes[: self.total // 2 + 1] * (self.total / 2)
-        return np.fft.irfft(lines, self.total, axis=0)
+        return fourier.series(amplitudes, self.total)
 
     def resampled(self, values: np.ndarray) -> np.ndarray:
         """Return a series (total,) of one of the simulation (count,)."""
         steps = np.arange(self.total) * (self.count / self.total)
         return np.interp(steps, np.arange(self.count), values)
 
-    def inputs(
-        self, waves: np.ndarray, wind: np.ndarray, model: TransferModel
-    ) -> controlled.Records:
+    def inputs(self, waves: np.ndarray, wind: np.ndarray, model: TransferModel) -> RotorRecords:
         """Return waves and wind (t,) of a record for the simulation.
 
         A record does not say where its waves come from: in a sea of several headings they are
@@ -167,8 +164,8 @@ class _Harmonics:
         if len(model.waves) > 1:
             fraction = np.stack([np.interp(self.hertz, model.frequency, s) for s in model.waves])
             fraction = np.sqrt(fraction / np.maximum(fraction.sum(axis=0), 1e-300))
-            elevation = fraction * _random_phases(fraction.shape) * elevation
-        return controlled.Records(
+            elevation = fraction * _random_phases(model, fraction.shape) * elevation
+        return RotorRecords(
             step=self.total * self.step / self.count,
             count=self.count,
             waves=elevation[..., None],
@@ -190,28 +187,32 @@ def surge_period(modes: Modes) -> float:
     return float(periods.get("surge", 0.0))
 
 
-def _random_phases(shape: tuple[int, ...], seed: int = 0) -> np.ndarray:
-    return np.exp(2j * np.pi * np.random.default_rng(seed).random(shape))
+def _random_phases(model: TransferModel, shape: tuple[int, ...], stream: int = 0) -> np.ndarray:
+    seed = [stream, model.prediction.settings.seed]
+    return fourier.random_phasors(np.random.default_rng(seed), shape)
 
 
-def _floaters(model: TransferModel, inputs: list[controlled.Records]) -> list[controlled.Floater]:
-    """Return the floater in the waves and wind of each record."""
+def _solve(model: TransferModel, wind: RotorInWind, inputs: RotorRecords) -> ClosedLoopSolution:
+    """Solve rotor and floater in the waves and wind of one record."""
     result, point = model.prediction, model.point
-    expected = replace(result.response.excitation, effective_wind=None)
-    start = point.system.rotor
+    spectra = _spectra_of(inputs, result.response.excitation)
+    start = point.system.rotor if result.rotor is None else result.rotor.response
     assert start is not None
 
-    def floater(spectra: Excitation) -> controlled.Floater:
-        def solve_with(rotor: RotorResponse) -> Response:
-            changed = replace(point, system=replace(point.system, rotor=rotor))
-            return point_response(result.model, changed, spectra, result.settings)
+    def solve_with(rotor: RotorResponse) -> Response:
+        changed = replace(point, system=replace(point.system, rotor=rotor))
+        return point_response(result.model, changed, spectra, result.settings)
 
-        return controlled.Floater(solve_with=solve_with, start=start)
+    found = solve_closed_loop(wind, [inputs], solve_with, start)
+    if not found.residual < PASS_TOLERANCE:
+        log.warning(
+            f"the force 'rotor' did not converge in the replay of {result.case.name!r}: "
+            f"its residual is {found.residual:.2g}"
+        )
+    return found
 
-    return [floater(_spectra_of(record, expected)) for record in inputs]
 
-
-def _spectra_of(record: controlled.Records, expected: Excitation) -> Excitation:
+def _spectra_of(record: RotorRecords, expected: Excitation) -> Excitation:
     """Return the spectra of a state with those of a record's waves and wind."""
 
     def smooth(amplitudes: np.ndarray) -> np.ndarray:
@@ -243,8 +244,8 @@ class _CrossWind:
 
 def _in_record(
     model: TransferModel,
-    found: controlled.ControlledResponse,
-    inputs: controlled.Records,
+    found: ClosedLoopSolution,
+    inputs: RotorRecords,
     record: Records,
     harmonics: _Harmonics,
     cross_wind: _CrossWind,
@@ -256,10 +257,12 @@ def _in_record(
     driven = harmonics.series(by_waves + by_wind)
     driven += _from_start(model, driven + _mean(model, found), record, harmonics)
     after = slice(record.start, len(record.waves[0]))
-    rest = _apart(_random_part(model, found.signals[0, :, 0], harmonics, cross_wind), driven, after)
+    rest = _apart(
+        _random_part(model, found.samples[0].signals[:, 0, 0], harmonics, cross_wind), driven, after
+    )
     series = _mean(model, found) + driven[after] + drift + rest
     random_fraction = (rest.var(axis=1) / np.maximum(series.var(axis=1), 1e-300)).mean(axis=0)
-    for channel, values in zip(ROTOR_CHANNELS, found.signals[..., 0], strict=True):
+    for channel, values in zip(ROTOR_CHANNELS, found.samples[0].signals[..., 0].T, strict=True):
         if channel in model.names:
             series[..., model.names.index(channel)] = harmonics.resampled(values)[after]
             random_fraction[model.names.index(channel)] = 0.0
@@ -271,26 +274,23 @@ def _in_record(
     )
 
 
-def _mean(model: TransferModel, found: controlled.ControlledResponse) -> np.ndarray:
+def _mean(model: TransferModel, found: ClosedLoopSolution) -> np.ndarray:
     """Return the means (c) with the mean thrust and torque of the simulation."""
     signals = np.isin(model.point.system.dofs, ROTOR_SIGNALS)
     change = np.zeros(len(signals))
-    change[signals] = found.signals.mean(axis=(1, 2)) - model.point.mean.offset[signals]
+    change[signals] = found.samples[0].mean - model.point.mean.offset[signals]
     return model.mean_with(change)
 
 
 def _driven_parts(
-    model: TransferModel,
-    found: controlled.ControlledResponse,
-    inputs: controlled.Records,
-    hertz: np.ndarray,
+    model: TransferModel, found: ClosedLoopSolution, inputs: RotorRecords, hertz: np.ndarray
 ) -> tuple[np.ndarray, np.ndarray]:
     """Return Fourier amplitudes (f, c) of the channels that follow the waves, and the wind."""
     response, solved = found.response, 2 * np.pi * model.frequency
     omega, waves = response.excitation.omega, inputs.waves
     by_waves = (interpolated(model.to_wave, solved, hertz) * waves).sum(axis=0)
     moved_by_waves = (interpolated(response.to_wave, omega, hertz) * waves).sum(axis=0)
-    moved_by_wind = inputs.amplitudes(found.motion[..., 0].T) - moved_by_waves
+    moved_by_wind = found.motion()[..., 0] - moved_by_waves
     moved_by_wind[(hertz == 0) | (2 * np.pi * hertz > omega[-1])] = 0.0
     rows = interpolated(model.per_motion.reshape(len(omega), -1), omega, hertz)
     rows = rows.reshape(len(hertz), len(model.names), -1)
@@ -354,7 +354,7 @@ def _random_part(
         return np.einsum("gfc,gf->fc", follow, spectra)
 
     def draw(density: np.ndarray, seed: int) -> np.ndarray:
-        phases = _random_phases((len(hertz), _DRAWS, 1), seed) * (hertz > 0)[:, None, None]
+        phases = _random_phases(model, (len(hertz), _DRAWS, 1), seed) * (hertz > 0)[:, None, None]
         return harmonics.series(np.sqrt(2 * density * hertz[1])[:, None] * phases)
 
     out = draw(alone + caused(common), 0)

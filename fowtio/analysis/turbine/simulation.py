@@ -1,0 +1,192 @@
+"""The closed-loop simulation of each load case, in a reference sea that similar seas share.
+
+Waves act on the rotor through the velocity of the hub. Its standard deviation is divided into
+levels, and the load cases of one level share a long-crested JONSWAP sea that moves the hub as much.
+The rule uses the operating point and the sea of one load case only.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import dataclass, field, replace
+
+import numpy as np
+
+from fowtio.analysis.frequencies import load_case_grid
+from fowtio.analysis.model import Model
+from fowtio.analysis.operating_point import OperatingPoint
+from fowtio.analysis.results import rotating_spectra
+from fowtio.analysis.turbine.point import ControlledPoint
+from fowtio.errors import ModelError
+from fowtio.progress import log
+from fowtio.study.load_cases import LoadCase
+from model.drag.linearisation import linear_drag_model
+from model.dynamics.excitation import input_spectra, wave_headings
+from model.dynamics.settings import Settings
+from model.environment.sea import SeaState, directional_spectrum, moments
+from model.hydro.coefficients import headings_cover
+from model.loads.fatigue import STEEL_EXPONENT
+from model.loads.statistics import ESTIMATES, statistics
+from model.rotor.closed_loop import RotorInWind
+from model.rotor.records import random_records
+from model.rotor.response import ROTOR_SIGNALS, RotorResponse
+from model.system.closed_loop import RotorSimulation, replicates, solve_closed_loop, summarise
+from model.system.response import Response, solve
+
+# Width of a level: the smaller of two fractions. validation/scripts/rotor_sampling.py --seas
+# prints the error that follows.
+_OF_TIP_SPEED, _OF_TURBULENCE = 0.005, 0.4
+# Peak periods over 2π/sqrt(g/L), which is 10 s for OC4. The lowest level has the first one only.
+_PERIODS = (1.0, 0.65, 1.4)
+_MILD_HEIGHT = 0.15  # of the length scale L: the highest reference sea of the lowest level
+# Within 3.3 standard deviations of rated wind speed the controller changes its region. The sampling
+# variance is then more than 4 times as large, and 4 times as many records are simulated.
+_NEAR_RATED, _NEAR_RATED_FACTOR = 3.3, 4
+
+
+@dataclass(frozen=True, eq=False)
+class RotorSimulator:
+    """Simulates the rotor of an operating point in turbulence, once per reference sea.
+
+    The frequencies omega (n,) [rad/s] must not depend on a load case.
+    """
+
+    model: Model
+    point: OperatingPoint
+    controlled: ControlledPoint
+    omega: np.ndarray
+    settings: Settings
+    _hub_gains: dict[tuple[float, ...], np.ndarray] = field(default_factory=dict)
+
+    def shared(self, seas: Sequence[SeaState]) -> RotorSimulation:
+        """Return the simulation in the reference sea of the seas of a load case."""
+        sea = self.reference_sea(seas)
+        if sea is None:
+            return self.simulate(seas)
+        key = sea.significant_height, sea.peak_period, self.settings
+        if key not in self.point.simulations:
+            self.point.simulations[key] = self.simulate([sea])
+        return self.point.simulations[key]
+
+    def reference_sea(self, seas: Sequence[SeaState]) -> SeaState | None:
+        """Return the reference sea, or None if it would be more than twice as high as the seas."""
+        rotor, hydro = self.controlled.rotor, self.point.system.hydro
+        tip_speed = rotor.controller.torque.rated_speed * rotor.performance.radius
+        width = min(_OF_TIP_SPEED * tip_speed, _OF_TURBULENCE * self.controlled.wind_std)
+        height, velocity, frequency = self._hub_velocity(seas)
+        level, period = int(velocity / width), 2 * np.pi / hydro.frequency_scale
+        candidates = [
+            SeaState(
+                significant_height=1.0, peak_period=period * x, gamma=2.0, heading=self._heading
+            )
+            for x in (_PERIODS if level else _PERIODS[:1])
+        ]
+        sea = min(candidates, key=lambda sea: abs(self._hub_velocity([sea])[2] - frequency))
+        middle = width * np.sqrt(level**2 + level + 1 / 3)  # root mean square over the level
+        needed = middle / max(self._hub_velocity([sea])[1], 1e-9)
+        if not level:
+            return replace(sea, significant_height=min(needed, _MILD_HEIGHT * hydro.length_scale))
+        return replace(sea, significant_height=needed) if needed < 2 * height else None
+
+    @property
+    def _heading(self) -> float:
+        """The wind direction, or the heading of the excitation data that is most parallel to it."""
+        wind, hydro = self.point.operation.wind_heading, self.point.system.hydro
+        if hydro.heading is None or headings_cover(hydro, wind):
+            return wind
+        return float(hydro.heading[np.argmax(np.abs(np.cos(hydro.heading - wind)))])
+
+    def _hub_velocity(self, seas: Sequence[SeaState]) -> tuple[float, float, float]:
+        """Return Hs, and standard deviation and mean frequency of the hub velocity in the waves.
+
+        The RAO is that of small waves without drag, so that all seas of equal headings share it.
+        """
+        headings, system = tuple(wave_headings(seas)), self.point.system
+        if headings not in self._hub_gains:
+            waves = input_spectra(self.omega, seas)
+            still = replace(waves, wave_spectrum=0 * waves.wave_spectrum)
+            rao = solve(system, self.point.mean, still, self.settings, drag="none").to_wave
+            hub = rao @ self._at_rest.nacelle.rows(system.dofs)[0]
+            self._hub_gains[headings] = np.abs(self.omega * hub) ** 2
+        spectrum = directional_spectrum(seas, self.omega, np.array(headings))
+        m0, m1 = moments((spectrum * self._hub_gains[headings]).sum(axis=0), self.omega, (0, 1))
+        height = 4 * np.sqrt(np.trapezoid(spectrum.sum(axis=0), self.omega))
+        return float(height), np.sqrt(m0), m1 / max(m0, 1e-300)
+
+    @property
+    def _at_rest(self) -> RotorResponse:
+        assert self.point.system.rotor is not None
+        return self.point.system.rotor
+
+    def simulate(self, seas: Sequence[SeaState]) -> RotorSimulation:
+        """Simulate the rotor on the floater in the first-order waves of given seas."""
+        point, controlled, settings = self.point, self.controlled, self.settings
+        log.info(f"simulating the rotor at {point.label}")
+        excitation = input_spectra(self.omega, seas, point.wind, rotor=point.rotor)
+        drag = linear_drag_model(self.model.options.drag_model)
+
+        def solve_with(rotor: RotorResponse) -> Response:
+            system = replace(point.system, rotor=rotor)
+            return solve(system, point.mean, excitation, settings, drag=drag)
+
+        speed = point.wind_speed * self._at_rest.nacelle.facing(
+            point.system.dofs, point.mean.offset
+        )
+        wind = RotorInWind(rotor=controlled.rotor, speed=speed, within=controlled.within)
+        distance = abs(point.wind_speed - controlled.rotor.rated_wind_speed) / controlled.wind_std
+        count = settings.realisations * (_NEAR_RATED_FACTOR if distance < _NEAR_RATED else 1)
+        groups = random_records(excitation, count, settings.seed)
+        solution = solve_closed_loop(wind, groups, solve_with, self._at_rest)
+        whole = summarise(solution, STEEL_EXPONENT)
+        errors = self._standard_errors(replicates(whole, solution.samples, solve_with))
+        return replace(whole, standard_error=errors)
+
+    def _standard_errors(
+        self, estimates: Iterable[tuple[Response, RotorSimulation]]
+    ) -> dict[str, np.ndarray]:
+        """Return the scatter of the `ESTIMATES` over replicates, by channel.
+
+        Each replicate also has its error of the mean thrust and torque in the equilibrium.
+        """
+        point, values = self.point, []
+        outputs, added = point.all_outputs, rotating_spectra(point, self.omega)
+        stiffness, signals = point.mean.stiffness, np.isin(point.system.dofs, ROTOR_SIGNALS)
+        static = np.zeros((len(signals), len(ROTOR_SIGNALS)))
+        static[signals], others = np.eye(len(ROTOR_SIGNALS)), stiffness[~signals]
+        static[~signals] = -np.linalg.lstsq(others[:, ~signals], others[:, signals])[0]
+        for (response, rotor), error in zip(estimates, self.controlled.mean_errors, strict=True):
+            shift = outputs.position @ static @ error
+            shifted = replace(outputs, mean=outputs.mean + shift)
+            found = statistics(
+                shifted, response, self.settings.duration, rotor=rotor, added_spectra=added
+            )
+            # Mean tensions are taken from the response, not from the outputs.
+            tensions = np.pad(shift * (outputs.line_end >= 0), (0, len(found.cross_moments)))
+            found = replace(found, mean=found.mean + tensions)
+            values.append([getattr(found, name) for name in ESTIMATES])
+        return dict(zip(found.names, np.std(values, axis=0).T, strict=True))
+
+
+def rotor_simulations(
+    model: Model, point: OperatingPoint, cases: Sequence[LoadCase], settings: Settings
+) -> Iterator[RotorSimulation | None]:
+    """Yield the simulation of each load case of a point; None without a closed loop in turbulence.
+
+    Raises
+    ------
+    ModelError
+        The floater has no solution in a reference sea.
+    """
+    if point.controlled is None or not point.controlled.wind_std:
+        yield from [None] * len(cases)
+        return
+    omega = load_case_grid(point, (), settings)
+    simulator = RotorSimulator(model, point, point.controlled, omega, settings)
+    for case in cases:
+        try:
+            yield simulator.shared(case.seas)
+        except ValueError as error:
+            raise ModelError(
+                f"load case {case.name!r}: the rotor simulation failed; check the load case, the"
+                f" controller and the moorings: {error}"
+            ) from None

@@ -1,0 +1,71 @@
+"""Synthesis of periodic time series from Fourier amplitudes and spectra.
+
+A record of t samples is x = X₀/2 + Σ Re{Xₖ exp(iωₖt)}, with f = t // 2 + 1 harmonics ωₖ that
+include zero. Time and frequency are the first axis unless `axis` says otherwise.
+"""
+
+from __future__ import annotations
+
+import numpy as np
+import scipy.fft
+from numpy.typing import ArrayLike, NDArray
+
+from model.frequencies import integration_weights
+
+
+def harmonics(count: int, step: float) -> NDArray:
+    """Return the angular frequencies (f) [rad/s] of a record of `count` time steps [s]."""
+    return 2 * np.pi * np.fft.rfftfreq(count, step)
+
+
+def series(amplitudes: NDArray, count: int, axis: int = 0) -> NDArray:
+    """Return `count` samples of one period. Harmonics above the Nyquist frequency are dropped."""
+    return scipy.fft.irfft(amplitudes * 0.5, count, axis=axis, norm="forward")
+
+
+def amplitudes(series: NDArray, axis: int = 0) -> NDArray:
+    """Return the complex amplitudes of one period of a time series."""
+    return scipy.fft.rfft(series, axis=axis, norm="forward") * 2
+
+
+def filtered(record: NDArray, transfer: ArrayLike) -> NDArray:
+    """Return the periodic response (t, ...) to a record of a transfer function (f, ...)."""
+    return series(amplitudes(record) * np.asarray(transfer), len(record))
+
+
+def random_phasors(rng: np.random.Generator, shape: int | tuple[int, ...]) -> NDArray:
+    """Return complex numbers of modulus 1 with independent, uniformly distributed phases."""
+    return np.exp(2j * np.pi * rng.random(shape))
+
+
+def interpolated(wanted: NDArray, omega: NDArray, values: NDArray) -> NDArray:
+    """Interpolate values (n, ...) linearly to other frequencies (f); zero above the last one."""
+    position = np.interp(wanted, omega, np.arange(len(omega)))
+    left = np.minimum(position.astype(int), len(omega) - 2)
+    between = values[left].T * (left + 1 - position) + values[left + 1].T * (position - left)
+    return (between * (wanted <= omega[-1])).T
+
+
+def band_integrals(lines: NDArray, omega: NDArray, density: NDArray) -> NDArray:
+    """Integrate a piecewise linear density (n, ...) over the band of each harmonic (f).
+
+    For a PSD these are the variances (f, ...) of the harmonics, so that a peak narrower than their
+    spacing keeps its variance. Harmonic 0 has that of everything slower than the record.
+    """
+    edges = np.clip((np.arange(len(lines) + 1) - 0.5) * lines[1], omega[0], omega[-1])
+    nodes = np.union1d(edges, omega[omega < edges[-1]])
+    trapezoidal = np.convolve(np.diff(omega), [0.5, 0.5])  # the total is that of the statistics
+    values = interpolated(nodes, omega, (density.T * integration_weights(omega) / trapezoidal).T)
+    areas = ((values[1:] + values[:-1]).T * np.diff(nodes) / 2).T
+    total = np.concatenate([np.zeros_like(values[:1]), np.cumsum(areas, axis=0)])
+    return np.diff(total[np.searchsorted(nodes, edges)], axis=0)
+
+
+def spectral_amplitudes(lines: NDArray, omega: NDArray, spectrum: NDArray) -> NDArray:
+    """Return the real amplitudes (f, ...) of harmonics with a one-sided PSD (n, ...) per rad/s.
+
+    The record has zero mean.
+    """
+    out = np.sqrt(2 * np.maximum(band_integrals(lines, omega, spectrum), 0.0))
+    out[0] = 0.0
+    return out

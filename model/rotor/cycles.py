@@ -1,0 +1,55 @@
+"""Rainflow damage of a process from weighted periodic records.
+
+Spectral methods overestimate the DEL of saturated signals, such as the blade pitch near rated wind
+speed. The counter is compiled, because a simulation has thousands of records.
+
+References
+----------
+I. Rychlik, Note on cycle counts in irregular loads, Fatigue Fract. Eng. Mater. Struct. 16 (1993),
+377-390: the rainflow cycles that span an interval are as many as its upcrossings.
+"""
+
+from __future__ import annotations
+
+import numpy as np
+from numba import njit
+from numpy.typing import NDArray
+
+_LEVELS = 64  # at which upcrossings between records are counted
+
+
+@njit(cache=True)
+def record_damage(records: NDArray, exponent: float) -> NDArray:
+    """Return the sums (c,) of rangeᵐ over the rainflow cycles of periodic records (c, t)."""
+    count = records.shape[1]
+    out, stack = np.zeros(len(records)), np.empty(count + 1)
+    for c, record in enumerate(records):
+        start, top = record.argmax(), 0  # all cycles close between two highest peaks
+        stack[0] = record[start]
+        for t in range(start + 1 - count, start + 1):
+            value = record[t]
+            if top == 0 or (value - stack[top]) * (stack[top] - stack[top - 1]) < 0.0:
+                top += 1
+            while top >= 2 and abs(value - stack[top - 1]) >= abs(stack[top - 1] - stack[top - 2]):
+                out[c] += abs(stack[top - 1] - stack[top - 2]) ** exponent
+                top -= 2
+            stack[top] = value
+    return out
+
+
+def transition_damage(
+    minima: NDArray, maxima: NDArray, probability: NDArray, exponent: float
+) -> float:
+    """Return the sum of rangeᵐ per record that a random sequence of c records adds to their own.
+
+    An interval is crossed once more if a record that passes its upper end only is the next to reach
+    either end after one that passes its lower end only.
+    """
+    edges, width = np.linspace(minima.min(), maxima.max(), _LEVELS + 1, retstep=True)
+    levels = edges[:-1, None] + width / 2
+    above, below = (maxima > levels) * 1.0, (minima < levels) * probability
+    both = above @ below.T
+    high, low = (above @ probability)[:, None] - both, below.sum(axis=1) - both
+    crossings = high * low / np.maximum(high + low + both, 1e-300)
+    weight = exponent * (exponent - 1) * np.maximum(levels - levels.T, 0.0) ** (exponent - 2)
+    return max(float((weight * crossings).sum() * width**2), 0.0)

@@ -1,0 +1,148 @@
+"""Random records of wind and waves for the closed-loop simulation, with variance reduction.
+
+- The amplitudes of the harmonics are those of the spectra. Only the phases are random.
+- Every record is followed by its negative (antithetic variates), so that even powers of the inputs
+  do not disturb the estimate of the linear response.
+- Records with large excursions of the wind speed are drawn more often and weighted less (stratified
+  importance sampling). They determine the extremes, and the rare changes of the control region.
+- The phases depend on seed and number of records only (common random numbers), so that the sampling
+  error varies smoothly with the model and the load case.
+
+References
+----------
+C.-E. Särndal, B. Swensson and J. Wretman, Model Assisted Survey Sampling, Springer, 1992,
+chapters 3 and 9 (systematic sampling with unequal probabilities; two-phase sampling).
+"""
+
+from __future__ import annotations
+
+import math
+from dataclasses import dataclass
+from functools import lru_cache
+
+import numpy as np
+from numpy.typing import NDArray
+
+from model import fourier
+from model.dynamics.excitation import Excitation
+
+STEP = 0.5  # s
+STEPS = 1200  # of a record: 10 minutes
+GROUPS = 8  # independent groups of records; their scatter gives the standard error
+
+_CANDIDATES = 128  # from which one pair of records is selected
+_SLOW_HARMONICS = 48  # by which candidates are ranked; a rotor follows little above 0.08 Hz
+_EXPONENT = 12  # of the wind speed in the score, which emphasises excursions of √12 = 3.5 σ
+_UNIFORM = 0.65  # fraction of the selection probability that does not depend on the score
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class Records:
+    """c periodic records of waves and wind.
+
+    Attributes
+    ----------
+    step : float
+        [s]
+    count : int
+        Number t of time steps.
+    waves : (m, f, c) complex array
+        Fourier amplitudes of the wave elevation at each heading [m].
+    wind : (f, c) complex array
+        Those of the rotor-effective wind speed about its mean [m/s].
+    weights : (c,) array, optional
+        Probabilities of the records, by default equal.
+    """
+
+    step: float
+    count: int
+    waves: NDArray
+    wind: NDArray
+    weights: NDArray | None = None
+
+    @property
+    def omega(self) -> NDArray:
+        """Angular frequencies (f) [rad/s]."""
+        return fourier.harmonics(self.count, self.step)
+
+    @property
+    def probability(self) -> NDArray:
+        """Probabilities (c,) of the records."""
+        size = self.wind.shape[1]
+        return np.full(size, 1 / size) if self.weights is None else self.weights
+
+
+def random_records(spectra: Excitation, realisations: int, seed: int) -> list[Records]:
+    """Return `GROUPS` independent groups of records with the spectra of one load case.
+
+    The number of realisations is rounded up to equal groups of pairs. Turbulence that is slower
+    than a record changes its mean wind speed.
+    """
+    lines = fourier.harmonics(STEPS, STEP)
+    waves = fourier.spectral_amplitudes(lines, spectra.omega, spectra.wave_spectrum.T).T
+    wind = _wind_amplitudes(lines, spectra.omega, spectra.wind_spectrum)
+    waves, wind = waves[..., None].astype(np.float32), wind[:, None].astype(np.float32)
+    groups = []
+    for group in range(GROUPS):
+        of_wind, of_waves, weights = _phasors(math.ceil(realisations / GROUPS / 2), seed, group)
+        # A shift over the harmonics gives each heading other phases.
+        shifted = (np.arange(len(lines)) + 23 * np.arange(len(waves))[:, None]) % len(lines)
+        groups.append(
+            Records(
+                step=STEP,
+                count=STEPS,
+                waves=waves * of_waves[shifted],
+                wind=wind * of_wind,
+                weights=weights,
+            )
+        )
+    return groups
+
+
+def _wind_amplitudes(lines: NDArray, omega: NDArray, spectrum: NDArray) -> NDArray:
+    """Return amplitudes (f,), of which the first is to multiply a standard normal variable."""
+    variance = fourier.band_integrals(lines, omega, spectrum)
+    return np.sqrt(np.where(lines > 0, 2, 4) * variance)
+
+
+@lru_cache(maxsize=2 * GROUPS)  # every simulation of an analysis has the same phases
+def _phasors(pairs: int, seed: int, group: int) -> tuple[NDArray, NDArray, NDArray]:
+    """Return the phasors (f, c) of wind and waves, and the weights (c,), of c = 2 pairs records."""
+    rng = np.random.default_rng([seed, group])
+    both = fourier.random_phasors(rng, (2, STEPS // 2 + 1, pairs)).astype(np.complex64)
+    both[0, :_SLOW_HARMONICS], weights = _selected_turbulence(rng, pairs)
+    both = np.stack([both, -both], axis=-1).reshape(2, -1, 2 * pairs)
+    weights = np.repeat(weights / 2, 2)
+    both.flags.writeable = weights.flags.writeable = False
+    return both[0], both[1], weights
+
+
+def _selected_turbulence(rng: np.random.Generator, count: int) -> tuple[NDArray, NDArray]:
+    """Select phasors (k, count) of the slow harmonics from candidates. Return them with weights."""
+    circle = np.exp(2j * np.pi * np.arange(256) / 256).astype(np.complex64)
+    candidates = circle[rng.integers(256, size=(_CANDIDATES * count, _SLOW_HARMONICS))]
+    candidates[:, 0] = rng.standard_normal(len(candidates))
+    score = _excursion_score(candidates)
+    probability = _UNIFORM / len(score) + (1 - _UNIFORM) * score / score.sum()
+    order = np.argsort(score)
+    levels = (np.arange(count) + rng.random(count)) / count
+    chosen = order[np.searchsorted(np.cumsum(probability[order])[:-1], levels)]
+    weights, excess = 1 / probability[chosen], candidates[chosen, 0].real ** 2 - 1
+    for _ in range(4):  # Newton steps towards weights that give the record means their variance
+        weights *= np.exp(-excess * np.clip(weights @ excess / (weights @ excess**2), -0.3, 0.3))
+    return candidates[chosen].T, weights / weights.sum()
+
+
+def _excursion_score(phasors: NDArray) -> NDArray:
+    """Return a measure (c,) of the largest excursions in records with slow phasors (c, k).
+
+    The spectrum is Kaimal's for a time scale of 30 s, low-pass filtered as by a rotor. It affects
+    the efficiency of the sampling only, not the expected value of any estimate.
+    """
+    hertz = np.geomspace(3e-4, 0.1, 200)
+    spectrum = (1 + 6 * 30.0 * hertz) ** (-5 / 3) / (1 + (hertz / 0.02) ** 2)
+    lines = fourier.harmonics(STEPS, STEP)[:_SLOW_HARMONICS]
+    amplitude = _wind_amplitudes(lines, 2 * np.pi * hertz, spectrum)
+    amplitude = (amplitude / amplitude[1]).astype(np.float32)
+    square = fourier.series(phasors * amplitude, 2 * _SLOW_HARMONICS, axis=1) ** 2
+    return (square ** (_EXPONENT // 2)).sum(axis=1, dtype=float)
