@@ -225,7 +225,7 @@ def _ultimate(loads: UltimateLoads) -> Drawing:
     """Ultimate loads relative to the long-term value."""
     shown = [k for k, n in enumerate(loads.channels) if n in COMPONENTS or n.startswith("T[")]
     x, rows = (
-        category_axis([fill(panel_label(loads.channels[k]), 12) for k in shown]),
+        category_axis([fill(panel_label(loads.channels[k]), 10) for k in shown]),
         np.arange(len(shown)),
     )
     series = {
