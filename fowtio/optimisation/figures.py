@@ -51,7 +51,7 @@ from fowtio.report.drawing import Drawing
 from fowtio.report.plot import grid
 from model.design.hull import Member
 
-_WIDTH = 480.0  # of two panels in a row [px]
+_WIDTH = 440.0  # of two panels in a row [px]
 
 
 def drawings(result: OptimisationResult, findings: Findings) -> Iterator[Drawing]:

@@ -41,7 +41,7 @@ MOTIONS = ("PtfmSurge", "PtfmHeave", "PtfmPitch")
 ROTOR = ("TwrBsMyt", "RotSpeed", "BldPitch1", "GenPwr")  # beside them in histories
 TOWER = ("TTDspFA", "TwrBsFxt", "TwrBsMyt", "NcIMUTAxs")
 WINDOW = 600.0  # s of a history
-_COHERENCE = Axis(low=0.0, high=1.05, step=1.0)
+_COHERENCE = Axis(low=0.0, high=1.05, step=1.0, label="γ²")
 
 
 def drawings(

@@ -108,16 +108,17 @@ function curvePath(panel, curve, x, y, box) {
   return out;
 }
 
-function interpolate(panel, plot, curve, at) { // value of a curve at x, straight between points on the axis that it was written for
+function interpolate(panel, plot, curve, at) { // values of a curve at x; a closed curve has several
+  const found = new Set();
   for (let n = 1; n < curve.points.length; n++) {
     const [a, b] = [curve.points[n - 1], curve.points[n]];
     if (!a || !b) continue;
     const [first, second] = [convert(panel, a[0]), convert(panel, b[0])];
     if ((at - first) * (at - second) > 0 || first === second) continue;
     const fraction = (at - first) / (second - first);
-    return plot.y.log ? a[1] * (b[1] / a[1]) ** fraction : a[1] + fraction * (b[1] - a[1]);
+    found.add(digits(plot.y.log ? a[1] * (b[1] / a[1]) ** fraction : a[1] + fraction * (b[1] - a[1])));
   }
-  return null;
+  return [...found].join(", ");
 }
 
 function makeChart(chart) {
@@ -174,7 +175,7 @@ function makeChart(chart) {
     const words = unit === "s" ? `${digits(at)} s` : unit ? `${digits(at)} ${unit}, ${digits(1 / TO_HERTZ[unit](at))} s` : `${panel.x.label.split(" [")[0]} ${digits(at, 5)}`;
     const rows = panel.plots.map((plot) => plot.paths.filter((c) => !c.mark && !c.marker && !c.area).map((curve) => {
       const found = interpolate(panel, plot, curve, at);
-      return found === null ? "" : `<div>${swatches[curve.key] || ""}<b>${digits(found)}</b> ${plot.y.high === 190 ? "°" : ""} ${curve.key ? names[curve.key].replace(/</g, "&lt;") : ""}</div>`;
+      return !found ? "" : `<div>${swatches[curve.key] || ""}<b>${found}</b> ${plot.y.high === 190 ? "°" : ""} ${curve.key ? names[curve.key].replace(/</g, "&lt;") : ""}</div>`;
     }).join("")).join("");
     tip.innerHTML = `<div class="where">${title.replace(/</g, "&lt;")} at ${words}</div>${rows}`;
     tip.hidden = false;

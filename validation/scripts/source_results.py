@@ -16,17 +16,32 @@ from dataclasses import replace
 from pathlib import Path
 
 import numpy as np
-from matplotlib.figure import Figure
+from fowtio.optimisation.design_basis import reference_design, study_basis
+from model.design.evaluate import DesignBasis, make_batch
+from model.design.moored import length_for_stiffness
 
 import fowtio
 from fowtio.analysis.analyse import solve_cases
 from fowtio.analysis.assembly import build
 from fowtio.floater.bem.database import read_database
-from fowtio.optimisation.design_basis import reference_design, study_basis
+from fowtio.report.chart import (
+    BLUE,
+    DASHED,
+    GREY,
+    HALF,
+    INK,
+    ORANGE,
+    SOLID,
+    Chart,
+    Curve,
+    frequency_axis,
+    line_style,
+    log_axis,
+    single_panel,
+)
+from fowtio.report.plot import save_figure
 from fowtio.resources import case_folder
 from fowtio.study.optimisation import load_optimisation
-from model.design.evaluate import DesignBasis, make_batch
-from model.design.moored import length_for_stiffness
 from model.design.quantities import quantity_value
 from model.environment.airy import wavenumber
 from model.environment.sea import SeaState, wave_spectrum
@@ -158,50 +173,48 @@ def pictures() -> None:
     docs/figures.
     """
     folder = Path(__file__).resolve().parents[2] / "docs" / "figures"
-    _inputs().savefig(folder / "inputs.png", dpi=110)
-    _added_mass().savefig(folder / "added_mass.png", dpi=110)
+    save_figure(_inputs(), folder / "inputs.png")
+    save_figure(_added_mass(), folder / "added_mass.png")
 
 
-def _inputs() -> Figure:
+def _inputs() -> Chart:
     """Jonswap and Pierson-Moskowitz spectra of Hs 7 m and Tp 10 s; Kaimal spectra of classes A to C
     at 11 m/s.
     """
-    figure, hertz = Figure(figsize=(8, 2.8), layout="constrained"), np.linspace(0.002, 0.3, 600)
-    sea, wind = figure.subplots(1, 2)
-    for kind, gamma in (("jonswap", 3.3), ("pierson_moskowitz", None)):
-        state = SeaState(kind=kind, significant_height=7.0, peak_period=10.0, gamma=gamma)
+    hertz, waves, winds = np.linspace(0.002, 0.3, 600), [], []
+    for kind, gamma, colour in (("jonswap", 3.3, INK), ("pierson_moskowitz", None, GREY)):
+        sea = SeaState(kind=kind, significant_height=7.0, peak_period=10.0, gamma=gamma)
+        density = 2 * np.pi * wave_spectrum(sea, 2 * np.pi * hertz)
         label = "JONSWAP" if gamma else "Pierson-Moskowitz"
-        sea.plot(hertz, 2 * np.pi * wave_spectrum(state, 2 * np.pi * hertz), label=label)
-    for name in "ABC":
-        state = WindState(mean_speed=11.0, hub_height=119.0, turbulence_class=name)
-        wind.loglog(
-            hertz, 2 * np.pi * wind_spectrum(state, 2 * np.pi * hertz), label=f"class {name}"
-        )
-    sea.set(xlabel="Frequency [Hz]", ylabel="Wave spectrum [m²/Hz]")
-    wind.set(xlabel="Frequency [Hz]", ylabel="Wind spectrum [m²/s²/Hz]")
-    for axes in (sea, wind):
-        axes.legend(frameon=False)
-    return figure
+        waves.append(Curve(x=hertz, y=density, label=label, colour=colour))
+    for k, name in enumerate("ABC"):
+        wind = WindState(mean_speed=11.0, hub_height=119.0, turbulence_class=name)
+        density = 2 * np.pi * wind_spectrum(wind, 2 * np.pi * hertz)
+        winds.append(Curve(x=hertz, y=density, label=f"class {name}", **line_style(k)))
+    x, y = frequency_axis(hertz[0], hertz[-1]), log_axis(winds[0].y)
+    panels = [
+        single_panel("Wave spectrum [m²/Hz]", waves, x.label, width=HALF, height=190),
+        single_panel("Wind spectrum [m²/s²/Hz]", winds, x, y, width=HALF, height=190),
+    ]
+    return Chart(panels=panels)
 
 
-def _added_mass() -> Figure:
+def _added_mass() -> Chart:
     """Surge and pitch added mass over the frequency for columns of 14 m, two radii and two
     drafts.
     """
     database, omega = read_database(), np.linspace(0.02, 2.0, 160)
     hulls = np.array([[14.0, r, d] for r in (30.0, 45.0) for d in (20.0, 32.0)])
     added = interpolate(database, hulls, omega, (0.0,), depth=200.0).added_mass
-    figure = Figure(figsize=(8, 3.2), layout="constrained")
-    panels = figure.subplots(1, 2)
-    texts = ("Surge added mass [10⁶ kg]", "Pitch added mass [10⁹ kg m²]")
-    for axes, k, unit, text in zip(panels, (0, 4), (1e-6, 1e-9), texts, strict=True):
-        for hull, curve in zip(hulls, added[:, :, k, k] * unit, strict=True):
-            style = "-" if hull[2] == 20 else "--"
-            label = f"radius {hull[1]:g} m, draft {hull[2]:g} m"
-            axes.plot(omega, curve, style, color="C0" if hull[1] == 30 else "C1", label=label)
-        axes.set(xlabel="Frequency [rad/s]", ylabel=text)
-    figure.legend(*panels[0].get_legend_handles_labels(), loc="outside lower center", ncols=4)
-    return figure
+    titles, panels = ("Surge added mass [10⁶ kg]", "Pitch added mass [10⁹ kg m²]"), []
+    for k, unit, title in zip((0, 4), (1e-6, 1e-9), titles, strict=True):
+        curves = []
+        for (_, radius, draft), y in zip(hulls, added[:, :, k, k] * unit, strict=True):
+            colour, dash = BLUE if radius == 30 else ORANGE, SOLID if draft == 20 else DASHED
+            label = f"radius {radius:g} m, draft {draft:g} m"
+            curves.append(Curve(x=omega, y=y, label=label, colour=colour, dash=dash))
+        panels.append(single_panel(title, curves, "Frequency [rad/s]", width=HALF, height=190))
+    return Chart(panels=panels)
 
 
 if __name__ == "__main__":
