@@ -81,8 +81,8 @@ class LineShapes:
 class _Chain:
     """Lines (...) of e elements between e + 1 nodes, with axes along the line, up and across.
 
-    Elements have an unstretched length, a length and a tension; nodes have a position (3), a part of
-    the unstretched length, and some rest on the seabed. Directions are those of `LineShapes`.
+    Elements have an unstretched length, a length and a tension; nodes have a position (3), a part
+    of the unstretched length, and some rest on the seabed. Directions are those of `LineShapes`.
     """
 
     unstretched: NDArray

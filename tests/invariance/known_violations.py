@@ -19,23 +19,6 @@ LINES = r"T(_a)?\["
 HORIZONTAL = "PtfmSurge|PtfmSway|PtfmYaw"
 
 CAUSES = {
-    # Solver and discretisation
-    "any current switches third-order drag off": {
-        "test_vanishing_current[waves-third_order]": (1.8, ALL),
-        "test_vanishing_current[qtf-third_order]": (2.0, ALL),
-    },
-    "third-order drag with slow drift depends on the axes; linearised drag does not": {
-        "test_third_of_a_turn[qtf]": (0.75, "PtfmYaw"),
-        "test_third_of_a_turn[qtf_file]": (0.68, "PtfmHeave"),
-    },
-    "the quadrature that averages the moorings over the motion depends on the axes": {
-        "test_quarter_turn[parked+current+dynamic_mooring-iti_barge]": (
-            0.70,
-            f"{HORIZONTAL}|{LINES}",
-        ),
-        "test_quarter_turn[parked+current+dynamic_mooring-mit_tlp]": (0.27, "PtfmHeave"),
-        "test_spar_rotated_with_its_moorings[-150]": (2.9, r"PtfmYaw|T_a\[1"),
-    },
     # Inputs of the deck
     "the wave excitation is interpolated linearly between headings 30° apart": {
         "test_spar_rotated_with_its_moorings[45]": (3.8, f"Ptfm|{TOWER}|{LINES}")
