@@ -13,7 +13,7 @@ from fowtio.analysis.results import LoadCaseResult
 from fowtio.checks.hull import basin_scale, cube_side, draft
 from fowtio.checks.registry import Finding, check
 from fowtio.report.quantities import dof_label, tension_channels
-from model.conventions import DOF_UNITS, PLATFORM_DOFS, platform_indices
+from model.conventions import DOF_UNITS, PLATFORM_DOFS
 from model.environment.sea import moments
 from model.loads.extremes import exceedance, gaussian_amplitude, peak_factor, upcrossing_rate
 from model.loads.fatigue import stress_moments
@@ -100,7 +100,7 @@ def _unstable_modes(
     """Yield name, damping ratio and a sentence for each mode that gains energy, with the drag of a
     state.
     """
-    if np.all(point.modes.damping_ratio >= 0):  # drag only dissipates energy
+    if np.all(point.modes.damping_ratio >= -1e-4):  # drag only dissipates energy
         return
     modes = natural_modes(point.system, point.mean, response.drag_damping)
     for name, ratio in zip(modes.names, modes.damping_ratio, strict=True):
@@ -247,18 +247,15 @@ def _stiffening_moorings(model: Model, item: LoadCaseResult) -> Iterator[Finding
     The DTU 10 MW turbine of the validation has moorings that are three times as stiff one standard
     deviation downwind as one upwind: surge and the upwind tension are 7 % larger than in OpenFAST.
     """
-    moorings, response = item.point.mean.mooring, item.response
-    if moorings is None or response.restoring is None or item.point.system.mooring is None:
+    mooring, restoring = item.point.system.mooring, item.response.restoring
+    if mooring is None or restoring is None:
         return
-    places, rows = platform_indices(response.dofs)
-    at = moorings.offset.copy()
-    at[rows] += response.offset[places]
-    covariance = np.zeros((6, 6))
-    covariance[np.ix_(rows, rows)] = response.covariance[np.ix_(places, places)]
-    variances, axes = np.linalg.eigh(covariance[:2, :2])  # principal axes of the horizontal motion
-    for std, axis in zip(np.sqrt(np.abs(variances)), axes.T @ np.eye(2, 6), strict=True):
-        sides = mooring_state(item.point.system.mooring, at + np.outer([-std, std], axis))
-        low, high = sorted(sides.stiffness @ axis @ axis)
+    variances, axes = np.linalg.eigh(restoring.covariance[:2, :2])  # of the horizontal motion
+    stds, axes = np.sqrt(np.abs(variances)), axes.T @ np.eye(2, len(restoring.mean))
+    offsets = (stds[:, None] * axes)[:, None] * [[-1], [1]]
+    sides = mooring_state(mooring, restoring.mean + offsets).stiffness
+    for std, axis, stiffness in zip(stds, axes, sides, strict=True):
+        low, high = sorted(stiffness @ axis @ axis)
         if high > _STIFFENING * low:
             yield (
                 f"Within one standard deviation of the offset in {item.case.name!r}, {std:.1f} m, "
