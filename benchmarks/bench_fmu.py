@@ -20,7 +20,7 @@ from pathlib import Path
 import numpy as np
 
 import fowtio
-from fowtio.analysis.assembly import build
+from fowtio.analysis.assembly import assemble_study
 from fowtio.fmu.export import export_fmu
 from fowtio.fmu.simulation.runner import Runner
 
@@ -109,7 +109,7 @@ def main() -> None:
     )
     with tempfile.TemporaryDirectory() as scratch:
         began = time.perf_counter()
-        model = build(fowtio.load(study))
+        model = assemble_study(fowtio.load(study))
         exported = export_fmu(model, Path(scratch) / "bench.fmu")
         print(
             f"export {time.perf_counter() - began:.1f} s, {exported.linearised.space.order} states,"

@@ -12,14 +12,14 @@ from dataclasses import replace
 from pathlib import Path
 
 import numpy as np
+from fowtio.optimisation.design_basis import study_basis
+from fowtio.optimisation.export import export_design
 
 import fowtio
 from fowtio.analysis.analyse import solve_cases
-from fowtio.analysis.assembly import build
+from fowtio.analysis.assembly import assemble_study
 from fowtio.optimisation.archive import in_chunks
-from fowtio.optimisation.design_basis import study_basis
 from fowtio.optimisation.design_model import ChunkJudge
-from fowtio.optimisation.export import export_design
 from fowtio.optimisation.run import optimise_study
 from fowtio.parallel import workers
 from fowtio.study.optimisation import load_optimisation
@@ -84,10 +84,10 @@ def same_by_the_main_job(result) -> float:
         if found.best is None:
             continue
         with tempfile.TemporaryDirectory() as folder:
-            model = build(
+            model = assemble_study(
                 fowtio.load(export_design(result, name, found.optimum, Path(folder) / "design"))
             )
-            item = next(x for x in solve_cases(model).loads if x.state.name == "rated")
+            item = next(x for x in solve_cases(model).loads if x.case.name == "rated")
             k = item.channels.index("TwrBsMyt")
             moment = (abs(item.statistics.mean[k]) + item.statistics.std[k]) * 1e-6
         value = {n: float(found.archive.value(n, found.best)) for n in found.archive.names}

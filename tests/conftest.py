@@ -18,7 +18,8 @@ from hypothesis import HealthCheck, settings
 
 import fowtio
 from fowtio.analysis.analyse import solve_cases
-from fowtio.analysis.assembly import build
+from fowtio.analysis.assembly import assemble_study
+from fowtio.analysis.frequencies import load_case_grid
 from fowtio.results.study_results import LabelledResult
 from model.conventions import PLATFORM_DOFS
 from model.drag.elements import DragMembers, no_drag
@@ -43,7 +44,13 @@ def oc4_folder() -> Path:
 @pytest.fixture(scope="session")
 def oc4():
     """The embedded study, read and assembled."""
-    return build(fowtio.load(OC4 / "oc4.fowt"))
+    return assemble_study(fowtio.load(OC4 / "oc4.fowt"))
+
+
+@pytest.fixture(scope="session")
+def oc4_omega(oc4):
+    """Frequency grid of the parked floater [rad/s]."""
+    return load_case_grid(oc4.points[0], oc4.cases[0].seas, oc4.settings)
 
 
 @pytest.fixture(scope="session")
@@ -55,7 +62,7 @@ def oc4_loads(oc4):
 @pytest.fixture(scope="session")
 def oc4_validation(oc4):
     """The embedded study beside its reference time series."""
-    return fowtio.validate(oc4, oc4.case.references[0], quadratic_drag=False)
+    return fowtio.validate(oc4, oc4.model.source.study.references[0], quadratic_drag=False)
 
 
 def _flat_hydro(added_mass, excitation, depth) -> HydroCoefficients:

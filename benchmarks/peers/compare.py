@@ -23,7 +23,7 @@ import numpy as np
 
 import fowtio
 from fowtio.analysis.analyse import solve_cases
-from fowtio.analysis.assembly import build
+from fowtio.analysis.assembly import assemble_study
 from fowtio.report.table import Table, columns
 from fowtio.validation.decay import compare_decay
 from model.mooring.system import mooring_state
@@ -48,11 +48,13 @@ def main() -> None:
     parser.add_argument("--page", type=Path, default=ROOT / "docs" / "peers.md")
     parser.add_argument("--repeat", type=int, default=3, help="runs of each program")
     options = parser.parse_args()
-    model = build(fowtio.load(CASE / "oc4_rigid_tower.fowt"))
+    model = assemble_study(fowtio.load(CASE / "oc4_rigid_tower.fowt"))
     estimate, sample = openfast(model)
     rows = [openfast_row(estimate)]
     for count in FREQUENCIES:
-        study = replace(model.case, settings=replace(model.case.settings, frequency_count=count))
+        study = replace(
+            model.model.source.study, settings=replace(model.settings, frequency_count=count)
+        )
         rows.append(row("fowtio", own_run(study, options.repeat), estimate, sample))
     coefficients = ["--coefficients", str(CASE / "input/hydro/oc4")]
     for name, count, arguments in (
@@ -71,7 +73,7 @@ def main() -> None:
 
 def openfast(model: fowtio.Assembly) -> tuple[Estimate, float]:
     """Return the spectra of OpenFAST's six runs in white noise, and their time step [s]."""
-    found = fowtio.validate(model, model.case.references[0], quadratic_drag=False)
+    found = fowtio.validate(model, model.model.source.study.references[0], quadratic_drag=False)
     names = [channel.name for channel in found.channels]
     at = [names.index(name) for name in MOTIONS.values()]
     estimate = found.estimate
@@ -87,7 +89,7 @@ def openfast(model: fowtio.Assembly) -> tuple[Estimate, float]:
 def openfast_row(estimate: Estimate) -> tuple:
     """Return periods of OpenFAST's decay tests and standard deviations in white noise."""
     study = fowtio.load(CASE / "oc4.fowt")
-    model = build(study)
+    model = assemble_study(study)
     decays = {d.channel: compare_decay(model, d).period_reference for d in study.decays}
     periods = [decays[name] for name in MOTIONS.values()]
     return ("OpenFAST", *[None] * 3, *periods, *shown_std(estimate.std), *[None] * 3)
@@ -98,7 +100,7 @@ def own_run(study: fowtio.Study, repeat: int) -> dict:
     setup, seconds = [], []
     for _ in range(repeat):
         start = time.process_time()
-        model = build(study)
+        model = assemble_study(study)
         setup.append(time.process_time() - start)
         start = time.process_time()
         (item,) = solve_cases(model).loads

@@ -246,30 +246,3 @@ def _require_convergence(case: LoadCase, response: Response) -> None:
 
 def _label(case: LoadCase) -> str:
     return f"line {case.line}, " * bool(case.line) + f"load case {case.name!r}"
-
-
-# Transitional: for the explorer, the replay and the FMU until they use `analyse`
-
-
-def state_spectra(model: Assembly, state: LoadCase, omega=None) -> Excitation:
-    """Return the spectra of a load case."""
-    omega = model.omega if omega is None else omega
-    return case_excitation(model.model, model.at_state(state), state, omega)
-
-
-def spectra_of_states(model: Assembly, states: Sequence[LoadCase]) -> Excitation:
-    """Return the spectra of several load cases."""
-    qtfs = model.drift, model.sum_forces
-    return batch_excitation(model.at_state(states[0]), states, model.omega, qtfs)
-
-
-def state_wind(model: Assembly, state: LoadCase):
-    """Return the turbulent wind of a load case."""
-    return model.at_state(state).wind
-
-
-def state_response(model: Assembly, point: OperatingPoint, drive: Excitation, grid):
-    """Return response and rotor statistics."""
-    rotor = model.rotors[model.points.index(point)] if point.controlled else None
-    response = point_response(model.model, point, drive, model.settings, rotor)
-    return response, rotor and rotor.signals

@@ -6,13 +6,10 @@ from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from functools import cached_property
 
-from fowtio.analysis.build import build as build_model
-from fowtio.analysis.excitation import wave_drift
-from fowtio.analysis.frequencies import load_case_grid
+from fowtio.analysis.build import build
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint, operating_points
 from fowtio.errors import ModelError
-from fowtio.progress import accepts_progress
 from fowtio.report.quantities import point_label
 from fowtio.study.case import Study
 from fowtio.study.load_cases import SAME_SPEED, LoadCase
@@ -84,61 +81,22 @@ class Assembly:
         speeds = [point.wind_speed for point in self.points]
         raise ModelError(f"no operating point at {wind_speed:g} m/s; there are {speeds}")
 
-    # Transitional: the attributes of version 0.3, until their users take a Model
 
-    case = property(lambda self: self.model.source.study)
-    deck = cached_property(lambda self: replace(self.model.source.deck, mooring=self.model.mooring))
-    hydro = property(lambda self: self.model.hydro)
-    states = property(lambda self: self.cases)
-    sum_forces = property(lambda self: self.model.sum_forces)
-    omega = cached_property(
-        lambda self: load_case_grid(self.at_state(self.cases[0]), self.cases[0].seas, self.settings)
-    )
-    drift = cached_property(lambda self: wave_drift(self.model, self.points[0], self.cases[0]))
-
-    @cached_property
-    def rotors(self):
-        """Closed-loop rotor at each operating point."""
-        from fowtio.analysis.analyse import _rotors
-
-        found = dict(zip((c.operation for c in self.cases), _rotors(self), strict=True))
-        return tuple(found.get(point.operation) for point in self.points)
-
-
-@accepts_progress
-def build(
-    case: Study,
-    *,
-    speeds: Sequence[float] | None = None,
-    states: Sequence[LoadCase] | None = None,
-    controlled: bool = True,
+def assemble_study(
+    study: Study, *, cases: Sequence[LoadCase] | None = None, speeds: Sequence[float] | None = None
 ) -> Assembly:
-    """Return the assembled model of a study at the operating points that its states need.
+    """Read a study, and assemble its model at its own load cases or at others.
 
-    Parameters
-    ----------
-    speeds : sequence of float, optional
-        Wind speeds [m/s] in place of those of the states. The wind is steady where no state in
-        operation has this speed.
-    states : sequence of LoadCase, optional
-        In place of those of the study.
-    controlled : bool
-        False leaves the deck's controller out.
-
-    Raises
-    ------
-    FormatError, CaseError or ModelError
+    With `speeds` [m/s], one operating load case is kept at each of these wind speeds. Where there
+    is none, the wind is steady.
     """
-    case = case if states is None else replace(case, states=tuple(states))
-    model = build_model(case)
-    if not controlled and model.closed_loop:
-        model = replace(model, controller=None, flap_mode=None, turbines=model.turbines[:-1])
+    model = build(study if cases is None else replace(study, states=tuple(cases)))
     assert model.source is not None
     cases = model.source.load_cases
     if speeds is not None:
-        known = {c.wind_speed: c for c in cases if c.parked is None}
-        cases = tuple(known.get(speed) or steady_case(speed) for speed in speeds)
-    return assemble_model(model, cases, case.settings)
+        known = {case.wind_speed: case for case in cases if case.parked is None}
+        cases = [known.get(speed) or steady_case(speed) for speed in speeds]
+    return assemble_model(model, cases, study.settings)
 
 
 def assemble_model(model: Model, cases: Sequence[LoadCase], settings: Settings) -> Assembly:

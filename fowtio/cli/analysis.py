@@ -52,13 +52,13 @@ def explore(
     One HTML file that needs no network. It shows spectra, loads and the moving floater; two designs
     side by side.
     """
-    from fowtio.analysis.assembly import build
+    from fowtio.analysis.assembly import assemble_study
     from fowtio.results.explorer.page import write_explorer
     from fowtio.study.case import load
 
     path = out or Path(cases[0].stem)
     path = path if path.suffix in (".html", ".htm") else path.with_name(f"{path.name}.html")
-    page = write_explorer([build(load(case)) for case in cases], path)
+    page = write_explorer([assemble_study(load(case)) for case in cases], path)
     return Document(summary=[Verbatim(str(page))], data={"page": page})
 
 
@@ -71,12 +71,12 @@ def modes(
     ] = None,
 ) -> Document:
     """Natural periods, damping and shapes about the mean offset."""
-    from fowtio.analysis.assembly import build
+    from fowtio.analysis.assembly import assemble_study
     from fowtio.results.output import modes_document
     from fowtio.study.case import load
 
     speeds = None if wind_speed is None else [wind_speed]
-    return modes_document(build(load(case), speeds=speeds))
+    return modes_document(assemble_study(load(case), speeds=speeds))
 
 
 @app.command(epilog=examples("history my_study/oc4.fowt --state storm --duration 3600"))

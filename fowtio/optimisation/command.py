@@ -89,10 +89,13 @@ def _export_optima(result: OptimisationResult, folder: Path, fmu: bool) -> dict[
 
 
 def _export_fmu(study: Path) -> None:
-    from fowtio.analysis.assembly import build
+    from fowtio.analysis.build import build
     from fowtio.fmu.export import export_fmu
     from fowtio.study.case import load
 
     log.info(f"building the FMU of {study.stem}")
     target = inside(study.parent, f"{study.stem}.fmu")
-    export_fmu(build(load(study), controlled=False), target)
+    model = build(load(study))
+    if model.closed_loop:
+        model = replace(model, controller=None, flap_mode=None, turbines=model.turbines[:-1])
+    export_fmu(model, target)

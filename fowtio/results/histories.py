@@ -9,7 +9,7 @@ import numpy as np
 
 from fowtio.alerts import WARNING, Alert, concerning, require_plausible
 from fowtio.analysis.analyse import solve_cases
-from fowtio.analysis.assembly import build
+from fowtio.analysis.assembly import assemble_study
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.atomic import safe_name
 from fowtio.checks import all_alerts, assembly_alerts
@@ -68,10 +68,10 @@ def write_history(
     ModelError
         There is no such state, or duration and step do not fit it.
     """
-    model = build(case)
-    chosen = next((s for s in model.states if state in (None, s.name)), None)
+    model = assemble_study(case)
+    chosen = next((s for s in model.cases if state in (None, s.name)), None)
     if chosen is None:
-        raise ModelError(f"no state {state!r}; there are {', '.join(s.name for s in model.states)}")
+        raise ModelError(f"no state {state!r}; there are {', '.join(s.name for s in model.cases)}")
     require_plausible(assembly_alerts(model), chosen.name)
     item = solve_cases(model, [chosen])[0]
     alerts = concerning(all_alerts(model.model, [item]), [chosen.name])

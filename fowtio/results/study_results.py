@@ -11,7 +11,7 @@ import xarray as xr
 
 from fowtio.alerts import Alert, by_severity, has_errors
 from fowtio.analysis.analyse import solve_cases
-from fowtio.analysis.assembly import Assembly, assemble_model, build, steady_case
+from fowtio.analysis.assembly import Assembly, assemble_model, assemble_study, steady_case
 from fowtio.analysis.model import Model
 from fowtio.analysis.results import LoadCaseResult, Results
 from fowtio.checks import assembly_alerts, loads_alerts
@@ -219,7 +219,7 @@ def run_study(case: Study | str | Path, states: Sequence[LoadCase] | None = None
     >>> results = fowtio.run_study("my_study/oc4.fowt")
     >>> results.plot.rao("PtfmPitch")
     """
-    assembly = build(case if isinstance(case, Study) else load(case), states=states)
+    assembly = assemble_study(case if isinstance(case, Study) else load(case), cases=states)
     alerts = assembly_alerts(assembly)
     plausible = [c for c in assembly.cases if not has_errors(alerts, c.name)]
     results = StudyResults.of(assembly, solve_cases(assembly, plausible))
@@ -236,7 +236,7 @@ def check_study(path: str | Path) -> Assembly:
         For input that cannot be used.
     """
     study = load(path)
-    assembly = build(study)
+    assembly = assemble_study(study)
     used = {case.wind_speed for case in assembly.cases if case.parked is None}
     unused = [steady_case(e.wind_speed) for e in study.linearisations if e.wind_speed not in used]
     return replace(assembly.with_cases([*assembly.cases, *unused]), cases=assembly.cases)

@@ -8,7 +8,7 @@ from pathlib import Path
 from timeit import repeat
 
 from fowtio.analysis.analyse import analyse, solve_cases
-from fowtio.analysis.assembly import assemble_model, build
+from fowtio.analysis.assembly import assemble_model, assemble_study
 from fowtio.study.case import load
 
 
@@ -18,7 +18,7 @@ def time_case(path: str | Path, runs: int = 5) -> dict[str, float]:
     Each step is timed in several runs, of which the fastest counts.
     """
     start = time.perf_counter()
-    assembly = build(load(path))
+    assembly = assemble_study(load(path))
     reading = time.perf_counter() - start
     model, cases, settings = assembly.model, assembly.cases[:1], assembly.settings
     steps: dict[str, Callable[[], object]] = {

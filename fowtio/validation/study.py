@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 from fowtio.alerts import Alert, by_severity, concerning, require_plausible
-from fowtio.analysis.assembly import Assembly, build
+from fowtio.analysis.assembly import Assembly, assemble_study
 from fowtio.checks import assembly_alerts
 from fowtio.errors import CaseError, Problem
 from fowtio.report.table import Table
@@ -78,7 +78,7 @@ def validate_study(
     if not study.references and not study.decays:
         text = "the study names no reference time series (table NRef)"
         raise CaseError([Problem(text, study.path)])
-    model = build(study)
+    model = assemble_study(study)
     require_plausible(assembly_alerts(model))
     comparisons = tuple(
         validate(model, reference, quadratic_drag=quadratic_drag) for reference in study.references

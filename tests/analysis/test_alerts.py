@@ -10,7 +10,7 @@ import numpy as np
 import pytest
 
 import fowtio
-from fowtio.analysis.assembly import build
+from fowtio.analysis.assembly import assemble_study
 from fowtio.analysis.validity import REMEDIES
 from fowtio.checks import all_alerts, assembly_alerts
 from fowtio.checks.registry import CHECKS, run_checks
@@ -59,16 +59,16 @@ def test_unstable_models_are_not_exported(trial, tmp_path):
     hydrodyn = study.parent / "input" / "HydroDyn.dat"
     replaced(hydrodyn, "0  0  0  0  0  0   AddBLin", "-4e5 0 0 0 0 0   AddBLin")
     with pytest.raises(CheckError, match="Surge"):
-        fowtio.export_fmu(build(fowtio.load(study)), tmp_path / "a.fmu")
+        fowtio.export_fmu(assemble_study(fowtio.load(study)), tmp_path / "a.fmu")
 
 
 def test_a_missing_azimuth(trial):
     row = '11 "linearisation/turbine/U11/m.*.lin" "linearisation/turbine/U11/turbine.fst" auto'
     study = trial(rows=[row], copy=["turbine"], wind=11.0)
-    model = build(fowtio.load(study))
+    model = assemble_study(fowtio.load(study))
     assert "azimuths" not in {a.code for a in assembly_alerts(model)}
     next(study.parent.glob("linearisation/turbine/U11/m.3.lin")).unlink()
-    assert "azimuths" in {a.code for a in assembly_alerts(build(fowtio.load(study)))}
+    assert "azimuths" in {a.code for a in assembly_alerts(assemble_study(fowtio.load(study)))}
 
 
 @pytest.mark.parametrize(
@@ -122,7 +122,7 @@ def test_seas_break(period, steepness):
 )
 def test_irregular_frequencies_count_where_waves_are(oc4, frequency, codes):
     """An undamped oscillator in the water, as irregular frequencies and moonpools have it."""
-    old = oc4.hydro
+    old = oc4.model.hydro
     omega = np.linspace(0.05, 5.0, 100) + 0.01
     at = np.searchsorted(old.omega, omega).clip(max=len(old.omega) - 1)
     added = old.added_mass[at]
@@ -143,5 +143,7 @@ def test_moorings_of_another_depth(trial):
         text, count = re.subn(rf"(?m)^\s*\S+(\s+{name}\s)", rf"{value}\1", text)
         assert count == 1, name
     fst.write_text(text)
-    (alert,) = (a for a in assembly_alerts(build(fowtio.load(study))) if a.code == "mooring_depth")
+    (alert,) = (
+        a for a in assembly_alerts(assemble_study(fowtio.load(study))) if a.code == "mooring_depth"
+    )
     assert "200 m of water, the hull in 210 m" in alert.message

@@ -7,8 +7,8 @@ import numpy as np
 import pytest
 
 import fowtio
-from fowtio.analysis.analyse import solve_cases, state_spectra
-from fowtio.analysis.assembly import build
+from fowtio.analysis.analyse import solve_cases
+from fowtio.analysis.assembly import assemble_study
 from fowtio.analysis.build import build as build_model
 from fowtio.analysis.turbine.linearised import linearised_rotor
 from fowtio.analysis.turbine.read import with_turbine
@@ -27,13 +27,13 @@ from model.system.response import solve
 
 @pytest.fixture(scope="module")
 def operating(oc4_folder):
-    return build(fowtio.load(oc4_folder / "oc4_operating.fowt"))
+    return assemble_study(fowtio.load(oc4_folder / "oc4_operating.fowt"))
 
 
 @pytest.fixture(scope="module")
 def recorded(oc4_folder):
     """The turbine of OpenFAST's records, which have no drag of the tower."""
-    return build(fowtio.load(oc4_folder / "oc4_records.fowt"))
+    return assemble_study(fowtio.load(oc4_folder / "oc4_records.fowt"))
 
 
 def test_rotor_that_follows_the_wind_at_once_is_a_damper(operating):
@@ -49,7 +49,7 @@ def test_rotor_that_follows_the_wind_at_once_is_a_damper(operating):
         to_feedback=np.zeros((len(ROTOR_SIGNALS), 2, 2)),
         nacelle=nacelle,
     )
-    spectra = state_spectra(operating, operating.states[0])
+    spectra = solve_cases(operating, operating.cases[:1])[0].response.excitation
     response = solve(replace(system, rotor=rotor), point.mean, spectra, drag="none")
     kept = [k for k, d in enumerate(system.dofs) if d not in ROTOR_SIGNALS]
     row = nacelle.rows([system.dofs[k] for k in kept])[2]
@@ -66,7 +66,7 @@ def test_rotor_that_follows_the_wind_at_once_is_a_damper(operating):
 
 def test_deck_alone_runs_with_its_controller(operating):
     """Below rated wind the torque follows the wind, above it pitch holds speed and power."""
-    loads = {item.state.name: item for item in solve_cases(operating).loads}
+    loads = {item.case.name: item for item in solve_cases(operating).loads}
     low, high = (loads[name].statistics.select(ROTOR_CHANNELS) for name in ("op08", "op18"))
     speed, pitch, power = (
         ROTOR_SIGNALS.index(name) for name in ("rotor_speed", "blade_pitch", "generator_power")
@@ -86,7 +86,7 @@ def test_thrust_makes_pitch_skewed(recorded):
     within 0.08: the scatter between simulations of the rotor in other winds.
     """
     skewness = {
-        item.state.name: item.statistics.skewness[item.channels.index("PtfmPitch")]
+        item.case.name: item.statistics.skewness[item.channels.index("PtfmPitch")]
         for item in solve_cases(recorded).loads
     }
     assert skewness["op08"] == pytest.approx(0.31, abs=0.08)
@@ -119,7 +119,9 @@ def test_linearisations_correct_a_wrong_rotor_table(operating, linearised):
     not know.
     """
     blades = operating.points[0].controlled.rotor.performance
-    points = [linearised_rotor(entry, operating.deck) for entry in linearised.linearisations]
+    points = [
+        linearised_rotor(entry, operating.model.source.deck) for entry in linearised.linearisations
+    ]
     wrong = replace(blades, thrust=0.8 * blades.thrust, power=0.8 * blades.power)
     found = performance_through(wrong, points)
     for point in points:
@@ -139,8 +141,8 @@ def test_linearisations_with_a_free_generator_run_with_the_controller(recorded, 
     """The closed loop of OpenFAST's linearisations and that of AeroDyn's blades, both without drag
     of the tower.
     """
-    state = recorded.states[1]
-    model = build(linearised, states=[state])
+    state = recorded.cases[1]
+    model = assemble_study(linearised, cases=[state])
     assert "3 linearisations" in model.points[0].controlled.note
     ours, theirs = (solve_cases(m, [state])[0] for m in (model, recorded))
     # the blade-element model is within 1.3 % of OpenFAST
@@ -151,7 +153,7 @@ def test_still_water_and_steady_wind_move_nothing(oc4_folder):
     """A deck without waves and turbulence has a mean position and no response."""
     case = fowtio.load(oc4_folder / "oc4_operating.fowt")
     calm = replace(case.states[0], turbulence=None, sea=SeaState(kind="still"))
-    loads = solve_cases(build(replace(case, states=(calm,)))).loads
+    loads = solve_cases(assemble_study(replace(case, states=(calm,)))).loads
     assert np.allclose(loads[0].statistics.std, 0.0)
 
 
@@ -169,7 +171,7 @@ def test_surge_that_the_controller_drives_is_no_fault_of_the_study(oc4_folder):
     """Near rated wind speed thrust falls as the wind rises; drag in the states holds the
     floater.
     """
-    model = build(fowtio.load(oc4_folder / "oc4_operating.fowt"), speeds=[11.5])
+    model = assemble_study(fowtio.load(oc4_folder / "oc4_operating.fowt"), speeds=[11.5])
     (alert,) = [a for a in assembly_alerts(model) if a.code == "damping"]
     assert alert.severity == "info"
     assert "the controller drives it" in alert.message
@@ -200,13 +202,16 @@ def test_simple_variable_speed_control_runs_on_its_torque_curve(oc4_folder):
 
 def test_overspeed_and_small_negative_damping(operating, monkeypatch):
     """Beyond the controller's own shutdown speed, and by the margin of the damping."""
-    state = next(s for s in operating.states if s.name == "op18")
+    state = next(s for s in operating.cases if s.name == "op18")
     loads = solve_cases(operating, [state]).loads
-    discon = operating.deck.servodyn.discon
+    discon = operating.model.source.deck.servodyn.discon
     top = loads[0].largest["RotSpeed"]
     for ratio, limit, found in ((-0.002, 1.01, {}), (-0.01, 0.99, {"overspeed": "warning"})):
         slow = replace(discon, shutdown_speed=limit * top)
-        deck = replace(operating.deck, servodyn=replace(operating.deck.servodyn, discon=slow))
+        deck = replace(
+            operating.model.source.deck,
+            servodyn=replace(operating.model.source.deck.servodyn, discon=slow),
+        )
         unstable = [("surge", ratio, "Surge is unstable.")]
         monkeypatch.setattr(results, "_unstable_modes", lambda *_, modes=unstable: modes)
         alerts = loads_alerts(operating.model.with_value("source.deck", deck), loads)

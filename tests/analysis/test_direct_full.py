@@ -23,8 +23,7 @@ def still(oc4):
     """The embedded study without drag, which a linearisation does not have, in white noise with the
     turbine parked.
     """
-    options = replace(oc4.case.options, drag_model="none")
-    return replace(oc4, case=replace(oc4.case, options=options))
+    return replace(oc4, model=oc4.model.with_value("options.drag_model", "none"))
 
 
 @pytest.fixture(scope="module")
@@ -87,7 +86,7 @@ def full(still, oc4_folder):
 
 def test_direct_route_is_the_assembled_model(still, full):
     record, shift, worst = full
-    state = next(s for s in still.states if s.wind_speed == 0 and s.sea.kind == "white_noise")
+    state = next(s for s in still.cases if s.wind_speed == 0 and s.sea.kind == "white_noise")
     calm = replace(state, sea=replace(state.sea, significant_height=0.1))  # linear moorings
     item = solve_cases(still, [calm])[0]
     channels = channel_response(item.point.outputs, item.response)

@@ -8,7 +8,7 @@ import pytest
 
 import fowtio
 from fowtio.analysis.analyse import solve_cases
-from fowtio.analysis.assembly import build
+from fowtio.analysis.assembly import assemble_study
 from fowtio.deck.deck import read_deck
 from fowtio.deck.turbine.aerodyn import read_aerodynamics
 from fowtio.deck.turbine.blade import flap_mode
@@ -31,7 +31,7 @@ def case(oc4_folder):
 
 @pytest.fixture(scope="module")
 def flexible(case):
-    return build(case)
+    return assemble_study(case)
 
 
 @pytest.fixture(scope="module")
@@ -62,7 +62,9 @@ def test_whirling_modes_of_a_real_linearisation_lie_two_rotor_speeds_apart(compa
 def test_condensed_model_is_that_of_a_study_with_seven_dofs(case, comparison):
     assert len(comparison.condensed) == 10
     seven = replace(case, dofs=(*PLATFORM_DOFS, "tower_fa1"))
-    own = next(i for i in solve_cases(build(seven)).loads if i.state.name == comparison.state)
+    own = next(
+        i for i in solve_cases(assemble_study(seven)).loads if i.case.name == comparison.state
+    )
     for name, channel in comparison.channels.items():
         # the two studies have frequency grids of their own, 400 points that integrate to 0.5 %
         std = own.statistics.std[own.channels.index(name)]

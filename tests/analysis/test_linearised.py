@@ -10,7 +10,7 @@ import numpy as np
 import pytest
 from fast7_samples import fast7_text
 
-from fowtio.analysis.assembly import build
+from fowtio.analysis.assembly import assemble_study
 from fowtio.analysis.turbine.linearised import linearised_turbine
 from fowtio.analysis.turbine.tabulated import with_locked_dofs
 from fowtio.deck.deck import read_deck
@@ -150,8 +150,12 @@ def test_regression_tests_of_openfast(name):
     fst = Path(os.environ["FOWTIO_DECKS"]) / "rtest5" / name / f"{name}.fst"
     case = load(fst)
     files = (fst.with_suffix(".1.lin"),)
-    deck = build(case).points[0].modes
-    file = build(replace(case, linearisations=(entry(files, None, speed=0.0),))).points[0].modes
+    deck = assemble_study(case).points[0].modes
+    file = (
+        assemble_study(replace(case, linearisations=(entry(files, None, speed=0.0),)))
+        .points[0]
+        .modes
+    )
     assert sorted(deck.names) == sorted(file.names)
     for mode, frequency in zip(deck.names, deck.frequency, strict=True):
         assert file.frequency[file.names.index(mode)] == pytest.approx(frequency, rel=0.01), mode
@@ -257,8 +261,8 @@ def test_fast7_and_openfast_files_give_the_same_turbine(oc4, tmp_path, order):
     Five digits of a turbine without platform, whose mass matrix has a condition of 1e5: 1 % in
     pitch and tower.
     """
-    given = next(e for e in oc4.case.linearisations if e.wind_speed == 14.0)
-    expected, _, _ = condensed(given, oc4.deck, DOFS)
+    given = next(e for e in oc4.model.source.study.linearisations if e.wind_speed == 14.0)
+    expected, _, _ = condensed(given, oc4.model.source.deck, DOFS)
     records = [read_linearisation(f) for f in given.files]
     dofs, places, rates = mechanical_dofs(records[0])
     flexible = flexible_structure(read_deck(given.deck).elastodyn, 0.0)
@@ -279,7 +283,7 @@ def test_fast7_and_openfast_files_give_the_same_turbine(oc4, tmp_path, order):
     wind = WIND.replace("1.10000", "1.40000")
     text = fast7_text(order, [NAMES[d] for d in dofs], (), (wind,), (), models)
     path.write_bytes(text.encode("latin-1"))
-    found, _, _ = condensed(replace(given, files=(path,)), oc4.deck, DOFS)
+    found, _, _ = condensed(replace(given, files=(path,)), oc4.model.source.deck, DOFS)
     for k in (0, 4, 6):
         assert found.damping[k, k] == pytest.approx(expected.damping[k, k], rel=0.01)
         assert found.wind_force[k] == pytest.approx(expected.wind_force[k], rel=0.01)

@@ -7,8 +7,8 @@ import numpy as np
 import pytest
 
 import fowtio
-from fowtio.analysis.analyse import solve_cases, state_spectra
-from fowtio.analysis.assembly import build
+from fowtio.analysis.analyse import solve_cases
+from fowtio.analysis.assembly import assemble_study
 from fowtio.resources import case_folder
 from fowtio.results import tables
 from model.conventions import PLATFORM_DOFS
@@ -26,9 +26,9 @@ NAMES = {f"T[{k}]": f"FAIRTEN{k}" for k in (1, 2)} | {f"T_a[{k}]": f"ANCHTEN{k}"
 @pytest.fixture(scope="module")
 def storm():
     """Return the model, the record of an hour, and the loads of the storm in waves as high."""
-    model = build(fowtio.load(STUDY))
+    model = assemble_study(fowtio.load(STUDY))
     record = fowtio.read_timeseries(STUDY.parent / "reference" / "storm_moordyn.outb")
-    state = model.states[0]
+    state = model.cases[0]
     height = 4 * record.channel("Wave1Elev").std()
     state = replace(state, sea=replace(state.sea, significant_height=height))
     (loads,) = solve_cases(model, [state]).loads
@@ -66,8 +66,8 @@ def test_tension_along_the_lines(storm):
     """At both ends that of the channels, but for half an element of 40 m: 1 %."""
     model, loads, _ = storm
     response = loads.response
-    _, spectra = tension_along(model.deck.mooring, loads.point.mean.mooring, response)
-    std = np.sqrt(spectra @ integration_weights(model.omega))
+    _, spectra = tension_along(model.model.mooring, loads.point.mean.mooring, response)
+    std = np.sqrt(spectra @ integration_weights(loads.omega))
     grown = np.sqrt(growth_factor(response.lines.growth))  # of drag with the waves
     for name, end, place in (("T[2]", 0, -1), ("T_a[2]", 1, 0)):
         channel = loads.statistics.std[loads.channels.index(name)]
@@ -79,8 +79,8 @@ def test_lines_follow_the_mean_drift(storm):
 
     Lines at rest would have tensions 17 % off; steps of 0.1 m leave 0.3 %.
     """
-    model, loads, _ = storm
-    point, spectra = loads.point, state_spectra(model, loads.state)
+    _, loads, _ = storm
+    point, spectra = loads.point, loads.response.excitation
     force = 1.5 * point.mean.stiffness[0, 0] * np.eye(6)[0]
     aside = widen(ConstantMatrices("push", PLATFORM_DOFS, force=force), point.system.dofs)
     pushed = replace(point.system, parts=(*point.system.parts, aside))
@@ -91,8 +91,8 @@ def test_lines_follow_the_mean_drift(storm):
 
 def test_the_study_switches_the_lines(storm):
     model, loads, _ = storm
-    options = replace(model.case.options, line_dynamics="quasi_static")
-    still = build(replace(model.case, options=options))
+    options = replace(model.model.source.study.options, line_dynamics="quasi_static")
+    still = assemble_study(replace(model.model.source.study, options=options))
     (slow,) = solve_cases(still).loads
     upwind = loads.channels.index("T[2]")
     assert slow.statistics.std[upwind] < 0.6 * loads.statistics.std[upwind]
@@ -106,10 +106,10 @@ def test_the_study_switches_the_lines(storm):
 def test_ends_of_bridles(storm):
     """A junction is no anchor: only anchors have an uplift."""
     model, loads, _ = storm
-    kinds = ("fixed", "connect", "fixed", *model.deck.mooring.point_kind[3:])
-    mooring = replace(model.deck.mooring, point_kind=kinds)
+    kinds = ("fixed", "connect", "fixed", *model.model.mooring.point_kind[3:])
+    mooring = replace(model.model.mooring, point_kind=kinds)
     table = tables.mooring_tensions(
-        replace(model, deck=replace(model.deck, mooring=mooring)), [loads]
+        replace(model, model=replace(model.model, mooring=mooring)), [loads]
     )
     names = [column.name for column in table.columns]
     ends, uplift = names.index("End A"), names.index("Anchor uplift")

@@ -10,7 +10,7 @@ from scipy.integrate import trapezoid
 
 import fowtio
 from fowtio.analysis.analyse import solve_cases
-from fowtio.analysis.assembly import build
+from fowtio.analysis.assembly import assemble_study
 from fowtio.formats.openfast.linearisation import read_linearisation
 from fowtio.study.load_cases import LoadCase
 from model.conventions import rotation
@@ -61,7 +61,7 @@ def test_yaw_with_the_added_mass_of_its_own_frequency(oc4):
     """79.7 s: inertia 1.2286e10 kg m2 (deck) + 6.6e9 (data near zero frequency), stiffness 1.172e8
     N m (reference linearisation).
     """
-    own = oc4.hydro.added_mass_zero[5, 5] + 1.2286e10
+    own = oc4.model.hydro.added_mass_zero[5, 5] + 1.2286e10
     assert period(oc4.at(0.0), "yaw") == pytest.approx(2 * np.pi * np.sqrt(own / 1.172e8), rel=0.01)
     assert period(oc4.at(0.0), "yaw") == pytest.approx(79.7, rel=0.01)
 
@@ -75,7 +75,7 @@ def test_added_mass_and_damping_belong_together(oc4, k):
     zero-frequency row was computed in infinite depth, which matters at 25 % of a difference of 4
     %.)
     """
-    h = oc4.hydro
+    h = oc4.model.hydro
     damping, omega = np.r_[0.0, h.radiation_damping[:, k, k] / h.omega**2], np.r_[0.0, h.omega]
     difference = h.added_mass_zero[k, k] - h.added_mass_infinite[k, k]
     assert 2 / np.pi * trapezoid(damping, omega) == pytest.approx(difference, rel=0.02)
@@ -105,7 +105,7 @@ def test_periods_of_the_linearisation(oc4):
 @pytest.fixture(scope="module")
 def parked(oc4):
     """OpenFAST's linearisation of the floating parked turbine, and the same from the deck alone."""
-    entry, deck = oc4.case.linearisations[0], oc4.deck
+    entry, deck = oc4.model.source.study.linearisations[0], oc4.model.source.deck
     structure = deck.elastodyn.structure
     found = second_order(
         [read_linearisation(f) for f in entry.files], [0.0, 0.0, structure.tower.top_height]
@@ -133,7 +133,9 @@ def test_mass_of_the_deck_alone(oc4, parked):
     found, turbine, body = parked
     turn = np.eye(7)
     turn[:3, :3] = turn[3:6, 3:6] = rotation(found.point[3:6])
-    own = turn @ (turbine.mass + wide(body.mass)) @ turn.T + wide(oc4.hydro.added_mass_infinite)
+    own = turn @ (turbine.mass + wide(body.mass)) @ turn.T + wide(
+        oc4.model.hydro.added_mass_infinite
+    )
     difference = np.abs(own - found.mass) / scale(found.mass)
     assert difference.max() < 1e-3
     assert np.diag(difference).max() < 2e-6
@@ -146,7 +148,7 @@ def test_entries_that_matter_agree(oc4, parked):
     part shows): within 0.5 %.
     """
     found, turbine, body = parked
-    own = turbine.mass + wide(body.mass) + wide(oc4.hydro.added_mass_infinite)
+    own = turbine.mass + wide(body.mass) + wide(oc4.model.hydro.added_mass_infinite)
     matter = np.abs(found.mass) > 2e-3 * scale(found.mass)
     assert matter.sum() > 12
     assert np.allclose(own[matter], found.mass[matter], rtol=5e-3)
@@ -157,15 +159,15 @@ def test_stiffness_of_the_deck_alone(oc4, parked):
     heave, tower; surge 4e-4 (MAP's step).
     """
     found, turbine, body = parked
-    deck = oc4.deck
+    deck = oc4.model.source.deck
     parts = [
         body,
-        hydrostatic_contribution(oc4.hydro, ""),
+        hydrostatic_contribution(oc4.model.hydro, ""),
         mooring_contribution(deck.mooring, found.point[:6], ""),
     ]
     own = turbine.stiffness + sum(wide(p.stiffness) for p in parts)
     error = perturbation_error(
-        found.mass - wide(oc4.hydro.added_mass_infinite), found.dofs, deck.gravity
+        found.mass - wide(oc4.model.hydro.added_mass_infinite), found.dofs, deck.gravity
     )
     other = found.stiffness - error
     difference = np.abs(own - other) / scale(other)
@@ -183,7 +185,7 @@ def test_study_without_linearisations_gives_the_same_motions(oc4, oc4_loads):
     Stiffness differs by 0.04 % in surge (MAP's finite step) and by the mean pitch's own part; grids
     follow each model's modes.
     """
-    model = build(replace(oc4.case, linearisations=(), states=oc4.states[:1]))
+    model = assemble_study(replace(oc4.model.source.study, linearisations=(), states=oc4.cases[:1]))
     item = solve_cases(model)[0]
     a, b = item.statistics.std, oc4_loads["white_noise"].statistics.std
     for name in (
@@ -292,7 +294,9 @@ def test_quadratic_drag_explains_what_is_left(oc4):
     """With the drag force itself on the record of one seed the RAO error shrinks: the linearisation
     is what it consists of.
     """
-    reference = replace(oc4.case.references[0], files=oc4.case.references[0].files[:1])
+    reference = replace(
+        oc4.model.source.study.references[0], files=oc4.model.source.study.references[0].files[:1]
+    )
     found = {c.name: c for c in fowtio.validate(oc4, reference).channels}
     for name in ("PtfmSurge", "PtfmHeave", "PtfmPitch", "TTDspFA"):
         assert found[name].rao_error_quadratic_drag < found[name].rao_error
@@ -302,10 +306,10 @@ def test_quadratic_drag_explains_what_is_left(oc4):
 
 def test_a_wrong_model_does_not_pass(oc4):
     """Without the waves' part of the drag heave is 3 to 4 % low: the comparison can tell."""
-    model = replace(
-        oc4, case=replace(oc4.case, options=replace(oc4.case.options, drag_model="none"))
-    )
-    assert not fowtio.validate(model, oc4.case.references[0], quadratic_drag=False).passed
+    model = replace(oc4, model=oc4.model.with_value("options.drag_model", "none"))
+    assert not fowtio.validate(
+        model, oc4.model.source.study.references[0], quadratic_drag=False
+    ).passed
 
 
 # --- moorings -------------------------------------------------------------------------------------
@@ -321,7 +325,7 @@ def test_moorings_agree_with_moorpy(oc4, surge):
     """
     moorpy = pytest.importorskip("moorpy")
     ours = replace(
-        oc4.deck.mooring, seabed_friction=np.zeros_like(oc4.deck.mooring.seabed_friction)
+        oc4.model.mooring, seabed_friction=np.zeros_like(oc4.model.mooring.seabed_friction)
     )
     other = moorpy.System(depth=200.0, rho=1025.0, g=9.80665)
     other.addBody(-1, np.zeros(6))
@@ -359,12 +363,12 @@ def test_moorings_agree_with_moorpy(oc4, surge):
 
 def in_white_noise(oc4, dofs=None, **options):
     case = replace(
-        oc4.case,
-        dofs=dofs or oc4.case.dofs,
-        states=oc4.states[:1],
-        options=replace(oc4.case.options, **options),
+        oc4.model.source.study,
+        dofs=dofs or oc4.model.source.study.dofs,
+        states=oc4.cases[:1],
+        options=replace(oc4.model.source.study.options, **options),
     )
-    return solve_cases(build(case))[0]
+    return solve_cases(assemble_study(case))[0]
 
 
 def test_six_and_seven_degrees_of_freedom(oc4_folder, oc4, tmp_path):
@@ -380,7 +384,7 @@ def test_six_and_seven_degrees_of_freedom(oc4_folder, oc4, tmp_path):
         (tmp_path / part).symlink_to(oc4_folder / part)
     (tmp_path / "six.fowt").write_text(text)
     case = fowtio.load(tmp_path / "six.fowt")
-    model = build(replace(case, states=case.states[:1]))
+    model = assemble_study(replace(case, states=case.states[:1]))
     six, seven = solve_cases(model)[0], in_white_noise(oc4)
     assert len(model.points[0].modes.names) == 6
     assert "TTDspFA" not in six.channels.names
@@ -397,9 +401,9 @@ def test_a_very_stiff_tower_is_rigid(oc4):
     """The seventh degree of freedom vanishes as its stiffness grows: all channels go to those of
     six.
     """
-    deck_only = replace(oc4.case, linearisations=(), states=oc4.states[:1])
-    six = solve_cases(build(replace(deck_only, dofs=deck_only.dofs[:6])))[0]
-    model = build(deck_only)
+    deck_only = replace(oc4.model.source.study, linearisations=(), states=oc4.cases[:1])
+    six = solve_cases(assemble_study(replace(deck_only, dofs=deck_only.dofs[:6])))[0]
+    model = assemble_study(deck_only)
     point = model.points[0]
     stiff = [
         replace(p, stiffness=p.stiffness + np.diag([0.0] * 6 + [1e12]))
@@ -439,9 +443,11 @@ def test_a_few_degrees_of_freedom_by_name(oc4):
 
 def test_grid_converges(oc4, oc4_loads):
     """400 frequencies against 3000: every channel that moves within 0.5 % in all states."""
-    fine = build(replace(oc4.case, settings=replace(oc4.case.settings, frequency_count=3000)))
+    fine = assemble_study(
+        replace(oc4.model.source.study, settings=replace(oc4.settings, frequency_count=3000))
+    )
     for item in solve_cases(fine).loads:
-        coarse = oc4_loads[item.state.name].statistics.std
+        coarse = oc4_loads[item.case.name].statistics.std
         moving = (
             item.statistics.std
             > 1e-4
@@ -457,7 +463,7 @@ def test_grid_converges(oc4, oc4_loads):
             )
             if item.statistics.std[k] > 1e-3 * largest:
                 assert coarse[k] == pytest.approx(item.statistics.std[k], rel=5e-3), (
-                    item.state.name,
+                    item.case.name,
                     item.channels.names[k],
                 )
 
@@ -502,7 +508,7 @@ def state(heading, **sea):
 
 @pytest.fixture(scope="module")
 def at_headings(oc4):
-    model = build(replace(oc4.case, linearisations=(), states=(state(0.0),)))
+    model = assemble_study(replace(oc4.model.source.study, linearisations=(), states=(state(0.0),)))
     return {h: solve_cases(model, [state(h)])[0] for h in (0.0, 45.0, -45.0, 120.0)}
 
 
@@ -562,14 +568,14 @@ def test_wind_moves_the_turbine(oc4_loads):
 
 def test_what_was_assumed_is_said(oc4):
     """Notes name what the study does not model or had to guess."""
-    model = build(replace(oc4.case, linearisations=(), states=(state(0.0),)))
+    model = assemble_study(replace(oc4.model.source.study, linearisations=(), states=(state(0.0),)))
     assert any("parked turbine from the deck's structural data" in note for note in model.notes)
 
 
 def test_a_deck_alone_is_a_study(oc4_folder):
     """fowtio reads a primary file without a study: the deck's own sea and degrees of freedom."""
-    model = build(fowtio.load(oc4_folder / "input" / "oc4.fst"))
-    (entry,) = model.states
+    model = assemble_study(fowtio.load(oc4_folder / "input" / "oc4.fst"))
+    (entry,) = model.cases
     assert entry.sea.significant_height == pytest.approx(2.0)
     assert entry.sea.peak_period == pytest.approx(10.0)
     assert model.points[0].system.dofs[-1] == "tower_fa1"

@@ -12,7 +12,7 @@ import openfast_samples as samples
 
 import fowtio
 from fowtio.analysis.analyse import solve_cases
-from fowtio.analysis.assembly import build
+from fowtio.analysis.assembly import assemble_study
 from fowtio.analysis.member_qtf import write_member_drift
 from fowtio.checks import assembly_alerts
 from fowtio.formats.hydro.wamit_qtf import write_wamit_drift
@@ -56,7 +56,7 @@ def folder(tmp_path_factory):
 def solved(folder, use="full", heading=0.0, lines="deck"):
     path = folder / f"{use}_{heading:g}_{lines}.fowt"
     path.write_text(STUDY.format(use=use, heading=heading, lines=lines))
-    model = build(fowtio.load(path))
+    model = assemble_study(fowtio.load(path))
     return model, solve_cases(model)[0]
 
 
@@ -66,8 +66,8 @@ def test_drift_moves_the_mean_and_adds_slow_surge(folder):
     It is balanced by the mean force of the moorings over the motion.
     """
     (model, drifting), (_, first) = solved(folder), solved(folder, "none")
-    assert model.drift.source == "oc4.8, Newman's approximation"
-    sea = model.states[0].sea
+    assert model.model.drift.source == "oc4.8, Newman's approximation"
+    sea = model.cases[0].sea
     variance = moments(wave_spectrum(sea, OMEGA), OMEGA, 0)
     force = 2 * DRIFT * 1025 * 9.80665 * variance
     surge = drifting.channels.index("PtfmSurge")
@@ -113,9 +113,9 @@ def test_forces_of_members_for_a_file_that_is_missing(folder):
     samples.set_value(folder / "HydroDyn.dat", "DiffQTF", "12")
     model, estimated = solved(folder)
     assert "estimated from the members of the hull" in " ".join(map(str, assembly_alerts(model)))
-    write_member_drift(model.drift, model.hydro, folder / "hydro" / "oc4.12d")
+    write_member_drift(solve_cases(model)[0].drift, model.model.hydro, folder / "hydro" / "oc4.12d")
     model, read = solved(folder)
-    assert model.drift.source == "oc4.12d, full difference-frequency transfer functions"
+    assert model.model.drift.source == "oc4.12d, full difference-frequency transfer functions"
     for name in ("PtfmSurge", "PtfmPitch"):
         k = read.channels.index(name)
         assert read.statistics.std[k] == pytest.approx(estimated.statistics.std[k], rel=0.01)
@@ -128,7 +128,7 @@ def test_tensions_of_a_floater_that_is_pushed_aside(study, error):
     OC4's stiffness in surge grows by 3 % on the way.
     """
     validation = Path(__file__).parents[2] / "validation"
-    model = build(fowtio.load(validation / f"{study}.fowt"), speeds=[0.0])
+    model = assemble_study(fowtio.load(validation / f"{study}.fowt"), speeds=[0.0])
     point, system = model.points[0], model.points[0].system
     push = np.zeros(len(system.dofs))
     push[0] = 2 * point.mean.stiffness[0, 0]

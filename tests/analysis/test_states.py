@@ -6,8 +6,8 @@ import numpy as np
 import pytest
 
 import fowtio
-from fowtio.analysis.analyse import solve_cases, state_wind
-from fowtio.analysis.assembly import build
+from fowtio.analysis.analyse import solve_cases
+from fowtio.analysis.assembly import assemble_study
 from fowtio.errors import CaseError
 from model.environment.sea import SeaState, wave_spectrum
 from model.environment.wind import standard_deviation
@@ -21,7 +21,7 @@ def rewrite(study, old, new):
 
 def test_a_spectrum_from_a_file_is_that_sea(trial):
     study = trial(height=2.0)
-    expected = solve_cases(build(fowtio.load(study))).loads[0].statistics.std
+    expected = solve_cases(assemble_study(fowtio.load(study))).loads[0].statistics.std
     hertz = np.linspace(0.02, 0.9, 3000)
     density = (
         wave_spectrum(
@@ -36,8 +36,8 @@ def test_a_spectrum_from_a_file_is_that_sea(trial):
         + "\n".join(f"{f:.8g},{s:.8g}" for f, s in zip(hertz, density, strict=True))
     )
     rewrite(study, "jonswap      2.0       10.0  3.3", '"buoy.csv"   -         -     -')
-    model = build(fowtio.load(study))
-    assert model.states[0].sea.kind == "table"
+    model = assemble_study(fowtio.load(study))
+    assert model.cases[0].sea.kind == "table"
     found = solve_cases(model)[0].statistics.std
     np.testing.assert_allclose(
         found, expected, rtol=0.01, atol=1e-6 * expected.max()
@@ -68,10 +68,10 @@ def test_extreme_turbulence(oc4_folder, tmp_path):
     old = "operating     11.0       B           jonswap"
     assert old in text
     (tmp_path / "x.fowt").write_text(text.replace(old, old.replace("B    ", "ETM-B")))
-    model = build(fowtio.load(tmp_path / "x.fowt"), speeds=[11.0])
-    state = next(s for s in model.states if s.name == "operating")
+    model = assemble_study(fowtio.load(tmp_path / "x.fowt"), speeds=[11.0])
+    state = next(s for s in model.cases if s.name == "operating")
     assert state.turbulence == "ETM-B"
-    wind = state_wind(model, state)
+    wind = model.at_state(state).wind
     # IEC 61400-1 ed. 3 eq. 19: sigma1 = c Iref (0.072 (Vave/c + 3)(Vhub/c - 4) + 10), c = 2 m/s,
     # class I: Vave = 10 m/s, Iref = 0.14
     expected = 2 * 0.14 * (0.072 * (10 / 2 + 3) * (11 / 2 - 4) + 10)

@@ -13,7 +13,7 @@ import deck_builder as builder
 import openfast_samples as samples
 
 import fowtio
-from fowtio.analysis.assembly import build
+from fowtio.analysis.assembly import assemble_study
 from fowtio.deck.deck import read_deck
 from model.conventions import PLATFORM_DOFS, point_motion
 from model.structure.dampers import damper_contributions
@@ -65,9 +65,9 @@ def test_a_sideways_damper_sinks_when_the_platform_tilts(tmp_path):
 
 
 def test_the_model_has_the_damper_and_its_weight(deck):
-    point = build(fowtio.load(deck.path)).points[0]
+    point = assemble_study(fowtio.load(deck.path)).points[0]
     assert "damper1_z" in point.modes.names
-    without = build(fowtio.load(samples.OC4 / "input" / "oc4.fst")).points[0]
+    without = assemble_study(fowtio.load(samples.OC4 / "input" / "oc4.fst")).points[0]
     heave = point.system.dofs.index("heave")
     sunk = point.mean.offset[heave] - without.mean.offset[heave]
     # the weight over the heave stiffness of waterplane and moorings; the moorings' is not constant

@@ -23,7 +23,7 @@ from PIL import Image
 
 import fowtio
 from fowtio.analysis.analyse import solve_cases
-from fowtio.analysis.assembly import build
+from fowtio.analysis.assembly import assemble_study
 from fowtio.formats.results import write_netcdf
 from fowtio.report.chart import COLOURS
 from fowtio.report.provenance import input_table, sha256
@@ -204,7 +204,9 @@ class TestTables:
                 point.system,
                 [point.system.dofs.index(d) for d in ("surge", "heave", "pitch")],
             )
-            mass = np.diag(system.mass)[q] + np.diag(infinite_added_mass(oc4.hydro))[[0, 2, 4]]
+            mass = (
+                np.diag(system.mass)[q] + np.diag(infinite_added_mass(oc4.model.hydro))[[0, 2, 4]]
+            )
             # one sum in another order: rounding
             np.testing.assert_allclose(total[1:4], mass * [1e-3, 1e-3, 1e-9], rtol=1e-12)
             stiffness = np.diag(point.mean.stiffness)[q] * [1e-3, 1e-3, 1e-6]
@@ -236,7 +238,7 @@ class TestNetcdf:
             complex_variable(data, "dof_to_wind"),
         )
         for item in loads:
-            name = item.state.name
+            name = item.case.name
             np.testing.assert_array_equal(to_wave.sel(state=name).values, item.channels.to_wave)
             np.testing.assert_array_equal(to_wind.sel(state=name).values, item.response.to_wind)
             np.testing.assert_array_equal(data.spectrum.sel(state=name).values, item.spectra)
@@ -248,14 +250,14 @@ class TestNetcdf:
             np.testing.assert_array_equal(data.mean_offset.values[k], point.mean.offset)
             np.testing.assert_array_equal(data.stiffness.values[k], point.mean.stiffness)
             mass = data.contribution_mass.values[k].sum(axis=0)
-            mass[:6, :6] -= infinite_added_mass(oc4.hydro)
+            mass[:6, :6] -= infinite_added_mass(oc4.model.hydro)
             # rounding of a sum of 1e10 kg m2
             np.testing.assert_allclose(mass, point.system.mass, rtol=0, atol=1e-4)
             found = data.natural_frequency.isel(operating_point=k).sel(mode=list(point.modes.names))
             np.testing.assert_array_equal(found.values, point.modes.frequency)
-        np.testing.assert_array_equal(data.added_mass.values, oc4.hydro.added_mass)
+        np.testing.assert_array_equal(data.added_mass.values, oc4.model.hydro.added_mass)
         np.testing.assert_array_equal(
-            complex_variable(data, "excitation").values, oc4.hydro.excitation
+            complex_variable(data, "excitation").values, oc4.model.hydro.excitation
         )
 
     def test_spectrum_integrates_to_variance(self, data):
@@ -316,7 +318,7 @@ class TestLabelled:
         table = loads[0].to_pandas()
         item = loads[0]
         k = item.channels.index("PtfmPitch")
-        row = table.loc[(item.state.name, "PtfmPitch")]
+        row = table.loc[(item.case.name, "PtfmPitch")]
         assert (row["unit"], row["std"]) == ("rad", item.statistics.std[k])
 
     def test_time_series_have_openfast_units(self, oc4_loads):
@@ -362,7 +364,7 @@ class TestWorkbook:
 
     def test_transfer_functions_round_trip(self, book, loads):
         for item in loads:
-            rows = list(book[f"RAO {item.state.name}"].values)
+            rows = list(book[f"RAO {item.case.name}"].values)
             headings, values = rows[0], np.array(rows[1:], dtype=float)
             assert headings[0] == "Frequency [Hz]"
             # workbooks hold 16 significant digits
@@ -403,7 +405,7 @@ class TestWorkbook:
         found = {(r[0], r[1]): r[column] for r in rows[2:] if r[1]}
         for item in loads:
             k = item.channels.index("PtfmSurge")
-            assert found[item.state.name, "PtfmSurge"] == pytest.approx(
+            assert found[item.case.name, "PtfmSurge"] == pytest.approx(
                 item.statistics.std[k], rel=1e-14
             )
 
@@ -420,7 +422,7 @@ class TestWorkbook:
             "wind/wave: [case] that goes on and on 2",
         ]
         renamed = [
-            dataclasses.replace(i, case=dataclasses.replace(i.state, name=n))
+            dataclasses.replace(i, case=dataclasses.replace(i.case, name=n))
             for i, n in zip(loads, names, strict=True)
         ]
         write_workbook(tmp_path / "a.xlsx", sheets(oc4, renamed))
@@ -494,17 +496,17 @@ class TestReport:
         assert set(re.findall(r'href="#([^"]+)"', page)) <= set(ids)
 
     def test_holds_the_key_numbers(self, page, oc4, loads):
-        assert html.escape(oc4.case.title) in page
+        assert html.escape(oc4.model.source.study.title) in page
         k = loads[0].channels.index("PtfmSurge")
         assert f"{loads[0].statistics.std[k]:.3f}" in page
         assert "fowtio run oc4.fowt" in page
-        assert hashlib.sha256(oc4.case.path.read_bytes()).hexdigest() in page
+        assert hashlib.sha256(oc4.model.source.study.path.read_bytes()).hexdigest() in page
         assert page.count("<svg") > 10
 
     def test_no_path_of_this_machine(self, page, oc4, folder):
-        assert str(oc4.case.path.resolve().parent) not in page
+        assert str(oc4.model.source.study.path.resolve().parent) not in page
         text = (folder / "results.nc").read_bytes()
-        assert str(oc4.case.path.resolve().parent).encode() not in text
+        assert str(oc4.model.source.study.path.resolve().parent).encode() not in text
 
     def test_text_is_escaped(self, oc4, loads, tmp_path):
         named = oc4.model.with_value("source.study.title", "<script>alert(1)</script> & Co")
@@ -523,7 +525,7 @@ class TestReport:
         free = re.sub(r"^(\s*)1(\s+CompMooring)", r"\g<1>0\2", text, flags=re.MULTILINE)
         assert free != text
         deck.write_text(free)
-        model = build(fowtio.load(deck))
+        model = assemble_study(fowtio.load(deck))
         written = write_results(
             model.model, solve_cases(model).loads, tmp_path / "out", figures=False
         )
@@ -565,9 +567,9 @@ def test_first_page_names_the_commission(oc4, loads, tmp_path):
     logo = tmp_path / "logo.png"
     Image.new("RGB", (4, 4)).save(logo)
     study = tmp_path / "a.fowt"
-    lines = f'"{oc4.deck.path}" Deck', '"A & B" Client', "3 Revision", f'"{logo}" Logo'
+    lines = f'"{oc4.model.source.deck.path}" Deck', '"A & B" Client', "3 Revision", f'"{logo}" Logo'
     study.write_text("\n".join(["--- FOWTIO STUDY FILE ---", "A title", *lines]))
-    case = dataclasses.replace(oc4.case, commission=fowtio.load(study).commission)
+    case = dataclasses.replace(oc4.model.source.study, commission=fowtio.load(study).commission)
     named = oc4.model.with_value("source.study", case)
     text = _page(named, loads, tmp_path / "out")
     assert "<dt>Client</dt><dd>A &amp; B</dd>" in text
@@ -598,7 +600,7 @@ class TestProvenance:
             "oc4.hst",
         } <= names
         assert sum(p.suffix == ".lin" for p in files) == sum(
-            len(e.files) for e in oc4.case.linearisations
+            len(e.files) for e in oc4.model.source.study.linearisations
         )
         assert "input/oc4.fst" in input_table(files).column("File")
 

@@ -10,7 +10,7 @@ import pytest
 
 import fowtio
 from fowtio.analysis.analyse import solve_cases
-from fowtio.analysis.assembly import build
+from fowtio.analysis.assembly import assemble_study
 from fowtio.errors import CheckError, FowtioError, ModelError
 from fowtio.results.study_results import run_study
 
@@ -367,8 +367,8 @@ def test_nothing_wrong_is_silent(study, oc4_folder, row):
 
 def test_a_sea_that_tears_the_lines_is_named(oc4_folder):
     """A wave height typed ten times too large."""
-    barge = build(fowtio.load(oc4_folder.parent / "iti_barge" / "iti.fowt"))
-    state = barge.states[-1]
+    barge = assemble_study(fowtio.load(oc4_folder.parent / "iti_barge" / "iti.fowt"))
+    state = barge.cases[-1]
     sea = replace(state.sea, kind="jonswap", significant_height=120.0, peak_period=15.0)
     with pytest.raises(ModelError, match="wave height up to 120 m: the moorings cannot follow"):
         solve_cases(barge, [replace(state, sea=sea)])

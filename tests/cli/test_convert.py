@@ -18,7 +18,7 @@ from hydro_samples import assert_equal, put, synthetic
 from hydro_writers import ah1_text, write_nemoh
 
 import fowtio
-from fowtio.analysis.assembly import build
+from fowtio.analysis.assembly import assemble_study
 from fowtio.deck.deck import read_deck
 from fowtio.deck.hydro import deck_hydro
 from fowtio.errors import FormatError
@@ -238,7 +238,7 @@ def test_results_become_tables(converted, oc4, oc4_loads, tmp_path):
     )["std"]
     for item in loads:
         for name, value in zip(item.channels.names, item.statistics.std, strict=True):
-            assert table[item.state.name, name] == value  # CSV holds numbers in full
+            assert table[item.case.name, name] == value  # CSV holds numbers in full
 
 
 # --- what is refused
@@ -287,7 +287,7 @@ def test_study_with_moordyn_and_capytaine_has_the_same_periods(converted, trial,
     same model.
     """
     study = trial()
-    want = build(fowtio.load(study)).points[0]
+    want = assemble_study(fowtio.load(study)).points[0]
     folder = study.parent / "input"
     converted(folder / "MAP.dat", folder / "MoorDyn.dat", "--depth", 200)
     converted(folder / "hydro" / "oc4", folder / "oc4.nc", *OPTIONS)
@@ -296,9 +296,9 @@ def test_study_with_moordyn_and_capytaine_has_the_same_periods(converted, trial,
     samples.set_value(folder / "oc4.fst", "CompMooring", "3")
     samples.set_value(folder / "oc4.fst", "MooringFile", '"MoorDyn.dat"')
     study.write_text(study.read_text().replace('"DEFAULT"  ', '"input/oc4.nc"'))
-    model = build(fowtio.load(study))
+    model = assemble_study(fowtio.load(study))
     got = model.points[0]
-    assert model.deck.mooring_path.name == "MoorDyn.dat"
+    assert model.model.source.deck.mooring_path.name == "MoorDyn.dat"
     # numbers are written in full in both formats: what differs is rounding
     np.testing.assert_allclose(got.modes.frequency, want.modes.frequency, rtol=1e-9)
     np.testing.assert_allclose(got.mean.offset, want.mean.offset, rtol=1e-9, atol=1e-12)

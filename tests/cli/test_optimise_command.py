@@ -15,7 +15,7 @@ import pytest
 
 import fowtio
 from fowtio.analysis.analyse import solve_cases
-from fowtio.analysis.assembly import build
+from fowtio.analysis.assembly import assemble_study
 from fowtio.study.optimisation import load_optimisation
 
 SITES = Path(__file__).resolve().parents[2] / "validation" / "sites"
@@ -55,8 +55,8 @@ def test_the_design_by_the_main_job_has_the_numbers_of_the_search(
         ).out
     )
     values = found["stages"]["ultimate"]["values"]
-    model = build(fowtio.load(found["designs"]["ultimate"]))
-    item = next(x for x in solve_cases(model).loads if x.state.name == "rated")
+    model = assemble_study(fowtio.load(found["designs"]["ultimate"]))
+    item = next(x for x in solve_cases(model).loads if x.case.name == "rated")
     index = item.channels.index("TwrBsMyt")
     moment = abs(item.statistics.mean[index]) + item.statistics.std[index]
     # files in full precision and drag iterated to 3e-9 on both ways: what is asked is 1e-8

@@ -8,7 +8,7 @@ import numpy as np
 import pytest
 
 import fowtio
-from fowtio.analysis.assembly import build
+from fowtio.analysis.assembly import assemble_study
 from fowtio.deck.morison_elements import drag_members
 from fowtio.errors import CaseError, FowtioError, ModelError
 from fowtio.floater.bem.database import embedded_path, read_database
@@ -125,7 +125,7 @@ def test_upscaled_semi_has_oc4s_surge_stiffness():
 def test_a_written_study_is_the_same_system(tmp_path, database):
     semi = design()
     hydro = semi_hydro(semi, database=database)
-    model = build(
+    model = assemble_study(
         fowtio.load(write_semi(semi, tmp_path, title="a test", hydro=hydro)), speeds=[0.0]
     )
     ours = semi_system(semi, 0.0, hydro=hydro)
@@ -146,7 +146,7 @@ def test_a_written_study_runs_in_wind(tmp_path, database, speed):
     study = write_semi(semi, tmp_path / "study", title="a test", hydro=hydro)
     case = fowtio.load(study)
     assert {s.wind_speed for s in case.states} == {0.0, 11.4, 25.0}
-    point = build(case, speeds=[speed]).at(speed)
+    point = assemble_study(case, speeds=[speed]).at(speed)
     assert np.array_equal(point.turbine.damping, ten_megawatt(speed).damping)
     mean = equilibrium(semi_system(semi, speed, hydro=hydro))
     # the deck's digits (six) and its strips of other length: 1e-3 of surge and pitch
@@ -171,7 +171,7 @@ def test_wind_outside_the_turbines_table_is_refused(tmp_path, database):
 @pytest.mark.parametrize("name", ["oc3_spar", "iti_barge", "mit_tlp"])
 def test_reference_studies_have_the_published_periods(tmp_path, name):
     case = fowtio.load(start_study(tmp_path / "study", name)[0])
-    modes = build(case, speeds=[0.0]).at(0.0).modes
+    modes = assemble_study(case, speeds=[0.0]).at(0.0).modes
     periods = dict(zip(modes.names, 2 * np.pi / modes.frequency, strict=True))
     assert case.published
     for mode, published in case.published:

@@ -6,7 +6,7 @@ import numpy as np
 import pytest
 
 import fowtio
-from fowtio.analysis.assembly import build
+from fowtio.analysis.assembly import assemble_study
 from fowtio.checks import assembly_alerts
 from fowtio.deck.deck import read_deck
 from fowtio.deck.hydro import deck_hydro
@@ -79,7 +79,7 @@ def test_ballast_reproduces_the_published_platforms(made, kind, mass, centre, in
     ],
 )
 def test_natural_periods_are_those_reported(made, kind, mode, period, tolerance):
-    model = build(fowtio.load(made[kind].study), speeds=(0.0,))
+    model = assemble_study(fowtio.load(made[kind].study), speeds=(0.0,))
     assert not [a for a in assembly_alerts(model) if a.severity == "error"]
     modes = model.points[0].modes
     found = 2 * np.pi / modes.frequency[modes.names.index(mode)]
@@ -186,7 +186,7 @@ def test_legs_of_a_spar_keep_roll_stable_in_wind(tmp_path):
     file = tmp_path / "slim.toml"
     file.write_text(SLIM)
     new = new_study(file, tmp_path / "study", turbine="iea15mw", depth=280.0)
-    modes = build(fowtio.load(new.study), speeds=(10.5,)).points[0].modes
+    modes = assemble_study(fowtio.load(new.study), speeds=(10.5,)).points[0].modes
     assert modes.damping_ratio[modes.names.index("roll")] > 0
     file.write_text(SLIM + "delta = 100.0")
     short = new_study(file, tmp_path / "short", turbine="iea15mw", depth=280.0)

@@ -8,7 +8,7 @@ import pytest
 from fmu_samples import make
 from scipy.optimize import least_squares
 
-from fowtio.analysis.assembly import build
+from fowtio.analysis.assembly import assemble_study
 from fowtio.errors import ModelError
 from fowtio.fmu.check import LARGEST, MAGNITUDE, PHASE, check_file, check_fmu, compare_responses
 from fowtio.fmu.description import OperatingRange, describe
@@ -82,7 +82,7 @@ def test_other_studies(oc4_folder, tmp_path, study):
     """
     import fowtio
 
-    model = build(fowtio.load(oc4_folder.parent / f"{study}.fowt"))
+    model = assemble_study(fowtio.load(oc4_folder.parent / f"{study}.fowt"))
     findings = check_fmu(
         export_fmu(model, tmp_path / "other.fmu", inputs=("wave_force", "elevation"))
     )
@@ -95,8 +95,8 @@ def test_a_rigid_tower(parked, oc4, tmp_path):
     """
     from dataclasses import replace
 
-    case = replace(oc4.case, dofs=PLATFORM_DOFS)
-    six = build(case)
+    case = replace(oc4.model.source.study, dofs=PLATFORM_DOFS)
+    six = assemble_study(case)
     found = linearise(six, "white_noise", inputs=("wave_force",))
     modal = modal_form(found.space)
     operating = OperatingRange(ports=found.ports)
@@ -414,7 +414,7 @@ def test_wind(parked, oc4, tmp_path):
     deviation of its spectrum.
     """
     point = oc4.at(11.0)
-    structure = oc4.deck.elastodyn.structure
+    structure = oc4.model.structure
     drag, radiation = parked.linearised.response.drag_damping, parked.linearised.radiation
     space = floater_state_space(point.system, point.mean, drag, radiation)
     ports = floater_ports(

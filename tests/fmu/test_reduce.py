@@ -206,7 +206,9 @@ def test_oc4_radiation(oc4, parked):
     assert np.nanmax(error) < 0.01
     omega = np.linspace(0.001, 6, 3000)
     k = radiation(omega)
-    peak = np.sqrt(np.diag(np.abs(retardation_transform(oc4.hydro, oc4.hydro.omega)).max(axis=0)))
+    peak = np.sqrt(
+        np.diag(np.abs(retardation_transform(oc4.model.hydro, oc4.model.hydro.omega)).max(axis=0))
+    )
     lowest = np.linalg.eigvalsh(
         (k.real + np.swapaxes(k.real, 1, 2)) / 2 / np.outer(peak, peak)
     ).min()

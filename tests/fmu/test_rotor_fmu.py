@@ -10,7 +10,7 @@ import pytest
 from fmu_samples import make
 
 import fowtio
-from fowtio.analysis.assembly import build
+from fowtio.analysis.assembly import assemble_study
 from fowtio.analysis.build import build as build_model
 from fowtio.errors import ModelError
 from fowtio.fmu.description import OperatingRange
@@ -156,7 +156,7 @@ def test_a_missing_controller_is_said(tmp_path):
 @pytest.mark.slow
 def test_a_ramp_of_the_wind(oc4_folder, tmp_path):
     """The deck's controller inside, from 8 to 18 m/s: mean positions of the operating points."""
-    model = build(fowtio.load(oc4_folder / "oc4_operating.fowt"))
+    model = assemble_study(fowtio.load(oc4_folder / "oc4_operating.fowt"))
     exported = export_fmu(model, tmp_path / "ramp.fmu", state="op08", inputs=("wind",))
     points, hold, ramp = exported.linearised.points, 40000, 6000  # steps of 0.1 s
     speeds = [point.wind_speed for point in points]
@@ -194,7 +194,7 @@ def rosco_errors(oc4_folder, tmp_path_factory):
     """
     if importlib.util.find_spec("rosco") is None:
         pytest.skip("ROSCO is not installed")
-    model = build(fowtio.load(oc4_folder / "oc4_records.fowt"))
+    model = assemble_study(fowtio.load(oc4_folder / "oc4_records.fowt"))
     path = tmp_path_factory.mktemp("rosco") / "turbine.fmu"
     inputs = ("elevation", "sea", "wind", "turbulence", "rotor")
     export_fmu(model, path, state="op12", controller="none", inputs=inputs)

@@ -9,7 +9,7 @@ import openfast_samples as samples
 import pytest
 
 import fowtio
-from fowtio.analysis.assembly import build
+from fowtio.analysis.assembly import assemble_study
 from fowtio.deck.deck import read_deck
 from fowtio.deck.hydro import deck_hydro
 from fowtio.deck.morison_elements import drag_members, inertia_elements
@@ -161,7 +161,7 @@ def test_a_spar_of_strips_has_the_published_periods(strip_spar):
     # NREL/TP-500-47535 gives Ca 0.969954 for the strip-theory form of this spar and a displaced
     # volume of 8029 m3; periods of the
     # whole system published for OC3: surge 125, heave 30.9, pitch 29.5 s
-    model = build(fowtio.load(strip_spar))
+    model = assemble_study(fowtio.load(strip_spar))
     assert model.hydro.volume == pytest.approx(8029, rel=1e-3)
     modes = dict(
         zip(model.points[0].modes.names, 2 * np.pi / model.points[0].modes.frequency, strict=True)

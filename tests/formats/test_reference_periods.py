@@ -13,7 +13,7 @@ import openfast_samples as samples
 import pytest
 
 import fowtio
-from fowtio.analysis.assembly import build
+from fowtio.analysis.assembly import assemble_study
 
 # NREL/TP-500-38060, table 6-1: mass [kg/m] and bending stiffness [GN m2] at tenths of 87.6 m
 LAND_TOWER = (
@@ -47,7 +47,7 @@ def periods(tmp_path, oc4_folder):
             f"{k / 10} {m} {ei}E9 {ei}E9" for k, (m, ei) in enumerate(LAND_TOWER)
         ]
         tower.write_text("\n".join(lines) + "\n")
-        point = build(fowtio.load(tmp_path / folder / deck)).points[0]
+        point = assemble_study(fowtio.load(tmp_path / folder / deck)).points[0]
         return dict(zip(point.modes.names, 2 * np.pi / point.modes.frequency_infinite, strict=True))
 
     return of

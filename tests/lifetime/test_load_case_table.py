@@ -12,7 +12,7 @@ from typer.testing import CliRunner
 
 import fowtio
 from fowtio.alerts import Alert
-from fowtio.analysis.assembly import build
+from fowtio.analysis.assembly import assemble_study
 from fowtio.cli import app
 from fowtio.errors import CaseError, ModelError
 from fowtio.lifetime.fatigue.design_loads import design_loads
@@ -258,15 +258,15 @@ def test_a_turbine_above_cut_out_names_the_line(oc4_folder, tmp_path):
     path.write_text("Name,WindSpeed,Hs,Tp,Hours\nop,12,2,8,100\nstorm,80,8,12,10\n")
     case = fowtio.load(oc4_folder / "oc4_operating.fowt")
     with pytest.raises(ModelError, match=r"line 3, state 'storm': .* set Turbine to parked"):
-        build(case, states=read_load_cases(path))
+        assemble_study(case, cases=read_load_cases(path))
 
 
 def test_a_current_pushes_the_floater(oc4_folder, tmp_path):
     """Its drag in still water over the stiffness of the moorings, which a small offset leaves."""
     path = tmp_path / "cases.csv"
     path.write_text("WindSpeed,Hs,Tp,Current,CurrentDir\n0,2,9,,\n0,2,9,0.3,0\n0,2,9,0.3,180\n")
-    model = build(fowtio.load(oc4_folder / "oc4.fowt"), states=read_load_cases(path))
-    still, ahead, back = (model.at_state(state) for state in model.states)
+    model = assemble_study(fowtio.load(oc4_folder / "oc4.fowt"), cases=read_load_cases(path))
+    still, ahead, back = (model.at_state(state) for state in model.cases)
     drag = next(p.force for p in ahead.system.parts if p.name == "steady current")
     offset = np.linalg.solve(still.mean.stiffness, drag)
     assert ahead.mean.offset[0] - still.mean.offset[0] == pytest.approx(offset[0], rel=0.05)

@@ -167,7 +167,7 @@ def test_everything_that_adds_up_is_listed(oc4):
     assert [p.name for p in parts].count("moorings") == 1
     assert np.allclose(sum(p.stiffness for p in parts), point.mean.stiffness)
     added = np.zeros((7, 7))
-    added[:6, :6] = oc4.hydro.added_mass_infinite
+    added[:6, :6] = oc4.model.hydro.added_mass_infinite
     assert np.allclose(sum(p.mass for p in parts), point.system.mass + added)
     assert all(p.source for p in parts)
 

@@ -8,7 +8,7 @@ import numpy as np
 import pytest
 
 import fowtio
-from fowtio.analysis.assembly import build
+from fowtio.analysis.assembly import assemble_study
 from fowtio.errors import ModelError
 from fowtio.formats.openfast.linearisation import read_linearisation
 from model.environment.rotor_wind import rotor_sensitivity
@@ -133,11 +133,13 @@ def test_theory_of_the_rotor_against_its_nodes(embedded):
 
 def test_study_takes_gradients_from_the_nodes(oc4_folder):
     case = fowtio.load(oc4_folder / "oc4_blades.fowt")
-    model = build(case)
+    model = assemble_study(case)
     point = model.at(11.0)
     roll, pitch, yaw = (point.system.dofs.index(d) for d in ("roll", "pitch", "yaw"))
     assert len(point.rotor.radius) == 17
-    theory = build(replace(case, options=replace(case.options, wind_inputs="rotor"))).at(11.0)
+    theory = assemble_study(replace(case, options=replace(case.options, wind_inputs="rotor"))).at(
+        11.0
+    )
     for row, k in (
         (0, pitch),
         (1, yaw),
@@ -159,4 +161,6 @@ def test_study_without_node_inputs_is_told_how_to_get_them(oc4_folder):
         read_linearisation(oc4_folder / "linearisation" / "turbine" / "U11" / "m.1.lin")
     )
     with pytest.raises(ModelError, match="LinInputs = 2"):
-        build(replace(case, options=replace(case.options, wind_inputs="blades")), speeds=[11.0])
+        assemble_study(
+            replace(case, options=replace(case.options, wind_inputs="blades")), speeds=[11.0]
+        )

@@ -7,7 +7,7 @@ import pytest
 
 import fowtio
 from fowtio.analysis.analyse import solve_cases
-from fowtio.analysis.assembly import build
+from fowtio.analysis.assembly import assemble_study
 from fowtio.results.tables import state_statistics
 from model.environment.rotor_wind import blade_spectrum, rotor_sensitivity, rotor_spectra
 from model.environment.sea import SeaState
@@ -44,12 +44,12 @@ def test_one_blade_has_the_variance_of_its_line_of_sections():
 
 def test_turbulence_over_blades_is_that_of_openfast(oc4_folder):
     """Nothing is fitted."""
-    model = build(fowtio.load(oc4_folder / "oc4_operating.fowt"))
+    model = assemble_study(fowtio.load(oc4_folder / "oc4_operating.fowt"))
     for item in solve_cases(model).loads:
         k = item.channels.index("RootMyb1")
-        mean, std, equivalent, thrust = _OPENFAST[item.state.name]
+        mean, std, equivalent, thrust = _OPENFAST[item.case.name]
         stronger = item.rotor.signals.std[..., ROTOR_SIGNALS.index("rotor_thrust")] / 1e3 / thrust
-        ranges = range_distribution(stress_moments(item.spectra[:, k], model.omega))
+        ranges = range_distribution(stress_moments(item.spectra[:, k], item.omega))
         assert item.statistics.mean[k] / 1e6 == pytest.approx(mean, rel=0.05)
         assert item.statistics.std[k] / 1e6 / stronger == pytest.approx(std, rel=0.10)
         assert equivalent_range(ranges, 4.0) / 1e6 / stronger == pytest.approx(equivalent, rel=0.10)
@@ -62,7 +62,7 @@ def test_the_weight_of_the_turning_blade_is_not_of_waves(oc4_folder):
     windy = next(s for s in case.states if s.wind_speed == 18.0)
     still = replace(windy, sea=SeaState(kind="still"))
     options = replace(case.options, drag_model="relative")
-    model = build(replace(case, states=(still,), options=options))
+    model = assemble_study(replace(case, states=(still,), options=options))
     table = state_statistics(solve_cases(model)[0])
     k = table.column("Channel").index("RootMyb1")
     whole, waves, turning = (
@@ -77,7 +77,7 @@ def test_a_parked_blade_in_a_storm_without_wind_has_its_inertia_and_weight(oc4_f
     case = fowtio.load(oc4_folder / "oc4_operating.fowt")
     storm = SeaState(kind="jonswap", significant_height=9.0, peak_period=13.0, gamma=3.3)
     calm = replace(case.states[0], name="calm", wind_speed=0.0, turbulence=None, sea=storm)
-    model = build(replace(case, states=(case.states[0], calm)))
+    model = assemble_study(replace(case, states=(case.states[0], calm)))
     found = solve_cases(model, [calm])[0]
     k = found.channels.index("RootMyb1")
     assert found.statistics.mean[k] == pytest.approx(149e3, rel=0.01)

@@ -63,7 +63,7 @@ def gains(frequency=0.6, ratio=0.7, **change):
 
 @pytest.fixture(scope="module")
 def structure(oc4):
-    return oc4.deck.elastodyn.structure
+    return oc4.model.structure
 
 
 def test_published_gains():
@@ -209,9 +209,9 @@ def test_it_joins_the_whole_model(oc4, structure, rotor, controller):
         dofs,
         turbine,
         [turbine_contribution(turbine), *others],
-        oc4.hydro,
+        oc4.model.hydro,
         point.system.drag,
-        oc4.deck.mooring,
+        oc4.model.mooring,
     )
     mean = equilibrium(system)
     assert 0.02 < mean.offset[4] < 0.12  # pitch under 380 kN at 90 m, some degrees

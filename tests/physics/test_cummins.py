@@ -119,7 +119,7 @@ def test_embedded_hull_agrees_with_itself(oc4):
     damping within 0.3 % of the one that was solved for, zero-frequency within 0.3 % but in heave,
     whose added mass has no limit in water of finite depth.
     """
-    found = radiation_consistency(oc4.hydro)
+    found = radiation_consistency(oc4.model.hydro)
     for k in range(6):
         assert np.isclose(found.infinite[k, k], found.given_infinite[k, k], rtol=3e-3)
         if k != 2:

@@ -8,7 +8,7 @@ from scipy import integrate, stats
 
 import fowtio
 from fowtio.analysis.analyse import solve_cases
-from fowtio.analysis.assembly import build
+from fowtio.analysis.assembly import assemble_study
 from model.drag.elements import (
     DragMembers,
     borgman_coefficients,
@@ -111,14 +111,14 @@ def test_drag_of_a_vertical_cylinder_in_a_uniform_current():
 def test_a_current_moves_the_floater_and_damps_it(trial):
     """Mean surge grows by metres and drag damping with the current, from one line of the deck."""
     study = trial()
-    calm = solve_cases(build(fowtio.load(study)))[0]
+    calm = solve_cases(assemble_study(fowtio.load(study)))[0]
     path = study.parent / "input" / "SeaState.dat"
     lines = path.read_text().splitlines()
     for name, value in (("CurrMod", "1"), ("CurrSSV0", "0.8")):
         k = next(i for i, line in enumerate(lines) if line.split()[1:2] == [name])
         lines[k] = f"{value} {name}"
     path.write_text("\n".join(lines) + "\n")
-    flowing = solve_cases(build(fowtio.load(study)))[0]
+    flowing = solve_cases(assemble_study(fowtio.load(study)))[0]
     assert flowing.point.mean.offset[0] > 1.0 > abs(calm.point.mean.offset[0])
     assert flowing.response.drag_damping[0, 0] > 2 * calm.response.drag_damping[0, 0]
 

@@ -9,7 +9,7 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from fowtio.analysis.assembly import build
+from fowtio.analysis.assembly import assemble_study
 from fowtio.deck.deck import read_deck
 from fowtio.formats.openfast.linearisation import read_linearisation
 from model.conventions import PLATFORM_DOFS, rigid_mass, rotation
@@ -271,8 +271,9 @@ def test_contained_parts_are_taken_out():
 @pytest.fixture(scope="module")
 def turbines(oc4):
     """The embedded turbine at every wind speed that has a linearisation."""
-    return build(
-        replace(oc4.case, states=()), speeds=[e.wind_speed for e in oc4.case.linearisations]
+    return assemble_study(
+        replace(oc4.model.source.study, states=()),
+        speeds=[e.wind_speed for e in oc4.model.source.study.linearisations],
     )
 
 
@@ -348,9 +349,9 @@ def test_published_values_of_running_turbines(oc4):
     mass of the bent tower is 1e-5 off, which such differences of large numbers show as 1e-3.
     """
     steady = replace(
-        oc4.case, thrust_table=None
+        oc4.model.source.study, thrust_table=None
     )  # the linearisation's own slope, not that in turbulence
-    turbine = build(steady, speeds=[11.0]).at(11.0).turbine
+    turbine = assemble_study(steady, speeds=[11.0]).at(11.0).turbine
     assert turbine.wind_force[0] == pytest.approx(8.2840e4, rel=2e-3)
     assert turbine.wind_force[4] == pytest.approx(7.4934e6, rel=2e-3)
     assert turbine.damping[0, 0] == pytest.approx(8.2756e4, rel=2e-3)
@@ -420,7 +421,7 @@ def test_air_stiffens_the_pitch(turbines):
 
 def test_between_two_speeds(oc4):
     """No file at 12.7 m/s: half way between 11.4 and 14, said in the notes."""
-    model = build(replace(oc4.case, states=()), speeds=[11.4, 12.7, 14.0])
+    model = assemble_study(replace(oc4.model.source.study, states=()), speeds=[11.4, 12.7, 14.0])
     a, b, c = (p.turbine for p in model.points)
     for name in ("mass", "damping", "stiffness", "force", "wind_force"):
         assert np.allclose(getattr(b, name), (getattr(a, name) + getattr(c, name)) / 2, rtol=1e-9)

@@ -156,7 +156,7 @@ def test_tension_gradients_by_differences(oc4, point):
         step = np.zeros(6)
         step[k] = h
         low, high = (
-            mooring_state(oc4.deck.mooring, mean[:6] + s * step).fairlead_tension for s in (-1, 1)
+            mooring_state(oc4.model.mooring, mean[:6] + s * step).fairlead_tension for s in (-1, 1)
         )
         for line in range(3):
             # the catenary's third derivative over 1 cm: 1e-4 of the largest gradient
@@ -190,7 +190,7 @@ def test_wind_acts_on_the_section_directly(oc4):
     spectra = input_spectra(omega, SeaState(kind="still"), wind, rotor=point.rotor)
     response = solve(replace(point.system, user_forces=(spring,)), point.mean, spectra, drag="none")
     channels = channel_response(
-        linear_outputs(point.system, point.mean, oc4.deck.elastodyn.structure), response
+        linear_outputs(point.system, point.mean, oc4.model.structure), response
     )
     aside = point.turbine.lateral_force
     assert aside[1] > 0

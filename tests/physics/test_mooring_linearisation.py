@@ -46,10 +46,10 @@ def test_a_floater_at_rest_is_where_its_mean_force_is_balanced(oc4):
     assert found.restoring.tension[:3] == pytest.approx(state.fairlead_tension)
 
 
-def test_the_response_is_that_of_the_averaged_moorings(oc4):
+def test_the_response_is_that_of_the_averaged_moorings(oc4, oc4_omega):
     """The equations that were solved hold the averages over the motion that they give."""
     point, sea = oc4.at(11.0), SeaState(kind="jonswap", significant_height=9.0, peak_period=14.0)
-    response = solve(point.system, point.mean, input_spectra(oc4.omega, sea))
+    response = solve(point.system, point.mean, input_spectra(oc4_omega, sea))
     half = np.random.default_rng(2).multivariate_normal(
         np.zeros(6), response.covariance[:6, :6], 1000
     )

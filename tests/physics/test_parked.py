@@ -35,8 +35,8 @@ POLE = TowerDrag(
 
 @pytest.fixture(scope="module")
 def structure(oc4):
-    rotor = replace(oc4.deck.elastodyn.structure.rotor, tilt=0.0, cone=0.0)
-    return replace(oc4.deck.elastodyn.structure, rotor=rotor)
+    rotor = replace(oc4.model.structure.rotor, tilt=0.0, cone=0.0)
+    return replace(oc4.model.structure, rotor=rotor)
 
 
 def parked(structure, blade=PLATE, tower=None, speed=40.0, **rotor):

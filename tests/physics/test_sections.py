@@ -16,11 +16,7 @@ from model.timeseries.synthesis import synthesise
 
 def extended(model, point, **wanted):
     return with_extras(
-        point.outputs,
-        point.system,
-        point.mean,
-        model.deck.elastodyn.structure,
-        ExtraOutputs(**wanted),
+        point.outputs, point.system, point.mean, model.model.structure, ExtraOutputs(**wanted)
     )
 
 
@@ -44,7 +40,7 @@ def test_just_below_the_top_only_the_head_is_left(oc4):
     """
     from model.structure.turbine import rotor_nacelle
 
-    structure = oc4.deck.elastodyn.structure
+    structure = oc4.model.structure
     outputs = extended(oc4, oc4.at(0.0), tower_sections=(87.599,))
     k = outputs.names.index("TwrFx@87.599m")
     head = rotor_nacelle(structure)
@@ -82,7 +78,7 @@ def test_wind_from_behind_is_the_turbine_turned(oc4, state):
     ahead, turn = extended(oc4, point, **wanted), into_wind(point.system.dofs, np.pi)
     system = replace(point.system, turbine=turned_turbine(point.system.turbine, np.pi))
     mean = replace(point.mean, offset=point.mean.offset @ turn)
-    structure = oc4.deck.elastodyn.structure
+    structure = oc4.model.structure
     behind = with_extras(
         linear_outputs(system, mean, structure), system, mean, structure, ExtraOutputs(**wanted)
     )

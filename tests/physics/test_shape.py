@@ -63,10 +63,10 @@ def test_a_stiff_floater_in_slow_drift(simple_body):
     assert found[1][0] == pytest.approx(fourth / variance**2, rel=0.02)
 
 
-def test_a_tension_that_grows_with_the_square(oc4):
+def test_a_tension_that_grows_with_the_square(oc4, oc4_omega):
     """y = a x + h x²/2 of one Gaussian motion with the variance v: 3 a² h v² + h³ v³ and so on."""
     point = oc4.at(0.0)
-    response = solve(point.system, point.mean, input_spectra(oc4.omega, SEA), drag="none")
+    response = solve(point.system, point.mean, input_spectra(oc4_omega, SEA), drag="none")
     response = replace(response, offset=0 * response.offset)  # the slope is that at rest
     variance = response.covariance[0, 0]
     outputs = point.outputs.select(["PtfmSurge"])

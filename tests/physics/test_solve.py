@@ -130,22 +130,22 @@ def test_wind_force(simple_body):
 
 
 @pytest.mark.parametrize("drag", ["relative", "third_order"])
-def test_added_force_acts_as_the_wind_does(oc4, drag):
+def test_added_force_acts_as_the_wind_does(oc4, oc4_omega, drag):
     """A force spectrum f S fᵀ gives the motions and the drag of a wind with the force f and
     spectrum S.
     """
     point = oc4.at(11.0)
     sea = SeaState(kind="jonswap", significant_height=3.0, peak_period=9.0)
     wind = WindState(mean_speed=11.0, hub_height=90.0, turbulence_class="B")
-    spectra = input_spectra(oc4.omega, sea, wind, rotor=point.rotor)
-    calm = np.zeros(len(oc4.omega))
+    spectra = input_spectra(oc4_omega, sea, wind, rotor=point.rotor)
+    calm = np.zeros(len(oc4_omega))
     spectra = replace(spectra, lateral_spectrum=calm, gradient_spectrum=calm)
     force = np.array([1.0, 0.0, 0.1, 0.0, 60.0, 0.0]) * 5e4
     system = replace(point.system, wind_force=np.append(force, 0.0))
     by_wind = solve(system, point.mean, spectra, drag=drag)
     added = replace(
         spectra,
-        wind_spectrum=np.zeros(len(oc4.omega)),
+        wind_spectrum=np.zeros(len(oc4_omega)),
         added_force=spectra.wind_spectrum[:, None, None] * np.outer(force, force),
     )
     by_force = solve(system, point.mean, added, drag=drag)
@@ -337,14 +337,14 @@ def test_drag_models(simple_body, plate):
         solve(system, mean, drive, drag="relativ")
 
 
-def test_more_waves_more_damping(oc4):
+def test_more_waves_more_damping(oc4, oc4_omega):
     point = oc4.at(0.0)
     found = [
         solve(
             point.system,
             point.mean,
             input_spectra(
-                oc4.omega, SeaState(kind="jonswap", significant_height=h, peak_period=10.0), None
+                oc4_omega, SeaState(kind="jonswap", significant_height=h, peak_period=10.0), None
             ),
         )
         for h in (1.0, 4.0, 8.0)
@@ -353,13 +353,13 @@ def test_more_waves_more_damping(oc4):
     assert np.all(np.diff([r.drag_damping[2, 2] for r in found]) > 0)
 
 
-def test_small_waves_are_linear(oc4):
+def test_small_waves_are_linear(oc4, oc4_omega):
     """Drag vanishes with the waves: at 1 mm it gives the response without drag, except for 1e-3 or
     so at resonance.
     """
     point = oc4.at(0.0)
     tiny = input_spectra(
-        oc4.omega, SeaState(kind="jonswap", significant_height=1e-3, peak_period=10.0), None
+        oc4_omega, SeaState(kind="jonswap", significant_height=1e-3, peak_period=10.0), None
     )
     with_drag, without = (
         solve(point.system, point.mean, tiny),
@@ -378,7 +378,7 @@ def many_spectra(singles):
 
 @pytest.mark.parametrize("drag", ["relative", "third_order"])
 @pytest.mark.parametrize("speed", [0.0, 11.0])
-def test_many_states_are_those_solved_one_by_one(oc4, speed, drag):
+def test_many_states_are_those_solved_one_by_one(oc4, oc4_omega, speed, drag):
     """Each state is iterated by itself: what is left is the rounding of single precision (1e-7)
     in the third-order terms and in the motion that moorings are averaged over; resonances enlarge
     it.
@@ -391,7 +391,7 @@ def test_many_states_are_those_solved_one_by_one(oc4, speed, drag):
         for h, t in ((1.0, 7.0), (9.0, 14.0), (4.0, 10.0))
     ]
     seas.append(STILL)
-    singles = [input_spectra(oc4.omega, sea, wind, rotor=point.rotor) for sea in seas]
+    singles = [input_spectra(oc4_omega, sea, wind, rotor=point.rotor) for sea in seas]
     many = solve(point.system, point.mean, many_spectra(singles), drag=drag)
     assert many.converged.all()
     moments = channel_moments(point.outputs, many)
@@ -401,13 +401,13 @@ def test_many_states_are_those_solved_one_by_one(oc4, speed, drag):
         assert many.iterations[k] == one.iterations
         np.testing.assert_allclose(many.motion[k], one.motion, rtol=2e-6, atol=1e-8 * size)
         channels = channel_response(point.outputs, one)
-        own = stress_moments(response_spectra(channels, one).T, oc4.omega)
+        own = stress_moments(response_spectra(channels, one).T, oc4_omega)
         np.testing.assert_allclose(moments[k], own, rtol=4e-6, atol=1e-12 * own.max())
 
 
-def test_more_frequencies_than_are_solved_together(oc4, monkeypatch):
+def test_more_frequencies_than_are_solved_together(oc4, oc4_omega, monkeypatch):
     """Each state is then a part of its own."""
-    point, omega = oc4.at(0.0), oc4.omega[::8]
+    point, omega = oc4.at(0.0), oc4_omega[::8]
     seas = [SeaState(kind="jonswap", significant_height=h, peak_period=12.0) for h in (2.0, 6.0)]
     spectra = many_spectra([input_spectra(omega, sea) for sea in seas])
     together = solve(point.system, point.mean, spectra, drag="third_order")
@@ -418,10 +418,10 @@ def test_more_frequencies_than_are_solved_together(oc4, monkeypatch):
 
 
 @pytest.mark.parametrize("drag", ["relative", "third_order"])
-def test_drag_that_has_not_settled_is_reported(oc4, drag):
+def test_drag_that_has_not_settled_is_reported(oc4, oc4_omega, drag):
     point = oc4.at(0.0)
     sea = SeaState(kind="jonswap", significant_height=9.0, peak_period=12.0)
-    spectra = input_spectra(oc4.omega, sea)
+    spectra = input_spectra(oc4_omega, sea)
     assert not solve(
         point.system, point.mean, spectra, Settings(max_iterations=2), drag=drag
     ).converged
@@ -500,11 +500,11 @@ def symmetric(oc4):
     )
     parts = [
         turbine_contribution(turbine),
-        platform_contribution(oc4.deck.elastodyn.structure.platform, G, ""),
-        hydrostatic_contribution(oc4.hydro, ""),
+        platform_contribution(oc4.model.structure.platform, G, ""),
+        hydrostatic_contribution(oc4.model.hydro, ""),
     ]
     system = assemble(
-        PLATFORM_DOFS, turbine, parts, oc4.hydro, oc4.points[0].system.drag, oc4.deck.mooring
+        PLATFORM_DOFS, turbine, parts, oc4.model.hydro, oc4.points[0].system.drag, oc4.model.mooring
     )
     return system, equilibrium(system)
 

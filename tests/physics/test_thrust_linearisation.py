@@ -8,7 +8,7 @@ import numpy as np
 import pytest
 
 import fowtio
-from fowtio.analysis.assembly import build
+from fowtio.analysis.assembly import assemble_study
 from model.aero.performance import RotorPerformance
 from model.aero.turbulent_thrust import linearise_thrust, with_turbulent_thrust
 from model.structure.turbine import TurbineMatrices
@@ -94,7 +94,7 @@ def test_openfasts_thrust_in_turbulence_is_smaller_on_average():
     """The embedded turbine at 11 m/s: mean thrust of three turbulent records less that of steady
     wind.
     """
-    model = build(fowtio.load(VALIDATION / "oc4_deepcwind" / "oc4.fowt"))
+    model = assemble_study(fowtio.load(VALIDATION / "oc4_deepcwind" / "oc4.fowt"))
     note = next(n for n in model.notes if n.startswith("thrust at 11 m/s"))
     predicted = 1e3 * float(note.split("mean ")[1].split(" kN")[0])
     folder = VALIDATION / "oc4_deepcwind" / "reference"

@@ -244,15 +244,15 @@ def test_oc4_tower_on_its_platform(oc4):
     """OpenFAST's decay of the tower in still water: 2.309 s, read to about 0.1 %; radiation at that
     frequency moves it little.
     """
-    structure = oc4.deck.elastodyn.structure
+    structure = oc4.model.structure
     mass, stiffness, _ = platform_matrices(structure.platform, structure.gravity)
     found = bending_modes(
         structure.tower,
         rotor_nacelle(structure),
         structure.gravity,
-        platform_mass=mass + infinite_added_mass(oc4.hydro),
+        platform_mass=mass + infinite_added_mass(oc4.model.hydro),
         platform_stiffness=stiffness
-        + oc4.hydro.hydrostatic_stiffness
+        + oc4.model.hydro.hydrostatic_stiffness
         + oc4.points[0].mean.mooring.stiffness,
     )
     assert np.isclose(2 * np.pi / found.frequency[0], 2.309, rtol=3e-3)

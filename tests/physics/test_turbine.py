@@ -368,7 +368,7 @@ def test_masses_of_the_embedded_turbine(oc4):
     """OC3/OC4 documents: tower 249 718 kg, hub height 90 m, rotor-nacelle assembly 350 000 kg
     (rotor 110 000, nacelle 240 000).
     """
-    s = oc4.deck.elastodyn.structure
+    s = oc4.model.structure
     assert tower_modes(s.tower, ()).mass.sum() == pytest.approx(249_718, rel=1e-3)
     # blades are lumped at 17 nodes: 0.3 %
     assert rotor_nacelle(s).mass == pytest.approx(350_000, rel=3e-3)
@@ -379,7 +379,7 @@ def test_masses_of_the_embedded_turbine(oc4):
 
 
 def test_dofs_and_rest_of_the_embedded_turbine(oc4):
-    found = structural_matrices(oc4.deck.elastodyn.structure)
+    found = structural_matrices(oc4.model.structure)
     assert found.dofs == (*PLATFORM_DOFS, "tower_fa1")
     assert found.wind_speed == 0
     assert not found.wind_force.any()

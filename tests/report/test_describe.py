@@ -31,7 +31,16 @@ def test_one_line_for_any_content():
 
 def test_results_are_short_and_have_tables(oc4, oc4_loads):
     item = oc4_loads["storm"]
-    parts = (oc4, oc4.case, oc4.deck, oc4.hydro, oc4.points[0], item, item.response, item.channels)
+    parts = (
+        oc4,
+        oc4.model.source.study,
+        oc4.model.source.deck,
+        oc4.model.hydro,
+        oc4.points[0],
+        item,
+        item.response,
+        item.channels,
+    )
     for result in parts:
         assert len(repr(result)) < 700, type(result).__name__
         assert "\n" not in repr(result)

@@ -9,7 +9,7 @@ import numpy as np
 import pytest
 from typer.testing import CliRunner
 
-from fowtio.analysis.assembly import build
+from fowtio.analysis.assembly import assemble_study
 from fowtio.cli import app
 from fowtio.errors import FowtioError
 from fowtio.study.case import load
@@ -89,7 +89,7 @@ def test_linearisations_beside_the_deck(deck, tmp_path):
     assert case.rotor is None
     assert case.thrust_table is not None
     assert {s.wind_speed for s in case.states} >= {8.0, 14.0, 24.0}
-    assert build(case, speeds=[8.0, 12.0]).at(12.0).mean.offset[0] > 5  # thrust near rated
+    assert assemble_study(case, speeds=[8.0, 12.0]).at(12.0).mean.offset[0] > 5  # thrust near rated
 
 
 def test_command_and_run(deck, tmp_path):

@@ -6,7 +6,7 @@ import numpy as np
 import pytest
 
 import fowtio
-from fowtio.analysis.assembly import build
+from fowtio.analysis.assembly import assemble_study
 from fowtio.formats.openfast.output import read_timeseries
 from fowtio.resources import case_folder
 from fowtio.validation.reference.records import reference_records
@@ -22,12 +22,12 @@ from fowtio.validation.reference.rotor_wind import (
 @pytest.fixture(scope="module")
 def recorded(oc4_folder):
     """The OC4 semisubmersible of OpenFAST's records in operation."""
-    return build(fowtio.load(oc4_folder / "oc4_records.fowt"))
+    return assemble_study(fowtio.load(oc4_folder / "oc4_records.fowt"))
 
 
 def errors(model, name):
     """Return the channels of a state against its records, by name."""
-    reference = next(r for r in model.case.references if r.state == name)
+    reference = next(r for r in model.model.source.study.references if r.state == name)
     return {c.name: c for c in fowtio.validate(model, reference).channels}
 
 
@@ -63,7 +63,7 @@ def test_loads_in_operation_are_those_of_openfast_with_rosco(recorded, name, lim
 @pytest.mark.parametrize(("name", "limit"), [("rated", 0.1), ("above_rated", 0.05)])
 def test_another_turbine_and_floater_need_nothing_of_their_own(name, limit):
     """The IEA 15 MW turbine on a hull of `fowtio new`: limits as above, but for pitch."""
-    model = build(fowtio.load(case_folder("iea15_semi") / "semi.fowt"))
+    model = assemble_study(fowtio.load(case_folder("iea15_semi") / "semi.fowt"))
     found = errors(model, name)
     for evaluated in (*EVALUATED[:5], "T[1]", "RotSpeed", "BldPitch1"):
         most = 0.1 if evaluated == "PtfmPitch" else limit  # 9 % above rated wind speed
@@ -74,9 +74,9 @@ def test_another_turbine_and_floater_need_nothing_of_their_own(name, limit):
 
 def test_records_without_torque_tell_the_wind_too(recorded, oc4_folder):
     """From the thrust or the generator's torque it is the same, from the hub its slow part."""
-    state = next(s for s in recorded.states if s.name == "op18")
+    state = next(s for s in recorded.cases if s.name == "op18")
     point = recorded.at_state(state)
-    reference = next(r for r in recorded.case.references if r.state == "op18")
+    reference = next(r for r in recorded.model.source.study.references if r.state == "op18")
     series = read_timeseries(oc4_folder / "reference" / "op18.outb")
     outputs = point.all_outputs
     records = reference_records([series], reference, outputs.names, outputs.units)

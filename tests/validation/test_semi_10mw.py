@@ -1,14 +1,14 @@
 """The 10 MW semisubmersible against OpenFAST, by the tolerances of its study."""
 
 import fowtio
-from fowtio.analysis.assembly import build
+from fowtio.analysis.assembly import assemble_study
 from fowtio.resources import case_folder
 
 
 def test_the_10_mw_model_meets_its_tolerances():
     case = fowtio.load(case_folder("semi_10mw") / "openfast.fowt")
     (reference,) = case.references
-    found = fowtio.validate(build(case), reference)
+    found = fowtio.validate(assemble_study(case), reference)
     verdicts = {c.name: c.same_waves_verdict for c in found.channels}
     assert {"PtfmSurge", "PtfmHeave", "PtfmPitch", "TwrBsMyt", "T[1]"} <= set(verdicts)
     assert set(verdicts.values()) == {"pass"}

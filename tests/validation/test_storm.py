@@ -8,7 +8,7 @@ import pytest
 
 import fowtio
 from fowtio.analysis.analyse import solve_cases
-from fowtio.analysis.assembly import build
+from fowtio.analysis.assembly import assemble_study
 from fowtio.formats.openfast.output import TimeSeries
 from fowtio.study.load_cases import Parked
 from fowtio.study.references import Reference
@@ -32,7 +32,7 @@ def storm(trial):
     """The embedded deck in head waves of Hs 9 m and Tp 13 s."""
     study = trial(height=9.0)
     study.write_text(study.read_text().replace(" 10.0  3.3", " 13.0  3.3"))
-    return build(fowtio.load(study))
+    return assemble_study(fowtio.load(study))
 
 
 def test_a_storm_is_compared_with_quadratic_drag(storm):
@@ -45,7 +45,7 @@ def test_a_storm_is_compared_with_quadratic_drag(storm):
     prepared = record_model(point.system, point.mean, COUNT, STEP, 0.0, response.drag_damping)
     series = []
     for seed in (0, 1):
-        wave = wave_record(storm.states[0].sea, seed)
+        wave = wave_record(storm.cases[0].sea, seed)
         motions = record_channels(point.outputs, solve_record(prepared, wave), list(CHANNELS))
         data = np.column_stack([wave, motions])
         series.append(
@@ -70,9 +70,9 @@ def test_a_storm_is_compared_with_quadratic_drag(storm):
 
 def test_a_parked_turbine_keeps_its_wind_load(oc4):
     """Records of the model itself, in which the rotor has no thrust: the tower's drag moves it."""
-    operating = next(s for s in oc4.states if s.name == "operating")
+    operating = next(s for s in oc4.cases if s.name == "operating")
     state = replace(operating, name="parked", wind_speed=40.0, parked=Parked())
-    model = build(oc4.case, states=[state])
+    model = assemble_study(oc4.model.source.study, cases=[state])
     own = fowtio.analyse(model.model)[0].time_series(6000.0, STEP)
     record = replace(
         own,

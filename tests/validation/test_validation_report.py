@@ -22,17 +22,17 @@ from fowtio.validation.study import StudyValidation
 @pytest.fixture(scope="module")
 def wind(oc4):
     """Three seeds of 3600 s in turbulent wind of 11 m/s and waves."""
-    return validate(oc4, oc4.case.references[1])
+    return validate(oc4, oc4.model.source.study.references[1])
 
 
 @pytest.fixture(scope="module")
 def steady(oc4):
-    return validate(oc4, oc4.case.references[2])
+    return validate(oc4, oc4.model.source.study.references[2])
 
 
 @pytest.fixture(scope="module")
 def decays(oc4):
-    return [compare_decay(oc4, d) for d in oc4.case.decays]
+    return [compare_decay(oc4, d) for d in oc4.model.source.study.decays]
 
 
 def of(found, name):

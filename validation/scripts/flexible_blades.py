@@ -17,7 +17,7 @@ import numpy as np
 from scipy.signal import welch
 
 import fowtio
-from fowtio.analysis.assembly import build
+from fowtio.analysis.assembly import assemble_study
 from fowtio.analysis.rainflow import counted_equivalent
 from fowtio.formats.openfast.output import TimeSeries, read_timeseries
 from fowtio.report.chart import BLUE, DASHED, HALF, INK, SOLID, Axis, Chart, Curve, single_panel
@@ -75,8 +75,8 @@ def rigid_study(folder: Path) -> Path:
 
 def in_records(folder: Path) -> Validation:
     """Compare the model with the record near rated wind speed."""
-    model = build(fowtio.load(folder / "semi.fowt"))
-    return fowtio.validate(model, model.case.references[0])
+    model = assemble_study(fowtio.load(folder / "semi.fowt"))
+    return fowtio.validate(model, model.model.source.study.references[0])
 
 
 def draw(found: Sequence[Validation]) -> Path:

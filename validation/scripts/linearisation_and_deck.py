@@ -11,7 +11,7 @@ from pathlib import Path
 
 import numpy as np
 
-from fowtio.analysis.assembly import OperatingPoint, build
+from fowtio.analysis.assembly import OperatingPoint, assemble_study
 from fowtio.study.case import LinearisationEntry, load
 
 
@@ -19,7 +19,9 @@ def both(fst: Path) -> tuple[OperatingPoint, OperatingPoint]:
     """The parked operating point from the deck alone, and from its linearisation."""
     case = load(fst)
     entry = LinearisationEntry(wind_speed=0.0, files=(fst.with_suffix(".1.lin"),))
-    models = (build(c, speeds=[0.0]) for c in (case, replace(case, linearisations=(entry,))))
+    models = (
+        assemble_study(c, speeds=[0.0]) for c in (case, replace(case, linearisations=(entry,)))
+    )
     return tuple(model.at(0.0) for model in models)
 
 

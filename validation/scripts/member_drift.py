@@ -15,7 +15,7 @@ from pathlib import Path
 
 import fowtio
 from fowtio.analysis.analyse import solve_cases
-from fowtio.analysis.assembly import build
+from fowtio.analysis.assembly import assemble_study
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.study.case import Study
 
@@ -25,7 +25,7 @@ CHANNELS = "PtfmSurge", "PtfmHeave", "PtfmPitch", "TwrBsMyt", "T[2]"
 def solved(case: Study, use: str, drift_file: Path | None) -> tuple[LoadCaseResult, ...]:
     """Return the loads with one use of the second-order forces."""
     options = replace(case.options, wave_drift=use)
-    return solve_cases(build(replace(case, options=options, drift_file=drift_file))).loads
+    return solve_cases(assemble_study(replace(case, options=options, drift_file=drift_file))).loads
 
 
 def figures(item: LoadCaseResult) -> list[float]:

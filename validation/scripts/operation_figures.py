@@ -7,7 +7,7 @@ from pathlib import Path
 import numpy as np
 
 import fowtio
-from fowtio.analysis.assembly import build
+from fowtio.analysis.assembly import assemble_study
 from fowtio.report.chart import BLUE, INK, Chart, Curve, single_panel
 from fowtio.report.plot import save_figure
 from fowtio.report.quantities import squared
@@ -50,9 +50,9 @@ def draw(comparison: Validation, speed: float) -> Path:
 
 def main() -> None:
     """Draw the first hour of each state."""
-    model = build(fowtio.load(ROOT / "validation" / "oc4_deepcwind" / "oc4_records.fowt"))
-    for reference in model.case.references:
-        speed = next(s.wind_speed for s in model.states if s.name == reference.state)
+    model = assemble_study(fowtio.load(ROOT / "validation" / "oc4_deepcwind" / "oc4_records.fowt"))
+    for reference in model.model.source.study.references:
+        speed = next(s.wind_speed for s in model.cases if s.name == reference.state)
         print(draw(fowtio.validate(model, reference), speed))
 
 

@@ -6,7 +6,7 @@ import matplotlib as mpl
 import numpy as np
 
 import fowtio
-from fowtio.analysis.assembly import build
+from fowtio.analysis.assembly import assemble_study
 from fowtio.floater.scene import deck_scene
 from fowtio.floater.scene_drawing import draw_scene
 from fowtio.report.chart import BLUE, INK
@@ -20,13 +20,15 @@ CHANNELS = {
 
 
 def main() -> None:
-    model = build(fowtio.load(ROOT / "validation" / "oc4_deepcwind" / "oc4.fowt"))
-    comparison = fowtio.validate(model, model.case.references[0], quadratic_drag=False)
+    model = assemble_study(fowtio.load(ROOT / "validation" / "oc4_deepcwind" / "oc4.fowt"))
+    comparison = fowtio.validate(
+        model, model.model.source.study.references[0], quadratic_drag=False
+    )
     names = [channel.name for channel in comparison.channels]
     frequency = comparison.estimate.frequency
     inside = (frequency > 0.006) & (frequency < 0.2)
     with mpl.rc_context(RC):
-        figure = draw_scene(deck_scene(fowtio.read_deck(model.case.deck))).figure
+        figure = draw_scene(deck_scene(fowtio.read_deck(model.model.source.study.deck))).figure
         figure.set_size_inches(9.0, 4.2)
         figure.delaxes(figure.axes[1])
         for text in list(figure.texts):

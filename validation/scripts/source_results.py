@@ -22,7 +22,7 @@ from model.design.moored import length_for_stiffness
 
 import fowtio
 from fowtio.analysis.analyse import solve_cases
-from fowtio.analysis.assembly import build
+from fowtio.analysis.assembly import assemble_study
 from fowtio.floater.bem.database import read_database
 from fowtio.report.chart import (
     BLUE,
@@ -107,7 +107,7 @@ def tower() -> None:
         states = (rated, replace(rated, name="waves", turbulence=None))
         case = replace(case, options=replace(case.options, extras=extras), states=states)
         values = []
-        for loads in solve_cases(build(case)).loads:
+        for loads in solve_cases(assemble_study(case)).loads:
             for channel in ("TwrBsMyt", "TwrBsMyt modal"):
                 k = loads.channels.index(channel)
                 values.append(abs(loads.statistics.mean[k]) + loads.statistics.std[k])
@@ -120,7 +120,7 @@ def damping() -> None:
     """
     case = fowtio.load(case_folder("semi_10mw") / "semi_10mw.fowt")
     speeds = [0.0, *range(4, 26, 3)]
-    points = [build(case, speeds=[speed]).at(speed) for speed in speeds]
+    points = [assemble_study(case, speeds=[speed]).at(speed) for speed in speeds]
     print("| wind speed (m/s) | " + " | ".join(f"{s:g}" for s in speeds) + " |")
     print("|---" * (len(speeds) + 1) + "|")
     for name in ("surge", "pitch", "tower_fa1"):
@@ -163,7 +163,7 @@ def offset() -> None:
         ("tension-leg platform", "mit_tlp", "tlp.fowt"),
         ("OC4 semisubmersible", "oc4_deepcwind", "oc4.fowt"),
     ):
-        mean = build(fowtio.load(case_folder(folder) / file), speeds=[11.0]).at(11.0).mean
+        mean = assemble_study(fowtio.load(case_folder(folder) / file), speeds=[11.0]).at(11.0).mean
         surge, pitch = mean.offset[0], np.degrees(mean.offset[4])
         print(f"{name}: surge {surge:.2f} m, pitch {pitch:.2f} deg")
 

@@ -13,7 +13,7 @@ import sys
 import numpy as np
 
 import fowtio
-from fowtio.analysis.assembly import Assembly, build
+from fowtio.analysis.assembly import Assembly, assemble_study
 from model.conventions import PLATFORM_DOFS
 from model.dynamics.excitation import input_spectra
 from model.system.response import solve
@@ -27,15 +27,15 @@ def added_motion(model: Assembly, waves: np.ndarray, step: float) -> dict[str, n
     count, point = len(waves), model.points[0]
     omega = 2 * np.pi * np.fft.rfftfreq(count, step)
     lines = 2 * np.fft.rfft(waves) / count
-    grid = model.sum_forces.grid
+    grid = model.model.sum_forces.grid
     inside = np.flatnonzero((omega >= grid[0]) & (omega <= min(grid[-1], omega[-1] / 2)))
-    nearest = np.rint((omega[inside] - grid[0]) / model.sum_forces.step).astype(int)
-    transfer = model.sum_forces.on_grid(0.0)[np.ix_(nearest, nearest)]
+    nearest = np.rint((omega[inside] - grid[0]) / model.model.sum_forces.step).astype(int)
+    transfer = model.model.sum_forces.on_grid(0.0)[np.ix_(nearest, nearest)]
     products = np.multiply.outer(lines[inside], lines[inside])
     force = np.zeros((len(omega), 6), dtype=complex)
     np.add.at(force, np.add.outer(inside, inside), products[..., None] * transfer)
     response = solve(
-        point.system, point.mean, input_spectra(omega[1:-1], model.states[0].seas), drag="relative"
+        point.system, point.mean, input_spectra(omega[1:-1], model.cases[0].seas), drag="relative"
     )
     load = np.zeros((len(omega) - 2, len(response.dofs)), dtype=complex)
     for k, dof in enumerate(PLATFORM_DOFS):
@@ -48,7 +48,7 @@ def added_motion(model: Assembly, waves: np.ndarray, step: float) -> dict[str, n
 
 def main() -> None:
     """Print the comparison."""
-    model = build(fowtio.load(sys.argv[1]))
+    model = assemble_study(fowtio.load(sys.argv[1]))
     without, with_forces = (fowtio.read_timeseries(path) for path in sys.argv[2:4])
     time = without.time[:-1]
     found = added_motion(model, without.channel("Wave1Elev")[:-1], time[1] - time[0])
