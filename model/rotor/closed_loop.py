@@ -69,7 +69,7 @@ class RotorInWind:
         """Return the `ROTOR_SIGNALS` (t, k, c) for periodic inputs (t, 3, c)."""
         if step not in self._steps:
             self._steps[step] = RotorStep(self.rotor, step, self.within)
-        advance, lead = self._steps[step], inputs[-round(_LEAD / step) :]
+        advance, lead = self._steps[step], inputs[-round(_LEAD * self.rotor.time_scale / step) :]
         state, _ = advance.integrate(
             advance.start(lead[: len(lead) // 4 + 1, 0].mean(axis=0)), lead
         )
@@ -302,7 +302,7 @@ def linear_rotor(
     rotor: ControlledRotor, wind: float, omega: NDArray
 ) -> tuple[NDArray, RotorResponse]:
     """Return the signals (k) in a steady wind [m/s], and the responses at omega (n) [rad/s]."""
-    steady, changes = linear_response(rotor, wind, omega)
+    steady, changes = linear_response(rotor, wind, omega, 0.1 * rotor.time_scale)
     to_wind, velocity, rate = _signals(rotor, changes).T
     response = RotorResponse(
         omega=omega,

@@ -26,7 +26,7 @@ from numpy.typing import NDArray
 from model import fourier
 from model.dynamics.excitation import Excitation
 
-STEP = 0.5  # s
+STEP = 0.5  # s, at full scale
 STEPS = 1200  # of a record: 10 minutes
 GROUPS = 8  # independent groups of records; their scatter gives the standard error
 
@@ -72,13 +72,15 @@ class Records:
         return np.full(size, 1 / size) if self.weights is None else self.weights
 
 
-def random_records(spectra: Excitation, realisations: int, seed: int) -> list[Records]:
+def random_records(
+    spectra: Excitation, realisations: int, seed: int, time_scale: float = 1.0
+) -> list[Records]:
     """Return `GROUPS` independent groups of records with the spectra of one load case.
 
     The number of realisations is rounded up to equal groups of pairs. Turbulence that is slower
     than a record changes its mean wind speed.
     """
-    lines = fourier.harmonics(STEPS, STEP)
+    lines = fourier.harmonics(STEPS, STEP * time_scale)
     waves = fourier.spectral_amplitudes(lines, spectra.omega, spectra.wave_spectrum.T).T
     wind = _wind_amplitudes(lines, spectra.omega, spectra.wind_spectrum)
     waves, wind = waves[..., None].astype(np.float32), wind[:, None].astype(np.float32)
@@ -89,7 +91,7 @@ def random_records(spectra: Excitation, realisations: int, seed: int) -> list[Re
         shifted = (np.arange(len(lines)) + 23 * np.arange(len(waves))[:, None]) % len(lines)
         groups.append(
             Records(
-                step=STEP,
+                step=STEP * time_scale,
                 count=STEPS,
                 waves=waves * of_waves[shifted],
                 wind=wind * of_wind,

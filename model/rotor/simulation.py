@@ -39,7 +39,7 @@ _WITHIN = 0.1  # intensity within the disk at which the effect of turbulence is 
 _INTENSITY, _LENGTH = 0.18, 6.0  # turbulence that ROSCO's estimator assumes, length over the radius
 _SPEED_NOISE, _MODEL_NOISE, _MEAN_NOISE = 0.02, 1e-5, 2.0**2 / 600  # its noise covariances
 _LONG_STEP, _LAST_SECONDS = 0.5, 20.0  # s: a transient decays in long steps, then in the given ones
-_START_WINDS = np.arange(0.5, 50.0, 0.5)  # m/s, at which the initial states are tabulated
+_FULL_SCALE = 63.0  # m, radius of the NREL 5 MW rotor
 _NO_ESTIMATOR = WindEstimator(kind="filter", gain=0.0, measured=PASS, output=PASS)
 _NO_SMOOTHER = SetPointSmoother(torque_gain=0.0, pitch_gain=0.0, filter=PASS)
 
@@ -69,6 +69,16 @@ class ControlledRotor:
     gear_ratio: float = 1.0
     known: RotorPerformance | None = None
     inflow: DynamicInflow | None = None
+
+    @property
+    def time_scale(self) -> float:
+        """Froude factor on the times and wind speeds of the discretisation; 1 at full scale."""
+        return min(float(np.sqrt(self.performance.radius / _FULL_SCALE)), 1.0)
+
+    @property
+    def start_winds(self) -> NDArray:
+        """Wind speeds at which the initial states are tabulated [m/s]."""
+        return np.arange(0.5 * self.time_scale, 50.0, 0.5 * self.time_scale)
 
     @cached_property
     def load_table(self) -> time_step.Table:
@@ -101,14 +111,14 @@ class ControlledRotor:
 
     @cached_property
     def _operating_curves(self) -> tuple[NDArray, NDArray, NDArray]:
-        return _steady_guess(self, _START_WINDS)
+        return _steady_guess(self, self.start_winds)
 
     @property
     def rated_wind_speed(self) -> float:
-        """Lowest wind speed with about the rated torque, rounded up to 0.5 m/s."""
+        """Lowest wind speed with about the rated torque, among the `start_winds`."""
         torque = self._operating_curves[2]
         rated = min(self.controller.torque.rated_torque, torque.max())
-        return float(_START_WINDS[np.argmax(torque >= 0.95 * rated)])
+        return float(self.start_winds[np.argmax(torque >= 0.95 * rated)])
 
     @property
     def limits(self) -> NDArray:
@@ -126,7 +136,7 @@ class ControlledRotor:
 
     def approximate_state(self, wind: NDArray) -> list[NDArray]:
         """Return rotor speed, blade pitch and torque (c) near the steady state in winds (c)."""
-        return [np.interp(wind, _START_WINDS, curve) for curve in self._operating_curves]
+        return [np.interp(wind, self.start_winds, curve) for curve in self._operating_curves]
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -209,7 +219,12 @@ class RotorStep:
         self.size, pitch = time_step.FIRST_FILTER, self.control.pitch
         radius, area = float(rotor.performance.radius), float(rotor.performance.pressure_area)
         self.drivetrain = time_step.Drivetrain(
-            radius, area, float(rotor.inertia), float(within), rotor.load_table
+            radius,
+            area,
+            float(rotor.inertia),
+            float(within),
+            rotor.load_table,
+            rotor.start_winds[0],
         )
         fine = float(self.control.held_pitch if pitch is None else pitch.fine)
         shaving = ((), ()) if pitch is None else (pitch.minimum_wind, pitch.minimum_pitch)
@@ -294,7 +309,7 @@ class RotorStep:
 
     def start(self, wind: ArrayLike) -> NDArray:
         """Return states (s, c) near the steady state in winds (c) [m/s]."""
-        wind = np.maximum(np.atleast_1d(wind), _START_WINDS[0], dtype=float)
+        wind = np.maximum(np.atleast_1d(wind), self.drivetrain.minimum_wind, dtype=float)
         (speed, pitch, torque), law = self.rotor.approximate_state(wind), self.law
         state = np.zeros((self.size, len(wind)))
         state[[time_step.SPEED, time_step.ESTIMATED_SPEED]] = speed
@@ -313,7 +328,7 @@ class RotorStep:
                 state[row : row + len(a)] = np.linalg.solve(np.eye(len(a)) - a, b) * value
         if self.wake.row:
             induction = time_step.look_up(self.wake.induction, self.wake.radius, speed, wind, pitch)
-            state[self.wake.row : -1], state[-1] = wind * induction, wind
+            state[self.wake.row :] = wind * induction
         return state
 
     def integrate(self, state: NDArray, inputs: NDArray) -> tuple[NDArray, NDArray]:
@@ -399,7 +414,10 @@ def steady_state(
     """
     wind = np.atleast_1d(np.asarray(wind, dtype=float))
     inputs, state = np.outer([1.0, 0.0, 0.0], wind), RotorStep(rotor, step).start(wind)
-    for now, seconds in ((max(step, _LONG_STEP), duration), (step, _LAST_SECONDS)):
+    for now, seconds in (
+        (max(step, _LONG_STEP * rotor.time_scale), duration),
+        (step, _LAST_SECONDS),
+    ):
         constant = np.tile(inputs, (max(2, round(seconds / now)), 1, 1))
         state, outputs = RotorStep(rotor, now).integrate(state, constant)
     return state, outputs[-1]

@@ -27,7 +27,7 @@ from model.rotor.controller import ESTIMATORS, TORQUE_MODES
 # Rows of the states. The states of the filters and of the wake follow.
 SPEED, PITCH, TORQUE, POWER, PITCH_INTEGRAL, TORQUE_INTEGRAL, LOW_INTEGRAL, SHIFT = range(8)
 ESTIMATED_SPEED, ESTIMATED_TURBULENCE, ESTIMATED_MEAN, ACCELERATION, FIRST_FILTER = range(8, 13)
-WAKE_STATES = 4  # two filters, the last quasi-steady induced velocity, the last equivalent wind
+WAKE_STATES = 3  # two filters, and the last quasi-steady induced velocity
 
 OPTIMAL, WIND_ESTIMATE, FROM_POWER, FROM_TORQUE, CURVE, NO_TORQUE = range(len(TORQUE_MODES))
 KALMAN, IMMERSION, FILTERED_WIND = range(len(ESTIMATORS))
@@ -35,7 +35,6 @@ KALMAN_SPACING = 0.5  # m/s, between the tabulated gains
 
 _SMOOTHER_PITCH = np.radians(30.0)  # shifts the reference speed by the gain of the smoother
 _HIGH_TORQUE = 1.01  # over the largest optimal torque; PI control takes over above it
-_MINIMUM_WIND = 0.5  # m/s, keeps the tip-speed ratio finite
 _WAKE_FEEDTHROUGH = 0.6  # of Øye's first filter
 _WAKE_RATIO = 0.39 - 0.26 * 0.7**2  # of Øye's time constants, at 70 % of the radius
 _WAKE_ITERATIONS = 3  # of the equivalent wind speed
@@ -70,6 +69,7 @@ class Drivetrain(NamedTuple):
     inertia: float
     within: float  # standard deviation of the wind speed within the disk
     coefficients: Table
+    minimum_wind: float  # keeps the tip-speed ratio finite
 
 
 class Wake(NamedTuple):
@@ -215,14 +215,15 @@ def _filtered(source: DiscreteFilter, state: NDArray, value: NDArray) -> NDArray
 def equivalent_wind(wake: Wake, step: float, state: NDArray, wind: NDArray) -> NDArray:
     """Advance the wake. Return the wind speed that gives the same loads in an equilibrium wake."""
     first, delayed = state[wake.row], state[wake.row + 1]
-    before, equivalent = state[wake.row + 2], state[wake.row + 3]
-    for _ in range(_WAKE_ITERATIONS):
-        induction = look_up(wake.induction, wake.radius, state[SPEED], equivalent, state[PITCH])[0]
-        for c in range(len(wind)):
-            # The induced velocity changes little with the wind speed, so this converges quickly.
-            induced = induction[c] * equivalent[c]
-            equivalent[c] = max(wind[c] - delayed[c] + induced, 0.1 * wind[c])
+    before = state[wake.row + 2]
     induction = look_up(wake.induction, wake.radius, state[SPEED], wind, state[PITCH])[0]
+    # The induced velocity changes little with the wind speed, so its iteration converges quickly.
+    equivalent, factor = wind.copy(), induction
+    for k in range(_WAKE_ITERATIONS):
+        if k:
+            factor = look_up(wake.induction, wake.radius, state[SPEED], equivalent, state[PITCH])[0]
+        for c in range(len(wind)):
+            equivalent[c] = max(wind[c] - delayed[c] + factor[c] * equivalent[c], 0.1 * wind[c])
     for c in range(len(wind)):
         lag = wake.time_constant
         if lag == 0.0:
@@ -255,10 +256,10 @@ def _accelerate(rotor: Drivetrain, step: float, state: NDArray, wind: NDArray) -
 
 
 @_compiled
-def _estimated_sum(state: NDArray) -> NDArray:
+def _estimated_sum(rotor: Drivetrain, state: NDArray) -> NDArray:
     out = np.empty(state.shape[1])
     for c in range(len(out)):
-        out[c] = max(state[ESTIMATED_TURBULENCE, c] + state[ESTIMATED_MEAN, c], _MINIMUM_WIND)
+        out[c] = max(state[ESTIMATED_TURBULENCE, c] + state[ESTIMATED_MEAN, c], rotor.minimum_wind)
     return out
 
 
@@ -271,7 +272,11 @@ def _estimate_wind(
     generator = _filtered(law.torque, state, state[TORQUE])
     if law.kind == FILTERED_WIND:
         return measured
-    last, own_speed, mean = _estimated_sum(state), state[ESTIMATED_SPEED], state[ESTIMATED_MEAN]
+    last, own_speed, mean = (
+        _estimated_sum(rotor, state),
+        state[ESTIMATED_SPEED],
+        state[ESTIMATED_MEAN],
+    )
     torque = look_up(law.power_coefficient, rotor.radius, speed, last, state[PITCH])[0]
     for c in range(len(wind)):
         torque[c] = max(torque[c], 0.0) * rotor.pressure_area * last[c] ** 3 / speed[c]
@@ -280,7 +285,7 @@ def _estimate_wind(
             predicted = own_speed[c] + step * (torque[c] - state[TORQUE, c]) / rotor.inertia
             mean[c] = last[c] + law.immersion_gain * (speed[c] - predicted)
             own_speed[c], state[ESTIMATED_TURBULENCE, c] = speed[c], 0.0
-        return _estimated_sum(state)
+        return _estimated_sum(rotor, state)
     innovation = np.empty(len(wind))
     for c in range(len(wind)):
         acceleration = (torque[c] - generator[c]) / rotor.inertia
@@ -295,7 +300,7 @@ def _estimate_wind(
         for k in range(3):
             gain = gains[i, k] + (x - i) * (gains[i + 1, k] - gains[i, k])
             state[ESTIMATED_SPEED + k, c] += gain * innovation[c]
-    return _estimated_sum(state)
+    return _estimated_sum(rotor, state)
 
 
 @_compiled
@@ -444,7 +449,7 @@ def integrate(
     out, relative = np.empty((steps, 6, count)), np.empty(count)
     for t in range(steps):
         for c in range(count):
-            relative[c] = max(inputs[t, 0, c] - inputs[t, 1, c], _MINIMUM_WIND)
+            relative[c] = max(inputs[t, 0, c] - inputs[t, 1, c], rotor.minimum_wind)
         for row in range(POWER + 1):
             for c in range(count):
                 out[t, row, c] = state[row, c]

@@ -31,7 +31,7 @@ from model.system.response import Response
 MAX_PASSES = 12
 RELAXATION = 0.5  # of the residual thrust; without it a spar diverges near rated wind speed
 PASS_TOLERANCE = 0.01  # change of the standard deviations of the nacelle motion in the last pass
-_NON_GAUSSIAN = 0.1  # Hz; faster turbulence does not make the responses less Gaussian
+_NON_GAUSSIAN = 60  # harmonics, to 0.1 Hz; faster ones do not make the responses less Gaussian
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -99,7 +99,7 @@ def summarise(solution: ClosedLoopSolution, exponent: float) -> RotorSimulation:
         (*equivalent_winds(rotor, s.records, residual_thrust(s, rotor)), s.records.probability)
         for s in solution.samples
     )
-    slow = lines[lines < 2 * np.pi * _NON_GAUSSIAN - lines[1] / 2]
+    slow = lines[:_NON_GAUSSIAN]
     signals = [np.isin(response.dofs, name) for name in ("rotor_speed", "generator_torque")]
     rows = np.array([*_monitored_rows(response, rotor), *signals])
     to_wind = np.vstack([rows @ response.to_wind.T, np.ones(len(response.to_wind))])

@@ -188,7 +188,7 @@ def _closed_loop(
     gives their thrust through the linear response.
     """
     period = 2 * np.pi / lines[1]
-    half = min(round(period / STEP / 2), len(lines) - 1)
+    half = min(round(period / STEP / rotor.wind.rotor.time_scale / 2), len(lines) - 1)
     records = Records(
         step=period / half / 2,
         count=2 * half,

@@ -22,7 +22,7 @@ def wind_after_gust(time, gust=0.1):
     # At 1 rad/s this induction is linear in the tip-speed ratio, so two rows hold it exactly.
     values = np.repeat(induction(RADIUS / np.array([1.0, 11.0])), 2).reshape(2, 2, 1)
     wake = Wake(2, 5.0, RADIUS, Table(1.0, 10.0, 0.0, 1.0, values))
-    state, out = np.array([1.0, 0.0, *[MEAN * WIND] * 3, WIND])[:, None].copy(), []
+    state, out = np.array([1.0, 0.0, *[MEAN * WIND] * 3])[:, None].copy(), []
     for _ in range(round(time[-1] / STEP) + 1):
         out.append((equivalent_wind(wake, STEP, state, np.array([WIND + gust]))[0] - WIND) / gust)
     return np.array(out)[np.round(np.asarray(time) / STEP).astype(int)]
@@ -38,3 +38,12 @@ def test_gust_meets_a_frozen_wake_first_and_then_equilibrium():
     passed = 1 - slow * np.exp(-time / 5.0) - (1 - slow) * np.exp(-time / short)
     expected = (1 - SLOPE * passed) / (1 - SLOPE)
     np.testing.assert_allclose(found, expected, atol=5e-3)  # first-order steps of 0.05 s
+
+
+def test_heavily_loaded_wake_returns_to_equilibrium():
+    """At its minimum speed in low wind, the IEA 15 MW rotor has an induction above 0.5."""
+    values = np.repeat([0.0, 0.8], 2).reshape(2, 2, 1)  # 0.6 at the tip-speed ratio 15
+    wake = Wake(2, 5.0, 120.0, Table(0.0, 20.0, 0.0, 1.0, values))
+    state = np.array([0.5, 0.0, 2.0, 2.0, 2.0])[:, None].copy()
+    found = [equivalent_wind(wake, 0.5, state, np.array([4.0]))[0] for _ in range(200)]
+    assert found[-2:] == pytest.approx([4.0, 4.0], rel=1e-6)  # after 20 time constants

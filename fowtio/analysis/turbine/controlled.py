@@ -145,14 +145,14 @@ def _closed_loop_point(
     """Return the turbine about the means of a simulation with the hub at rest."""
     speed, wind = operation.wind_speed, turbulent_wind(operation, model.structure, model.options)
     if wind is None or not standard_deviation(wind):
-        means, response = linear_rotor(rotor, speed, _OMEGA)
+        means, response = linear_rotor(rotor, speed, _OMEGA / rotor.time_scale)
         within, wind_std, std, errors = 0.0, 0.0, np.zeros_like(means), np.zeros((1, len(means)))
     else:
         spectra = _rotor_turbulence(model, rotor, speed, wind)
-        wind_std = float(np.sqrt(np.trapezoid(spectra.wind_spectrum, _OMEGA)))
+        wind_std = float(np.sqrt(np.trapezoid(spectra.wind_spectrum, spectra.omega)))
         within = np.sqrt(max(standard_deviation(wind) ** 2 - wind_std**2, 0.0))
         in_wind = RotorInWind(rotor=rotor, speed=speed, within=within)
-        groups = random_records(spectra, settings.realisations, settings.seed)
+        groups = random_records(spectra, settings.realisations, settings.seed, rotor.time_scale)
         samples = [sample_at_rest(in_wind, records) for records in groups]
         signals, response = rotor_statistics(samples), identify(samples)
         means, std = signals.mean, signals.std
@@ -223,11 +223,12 @@ def _rotor_turbulence(
     turning = torque.tip_speed_ratio * speed / rotor.performance.radius or torque.rated_speed
     turning = float(np.clip(turning, torque.minimum_speed, torque.rated_speed))
     sampling = rotor_sensitivity(blades.diameter, blades.blades, turning, speed)
-    axial, lateral, gradients = rotor_spectra(wind, sampling, _OMEGA)
+    omega = _OMEGA / rotor.time_scale
+    axial, lateral, gradients = rotor_spectra(wind, sampling, omega)
     return Excitation(
-        omega=_OMEGA,
+        omega=omega,
         heading=np.zeros(0),
-        wave_spectrum=np.zeros((0, len(_OMEGA))),
+        wave_spectrum=np.zeros((0, len(omega))),
         wind_spectrum=axial,
         lateral_spectrum=lateral,
         gradient_spectrum=gradients,

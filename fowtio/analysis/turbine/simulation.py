@@ -135,7 +135,7 @@ class RotorSimulator:
         wind = RotorInWind(rotor=controlled.rotor, speed=speed, within=controlled.within)
         distance = abs(point.wind_speed - controlled.rotor.rated_wind_speed) / controlled.wind_std
         count = settings.realisations * (_NEAR_RATED_FACTOR if distance < _NEAR_RATED else 1)
-        groups = random_records(excitation, count, settings.seed)
+        groups = random_records(excitation, count, settings.seed, wind.rotor.time_scale)
         solution = solve_closed_loop(wind, groups, solve_with, self._at_rest)
         whole = summarise(solution, STEEL_EXPONENT)
         errors = self._standard_errors(replicates(whole, solution.samples, solve_with))
