@@ -50,6 +50,12 @@ class Assembly:
         """The static moorings at each operating point; empty for a free floater."""
         return [point.mean.mooring for point in self.points if point.mean.mooring is not None]
 
+    def label(self, point: OperatingPoint) -> str:
+        """Return the label of an operating point, with its first load case if it is ambiguous."""
+        ambiguous = sum(other.label == point.label for other in self.points) > 1
+        cases = self.cases_by_point.get(point)
+        return f"{point.label} ({cases[0].name})" if ambiguous and cases else point.label
+
     def with_cases(self, cases: Sequence[LoadCase]) -> Assembly:
         """Return the model at other load cases; only new operating points are computed."""
         known = {point.operation: point for point in self.points}

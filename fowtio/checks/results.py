@@ -230,7 +230,7 @@ def _slack_lines(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     mean, std, period = s.mean[lines], s.std[lines], s.zero_crossing_period[lines]
     if not np.any(std > 0):
         return
-    deepest = gaussian_amplitude(np.maximum(mean, 0.0), std, s.growth[lines])
+    deepest = gaussian_amplitude(np.maximum(mean, 0.0), std, s.nonlinearity[lines])
     chance = exceedance(deepest, 0.0, std, 1 / np.where(std > 0, period, np.inf), s.duration)
     worst = int(np.argmax(chance))
     if chance[worst] > 0.05:

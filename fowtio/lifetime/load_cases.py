@@ -38,7 +38,7 @@ _ONE_YEAR = 0.8  # extreme wind of one year over that of 50 years, IEC 61400-1, 
 _SMALL = np.radians([-8.0, 0.0, 8.0])
 _ALL_ROUND = np.radians(np.arange(-165.0, 181.0, 15.0))
 _LARGE = np.radians([-20.0, 20.0])
-_LEAST = 1e-5  # probability of a bin that counts
+_MIN_PROBABILITY = 1e-5  # probability of a bin that counts
 
 
 def site_load_cases(site: Site, return_period: float = 50.0) -> tuple[LoadCase, ...]:
@@ -121,16 +121,16 @@ def within_turbine_data(
 
 
 def _state(
-    site: Site, name: str, heading: float, share: float, wind_heading: float, **case
+    site: Site, name: str, heading: float, fraction: float, wind_heading: float, **case
 ) -> LoadCase:
-    """Load case in one direction of the wind, and of the waves from it, for its share of the
+    """Load case in one direction of the wind, and of the waves from it, for its fraction of the
     hours.
     """
     speed, height, period = (float(case.pop(key)) for key in ("speed", "height", "period"))
     period = max(period, 1.001 * shortest_period(height))  # fits also give seas that would break
     goes = float(np.angle(np.exp(1j * (wind_heading + heading))))
     sea = SeaState(significant_height=height, peak_period=period, gamma=site.gamma, heading=goes)
-    hours = share * case.pop("hours", 0.0)
+    hours = fraction * case.pop("hours", 0.0)
     return LoadCase(
         name=name, wind_speed=speed, sea=sea, hours=hours, wind_heading=wind_heading, **case
     )
@@ -139,7 +139,9 @@ def _state(
 def _fatigue(site: Site) -> Iterator[dict]:
     """The joint distribution in bins, operating or parked (1.2 and 6.4)."""
     edges = np.unique([*np.arange(0.0, 31.0, 2.0), site.cut_in, site.cut_out])
-    bins = binned_states(site.model, site.to_hub, wind_edges=edges, min_probability=_LEAST)
+    bins = binned_states(
+        site.model, site.to_hub, wind_edges=edges, min_probability=_MIN_PROBABILITY
+    )
     for speed, height, period, probability in zip(*bins, strict=True):
         operates = site.cut_in <= speed <= site.cut_out
         yield {
@@ -191,8 +193,8 @@ def _parked(site: Site, return_period: float) -> Iterator[dict]:
     ):
         speed = hub_wind_range(site, years)[1]
         if site.wind_class:
-            share = _ONE_YEAR if years == 1 else 1.0
-            speed = share * _HOURLY * REFERENCE_SPEED[site.wind_class.upper()]
+            fraction = _ONE_YEAR if years == 1 else 1.0
+            speed = fraction * _HOURLY * REFERENCE_SPEED[site.wind_class.upper()]
         _, height, period = highest_sea(site.model, site_reliability_index(site, years))
         for error in errors:
             yield {
@@ -208,10 +210,10 @@ def _parked(site: Site, return_period: float) -> Iterator[dict]:
 
 def load_case_label(state: LoadCase) -> str:
     """Return the name of a load case with its wind, sea and operation."""
-    return f"{state.name} ({state_label(state)})"
+    return f"{state.name} ({conditions_label(state)})"
 
 
-def state_label(state: LoadCase) -> str:
+def conditions_label(state: LoadCase) -> str:
     """Return wind, sea and operation of a load case in a few words."""
     sea, parts = state.sea, [f"{state.wind_speed:.1f} m/s"]
     if sea.significant_height is not None:

@@ -18,7 +18,7 @@ from fowtio.study.load_cases import LoadCase
 from model.conventions import HOURS_PER_YEAR
 from model.describe import brief_repr
 from model.dynamics.settings import Settings
-from model.loads.resultants import BASE_MOMENT, directional_ranges
+from model.loads.resultants import BASE_MOMENT, directional_dels
 from model.loads.statistics import Statistics, stack
 
 MAX_OPERATING_POINTS = 64  # assembled at one time; bounds the memory
@@ -66,7 +66,7 @@ class LoadTable:
         damage = hours * found.equivalent**found.exponent
         for name, moments in found.cross_moments.items():
             k = found.index(name)
-            around = hours * directional_ranges(moments, found.exponent[k]) ** found.exponent[k]
+            around = hours * directional_dels(moments, found.exponent[k]) ** found.exponent[k]
             damage[:, k] = around[:, around.sum(axis=0).argmax()]
         return damage
 

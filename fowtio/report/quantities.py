@@ -53,7 +53,7 @@ _UNITS = {
     "W": ("MW", 1e-6),
 }
 LOAD_UNITS = ("N", "N m")
-EQUIVALENT_RANGES = (
+DEL_NOTE = (
     f"Damage-equivalent ranges of loads at 1 Hz, Wöhler exponent {STEEL_EXPONENT:g}, of blades "
     f"{BLADE_EXPONENT:g} (Dirlik)."
 )

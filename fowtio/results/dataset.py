@@ -60,11 +60,11 @@ def attributes(
         "gravity": assembly.model.gravity,
         "water_density": assembly.model.density,
         "water_depth": assembly.model.depth,
-        **state_attributes(loads),
+        **case_attributes(loads),
     }
 
 
-def state_attributes(loads: Sequence[LoadCaseResult]) -> dict[str, Any]:
+def case_attributes(loads: Sequence[LoadCaseResult]) -> dict[str, Any]:
     """Return the global attributes of the results of states without their model."""
     return {
         "source": f"fowtio {__version__}",
@@ -88,17 +88,17 @@ def variables(assembly: Assembly, loads: Sequence[LoadCaseResult]) -> dict[str, 
     points = [point.operation for point in assembly.points]
     own = [points.index(item.point.operation) for item in loads]
     return {
-        **state_variables(loads, assembly.points),
+        **case_variables(loads, assembly.points),
         "state_operating_point": Variable("state", own, "index along operating_point"),
         **_points(assembly),
         **_contributions(assembly),
         **_hydro(assembly),
         **_moorings(assembly),
-        **_moving_lines(assembly, loads),
+        **_line_tensions(assembly, loads),
     }
 
 
-def state_variables(
+def case_variables(
     loads: Sequence[LoadCaseResult], points: Sequence[OperatingPoint] = ()
 ) -> dict[str, Variable]:
     """Return transfer functions, spectra and statistics of load cases as labelled arrays.
@@ -386,8 +386,8 @@ def _moorings(assembly: Assembly) -> dict[str, Variable]:
     return out
 
 
-def _moving_lines(assembly: Assembly, loads: Sequence[LoadCaseResult]) -> dict[str, Variable]:
-    """Return the deviation of the tension along moving lines."""
+def _line_tensions(assembly: Assembly, loads: Sequence[LoadCaseResult]) -> dict[str, Variable]:
+    """Return the deviation of the tension along dynamic lines."""
     if assembly.model.mooring is None or any(item.response.lines is None for item in loads):
         return {}
     deviation = []
@@ -396,7 +396,7 @@ def _moving_lines(assembly: Assembly, loads: Sequence[LoadCaseResult]) -> dict[s
         state = mooring_state(assembly.model.mooring, to_platform(system, offset))
         _, spectra = tension_along(assembly.model.mooring, state, item.response)
         deviation.append(np.sqrt(spectra @ integration_weights(item.omega)))
-    text = "standard deviation of the tension along moving lines, from their first ends"
+    text = "standard deviation of the tension along dynamic lines, from their first ends"
     return {"line_tension_std": Variable("state line line_element", deviation, text, "N")}
 
 

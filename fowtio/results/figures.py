@@ -45,7 +45,7 @@ from fowtio.report.quantities import (
 )
 from fowtio.results.charts import SPECTRUM_DECADES, Curves, transfer_chart
 from fowtio.results.labelled import wave_transfers, wind_transfers
-from fowtio.results.tables import has_wind, state_label
+from fowtio.results.tables import conditions_label, has_wind
 from model.hydro.coefficients import excitation_at, infinite_added_mass, radiation_at
 from model.loads.channels import ChannelResponse
 from model.mooring.system import MooringSystem, force_offset_curve, line_profiles
@@ -206,7 +206,7 @@ def _spectra(item: LoadCaseResult) -> Drawing:
         name=f"spectra_{slug(item.case.name)}",
         group=f"spectra {item.case.name}",
         title=f"Response spectra: {item.case.name}",
-        caption=f"{state_label(item.case)}. One-sided spectra; σ is the standard deviation.",
+        caption=f"{conditions_label(item.case)}. One-sided spectra; σ is the standard deviation.",
         figure=Chart(panels=[_spectrum(x, hertz, *panel) for panel in shown]),
     )
 

@@ -13,7 +13,7 @@ from fowtio.analysis.results import LoadCaseResult
 from fowtio.formats.results import to_dataset
 from fowtio.report.plot import chart_figure
 from fowtio.results.charts import Curves, spectrum_chart, transfer_chart
-from fowtio.results.dataset import state_attributes, state_variables
+from fowtio.results.dataset import case_attributes, case_variables
 from fowtio.results.tables import has_wind, main_headings
 from model.loads.statistics import ESTIMATES, Statistics
 
@@ -31,10 +31,10 @@ _KEYS = {
 
 
 class Labelled:
-    """What the results of one state and of a whole study have in common."""
+    """What the results of one load case and of a whole study have in common."""
 
     def case_results(self) -> Sequence[LoadCaseResult]:
-        """Return the results of every state."""
+        """Return the results of every load case."""
         raise NotImplementedError
 
     def to_xarray(self) -> xr.Dataset:
@@ -53,7 +53,7 @@ class Labelled:
         """
 
         loads = self.case_results()
-        return to_dataset(state_variables(loads), state_attributes(loads))
+        return to_dataset(case_variables(loads), case_attributes(loads))
 
     def to_pandas(self, *, resultants: bool = False) -> pd.DataFrame:
         """Return the statistics of every channel in SI units, and optionally of the resultants.
@@ -61,7 +61,7 @@ class Labelled:
         Returns
         -------
         pandas.DataFrame
-            A row for every state and channel; columns unit, mean, std, expected_maximum,
+            A row for every load case and channel; columns unit, mean, std, expected_maximum,
             expected_minimum, skewness, kurtosis, zero_crossing_period [s], equivalent_range and its
             wohler_exponent. Columns such as std_standard_error hold the sampling errors.
 
@@ -162,7 +162,7 @@ def channel_statistics(found: Statistics) -> dict[str, dict[str, str | float]]:
 
 
 def wave_transfers(loads: Sequence[LoadCaseResult]) -> list[Curves]:
-    """Return the transfer functions of states to their main wave headings."""
+    """Return the transfer functions of load cases to their main wave headings."""
 
     headings = {
         (n, k): float(np.degrees(item.response.excitation.heading[k]))
@@ -181,12 +181,12 @@ def wave_transfers(loads: Sequence[LoadCaseResult]) -> list[Curves]:
 
 
 def wind_transfers(loads: Sequence[LoadCaseResult]) -> list[Curves]:
-    """Return the transfer functions to the wind of the states that have turbulence.
+    """Return the transfer functions to the wind of the load cases that have turbulence.
 
     Raises
     ------
     ValueError
-        No state has turbulence.
+        No load case has turbulence.
     """
 
     windy = [item for item in loads if has_wind(item)]
@@ -196,7 +196,7 @@ def wind_transfers(loads: Sequence[LoadCaseResult]) -> list[Curves]:
 
 
 def response_curves(loads: Sequence[LoadCaseResult]) -> list[Curves]:
-    """Return the response spectra of states."""
+    """Return the response spectra of load cases."""
     return [_curves(item, item.spectra) for item in loads]
 
 

@@ -203,12 +203,12 @@ def _sections(results: StudyResults) -> list[Section]:
 
 def _load_case_section(item: LoadCaseResult) -> Section:
     name, iterations = item.case.name, item.response.iterations
-    text = f"{tables.state_label(item.case)}. Drag converged in {iterations} iterations."
+    text = f"{tables.conditions_label(item.case)}. Drag converged in {iterations} iterations."
     hertz = item.omega / (2 * np.pi)
     text += f" The grid has {len(hertz)} frequencies from {hertz[0]:.3g} to {hertz[-1]:.3g} Hz."
     return Section(
         f"Responses and loads: {name}",
-        [text, tables.state_statistics(item), Figures(group=f"spectra {name}")],
+        [text, tables.statistics_table(item), Figures(group=f"spectra {name}")],
         fold=[tables.standard_errors([item])],
     )
 

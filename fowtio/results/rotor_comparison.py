@@ -86,7 +86,7 @@ class Whirl:
 
 @dataclass(frozen=True, eq=False, kw_only=True)
 class RotorComparison:
-    """One state with a flexible rotor and with a rotor that follows statically.
+    """One state with a flexible rotor and with a rotor that is statically condensed.
 
     Attributes
     ----------
@@ -156,7 +156,7 @@ def compare_flexible_rotor(
         omega=drive.omega,
         to_wave=to_wave,
         to_wind=to_wind,
-        whirling=tuple(pair for point in assembly.points for pair in _whirling(point)),
+        whirling=tuple(dict.fromkeys(pair for p in assembly.points for pair in _whirling(p))),
     )
 
 
@@ -186,7 +186,7 @@ def _rotor_dofs(point: OperatingPoint) -> tuple[str, ...]:
 
 
 def _condensed(assembly: Assembly, item: LoadCaseResult) -> tuple[ChannelResponse, np.ndarray]:
-    """Return channels and spectra (n, c) of a state with a rotor that follows statically."""
+    """Return channels and spectra (n, c) of a state with a rotor that is statically condensed."""
     point, system = item.point, item.point.system
     dofs = tuple(d for d in system.dofs if d not in _rotor_dofs(point))
     turbine = condense(
@@ -240,9 +240,9 @@ def comparison_table(comparison: RotorComparison) -> Table:
         channel = channels[k]
         unit, factor = display_unit(channel.unit)
         change = channel.std_condensed / channel.std - 1
-        shares = (change, channel.wave_difference, channel.wind_difference)
+        fractions = (change, channel.wave_difference, channel.wind_difference)
         deviations = (channel.std * factor, channel.std_condensed * factor)
-        rows.append((names[k], unit, *deviations, *(100 * share for share in shares)))
+        rows.append((names[k], unit, *deviations, *(100 * part for part in fractions)))
     return Table(
         name="flexible_rotor",
         title="Flexible and condensed rotor",

@@ -54,7 +54,7 @@ class LabelledResult(LoadCaseResult, Labelled):
         return state_series(self, duration, step, seed)
 
     def _repr_html_(self) -> str:
-        return tables.state_statistics(self)._repr_html_()
+        return tables.statistics_table(self)._repr_html_()
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)

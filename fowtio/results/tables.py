@@ -9,7 +9,7 @@ import numpy as np
 from fowtio.analysis.assembly import Assembly, OperatingPoint
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.report.quantities import (
-    EQUIVALENT_RANGES,
+    DEL_NOTE,
     LOAD_UNITS,
     WORST_DIRECTION,
     at_rest,
@@ -76,7 +76,7 @@ _CONTRIBUTIONS = (  # entries of matrices and forces that the table shows, with 
 
 
 def has_wind(item: LoadCaseResult) -> bool:
-    """Tell whether turbulence drives a state."""
+    """Tell whether turbulence drives a load case."""
     return bool(np.any(item.response.excitation.wind_spectrum))
 
 
@@ -87,8 +87,8 @@ def main_headings(item: LoadCaseResult) -> list[int]:
     return [int(k) for k in largest]
 
 
-def state_label(state: LoadCase) -> str:
-    """Return the sea and the wind of a state in one line."""
+def conditions_label(state: LoadCase) -> str:
+    """Return the sea and the wind of a load case in one line."""
     sea = state.sea
     kind = _SEAS.get(sea.kind, sea.kind)
     parts = [kind[0].upper() + kind[1:]]
@@ -147,7 +147,7 @@ def conditions(assembly: Assembly) -> Table:
 
 
 def summary(loads: Sequence[LoadCaseResult]) -> Table:
-    """Return main motions, tower-base moment and largest tension of every state."""
+    """Return main motions, tower-base moment and largest tension of every load case."""
     figures = [_key_figures(item) for item in loads]
     return Table(
         name="summary",
@@ -185,7 +185,7 @@ def natural_periods(assembly: Assembly) -> Table:
     """Return the natural modes of every operating point about its mean offset."""
     rows = [
         (
-            point.label,
+            assembly.label(point),
             dof_label(name),
             _period(frequency),
             float(frequency) / (2 * np.pi),
@@ -251,7 +251,9 @@ def published_periods(assembly: Assembly) -> Table | None:
 
 
 def damping_with_drag(loads: Sequence[LoadCaseResult]) -> Table:
-    """Return the damping ratios of the natural modes with the drag linearised for each state."""
+    """Return the damping ratios of the natural modes with the drag linearised for each load
+    case.
+    """
     names = tuple(dict.fromkeys(n for item in loads for n in item.point.modes.names))
     rows = []
     for item in loads:
@@ -283,7 +285,7 @@ def mean_offsets(assembly: Assembly) -> Table:
         title="Mean offsets without waves",
         columns=columns("Operating point", *(f"{dof_label(d)} [{units[d][0]}]" for d in units)),
         rows=tuple(
-            (point.label, *(offset.get(d, 0.0) * units[d][1] for d in units))
+            (assembly.label(point), *(offset.get(d, 0.0) * units[d][1] for d in units))
             for point, offset in zip(assembly.points, offsets, strict=True)
         ),
         note="Equilibrium in the mean wind and current. The means of a load case also include "
@@ -432,7 +434,7 @@ def mooring_lines(assembly: Assembly) -> Table | None:
     )
 
 
-def state_statistics(item: LoadCaseResult) -> Table:
+def statistics_table(item: LoadCaseResult) -> Table:
     """Return the statistics of every channel, in turbulence also by cause."""
     found, peak_period = item.statistics, item.peak_period
     parts = _std_by_cause(item) if has_wind(item) else []
@@ -464,7 +466,7 @@ def state_statistics(item: LoadCaseResult) -> Table:
             f"Equivalent range [{ROW}]",
         ),
         rows=tuple(rows),
-        note=f"{_extremes(item)} {EQUIVALENT_RANGES} No peak period is given for a channel at rest "
+        note=f"{_extremes(item)} {DEL_NOTE} No peak period is given for a channel at rest "
         f"or a spectrum that still rises at the lowest frequency.{rotation}",
     )
 

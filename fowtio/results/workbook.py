@@ -16,7 +16,7 @@ from fowtio.report.workbook import Numbers
 from fowtio.results import tables
 from fowtio.results.dataset import CONVENTIONS
 from fowtio.results.inputs import origin, repeat_command
-from fowtio.results.tables import has_wind, main_headings, state_label
+from fowtio.results.tables import conditions_label, has_wind, main_headings
 
 
 def sheets(
@@ -41,7 +41,7 @@ def _first_sheets(
     assembly: Assembly, loads: Sequence[LoadCaseResult]
 ) -> list[tuple[str, list[Table]]]:
     """Return the sheets before the plain numbers."""
-    by_state = [(item.case.name, tables.state_statistics(item)) for item in loads]
+    by_case = [(item.case.name, tables.statistics_table(item)) for item in loads]
     sheets = {
         "Summary": tables.summary(loads),
         "States": tables.conditions(assembly),
@@ -51,7 +51,7 @@ def _first_sheets(
         "Rotor": tables.rotor_operation(loads),
         "Mooring tensions": tables.mooring_tensions(assembly, loads),
         "Mooring lines": tables.mooring_lines(assembly),
-        "Statistics": joined("statistics", "Statistics", "State", by_state),
+        "Statistics": joined("statistics", "Statistics", "State", by_case),
         "Standard errors": tables.standard_errors(loads),
     }
     return [(name, [table]) for name, table in sheets.items() if table is not None]
@@ -66,7 +66,7 @@ def _last_sheets(
         ("Contributions", "Contributions to the equation of motion", tables.contributions),
         ("Subtracted", "Subtracted from the linearisations", tables.subtracted_parts),
     ):
-        by_point = [(p.label, table) for p in assembly.points if (table := table_of(p))]
+        by_point = [(assembly.label(p), table) for p in assembly.points if (table := table_of(p))]
         if by_point:
             sheets.append((name, [joined(name.lower(), title, "Operating point", by_point)]))
     sheets.append(("Settings", [tables.settings_table(assembly.settings)]))
@@ -115,14 +115,14 @@ def _spectra(item: LoadCaseResult) -> Numbers:
 def _notes(
     assembly: Assembly, loads: Sequence[LoadCaseResult], alerts: Sequence[Alert] = ()
 ) -> Table:
-    """Return origin, states, assumptions and conventions."""
+    """Return origin, load cases, assumptions and conventions."""
     names = origin(assembly.model)
     rows = [
         ("Study", f"{names['study']}: {names['title']}"),
         ("Deck", f"{names['deck']}: {names['deck_title']}"),
         ("Software", f"fowtio {__version__}"),
         ("Command", repeat_command(assembly.model)),
-        *((f"State {item.case.name}", state_label(item.case)) for item in loads),
+        *((f"State {item.case.name}", conditions_label(item.case)) for item in loads),
         *((alert.severity.capitalize(), str(alert)) for alert in alerts),
         *(("Assumption", text) for text in tables.assumptions(assembly)),
         *(("Convention", f"{text.rstrip('.')}.") for text in CONVENTIONS.split(". ")),

@@ -28,7 +28,7 @@ from fowtio.report.provenance import input_table, versions
 from fowtio.report.quantities import slug
 from fowtio.report.workbook import Numbers
 from fowtio.results.inputs import input_files, repeat_command
-from fowtio.results.tables import state_label
+from fowtio.results.tables import conditions_label
 from fowtio.validation import tables
 from fowtio.validation.figures import drawings
 from fowtio.validation.output import validation_data
@@ -235,7 +235,7 @@ def _state_section(study: StudyValidation, comparison: Validation) -> Section:
     bands = [tables.bands(comparison)] if comparison.kind != MEAN else []
     return Section(
         f"{comparison.state}: {tables.KINDS[comparison.kind]}",
-        (f"{state_label(case)}.", *comparison.tables, drawn, unmodelled),
+        (f"{conditions_label(case)}.", *comparison.tables, drawn, unmodelled),
         fold=(*bands, tables.mapping(comparison)),
     )
 

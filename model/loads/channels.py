@@ -18,7 +18,7 @@ from model.dynamics.excitation import Excitation
 from model.dynamics.motion import as_real
 from model.dynamics.solve import to_input
 from model.environment.airy import wavenumber
-from model.mooring.dynamic import at_frequencies, growth_factor
+from model.mooring.dynamic import at_frequencies, nonlinear_variance_factor
 from model.mooring.system import MooringState, mooring_state
 from model.rotor.response import ROTOR_SIGNALS
 from model.structure.turbine import TurbineMatrices, TurbineStructure, into_wind, tower_top_motion
@@ -59,7 +59,7 @@ class LinearOutputs:
         w for the rotor-averaged wind, the lateral wind, and the vertical and lateral gradient.
     mean : (..., c) array
     wave_point : (..., c, 2) array
-        Place [m] whose undisturbed wave elevation a channel contains, NaN for none.
+        Position [m] whose undisturbed wave elevation a channel contains, NaN for none.
     line_end : (c,) int array
         Line end whose tension a channel is, counted through all fairleads, then all anchors, -1 for
         none. The rows above hold its quasi-static part.
@@ -127,10 +127,11 @@ class ChannelResponse:
     mean : (..., c) array
     incoherent : (..., n, c) array
         One-sided spectra per rad/s that no input causes linearly.
-    growth : (..., c) array
+    nonlinearity : (..., c) array
         Power of the amplitude of the inputs with which that of a channel grows, 1 for linear ones.
     turning : (..., n, c) array
-        One-sided spectra per rad/s of what turning blades feel alone: their weight and own gusts.
+        One-sided spectra per rad/s of what turning blades feel alone: their weight and local
+        turbulence.
     """
 
     names: tuple[str, ...]
@@ -139,7 +140,7 @@ class ChannelResponse:
     headings: int
     mean: np.ndarray
     incoherent: np.ndarray
-    growth: np.ndarray
+    nonlinearity: np.ndarray
     turning: np.ndarray | float = 0.0
 
     __repr__ = brief_repr
@@ -165,7 +166,7 @@ class ChannelResponse:
         return np.stack([to_input(self.transfer, self.headings + k) for k in (2, 3)], axis=-3)
 
     def index(self, name: str) -> int:
-        """Return the place of a channel; raise KeyError with the known names."""
+        """Return the index of a channel; raise KeyError with the known names."""
         if name not in self.names:
             raise KeyError(f"no channel {name}; there are {', '.join(self.names)}")
         return self.names.index(name)
@@ -291,7 +292,7 @@ def channel_response(outputs: LinearOutputs, response: Response) -> ChannelRespo
         headings=len(response.excitation.heading),
         mean=channel_mean(outputs, response),
         incoherent=_incoherent(outputs, response),
-        growth=channel_growth(outputs, response),
+        nonlinearity=channel_nonlinearity(outputs, response),
     )
 
 
@@ -307,19 +308,21 @@ def about_mean(outputs: LinearOutputs, response: Response) -> LinearOutputs:
     return replace(outputs, position=position, mean=mean)
 
 
-def channel_growth(outputs: LinearOutputs, response: Response) -> np.ndarray:
+def channel_nonlinearity(outputs: LinearOutputs, response: Response) -> np.ndarray:
     """Return the powers (..., c) with which the amplitudes of channels grow with the sea."""
     out = np.ones((*response.motion.shape[:-3], len(outputs.names)))
     if response.lines is not None:
         moored = outputs.line_end >= 0
-        growth = response.lines.growth.reshape(*out.shape[:-1], -1)
-        out[..., moored] = growth[..., outputs.line_end[moored]]
+        nonlinearity = response.lines.nonlinearity.reshape(*out.shape[:-1], -1)
+        out[..., moored] = nonlinearity[..., outputs.line_end[moored]]
     return out
 
 
-def _growth_scale(outputs: LinearOutputs, response: Response) -> np.ndarray:
-    """Return factors (..., c) on linear channels that give them the variance of `growth_factor`."""
-    return np.sqrt(growth_factor(channel_growth(outputs, response)))
+def _nonlinear_scale(outputs: LinearOutputs, response: Response) -> np.ndarray:
+    """Return factors (..., c) on linear channels that give them the variance of
+    `nonlinear_variance_factor`.
+    """
+    return np.sqrt(nonlinear_variance_factor(channel_nonlinearity(outputs, response)))
 
 
 def channel_rows(
@@ -335,10 +338,10 @@ def channel_rows(
     if dynamic is None:
         return rows
     out = np.array(np.broadcast_to(rows, (*response.motion.shape[:-3], *rows.shape[-3:])))
-    places = platform_indices(response.dofs)[0]
+    indices = platform_indices(response.dofs)[0]
     moored = np.flatnonzero(outputs.line_end >= 0)[:, None]
-    out[..., moored, places] += np.moveaxis(dynamic[..., : len(places), :], -1, -3)
-    return out * _growth_scale(outputs, response)[..., None, :, None]
+    out[..., moored, indices] += np.moveaxis(dynamic[..., : len(indices), :], -1, -3)
+    return out * _nonlinear_scale(outputs, response)[..., None, :, None]
 
 
 def _line_rows(outputs: LinearOutputs, response: Response, omega: np.ndarray) -> np.ndarray | None:
@@ -356,7 +359,9 @@ def _line_rows(outputs: LinearOutputs, response: Response, omega: np.ndarray) ->
 
 
 def channel_mean(outputs: LinearOutputs, response: Response) -> np.ndarray:
-    """Return the means (..., c) of channels, with the change of the mean position in the state."""
+    """Return the means (..., c) of channels, with the change of the mean position in the load
+    case.
+    """
     mean = about_mean(outputs, response).mean
     return np.broadcast_to(mean, (*response.offset.shape[:-1], len(outputs.names)))
 
@@ -380,7 +385,7 @@ def channel_transfer(outputs: LinearOutputs, response: Response) -> np.ndarray:
         lines = (dynamic[..., :p, None, :] * platform[..., None, :, :, :]).sum(axis=-3)
         lines[..., : dynamic.shape[-2] - p, :] += dynamic[..., p:, :]
         out[..., outputs.line_end >= 0, :, :] += lines
-        out *= _growth_scale(outputs, response)[..., None, None]
+        out *= _nonlinear_scale(outputs, response)[..., None, None]
     m = len(response.excitation.heading)
     out[..., m:, :] += outputs.wind[:, : motion.shape[-2] - m, None]
     if np.any(np.isfinite(outputs.wave_point)):
@@ -431,8 +436,8 @@ def spectra_by_cause(
 
 def _motions(system: System, mean: MeanPosition) -> LinearOutputs:
     """Return platform motions and tower-top deflections, which all modes of a direction make up."""
-    places = [k for k, dof in enumerate(system.dofs) if dof in MOTION_CHANNELS]
-    named = [MOTION_CHANNELS[system.dofs[k]] for k in places]
+    indices = [k for k, dof in enumerate(system.dofs) if dof in MOTION_CHANNELS]
+    named = [MOTION_CHANNELS[system.dofs[k]] for k in indices]
     rows = np.eye(len(system.dofs))
     for first, second in (("tower_fa1", "tower_fa2"), ("tower_ss1", "tower_ss2")):
         if {first, second} <= set(system.dofs):
@@ -441,8 +446,8 @@ def _motions(system: System, mean: MeanPosition) -> LinearOutputs:
         [name for name, _ in named],
         [unit for _, unit in named],
         system.dofs,
-        position=rows[places],
-        mean=rows[places] @ mean.offset,
+        position=rows[indices],
+        mean=rows[indices] @ mean.offset,
     )
 
 
@@ -481,9 +486,9 @@ def tower_base_loads(
     """
     offset = np.asarray(offset, dtype=float)
     shared = [(k, dofs.index(d)) for k, d in enumerate(turbine.dofs) if d in dofs]
-    own, places = (list(x) for x in zip(*shared, strict=True))
+    own, indices = (list(x) for x in zip(*shared, strict=True))
     at = np.broadcast_to(turbine.point, (*offset.shape[:-1], len(turbine.dofs))).copy()
-    at[..., own] = offset[..., places]
+    at[..., own] = offset[..., indices]
     load = turbine.force - (at - turbine.point) @ turbine.stiffness.T
     weight = -load[..., 2]
     up = np.zeros((4, 6))  # from force and moment about the reference point to the base
@@ -491,7 +496,7 @@ def tower_base_loads(
     up[2, 0], up[3, 1] = -base_height, base_height
     matrices = np.zeros((3, 4, len(dofs)))
     above = np.stack([turbine.stiffness, turbine.damping, turbine.mass])[:, :6, own]
-    matrices[..., places] = -up @ above
+    matrices[..., indices] = -up @ above
     turn = np.zeros((4, len(dofs)))  # of the section, which moves the weight between its axes
     for k, (axis, sign) in enumerate((("pitch", 1.0), ("roll", -1.0))):
         if axis in dofs:
@@ -536,15 +541,15 @@ def _tension_curvature(system: System, mean: MeanPosition) -> np.ndarray:
     size = 2 * np.diag(steps)[:, None, None]
     bend = (np.diff(sides.tension_gradient, axis=0)[0] / size).transpose(1, 2, 0)
     pull = -(np.diff(sides.stiffness, axis=0)[0] / size).transpose(1, 2, 0)
-    places, kept = platform_indices(system.dofs)
+    indices, kept = platform_indices(system.dofs)
     stiff = np.isin(kept, [2, 3, 4])
-    follow, rows = places[stiff], kept[stiff]
+    follow, rows = indices[stiff], kept[stiff]
     moved = np.linalg.solve(
         mean.stiffness[np.ix_(follow, follow)], pull[rows].reshape(len(rows), 36)
     )
     bend = bend + np.tensordot(mean.mooring.tension_gradient[:, rows], moved.reshape(-1, 6, 6), 1)
     out = np.zeros((len(bend), len(system.dofs), len(system.dofs)))
-    out[:, places[:, None], places] = bend[:, kept[:, None], kept]
+    out[:, indices[:, None], indices] = bend[:, kept[:, None], kept]
     return (out + out.swapaxes(1, 2)) / 2
 
 

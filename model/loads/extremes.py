@@ -34,7 +34,7 @@ def upcrossing_rate(m0, m2) -> np.ndarray:
 
 
 def peak_factor(rate, duration: float) -> np.ndarray:
-    """Return how many standard deviations the expected largest value lies above the mean.
+    """Return how many standard deviations the expected maximum lies above the mean.
 
     u + 0.5772 / u with u = sqrt(2 ln N) for N upcrossings of the mean, at least e.
 
@@ -57,27 +57,33 @@ def expected_largest(mean, std, rate, duration: float) -> np.ndarray:
     return np.asarray(mean) + peak_factor(rate, duration) * np.asarray(std)
 
 
-def grown_amplitude(amplitude, std, growth) -> np.ndarray:
+def nonlinear_amplitude(amplitude, std, nonlinearity) -> np.ndarray:
     """Return amplitudes (...) of responses whose amplitudes are powers of those of Gaussian ones.
 
     Parameters
     ----------
     amplitude, std : (...) array
         Amplitude of the Gaussian response, and the standard deviation, which both have.
-    growth : (...) array
+    nonlinearity : (...) array
         Power.
     """
     scale = np.sqrt(2) * np.where(np.asarray(std) > 0, std, 1.0)
     return (
-        scale * (amplitude / scale) ** growth / np.sqrt(scipy.special.gamma(1 + np.asarray(growth)))
+        scale
+        * (amplitude / scale) ** nonlinearity
+        / np.sqrt(scipy.special.gamma(1 + np.asarray(nonlinearity)))
     )
 
 
-def gaussian_amplitude(amplitude, std, growth) -> np.ndarray:
-    """Return the amplitudes (...) of Gaussian responses that `grown_amplitude` makes these of."""
+def gaussian_amplitude(amplitude, std, nonlinearity) -> np.ndarray:
+    """Return the amplitudes (...) of Gaussian responses that `nonlinear_amplitude` makes these
+    of.
+    """
     scale = np.sqrt(2) * np.where(np.asarray(std) > 0, std, 1.0)
-    growth = np.asarray(growth)
-    return scale * (amplitude / scale * np.sqrt(scipy.special.gamma(1 + growth))) ** (1 / growth)
+    nonlinearity = np.asarray(nonlinearity)
+    return scale * (amplitude / scale * np.sqrt(scipy.special.gamma(1 + nonlinearity))) ** (
+        1 / nonlinearity
+    )
 
 
 def hermite_ratio(level, skewness, kurtosis) -> np.ndarray:
@@ -101,17 +107,17 @@ def hermite_ratio(level, skewness, kurtosis) -> np.ndarray:
     u, g = np.asarray(level, dtype=float), np.asarray(skewness, dtype=float)
     excess = np.clip(kurtosis, 0.0, 12.0)  # where the model holds
     c3 = g / 6 * (1 - 0.15 * np.abs(g) + 0.3 * g**2) / (1 + 0.2 * excess)
-    share = np.clip(1 - 1.43 * g**2 / np.maximum(excess, 1e-12), 0.0, 1.0)
-    c4 = (np.cbrt(1 + 1.25 * excess) - 1) / 10 * share ** (1 - 0.1 * (excess + 3) ** 0.8)
+    fraction = np.clip(1 - 1.43 * g**2 / np.maximum(excess, 1e-12), 0.0, 1.0)
+    c4 = (np.cbrt(1 + 1.25 * excess) - 1) / 10 * fraction ** (1 - 0.1 * (excess + 3) ** 0.8)
     if np.any(np.asarray(kurtosis) < 0):
-        least = -0.5  # with less the series falls below u = 4
-        c4 = np.where(np.asarray(kurtosis) < 0, np.maximum(kurtosis, least) / 24, c4)
+        minimum = -0.5  # with less the series falls below u = 4
+        c4 = np.where(np.asarray(kurtosis) < 0, np.maximum(kurtosis, minimum) / 24, c4)
     scale = 1 / np.sqrt(1 + 2 * c3**2 + 6 * c4**2)
     return scale * (1 + c3 * (u - 1 / u) + c4 * (u**2 - 3))
 
 
 def expected_deviations(
-    std, rate, duration: float, growth=1.0, shape=(0.0, 0.0)
+    std, rate, duration: float, nonlinearity=1.0, shape=(0.0, 0.0)
 ) -> tuple[np.ndarray, np.ndarray]:
     """Return the expected maximum deviations (...) above and below the mean in a duration [s].
 
@@ -119,13 +125,13 @@ def expected_deviations(
     ----------
     std, rate : (...) array
         Standard deviation, and rate of upcrossings of the mean [1/s].
-    growth : (...) array
-        See `grown_amplitude`.
+    nonlinearity : (...) array
+        See `nonlinear_amplitude`.
     shape : pair of (...) arrays
         Skewness and excess kurtosis.
     """
     gaussian = peak_factor(rate, duration)
-    amplitude, (skewness, kurtosis) = grown_amplitude(gaussian * std, std, growth), shape
+    amplitude, (skewness, kurtosis) = nonlinear_amplitude(gaussian * std, std, nonlinearity), shape
     return (
         amplitude * hermite_ratio(gaussian, skewness, kurtosis),
         amplitude * hermite_ratio(gaussian, -np.asarray(skewness), kurtosis),
@@ -159,15 +165,15 @@ def short_term_fractile(mean, std, rate, duration: float, fractile: float) -> np
     )
 
 
-def exceedance(level, mean, std, rate, duration: float, growth=1.0) -> np.ndarray:
+def exceedance(level, mean, std, rate, duration: float, nonlinearity=1.0) -> np.ndarray:
     """Return the probability (...) that the largest value in a duration [s] exceeds a level.
 
-    growth is that of `grown_amplitude`.
+    nonlinearity is that of `nonlinear_amplitude`.
     """
     std = np.asarray(std, dtype=float)
     away = np.asarray(level, dtype=float) - mean
-    if np.any(np.asarray(growth) != 1):
-        grown = gaussian_amplitude(np.maximum(away, 0.0), std, growth)
+    if np.any(np.asarray(nonlinearity) != 1):
+        grown = gaussian_amplitude(np.maximum(away, 0.0), std, nonlinearity)
         away = np.where(away > 0, grown, away)
     z = np.where(std > 0, away / np.where(std > 0, std, 1.0), np.where(away > 0, np.inf, -np.inf))
     crossings = np.asarray(rate) * duration * np.exp(-0.5 * np.maximum(z, 0.0) ** 2)
@@ -175,7 +181,13 @@ def exceedance(level, mean, std, rate, duration: float, growth=1.0) -> np.ndarra
 
 
 def long_term_extreme(
-    mean, std, rate, probability, return_period: float, state_duration: float = 3600.0, growth=1.0
+    mean,
+    std,
+    rate,
+    probability,
+    return_period: float,
+    state_duration: float = 3600.0,
+    nonlinearity=1.0,
 ) -> np.ndarray:
     """Return the responses that are exceeded once in a return period, over all states.
 
@@ -191,8 +203,8 @@ def long_term_extreme(
         [years]
     state_duration : float
         [s]
-    growth : (s, ...) array
-        See `grown_amplitude`.
+    nonlinearity : (s, ...) array
+        See `nonlinear_amplitude`.
 
     Returns
     -------
@@ -220,7 +232,7 @@ def long_term_extreme(
     low, high = mean.min(axis=0), (mean + 40 * std).max(axis=0)
     for _ in range(80):
         middle = (low + high) / 2
-        above = (weight * exceedance(middle, mean, std, rate, state_duration, growth)).sum(
+        above = (weight * exceedance(middle, mean, std, rate, state_duration, nonlinearity)).sum(
             axis=0
         ) > target
         low, high = np.where(above, middle, low), np.where(above, high, middle)
@@ -228,13 +240,13 @@ def long_term_extreme(
 
 
 def contributions(
-    level, mean, std, rate, probability, state_duration: float = 3600.0, growth=1.0
+    level, mean, std, rate, probability, state_duration: float = 3600.0, nonlinearity=1.0
 ) -> np.ndarray:
-    """Return the share (s, ...) that each state has in the exceedance of a level (...).
+    """Return the fraction (s, ...) that each state has in the exceedance of a level (...).
 
     See `long_term_extreme`.
     """
     mean = np.asarray(mean, dtype=float)
     weight = np.asarray(probability, dtype=float).reshape(-1, *[1] * (mean.ndim - 1))
-    parts = weight * exceedance(level, mean, std, rate, state_duration, growth)
+    parts = weight * exceedance(level, mean, std, rate, state_duration, nonlinearity)
     return parts / np.maximum(parts.sum(axis=0), 1e-300)

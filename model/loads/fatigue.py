@@ -18,7 +18,7 @@ from scipy.integrate import cumulative_trapezoid
 from model.conventions import HOURS_PER_YEAR
 from model.environment.sea import moments
 from model.frequencies import integration_weights
-from model.loads.sn_curves import MEGAPASCAL, EnduranceCurve
+from model.loads.sn_curves import MEGAPASCAL, SNCurve
 
 RANGE_METHODS = ("dirlik", "tovo_benasciutti", "zhao_baker", "narrow_band")
 ORDERS = (0, 1, 2, 4)
@@ -63,7 +63,7 @@ def stress_moments(spectrum: np.ndarray, omega: np.ndarray) -> np.ndarray:
 
 
 def range_distribution(
-    m: np.ndarray, method: str = "dirlik", growth: ArrayLike = 1.0
+    m: np.ndarray, method: str = "dirlik", nonlinearity: ArrayLike = 1.0
 ) -> RangeDistribution:
     """Return the distribution of the stress ranges of Gaussian processes, or of powers of them.
 
@@ -74,7 +74,7 @@ def range_distribution(
     method : str
         "dirlik" (1985), "tovo_benasciutti" (2005), "zhao_baker" (1992), or "narrow_band" with
         Rayleigh-distributed ranges at the rate of upcrossings.
-    growth : float or (...) array
+    nonlinearity : float or (...) array
         Power of the amplitudes of a Gaussian process that the amplitudes of the stress are, with
         the variance kept. A power of a Weibull variable is one too.
 
@@ -96,13 +96,15 @@ def range_distribution(
     irregularity = np.clip(m2 / np.sqrt(m0 * m4), 1e-12, 1.0)
     weight, scale, shape = _PARTS[method](m0, m1, m2, m4, irregularity)
     rate = np.sqrt(m2 / m0 if method == "narrow_band" else m4 / m2)
-    growth = np.asarray(growth, dtype=float)[..., None]
-    scale = np.sqrt(2 / scipy.special.gamma(1 + growth)) * (scale / np.sqrt(2)) ** growth
+    nonlinearity = np.asarray(nonlinearity, dtype=float)[..., None]
+    scale = (
+        np.sqrt(2 / scipy.special.gamma(1 + nonlinearity)) * (scale / np.sqrt(2)) ** nonlinearity
+    )
     return RangeDistribution(
         rate=np.where(alive, rate, 0.0),
         weight=weight,
         scale=scale * 2 * np.sqrt(np.where(alive, m[..., 0], 0.0))[..., None],
-        shape=np.broadcast_to(shape / growth, weight.shape),
+        shape=np.broadcast_to(shape / nonlinearity, weight.shape),
     )
 
 
@@ -191,9 +193,7 @@ def range_moment(ranges: RangeDistribution, power, highest: np.ndarray | None = 
     return parts.sum(axis=-1)
 
 
-def damage_rate(
-    ranges: RangeDistribution, curve: EnduranceCurve, factor: float = 1.0
-) -> np.ndarray:
+def damage_rate(ranges: RangeDistribution, curve: SNCurve, factor: float = 1.0) -> np.ndarray:
     """Return the fatigue damage per second after Miner.
 
     Parameters
@@ -218,7 +218,7 @@ def damage_rate(
     return ranges.rate * damage
 
 
-def equivalent_range(ranges: RangeDistribution, power) -> np.ndarray:
+def damage_equivalent_load(ranges: RangeDistribution, power) -> np.ndarray:
     """Return the damage-equivalent range (...) of one cycle per second.
 
     Constant ranges of this size do the same damage under a curve of the slope `power`, a number or

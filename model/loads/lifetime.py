@@ -1,4 +1,4 @@
-"""Spectral moments of the loads of many states, and fatigue over a life of them."""
+"""Spectral moments of the loads of many load cases, and fatigue over a life of them."""
 
 from __future__ import annotations
 
@@ -21,14 +21,14 @@ from model.loads.channels import (
 from model.loads.fatigue import (
     ORDERS,
     SECONDS_PER_YEAR,
+    damage_equivalent_load,
     damage_rate,
-    equivalent_range,
     range_distribution,
 )
-from model.loads.sn_curves import EnduranceCurve
+from model.loads.sn_curves import SNCurve
 from model.system.response import Response
 
-_STATES = 8  # whose channels are computed together, in the processor's memory
+_CHUNK = 8  # whose channels are computed together, in the processor's memory
 
 
 def channel_moments(outputs: LinearOutputs, response: Response) -> np.ndarray:
@@ -37,13 +37,13 @@ def channel_moments(outputs: LinearOutputs, response: Response) -> np.ndarray:
     Parameters
     ----------
     response : Response
-        Of one state, or of many with a leading axis.
+        Of one load case, or of many with a leading axis.
     """
     spectra, parts = response.excitation.stacked(response.motion.shape[-2]), []
     if response.motion.ndim == 3 or outputs.mean.ndim > 1:  # one load case, or designs
         return _moments(outputs, response, spectra)
-    for k in range(0, len(response.motion), _STATES):
-        part = slice(k, k + _STATES)
+    for k in range(0, len(response.motion), _CHUNK):
+        part = slice(k, k + _CHUNK)
         parts.append(_moments(outputs, response.take(part), spectra[part]))
     return np.concatenate(parts)
 
@@ -68,7 +68,8 @@ def _incoherent_moments(outputs: LinearOutputs, response: Response) -> np.ndarra
     """Return the moments (..., 4, c) due to motions that no input causes linearly.
 
     Channels are real combinations of motions and their derivatives, so their moments follow from
-    the moments of the motions up to the order 4 + 4. Only tensions of moving lines are not.
+    the moments of the motions up to the order 4 + 4. Only tensions of dynamic mooring lines are
+    not.
     """
     omega, spectra = response.excitation.omega, response.incoherent
     moored = np.flatnonzero(outputs.line_end >= 0)
@@ -103,19 +104,19 @@ def combined(
     """Return a linear combination `row` (c,) of channels as a channel; of loads, not of
     tensions.
     """
-    some, row = outputs.select(names), np.asarray(row, dtype=float)[None]
+    selected, row = outputs.select(names), np.asarray(row, dtype=float)[None]
     return replace(
-        some,
+        selected,
         names=(name,),
-        units=some.units[:1],
-        position=row @ some.position,
-        velocity=row @ some.velocity,
-        acceleration=row @ some.acceleration,
-        wind=row @ some.wind,
-        mean=some.mean @ row[0, :, None],
+        units=selected.units[:1],
+        position=row @ selected.position,
+        velocity=row @ selected.velocity,
+        acceleration=row @ selected.acceleration,
+        wind=row @ selected.wind,
+        mean=selected.mean @ row[0, :, None],
         wave_point=np.full((*outputs.wave_point.shape[:-2], 1, 2), np.nan),
         line_end=np.array([-1]),
-        curvature=np.einsum("kc,...cij->...kij", row, some.curvature),
+        curvature=np.einsum("kc,...cij->...kij", row, selected.curvature),
     )
 
 
@@ -129,14 +130,14 @@ def combined_spectra(
 
 @dataclass(frozen=True, eq=False, kw_only=True)
 class Damage:
-    """Fatigue of p points over a life of s states.
+    """Fatigue of p points over a life of s load cases.
 
     Attributes
     ----------
     years : float
         Length of the life.
-    by_state : (s, p) array
-        Damage in each state's share of the life.
+    by_case : (s, p) array
+        Damage in each load case's fraction of the life.
     total : (p,) array
     moments : (s, p, 4) array
         Of the stress, in Hz.
@@ -147,7 +148,7 @@ class Damage:
     """
 
     years: float
-    by_state: np.ndarray
+    by_case: np.ndarray
     total: np.ndarray
     moments: np.ndarray
     equivalent: np.ndarray
@@ -164,23 +165,23 @@ class Damage:
 def lifetime_damage(
     moments: np.ndarray,
     probability: np.ndarray,
-    curve: EnduranceCurve,
+    curve: SNCurve,
     *,
     factor: float = 1.0,
     years: float = 25.0,
     method: str = "dirlik",
     cycles: float = 1e7,
     power: float | None = None,
-    growth: ArrayLike = 1.0,
+    nonlinearity: ArrayLike = 1.0,
 ) -> Damage:
-    """Return the fatigue of p points over a life of s states.
+    """Return the fatigue of p points over a life of s load cases.
 
     Parameters
     ----------
     moments : (s, p, 4) array
         Moments m0, m1, m2 and m4 of the stress in Hz.
     probability : (s,) array
-        Share of time of each state.
+        Fraction of time of each load case.
     factor : float
         On the stress: concentration times thickness effect.
     years : float
@@ -189,18 +190,18 @@ def lifetime_damage(
         See `range_distribution`.
     cycles, power : float
         Of the damage-equivalent range; the power is by default the first slope of the curve.
-    growth : float or (s, p) array
+    nonlinearity : float or (s, p) array
         As in `range_distribution`.
     """
-    ranges = range_distribution(moments, method, growth)
+    ranges = range_distribution(moments, method, nonlinearity)
     seconds = np.asarray(probability, dtype=float)[:, None] * years * SECONDS_PER_YEAR
-    by_state = seconds * damage_rate(ranges, curve, factor)
+    by_case = seconds * damage_rate(ranges, curve, factor)
     power = curve.slope if power is None else power
-    sums = (seconds * equivalent_range(ranges, power) ** power).sum(axis=0)
+    sums = (seconds * damage_equivalent_load(ranges, power) ** power).sum(axis=0)
     return Damage(
         years=years,
-        by_state=by_state,
-        total=by_state.sum(axis=0),
+        by_case=by_case,
+        total=by_case.sum(axis=0),
         moments=np.asarray(moments),
         equivalent=(sums / cycles) ** (1 / power),
         power=power,

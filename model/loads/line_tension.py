@@ -1,4 +1,4 @@
-"""Tension along moving mooring lines."""
+"""Tension along dynamic mooring lines."""
 
 from __future__ import annotations
 
@@ -33,18 +33,18 @@ def tension_along(
         [N²/(rad/s)]
     """
     assert response.lines is not None
-    (places, rows), drive = platform_indices(response.dofs), response.excitation
+    (indices, rows), drive = platform_indices(response.dofs), response.excitation
     lines = platform_lines(system, state, drive.heading)
     tension = element_tension(lines, response.lines.coefficients[None])[0]
     tension = tension[..., np.r_[rows, lines.motions : tension.shape[-2]], :]
     static = tension[..., :1]
     per_drive = static + (tension - static) @ at_frequencies(lines.omega, drive.omega)
-    p = len(places)
-    transfer = np.einsum("legn,grn->lern", per_drive[..., :p, :], response.motion[places])
+    p = len(indices)
+    transfer = np.einsum("legn,grn->lern", per_drive[..., :p, :], response.motion[indices])
     transfer[..., : per_drive.shape[-2] - p, :] += per_drive[..., p:, :]
     spectra = (np.abs(transfer) ** 2 * drive.stacked(transfer.shape[-2])).sum(axis=-2)
     if np.any(response.incoherent):
-        slow = response.incoherent[:, places[:, None], places]
+        slow = response.incoherent[:, indices[:, None], indices]
         moved = np.einsum("legn,ngh->lehn", per_drive[..., :p, :], slow)
         spectra += (moved * per_drive[..., :p, :].conj()).sum(axis=-2).real
     return transfer, spectra

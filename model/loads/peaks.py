@@ -37,8 +37,8 @@ def resonance_peak(omega, magnitude, centre, span: float = 0.25) -> tuple[np.nda
     nearest = np.argmin(np.abs(np.log(omega / centre)), axis=-1)
     inside |= np.arange(len(omega)) == nearest[..., None]
     top = np.clip(np.argmax(np.where(inside, magnitude, 0.0), axis=-1), 1, len(omega) - 2)
-    places = top[..., None] + [-1, 0, 1]
-    x, h = omega[places] ** 2, np.take_along_axis(magnitude, places, axis=-1)
+    indices = top[..., None] + [-1, 0, 1]
+    x, h = omega[indices] ** 2, np.take_along_axis(magnitude, indices, axis=-1)
     y = (h[..., 1:2] / h) ** 2
     left, right = (
         (y[..., 1] - y[..., 0]) / (x[..., 1] - x[..., 0]),

@@ -16,7 +16,7 @@ from collections.abc import Sequence
 import numpy as np
 
 from model.loads.channels import LinearOutputs, join_outputs
-from model.loads.fatigue import equivalent_range, moments_around, range_distribution
+from model.loads.fatigue import damage_equivalent_load, moments_around, range_distribution
 from model.loads.lifetime import combined
 
 OFFSET, HEEL, NACELLE_ACCELERATION = "PtfmOffset", "PtfmHeel", "NcIMUTAxys"
@@ -58,12 +58,12 @@ def projection_cross_moments(moments: np.ndarray) -> np.ndarray:
     return np.stack([xx, xy, xy, yy], axis=-1).reshape(*xx.shape, 2, 2)
 
 
-def directional_ranges(cross_moments: np.ndarray, exponent: float) -> np.ndarray:
+def directional_dels(cross_moments: np.ndarray, exponent: float) -> np.ndarray:
     """Return the damage-equivalent loads (..., p) at 1 Hz of a vector in p directions.
 
     The cross-spectral moments (..., 4, 2, 2) are those of its components.
     """
-    return equivalent_range(range_distribution(directional_moments(cross_moments)), exponent)
+    return damage_equivalent_load(range_distribution(directional_moments(cross_moments)), exponent)
 
 
 def directional_moments(cross_moments: np.ndarray) -> np.ndarray:

@@ -10,7 +10,7 @@ MEGAPASCAL = 1e6
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
-class EnduranceCurve:
+class SNCurve:
     """S-N curve: N = 10^intercept S^-slope cycles to failure at a stress range S in MPa.
 
     Attributes
@@ -84,7 +84,7 @@ _MOORING_STRESS = {
 }
 
 
-def sn_curve(detail: str, environment: str = "air", two_slopes: bool = True) -> EnduranceCurve:
+def sn_curve(detail: str, environment: str = "air", two_slopes: bool = True) -> SNCurve:
     """Return an S-N curve of DNV-RP-C203 (2016).
 
     Parameters
@@ -110,9 +110,9 @@ def sn_curve(detail: str, environment: str = "air", two_slopes: bool = True) -> 
     slope, air, sea, free, second, exponent = _CLASSES[detail]
     name = f"DNV-RP-C203 {detail}, {environment.replace('_', ' ')}"
     if environment == "free_corrosion":
-        return EnduranceCurve(name=name, slope=3.0, intercept=free, thickness_exponent=exponent)
+        return SNCurve(name=name, slope=3.0, intercept=free, thickness_exponent=exponent)
     pair = (5.0, second) if two_slopes else (None, None)
-    return EnduranceCurve(
+    return SNCurve(
         name=name,
         slope=slope,
         intercept=air if environment == "air" else sea,
@@ -122,7 +122,7 @@ def sn_curve(detail: str, environment: str = "air", two_slopes: bool = True) -> 
     )
 
 
-def mooring_stress_curve(component: str) -> EnduranceCurve:
+def mooring_stress_curve(component: str) -> SNCurve:
     """Return an S-N curve of DNV-OS-E301 for the nominal stress of a mooring component.
 
     Raises
@@ -135,7 +135,7 @@ def mooring_stress_curve(component: str) -> EnduranceCurve:
             f"unknown mooring component {component!r}; use one of {', '.join(_MOORING_STRESS)}"
         )
     slope, a = _MOORING_STRESS[component]
-    return EnduranceCurve(
+    return SNCurve(
         name=f"DNV-OS-E301 {component.replace('_', ' ')}", slope=slope, intercept=float(np.log10(a))
     )
 
@@ -145,7 +145,7 @@ def mooring_area(component: str, diameter: float) -> float:
     return np.pi * diameter**2 / (2 if "chain" in component else 4)
 
 
-def thickness_factor(curve: EnduranceCurve, thickness: float) -> float:
+def thickness_factor(curve: SNCurve, thickness: float) -> float:
     """Return the factor on the stress in a wall [m] thicker than the reference thickness."""
     return max(thickness / curve.reference_thickness, 1.0) ** curve.thickness_exponent
 

@@ -9,10 +9,10 @@ import numpy as np
 from numpy.typing import ArrayLike
 
 from model.describe import brief_repr
-from model.loads.channels import ROTOR_CHANNELS, LinearOutputs, channel_growth, channel_mean
+from model.loads.channels import ROTOR_CHANNELS, LinearOutputs, channel_mean, channel_nonlinearity
 from model.loads.extremes import expected_deviations, upcrossing_rate
 from model.loads.fatigue import (
-    equivalent_range,
+    damage_equivalent_load,
     range_distribution,
     stress_moments,
     wohler_exponents,
@@ -40,7 +40,7 @@ _CHANNEL_AXIS = {
     "equivalent": -1,
     "extreme": -1,
     "extreme_below": -1,
-    "growth": -1,
+    "nonlinearity": -1,
     "skewness": -1,
     "kurtosis": -1,
     "standard_error": -2,
@@ -65,7 +65,7 @@ class Statistics:
         DEL: the damage-equivalent range at 1 Hz for the Wöhler exponent `exponent`.
     extreme, extreme_below : (..., c) array
         Expected maximum deviations above and below the mean.
-    growth : (..., c) array
+    nonlinearity : (..., c) array
         Amplitude nonlinearity: the channel's amplitudes are this power of Gaussian amplitudes.
     skewness, kurtosis : (..., c) array
         Due to slow drift, thrust and mooring stiffness. The kurtosis is the excess over 3.
@@ -83,7 +83,7 @@ class Statistics:
     equivalent: np.ndarray
     extreme: np.ndarray
     extreme_below: np.ndarray
-    growth: np.ndarray
+    nonlinearity: np.ndarray
     skewness: np.ndarray
     kurtosis: np.ndarray
     standard_error: np.ndarray
@@ -192,7 +192,7 @@ def statistics(
         channel_mean(extended, response),
         moments,
         duration,
-        growth=channel_growth(extended, response),
+        nonlinearity=channel_nonlinearity(extended, response),
         shape=channel_shape(
             extended, response, moments[..., 0], rotor.cumulants if rotor else None
         ),
@@ -209,7 +209,7 @@ def moment_statistics(
     moments: np.ndarray,
     duration: float,
     *,
-    growth: ArrayLike = 1.0,
+    nonlinearity: ArrayLike = 1.0,
     shape: tuple[ArrayLike, ArrayLike] = (0.0, 0.0),
 ) -> Statistics:
     """Return the statistics of channels with given spectral moments, by default Gaussian ones.
@@ -218,19 +218,21 @@ def moment_statistics(
     `model.loads.fatigue.stress_moments` gives the moments of a PSD.
     """
     std, rate = np.sqrt(moments[..., 0]), upcrossing_rate(moments[..., 0], moments[..., 2])
-    mean, growth, skewness, kurtosis = (np.full(std.shape, a) for a in (mean, growth, *shape))
-    above, below = expected_deviations(std, rate, duration, growth, (skewness, kurtosis))
-    ranges = range_distribution(moments, growth=growth)
+    mean, nonlinearity, skewness, kurtosis = (
+        np.full(std.shape, a) for a in (mean, nonlinearity, *shape)
+    )
+    above, below = expected_deviations(std, rate, duration, nonlinearity, (skewness, kurtosis))
+    ranges = range_distribution(moments, nonlinearity=nonlinearity)
     return Statistics(
         names=tuple(names),
         units=tuple(units),
         duration=duration,
         mean=mean,
         moments=moments,
-        equivalent=equivalent_range(ranges, wohler_exponents(names)),
+        equivalent=damage_equivalent_load(ranges, wohler_exponents(names)),
         extreme=above,
         extreme_below=below,
-        growth=growth,
+        nonlinearity=nonlinearity,
         skewness=skewness,
         kurtosis=kurtosis,
         standard_error=np.zeros((*std.shape, len(ESTIMATES))),
@@ -288,7 +290,10 @@ def _with_rotor(linear: Statistics, rotor: RotorSimulation) -> Statistics:
     signals = linear.select(ROTOR_CHANNELS)
     moments = stress_moments(rotor.linear_spectra, rotor.omega)
     spectral = np.array(
-        [np.sqrt(moments[:, 0]), equivalent_range(range_distribution(moments), rotor.exponent)]
+        [
+            np.sqrt(moments[:, 0]),
+            damage_equivalent_load(range_distribution(moments), rotor.exponent),
+        ]
     )
     reference, reference_del = np.where(spectral > 0, spectral, np.inf)
     above, below = rotor.signals.deviations(linear.duration, signals.std / reference)
@@ -333,7 +338,7 @@ def _resultant(name: str, channels: Statistics) -> Statistics:
         equivalent=around.equivalent.max(axis=-1, keepdims=True),
         extreme=np.abs(around.largest).max(axis=-1, keepdims=True) - mean,
         extreme_below=mean,
-        growth=np.ones_like(mean),
+        nonlinearity=np.ones_like(mean),
         skewness=np.take_along_axis(around.skewness, principal, axis=-1),
         kurtosis=np.take_along_axis(around.kurtosis, principal, axis=-1),
         standard_error=sampled.standard_error.max(axis=-2, keepdims=True),

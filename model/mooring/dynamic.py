@@ -4,7 +4,7 @@ Lines are solved on a coarse grid of frequencies, on which their impedance is sm
 to the quasi-static moorings is zero at zero frequency.
 
 Where drag governs the tension, its amplitude grows faster than that of the sea. It is taken as a
-power of it, from a second solution in a higher sea; see `growth_factor`.
+power of it, from a second solution in a higher sea; see `nonlinear_variance_factor`.
 """
 
 from __future__ import annotations
@@ -53,7 +53,7 @@ class LineResponse:
         On the lines, from the platform.
     tension : (..., 2, l, g, c) complex array
         At fairleads and anchors.
-    growth : (..., 2, l) array
+    nonlinearity : (..., 2, l) array
         Power of the amplitude of the sea with which that of the tension grows.
     coefficients : (..., l, 3, e) array
         Of linearised drag [m/s].
@@ -62,7 +62,7 @@ class LineResponse:
     omega: np.ndarray = field(metadata=batch.UNBATCHED)
     force: np.ndarray
     tension: np.ndarray
-    growth: np.ndarray
+    nonlinearity: np.ndarray
     coefficients: np.ndarray
 
     __repr__ = brief_repr
@@ -100,7 +100,7 @@ def line_response(
     coefficients = converged_drag(lines, spectra, start, _TOLERANCE)
     force = _end_forces(lines, coefficients)
     higher = converged_drag(lines, _HIGHER**2 * spectra, _HIGHER * coefficients, _TOLERANCE)
-    growth = _growth(
+    nonlinearity = _nonlinearity(
         lines, force[:, :, _DRAG_GRID], _end_forces(lines, higher, _DRAG_GRID), spectra[0]
     )
     tension = (lines.pull @ force[:, None])[..., 0, :]
@@ -108,7 +108,7 @@ def line_response(
         omega=lines.omega,
         force=_on_platform(lines, force),
         tension=tension.swapaxes(-1, -2),
-        growth=growth,
+        nonlinearity=nonlinearity,
         coefficients=coefficients,
     )
 
@@ -144,14 +144,17 @@ def element_tension(lines: PlatformLines, coefficients: np.ndarray) -> np.ndarra
     return np.moveaxis(tension, 2, -1)
 
 
-def growth_factor(growth: np.ndarray) -> np.ndarray:
+def nonlinear_variance_factor(nonlinearity: np.ndarray) -> np.ndarray:
     """Return the variance of tension over that of its linear part, for powers of the amplitude.
 
     The amplitudes of the sea have a Rayleigh distribution, and those of the tension are powers of
     them. They meet the linear response where drag over a cycle has the linear coefficient.
     """
     return np.maximum(
-        _SINE ** (2 * growth - 2) * 2 ** (growth - 1) * scipy.special.gamma(1 + growth), 1.0
+        _SINE ** (2 * nonlinearity - 2)
+        * 2 ** (nonlinearity - 1)
+        * scipy.special.gamma(1 + nonlinearity),
+        1.0,
     )
 
 
@@ -278,10 +281,10 @@ def _coefficients(shapes: LineShapes, motion: np.ndarray, rates: np.ndarray) -> 
     return out
 
 
-def _growth(
+def _nonlinearity(
     lines: PlatformLines, now: np.ndarray, higher: np.ndarray, spectra: np.ndarray
 ) -> np.ndarray:
-    """Return the growth of the tensions (s, 2, l).
+    """Return the nonlinearity of the tensions (s, 2, l).
 
     From the forces on the ends (s, l, c, 6, g) in the sea state and in a higher sea.
     """

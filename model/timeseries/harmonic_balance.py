@@ -20,7 +20,7 @@ from model.dynamics.dofs import reindex
 from model.dynamics.excitation import calm
 from model.dynamics.solve import linear_terms
 from model.loads.channels import LinearOutputs
-from model.mooring.dynamic import LineResponse, at_frequencies, growth_factor
+from model.mooring.dynamic import LineResponse, at_frequencies, nonlinear_variance_factor
 from model.mooring.quasi_static import MeanRestoring
 from model.system.assemble import MeanPosition, System, to_platform
 from model.system.response import platform_drag
@@ -92,7 +92,7 @@ class RecordResponse:
     tension : (2 l, k) array or None
         Complex Fourier sums of the dynamic tension of l moving lines at fairleads, then anchors.
     tension_scale : (2 l,) array or None
-        Factors on their whole tension, for the variance of `growth_factor`.
+        Factors on their whole tension, for the variance of `nonlinear_variance_factor`.
     """
 
     omega: np.ndarray
@@ -235,7 +235,7 @@ def solve_record(
                 tension=_line_tension(prepared, to_platform(prepared.system, amplitude), waves),
                 tension_scale=None
                 if prepared.lines is None
-                else np.sqrt(growth_factor(prepared.lines.growth)).ravel(),
+                else np.sqrt(nonlinear_variance_factor(prepared.lines.growth)).ravel(),
             )
         if change <= SLOW * previous:
             amplitude = amplitude + share * correction

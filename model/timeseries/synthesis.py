@@ -18,7 +18,7 @@ from model.loads.channels import (
     channel_rows,
     response_spectra,
 )
-from model.loads.extremes import grown_amplitude, hermite_ratio
+from model.loads.extremes import hermite_ratio, nonlinear_amplitude
 from model.loads.non_gaussian import channel_shape
 from model.rotor.closed_loop import residual_thrust
 from model.rotor.records import STEP, Records
@@ -170,7 +170,7 @@ def _non_gaussian(
     envelope = np.where(active, np.hypot(linear, quadrature) / std, 1.0)
     shape = channel_shape(outputs, response, variance)
     ratio = hermite_ratio(np.where(active, linear / std, 1.0), *shape)
-    ratio *= grown_amplitude(envelope, 1.0, channels.growth) / envelope
+    ratio *= nonlinear_amplitude(envelope, 1.0, channels.growth) / envelope
     varying = linear * ratio
     return channels.mean + varying - (varying - linear).mean(axis=0)
 

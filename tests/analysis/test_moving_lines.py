@@ -15,7 +15,7 @@ from model.conventions import PLATFORM_DOFS
 from model.dynamics.force import ConstantMatrices, widen
 from model.frequencies import integration_weights
 from model.loads.line_tension import tension_along
-from model.mooring.dynamic import growth_factor
+from model.mooring.dynamic import nonlinear_variance_factor
 from model.system.assemble import equilibrium
 from model.system.response import solve
 
@@ -68,7 +68,9 @@ def test_tension_along_the_lines(storm):
     response = loads.response
     _, spectra = tension_along(model.model.mooring, loads.point.mean.mooring, response)
     std = np.sqrt(spectra @ integration_weights(loads.omega))
-    grown = np.sqrt(growth_factor(response.lines.growth))  # of drag with the waves
+    grown = np.sqrt(
+        nonlinear_variance_factor(response.lines.nonlinearity)
+    )  # of drag with the waves
     for name, end, place in (("T[2]", 0, -1), ("T_a[2]", 1, 0)):
         channel = loads.statistics.std[loads.channels.index(name)]
         assert grown[end, 1] * std[1, place] == pytest.approx(channel, rel=0.01)

@@ -171,7 +171,7 @@ class TestTable:
 class TestTables:
     def test_statistics_in_peoples_units(self, loads):
         item = loads[0]
-        table, s, names = tables.state_statistics(item), item.statistics, item.channels.names
+        table, s, names = tables.statistics_table(item), item.statistics, item.channels.names
         rows = dict(zip(table.column("Channel"), table.rows, strict=True))
         for name, factor in (
             ("PtfmSurge", 1.0),
@@ -190,7 +190,7 @@ class TestTables:
             assert rows[name][3:7] == pytest.approx(expected, rel=1e-12)  # rounding of one product
 
     def test_waves_and_wind_make_the_whole(self, loads):
-        table = tables.state_statistics(loads[0])
+        table = tables.statistics_table(loads[0])
         whole, waves, wind = (np.array(table.column(n)) for n in ("Std", "Std, waves", "Std, wind"))
         # variances of uncorrelated parts add; both come from the same quadrature, so to rounding
         np.testing.assert_allclose(waves**2 + wind**2, whole**2, rtol=1e-9)
@@ -216,7 +216,7 @@ class TestTables:
             np.testing.assert_allclose(total[7:10], 0.0, atol=0.1)
 
     def test_at_rest_has_no_period(self, loads, oc4_loads):
-        rows = {row[0]: row for row in tables.state_statistics(oc4_loads["white_noise"]).rows}
+        rows = {row[0]: row for row in tables.statistics_table(oc4_loads["white_noise"]).rows}
         assert rows["PtfmSway"][7:9] == (None, None)  # head seas on a symmetric floater
         assert rows["PtfmHeave"][7] > 0
 

@@ -12,7 +12,7 @@ from fowtio.formats.raft import read_raft_spectra
 from fowtio.formats.results import write_netcdf
 from fowtio.formats.series import write_series_csv
 from fowtio.results.dataset import attributes, variables
-from fowtio.validation.compare.output import period_table, state_table
+from fowtio.validation.compare.output import case_table, period_table
 
 OMEGA = np.arange(0.3, 1.5, 0.01)
 
@@ -48,7 +48,7 @@ def test_results_with_common_states(folder):
     assert not found.alerts
     periods = period_table(found)
     assert set(periods.column("Diff.")) == {0.0}
-    table = state_table(found, found.states[1], ["PtfmPitch", "TwrBsMyt"], ["std"])
+    table = case_table(found, found.states[1], ["PtfmPitch", "TwrBsMyt"], ["std"])
     np.testing.assert_allclose(table.column("Diff."), 10.0)
 
 

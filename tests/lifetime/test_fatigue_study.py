@@ -109,7 +109,7 @@ def test_the_tube_of_the_deck_is_the_published_one(study):
 
 
 def test_damage_adds_up_over_states_and_grows_with_the_life(study):
-    assert study.tower.by_state.sum(axis=0) == pytest.approx(study.tower.total)
+    assert study.tower.by_case.sum(axis=0) == pytest.approx(study.tower.total)
     m = study.tower.moments
     p = study.loads.probability
     twice = lifetime_damage(m, p, study.curve, factor=study.factor, years=50.0)

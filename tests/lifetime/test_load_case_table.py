@@ -16,7 +16,7 @@ from fowtio.analysis.assembly import assemble_study
 from fowtio.cli import app
 from fowtio.errors import CaseError, ModelError
 from fowtio.lifetime.fatigue.design_loads import design_loads
-from fowtio.lifetime.fatigue.governing import alike_alerts
+from fowtio.lifetime.fatigue.governing import merged_alerts
 from fowtio.lifetime.fatigue.output import fatigue_document
 from fowtio.lifetime.fatigue.results import FatigueSettings
 from fowtio.lifetime.fatigue.study import fatigue_study
@@ -53,8 +53,8 @@ def test_equivalent_loads_of_the_life_weigh_the_hours(study):
     hours, ranges = np.array([6570, 2190]), study.loads.statistics.equivalent[:2, k]
     assert study.design.exponent[k] == 4
     assert study.design.equivalent[k] == pytest.approx(np.average(ranges**4, weights=hours) ** 0.25)
-    assert study.design.share[:, k].sum() == pytest.approx(1)
-    assert study.design.share[2:, k].sum() == 0
+    assert study.design.damage_fraction[:, k].sum() == pytest.approx(1)
+    assert study.design.damage_fraction[2:, k].sum() == 0
 
 
 def test_extremes_carry_their_safety_factor_and_case(study):
@@ -70,7 +70,7 @@ def test_extremes_carry_their_safety_factor_and_case(study):
         loads.statistics.maximum[2, line] - loads.statistics.mean[2, line]
     )
     assert design.extreme[0, line] == pytest.approx(tension)
-    assert design.states[0][k].name == "gusts"
+    assert design.cases[0][k].name == "gusts"
     governing = design.governing[k]
     assert abs(design.extreme[governing, k]) == np.abs(design.extreme[:, k]).max()
 
@@ -118,10 +118,10 @@ def test_alike_warnings_are_one(study):
         return Alert(severity="warning", code="edgewise", message=text, states=states)
 
     found = [alert(10, "a", "b"), alert(30, "storm"), alert(20, "gusts")]
-    (one,) = alike_alerts(found, {s.name: s for s in (gusts, storm)})
+    (one,) = merged_alerts(found, {s.name: s for s in (gusts, storm)})
     assert one.states == ("a", "b", "storm", "gusts")
     assert one.message.startswith("A blade vibrates at 30° in 'storm'. This concerns 2 of 2")
-    (other,) = alike_alerts(found[:2], {"gusts": gusts})
+    (other,) = merged_alerts(found[:2], {"gusts": gusts})
     assert other.severity == "warning"
     assert "no governing load case" in other.message
 

@@ -8,11 +8,11 @@ import pytest
 import fowtio
 from fowtio.analysis.analyse import solve_cases
 from fowtio.analysis.assembly import assemble_study
-from fowtio.results.tables import state_statistics
+from fowtio.results.tables import statistics_table
 from model.environment.rotor_wind import blade_spectrum, rotor_sensitivity, rotor_spectra
 from model.environment.sea import SeaState
 from model.environment.wind import WindState, coherence_rate, wind_spectrum
-from model.loads.fatigue import equivalent_range, range_distribution, stress_moments
+from model.loads.fatigue import damage_equivalent_load, range_distribution, stress_moments
 from model.rotor.response import ROTOR_SIGNALS
 
 OMEGA = np.linspace(2e-4, 25.0, 60_000)
@@ -52,7 +52,9 @@ def test_turbulence_over_blades_is_that_of_openfast(oc4_folder):
         ranges = range_distribution(stress_moments(item.spectra[:, k], item.omega))
         assert item.statistics.mean[k] / 1e6 == pytest.approx(mean, rel=0.05)
         assert item.statistics.std[k] / 1e6 / stronger == pytest.approx(std, rel=0.10)
-        assert equivalent_range(ranges, 4.0) / 1e6 / stronger == pytest.approx(equivalent, rel=0.10)
+        assert damage_equivalent_load(ranges, 4.0) / 1e6 / stronger == pytest.approx(
+            equivalent, rel=0.10
+        )
         assert item.statistics.exponent[k] == 10  # glass fibre
 
 
@@ -63,7 +65,7 @@ def test_the_weight_of_the_turning_blade_is_not_of_waves(oc4_folder):
     still = replace(windy, sea=SeaState(kind="still"))
     options = replace(case.options, drag_model="relative")
     model = assemble_study(replace(case, states=(still,), options=options))
-    table = state_statistics(solve_cases(model)[0])
+    table = statistics_table(solve_cases(model)[0])
     k = table.column("Channel").index("RootMyb1")
     whole, waves, turning = (
         table.column(name)[k] for name in ("Std", "Std, waves", "Std, wind and rotation")

@@ -11,9 +11,9 @@ from model.loads.extremes import (
     exceedance,
     expected_largest,
     gaussian_amplitude,
-    grown_amplitude,
     long_term_extreme,
     mean_plus_deviation,
+    nonlinear_amplitude,
     peak_factor,
     short_term_fractile,
     upcrossing_rate,
@@ -113,7 +113,7 @@ def test_a_fractile_is_a_probability():
 
 def test_amplitudes_that_are_powers():
     """Three standard deviations, squared: 9 over the root mean square of squared amplitudes."""
-    grown = grown_amplitude(3.0 * 2.0, 2.0, 2.0)
+    grown = nonlinear_amplitude(3.0 * 2.0, 2.0, 2.0)
     assert grown == pytest.approx(2.0 * np.sqrt(2) * 4.5 / np.sqrt(2))  # E[(a²/2)²] = 2
     assert gaussian_amplitude(grown, 2.0, 2.0) == pytest.approx(6.0)
 
@@ -122,6 +122,6 @@ def test_levels_of_powers_of_gaussian_processes():
     """The same probability at the level that the grown amplitude reaches."""
     amplitude = np.array([2.0, 4.0, 6.0])
     expected = exceedance(10.0 + amplitude, 10.0, 1.5, 0.1, 3600.0)
-    level = 10.0 + grown_amplitude(amplitude, 1.5, 1.8)
-    found = exceedance(level, 10.0, 1.5, 0.1, 3600.0, growth=1.8)
+    level = 10.0 + nonlinear_amplitude(amplitude, 1.5, 1.8)
+    found = exceedance(level, 10.0, 1.5, 0.1, 3600.0, nonlinearity=1.8)
     assert found == pytest.approx(expected, rel=1e-9)

@@ -15,8 +15,8 @@ from model.loads.fatigue import (
     RANGE_METHODS,
     TubeSection,
     cross_moments,
+    damage_equivalent_load,
     damage_rate,
-    equivalent_range,
     gaussian_histories,
     moments_around,
     range_distribution,
@@ -26,7 +26,7 @@ from model.loads.fatigue import (
 )
 from model.loads.sn_curves import (
     ENVIRONMENTS,
-    EnduranceCurve,
+    SNCurve,
     mooring_area,
     mooring_stress_curve,
     sn_curve,
@@ -82,15 +82,18 @@ def test_dirlik_agrees_with_rainflow_of_50_hours(name):
         counted_range = (sum((r**power).sum() for r in counted) / (50 * 3600)) ** (1 / power)
         # Dirlik's own scatter is 5 to 10 % in the equivalent range; 50 hours scatter by 1 % at m =
         # 5
-        assert equivalent_range(range_distribution(m), power) == pytest.approx(
+        assert damage_equivalent_load(range_distribution(m), power) == pytest.approx(
             counted_range, rel=0.10
         )
-        assert equivalent_range(range_distribution(m, "tovo_benasciutti"), power) == pytest.approx(
-            counted_range, rel=0.10
-        )
+        assert damage_equivalent_load(
+            range_distribution(m, "tovo_benasciutti"), power
+        ) == pytest.approx(counted_range, rel=0.10)
         # narrow-band damage is an upper bound for Gaussian stresses (Rychlik 1993); 1 % scatter of
         # the sample
-        assert equivalent_range(range_distribution(m, "narrow_band"), power) > 0.99 * counted_range
+        assert (
+            damage_equivalent_load(range_distribution(m, "narrow_band"), power)
+            > 0.99 * counted_range
+        )
 
 
 def test_synthesised_histories_have_the_spectrum():
@@ -301,21 +304,23 @@ def test_many_states_at_once_are_the_same_as_one_by_one():
     )
 
 
-@pytest.mark.parametrize("growth", [0.8, 1.0, 1.9])
-def test_amplitudes_that_are_powers(growth):
+@pytest.mark.parametrize("nonlinearity", [0.8, 1.0, 1.9])
+def test_amplitudes_that_are_powers(nonlinearity):
     """Ranges against sampled powers of Rayleigh amplitudes; the variance stays."""
-    amplitude = np.sqrt(-2 * np.log((np.arange(200000) + 0.5) / 200000)) ** growth
+    amplitude = np.sqrt(-2 * np.log((np.arange(200000) + 0.5) / 200000)) ** nonlinearity
     ranges = 2 * 3.0 * amplitude / np.sqrt((amplitude**2).mean() / 2)
     moments = np.array([9.0, 0.9, 0.09, 0.0009])  # 0.1 Hz
-    found = range_distribution(moments, "narrow_band", growth)
-    assert equivalent_range(found, 4) == pytest.approx((0.1 * (ranges**4).mean()) ** 0.25, rel=5e-3)
-    assert equivalent_range(found, 2) == pytest.approx((0.1 * 8 * 9.0) ** 0.5)
+    found = range_distribution(moments, "narrow_band", nonlinearity)
+    assert damage_equivalent_load(found, 4) == pytest.approx(
+        (0.1 * (ranges**4).mean()) ** 0.25, rel=5e-3
+    )
+    assert damage_equivalent_load(found, 2) == pytest.approx((0.1 * 8 * 9.0) ** 0.5)
 
 
 def test_a_process_at_rest_does_no_damage():
     ranges = range_distribution(np.zeros((2, 4)))
     assert damage_rate(ranges, sn_curve("D")) == pytest.approx([0.0, 0.0])
-    assert equivalent_range(ranges, 4) == pytest.approx([0.0, 0.0])
+    assert damage_equivalent_load(ranges, 4) == pytest.approx([0.0, 0.0])
 
 
 def test_unknown_names_are_refused_with_the_known_ones():
@@ -328,6 +333,6 @@ def test_unknown_names_are_refused_with_the_known_ones():
     with pytest.raises(ValueError, match="dirlik"):
         range_distribution(np.ones(4), "rainflow")
     with pytest.raises(ValueError, match="other way round"):
-        EnduranceCurve(name="half", slope=3.0, intercept=12.0, second_slope=5.0)
+        SNCurve(name="half", slope=3.0, intercept=12.0, second_slope=5.0)
     with pytest.raises(ValueError, match="must be positive"):
-        EnduranceCurve(name="flat", slope=0.0, intercept=12.0)
+        SNCurve(name="flat", slope=0.0, intercept=12.0)

@@ -14,9 +14,9 @@ from model.mooring.coupling import platform_lines
 from model.mooring.dynamic import (
     at_frequencies,
     element_tension,
-    growth_factor,
     in_bands,
     line_response,
+    nonlinear_variance_factor,
 )
 from model.mooring.line_model import ACROSS, ENDS, IN_PLANE, line_shapes
 from model.mooring.system import LineDynamics, MooringSystem, mooring_state, solved_lines
@@ -185,7 +185,7 @@ def test_a_line_of_two_parts(in_waves):
         one, other = (getattr(r, name)[last][..., 1:14] for r in found)  # to 1 rad/s
         assert np.abs(one - other).max() < 0.05 * np.abs(one).max()
     np.testing.assert_allclose(
-        found[0].growth[0, :, 0], found[1].growth[0, [0, 1], [-1, 0]], rtol=0.02
+        found[0].nonlinearity[0, :, 0], found[1].nonlinearity[0, [0, 1], [-1, 0]], rtol=0.02
     )
 
 
@@ -233,8 +233,8 @@ def test_a_line_that_moves_with_the_water():
     assert abs(moved * water + still) < 0.03 * abs(still)  # the wave is 18 line lengths long
 
 
-def test_growth():
+def test_nonlinearity():
     """A linear tension has its own variance; one that is all drag that of |u| u but for 4 %."""
-    assert growth_factor(np.array(1.0)) == pytest.approx(1.0)
+    assert nonlinear_variance_factor(np.array(1.0)) == pytest.approx(1.0)
     gaussian = 3 / (8 / np.pi)  # E[u⁴] over the square of the linear coefficient
-    assert growth_factor(np.array(2.0)) == pytest.approx(gaussian, rel=0.04)
+    assert nonlinear_variance_factor(np.array(2.0)) == pytest.approx(gaussian, rel=0.04)

@@ -13,7 +13,7 @@ from fowtio.formats.metocean.record import Metocean, MetoceanReport
 from fowtio.study.site import Site
 from model.metocean.fit import Fit, VariableForm, fit_joint, site_forms
 
-FEWEST_STATES = 500
+MIN_SAMPLES = 500
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -51,10 +51,10 @@ def fit_record(record: Metocean, forms: Sequence[VariableForm], method: str) -> 
     """
     names = [f.name for f in forms]
     rows = record.complete(*names)
-    if len(rows) < FEWEST_STATES:
+    if len(rows) < MIN_SAMPLES:
         raise ModelError(
             f"{record.source}: {len(rows)} of {len(record.time)} states have {', '.join(names)}; "
-            f"{FEWEST_STATES} "
+            f"{MIN_SAMPLES} "
             f"are needed to fit a distribution ({describe_report(record.report)})"
         )
     flat = [n for k, n in enumerate(names) if np.ptp(rows[:, k]) == 0]

@@ -20,14 +20,14 @@ CUT_IN = 4.0  # m/s; slower wind causes no fatigue of a parked turbine
 MAX_INACTIVE = 0.5  # of the hours; wind is this often below cut-in only for means below 4.3 m/s
 
 
-def total_hours(states: Iterable[LoadCase]) -> float:
+def total_hours(cases: Iterable[LoadCase]) -> float:
     """Return the hours per year that load cases stand for."""
-    return float(sum(state.hours for state in states))
+    return float(sum(case.hours for case in cases))
 
 
-def turbulence_summary(states: Sequence[LoadCase]) -> str:
+def turbulence_summary(cases: Sequence[LoadCase]) -> str:
     """Return the turbulence of the load cases with hours and wind, such as "IEC class B"."""
-    values = [s.turbulence for s in states if s.hours and s.wind_speed]
+    values = [s.turbulence for s in cases if s.hours and s.wind_speed]
     parts = [f"IEC class {name}" for name in sorted({v for v in values if isinstance(v, str)})]
     if intensities := [100 * v for v in values if v and not isinstance(v, str)]:
         ends = dict.fromkeys(f"{end(intensities):.3g}" for end in (min, max))
@@ -37,36 +37,36 @@ def turbulence_summary(states: Sequence[LoadCase]) -> str:
     return "; ".join(parts) or "no wind"
 
 
-def basis_alerts(states: Sequence[LoadCase]) -> tuple[Alert, ...]:
+def basis_alerts(cases: Sequence[LoadCase]) -> tuple[Alert, ...]:
     """Return the reasons why load cases allow no fatigue verdict.
 
     Load cases without hours count for extremes only and are not checked.
     """
-    fatigue = [state for state in states if state.hours]
+    fatigue = [case for case in cases if case.hours]
     if not fatigue:
         return ()
     return (*_hours(fatigue), *_turbulence(fatigue), *_conditions(fatigue))
 
 
-def no_verdict(code: str, reason: str, remedy: str, states: Iterable[LoadCase] = ()) -> Alert:
+def no_verdict(code: str, reason: str, remedy: str, cases: Iterable[LoadCase] = ()) -> Alert:
     """Return the warning that the fatigue verdict is withheld for a reason."""
     return Alert(
         severity=WARNING,
         code=code,
         message=f"No fatigue verdict: {reason}.",
         remedy=remedy,
-        states=tuple(state.name for state in states),
+        states=tuple(case.name for case in cases),
     )
 
 
-def some_names(states: Sequence[LoadCase]) -> str:
+def listed_cases(cases: Sequence[LoadCase]) -> str:
     """Return the number of load cases with the first three names."""
-    names = ", ".join(state.name for state in states[:3]) + ", ..." * (len(states) > 3)
-    return f"{counted(len(states), 'load case')} ({names})"
+    names = ", ".join(case.name for case in cases[:3]) + ", ..." * (len(cases) > 3)
+    return f"{counted(len(cases), 'load case')} ({names})"
 
 
-def _hours(states: Sequence[LoadCase]) -> Iterator[Alert]:
-    hours, year = total_hours(states), HOURS_PER_YEAR
+def _hours(cases: Sequence[LoadCase]) -> Iterator[Alert]:
+    hours, year = total_hours(cases), HOURS_PER_YEAR
     if MIN_COVERAGE * year <= hours <= LEAP_YEAR_HOURS:
         return
     if hours > year:
@@ -83,19 +83,19 @@ def _hours(states: Sequence[LoadCase]) -> Iterator[Alert]:
     yield no_verdict("fatigue_hours", f"Hours add up to {hours:g}, but a year has {year:g}", remedy)
 
 
-def _turbulence(states: Sequence[LoadCase]) -> Iterator[Alert]:
+def _turbulence(cases: Sequence[LoadCase]) -> Iterator[Alert]:
     code = "fatigue_turbulence"
     remedy = (
         "In the column Turbulence, give an IEC class (A+, A, B, C) or the intensity in per cent: "
         "14, not 0.14 or a cell formatted as 14%."
     )
-    windy = [s for s in states if s.wind_speed > (0.0 if s.parked is None else CUT_IN)]
+    windy = [s for s in cases if s.wind_speed > (0.0 if s.parked is None else CUT_IN)]
     intensity = {s: turbulence_intensity(s, ModelOptions()) for s in windy}
     if steady := [s for s in windy if not intensity[s]]:
-        yield no_verdict(code, f"there is no turbulence in {some_names(steady)}", remedy, steady)
+        yield no_verdict(code, f"there is no turbulence in {listed_cases(steady)}", remedy, steady)
     if weak := [s for s in windy if 0 < intensity[s] <= MAX_MISREAD_INTENSITY]:
         largest = 100 * max(intensity[s] for s in weak)
-        reason = f"the turbulence intensity is at most {largest:.2g} % in {some_names(weak)}"
+        reason = f"the turbulence intensity is at most {largest:.2g} % in {listed_cases(weak)}"
         yield no_verdict(code, reason, remedy, weak)
     if windy and not steady and not weak:
         mean = np.average([intensity[s] for s in windy], weights=[s.hours for s in windy])
@@ -104,15 +104,15 @@ def _turbulence(states: Sequence[LoadCase]) -> Iterator[Alert]:
             yield no_verdict(code, reason, f"{remedy} It is not the standard deviation in m/s.")
 
 
-def _conditions(states: Sequence[LoadCase]) -> Iterator[Alert]:
-    stopped = [s for s in states if s.parked is not None or s.wind_speed < CUT_IN]
+def _conditions(cases: Sequence[LoadCase]) -> Iterator[Alert]:
+    stopped = [s for s in cases if s.parked is not None or s.wind_speed < CUT_IN]
     still = [
-        s for s in states if all(x.kind == "still" or x.significant_height == 0 for x in s.seas)
+        s for s in cases if all(x.kind == "still" or x.significant_height == 0 for x in s.seas)
     ]
     for found, text, columns in (
         (stopped, "the turbine does not operate", "WindSpeed and Turbine"),
         (still, "there are no waves", "Hs and Spectrum"),
     ):
-        if (fraction := total_hours(found) / total_hours(states)) > MAX_INACTIVE:
+        if (fraction := total_hours(found) / total_hours(cases)) > MAX_INACTIVE:
             reason = f"{text} in {100 * fraction:.0f} % of the hours"
             yield no_verdict("fatigue_conditions", reason, f"Check the columns {columns}.", found)

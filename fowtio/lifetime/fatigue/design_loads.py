@@ -29,15 +29,15 @@ class DesignLoads:
         Wöhler exponents.
     equivalent : (c,) array
         Damage-equivalent ranges at 1 Hz throughout the hours of the load cases; 0 without hours.
-    share : (s, c) array
-        Of each state in the damage.
+    damage_fraction : (s, c) array
+        Of each load case in the damage.
     design_cases : tuple of str
         The f design load cases with extremes.
     extreme : (f, c) array
         Expected value farthest from zero, of loads times the partial safety factor; 0: none.
     safety : (f, c) array
         The factors; 1 for motions. For mooring lines the factored tension over the plain one.
-    states : (f, c) tuple of tuples of LoadCase
+    cases : (f, c) tuple of tuples of LoadCase
         Where the extremes occur, for DLC 1.1 most often.
     equivalent_error, extreme_error : (c,) array
         Standard errors of the lifetime DELs and of the governing extremes; NaN if unknown.
@@ -47,17 +47,17 @@ class DesignLoads:
     units: tuple[str, ...]
     exponent: np.ndarray
     equivalent: np.ndarray
-    share: np.ndarray
+    damage_fraction: np.ndarray
     design_cases: tuple[str, ...]
     extreme: np.ndarray
     safety: np.ndarray
-    states: tuple[tuple[LoadCase, ...], ...]
+    cases: tuple[tuple[LoadCase, ...], ...]
     equivalent_error: np.ndarray
     extreme_error: np.ndarray
 
     @property
     def governing(self) -> np.ndarray:
-        """Places (c,) of the design load cases with the largest extremes."""
+        """Indices (c,) of the design load cases with the largest extremes."""
         return np.abs(self.extreme).argmax(axis=0)
 
 
@@ -76,10 +76,10 @@ def design_loads(
         Of DLC 1.1 [years].
     from_site : bool
         Whether the load cases are those of a site, whose DLC 1.2 also gives DLC 1.1. Otherwise it
-        has the states that are named so.
+        has the load cases that are named so.
     """
     exponent = wohler_exponents(loads.statistics.names)
-    hours = np.array([state.hours for state in loads.cases])
+    hours = np.array([case.hours for case in loads.cases])
     damage = loads.relative_damage
     total = damage.sum(axis=0)
     names = dict.fromkeys(s.design_case for s in loads.cases if s.safety > 0)
@@ -90,9 +90,9 @@ def design_loads(
         rows = {EXTRAPOLATED: none, **rows}
         k = loads.statistics.index(BLADE_ROOT)
         factor = EXTRAPOLATION_FACTOR if from_site else max(s.safety for s in running.cases)
-        value, state = _extrapolated(running, k, return_period)
+        value, case = _extrapolated(running, k, return_period)
         extremes, factors, cases = rows[EXTRAPOLATED]
-        extremes[k], factors[k], cases[k] = factor * value, factor, state
+        extremes[k], factors[k], cases[k] = factor * value, factor, case
     values = list(zip(*rows.values(), strict=True)) or [np.zeros((0, len(exponent)))] * 3
     equivalent = (total / max(hours.sum(), 1e-300)) ** (1 / exponent)
     fraction = damage / np.maximum(total, 1e-300)
@@ -103,11 +103,11 @@ def design_loads(
         units=loads.statistics.units,
         exponent=exponent,
         equivalent=equivalent,
-        share=fraction,
+        damage_fraction=fraction,
         design_cases=tuple(rows),
         extreme=np.array(values[0]),
         safety=np.array(values[1]),
-        states=tuple(map(tuple, values[2])),
+        cases=tuple(map(tuple, values[2])),
         equivalent_error=equivalent * (fraction * relative_errors).sum(axis=0),
         extreme_error=np.full(len(exponent), np.nan),
     )
@@ -120,33 +120,33 @@ def _extreme_errors(loads: LoadTable, design: DesignLoads) -> np.ndarray:
     for k, row in enumerate(design.governing):
         if (design.design_cases[row], design.channels[k]) != (EXTRAPOLATED, BLADE_ROOT):
             side = ESTIMATES.index("maximum" if design.extreme[row, k] > 0 else "minimum")
-            case = loads.cases.index(design.states[row][k])
+            case = loads.cases.index(design.cases[row][k])
             out[k] = design.safety[row, k] * loads.statistics.standard_error[case, k, side]
     return out
 
 
-def _is_extrapolated(state: LoadCase, from_site: bool) -> bool:
-    """Whether a state counts for the extrapolation of DLC 1.1."""
-    marked = state.design_case == EXTRAPOLATED and state.safety > 0
-    runs = state.hours > 0 and state.parked is None and state.wind_speed > 0
-    return runs and (state.design_case == FATIGUE if from_site else marked)
+def _is_extrapolated(case: LoadCase, from_site: bool) -> bool:
+    """Whether a load case counts for the extrapolation of DLC 1.1."""
+    marked = case.design_case == EXTRAPOLATED and case.safety > 0
+    runs = case.hours > 0 and case.parked is None and case.wind_speed > 0
+    return runs and (case.design_case == FATIGUE if from_site else marked)
 
 
 def _covers(running: LoadTable, return_period: float) -> bool:
-    """Whether states with hours come more than once in the return period."""
+    """Whether load cases with hours come more than once in the return period."""
     once = running.settings.duration / 3600 / return_period
-    return sum(state.hours for state in running.cases) > once
+    return sum(case.hours for case in running.cases) > once
 
 
 def _extrapolated(loads: LoadTable, k: int, return_period: float) -> tuple[float, LoadCase]:
-    """Value of a channel that is exceeded once in the return period, and the state that does
+    """Value of a channel that is exceeded once in the return period, and the load case that does
     most.
     """
-    mean, growth = loads.statistics.mean[:, k], loads.statistics.growth[:, k]
+    mean, nonlinearity = loads.statistics.mean[:, k], loads.statistics.nonlinearity[:, k]
     sign = -1 if np.average(mean, weights=loads.probability) < 0 else 1
     known = sign * mean, loads.statistics.std[:, k], loads.statistics.rate[:, k], loads.probability
-    value = long_term_extreme(*known, return_period, loads.settings.duration, growth)
-    often = contributions(value, *known, loads.settings.duration, growth).argmax()
+    value = long_term_extreme(*known, return_period, loads.settings.duration, nonlinearity)
+    often = contributions(value, *known, loads.settings.duration, nonlinearity).argmax()
     return sign * float(value), loads.cases[often]
 
 
@@ -167,7 +167,7 @@ def _factored(loads: LoadTable) -> np.ndarray:
     In normal design situations the mean and the dynamic part of a tension have factors of their
     own.
     """
-    safety = np.array([state.safety for state in loads.cases])[:, None]
+    safety = np.array([case.safety for case in loads.cases])[:, None]
     factored = np.where(_is_load(loads), safety, 1.0) * loads.statistics.largest
     on_mean, on_rest = MOORING_FACTORS
     tension = on_mean * loads.statistics.mean + on_rest * (

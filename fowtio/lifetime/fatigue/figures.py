@@ -99,7 +99,7 @@ def _damage_by_wind(study: LifetimeLoads, shown: list[int], height: float) -> Pa
     edges = np.arange(0.0, max(float(speeds.max()), 2.0) + 2.0, 2.0)
     curves = []
     for k, colour in zip(shown, COLOURS, strict=False):
-        percent, _ = np.histogram(speeds, edges, weights=100 * design.share[:, k])
+        percent, _ = np.histogram(speeds, edges, weights=100 * design.damage_fraction[:, k])
         steps, label = np.pad(np.repeat(percent, 2), 1), panel_label(design.channels[k])
         curves.append(Curve(x=np.repeat(edges, 2), y=steps, label=label, colour=colour))
     x = linear_axis(edges, label="Wind speed at the hub [m/s]")
@@ -172,7 +172,7 @@ def _damage_by_point(study: LifetimeLoads) -> Panel:
 
 def _damage_by_state(study: LifetimeLoads) -> Drawing:
     """Damage over Hs and Tp, and over wind speed and Hs."""
-    damage = study.tower.by_state[:, study.worst]
+    damage = study.tower.by_case[:, study.worst]
     norm = LogNorm(damage.max() * 1e-4, damage.max())
     figure, axes = grid(1, 2, width=9.5, height=2.7, top=0.4, between=0.75)
     shown = damage > damage.max() * 1e-5

@@ -11,28 +11,28 @@ import numpy as np
 
 from fowtio.alerts import INFO, WARNING, Alert, by_severity, counted, notes_of, without_values
 from fowtio.analysis.operating_point import operating_points
-from fowtio.lifetime.fatigue.basis import some_names
+from fowtio.lifetime.fatigue.basis import listed_cases
 from fowtio.lifetime.fatigue.results import LifetimeLoads
 from fowtio.lifetime.load_cases import load_case_label
 from fowtio.study.load_cases import LoadCase
 
 
-def governing_states(study: LifetimeLoads) -> dict[str, LoadCase]:
+def governing_cases(study: LifetimeLoads) -> dict[str, LoadCase]:
     """Return the load cases with a design extreme or with most damage of a part, by name."""
     design, found = study.design, []
     if design.design_cases:
         loaded = np.abs(design.extreme).max(axis=0)
-        found = [design.states[r][k] for k, r in enumerate(design.governing) if loaded[k]]
-    damages = [study.tower.by_state[:, study.worst]]
-    damages += [] if study.lines is None else list(study.lines.damage.by_state.T)
+        found = [design.cases[r][k] for k, r in enumerate(design.governing) if loaded[k]]
+    damages = [study.tower.by_case[:, study.worst]]
+    damages += [] if study.lines is None else list(study.lines.damage.by_case.T)
     found += [study.loads.cases[int(damage.argmax())] for damage in damages if damage.any()]
-    return {state.name: state for state in found}
+    return {case.name: case for case in found}
 
 
 def lifetime_alerts(study: LifetimeLoads) -> tuple[Alert, ...]:
     """Return the errors and warnings of all load cases, with similar ones merged."""
     found = [alert for alert in study.loads.alerts if alert.severity != INFO]
-    return tuple(by_severity([*study.site_alerts, *alike_alerts(found, governing_states(study))]))
+    return tuple(by_severity([*study.site_alerts, *merged_alerts(found, governing_cases(study))]))
 
 
 def merged_notes(alerts: Iterable[Alert]) -> tuple[str, ...]:
@@ -49,7 +49,7 @@ def merged_notes(alerts: Iterable[Alert]) -> tuple[str, ...]:
 def assumption_alerts(study: LifetimeLoads) -> Iterator[Alert]:
     """Yield warnings about settings that make a design load too small or a life too long."""
     if reduced := [s for s in study.loads.cases if 0 < s.safety < 1]:
-        text = f"Safety is below 1 in {some_names(reduced)}, which reduces the design loads."
+        text = f"Safety is below 1 in {listed_cases(reduced)}, which reduces the design loads."
         remedy = "Give the whole factor, such as 1.35, or 0 for fatigue only."
         yield Alert(severity=WARNING, code="safety_factor", message=text, remedy=remedy)
     for message, remedy in _unconservative(study) if study.has_verdict else ():
@@ -70,11 +70,11 @@ def _unconservative(study: LifetimeLoads) -> Iterator[tuple[str, str]]:
             text = f"--{name.replace('_', '-')} is {value:g}, which lengthens the fatigue life."
             yield text, "Give a factor of 1 or more."
     if unused := [s for s in study.loads.cases if not s.hours and not s.safety]:
-        text = f"Neither fatigue nor extremes include {some_names(unused)}."
+        text = f"Neither fatigue nor extremes include {listed_cases(unused)}."
         yield text, "Give Hours or Safety, or remove the rows."
 
 
-def alike_alerts(alerts: Iterable[Alert], governing: dict[str, LoadCase]) -> Iterator[Alert]:
+def merged_alerts(alerts: Iterable[Alert], governing: dict[str, LoadCase]) -> Iterator[Alert]:
     """Yield one of the alerts that differ in names and numbers only, with the load cases of all.
 
     The message says how many of the governing load cases, given by name, it concerns.

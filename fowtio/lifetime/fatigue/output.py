@@ -15,7 +15,7 @@ from fowtio.lifetime.fatigue.rainflow import RainflowCheck
 from fowtio.lifetime.fatigue.study import FatigueStudy
 from fowtio.lifetime.fatigue.ultimate import UltimateLoads
 from fowtio.lifetime.fatigue.verdicts import LifeCheck
-from fowtio.lifetime.load_cases import state_label
+from fowtio.lifetime.load_cases import conditions_label
 from fowtio.report.document import Block, Bullets, Card, Cover, Document, Figures, Rows, Section
 from fowtio.report.quantities import display_unit
 from fowtio.report.table import Table
@@ -188,14 +188,14 @@ def _design(design: DesignLoads, k: int) -> dict:
     }
     if design.extreme[:, k].any():
         row = design.governing[k]
-        state = design.states[row][k]
+        state = design.cases[row][k]
         out |= {
             "extreme": design.extreme[row, k],
             "extreme_standard_error": design.extreme_error[k],
             "design_case": design.design_cases[row],
             "safety_factor": design.safety[row, k],
             "load_case": state.name,
-            "conditions": state_label(state),
+            "conditions": conditions_label(state),
             "extreme_by_design_case": {
                 name: value
                 for name, value in zip(design.design_cases, design.extreme[:, k], strict=True)
@@ -223,7 +223,7 @@ def _tables(study: FatigueStudy) -> dict[str, Table]:
         sheets["Ultimate loads"] = tables.ultimate_table(study.ultimate)
     if study.check is not None:
         sheets["Rainflow"] = tables.rainflow_table(study.check)
-    sheets["Load cases"] = tables.state_table(study)
+    sheets["Load cases"] = tables.case_table(study)
     if study.loads.statistics.standard_error.any():
         sheets["Standard errors"] = tables.error_table(study.design)
     sheets["Settings"] = settings_table(study.loads.settings)
@@ -251,7 +251,9 @@ def _extreme_cards(design: DesignLoads) -> list[Card]:
             continue
         k = design.channels.index(name)
         row, (unit, factor) = design.governing[k], display_unit(design.units[k])
-        note = f"{state_label(design.states[row][k])}; safety factor {design.safety[row, k]:.3g}"
+        note = (
+            f"{conditions_label(design.cases[row][k])}; safety factor {design.safety[row, k]:.3g}"
+        )
         if design.design_cases[row]:
             note = f"DLC {design.design_cases[row]}, {note}"
         if name in COMPONENTS:

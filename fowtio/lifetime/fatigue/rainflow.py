@@ -11,31 +11,31 @@ from fowtio.analysis.rainflow import counted_equivalent
 from fowtio.lifetime.load_table import LoadTable
 from fowtio.progress import log
 from fowtio.study.load_cases import LoadCase
-from model.loads.fatigue import equivalent_range, gaussian_histories, range_distribution
+from model.loads.fatigue import damage_equivalent_load, gaussian_histories, range_distribution
 from model.loads.lifetime import Damage, combined_spectra
 from model.loads.resultants import BASE_MOMENT, COMPONENTS
 
 SLOPES = (3.0, 4.0, 5.0)  # of the damage-equivalent ranges
-MOST_STATES = 10
+MAX_CASES = 10
 STEP = 0.1  # s
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
 class RainflowCheck:
-    """Damage-equivalent stress ranges of the states that do most damage.
+    """Damage-equivalent stress ranges of the load cases that do most damage.
 
     Attributes
     ----------
-    states : (k,) tuple of LoadCase
+    cases : (k,) tuple of LoadCase
     slopes : tuple of float
         Slopes (j) of the S-N curves.
     hours : int
-        Synthesised hours of each state.
+        Synthesised hours of each load case.
     spectral, counted : (k, j) arrays
         Ranges at 1 Hz by the spectral method and by rainflow counting [Pa].
     """
 
-    states: tuple[LoadCase, ...]
+    cases: tuple[LoadCase, ...]
     slopes: tuple[float, ...]
     hours: int
     spectral: np.ndarray
@@ -61,27 +61,27 @@ def rainflow_check(
     row : (2,) array
         Stress there per tower-base moment.
     hours : int
-        Hours to synthesise of each state.
+        Hours to synthesise of each load case.
     seed : int
         Of the histories.
     """
-    by_state = damage.by_state[:, point]
-    states = np.argsort(by_state)[::-1][:MOST_STATES]
-    states = states[by_state[states] > 0]
+    by_case = damage.by_case[:, point]
+    cases = np.argsort(by_case)[::-1][:MAX_CASES]
+    cases = cases[by_case[cases] > 0]
     log.info("stress histories for rainflow")
     rng, counted = np.random.default_rng(seed), []
-    results = analyse(loads.model, [loads.cases[k] for k in states], loads.settings)
+    results = analyse(loads.model, [loads.cases[k] for k in cases], loads.settings)
     for k, item in enumerate(results, start=1):
         spectrum = combined_spectra(item.point.outputs, item.response, COMPONENTS[BASE_MOMENT], row)
-        log.info(f"rainflow of {k} of {len(states)} states")
+        log.info(f"rainflow of {k} of {len(cases)} states")
         histories = gaussian_histories(spectrum, item.omega, 3600.0, STEP, rng, hours)
         slopes = np.array(SLOPES)[:, None]
         counted.append(counted_equivalent(list(histories[..., None]), STEP, slopes)[:, 0])
-    distribution = range_distribution(damage.moments[states, point])
+    distribution = range_distribution(damage.moments[cases, point])
     return RainflowCheck(
-        states=tuple(loads.cases[k] for k in states),
+        cases=tuple(loads.cases[k] for k in cases),
         slopes=SLOPES,
         hours=hours,
-        spectral=np.stack([equivalent_range(distribution, m) for m in SLOPES], axis=-1),
+        spectral=np.stack([damage_equivalent_load(distribution, m) for m in SLOPES], axis=-1),
         counted=np.array(counted).reshape(-1, len(SLOPES)),
     )

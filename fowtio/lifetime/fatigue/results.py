@@ -9,7 +9,7 @@ import numpy as np
 
 from fowtio.alerts import ERROR, Alert, has_errors
 from fowtio.errors import ModelError
-from fowtio.lifetime.fatigue.basis import basis_alerts, no_verdict, some_names, total_hours
+from fowtio.lifetime.fatigue.basis import basis_alerts, listed_cases, no_verdict, total_hours
 from fowtio.lifetime.fatigue.design_loads import DesignLoads
 from fowtio.lifetime.fatigue.rainflow import RainflowCheck
 from fowtio.lifetime.fatigue.ultimate import UltimateLoads
@@ -19,7 +19,7 @@ from fowtio.study.site import Site
 from model.describe import brief_repr
 from model.loads.fatigue import TubeSection, range_distribution
 from model.loads.lifetime import Damage
-from model.loads.sn_curves import EnduranceCurve, mooring_stress_curve, sn_curve
+from model.loads.sn_curves import SNCurve, mooring_stress_curve, sn_curve
 
 # Several times the largest that are built; larger values are in mm or cm and give false passes
 MAX_TOWER_DIAMETER, MAX_WALL, MAX_LINE_DIAMETER = 50.0, 1.0, 1.0  # m
@@ -102,7 +102,7 @@ class LineFatigue:
 
     names: tuple[str, ...]
     diameter: np.ndarray
-    curve: EnduranceCurve
+    curve: SNCurve
     damage: Damage
 
 
@@ -136,7 +136,7 @@ class LifetimeLoads:
     loads: LoadTable
     design: DesignLoads
     section: TubeSection
-    curve: EnduranceCurve
+    curve: SNCurve
     factor: float
     angles: np.ndarray
     tower: Damage
@@ -156,10 +156,10 @@ class LifetimeLoads:
     @cached_property
     def objections(self) -> tuple[Alert, ...]:
         """Reasons why there is no fatigue verdict although load cases have hours."""
-        states, found = self.loads.cases, basis_alerts(self.loads.cases)
+        cases, found = self.loads.cases, basis_alerts(self.loads.cases)
         errors = [alert for alert in self.loads.alerts if alert.severity == ERROR]
-        if invalid := [s for s in states if s.hours and has_errors(errors, s.name)]:
-            reason = f"the results of {some_names(invalid)} have errors"
+        if invalid := [s for s in cases if s.hours and has_errors(errors, s.name)]:
+            reason = f"the results of {listed_cases(invalid)} have errors"
             return (*found, no_verdict("fatigue_errors", reason, "Correct them first.", invalid))
         return found
 

@@ -39,7 +39,7 @@ from model.loads.fatigue import TubeSection, moments_around, stress_rows
 from model.loads.lifetime import Damage, lifetime_damage
 from model.loads.resultants import BASE_MOMENT
 from model.loads.sn_curves import (
-    EnduranceCurve,
+    SNCurve,
     mooring_area,
     mooring_stress_curve,
     sn_curve,
@@ -180,7 +180,7 @@ class TowerFatigue(NamedTuple):
     """Fatigue around the tower base; see the attributes of `FatigueStudy`."""
 
     section: TubeSection
-    curve: EnduranceCurve
+    curve: SNCurve
     factor: float
     angles: np.ndarray
     damage: Damage
@@ -239,10 +239,10 @@ def _section_note(section: TubeSection) -> str:
 def _damage(
     moments: np.ndarray,
     loads: LoadTable,
-    curve: EnduranceCurve,
+    curve: SNCurve,
     factor: float,
     settings: FatigueSettings,
-    growth: np.ndarray | float = 1.0,
+    nonlinearity: np.ndarray | float = 1.0,
 ) -> Damage:
     return lifetime_damage(
         moments,
@@ -251,7 +251,7 @@ def _damage(
         factor=factor,
         years=settings.years,
         method=settings.method,
-        growth=growth,
+        nonlinearity=nonlinearity,
     )
 
 
@@ -266,12 +266,14 @@ def _line_fatigue(loads: LoadTable, settings: FatigueSettings) -> LineFatigue | 
     if settings.mooring_diameter is not None:
         diameter = np.full(len(names), settings.mooring_diameter)
     area = np.array([mooring_area(settings.mooring, d) for d in diameter])
-    places = [loads.statistics.index(n) for n in names]
-    moments = loads.statistics.moments[:, places] / area[:, None] ** 2
+    indices = [loads.statistics.index(n) for n in names]
+    moments = loads.statistics.moments[:, indices] / area[:, None] ** 2
     curve = mooring_stress_curve(settings.mooring)
     return LineFatigue(
         names=names,
         diameter=diameter,
         curve=curve,
-        damage=_damage(moments, loads, curve, 1.0, settings, loads.statistics.growth[:, places]),
+        damage=_damage(
+            moments, loads, curve, 1.0, settings, loads.statistics.nonlinearity[:, indices]
+        ),
     )

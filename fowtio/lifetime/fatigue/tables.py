@@ -14,9 +14,9 @@ from fowtio.lifetime.fatigue.rainflow import RainflowCheck
 from fowtio.lifetime.fatigue.results import LifetimeLoads, LineFatigue
 from fowtio.lifetime.fatigue.ultimate import UltimateLoads
 from fowtio.lifetime.fatigue.verdicts import LifeCheck, fatigue_result
-from fowtio.lifetime.load_cases import operation_label, state_label
+from fowtio.lifetime.load_cases import conditions_label, operation_label
 from fowtio.report.quantities import (
-    EQUIVALENT_RANGES,
+    DEL_NOTE,
     LOAD_UNITS,
     WORST_DIRECTION,
     channel_label,
@@ -29,12 +29,12 @@ from model.loads.resultants import BASE_MOMENT
 
 MEGA = 1e-6
 _DAMAGE = "Damage [:.3e] | Life [years:.1f] | Equivalent stress range [MPa:.2f] | Design life"
-_VERDICT = "the design life is judged with the design factor of"
+_VERDICT = "the design life is checked with the design factor of"
 
 
 def basis_table(study: LifetimeLoads) -> Table:
     """Return the settings and data that the fatigue is based on."""
-    curve, section, states = study.curve, study.section, study.loads.cases
+    curve, section, cases = study.curve, study.section, study.loads.cases
     slopes = f"{curve.slope:g}"
     if curve.knee:
         slopes += f", {curve.second_slope:g} below {curve.knee * MEGA:.1f} MPa"
@@ -48,12 +48,12 @@ def basis_table(study: LifetimeLoads) -> Table:
         ),
         ("Factor on stress", f"{study.factor:.3f}: concentration and thickness"),
         ("Cycles", study.settings.method.replace("_", " ")),
-        ("Load cases", str(len(states))),
+        ("Load cases", str(len(cases))),
     )
-    if hours := total_hours(states):
+    if hours := total_hours(cases):
         rows += (
             ("Total hours", f"{hours:g} h, {100 * hours / HOURS_PER_YEAR:.4g} % of a year"),
-            ("Turbulence", turbulence_summary(states)),
+            ("Turbulence", turbulence_summary(cases)),
         )
     if study.loads.model.mooring is not None:
         dynamic = study.loads.model.mooring.dynamics is not None
@@ -90,7 +90,7 @@ def tower_table(study: LifetimeLoads) -> Table:
 
 
 def line_table(lines: LineFatigue, factor: float, coverage: float) -> Table:
-    """Return the damage of the mooring lines at their fairleads, judged with a design factor."""
+    """Return the damage of the mooring lines at their fairleads, evaluated with a design factor."""
     damage = lines.damage
     values = 1e3 * lines.diameter, damage.total, damage.life, damage.equivalent * MEGA
     verdicts = _verdicts(damage, factor, coverage)
@@ -133,24 +133,24 @@ def _verdicts(damage: Damage, factor: float, coverage: float) -> list[str]:
 
 
 def speed_table(study: LifetimeLoads) -> Table:
-    """Return the share of every operating point in time and damage."""
+    """Return the fraction of every operating point in time and damage."""
     k = study.loads.statistics.index(BASE_MOMENT)
     loads = study.loads
-    damage, probability = study.tower.by_state[:, study.worst], loads.probability
+    damage, probability = study.tower.by_case[:, study.worst], loads.probability
     speeds = np.array([0.0 if s.parked else s.wind_speed for s in loads.cases])
     rows = []
     for speed in np.unique(speeds[probability > 0]):
-        states = (speeds == speed) & (probability > 0)
+        cases = (speeds == speed) & (probability > 0)
         variance = np.average(
-            loads.statistics.std[states, k] ** 2, weights=probability[states] + 1e-300
+            loads.statistics.std[cases, k] ** 2, weights=probability[cases] + 1e-300
         )
-        share = damage[states].sum() / max(damage.sum(), 1e-300)
+        fraction = damage[cases].sum() / max(damage.sum(), 1e-300)
         rows.append(
             (
                 "parked" if speed == 0 else f"{speed:.3g} m/s",
-                float(probability[states].sum() * HOURS_PER_YEAR),
-                float(damage[states].sum()),
-                float(100 * share),
+                float(probability[cases].sum() * HOURS_PER_YEAR),
+                float(damage[cases].sum()),
+                float(100 * fraction),
                 float(np.sqrt(variance) * MEGA),
             )
         )
@@ -165,23 +165,23 @@ def speed_table(study: LifetimeLoads) -> Table:
     )
 
 
-def state_table(study: LifetimeLoads) -> Table:
+def case_table(study: LifetimeLoads) -> Table:
     """Return all load cases with the tower-base moment, its equivalent range and damage."""
-    loads, states, k = study.loads, study.loads.cases, study.loads.statistics.index(BASE_MOMENT)
-    damage, options = study.tower.by_state[:, study.worst], loads.model.options
+    loads, cases, k = study.loads, study.loads.cases, study.loads.statistics.index(BASE_MOMENT)
+    damage, options = study.tower.by_case[:, study.worst], loads.model.options
     cells = {
-        "Load case": lambda i: states[i].name,
-        "DLC": lambda i: states[i].design_case,
-        "Wind speed [m/s:.2f]": lambda i: float(states[i].wind_speed),
+        "Load case": lambda i: cases[i].name,
+        "DLC": lambda i: cases[i].design_case,
+        "Wind speed [m/s:.2f]": lambda i: float(cases[i].wind_speed),
         "Turbulence [%:.1f]": lambda i: (
-            100 * float(turbulence_intensity(states[i], options)) if states[i].wind_speed else None
+            100 * float(turbulence_intensity(cases[i], options)) if cases[i].wind_speed else None
         ),
-        "Hs [m:.2f]": lambda i: states[i].sea.significant_height,
-        "Tp [s]": lambda i: states[i].sea.peak_period,
-        "Wave heading [deg:.0f]": lambda i: float(np.degrees(states[i].sea.heading)),
-        "Wind heading [deg:.0f]": lambda i: float(np.degrees(states[i].wind_heading)),
-        "Turbine": lambda i: operation_label(states[i]),
-        "Hours per year [:.2f]": lambda i: float(states[i].hours),
+        "Hs [m:.2f]": lambda i: cases[i].sea.significant_height,
+        "Tp [s]": lambda i: cases[i].sea.peak_period,
+        "Wave heading [deg:.0f]": lambda i: float(np.degrees(cases[i].sea.heading)),
+        "Wind heading [deg:.0f]": lambda i: float(np.degrees(cases[i].wind_heading)),
+        "Turbine": lambda i: operation_label(cases[i]),
+        "Hours per year [:.2f]": lambda i: float(cases[i].hours),
         "Mean moment [MN m:.2f]": lambda i: float(loads.statistics.mean[i, k] * MEGA),
         "σ of moment [MN m:.2f]": lambda i: float(loads.statistics.std[i, k] * MEGA),
         "Equivalent range [MN m:.2f]": lambda i: float(loads.statistics.equivalent[i, k] * MEGA),
@@ -189,8 +189,8 @@ def state_table(study: LifetimeLoads) -> Table:
     }
     if study.has_verdict:
         cells["Damage [:.3e]"] = lambda i: float(damage[i])
-    note = f"Tower-base moment. {WORST_DIRECTION} {EQUIVALENT_RANGES}"
-    return table_of("states", "Load cases", range(len(states)), cells, note)
+    note = f"Tower-base moment. {WORST_DIRECTION} {DEL_NOTE}"
+    return table_of("states", "Load cases", range(len(cases)), cells, note)
 
 
 def error_table(design: DesignLoads) -> Table:
@@ -231,7 +231,7 @@ def design_table(design: DesignLoads) -> Table:
         cells[f"Lifetime equivalent range [{ROW}]"] = lambda k: (
             shown(k, float(design.equivalent[k])) if design.units[k] in LOAD_UNITS else None
         )
-    note = f"{WORST_DIRECTION} {EQUIVALENT_RANGES}"
+    note = f"{WORST_DIRECTION} {DEL_NOTE}"
     if design.design_cases:
         cells |= {
             f"Design extreme [{ROW}]": governing(
@@ -239,7 +239,7 @@ def design_table(design: DesignLoads) -> Table:
             ),
             "DLC": governing(lambda row, k: design.design_cases[row] or None),
             "Safety factor [:.2f]": governing(lambda row, k: float(design.safety[row, k])),
-            "Governing load case": governing(lambda row, k: state_label(design.states[row][k])),
+            "Governing load case": governing(lambda row, k: conditions_label(design.cases[row][k])),
         }
         note += (
             " Extremes are expected values in the duration of a state, of loads times the partial"
@@ -285,11 +285,11 @@ def ultimate_table(loads: UltimateLoads) -> Table:
         f"|μ| + σ [{ROW}]": load(loads.objective),
         f"Expected largest [{ROW}]": load(loads.expected),
         f"90 % fractile [{ROW}]": load(loads.fractile),
-        "Governing state": lambda k: state_label(loads.governing[k]),
+        "Governing state": lambda k: conditions_label(loads.governing[k]),
         f"Once in {years}, all states [{ROW}]": load(loads.long_term),
         f"Contour of {years} [{ROW}]": load(loads.contour),
         f"Contour, 90 % [{ROW}]": load(loads.contour_fractile),
-        "State of the contour": lambda k: state_label(loads.contour_state[k]),
+        "State of the contour": lambda k: conditions_label(loads.contour_state[k]),
     }
     note = (
         "Largest in a state's duration, with the sign of the mean; without safety factors (IEC"
@@ -306,7 +306,7 @@ def rainflow_table(check: RainflowCheck) -> Table:
     """Return the damage-equivalent ranges of the spectral method and of rainflow counting."""
     ranges = np.stack([check.spectral * MEGA, check.counted * MEGA, 100 * check.error], axis=-1)
     rows = tuple(
-        (state_label(state), *ranges[k].ravel().tolist()) for k, state in enumerate(check.states)
+        (conditions_label(case), *ranges[k].ravel().tolist()) for k, case in enumerate(check.cases)
     )
     by_slope = (
         f"Spectral, m = {slope:g} [MPa:.2f] | Rainflow [MPa:.2f] | error [%:.1f]"

@@ -1,4 +1,4 @@
-"""Ultimate loads: over the states of a lifetime, once in a return period, and on a contour."""
+"""Ultimate loads: over the load cases of a lifetime, once in a return period, and on a contour."""
 
 from __future__ import annotations
 
@@ -23,18 +23,18 @@ class UltimateLoads:
     Attributes
     ----------
     objective, expected, fractile : (c,) arrays
-        Mean plus standard deviation, expected largest value and 90 % fractile of a state, the
-        largest of all states.
+        Mean plus standard deviation, expected maximum and 90 % fractile of a load case, the
+        largest of all load cases.
     governing : (c,) tuple of LoadCase
-        States of `expected`.
+        Load cases of `expected`.
     return_period : float
         [years]
     long_term : (c,) array
-        Value that is exceeded once in the return period, over all states.
+        Value that is exceeded once in the return period, over all load cases.
     contour, contour_fractile : (c,) arrays
-        Expected largest value and 90 % fractile in the states of the contour.
+        Expected largest value and 90 % fractile in the load cases of the contour.
     contour_state : (c,) tuple of LoadCase
-        States of `contour`.
+        Load cases of `contour`.
     """
 
     channels: tuple[str, ...]
@@ -56,9 +56,9 @@ def ultimate_loads(life: LoadTable, severe: LoadTable, return_period: float) -> 
     Parameters
     ----------
     life : LoadTable
-        Loads in all states of the lifetime.
+        Loads in all load cases of the lifetime.
     severe : LoadTable
-        Loads in the states of the contour.
+        Loads in the load cases of the contour.
     return_period : float
         [years]
     """
@@ -85,7 +85,7 @@ def ultimate_loads(life: LoadTable, severe: LoadTable, return_period: float) -> 
         life.probability,
         return_period,
         life.settings.duration,
-        life.statistics.growth,
+        life.statistics.nonlinearity,
     )
     largest, largest_on_contour = expected(life), expected(severe)
     return UltimateLoads(

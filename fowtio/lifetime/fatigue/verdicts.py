@@ -39,7 +39,7 @@ class LifeCheck:
     coverage : float
         Fraction of a year that the load cases cover.
     worst : str
-        Load case that does most damage, with its share.
+        Load case that does most damage, with its fraction.
     assumption : str
         What the strength rests on where it is not given.
     """
@@ -82,7 +82,7 @@ class LifeCheck:
 
     @property
     def verdict(self) -> Verdict:
-        """The judgement for a report."""
+        """The verdict for a report."""
         result = "inconclusive" if self.result == ATTENTION else self.result
         title = f"{self.part}: {result}" + ", strength assumed" * bool(self.assumption)
         return Verdict(result=self.result, title=title, reason=self.reason)
@@ -98,8 +98,8 @@ def life_checks(study: LifetimeLoads) -> Iterator[LifeCheck]:
             for k, name in enumerate(lines.names)
         ]
     for part, channel, damage, k, factor in parts:
-        share = damage.by_state[:, k] / max(damage.total[k], 1e-300)
-        state = study.loads.cases[int(share.argmax())]
+        fraction = damage.by_case[:, k] / max(damage.total[k], 1e-300)
+        case = study.loads.cases[int(fraction.argmax())]
         yield LifeCheck(
             part=part,
             channel=channel,
@@ -108,7 +108,8 @@ def life_checks(study: LifetimeLoads) -> Iterator[LifeCheck]:
             years=settings.years,
             coverage=study.coverage,
             worst=(
-                f"Load case {load_case_label(state)} does {100 * share.max():.0f} % of the damage."
+                f"Load case {load_case_label(case)} does {100 * fraction.max():.0f} % of the"
+                " damage."
             ),
             assumption="" if damage is tower else _assumed_line(study, k),
         )

@@ -19,7 +19,7 @@ from fowtio.errors import CaseError, CheckError, ModelError
 from fowtio.floater.scene import deck_scene
 from fowtio.report.quantities import dof_label
 from fowtio.results.explorer.variations import Variations, slider_labels
-from fowtio.results.tables import state_label
+from fowtio.results.tables import conditions_label
 from fowtio.study.load_cases import LoadCase
 from model.conventions import PLATFORM_DOFS
 from model.loads.channels import MOTION_CHANNELS, spectra_by_cause
@@ -100,7 +100,7 @@ def _description(group: Variations) -> dict[str, Any]:
     case = next(iter(group))
     return {
         "name": case.name,
-        "description": state_label(case),
+        "description": conditions_label(case),
         "position": group[case],
         "labels": slider_labels(case),
     }

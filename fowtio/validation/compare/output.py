@@ -8,7 +8,7 @@ from dataclasses import replace
 from fowtio.report.document import Cover, Document, Figures, Section
 from fowtio.report.drawing import Drawing
 from fowtio.report.quantities import (
-    EQUIVALENT_RANGES,
+    DEL_NOTE,
     LOAD_UNITS,
     at_rest,
     channel_label,
@@ -75,7 +75,7 @@ def period_table(comparison: Comparison) -> Table | None:
     )
 
 
-def state_table(
+def case_table(
     comparison: Comparison,
     state: StateComparison,
     channels: Sequence[str] = (),
@@ -114,7 +114,7 @@ def state_table(
         rows=tuple(rows),
         note=(
             f"Largest and smallest values in {times}: expected ones of models, those found in time"
-            f" series. {EQUIVALENT_RANGES} Differences from the first source, per cent of its value"
+            f" series. {DEL_NOTE} Differences from the first source, per cent of its value"
             " or of its standard deviation where that is larger."
         ),
     )
@@ -169,7 +169,7 @@ def drawings(comparison: Comparison) -> Iterator[Drawing]:
 def comparison_document(comparison: Comparison) -> Document:
     """Return a comparison; the terminal shows the natural periods and the main channels."""
     sources = [source_table(comparison), period_table(comparison)]
-    tables = {state.name: state_table(comparison, state) for state in comparison.states}
+    tables = {state.name: case_table(comparison, state) for state in comparison.states}
     paths = [source.path for source in comparison.sources]
     *first, last = all_tables(comparison)
     return Document(
@@ -194,7 +194,7 @@ def comparison_document(comparison: Comparison) -> Document:
 def all_tables(comparison: Comparison) -> list[Table]:
     """Return sources, natural periods and the main channels of every state."""
     found = [source_table(comparison), period_table(comparison)]
-    found += [state_table(comparison, s, _main_channels(s), _SHOWN) for s in comparison.states]
+    found += [case_table(comparison, s, _main_channels(s), _SHOWN) for s in comparison.states]
     return [table for table in found if table is not None]
 
 

@@ -276,7 +276,13 @@ def _statistics(
     moments = stress_moments(spectrum.T / (2 * np.pi), 2 * np.pi * model.frequency)
     shape = predicted.skewness, predicted.kurtosis
     found = moment_statistics(
-        model.names, predicted.units, mean, moments, duration, growth=predicted.growth, shape=shape
+        model.names,
+        predicted.units,
+        mean,
+        moments,
+        duration,
+        nonlinearity=predicted.nonlinearity,
+        shape=shape,
     )
     return replace(found, moments=np.column_stack([std**2, moments[:, 1:]]))
 
