@@ -239,7 +239,7 @@ def test_a_delayed_causal_force_is_found_again():
     gain = np.zeros((200, 1, 6), dtype=complex)
     gain[:, 0, 0] = 1.0
     every = np.ones(200, dtype=bool)
-    wanted = ForceTargets(omega=omega, gain=gain, share=1 / force, data=every)
+    wanted = ForceTargets(omega=omega, gain=gain, inverse_size=1 / force, data=every)
     own = np.zeros((200, 1))
     poles, found, shift, worst = fit_excitation(
         omega, force, every, wanted, own, np.array([0]), shifts=((10.0, 24),)

@@ -174,3 +174,9 @@ def test_openfast_runs_the_deck_with_its_controller(tmp_path):
     _, runs = write_runs(case, tmp_path, plan)
     run_all(runs, tmp_path, find_program(None))
     assert (tmp_path / "op18_s1.outb").stat().st_size > 10_000
+
+
+def test_a_model_changed_in_python_is_refused(oc4, tmp_path):
+    with pytest.raises(fowtio.ModelError, match="changes made to a Model"):
+        write_runs(oc4.model.scaled("mooring.length", 1.02), tmp_path, Plan())
+    assert not list(tmp_path.iterdir())

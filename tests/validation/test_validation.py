@@ -364,3 +364,16 @@ def test_names_by_pattern(name, present, expected):
 def test_without_a_wave_channel_nothing_can_be_said(oc4, good):
     with pytest.raises(ModelError, match=r"no wave elevation channel .*NChan"):
         compare(oc4, [replace(s, names=("Nothing", *s.names[1:])) for s in good])
+
+
+def test_the_prediction_is_that_of_analyse_and_comes_first(oc4, good):
+    """For a model changed in Python, with its own settings."""
+    model, settings = oc4.model.scaled("mooring.length", 1.01), fowtio.Settings(duration=600.0)
+    results = fowtio.analyse(model, oc4.cases[:1], settings)
+    found = compare(results, good)
+    expected = results[0].statistics.select([c.name for c in found.channels])
+    for name in ("mean", "std", "equivalent", "maximum", "minimum"):
+        predicted = [getattr(c.prediction, name) for c in found.channels]
+        assert predicted == pytest.approx(getattr(expected, name))
+    assert found.tables[0].title.endswith("prediction")
+    assert found.replay.from_reference == ("the wave spectrum",)
