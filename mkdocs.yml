@@ -58,6 +58,7 @@ nav:
   - How-to guides:
       - Hulls and coefficients: hulls.md
       - Tower modes: tower.md
+      - Explore sea and wind: explore.md
       - Load cases and lifetime: load_cases.md
       - Site, fatigue and cost: site_and_fatigue.md
       - Optimisation: optimisation.md

@@ -50,7 +50,7 @@ def explore(
     """Write a page in which sea and wind can be changed.
 
     One HTML file that needs no network. It shows spectra, loads and the moving floater; two designs
-    side by side.
+    side by side. The sliders stop at solved load cases, so the values are those of fowtio run.
     """
     from fowtio.analysis.assembly import assemble_study
     from fowtio.results.explorer.page import write_explorer

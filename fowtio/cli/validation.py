@@ -70,8 +70,8 @@ def validate(
     """Compare a study with time series of OpenFAST.
 
     RAOs, spectra, statistics and decay tests of the reference data that the study names, with a
-    report and a workbook. Errors are given for a replay of the recorded waves and wind, and from
-    the state alone, which is the prediction of fowtio run. Exit status 3: a tolerance is exceeded.
+    report and a workbook. Errors are given for the prediction of fowtio run, and then for a
+    replay of the recorded waves and wind. Exit status 3: a tolerance is exceeded.
     """
     from fowtio.report.folder import write_document
     from fowtio.study.case import load

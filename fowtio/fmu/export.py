@@ -127,13 +127,13 @@ def export_fmu(
         File to write, which gets the suffix .fmu, or a folder for one that is named after the
         study; with several versions "_fmi2" and "_fmi3" are added to its stem.
     state : str, optional
-        Name of the state whose operating point, drag and exciting forces are taken, by default
+        Name of the load case whose operating point, drag and exciting forces are taken, by default
         the first.
     versions : sequence of str
         FMI versions, of VERSIONS.
     inputs : sequence of str
-        Groups of inputs, of GROUPS; those that the state cannot have are left out, such as wind in
-        a calm.
+        Groups of inputs, of GROUPS; those that the load case cannot have are left out, such as wind
+        in a calm.
     controller : str
         "deck": the controller that the deck names, if there is one, acts inside; "none": blade
         pitch and generator torque are inputs.
@@ -141,8 +141,8 @@ def export_fmu(
         Points where something is attached, from the platform reference point [m]: their motions
         become outputs, forces there become inputs.
     headings : sequence of float
-        Of the waves that elevations from outside belong to [rad], by default that of the state. The
-        inputs are Wave.Elevation, Wave.Elevation2, ...
+        Of the waves that elevations from outside belong to [rad], by default that of the load case.
+        The inputs are Wave.Elevation, Wave.Elevation2, ...
     moorings : bool
         False leaves the mooring lines out; their fairleads are then points.
     model_exchange : bool
@@ -485,7 +485,7 @@ def _group(column: str) -> str:
 
 
 def _sea(linearised: Linearised) -> SeaTable:
-    """Table of the internal sea, at the start the state's or a JONSWAP sea as high."""
+    """Table of the internal sea, at the start the load case's or a JONSWAP sea as high."""
     first, *others = linearised.case.seas
     none = SeaState(significant_height=0.0, peak_period=15.0, heading=first.heading)
     start = [jonswap_sea(sea) for sea in (first, *(others[:1] or [none]))]

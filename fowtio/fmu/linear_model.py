@@ -1,4 +1,4 @@
-"""The linear model of a study about one of its states, as a state space."""
+"""The linear model of a study about one of its load cases, as a state space."""
 
 from __future__ import annotations
 
@@ -55,7 +55,7 @@ from model.system.response import Response
 
 BAND = (2 * np.pi * 0.005, 2 * np.pi * 0.5)  # rad/s in which the responses weight the fits
 FINE_STEP = 0.003  # rad/s between the frequencies at which the wave force is fitted
-HEIGHTS = (0.0, 0.5, 1.0, 2.0, 4.0, 8.0)  # of the state's waves, for which drag is solved
+HEIGHTS = (0.0, 0.5, 1.0, 2.0, 4.0, 8.0)  # of the load case's waves, for which drag is solved
 MAX_HEIGHT = 20.0  # m
 _SIGNALS = [MOTION_CHANNELS[name][0] for name in ROTOR_SIGNALS]
 _PORTS = {
@@ -66,14 +66,14 @@ _PORTS = {
 
 @dataclass(frozen=True, eq=False, kw_only=True)
 class Linearised:
-    """The linear model about one state, and its matrices at other operating points.
+    """The linear model about one load case, and its matrices at other operating points.
 
     Attributes
     ----------
     complete, exported : LoadCaseResult
         The load case as `fowtio run` solves it, and without the forces that the FMU omits.
     response : Response
-        Response of the state, with the headings of the internal sea after its own.
+        Response of the load case, with the headings of the internal sea after its own.
     columns : tuple of int
         Positions of the headings of Wave.Elevation, Wave.Elevation2, ... among those of the
         response. Those of the internal sea follow the first.
@@ -147,18 +147,18 @@ def linearise(
     moorings: bool = True,
     order: int | None = None,
 ) -> Linearised:
-    """Fit a state space to the model about one of its states.
+    """Fit a state space to the model about one of its load cases.
 
     Parameters
     ----------
     state : str, optional
-        Name of the state, by default the first.
+        Name of the load case, by default the first.
     inputs : sequence of str
         Groups of inputs, of `fowtio.fmu.description.GROUPS`.
     points : mapping of str to (x, y, z), optional
         Points where something is attached, from the platform reference point [m].
     headings : sequence of float
-        Of the waves that elevations from outside belong to [rad], by default that of the state.
+        Of the waves that elevations from outside belong to [rad], by default that of the load case.
     moorings : bool
         False leaves the mooring lines out; their fairleads are then points.
     order : int, optional
@@ -167,7 +167,7 @@ def linearise(
     Raises
     ------
     ModelError
-        There is no such state, its drag does not converge, or the order is not possible.
+        There is no such load case, its drag does not converge, or the order is not possible.
     """
     case = assembly.cases[0] if state is None else assembly.named_case(state)
     _check_request(case, inputs, order, alone=moorings and not points)
@@ -220,8 +220,8 @@ def _check_request(
     calm = {"wind", "turbulence", "rotor"} if case.wind_speed == 0 else set()
     if alone and not set(inputs) - calm:
         raise ModelError(
-            f"nothing would act on the FMU: state {case.name!r} has no wind, and the inputs are "
-            f"{', '.join(inputs) or 'none'}; there are {', '.join(GROUPS)}"
+            f"nothing would act on the FMU: load case {case.name!r} has no wind, and the inputs are"
+            f" {', '.join(inputs) or 'none'}; there are {', '.join(GROUPS)}"
         )
 
 
@@ -324,14 +324,14 @@ def _ports(
     groups = groups - {"rotor"} if reference.controlled is None else groups | {"rotor", "wind"}
     q, out = len(mechanical_dofs(reference.system.dofs)), []
 
-    def matrices(point: OperatingPoint) -> tuple[np.ndarray, np.ndarray]:
-        return point.mean.stiffness[:q, :q].copy(), point.system.damping[:q, :q]
+    def matrices(point: OperatingPoint) -> np.ndarray:
+        return np.stack([point.mean.stiffness, point.system.damping])[:, :q, :q]
 
     for point in every:
         system, mean, here, held = point.system, point.mean, matrices(point), own
         if not moorings and system.mooring is not None and mean.mooring is not None:
             held = own + fairlead_points(system.mooring, mean.mooring)
-            here[0][:] -= platform_matrix(system.dofs, mean.mooring.stiffness)[:q, :q]
+            here[0] -= platform_matrix(system.dofs, mean.mooring.stiffness)[:q, :q]
             system = replace(system, mooring=None)
         ports = floater_ports(
             space, system, mean, point.outputs, model.structure, groups=sorted(groups), points=held
@@ -365,7 +365,8 @@ def _connection(name: str, position: Sequence[float]) -> ConnectionPoint:
 def _respond(
     result: LoadCaseResult, headings: Sequence[float]
 ) -> tuple[Response, int, DragTable | None]:
-    """Response of a state with headings of no energy after its own, and the position of the first.
+    """Response of a load case with headings of no energy after its own, and the position of the
+    first.
 
     These are the first heading of the elevation, those of the internal sea, and the others of the
     elevation. The drag in lower and higher waves of the same spectrum comes with it.
@@ -402,7 +403,7 @@ def _respond(
 
 
 def _height(case: LoadCase) -> float:
-    """Significant height of all seas of a state that the FMU has inside [m]."""
+    """Significant height of all seas of a load case that the FMU has inside [m]."""
     heights = [sea.significant_height or 0.0 for sea in case.seas[: len(SEAS)]]
     return float(np.hypot.reduce(heights))
 

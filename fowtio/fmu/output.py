@@ -244,13 +244,13 @@ def _match_table(simulation: Simulation) -> Table:
 
 
 def _statistics_table(simulation: Simulation) -> Table:
+    mean, std = simulation.values.mean(axis=0), simulation.values.std(axis=0)
     cells = {
         "Output": lambda k: simulation.names[k],
         "Unit": lambda k: _shown_unit(simulation.units[k])[0],
         f"Mean [{ROW}]": lambda k: float(mean[k]) * _shown_unit(simulation.units[k])[1],
         f"σ [{ROW}]": lambda k: float(std[k]) * _shown_unit(simulation.units[k])[1],
     }
-    mean, std = simulation.values.mean(axis=0), simulation.values.std(axis=0)
     return table_of("statistics", "Mean and standard deviation", range(len(mean)), cells)
 
 

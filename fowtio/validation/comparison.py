@@ -1,4 +1,4 @@
-"""Code-to-code validation: the model of a state against time series."""
+"""Code-to-code validation: the model of a load case against time series."""
 
 from __future__ import annotations
 
@@ -348,7 +348,7 @@ def _errors(
     model: Statistics | SampleStatistics, reference: SampleStatistics
 ) -> list[ChannelErrors]:
     """Statistics of model and records beside each other, for each channel."""
-    figures = {}
+    figures: dict[str, np.ndarray] = {}
     for side, suffix in ((model, ""), (reference, "_reference")):
         figures |= {name + suffix: getattr(side, name) for name in ESTIMATES}
         figures[f"extreme{suffix}"] = np.maximum(side.maximum - side.mean, side.mean - side.minimum)
@@ -381,12 +381,11 @@ def _amplitude_errors(
         )
         weight, confidence = np.sqrt(spectra.input_spectrum)[:, None], spectra.coherence
     else:
-        unsmoothed = replay.spectrum_unsmoothed
-        if unsmoothed is None:  # the model's records are seen through the window alone
-            unsmoothed = np.zeros_like(replay.spectrum)
+        exact = replay.spectrum_unsmoothed
+        if exact is None:  # the model's records are seen through the window alone
+            exact = np.zeros_like(replay.spectrum)
         target, amplitude, unsmoothed = (
-            np.sqrt(np.nan_to_num(s))
-            for s in (spectra.output_spectrum, replay.spectrum, unsmoothed)
+            np.sqrt(np.nan_to_num(s)) for s in (spectra.output_spectrum, replay.spectrum, exact)
         )
         weight, confidence = np.ones((1, 1)), np.ones_like(target)
 

@@ -39,7 +39,7 @@ def check_records(
     by_spectra: bool = True,
     as_series: bool = False,
 ) -> tuple[Finding, ...]:
-    """Check records against the model of their state.
+    """Check records against the model of their load case.
 
     Parameters
     ----------
@@ -134,7 +134,7 @@ def _at_rest(records: Records, expected, relative, units) -> list[Finding]:
 
 
 def _sea(model: TransferModel, records: Records) -> list[Finding]:
-    """Waves whose height or period is not that of the state."""
+    """Waves whose height or period is not that of the load case."""
     hertz, spectrum = model.frequency, model.waves.sum(axis=0)
     waves = records.cut(records.waves)
     expected, variance = trapezoid(spectrum, hertz), float(np.mean([w.var() for w in waves]))
@@ -144,7 +144,7 @@ def _sea(model: TransferModel, records: Records) -> list[Finding]:
     if abs(np.sqrt(variance / expected) - 1) > 0.1:
         text = (
             f"waves of another height: 4σ is {4 * np.sqrt(variance):.3g} m in the records, "
-            f"{4 * np.sqrt(expected):.3g} m in the state"
+            f"{4 * np.sqrt(expected):.3g} m in the load case"
         )
         out.append(Finding(ERROR, WAVE, text))
     recorded = estimate(
@@ -157,7 +157,7 @@ def _sea(model: TransferModel, records: Records) -> list[Finding]:
     if abs(record / state - 1) > 0.1:
         text = (
             f"waves of another period: mean frequency {record:.4g} Hz in the records, "
-            f"{state:.4g} Hz in the state"
+            f"{state:.4g} Hz in the load case"
         )
         out.append(Finding(ERROR, WAVE, text))
     return out

@@ -95,7 +95,7 @@ _SIGNS = {  # sign, and its colour by that of verdicts
 
 def validation_document(study: StudyValidation) -> Document:
     """Return all comparisons and decay tests, with the spectra attached as CSV files."""
-    source, inputs = study.model.model.source, _inputs(study)
+    source, inputs = study.assembly.model.source, _inputs(study)
     assert source is not None  # references belong to a study file
     return Document(
         name="validation",
@@ -108,7 +108,7 @@ def validation_document(study: StudyValidation) -> Document:
             verdicts=[_verdict(study)],
             cards=cards(study),
             inputs=inputs,
-            command=repeat_command(study.model.model, "validate", "validation"),
+            command=repeat_command(study.assembly.model, "validate", "validation"),
         ),
         alerts=study.alerts,
         summary=list(_summary(study)),
@@ -207,7 +207,7 @@ def _largest(label: str, errors: dict[str, float], decimals: int) -> Card:
 
 def _sections(study: StudyValidation) -> list[Section]:
     comparisons, decays = study.comparisons, study.decays
-    options = study.model.model.options
+    options = study.assembly.model.options
     settings = (
         f"Drag model {options.drag_model}; excitation below the data "
         f"{options.low_frequency_excitation}; "
@@ -221,15 +221,15 @@ def _sections(study: StudyValidation) -> list[Section]:
             fold=(tables.overview(comparisons, decays),),
         ),
         Section("Checks of the reference data", (_CHECKS, findings)),
-        *(_state_section(study, comparison) for comparison in comparisons),
+        *(_case_section(study, comparison) for comparison in comparisons),
         Section("Decay tests", (tables.decay_table(decays), Figures(group="decays"))),
         Section("Options of the study", study.choice_tables),
         Section("Method", (tables.settings(comparisons), settings, Bullets("", METHOD))),
     ]
 
 
-def _state_section(study: StudyValidation, comparison: Validation) -> Section:
-    case = study.model.named_case(comparison.state)
+def _case_section(study: StudyValidation, comparison: Validation) -> Section:
+    case = study.assembly.named_case(comparison.state)
     unmodelled = tables.unmodelled(comparison)
     drawn = Figures(group=f"validation {comparison.state}") if comparison.kind != MEAN else None
     bands = [tables.bands(comparison)] if comparison.kind != MEAN else []
@@ -330,7 +330,7 @@ def _sheets(study: StudyValidation, inputs: Sequence[Path]) -> list[Sheet]:
 
 def _inputs(study: StudyValidation) -> list[Path]:
     """Input files of the study, with all time series."""
-    return [*input_files(study.model.model), *(Path(d.file).absolute() for d in study.decays)]
+    return [*input_files(study.assembly.model), *(Path(d.file).absolute() for d in study.decays)]
 
 
 def _write_csv(numbers: Numbers, path: Path) -> None:

@@ -81,7 +81,7 @@ class ChannelComparison(ChannelErrors):
         The same of `std_error` of a turbine in operation: for the part that follows neither waves
         nor wind of the records.
     std_error_hub_wind : float
-        Error with the state's wind scaled to that of the records at the hub.
+        Error with the load case's wind scaled to that of the records at the hub.
     std_error_same_waves : float
         Error with the model driven by the records of waves (and rotor wind) themselves.
     std_error_quadratic_drag, std_error_memory : float
@@ -212,7 +212,7 @@ class Histories:
 
 @dataclass(frozen=True, eq=False, kw_only=True)
 class Validation:
-    """A comparison of one state with its reference time series.
+    """A comparison of one load case with its reference time series.
 
     Attributes
     ----------
@@ -285,7 +285,7 @@ class SpectralValidation(Validation):
     narrowest : float
         Smallest half-power width of a resonance [Hz].
     wave_error, wind_error, rotor_wind_error : float
-        Errors of the standard deviation of the state's waves, wind at the hub and wind over the
+        Errors of the standard deviation of the load case's waves, wind at the hub and wind over the
         rotor.
     """
 

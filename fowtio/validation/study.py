@@ -33,7 +33,7 @@ class StudyValidation:
         Both empty unless asked for.
     """
 
-    model: Assembly
+    assembly: Assembly
     comparisons: tuple[Validation, ...]
     decays: tuple[DecayComparison, ...] = ()
     drag_models: tuple[DragComparison, ...] = ()
@@ -49,7 +49,7 @@ class StudyValidation:
     @property
     def alerts(self) -> tuple[Alert, ...]:
         """Warnings about the model in the compared load cases."""
-        alerts = concerning(assembly_alerts(self.model), (c.state for c in self.comparisons))
+        alerts = concerning(assembly_alerts(self.assembly), (c.state for c in self.comparisons))
         return tuple(by_severity([*alerts, *(a for c in self.comparisons for a in c.alerts)]))
 
     @property
@@ -78,19 +78,20 @@ def validate_study(
     if not study.references and not study.decays:
         text = "the study names no reference time series (table NRef)"
         raise CaseError([Problem(text, study.path)])
-    model = assemble_study(study)
-    require_plausible(assembly_alerts(model))
+    assembly = assemble_study(study)
+    require_plausible(assembly_alerts(assembly))
     comparisons = tuple(
-        validate(model, reference, quadratic_drag=quadratic_drag) for reference in study.references
+        validate(assembly, reference, quadratic_drag=quadratic_drag)
+        for reference in study.references
     )
-    decays = tuple(compare_decay(model, d) for d in study.decays)
+    decays = tuple(compare_decay(assembly, d) for d in study.decays)
     if not choices:
-        return StudyValidation(model=model, comparisons=comparisons, decays=decays)
+        return StudyValidation(assembly=assembly, comparisons=comparisons, decays=decays)
     in_waves = [r for r, c in zip(study.references, comparisons, strict=True) if c.kind == WAVES]
     return StudyValidation(
-        model=model,
+        assembly=assembly,
         comparisons=comparisons,
         decays=decays,
-        drag_models=compare_drag_models(model, in_waves[0]) if in_waves else (),
-        tower_loads=tuple(row for c in comparisons for row in compare_tower_loads(model, c)),
+        drag_models=compare_drag_models(assembly, in_waves[0]) if in_waves else (),
+        tower_loads=tuple(row for c in comparisons for row in compare_tower_loads(assembly, c)),
     )

@@ -145,8 +145,8 @@ def _replay(comparison: SpectralValidation) -> Table:
             "same waves and wind [%]": _percent("std_error_same_waves"),
         }
         more = (
-            " Hub wind: the wind of the state, scaled to the spectrum of the reference at the hub."
-            " Same waves and wind: driven by both as time series, without gradients and blade"
+            " Hub wind: the wind of the load case, scaled to the spectrum of the reference at the"
+            " hub. Same waves and wind: driven by both as time series, without gradients and blade"
             " passing."
         )
     cells = {
@@ -371,7 +371,7 @@ def mapping(comparison: Validation) -> Table:
 
 
 def settings(comparisons: Sequence[Validation]) -> Table:
-    """Return how the spectra were estimated, and how the inputs of the state compare."""
+    """Return how the spectra were estimated, and how the inputs of the load case compare."""
 
     def estimated(value: Callable[[Any], float | None]) -> Callable[[Any], float | None]:
         return lambda v: value(v) if isinstance(v, SpectralValidation) else None

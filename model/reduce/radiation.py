@@ -252,7 +252,7 @@ class _BlockProblem:
     """G (n, c) of one block at omega (n) [rad/s].
 
     weight (2, n, c) is that of the least squares, error_weight (n, c) that of the error that is
-    judged, scale (m) that of the degrees of freedom.
+    evaluated, scale (m) that of the degrees of freedom.
     """
 
     omega: NDArray

@@ -193,7 +193,7 @@ def fit_rational(
     poles : (k,) array
         To start from [rad/s].
     error_weight : (n, c) array
-        Of the modulus of the error that is judged.
+        Of the modulus of the error that is evaluated.
     rounds : int
         Of reweighting.
     relocations : int

@@ -1,7 +1,8 @@
 """Sensitivity of the frequency-domain responses to errors of a fitted radiation and wave force.
 
 A state space is to have the responses of the frequency-domain model, between the frequencies of the
-hydrodynamic data too. The fits of radiation and wave force are therefore judged by the responses.
+hydrodynamic data too. The fits of radiation and wave force are therefore evaluated by the
+responses.
 """
 
 from __future__ import annotations

@@ -7,12 +7,12 @@ import pytest
 
 import fowtio
 from fowtio.fmu.omissions import differences, exportable_model, omission_alerts
-from model.structure.contributions import contribution
+from model.dynamics.force import ConstantMatrices
 
 
 def test_a_changed_model_is_exported_as_changed(oc4, oc4_loads, tmp_path):
     """Longer lines have less tension; the model has no files and a force that is omitted."""
-    winch = contribution("winch", "test", force=[1e5, 0, 0, 0, 0, 0])
+    winch = ConstantMatrices(name="winch", dofs=("surge",), force=[1e5])
     model = replace(oc4.model.scaled("mooring.length", 1.02), source=None)
     cases = [oc4.named_case("storm")]
     results = fowtio.analyse(replace(model, forces=(winch,)), cases)
@@ -35,7 +35,7 @@ def test_the_effect_of_line_dynamics_is_that_of_the_study_option(oc4_folder):
     study = fowtio.load(oc4_folder / "oc4_moordyn.fowt")
     complete = fowtio.run_study(study)[0]
     exported = fowtio.analyse(exportable_model(complete))[0]
-    options = replace(study.options, line_dynamics="none", drag_model="relative")
+    options = replace(study.options, line_dynamics="quasi_static", drag_model="relative")
     static = fowtio.run_study(replace(study, options=options))[0]
     new, old = (result.statistics.select(["T[2]"]).std[0] for result in (static, complete))
     assert differences(complete, exported)["T[2]"].std == pytest.approx(new / old - 1)

@@ -126,7 +126,7 @@ def test_radiation_of_a_known_kernel_is_found_again():
     found = fit_radiation(hydro)
     assert (
         found.largest_error < 2e-3
-    )  # the kernel is rational; what is left is the tail beyond the data, which is not (omega^-4 damping)
+    )  # the kernel is rational; the tail beyond the data (omega^-4 damping) is not
     assert set(found.blocks) == {("surge", "pitch"), ("sway", "roll"), ("heave",), ("yaw",)}
     assert np.linalg.eigvals(found.a).real.max() < 0
     low = found(np.array([1e-4]))[0]

@@ -22,22 +22,25 @@ from model.mooring.system import mooring_state
 
 # What OpenFAST 5.0 reads in this order: registry of AeroDyn (AeroDyn_IO) and ServoDyn (ServoDyn_IO)
 AERODYN = """
-Echo DTAero Wake_Mod TwrPotent TwrShadow TwrAero CavitCheck NacelleDrag CompAA AA_InputFile AirDens KinVisc
-SpdSound Patm Pvap BEM_Mod Skew_Mod SkewMomCorr SkewRedistr_Mod SkewRedistrFactor TipLoss HubLoss TanInd AIDrag
-TIDrag IndToler MaxIter SectAvg SectAvgWeighting SectAvgNPoints SectAvgPsiBwd SectAvgPsiFwd DBEMT_Mod tau1_const
-OLAFInputFileName AoA34 UA_Mod FLookup IntegrationMethod UAStartRad UAEndRad AFTabMod InCol_Alfa InCol_Cl InCol_Cd
-InCol_Cm InCol_Cpmin NumAFfiles AFNames UseBlCm ADBlFile(1) ADBlFile(2) ADBlFile(3) VolHub HubCenBx VolNac NacCenB
-NacArea NacCd NacDragAC TFinAero TFinFile NumTwrNds SumPrint NBlOuts BlOutNd NTwOuts TwOutNd
+Echo DTAero Wake_Mod TwrPotent TwrShadow TwrAero CavitCheck NacelleDrag CompAA AA_InputFile AirDens
+KinVisc SpdSound Patm Pvap BEM_Mod Skew_Mod SkewMomCorr SkewRedistr_Mod SkewRedistrFactor TipLoss
+HubLoss TanInd AIDrag TIDrag IndToler MaxIter SectAvg SectAvgWeighting SectAvgNPoints SectAvgPsiBwd
+SectAvgPsiFwd DBEMT_Mod tau1_const OLAFInputFileName AoA34 UA_Mod FLookup IntegrationMethod
+UAStartRad UAEndRad AFTabMod InCol_Alfa InCol_Cl InCol_Cd InCol_Cm InCol_Cpmin NumAFfiles AFNames
+UseBlCm ADBlFile(1) ADBlFile(2) ADBlFile(3) VolHub HubCenBx VolNac NacCenB NacArea NacCd NacDragAC
+TFinAero TFinFile NumTwrNds SumPrint NBlOuts BlOutNd NTwOuts TwOutNd
 """
 SERVODYN = """
-Echo DT PCMode TPCOn PitNeut(1) PitNeut(2) PitNeut(3) PitSpr(1) PitSpr(2) PitSpr(3) PitDamp(1) PitDamp(2) PitDamp(3)
-TPitManS(1) TPitManS(2) TPitManS(3) PitManRat(1) PitManRat(2) PitManRat(3) BlPitchF(1) BlPitchF(2) BlPitchF(3)
-VSContrl GenModel GenEff GenTiStr GenTiStp SpdGenOn TimGenOn TimGenOf VS_RtGnSp VS_RtTq VS_Rgn2K VS_SlPc SIG_SlPc
-SIG_SySp SIG_RtTq SIG_PORt TEC_Freq TEC_NPol TEC_SRes TEC_RRes TEC_VLL TEC_SLR TEC_RLR TEC_MR HSSBrMode THSSBrDp
-HSSBrDT HSSBrTqF YCMode TYCOn YawNeut YawSpr YawDamp TYawManS YawManRat NacYawF AfCmode AfC_Mean AfC_Amp AfC_Phase
-NumBStC BStCfiles NumNStC NStCfiles NumTStC TStCfiles NumSStC SStCfiles CCmode DLL_FileName DLL_InFile DLL_ProcName
-DLL_DT DLL_Ramp BPCutoff NacYaw_North Ptch_Cntrl Ptch_SetPnt Ptch_Min Ptch_Max PtchRate_Min PtchRate_Max Gain_OM
-GenSpd_MinOM GenSpd_MaxOM GenSpd_Dem GenTrq_Dem GenPwr_Dem DLL_NumTrq SumPrint OutFile TabDelim OutFmt TStart
+Echo DT PCMode TPCOn PitNeut(1) PitNeut(2) PitNeut(3) PitSpr(1) PitSpr(2) PitSpr(3) PitDamp(1)
+PitDamp(2) PitDamp(3) TPitManS(1) TPitManS(2) TPitManS(3) PitManRat(1) PitManRat(2) PitManRat(3)
+BlPitchF(1) BlPitchF(2) BlPitchF(3) VSContrl GenModel GenEff GenTiStr GenTiStp SpdGenOn TimGenOn
+TimGenOf VS_RtGnSp VS_RtTq VS_Rgn2K VS_SlPc SIG_SlPc SIG_SySp SIG_RtTq SIG_PORt TEC_Freq TEC_NPol
+TEC_SRes TEC_RRes TEC_VLL TEC_SLR TEC_RLR TEC_MR HSSBrMode THSSBrDp HSSBrDT HSSBrTqF YCMode TYCOn
+YawNeut YawSpr YawDamp TYawManS YawManRat NacYawF AfCmode AfC_Mean AfC_Amp AfC_Phase NumBStC
+BStCfiles NumNStC NStCfiles NumTStC TStCfiles NumSStC SStCfiles CCmode DLL_FileName DLL_InFile
+DLL_ProcName DLL_DT DLL_Ramp BPCutoff NacYaw_North Ptch_Cntrl Ptch_SetPnt Ptch_Min Ptch_Max
+PtchRate_Min PtchRate_Max Gain_OM GenSpd_MinOM GenSpd_MaxOM GenSpd_Dem GenTrq_Dem GenPwr_Dem
+DLL_NumTrq SumPrint OutFile TabDelim OutFmt TStart
 """
 
 
@@ -96,7 +99,7 @@ def test_the_input_is_the_deck_in_the_sea_and_wind_of_the_state(written):
     own, states = read_deck(case.deck), {s.name: s for s in case.states}
     assert [run.name for run in runs] == ["storm_s1", "storm_s2", "operating_s1", "operating_s2"]
     for run in runs:
-        deck, sea = read_deck(folder / run.name / "main.fst"), states[run.state.name].sea
+        deck, sea = read_deck(folder / run.name / "main.fst"), states[run.case.name].sea
         for name in ("kind", "significant_height", "peak_period", "gamma", "heading"):
             assert getattr(deck.sea.sea, name) == pytest.approx(getattr(sea, name)), name
         assert deck.sea.input.integer("WaveSeed(1)") == run.seed
@@ -123,7 +126,7 @@ def test_a_rotor_at_rest_is_turned_feathered_and_locked_or_free(tmp_path):
     behind = replace(case.states[0], name="behind", parked=Parked(yaw_error=np.pi, azimuth=0.5))
     case = replace(case, states=(behind, case.states[-1]), references=())
     for run in write_runs(case, tmp_path, Plan(duration=600.0, transient=0.0))[1]:
-        free, folder = run.state.parked.idling, tmp_path / run.name
+        free, folder = run.case.parked.idling, tmp_path / run.name
         deck, air = read_input(folder / "ED.dat"), read_input(folder / "Aero.dat")
         assert deck.flag("GenDOF") == free
         assert deck.number("NacYaw") == (0 if free else 180)
@@ -177,6 +180,6 @@ def test_openfast_runs_the_deck_with_its_controller(tmp_path):
 
 
 def test_a_model_changed_in_python_is_refused(oc4, tmp_path):
-    with pytest.raises(fowtio.ModelError, match="changes made to a Model"):
+    with pytest.raises(ModelError, match="changes made to a Model"):
         write_runs(oc4.model.scaled("mooring.length", 1.02), tmp_path, Plan())
     assert not list(tmp_path.iterdir())

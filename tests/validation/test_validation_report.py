@@ -134,7 +134,7 @@ def test_damping_of_decays(decays, k):
 def written(oc4, oc4_validation, wind, steady, decays, tmp_path_factory):
     folder = tmp_path_factory.mktemp("validation") / "out"
     study = StudyValidation(
-        model=oc4, comparisons=(oc4_validation, wind, steady), decays=tuple(decays)
+        assembly=oc4, comparisons=(oc4_validation, wind, steady), decays=tuple(decays)
     )
     return folder, write_document(validation_document(study), folder).files
 

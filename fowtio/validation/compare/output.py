@@ -18,7 +18,7 @@ from fowtio.report.quantities import (
 )
 from fowtio.report.table import ROW, Column, Table
 from fowtio.results.charts import spectrum_chart, transfer_chart
-from fowtio.validation.compare.comparison import Comparison, StateComparison
+from fowtio.validation.compare.results import CaseComparison, Comparison
 from fowtio.validation.compare.sources import FIGURES
 
 _HEADINGS = {
@@ -37,7 +37,7 @@ _MAIN = ("PtfmSurge", "PtfmHeave", "PtfmPitch", "TTDspFA", "NcIMUTAxs", "TwrBsMy
 
 
 def source_table(comparison: Comparison) -> Table:
-    """Return what is compared, with sea and wind of every state."""
+    """Return what is compared, with sea and wind of every load case."""
     rows = [
         (source.label, source.kind, side.state, side.wind_speed, side.wave_height, side.wave_period)
         for state in comparison.states
@@ -77,11 +77,11 @@ def period_table(comparison: Comparison) -> Table | None:
 
 def case_table(
     comparison: Comparison,
-    state: StateComparison,
+    state: CaseComparison,
     channels: Sequence[str] = (),
     figures: Sequence[str] = FIGURES,
 ) -> Table:
-    """Return the figures of channels in one state.
+    """Return the figures of channels in one load case.
 
     Parameters
     ----------
@@ -122,7 +122,7 @@ def case_table(
 
 def _columns(first: str, labels: Sequence[str], unit: str, *more: Column) -> tuple[Column, ...]:
     """Return the columns of values, and of their differences from the first ones."""
-    pairs = [(Column(name=labels[0], unit=unit),)]
+    pairs: list[tuple[Column, ...]] = [(Column(name=labels[0], unit=unit),)]
     pairs += [
         (Column(name=label, unit=unit), Column(name="Diff.", unit="%", decimals=1))
         for label in labels[1:]
@@ -138,13 +138,15 @@ def _with_differences(values: Sequence[float | None], scale: float = 0.0) -> lis
     first = values[0]
     out = [first]
     for value in values[1:]:
-        known = value and first is not None and max(abs(first), scale) > 0
-        out += [value, 100 * (value - first) / max(abs(first), scale) if known else None]
+        if value and first is not None and (size := max(abs(first), scale)) > 0:
+            out += [value, 100 * (value - first) / size]
+        else:
+            out += [value, None]
     return out
 
 
 def drawings(comparison: Comparison) -> Iterator[Drawing]:
-    """Yield transfer functions and spectra of every state, a line for each source."""
+    """Yield transfer functions and spectra of every load case, a line for each source."""
 
     for state in comparison.states:
         transfers = [side.transfer for side in state.sides if side.transfer is not None]
@@ -192,13 +194,13 @@ def comparison_document(comparison: Comparison) -> Document:
 
 
 def all_tables(comparison: Comparison) -> list[Table]:
-    """Return sources, natural periods and the main channels of every state."""
+    """Return sources, natural periods and the main channels of every load case."""
     found = [source_table(comparison), period_table(comparison)]
     found += [case_table(comparison, s, _main_channels(s), _SHOWN) for s in comparison.states]
     return [table for table in found if table is not None]
 
 
-def _main_channels(state: StateComparison) -> list[str]:
+def _main_channels(state: CaseComparison) -> list[str]:
     """Return the main motions and loads, and the line with the largest tension."""
     shared = [
         name

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from dataclasses import dataclass, field
+from functools import partial
 from pathlib import Path
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, TypedDict
 
 import numpy as np
 
@@ -31,7 +32,7 @@ if TYPE_CHECKING:
     import xarray as xr
 
 FIGURES = ("mean", "std", "maximum", "minimum", "equivalent")
-DISCARD = 600.0  # s, in which a simulation from rest settles
+DISCARD = 600.0  # s, the initial transient of a simulation from rest
 _COHERENT = 0.5  # squared coherence below which an estimated transfer function is noise
 _SEA_BAND = (0.03, 0.5)  # Hz, of the frequencies that describe a sea
 _UNITS = {
@@ -48,7 +49,7 @@ _UNITS = {
 
 @dataclass(frozen=True, eq=False, kw_only=True)
 class Side:
-    """The results of one source in one state, in SI units.
+    """The results of one source in one load case, in SI units.
 
     Attributes
     ----------
@@ -99,10 +100,10 @@ class Source:
     kind : str
         What it is.
     sides : tuple of Side
-        Results of every state.
+        Results of every load case.
     periods : mapping of str to float
         Natural periods [s] by mode, empty when unknown.
-    named_states : bool
+    named_cases : bool
         Whether its states have names that others can share.
     """
 
@@ -111,7 +112,7 @@ class Source:
     kind: str
     sides: tuple[Side, ...]
     periods: Mapping[str, float] = field(default_factory=dict)
-    named_states: bool = False
+    named_cases: bool = False
 
     __repr__ = brief_repr
 
@@ -159,20 +160,18 @@ def read_source(path: str | Path, label: str, *, discard: float | None = None) -
 
 
 def _of_results(data: xr.Dataset, label: str, path: Path, kind: str) -> Source:
-    """Return the states of a dataset of fowtio."""
+    """Return the load cases of a dataset of fowtio."""
     shown = data.isel(operating_point=0).natural_frequency
     periods = {
         str(mode): 2 * np.pi / float(omega)
         for mode, omega in zip(data.mode.values, shown.values, strict=True)
         if omega > 1e-6
     }
-    sides = tuple(_of_state(data.sel(state=name), label) for name in data.state.values)
-    return Source(
-        label=label, path=path, kind=kind, sides=sides, periods=periods, named_states=True
-    )
+    sides = tuple(_of_case(data.sel(state=name), label) for name in data.state.values)
+    return Source(label=label, path=path, kind=kind, sides=sides, periods=periods, named_cases=True)
 
 
-def _of_state(data: xr.Dataset, label: str) -> Side:
+def _of_case(data: xr.Dataset, label: str) -> Side:
     data = data.isel(
         frequency=np.isfinite(data.omega.values), channel=np.isfinite(data["mean"].values)
     )
@@ -182,7 +181,7 @@ def _of_state(data: xr.Dataset, label: str) -> Side:
     # Files of version 0.3 do not name the operating point of a load case
     near = int(np.argmin(np.abs(data.operating_point.values - float(data.state_wind_speed))))
     natural = data.natural_frequency.values[int(data.get("state_operating_point", near))]
-    of_state = {
+    of_case = {
         "label": label,
         "omega": omega,
         "names": names,
@@ -207,9 +206,9 @@ def _of_state(data: xr.Dataset, label: str) -> Side:
             "equivalent": data.equivalent.values,
         },
         duration=float(data.attrs["statistics_duration"]),
-        spectra=Curves(values=data.spectrum.values, **of_state),
-        transfer=Curves(values=to_wave, **of_state),
-        wind_transfer=Curves(values=data.channel_to_wind.values, **of_state)
+        spectra=Curves(values=data.spectrum.values, **of_case),
+        transfer=Curves(values=to_wave, **of_case),
+        wind_transfer=Curves(values=data.channel_to_wind.values, **of_case)
         if np.any(data.wind_spectrum.values)
         else None,
     )
@@ -222,15 +221,15 @@ def _of_series(series: TimeSeries, label: str, discard: float | None) -> Side:
     kept = series.time >= series.time[0] + start
     units = {name: unit for name, unit in _UNITS.items() if find_channel(name, series.names)}
     if not units or kept.sum() < 100:
-        found = ", ".join(series.names[:8]) if not units else f"{duration:g} s"
+        present = ", ".join(series.names[:8]) if not units else f"{duration:g} s"
         expected = "channels of platform, tower or moorings" if not units else "a longer record"
-        raise FormatError(series.source, None, expected, found)
+        raise FormatError(series.source, None, expected, present)
 
     def channel(name: str, unit: str) -> np.ndarray | None:
         file_channel = find_channel(name, series.names)
         return None if file_channel is None else in_si(series, file_channel, unit, [])[kept]
 
-    data = np.stack([channel(name, unit) for name, unit in units.items()], axis=1)
+    data = np.stack([v for n, u in units.items() if (v := channel(n, u)) is not None], axis=1)
     wave, wind = channel(WAVE, "m"), channel(WIND, "m/s")
     step = float(np.median(np.diff(series.time)))
     names = tuple(units)
@@ -240,13 +239,13 @@ def _of_series(series: TimeSeries, label: str, discard: float | None) -> Side:
         raise FormatError(series.source, None, "a record for spectra", str(error)) from None
     found = estimate([data[:, 0] if wave is None else wave], [data], step, segment)
     omega = 2 * np.pi * found.frequency[1:]
-    same = {"label": label, "omega": omega, "names": names, "units": tuple(units.values())}
+    curves = partial(Curves, label=label, omega=omega, names=names, units=tuple(units.values()))
     density = found.input_spectrum[1:] / (2 * np.pi)
     rao = np.where(found.coherence > _COHERENT, found.coherent_rao, np.nan)[1:]
     waves = wave is not None and np.any(wave)
     return Side(
         state=Path(series.source).stem,
-        **(_sea(omega, density) if waves else {"wave_height": None, "wave_period": None}),
+        **(_sea(omega, density) if waves else _Sea(wave_height=None, wave_period=None)),
         wind_speed=None if wind is None else float(wind.mean()),
         names=names,
         units=tuple(units.values()),
@@ -258,8 +257,8 @@ def _of_series(series: TimeSeries, label: str, discard: float | None) -> Side:
             "equivalent": counted_equivalent([data], step, wohler_exponents(names)),
         },
         duration=len(data) * step,
-        spectra=Curves(values=found.output_spectrum[1:] / (2 * np.pi), **same),
-        transfer=Curves(values=rao, **same) if waves else None,
+        spectra=curves(values=found.output_spectrum[1:] / (2 * np.pi)),
+        transfer=curves(values=rao) if waves else None,
     )
 
 
@@ -268,7 +267,9 @@ def _of_spectra(content: ResponseSpectra, label: str) -> Side:
     unknown = np.full(len(content.names), np.nan)
     spectral = stress_moments(content.spectra.T, content.omega)
     found = moment_statistics(content.names, content.units, unknown, spectral, Settings.duration)
-    same = {"label": label, "omega": content.omega, "names": content.names, "units": content.units}
+    curves = partial(
+        Curves, label=label, omega=content.omega, names=content.names, units=content.units
+    )
     energy = content.wave > 1e-4 * content.wave.max()
     wave = np.where(energy, content.wave, np.nan)[:, None]
     figures = {"std": found.std, "equivalent": found.equivalent}
@@ -280,12 +281,17 @@ def _of_spectra(content: ResponseSpectra, label: str) -> Side:
         units=content.units,
         figures={name: figures.get(name, unknown) for name in FIGURES},
         duration=found.duration,
-        spectra=Curves(values=content.spectra, **same),
-        transfer=Curves(values=np.sqrt(content.spectra / wave), **same),
+        spectra=curves(values=content.spectra),
+        transfer=curves(values=np.sqrt(content.spectra / wave)),
     )
 
 
-def _sea(omega: np.ndarray, spectrum: np.ndarray) -> dict[str, float | None]:
+class _Sea(TypedDict):
+    wave_height: float | None
+    wave_period: float | None
+
+
+def _sea(omega: np.ndarray, spectrum: np.ndarray) -> _Sea:
     """Return significant height and energy period of a wave spectrum (n), None in still water."""
     low, high = (2 * np.pi * f for f in _SEA_BAND)
     inside = (omega >= low) & (omega <= high)

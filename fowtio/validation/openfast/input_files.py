@@ -1,4 +1,4 @@
-"""Input files of one run: those of the deck with the state's sea and wind.
+"""Input files of one run: those of the deck with the load case's sea and wind.
 
 Values are changed by name in the deck's own files, which keep their layout and so their version of
 OpenFAST. Files without a change stay where they are.
@@ -99,7 +99,7 @@ class Run:
         Native code that OpenFAST loads.
     """
 
-    state: LoadCase
+    case: LoadCase
     seed: int
     duration: float
     transient: float = 0.0
@@ -123,7 +123,7 @@ class Run:
     @property
     def name(self) -> str:
         """Name of its files."""
-        return f"{safe_name(self.state.name.replace(' ', '_'))}_s{self.seed}"
+        return f"{safe_name(self.case.name.replace(' ', '_'))}_s{self.seed}"
 
 
 def write_input(
@@ -150,7 +150,7 @@ def write_input(
     Raises
     ------
     ModelError
-        OpenFAST cannot run the state.
+        OpenFAST cannot run the load case.
     """
     primary = read_input(deck.path, PRIMARY)
     if run.keeps_turbine:
@@ -189,14 +189,11 @@ def _turbine(
 ) -> dict[str, dict[str, str]]:
     """Return the values of the load case for the turbine, by the file input of each module."""
     modules = {"EDFile": _structure(run, point, pitch)}
-    if run.state.wind_speed > 0:
-        modules |= {
-            "AeroFile": _NO_WAKE if run.state.parked else {},
-            "InflowFile": _wind(run, deck),
-        }
+    if run.case.wind_speed > 0:
+        modules |= {"AeroFile": _NO_WAKE if run.case.parked else {}, "InflowFile": _wind(run, deck)}
     if deck.servodyn is not None:
         control = _no_control(pitch) if point.controlled is None else {}
-        modules["ServoFile"] = control | {"YawNeut": _yaw(run.state)}
+        modules["ServoFile"] = control | {"YawNeut": _yaw(run.case)}
     return modules
 
 
@@ -215,7 +212,7 @@ def _write(folder: Path, name: str, text: str) -> str:
 def _write_wind(run: Run, deck: Deck, folder: Path) -> None:
     """Write the input of TurbSim; a field of another input is made again."""
     text = turbsim_input(
-        run.state,
+        run.case,
         deck.elastodyn.structure,
         intensity=run.intensity,
         shear=run.shear,
@@ -258,7 +255,7 @@ def _length(run: Run, step: float) -> dict[str, str]:
 def _structure(run: Run, point: OperatingPoint, pitch: float) -> dict[str, str]:
     """Values of ElastoDyn: free motions, and a start near the mean position."""
     mean = dict(zip(point.outputs.names, point.outputs.mean, strict=True))
-    controlled, parked = point.controlled is not None, run.state.parked
+    controlled, parked = point.controlled is not None, run.case.parked
     pitch = float(mean["BldPitch1"]) if controlled else pitch
     values = {_FREE[d]: "True" for d in point.system.dofs if d in _FREE}
     values |= {
@@ -269,16 +266,16 @@ def _structure(run: Run, point: OperatingPoint, pitch: float) -> dict[str, str]:
         azimuth = parked.azimuth if point.blade_root is None else point.blade_root.azimuth
         values["Azimuth"] = f"{np.degrees(azimuth or 0.0) % 360:.2f}"
     values |= {f"BlPitch({k})": f"{np.degrees(pitch):.2f}" for k in (1, 2, 3)}
-    values |= {"NacYaw": _yaw(run.state), "TTDspFA": "0", "TTDspSS": "0"}
+    values |= {"NacYaw": _yaw(run.case), "TTDspFA": "0", "TTDspSS": "0"}
     for name in _MOTIONS:
         value = mean.get(name, 0.0)
         values[name] = f"{value if name in _MOTIONS[:3] else np.degrees(value):.2f}"
     return values
 
 
-def _yaw(state: LoadCase) -> str:
+def _yaw(case: LoadCase) -> str:
     """Return the nacelle yaw angle in the range that OpenFAST accepts, (-180, 180] deg."""
-    yaw = np.degrees(state.wind_heading - (state.parked or state).yaw_error)
+    yaw = np.degrees(case.wind_heading - (case.parked or case).yaw_error)
     return f"{180 - (180 - yaw) % 360:.2f}"
 
 
@@ -307,15 +304,15 @@ def _no_library(servodyn: ServoDyn, active: list[Path], folder: Path) -> dict[st
 
 def _wind(run: Run, deck: Deck) -> dict[str, str]:
     """Values of InflowWind: steady wind, or the field of TurbSim."""
-    state, hub = run.state, f"{deck.elastodyn.structure.hub_height:.2f}"
+    case, hub = run.case, f"{deck.elastodyn.structure.hub_height:.2f}"
     return {
         "WindType": "3" if run.intensity else "1",
-        "PropagationDir": f"{0.0 - np.degrees(state.wind_heading):g}",
+        "PropagationDir": f"{0.0 - np.degrees(case.wind_heading):g}",
         "NWindVel": "1",
         "WindVxiList": "0",
         "WindVyiList": "0",
         "WindVziList": hub,
-        "HWindSpeed": f"{state.wind_speed:g}",
+        "HWindSpeed": f"{case.wind_speed:g}",
         "RefHt": hub,
         "PLexp": f"{run.shear:g}",
     } | ({"FileName_BTS": f'"{WIND_FIELD}"'} if run.intensity else {})
@@ -323,7 +320,7 @@ def _wind(run: Run, deck: Deck) -> dict[str, str]:
 
 def _waves(run: Run, given: DeckSea) -> dict[str, str]:
     """Values of the waves section."""
-    sea, values = run.state.sea, {"NWaveElev": "1", "WaveElevxi": "0", "WaveElevyi": "0"}
+    sea, values = run.case.sea, {"NWaveElev": "1", "WaveElevxi": "0", "WaveElevyi": "0"}
     if not (run.keeps_waves and given.wave_model[0] in "156"):  # regular, or from a file
         values |= {"WaveTMax": f"{run.period:g}", "WaveSeed(1)": str(run.seed)}
     if sea.kind != "still" and (sea.heading or sea.spreading is not None):
@@ -352,10 +349,10 @@ def _directions(minimum: int, period: float, step: float) -> dict[str, str]:
 
 def _sea_state(run: Run, given: DeckSea) -> dict[str, str]:
     """Values of the waves and the current of a load case."""
-    sea = run.state.sea
-    if run.state.more_seas or sea.kind not in _SPECTRA:
-        what = "several seas at a time" if run.state.more_seas else f"a {sea.kind} spectrum"
-        raise ModelError(f"state {run.state.name!r}: OpenFAST has no waves of {what}")
+    sea = run.case.sea
+    if run.case.more_seas or sea.kind not in _SPECTRA:
+        what = "several seas at a time" if run.case.more_seas else f"a {sea.kind} spectrum"
+        raise ModelError(f"state {run.case.name!r}: OpenFAST has no waves of {what}")
     values = {"WaveMod": _SPECTRA[sea.kind]}
     values |= {"WaveDir": f"{np.degrees(sea.heading):g}", "WaveDirMod": "0", "ConstWaveMod": "0"}
     if sea.kind != "still":
@@ -363,8 +360,8 @@ def _sea_state(run: Run, given: DeckSea) -> dict[str, str]:
     if sea.spreading is not None:
         values |= {"WaveDirMod": "1", "WaveDirSpread": f"{sea.spreading:g}"}
         values["WaveDirRange"] = "360"
-    if run.state.current is not None:
-        current = run.state.current
+    if run.case.current is not None:
+        current = run.case.current
         values |= {"CurrMod": "1", "CurrSSV0": f"{current.sub_surface:g}"}
         values |= {"CurrNSV0": "0", "CurrDIV": "0"}  # it replaces the current of the deck
         values["CurrSSDir"] = f"{np.degrees(current.sub_surface_heading):g}"

@@ -49,17 +49,17 @@ class InputSummary:
     alerts: tuple[Alert, ...]
 
 
-def summarise(case: Study, runs: Sequence[Run], folder: Path) -> InputSummary:
+def summarise(study: Study, runs: Sequence[Run], folder: Path) -> InputSummary:
     """Compare the input files that `write_runs` wrote into a folder with the deck of a study."""
-    base = runs[0].deck
+    base = runs[0].deck or study.deck
     own = {run.name: compare_decks(base, folder / run.name / MAIN) for run in runs}
     common = [c for c in own[runs[0].name] if all(c in found for found in own.values())]
-    changes = {_CONVERSION: compare_decks(case.deck, base), "all runs": common}
+    changes = {_CONVERSION: compare_decks(study.deck, base), "all runs": common}
     changes |= {name: [c for c in found if c not in common] for name, found in own.items()}
     return InputSummary(
         changes={scope: found for scope, found in changes.items() if found},
         libraries=tuple(dict.fromkeys(library for run in runs for library in run.libraries)),
-        alerts=tuple(dict.fromkeys(_alerts(read_deck(case.deck), runs))),
+        alerts=tuple(dict.fromkeys(_alerts(read_deck(study.deck), runs))),
     )
 
 
@@ -68,7 +68,7 @@ def _alerts(deck: Deck, runs: Sequence[Run]) -> Iterator[Alert]:
         if missing.name != "StC_CMODE" or not all(run.libraries for run in runs):
             text = f"The deck lacks {missing.file} ({missing.name})."
             yield Alert(severity=WARNING, code="missing_file", message=text, remedy=missing.effect)
-    if deck.aerodynamics and not any(r.state.wind_speed or r.keeps_turbine for r in runs):
+    if deck.aerodynamics and not any(r.case.wind_speed or r.keeps_turbine for r in runs):
         text = "The deck has aerodynamics, but the runs have no wind."
         remedy = "Give a wind speed in a study file; fowtio init FOLDER --deck DECK writes one."
         if deck.blades is None:
@@ -180,7 +180,7 @@ def _by_file(changes: Sequence[Change]) -> Iterator[tuple[str, str]]:
         "added": lambda c: c.old is None and f"{c.name} {c.new}",
     }.items():
         for file in dict.fromkeys(c.file for c in changes):
-            if texts := [text(c) for c in changes if c.file == file and text(c)]:
+            if texts := [line for c in changes if c.file == file and (line := text(c))]:
                 yield kind, f"{file}: {'; '.join(texts)}"
 
 

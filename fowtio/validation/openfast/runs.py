@@ -1,4 +1,4 @@
-"""Records of OpenFAST for the states of a study."""
+"""Records of OpenFAST for the load cases of a study."""
 
 from __future__ import annotations
 
@@ -65,7 +65,7 @@ class Plan:
     states : sequence of str
         Names of states; empty for all.
     seeds : int
-        Runs of each state.
+        Runs of each load case.
     first_seed : int
         The seeds are consecutive numbers from this one.
     clearance : float
@@ -94,36 +94,36 @@ class Plan:
     as_is: bool = False
 
 
-def write_runs(case: Study, folder: Path, plan: Plan) -> tuple[Study, tuple[Run, ...]]:
+def write_runs(study: Study, folder: Path, plan: Plan) -> tuple[Study, tuple[Run, ...]]:
     """Write the input files of all runs, each in its folder below `folder`.
 
     Returns
     -------
-    case : Study
+    study : Study
         With the records of the runs as its only references.
     runs : tuple of Run
 
     Raises
     ------
     ModelError
-        A state cannot be run, the deck names a library that is not allowed, or the folder has
+        A load case cannot be run, the deck names a library that is not allowed, or the folder has
         records of another input.
     """
-    if not isinstance(case, Study):
+    if not isinstance(study, Study):
         raise ModelError(
             "OpenFAST runs the files of a study, which do not contain changes made to a Model in"
             " Python. Make the changes in the deck and pass fowtio.load(path)."
         )
-    model = as_assembly(build(case))
-    source = model.model.source
+    assembly = as_assembly(build(study))
+    source = assembly.model.source
     assert source is not None
-    states = [model.named_case(name) for name in plan.states] or model.cases
+    states = [assembly.named_case(name) for name in plan.states] or assembly.cases
     if plan.duration >= TEST_RUN:
-        _note_short_records(model, states, plan.duration)
+        _note_short_records(assembly, states, plan.duration)
     deck = source.deck
     require_coefficients(deck)
     if not plan.as_is and not is_version_5(deck):
-        if deck.blades is None and any(state.wind_speed for state in states):
+        if deck.blades is None and any(case.wind_speed for case in states):
             raise ModelError(
                 f"{deck.path}: OpenFAST 5 needs the files of AeroDyn 15 for a load case with wind. "
                 "Run a deck with AeroDyn 14 in its own version, with --as-is and --program."
@@ -131,38 +131,40 @@ def write_runs(case: Study, folder: Path, plan: Plan) -> tuple[Study, tuple[Run,
         log.info("converting the deck to OpenFAST 5")
         deck = read_deck(write_version_5(deck, work_folder(folder, "deck")))
     runs = [
-        _write_run(_planned(model, source, state, seed, plan), model, source, deck, folder, plan)
-        for state in states
+        _write_run(
+            _planned(assembly, source, case, seed, plan), assembly, source, deck, folder, plan
+        )
+        for case in states
         for seed in range(plan.first_seed, plan.first_seed + plan.seeds)
     ]
-    return _with_references(case, model, runs, folder, plan.transient), tuple(runs)
+    return _with_references(study, assembly, runs, folder, plan.transient), tuple(runs)
 
 
-def _planned(model: Assembly, source: Source, state: LoadCase, seed: int, plan: Plan) -> Run:
+def _planned(assembly: Assembly, source: Source, case: LoadCase, seed: int, plan: Plan) -> Run:
     """Return a run. Without load cases, a deck keeps a wind that the model cannot represent."""
     deck, own = source.deck, not source.study.states
     has_wind = deck.aerodynamics and deck.blades is not None
     has_wind &= deck.inflow is not None and deck.inflow.speed != 0
     has_wind &= all(missing.name != "FileName_BTS" for missing in missing_files(deck))
     return Run(
-        state=state,
+        case=case,
         seed=seed,
         duration=plan.duration + plan.transient,
         transient=plan.transient,
         step=plan.step,
         clearance=plan.clearance,
-        shear=shear_exponent(state, deck.inflow.shear if deck.inflow else 0.0),
-        intensity=turbulence_intensity(state, model.model.options) if state.wind_speed else 0.0,
-        keeps_waves=own and deck.sea is not None and state.sea is deck.sea.sea,
-        keeps_turbine=own and has_wind and not state.wind_speed,
+        shear=shear_exponent(case, deck.inflow.shear if deck.inflow else 0.0),
+        intensity=turbulence_intensity(case, assembly.model.options) if case.wind_speed else 0.0,
+        keeps_waves=own and deck.sea is not None and case.sea is deck.sea.sea,
+        keeps_turbine=own and has_wind and not case.wind_speed,
     )
 
 
 def _write_run(
-    run: Run, model: Assembly, source: Source, deck: Deck, folder: Path, plan: Plan
+    run: Run, assembly: Assembly, source: Source, deck: Deck, folder: Path, plan: Plan
 ) -> Run:
     """Write the input of a run, unless it has a record; return it with its deck and libraries."""
-    point, run_folder = model.at_state(run.state), work_folder(folder, run.name)
+    point, run_folder = assembly.at_state(run.case), work_folder(folder, run.name)
     description, done = _description(run, source.deck), record(folder, run).exists()
     if plan.library is not None and plan.library.is_file():
         description += f"library {hashlib.sha256(plan.library.read_bytes()).hexdigest()}\n"
@@ -171,7 +173,7 @@ def _write_run(
     operating = run.keeps_turbine or point.controlled is not None
     controller = _controller(source.deck, operating, plan, folder)
     if not done or not (run_folder / MAIN).exists():
-        pitch = _held_pitch(source.study, deck, run.state, point)
+        pitch = _held_pitch(source.study, deck, run.case, point)
         write_input(run, deck, point, pitch, run_folder, controller)
         write_file(run_folder / "description.txt", description)
     libraries = _libraries(run_folder, controller, done or plan.allow_deck_libraries)
@@ -251,16 +253,16 @@ def run_all(runs: Sequence[Run], folder: Path, program: Path, *, jobs: int = 2) 
             raise ModelError("\n".join(errors))
 
 
-def reference_table(case: Study, folder: Path) -> str:
+def reference_table(study: Study, folder: Path) -> str:
     """Return the table of references for a study file in a folder.
 
     Parameters
     ----------
-    case : Study
+    study : Study
         Of `write_runs`.
     """
     rows: list[dict[str, str | float]] = []
-    for r in case.references:
+    for r in study.references:
         every = r.files[0].with_name(re.sub(r"_s\d+$", "_s*", r.files[0].stem)).resolve()
         run_folder = Path(os.path.relpath(every, folder.resolve())).as_posix()
         files = f"{run_folder}.outb"
@@ -353,9 +355,9 @@ def _reason(log: str) -> str:
     return "\n".join(lines[max(last - 6, 0) : last])
 
 
-def _note_short_records(model: Assembly, states: Sequence[LoadCase], duration: float) -> None:
+def _note_short_records(assembly: Assembly, states: Sequence[LoadCase], duration: float) -> None:
     """Say before the runs that their records are too short for the slowest motion."""
-    points = [model.at_state(state) for state in states]
+    points = [assembly.at_state(case) for case in states]
     slowest = max(slowest_period(p.modes, p.outputs.names) for p in points)
     if duration < MIN_PERIODS * slowest:
         log.warning(
@@ -366,22 +368,22 @@ def _note_short_records(model: Assembly, states: Sequence[LoadCase], duration: f
 
 
 def _with_references(
-    case: Study, model: Assembly, runs: Sequence[Run], folder: Path, transient: float
+    study: Study, assembly: Assembly, runs: Sequence[Run], folder: Path, transient: float
 ) -> Study:
     """Return a study with the records as references, by the tolerances that it gives already."""
-    given = {r.state: r for r in case.references}
-    of_state: dict[str, list[Run]] = {}
+    given = {r.state: r for r in study.references}
+    of_case: dict[str, list[Run]] = {}
     for run in runs:
-        of_state.setdefault(run.state.name, []).append(run)
+        of_case.setdefault(run.case.name, []).append(run)
     references = []
-    for state, own in of_state.items():
+    for case, own in of_case.items():
         files, fields = [record(folder, run) for run in own], _wind_fields(own, folder)
-        new = Reference(state=state, files=tuple(files), discard=transient, tolerance=TOLERANCE)
+        new = Reference(state=case, files=tuple(files), discard=transient, tolerance=TOLERANCE)
         new = replace(new, wind_fields=fields)
-        if old := given.get(state):
+        if old := given.get(case):
             new = replace(new, tolerances=old.tolerances, tolerance=old.tolerance)
         references.append(new)
-    return replace(case, states=model.cases, references=tuple(references), decays=())
+    return replace(study, states=assembly.cases, references=tuple(references), decays=())
 
 
 def _wind_fields(runs: Sequence[Run], folder: Path) -> tuple[Path, ...]:
@@ -390,7 +392,7 @@ def _wind_fields(runs: Sequence[Run], folder: Path) -> tuple[Path, ...]:
     there = [
         f.exists() or not record(folder, r).exists() for f, r in zip(fields, runs, strict=True)
     ]
-    turbulent = all(run.intensity and run.state.parked is None for run in runs)
+    turbulent = all(run.intensity and run.case.parked is None for run in runs)
     return tuple(fields) if turbulent and all(there) else ()
 
 
@@ -399,26 +401,26 @@ def _description(run: Run, deck: Deck) -> str:
     contents = hashlib.sha256(" ".join(deck_values(deck.path)).encode())
     for file in sorted(deck.files):
         contents.update(file.read_bytes())
-    state = run.state
-    wind = (state.wind_speed, run.intensity, state.parked, state.current, state.wind_heading)
-    seas = "; ".join(repr(sea) for sea in state.seas)
+    case = run.case
+    wind = (case.wind_speed, run.intensity, case.parked, case.current, case.wind_heading)
+    seas = "; ".join(repr(sea) for sea in case.seas)
     return (
         f"sea {seas}\nwind {wind}\nseed {run.seed}\nduration {run.duration:g} s\n"
         f"period {run.period:g} s\nstep {run.step:g} s\n"
-        f"shear {run.shear:g}\nyaw error {state.yaw_error:g}\ndeck {contents.hexdigest()}\n"
+        f"shear {run.shear:g}\nyaw error {case.yaw_error:g}\ndeck {contents.hexdigest()}\n"
     )
 
 
-def _held_pitch(case: Study, deck: Deck, state: LoadCase, point: OperatingPoint) -> float:
+def _held_pitch(study: Study, deck: Deck, case: LoadCase, point: OperatingPoint) -> float:
     """Return the blade pitch [rad] of a rotor without its controller."""
-    if state.parked is not None:
-        return state.parked.blade_pitch
-    if state.wind_speed == 0 or point.controlled is not None:
+    if case.parked is not None:
+        return case.parked.blade_pitch
+    if case.wind_speed == 0 or point.controlled is not None:
         return deck.elastodyn.blade_pitch
-    for entry in case.linearisations:
-        if abs(entry.wind_speed - state.wind_speed) < SAME_SPEED:
+    for entry in study.linearisations:
+        if abs(entry.wind_speed - case.wind_speed) < SAME_SPEED:
             return read_deck(entry.deck or deck.path).elastodyn.blade_pitch
     raise ModelError(
-        f"state {state.name!r}: neither the deck nor a linearisation at {state.wind_speed:g} m/s"
+        f"state {case.name!r}: neither the deck nor a linearisation at {case.wind_speed:g} m/s"
         " says how the rotor turns; name the controller in ServoDyn's file"
     )

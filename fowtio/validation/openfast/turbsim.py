@@ -13,7 +13,7 @@ _STEP = 0.25  # s
 
 
 def turbsim_input(
-    state: LoadCase,
+    case: LoadCase,
     structure: TurbineStructure,
     *,
     intensity: float,
@@ -23,7 +23,7 @@ def turbsim_input(
     step: float,
     clearance: float,
 ) -> str:
-    """Return the input of TurbSim for the wind of a state.
+    """Return the input of TurbSim for the wind of a load case.
 
     Kaimal's spectrum and the coherence of IEC 61400-1. The standard has no coherence
     of lateral and vertical turbulence, which would then cancel over a rotor; that of the
@@ -35,7 +35,7 @@ def turbsim_input(
     widening = width / (structure.rotor.diameter + 2 * CLEARANCE)
     scale = 8.1 * 0.7 * min(hub, 60.0)  # m, IEC 61400-1, equation 5 and annex B
     return _FORM.format(
-        title=f"{state.name}: {state.wind_speed:g} m/s, turbulence {intensity:.2%}",
+        title=f"{case.name}: {case.wind_speed:g} m/s, turbulence {intensity:.2%}",
         seed=seed,
         points=_POINTS,
         lateral_points=2 * round(_POINTS // 2 * widening) + 1,
@@ -46,7 +46,7 @@ def turbsim_input(
         height=f"{height:.1f}",
         width=f"{width:.1f}",
         intensity=f"{100 * intensity:.3f}",
-        speed=f"{state.wind_speed:g}",
+        speed=f"{case.wind_speed:g}",
         decay=f'"12 {0.12 / scale:.3g}"',
     )
 

@@ -78,7 +78,7 @@ class FileChannel(NamedTuple):
 
 @dataclass(frozen=True, eq=False, kw_only=True)
 class Records:
-    """Records of one state.
+    """Records of one load case.
 
     Attributes
     ----------

@@ -35,7 +35,7 @@ _SUBSAMPLE = slice(None, None, 8)  # samples that tell a standard deviation
 
 @dataclass(frozen=True, eq=False, kw_only=True)
 class RotorWind:
-    """Wind over the rotor in the records of a state.
+    """Wind over the rotor in the records of a load case.
 
     Attributes
     ----------
@@ -64,9 +64,9 @@ def recorded_rotor_wind(
     Parameters
     ----------
     point : OperatingPoint
-        With the deck's controller at work.
+        In closed loop.
     wind : WindState or None
-        Turbulence of the state.
+        Turbulence of the load case.
     fields : sequence of Path
         TurbSim's wind field of each record, which is taken instead.
 
@@ -80,6 +80,7 @@ def recorded_rotor_wind(
         series, within = map(list, zip(*found, strict=True))
         return RotorWind(series=series, within=within, source=FIELD)
     turbine = point.controlled
+    assert turbine is not None
     load = _load(turbine, records)
     if load is None:
         if records.wind is None or wind is None or point.rotor is None:
@@ -107,6 +108,8 @@ def _wind_of_field(
     point: OperatingPoint, records: Records, k: int, path: Path
 ) -> tuple[np.ndarray, float]:
     """Return the mean wind over the turning blades (t,) in a record, and that within the disk."""
+    assert point.rotor is not None
+    assert point.system.rotor is not None
     field, time = read_turbsim(path), np.arange(len(records.waves[k])) * records.step
     hub = None if records.wind is None else records.wind[k]
     start, _ = start_in_field(field, hub, records.step, point.operation.wind_heading)
@@ -137,8 +140,9 @@ def _wind_of_load(
         return wind + velocity[part]
 
     within = turbine.within
-    for _ in range(0 if hub is None else 2):  # the wind within the disk changes the coefficients
-        within = _within(hub[_SUBSAMPLE], effective(within, _SUBSAMPLE))
+    if hub is not None:
+        for _ in range(2):  # the wind within the disk changes the coefficients
+            within = _within(hub[_SUBSAMPLE], effective(within, _SUBSAMPLE))
     return effective(within, slice(None)), within
 
 
@@ -172,7 +176,7 @@ def _blade_velocity(point: OperatingPoint, records: Records, k: int) -> np.ndarr
         and dof in point.turbine.dofs
         and channel in records.names
     }
-    if not moved:
+    if not moved or point.system.rotor is None:
         return np.zeros(len(records.waves[k]))
     nacelle = point.system.rotor.nacelle
     along = nacelle.rows(list(moved))[0] @ np.stack(list(moved.values()))

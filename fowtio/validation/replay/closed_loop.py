@@ -33,7 +33,7 @@ TRANSIENT = 200.0  # s, at least a period of surge, of the initial transient of 
 _BRIDGE = 60.0  # s from the end of a record to its beginning, at least a period of surge
 _STEP = 0.25  # s, of the simulation
 _SMOOTH = 13  # lines of a record's spectrum that are averaged for the linearisation of drag
-_DRAWS = 6  # of random phases: one changes equivalent ranges by 2 to 3 %
+_DRAWS = 6  # of random phases: one changes DELs by 2 to 3 %
 _SPEEDS = 7  # of the rotor, at which the blade-passing spectra are computed
 
 
@@ -63,12 +63,12 @@ class OperationInRecord:
 def respond_in_operation(
     model: TransferModel, records: Records, wind: RotorWind
 ) -> list[OperationInRecord]:
-    """Simulate a turbine in operation in the waves and wind of each record of a state.
+    """Simulate a turbine in operation in the waves and wind of each record of a load case.
 
     Parameters
     ----------
     model : TransferModel
-        Of the state, with the channels wanted.
+        Of the load case, with the channels wanted.
     wind : RotorWind
         That of the records.
     """
@@ -96,7 +96,7 @@ def inputs_of_records(
     Parameters
     ----------
     model : TransferModel
-        Of the state.
+        Of the load case.
     wind : RotorWind
         That of the records.
     """
@@ -158,7 +158,7 @@ class _Harmonics:
         """Return waves and wind (t,) of a record for the simulation.
 
         A record does not say where its waves come from: in a sea of several headings they are
-        shared as in the state, with random phases.
+        shared as in the load case, with random phases.
         """
         elevation = self.amplitudes(self.closed(waves))[None]
         if len(model.waves) > 1:
@@ -213,7 +213,7 @@ def _solve(model: TransferModel, wind: RotorInWind, inputs: RotorRecords) -> Clo
 
 
 def _spectra_of(record: RotorRecords, expected: Excitation) -> Excitation:
-    """Return the spectra of a state with those of a record's waves and wind."""
+    """Return the spectra of a load case with those of a record's waves and wind."""
 
     def smooth(amplitudes: np.ndarray) -> np.ndarray:
         power = np.abs(amplitudes[1:, 0]) ** 2 / (2 * record.omega[1])
@@ -346,7 +346,7 @@ def _random_part(
     hertz, solved = harmonics.hertz, 2 * np.pi * model.frequency
     alone = interpolated(model.incoherent, solved, hertz)
     follow = interpolated(np.abs(model.to_cross_wind) ** 2, solved, hertz)
-    speeds = np.linspace(*np.percentile(speed, [1, 99]), _SPEEDS)
+    speeds = np.linspace(np.percentile(speed, 1), np.percentile(speed, 99), _SPEEDS)
     passing = np.stack([cross_wind.spectra(constant, hertz) for constant in speeds])
     common, turning = passing.min(axis=0), harmonics.resampled(speed)
 

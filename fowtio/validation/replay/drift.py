@@ -18,7 +18,7 @@ from model.timeseries.reconstruct import driven_by
 
 
 def recorded_drift(model: TransferModel, records: Records) -> tuple[np.ndarray, list[np.ndarray]]:
-    """Return the slow drift of the channels that is expected in the state, and that of records.
+    """Return the slow drift of the channels that is expected in the load case, and that of records.
 
     Returns
     -------

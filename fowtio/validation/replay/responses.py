@@ -76,8 +76,8 @@ class Replay:
     random_fraction : (c,) array, or None
         Fraction of the variance in operation that follows neither waves nor wind of the records.
     std_hub_wind : (c,) array, or None
-        Standard deviations in the wind of the state, scaled to the spectrum of the records at the
-        hub.
+        Standard deviations in the wind of the load case, scaled to the spectrum of the records at
+        the hub.
     spectrum, wave_spectrum : (n, c) arrays
         Response spectra per Hz in the inputs of the records, and the part that waves cause.
     spectrum_unsmoothed : (n, c) array, or None
@@ -227,7 +227,7 @@ def replay_closed_loop(
     Parameters
     ----------
     model : TransferModel
-        Of the state.
+        Of the load case.
     wind : RotorWind
         That of the records.
     found : sequence of OperationInRecord
@@ -319,10 +319,13 @@ def effective_wind(model: TransferModel, records: Records) -> list[np.ndarray] |
     }
     out = []
     for thrust, channels in zip(records.thrust, records.channels, strict=True):
-        hub = sum(
-            channels[:, records.names.index(n)] * arm
-            for n, arm in arms.items()
-            if n in records.names
+        hub = np.sum(
+            [
+                channels[:, records.names.index(n)] * arm
+                for n, arm in arms.items()
+                if n in records.names
+            ],
+            axis=0,
         )
         effective = thrust * np.cos(model.prediction.model.structure.rotor.tilt) / per_speed
         count = len(effective) - 1
@@ -448,7 +451,7 @@ def _driven(record: np.ndarray, transfer: np.ndarray, model: TransferModel, reco
 
 
 def _recorded_waves(model: TransferModel, reference: Estimate) -> np.ndarray:
-    """Wave spectra (m, k) of the records, shared between the headings as in the state."""
+    """Wave spectra (m, k) of the records, shared between the headings as in the load case."""
     total = model.waves.sum(axis=0)
     recorded = np.interp(model.frequency, reference.frequency, reference.input_spectrum)
     with np.errstate(divide="ignore", invalid="ignore"):
@@ -456,7 +459,7 @@ def _recorded_waves(model: TransferModel, reference: Estimate) -> np.ndarray:
 
 
 def _recorded_wind(model: TransferModel, records: Records, rotor_wind) -> np.ndarray:
-    """Spectrum (k) of the rotor-effective wind speed, above 0.2 Hz that of the state."""
+    """Spectrum (k) of the rotor-effective wind speed, above 0.2 Hz that of the load case."""
     if rotor_wind is None:
         return model.wind
     recorded = _spectrum(rotor_wind, model, records)
@@ -465,7 +468,9 @@ def _recorded_wind(model: TransferModel, records: Records, rotor_wind) -> np.nda
 
 
 def _hub_wind_ratio(model: TransferModel, records: Records) -> np.ndarray | None:
-    """Spectrum of the recorded wind at the hub over that of the state (k), None without either."""
+    """Spectrum of the recorded wind at the hub over that of the load case (k), None without
+    either.
+    """
     if records.wind is None or not np.any(model.hub_wind):
         return None
     recorded = _spectrum(records.wind, model, records)

@@ -25,7 +25,7 @@ PER_WINDOW = 10  # uniform frequencies per frequency of the estimate
 
 @dataclass(frozen=True, eq=False, kw_only=True)
 class TransferModel:
-    """Transfer functions and spectra of one state on uniform frequencies.
+    """Transfer functions and spectra of one load case on uniform frequencies.
 
     Attributes
     ----------
@@ -50,8 +50,8 @@ class TransferModel:
         the loads on a single rotating blade.
     mean : (c,) array
         Channels at the mean position.
-    waves, wind, gusts, hub_wind : (m, k), (k,), (3, k) and (k,) arrays
-        Spectra of the state per Hz: waves, wind over the rotor, then the lateral wind and the
+    waves, wind, cross_wind, hub_wind : (m, k), (k,), (3, k) and (k,) arrays
+        Spectra of the load case per Hz: waves, wind over the rotor, then the lateral wind and the
         vertical and lateral gradient over the rotor, and the wind at the hub.
     """
 
@@ -144,7 +144,7 @@ class TransferModel:
 
     @property
     def outputs(self) -> LinearOutputs:
-        """The channels about the mean position of the state."""
+        """The channels about the mean position of the load case."""
         return about_mean(self.outputs_at_rest, self.response)
 
     @property
@@ -243,7 +243,7 @@ def transfer_model(
 
 
 def with_response(model: TransferModel, response: Response) -> TransferModel:
-    """Return the model of a state with another solution, zero above its frequencies."""
+    """Return the model of a load case with another solution, zero above its frequencies."""
     return replace(model, **_solution(model.point, response, model.names, model.frequency))
 
 

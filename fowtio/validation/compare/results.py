@@ -1,0 +1,67 @@
+"""The result of a comparison of several sources."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+from fowtio.alerts import Alert
+from fowtio.report.table import Table
+from fowtio.results.labelled import Plots
+from fowtio.validation.compare.sources import Side, Source
+from model.describe import brief_repr
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class CaseComparison:
+    """The sources in one load case.
+
+    Attributes
+    ----------
+    sides : tuple of Side
+        One for every source.
+    """
+
+    name: str
+    sides: tuple[Side, ...]
+
+    __repr__ = brief_repr
+
+    @property
+    def plot(self) -> Plots:
+        """Figures with a line for each source: `plot.rao()` and `plot.spectrum()`."""
+        return Plots(
+            waves=lambda: [side.transfer for side in self.sides if side.transfer is not None],
+            wind=lambda: [side.wind_transfer for side in self.sides if side.wind_transfer],
+            spectra=lambda: [side.spectra for side in self.sides],
+        )
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class Comparison:
+    """Several sources beside each other.
+
+    Attributes
+    ----------
+    sources : tuple of Source
+        The first one is the reference of differences.
+    alerts : tuple of Alert
+        Where the conditions of the sources differ.
+    tables : tuple of Table
+        Sources, natural periods and the statistics of the main channels.
+    """
+
+    sources: tuple[Source, ...]
+    states: tuple[CaseComparison, ...]
+    alerts: tuple[Alert, ...]
+    tables: tuple[Table, ...] = ()
+
+    __repr__ = brief_repr
+
+    @property
+    def labels(self) -> tuple[str, ...]:
+        """Names of the sources."""
+        return tuple(source.label for source in self.sources)
+
+    def _repr_html_(self) -> str:
+        """Return natural periods and statistics as HTML, for notebooks."""
+        return "\n".join(table._repr_html_() for table in self.tables)
