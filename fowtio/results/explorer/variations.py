@@ -39,8 +39,8 @@ Variations = dict[LoadCase, Position]
 def slider_stops(model: Model, cases: Sequence[LoadCase], *, brief: bool) -> list[Variations]:
     """Return every load case, and variations of at most `MAX_VARIED` evenly spaced ones.
 
-    With `brief`, only the sea is varied, one quantity at a time, which needs no new operating
-    point.
+    With `brief`, only the sea is varied, one quantity at a time. A closed loop in turbulence needs
+    further rotor simulations: its quantities are varied one at a time, and with `brief` not at all.
     """
     if not any(case.sea.peak_period for case in cases):
         sea = replace(EXAMPLE_SEA, heading=cases[0].sea.heading)
@@ -81,9 +81,12 @@ def _position(model: Model, case: LoadCase) -> Position:
 
 
 def _changes(model: Model, case: LoadCase, own: Position, brief: bool) -> Iterator[Position]:
+    simulated = model.closed_loop and case.parked is None and bool(own.get("turbulence"))
+    if simulated and brief:
+        return
     if "height" in own:
         for height, period in _seas(own["height"], own["period"], model.gravity):
-            if not brief or height == own["height"] or period == own["period"]:
+            if not (brief or simulated) or height == own["height"] or period == own["period"]:
                 yield {"height": height, "period": period}
     stops: dict[str, Sequence[float]] = {"gamma": GAMMAS}
     if not brief:
