@@ -9,7 +9,7 @@ import numpy as np
 from fowtio.alerts import ERROR, Alert
 from fowtio.deck.hydro import SAME_WATER
 from model.drag.elements import DragMembers
-from model.hydro.checks import least_eigenvalue
+from model.hydro.checks import minimum_eigenvalue
 from model.hydro.coefficients import HydroCoefficients, infinite_added_mass
 from model.mooring.system import MooringSystem
 from model.structure.turbine import TurbineStructure
@@ -68,7 +68,7 @@ def hydro_errors(hydro: HydroCoefficients, gravity: float) -> Iterator[Alert]:
     if abs(gravity - hydro.gravity) > SAME_WATER * gravity:
         text = f"Gravity is {gravity:g} m/s², but {hydro.gravity:g} m/s² in the coefficients."
         yield _error("constants", text)
-    if (minimum := least_eigenvalue(infinite_added_mass(hydro)[None])) < -0.02:
+    if (minimum := minimum_eigenvalue(infinite_added_mass(hydro)[None])) < -0.02:
         text = f"The added mass at infinite frequency is negative ({100 * minimum:.0f} %)."
         yield _error("added_mass", text)
     if (volume := hydro.volume or 0.0) <= 0:

@@ -14,7 +14,7 @@ from fowtio.checks.registry import Finding, check
 from fowtio.deck.hydrodyn import HydroDyn
 from fowtio.deck.morison import Members
 from model.conventions import PLATFORM_DOFS
-from model.hydro.checks import asymmetry, haskind_ratio, least_eigenvalue, surge_force_ratio
+from model.hydro.checks import asymmetry, haskind_ratio, minimum_eigenvalue, surge_force_ratio
 from model.hydro.coefficients import HydroCoefficients, infinite_added_mass
 from model.hydro.morison import buoyancy
 from model.hydro.radiation import radiation_consistency
@@ -91,7 +91,7 @@ def _added_mass(model: Model) -> Iterator[Finding]:
     """
     hydro = model.hydro
     infinite = infinite_added_mass(hydro)
-    if (least := least_eigenvalue(_in_waves(hydro).added_mass)) < -0.05:
+    if (least := minimum_eigenvalue(_in_waves(hydro).added_mass)) < -0.05:
         yield (
             f"The added mass is negative at some frequencies, by up to {-100 * least:.0f} % of its "
             "largest value; irregular frequencies and moonpools do that."
@@ -113,7 +113,7 @@ def _radiation_damping(model: Model) -> Iterator[Finding]:
         if hydro.members is None:
             yield "The data have no radiation damping."
         return
-    if (least := least_eigenvalue(damping)) < -0.03:
+    if (least := minimum_eigenvalue(damping)) < -0.03:
         severity = ERROR if least < -0.3 else WARNING
         yield (
             severity,

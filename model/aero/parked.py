@@ -17,8 +17,8 @@ from numpy.typing import ArrayLike, NDArray
 from model.aero.blade_element import BladeSections
 from model.aero.performance import RotorFrame, rotor_frame
 from model.conventions import PLATFORM_DOFS, freeze, skew
-from model.environment.rotor_wind import GustSensitivity
-from model.environment.wind import COMPONENT_SHARES
+from model.environment.rotor_wind import ParkedSensitivity
+from model.environment.wind import COMPONENT_RATIOS
 from model.structure.tower import TOWER_MODES, tower_modes
 from model.structure.turbine import (
     TurbineMatrices,
@@ -200,7 +200,7 @@ def with_tower_drag(
 
 def _sampling(
     place: NDArray, weight: NDArray, blades: BladesAtRest, share: float
-) -> GustSensitivity:
+) -> ParkedSensitivity:
     """Return how the turbine feels gusts at the sections (n, 3) of its blades and its tower.
 
     Of the blades that stand for all positions it has those of one rotor.
@@ -209,7 +209,7 @@ def _sampling(
     one = np.arange(len(blades.azimuth)) % round(1 / share) == 0
     kept = np.append(np.repeat(one, blades.arm.shape[1]), np.full(len(place) - sections, True))
     weight[:, :sections] /= share
-    return GustSensitivity(place=place[kept, 1:], weight=weight[:, kept])
+    return ParkedSensitivity(position=place[kept, 1:], weight=weight[:, kept])
 
 
 def _leaning(motion: NDArray, slope: NDArray, modes: Sequence[str]) -> NDArray:
@@ -323,7 +323,7 @@ def _with_slope(
     gust, which is the slope times the variance.
     """
     wind = np.array([speed, 0.0, 0.0])
-    steps = np.maximum(np.sqrt(3) * turbulence * COMPONENT_SHARES, _STEP * max(speed, 1e-6))
+    steps = np.maximum(np.sqrt(3) * turbulence * COMPONENT_RATIOS, _STEP * max(speed, 1e-6))
     mean = force(wind)
     above, below = (np.stack([force(wind + s * e) for e in np.diag(steps)], -1) for s in (1, -1))
     if turbulence:

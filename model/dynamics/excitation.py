@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
-from functools import lru_cache
 from typing import Self
 
 import numpy as np
@@ -157,7 +156,7 @@ def input_spectra(
     if wind is not None:
         if rotor is None:
             raise ValueError("a turbulent wind needs the rotor that samples it")
-        turbulence = _rotor_wind(wind, rotor, omega.tobytes())
+        turbulence = band_means(lambda w: np.stack(rotor_spectra(wind, rotor, w)), omega)
     return Excitation(
         omega=omega,
         heading=directions,
@@ -166,12 +165,3 @@ def input_spectra(
         lateral_spectrum=turbulence[1],
         gradient_spectrum=turbulence[2],
     )
-
-
-@lru_cache(maxsize=64)  # many seas have the same wind
-def _rotor_wind(wind: WindState, rotor: RotorSensitivity, frequencies: bytes) -> np.ndarray:
-    """Return the mean spectra (3, n) of wind, lateral wind and gradients in each frequency band."""
-    omega = np.frombuffer(frequencies)
-    out = band_means(lambda w: np.stack(rotor_spectra(wind, rotor, w)), omega)
-    out.flags.writeable = False
-    return out

@@ -59,13 +59,13 @@ def current_velocity(current: Current, z: ArrayLike) -> NDArray:
     """
     z = np.asarray(z, dtype=float)
     wet = z <= 0
-    share = (
+    fraction = (
         np.ones_like(z)
         if np.isinf(current.depth)
         else np.clip((z + current.depth) / current.depth, 0.0, 1.0)
     )
     parts = (
-        (current.sub_surface * share ** (1 / 7), current.sub_surface_heading),
+        (current.sub_surface * fraction ** (1 / 7), current.sub_surface_heading),
         (
             current.near_surface
             * np.clip((z + current.near_surface_depth) / current.near_surface_depth, 0.0, 1.0),

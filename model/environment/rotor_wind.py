@@ -26,7 +26,7 @@ from numpy.typing import ArrayLike, NDArray
 
 from model.conventions import freeze
 from model.environment.wind import (
-    VERTICAL_SHARE,
+    VERTICAL_RATIO,
     WindState,
     coherence_rate,
     side_spectra,
@@ -35,9 +35,9 @@ from model.environment.wind import (
 
 _HARMONICS = 2  # of the blade-passing frequency
 _PARTS = 8  # of a frequency band
-# Cells of the distance from a rotor harmonic, over the rotor speed; 7 % wide far from it
-_OFFSETS = 0.002 * np.sinh(np.linspace(-12, 12, 341))
-_ROOT = 0.15  # share of the radius without aerodynamic load
+# Cells of the distance from a rotor harmonic, over the rotor speed; 5 % wide far from it
+_OFFSETS = 0.004 * np.sinh(np.linspace(-11, 11, 441))
+_ROOT = 0.15  # fraction of the radius without aerodynamic load
 _RADII, _ANGLES = 14, 48  # quadrature points over radius and azimuth
 _RATES = np.geomspace(1e-5, 1e3, 160)  # 1/m, at which the coherence is tabulated
 _REST_RATES = np.geomspace(1e-4, 1e3, 42)  # the same for structures at rest
@@ -94,52 +94,52 @@ class RotorSensitivity:
 
         It is the integral of w r² over twice the integral of w.
         """
-        share = self.weight * self.step
-        return float(share @ self.radius**2 / (2 * share.sum()))
+        weight = self.weight * self.step
+        return float(weight @ self.radius**2 / (2 * weight.sum()))
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
-class GustSensitivity:
-    """Sensitivity of a load on a structure at rest to the gusts at its points.
+class ParkedSensitivity:
+    """Sensitivity of a load on a structure at rest to the turbulence at its points.
 
     Attributes
     ----------
-    place : (n, 2) array
-        Lateral and vertical place in the wind [m].
+    position : (n, 2) array
+        Lateral and vertical position in the wind [m].
     weight : (c, n) array
         Change of the load with the longitudinal, the lateral and, if c is 3, the vertical wind at
         each point.
     """
 
-    place: NDArray
+    position: NDArray
     weight: NDArray
 
     def __post_init__(self) -> None:
-        freeze(self, place=("n", 2), weight=("c", len(self.place)))
+        freeze(self, position=("n", 2), weight=("c", len(self.position)))
 
     @property
     def radius(self) -> NDArray:
         """Half the extent (1,) of the structure [m]."""
-        return np.ptp(self.place, axis=0).max(keepdims=True) / 2
+        return np.ptp(self.position, axis=0).max(keepdims=True) / 2
 
     @cached_property
     def _table(self) -> NDArray:
-        """Share (c, r) of the variance at a point that the load feels, at coherence rates."""
-        distance = np.linalg.norm(self.place[:, None] - self.place, axis=-1)
+        """Fraction (c, r) of the variance at a point that acts on the load, at coherence rates."""
+        distance = np.linalg.norm(self.position[:, None] - self.position, axis=-1)
         coherence = np.exp(-_REST_RATES[:, None, None] * distance)
-        felt = np.einsum("cn,rnm,cm->cr", self.weight, coherence, self.weight, optimize=True)
+        effective = np.einsum("cn,rnm,cm->cr", self.weight, coherence, self.weight, optimize=True)
         whole = np.maximum(self.weight.sum(axis=1) ** 2, 1e-300)
-        return np.minimum(felt / whole[:, None], 1.0)
+        return np.minimum(effective / whole[:, None], 1.0)
 
     def spectra(self, wind: WindState, omega: ArrayLike) -> NDArray:
-        """Return the spectra (c, n) of gusts over the whole structure with the same effect."""
+        """Return the spectra (c, n) of turbulence over the whole structure with the same effect."""
         omega = np.asarray(omega, dtype=float)
         out = np.concatenate([wind_spectrum(wind, omega)[None], side_spectra(wind, omega)])
         out = out[: len(self.weight)]
         if wind.averaging == "point" or wind.spectrum == "none":
             return out
         rate = np.log(np.clip(coherence_rate(wind, omega), _REST_RATES[0], _REST_RATES[-1]))
-        return out * [np.interp(rate, np.log(_REST_RATES), share) for share in self._table]
+        return out * [np.interp(rate, np.log(_REST_RATES), weight) for weight in self._table]
 
 
 @lru_cache(maxsize=256)  # with its tables of modes
@@ -181,7 +181,7 @@ def loaded_radii(tip: float) -> tuple[NDArray, NDArray]:
 
 
 def rotor_spectra(
-    wind: WindState, rotor: RotorSensitivity | GustSensitivity, omega: ArrayLike
+    wind: WindState, rotor: RotorSensitivity | ParkedSensitivity, omega: ArrayLike
 ) -> tuple[NDArray, NDArray, NDArray]:
     """Return the spectra of the wind inputs: longitudinal wind, lateral wind and gradients.
 
@@ -189,7 +189,7 @@ def rotor_spectra(
     tilt and yaw moments. The lateral wind is the mean over the rotor; the standard gives it no
     coherence, here it has that of the longitudinal wind. All are uncorrelated. With
     `wind.averaging` "point" the winds are those at the hub and the gradients are zero. A structure
-    at rest has vertical gusts in place of the gradients.
+    at rest has vertical turbulence instead of the gradients.
 
     Parameters
     ----------
@@ -204,19 +204,19 @@ def rotor_spectra(
         [(m/s)²/(rad/s)]
     gradient : (n,) array
         One-sided spectrum of the vertical gradient, which is that of the lateral one too
-        [(m/s/m)²/(rad/s)]. With a structure at rest that of vertical gusts [(m/s)²/(rad/s)].
+        [(m/s/m)²/(rad/s)]. At rest that of the vertical wind [(m/s)²/(rad/s)].
     """
     omega = np.asarray(omega, dtype=float)
-    if isinstance(rotor, GustSensitivity):
+    if isinstance(rotor, ParkedSensitivity):
         along, lateral = rotor.spectra(wind, omega)
-        return along, lateral, VERTICAL_SHARE**2 * lateral
+        return along, lateral, VERTICAL_RATIO**2 * lateral
     aside = side_spectra(wind, omega)[0]
     if wind.averaging == "point" or wind.spectrum == "none":
         return wind_spectrum(wind, omega), aside, np.zeros_like(omega)
     collective, gradient = _harmonic_spectra(wind, rotor, 0, omega)
     for j in range(1, _HARMONICS + 1) if rotor.rotor_speed > 0 else ():
         offset, spectra = _spread_harmonic(wind, rotor, j * rotor.blades)
-        distance = omega + j * rotor.blades * rotor.rotor_speed * np.array([[-1], [1]])
+        distance = np.abs(omega + j * rotor.blades * rotor.rotor_speed * np.array([[-1], [1]]))
         collective += np.interp(distance, offset, spectra[0], right=0.0).sum(axis=0)
         gradient += np.interp(distance, offset, spectra[1], right=0.0).sum(axis=0)
     weight = rotor.weight * rotor.step
@@ -237,13 +237,13 @@ def _harmonic_spectra(
 def _spread_harmonic(
     wind: WindState, rotor: RotorSensitivity, order: int
 ) -> tuple[NDArray, NDArray]:
-    """Return offsets (k,) and `_harmonic_spectra` averaged over a Gaussian rotor speed."""
+    """Return positive offsets and `_harmonic_spectra` averaged over a Gaussian rotor speed."""
     cells = _OFFSETS * rotor.rotor_speed
-    offset = (cells[1:] + cells[:-1]) / 2
-    spectra = _harmonic_spectra(wind, rotor, order, np.abs(offset))
+    offset = ((cells[1:] + cells[:-1]) / 2)[len(cells) // 2 :]
+    spectra = _harmonic_spectra(wind, rotor, order, offset)
     if rotor.speed_std > 0:
         below = scipy.special.ndtr((cells[:, None] - offset) / (order * rotor.speed_std))
-        spectra = spectra @ np.diff(below, axis=0)
+        spectra = np.hstack([spectra[:, ::-1], spectra]) @ np.diff(below, axis=0)
     return offset, spectra
 
 
@@ -277,9 +277,9 @@ class _ModeTable:
     """Weighted coherence of the azimuthal modes, tabulated over the coherence rate."""
 
     def __init__(self, rotor: RotorSensitivity, power: int, orders: int):
-        share = rotor.weight * rotor.step * rotor.radius**power
+        weight = rotor.weight * rotor.step * rotor.radius**power
         modes = _coherence_modes(tuple(rotor.radius.tolist()), orders)
-        self.values = modes @ np.outer(share, share).ravel()
+        self.values = modes @ np.outer(weight, weight).ravel()
 
     def __call__(self, order: int, rate: NDArray) -> NDArray:
         """Return the weighted coherence of mode ±order at coherence rates (n) [1/m]."""
@@ -287,7 +287,7 @@ class _ModeTable:
         return np.interp(np.log(rate), np.log(_RATES), self.values[:, abs(order)])
 
 
-@lru_cache(maxsize=8)  # all weights of one rotor share them
+@lru_cache(maxsize=8)  # all weights of one rotor use them
 def _coherence_modes(radius: tuple[float, ...], orders: int) -> NDArray:
     """Return the azimuthal modes (rate, order, r r) of the coherence between pairs of radii [m]."""
     theta = (np.arange(_ANGLES) + 0.5) * np.pi / _ANGLES
@@ -299,7 +299,7 @@ def _coherence_modes(radius: tuple[float, ...], orders: int) -> NDArray:
 
 
 def blade_spectrum(wind: WindState, rotor: RotorSensitivity, omega: ArrayLike) -> NDArray:
-    """Return the spectrum of the wind that one turning blade feels beside that of the whole rotor.
+    """Return the spectrum of the wind at one rotating blade in addition to that of the whole rotor.
 
     Of the azimuthal modes of the turbulence it holds those that cancel over all blades.
 

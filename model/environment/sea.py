@@ -275,7 +275,7 @@ def spectrum_edges(sea: SeaState) -> tuple[float, ...]:
     if sea.band is not None:
         low, high = max(low, 2 * np.pi * sea.band[0]), min(high, 2 * np.pi * sea.band[1])
     if sea.omega is not None and sea.spectrum is not None and sea.spectrum.any():
-        ends = np.flatnonzero(sea.spectrum)[[0, -1]] + [-1, 1]
+        ends = np.flatnonzero(sea.spectrum)[[0, -1]] + np.array([-1, 1])
         first, last = sea.omega.take(ends, mode="clip")
         low, high = max(low, first), min(high, last)
     return tuple(float(edge) for edge in (low, high) if 0 < edge < np.inf)
@@ -351,8 +351,8 @@ def _ochi_hubble_systems(sea):
 def most_probable_systems(significant_height: float) -> NDArray:
     """Return the most probable Ochi-Hubble parameters for a significant height.
 
-    The published share 0.54 of the wind sea in the height is the rounded sqrt(1 - 0.84²). The exact
-    value is used, so that the two systems add up to the sea.
+    The published fraction 0.54 of the wind sea in the height is the rounded sqrt(1 - 0.84²).
+    The exact value is used, so that the two systems add up to the sea.
 
     Parameters
     ----------
@@ -390,18 +390,18 @@ def _torsethaugen_systems(sea):
     steepness = 2 * np.pi * height / STANDARD_GRAVITY
     if period <= developed:
         below = min((developed - period) / (developed - 2 * np.sqrt(height)), 1.0)
-        share = 0.7 + 0.3 * np.exp(-((below / 0.5) ** 2))
-        gamma = 35 * (share * steepness / period**2) ** (6 / 7)
+        fraction = 0.7 + 0.3 * np.exp(-((below / 0.5) ** 2))
+        gamma = 35 * (fraction * steepness / period**2) ** (6 / 7)
         secondary_period = developed + 2
     else:
         above = min((period - developed) / (25 - developed), 1.0)
-        share = 0.6 + 0.4 * np.exp(-((above / 0.3) ** 2))
+        fraction = 0.6 + 0.4 * np.exp(-((above / 0.3) ** 2))
         gamma = 35 * (steepness / developed**2) ** (6 / 7) * (1 + 6 * above)
-        secondary_period = 6.6 * (np.sqrt(1 - share**2) * height) ** (1 / 3)
+        secondary_period = 6.6 * (np.sqrt(1 - fraction**2) * height) ** (1 / 3)
     gamma = max(gamma, 1.0)
     return [
-        (share * height, period, 4, 4, gamma, _exact_factor(4, 4, gamma)),
-        (np.sqrt(1 - share**2) * height, secondary_period, 4, 4, 1.0, 1.0),
+        (fraction * height, period, 4, 4, gamma, _exact_factor(4, 4, gamma)),
+        (np.sqrt(1 - fraction**2) * height, secondary_period, 4, 4, 1.0, 1.0),
     ]
 
 
@@ -446,12 +446,12 @@ def moments(spectrum: ArrayLike, omega: ArrayLike, orders: ArrayLike) -> NDArray
 
 
 def spreading_weights(sea: SeaState, headings: ArrayLike) -> NDArray:
-    """Return the share of a sea's energy for each of a set of headings.
+    """Return the fraction of a sea's energy for each of a set of headings.
 
     A heading takes the arc up to halfway to its neighbours, over which cos^2s is integrated
     exactly. At the ends of a set that does not cover the circle the arc is symmetric, and the
-    shares are scaled to sum to one. The energy of a long-crested sea is divided linearly between
-    the two nearest headings.
+    fractions are scaled to sum to one. The energy of a long-crested sea is divided linearly
+    between the two nearest headings.
 
     Parameters
     ----------
@@ -472,7 +472,7 @@ def spreading_weights(sea: SeaState, headings: ArrayLike) -> NDArray:
     headings = np.atleast_1d(np.asarray(headings, dtype=float))
     offset = _wrap(headings - sea.heading)
     weights = (
-        _share_of_one_heading(offset) if sea.spreading is None else _share_of_arcs(offset, sea)
+        _weights_of_one_heading(offset) if sea.spreading is None else _weights_of_arcs(offset, sea)
     )
     if not weights.sum() > 0:
         raise ValueError(
@@ -488,8 +488,8 @@ def _wrap(angle):
     return (angle + np.pi) % (2 * np.pi) - np.pi
 
 
-def _share_of_one_heading(offset):
-    """Return linear shares of the nearest headings on either side of zero."""
+def _weights_of_one_heading(offset):
+    """Return linear fractions of the nearest headings on either side of zero."""
     same = np.abs(offset) < 1e-9
     if same.any():
         return same.astype(float)
@@ -503,7 +503,7 @@ def _share_of_one_heading(offset):
     )
 
 
-def _share_of_arcs(offset, sea: SeaState):
+def _weights_of_arcs(offset, sea: SeaState):
     """Return the integral of cos^2s(angle/2) over the arc of each heading."""
     if offset.size == 1:
         return np.where(np.abs(offset) <= np.pi / 4, 1.0, 0.0)

@@ -20,8 +20,8 @@ REFERENCE_SPEED = {"I": 50.0, "II": 42.5, "III": 37.5}
 # longitudinal,
 # the lateral and the vertical component: IEC 61400-1 ed. 3, table B.1 (Kaimal)
 _COMPONENTS = np.array([[1.0, 8.1], [0.8, 2.7], [0.5, 0.66]])
-COMPONENT_SHARES = _COMPONENTS[:, 0]
-VERTICAL_SHARE = float(COMPONENT_SHARES[2] / COMPONENT_SHARES[1])
+COMPONENT_RATIOS = _COMPONENTS[:, 0]
+VERTICAL_RATIO = float(COMPONENT_RATIOS[2] / COMPONENT_RATIOS[1])
 """Standard deviation of the vertical over that of the lateral wind."""
 
 
@@ -220,9 +220,9 @@ def side_spectra(wind: WindState, omega: ArrayLike) -> NDArray:
 
 
 def _kaimal(wind: WindState, frequency, component: int = 0):
-    share, length = _COMPONENTS[component]
+    ratio, length = _COMPONENTS[component]
     time = length * _turbulence_scale(wind.hub_height) / wind.mean_speed
-    variance = (share * standard_deviation(wind)) ** 2
+    variance = (ratio * standard_deviation(wind)) ** 2
     return 4 * variance * time / (1 + 6 * frequency * time) ** (5 / 3)
 
 

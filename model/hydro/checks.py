@@ -29,7 +29,7 @@ def asymmetry(matrices: ArrayLike) -> float:
     return float(np.abs(values - np.swapaxes(values, 1, 2)).max())
 
 
-def least_eigenvalue(matrices: ArrayLike) -> float:
+def minimum_eigenvalue(matrices: ArrayLike) -> float:
     """Return the smallest eigenvalue of the symmetric part of matrices (n, 6, 6), scaled."""
     values = scaled(matrices)
     return float(np.linalg.eigvalsh((values + np.swapaxes(values, 1, 2)) / 2).min())

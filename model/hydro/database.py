@@ -28,7 +28,7 @@ from scipy.interpolate import BSpline, make_interp_spline
 from model.conventions import MIRROR_XZ, frozen, turn_about_z
 
 # row and column, which of the five numbers, and its sign
-_PLACES = (
+_INDICES = (
     (0, 0, 0, 1),
     (1, 1, 0, 1),
     (2, 2, 1, 1),
@@ -254,7 +254,7 @@ def hull_frequency(
 def full_matrix(reduced: NDArray) -> NDArray:
     """Return matrices (..., 6, 6) with three-fold symmetry from their five numbers (..., 5)."""
     out = np.zeros(reduced.shape[:-1] + (6, 6))
-    for i, j, k, sign in _PLACES:
+    for i, j, k, sign in _INDICES:
         out[..., i, j] = sign * reduced[..., k]
     return out
 
@@ -279,10 +279,10 @@ def nonnegative_damping(damping: NDArray, length: NDArray) -> NDArray:
     mean, half = (a + c) / 2, np.hypot((a - c) / 2, b)
     low, high = mean - half, np.maximum(mean + half, 0.0)
     fix = low < 0
-    share = np.where(fix, high / np.where(half > 0, 2 * half, 1.0), 1.0)
-    out[..., 0] = np.where(fix, share * (a - low), a)
-    out[..., 2] = np.where(fix, share * (c - low), c) * scale**2
-    out[..., 4] = np.where(fix, share * b, b) * scale
+    factor = np.where(fix, high / np.where(half > 0, 2 * half, 1.0), 1.0)
+    out[..., 0] = np.where(fix, factor * (a - low), a)
+    out[..., 2] = np.where(fix, factor * (c - low), c) * scale**2
+    out[..., 4] = np.where(fix, factor * b, b) * scale
     return out
 
 
@@ -372,8 +372,8 @@ def _table(database: HydroDatabase, depth: float, heading: NDArray) -> NDArray:
 
 
 def _fitted(database: HydroDatabase, inverse_depth: float, heading: NDArray) -> NDArray:
-    share = lagrange(database.inverse_depth, np.array([inverse_depth]))
-    values = np.tensordot(share[0], np.asarray(database.values, dtype=float), axes=1)
+    factor = lagrange(database.inverse_depth, np.array([inverse_depth]))
+    values = np.tensordot(factor[0], np.asarray(database.values, dtype=float), axes=1)
     turn = heading_map(database.heading, heading).reshape(6 * len(heading), -1)
     half = 10 + 6 * len(database.heading)
     values = np.concatenate(

@@ -34,7 +34,7 @@ from numpy.typing import NDArray
 
 from model.conventions import point_motion, skew
 from model.environment.airy import depth_profiles, group_velocity, wave_kinematics, wavenumber
-from model.hydro.mean_drift import far_field_drift
+from model.hydro.far_field import far_field_drift
 
 _ORDERS = np.arange(12)  # of the waves around a column, enough up to k a = 5
 _AROUND = np.linspace(0, 2 * np.pi, 72, endpoint=False)  # rad
@@ -229,9 +229,9 @@ def long_wave_potential(omega: NDArray, depth: float, gravity: float) -> NDArray
 def _long_wave_force(members: DriftMembers, number: NDArray, heading: float) -> NDArray:
     """Return the force (k, 6) of long waves per rate of their potential at still water."""
     direction = np.array([np.cos(heading), np.sin(heading), 0.0])
-    place = np.concatenate([members.position, members.surface_position])
-    height, deep = place[:, 2], min(members.depth, _DEEP)
-    phase = np.exp(-1j * np.outer(number, place @ direction))
+    position = np.concatenate([members.position, members.surface_position])
+    height, deep = position[:, 2], min(members.depth, _DEEP)
+    phase = np.exp(-1j * np.outer(number, position @ direction))
     down = np.exp(np.outer(number, height))
     echo = np.exp(-np.outer(number, height + 2 * deep))
     over = phase / (1 + np.exp(-2 * number * deep))[:, None]
@@ -264,22 +264,24 @@ def scattered_drift(
         In surge and sway per amplitude squared [N/m²].
     """
     upright = members.radius > 0
-    place, radius = members.position[upright], members.radius[upright]
+    position, radius = members.position[upright], members.radius[upright]
     depth, g = members.depth, members.gravity
     k = wavenumber(omega, depth, g)
-    along, top = depth_profiles(omega, k, depth, place[:, 2])[0], omega / np.tanh(k * depth)
+    along, top = depth_profiles(omega, k, depth, position[:, 2])[0], omega / np.tanh(k * depth)
     length = members.volume[upright] / (np.pi * radius**2)
     speed = np.array([group_velocity(float(w), depth, g) for w in omega])
     whole = speed / top  # integral of the squared profile over the depth
-    share = (length[:, None] * along / top / whole).T
+    weight = (length[:, None] * along / top / whole).T
     around = np.stack([np.cos(_AROUND), np.sin(_AROUND)])
     ahead = np.array([np.cos(heading), np.sin(heading)])
     from_waves, from_motion = _scattered(k[:, None] * radius, _AROUND - heading)
-    body = 1j * omega[:, None, None] * np.einsum("sad,nd->nsa", point_motion(place)[:, :2], motion)
-    arriving = np.exp(-1j * k[:, None] * (place[:, :2] @ ahead)) * (along / top).T
+    body = (
+        1j * omega[:, None, None] * np.einsum("sad,nd->nsa", point_motion(position)[:, :2], motion)
+    )
+    arriving = np.exp(-1j * k[:, None] * (position[:, :2] @ ahead)) * (along / top).T
     waves = arriving[..., None] * from_waves
     waves -= (body / top[:, None, None]) @ around * from_motion[..., None]
-    waves *= share[..., None] * np.exp(1j * k[:, None, None] * (place[:, :2] @ around))
+    waves *= weight[..., None] * np.exp(1j * k[:, None, None] * (position[:, :2] @ around))
     kochin = 4 * speed[:, None] / k[:, None] * waves.sum(axis=1)
     water = {"depth": depth, "density": members.density, "gravity": g}
     still, headings = np.zeros((1, 6)), np.array([heading])

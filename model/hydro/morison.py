@@ -274,25 +274,25 @@ def _oblique_cut(axis: NDArray, radius: float) -> NDArray:
     """Return the difference of the first moment (3) between a level cut and one normal to the axis.
 
     Both cuts pass through the same point of the axis, which points up. The volume does not change.
-    On the side towards which the member leans the wetted part reaches further.
+    On the side towards which the member tilts the wetted part reaches further.
     """
-    lean = np.hypot(axis[0], axis[1])
-    if lean < 1e-12:
+    tilt = np.hypot(axis[0], axis[1])
+    if tilt < 1e-12:
         return np.zeros(3)
-    tangent, quarter = lean / axis[2], np.pi * radius**4 / 4
-    # in the section, times the cosine of the lean
-    towards = np.append(axis[:2] / lean, 0.0) - lean * axis
+    tangent, quarter = tilt / axis[2], np.pi * radius**4 / 4
+    # in the section, times the cosine of the tilt
+    towards = np.append(axis[:2] / tilt, 0.0) - tilt * axis
     return towards / axis[2] * tangent * quarter + axis * tangent**2 * quarter / 2
 
 
 def _waterplane(point: NDArray, axis: NDArray, radius: float, weight: float) -> NDArray:
-    """Return the stiffness (6, 6) of the ellipse in which a leaning cylinder cuts still water.
+    """Return the stiffness (6, 6) of the ellipse in which a tilted cylinder cuts still water.
 
     weight is rho g [N/m³].
     """
     area = np.pi * radius**2 / axis[2]
-    lean = np.hypot(axis[0], axis[1])
-    e = axis[:2] / lean if lean > 1e-12 else np.array([1.0, 0.0])
+    tilt = np.hypot(axis[0], axis[1])
+    e = axis[:2] / tilt if tilt > 1e-12 else np.array([1.0, 0.0])
     long, short = area * (radius / axis[2]) ** 2 / 4, area * radius**2 / 4
     second = (
         short * np.eye(2) + (long - short) * np.outer(e, e) + area * np.outer(point[:2], point[:2])

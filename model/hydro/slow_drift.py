@@ -13,7 +13,7 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, fields, replace
 from typing import Self
 
 import numpy as np
@@ -23,7 +23,7 @@ from model.environment.sea import SeaState, directional_spectrum
 from model.hydro.qtf import QTF
 
 _PARTS = 40  # of a step, over which a spectrum with edges is averaged
-_LEAST_ENERGY = 1e-3  # of all waves; headings with less have no slow drift
+_MINIMUM_ENERGY = 1e-3  # of all waves; headings with less have no slow drift
 
 
 @dataclass(frozen=True, eq=False, kw_only=True, repr=False)
@@ -55,7 +55,7 @@ def waves_on_grid(
 
 
 def with_drift_of(spectra: Excitation, drift: QTF, waves: np.ndarray) -> Excitation:
-    """Return spectra of one state or of many with the second-order forces of their waves.
+    """Return spectra of one load case or of many with the second-order forces of their waves.
 
     A sea that is narrower than a step of the grid stands for a regular wave, which has no groups:
     its drift is constant.
@@ -86,7 +86,8 @@ def with_drift_of(spectra: Excitation, drift: QTF, waves: np.ndarray) -> Excitat
     spectra = replace(spectra, mean_force=mean, added_force=force)
     if force is None:
         return spectra
-    return DriftingSea(**vars(spectra) | {"drift": drift, "waves": waves})
+    common = {field.name: getattr(spectra, field.name) for field in fields(Excitation)}
+    return DriftingSea(**common, drift=drift, waves=waves)
 
 
 def _force_spectra(
@@ -97,13 +98,13 @@ def _force_spectra(
     if j < 2:
         return None
     at = np.clip(np.searchsorted(at_pairs, omega) - 1, 0, j - 2)
-    share = ((omega - at_pairs[at]) / drift.step)[:, None, None]
+    weight = ((omega - at_pairs[at]) / drift.step)[:, None, None]
     inside = (omega >= max(drift.band[0], at_pairs[0])) & (
         omega <= min(drift.band[1], at_pairs[-1])
     )
     out = np.zeros((*waves.shape[:-2], len(omega), 6, 6), dtype=complex)
     variance = waves.sum(axis=-1, keepdims=True)
-    waves = waves * (variance > _LEAST_ENERGY * variance.sum(axis=-2, keepdims=True))
+    waves = waves * (variance > _MINIMUM_ENERGY * variance.sum(axis=-2, keepdims=True))
     for heading, pairs in _pairs(headings, waves).items():
         kernel = drift.kernel(heading)
         d = len(kernel.dofs)
@@ -117,7 +118,7 @@ def _force_spectra(
         found = np.ascontiguousarray(found.swapaxes(0, 1)).view(complex)
         found *= (4 if drift.sums else 8) * drift.step
         found = found.reshape(*waves.shape[:-2], j, d, d)
-        between = (1 - share) * found[..., at, :, :] + share * found[..., at + 1, :, :]
+        between = (1 - weight) * found[..., at, :, :] + weight * found[..., at + 1, :, :]
         rows = kernel.dofs
         out[..., rows[:, None], rows] += between * inside[:, None, None]
     return out
@@ -158,12 +159,12 @@ def force_in_record(drift: QTF, heading: float, elevation: np.ndarray, step: flo
     omega = 2 * np.pi * np.fft.rfftfreq(count, step)
     waves = 2 / count * np.fft.rfft(elevation)
     waves[(omega < drift.omega[0]) | (omega > drift.omega[-1])] = 0.0
-    share = np.maximum(1 - np.abs(omega - drift.grid[:, None]) / drift.step, 0.0)
+    weight = np.maximum(1 - np.abs(omega - drift.grid[:, None]) / drift.step, 0.0)
     kept = np.flatnonzero(
-        (share * np.abs(waves) ** 2).sum(axis=1) > 1e-9 * np.sum(np.abs(waves) ** 2)
+        (weight * np.abs(waves) ** 2).sum(axis=1) > 1e-9 * np.sum(np.abs(waves) ** 2)
     )
     signals = np.zeros((len(kept), count), dtype=complex)
-    signals[:, : len(omega)] = count * share[kept] * waves
+    signals[:, : len(omega)] = count * weight[kept] * waves
     signals = np.fft.ifft(signals, axis=1)
     transfer = drift.on_grid(heading)[kept[:, None], kept]
     force = np.zeros((count, 6))

@@ -21,13 +21,13 @@ from model.aero.parked import Parked, blades_at_rest, yawed
 from model.aero.performance import rotor_frame
 from model.conventions import PLATFORM_DOFS, freeze, skew
 from model.environment.rotor_wind import (
-    GustSensitivity,
+    ParkedSensitivity,
     RotorSensitivity,
     band_means,
     blade_spectrum,
     rotor_spectra,
 )
-from model.environment.wind import COMPONENT_SHARES, WindState, standard_deviation
+from model.environment.wind import COMPONENT_RATIOS, WindState, standard_deviation
 from model.rotor.response import NacelleMotion
 from model.structure.tower import TOWER_MODES
 from model.structure.turbine import Rotor, TurbineStructure
@@ -82,9 +82,9 @@ class BladeRoot:
         Per unit of the wind inputs, see `TurbineMatrices.wind_inputs`.
     own_wind : (c,) array
         Per m/s of longitudinal, and at rest of lateral and vertical wind over this blade [N s].
-    sampling : RotorSensitivity or GustSensitivity
+    sampling : RotorSensitivity or ParkedSensitivity
         Of the rotor, or at rest of this blade.
-    common : GustSensitivity or None
+    common : ParkedSensitivity or None
         Of the parked turbine.
     weight : float
         Amplitude of the weight's moment in a turn [N m].
@@ -100,9 +100,9 @@ class BladeRoot:
     acceleration: NDArray
     wind: NDArray
     own_wind: NDArray
-    sampling: RotorSensitivity | GustSensitivity
+    sampling: RotorSensitivity | ParkedSensitivity
     turbulence: WindState | None
-    common: GustSensitivity | None = None
+    common: ParkedSensitivity | None = None
     weight: float = 0.0
     azimuth: float = 0.0
     flapping: RootFlapping | None = None
@@ -270,7 +270,7 @@ def parked_blade_root(
     wind_speed: float,
     air_density: float = 1.225,
     wind: WindState | None = None,
-    common: GustSensitivity | None = None,
+    common: ParkedSensitivity | None = None,
 ) -> BladeRoot:
     """Return the flapwise moment at the root of a blade at rest.
 
@@ -287,7 +287,7 @@ def parked_blade_root(
         [m/s], [kg/m³]
     wind : WindState, optional
         Turbulence; None in steady wind.
-    common : GustSensitivity, optional
+    common : ParkedSensitivity, optional
         Of the parked turbine.
     """
     structure, parts = yawed(structure, rotor), structure.rotor
@@ -303,7 +303,7 @@ def parked_blade_root(
     weight = np.array([0.0, 0.0, -structure.gravity * float(parts.node_mass @ inner)])
     means = np.einsum("n,bni,bi->b", lever, blades.force, blades.suction) + blades.suction @ weight
     slopes = np.einsum("n,bnij,bi->bj", lever, blades.slope, blades.suction)
-    gusts = np.linalg.norm(slopes * turbulence * COMPONENT_SHARES, axis=1)
+    gusts = np.linalg.norm(slopes * turbulence * COMPONENT_RATIOS, axis=1)
     k = int(np.argmax(np.abs(means) + _PEAK * gusts))
     suction, slope, along = blades.suction[k], blades.slope[k], blades.span[k]
 
@@ -326,7 +326,7 @@ def parked_blade_root(
         acceleration=-rows(inertia),
         wind=np.append(slopes[k], 0.0),
         own_wind=slopes[k],
-        sampling=GustSensitivity(place=blades.arm[k, :, 1:], weight=across.T),
+        sampling=ParkedSensitivity(position=blades.arm[k, :, 1:], weight=across.T),
         common=common,
         turbulence=wind,
         azimuth=float(azimuth[k]),

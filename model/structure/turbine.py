@@ -20,7 +20,7 @@ from model.conventions import (
     weight_stiffness,
 )
 from model.describe import brief_repr
-from model.environment.rotor_wind import GustSensitivity, RotorSensitivity
+from model.environment.rotor_wind import ParkedSensitivity, RotorSensitivity
 from model.structure.tower import TOWER_MODES, Tower, TowerModes, tower_modes
 
 
@@ -150,7 +150,7 @@ class TurbineMatrices:
         [m/s]
     rotor_speed : float
         [rad/s]
-    sampling : RotorSensitivity or GustSensitivity, optional
+    sampling : RotorSensitivity or ParkedSensitivity, optional
         Sensitivity to the wind at each radius of a rotor, or at each point of a parked turbine.
     heading : float
         Direction that the nacelle faces, that of the wind [rad]. Tower modes turn with it.
@@ -169,7 +169,7 @@ class TurbineMatrices:
     wind_speed: float = 0.0
     rotor_speed: float = 0.0
     source: str = ""
-    sampling: RotorSensitivity | GustSensitivity | None = None
+    sampling: RotorSensitivity | ParkedSensitivity | None = None
     heading: float = 0.0
     tower_drag: float = 0.0
 

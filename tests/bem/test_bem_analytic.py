@@ -20,7 +20,7 @@ from fowtio.floater.bem.solver import (
     solve_frequency,
 )
 from fowtio.study.hull import read_hull
-from model.hydro.mean_drift import far_field_drift
+from model.hydro.far_field import far_field_drift
 
 
 def coefficients(meshes, omega, settings):

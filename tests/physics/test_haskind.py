@@ -7,7 +7,7 @@ import pytest
 
 from model.conventions import MIRROR_XZ, PLATFORM_DOFS, turn_about_z
 from model.environment.airy import wavenumber
-from model.hydro.haskind import SYMMETRIES, far_field_damping, sector_headings
+from model.hydro.far_field import SYMMETRIES, far_field_damping, sector_headings
 
 MIRROR_YZ = np.diag([-1.0, 1, 1, 1, -1, -1])
 STEP = np.radians(5.0)

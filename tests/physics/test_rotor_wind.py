@@ -9,7 +9,7 @@ import pytest
 from scipy.integrate import quad
 
 from model.environment.rotor_wind import (
-    GustSensitivity,
+    ParkedSensitivity,
     RotorSensitivity,
     rotor_sensitivity,
     rotor_spectra,
@@ -44,7 +44,7 @@ def _over_pairs(decay, density):
 
 @pytest.mark.parametrize("std", [1e-4, 0.02, 0.12])
 def test_varying_speed_is_the_mean_over_constant_speeds(std):
-    """The tolerance allows for the cells of the convolution, which are 7 % wide."""
+    """The tolerance allows for the cells of the convolution, which are 5 % wide."""
     rotor, omega = rotor_sensitivity(126.0, 3, 1.1, 11.0), np.linspace(2.0, 8.0, 150)
     x = np.linspace(-4, 4, 321)
     each = [rotor_spectra(wind(), replace(rotor, rotor_speed=1.1 + std * v), omega) for v in x]
@@ -204,7 +204,7 @@ def test_gusts_on_a_line_at_rest():
     place = np.column_stack([np.linspace(0, length, 201), np.full(201, 90.0)])
     weight = np.ones((2, 201))
     omega = OMEGA[2 * np.pi * 0.3 > OMEGA]  # above, a coherence length is near the spacing
-    along, lateral = GustSensitivity(place=place, weight=weight).spectra(state, omega)
+    along, lateral = ParkedSensitivity(position=place, weight=weight).spectra(state, omega)
     k = length * coherence_rate(state, omega)
     share = 2 * (k - 1 + np.exp(-k)) / k**2
     # the share is interpolated between tabulated rates

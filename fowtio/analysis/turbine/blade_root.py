@@ -9,7 +9,7 @@ from fowtio.analysis.wind import turbulent_wind
 from fowtio.study.load_cases import Operation
 from model.aero.aerodynamics import Aerodynamics
 from model.aero.flap import FLAP_MOTIONS
-from model.environment.rotor_wind import GustSensitivity
+from model.environment.rotor_wind import ParkedSensitivity
 from model.environment.wind import WindState
 from model.loads.channels import LinearOutputs, make_outputs
 from model.rotor.blade_root import BladeRoot, blade_root, parked_blade_root
@@ -96,7 +96,7 @@ def _at_rest(
         wind_speed=operation.wind_speed,
         air_density=model.air_density,
         wind=wind,
-        common=turbine.sampling if isinstance(turbine.sampling, GustSensitivity) else None,
+        common=turbine.sampling if isinstance(turbine.sampling, ParkedSensitivity) else None,
     )
     turn = into_wind(system.dofs, turbine.heading)
     rows = {name: getattr(root, name) @ turn for name in ("position", "velocity", "acceleration")}

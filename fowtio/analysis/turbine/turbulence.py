@@ -13,7 +13,7 @@ from fowtio.errors import ModelError
 from model.aero.performance import rotor_performance
 from model.aero.turbulent_thrust import linearise_thrust, with_turbulent_thrust
 from model.conventions import PLATFORM_DOFS
-from model.environment.rotor_wind import GustSensitivity, RotorSensitivity, rotor_sensitivity
+from model.environment.rotor_wind import ParkedSensitivity, RotorSensitivity, rotor_sensitivity
 from model.environment.wind import WindState, standard_deviation
 from model.structure.tower import TOWER_MODES
 from model.structure.turbine import (
@@ -27,7 +27,7 @@ from model.structure.turbine import (
 
 def with_gradients(
     turbine: TurbineMatrices, structure: TurbineStructure, speed: float
-) -> tuple[TurbineMatrices, RotorSensitivity | GustSensitivity]:
+) -> tuple[TurbineMatrices, RotorSensitivity | ParkedSensitivity]:
     """Turbine with the forces of the wind's gradients, and the sampling of its rotor.
 
     Parameters

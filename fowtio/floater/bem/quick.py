@@ -14,7 +14,7 @@ from fowtio.floater.bem.solution import full_circle
 from fowtio.floater.bem.solver import extrapolated
 from model.design.hull import Hull, Member
 from model.hydro.coefficients import HydroCoefficients
-from model.hydro.haskind import far_field_damping
+from model.hydro.far_field import far_field_damping
 from model.hydro.long_waves import (
     SHORTEST,
     HullFlow,

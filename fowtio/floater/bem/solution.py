@@ -30,7 +30,7 @@ from fowtio.progress import log
 from fowtio.study.hull import HullFile
 from model.conventions import rigid_mass, weight_stiffness
 from model.hydro.coefficients import HydroCoefficients, excitation_at
-from model.hydro.mean_drift import far_field_drift
+from model.hydro.far_field import far_field_drift
 
 _FORM = 4  # of the files that hold a frequency
 

@@ -22,7 +22,7 @@ import numpy as np
 from fowtio.atomic import copy_path, move_file, remove_file
 from fowtio.errors import ModelError, install_hint
 from fowtio.floater.bem.mesh import HullMesh
-from model.hydro.haskind import far_field_damping, sector_headings
+from model.hydro.far_field import far_field_damping, sector_headings
 
 EXTRAPOLATION = 0.77
 DEEP = 5.0
