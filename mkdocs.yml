@@ -55,6 +55,7 @@ nav:
           - FMU with controller: notebooks/4_fmu_with_controller.md
           - Design study: notebooks/5_design_study.md
           - Site and fatigue: notebooks/6_site_and_fatigue.md
+          - Parameter sweep: notebooks/7_parameter_sweep.md
   - How-to guides:
       - Hulls and coefficients: hulls.md
       - Tower modes: tower.md

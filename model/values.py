@@ -74,6 +74,8 @@ def changed(value: Any, path: str, change: Callable[[Any], Any]) -> Any:
 
 def _like(old: object, new: Any) -> object:
     """Convert a new value to the numeric type and shape of the one that it replaces."""
+    if is_dataclass(old) and not (new is None or is_dataclass(new)):
+        raise ValueError(f"the value is {new!r}, expected {type(old).__name__}")
     if isinstance(old, float):
         return float(new)
     if not isinstance(old, np.ndarray):

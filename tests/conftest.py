@@ -146,14 +146,7 @@ def plate():
     """
 
     def make(factor, *, position=(0.0, 0.0, 0.0), axis=(0.0, 0.0, 1.0), axial=True):
-        return DragMembers(
-            position=[position],
-            axis=[axis],
-            factor=[factor],
-            axial=[float(axial)],
-            diameter=[1.0],
-            length=[1.0],
-        )
+        return DragMembers(position=[position], axis=[axis], factor=[factor], axial=[float(axial)])
 
     return make
 

@@ -9,13 +9,14 @@ from pathlib import Path
 import pytest
 
 FOLDER = Path(__file__).resolve().parent.parent / "docs" / "notebooks"
-SLOW = {"3_validation", "4_fmu_with_controller", "5_design_study"}
+MARKS = dict.fromkeys(("3_validation", "4_fmu_with_controller", "5_design_study"), pytest.mark.slow)
+MARKS["7_parameter_sweep"] = pytest.mark.extended
 
 
 @pytest.mark.parametrize(
     "path",
     [
-        pytest.param(path, id=path.stem, marks=pytest.mark.slow if path.stem in SLOW else ())
+        pytest.param(path, id=path.stem, marks=MARKS.get(path.stem, ()))
         for path in sorted(FOLDER.glob("*.ipynb"))
     ],
 )

@@ -244,6 +244,10 @@ class Model:
                     valid = ~np.isnan(value) if part == "controller" else np.isfinite(value)
                     if not valid.all():
                         yield f"{name} must be a finite number"
+        if self.air_density < 0:
+            yield f"air_density is {self.air_density:g} kg/m³; it must not be negative"
+        if not self.dofs or len(set(self.dofs)) < len(self.dofs):
+            yield f"dofs is {self.dofs}; name each degree of freedom once"
         used = any(turbine.uses_controller for turbine in self.turbines)
         if self.controller is not None and not used:
             yield "the controller would have no effect: turbines holds no ControlledTurbine"

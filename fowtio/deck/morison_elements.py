@@ -43,23 +43,14 @@ def drag_members(members: Members, density: float, *, water_level: float = 0.0) 
             axis,
             density / 4 * members.plate_coefficient[wet] * area[wet],
             np.ones(wet.sum()),
-            np.sqrt(4 / np.pi * area[wet]),
-            np.zeros(wet.sum()),
         )
     )
-    position, axis, factor, axial, diameter, length = (
-        np.concatenate(column) for column in zip(*parts, strict=True)
-    )
+    position, axis, factor, axial = (np.concatenate(column) for column in zip(*parts, strict=True))
     keep = factor > 0
     if not keep.any():
         return no_drag()
     return DragMembers(
-        position=position[keep],
-        axis=axis[keep],
-        factor=factor[keep],
-        axial=axial[keep],
-        diameter=diameter[keep],
-        length=length[keep],
+        position=position[keep], axis=axis[keep], factor=factor[keep], axial=axial[keep]
     )
 
 
@@ -91,8 +82,6 @@ def surface_drag(
         axis=axis[wet],
         factor=factor[wet],
         axial=np.zeros(wet.sum()),
-        diameter=diameter[wet],
-        length=slope[wet],
     )
     return SurfaceDrag(members=strips, depth=depth, gravity=gravity)
 
@@ -253,9 +242,7 @@ def _filled(
 
 
 def _strips(members: Members, i: int, density: float, level: float) -> tuple[np.ndarray, ...]:
-    """Return position, axis, factor, axial, diameter and length of one member's strips below the
-    water level.
-    """
+    """Return position, axis, factor and axial of one member's strips below the water level."""
     start, end = members.start[i], members.end[i]
     if start[2] > end[2]:
         start, end, order = end, start, slice(None, None, -1)
@@ -275,7 +262,7 @@ def _strips(members: Members, i: int, density: float, level: float) -> tuple[np.
     )
     axis = np.broadcast_to((end - start) / full, (count, 3))
     position = start + along[:, None] * (end - start)
-    return position, axis, density / 2 * drag * diameter * length, np.zeros(count), diameter, length
+    return position, axis, density / 2 * drag * diameter * length, np.zeros(count)
 
 
 def inertia_elements(members: Members, density: float, gravity: float) -> InertiaElements | None:

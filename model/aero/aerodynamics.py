@@ -31,6 +31,11 @@ class Aerodynamics:
 
     __repr__ = brief_repr
 
+    def __post_init__(self) -> None:
+        root = self.blade.radius[0]
+        if not 0 <= self.hub_radius <= root:
+            raise ValueError(f"hub_radius is {self.hub_radius:g} m, expected 0 to {root:g} m")
+
     def blade_elements(self, rotor: Rotor) -> BladeElementRotor:
         """Return the blades with the number, shaft tilt and cone angle of a rotor."""
         return BladeElementRotor(

@@ -43,29 +43,17 @@ class DragMembers:
         K [kg/m]: 1/2 rho Cd D L of a strip, 1/4 rho AxCd A of an end plate in HydroDyn.
     axial : (s,) array
         1 for end plates, 0 for strips.
-    diameter, length : (s,) array
-        For display only [m]. The length of an end plate is zero.
     """
 
     position: NDArray
     axis: NDArray
     factor: NDArray
     axial: NDArray
-    diameter: NDArray
-    length: NDArray
 
     __repr__ = brief_repr
 
     def __post_init__(self) -> None:
-        freeze(
-            self,
-            position=("s", 3),
-            axis=("s", 3),
-            factor=("s",),
-            axial=("s",),
-            diameter=("s",),
-            length=("s",),
-        )
+        freeze(self, position=("s", 3), axis=("s", 3), factor=("s",), axial=("s",))
 
     def __len__(self) -> int:
         return len(self.factor)
@@ -74,12 +62,7 @@ class DragMembers:
 def no_drag() -> DragMembers:
     """Return a body without drag elements."""
     return DragMembers(
-        position=np.zeros((0, 3)),
-        axis=np.zeros((0, 3)),
-        factor=np.zeros(0),
-        axial=np.zeros(0),
-        diameter=np.zeros(0),
-        length=np.zeros(0),
+        position=np.zeros((0, 3)), axis=np.zeros((0, 3)), factor=np.zeros(0), axial=np.zeros(0)
     )
 
 

@@ -29,8 +29,8 @@ def wave_input(record: Linearisation) -> int:
             return index
     raise ValueError(
         f"{record.source} has"
-        f" {'a wave-elevation input that drives nothing' if indices else 'no wave-elevation input'}:"
-        " linearise with HydroDyn's state-space excitation (ExctnMod 2) and radiation (RdtnMod 2)"
+        f" {'a wave-elevation input that drives nothing' if indices else 'no wave-elevation input'}"
+        ": linearise with HydroDyn's state-space excitation (ExctnMod 2) and radiation (RdtnMod 2)"
     )
 
 

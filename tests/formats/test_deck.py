@@ -368,7 +368,6 @@ def test_drag_of_a_whole_column_is_a_half_rho_cd_d_l(fst):
     at_main = np.hypot(drag.position[:, 0], drag.position[:, 1]) < 1e-6
     # main column, -20 to 0: 1/2 rho Cd D L (NREL/TP-5000-60601: Cd 0.56, diameter 6.5 m)
     assert drag.factor[at_main].sum() == pytest.approx(0.5 * 1025 * 0.56 * 6.5 * 20, rel=1e-12)
-    assert drag.length[at_main].sum() == pytest.approx(20, rel=1e-12)
 
 
 def test_sea_of_a_deck(fst):

@@ -95,14 +95,7 @@ def test_in_between_against_sampling():
 def test_drag_of_a_vertical_cylinder_in_a_uniform_current():
     """1/2 rho Cd D L U2 in the flow's direction, at the strip's depth."""
     factor, depth, speed = 0.5 * 1025 * 0.6 * 12.0 * 20.0, -10.0, 1.5
-    members = DragMembers(
-        position=[[0, 0, depth]],
-        axis=[[0, 0, 1]],
-        factor=[factor],
-        axial=[0],
-        diameter=[12.0],
-        length=[20.0],
-    )
+    members = DragMembers(position=[[0, 0, depth]], axis=[[0, 0, 1]], factor=[factor], axial=[0])
     force = steady_drag(members, np.array([[0.0, speed, 0.3]]))
     np.testing.assert_allclose(force[:3], [0, factor * speed**2, 0], atol=1e-6)
     assert force[3] == pytest.approx(-depth * factor * speed**2)

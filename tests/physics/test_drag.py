@@ -77,14 +77,7 @@ def test_coefficients_grow_with_speed(factor):
 
 
 def members(axis, axial, position=(0.0, 0.0, 0.0)):
-    return DragMembers(
-        position=[position],
-        axis=[axis],
-        factor=[2.0],
-        axial=[float(axial)],
-        diameter=[1.0],
-        length=[1.0],
-    )
+    return DragMembers(position=[position], axis=[axis], factor=[2.0], axial=[float(axial)])
 
 
 @given(angles)
@@ -134,8 +127,6 @@ def test_drag_only_dissipates(seed):
         axis=axes,
         factor=rng.uniform(0, 9, 5),
         axial=rng.integers(0, 2, 5).astype(float),
-        diameter=np.ones(5),
-        length=np.ones(5),
     )
     root = rng.normal(size=(5, 2, 2))
     b = borgman_coefficients(root @ root.swapaxes(1, 2))

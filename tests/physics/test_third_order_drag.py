@@ -170,10 +170,7 @@ def test_one_plate_or_two_halves(simple_body, plate):
     one = oscillator(simple_body, plate, 60.0, 5.0, 100.0)
     half = one.drag
     double = DragMembers(
-        **{
-            n: np.concatenate([getattr(half, n)] * 2)
-            for n in ("position", "axis", "axial", "diameter", "length")
-        },
+        **{n: np.concatenate([getattr(half, n)] * 2) for n in ("position", "axis", "axial")},
         factor=[30.0, 30.0],
     )
     two = replace(one, drag=double)
