@@ -84,7 +84,6 @@ class OperatingPointError(ModelError):
     """The turbine has no operating point at a wind speed [m/s]."""
 
     def __init__(self, source: str | Path, wind_speed: float, reason: object):
-        self.wind_speed = wind_speed
         super().__init__(f"{source}, {wind_speed:g} m/s: {reason}")
 
 

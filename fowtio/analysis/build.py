@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from dataclasses import fields, replace
 from pathlib import Path
 from typing import Any
@@ -33,8 +33,10 @@ from model.structure.dampers import Damper
 
 
 @accepts_progress
-def build(study: Study) -> Model:
+def build(study: Study, *, states: Sequence[LoadCase] | None = None) -> Model:
     """Read all files that a study names and return its floating turbine.
+
+    `states` replaces the load cases of the study, which are the default of `analyse` and `solve`.
 
     Raises
     ------
@@ -57,7 +59,7 @@ def build(study: Study) -> Model:
     model, mooring_notes = _with_line_dynamics(model, study.options.line_dynamics)
     model, turbine_notes = with_turbine(model, study, deck)
     model, qtf_notes = _with_second_order(model, study, deck)
-    cases, notes = study.states, list[str]()
+    cases, notes = study.states if states is None else tuple(states), list[str]()
     if not cases:
         case, notes = _deck_load_case(deck, hydro, model.closed_loop)
         cases = (case,)

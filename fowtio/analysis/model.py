@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field, replace
 from functools import cached_property
 from typing import Any, Protocol
@@ -58,10 +58,8 @@ class TurbineModel(Protocol):
     def covers(self, operation: Operation) -> bool:
         """Return whether the method applies to an operating condition."""
 
-    def at(
-        self, model: Model, operations: Sequence[Operation], settings: Settings
-    ) -> list[TurbinePoint]:
-        """Return the turbine in each operating condition, independently of the others."""
+    def at(self, model: Model, operation: Operation, settings: Settings) -> TurbinePoint:
+        """Return the turbine in an operating condition that this model covers."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -301,6 +299,8 @@ class Model:
         return self._changed("platform", ballasted)
 
     def _changed(self, name: str, change: Callable[[Any], Any]) -> Model:
+        if name.startswith("source."):
+            raise ModelError(f"cannot change {name}: no result depends on the source of a model")
         try:
             return changed(self, name, change)
         except (TypeError, ValueError) as error:

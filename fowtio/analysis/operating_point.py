@@ -29,7 +29,7 @@ from model.drag.elements import steady_drag
 from model.dynamics.force import ConstantMatrices
 from model.dynamics.settings import Settings
 from model.environment.current import current_velocity
-from model.environment.rotor_wind import RotorSensitivity
+from model.environment.rotor_wind import ParkedSensitivity, RotorSensitivity
 from model.environment.wind import WindState
 from model.hydro.coefficients import headings_cover
 from model.loads.channels import ROTOR_CHANNELS, LinearOutputs, join_outputs, linear_outputs
@@ -75,7 +75,7 @@ class OperatingPoint:
         Flapwise moment at a blade's root.
     blade_root : BladeRoot or None
         That moment, with the gravity and turbulence loads of the single blade.
-    subtracted_parts : tuple of Contribution
+    subtracted_parts : tuple of ConstantMatrices
         Parts of the linearised deck beside the turbine, subtracted from it.
     controlled : ControlledPoint or None
         Turbine with the deck's controller; None with speed and pitch as linearised.
@@ -88,7 +88,7 @@ class OperatingPoint:
     wind_speed: float
     operation: Operation
     turbine: TurbineMatrices
-    rotor: RotorSensitivity | None
+    rotor: RotorSensitivity | ParkedSensitivity | None
     system: System
     mean: MeanPosition
     outputs: LinearOutputs
@@ -152,47 +152,33 @@ def operating_points(
     """
     _check_headings(model, cases)
     points = dict(known or {})
-    new = dict.fromkeys(case.operation for case in cases if case.operation not in points)
-    try:
-        turbines = _turbines(model, list(new), settings)
-    except OperatingPointError as error:
-        operating = (case for case in cases if case.parked is None)
-        case = min(operating, key=lambda case, speed=error.wind_speed: abs(case.wind_speed - speed))
-        where = f"line {case.line}, state {case.name!r}" if case.line else f"state {case.name!r}"
-        remedy = "Below cut-in and above cut-out, set Turbine to parked."
-        raise ModelError(f"{where}: {error}. {remedy}") from None
-    points |= {o: _operating_point(model, o, turbine) for o, turbine in turbines.items()}
+    for case in cases:
+        if case.operation not in points:
+            points[case.operation] = _operating_point(model, case, settings)
     return tuple(points[case.operation] for case in cases)
 
 
-def _turbines(
-    model: Model, operations: Sequence[Operation], settings: Settings
-) -> dict[Operation, TurbinePoint]:
-    """Evaluate each turbine model once, for all of its operating conditions."""
-    candidates = (ParkedTurbine(), *model.turbines)
-    chosen = {operation: _select(candidates, operation) for operation in operations}
-    out: dict[Operation, TurbinePoint] = {}
-    for turbine in candidates:
-        if own := [operation for operation in operations if chosen[operation] is turbine]:
-            out.update(zip(own, turbine.at(model, own, settings), strict=True))
-    return out
-
-
-def _select(turbines: Sequence[TurbineModel], operation: Operation) -> TurbineModel:
-    """Return the turbine model of an operating condition; see `Model.turbines`."""
-    speed, covering = operation.wind_speed, [t for t in turbines if t.covers(operation)]
+def _turbine(model: Model, case: LoadCase, settings: Settings) -> TurbinePoint:
+    """Evaluate the turbine model that applies to a load case; see `Model.turbines`."""
+    where = f"line {case.line}, " * bool(case.line) + f"load case {case.name!r}"
+    candidates: tuple[TurbineModel, ...] = (ParkedTurbine(), *model.turbines)
+    speed, covering = case.wind_speed, [t for t in candidates if t.covers(case.operation)]
     if not covering:
         raise ModelError(
-            f"no linearisation at {speed:g} m/s, nor below and above it; "
-            "name its files in the study's table"
+            f"{where}: no linearisation at {speed:g} m/s, nor below and above it; name its files "
+            "in the study's table, or use a controller or a RotorTable"
         )
     exact = (t for t in covering if any(abs(s - speed) < SAME_SPEED for s in t.wind_speeds))
-    return next(exact, covering[-1])
+    try:
+        return next(exact, covering[-1]).at(model, case.operation, settings)
+    except OperatingPointError as error:
+        remedy = "Below cut-in and above cut-out, set Turbine to parked."
+        raise ModelError(f"{where}: {error}. {remedy}") from None
 
 
 def _check_headings(model: Model, cases: Sequence[LoadCase]) -> None:
     """Report every load case whose wave heading lies outside the excitation data."""
-    hydro, path = model.hydro, model.source and model.source.study.path
+    hydro, path = model.hydro, model.source.study.path if model.source else None
     assert hydro.heading is not None  # ensured by Model
     seas = [(case, sea) for case in cases for sea in case.seas if sea.kind != "still"]
     if seas and hydro.members is None and not np.asarray(hydro.excitation).any():
@@ -217,15 +203,14 @@ def design_points(
     models: Sequence[Model], case: LoadCase, settings: Settings
 ) -> list[OperatingPoint]:
     """Return the operating points of moored floaters under one turbine, without their modes."""
-    turbine = _turbines(models[0], [case.operation], settings)[case.operation]
+    turbine = _turbine(models[0], case, settings)
     return list(_points(models, case.operation, turbine))
 
 
-def _operating_point(model: Model, operation: Operation, point: TurbinePoint) -> OperatingPoint:
-    log.info(f"operating point: {point_label(operation.wind_speed, operation.parked)}")
-    deck = model.source and model.source.deck
-    with _as_model_error(deck and deck.path):
-        (found,) = _points([model], operation, point)
+def _operating_point(model: Model, case: LoadCase, settings: Settings) -> OperatingPoint:
+    log.info(f"operating point: {point_label(case.wind_speed, case.parked)}")
+    with _as_model_error(model.source.deck.path if model.source else None):
+        (found,) = design_points([model], case, settings)
         _ = found.modes  # checks the static stability
     return found
 
@@ -247,11 +232,11 @@ def _points(
         turbine = with_idle_dofs(turbine, idle, np.zeros(len(idle)))
     if operation.wind_speed > 0:
         turbine, rotor = with_gradients(turbine, structure, operation.wind_speed)
-        if controlled is not None:
+        if controlled is not None and isinstance(rotor, RotorSensitivity):
             rotor = replace(rotor, speed_std=controlled.speed_std)
     turbine = turned_turbine(turbine, operation.wind_heading)
-    deck = model.source and model.source.deck
-    with _as_model_error(deck and (deck.mooring_path or deck.path)):
+    deck = model.source.deck if model.source else None
+    with _as_model_error((deck.mooring_path or deck.path) if deck else None):
         systems = [_system(each, operation, turbine, controlled) for each in models]
         means = equilibria(systems) if len(systems) > 1 else [equilibrium(systems[0])]
     for model, upright, mean in zip(models, systems, means, strict=True):
@@ -322,7 +307,7 @@ def _system(
         model.mooring,
         model.quadratic_damping,
         current,
-        controlled and turned_response(controlled.response, operation.wind_heading),
+        turned_response(controlled.response, operation.wind_heading) if controlled else None,
         low_frequency=model.options.low_frequency_excitation,
         user_forces=model.forces,
     )

@@ -87,7 +87,7 @@ def loads_alerts(model: Model, loads: Iterable[LoadCaseResult]) -> tuple[Alert, 
     """
     out: list[Alert] = []
     for item in loads:
-        out += run_checks("loads", (model, item), [item.state.name])
+        out += run_checks("loads", (model, item), [item.case.name])
     return tuple(by_severity(_merged(out)))
 
 

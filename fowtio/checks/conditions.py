@@ -18,7 +18,7 @@ from fowtio.formats.openfast.rotor_table import RotorTable
 from fowtio.study.load_cases import LoadCase
 from model.dynamics.settings import Settings
 from model.environment.sea import breaking_height
-from model.rotor.linear_controller import RotorSchedule
+from model.rotor.linear_controller import ROTOR_AZIMUTH, RotorSchedule
 
 
 @check("input", "constants", WARNING, "Check density and gravity; OpenFAST's files are in SI.")
@@ -135,10 +135,10 @@ def _wind(model: Model, case: LoadCase) -> Iterator[Finding]:
     """
     if case.wind_speed > 27 and case.parked is None:
         yield f"The turbine of {case.name!r} runs in a wind of {case.wind_speed:g} m/s."
-    share = case.turbulence if isinstance(case.turbulence, float) else 0.0
-    if 0 < share < 0.02 or (share > 0.35 and share * case.wind_speed > 4):
-        unit = "; the value is read in per cent" if share < 0.02 else ""
-        yield f"The turbulence of {case.name!r} is {100 * share:.2g} %{unit}."
+    fraction = case.turbulence if isinstance(case.turbulence, float) else 0.0
+    if 0 < fraction < 0.02 or (fraction > 0.35 and fraction * case.wind_speed > 4):
+        unit = "; the value is read in per cent" if fraction < 0.02 else ""
+        yield f"The turbulence of {case.name!r} is {100 * fraction:.2g} %{unit}."
 
 
 @check("input", "operation", WARNING, "Check the rotor table and the values beside it.")
@@ -168,6 +168,15 @@ def _operation(model: Model) -> Iterator[Finding]:
     for turbine in model.turbines:
         if isinstance(turbine, ControlledTurbine) and turbine.table is not None:
             yield from _rotor_table(turbine.table)
+
+
+@check("input", "operation", WARNING, "Add generator_azimuth to the degrees of freedom.")
+def _open_speed_loop(model: Model) -> Iterator[Finding]:
+    if not isinstance(model.controller, RotorSchedule) or ROTOR_AZIMUTH in model.dofs:
+        return
+    names = ("torque_law", "loop_frequency", "loop_damping", "platform_feedback")
+    if any(getattr(model.controller, name) != getattr(RotorSchedule, name) for name in names):
+        yield "TorqueLaw, SpeedLoopFreq, SpeedLoopDamp and FloatGain have no effect at fixed speed."
 
 
 def _rotor_table(table: RotorTable) -> Iterator[str]:

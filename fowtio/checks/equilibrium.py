@@ -24,13 +24,13 @@ def _balance(model: Model, point: OperatingPoint) -> Iterator[Finding]:
         return
     rise = point.mean.offset[dofs.index("heave")]
     stiffness = point.mean.stiffness[dofs.index("heave"), dofs.index("heave")]
-    share = rise * stiffness / (hydro.density * hydro.gravity * hydro.volume)
+    fraction = rise * stiffness / (hydro.density * hydro.gravity * hydro.volume)
     tendons = stiffness > 2 * hydro.hydrostatic_stiffness[2, 2]  # which take up more
-    if abs(share) > (0.03 if tendons else 0.01):
+    if abs(fraction) > (0.03 if tendons else 0.01):
         direction = "rises" if rise > 0 else "sinks"
         yield (
-            f"Weight and moorings differ from the buoyancy at rest by {100 * abs(share):.1f} %: the"
-            f" floater {direction} by {abs(rise):.2f} m."
+            f"Weight and moorings differ from the buoyancy at rest by {100 * abs(fraction):.1f} %:"
+            f" the floater {direction} by {abs(rise):.2f} m."
         )
 
 

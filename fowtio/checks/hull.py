@@ -40,14 +40,14 @@ def _depth(model: Model) -> Iterator[Finding]:
 def _drag_coefficients(model: Model, hydrodyn: HydroDyn) -> Iterator[Finding]:
     """Cylinders have 0.4 to 2; the heave plates of the OC4 hull have 9.6."""
     members = hydrodyn.members
-    for name, values, most in (
+    for name, values, maximum in (
         ("A drag coefficient", members.drag_coefficient, 5.0),
         ("The drag coefficient of an end plate", members.plate_coefficient, 20.0),
     ):
         values = np.ravel(values)
         if values.size and values.min() < 0:
             yield ERROR, f"{name} is {values.min():g}, which adds energy."
-        if values.size and values.max() > most:
+        if values.size and values.max() > maximum:
             yield f"{name} is {values.max():g}."
         if np.any((values > 0) & (values < 0.1)):
             yield f"{name} is {values[values > 0].min():g}."
@@ -91,10 +91,10 @@ def _added_mass(model: Model) -> Iterator[Finding]:
     """
     hydro = model.hydro
     infinite = infinite_added_mass(hydro)
-    if (least := minimum_eigenvalue(_in_waves(hydro).added_mass)) < -0.05:
+    if (minimum := minimum_eigenvalue(_in_waves(hydro).added_mass)) < -0.05:
         yield (
-            f"The added mass is negative at some frequencies, by up to {-100 * least:.0f} % of its "
-            "largest value; irregular frequencies and moonpools do that."
+            f"The added mass is negative at some frequencies, by up to {-100 * minimum:.0f} % of"
+            " its largest value; irregular frequencies and moonpools do that."
         )
     if (difference := asymmetry(hydro.added_mass)) > 0.05:
         yield f"The added mass is not symmetric: values differ by {100 * difference:.0f} %."
@@ -113,12 +113,12 @@ def _radiation_damping(model: Model) -> Iterator[Finding]:
         if hydro.members is None:
             yield "The data have no radiation damping."
         return
-    if (least := minimum_eigenvalue(damping)) < -0.03:
-        severity = ERROR if least < -0.3 else WARNING
+    if (minimum := minimum_eigenvalue(damping)) < -0.03:
+        severity = ERROR if minimum < -0.3 else WARNING
         yield (
             severity,
             "The radiation damping is negative at some frequencies, by up to "
-            f"{-100 * least:.0f} % of its largest value.",
+            f"{-100 * minimum:.0f} % of its largest value.",
         )
     if (difference := asymmetry(damping)) > 0.05:
         yield f"The radiation damping is not symmetric: values differ by {100 * difference:.0f} %."
@@ -150,14 +150,14 @@ def _causality(model: Model) -> Iterator[Finding]:
     found = radiation_consistency(hydro)
     mean = np.mean(hydro.added_mass, axis=0)
     change = np.sqrt(np.mean((hydro.added_mass - mean) ** 2, axis=0))
-    share = np.diag(found.spread / np.maximum(change, 1e-300))
-    bad = [k for k in range(5) if np.isfinite(found.misfit[k, k]) and share[k] > 0.5]
+    fraction = np.diag(found.spread / np.maximum(change, 1e-300))
+    bad = [k for k in range(5) if np.isfinite(found.misfit[k, k]) and fraction[k] > 0.5]
     if bad:
-        worst = max(bad, key=lambda k: share[k])
+        worst = max(bad, key=lambda k: fraction[k])
         yield (
-            f"Added mass and radiation damping in {PLATFORM_DOFS[worst]} do not belong together: "
-            f"{100 * share[worst]:.0f} % of the added mass's variation disagrees with the damping "
-            "(Kramers-Kronig relation)."
+            f"Added mass and radiation damping in {PLATFORM_DOFS[worst]} do not belong together:"
+            f" {100 * fraction[worst]:.0f} % of the added mass's variation disagrees with the"
+            " damping (Kramers-Kronig relation)."
         )
 
 
@@ -206,20 +206,20 @@ def _long_waves(model: Model) -> Iterator[Finding]:
                 f"In long waves the heave force is {force / 1e3:.4g} kN per metre, but the"
                 f" hydrostatic stiffness is {stiffness / 1e3:.4g} kN/m; they must be the same."
             )
-    share = surge_force_ratio(hydro, deep)
-    if share is not None and not 0.5 < share.real < 1.5:  # reference hulls: 0.79 to 0.99
+    fraction = surge_force_ratio(hydro, deep)
+    if fraction is not None and not 0.5 < fraction.real < 1.5:  # reference hulls: 0.79 to 0.99
         yield (
-            f"In long waves the horizontal force is {abs(share):.2g} times that on the displaced"
-            f" water and its added mass, {np.degrees(np.angle(share)):.0f}° out of phase; headings,"
-            " order of motions or the sign of the phases are wrong."
+            f"In long waves the horizontal force is {abs(fraction):.2g} times that on the displaced"
+            f" water and its added mass, {np.degrees(np.angle(fraction)):.0f}° out of phase;"
+            " headings, order of motions or the sign of the phases are wrong."
         )
 
 
 def _of_members(members: Members) -> tuple[np.ndarray, float]:
     """Return hydrostatic stiffness (6, 6) over the weight of water, and volume [m³], of members."""
     parts = [
-        buoyancy(*place, density=1.0, gravity=1.0)
-        for place in zip(members.start, members.end, members.diameter, strict=True)
+        buoyancy(*member, density=1.0, gravity=1.0)
+        for member in zip(members.start, members.end, members.diameter, strict=True)
     ]
     return sum((p[2] for p in parts), np.zeros((6, 6))), sum(float(p[0]) for p in parts)
 

@@ -70,32 +70,22 @@ def _more_damping(point: OperatingPoint, mode: str) -> str:
     return f"Check AddBLin and the drag in HydroDyn's file, and {cause}."
 
 
-def require_stable(point: OperatingPoint, response: Response, state: str) -> None:
-    """Raise CheckError when a mode gains energy, with the drag of a state.
-
-    Parameters
-    ----------
-    state : str
-        Name of the state.
-
-    Raises
-    ------
-    CheckError
-    """
+def require_stable(point: OperatingPoint, response: Response, case_name: str) -> None:
+    """Raise CheckError if a mode has negative damping, including the drag of a load case."""
     require_plausible(
         Alert(
             severity=ERROR,
             code="unstable",
             message=text,
             remedy=_more_damping(point, name),
-            states=(state,),
+            states=(case_name,),
         )
-        for name, _, text in _unstable_modes(point, response, state)
+        for name, _, text in _unstable_modes(point, response, case_name)
     )
 
 
 def _unstable_modes(
-    point: OperatingPoint, response: Response, state: str
+    point: OperatingPoint, response: Response, case_name: str
 ) -> Iterator[tuple[str, float, str]]:
     """Yield name, damping ratio and a sentence for each mode that gains energy, with the drag of a
     state.
@@ -105,7 +95,7 @@ def _unstable_modes(
     modes = natural_modes(point.system, point.mean, response.drag_damping)
     for name, ratio in zip(modes.names, modes.damping_ratio, strict=True):
         if ratio < -1e-4:
-            text = f"{dof_label(name)} is unstable in {state!r}"
+            text = f"{dof_label(name)} is unstable in {case_name!r}"
             yield (
                 name,
                 ratio,
@@ -188,19 +178,22 @@ def _large_motions(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     """Beyond 15° the restoring moment of usual hulls leaves its tangent; beyond 60° they
     capsize.
     """
-    largest, state = item.largest, item.case.name
+    largest, case_name = item.largest, item.case.name
     for label, channel in (("heel", HEEL), ("yaw", "PtfmYaw")):
         angle = np.degrees(largest.get(channel, 0.0))
         if angle > 15:
             severity = ERROR if angle > 60 else WARNING
-            yield severity, f"The largest expected {label} in {state!r} is {angle:.0f}°."
+            yield severity, f"The largest expected {label} in {case_name!r} is {angle:.0f}°."
     depth = model.depth
     if (offset := largest.get(OFFSET, 0.0)) > 0.25 * depth:
-        text = f"The largest expected offset in {state!r} is {offset:.0f} m"
+        text = f"The largest expected offset in {case_name!r} is {offset:.0f} m"
         yield ERROR if offset > depth else WARNING, f"{text} in {depth:g} m of water."
     size = max(draft(model), cube_side(model.hydro))
     if (way := largest.get("PtfmHeave", 0.0)) > size:
-        yield ERROR, f"The largest expected heave in {state!r} is {way:.0f} m, more than the hull."
+        yield (
+            ERROR,
+            f"The largest expected heave in {case_name!r} is {way:.0f} m, more than the hull.",
+        )
 
 
 @check("loads", "air_gap", WARNING, "Raise the tower base, or leave the state out.")
@@ -209,18 +202,18 @@ def _air_gap(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     response, dofs = item.response, item.response.dofs
     if "heave" not in dofs:
         return
-    drive = response.excitation
-    gap = np.abs(1 - response.to_wave[:, :, dofs.index("heave")]) ** 2 * drive.wave_spectrum
-    m0, _, m2, _ = stress_moments(gap.sum(axis=0), drive.omega)
+    excitation = response.excitation
+    gap = np.abs(1 - response.to_wave[:, :, dofs.index("heave")]) ** 2 * excitation.wave_spectrum
+    m0, _, m2, _ = stress_moments(gap.sum(axis=0), excitation.omega)
     crest = float(np.sqrt(m0) * peak_factor(upcrossing_rate(m0, m2), item.settings.duration))
     mean = float(item.point.mean.offset[dofs.index("heave")])
     height, keel = (model.tower.base_height + mean, draft(model) - mean)
-    state = item.case.name
+    case_name = item.case.name
     if crest > height > basin_scale(model):  # a lower base stands for the whole platform
         text = f"A crest of {crest:.1f} m reaches the tower base"
-        yield f"{text}, {height:.1f} m above still water, in {state!r}."
+        yield f"{text}, {height:.1f} m above still water, in {case_name!r}."
     if 0 < keel < crest:
-        yield f"The keel, {keel:.1f} m deep, leaves the water in {state!r}."
+        yield f"The keel, {keel:.1f} m deep, leaves the water in {case_name!r}."
 
 
 @check("loads", "slack_line", WARNING, "Simulate the state in time: slack lines snap.")

@@ -32,8 +32,8 @@ def _gyration(model: Model) -> Iterator[Finding]:
     if not volume:
         return
     radii = np.sqrt(np.diag(platform.inertia) / platform.mass)
-    for name, radius, least in zip(("roll", "pitch", "yaw"), radii, (0.2, 0.2, 0.1), strict=True):
-        if not least < radius / volume ** (1 / 3) < 2.5:
+    for name, radius, minimum in zip(("roll", "pitch", "yaw"), radii, (0.2, 0.2, 0.1), strict=True):
+        if not minimum < radius / volume ** (1 / 3) < 2.5:
             yield (
                 f"The platform's radius of gyration in {name} is {radius:.3g} m; its displacement "
                 f"is that of a cube of {volume ** (1 / 3):.3g} m."
@@ -85,7 +85,7 @@ def _rotor_geometry(model: Model) -> Iterator[Finding]:
     for name, angle in (("shaft's tilt", rotor.tilt), ("cone", rotor.cone)):
         if abs(np.degrees(angle)) > 15:
             yield f"The {name} is {np.degrees(angle):.3g}°."
-    for name, value, most in (
+    for name, value, maximum in (
         ("rotor's centre lies {} m before the tower's axis", abs(forward), 0.2),
         ("rotor's centre lies {} m above the tower top", above, 0.15),
         (
@@ -96,7 +96,7 @@ def _rotor_geometry(model: Model) -> Iterator[Finding]:
         ("hub has a radius of {} m", rotor.node_radius[0], 0.15),
         ("hub has a radius of gyration of {} m", _gyration_radius(rotor), 0.1),
     ):
-        if value > most * radius:
+        if value > maximum * radius:
             yield f"The {name.format(f'{value:.3g}')} with a rotor of {2 * radius:.4g} m diameter."
     if rotor.hub_mass < 0.15 * blades:  # 0.34 to 1.4 in reference turbines
         yield f"The hub weighs {rotor.hub_mass:.4g} kg, the blades {blades:.4g} kg."

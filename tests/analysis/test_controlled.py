@@ -214,6 +214,8 @@ def test_overspeed_and_small_negative_damping(operating, monkeypatch):
         )
         unstable = [("surge", ratio, "Surge is unstable.")]
         monkeypatch.setattr(results, "_unstable_modes", lambda *_, modes=unstable: modes)
-        alerts = loads_alerts(operating.model.with_value("source.deck", deck), loads)
+        alerts = loads_alerts(
+            replace(operating.model, source=replace(operating.model.source, deck=deck)), loads
+        )
         found["unstable"] = "info" if ratio > -0.003 else "warning"
         assert {a.code: a.severity for a in alerts} == found

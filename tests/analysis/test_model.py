@@ -13,10 +13,12 @@ import pytest
 import fowtio
 from fowtio.analysis.analyse import analyse
 from fowtio.analysis.operating_point import operating_points
+from fowtio.analysis.turbine import controlled
 from fowtio.checks import model_alerts
 from fowtio.formats.openfast.edit import set_values
 from model.aero import aerodynamics
 from model.hydro import coefficients
+from model.rotor.linear_controller import RotorSchedule
 from model.structure.tower import Tower
 from model.structure.turbine import RigidBody, Rotor
 
@@ -132,6 +134,8 @@ def test_a_controller_without_effect_is_refused(models):
         ("controller.pitch.integral", np.nan, "controller.pitch.integral must be a finite"),
         ("controller", None, "needs a controller"),
         ("options.drag_model", "cubic", "expected one of"),
+        ("source.deck.depth", 100.0, "no result depends"),
+        ("aerodynamics.hub_radius", 2.0, "expected 0 to 1.5 m"),
         ("gravity", 1.6, "in the coefficients"),
         ("air_density", -1.0, "must not be negative"),
         ("dofs", ("surge", "surge"), "once"),
@@ -153,6 +157,14 @@ def test_a_changed_copy_is_checked(models):
         assert {alert.code for alert in model_alerts(changed, [], [], SETTINGS)} == {code}
 
 
+def test_gains_of_an_open_speed_loop_are_reported(models):
+    schedule = RotorSchedule(rated_power=5.3e6, rated_speed=1.267, loop_frequency=0.3)
+    held = replace(models[CONTROLLED], controller=schedule, source=None)
+    (alert,) = model_alerts(held, [], [], SETTINGS)
+    assert "no effect" in alert.message
+    assert not model_alerts(replace(held, dofs=(*held.dofs, "generator_azimuth")), [], [], SETTINGS)
+
+
 def test_a_pickled_model_needs_neither_files_nor_source(models, folder):
     built = {name: fowtio.build(fowtio.load(folder / name)) for name in models}
     shutil.rmtree(folder)
@@ -169,7 +181,11 @@ def test_unchanged_parts_are_not_computed_again(models, monkeypatch):
 
     model = models[CONTROLLED]
     operating_points(model, [TURBULENT], SETTINGS)
-    steps = (counted(coefficients, "refined"), counted(aerodynamics, "blade_performance"))
+    steps = (
+        counted(coefficients, "refined"),
+        counted(aerodynamics, "blade_performance"),
+        counted(controlled, "random_records"),
+    )
     for changed, calls in (
         (model.with_value("mooring.length", 840.0), [0, 0, 0]),
         (model.with_ballast(1e5, (0.0, 0.0, -18.0)), [0, 0, 0]),

@@ -76,7 +76,7 @@ def deck(oc4_folder):
 
 def rotor_turbine(entry, deck, dofs, speed):
     model = build(replace(load(deck.path), rotor=entry, dofs=dofs))
-    (point,) = model.turbines[0].at(model, [Operation(speed)], Settings())
+    point = model.turbines[0].at(model, Operation(speed), Settings())
     return point.matrices, point.notes
 
 

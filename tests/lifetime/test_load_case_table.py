@@ -257,7 +257,7 @@ def test_a_turbine_above_cut_out_names_the_line(oc4_folder, tmp_path):
     path = tmp_path / "cases.csv"
     path.write_text("Name,WindSpeed,Hs,Tp,Hours\nop,12,2,8,100\nstorm,80,8,12,10\n")
     case = fowtio.load(oc4_folder / "oc4_operating.fowt")
-    with pytest.raises(ModelError, match=r"line 3, state 'storm': .* set Turbine to parked"):
+    with pytest.raises(ModelError, match=r"line 3, load case 'storm': .* set Turbine to parked"):
         assemble_study(case, cases=read_load_cases(path))
 
 

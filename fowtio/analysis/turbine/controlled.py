@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
+from functools import cached_property
 from pathlib import Path
 
 import numpy as np
@@ -41,9 +42,10 @@ from model.rotor.closed_loop import (
 from model.rotor.controller import RotorController
 from model.rotor.linear_controller import RotorSchedule
 from model.rotor.records import random_records
-from model.rotor.response import ROTOR_SIGNALS, NacelleMotion, turbine_with_signals
+from model.rotor.response import ROTOR_SIGNALS, NacelleMotion, RotorResponse, turbine_with_signals
 from model.rotor.simulation import ControlledRotor
 from model.structure.turbine import TurbineMatrices
+from model.values import fingerprint
 
 _OMEGA = 2 * np.pi * np.geomspace(3e-4, 2.0, 400)
 
@@ -87,30 +89,29 @@ class ControlledTurbine:
         """Return whether the turbine operates in wind."""
         return operation.wind_speed > 0 and operation.parked is None
 
-    def at(
-        self, model: Model, operations: Sequence[Operation], settings: Settings
-    ) -> list[TurbinePoint]:
-        """Return the turbine in each operating condition."""
-        if isinstance(model.controller, RotorSchedule):
-            inertia = self.generator_inertia * self.gear_ratio**2
-            points = [
-                scheduled_turbine(
-                    model, model.controller, self._performance(model, speed), inertia, speed
-                )
-                for speed in (operation.wind_speed for operation in operations)
-            ]
-        else:
-            rotor = self.rotor(model)
-            points = [_closed_loop_point(model, rotor, o, settings) for o in operations]
-        tower = model.aerodynamics and model.aerodynamics.tower
-        if tower is None or self.linearised:  # the thrust of linearisations includes tower drag
-            return points
-        return [
-            replace(
-                p, matrices=with_tower_drag(p.matrices, model.structure, tower, model.air_density)
+    def at(self, model: Model, operation: Operation, settings: Settings) -> TurbinePoint:
+        """Return the turbine in an operating condition that this model covers."""
+        if not isinstance(model.controller, RotorSchedule):
+            point = _closed_loop_point(
+                model, self.rotor(model), operation, settings, self._fixed_hub
             )
-            for p in points
-        ]
+        elif self.inflow or model.flap_mode:
+            raise ModelError(
+                "dynamic inflow and flap_mode need a RotorController; set them to None"
+            )
+        else:
+            speed, inertia = operation.wind_speed, self.generator_inertia * self.gear_ratio**2
+            performance = self._performance(model, speed)
+            point = scheduled_turbine(model, model.controller, performance, inertia, speed)
+        tower = model.aerodynamics.tower if model.aerodynamics else None
+        if tower is None or self.linearised:  # the thrust of linearisations includes tower drag
+            return point
+        matrices = with_tower_drag(point.matrices, model.structure, tower, model.air_density)
+        return replace(point, matrices=matrices)
+
+    @cached_property
+    def _fixed_hub(self) -> _FixedHubCache:
+        return _FixedHubCache()
 
     def rotor(self, model: Model) -> ControlledRotor:
         """Return rotor, drivetrain and controller for a closed-loop simulation."""
@@ -139,8 +140,40 @@ class ControlledTurbine:
         return performance_through(performance, self.linearised) if self.linearised else performance
 
 
+class _FixedHubCache:
+    """Simulations with the hub at rest, which do not depend on floater, moorings or tower."""
+
+    _SIZE = 128  # wind conditions; a table of design load cases has about 50
+
+    def __init__(self) -> None:
+        self._known: dict[bytes, tuple[RotorResponse, np.ndarray, np.ndarray, np.ndarray]] = {}
+
+    def simulate(
+        self, in_wind: RotorInWind, spectra: Excitation, settings: Settings
+    ) -> tuple[RotorResponse, np.ndarray, np.ndarray, np.ndarray]:
+        """Return the response, and the means, standard deviations and mean errors of signals."""
+        key = fingerprint(in_wind, spectra, settings)
+        if key in self._known:
+            return self._known[key]
+        groups = random_records(
+            spectra, settings.realisations, settings.seed, in_wind.rotor.time_scale
+        )
+        samples = [sample_at_rest(in_wind, records) for records in groups]
+        signals, response = rotor_statistics(samples), identify(samples)
+        means, std = signals.mean, signals.std
+        errors = np.array([s.mean - means for s in samples]) / np.sqrt(len(samples) - 1)
+        if len(self._known) >= self._SIZE:
+            del self._known[next(iter(self._known))]
+        self._known[key] = response, means, std, errors
+        return self._known[key]
+
+
 def _closed_loop_point(
-    model: Model, rotor: ControlledRotor, operation: Operation, settings: Settings
+    model: Model,
+    rotor: ControlledRotor,
+    operation: Operation,
+    settings: Settings,
+    cache: _FixedHubCache,
 ) -> TurbinePoint:
     """Return the turbine about the means of a simulation with the hub at rest."""
     speed, wind = operation.wind_speed, turbulent_wind(operation, model.structure, model.options)
@@ -152,11 +185,7 @@ def _closed_loop_point(
         wind_std = float(np.sqrt(np.trapezoid(spectra.wind_spectrum, spectra.omega)))
         within = np.sqrt(max(standard_deviation(wind) ** 2 - wind_std**2, 0.0))
         in_wind = RotorInWind(rotor=rotor, speed=speed, within=within)
-        groups = random_records(spectra, settings.realisations, settings.seed, rotor.time_scale)
-        samples = [sample_at_rest(in_wind, records) for records in groups]
-        signals, response = rotor_statistics(samples), identify(samples)
-        means, std = signals.mean, signals.std
-        errors = np.array([s.mean - means for s in samples]) / np.sqrt(len(samples) - 1)
+        response, means, std, errors = cache.simulate(in_wind, spectra, settings)
     turbine, nacelle, note = _turbine_with_means(model, rotor, model.tower_modes, speed, means)
     point = ControlledPoint(
         turbine=turbine,
@@ -203,7 +232,7 @@ def _turbine_with_means(
 
 
 def _wind_sensitivity(model: Model, point: RotorDerivatives) -> RotorSensitivity | None:
-    """Share of each radius in the thrust's change with the wind, None without AeroDyn's files."""
+    """Weight of each radius in the thrust's change with the wind, None without AeroDyn's files."""
     if model.aerodynamics is None:
         return None
     return wind_sensitivity(

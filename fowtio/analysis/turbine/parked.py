@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
 from dataclasses import dataclass, replace
 
 from fowtio.analysis.model import Model
@@ -26,31 +25,25 @@ class ParkedTurbine:
         """Return whether the air is calm or the rotor is parked."""
         return operation.wind_speed == 0 or operation.parked is not None
 
-    def at(
-        self, model: Model, operations: Sequence[Operation], settings: Settings
-    ) -> list[TurbinePoint]:
-        """Return the turbine in each operating condition."""
-        return [_parked(model, operation) for operation in operations]
-
-
-def _parked(model: Model, operation: Operation) -> TurbinePoint:
-    air, speed = model.aerodynamics, operation.wind_speed
-    if operation.parked is None or air is None:
-        note = "parked turbine from the structural data; blades rigid, no air"
-        if operation.parked is not None:
-            note = "no air loads on the parked turbine: the model has no AeroDyn data"
-        matrices = structural_matrices(model.structure, model.tower_modes)
-        return TurbinePoint(matrices=replace(matrices, wind_speed=speed), notes=(note,))
-    wind = turbulent_wind(operation, model.structure, model.options)
-    matrices = parked_turbine(
-        model.structure,
-        model.tower_modes,
-        air.blade,
-        air.tower,
-        operation.parked,
-        wind_speed=speed,
-        turbulence=0.0 if wind is None else standard_deviation(wind),
-        air_density=model.air_density,
-    )
-    note = "parked turbine in wind: loads of AeroDyn's polars on blades and tower"
-    return TurbinePoint(matrices=matrices, notes=(note,))
+    def at(self, model: Model, operation: Operation, settings: Settings) -> TurbinePoint:
+        """Return the turbine in an operating condition that this model covers."""
+        air, speed = model.aerodynamics, operation.wind_speed
+        if operation.parked is None or air is None:
+            note = "parked turbine from the structural data; blades rigid, no air"
+            if operation.parked is not None:
+                note = "no air loads on the parked turbine: the model has no AeroDyn data"
+            matrices = structural_matrices(model.structure, model.tower_modes)
+            return TurbinePoint(matrices=replace(matrices, wind_speed=speed), notes=(note,))
+        wind = turbulent_wind(operation, model.structure, model.options)
+        matrices = parked_turbine(
+            model.structure,
+            model.tower_modes,
+            air.blade,
+            air.tower,
+            operation.parked,
+            wind_speed=speed,
+            turbulence=0.0 if wind is None else standard_deviation(wind),
+            air_density=model.air_density,
+        )
+        note = "parked turbine in wind: loads of AeroDyn's polars on blades and tower"
+        return TurbinePoint(matrices=matrices, notes=(note,))

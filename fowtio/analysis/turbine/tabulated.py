@@ -83,20 +83,9 @@ class TabulatedTurbine:
         """Return whether the wind speed is in the table's range and the rotor is not parked."""
         return operation.parked is None and bool(self._neighbours(operation.wind_speed))
 
-    def at(
-        self, model: Model, operations: Sequence[Operation], settings: Settings
-    ) -> list[TurbinePoint]:
-        """Return the turbine in each operating condition."""
-        return [self._at_speed(model, operation.wind_speed) for operation in operations]
-
-    def _neighbours(self, speed: float) -> list[TurbinePoint]:
-        """Return the point at a wind speed, or the two that enclose it, or none."""
-        same = [p for p in self.points if abs(p.matrices.wind_speed - speed) < SAME_SPEED]
-        below = [p for p in self.points if 0 < p.matrices.wind_speed < speed]
-        above = [p for p in self.points if p.matrices.wind_speed > speed]
-        return same[:1] or ([below[-1], above[0]] if below and above else [])
-
-    def _at_speed(self, model: Model, speed: float) -> TurbinePoint:
+    def at(self, model: Model, operation: Operation, settings: Settings) -> TurbinePoint:
+        """Return the turbine in an operating condition that this model covers."""
+        speed = operation.wind_speed
         try:
             points = [self._adapted(point, model) for point in self._neighbours(speed)]
             if len(points) == 1:
@@ -111,6 +100,13 @@ class TabulatedTurbine:
         )
         notes = (*points[0].notes, *points[1].notes, note)
         return replace(points[0], matrices=matrices, notes=notes)
+
+    def _neighbours(self, speed: float) -> list[TurbinePoint]:
+        """Return the point at a wind speed, or the two that enclose it, or none."""
+        same = [p for p in self.points if abs(p.matrices.wind_speed - speed) < SAME_SPEED]
+        below = [p for p in self.points if 0 < p.matrices.wind_speed < speed]
+        above = [p for p in self.points if p.matrices.wind_speed > speed]
+        return same[:1] or ([below[-1], above[0]] if below and above else [])
 
     def _adapted(self, point: TurbinePoint, model: Model) -> TurbinePoint:
         """Return a point with the degrees of freedom and the structure of a model."""

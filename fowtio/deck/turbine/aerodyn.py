@@ -28,8 +28,12 @@ def read_aerodynamics(deck: Deck) -> Aerodynamics:
         AeroDyn's files are missing or cannot be used.
     """
     source, hub_radius = _aerodyn(deck), read_input(deck.elastodyn.path).number("HubRad")
+    blade = _blade(source, hub_radius)
+    if not 0 <= hub_radius <= blade.radius[0]:
+        found = f"{hub_radius:g} and {blade.radius[0] - hub_radius:g} m"
+        raise FormatError(source.path, expected="HubRad and BlSpn of 0 or more", found=found)
     return Aerodynamics(
-        blade=_blade(source, hub_radius),
+        blade=blade,
         hub_radius=hub_radius,
         wake=WakeModel(
             tip_loss=source.flag("TipLoss", True),
