@@ -92,6 +92,7 @@ def analyse_designs(
     """Return what `analyse` gives for each of several floaters, solved as one batch.
 
     The models may differ in platform, hydrodynamic coefficients, drag, moorings and air gap points.
+    The spectra are not searched for `unresolved_peaks`.
 
     Raises
     ------

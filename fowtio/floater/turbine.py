@@ -154,6 +154,7 @@ def _table() -> TurbineTable:
     return read_turbine_table(turbine_folder() / MATRICES)
 
 
+@lru_cache
 def ten_megawatt(wind_speed: float = 0.0) -> TurbineMatrices:
     """Return the DTU 10 MW turbine at a wind speed, with rigid blades and constant rotor speed.
 

@@ -146,7 +146,7 @@ class DesignModel:
     def export(self, name: str, dimensions: np.ndarray, folder: Path) -> Path:
         """Write a design as hull file, deck and study with the load cases; return the study."""
         name, study = safe_name(name), self.study
-        foundation = self._foundation(dimensions, np.union1d(HEADINGS.round(9), self._headings))
+        foundation = self._foundation(dimensions, np.union1d(HEADINGS, self._headings))
         hull, title = foundation.floater.hull, f"{name}, found by fowtio optimise"
         if study.hull is None:
             sizes = (n for n in hull.dimensions if n != "columns" and not n.endswith("_wall"))
@@ -259,7 +259,9 @@ class DesignModel:
     def _headings(self) -> np.ndarray:
         """The wave headings of all load cases [rad], so that none is interpolated."""
         headings = np.concatenate([wave_headings(case.seas) for case in self.study.states])
-        return np.unique(np.angle(np.exp(1j * headings)).round(9))
+        return np.radians(
+            np.union1d(np.angle(np.exp(1j * headings), deg=True).round(3), [-180, 180])
+        )
 
     @cached_property
     def _database(self) -> HydroDatabase:

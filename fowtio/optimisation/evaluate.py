@@ -18,7 +18,7 @@ from fowtio.study.load_cases import LoadCase
 from fowtio.study.optimisation import OptimisationStudy
 from model.design.quantities import LIFE, RESPONSE, Constraint, Evaluation, level_of, split_name
 
-CHUNK = 50
+CHUNK = 25
 """Designs per task. It is constant, so that results do not depend on the number of processes."""
 _IMPOSSIBLE = 1e5  # violation of a design that cannot be built or solved
 
@@ -38,7 +38,8 @@ def evaluate(
     size = CHUNK if model.study.hull is None else 1  # a closed-loop design takes seconds
     chunks = [designs[k : k + size] for k in range(0, len(designs), size)]
     task = partial(_evaluate_chunk, model, names, constraints)
-    outcomes = [outcome for chunk in mapper(task, chunks) for outcome in chunk]
+    done = mapper(task, chunks) if len(chunks) > 1 else map(task, chunks)
+    outcomes = [outcome for chunk in done for outcome in chunk]
     return Evaluation(
         names=names,
         values=np.array([[o.values.get(name, np.nan) for name in names] for o in outcomes]),
@@ -81,14 +82,14 @@ def _evaluate_chunk(
     for outcome, dimensions in zip(outcomes, chunk, strict=True):
         with outcome.recording_errors():
             feasible[outcome] = model.design(dimensions)
-    constrained = _load_cases(model.study, [c.quantity for c in constraints])
+    constrained = needed_cases(model.study, [c.quantity for c in constraints])
 
     def effort(name: str) -> tuple[int, bool]:
-        return level_of(name), any(c not in constrained for c in _load_cases(model.study, [name]))
+        return level_of(name), any(c not in constrained for c in needed_cases(model.study, [name]))
 
     for (level, _), group in groupby(sorted(names, key=effort), key=effort):
         quantities = list(group)
-        cases = _load_cases(model.study, quantities)
+        cases = needed_cases(model.study, quantities)
         for case in cases:
             analyse_together(list(feasible.values()), case)
         for outcome, design in feasible.items():
@@ -100,7 +101,7 @@ def _evaluate_chunk(
     return outcomes
 
 
-def _load_cases(study: OptimisationStudy, quantities: Sequence[str]) -> list[LoadCase]:
+def needed_cases(study: OptimisationStudy, quantities: Sequence[str]) -> list[LoadCase]:
     """Return the load cases that quantities need."""
     named = {split_name(q)[1] or study.cost_state for q in quantities if level_of(q) == RESPONSE}
     lifetime = any(level_of(q) == LIFE for q in quantities)

@@ -503,7 +503,7 @@ def _line_profiles(shown: Shown, case: str, depth: float) -> Iterator[Curve]:
     """Yield the most loaded line at rest and in a load case, and bars below its grounded parts."""
     line = int(shown.analysed.moorings(case).fairlead_tension.argmax())
     for of, text, colour, dash, below in (
-        (None, "at rest", GREY, DASHED, 0.04),
+        ("", "at rest", GREY, DASHED, 0.04),
         (case, f"mean offset, load case {case}", BLUE, SOLID, 0.09),
     ):
         points = shown.analysed.line_shapes(of)[line]

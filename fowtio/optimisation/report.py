@@ -2,7 +2,13 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
+from fowtio.alerts import ERROR, WARNING, Alert, by_severity
+from fowtio.checks import all_alerts
+from fowtio.lifetime.fatigue.basis import basis_alerts
 from fowtio.optimisation import tables
+from fowtio.optimisation.evaluate import needed_cases
 from fowtio.optimisation.figures import drawings
 from fowtio.optimisation.output import optimisation_data
 from fowtio.optimisation.run import OptimisationResult
@@ -11,6 +17,7 @@ from fowtio.optimisation.statements import assumptions, differences, sensitivity
 from fowtio.optimisation.tables import label, percent, unit
 from fowtio.report.document import Bullets, Card, Cover, Document, Figures, Section
 from fowtio.report.table import Table, number
+from model.design.quantities import LIFE, level_of
 
 
 def optimisation_document(result: OptimisationResult, findings: Findings) -> Document:
@@ -26,12 +33,37 @@ def optimisation_document(result: OptimisationResult, findings: Findings) -> Doc
             origin=f"Optimisation file {result.study.path.name}",
             cards=_cards(result),
         ),
+        alerts=_alerts(result, findings),
         summary=[searches, optima, *load_cases, shown["Cost"][0], *published],
         sections=_sections(result, findings, shown),
         sheets=list(shown.items()),
         drawings=lambda: drawings(result, findings),
         data=optimisation_data(result, findings),
     )
+
+
+def _alerts(result: OptimisationResult, findings: Findings) -> list[Alert]:
+    """Return the objections of `loads` to the fatigue table, and those of `run` to the optima."""
+    alerts: list[Alert] = []
+    if any(level_of(n) == LIFE for stage in result.stages.values() for n in stage.archive.names):
+        for alert in basis_alerts(result.study.fatigue_cases):
+            remedy = alert.remedy
+            if alert.code == "fatigue_hours":
+                remedy = (
+                    "Use the lifetime quantities to rank designs only, or let Share add up to 1."
+                )
+            alerts.append(replace(alert, remedy=remedy))
+    for name, shown in findings.shown.items():
+        design, cases = (
+            shown.analysed,
+            needed_cases(result.study, result.stages[name].archive.names),
+        )
+        alerts += [
+            replace(alert, message=f"Stage {name}: {alert.message}")
+            for alert in all_alerts(design.model, design.analyse(cases))
+            if alert.severity in (ERROR, WARNING)
+        ]
+    return by_severity(alerts)
 
 
 def _report_tables(result: OptimisationResult, findings: Findings) -> dict[str, list[Table]]:

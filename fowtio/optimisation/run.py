@@ -116,10 +116,12 @@ def optimise_study(
     """
     log.info("reading coefficients and turbine")
     model = DesignModel(study)
+    wanted = _with_their_bases(study, stages)
+    used = {stage.space for stage in study.stages if stage.name in wanted}
+    spaces = {name: model.space(name) for name in study.spaces if name in used}
     reference = model.reference()
     values = {name: reference.value(name) for name in _reference_names(study)}
     done: dict[str, StageResult] = {}
-    wanted = _with_their_bases(study, stages)
     for stage in (s for s in study.stages if s.name in wanted):
         start = time.perf_counter()
         constraints = tuple(
@@ -127,7 +129,7 @@ def optimise_study(
             for c in study.constraints
             if c.stage in ("all", stage.name)
         )
-        space = _space(model, stage, done)
+        space = spaces.get(stage.space) or _reduced_space(done[stage.space.partition(":")[2]])
         shown = [n.format(study.cost_state) for n in SHOWN]
         names = tuple(
             dict.fromkeys([*stage.objectives, *(c.quantity for c in constraints), *shown])
@@ -301,11 +303,7 @@ def objective_bases(stage: Stage, done: dict[str, StageResult]) -> np.ndarray:
     )
 
 
-def _space(model: DesignModel, stage: Stage, done: dict[str, StageResult]) -> DesignSpace:
-    kind, _, of = stage.space.partition(":")
-    if kind != "reduced":
-        return model.space(stage.space)
-    base = done[of]
+def _reduced_space(base: StageResult) -> DesignSpace:
     rows = base.picks if len(base.picks) else [base.best]
     return base.space.reduced(base.archive.designs[rows])
 

@@ -431,7 +431,7 @@ def _check_wind_speeds(
     for case in states:
         speed = case.wind_speed
         linearised = speeds and min(speeds) - SAME_SPEED <= speed <= max(speeds) + SAME_SPEED
-        if speed == 0 or linearised or (table is not None and table.covers(speed)):
+        if speed == 0 or case.parked or linearised or (table is not None and table.covers(speed)):
             continue
         if table is not None:
             reason = f"{table.source} has data at {table.span}"

@@ -8,18 +8,17 @@ import numpy as np
 import pytest
 
 import fowtio
-from fowtio.errors import CaseError, ModelError
+from fowtio.errors import CaseError
 from fowtio.optimisation.archive import Archive
-from fowtio.optimisation.design_model import design_model
-from fowtio.optimisation.export import export_design
-from fowtio.optimisation.hull_designs import HULL_QUANTITIES, HullModel
+from fowtio.optimisation.design_model import DesignModel
+from fowtio.optimisation.evaluate import evaluate
 from fowtio.optimisation.report import optimisation_document
 from fowtio.optimisation.run import optimise_study
 from fowtio.optimisation.sensitivity import findings_of
 from fowtio.report.folder import write_document
 from fowtio.resources import case_folder
 from fowtio.study.hull import changed_hull, hull_dimensions, read_hull
-from model.design.quantities import QUANTITIES, Constraint, Evaluation, quantity_value
+from model.design.quantities import Constraint, Evaluation
 from model.design.space import DesignSpace, DesignVariable
 
 SITES = case_folder("sites")
@@ -34,66 +33,71 @@ def study():
 
 @pytest.fixture(scope="module")
 def model(study):
-    return HullModel(study)
+    return DesignModel(study)
+
+
+@pytest.fixture(scope="module")
+def reference(model):
+    return model.reference()
 
 
 @pytest.mark.parametrize("name", ["controller", "spar", "barge", "tlp"])
 def test_the_shipped_studies_start_at_their_hull(name):
     """Every variable has its value in the hull file within its bounds, on the grid."""
-    found = HullModel(fowtio.load_optimisation(name))
-    space, names = found.space("hull"), found.basis.names
+    found = DesignModel(fowtio.load_optimisation(name))
+    space, names = found.space("hull"), found.names
     start = np.array([found.study.dimensions[n][0] for n in names])
     assert space.designs(space.places(start))[0] == pytest.approx(start)
 
 
 @pytest.mark.parametrize(
     ("name", "printed", "tolerance"),
-    [  # source thesis, table 38; thrust and lean come from the controller in turbulence here
+    [  # source thesis, table 38; thrust and heel come from the controller in turbulence here
         ("cost", 4.200, 0.03),
         ("mean_surge:rated", 20.26, 0.1),
         ("mean_pitch:rated", 2.00, 0.1),
     ],
 )
-def test_the_source_design_has_its_printed_values(model, name, printed, tolerance):
-    value = quantity_value(model.reference.batch, name)[0]
+def test_the_source_design_has_its_printed_values(reference, name, printed, tolerance):
+    value = reference.value(name)
     assert value == pytest.approx(printed, rel=tolerance)
 
 
-def test_a_hull_file_and_the_parametric_hull_are_one_design(model):
-    """Two derivations of masses and moorings; the pull of the lines on the ballast differs."""
-    fast = design_model(fowtio.load_optimisation("sardinia"))
-    other = fast.batch(np.array([14.0, 45.0, 24.5, 810.0, 850.0]))
+def test_a_hull_file_and_the_parametric_hull_are_one_design(model, reference):
+    """The wire and the source of the turbine mass differ."""
+    fast = DesignModel(fowtio.load_optimisation("sardinia"))
+    other = fast.design(np.array([14.0, 45.0, 24.5, 810.0, 850.0]))
     for name in ("platform_mass", "steel_mass", "metacentric_height", "line_slack"):
-        ours, theirs = (quantity_value(d, name)[0] for d in (model.reference.batch, other))
+        ours, theirs = (d.value(name) for d in (reference, other))
         assert ours == pytest.approx(theirs, rel=0.02)
 
 
-def test_designs_are_judged_from_rest_to_waves(model):
+def test_designs_are_evaluated_from_rest_to_waves(model, reference):
     """A design that breaks a bound at rest is not solved; one that cannot float says why."""
     names = ("mean_pitch:rated",)
     high = Constraint(quantity="metacentric_height", relation=">=", limit=50.0)
-    design = model.reference.design
-    found = model.judge(names, (high,))(design[None])
+    design = np.array(list(reference.dimensions.values()))
+    found = evaluate(model, design[None], names, (high,))
     assert found.violation[0] > 0
     assert found.reason[0].startswith("metacentric_height")
     assert np.isnan(found.values[0, found.names.index("mean_pitch:rated")])
     narrow = design.copy()
-    narrow[model.basis.names.index("radius")] = 15.0
-    found = model.judge(names, ())(narrow[None])
+    narrow[model.names.index("radius")] = 15.0
+    found = evaluate(model, narrow[None], names, ())
     assert "overlap" in found.reason[0]
     assert found.violation[0] > 1e3
 
 
-def test_an_exported_design_is_that_of_the_search(model, tmp_path):
+def test_an_exported_design_is_that_of_the_search(model, reference, tmp_path):
     """With the states of the optimisation in place of those of `fowtio new`."""
-    design = model.reference.design
+    design = np.array(list(reference.dimensions.values()))
     case = fowtio.load(model.export("best", design, tmp_path / "best"))
     rated = next(state for state in case.states if state.name == "rated")
     assert [sea.significant_height for sea in rated.seas] == [5.6]
     assert case.options.line_dynamics == "deck"
     assert hull_dimensions(tmp_path / "best" / "hull.toml")["draft"] == (24.5, "m")
     mass = fowtio.read_deck(case.deck).elastodyn.structure.platform.mass
-    assert mass == pytest.approx(model.reference.batch.new.platform.body.mass, rel=1e-9)
+    assert mass == pytest.approx(reference.floater.body.mass, rel=1e-9)
 
 
 @pytest.mark.slow
@@ -109,15 +113,8 @@ def test_a_search_ends_in_a_report_and_a_study(study, tmp_path):
     findings = findings_of(result)
     write_document(optimisation_document(result, findings), tmp_path, figures=False)
     assert "All design load cases of sardinia" in (tmp_path / "optimisation.html").read_text()
-    case = fowtio.load(export_design(result, "best", found.optimum, tmp_path / "best"))
+    case = fowtio.load(result.model.export("best", found.optimum, tmp_path / "best"))
     assert "storm" in [state.name for state in case.states]
-
-
-def test_quantities_that_hull_designs_lack_are_named(study):
-    assert HULL_QUANTITIES.keys() <= QUANTITIES.keys()
-    stage = replace(study.stages[0], objectives=("damage",))
-    with pytest.raises(ModelError, match="have no damage"):
-        HullModel(replace(study, stages=(stage,)))
 
 
 def test_a_changed_hull_file_keeps_the_rest():
@@ -161,7 +158,7 @@ def test_a_stopped_generation_keeps_its_designs(tmp_path):
     variable = DesignVariable(name="draft", lower=0.0, upper=19.0, spacing=1.0)
     seen = []
 
-    def judge(designs):
+    def quantities(designs):
         if len(seen) == 12:
             raise KeyboardInterrupt
         seen.extend(designs[:, 0])
@@ -177,8 +174,8 @@ def test_a_stopped_generation_keeps_its_designs(tmp_path):
 
     places = np.arange(20)[:, None]
     with pytest.raises(KeyboardInterrupt):
-        archive(judge).rows(places)
-    again = archive(lambda designs: judge(designs))
+        archive(quantities).rows(places)
+    again = archive(lambda designs: quantities(designs))
     assert len(again.violation) == 12
     seen.clear()
     assert again.value("f", again.rows(places)).tolist() == [k**2 for k in range(20)]

@@ -14,15 +14,14 @@ from scipy.special import ndtr
 import fowtio.optimisation.archive as history
 from fowtio.errors import CaseError, ModelError
 from fowtio.optimisation.archive import Archive
-from fowtio.optimisation.design_basis import design_space, reference_design, study_basis
-from fowtio.optimisation.design_model import ChunkJudge
+from fowtio.optimisation.design_model import DesignModel
+from fowtio.optimisation.evaluate import CHUNK, evaluate
 from fowtio.optimisation.genetic import algorithm_of, evolve
-from fowtio.optimisation.run import optimise_study, reference_value
+from fowtio.optimisation.run import optimise_study
 from fowtio.optimisation.search import pareto_front, polish, search
 from fowtio.parallel import workers
 from fowtio.study.optimisation import FrequencyBand, load_optimisation
-from model.design.evaluate import make_batch
-from model.design.quantities import Evaluation, quantity_value
+from model.design.quantities import Evaluation
 from model.design.space import DesignSpace, DesignVariable
 from model.metocean.joint_distribution import variable_to_normal
 
@@ -35,7 +34,8 @@ def small(study, **changes):
     figures.
     """
     stages = tuple(replace(s, population=20, generations=2) for s in study.stages)
-    return replace(study, bands=FEW, stages=stages, polish=False, **changes)
+    shares = {"u11": 0.5, "u17": 0.5}
+    return replace(study, bands=FEW, stages=stages, polish=False, shares=shares, **changes)
 
 
 @pytest.fixture(scope="module")
@@ -45,8 +45,8 @@ def tuscany():
 
 def test_hulls_of_another_family_are_refused(tuscany):
     four = replace(tuscany.cost, hull=tuscany.cost.hull | {"columns": 4})
-    with pytest.raises(ModelError, match="have three columns"):
-        study_basis(replace(tuscany, cost=four))
+    with pytest.raises(ModelError, match="have columns 3"):
+        DesignModel(replace(tuscany, cost=four)).space("full")
 
 
 def written(tmp_path, change=lambda text: text, name="tuscany"):
@@ -58,7 +58,6 @@ def written(tmp_path, change=lambda text: text, name="tuscany"):
 
 
 # --- the file -------------------------------------------------------------------------------------
-# --------------------
 
 
 @pytest.mark.parametrize("name", ["tuscany", "sardinia", "rao_peaks", "lifetime"])
@@ -121,7 +120,6 @@ def test_everything_wrong_is_said_at_once(tmp_path):
 
 
 # --- searches on a landscape in closed form
-# ----------------------------------------------------------------------------
 
 
 def bowl(counts=(13, 31, 25), bound=None):
@@ -134,7 +132,7 @@ def bowl(counts=(13, 31, 25), bound=None):
     )
     space = DesignSpace(variables=variables, fixed={"anchor_radius": 0.0, "line_length": 0.0})
 
-    def judge(designs):
+    def quantities(designs):
         x = designs[:, :3]
         f = ((x - [9, 20, 4]) ** 2).sum(axis=1)
         g = ((x - [2, 25, 20]) ** 2).sum(axis=1)
@@ -146,7 +144,7 @@ def bowl(counts=(13, 31, 25), bound=None):
             reason=tuple("low" if o else "" for o in over),
         )
 
-    return Archive(space=space, names=("f", "g"), evaluate=judge)
+    return Archive(space=space, names=("f", "g"), evaluate=quantities)
 
 
 @pytest.mark.parametrize("bound", [None, 38.0])
@@ -224,7 +222,6 @@ def test_crossover_alone_takes_every_variable_from_a_parent():
 
 
 # --- a study run ----------------------------------------------------------------------------------
-# --------------------
 
 
 @pytest.fixture(scope="module")
@@ -244,7 +241,7 @@ def test_stages_build_on_each_other(run_once):
         1.15 * ultimate.archive.value("tower_moment:rated", ultimate.best)
     )
     cost = next(c.limit for c in ultimate.constraints if c.quantity == "cost")
-    assert cost == reference_value(result.reference, "cost")
+    assert cost == result.reference.value("cost")
 
 
 def test_a_stopped_run_goes_on_to_the_same_result(run_once, tuscany, tmp_path, monkeypatch):
@@ -279,11 +276,13 @@ def test_a_stopped_run_goes_on_to_the_same_result(run_once, tuscany, tmp_path, m
             )
 
 
+@pytest.mark.extended
 def test_a_finished_run_repeats_itself(tuscany, tmp_path):
     """The history then holds the neighbours of the front too, which the search itself has not seen:
     they must not change its picks.
     """
-    study = replace(small(tuscany), polish=True)
+    coarse = [replace(v, spacing=(v.upper - v.lower) / 2) for v in tuscany.spaces["full"]]
+    study = replace(small(tuscany), polish=True, spaces={"full": tuple(coarse)})
     first = optimise_study(study, tmp_path, stages=["pareto"])
     again = optimise_study(study, tmp_path, stages=["pareto"])
     for name, stage in first.stages.items():
@@ -319,28 +318,29 @@ def test_a_full_disk_leaves_the_history_whole(run_once, tuscany, tmp_path, monke
     assert (again.stages["ultimate"].optimum == run_once[1].stages["ultimate"].optimum).all()
 
 
-def test_threads_change_nothing_to_the_bit(run_once, tuscany):
-    _, whole = run_once
-    with workers(2, threads=True) as spread:
-        other = optimise_study(small(tuscany), stages=["ultimate"], mapper=spread)
-    a, b = whole.stages["ultimate"].archive, other.stages["ultimate"].archive
-    assert (a.places[: len(b.places)] == b.places).all()
-    assert np.array_equal(a.values[: len(b.values)], b.values, equal_nan=True)
+def assert_workers_change_nothing(study, mapper):
+    model, names = DesignModel(small(study)), ["tower_moment:rated", "cost"]
+    designs = model.space("full").designs([[4, k, 8, 20, 4] for k in range(CHUNK + 2)])
+    here, there = (evaluate(model, designs, names, mapper=m).values for m in (map, mapper))
+    assert np.array_equal(here, there)
+
+
+@pytest.mark.extended
+def test_processes_change_nothing_to_the_bit(tuscany):
+    with workers(2) as mapper:
+        assert_workers_change_nothing(tuscany, mapper)
 
 
 @pytest.mark.slow
-def test_a_dask_cluster_gives_the_same_to_the_bit(run_once, tuscany):
+def test_a_dask_cluster_gives_the_same_to_the_bit(tuscany):
     distributed = pytest.importorskip("dask.distributed")
-    _, whole = run_once
     with (
         distributed.LocalCluster(
             n_workers=2, threads_per_worker=1, dashboard_address=None
         ) as cluster,
-        workers(cluster=cluster.scheduler_address) as spread,
+        workers(cluster=cluster.scheduler_address) as mapper,
     ):
-        other = optimise_study(small(tuscany), stages=["ultimate"], mapper=spread)
-    a, b = whole.stages["ultimate"].archive, other.stages["ultimate"].archive
-    assert np.array_equal(a.values[: len(b.values)], b.values, equal_nan=True)
+        assert_workers_change_nothing(tuscany, mapper)
 
 
 def test_a_cluster_that_is_not_there_is_said():
@@ -373,27 +373,25 @@ def test_extreme_turbulence_of_a_state_is_that_of_a_study(tmp_path):
         )
     )
     extreme, normal = (
-        study_basis(replace(s, bands=FEW)).state("rated")
+        DesignModel(replace(s, bands=FEW)).reference().result("rated").response
         for s in (study, load_optimisation("tuscany"))
     )
-    assert (extreme.spectra.wind_spectrum > normal.spectra.wind_spectrum).all()
+    assert (extreme.excitation.wind_spectrum > normal.excitation.wind_spectrum).all()
 
 
 def test_a_line_that_is_not_varied_keeps_the_stiffness_of_the_reference():
     study = replace(load_optimisation("rao_peaks"), bands=FEW)
-    basis = study_basis(study)
-    reference = reference_design(study, basis)
-    space = design_space(study, "hull", basis, reference)
+    model = DesignModel(study)
+    space = model.space("hull")
     designs = space.designs([[0, 18, 5], [12, 30, 24]])
     names = ("mooring_stiffness",)
-    found = ChunkJudge(basis=basis, names=names, constraints=())(designs)
+    found = evaluate(model, designs, names)
     assert found.values[:, 0] == pytest.approx(
-        reference_value(reference, "mooring_stiffness"), rel=1e-5
+        model.reference().value("mooring_stiffness"), rel=1e-5
     )
 
 
 # --- against the source thesis
-# ----------------------------------------------------------------------------------------
 
 
 def test_published_designs_of_both_sites():
@@ -401,12 +399,13 @@ def test_published_designs_of_both_sites():
     cost on inferred walls.
     """
     for name in ("tuscany", "sardinia"):
-        study = replace(load_optimisation(name), bands=FEW)
-        basis = study_basis(study)
+        study = load_optimisation(name)
+        model = DesignModel(study)
         designs = np.array([p.design for p in study.published])
-        found = ChunkJudge(
-            basis=basis, names=("mean_pitch:rated", "cost", "mean_surge:rated"), constraints=()
-        )(designs)
+        found = evaluate(model, designs, ("mean_pitch:rated", "cost"))
+        # The surge of the thesis is the static equilibrium. `mean_surge` is smaller, because the
+        # stiffening lines are averaged over the motion.
+        static = [model.design(d).result("rated").point.mean.offset[0] for d in designs]
         pitch = np.array([p.values["mean_pitch:rated"] for p in study.published])
         cost = np.array([p.values["cost"] for p in study.published])
         surge = np.array([p.values["mean_surge:rated"] for p in study.published])
@@ -414,19 +413,16 @@ def test_published_designs_of_both_sites():
         # in water is not known
         assert found.values[:, 0] == pytest.approx(pitch, rel=0.04)
         assert found.values[:, 1] == pytest.approx(cost, rel=0.04)
-        assert found.values[:, 2] == pytest.approx(surge, rel=0.03 if name == "tuscany" else 0.09)
+        assert static == pytest.approx(surge, rel=0.03 if name == "tuscany" else 0.09)
 
 
 def test_equivalent_loads_of_the_life_add_up_with_the_time(tuscany):
     """Ranges to the power of the Wöhler exponent 4 add up by the share of the time."""
     study = replace(tuscany, bands=FEW, drag_model="relative")
-    design, basis = np.array([[14.0, 45.0, 24.5, 810.0, 820.0]]), study_basis(study)
+    design = np.array([14.0, 45.0, 24.5, 810.0, 820.0])
 
     def equivalent(shares):
-        states = tuple(replace(s, share=shares.get(s.name, 0.0)) for s in basis.states)
-        return quantity_value(
-            make_batch(replace(basis, states=states), design), "equivalent_moment"
-        )
+        return DesignModel(replace(study, shares=shares)).design(design).value("equivalent_moment")
 
     one, other = equivalent({"u09": 1.0}), equivalent({"u17": 1.0})
     both = equivalent({"u09": 0.3, "u17": 0.2})

@@ -16,7 +16,7 @@ from fowtio.optimisation import tables
 from fowtio.optimisation.figures import shown_range
 from fowtio.optimisation.report import optimisation_document
 from fowtio.optimisation.run import optimise_study
-from fowtio.optimisation.sensitivity import findings_of, slack_of
+from fowtio.optimisation.sensitivity import findings_of
 from fowtio.optimisation.statements import assumptions, differences, sensitivity_statement
 from fowtio.report.folder import write_document
 from fowtio.report.serialise import plain
@@ -299,9 +299,9 @@ def test_far_values_do_not_flatten_the_figure():
 def test_slack_is_line_over_straight_distance(result):
     """By hand for a hull: fairlead at radius + plate radius, on top of the plate of 6 m."""
     design = np.array([[14.0, 44.5, 24.5, 730.0, 730.0]])
-    depth = result.basis.depth
+    depth = result.study.cost.depth
     straight = np.hypot(730.0 - (44.5 + 14.0), depth - 24.5 + 6.0)
-    assert slack_of(result.basis, design)[0] == pytest.approx(730.0 / straight, rel=1e-12)
+    assert result.model.line_slack(design)[0] == pytest.approx(730.0 / straight, rel=1e-12)
 
 
 def numbers(node, key=""):
@@ -401,7 +401,7 @@ def test_a_published_design_is_completed_by_the_space(grid_result):
     found = findings_of(replace(grid_result, study=replace(study, published=(printed,)))).published[
         0
     ]
-    assert found.design[3] == grid_result.reference.design[3]
+    assert found.design[3] == grid_result.reference.dimensions["anchor_radius"]
     only = grid_result.stages["only"].archive
     row = np.flatnonzero(np.all(only.designs[:, :3] == [15.0, 43.0, 24.0], axis=1))[0]
     assert found.values["pitch_peak:rated"] == pytest.approx(
@@ -409,7 +409,7 @@ def test_a_published_design_is_completed_by_the_space(grid_result):
     )  # what rounding in the single-precision iterations of drag leaves; the documentation says so
     # bisected to a micrometre of some 830 m of line
     assert found.values["mooring_stiffness"] == pytest.approx(
-        grid_result.reference.batch.population.at_rest.stiffness[0, 0, 0] * 1e-3, rel=1e-5
+        grid_result.reference.floater.at_rest.stiffness[0, 0] * 1e-3, rel=1e-5
     )
 
 
@@ -435,3 +435,12 @@ def test_without_figures(grid_result, tmp_path):
         figures=False,
     ).files
     assert sorted(f.name for f in files) == ["optimisation.html", "optimisation.xlsx"]
+
+
+def test_an_incomplete_fatigue_table_is_reported(result, findings):
+    def codes(shares):
+        changed = replace(result, study=replace(result.study, shares=shares))
+        return {alert.code for alert in optimisation_document(changed, findings).alerts}
+
+    assert "fatigue_hours" not in codes({"u11": 0.5, "u17": 0.5})
+    assert "fatigue_hours" in codes({"u11": 0.1, "u17": 0.1})

@@ -16,14 +16,13 @@ from dataclasses import replace
 from pathlib import Path
 
 import numpy as np
-from fowtio.optimisation.design_basis import reference_design, study_basis
-from model.design.evaluate import DesignBasis, make_batch
-from model.design.moored import length_for_stiffness
 
 import fowtio
 from fowtio.analysis.analyse import solve_cases
 from fowtio.analysis.assembly import assemble_study
 from fowtio.floater.bem.database import read_database
+from fowtio.optimisation.design import Design
+from fowtio.optimisation.design_model import DesignModel
 from fowtio.report.chart import (
     BLUE,
     DASHED,
@@ -42,7 +41,6 @@ from fowtio.report.chart import (
 from fowtio.report.plot import save_figure
 from fowtio.resources import case_folder
 from fowtio.study.optimisation import load_optimisation
-from model.design.quantities import quantity_value
 from model.environment.airy import wavenumber
 from model.environment.sea import SeaState, wave_spectrum
 from model.environment.wind import WindState, wind_spectrum
@@ -58,36 +56,34 @@ MOMENTS = {"table31": 196.68, "table34": 211.04, "table38": 220.38}  # MN m, mea
 DEPTHS = (200.0, 370.0, 1000.0, np.inf)
 
 
-def surge_peaks(basis: DesignBasis, designs: np.ndarray, depth: float) -> np.ndarray:
-    """Return the peaks (N) with the excitation of a water depth [m].
+def surge_peak(design: Design, depth: float) -> float:
+    """Return the RAO peak with the excitation of a water depth [m].
 
     Long waves move the water with the acceleration g k, so the force in surge goes with the
     wavenumber.
     """
-    hydro = interpolate(basis.database, designs[:, :3], basis.omega, (0.0,), depth=np.inf)
-    deep, here = (wavenumber(basis.omega, h, basis.gravity) for h in (np.inf, depth))
-    force = hydro.excitation.copy()
+    plan, size = design.foundation.plan(), list(design.dimensions.values())[:3]
+    omega, gravity = plan.hydro.omega, plan.hydro.gravity
+    force = interpolate(read_database(), size, omega, plan.hydro.heading, depth=np.inf).excitation[
+        0
+    ]
+    deep, here = (wavenumber(omega, h, gravity) for h in (np.inf, depth))
     force[..., [0, 4]] *= (here / deep)[:, None]
-    batch = make_batch(basis, designs, replace(hydro, excitation=force))
-    return quantity_value(batch, "surge_peak:parked")
+    plan = replace(plan, hydro=replace(plan.hydro, excitation=force))
+    foundation = replace(design.foundation, plan=lambda: plan)
+    return replace(design, foundation=foundation).value("surge_peak:parked")
 
 
 def surge() -> None:
     """Print the peaks of the surge RAO of table 11 with the excitation of four water depths."""
-    study = load_optimisation("rao_peaks")
-    basis = study_basis(study)
-    stiffness = float(reference_design(study, basis).batch.population.at_rest.stiffness[0, 0, 0])
-    hulls, printed = np.array([v[:3] for v in TABLE_11.values()]), [v[3] for v in TABLE_11.values()]
-    anchor = np.full(len(hulls), study.reference[0])
-    length = length_for_stiffness(
-        basis.hulls(*hulls.T), anchor, stiffness, line=basis.line, depth=basis.depth
-    )
-    designs = np.column_stack([hulls, anchor, length])
+    model = DesignModel(load_optimisation("rao_peaks"))
+    sizes = model.space("hull").completed([[*v[:3], np.nan, np.nan] for v in TABLE_11.values()])
+    printed = [v[3] for v in TABLE_11.values()]
     print("| | " + " | ".join(TABLE_11) + " |\n" + "|---" * 5 + "|")
     print("| printed | " + " | ".join(f"{p:.1f}" for p in printed) + " |")
     for depth in DEPTHS:
         name = "deep water" if np.isinf(depth) else f"{depth:,.0f} m"
-        peaks = surge_peaks(basis, designs, depth)
+        peaks = [surge_peak(model.design(size), depth) for size in sizes]
         print(f"| {name} | " + " | ".join(f"{p:.1f}" for p in peaks) + " |")
 
 
@@ -132,8 +128,7 @@ def designs() -> None:
     """Print mean surge, tension, pitch, tower-base moment and mass at rated wind of the designs of
     chapter 6.
     """
-    study = load_optimisation("rao_peaks")
-    basis = study_basis(study)
+    model = DesignModel(load_optimisation("rao_peaks"))
     found = {
         "surge optimum": (14.0, 38.5, 20.0, 950.0, 930.0),
         "heave optimum": (14.0, 45.0, 20.0, 870.0, 850.0),
@@ -141,14 +136,13 @@ def designs() -> None:
         "pitch optimum in operation": (14.0, 33.0, 20.0, 950.0, 960.0),
     }
     names = ("mean_surge", "mean_tension", "mean_pitch", "tower_moment_mean")
-    reference = reference_design(study, basis).batch
-    batches = [make_batch(basis, np.array(list(found.values()))), reference]
+    every = [*(model.design(np.array(size)) for size in found.values()), model.reference()]
     print(
         "| design | surge (m) | tension (kN) | pitch (deg) | tower-base moment (MN m) | mass (t) |"
     )
     print("|---" * 6 + "|")
     columns = [
-        np.concatenate([quantity_value(b, n) for b in batches])
+        [design.value(n) for design in every]
         for n in (*(f"{n}:rated" for n in names), "platform_mass")
     ]
     for name, row in zip([*found, "upscaled"], np.transpose(columns), strict=True):
