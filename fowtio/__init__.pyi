@@ -26,7 +26,7 @@ from fowtio.lifetime.cost.study import cost_study as cost_study
 from fowtio.lifetime.fatigue.study import fatigue_study as fatigue_study
 from fowtio.optimisation.run import optimise_study as optimise_study
 from fowtio.results.explorer.page import write_explorer as write_explorer
-from fowtio.results.report import write_results as write_results
+from fowtio.results.report.run import write_results as write_results
 from fowtio.results.study_results import StudyResults as StudyResults
 from fowtio.results.study_results import analyse as analyse
 from fowtio.results.study_results import channel_loads as channel_loads

@@ -72,7 +72,7 @@ def modes(
 ) -> Document:
     """Natural periods, damping and shapes about the mean offset."""
     from fowtio.analysis.assembly import assemble_study
-    from fowtio.results.output import modes_document
+    from fowtio.results.report.assembly import modes_document
     from fowtio.study.case import load
 
     speeds = None if wind_speed is None else [wind_speed]

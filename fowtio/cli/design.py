@@ -29,7 +29,7 @@ def bem(
     By the boundary-element method of Capytaine (extra "bem"). The same command continues an
     interrupted run.
     """
-    from fowtio.floater.bem.output import bem_document, solve_hull_file
+    from fowtio.floater.bem.report import bem_document, solve_hull_file
 
     return bem_document(*solve_hull_file(hull, out, jobs=jobs, reference=against, figures=figures))
 
@@ -42,7 +42,7 @@ def cost(
     out: OUT = None,
 ) -> Document:
     """Itemised cost of floating foundations with their anchors."""
-    from fowtio.lifetime.cost.output import cost_document
+    from fowtio.lifetime.cost.report import cost_document
     from fowtio.lifetime.cost.study import cost_study
     from fowtio.report.folder import write_document
 
@@ -113,7 +113,7 @@ def database_build(
     Needs the extra "bem" and about an hour on two cores. The same command continues an interrupted
     run.
     """
-    from fowtio.floater.bem.output import build_database
+    from fowtio.floater.bem.report import build_database
 
     folder = folder or inside(".", "database_work")
     return build_database(out, folder, plan=plan, jobs=jobs, dask=dask)

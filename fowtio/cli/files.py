@@ -78,7 +78,7 @@ def new(
     spar, semisubmersibles, barge, tension-leg platform.
     """
     from fowtio.floater.from_hull import new_study
-    from fowtio.floater.new_output import new_document, write_examples
+    from fowtio.floater.report import new_document, write_examples
 
     if hull is None:
         files = [str(file) for file in write_examples(out or Path())]
@@ -108,7 +108,7 @@ def check(
     files: format, contents and problems.
     """
     from fowtio.cli.inspection import inspection_document
-    from fowtio.results.output import check_document
+    from fowtio.results.report.assembly import check_document
     from fowtio.results.study_results import check_study
 
     if path.suffix.lower() in (".fowt", ".fst"):

@@ -65,7 +65,7 @@ def fmu(
     """
     from fowtio.fmu.check import check_fmu
     from fowtio.fmu.export import export_study, parse_options
-    from fowtio.fmu.output import export_document
+    from fowtio.fmu.report import export_document
 
     options = parse_options(fmi, inputs, interface, point or [], heading or [])
     options |= {"state": state, "controller": controller, "moorings": moorings}
@@ -103,7 +103,7 @@ def simulate(
     figures: Annotated[bool, option("draw figures")] = True,
 ) -> Document:
     """Simulate an FMU and compare it with an OpenFAST simulation."""
-    from fowtio.fmu.output import simulation_document, write_simulation
+    from fowtio.fmu.report import simulation_document, write_simulation
     from fowtio.fmu.simulation.simulate import simulate_fmu, start_values
 
     log.info("simulating")

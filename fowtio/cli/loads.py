@@ -47,7 +47,7 @@ def contour(
     A joint distribution is fitted to a record. With --case the worst state on the contour is
     sought.
     """
-    from fowtio.lifetime.contours.output import contours_document
+    from fowtio.lifetime.contours.report import contours_document
     from fowtio.lifetime.contours.study import open_contours
     from fowtio.report.folder import write_document
 
@@ -124,7 +124,7 @@ def loads(
 
     Load cases of IEC 61400-3-2 for a site, or those of a table.
     """
-    from fowtio.lifetime.fatigue.output import fatigue_document
+    from fowtio.lifetime.fatigue.report import fatigue_document
     from fowtio.lifetime.fatigue.results import FatigueSettings
     from fowtio.lifetime.fatigue.study import fatigue_study, tower_section
     from fowtio.report.folder import write_document

@@ -42,7 +42,7 @@ def compare(
     """Compare designs, versions of a deck, or programs."""
     from fowtio.report.folder import write_document
     from fowtio.validation.compare.comparison import compare
-    from fowtio.validation.compare.output import comparison_document
+    from fowtio.validation.compare.report import comparison_document
 
     folder = output_folder(out, "comparison")
     comparison = compare(sources, state=state, discard=discard)
@@ -135,7 +135,7 @@ def openfast(
     """
     from fowtio.report.folder import write_document
     from fowtio.study.case import load
-    from fowtio.validation.openfast import output, runs
+    from fowtio.validation.openfast import report, runs
 
     folder = output_folder(out, f"{case.stem}_openfast")
     if transient is None:
@@ -152,5 +152,5 @@ def openfast(
     )
     tool = None if input_only else runs.find_program(program)
     announce = None if context.params["quiet"] or context.params["json"] else print_document
-    document = output.run_openfast(load(case), folder, plan, tool, jobs=jobs, announce=announce)
+    document = report.run_openfast(load(case), folder, plan, tool, jobs=jobs, announce=announce)
     return write_document(document, folder, figures=figures)

@@ -21,7 +21,7 @@ from fowtio.floater.bem.family import (
     reduced,
     solve_size,
 )
-from fowtio.floater.bem.output import COEFFICIENT_TITLES
+from fowtio.floater.bem.report import COEFFICIENT_TITLES
 from fowtio.floater.bem.solver import green_function
 from fowtio.floater.references import ten_megawatt_floater
 from fowtio.floater.turbine import ten_megawatt

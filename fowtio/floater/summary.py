@@ -10,8 +10,8 @@ import numpy as np
 
 from fowtio.atomic import atomic_folder
 from fowtio.errors import ModelError
-from fowtio.floater.new_output import quantity_rows
 from fowtio.floater.references import CHAIN, WIRE, ten_megawatt_floater, write_semi
+from fowtio.floater.report import quantity_rows
 from fowtio.floater.scene import floater_scene
 from fowtio.floater.scene_drawing import draw_scene
 from fowtio.floater.turbine import ten_megawatt_structure

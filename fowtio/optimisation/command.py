@@ -7,7 +7,7 @@ from dataclasses import replace
 from pathlib import Path
 
 from fowtio.atomic import inside, output_folder, safe_name
-from fowtio.lifetime.fatigue.output import fatigue_document
+from fowtio.lifetime.fatigue.report import fatigue_document
 from fowtio.optimisation.report import optimisation_document
 from fowtio.optimisation.run import OptimisationResult, optimise_study
 from fowtio.optimisation.sensitivity import Findings, findings_of

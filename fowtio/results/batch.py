@@ -15,7 +15,7 @@ from fowtio.report.folder import write_document
 from fowtio.report.quantities import unique_labels
 from fowtio.report.table import Table, joined
 from fowtio.results.explorer.page import write_beside_report
-from fowtio.results.report import run_document
+from fowtio.results.report.run import run_document
 from fowtio.results.study_results import run_study
 from fowtio.study.case import Study, load
 

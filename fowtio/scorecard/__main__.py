@@ -57,10 +57,11 @@ def score(
             publish(Path(), out, cases)
     elif expected is not None and (found := changes(expected, scores)):
         print_document(Document(summary=[Bullets("Changes", found)]))
-        raise CheckError(
+        message = (
             f"{len(found)} scores differ from {baseline}. If that is intended, repeat the command "
             "with --accept (make scorecard ACCEPT=1) and commit the changed files."
         )
+        raise CheckError([message])
 
 
 @app.command()

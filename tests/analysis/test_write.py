@@ -33,9 +33,9 @@ from fowtio.resources import template_folder
 from fowtio.results import tables
 from fowtio.results.dataset import attributes, variables
 from fowtio.results.inputs import input_files
-from fowtio.results.report import write_results
+from fowtio.results.report.run import write_results
+from fowtio.results.report.workbook import sheets
 from fowtio.results.study_results import StudyResults
-from fowtio.results.workbook import sheets
 from fowtio.study.load_cases import LoadCase
 from model.environment.sea import SeaState
 from model.frequencies import integration_weights

@@ -18,7 +18,7 @@ from fowtio.errors import FormatError, ModelError
 from fowtio.floater.bem.database import database_plan, read_database, read_plan, write_database
 from fowtio.floater.bem.family import DatabasePlan, solve_plan
 from fowtio.floater.bem.mesh import HullMesh, mesh_hydrostatics, revolved
-from fowtio.floater.bem.output import write_hull_hydro
+from fowtio.floater.bem.report import write_hull_hydro
 from fowtio.floater.bem.shapes import (
     barge_mesh,
     closed_form,

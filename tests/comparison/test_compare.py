@@ -12,7 +12,7 @@ from fowtio.formats.raft import read_raft_spectra
 from fowtio.formats.results import write_netcdf
 from fowtio.formats.series import write_series_csv
 from fowtio.results.dataset import attributes, variables
-from fowtio.validation.compare.output import case_table, period_table
+from fowtio.validation.compare.report import case_table, period_table
 
 OMEGA = np.arange(0.3, 1.5, 0.01)
 

@@ -13,7 +13,7 @@ from fowtio.deck.hydro import deck_hydro
 from fowtio.errors import CaseError, ModelError
 from fowtio.floater.bem.quick import quick_coefficients
 from fowtio.floater.from_hull import new_study
-from fowtio.floater.new_output import write_examples
+from fowtio.floater.report import write_examples
 from fowtio.floater.turbine import read_turbine
 from fowtio.formats.openfast.rotor_table import read_rotor_table
 from fowtio.resources import case_folder

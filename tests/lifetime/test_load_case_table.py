@@ -17,7 +17,7 @@ from fowtio.cli import app
 from fowtio.errors import CaseError, ModelError
 from fowtio.lifetime.fatigue.design_loads import design_loads
 from fowtio.lifetime.fatigue.governing import merged_alerts
-from fowtio.lifetime.fatigue.output import fatigue_document
+from fowtio.lifetime.fatigue.report import fatigue_document
 from fowtio.lifetime.fatigue.results import FatigueSettings
 from fowtio.lifetime.fatigue.study import fatigue_study
 from fowtio.lifetime.fatigue.tables import design_table, tower_table, verdict_table

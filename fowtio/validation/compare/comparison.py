@@ -12,7 +12,7 @@ from fowtio.alerts import WARNING, Alert
 from fowtio.errors import ModelError
 from fowtio.progress import accepts_progress
 from fowtio.report.quantities import unique_labels
-from fowtio.validation.compare.output import all_tables
+from fowtio.validation.compare.report import all_tables
 from fowtio.validation.compare.results import CaseComparison, Comparison
 from fowtio.validation.compare.sources import Side, Source, read_source
 

@@ -1,4 +1,4 @@
-"""The results of a study in one folder: netCDF file, workbook, figures and report."""
+"""The document of `run`."""
 
 from __future__ import annotations
 
@@ -6,6 +6,7 @@ from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 from functools import partial
 from pathlib import Path
+from typing import Any
 
 import numpy as np
 
@@ -24,13 +25,17 @@ from fowtio.report.table import Table, number
 from fowtio.results import tables
 from fowtio.results.dataset import attributes, variables
 from fowtio.results.direct_comparison import direct_drawing, direct_table
-from fowtio.results.figures import drawings
 from fowtio.results.inputs import input_files, origin, repeat_command
-from fowtio.results.output import run_data
+from fowtio.results.labelled import channel_statistics
+from fowtio.results.report.assembly import mode_data, study_path
+from fowtio.results.report.figures import drawings
+from fowtio.results.report.workbook import sheets
 from fowtio.results.rotor_comparison import comparison_table, rotor_drawing, whirl_table
 from fowtio.results.study_results import StudyResults, collect_results
-from fowtio.results.workbook import sheets
+from model.conventions import DOF_UNITS
+from model.loads.channels import ROTOR_CHANNELS
 from model.loads.resultants import BASE_MOMENT, HEEL, OFFSET
+from model.rotor.response import ROTOR_SIGNALS
 
 _CONVENTIONS = (
     "Origin on the tower axis at still water; x downwind, z up. Small rotations about the "
@@ -97,7 +102,7 @@ def run_document(results: StudyResults) -> Document:
             *_rotor_tables(results),
             Bullets("Notes", notes_of(results.alerts)),
         ],
-        data=run_data(results),
+        data=_data(results),
         passed=not has_errors(results.alerts),
     )
     if not loads:
@@ -146,7 +151,7 @@ def _lead(results: StudyResults) -> str:
     model = results.model
     lines = f", {len(model.mooring.line_names)} mooring lines" if model.mooring else ""
     names = [item.case.name for item in results.loads]
-    states = names[0] if len(names) == 1 else f"{len(names)} states of sea and wind"
+    states = names[0] if len(names) == 1 else f"{len(names)} load cases"
     return (
         f"A turbine with a rotor of {model.rotor.diameter:.4g} m on a floater that displaces"
         f" {number(model.hydro.volume, 'm³')} m³ in {model.depth:g} m of water{lines}. Natural"
@@ -156,7 +161,6 @@ def _lead(results: StudyResults) -> str:
 
 
 def _drawings(results: StudyResults) -> Iterator[Drawing]:
-
     yield from drawings(results, results.loads)
     if results.flexible_rotor is not None:
         yield rotor_drawing(results.flexible_rotor)
@@ -261,3 +265,60 @@ def _description(assembly: Assembly) -> Rows:
         rows.append(("Mooring lines", str(len(model.mooring.line_names))))
     rows.append(("Degrees of freedom", dofs))
     return Rows("Main data", rows)
+
+
+def _data(results: StudyResults) -> dict:
+    """Return the load cases without errors as data; the top level repeats the first one."""
+    loads, rotor = results.loads, results.flexible_rotor
+    states = {item.case.name: _load_case_data(item) for item in loads}
+    common = {
+        "case": study_path(results),
+        "title": origin(results.model)["title"],
+        "settings": results.settings,
+        "states": states,
+        "modes": mode_data(results.points[0]),
+        "notes": notes_of(results.alerts),
+    }
+    if not loads:
+        return common
+    vectors = loads[0].resultants
+    channels = results.statistics.select(
+        [n for n in results.statistics.names if n not in vectors.names]
+    )
+    units = {
+        "mean_offset": {d: DOF_UNITS.get(d, "m") for d in loads[0].point.system.dofs},
+        "mooring.stiffness": "N/m, N, N m",
+        "mooring.fairlead_tension": "N",
+        "mooring.anchor_tension": "N",
+        "wind_speed": "m/s",
+        "zero_crossing_period": "s",
+        "statistics": dict(zip(channels.names, channels.units, strict=True)),
+        "resultants": dict(zip(vectors.names, vectors.units, strict=True)),
+    }
+    return {
+        **states[loads[0].case.name],
+        "units": units,
+        "state": loads[0].case.name,
+        **common,
+        **({"flexible_rotor": rotor, "whirling": rotor.whirling} if rotor else {}),
+    }
+
+
+def _load_case_data(item: LoadCaseResult) -> dict[str, Any]:
+    """Return the mean position and the statistics of one load case."""
+    point, found = item.point, item.statistics
+    offset = dict(zip(point.system.dofs, point.mean.offset, strict=True))
+    for signal, channel in zip(ROTOR_SIGNALS, ROTOR_CHANNELS, strict=True):
+        if signal in offset:
+            offset[signal] = found.mean[found.index(channel)]
+    out = {
+        "wind_speed": item.case.wind_speed,
+        "mean_offset": offset,
+        "statistics": channel_statistics(found),
+        "resultants": channel_statistics(item.resultants),
+        "drag_iterations": item.response.iterations,
+    }
+    if point.mean.mooring is not None:
+        keys = ("stiffness", "force", "fairlead_tension", "anchor_tension")
+        out["mooring"] = {key: getattr(point.mean.mooring, key) for key in keys}
+    return out

@@ -1,4 +1,4 @@
-"""What the commands `run`, `check` and `modes` print: tables, or one JSON document."""
+"""The documents of `check` and `modes`."""
 
 from __future__ import annotations
 
@@ -11,20 +11,14 @@ import numpy as np
 
 from fowtio.alerts import has_errors, notes_of
 from fowtio.analysis.assembly import Assembly, OperatingPoint
-from fowtio.analysis.results import LoadCaseResult
 from fowtio.checks import assembly_alerts, second_order_sources
 from fowtio.report.document import Block, Bullets, Document, Rows
 from fowtio.results import tables
 from fowtio.results.inputs import origin
-from fowtio.results.labelled import channel_statistics
-from fowtio.results.study_results import StudyResults
-from model.conventions import DOF_UNITS
 from model.describe import quantity
 from model.dynamics.force import ConstantMatrices
 from model.hydro.morison import added_mass_of
 from model.hydro.radiation import consistency_text
-from model.loads.channels import ROTOR_CHANNELS
-from model.rotor.response import ROTOR_SIGNALS
 from model.system.assemble import all_parts
 
 _MATRICES = ("mass", "damping", "stiffness")
@@ -42,46 +36,9 @@ class NaturalMode:
     shape: Mapping[str, float]
 
 
-def run_data(results: StudyResults) -> dict:
-    """Return the load cases without errors as data; the top level repeats the first one."""
-    loads, rotor = results.loads, results.flexible_rotor
-    states = {item.case.name: _state(item) for item in loads}
-    common = {
-        "case": _study_path(results),
-        "title": origin(results.model)["title"],
-        "settings": results.settings,
-        "states": states,
-        "modes": _modes(results.points[0]),
-        "notes": notes_of(results.alerts),
-    }
-    if not loads:
-        return common
-    vectors = loads[0].resultants
-    channels = results.statistics.select(
-        [n for n in results.statistics.names if n not in vectors.names]
-    )
-    units = {
-        "mean_offset": {d: DOF_UNITS.get(d, "m") for d in loads[0].point.system.dofs},
-        "mooring.stiffness": "N/m, N, N m",
-        "mooring.fairlead_tension": "N",
-        "mooring.anchor_tension": "N",
-        "wind_speed": "m/s",
-        "zero_crossing_period": "s",
-        "statistics": dict(zip(channels.names, channels.units, strict=True)),
-        "resultants": dict(zip(vectors.names, vectors.units, strict=True)),
-    }
-    return {
-        **states[loads[0].case.name],
-        "units": units,
-        "state": loads[0].case.name,
-        **common,
-        **({"flexible_rotor": rotor, "whirling": rotor.whirling} if rotor else {}),
-    }
-
-
 def modes_document(assembly: Assembly) -> Document:
     """Return the natural modes; the key `modes` has those of the first operating point."""
-    points = [{"wind_speed": p.wind_speed, "modes": _modes(p)} for p in assembly.points]
+    points = [{"wind_speed": p.wind_speed, "modes": mode_data(p)} for p in assembly.points]
     note = (
         "periods use the added mass at the frequency of each mode; period_infinite_added_mass_s "
         "uses "
@@ -89,7 +46,7 @@ def modes_document(assembly: Assembly) -> Document:
     )
     data = {
         "units": {"wind_speed": "m/s"},
-        "case": _study_path(assembly),
+        "case": study_path(assembly),
         "modes": points[0]["modes"],
         "operating_points": points,
         "notes": [note],
@@ -112,7 +69,7 @@ def check_document(assembly: Assembly) -> Document:
         "files": assembly.model.source and assembly.model.source.deck.files,
         **{key: getattr(assembly.model, key) for key in ("depth", "density", "gravity")},
         "units": units,
-        "case": _study_path(assembly),
+        "case": study_path(assembly),
         "frequencies": len(assembly.model.hydro.omega),
         "headings": np.asarray(assembly.model.hydro.heading).size,
         "drag_elements": len(assembly.points[0].system.drag),
@@ -123,7 +80,7 @@ def check_document(assembly: Assembly) -> Document:
     for point in assembly.points:
         summary += [tables.subtracted_parts(point), tables.contributions(point)]
     return _model_document(
-        assembly, f"{_study_path(assembly)}: {origin(assembly.model)['title']}", summary, data
+        assembly, f"{study_path(assembly)}: {origin(assembly.model)['title']}", summary, data
     )
 
 
@@ -141,7 +98,7 @@ def _model_document(
     )
 
 
-def _study_path(assembly: Assembly) -> Path | None:
+def study_path(assembly: Assembly) -> Path | None:
     return assembly.model.source.study.path if assembly.model.source else None
 
 
@@ -187,7 +144,7 @@ def _members(members: Any) -> str:
     )
 
 
-def _modes(point: OperatingPoint) -> list[NaturalMode]:
+def mode_data(point: OperatingPoint) -> list[NaturalMode]:
     modes = point.modes
     return [
         NaturalMode(
@@ -200,26 +157,6 @@ def _modes(point: OperatingPoint) -> list[NaturalMode]:
         )
         for k, name in enumerate(modes.names)
     ]
-
-
-def _state(item: LoadCaseResult) -> dict[str, Any]:
-    """Return the mean position and the statistics of one state."""
-    point, found = item.point, item.statistics
-    offset = dict(zip(point.system.dofs, point.mean.offset, strict=True))
-    for signal, channel in zip(ROTOR_SIGNALS, ROTOR_CHANNELS, strict=True):
-        if signal in offset:
-            offset[signal] = found.mean[found.index(channel)]
-    out = {
-        "wind_speed": item.case.wind_speed,
-        "mean_offset": offset,
-        "statistics": channel_statistics(found),
-        "resultants": channel_statistics(item.resultants),
-        "drag_iterations": item.response.iterations,
-    }
-    if point.mean.mooring is not None:
-        keys = ("stiffness", "force", "fairlead_tension", "anchor_tension")
-        out["mooring"] = {key: getattr(point.mean.mooring, key) for key in keys}
-    return out
 
 
 def _contributions(point: OperatingPoint) -> dict[str, Any]:

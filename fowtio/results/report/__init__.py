@@ -1,0 +1,1 @@
+"""The documents of `run`, `check` and `modes`, with their workbook and figures."""
