@@ -22,7 +22,7 @@ from fowtio.analysis.member_qtf import reference_sea
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint, design_points
 from fowtio.analysis.results import LoadCaseResult, Results, rotating_spectra
-from fowtio.analysis.turbine.simulation import rotor_simulations
+from fowtio.analysis.rotor_simulation import rotor_simulations
 from fowtio.errors import ModelError
 from fowtio.progress import log
 from fowtio.study.load_cases import LoadCase

@@ -12,7 +12,7 @@ from numpy.typing import ArrayLike, NDArray
 
 from fowtio.alerts import Alert, require_plausible
 from fowtio.analysis import validity
-from fowtio.analysis.turbine.point import TurbinePoint
+from fowtio.analysis.turbine_point import TurbinePoint
 from fowtio.deck.deck import Deck
 from fowtio.deck.masses import joined
 from fowtio.errors import ModelError

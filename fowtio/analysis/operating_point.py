@@ -14,8 +14,8 @@ from fowtio.alerts import Alert
 from fowtio.analysis.model import Model, TurbineModel
 from fowtio.analysis.turbine.blade_root import blade_root_channel
 from fowtio.analysis.turbine.parked import ParkedTurbine
-from fowtio.analysis.turbine.point import ControlledPoint, TurbinePoint
 from fowtio.analysis.turbine.turbulence import in_turbulence, with_gradients
+from fowtio.analysis.turbine_point import ControlledPoint, TurbinePoint
 from fowtio.analysis.wind import turbulent_wind
 from fowtio.errors import CaseError, ModelError, OperatingPointError, Problem
 from fowtio.progress import log

@@ -16,7 +16,7 @@ import numpy as np
 from fowtio.alerts import INFO, WARNING, Alert, counted
 from fowtio.analysis.model import Model
 from fowtio.analysis.wind import turbulence_intensity
-from fowtio.lifetime.contours.isolines import hub_wind_range, site_isolines, site_reliability_index
+from fowtio.lifetime.isolines import hub_wind_range, site_isolines, site_reliability_index
 from fowtio.report.quantities import parked_label
 from fowtio.study.load_cases import LoadCase
 from fowtio.study.site import Site

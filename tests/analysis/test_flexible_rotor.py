@@ -9,8 +9,8 @@ import pytest
 import fowtio
 from fowtio.analysis.analyse import solve_cases
 from fowtio.analysis.assembly import assemble_study
+from fowtio.deck.aerodyn import read_aerodynamics
 from fowtio.deck.deck import read_deck
-from fowtio.deck.turbine.aerodyn import read_aerodynamics
 from fowtio.deck.turbine.blade import flap_mode
 from fowtio.results.rotor_comparison import (
     compare_flexible_rotor,

@@ -14,10 +14,10 @@ from fowtio.analysis.build import build
 from fowtio.checks import site_alerts
 from fowtio.cli import app
 from fowtio.errors import CheckError, ModelError
-from fowtio.lifetime.contours.isolines import site_isolines
 from fowtio.lifetime.contours.worst_state import find_worst_state
 from fowtio.lifetime.fatigue.results import FatigueSettings
 from fowtio.lifetime.fatigue.study import fatigue_study, tower_section
+from fowtio.lifetime.isolines import site_isolines
 from fowtio.lifetime.load_cases import site_load_cases, site_settings
 from fowtio.lifetime.load_table import load_table
 from fowtio.study.load_cases import LoadCase, Parked

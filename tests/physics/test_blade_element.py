@@ -5,8 +5,8 @@ from dataclasses import replace
 import numpy as np
 import pytest
 
+from fowtio.deck.aerodyn import read_aerodynamics
 from fowtio.deck.deck import read_deck
-from fowtio.deck.turbine.aerodyn import read_aerodynamics
 from fowtio.formats.openfast.rotor_table import read_rotor_table, write_rotor_table
 from model.aero.blade_element import (
     BladeElementRotor,

@@ -5,8 +5,8 @@ from dataclasses import replace
 import numpy as np
 import pytest
 
+from fowtio.deck.aerodyn import read_aerodynamics
 from fowtio.deck.deck import read_deck
-from fowtio.deck.turbine.aerodyn import read_aerodynamics
 from fowtio.deck.turbine.blade import edge_mode
 from model.aero.blade_element import BladeSections
 from model.aero.edgewise import EdgeMode, edgewise_damping

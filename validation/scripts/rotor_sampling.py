@@ -21,7 +21,7 @@ import numpy as np
 
 import fowtio
 from fowtio.analysis.results import LoadCaseResult
-from fowtio.analysis.turbine.simulation import RotorSimulator
+from fowtio.analysis.rotor_simulation import RotorSimulator
 from fowtio.study.load_cases import LoadCase
 from model.environment.sea import SeaState
 

@@ -12,8 +12,8 @@ from pathlib import Path
 
 import numpy as np
 
+from fowtio.deck.aerodyn import read_aerodynamics
 from fowtio.deck.deck import read_deck
-from fowtio.deck.turbine.aerodyn import read_aerodynamics
 from fowtio.formats.openfast.rotor_table import write_rotor_table
 from model.aero.blade_element import blade_performance
 

@@ -10,8 +10,8 @@ from pathlib import Path
 import numpy as np
 
 from fowtio.analysis.model import Model
-from fowtio.analysis.turbine.point import ControlledPoint, TurbinePoint
 from fowtio.analysis.turbine.scheduled import scheduled_turbine
+from fowtio.analysis.turbine_point import ControlledPoint, TurbinePoint
 from fowtio.analysis.wind import turbulent_wind
 from fowtio.errors import ModelError, OperatingPointError
 from fowtio.formats.openfast.rotor_table import RotorTable

@@ -9,9 +9,9 @@ from pathlib import Path
 import numpy as np
 
 from fowtio.alerts import WARNING, Alert
-from fowtio.analysis.turbine.point import TurbinePoint
 from fowtio.analysis.turbine.subtracted_parts import has_ballast, subtracted_parts
 from fowtio.analysis.turbine.tabulated import with_structure
+from fowtio.analysis.turbine_point import TurbinePoint
 from fowtio.deck.deck import Deck, read_deck
 from fowtio.deck.turbine.blade import flexible_structure
 from fowtio.errors import FormatError, ModelError

@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass, replace
 
 from fowtio.analysis.model import Model
-from fowtio.analysis.turbine.point import TurbinePoint
+from fowtio.analysis.turbine_point import TurbinePoint
 from fowtio.analysis.wind import turbulent_wind
 from fowtio.study.load_cases import Operation
 from model.aero.parked import parked_turbine

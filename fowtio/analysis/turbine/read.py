@@ -11,10 +11,10 @@ import numpy as np
 from fowtio.analysis.model import Model, TurbineModel
 from fowtio.analysis.turbine.controlled import ControlledTurbine
 from fowtio.analysis.turbine.linearised import linearised_rotor, linearised_turbine
-from fowtio.analysis.turbine.point import TurbinePoint
 from fowtio.analysis.turbine.tabulated import TabulatedTurbine
+from fowtio.analysis.turbine_point import TurbinePoint
+from fowtio.deck.aerodyn import read_aerodynamics, read_dynamic_inflow
 from fowtio.deck.deck import Deck
-from fowtio.deck.turbine.aerodyn import read_aerodynamics, read_dynamic_inflow
 from fowtio.deck.turbine.blade import edge_mode, flap_mode
 from fowtio.deck.turbine.servodyn import VariableSpeed
 from fowtio.errors import FormatError, ModelError

@@ -7,7 +7,7 @@ from pathlib import Path
 import numpy as np
 
 from fowtio.analysis.model import Model
-from fowtio.analysis.turbine.point import TurbinePoint
+from fowtio.analysis.turbine_point import TurbinePoint
 from fowtio.errors import OperatingPointError
 from model.aero.performance import (
     RotorDerivatives,

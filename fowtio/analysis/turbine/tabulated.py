@@ -8,7 +8,7 @@ from dataclasses import dataclass, replace
 import numpy as np
 
 from fowtio.analysis.model import Model
-from fowtio.analysis.turbine.point import TurbinePoint
+from fowtio.analysis.turbine_point import TurbinePoint
 from fowtio.errors import ModelError
 from fowtio.study.case import ALL_DOFS
 from fowtio.study.load_cases import SAME_SPEED, Operation

@@ -8,7 +8,7 @@ from pathlib import Path
 import numpy as np
 
 from fowtio.analysis.model import Model
-from fowtio.analysis.turbine.point import TurbinePoint
+from fowtio.analysis.turbine_point import TurbinePoint
 from fowtio.errors import ModelError
 from model.aero.performance import rotor_performance
 from model.aero.turbulent_thrust import linearise_thrust, with_turbulent_thrust

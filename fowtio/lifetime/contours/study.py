@@ -9,13 +9,13 @@ from typing import Any
 import numpy as np
 
 from fowtio.errors import ModelError
-from fowtio.lifetime.contours.isolines import hub_wind_range, site_isolines, site_reliability_index
 from fowtio.lifetime.contours.pair import PairStudy, pair_study
 from fowtio.lifetime.contours.record_fit import RecordFit
 from fowtio.lifetime.contours.source import open_site, pair_record
 from fowtio.lifetime.contours.surface import ContourSurface, Marginal
 from fowtio.lifetime.contours.tables import isoline_table, marginal_table
 from fowtio.lifetime.contours.worst_state import find_worst_state
+from fowtio.lifetime.isolines import hub_wind_range, site_isolines, site_reliability_index
 from fowtio.progress import accepts_progress, log
 from fowtio.study.case import Study, load
 from fowtio.study.site import Site

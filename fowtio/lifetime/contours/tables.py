@@ -6,11 +6,11 @@ from collections.abc import Callable
 
 import numpy as np
 
-from fowtio.lifetime.contours.isolines import Isoline
 from fowtio.lifetime.contours.pair import PairStudy
 from fowtio.lifetime.contours.record_fit import RecordFit
 from fowtio.lifetime.contours.surface import ContourSurface
 from fowtio.lifetime.contours.worst_state import WorstState
+from fowtio.lifetime.isolines import Isoline
 from fowtio.report.quantities import display_unit
 from fowtio.report.table import Table, columns, table_of
 from model.metocean.joint_distribution import UNITS, JointDistribution

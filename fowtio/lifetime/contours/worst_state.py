@@ -12,7 +12,7 @@ from fowtio.analysis.assembly import Assembly, assemble_model
 from fowtio.analysis.build import build
 from fowtio.checks import all_alerts
 from fowtio.errors import ModelError
-from fowtio.lifetime.contours.isolines import hub_wind_range, site_reliability_index
+from fowtio.lifetime.isolines import hub_wind_range, site_reliability_index
 from fowtio.lifetime.load_cases import site_settings
 from fowtio.study.case import Study
 from fowtio.study.load_cases import LoadCase

@@ -8,8 +8,8 @@ from __future__ import annotations
 
 from pathlib import Path
 
+from fowtio.deck.aerodyn import airfoil_files
 from fowtio.deck.layouts import BLADE, ELASTODYN_MAIN, SERVO
-from fowtio.deck.turbine.aerodyn import airfoil_files
 from fowtio.deck.turbine.servodyn import control_files, dof_mode
 from fowtio.formats.openfast.edit import set_table
 from fowtio.formats.openfast.input import InputFile, is_rule, read_input

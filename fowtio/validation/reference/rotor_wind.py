@@ -10,7 +10,7 @@ import numpy as np
 from scipy.interpolate import CubicSpline
 
 from fowtio.analysis.assembly import OperatingPoint
-from fowtio.analysis.turbine.point import ControlledPoint
+from fowtio.analysis.turbine_point import ControlledPoint
 from fowtio.formats.openfast.turbsim import hub_wind, read_turbsim
 from fowtio.validation.reference.records import Records
 from fowtio.validation.reference.wind_field import start_in_field, wind_over_rotor

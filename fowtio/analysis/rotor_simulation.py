@@ -16,7 +16,7 @@ from fowtio.analysis.frequencies import load_case_grid
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.analysis.results import rotating_spectra
-from fowtio.analysis.turbine.point import ControlledPoint
+from fowtio.analysis.turbine_point import ControlledPoint
 from fowtio.errors import ModelError
 from fowtio.progress import log
 from fowtio.study.load_cases import LoadCase
