@@ -31,13 +31,17 @@ LOOP = """
 #include <time.h>
 typedef void *component;
 typedef struct { void *l, *a, *f, *s, *e; } callbacks;
-component fmi2Instantiate(const char *, int, const char *, const char *, const callbacks *, int, int);
-int fmi2SetupExperiment(component, int, double, double, int, double), fmi2EnterInitializationMode(component), fmi2ExitInitializationMode(component);
-int fmi2GetReal(component, const unsigned *, size_t, double *), fmi2SetReal(component, const unsigned *, size_t, const double *);
+component fmi2Instantiate(const char *, int, const char *, const char *,
+                          const callbacks *, int, int);
+int fmi2SetupExperiment(component, int, double, double, int, double);
+int fmi2EnterInitializationMode(component), fmi2ExitInitializationMode(component);
+int fmi2GetReal(component, const unsigned *, size_t, double *);
+int fmi2SetReal(component, const unsigned *, size_t, const double *);
 int fmi2DoStep(component, double, double, int);
 int main(void)
 {
-    static const unsigned in[] = {%(inputs)s}, parameter[] = {%(parameters)s}, out[] = {%(outputs)s};
+    static const unsigned in[] = {%(inputs)s}, parameter[] = {%(parameters)s};
+    static const unsigned out[] = {%(outputs)s};
     static const double value[] = {%(values)s};
     enum { NIN = sizeof in / sizeof *in, NOUT = sizeof out / sizeof *out };
     callbacks none = {0};

@@ -8,21 +8,23 @@ Names behind the last one that a model needs are left out.
 PRIMARY = """
 Echo AbortLevel TMax DT InterpOrder NumCrctn RhoInf? ConvTol? MaxConvIter? DT_UJac UJacSclFact
 NRotors? CompElast CompInflow? CompAero CompServo CompSeaState=CompSeaSt? CompHydro CompSub
-CompMooring CompIce CompUserPtfmLd? CompUserTwrLd? CompSoil? MHK? MirrorRotor? Gravity? AirDens? WtrDens? KinVisc?
-SpdSound? Patm? Pvap? WtrDpth? MSL2SWL? EDFile BDBldFile(1) BDBldFile(2) BDBldFile(3) InflowFile?
-AeroFile ServoFile SeaStateFile=SeaStFile? HydroFile SubFile MooringFile IceFile
+CompMooring CompIce CompUserPtfmLd? CompUserTwrLd? CompSoil? MHK? MirrorRotor? Gravity? AirDens?
+WtrDens? KinVisc? SpdSound? Patm? Pvap? WtrDpth? MSL2SWL? EDFile BDBldFile(1) BDBldFile(2)
+BDBldFile(3) InflowFile? AeroFile ServoFile SeaStateFile=SeaStFile? HydroFile SubFile MooringFile
+IceFile
 """
 ELASTODYN_MAIN = """
-Echo Method DT Gravity? FlapDOF1 FlapDOF2 EdgeDOF PitchDOF? TeetDOF DrTrDOF GenDOF YawDOF TwFADOF1 TwFADOF2
-TwSSDOF1 TwSSDOF2 PtfmSgDOF PtfmSwDOF PtfmHvDOF PtfmRDOF PtfmPDOF PtfmYDOF OoPDefl IPDefl BlPitch(1)
-BlPitch(2) BlPitch(3) TeetDefl Azimuth RotSpeed NacYaw TTDspFA TTDspSS PtfmSurge PtfmSway PtfmHeave
-PtfmRoll PtfmPitch PtfmYaw NumBl TipRad HubRad PreCone(1) PreCone(2) PreCone(3) HubCM UndSling Delta3
-AzimB1Up OverHang ShftGagL ShftTilt NacCMxn NacCMyn NacCMzn NcIMUxn NcIMUyn NcIMUzn Twr2Shft TowerHt
-TowerBsHt PtfmCMxt PtfmCMyt PtfmCMzt PtfmRefxt? PtfmRefyt? PtfmRefzt TipMass(1) TipMass(2) TipMass(3) PBrIner(1)? PBrIner(2)? PBrIner(3)? BlPIner(1)? BlPIner(2)? BlPIner(3)?
-HubMass HubIner HubIner_Teeter? GenIner NacMass NacYIner YawBrMass PtfmMass PtfmRIner PtfmPIner PtfmYIner PtfmXYIner?
-PtfmYZIner? PtfmXZIner? BldNodes? BldFile1=BldFile(1) BldFile2=BldFile(2) BldFile3=BldFile(3) TeetMod
-TeetDmpP TeetDmp TeetCDmp TeetSStP TeetHStP TeetSSSp TeetHSSp YawFrctMod? GBoxEff GBRatio DTTorSpr
-DTTorDmp Furling FurlFile TwrNodes TwrFile SumPrint
+Echo Method DT Gravity? FlapDOF1 FlapDOF2 EdgeDOF PitchDOF? TeetDOF DrTrDOF GenDOF YawDOF TwFADOF1
+TwFADOF2 TwSSDOF1 TwSSDOF2 PtfmSgDOF PtfmSwDOF PtfmHvDOF PtfmRDOF PtfmPDOF PtfmYDOF OoPDefl IPDefl
+BlPitch(1) BlPitch(2) BlPitch(3) TeetDefl Azimuth RotSpeed NacYaw TTDspFA TTDspSS PtfmSurge PtfmSway
+PtfmHeave PtfmRoll PtfmPitch PtfmYaw NumBl TipRad HubRad PreCone(1) PreCone(2) PreCone(3) HubCM
+UndSling Delta3 AzimB1Up OverHang ShftGagL ShftTilt NacCMxn NacCMyn NacCMzn NcIMUxn NcIMUyn NcIMUzn
+Twr2Shft TowerHt TowerBsHt PtfmCMxt PtfmCMyt PtfmCMzt PtfmRefxt? PtfmRefyt? PtfmRefzt TipMass(1)
+TipMass(2) TipMass(3) PBrIner(1)? PBrIner(2)? PBrIner(3)? BlPIner(1)? BlPIner(2)? BlPIner(3)?
+HubMass HubIner HubIner_Teeter? GenIner NacMass NacYIner YawBrMass PtfmMass PtfmRIner PtfmPIner
+PtfmYIner PtfmXYIner? PtfmYZIner? PtfmXZIner? BldNodes? BldFile1=BldFile(1) BldFile2=BldFile(2)
+BldFile3=BldFile(3) TeetMod TeetDmpP TeetDmp TeetCDmp TeetSStP TeetHStP TeetSSSp TeetHSSp
+YawFrctMod? GBoxEff GBRatio DTTorSpr DTTorDmp Furling FurlFile TwrNodes TwrFile SumPrint
 """
 TOWER = """
 NTwInpSt TwrFADmp1=TwrFADmp(1) TwrFADmp2=TwrFADmp(2) TwrSSDmp1=TwrSSDmp(1) TwrSSDmp2=TwrSSDmp(2)
@@ -37,12 +39,12 @@ FlStTunr2=FlStTunr(2) AdjBlMs AdjFlSt AdjEdSt
 """
 
 _WAVES = """
-WtrDens? WtrDpth? MSL2SWL? X_HalfWidth? Y_HalfWidth? Z_Depth? NX? NY? NZ? WaveMod? WaveStMod? WaveTMax?
-WaveDT? WaveHs? WaveTp? WavePkShp? WvLowCOff? WvHiCOff? WaveDir? WaveDirMod? WaveDirSpread? WaveNDir?
-WaveDirRange? WaveSeed(1)? WaveSeed(2)? WaveNDAmp? GHWvFile=WvKinFile? NWaveElev? WaveElevxi? WaveElevyi?
-WvMnDrift? WvDiffQTF? WvSumQTF? WvLowCOffD? WvHiCOffD? WvLowCOffS? WvHiCOffS? ConstWaveMod? CrestHmax?
-CrestTime? CrestXi? CrestYi? CurrMod? CurrSSV0? CurrSSDir? CurrNSRef? CurrNSV0? CurrNSDir? CurrDIV?
-CurrDIDir?
+WtrDens? WtrDpth? MSL2SWL? X_HalfWidth? Y_HalfWidth? Z_Depth? NX? NY? NZ? WaveMod? WaveStMod?
+WaveTMax? WaveDT? WaveHs? WaveTp? WavePkShp? WvLowCOff? WvHiCOff? WaveDir? WaveDirMod?
+WaveDirSpread? WaveNDir? WaveDirRange? WaveSeed(1)? WaveSeed(2)? WaveNDAmp? GHWvFile=WvKinFile?
+NWaveElev? WaveElevxi? WaveElevyi? WvMnDrift? WvDiffQTF? WvSumQTF? WvLowCOffD? WvHiCOffD?
+WvLowCOffS? WvHiCOffS? ConstWaveMod? CrestHmax? CrestTime? CrestXi? CrestYi? CurrMod? CurrSSV0?
+CurrSSDir? CurrNSRef? CurrNSV0? CurrNSDir? CurrDIV? CurrDIDir?
 """
 SEASTATE_FILE = f"Echo {_WAVES} MCFD?"
 HYDRODYN_FILE = f"""
@@ -66,8 +68,8 @@ AXIAL = "AxCoefID AxCd AxCa AxCp AxFDMod? AxVnCOff? AxFDLoFSc?"
 JOINTS = "JointID Jointxi Jointyi Jointzi JointAxID JointOvrlp"
 SECTIONS = "PropSetID PropD PropThck"
 MEMBERS = """
-MemberID MJointID1 MJointID2 MPropSetID1 MPropSetID2 MSecGeom? MSpinOrient? MDivSize MCoefMod MHstLMod?
-PropWAMIT=PropPot
+MemberID MJointID1 MJointID2 MPropSetID1 MPropSetID2 MSecGeom? MSpinOrient? MDivSize MCoefMod
+MHstLMod? PropWAMIT=PropPot
 """
 _COEFFICIENTS = ("Cd", "Ca", "Cp", "AxCd?", "AxCa", "AxCp", "Cb?")
 
@@ -92,7 +94,7 @@ def coefficient_columns(prefix: str, ends: bool = False) -> str:
 
 
 STRUCTURAL_CONTROL = """
-Echo StC_DOF_MODE StC_X_DOF StC_Y_DOF StC_Z_DOF StC_P_X StC_P_Y StC_P_Z StC_X_DSP StC_Y_DSP StC_Z_DSP?
-StC_Z_PreLd? StC_X_PSP StC_X_NSP StC_Y_PSP StC_Y_NSP StC_Z_PSP? StC_Z_NSP? StC_X_M StC_Y_M StC_Z_M?
-StC_Omni_M=StC_XY_M StC_X_K StC_Y_K StC_Z_K? StC_X_C StC_Y_C StC_Z_C?
+Echo StC_DOF_MODE StC_X_DOF StC_Y_DOF StC_Z_DOF StC_P_X StC_P_Y StC_P_Z StC_X_DSP StC_Y_DSP
+StC_Z_DSP? StC_Z_PreLd? StC_X_PSP StC_X_NSP StC_Y_PSP StC_Y_NSP StC_Z_PSP? StC_Z_NSP? StC_X_M
+StC_Y_M StC_Z_M? StC_Omni_M=StC_XY_M StC_X_K StC_Y_K StC_Z_K? StC_X_C StC_Y_C StC_Z_C?
 """

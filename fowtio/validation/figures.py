@@ -371,6 +371,6 @@ def _damping(d: DecayComparison) -> Panel:
     )
 
 
-def _signed(fraction: float, places: int = 1) -> str:
+def _signed(fraction: float, decimals: int = 1) -> str:
     """A fraction in per cent with its sign."""
-    return f"{100 * fraction:+.{places}f}".replace("-", "−")
+    return f"{100 * fraction:+.{decimals}f}".replace("-", "−")

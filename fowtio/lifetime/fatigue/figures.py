@@ -51,10 +51,10 @@ def drawings(study: LifetimeLoads) -> Iterator[Drawing]:
     yield _design(study)
     if study.has_verdict:
         yield _damage_around(study)
-        yield _damage_by_state(study)
+        yield _damage_by_case(study)
     if study.ultimate is not None:
         yield _ultimate(study.ultimate)
-    yield _states(study.loads)
+    yield _load_cases(study.loads)
     if study.check is not None:
         yield _rainflow(study.check, study.settings.method.replace("_", " "))
 
@@ -170,7 +170,7 @@ def _damage_by_point(study: LifetimeLoads) -> Panel:
     return single_panel("Fraction of damage and time [%]", curves, axis, width=_WIDTH, height=220)
 
 
-def _damage_by_state(study: LifetimeLoads) -> Drawing:
+def _damage_by_case(study: LifetimeLoads) -> Drawing:
     """Damage over Hs and Tp, and over wind speed and Hs."""
     damage = study.tower.by_case[:, study.worst]
     norm = LogNorm(damage.max() * 1e-4, damage.max())
@@ -191,7 +191,7 @@ def _damage_by_state(study: LifetimeLoads) -> Drawing:
     )
 
 
-def _states(loads: LoadTable) -> Drawing:
+def _load_cases(loads: LoadTable) -> Drawing:
     """The load cases with their probability."""
     figure, axes = grid(1, 2, width=9.5, height=2.5, top=0.4, between=0.75)
     speed = np.array([s.wind_speed for s in loads.cases])
