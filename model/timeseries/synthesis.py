@@ -170,7 +170,7 @@ def _non_gaussian(
     envelope = np.where(active, np.hypot(linear, quadrature) / std, 1.0)
     shape = channel_shape(outputs, response, variance)
     ratio = hermite_ratio(np.where(active, linear / std, 1.0), *shape)
-    ratio *= nonlinear_amplitude(envelope, 1.0, channels.growth) / envelope
+    ratio *= nonlinear_amplitude(envelope, 1.0, channels.nonlinearity) / envelope
     varying = linear * ratio
     return channels.mean + varying - (varying - linear).mean(axis=0)
 

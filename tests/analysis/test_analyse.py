@@ -23,7 +23,7 @@ One operating case and one storm, with settings that are not the defaults
 "{deck}" Deck
 300 NFreq
 10800 Duration
-8 NRealisations
+16 NRealisations
 7 Seed
 -----
 2 NStates
@@ -89,7 +89,7 @@ def test_run_loads_and_python_agree(cli, study, results, tmp_path):
         for alerts in (run["alerts"], loads["alerts"], plain(results.alerts))
     ]
     assert serious[0] == serious[1] == serious[2] >= {("overspeed", "rated"), ("air_gap", "storm")}
-    expected = fowtio.Settings(frequency_count=300, duration=10800, realisations=8, seed=7)
+    expected = fowtio.Settings(frequency_count=300, duration=10800, realisations=16, seed=7)
     assert fowtio.Settings(**run["settings"]) == fowtio.Settings(**loads["settings"]) == expected
 
 
@@ -156,16 +156,17 @@ def test_channel_loads_takes_another_duration(mixed):
     assert np.all(longer.statistics.maximum > mixed[0].statistics.maximum)
 
 
-@pytest.mark.extended
 def test_each_load_case_keeps_its_grid_and_channels_in_the_files(mixed, tmp_path):
     assert not np.array_equal(mixed[0].omega, mixed[1].omega)
     assert mixed[0].channels.names != mixed[1].channels.names
     fowtio.write_results(mixed.model, mixed.loads, tmp_path / "out", figures=False, report=False)
     path = tmp_path / "out/results.nc"
-    fowtio.convert(path, tmp_path / "csv")
+    data = fowtio.read(path)
+    data[["wind_spectrum", "std"]].to_netcdf(tmp_path / "small.nc", engine="h5netcdf")
+    fowtio.convert(tmp_path / "small.nc", tmp_path / "csv")
     table = pd.read_csv(tmp_path / "csv/wind_spectrum.csv", index_col="state").dropna()
     for item, side in zip(mixed, read_source(path, "file").sides, strict=True):
-        pitch = fowtio.read(path).spectrum.sel(state=item.case.name, channel="PtfmPitch")
+        pitch = data.spectrum.sel(state=item.case.name, channel="PtfmPitch")
         assert 1 / pitch.idxmax() == pytest.approx(item.peak_period[side.names.index("PtfmPitch")])
         np.testing.assert_array_equal(side.spectra.omega, item.omega)
         np.testing.assert_array_equal(side.spectra.values, item.spectra)

@@ -45,6 +45,7 @@ def table(tmp_path_factory):
 @pytest.fixture(scope="module")
 def study(oc4_folder, table):
     case = fowtio.load(oc4_folder / "oc4_operating.fowt")
+    case = replace(case, settings=fowtio.Settings(realisations=16))
     return fatigue_study(case, states=read_load_cases(table))
 
 

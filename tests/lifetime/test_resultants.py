@@ -37,7 +37,9 @@ def weather(degrees):
 def loads(oc4_folder):
     case = fowtio.load(oc4_folder / "oc4_operating.fowt")
     return load_table(
-        fowtio.build(case), [weather(angle) for angle in (10, 130, -110)], case.settings
+        fowtio.build(case),
+        [weather(angle) for angle in (10, 130, -110)],
+        fowtio.Settings(realisations=16),
     )
 
 
