@@ -96,7 +96,7 @@ def _blade(source: InputFile, hub: float) -> BladeSections:
         lift=lift[section],
         drag=drag[section],
         prebend=blade.numbers("BlCrvAC"),
-        lean=np.radians(blade.numbers("BlCrvAng")),
+        curve_angle=np.radians(blade.numbers("BlCrvAng")),
     )
 
 

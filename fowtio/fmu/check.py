@@ -14,6 +14,7 @@ from fowtio.errors import ModelError
 from fowtio.fmu.export import FLAGS, Exported, compile_library, find_compilers
 from fowtio.fmu.simulation.runner import Runner, need_fmpy
 from fowtio.progress import accepts_progress, log
+from model import fourier
 from model.reduce.sensitivity import excited, force_gain
 
 LARGEST = 500_000  # bytes
@@ -204,17 +205,17 @@ def _simulated_raos(
     (n).
     """
     count = round(REPEAT / STEP)
-    phase = np.exp(2j * np.pi * np.random.default_rng(1).random(len(lines)))
+    phase = fourier.random_phasors(np.random.default_rng(1), len(lines))
     series = {}
     for name, amplitude in inputs.items():
         spectrum = np.zeros(count // 2 + 1, dtype=complex)
         spectrum[lines] = AMPLITUDE * phase * amplitude
-        period = np.fft.irfft(spectrum, count) * (count / 2)
+        period = fourier.series(spectrum, count)
         series[name] = np.append(np.tile(period, periods + 1), period[0])
     values = runner.run(count * (periods + 1), REPEAT / count, series, outputs)
-    last = np.fft.rfft(values[count * periods : count * (periods + 1)], axis=0)[lines]
+    last = fourier.amplitudes(values[count * periods : count * (periods + 1)], axis=0)[lines]
     interpolation = np.sinc(lines / count) ** 2  # inputs are linear between their samples
-    return last / (count / 2) / (AMPLITUDE * phase * interpolation)[:, None]
+    return last / (AMPLITUDE * phase * interpolation)[:, None]
 
 
 def _derived_raos(

@@ -293,7 +293,12 @@ SETTINGS = defaults_of(
     Value("FreqFile", "frequencies", _FREQUENCIES, "frequencies in place of the grid"),
     Value("DragTol", "tolerance", number(above=0), "relative change that ends the iteration"),
     Value("MaxIter", "max_iterations", _COUNTS["max_iterations"], "maximum number of iterations"),
-    Value("NRealisations", "realisations", _COUNTS["realisations"], "closed-loop simulations"),
+    Value(
+        "NRealisations",
+        "realisations",
+        _COUNTS["realisations"],
+        "wind records of the rotor simulation",
+    ),
     Value("Seed", "seed", _COUNTS["seed"], "random seed of the closed-loop simulations"),
     Value("Duration", "duration", number("s", above=0), "time that expected extremes refer to"),
 )

@@ -24,14 +24,14 @@ from model.conventions import freeze
 from model.environment.rotor_wind import RotorSensitivity, loaded_radii
 
 _HALVINGS, _SECANTS = 6, 5  # steps towards the inflow angle: less than 1e-6 rad are left
-_LEAST_LOSS = 1e-4  # where the loss factor vanishes
+_MINIMUM_LOSS = 1e-4  # where the loss factor vanishes
 _EDGE = 1e-6  # rad, distance from inflow angles at which the balance is singular
 # Intervals in which the inflow angle is sought, in this order: the turbine with its wake, the
 # propeller brake, and wind that turns the section backwards.
 _INTERVALS = ((_EDGE, np.pi / 2 - _EDGE), (-np.pi / 4, -_EDGE), (np.pi / 2 + _EDGE, np.pi - _EDGE))
 _RATIOS = np.concatenate([np.arange(2, 10, 0.25), np.arange(10, 15, 0.5), np.arange(15, 23.0)])
 _PITCHES = np.radians(np.arange(-5.0, 41.0, 1.25))
-_GUST = 0.02  # change of the wind for a derivative, as a share
+_WIND_STEP = 0.02  # change of the wind for a derivative, as a fraction
 _LARGEST = (1.5, 1.0)  # axial and tangential induction, to both sides
 
 
@@ -53,7 +53,7 @@ class BladeSections:
         Coefficients [-].
     prebend : (n,) array, optional
         Position downwind of the pitch axis [m]. The default is a straight blade.
-    lean : (n,) array, optional
+    curve_angle : (n,) array, optional
         Slope of the blade axis downwind [rad]. The default is a straight blade.
     """
 
@@ -64,15 +64,15 @@ class BladeSections:
     lift: NDArray
     drag: NDArray
     prebend: NDArray = None  # type: ignore[assignment]  # set below
-    lean: NDArray = None  # type: ignore[assignment]
+    curve_angle: NDArray = None  # type: ignore[assignment]
 
     def __post_init__(self) -> None:
         n = len(self.radius)
-        for name in ("prebend", "lean"):
+        for name in ("prebend", "curve_angle"):
             if getattr(self, name) is None:
                 object.__setattr__(self, name, np.zeros(n))
         freeze(self, radius=(n,), chord=(n,), twist=(n,), angle=("a",), lift=(n, "a"))
-        freeze(self, drag=(n, len(self.angle)), prebend=(n,), lean=(n,))
+        freeze(self, drag=(n, len(self.angle)), prebend=(n,), curve_angle=(n,))
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -176,14 +176,14 @@ def rotor_loads(
     normal = np.mean(pressure * (lift * cosine + drag * sine), axis=0)
     tangential = np.mean(pressure * (lift * sine - drag * cosine), axis=0)
     length = np.hypot(np.diff(blade.radius), np.diff(blade.prebend))
-    share = (np.append(length, 0.0) + np.insert(length, 0, 0.0)) / 2
-    felt = np.where(wake.ends, 0.0, share) * blade.chord * flow.away
+    span = (np.append(length, 0.0) + np.insert(length, 0, 0.0)) / 2
+    area = np.where(wake.ends, 0.0, span) * blade.chord * flow.away
     if rotor.wake.free_ends:
-        share = np.where(wake.ends, 0.0, share)
+        span = np.where(wake.ends, 0.0, span)
     return RotorLoads(
-        thrust=rotor.blades * (normal * np.cos(flow.lean)) @ share,
-        torque=rotor.blades * tangential @ (share * flow.away),
-        induction=slowed.mean(axis=0) @ felt / felt.sum(),
+        thrust=rotor.blades * (normal * np.cos(flow.local_cone)) @ span,
+        torque=rotor.blades * tangential @ (span * flow.away),
+        induction=slowed.mean(axis=0) @ area / area.sum(),
         normal=normal,
         tangential=tangential,
     )
@@ -206,7 +206,7 @@ def wind_sensitivity(
     air_density : float
         [kg/m³]
     """
-    winds = wind_speed * np.array([1 - _GUST, 1 + _GUST])
+    winds = wind_speed * np.array([1 - _WIND_STEP, 1 + _WIND_STEP])
     low, high = rotor_loads(rotor, winds, rotor_speed, pitch, air_density).normal
     (radius, step), known = loaded_radii(rotor.radius), rotor.blade.radius * np.cos(rotor.cone)
     return RotorSensitivity(
@@ -266,31 +266,31 @@ class _Flow:
     ----------
     away : (n,) array
         Distance from the shaft [m].
-    lean, attitude : (..., n) array
+    local_cone, attitude : (..., n) array
         Slope of the blade axis, and angle of the chord to the plane of rotation [rad].
     axial, turning : (2, ..., n) array
         Normal to the blade axis and in the plane of rotation, at two azimuths [m/s].
     """
 
     away: NDArray
-    lean: NDArray
+    local_cone: NDArray
     attitude: NDArray
     axial: NDArray
     turning: NDArray
 
 
 def _flow(rotor: BladeElementRotor, wind: NDArray, speed: NDArray, pitch: NDArray) -> _Flow:
-    blade, curve = rotor.blade, rotor.blade.lean
+    blade, curve = rotor.blade, rotor.blade.curve_angle
     wind, speed, pitch = wind[..., None], speed[..., None], pitch[..., None]
     away = blade.radius * np.cos(rotor.cone) - blade.prebend * np.sin(rotor.cone)
     # a curved blade that pitches turns part of its curve into the plane of rotation
-    lean = rotor.cone + np.arcsin(np.sin(curve) * np.cos(pitch))
-    axial = wind * np.cos(rotor.tilt) * np.cos(lean)
+    local_cone = rotor.cone + np.arcsin(np.sin(curve) * np.cos(pitch))
+    axial = wind * np.cos(rotor.tilt) * np.cos(local_cone)
     # wind along the tilted disk, at two azimuths that have the mean square of all
     along = wind * np.sin(rotor.tilt) * np.sqrt(0.5)
     return _Flow(
         away=away,
-        lean=lean,
+        local_cone=local_cone,
         attitude=blade.twist + np.arctan2(np.sin(pitch), np.cos(curve) * np.cos(pitch)),
         axial=np.stack([axial, axial]),
         turning=speed * away + np.stack([along, -along]),
@@ -355,8 +355,8 @@ class _Wake:
         loss = np.ones_like(inflow)
         for gap in self.gaps:
             loss = loss * (2 / np.pi) * np.arccos(np.exp(-gap / np.abs(sine)))
-        share = self.solidity / (4 * np.maximum(loss, _LEAST_LOSS) * sine)
-        k, turned = share * normal / sine, self.model.rotation * share * along / cosine
+        loading = self.solidity / (4 * np.maximum(loss, _MINIMUM_LOSS) * sine)
+        k, turned = loading * normal / sine, self.model.rotation * loading * along / cosine
         with np.errstate(divide="ignore", invalid="ignore"):
             slowed = np.where(inflow > 0, _slowed(k, loss), k / (k - 1))
             axial = np.where(inflow > 0, sine / (1 - slowed), sine * (1 - k))
@@ -374,13 +374,13 @@ def _slowed(k: NDArray, loss: NDArray) -> NDArray:
 def _coefficients(blade: BladeSections, attack: NDArray) -> tuple[NDArray, NDArray]:
     """Return the lift and drag coefficient (..., n) at angles of attack."""
     count = len(blade.angle)
-    place = (attack - blade.angle[0]) / (blade.angle[1] - blade.angle[0])
-    place = np.mod(place, count - 1)
-    whole = place.astype(np.intp)
-    share = place - whole
+    position = (attack - blade.angle[0]) / (blade.angle[1] - blade.angle[0])
+    position = np.mod(position, count - 1)
+    whole = position.astype(np.intp)
+    fraction = position - whole
     whole += np.arange(len(blade.radius)) * count
     lift, drag = blade.lift.ravel(), blade.drag.ravel()
     return (
-        lift[whole] + share * (lift[whole + 1] - lift[whole]),
-        drag[whole] + share * (drag[whole + 1] - drag[whole]),
+        lift[whole] + fraction * (lift[whole + 1] - lift[whole]),
+        drag[whole] + fraction * (drag[whole + 1] - drag[whole]),
     )

@@ -1,8 +1,9 @@
 """Dynamic inflow: the wake of a rotor follows a change of wind, speed or pitch with a delay.
 
-The induced wind of the wake in equilibrium passes two first-order filters. The blades feel the wind
-less the delayed induced wind. Their loads are those in equilibrium in another wind, the one whose
-wake leaves the same wind at the blades. `model.rotor.time_step` integrates these equations.
+The induced wind of the wake in equilibrium passes two first-order filters. The blades experience
+the wind less the delayed induced wind. Their loads are those in equilibrium in another wind, the
+one whose wake leaves the same wind at the blades. `model.rotor.time_step` integrates these
+equations.
 
 References
 ----------

@@ -1,6 +1,6 @@
 """The first flap mode of the blades of a turning rotor, in multi-blade coordinates.
 
-The collective part bends all blades downwind. The cosine and the sine part lean the disk that the
+The collective part bends all blades downwind. The cosine and the sine part tilt the disk that the
 blades describe: they carry the moments of the rotor to the hub.
 
 References
@@ -67,7 +67,7 @@ class FlappingBlade:
         Of the squared deflection [kg], of w [kg] and of w times the radius [kg m], over the mass.
     stiffness, damping : float
         Elastic and centrifugal [N/m], structural [N s/m].
-    share, bent : float
+    participation, bent : float
         Mean of w over the sensitivity of the thrust to the wind, and over the thrust [-].
     air, air_lever : float
         Force of the air per velocity of the tip on the mode and, as a moment, on the hub
@@ -79,7 +79,7 @@ class FlappingBlade:
     inertia: float
     stiffness: float
     damping: float
-    share: float
+    participation: float
     bent: float
     air: float
     air_lever: float
@@ -114,7 +114,7 @@ def flapping_blade(
         inertia=mass * radius @ normal,
         stiffness=mode.stiffness + sampling.rotor_speed**2 * straightening,
         damping=mode.damping,
-        share=weight @ moved,
+        participation=weight @ moved,
         bent=sampling.load * sampling.step @ moved / (sampling.load @ sampling.step),
         air=slope * weight @ moved**2,
         air_lever=slope * weight @ (moved * sampling.radius),
@@ -129,10 +129,10 @@ def with_flapping(
     rotor: RotorDerivatives,
     sampling: RotorSensitivity,
 ) -> tuple[TurbineMatrices, float]:
-    """Return a turbine whose blades flap, and the share of the thrust that bends them.
+    """Return a turbine whose blades flap, and the fraction of the thrust that bends them.
 
-    The thrust feels the velocity of the blade tips with the same share. It is a degree of freedom
-    of its own and acts here with its mean only.
+    The thrust experiences the velocity of the blade tips with the same factor. It is a degree of
+    freedom of its own and acts here with its mean only.
 
     Parameters
     ----------
@@ -169,16 +169,16 @@ def with_flapping(
         point=turbine.point + deflection * bent,
         gradient_force=turbine.gradient_force + gradients,
     )
-    return flapping, blade.share
+    return flapping, blade.participation
 
 
 def _leaning(
     blade: FlappingBlade, speed: float, hub: NDArray, flap: NDArray
 ) -> tuple[NDArray, NDArray, NDArray]:
-    """Return mass, damping and stiffness (q, q) of the disk that leans, per half the blades.
+    """Return mass, damping and stiffness (q, q) of the disk that tilts, per half the blades.
 
     hub (2, q) are the rotations of the hub about the lateral and the upward axis, flap (2, q) the
-    cosine and the sine part. What turns with the blades is felt a quarter of a turn later.
+    cosine and the sine part. What turns with the blades acts a quarter of a turn later.
     """
     own, carried = flap.T @ flap, flap.T @ hub + hub.T @ flap
     quarter = np.array([[0.0, 1.0], [-1.0, 0.0]])

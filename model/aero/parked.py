@@ -1,9 +1,9 @@
 """Air loads on a turbine at rest, and drag of the tower in operation.
 
 The rotor is locked, or idles so slowly that its speed changes nothing in the wind that the blades
-feel. The wind blows along x, without shear; the nacelle is turned out of it by the yaw error.
-Blades and tower feel gusts in all directions: across the wind they change the lift of feathered
-blades.
+experience. The wind blows along x, without shear; the nacelle is turned out of it by the yaw error.
+Blades and tower experience turbulence in all directions: across the wind it changes the lift of
+feathered blades.
 """
 
 from __future__ import annotations
@@ -85,7 +85,7 @@ class BladesAtRest:
     span, suction : (b, 3) array
         Directions from root to tip, and across the chord of a section without twist.
     arm : (b, n, 3) array
-        Place of the sections from the hub [m].
+        Position of the sections from the hub [m].
     force : (b, n, 3) array
         [N]
     slope : (b, n, 3, 3) array
@@ -113,7 +113,7 @@ def parked_turbine(
 ) -> TurbineMatrices:
     """Return the turbine with its rotor at rest in wind.
 
-    Loads follow the wind by statistical linearisation: gusts change the angle of attack of
+    Loads follow the wind by statistical linearisation: turbulence changes the angle of attack of
     feathered blades so much that their lift is not linear.
 
     Parameters
@@ -128,21 +128,21 @@ def parked_turbine(
         [kg/m³]
     """
     structure, wind = yawed(structure, rotor), (wind_speed, turbulence)
-    azimuth, share = _azimuths(structure, rotor)
+    azimuth, fraction = _azimuths(structure, rotor)
     deflection = np.zeros(len(modes))
     for _ in range(3):  # each step leaves about 1e-2 of the error
         still = structural_matrices(structure, modes, deflection)
         frame = rotor_frame(structure, modes, deflection)
         blades = blades_at_rest(structure, frame, blade, rotor, azimuth, wind, air_density)
-        parts = [_on_nacelle(frame, blades, share, rotor.idling)]
-        place = (frame.hub + blades.arm).reshape(-1, 3)
+        parts = [_on_nacelle(frame, blades, fraction, rotor.idling)]
+        position = (frame.hub + blades.arm).reshape(-1, 3)
         if tower is not None:
             parts.append(_tower_loads(structure, modes, deflection, tower, wind, air_density))
-            place = np.vstack([place, tower_nodes(structure, modes, deflection)[0]])
+            position = np.vstack([position, tower_nodes(structure, modes, deflection)[0]])
         force, slope, motion, rotation = (np.concatenate(p) for p in zip(*parts, strict=True))
         total = still.force + np.einsum("nki,nk->i", motion, force)
         deflection = deflection + np.linalg.solve(still.stiffness[6:, 6:], total[6:])
-    gust = np.einsum("nki,nkl->li", motion, slope)
+    wind_force = np.einsum("nki,nkl->li", motion, slope)
     # a section that turns takes its load with it and meets the wind at another angle
     turned = slope @ skew([wind_speed, 0.0, 0.0]) - skew(force)
     return replace(
@@ -151,11 +151,11 @@ def parked_turbine(
         damping=still.damping + np.einsum("nki,nkl,nlj->ij", motion, slope, motion, optimize=True),
         stiffness=still.stiffness
         - np.einsum("nki,nkl,nlj->ij", motion, turned, rotation, optimize=True),
-        wind_force=gust[0],
-        gradient_force=np.stack([gust[2], np.zeros(len(total))]),
+        wind_force=wind_force[0],
+        gradient_force=np.stack([wind_force[2], np.zeros(len(total))]),
         wind_speed=wind_speed,
         source="structural data of the deck, blades and tower in the air",
-        sampling=_sampling(place, _leaning(motion, slope, modes), blades, share),
+        sampling=_sampling(position, _tower_bending(motion, slope, modes), blades, fraction),
     )
 
 
@@ -170,10 +170,10 @@ def with_tower_drag(
     tower: TowerDrag,
     air_density: float = 1.225,
 ) -> TurbineMatrices:
-    """Return a turbine in operation with the drag of its tower, in the mean wind and in gusts.
+    """Return a turbine in operation with the drag of its tower, in the mean wind and in turbulence.
 
-    The tower is in the gusts of the rotor. Above rated wind its drag grows in slow gusts while the
-    thrust falls, which moves a floater less than the thrust alone.
+    The tower is in the turbulence of the rotor. Above rated wind its drag grows in slow turbulence
+    while the thrust falls, which moves a floater less than the thrust alone.
 
     Parameters
     ----------
@@ -188,33 +188,38 @@ def with_tower_drag(
     mean, slope, motion, _ = _tower_loads(
         structure, modes, deflection, tower, (turbine.wind_speed, 0.0), air_density
     )
-    force, damping, gust = turbine.force.copy(), turbine.damping.copy(), turbine.wind_force.copy()
+    force, damping, wind_force = (
+        turbine.force.copy(),
+        turbine.damping.copy(),
+        turbine.wind_force.copy(),
+    )
     force[kept] += np.einsum("nki,nk->i", motion, mean)
-    gust[kept] += np.einsum("nki,nk->i", motion, slope[..., 0])
+    wind_force[kept] += np.einsum("nki,nk->i", motion, slope[..., 0])
     damping[np.ix_(kept, kept)] += np.einsum(
         "nki,nkl,nlj->ij", motion, slope, motion, optimize=True
     )
     drag = float(mean[:, 0].sum())
-    return replace(turbine, force=force, damping=damping, wind_force=gust, tower_drag=drag)
+    return replace(turbine, force=force, damping=damping, wind_force=wind_force, tower_drag=drag)
 
 
 def _sampling(
-    place: NDArray, weight: NDArray, blades: BladesAtRest, share: float
+    position: NDArray, weight: NDArray, blades: BladesAtRest, fraction: float
 ) -> ParkedSensitivity:
-    """Return how the turbine feels gusts at the sections (n, 3) of its blades and its tower.
+    """Return how the turbine experiences turbulence at the sections (n, 3) of its blades and its
+    tower.
 
     Of the blades that stand for all positions it has those of one rotor.
     """
     sections = blades.arm.shape[0] * blades.arm.shape[1]
-    one = np.arange(len(blades.azimuth)) % round(1 / share) == 0
-    kept = np.append(np.repeat(one, blades.arm.shape[1]), np.full(len(place) - sections, True))
-    weight[:, :sections] /= share
-    return ParkedSensitivity(position=place[kept, 1:], weight=weight[:, kept])
+    one = np.arange(len(blades.azimuth)) % round(1 / fraction) == 0
+    kept = np.append(np.repeat(one, blades.arm.shape[1]), np.full(len(position) - sections, True))
+    weight[:, :sections] /= fraction
+    return ParkedSensitivity(position=position[kept, 1:], weight=weight[:, kept])
 
 
-def _leaning(motion: NDArray, slope: NDArray, modes: Sequence[str]) -> NDArray:
-    """Return the changes (2, n) with the gusts at each section of the load that bends the tower:
-    fore-aft with longitudinal, side-side with lateral gusts.
+def _tower_bending(motion: NDArray, slope: NDArray, modes: Sequence[str]) -> NDArray:
+    """Return the changes (2, n) with the turbulence at each section of the load that bends the
+    tower: fore-aft with longitudinal, side-side with lateral turbulence.
 
     Without tower modes it is the moment on the platform.
     """
@@ -226,7 +231,7 @@ def _leaning(motion: NDArray, slope: NDArray, modes: Sequence[str]) -> NDArray:
 
 
 def _azimuths(structure: TurbineStructure, rotor: Parked) -> tuple[NDArray, float]:
-    """Return the azimuths (b,) of the blades, and the share of each that counts."""
+    """Return the azimuths (b,) of the blades, and the fraction of each that counts."""
     blades, between = structure.rotor.blades, _AZIMUTHS if rotor.azimuth is None else 1
     steps = 2 * np.pi * np.arange(blades * between) / (blades * between)
     return (rotor.azimuth or 0.0) + steps, 1 / between
@@ -276,8 +281,8 @@ def blades_at_rest(
     chord, suction = across(angle + np.pi / 2), across(angle)  # the first to the leading edge
     size = air_density / 2 * blade.chord * _lengths(blade.radius)
 
-    def force(gust: NDArray) -> NDArray:
-        along, against = -(chord @ gust), suction @ gust
+    def force(velocity: NDArray) -> NDArray:
+        along, against = -(chord @ velocity), suction @ velocity
         attack, speed = np.arctan2(against, along), np.hypot(along, against)
         lift, drag = (_coefficients(blade, c, attack) for c in (blade.lift, blade.drag))
         on_chord = size * speed * (lift * against - drag * along)
@@ -296,7 +301,7 @@ def blades_at_rest(
 
 
 def _on_nacelle(
-    frame: RotorFrame, blades: BladesAtRest, share: float, idling: bool
+    frame: RotorFrame, blades: BladesAtRest, fraction: float, idling: bool
 ) -> tuple[NDArray, ...]:
     """Return the loads of all sections: force (n, 3), its slope (n, 3, 3) over the wind, and the
     translation and rotation (n, 3, q) of the section.
@@ -306,8 +311,8 @@ def _on_nacelle(
         rotation = rotation - np.outer(frame.axis, frame.torque_row)
     arm = blades.arm.reshape(-1, 3)
     return (
-        share * blades.force.reshape(-1, 3),
-        share * blades.slope.reshape(-1, 3, 3),
+        fraction * blades.force.reshape(-1, 3),
+        fraction * blades.slope.reshape(-1, 3, 3),
         frame.translation - skew(arm) @ rotation,
         np.broadcast_to(rotation, (len(arm), *rotation.shape)),
     )
@@ -320,7 +325,7 @@ def _with_slope(
     components.
 
     Three points of Gauss and Hermite for each component give the means of force, and of force times
-    gust, which is the slope times the variance.
+    turbulence, which is the slope times the variance.
     """
     wind = np.array([speed, 0.0, 0.0])
     steps = np.maximum(np.sqrt(3) * turbulence * COMPONENT_RATIOS, _STEP * max(speed, 1e-6))
@@ -340,7 +345,7 @@ def _coefficients(blade: BladeSections, table: NDArray, attack: NDArray) -> NDAr
 def tower_nodes(
     structure: TurbineStructure, modes: Sequence[str], deflection: NDArray
 ) -> tuple[NDArray, NDArray]:
-    """Return places (n, 3) and motion (n, 3, q) of the nodes of a bent tower."""
+    """Return positions (n, 3) and motion (n, 3, q) of the nodes of a bent tower."""
     return tower_node_motion(tower_modes(structure.tower, tuple(modes)), deflection)
 
 
@@ -352,17 +357,19 @@ def _tower_loads(
     wind: tuple[float, float],
     air_density: float,
 ) -> tuple[NDArray, ...]:
-    """Return the loads of the tower as `_on_nacelle` does; it feels the wind of the hub.
+    """Return the loads of the tower as `_on_nacelle` does; it experiences the wind of the hub.
 
     Drag of a round tower does not change as it turns.
     """
-    place, motion = tower_nodes(structure, modes, deflection)
-    length = (structure.tower.top_height - structure.tower.base_height) / len(place)
-    values = (np.interp(place[:, 2], tower.height, v) for v in (tower.diameter, tower.coefficient))
+    position, motion = tower_nodes(structure, modes, deflection)
+    length = (structure.tower.top_height - structure.tower.base_height) / len(position)
+    values = (
+        np.interp(position[:, 2], tower.height, v) for v in (tower.diameter, tower.coefficient)
+    )
     area = air_density / 2 * length * np.prod(list(values), axis=0)
 
-    def force(gust: NDArray) -> NDArray:
-        across = gust * [1.0, 1.0, 0.0]
+    def force(velocity: NDArray) -> NDArray:
+        across = velocity * [1.0, 1.0, 0.0]
         return area[:, None] * np.hypot(*across[:2]) * across
 
     return (*_with_slope(force, *wind), motion, np.zeros_like(motion))

@@ -49,8 +49,8 @@ class RotorPerformance:
     air_density : float
         [kg/m³]
     induction : (t, p) array, optional
-        Axial induction that the blades feel on average [-]. The default follows from the thrust of
-        the whole disk by momentum theory.
+        Axial induction that the blades experience on average [-]. The default follows from the
+        thrust of the whole disk by momentum theory.
 
     Raises
     ------
@@ -265,10 +265,10 @@ def performance_in_turbulence(rotor: RotorPerformance, intensity: ArrayLike) -> 
     intensity = np.broadcast_to(intensity, len(ratio))[:, None]
     thrust, torque = np.zeros((2, len(ratio), len(pitch)))
     for node, weight in zip(nodes, weights / weights.sum(), strict=True):
-        gust = np.maximum(1 + intensity * node, 0.1)
-        local = np.clip(ratio / gust, ratio[0], ratio[-1])
-        thrust += weight * gust**2 * rotor.thrust_spline.ev(local, pitch)
-        torque += weight * gust**2 * rotor.torque_spline.ev(local, pitch)
+        wind_ratio = np.maximum(1 + intensity * node, 0.1)
+        local = np.clip(ratio / wind_ratio, ratio[0], ratio[-1])
+        thrust += weight * wind_ratio**2 * rotor.thrust_spline.ev(local, pitch)
+        torque += weight * wind_ratio**2 * rotor.torque_spline.ev(local, pitch)
     return replace(rotor, thrust=thrust, power=ratio * torque)
 
 
@@ -363,8 +363,8 @@ def operating_schedule(
     """Return rotor speed and pitch over the wind speed.
 
     Below rated wind the rotor runs at its best tip speed ratio and fine pitch, and at the minimum
-    speed with the pitch of most power. Where the power would exceed the rated one, the pitch goes
-    towards feather until the power is the rated one.
+    speed with the pitch of maximum power. Where the power would exceed the rated one, the pitch
+    goes towards feather until the power is the rated one.
 
     Parameters
     ----------
@@ -624,8 +624,8 @@ def _crossing(power: NDArray, pitch: NDArray, first: NDArray, level: float) -> N
     """Return the pitch (n) where power (n, p) falls to a level, between first - 1 and first."""
     rows, before = np.arange(len(first)), np.maximum(first - 1, 0)
     high, low = power[rows, before], power[rows, first]
-    share = np.where(high > low, (high - level) / np.where(high > low, high - low, 1.0), 0.0)
-    return pitch[before] + share * (pitch[first] - pitch[before])
+    fraction = np.where(high > low, (high - level) / np.where(high > low, high - low, 1.0), 0.0)
+    return pitch[before] + fraction * (pitch[first] - pitch[before])
 
 
 def _inside(what: str, value: float, grid: NDArray, scale: float, unit: str) -> None:

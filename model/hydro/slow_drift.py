@@ -18,6 +18,7 @@ from typing import Self
 
 import numpy as np
 
+from model import fourier
 from model.dynamics.excitation import Excitation
 from model.environment.sea import SeaState, directional_spectrum
 from model.hydro.qtf import QTF
@@ -156,8 +157,8 @@ def force_in_record(drift: QTF, heading: float, elevation: np.ndarray, step: flo
         [N, N m]
     """
     count = len(elevation)
-    omega = 2 * np.pi * np.fft.rfftfreq(count, step)
-    waves = 2 / count * np.fft.rfft(elevation)
+    omega = fourier.harmonics(count, step)
+    waves = fourier.amplitudes(elevation)
     waves[(omega < drift.omega[0]) | (omega > drift.omega[-1])] = 0.0
     weight = np.maximum(1 - np.abs(omega - drift.grid[:, None]) / drift.step, 0.0)
     kept = np.flatnonzero(
@@ -170,7 +171,5 @@ def force_in_record(drift: QTF, heading: float, elevation: np.ndarray, step: flo
     force = np.zeros((count, 6))
     for k in drift.kernel(heading).dofs:
         force[:, k] = ((transfer[..., k].T @ signals) * signals.conj()).sum(axis=0).real
-    spectrum = np.fft.rfft(force, axis=0)
     outside = (omega > 0) & ((omega < drift.band[0]) | (omega > drift.band[1]))
-    spectrum[outside] = 0.0
-    return np.fft.irfft(spectrum, count, axis=0)
+    return fourier.filtered(force, ~outside[:, None])

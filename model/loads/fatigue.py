@@ -13,8 +13,8 @@ from dataclasses import dataclass
 import numpy as np
 import scipy
 from numpy.typing import ArrayLike
-from scipy.integrate import cumulative_trapezoid
 
+from model import fourier
 from model.conventions import HOURS_PER_YEAR
 from model.environment.sea import moments
 from model.frequencies import integration_weights
@@ -362,16 +362,6 @@ def gaussian_histories(
     """
     n = round(duration / step)
     spectrum, omega = np.asarray(spectrum, dtype=float), np.asarray(omega, dtype=float)
-    total = cumulative_trapezoid(spectrum, omega, initial=0)
-    edges = 2 * np.pi * (np.arange(n // 2 + 2) - 0.5) / (n * step)
-    variance = np.diff(np.interp(edges, omega, total))
-    variance[0] = 0.0
-    amplitude = (
-        np.sqrt(variance)
-        / np.sqrt(2)
-        * (
-            rng.standard_normal((count, len(variance)))
-            + 1j * rng.standard_normal((count, len(variance)))
-        )
-    )
-    return np.fft.irfft(amplitude * n / np.sqrt(2), n=n, axis=-1)
+    size = fourier.spectral_amplitudes(fourier.harmonics(n, step), omega, spectrum)
+    real, imaginary = size / np.sqrt(2) * rng.standard_normal((2, count, len(size)))
+    return fourier.series(real + 1j * imaginary, n, axis=-1)

@@ -1,9 +1,9 @@
 """Flapwise moment at the root of a blade.
 
 In operation blade-element momentum theory gives its distribution along the blade. The moment
-follows the thrust, the inertia of the blade, the weight that the turning blade feels across its
-chord, and the gusts that it passes through. A blade at rest has the lift and drag of its sections,
-its weight and its inertia; blades differ by their azimuth.
+follows the thrust, the inertia of the blade, the weight that the turning blade experiences across
+its chord, and the turbulence that it passes through. A blade at rest has the lift and drag of its
+sections, its weight and its inertia; blades differ by their azimuth.
 """
 
 from __future__ import annotations
@@ -33,13 +33,13 @@ from model.structure.tower import TOWER_MODES
 from model.structure.turbine import Rotor, TurbineStructure
 
 _AZIMUTHS = 24  # among which the worst position of a blade at rest is sought
-_STEP = 0.02  # of wind, rotor speed (as shares) and pitch [rad], for derivatives
-_PEAK = 3.5  # standard deviations of the gusts that count in it
+_STEP = 0.02  # of wind, rotor speed (as fractions) and pitch [rad], for derivatives
+_PEAK = 3.5  # standard deviations of the turbulence that count in it
 
 
 @dataclass(frozen=True, kw_only=True)
 class RootFlapping:
-    """Flapping of a blade as its root feels it.
+    """Flapping of a blade as its root experiences it.
 
     Attributes
     ----------
@@ -112,13 +112,13 @@ class BladeRoot:
         freeze(self, own_wind=("c",))
 
     def turning_spectrum(self, omega: ArrayLike) -> NDArray:
-        """Return the spectrum (n,) of what this blade alone feels: its own gusts, and its
-        weight.
+        """Return the spectrum (n,) of what this blade alone experiences: its own turbulence, and
+        its weight.
         """
         omega = np.asarray(omega, dtype=float)
         out = np.zeros_like(omega)
         if self.turbulence is not None:
-            out += band_means(partial(self._own_gusts, self.turbulence), omega)
+            out += band_means(partial(self._own_turbulence, self.turbulence), omega)
         if self.weight and isinstance(self.sampling, RotorSensitivity):
             speed, weight = self.sampling.rotor_speed, self.weight
             if self.flapping is not None:
@@ -127,8 +127,10 @@ class BladeRoot:
             out[at] += weight**2 / 2 / np.gradient(omega)[at]
         return out
 
-    def _own_gusts(self, wind: WindState, omega: NDArray) -> NDArray:
-        """Return the spectrum (n,) of gusts on this blade without what it shares with the rotor."""
+    def _own_turbulence(self, wind: WindState, omega: NDArray) -> NDArray:
+        """Return the spectrum (n,) of turbulence on this blade without what it has in common with
+        the rotor.
+        """
         if isinstance(self.sampling, RotorSensitivity):
             per_wind = self.own_wind[0]
             if self.flapping is not None:
@@ -248,7 +250,7 @@ def _root_flapping(
 ) -> RootFlapping:
     """Return how a blade with its root at a radius [m] flaps; see `flapping_blade`."""
     blade = flapping_blade(parts, mode, sampling, pitch=pitch, thrust_wind=thrust_wind)
-    push = thrust_wind / parts.blades * blade.share
+    push = thrust_wind / parts.blades * blade.participation
     return RootFlapping(
         blade=blade,
         rotor_speed=sampling.rotor_speed,
@@ -275,7 +277,7 @@ def parked_blade_root(
     """Return the flapwise moment at the root of a blade at rest.
 
     It is that of the first blade at the azimuth of the rotor. Without an azimuth it is that of a
-    blade where the mean and the gusts make it largest.
+    blade where the mean and the turbulence make it largest.
 
     Parameters
     ----------
@@ -303,8 +305,8 @@ def parked_blade_root(
     weight = np.array([0.0, 0.0, -structure.gravity * float(parts.node_mass @ inner)])
     means = np.einsum("n,bni,bi->b", lever, blades.force, blades.suction) + blades.suction @ weight
     slopes = np.einsum("n,bnij,bi->bj", lever, blades.slope, blades.suction)
-    gusts = np.linalg.norm(slopes * turbulence * COMPONENT_RATIOS, axis=1)
-    k = int(np.argmax(np.abs(means) + _PEAK * gusts))
+    std = np.linalg.norm(slopes * turbulence * COMPONENT_RATIOS, axis=1)
+    k = int(np.argmax(np.abs(means) + _PEAK * std))
     suction, slope, along = blades.suction[k], blades.slope[k], blades.span[k]
 
     def moved(arm: NDArray) -> NDArray:  # sections across the chord, per unit of motion
@@ -314,10 +316,10 @@ def parked_blade_root(
     turned = np.cross(suction, weight) + slopes[k] @ skew([wind_speed, 0.0, 0.0])
     inertia = np.einsum("n,nij,i->j", parts.node_mass * inner, moved(parts.node_radius), suction)
     known = (*PLATFORM_DOFS, *modes)
-    places = [known.index(dof) if dof in known else -1 for dof in dofs]
+    indices = [known.index(dof) if dof in known else -1 for dof in dofs]
 
     def rows(values: NDArray) -> NDArray:
-        return np.append(values, 0.0)[places]
+        return np.append(values, 0.0)[indices]
 
     return BladeRoot(
         mean=float(means[k]),

@@ -1,7 +1,7 @@
 """Parameters of the nonlinear controller of a wind turbine, as decks define them.
 
-All speeds, torques and gains hold on the slow shaft. The logic that uses them is in
-`model.rotor.simulation`.
+All speeds, torques and gains hold on the low-speed shaft. The logic that uses them is in
+`model.rotor.time_step`.
 
 References
 ----------
@@ -147,7 +147,7 @@ class PitchControl:
 
 @dataclass(frozen=True, eq=False, kw_only=True)
 class TorqueControl:
-    """Control of the generator torque on the slow shaft.
+    """Control of the generator torque on the low-speed shaft.
 
     Attributes
     ----------
@@ -215,7 +215,8 @@ class SetPointSmoother:
     Attributes
     ----------
     torque_gain, pitch_gain : float
-        Shift over the reference speed per 30 deg of pitch and per missing share of the power [-].
+        Shift over the reference speed per 30 deg of pitch and per missing fraction of the power
+        [-].
     """
 
     torque_gain: float

@@ -41,7 +41,7 @@ class RotorFeedback(Force):
         force = np.zeros(
             (len(omega), len(ROTOR_SIGNALS), len(excitation.heading) + 1), dtype=complex
         )
-        force[..., -1] = self.response.to_gusts(omega).T
+        force[..., -1] = self.response.to_wind_at(omega).T
         return LinearTerms(
             dynamic_stiffness=np.moveaxis(reindex(feedback, ROTOR_SIGNALS, self.dofs, 0), -1, 0),
             excitation=reindex(force, ROTOR_SIGNALS, self.dofs, 1),

@@ -36,7 +36,7 @@ ROTOR_SIGNALS = (
 """
 THRUST = ROTOR_SIGNALS.index("rotor_thrust")
 # Of flapping, dynamic over static: near resonance, which the air damps, the thrust does not tell it
-_LEAST_STIFFNESS = 0.5
+_MINIMUM_STIFFNESS = 0.5
 ROTOR_DOFS = (*ROTOR_SIGNALS, *FLAP_MOTIONS)
 """Degrees of freedom of a rotor with its controller, behind those of platform and tower."""
 
@@ -53,7 +53,7 @@ class NacelleMotion:
     pitch : (q,) array
         Rotation about the lateral axis.
     blades : (q,) array
-        Translation of the blades along the shaft, as their thrust feels it.
+        Translation of the blades along the shaft, as their thrust experiences it.
     """
 
     dofs: tuple[str, ...]
@@ -115,7 +115,7 @@ class RotorResponse:
             self, omega=("n",), to_relative_wind=(k, "n"), to_wind=(k, "n"), to_feedback=(k, 2, "n")
         )
 
-    def to_gusts(self, omega: NDArray) -> NDArray:
+    def to_wind_at(self, omega: NDArray) -> NDArray:
         """Return `to_wind` (k, m) at other frequencies (m) [rad/s]."""
         return _interpolated(omega, self.omega, self.to_wind)
 
@@ -180,12 +180,12 @@ def turbine_with_signals(
     spinning = spinning_inertia(structure) * np.outer(frame.torque_row, frame.torque_row)
     rigid = replace(rigid, mass=rigid.mass - spinning)
     turbine = with_idle_dofs(rigid, ROTOR_SIGNALS, means)
-    share = 0.0
+    participation = 0.0
     if flap is not None:
-        turbine, share = with_flapping(turbine, structure, flap, frame, rotor, sampling)
+        turbine, participation = with_flapping(turbine, structure, flap, frame, rotor, sampling)
     along, pitch, pushed = np.zeros((3, len(turbine.dofs)))
     along[:q], pitch[:q], pushed[:q] = frame.thrust_row, frame.rotation[1], frame.thrust_row
-    pushed[[dof == FLAP_MOTIONS[0] for dof in turbine.dofs]] = share
+    pushed[[dof == FLAP_MOTIONS[0] for dof in turbine.dofs]] = participation
     stiffness = turbine.stiffness.copy()
     stiffness[:, q + THRUST] -= pushed
     stiffness[:q, q + ROTOR_SIGNALS.index("generator_torque")] = -gear_ratio * frame.torque_row
@@ -212,7 +212,7 @@ def with_idle_dofs(
 def flapping_translation(
     turbine: TurbineMatrices, nacelle: NacelleMotion, omega: NDArray, known: Mapping[str, NDArray]
 ) -> NDArray:
-    """Return the translation of the blades against the hub, as their thrust feels it.
+    """Return the translation of the blades against the hub, as their thrust experiences it.
 
     Their collective flapping follows from the thrust and the motion of the hub.
 
@@ -230,5 +230,5 @@ def flapping_translation(
     equation = turbine.stiffness[row] + s * turbine.damping[row] + s**2 * turbine.mass[row]
     pushed = np.sum(equation[:, [turbine.dofs.index(dof) for dof in known]] * values.T, axis=1)
     own = equation[:, row]
-    own = own * np.maximum(1.0, _LEAST_STIFFNESS * turbine.stiffness[row, row] / np.abs(own))
+    own = own * np.maximum(1.0, _MINIMUM_STIFFNESS * turbine.stiffness[row, row] / np.abs(own))
     return -nacelle.rows(FLAP_MOTIONS)[2, 0] * pushed / own

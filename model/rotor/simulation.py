@@ -51,7 +51,7 @@ class ControlledRotor:
     Attributes
     ----------
     inertia : float
-        Of rotor and generator on the slow shaft [kg m²].
+        Of rotor and generator on the low-speed shaft [kg m²].
     control_step : float
         Time step of the controller, which the gain of its Kalman filter depends on [s].
     gear_ratio : float
@@ -149,7 +149,7 @@ class RotorHistory:
         [s]
     values : (o, t, c) array
         Of `OUTPUTS` over time for each case: rotor speed [rad/s], blade pitch [rad], generator
-        torque on the slow shaft [N m], electrical power [W], thrust [N], estimated wind [m/s].
+        torque on the low-speed shaft [N m], electrical power [W], thrust [N], estimated wind [m/s].
     """
 
     step: float

@@ -39,7 +39,7 @@ class Decay:
     time, fitted : (t,) array
         [s], fitted motion.
     residual : float
-        Share of the variance of the record that the fit leaves.
+        Fraction of the variance of the record that the fit leaves.
     """
 
     period: float
@@ -233,14 +233,14 @@ def model_decay(
     """
     if dof not in modes.names:
         raise ValueError(f"the model has no mode led by {dof}; there are {', '.join(modes.names)}")
-    place, row = modes.names.index(dof), system.dofs.index(dof)
-    shape = modes.shape[:, place] / modes.shape[row, place]
-    places, rows = platform_indices(system.dofs)
+    mode, row = modes.names.index(dof), system.dofs.index(dof)
+    shape = modes.shape[:, mode] / modes.shape[row, mode]
+    indices, rows = platform_indices(system.dofs)
     body = np.zeros(6, dtype=complex)
-    body[rows] = shape[places]
+    body[rows] = shape[indices]
     motion = element_motion(system.drag, resisted_directions(system.drag))
-    speed = modes.frequency[place] * np.sqrt((np.abs(motion @ body) ** 2).sum(axis=1))
-    own = modes.frequency[place] * np.abs(body)
+    speed = modes.frequency[mode] * np.sqrt((np.abs(motion @ body) ** 2).sum(axis=1))
+    own = modes.frequency[mode] * np.abs(body)
     periods, ratios = [], []
     for a in np.atleast_1d(amplitude):
         each = 8 / (3 * np.pi) * a * speed

@@ -164,7 +164,7 @@ def deviation_interval(
 
 
 def seen_by_record(frequency, duration: float) -> np.ndarray:
-    """Return the share (n,) of the variance that remains when the mean of a record is removed.
+    """Return the fraction (n,) of the variance that remains when the mean of a record is removed.
 
     1 - (sin(πfT) / (πfT))² at frequencies f (n,) [Hz], for a record of the duration T [s].
     """

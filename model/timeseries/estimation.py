@@ -170,12 +170,12 @@ def estimate(
         )
     options = {"fs": 1 / step, "window": "hann", "nperseg": length, "noverlap": length // 2}
     count = np.array([(len(x) - length) // (length - length // 2) + 1 for x in inputs], dtype=float)
-    share = count / count.sum()
+    weights = count / count.sum()
     records = list(zip(inputs, outputs, strict=True))
-    sxx = np.tensordot(share, [welch(x, **options)[1] for x in inputs], axes=1)
-    syy = np.tensordot(share, [welch(y, axis=0, **options)[1] for y in outputs], axes=1)
+    sxx = np.tensordot(weights, [welch(x, **options)[1] for x in inputs], axes=1)
+    syy = np.tensordot(weights, [welch(y, axis=0, **options)[1] for y in outputs], axes=1)
     cross = [csd(x[:, None], y, axis=0, **options)[1] for x, y in records]
-    sxy = np.tensordot(share, cross, axes=1)
+    sxy = np.tensordot(weights, cross, axes=1)
     each = np.array([y.std(axis=0) for y in outputs])
     means = np.array([y.mean(axis=0) for y in outputs])
     pooled = np.sqrt((each**2).mean(axis=0))

@@ -15,6 +15,7 @@ from dataclasses import dataclass
 
 import numpy as np
 
+from model import fourier
 from model.conventions import DOF_UNITS, PLATFORM_DOFS, platform_indices
 from model.dynamics.dofs import reindex
 from model.dynamics.excitation import calm
@@ -27,7 +28,7 @@ from model.system.response import platform_drag
 
 NEGLIGIBLE = 1e-4  # of the largest translation or rotation: smaller motions need not converge
 SLOW = 0.9  # ratio of successive changes above which the drag damping is updated
-RELAXATION = 0.6  # share of a step that is taken after such an update
+RELAXATION = 0.6  # fraction of a step that is taken after such an update
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -209,11 +210,11 @@ def solve_record(
     waves = np.fft.rfft(elevation)[1 : 1 + len(omega)]
     force, water = prepared.force * waves[:, None], _to_time(prepared.water * waves, len(elevation))
     if added_force is not None:
-        places, rows = platform_indices(prepared.system.dofs)
-        force[:, places] += np.fft.rfft(added_force, axis=0)[1 : 1 + len(omega), rows]
+        indices, rows = platform_indices(prepared.system.dofs)
+        force[:, indices] += np.fft.rfft(added_force, axis=0)[1 : 1 + len(omega), rows]
     damping, receptance = prepared.damping, prepared.receptance
     amplitude = _motions(receptance, force) if start is None else start
-    share, change = 1.0, np.inf
+    fraction, change = 1.0, np.inf
     for iterations in range(1, limit + 1):
         velocity = (1j * omega[:, None] * amplitude[:, platform]).T
         moving = _to_time(velocity, len(elevation))
@@ -238,12 +239,12 @@ def solve_record(
                 else np.sqrt(nonlinear_variance_factor(prepared.lines.growth)).ravel(),
             )
         if change <= SLOW * previous:
-            amplitude = amplitude + share * correction
+            amplitude = amplitude + fraction * correction
             continue
         added = _equivalent_damping(prepared, relative, moving) - damping
         dynamic = _with_damping(np.linalg.inv(receptance), added, omega, platform)
         damping, receptance = damping + added, np.linalg.inv(dynamic)
-        amplitude, share, change = _motions(receptance, force), RELAXATION, np.inf
+        amplitude, fraction, change = _motions(receptance, force), RELAXATION, np.inf
     raise ValueError(
         f"drag did not converge on the wave record: change {previous:.2g} after {limit} iterations"
     )
@@ -334,6 +335,4 @@ def _equivalent_damping(
 
 def _to_time(amplitude: np.ndarray, samples: int) -> np.ndarray:
     """Time series (..., t) of Fourier sums (..., k) from the first harmonic on."""
-    spectrum = np.zeros((*amplitude.shape[:-1], samples // 2 + 1), dtype=complex)
-    spectrum[..., 1 : 1 + amplitude.shape[-1]] = amplitude
-    return np.fft.irfft(spectrum, samples)
+    return fourier.series(np.insert(amplitude * (2 / samples), 0, 0.0, axis=-1), samples, axis=-1)

@@ -32,7 +32,7 @@ class MissingTerms:
 
 
 def missing_terms(
-    dofs, places, omega, dynamic, transfer, spectra, smoothing, reference, critical, restoring
+    dofs, indices, omega, dynamic, transfer, spectra, smoothing, reference, critical, restoring
 ) -> MissingTerms:
     """Return the damping and stiffness that bring the spectra of motions closest to a reference.
 
@@ -40,8 +40,8 @@ def missing_terms(
 
     Parameters
     ----------
-    dofs, places : sequence of str, sequence of int
-        The p degrees of freedom to fit, each by its own terms, and their places among all q.
+    dofs, indices : sequence of str, sequence of int
+        The p degrees of freedom to fit, each by its own terms, and their indices among all q.
     omega : (n,) array
         [rad/s]
     dynamic : (n, q, q) complex array
@@ -62,11 +62,11 @@ def missing_terms(
     With the dynamic stiffness Z, the motions X = Z⁻¹ F and D = diag(dC + iω dB), the motions with D
     added are (1 + G D)⁻¹ X, where G holds the fitted rows and columns of Z⁻¹.
     """
-    places, count = np.asarray(places), len(places)
+    indices, count = np.asarray(indices), len(indices)
     unit = np.zeros((*dynamic.shape[:2], count), dtype=complex)
-    unit[:, places, np.arange(count)] = 1.0
-    receptance = np.linalg.solve(dynamic, unit)[:, places]
-    motion = transfer[:, places]
+    unit[:, indices, np.arange(count)] = 1.0
+    receptance = np.linalg.solve(dynamic, unit)[:, indices]
+    motion = transfer[:, indices]
     target = np.sqrt(reference)
     scale = np.sqrt((target**2).sum(axis=0))
     eye = np.eye(count)

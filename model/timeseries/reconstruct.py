@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import numpy as np
 
+from model import fourier
+
 
 def with_phases_of(record, step: float, spectrum, frequency, highest: float = 0.45) -> np.ndarray:
     """Return a history with the amplitudes of a model and the phases of a record.
@@ -32,9 +34,9 @@ def with_phases_of(record, step: float, spectrum, frequency, highest: float = 0.
     count = len(record)
     hertz = np.fft.rfftfreq(count, step)
     density = np.interp(hertz, frequency, spectrum, left=0.0, right=0.0)
-    amplitude = np.sqrt(density / (2 * count * step)) * count
+    amplitude = np.sqrt(2 * density / (count * step))
     amplitude[(hertz == 0) | (hertz > highest)] = 0.0
-    return np.fft.irfft(amplitude * np.exp(1j * np.angle(np.fft.rfft(record))), count)
+    return fourier.series(amplitude * np.exp(1j * np.angle(fourier.amplitudes(record))), count)
 
 
 def driven_by(record, step: float, transfer, frequency) -> np.ndarray:
@@ -56,15 +58,8 @@ def driven_by(record, step: float, transfer, frequency) -> np.ndarray:
     """
     record = np.asarray(record, dtype=float)
     hertz = np.fft.rfftfreq(len(record), step)
-    h = np.stack(
-        [
-            np.interp(hertz, frequency, c.real) + 1j * np.interp(hertz, frequency, c.imag)
-            for c in transfer.T
-        ],
-        axis=1,
-    )
-    h[(hertz == 0) | (hertz > frequency[-1])] = 0.0
-    return np.fft.irfft(np.fft.rfft(record)[:, None] * h, len(record), axis=0)
+    gain = fourier.interpolated(hertz, frequency, transfer) * (hertz > 0)[:, None]
+    return fourier.filtered(record[:, None], gain)
 
 
 def correlation(a, b) -> np.ndarray:

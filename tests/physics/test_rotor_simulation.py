@@ -6,6 +6,9 @@ import numpy as np
 import pytest
 
 from model.aero.performance import RotorPerformance, rotor_derivatives
+from model.dynamics.excitation import input_spectra
+from model.environment.sea import SeaState
+from model.rotor.closed_loop import RotorInWind, sample_at_rest
 from model.rotor.controller import (
     MotionFeedback,
     PitchControl,
@@ -15,6 +18,7 @@ from model.rotor.controller import (
     WindEstimator,
     low_pass,
 )
+from model.rotor.records import random_records
 from model.rotor.simulation import OUTPUTS, ControlledRotor, linear_response, simulate, steady_state
 
 RADIUS, INERTIA, SPEED, TORQUE = 63.0, 4.4e7, 1.267, 4.18e6
@@ -163,3 +167,31 @@ def test_peak_shaving_holds_the_smallest_pitch():
     shaved = replace(machine, controller=replace(machine.controller, pitch=pitch))
     _, steady = steady_state(shaved, 9.0, 0.2)
     assert output(steady, "pitch")[0] == pytest.approx(0.04)
+
+
+def test_statistics_of_a_basin_model_follow_froude_scaling():
+    """At 1:49, times and speeds scale by 1/7, forces by 1/49³ and torques by 1/49⁴."""
+    found, omega = [], np.geomspace(0.002, 3.0, 200)
+    for length in (1.0, 1 / 49):
+        time, full, speeds = np.sqrt(length), rotor("curve"), np.linspace(0, 2, 30)
+        law = full.controller.torque
+        torque = replace(
+            law,
+            curve_speed=speeds / time,
+            curve_torque=law.optimal_gain * speeds**2 * length**4,
+            rated_speed=law.rated_speed / time,
+            minimum_speed=law.minimum_speed / time,
+        )
+        control = RotorController(
+            speed_filter=low_pass(1.5 / time), pitch=None, held_pitch=0.0, torque=torque
+        )
+        blades = replace(full.performance, radius=RADIUS * length)
+        scaled = ControlledRotor(
+            performance=blades, inertia=INERTIA * length**5, controller=control
+        )
+        psd = 20 * (1 + 30 * omega) ** (-5 / 3) * time**3
+        spectra = replace(input_spectra(omega / time, SeaState(kind="still")), wind_spectrum=psd)
+        records = random_records(spectra, 16, 0, scaled.time_scale)[0]
+        sample = sample_at_rest(RotorInWind(rotor=scaled, speed=7 * time, within=time), records)
+        found.append(np.sqrt(sample.variance[[0, 2, 4]]) / [1 / time, length**4, length**3])
+    assert found[1] == pytest.approx(found[0], rel=1e-4)  # single precision

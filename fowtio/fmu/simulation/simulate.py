@@ -16,6 +16,7 @@ from fowtio.formats.openfast.output import TimeSeries, read_timeseries
 from fowtio.formats.text import is_number, number
 from fowtio.formats.units import channel_unit
 from fowtio.progress import log
+from model import fourier
 from model.aero.performance import RotorPerformance, wind_from_load
 from model.describe import brief_repr, internal
 
@@ -263,7 +264,7 @@ def _resampled(
     record_step = (record.time[-1] - record.time[0]) / count
     finer = max(1, round(record_step / step))
     ahead = np.exp(2j * np.pi * np.fft.rfftfreq(count, record_step) * shift)
-    period = np.fft.irfft(np.fft.rfft(values[:count]) * ahead, count * finer) * finer
+    period = fourier.series(fourier.amplitudes(values[:count]) * ahead, count * finer)
     return period[np.arange(steps + 1) % len(period)]
 
 
@@ -289,14 +290,14 @@ def _wind(record: TimeSeries, notes: dict) -> tuple[str, np.ndarray] | None:
         relative = wind_from_load(performance, speed, pitch, torque)
         arms = {"PtfmSurge": 1.0, "PtfmPitch": notes["hub_height_m"], "TTDspFA": 1.0}
         hub = sum(reference_series(record, n)[1] * a for n, a in arms.items() if n in record.names)
-        moved = np.fft.irfft(2j * np.pi * hertz * np.fft.rfft((hub + 0 * speed)[:count]), count)
+        moved = fourier.filtered((hub + 0 * speed)[:count], 2j * np.pi * hertz)
         return ", ".join(ROTOR), relative + np.append(moved, moved[0])
     name = next((n for n in HUB_WINDS if n in record.names), None)
     if name is None:
         return None
     gain = np.interp(hertz, notes.get("rotor_gain_hz", [0.0]), notes.get("rotor_gain", [1.0]))
     gain[0] = 1.0
-    wind = np.fft.irfft(np.fft.rfft(record.channel(name)[:count]) * gain, count)
+    wind = fourier.filtered(record.channel(name)[:count], gain)
     return name, np.append(wind, wind[0])
 
 

@@ -14,6 +14,7 @@ from fowtio.analysis.turbine_point import ControlledPoint
 from fowtio.formats.openfast.turbsim import hub_wind, read_turbsim
 from fowtio.validation.reference.records import Records
 from fowtio.validation.reference.wind_field import start_in_field, wind_over_rotor
+from model import fourier
 from model.aero.performance import wind_from_load
 from model.conventions import PLATFORM_DOFS
 from model.environment.rotor_wind import RotorSensitivity, rotor_spectra
@@ -183,10 +184,10 @@ def _blade_velocity(point: OperatingPoint, records: Records, k: int) -> np.ndarr
     if records.thrust is not None:
         moved["rotor_thrust"] = records.thrust[k]
         # mirrored at its end, so that the series can repeat
-        lines = {dof: np.fft.rfft(np.append(x, x[::-1])) for dof, x in moved.items()}
-        omega = 2 * np.pi * np.fft.rfftfreq(2 * len(along), records.step)
+        lines = {dof: fourier.amplitudes(np.append(x, x[::-1])) for dof, x in moved.items()}
+        omega = fourier.harmonics(2 * len(along), records.step)
         flapping = flapping_translation(point.turbine, nacelle, omega, lines)
-        along = along + np.fft.irfft(flapping, 2 * len(along))[: len(along)]
+        along = along + fourier.series(flapping, 2 * len(along))[: len(along)]
     return rate(along, records.step)
 
 
@@ -200,9 +201,9 @@ def _slow(series: np.ndarray, step: float) -> np.ndarray:
     """Return a series (t,) without what the twist of a drivetrain adds to the rotor's
     acceleration.
     """
-    lines = np.fft.rfft(np.append(series, series[::-1]))  # without a step at the ends
+    lines = fourier.amplitudes(np.append(series, series[::-1]))  # without a step at the ends
     lines[np.fft.rfftfreq(2 * len(series), step) > _TWIST] = 0.0
-    return np.fft.irfft(lines, 2 * len(series))[: len(series)]
+    return fourier.series(lines, 2 * len(series))[: len(series)]
 
 
 def _within(hub: np.ndarray, rotor: np.ndarray) -> float:
@@ -220,12 +221,12 @@ def _over_rotor(
     It has the part that is coherent with the hub, and the rest of its spectrum with random phases.
     """
     count = len(hub)
-    omega = 2 * np.pi * np.fft.rfftfreq(count, step)[1:]
+    omega = fourier.harmonics(count, step)[1:]
     weights = rotor.weight * rotor.step / (rotor.weight @ rotor.step)
     follows = np.exp(-np.outer(coherence_rate(wind, omega), rotor.radius)) @ weights
     rest = rotor_spectra(wind, rotor, omega)[0] - follows**2 * wind_spectrum(wind, omega)
-    phase = np.exp(2j * np.pi * np.random.default_rng(0).random(len(omega)))
-    lines = np.fft.rfft(hub)
+    phase = fourier.random_phasors(np.random.default_rng(0), len(omega))
+    lines = fourier.amplitudes(hub)
     lines[1:] *= follows
-    lines[1:] += np.sqrt(2 * np.maximum(rest, 0.0) * omega[0]) * phase * (count / 2)
-    return np.fft.irfft(lines, count)
+    lines[1:] += np.sqrt(2 * np.maximum(rest, 0.0) * omega[0]) * phase
+    return fourier.series(lines, count)

@@ -5,6 +5,7 @@ from __future__ import annotations
 import numpy as np
 
 from fowtio.formats.openfast.turbsim import WindField, hub_wind
+from model import fourier
 from model.environment.rotor_wind import RotorSensitivity
 
 SAME = 0.99  # least correlation of the winds at the hub when a record was made with a field
@@ -68,8 +69,8 @@ def start_in_field(
     recorded = np.interp(np.arange(min(int(time[-1] / apart), len(known))) * apart, time, hub)
     recorded = recorded - recorded.mean()
     padded = np.pad(recorded, (0, len(known) - len(recorded)))
-    products = np.fft.irfft(
-        np.fft.rfft(known - known.mean()) * np.fft.rfft(padded).conj(), len(known)
+    products = fourier.filtered(
+        known - known.mean(), fourier.amplitudes(padded).conj() * len(known) / 2
     )
     best = int(np.argmax(products))
     there = np.roll(known, -best)[: len(recorded)]

@@ -16,6 +16,7 @@ from fowtio.validation.reference.rotor_wind import RotorWind
 from fowtio.validation.replay.closed_loop import OperationInRecord
 from fowtio.validation.replay.drift import whole, with_drift_of_records
 from fowtio.validation.replay.transfer import TransferModel
+from model import fourier
 from model.hydro.convolution import convolved_radiation
 from model.hydro.slow_drift import force_in_record
 from model.loads.fatigue import stress_moments
@@ -330,9 +331,11 @@ def effective_wind(model: TransferModel, records: Records) -> list[np.ndarray] |
         effective = thrust * np.cos(model.prediction.model.structure.rotor.tilt) / per_speed
         count = len(effective) - 1
         hertz = np.fft.rfftfreq(count, records.step)
-        wind = np.fft.rfft(effective[:count]) + 2j * np.pi * hertz * np.fft.rfft(hub[:count])
+        wind = fourier.amplitudes(effective[:count]) + 2j * np.pi * hertz * fourier.amplitudes(
+            hub[:count]
+        )
         wind[(hertz == 0) | (hertz > THRUST_TOP)] = 0.0
-        series = np.fft.irfft(wind, count)
+        series = fourier.series(wind, count)
         out.append(np.append(series, series[0]))
     return out
 

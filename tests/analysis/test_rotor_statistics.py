@@ -1,0 +1,157 @@
+"""Statistics and time histories that come from the closed-loop simulation."""
+
+from dataclasses import replace
+
+import fatpack
+import numpy as np
+import pytest
+
+import fowtio
+from fowtio.analysis.turbine.simulation import RotorSimulator
+from fowtio.checks import loads_alerts
+from fowtio.formats.units import openfast_unit
+from fowtio.results.histories import write_history
+from model.loads.statistics import ESTIMATES
+from model.system import closed_loop
+
+RATED_TORQUE = 43093.55  # N m, NREL/TP-500-38060, section 7.2
+
+
+@pytest.fixture(scope="module")
+def study(oc4_folder):
+    return fowtio.load(oc4_folder / "oc4_operating.fowt")
+
+
+@pytest.fixture(scope="module")
+def run(study):
+    """Analyse a load case, by default that near rated wind speed, with changed settings."""
+    model = fowtio.build(study)
+    return lambda case=study.states[1], **changes: fowtio.analyse(
+        model, [case], replace(study.settings, **changes)
+    )[0]
+
+
+@pytest.fixture(scope="module")
+def rated(run):
+    return run()
+
+
+def estimates(result):
+    return np.array([getattr(result.statistics, name) for name in ESTIMATES])
+
+
+def assert_converged(one, other):
+    """The required accuracy: 1.5 % of standard deviations and DELs, 3 % of the extremes."""
+    np.testing.assert_allclose(estimates(one)[1:3], estimates(other)[1:3], rtol=0.015)
+    assert one.largest == pytest.approx(other.largest, rel=0.03)
+
+
+def test_another_seed_changes_little(run, rated):
+    other = run(seed=1)
+    assert other.largest["RotSpeed"] != rated.largest["RotSpeed"]
+    assert_converged(other, rated)
+
+
+def test_extremes_grow_with_the_duration_within_the_limits(run):
+    names = ["RotSpeed", "RtAeroFxh", "BldPitch1", "GenTq"]
+    short, long = (run(realisations=16, duration=d).statistics.select(names) for d in (600, 10800))
+    assert np.all(long.extreme[:3] > 1.05 * short.extreme[:3])
+    assert long.minimum[2] == pytest.approx(0.0, abs=1e-9)
+    assert long.maximum[3] == pytest.approx(RATED_TORQUE, rel=1e-4)  # digits of DISCON.IN
+
+
+def test_limits_hold_in_steady_wind(study, run):
+    """The linearised controller would pitch below zero in these waves."""
+    sea = replace(study.states[1].sea, significant_height=10.0)
+    result = run(replace(study.states[1], wind_speed=11.6, turbulence=None, sea=sea))
+    pitch = result.statistics.select(["BldPitch1"])
+    assert pitch.mean < 3 * pitch.std
+    assert pitch.minimum == pytest.approx(0.0, abs=1e-9)
+    assert result.time_series().channel("BldPitch1").min() == 0.0
+
+
+def test_passes_that_do_not_converge_are_reported(run, rated, monkeypatch):
+    assert "rotor_convergence" not in [a.code for a in loads_alerts(rated.model, [rated])]
+    monkeypatch.setattr(closed_loop, "MAX_PASSES", 1)
+    result = run(realisations=16)
+    (alert,) = [a for a in loads_alerts(result.model, [result]) if a.code == "rotor_convergence"]
+    assert "'rotor'" in alert.message
+    assert f"residual is {result.rotor.residual:.2g}" in alert.message
+
+
+def test_history_of_the_rotor_is_simulated(rated):
+    """Clipped Gaussian signals would have neither the limits at once nor this power."""
+    series = rated.time_series()
+    speed, pitch, torque, power = map(series.channel, ["RotSpeed", "BldPitch1", "GenTq", "GenPwr"])
+    assert pitch.min() == 0.0
+    assert 1e3 * torque.max() == pytest.approx(RATED_TORQUE, rel=1e-4)
+    # Gear ratio 97 and efficiency 0.944; the factors are interpolated separately.
+    np.testing.assert_allclose(power, 0.944 * 97 * torque * speed * np.pi / 30, rtol=1e-3)
+
+
+def test_a_long_time_step_is_reported(study, tmp_path):
+    quick = replace(
+        study, states=study.states[:1], settings=replace(study.settings, realisations=16)
+    )
+    found = write_history(quick, tmp_path, duration=60.0, step=1.0)
+    assert "history_step" in [alert.code for alert in found.alerts]
+
+
+def assert_histories_agree(result, seeds=8):
+    """The means over hours are within 4 standard errors, plus the error of the spectral methods.
+
+    That is 1 % of σ for the reference sea, 5 % of the DEL for Dirlik's method, and 0.2 σ of the
+    extremes for the assumption of independent peaks.
+    """
+    s, hours = result.statistics, []
+    moving = s.std > 1e-6
+    factors = [openfast_unit(name, unit)[1] for name, unit in zip(s.names, s.units, strict=True)]
+    for seed in range(seeds):
+        data = (result.time_series(seed=seed).data[:, 2:] / factors).T[moving]
+        dels = [
+            (np.sum(fatpack.find_rainflow_ranges(x, k=256) ** m) / 3600) ** (1 / m)
+            for x, m in zip(data, s.exponent[moving], strict=True)
+        ]
+        hours.append(
+            [data.mean(axis=1), data.std(axis=1), dels, data.max(axis=1), data.min(axis=1)]
+        )
+    method = np.array([0.01 * s.std, 0.01 * s.std, 0.05 * s.equivalent, 0.2 * s.std, 0.2 * s.std])
+    allowed = 4 * np.std(hours, axis=0, ddof=1) / np.sqrt(seeds) + method[:, moving]
+    excess = np.abs(np.mean(hours, axis=0) - estimates(result)[:, moving]) / allowed
+    names = np.array(s.names)[moving]
+    assert not {(ESTIMATES[i], names[k]): excess[i, k] for i, k in np.argwhere(~(excess < 1))}
+
+
+@pytest.mark.extended
+def test_histories_in_operation_have_the_statistics(rated):
+    assert_histories_agree(rated)
+
+
+@pytest.mark.extended
+def test_histories_in_a_storm_have_the_statistics(oc4_folder):
+    study = fowtio.load(oc4_folder.parent / "scorecard/semi_5mw/study.fowt")
+    assert_histories_agree(fowtio.analyse(fowtio.build(study), study.states[2:], study.settings)[0])
+
+
+@pytest.mark.extended
+def test_reference_sea_against_the_own_sea(run, rated, monkeypatch):
+    monkeypatch.setattr(RotorSimulator, "reference_sea", lambda *_: None)
+    assert_converged(rated, run())
+
+
+@pytest.mark.extended
+def test_standard_errors_are_the_scatter_over_seeds(run):
+    """The scatter of 16 seeds is between 0.48 and 1.59 of the true one with probability 0.998."""
+    results = [run(seed=seed, realisations=64) for seed in range(16)]
+    scatter = np.std([estimates(result) for result in results], axis=0, ddof=1)
+    stated = np.sqrt(np.mean([result.statistics.standard_error.T**2 for result in results], axis=0))
+    s = results[0].statistics
+    # The errors omit the effect of the mean rotor speed on the blade-passing spectra, which is all
+    # that sway and yaw have. It must stay below 0.2 % of each statistic.
+    matters = scatter > 2e-3 * np.array([s.std, s.std, s.equivalent, s.extreme, s.extreme_below])
+    assert matters.sum(axis=1).min() >= 5
+    ratio = {
+        (ESTIMATES[i], s.names[k]): scatter[i, k] / stated[i, k] for i, k in np.argwhere(matters)
+    }
+    print(f"scatter over standard error: {np.percentile(list(ratio.values()), [0, 50, 100])}")
+    assert not {key: value for key, value in ratio.items() if not 0.48 < value < 1.59}
