@@ -23,7 +23,7 @@ from fowtio.formats.openfast.output import TimeSeries, read_timeseries
 from fowtio.report.chart import BLUE, DASHED, HALF, INK, SOLID, Axis, Chart, Curve, single_panel
 from fowtio.report.plot import save_figure
 from fowtio.report.quantities import squared
-from fowtio.validation.results import Validation
+from fowtio.validation.results import SpectralValidation
 
 ROOT = Path(__file__).resolve().parents[2]
 STUDY = ROOT / "validation" / "iea15_semi"
@@ -73,13 +73,13 @@ def rigid_study(folder: Path) -> Path:
     return folder
 
 
-def in_records(folder: Path) -> Validation:
+def in_records(folder: Path) -> SpectralValidation:
     """Compare the model with the record near rated wind speed."""
     model = assemble_study(fowtio.load(folder / "semi.fowt"))
     return fowtio.validate(model, model.model.source.study.references[0])
 
 
-def draw(found: Sequence[Validation]) -> Path:
+def draw(found: Sequence[SpectralValidation]) -> Path:
     """Draw the spectra; return the file."""
     axis, panels = Axis(low=LOW, high=HIGH, label="Frequency [Hz]"), []
     for name, (title, unit, factor) in DRAWN.items():
@@ -89,7 +89,7 @@ def draw(found: Sequence[Validation]) -> Path:
             past = comparison.histories
             rate = 1 / (past.time[1] - past.time[0])
             for program, series, colour, width in (
-                ("fowtio", past.predicted, BLUE, 2.4),
+                ("fowtio", past.replayed, BLUE, 2.4),
                 ("OpenFAST", past.reference, INK, 1.2),
             ):
                 x, y = welch(factor * series[:, k], rate, nperseg=round(100 * rate))

@@ -11,7 +11,7 @@ from fowtio.analysis.assembly import assemble_study
 from fowtio.report.chart import BLUE, INK, Chart, Curve, single_panel
 from fowtio.report.plot import save_figure
 from fowtio.report.quantities import squared
-from fowtio.validation.results import Validation
+from fowtio.validation.results import SpectralValidation
 
 ROOT = Path(__file__).resolve().parents[2]
 CHANNELS = {
@@ -25,16 +25,16 @@ HIGHEST = 0.2  # Hz
 STYLES = {"fowtio": {"colour": BLUE, "width": 2.5}, "OpenFAST": {"colour": INK, "width": 0.9}}
 
 
-def draw(comparison: Validation, speed: float) -> Path:
+def draw(comparison: SpectralValidation, speed: float) -> Path:
     """Draw time histories and spectra of one wind speed; return the file."""
     names = [channel.name for channel in comparison.channels]
     past, frequency = comparison.histories, comparison.estimate.frequency
     time, inside = past.time < past.time[0] + SHOWN, (frequency > 0) & (frequency < HIGHEST)
-    spectra = comparison.prediction.spectrum, comparison.estimate.output_spectrum
+    spectra = comparison.replay.spectrum, comparison.estimate.output_spectrum
     panels = []
     for name, (title, unit, factor) in CHANNELS.items():
         k = names.index(name)
-        series = [factor * values[time, k] for values in (past.predicted, past.reference)]
+        series = [factor * values[time, k] for values in (past.replayed, past.reference)]
         densities = [factor**2 * values[inside, k] for values in spectra]
         for heading, axis, x, pair in (
             (f"{title} about its mean [{unit}]", "Time [s]", past.time[time], series),

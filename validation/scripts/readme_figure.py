@@ -1,4 +1,4 @@
-"""Draw docs/figures/oc4.png: the embedded floater, and its RAOs beside those of OpenFAST."""
+"""Draw docs/figures/oc4.png: the bundled floater, and its RAOs beside those of OpenFAST."""
 
 from pathlib import Path
 
@@ -33,8 +33,8 @@ def main() -> None:
         figure.delaxes(figure.axes[1])
         for text in list(figure.texts):
             text.remove()
-        for place, (name, (title, factor)) in enumerate(CHANNELS.items()):
-            axes = figure.add_axes((0.56, 0.60 - 0.47 * place, 0.42, 0.31))
+        for row, (name, (title, factor)) in enumerate(CHANNELS.items()):
+            axes = figure.add_axes((0.56, 0.60 - 0.47 * row, 0.42, 0.31))
             k = names.index(name)
             for rao, style in (
                 (comparison.replay.rao.magnitude, {"color": BLUE, "lw": 3.0, "label": "fowtio"}),

@@ -1,12 +1,14 @@
 """The experiments behind docs/source_results.md: why some results differ from those that the source
 of the method prints.
 
-python validation/scripts/source_results.py surge   peaks of the surge RAO with the wave excitation of other water depths
-python validation/scripts/source_results.py tower   tower-base moments with and without turbulence
-python validation/scripts/source_results.py damping   damping by the wind over the wind speed
-python validation/scripts/source_results.py designs   mean response of the designs with the smallest RAO peaks
-python validation/scripts/source_results.py offset   mean position of two floaters, and the steps to it
-python validation/scripts/source_results.py pictures   spectra of sea and wind, added mass over the dimensions of hulls
+    python validation/scripts/source_results.py NAME
+
+surge     peaks of the surge RAO with the wave excitation of other water depths
+tower     tower-base moments with and without turbulence
+damping   damping by the wind over the wind speed
+designs   mean response of the designs with the smallest RAO peaks
+offset    mean position of two floaters, and the steps to it
+pictures  spectra of sea and wind, added mass over the dimensions of hulls
 """
 
 from __future__ import annotations
