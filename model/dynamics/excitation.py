@@ -9,7 +9,12 @@ from typing import Self
 import numpy as np
 
 from model.describe import brief_repr
-from model.environment.rotor_wind import RotorSensitivity, band_means, rotor_spectra
+from model.environment.rotor_wind import (
+    ParkedSensitivity,
+    RotorSensitivity,
+    band_means,
+    rotor_spectra,
+)
 from model.environment.sea import SeaState, directional_spectrum, wave_spectrum
 from model.environment.wind import WindState
 
@@ -125,7 +130,7 @@ def input_spectra(
     wind: WindState | None = None,
     *,
     headings: Sequence[float] | None = None,
-    rotor: RotorSensitivity | None = None,
+    rotor: RotorSensitivity | ParkedSensitivity | None = None,
 ) -> Excitation:
     """Return the spectra of a sea and a wind on a frequency grid.
 
