@@ -24,6 +24,7 @@ Closed loop and an idling storm, with settings that are not the defaults
 "{0}/input/operating.fst" Deck
 10800 Duration
 300 NFreq
+32 NRealisations
 -----
 2 NStates
 Name WindSpeed Turbulence Hs Tp Gamma Turbine Hours
