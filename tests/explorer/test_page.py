@@ -19,7 +19,8 @@ MARKUP = "</script><b>bold"
 @pytest.fixture(scope="module")
 def results(oc4):
     """The operating load case, with settings that are not the defaults."""
-    model = oc4.model.with_value("source.study.title", MARKUP)
+    source = oc4.model.source
+    model = replace(oc4.model, source=replace(source, study=replace(source.study, title=MARKUP)))
     settings = replace(oc4.settings, duration=10800.0, frequency_count=200)
     return fowtio.analyse(model, [replace(oc4.named_case("operating"), name=MARKUP)], settings)
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import string
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 from typing import Any
 
 import numpy as np
@@ -54,6 +55,8 @@ def design_data(assembly: Assembly, groups: Sequence[Variations]) -> dict[str, A
     for group in groups:
         omitted: list[str] = []
         results, solved = list(_solvable(assembly, list(group), omitted)), []
+        # Later groups reuse these operating points and their rotor simulations.
+        assembly = replace(assembly, points=(*assembly.points, *{r.point for r in results}))
         alerts = all_alerts(model, results)
         for result in results:
             own = concerning(alerts, [result.case.name])
