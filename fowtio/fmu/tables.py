@@ -9,7 +9,7 @@ import numpy as np
 
 from model.aero.performance import RotorPerformance
 from model.conventions import frozen, turn_about_z
-from model.environment.rotor_wind import RotorSensitivity, rotor_spectra
+from model.environment.rotor_wind import ParkedSensitivity, RotorSensitivity, rotor_spectra
 from model.environment.sea import SeaState
 from model.environment.wind import WindState
 from model.hydro.qtf import QTF
@@ -248,7 +248,9 @@ def rotor_table(
 
 
 def turbulence_table(
-    winds: Sequence[WindState], rotors: Sequence[RotorSensitivity], intensity: float
+    winds: Sequence[WindState],
+    rotors: Sequence[RotorSensitivity | ParkedSensitivity],
+    intensity: float,
 ) -> TurbulenceTable:
     """Table of the turbulence inside an FMU, every 1/REPEAT_PERIOD up to WIND_TOP.
 

@@ -10,13 +10,15 @@ import numpy as np
 import scipy
 from numpy.typing import ArrayLike, NDArray
 
-from model.environment.rotor_wind import RotorSensitivity, rotor_spectra
+from model.environment.rotor_wind import ParkedSensitivity, RotorSensitivity, rotor_spectra
 from model.environment.wind import WindState, wind_spectrum
 
 _OMEGA = 2 * np.pi * np.geomspace(1e-3, 0.3, 40)  # rad/s, below the blade-passing frequency
 
 
-def rotor_gain(wind: WindState, rotor: RotorSensitivity, omega: ArrayLike) -> NDArray:
+def rotor_gain(
+    wind: WindState, rotor: RotorSensitivity | ParkedSensitivity, omega: ArrayLike
+) -> NDArray:
     """Return the amplitude of the wind over the rotor for that at the hub, at most 1.
 
     Parameters
@@ -28,7 +30,7 @@ def rotor_gain(wind: WindState, rotor: RotorSensitivity, omega: ArrayLike) -> ND
     return np.minimum(np.sqrt(collective / wind_spectrum(wind, omega)), 1.0)
 
 
-def averaging_filter(wind: WindState, rotor: RotorSensitivity) -> NDArray:
+def averaging_filter(wind: WindState, rotor: RotorSensitivity | ParkedSensitivity) -> NDArray:
     """Return the time constants (3,) [s] of H(s) = (1 + T2 s) / ((1 + T1 s) (1 + T3 s)).
 
     Its amplitudes are those of `rotor_gain`, weighted by the energy of the wind over the rotor.

@@ -84,7 +84,7 @@ def recorded_rotor_wind(
     assert turbine is not None
     load = _load(turbine, records)
     if load is None:
-        if records.wind is None or wind is None or point.rotor is None:
+        if records.wind is None or wind is None or not isinstance(point.rotor, RotorSensitivity):
             return None
         series = [_over_rotor(w, records.step, wind, point.rotor) for w in records.wind]
         within = [_within(w, s) for w, s in zip(records.wind, series, strict=True)]
@@ -109,7 +109,7 @@ def _wind_of_field(
     point: OperatingPoint, records: Records, k: int, path: Path
 ) -> tuple[np.ndarray, float]:
     """Return the mean wind over the turning blades (t,) in a record, and that within the disk."""
-    assert point.rotor is not None
+    assert isinstance(point.rotor, RotorSensitivity)
     assert point.system.rotor is not None
     field, time = read_turbsim(path), np.arange(len(records.waves[k])) * records.step
     hub = None if records.wind is None else records.wind[k]

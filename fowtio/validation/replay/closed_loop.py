@@ -74,6 +74,7 @@ def respond_in_operation(
     """
     harmonics, recorded = _harmonics(model, records), inputs_of_records(model, records, wind)
     found = [_solve(model, rotor, inputs) for rotor, inputs in recorded]
+    assert isinstance(model.point.rotor, RotorSensitivity)  # the rotor operates
     cross_wind = _CrossWind(wind=model.point.wind, rotor=model.point.rotor)
     return [
         _in_record(
