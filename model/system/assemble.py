@@ -245,10 +245,16 @@ def equilibrium(system: System) -> MeanPosition:
                 f"{error}; can the moorings hold the mean force, and does the buoyancy carry "
                 "the weight?"
             ) from None
+    stiffness = statics.static_terms(forces, system.dofs, offset)[1][0]
+    if mooring and (slack := [system.dofs[k] for k in system.platform if stiffness[k, k] == 0]):
+        raise ValueError(
+            f"no mean offset found: the moorings have no stiffness in {', '.join(slack)}; "
+            "check the lengths of the lines and the positions of their ends"
+        )
     return MeanPosition(
         offset=offset[0],
         mooring=None if mooring is None else mooring_state(mooring, to_platform(system, offset[0])),
-        stiffness=statics.static_terms(forces, system.dofs, offset)[1][0],
+        stiffness=stiffness,
     )
 
 
