@@ -381,7 +381,7 @@ def _respond(
 
     def solve_in(spectra: Excitation) -> Response:
         response = point_response(result.model, point, spectra, result.settings, result.rotor)
-        if not np.all(response.converged):
+        if response.failure and not result.unresolved_peaks:  # these have their own alert
             raise ModelError(f"load case {case.name!r}, FMU drag: {response.failure}")
         return response
 

@@ -265,7 +265,7 @@ study | 4.0  10.0 | 4.0  0.1 | sea sea_spectrum
 study | 4.0  10.0 | 4.0  1.59 | sea sea_spectrum
 study | heave    17.5 | heave    0.057 | published_period
 study | Duration | 3 | options
-study | FreqMax | 1e9 | sea_spectrum
+study | FreqMax | 1e9 | unresolved_resonance
 oc4.hst | 3 3 | 2 x 0.001 | another_hull data_range natural_period
 oc4.hst | 4 4 | 2 x 2 | another_hull
 oc4.hst | 4 4 | 2 x 0.5 | another_hull
@@ -370,7 +370,7 @@ def test_a_sea_that_tears_the_lines_is_named(oc4_folder):
     barge = assemble_study(fowtio.load(oc4_folder.parent / "iti_barge" / "iti.fowt"))
     state = barge.cases[-1]
     sea = replace(state.sea, kind="jonswap", significant_height=120.0, peak_period=15.0)
-    with pytest.raises(ModelError, match="wave height up to 120 m: the moorings cannot follow"):
+    with pytest.raises(ModelError, match="'storm' has no solution: line 1"):
         solve_cases(barge, [replace(state, sea=sea)])
 
 
