@@ -124,7 +124,7 @@ def check_database(
     """
     database, plan = read_database(path), plan_between(database_plan(path))
     sizes = random_sizes(database, hulls, seed)
-    pieces = [(size, np.inf, None) for size in sizes]
+    pieces: list[tuple] = [(size, np.inf, None) for size in sizes]
     if np.isfinite(depth):
         pieces += [(size, depth, low_rows(plan)) for size in sizes]
     files = None

@@ -16,6 +16,7 @@ import numpy as np
 
 from fowtio.atomic import copy_path, inside, write_file
 from fowtio.deck.morison import Members
+from fowtio.errors import ModelError
 from fowtio.floater.turbine import MATRICES, TURBINES, read_turbine
 from fowtio.formats.hydro.wamit import write_wamit
 from fowtio.formats.mooring.map import write_map
@@ -57,9 +58,9 @@ class DeckPlan:
     linearisations : sequence of (float, str)
         Wind speeds [m/s] and their folders in LINEARISED; without any the turbine's matrices are
         used.
-    states : sequence of tuple or dict
+    cases : sequence of tuple or dict
         Name, wind speed [m/s], turbulence class, wave spectrum, significant height [m] and peak
-        period [s] of the states beside white noise; or rows of the study file by key.
+        period [s] of the load cases beside white noise; or rows of the study file by key.
     options : mapping
         Further values of the study file by key.
     operating : bool
@@ -81,7 +82,7 @@ class DeckPlan:
     added_damping: np.ndarray | None = None
     tower_modes: np.ndarray | None = None
     linearisations: Sequence[tuple[float, str]] = ()
-    states: Sequence[tuple | dict] = (STORM,)
+    cases: Sequence[tuple | dict] = (STORM,)
     options: Mapping[str, Any] = field(default_factory=dict)
     operating: bool = False
     hull_file: str | None = None
@@ -244,6 +245,8 @@ def _elastodyn(plan: DeckPlan, text: str) -> str:
 
 def _hydrodyn(plan: DeckPlan, text: str) -> str:
     hydro = plan.hydro
+    if hydro.volume is None or hydro.heading is None:
+        raise ModelError("a deck needs coefficients with a displaced volume and wave excitation")
     text = set_values(
         text,
         {
@@ -278,9 +281,9 @@ def _member_tables(plan_members: Sequence[Member]):
     for k, m in enumerate(plan_members, start=1):
         for end, (point, coefficient) in enumerate(((m.start, m.axial_drag), (m.end, 0.0))):
             number = 2 * k - 1 + end
-            place = " ".join(f"{_digits(v):>12}" for v in point)
+            location = " ".join(f"{_digits(v):>12}" for v in point)
             joints.append(
-                f"{number:7d} {place} {axial_values.index(coefficient) + 1:11d}           0"
+                f"{number:7d} {location} {axial_values.index(coefficient) + 1:11d}           0"
             )
         sizes = " ".join(f"{diameters.index(d) + 1:11d}" for d in ends[k - 1])
         members.append(
@@ -306,25 +309,25 @@ def _study(plan: DeckPlan, folder: Path) -> str:
         **plan.options,
     }
     if plan.linearisations:
-        place = _at_hand(LINEARISED, folder, "linearisation")
+        location = _data_path(LINEARISED, folder, "linearisation")
         values["dofs"] = "7"  # the files hold no other tower mode
         values["linearisations"] = [
             {
                 "wind_speed": speed,
-                "files": f"{place}/{name}/m.*.lin",
-                "deck": Path(place) / name / "turbine.fst",
+                "files": f"{location}/{name}/m.*.lin",
+                "deck": Path(location) / name / "turbine.fst",
             }
             for speed, name in plan.linearisations
         ]
     elif not plan.operating:
         source = f"{TURBINES[plan.turbine][0]}/{MATRICES}"
-        values["turbine"] = Path(_at_hand(source, folder, f"input/{MATRICES}"))
+        values["turbine"] = Path(_data_path(source, folder, f"input/{MATRICES}"))
     if plan.hull_file:
-        values["hull"] = Path(_at_hand(plan.hull_file, folder, "hull.toml"))
+        values["hull"] = Path(_data_path(plan.hull_file, folder, "hull.toml"))
     names = ("name", "wind_speed", "turbulence", "spectrum", "significant_height", "peak_period")
     noise, *rows = [
         row if isinstance(row, dict) else dict(zip(names, row, strict=True))
-        for row in (WHITE_NOISE, *plan.states)
+        for row in (WHITE_NOISE, *plan.cases)
     ]
     replaced = any(row["name"] == noise["name"] for row in rows)
     values["states"] = rows if replaced else [noise, *rows]
@@ -333,13 +336,13 @@ def _study(plan: DeckPlan, folder: Path) -> str:
     return form_text(STUDY_FILE, f"{TURBINES[plan.turbine][1]} on {plan.title}", values)
 
 
-def _at_hand(data: str, folder: Path, place: str) -> str:
+def _data_path(data: str, folder: Path, location: str) -> str:
     """Return the path from a study's folder to reference data: to where they lie when the study is
     a reference too, else to a copy.
     """
     root = case_folder("").resolve()
     if folder.resolve().is_relative_to(root):
         return Path(os.path.relpath(root / data, folder.resolve())).as_posix()
-    if not (folder / place).exists():
-        copy_path(root / data, inside(folder, place))
-    return place
+    if not (folder / location).exists():
+        copy_path(root / data, inside(folder, location))
+    return location

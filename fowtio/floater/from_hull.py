@@ -15,7 +15,7 @@ from fowtio.floater.bem.quick import quick_coefficients
 from fowtio.floater.bem.sources import HydroSource, bem_coefficients
 from fowtio.floater.deck_writer import DeckPlan, floater_plan, write_deck
 from fowtio.floater.hull_moorings import leg_length, leg_stiffness, propose_moorings, water_load
-from fowtio.floater.site_states import start_states
+from fowtio.floater.load_cases import initial_cases
 from fowtio.floater.turbine import Turbine, read_turbine
 from fowtio.progress import accepts_progress, log
 from fowtio.study.hull import HullFile, read_hull
@@ -176,7 +176,7 @@ def new_study(
     if folder.exists() and (not folder.is_dir() or set(folder.iterdir()) - resumable):
         raise FowtioError(f"{folder} exists and is not empty; name a new folder with -o")
     location, machine = None if site is None else load_site(site), read_turbine(turbine)
-    cases = start_states(machine.rated_wind, machine.structure.hub_height, location)
+    cases = initial_cases(machine.rated_wind, machine.structure.hub_height, location)
     depth = depth or (location.depth if location else None)
     log.info("ballast and moorings")
     new = propose_study(path, machine, depth, cases[1]["significant_height"], current=current)
@@ -187,7 +187,7 @@ def new_study(
         )
     with atomic_folder(folder) as temporary:
         log.info("hydrodynamic coefficients")
-        write_deck(replace(new.plan, states=cases), temporary)
+        write_deck(replace(new.plan, cases=cases), temporary)
     return new
 
 

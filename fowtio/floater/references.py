@@ -117,7 +117,7 @@ def oc3_spar(hydro: HydroCoefficients) -> DeckPlan:
         added_stiffness=stiffness,
         added_damping=damping,
         linearisations=LINEARISATIONS,
-        states=(OPERATION, STORM),
+        cases=(OPERATION, STORM),
         published=(("pitch", 29.4),),
     )
 
@@ -150,7 +150,7 @@ def iti_barge(hydro: HydroCoefficients) -> DeckPlan:
             stiffness=5.89e8,
         ),
         linearisations=LINEARISATIONS,
-        states=(OPERATION, STORM),
+        cases=(OPERATION, STORM),
         hull_file="iti_barge/hull.toml",
         published=(("surge", 131.0), ("heave", 7.8), ("pitch", 11.9)),
     )
@@ -180,7 +180,7 @@ def mit_tlp(hydro: HydroCoefficients) -> DeckPlan:
             stiffness=1.5e9,
         ),
         linearisations=LINEARISATIONS,
-        states=(OPERATION, STORM),
+        cases=(OPERATION, STORM),
         published=(("surge", 60.6), ("heave", 2.3), ("pitch", 4.5), ("yaw", 10.3)),
     )
 
@@ -192,7 +192,7 @@ SEMISUBMERSIBLES = {
     "table34": ("a semisubmersible optimised for fatigue off Tuscany", TUSCANY),
     "table38": ("a semisubmersible optimised for fatigue off Sardinia", SARDINIA),
 }
-"""Title and states of the 10 MW semisubmersibles; the last three are the optima of [1], tables 31,
+"""Title and cases of the 10 MW semisubmersibles; the last three are the optima of [1], tables 31,
 34 and 38.
 """
 REFERENCES = (*PLATFORMS, *SEMISUBMERSIBLES)
@@ -230,7 +230,7 @@ def write_semi(
     title: str,
     name: str = "semi",
     hydro: HydroCoefficients | None = None,
-    states=OPERATING,
+    cases=OPERATING,
 ) -> Path:
     """Write the deck of a `ten_megawatt_floater` and return its study file.
 
@@ -238,7 +238,7 @@ def write_semi(
     """
     hydro = hydro or database_coefficients(floater.hull, depth=floater.mooring.depth)
     plan = floater_plan(floater, hydro, "dtu10mw", name, title)
-    return write_deck(replace(plan, states=states), folder)
+    return write_deck(replace(plan, cases=cases), folder)
 
 
 def reference_semi(name: str) -> Floater:
@@ -248,10 +248,10 @@ def reference_semi(name: str) -> Floater:
     """
     if name == "semi_10mw":
         hull = oc4(2.0, central_diameter=8.3)
-        length = length_for_stiffness(
+        matched = length_for_stiffness(
             hull.fairleads, 837.6, OC4_SURGE_STIFFNESS, line=CHAIN, depth=200.0
         )
-        return ten_megawatt_floater(hull, 837.6, float(length))
+        return ten_megawatt_floater(hull, 837.6, float(matched))
     size, anchor_radius, length, depth, line = {
         "table31": ((20.0, 45.0, 31.5), 840.0, 825.0, 200.0, TUSCANY_CHAIN),
         "table34": ((14.5, 44.5, 24.0), 850.0, 845.0, 200.0, TUSCANY_CHAIN),
@@ -288,9 +288,9 @@ def _write_reference(name: str, folder: str | Path, hydro: HydroCoefficients | N
         hydro = stored_hydro(name)
     if name in PLATFORMS:
         return write_deck(PLATFORMS[name](hydro or stored_hydro(name)), folder)
-    title, states = SEMISUBMERSIBLES[name]
+    title, cases = SEMISUBMERSIBLES[name]
     return write_semi(
-        reference_semi(name), folder, name=name, title=title, hydro=hydro, states=states
+        reference_semi(name), folder, name=name, title=title, hydro=hydro, cases=cases
     )
 
 

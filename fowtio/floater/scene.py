@@ -76,6 +76,7 @@ def deck_scene(deck: Deck, hull: Path | None = None) -> Scene:
     if hull is not None:
         mesh = hull_meshes(read_hull(hull))[0]
         panels = np.concatenate([whole(mesh), whole(mesh, lid=True)])
+    assert deck.hydrodyn is not None  # a deck without it gives no Model
     members = deck.hydrodyn.members
     return Scene(
         structure=deck.elastodyn.structure,

@@ -39,7 +39,7 @@ def draw_scene(scene: Scene) -> Drawing:
         zip(views, ("hull and turbine", "with the lines"), strict=True)
     ):
         axes = figure.add_axes(
-            [0.01 + 0.47 * k, 0.04, 0.48, 0.88], projection="3d", proj_type="ortho"
+            (0.01 + 0.47 * k, 0.04, 0.48, 0.88), projection="3d", proj_type="ortho"
         )
         _draw(axes, scene, *view, seabed=k == 1)
         figure.text(0.25 + 0.47 * k, 0.97, title, ha="center", va="top", fontsize=10)

@@ -104,6 +104,7 @@ def read_turbine(name: str) -> Turbine:
     mass = float(top.mass + tower_mass)
     centre = (moment + top.mass * (tower.top_height + top.centre[2])) / mass
     discon = read_discon(folder / "DISCON.IN")
+    assert discon.performance_file is not None  # true of the bundled controllers
     table = read_rotor_table(discon.performance_file)
     rotor = rotor_performance(table, structure.rotor.diameter / 2, _AIR_DENSITY)
     return Turbine(
@@ -121,6 +122,7 @@ def read_turbine(name: str) -> Turbine:
 def _schedule(discon: Discon, rotor: RotorPerformance) -> OperatingSchedule:
     """Return the steady operation of a controller and its rotor."""
     torque, pitch = discon.controller.torque, discon.controller.pitch
+    assert pitch is not None
     schedule = operating_schedule(
         rotor,
         np.arange(6.0, 25.01, 0.1),

@@ -20,11 +20,22 @@ from model.design.space import DesignSpace
 
 @dataclass(eq=False, kw_only=True)
 class Archive:
-    """The evaluations of one stage: places (N, v) of designs in its space, their dimensions (N, d),
-    quantities, violation and reason; generations, rows of the archive that each generation's
-    members are; visited, rows asked for in this run, whether they were known from the file or not;
-    path of the file, None to keep nothing; digest of everything that results depend on; part, the
-    number of designs after which the file is written, None for a whole generation.
+    """The N designs that a stage has evaluated; see also `Evaluation`.
+
+    Attributes
+    ----------
+    digest : str
+        Of everything on which the results depend. A file with another digest is refused.
+    path : Path or None
+        History file.
+    part : int or None
+        Number of designs after which it is written; None for once per generation.
+    indices, designs : (N, v) and (N, d) array
+        Grid indices and dimensions.
+    generations : list of array
+        Rows of the members of each generation.
+    visited : set of int
+        Rows requested in this run, including those read from the file.
     """
 
     space: DesignSpace
@@ -33,7 +44,7 @@ class Archive:
     digest: str = ""
     path: Path | None = None
     part: int | None = None
-    places: np.ndarray = field(init=False)
+    indices: np.ndarray = field(init=False)
     designs: np.ndarray = field(init=False)
     values: np.ndarray = field(init=False)
     violation: np.ndarray = field(init=False)
@@ -45,27 +56,27 @@ class Archive:
 
     def __post_init__(self):
         v, k = len(self.space.variables), len(self.names)
-        self.places, self.designs = (
+        self.indices, self.designs = (
             np.zeros((0, v), dtype=int),
             np.zeros((0, len(self.space.names))),
         )
         self.values, self.violation = np.zeros((0, k)), np.zeros(0)
         if self.path is not None and self.path.is_file():
-            self._load()
+            self._load(self.path)
 
-    def rows(self, places) -> np.ndarray:
-        """Return the rows (N) of designs at places (N, v), evaluating those that are not known
+    def rows(self, indices) -> np.ndarray:
+        """Return the rows (N) of designs at indices (N, v), evaluating those that are not known
         yet.
         """
-        places = np.asarray(places, dtype=int)
-        keys = [p.tobytes() for p in places]
+        indices = np.asarray(indices, dtype=int)
+        keys = [p.tobytes() for p in indices]
         new = list(dict.fromkeys(k for k in keys if k not in self.known))
         if new:
-            at = np.array([np.frombuffer(k, dtype=places.dtype) for k in new])
+            at = np.array([np.frombuffer(k, dtype=indices.dtype) for k in new])
             for k in range(0, len(at), self.part or len(at)):
-                some = at[k : k + (self.part or len(at))]
-                designs = self.space.designs(some)
-                self._add(some, designs, self.evaluate(designs))
+                part = at[k : k + (self.part or len(at))]
+                designs = self.space.designs(part)
+                self._add(part, designs, self.evaluate(designs))
                 if self.part:
                     self.save()
             self.evaluated += len(new)
@@ -104,12 +115,12 @@ class Archive:
         rows = rows[self.feasible[rows]]
         return int(rows[np.argmin(self.value(name, rows))]) if len(rows) else None
 
-    def _add(self, places, designs, found: Evaluation) -> None:
-        for k, place in enumerate(places):
-            self.known[place.tobytes()] = len(self.violation) + k
+    def _add(self, indices, designs, found: Evaluation) -> None:
+        for k, index in enumerate(indices):
+            self.known[index.tobytes()] = len(self.violation) + k
         columns = [found.names.index(n) for n in self.names]
-        self.places, self.designs = (
-            np.concatenate([self.places, places]),
+        self.indices, self.designs = (
+            np.concatenate([self.indices, indices]),
             np.concatenate([self.designs, designs]),
         )
         self.values = np.concatenate([self.values, found.values[:, columns]])
@@ -129,7 +140,7 @@ class Archive:
         )
         data = xr.Dataset(
             {
-                "place": (("design", "variable"), self.places),
+                "place": (("design", "variable"), self.indices),
                 "dimension": (("design", "name_of_dimension"), self.designs),
                 "value": (("design", "quantity"), self.values),
                 "violation": ("design", self.violation),
@@ -154,17 +165,17 @@ class Archive:
                 " written before is whole"
             ) from None
 
-    def _load(self) -> None:
+    def _load(self, path: Path) -> None:
         try:
-            with xr.open_dataset(self.path, engine="h5netcdf") as data:
+            with xr.open_dataset(path, engine="h5netcdf") as data:
                 data = data.load()
         except (OSError, ValueError) as error:
             raise ModelError(
-                f"{self.path}: not a readable history ({error}); remove it or give another folder"
+                f"{path}: not a readable history ({error}); remove it or give another folder"
             ) from None
         if data.attrs.get("digest") != self.digest or tuple(data["quantity"].values) != self.names:
             raise ModelError(
-                f"{self.path}: the history belongs to another study or version (its file, cost"
+                f"{path}: the history belongs to another study or version (its file, cost"
                 " file, coefficients or fowtio changed); give another folder with -o, or --fresh"
                 " to begin anew"
             )

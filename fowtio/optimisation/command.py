@@ -6,7 +6,9 @@ from collections.abc import Sequence
 from dataclasses import replace
 from pathlib import Path
 
+from fowtio.analysis.build import build
 from fowtio.atomic import inside, output_folder, safe_name
+from fowtio.fmu.export import export_fmu
 from fowtio.lifetime.fatigue.report import fatigue_document
 from fowtio.optimisation.report import optimisation_document
 from fowtio.optimisation.run import OptimisationResult, optimise_study
@@ -15,6 +17,7 @@ from fowtio.parallel import workers
 from fowtio.progress import log
 from fowtio.report.document import Document, Rows
 from fowtio.report.folder import write_document
+from fowtio.study.case import load
 from fowtio.study.optimisation import load_optimisation
 
 
@@ -70,8 +73,8 @@ def _write_loads(findings: Findings, designs: dict[str, Path], figures: bool) ->
     for name, study in designs.items():
         lifetime = findings.shown[name].site_loads
         if lifetime is not None:
-            place = inside(study.parent, "loads")
-            files += write_document(fatigue_document(lifetime), place, figures=figures).files
+            folder = inside(study.parent, "loads")
+            files += write_document(fatigue_document(lifetime), folder, figures=figures).files
     return files
 
 
@@ -79,7 +82,7 @@ def _export_optima(result: OptimisationResult, folder: Path, fmu: bool) -> dict[
     """Write the optimum of every stage with one objective as a study with its deck."""
     out = {}
     for name, stage in result.stages.items():
-        if stage.best is not None:
+        if stage.optimum is not None:
             log.info(f"writing the design of stage {name}")
             target = inside(folder, "designs", safe_name(name))
             out[name] = result.model.export(name, stage.optimum, target)
@@ -89,10 +92,6 @@ def _export_optima(result: OptimisationResult, folder: Path, fmu: bool) -> dict[
 
 
 def _export_fmu(study: Path) -> None:
-    from fowtio.analysis.build import build
-    from fowtio.fmu.export import export_fmu
-    from fowtio.study.case import load
-
     log.info(f"building the FMU of {study.stem}")
     target = inside(study.parent, f"{study.stem}.fmu")
     model = build(load(study))

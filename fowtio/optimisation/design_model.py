@@ -28,15 +28,15 @@ from fowtio.floater.bem.sources import (
 )
 from fowtio.floater.deck_writer import DeckPlan, floater_plan, plain, write_deck
 from fowtio.floater.from_hull import NewStudy, propose_study
+from fowtio.floater.load_cases import initial_cases
 from fowtio.floater.references import OC4_SURGE_STIFFNESS, stored_hydro, ten_megawatt_floater
-from fowtio.floater.site_states import start_states
 from fowtio.floater.turbine import MATRICES, read_turbine, turbine_folder
 from fowtio.lifetime.fatigue.study import FatigueStudy, fatigue_study
 from fowtio.optimisation.design import Design, Foundation, fatigue_settings
 from fowtio.study.case import load
 from fowtio.study.hull import changed_hull
 from fowtio.study.load_cases import LoadCase, load_case_row
-from fowtio.study.optimisation import OptimisationStudy
+from fowtio.study.optimisation import SEARCH_SETTINGS, OptimisationStudy
 from model.design.families import oc4
 from model.design.hull import Hull
 from model.design.lines import length_for_stiffness, straight_distance
@@ -91,7 +91,7 @@ class DesignModel:
         """Numerical settings of every analysis, and of the exported studies."""
         bands = self.study.bands if self.study.hull is None else ()
         hertz = tuple(f for b in bands for f in np.geomspace(b.low, b.high, b.count))
-        return Settings(frequencies=hertz, duration=self.study.duration)
+        return replace(self.study.settings, frequencies=hertz)
 
     @cached_property
     def template(self) -> Model:
@@ -252,7 +252,7 @@ class DesignModel:
     def _rated_height(self) -> float:
         """Significant wave height for which moorings are proposed [m]."""
         turbine = read_turbine(self.study.turbine)
-        cases = start_states(turbine.rated_wind, turbine.structure.hub_height, self.study.site)
+        cases = initial_cases(turbine.rated_wind, turbine.structure.hub_height, self.study.site)
         return cases[1]["significant_height"]
 
     @cached_property
@@ -320,7 +320,7 @@ class DesignModel:
             **study.options,
             "drag_model": study.drag_model,
             "line_dynamics": "dynamic" if study.line_dynamics else "deck",
-            "duration": self.settings.duration,
+            **{value.key: getattr(self.settings, value.key) for value in SEARCH_SETTINGS},
         }
         if bands := [sea.band for case in cases for sea in case.seas if sea.band is not None]:
             options["noise_low"], options["noise_high"] = bands[0]
@@ -332,7 +332,7 @@ class DesignModel:
             write_file(folder / frequencies, f"! frequencies of the search [Hz]\n{hertz}\n")
             # A parked rotor in wind needs AeroDyn's files.
             plan = replace(plan, operating=any(case.parked for case in study.states))
-        return write_deck(replace(plan, states=_rows(cases, folder), options=options), folder)
+        return write_deck(replace(plan, cases=_rows(cases, folder), options=options), folder)
 
 
 def _rows(cases: Sequence[LoadCase], folder: Path) -> list[dict[str, Any]]:

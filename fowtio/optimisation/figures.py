@@ -9,7 +9,7 @@ from dataclasses import replace
 from textwrap import fill
 
 import numpy as np
-from matplotlib.patches import Circle, Polygon, Rectangle
+from matplotlib.patches import Circle, Patch, Polygon, Rectangle
 from matplotlib.ticker import MaxNLocator
 
 from fowtio.lifetime.cost.figures import cost_bars
@@ -291,7 +291,7 @@ def parallel(result: OptimisationResult, name: str) -> Drawing:
         *(Curve(x=x, y=y, label="picks", colour=ORANGE, width=2) for y in scaled[picked]),
         *(Curve(x=np.full(2, k), y=np.arange(2), colour=INK, width=1) for k in x),
     ]
-    texts = [(k, y, f"{end[k]:.4g}") for k in x for y, end in ((-0.05, low), (1.05, high))]
+    texts = [(float(k), y, f"{end[k]:.4g}") for k in x for y, end in ((-0.05, low), (1.05, high))]
     y = Axis(low=-0.1, high=1.1, categories=("minimum", "maximum"))
     plot = Plot(curves=curves, y=y, height=280, texts=texts)
     axis = category_axis([fill(head, 19) for head in heads])
@@ -435,12 +435,11 @@ def _draw_plan(ax, members: Sequence[Member], colour: str) -> None:
             continue
         plate = member.name.startswith("heave plate")
         look = {"alpha": 0.25, "ec": colour} if plate else {"alpha": 0.75, "ec": INK, "zorder": 2}
-        look["fc"] = "white" if getattr(member, "hole", False) else colour
-        if sides is None:
-            shape = Circle(ends[0, :2], _half(member), lw=0.8, **look)
-        else:
-            shape = Rectangle(ends[0, :2] - np.array(sides) / 2, *sides, lw=0.8, **look)
-        ax.add_patch(shape)
+        look["fc"] = "white" if member.hole else colour
+        shape: Patch = Circle(tuple(ends[0, :2]), _half(member))
+        if sides is not None:
+            shape = Rectangle(ends[0, :2] - np.array(sides) / 2, *sides)
+        ax.add_patch(shape).set(lw=0.8, **look)
 
 
 def _draw_side(ax, members: Sequence[Member], colour: str) -> None:
@@ -453,7 +452,7 @@ def _draw_side(ax, members: Sequence[Member], colour: str) -> None:
             ax.plot(*ends[:, [0, 2]].T, color=GREY, lw=1.2, zorder=1.5)
             continue
         (x, low), (_, high) = np.round(ends[:, [0, 2]], 6)
-        if (x, low) not in drawn and not getattr(member, "hole", False):
+        if (x, low) not in drawn and not member.hole:
             drawn.add((x, low))
             alpha = 0.45 if member.name.startswith("heave plate") else 0.75
             ax.add_patch(_outline(member, x, low, high, colour, alpha))
@@ -474,8 +473,8 @@ def lines(result: OptimisationResult, findings: Findings) -> Drawing:
     """Return the most loaded line of every design at rest and at the mean offset, seen from its
     anchor.
     """
-    shown, state = findings.designs, result.study.cost_state
-    shapes = [d.analysed.line_shapes(s)[0] for d in shown for s in ("", state)]
+    shown, case = findings.designs, result.study.cost_state
+    shapes = [d.analysed.line_shapes(s)[0] for d in shown for s in ("", case)]
     reach = max(float(np.hypot(*(shape[-1, :2] - shape[0, :2]))) for shape in shapes)
     depth, panels = result.study.cost.depth, []
     x = Axis(low=-0.02 * reach, high=1.04 * reach, label="Distance from the anchor [m]")
@@ -483,12 +482,12 @@ def lines(result: OptimisationResult, findings: Findings) -> Drawing:
     levels = [horizontal_line(x, depth, SKY, label="still water"), horizontal_line(x, 0.0, SEABED)]
     for d in shown:
         title = f"{d.label}: {d.value('line_slack'):.3f} times the straight distance"
-        curves = [*levels, *_line_profiles(d, state, depth)]
+        curves = [*levels, *_line_profiles(d, case, depth)]
         panels.append(single_panel(title, curves, x, y, width=_WIDTH, height=140))
     figure = Chart(panels=panels, columns=2)
     caption = (
         "The most loaded line of every design, in its plane from the anchor towards the platform,"
-        f" at rest and at the mean offset of state {state}. Heights enlarged."
+        f" at rest and at the mean offset of load case {case}. Heights enlarged."
     )
     return Drawing(
         name="lines",

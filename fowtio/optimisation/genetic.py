@@ -117,7 +117,7 @@ def chosen(shape: tuple[int, int], chance: float, random_state) -> np.ndarray:
 
 
 def fittest(pop, groups, **_) -> np.ndarray:
-    """Return the winner of each group: the least violation, then the smallest objective."""
+    """Return the winner of each group: the smallest violation, then the smallest objective."""
     rank = np.empty(len(pop), dtype=int)
     rank[np.lexsort((pop.get("F")[:, 0], pop.get("CV")[:, 0]))] = np.arange(len(pop))
     return groups[np.arange(len(groups)), np.argmin(rank[groups], axis=1)][:, None]
@@ -143,15 +143,15 @@ def evolve(
     objectives: int,
     generations: int,
     seed: int,
-    judge: Callable[[np.ndarray], tuple[np.ndarray, np.ndarray]],
+    evaluate: Callable[[np.ndarray], tuple[np.ndarray, np.ndarray]],
     closed: Callable[[np.ndarray], None],
     start: np.ndarray | None = None,
 ) -> None:
-    """Run an algorithm over places on a grid with `counts` (v) values a variable.
+    """Run an algorithm over indices on a grid with `counts` (v) values a variable.
 
-    judge gives objectives (N, objectives) and violation (N) of places (N, v); closed is told the
-    members of every generation. The first generation is drawn at random, with the place `start` (v)
-    in it if there is one.
+    evaluate gives objectives (N, objectives) and violation (N) of indices (N, v); closed is told
+    the members of every generation. The first generation is drawn at random, with the design
+    `start` (v) in it if there is one.
     """
     problem = Problem(
         n_var=len(counts),
@@ -166,7 +166,7 @@ def evolve(
         asked = algorithm.ask()
         if start is not None:
             asked[0].X, start = np.asarray(start), None
-        values, violation = judge(asked.get("X").astype(int))
+        values, violation = evaluate(asked.get("X").astype(int))
         found = StaticProblem(
             problem, F=np.where(violation[:, None] > 0, WORST, values), G=violation[:, None]
         )

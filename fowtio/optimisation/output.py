@@ -50,6 +50,7 @@ def optimisation_data(result: OptimisationResult, findings: Findings) -> dict:
     return {
         "file": result.study.path,
         "title": result.study.title,
+        "settings": result.model.settings,
         "reference": {
             **_dimensions(result, findings.reference.design),
             "values": _values(result.reference_values),
@@ -93,7 +94,7 @@ def _items(shown: Shown) -> dict[str, float]:
 
 def _design(result: OptimisationResult, stage: StageResult, row: int) -> dict:
     a = stage.archive
-    values = _values({n: a.value(n, row) for n in a.names})
+    values = _values({n: float(a.value(n, row)) for n in a.names})
     return {**_dimensions(result, a.designs[row]), "values": values}
 
 
@@ -149,7 +150,7 @@ def _sensitivity(objective: str, moved: Sensitivity) -> dict:
         "relative_to": moved.variable.relative_to,
         "step": moved.step,
         "variable_value": moved.value,
-        "objective": _si(objective, moved.of(objective)),
+        "objective": [_si(objective, value) for value in moved.of(objective)],
         "not_allowed": [tables.why(broken) for broken in moved.broken],
     }
 

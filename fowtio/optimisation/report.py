@@ -113,8 +113,10 @@ def _sections(
         group = shown[f"Stage {name}"]
         open_ones = len(group) - (1 if stage.best is not None else 2)
         kinds = ("evolution", "variables", "pareto", "parallel")
-        content = (*group[:open_ones], Figures([f"{kind}_{name}" for kind in kinds]))
-        out.append(Section(f"Stage {name}", content, fold=tuple(group[open_ones:])))
+        figures = Figures([f"{kind}_{name}" for kind in kinds])
+        out.append(
+            Section(f"Stage {name}", [*group[:open_ones], figures], fold=tuple(group[open_ones:]))
+        )
     words = [sensitivity_statement(result, findings, n) for n in findings.sensitivities]
     around = Figures([f"sensitivity_{n}" for n in findings.sensitivities])
     compared = shown["Published"]

@@ -144,7 +144,9 @@ def optimise_study(
             digest=f"{model.digest} {stage_digest(stage, space, constraints)}",
             path=_history(folder, stage, fresh),
         )
-        first = None if study.hull is None else space.places(list(reference.dimensions.values()))[0]
+        first = (
+            None if study.hull is None else space.indices(list(reference.dimensions.values()))[0]
+        )
         changed = 2 if study.hull is None else 1  # variables in which a neighbour differs
         with prefixed(f"stage {stage.name}"):
             _search(stage, archive, first)
@@ -167,7 +169,7 @@ def _history(folder: Path | None, stage: Stage, fresh: bool) -> Path | None:
 
 
 def _search(stage: Stage, archive: Archive, start: np.ndarray | None) -> None:
-    """Search the space of a stage from a place (v), if there is one; its archive keeps what was
+    """Search the space of a stage from grid indices (v), if given; its archive keeps what was
     found.
     """
     known = f", {len(archive.violation)} designs known" if len(archive.violation) else ""
@@ -240,7 +242,7 @@ def _result(
     front, picks = np.zeros(0, dtype=int), np.zeros(0, dtype=int)
     if len(stage.objectives) == 1:
         found = best = archive.best(objective, members)
-        if study.polish and stage.method != "grid":
+        if found is not None and study.polish and stage.method != "grid":
             best = polish(archive, objective, found, changed)
     else:
         front = pareto_front(
@@ -304,7 +306,7 @@ def objective_bases(stage: Stage, done: dict[str, StageResult]) -> np.ndarray:
 
 
 def _reduced_space(base: StageResult) -> DesignSpace:
-    rows = base.picks if len(base.picks) else [base.best]
+    rows = base.picks if base.best is None else [base.best]
     return base.space.reduced(base.archive.designs[rows])
 
 

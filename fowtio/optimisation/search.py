@@ -30,7 +30,7 @@ def search(
     """Run a search to its end, every generation noted in the archive; method "ga", "nsga2" or
     "grid".
 
-    The genetic algorithms have the place `start` (v) in their first generation, if there is one.
+    The genetic algorithms have the design `start` (v) in their first generation, if there is one.
 
     Raises ModelError when the library of the genetic algorithms is not installed.
     """
@@ -42,16 +42,18 @@ def search(
     except ImportError as error:
         raise ModelError(f"the search needs pymoo ({error}): {install_hint('design')}") from None
 
-    def judge(places):
-        rows = archive.rows(places)
+    def evaluate(indices):
+        rows = archive.rows(indices)
         return np.stack([archive.value(n, rows) for n in objectives], axis=1), archive.violation[
             rows
         ]
 
-    def closed(places):
-        members = archive.rows(places)
+    def closed(indices):
+        members = archive.rows(indices)
         archive.close_generation(members)
-        log.info(_told(archive, len(archive.generations), generations, objectives, members))
+        log.info(
+            _progress_text(archive, len(archive.generations), generations, objectives, members)
+        )
 
     evolve(
         algorithm_of(method, population, crossover, elite),
@@ -59,13 +61,13 @@ def search(
         len(objectives),
         generations,
         seed,
-        judge,
+        evaluate,
         closed,
         start,
     )
 
 
-def _told(archive: Archive, number: int, total: int, objectives, members) -> str:
+def _progress_text(archive: Archive, number: int, total: int, objectives, members) -> str:
     feasible = members[archive.feasible[members]]
     best = (
         ", ".join(f"{n} {archive.value(n, feasible).min():.4g}" for n in objectives)
@@ -79,11 +81,11 @@ def _told(archive: Archive, number: int, total: int, objectives, members) -> str
 
 def every_design(archive: Archive) -> None:
     """Evaluate every design of the space."""
-    places = archive.space.every()
-    for k in range(0, len(places), _GRID_PART):
-        rows = archive.rows(places[k : k + _GRID_PART])
+    indices = archive.space.every()
+    for k in range(0, len(indices), _GRID_PART):
+        rows = archive.rows(indices[k : k + _GRID_PART])
         archive.close_generation(rows)
-        log.info(f"{min(k + _GRID_PART, len(places))} of {len(places)} designs")
+        log.info(f"{min(k + _GRID_PART, len(indices))} of {len(indices)} designs")
 
 
 def polish(archive: Archive, objective: str, row: int, changed: int = 2) -> int:
@@ -94,9 +96,9 @@ def polish(archive: Archive, objective: str, row: int, changed: int = 2) -> int:
     space, here = archive.space, row
     moves = _moves(len(space.variables), changed)
     while True:
-        places = archive.places[here] + moves
-        places = places[np.all((places >= 0) & (places < space.counts), axis=1)]
-        best = archive.best(objective, archive.rows(places))
+        indices = archive.indices[here] + moves
+        indices = indices[np.all((indices >= 0) & (indices < space.counts), axis=1)]
+        best = archive.best(objective, archive.rows(indices))
         if best is None or not archive.value(objective, best) < archive.value(objective, here):
             archive.save()
             return here
@@ -119,18 +121,18 @@ def polish_front(archive: Archive, objectives: Sequence[str], rows, rounds: int 
         if not new:
             break
         tried.update(new)
-        places = (archive.places[new][:, None] + moves).reshape(-1, len(space.variables))
-        places = places[np.all((places >= 0) & (places < space.counts), axis=1)]
-        front = pareto_front(archive, objectives, np.concatenate([front, archive.rows(places)]))
+        indices = (archive.indices[new][:, None] + moves).reshape(-1, len(space.variables))
+        indices = indices[np.all((indices >= 0) & (indices < space.counts), axis=1)]
+        front = pareto_front(archive, objectives, np.concatenate([front, archive.rows(indices)]))
         log.info(f"front of {len(front)} designs after the neighbours of {len(tried)}")
     archive.save()
     return front
 
 
-def _moves(v: int, most: int) -> np.ndarray:
+def _moves(v: int, maximum: int) -> np.ndarray:
     steps = np.stack(np.meshgrid(*[[-1, 0, 1]] * v, indexing="ij"), axis=-1).reshape(-1, v)
     changed = np.abs(steps).sum(axis=1)
-    return steps[(changed > 0) & (changed <= most)]
+    return steps[(changed > 0) & (changed <= maximum)]
 
 
 def pareto_front(archive: Archive, objectives: Sequence[str], rows=None) -> np.ndarray:

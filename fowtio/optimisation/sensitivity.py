@@ -207,22 +207,22 @@ def sensitivities(
     """
     stage, space = result.stages[name], widest_space(result, name)
     steps = steps or (1 if result.study.hull is not None else STEPS)
-    objective, centre = stage.stage.objectives[0], space.places(stage.optimum)[0]
+    objective, centre = stage.stage.objectives[0], space.indices(stage.optimum)[0]
     names = tuple(dict.fromkeys([objective, *(c.quantity for c in stage.constraints)]))
     moves = [
         np.array([s for s in range(-steps, steps + 1) if 0 <= centre[k] + s < v.count])
         for k, v in enumerate(space.variables)
     ]
-    places = np.concatenate(
+    indices = np.concatenate(
         [centre + np.outer(m, np.eye(len(centre), dtype=int)[k]) for k, m in enumerate(moves)]
     )
-    designs = space.designs(places)
+    designs = space.designs(indices)
     if result.study.hull is not None and space is stage.space:  # keeps what takes long
-        found = stage.archive.evaluation(stage.archive.rows(places))
+        found = stage.archive.evaluation(stage.archive.rows(indices))
     else:
         found = evaluate(result.model, designs, names)
     inside = np.all(
-        np.isclose(stage.space.designs(stage.space.places(designs)), designs, equal_nan=True),
+        np.isclose(stage.space.designs(stage.space.indices(designs)), designs, equal_nan=True),
         axis=1,
     )
     out, start = [], 0
@@ -230,13 +230,14 @@ def sensitivities(
         rows = np.arange(start, start + len(move))
         start += len(move)
         why = tuple(
-            broken(stage.constraints, found, r) + (() if inside[r] else (OUTSIDE,)) for r in rows
+            broken(stage.constraints, found, r) + (() if inside[r] else (OUTSIDE,))
+            for r in rows.tolist()
         )
         out.append(
             Sensitivity(
                 variable=variable,
                 step=move,
-                value=variable.lower + variable.spacing * places[rows, k],
+                value=variable.lower + variable.spacing * indices[rows, k],
                 designs=designs[rows],
                 names=names,
                 broken=why,

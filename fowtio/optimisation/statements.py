@@ -208,10 +208,14 @@ def assumptions(result: OptimisationResult) -> list[str]:
     """Return what the numbers rest on."""
     study = result.study
     common = [
-        "Surge, pitch, nacelle acceleration and tower-base moment are those of the worst "
-        "horizontal direction, and tensions are the largest of all lines.",
-        f"Anchors are sized by {study.cost.safety:g} times the load at the mean offset of load case "
-        f"{study.cost_state}; prices are those of {study.cost.path.name}.",
+        (
+            "Surge, pitch, nacelle acceleration and tower-base moment are those of the worst "
+            "horizontal direction, and tensions are the largest of all lines."
+        ),
+        (
+            f"Anchors are sized by {study.cost.safety:g} times the load at the mean offset of load"
+            f" case {study.cost_state}; prices are those of {study.cost.path.name}."
+        ),
     ]
     if study.hull is None:
         return [*_of_parametric(result), *common]
@@ -262,8 +266,8 @@ def _of_parametric(result: OptimisationResult) -> list[str]:
         + (", inferred where the publication does not print them." if study.published else ".")
     )
     out.append(
-        f"Friction of the lines on the seabed: coefficient {study.cost.line.seabed_friction:g}, of the"
-        " source model."
+        f"Friction of the lines on the seabed: coefficient {study.cost.line.seabed_friction:g}, of"
+        " the source model."
     )
     if any(level_of(n) == LIFE for n in names):
         seas = (

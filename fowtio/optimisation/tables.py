@@ -5,6 +5,7 @@ beside the published.
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
+from functools import partial
 from typing import Any
 
 import numpy as np
@@ -64,11 +65,11 @@ _FORMATS = {"M€": "M€:.3f", "MN m": "MN m:.2f"}
 Cells = dict[str, Callable[[Any], Any]]
 
 
-def label(name: str, state: bool = True) -> str:
-    """Return a quantity's name for people, with its state unless told not to."""
+def label(name: str, case: bool = True) -> str:
+    """Return a quantity's name for people, with its load case unless told not to."""
     quantity, of = split_name(name)
     text = _LABELS.get(quantity, quantity.replace("_", " ").capitalize())
-    return f"{text}, {of}" if of and state else text
+    return f"{text}, {of}" if of and case else text
 
 
 def lowered(text: str) -> str:
@@ -82,18 +83,16 @@ def said(name: str) -> str:
 
 
 def labels(names: Sequence[str]) -> dict[str, str]:
-    """Return the names of quantities for people, without the state when all have the same."""
+    """Return the names of quantities for people, without the load case when all have the same."""
     several = len({split_name(n)[1] for n in names} - {""}) > 1
     return {n: label(n, several) for n in names}
 
 
-def state_note(names: Sequence[str]) -> str:
-    """Return which state quantities are of, when it is one and their labels do not say it."""
-    states = {split_name(n)[1] for n in names} - {""}
+def case_note(names: Sequence[str]) -> str:
+    """Return which load case quantities are of, when it is one and their labels do not say it."""
+    cases = {split_name(n)[1] for n in names} - {""}
     return (
-        f"Quantities of a sea and wind are those of state {states.pop()}."
-        if len(states) == 1
-        else ""
+        f"Quantities of a sea and wind are those of state {cases.pop()}." if len(cases) == 1 else ""
     )
 
 
@@ -133,7 +132,7 @@ def dimension_cells(
 ) -> Cells:
     """Return the columns of the dimensions (d) of what a row describes; their units by name."""
     return {
-        f"{dimension_label(name)} [{unit}:.2f]": lambda item, k=k: float(design(item)[k])
+        f"{dimension_label(name)} [{unit}:.2f]": partial(lambda k, item: float(design(item)[k]), k)
         for k, (name, unit) in enumerate(dimensions.items())
     }
 
@@ -141,7 +140,7 @@ def dimension_cells(
 def quantity_cells(names: Sequence[str], value: Callable[[Any, str], float | None]) -> Cells:
     """Return the columns of quantities of what a row describes."""
     return {
-        f"{text} [{_FORMATS.get(unit(n), unit(n))}]": lambda item, n=n: value(item, n)
+        f"{text} [{_FORMATS.get(unit(n), unit(n))}]": partial(lambda n, item: value(item, n), n)
         for n, text in labels(names).items()
     }
 
@@ -160,7 +159,7 @@ def optima_table(result: OptimisationResult, findings: Findings) -> Table:
     several = ", ".join(n for n, s in result.stages.items() if s.best is None)
     note = f"Of stage {several} the pick nearest to the best of each objective. " if several else ""
     title = "Optima beside the reference"
-    return table_of("optima", title, findings.designs, cells, note + state_note(names))
+    return table_of("optima", title, findings.designs, cells, note + case_note(names))
 
 
 def optimum_table(result: OptimisationResult, findings: Findings, name: str) -> Table:
@@ -173,18 +172,14 @@ def optimum_table(result: OptimisationResult, findings: Findings, name: str) -> 
     heads, at = ["Every design" if grid else "Search"], [stage.found]
     if result.study.polish and not grid:
         heads, at = [*heads, "Downhill"], [stage.found, stage.best]
-    rows = [
-        (dimension_label(d), of, a.designs[at, k], float(base.design[k]))
+    designs = a.designs[np.array(at)]
+    rows: list[tuple[str, str, np.ndarray, float | None]] = [
+        (dimension_label(d), of, designs[:, k], float(base.design[k]))
         for k, (d, of) in enumerate(result.dimensions.items())
     ]
     if result.study.hull is None:
         rows.append(
-            (
-                label("line_slack"),
-                "",
-                result.model.line_slack(a.designs[at]),
-                base.value("line_slack"),
-            )
+            (label("line_slack"), "", result.model.line_slack(designs), base.value("line_slack"))
         )
     rows += [
         (text, unit(n), a.value(n, at), result.reference_values.get(n))
@@ -208,7 +203,7 @@ def optimum_table(result: OptimisationResult, findings: Findings, name: str) -> 
             (text, shown, *values.tolist(), reference, percent(values[-1], reference))
             for text, shown, values, reference in rows
         ),
-        note=f"{state_note(a.names)} {note}".strip(),
+        note=f"{case_note(a.names)} {note}".strip(),
     )
 
 
@@ -221,7 +216,7 @@ def front_table(result: OptimisationResult, name: str, *, picked: bool) -> Table
     of, a, names = stage.stage, stage.archive, stage.stage.objectives
     rows = stage.picks if picked else stage.front
     base = of.relative_to if of.relative_to in result.stages else None
-    relative = relative_values(of, a, rows, result.stages) if base else None
+    relative = relative_values(of, a, rows, result.stages)
     ratios = [f"f{k + 1}" for k in range(len(names) if base else 0)]
     cells = {
         "Design [:.0f]": lambda k: float(k + 1),
@@ -234,7 +229,7 @@ def front_table(result: OptimisationResult, name: str, *, picked: bool) -> Table
         for f, n in zip(ratios, names, strict=False)
     )
     kind, title = ("picks", "picked designs") if picked else ("front", "Pareto front")
-    note = ". ".join(t for t in (what, state_note(a.names).rstrip(".")) if t)
+    note = ". ".join(t for t in (what, case_note(a.names).rstrip(".")) if t)
     title = f"Stage {name}: {title}"
     return table_of(f"{kind}_{name}", title, range(len(rows)), cells, note and f"{note}.")
 
@@ -282,7 +277,7 @@ def failure_table(stage: StageResult) -> Table:
         "Designs [:.0f]": lambda o: float(o[1]),
         "Share [%:.1f]": lambda o: 100 * o[1] / total,
     }
-    note = "A design is judged from what is cheap to what is dear and counts where it first failed."
+    note = "A design is checked in the order of effort, and counted under its first violation."
     title = f"Stage {name}: {total} designs evaluated"
     return table_of(f"failures_{name}", title, outcomes, cells, note)
 
@@ -313,7 +308,7 @@ def load_case_table(result: OptimisationResult, findings: Findings) -> Table | N
     )
     note = (
         "By the whole table of `fowtio loads`, with its safety factors on extremes; the search"
-        " takes the states of the study."
+        " takes the load cases of the study."
     )
     title = f"All design load cases of {result.study.site.path.stem}"
     return Table(name="load_cases", title=title, columns=heads, rows=tuple(rows), note=note)
@@ -421,7 +416,7 @@ def sensitivity_table(result: OptimisationResult, findings: Findings, name: str)
         f"Stage {name}: every variable moved alone",
         [(s, k) for s in moved for k in range(len(s.step))],
         cells,
-        f"{note} {state_note([objective, *near])}".strip(),
+        f"{note} {case_note([objective, *near])}".strip(),
     )
 
 
@@ -454,7 +449,7 @@ def published_table(findings: Findings) -> Table | None:
     }
     items = [(f, n, printed) for f in findings.published for n, printed in f.printed.items()]
     title = "Published designs evaluated here"
-    return table_of("published", title, items, cells, state_note(names))
+    return table_of("published", title, items, cells, case_note(names))
 
 
 def relative_table(result: OptimisationResult, findings: Findings) -> Table | None:
@@ -530,7 +525,7 @@ def beside_table(result: OptimisationResult, findings: Findings) -> Table | None
             for n in (*result.stages[f.published.stage].stage.objectives, *f.published.values)
         )
     )
-    rows = []  # stage, text, design, and the function that gives its quantities
+    rows: list[tuple[str, str, np.ndarray, Callable[[str], float | None]]] = []
     for stage, group in published.items():
         shown = findings.shown[stage]
         if group:
@@ -547,4 +542,4 @@ def beside_table(result: OptimisationResult, findings: Findings) -> Table | None
         **quantity_cells(names, lambda row, n: row[3](n)),
     }
     title = "Our optima beside the published ones"
-    return table_of("beside", title, rows, cells, state_note(names))
+    return table_of("beside", title, rows, cells, case_note(names))

@@ -15,7 +15,7 @@ from model.design.cost import PlateLayout, Prices
 from model.design.energy import Finance
 from model.design.families import semisubmersible
 from model.design.hull import STEEL_DENSITY, Hull
-from model.design.lines import LineType
+from model.design.lines import LineType, Water
 
 _LENGTH, _PLAIN, _KG = number("m", above=0), number(above=0), number("EUR/kg", above=0)
 _EUR = number("EUR", minimum=0)
@@ -59,7 +59,7 @@ class CostFile:
     designs: tuple[dict[str, Any], ...]
 
     @property
-    def water(self) -> dict[str, float]:
+    def water(self) -> Water:
         """Depth, density and gravity as keyword arguments."""
         return {"depth": self.depth, "density": self.density, "gravity": self.gravity}
 

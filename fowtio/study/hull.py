@@ -22,6 +22,7 @@ from fowtio.study.form import REQUIRED, Contents, Form, Value, check_mapping, de
 from fowtio.study.kinds import FILE, FLAG, Kind, choice, nearest, number, numbers
 from model.design.families import barge, ring, semisubmersible, spar, tension_leg_platform
 from model.design.hull import Hull
+from model.design.lines import Water
 from model.design.station_keeping import LINES
 
 
@@ -53,9 +54,11 @@ class HullFile:
     mooring: dict[str, Any]
 
     @property
-    def water(self) -> dict[str, float]:
+    def water(self) -> Water:
         """Depth, density and gravity as keyword arguments."""
-        return {name: float(self.bem[name]) for name in ("depth", "density", "gravity")}
+        return Water(
+            depth=self.bem["depth"], density=self.bem["density"], gravity=self.bem["gravity"]
+        )
 
     @property
     def braced(self) -> bool:

@@ -12,7 +12,7 @@ import numpy as np
 from fowtio.errors import FowtioError
 from fowtio.formats.text import find_file, is_number
 from fowtio.formats.text import number as read_number
-from fowtio.study.case import Options
+from fowtio.study.case import SETTINGS, Options
 from fowtio.study.cost import CostFile, read_cost
 from fowtio.study.form import Contents, Form, Table, Value, entries, entry, read_form
 from fowtio.study.hull import hull_dimensions
@@ -24,6 +24,7 @@ from model.describe import brief_repr
 from model.design.quantities import LIFE, check_name, level_of
 from model.design.space import DIMENSIONS, DesignVariable
 from model.drag.linearisation import DRAG_MODELS
+from model.dynamics.settings import Settings
 from model.environment.sea import SeaState, shortest_period
 from model.loads.sn_curves import ENVIRONMENTS
 from model.metocean.bins import binned_states
@@ -61,7 +62,7 @@ _COUNT, _WHOLE, _PART = (
     number(whole=True, minimum=0),
     number(minimum=0, maximum=1),
 )
-_SECONDS, _YEARS = number("s", above=0), number("years", above=0)
+_YEARS = number("years", above=0)
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -175,8 +176,8 @@ class OptimisationStudy:
     hull: Path | None = entry(
         "HullFile",
         FILE,
-        "hull file (.toml): designs are this hull with other dimensions, each solved as `fowtio"
-        " run` does; DEFAULT: parametric semisubmersibles",
+        "hull file (.toml): designs are this hull with other dimensions, in closed loop;"
+        " DEFAULT: parametric semisubmersibles",
         None,
     )
     turbine: str = entry("Turbine", choice(TURBINES), "turbine on the platform", TURBINES[0])
@@ -208,7 +209,7 @@ class OptimisationStudy:
     )
     years: float = entry("Life", _YEARS, "design life", 25.0)
     section: tuple[float, float] | None = None
-    duration: float = entry("Duration", _SECONDS, "time that expected extremes refer to", 3600.0)
+    settings: Settings
     drag_model: str = entry(
         "DragModel", choice(DRAG_MODELS), "linearisation of quadratic drag", "third_order"
     )
@@ -237,8 +238,10 @@ class OptimisationStudy:
 
 
 _OPTIONS = tuple(v for v in entries(Options) if v.key in ("wave_drift", "surface_drag"))
+SEARCH_SETTINGS = tuple(value for value in SETTINGS if not value.key.startswith("frequenc"))
 _FURTHER = (
     *_OPTIONS,
+    *SEARCH_SETTINGS,
     Value(
         "RefAnchorRadius",
         "anchor_radius",
@@ -344,6 +347,7 @@ def load_optimisation(name: str | Path) -> OptimisationStudy:
         title=contents.title,
         cost_state=contents["cost_state"] or names[0],
         dimensions=dimensions,
+        settings=Settings(**{value.key: contents[value.key] for value in SEARCH_SETTINGS}),
         options={option.key: contents[option.key] for option in _OPTIONS},
         reference=(contents["anchor_radius"], contents["line_length"]),
         states=states,

@@ -1,4 +1,4 @@
-"""Energy yield of a turbine on a floater that leans, and what the energy costs."""
+"""Energy yield of a turbine on a heeling floater, and the levelised cost of energy."""
 
 from __future__ import annotations
 
@@ -45,21 +45,21 @@ class PowerCurve:
 
 
 def yearly_energy(
-    curve: PowerCurve, wind_speed: ArrayLike, share: ArrayLike, pitch: ArrayLike
+    curve: PowerCurve, wind_speed: ArrayLike, probability: ArrayLike, pitch: ArrayLike
 ) -> NDArray:
     """Return the energy of a year [MWh].
 
-    The rotor feels the wind along its shaft, less by the cosine of the mean pitch.
+    The wind speed along the shaft is reduced by the cosine of the mean pitch.
 
     Parameters
     ----------
-    wind_speed, share : (s,) array
-        Of the states in operation [m/s], and their shares of the time.
+    wind_speed, probability : (s,) array
+        Of the operating load cases [m/s], and their fractions of the time.
     pitch : (..., s) array
-        Mean pitch of the floater in these states [rad].
+        Mean pitch of the floater in these load cases [rad].
     """
     power = curve.at(np.asarray(wind_speed) * np.cos(pitch))
-    return HOURS_PER_YEAR * 1e-6 * (power * np.asarray(share)).sum(axis=-1)
+    return HOURS_PER_YEAR * 1e-6 * (power * np.asarray(probability)).sum(axis=-1)
 
 
 def levelised_cost(cost: ArrayLike, energy: ArrayLike, finance: Finance, years: float) -> NDArray:

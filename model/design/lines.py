@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
+from typing import TypedDict
 
 import numpy as np
 from scipy.optimize import brentq
@@ -30,6 +31,14 @@ class LineType:
     diameter: float
     axial_stiffness: float
     seabed_friction: float = 1.0
+
+
+class Water(TypedDict):
+    """Keyword arguments for the water depth [m], its density [kg/m³] and gravity [m/s²]."""
+
+    depth: float
+    density: float
+    gravity: float
 
 
 def mooring_lines(

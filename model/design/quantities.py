@@ -206,25 +206,26 @@ QUANTITIES = {
 
 def split_name(text: str) -> tuple[str, str]:
     """Return the quantity and the load case of "quantity:case", "" without a load case."""
-    name, _, state = text.partition(":")
-    return name.strip(), state.strip()
+    name, _, case = text.partition(":")
+    return name.strip(), case.strip()
 
 
-def check_name(text: str, states: Sequence[str]) -> str | None:
+def check_name(text: str, cases: Sequence[str]) -> str | None:
     """Return what is wrong with "quantity" or "quantity:case", None if nothing is."""
-    name, state = split_name(text)
+    name, case = split_name(text)
     if name not in QUANTITIES:
         near = difflib.get_close_matches(name, QUANTITIES, n=1)
         hint = f"did you mean {near[0]}?" if near else f"there are {', '.join(QUANTITIES)}"
         return f"unknown quantity {name!r}; {hint}"
     if QUANTITIES[name].level == RESPONSE and name != "cost":
-        if state not in states:
-            example = f"{name}:{states[0] if states else 'STATE'}"
+        if case not in cases:
+            example = f"{name}:{cases[0] if cases else 'CASE'}"
             return (
-                f"{name} needs a state behind a colon, as {example}; there are {', '.join(states)}"
+                f"{name} needs a load case after a colon, as {example}; there are"
+                f" {', '.join(cases)}"
             )
-    elif state:
-        return f"{name} takes no state, found {text!r}"
+    elif case:
+        return f"{name} takes no load case, found {text!r}"
     return None
 
 

@@ -70,7 +70,7 @@ class DesignSpace:
         return np.array([v.count for v in self.variables])
 
     def designs(self, index) -> np.ndarray:
-        """Return the designs (N, d) at places (N, v) of the grid."""
+        """Return the designs (N, d) at indices (N, v) of the grid."""
         index = np.atleast_2d(index)
         out = np.full((len(index), len(self.names)), np.nan)
         for name, value in self.fixed.items():
@@ -96,8 +96,8 @@ class DesignSpace:
             out[open_length, -1] = self.length_rule(out[open_length])
         return out
 
-    def places(self, designs) -> np.ndarray:
-        """Return the places (N, v) of the grid nearest to designs (N, d)."""
+    def indices(self, designs) -> np.ndarray:
+        """Return the indices (N, v) of the grid nearest to designs (N, d)."""
         designs = np.atleast_2d(designs)
         out = np.empty((len(designs), len(self.variables)), dtype=int)
         for k, v in enumerate(self.variables):
@@ -108,18 +108,18 @@ class DesignSpace:
         return out
 
     def every(self) -> np.ndarray:
-        """Return all places (N, v) of the grid, the last variable running fastest."""
+        """Return all indices (N, v) of the grid, the last variable running fastest."""
         return np.stack(
             np.meshgrid(*[np.arange(c) for c in self.counts], indexing="ij"), axis=-1
         ).reshape(-1, len(self.variables))
 
     def reduced(self, designs) -> DesignSpace:
         """Return the smallest part of the grid that contains designs (N, d)."""
-        places = self.places(designs)
+        indices = self.indices(designs)
         variables = tuple(
             replace(v, lower=v.lower + v.spacing * int(lo), upper=v.lower + v.spacing * int(hi))
             for v, lo, hi in zip(
-                self.variables, places.min(axis=0), places.max(axis=0), strict=True
+                self.variables, indices.min(axis=0), indices.max(axis=0), strict=True
             )
         )
         return replace(self, variables=variables)

@@ -62,7 +62,8 @@ def msh(panels) -> str:
     )
     return (
         "$MeshFormat\n2.2 0"
-        f" 8\n$EndMeshFormat\n$Nodes\n{len(points)}\n{nodes}\n$EndNodes\n$Elements\n{len(panels)}\n{faces}\n$EndElements\n"
+        f" 8\n$EndMeshFormat\n$Nodes\n{len(points)}\n{nodes}\n$EndNodes\n"
+        f"$Elements\n{len(panels)}\n{faces}\n$EndElements\n"
     )
 
 

@@ -11,7 +11,7 @@ import fowtio
 from fowtio.analysis.assembly import assemble_study
 from fowtio.deck.morison_elements import drag_members
 from fowtio.errors import CaseError, FowtioError, ModelError
-from fowtio.floater.bem.database import embedded_path, read_database
+from fowtio.floater.bem.database import bundled_path, read_database
 from fowtio.floater.bem.sources import database_coefficients
 from fowtio.floater.deck_writer import morison_members
 from fowtio.floater.references import reference_semi, start_study, ten_megawatt_floater, write_semi
@@ -163,7 +163,7 @@ def test_wind_outside_the_turbines_table_is_refused(tmp_path, database):
     semi = design()
     states = (("fast", 26.0, "B", "jonswap", 7.0, 12.0), ("slow", 2.0, "B", "jonswap", 1.0, 6.0))
     hydro = semi_hydro(semi, database=database)
-    study = write_semi(semi, tmp_path / "study", title="a test", hydro=hydro, states=states)
+    study = write_semi(semi, tmp_path / "study", title="a test", hydro=hydro, cases=states)
     with pytest.raises(CaseError, match=r"26 m/s(.|\n)*2 m/s"):
         fowtio.load(study)
 
@@ -250,4 +250,4 @@ def test_values_are_replaced_by_name():
 
 
 def test_the_database_fits_the_package():
-    assert embedded_path().stat().st_size < 10e6
+    assert bundled_path().stat().st_size < 10e6

@@ -35,6 +35,7 @@ STORM = LoadCase(
 )
 SWELL = SeaState(kind="table", omega=np.array([0.3, 0.4, 0.5]), spectrum=np.array([0.0, 3.0, 0.0]))
 CROSSING = replace(RATED, sea=replace(SEA, spreading=4.0), more_seas=(SWELL,))
+SETTINGS = fowtio.Settings(duration=10800.0, realisations=16, seed=3)
 REPORTED = {  # quantity: channel, and attribute of the statistics
     "mean_surge": ("PtfmOffset", "mean"),
     "mean_pitch": ("PtfmHeel", "mean"),
@@ -54,7 +55,7 @@ REPORTED = {  # quantity: channel, and attribute of the statistics
 
 def design_model(name="tuscany", **changes):
     """Return the designs of a bundled study in an operating case and a storm."""
-    cases = {"states": (RATED, STORM), "shares": {"rated": 0.9, "storm": 0.1}, "duration": 10800.0}
+    cases = {"states": (RATED, STORM), "shares": {"rated": 0.9, "storm": 0.1}, "settings": SETTINGS}
     return DesignModel(replace(fowtio.load_optimisation(name), **cases | changes))
 
 
@@ -145,9 +146,9 @@ def test_infeasible_designs_carry_the_reason_and_are_not_analysed_further(model)
 def test_names_of_quantities_are_checked():
     assert check_name("mean_pitch:rated", ["rated"]) is None
     assert "did you mean mean_pitch" in check_name("mean_pich:rated", ["rated"])
-    assert "needs a state" in check_name("mean_pitch", ["rated"])
+    assert "needs a load case" in check_name("mean_pitch", ["rated"])
     assert "there are rated" in check_name("mean_pitch:storm", ["rated"])
-    assert "takes no state" in check_name("steel_mass:rated", ["rated"])
+    assert "takes no load case" in check_name("steel_mass:rated", ["rated"])
 
 
 def test_the_space_of_designs_and_back():
@@ -162,12 +163,12 @@ def test_the_space_of_designs_and_back():
         fixed={"radius": 40.0, "draft": 25.0},
     )
     assert space.size == 9 * 13 * 39
-    places = np.array([[0, 0, 0], [8, 12, 38], [4, 3, 20]])
-    designs = space.designs(places)
+    indices = np.array([[0, 0, 0], [8, 12, 38], [4, 3, 20]])
+    designs = space.designs(indices)
     assert designs[0] == pytest.approx([14.0, 40.0, 25.0, 570.0, 550.0])
     assert designs[1] == pytest.approx([20.0, 40.0, 25.0, 950.0, 970.0])
-    assert (space.places(designs) == places).all()
+    assert (space.indices(designs) == indices).all()
     smaller = space.reduced(designs[1:])
     assert smaller.size == 5 * 10 * 19
-    assert (smaller.designs(smaller.places(designs[1:])) == designs[1:]).all()
+    assert (smaller.designs(smaller.indices(designs[1:])) == designs[1:]).all()
     assert len(space.every()) == space.size

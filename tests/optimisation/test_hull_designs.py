@@ -47,7 +47,7 @@ def test_the_shipped_studies_start_at_their_hull(name):
     found = DesignModel(fowtio.load_optimisation(name))
     space, names = found.space("hull"), found.names
     start = np.array([found.study.dimensions[n][0] for n in names])
-    assert space.designs(space.places(start))[0] == pytest.approx(start)
+    assert space.designs(space.indices(start))[0] == pytest.approx(start)
 
 
 @pytest.mark.parametrize(
@@ -172,11 +172,11 @@ def test_a_stopped_generation_keeps_its_designs(tmp_path):
         path = tmp_path / "stage.nc"
         return Archive(space=space, names=("f",), evaluate=evaluate, path=path, part=4)
 
-    places = np.arange(20)[:, None]
+    indices = np.arange(20)[:, None]
     with pytest.raises(KeyboardInterrupt):
-        archive(quantities).rows(places)
+        archive(quantities).rows(indices)
     again = archive(lambda designs: quantities(designs))
     assert len(again.violation) == 12
     seen.clear()
-    assert again.value("f", again.rows(places)).tolist() == [k**2 for k in range(20)]
+    assert again.value("f", again.rows(indices)).tolist() == [k**2 for k in range(20)]
     assert sorted(seen) == list(range(12, 20))

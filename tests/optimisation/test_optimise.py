@@ -192,7 +192,7 @@ def test_the_same_seed_gives_the_same_search():
             elite=0,
             seed=3,
         )
-        seen.append(archive.places)
+        seen.append(archive.indices)
     assert (seen[0] == seen[1]).all()
 
 
@@ -234,7 +234,7 @@ def test_stages_build_on_each_other(run_once):
     _, result = run_once
     ultimate, pareto, fatigue = (result.stages[n] for n in ("ultimate", "pareto", "fatigue"))
     assert fatigue.space.size < pareto.space.size
-    inside = fatigue.space.designs(fatigue.space.places(pareto.archive.designs[pareto.picks]))
+    inside = fatigue.space.designs(fatigue.space.indices(pareto.archive.designs[pareto.picks]))
     assert inside == pytest.approx(pareto.archive.designs[pareto.picks])
     limit = next(c.limit for c in fatigue.constraints if c.quantity == "tower_moment:rated")
     assert limit == pytest.approx(

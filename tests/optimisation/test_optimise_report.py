@@ -238,7 +238,7 @@ def test_published_differences(result, findings):
 
 
 def test_published_designs_are_the_very_same_designs(result, findings):
-    """The published design of the third stage as a pick of the archive's judge has the values of
+    """The published design of the third stage as a pick of the archive's evaluate has the values of
     the table.
     """
     third = findings.published[-1]

@@ -13,6 +13,7 @@ import xarray as xr
 
 from fowtio.errors import FormatError, ModelError
 from fowtio.floater.bem.family import DIMENSIONS, DatabasePlan, plan_frequencies
+from fowtio.floater.bem.solver import load_capytaine
 from fowtio.formats.netcdf import write_dataset
 from fowtio.resources import case_folder
 from model.hydro.database import HydroDatabase
@@ -28,8 +29,6 @@ def write_database(database: HydroDatabase, path: str | Path, plan: DatabasePlan
     Finite depths are kept as differences from deep water. Numbers are rounded to 4 parts in a
     million, for a file of half the size.
     """
-    from fowtio.floater.bem.solver import load_capytaine
-
     path, values = Path(path), np.asarray(database.values)
     change = values[1:] - values[0]
     felt = np.flatnonzero(np.any(change != 0, axis=(0, 1, 2, 3, 5)))
@@ -54,7 +53,7 @@ def write_database(database: HydroDatabase, path: str | Path, plan: DatabasePlan
         },
     )
     data.attrs["checksum"] = _checksum(data)
-    packed = {n: {"zlib": True, "complevel": 6, "shuffle": True} for n in data.data_vars}
+    packed = {str(n): {"zlib": True, "complevel": 6, "shuffle": True} for n in data.data_vars}
     return write_dataset(path, data, packed)
 
 
@@ -92,7 +91,11 @@ def read_database(path: str | Path | None = None) -> HydroDatabase:
     values = np.repeat(deep[None], 1 + data.sizes["finite_depth"], axis=0)
     values[1:, ..., : change.shape[-2], :] += change
     return HydroDatabase(
-        **{name: data[name].values for name in _AXES},
+        diameter=data["diameter"].values,
+        radius=data["radius"].values,
+        draft=data["draft"].values,
+        scaled_frequency=data["scaled_frequency"].values,
+        heading=data["heading"].values,
         inverse_depth=np.concatenate([[0.0], data["inverse_depth"].values]),
         values=values,
         infinite=data["infinite"].values,
@@ -102,7 +105,7 @@ def read_database(path: str | Path | None = None) -> HydroDatabase:
 
 def _read(path: str | Path | None) -> xr.Dataset:
     """Return the contents of a database's file, checked."""
-    path = embedded_path() if path is None else Path(path)
+    path = bundled_path() if path is None else Path(path)
     try:
         with xr.open_dataset(path, engine="h5netcdf") as file:
             data = file.load()
@@ -127,7 +130,7 @@ def _read(path: str | Path | None) -> xr.Dataset:
     return data
 
 
-def embedded_path() -> Path:
+def bundled_path() -> Path:
     """Return the path of the database that comes with fowtio; raise ModelError without one."""
     path = case_folder("semi_10mw") / "semi_database.nc"
     if not path.is_file():
@@ -143,7 +146,7 @@ def database_plan(path: str | Path | None = None) -> DatabasePlan:
     path : path, optional
         By default the database that comes with fowtio.
     """
-    with xr.open_dataset(embedded_path() if path is None else path, engine="h5netcdf") as file:
+    with xr.open_dataset(bundled_path() if path is None else path, engine="h5netcdf") as file:
         return _plan(json.loads(file.attrs["plan"]))
 
 
@@ -165,7 +168,7 @@ def read_plan(path: str | Path) -> DatabasePlan:
             raise FormatError(path, expected=f"fields of a plan: {', '.join(known)}", found=name)
         default = known[name]
         if isinstance(value, list) != isinstance(default, tuple) or (
-            name in _FIXED_LENGTH and len(value) != len(default)
+            name in _FIXED_LENGTH and isinstance(default, tuple) and len(value) != len(default)
         ):
             raise FormatError(path, expected=f"{name} like {default}", found=str(value))
     return _plan(data)
@@ -175,7 +178,8 @@ def _plan(data: dict) -> DatabasePlan:
     lists = {name: tuple(value) for name, value in data.items() if isinstance(value, list)}
     if "depths" in lists:
         lists["depths"] = tuple(map(float, lists["depths"]))
-    return DatabasePlan(**data | lists)
+    data.update(lists)
+    return DatabasePlan(**data)
 
 
 def describe_database(path: Path | None = None) -> list[tuple[str, str]]:
@@ -192,7 +196,7 @@ def describe_database(path: Path | None = None) -> list[tuple[str, str]]:
         Labels and texts.
     """
     data, plan = _read(path), database_plan(path)
-    path = path or embedded_path()
+    path = path or bundled_path()
     spans = [
         (name, f"{axis[0]:g} to {axis[-1]:g} m, {len(axis)} points")
         for name, axis in ((n, data[n].values) for n in DIMENSIONS)

@@ -152,12 +152,12 @@ def plan_frequencies(plan: DatabasePlan, size) -> np.ndarray:
         [rad/s]
     """
     return hull_frequency(
-        np.array(plan.scaled_frequency), *size[:2], plan.stretch, STANDARD_GRAVITY
+        np.array(plan.scaled_frequency), size[0], size[1], plan.stretch, STANDARD_GRAVITY
     )
 
 
 def low_rows(plan: DatabasePlan) -> int:
-    """Return how many frequencies feel the bottom of the shallowest water on some hull (k h <
+    """Return how many frequencies reach the seabed of the shallowest water on some hull (k h <
     5).
     """
     longest = (plan.diameter[0], plan.radius[1])
@@ -199,7 +199,9 @@ def solve_plan(
     folder = Path(folder)
     text = json.dumps({"fingerprint": fingerprint(plan), **asdict(plan)}, indent=1, default=str)
     claim_folder(folder, "plan.json", text + "\n")
-    pieces = [("hull", k, size, np.inf, None) for k, size in enumerate(plan_sizes(plan))]
+    pieces: list[tuple] = [
+        ("hull", k, size, np.inf, None) for k, size in enumerate(plan_sizes(plan))
+    ]
     pieces += [
         ("depth", k, size, depth, low_rows(plan))
         for depth in plan.depths[1:]
@@ -220,7 +222,7 @@ def solve_plan(
 
 def _solve_piece(plan: DatabasePlan, piece: tuple) -> dict[str, np.ndarray]:
     start = time.process_time()
-    return solve_size(plan, *piece) | {"processor_time": time.process_time() - start}
+    return solve_size(plan, *piece) | {"processor_time": np.array(time.process_time() - start)}
 
 
 def solve_size(
@@ -259,8 +261,10 @@ def solve_size(
         plate_height=plan.plate_thickness,
         central_diameter=plan.central_diameter,
     )
-    panels = {"size": plan.panels, "around": plan.around, "power": plan.waterline_power}
-    meshes = [semi_mesh(hull, refine=refine, **panels) for refine in ((1,) if coarse else (1, 2))]
+    mesh = partial(
+        semi_mesh, hull, size=plan.panels, around=plan.around, power=plan.waterline_power
+    )
+    meshes = [mesh(refine=refine) for refine in ((1,) if coarse else (1, 2))]
     bodies = [capytaine_body(mesh) for mesh in meshes]
 
     def solution(omega: float) -> dict[str, np.ndarray]:

@@ -128,7 +128,7 @@ def revolved(
     """
     profile = _polyline(corners, size, refine, power)
     count = refine * max(1, round(around * (sector[1] - sector[0]) / (2 * np.pi)))
-    angle = np.linspace(*sector, count + 1)
+    angle = np.linspace(sector[0], sector[1], count + 1)
     step = angle[1] - angle[0]
     radius, z = profile[:, 0] * np.sqrt(step / np.sin(step)), profile[:, 1]
     x = centre[0] + radius[:, None] * np.cos(angle)
@@ -147,7 +147,7 @@ def _polyline(corners, size, refine: int = 1, power: float = WATERLINE_POWER) ->
     pieces = [corners[:1]]
     for k, (a, b) in enumerate(pairwise(corners)):
         count = refine * (
-            max(1, round(np.linalg.norm(b - a) / size)) if np.isscalar(size) else size[k]
+            max(1, round(np.linalg.norm(b - a) / size)) if np.ndim(size) == 0 else size[k]
         )
         u = np.linspace(0.0, 1.0, count + 1)[1:, None]
         at_surface = a[1] == 0 and b[1] < 0
@@ -224,7 +224,7 @@ def tube(
     right /= np.linalg.norm(right)
     upper = np.cross(right, direction)
     count = max(1, round(around * (side[1] - side[0]) / (2 * np.pi)))
-    angle = np.linspace(*side, count + 1)
+    angle = np.linspace(side[0], side[1], count + 1)
     step = angle[1] - angle[0]
     radius = radius * np.sqrt(step / np.sin(step))
     lines = start + radius * (np.cos(angle)[:, None] * right + np.sin(angle)[:, None] * upper)
@@ -360,12 +360,12 @@ def mesh_hydrostatics(
 def _with_pool(half: float, pool: float, size: float, refine: int) -> np.ndarray:
     """Return points from the middle of a barge to its side, one at the wall of the moonpool."""
     outer = np.linspace(pool, half, refine * max(1, round((half - pool) / size)) + 1)
-    inner = np.linspace(0.0, pool, refine * max(1, round(pool / size)) + 1)[:-1] if pool else []
-    return np.concatenate([inner, outer])
+    inner = np.linspace(0.0, pool, refine * max(1, round(pool / size)) + 1)[:-1]
+    return np.concatenate([inner, outer]) if pool else outer
 
 
-def _wall(s: np.ndarray, z: np.ndarray, place) -> np.ndarray:
-    points = np.array([[(*place(v), h) for v in s] for h in z])
+def _wall(s: np.ndarray, z: np.ndarray, position) -> np.ndarray:
+    points = np.array([[(*position(v), h) for v in s] for h in z])
     return _quads(points)
 
 

@@ -60,7 +60,7 @@ def quick_coefficients(
     hydro = HydroCoefficients(
         omega=OMEGA,
         added_mass=np.broadcast_to(infinite, (len(OMEGA), 6, 6)),
-        radiation_damping=damping,
+        radiation_damping=np.array(damping),
         added_mass_zero=zero,
         heading=heading,
         excitation=force,

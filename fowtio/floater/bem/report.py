@@ -89,7 +89,7 @@ def write_hull_hydro(solution: BemSolution, folder: Path) -> list[Path]:
         write_wamit_drift(
             stem.with_suffix(".8"),
             solution.hydro.omega,
-            solution.hydro.heading,
+            np.asarray(solution.hydro.heading),
             solution.drift / (solution.hydro.density * solution.hydro.gravity),
         ),
     ]
@@ -108,6 +108,7 @@ def bem_document(
     """Return meshes, hydrostatics and convergence of a solution, and its differences."""
     hydro = solution.hydro
     entries = {"comparison": differences} if differences else {}
+    assert hydro.hydrostatic_stiffness is not None  # `solve_hull` computes it
     data = {
         "title": solution.hull.title,
         "volume": hydro.volume,
@@ -140,6 +141,7 @@ def _summary(solution: BemSolution) -> list[tuple[str, str]]:
     pressure = ", ".join(
         f"{100 * quality['pressure_damping_gap'][k]:.1f} % in B{k + 1}{k + 1}" for k in (0, 2, 4)
     )
+    assert stiffness is not None
     rows = [
         ("panels", " and ".join(map(str, quality["panels"]))),
         ("volume", with_exact(f"{hydro.volume:.2f} m³", "volume", ".2f")),
@@ -177,9 +179,9 @@ def _summary(solution: BemSolution) -> list[tuple[str, str]]:
     )
     for name, (coarse, fine, limit) in quality.get("mesh_change", {}).items():
         if name in ("A11", "A33", "A55", "B11", "B33", "B55"):
-            place = "infinite frequency" if name[0] == "A" else "peak"
+            where = "infinite frequency" if name[0] == "A" else "peak"
             rows.append(
-                (name, f"{place}: coarse {coarse:.5g}, fine {fine:.5g}, extrapolated {limit:.5g}")
+                (name, f"{where}: coarse {coarse:.5g}, fine {fine:.5g}, extrapolated {limit:.5g}")
             )
     return rows
 

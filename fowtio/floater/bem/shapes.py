@@ -180,20 +180,21 @@ def semi_mesh(
     (_, _, middle), (x, y, r), *_ = hull.waterline_circles
     centre = (x, y)
     profile, shaft = _profile(hull, centre), _profile(hull, (0.0, 0.0))
-    rings, inner, inner_around = 2, (size[0], 1) if not np.isscalar(size) else size, 6
-    if np.isscalar(size):
+    rings, inner, inner_around = 2, (size[0], 1) if np.ndim(size) else size, 6
+    if np.ndim(size) == 0:
         rings = max(1, round(r / size))
         inner_around = 6 * max(1, round(2 * np.pi * middle / size / 6))
-    column = {"refine": refine, "centre": centre, "sector": HALF}
-    central = {"refine": refine, "sector": SIXTH}
     parts = [
-        revolved(profile, size, around, power=power, **column),
-        revolved(shaft, inner, inner_around, power=power, **central),
+        revolved(profile, size, around, power=power, refine=refine, centre=centre, sector=HALF),
+        revolved(shaft, inner, inner_around, power=power, refine=refine, sector=SIXTH),
     ]
     if braces:
         panels = _brace_panels(size, around)
         parts += [_brace(*brace, refine, *panels) for brace in _semi_braces(hull)]
-    lid = [lid_disc(r, rings, around, **column), lid_disc(middle, 1, inner_around, **central)]
+    lid = [
+        lid_disc(r, rings, around, refine=refine, centre=centre, sector=HALF),
+        lid_disc(middle, 1, inner_around, refine=refine, sector=SIXTH),
+    ]
     return HullMesh(part=np.concatenate(parts), lid=np.concatenate(lid), symmetry="three-fold xz")
 
 
@@ -211,7 +212,7 @@ def spar_mesh(profile, *, size=4.0, around: int = 16, refine: int = 1) -> HullMe
     profile = [tuple(p) for p in profile]
     if profile[-1][0] > 0:
         profile.append((0.0, profile[-1][1]))
-    rings = max(1, round(profile[0][0] / size)) if np.isscalar(size) else max(1, around // 8)
+    rings = max(1, round(profile[0][0] / size)) if np.ndim(size) == 0 else max(1, around // 8)
     lid = lid_disc(profile[0][0], rings, around, refine=refine, sector=QUARTER)
     return HullMesh(
         part=revolved(profile, size, around, refine=refine, sector=QUARTER),
@@ -254,7 +255,9 @@ def barge_mesh(
     )
 
 
-def _semi_braces(hull: Hull) -> list[tuple]:
+def _semi_braces(
+    hull: Hull,
+) -> list[tuple[np.ndarray, np.ndarray, float, tuple, tuple, tuple | None]]:
     """Return the wet pontoons and braces of one sixth of a hull: (start, end, radius, side, start
     and end surface).
 
@@ -281,7 +284,7 @@ def _brace_panels(size, around: int) -> tuple[float, int]:
     """Return the length of a slender member's panels [m] and their number on its circle, finer with
     the hull's.
     """
-    return (min(3.0, 0.6 * size) if np.isscalar(size) else 3.0), 2 * max(3, round(3 * around / 16))
+    return (min(3.0, 0.6 * size) if np.ndim(size) == 0 else 3.0), 2 * max(3, round(3 * around / 16))
 
 
 def _brace(
@@ -332,7 +335,7 @@ def _cap(centre, direction, radius: float, side, refine: int, around: int) -> np
     """Return the half disc that closes a pontoon's free end."""
     right = np.cross(direction, [0.0, 0.0, 1.0])
     upper = np.cross(right, direction)
-    angle = np.linspace(*side, around * refine + 1)
+    angle = np.linspace(side[0], side[1], around * refine + 1)
     step = angle[1] - angle[0]
     rings = radius * np.sqrt(step / np.sin(step)) * np.linspace(1.0, 0.0, refine + 1)
     points = centre + rings[:, None, None] * (

@@ -48,7 +48,7 @@ class BemSolution:
         panels of each mesh; asymmetry of the added mass over its largest element;
         pressure_damping_gap (6), the largest difference of the damping from the pressure on the
         hull, over the peak; zero_frequency_gap (6), change of the added mass from zero to the
-        lowest frequency; bottom_at_infinite_frequency, share by which the bottom would change
+        lowest frequency; bottom_at_infinite_frequency, fraction by which the bottom would change
         heave; mesh_change, A at infinite frequency and the peak of B on the coarse mesh, on the
         fine one and extrapolated.
     """
@@ -124,7 +124,7 @@ def _solve_meshes(hull: HullFile, omega: float) -> dict[str, np.ndarray]:
     """Return the solution of one frequency [rad/s] on all meshes of a hull, as `solve_frequency`,
     names with the mesh's number.
     """
-    settings, out = _settings(hull.bem), {}
+    settings, out = _settings(hull.bem), dict[str, np.ndarray]()
     for k, mesh in enumerate(hull_meshes(hull, omega)):
         solution = solve_frequency(capytaine_body(mesh, lid=settings.lid), omega, settings)
         out |= {f"{name}_{k}": value for name, value in solution.items()}
@@ -173,7 +173,7 @@ def _assembled(hull: HullFile, omega: np.ndarray, rows: Sequence[dict]) -> BemSo
         "asymmetry": float(max(r["asymmetry_0"] for r in rows)),
         "pressure_damping_gap": _peak_gap(radiation[-1], pressure),
         "zero_frequency_gap": [float(abs(limit[0, k, k] / limit[1, k, k] - 1)) for k in range(6)],
-        "bottom_at_infinite_frequency": _bottom_share(
+        "bottom_at_infinite_frequency": _bottom_fraction(
             limit[-1, 2, 2] / settings.density, volume, settings.depth
         ),
     }
@@ -184,8 +184,8 @@ def _assembled(hull: HullFile, omega: np.ndarray, rows: Sequence[dict]) -> BemSo
             for k in range(6)
         }
     kochin = on_meshes("kochin", rows[1:-1])
-    drift = [_drift(k, hydro, hull.bem) for k in kochin[: len(meshes)]]
-    drift = drift[0] if len(drift) == 1 else extrapolated(*drift)
+    drifts = [_drift(k, hydro, hull.bem) for k in kochin[: len(meshes)]]
+    drift = drifts[0] if len(drifts) == 1 else extrapolated(*drifts)
     _, drift = full_circle(np.array(settings.headings), drift, symmetry)
     return BemSolution(hull=hull, hydro=hydro, drift=drift[..., :2], quality=quality)
 
@@ -210,6 +210,8 @@ def _free_velocity(
     hydro: HydroCoefficients, heading: np.ndarray, height: float, gyration: Sequence[float]
 ) -> np.ndarray:
     """Return the velocity (n, m, 6) of a hull that floats freely, per metre of wave amplitude."""
+    assert hydro.volume is not None
+    assert hydro.centre_of_buoyancy is not None
     mass = hydro.density * hydro.volume
     centre = [*hydro.centre_of_buoyancy[:2], height]
     body = rigid_mass(mass, centre, mass * np.diag(np.square(gyration)))
@@ -221,9 +223,9 @@ def _free_velocity(
     return 1j * omega * motion.swapaxes(1, 2)
 
 
-def _bottom_share(added: float, volume: float, depth: float) -> float:
-    """Return the share by which a bottom would change the heave added mass of infinite frequency,
-    solved in deep water.
+def _bottom_fraction(added: float, volume: float, depth: float) -> float:
+    """Return the fraction by which a bottom would change the heave added mass of infinite
+    frequency, solved in deep water.
 
     added is the added mass over the density [m³]. Hull and image above still water are a dipole,
     its images below the bottom lie 2 depth away.
@@ -232,8 +234,8 @@ def _bottom_share(added: float, volume: float, depth: float) -> float:
 
 
 def _peak_gap(damping: np.ndarray, pressure: np.ndarray) -> list[float]:
-    """Return the largest difference of the damping from the pressure on the hull, as a share of the
-    damping's peak, by motion.
+    """Return the largest difference of the damping from the pressure on the hull, as a fraction of
+    the damping's peak, by motion.
     """
     peak, gap = (
         np.abs(np.diagonal(x, axis1=1, axis2=2)).max(axis=0) for x in (damping, pressure - damping)

@@ -22,6 +22,7 @@ import numpy as np
 from fowtio.atomic import copy_path, move_file, remove_file
 from fowtio.errors import ModelError, install_hint
 from fowtio.floater.bem.mesh import HullMesh
+from model.environment.airy import wavenumber
 from model.hydro.far_field import far_field_damping, sector_headings
 
 EXTRAPOLATION = 0.77
@@ -204,7 +205,7 @@ def solve_frequency(body: BemBody, omega: float, settings: BemSettings) -> dict[
             for d in DOFS
         ]
         added = np.array([[r.added_mass[dof] for r in results] for dof in DOFS])
-        damping, force, headings = np.zeros((6, 6)), np.zeros((0, 6)), ()
+        damping, force, headings = np.zeros((6, 6)), np.zeros((0, 6)), tuple[float, ...]()
         kochin = np.zeros((len(FAR_FIELD), 6 + len(settings.headings)))
     else:
         headings = settings.headings
@@ -312,8 +313,6 @@ def _kochin(mesh, potential: np.ndarray, velocity: np.ndarray, k: float, depth: 
 
 
 def _wavenumber(omega: float, depth: float, gravity: float) -> float:
-    from model.environment.airy import wavenumber
-
     return (
         omega**2 / gravity
         if np.isinf(depth)
@@ -337,7 +336,7 @@ def _potential(single, double, condition: np.ndarray, method: str) -> np.ndarray
         return _solved(single, double, condition, method)
     blocks = [np.asarray(m.blocks) for m in (single, double)]
     if len(blocks[0]) == 6:
-        return _three_fold(*blocks, condition, method)
+        return _three_fold(blocks[0], blocks[1], condition, method)
     shape = (2, 2) if len(blocks[0]) == 4 else (2,)
     axes, count = tuple(range(len(shape))), condition.shape[1]
     known = np.fft.fftn(condition.reshape(*shape, -1, count), axes=axes).reshape(
@@ -346,7 +345,7 @@ def _potential(single, double, condition: np.ndarray, method: str) -> np.ndarray
     diagonal = [
         np.fft.fftn(b.reshape(*shape, *b.shape[1:]), axes=axes).reshape(b.shape) for b in blocks
     ]
-    found = _solved(*diagonal, known, method)
+    found = _solved(diagonal[0], diagonal[1], known, method)
     return np.fft.ifftn(found.reshape(*shape, -1, count), axes=axes).reshape(condition.shape)
 
 

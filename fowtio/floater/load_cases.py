@@ -1,4 +1,4 @@
-"""Sea and wind states that a new study starts with."""
+"""Load cases that a new study starts with."""
 
 from __future__ import annotations
 
@@ -17,8 +17,8 @@ _SEAS = ((1.3, 8.0), (2.1, 9.0), (3.6, 10.5))  # Hs [m] and Tp [s] without a sit
 _STORM = (40.0, 9.5, 13.5)  # wind [m/s], Hs and Tp without a site
 
 
-def start_states(rated: float, hub_height: float, site: Site | None = None) -> list[dict]:
-    """Return states below, at and above rated wind, and a storm with the turbine parked.
+def initial_cases(rated: float, hub_height: float, site: Site | None = None) -> list[dict]:
+    """Return load cases below, at and above rated wind, and a storm with the turbine parked.
 
     Parameters
     ----------
@@ -35,13 +35,13 @@ def start_states(rated: float, hub_height: float, site: Site | None = None) -> l
         Rows of a study file by key.
     """
     speeds = np.round(rated * np.array(list(_OPERATION.values())), 1)
-    seas, storm, turbulence = _SEAS, _STORM, "B"
+    seas, storm, turbulence = list(_SEAS), list(_STORM), site.turbulence if site else "B"
     if site is not None:
         to_hub = replace(site, hub_height=hub_height).to_hub
         seas = list(zip(*expected_sea(site.model, to_hub, speeds), strict=True))
         beta = reliability_index(RETURN_PERIOD, site.state_duration)
         wind = level_range(site.model, beta)[1] * to_hub
-        storm, turbulence = (wind, *highest_sea(site.model, beta)[1:]), site.turbulence
+        storm = [wind, *highest_sea(site.model, beta)[1:]]
     rows = [
         _row(name, speed, sea, turbulence=turbulence)
         for name, speed, sea in zip(_OPERATION, speeds, seas, strict=True)
@@ -50,7 +50,7 @@ def start_states(rated: float, hub_height: float, site: Site | None = None) -> l
 
 
 def _row(name: str, speed: float, sea, **further) -> dict:
-    """Return a state; fitted distributions also give seas that would break."""
+    """Return a load case; fitted distributions also give seas that would break."""
     height = round(float(sea[0]), 2)
     period = max(float(sea[1]), 1.01 * shortest_period(height))
     return {
