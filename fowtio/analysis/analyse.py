@@ -36,7 +36,9 @@ from model.system.closed_loop import RotorSimulation
 from model.system.designs import solve_designs
 from model.system.response import Response, solve
 
-BATCH_FREQUENCIES = 25_600  # load cases times frequencies in one batch; bounds the memory
+# Load cases times frequencies in one batch. For OC4, four times as many need 200 MB more and save
+# 6 % of the time.
+BATCH_FREQUENCIES = 6400
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)

@@ -30,7 +30,7 @@ One operating case and one storm, with settings that are not the defaults
 Name WindSpeed Turbulence Hs Tp WaveDir Turbine DLC Hours
 (-) (m/s) (-) (m) (s) (deg) (-) (-) (h)
 rated 12 ETM-A 2.5 9 30 operating 1.3 8760
-storm 42 11 13 14 0 parked 6.1 0
+storm 42 11 15 14 0 parked 6.1 0
 END
 """
 
@@ -104,12 +104,12 @@ def test_the_files_hold_settings_standard_errors_and_one_mean_power(results, tmp
 
     def numbers(sheet, label):
         row = next(row for row in book[sheet].values if row[:2] == ("rated", label))
-        return [1e3 * value for value in row if isinstance(value, int | float)][:2]
+        return [1e6 * value for value in row if isinstance(value, int | float)][:2]
 
-    assert numbers("Rotor", "Generator power [kW]") == pytest.approx(
+    assert numbers("Rotor", "Generator power [MW]") == pytest.approx(
         power[["mean", "std"]].tolist()
     )
-    assert numbers("Statistics", "GenPwr") == numbers("Rotor", "Generator power [kW]")
+    assert numbers("Statistics", "GenPwr") == numbers("Rotor", "Generator power [MW]")
     assert numbers("Standard errors", "GenPwr")[1] == pytest.approx(power.std_standard_error)
     assert ("Seed", "7") in [row[:2] for row in book["Settings"].values]
     page = (tmp_path / "report.html").read_text("utf-8")

@@ -32,9 +32,7 @@ def full(still, oc4_folder):
     input, and the fits' error.
     """
     base = read_linearisation(oc4_folder / "linearisation" / "parked" / "main.1.lin")
-    case = next(c for c in still.cases if c.name == "white_noise")
-    calm = replace(case, sea=replace(case.sea, significant_height=0.1))  # linear moorings
-    fits = linearise(still.with_cases([calm]), "white_noise")
+    fits = linearise(still, "white_noise")
     radiation, waves = fits.radiation, fits.excitation["elevation"]
     names = [f"ED Platform {axis} {kind}, node 1" for kind in ("force", "moment") for axis in "XYZ"]
     push = base.B[

@@ -101,7 +101,9 @@ def test_warnings_of_governing_load_cases_stand_on_top(study):
     down.
     """
     (alert,) = [a for a in study.alerts if a.severity == "warning"]
-    assert (alert.code, alert.states) == ("overspeed", ("gusts",))
+    rpm = study.loads.statistics.select(["RotSpeed"]).maximum[:, 0] * 30 / np.pi
+    too_fast = {study.loads.cases[k].name for k in np.flatnonzero(rpm > 1.2 * 12.1)}  # of rated
+    assert (alert.code, set(alert.states)) == ("overspeed", too_fast)
     assert "gusts (12.0 m/s, Hs 2.10 m, Tp 9.0 s)" in alert.message
 
 

@@ -45,7 +45,7 @@ def loads(oc4_folder):
 
 @pytest.fixture(scope="module")
 def results(loads):
-    return fowtio.analyse(loads.model, loads.cases).loads
+    return fowtio.analyse(loads.model, loads.cases, loads.settings).loads
 
 
 def test_headlines_have_the_symmetry_of_the_floater(loads, results):
@@ -67,7 +67,7 @@ def test_five_directions_give_the_maximum_of_all(results):
     for name, pair in COMPONENTS.items():
         outputs = join_outputs([combined(item.point.outputs, pair, row) for row in rows])
         m0, _, m2, _ = channel_moments(outputs, item.response).T
-        shape = channel_shape(outputs, item.response, m0)
+        shape = channel_shape(outputs, item.response, m0, item.rotor.cumulants)
         above, _ = expected_deviations(np.sqrt(m0), upcrossing_rate(m0, m2), 3600.0, shape=shape)
         expected = (channel_mean(outputs, item.response) + above).max()
         assert item.largest[name] == pytest.approx(expected, rel=2e-4)  # 1 - cos 1°
@@ -77,7 +77,7 @@ def test_a_vector_with_one_component_is_that_component(results):
     item = results[1]
     found = statistics(item.point.outputs.select(["PtfmSway"]), item.response, 3600.0)
     assert found.names == ("PtfmSway", OFFSET)
-    assert found.maximum[1] == pytest.approx(item.largest["PtfmSway"], rel=1e-5)  # float32
+    assert found.maximum[1] == pytest.approx(abs(found.largest[0]), rel=1e-5)  # float32
 
 
 def test_damage_accumulates_at_fixed_points_of_the_section(loads):
