@@ -549,6 +549,8 @@ def _with_verdicts(kind: str, channel: ChannelComparison, by_spectra: bool) -> C
         return replace(channel, mean_verdict=_verdict(channel.mean_error, allowed.mean))
     if not by_spectra:
         allowed = replace(allowed, std=None, rao=None)
+    if np.isnan(channel.std_error_quadratic_drag):  # this replay was not computed
+        allowed = replace(allowed, same_waves=None)
     in_records = channel.interval if kind == SPECTRA else 0.0
     if np.isfinite(channel.std_error_same_waves):
         in_records = 0.0
