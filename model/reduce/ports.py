@@ -171,9 +171,7 @@ def floater_ports(
     )
 
 
-def about_reference(
-    ports: Ports, offset: NDArray, stiffness: NDArray, reference: tuple[NDArray, NDArray]
-) -> Ports:
+def about_reference(ports: Ports, offset: NDArray, stiffness: NDArray, reference: NDArray) -> Ports:
     """Return ports for a state space that was made about another mean position.
 
     Parameters
