@@ -41,13 +41,14 @@ def tlp():
         ("scorecard/barge_5mw/study", "storm"),  # the moorings shift an undamped sway resonance
         ("oc4_deepcwind/oc4_drift", "storm"),
         *(
-            pytest.param(f"scorecard/{name}/study", "rated storm", marks=pytest.mark.extended)
+            pytest.param(f"scorecard/{name}/study", "low high storm", marks=pytest.mark.extended)
             for name in SCORECARD
         ),
     ],
 )
 def test_four_times_the_frequencies(study, names):
-    table = BENCHMARK["changes"](*bundled(study, *names.split()), DEFAULT, realisations=False)
+    settings = replace(DEFAULT, realisations=16)  # the same records on both grids
+    table = BENCHMARK["changes"](*bundled(study, *names.split()), settings, realisations=False)
     assert set(table.index.levels[0]) == set(names.split())
     assert not table.pop("alert").any()
     assert (table <= BENCHMARK["LIMITS"]).all(axis=None), table.max()
