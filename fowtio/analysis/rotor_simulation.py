@@ -39,9 +39,9 @@ _OF_TIP_SPEED, _OF_TURBULENCE = 0.005, 0.4
 # Peak periods over 2π/sqrt(g/L), which is 10 s for OC4. The lowest level has the first one only.
 _PERIODS = (1.0, 0.65, 1.4)
 _MILD_HEIGHT = 0.15  # of the length scale L: the highest reference sea of the lowest level
-# Within 3.3 standard deviations of rated wind speed the controller changes its region. The sampling
+# Within 3.6 standard deviations of rated wind speed the controller changes its region. The sampling
 # variance is then more than 4 times as large, and 4 times as many records are simulated.
-_NEAR_RATED, _NEAR_RATED_FACTOR = 3.3, 4
+_NEAR_RATED, _NEAR_RATED_FACTOR = 3.6, 4
 
 
 @dataclass(frozen=True, eq=False)
@@ -138,7 +138,7 @@ class RotorSimulator:
         groups = random_records(excitation, count, settings.seed, wind.rotor.time_scale)
         solution = solve_closed_loop(wind, groups, solve_with, self._at_rest)
         whole = summarise(solution, STEEL_EXPONENT)
-        errors = self._standard_errors(replicates(whole, solution.samples, solve_with))
+        errors = self._standard_errors(replicates(whole, solution))
         return replace(whole, standard_error=errors)
 
     def _standard_errors(

@@ -5,6 +5,7 @@
   do not disturb the estimate of the linear response.
 - Records with large excursions of the wind speed are drawn more often and weighted less (stratified
   importance sampling). They determine the extremes, and the rare changes of the control region.
+- The selection is balanced: it reproduces the higher moments of a much larger set of candidates.
 - The phases depend on seed and number of records only (common random numbers), so that the sampling
   error varies smoothly with the model and the load case.
 
@@ -32,7 +33,8 @@ GROUPS = 8  # independent groups of records; their scatter gives the standard er
 
 _CANDIDATES = 128  # from which one pair of records is selected
 _SLOW_HARMONICS = 48  # by which candidates are ranked; a rotor follows little above 0.08 Hz
-_EXPONENT = 12  # of the wind speed in the score, which emphasises excursions of √12 = 3.5 σ
+_PROPOSALS = 8  # drawn in each stratum, of which the balancing keeps one
+_LAGS = (8.0, 3.0, 20.0)  # s, time constants that span those of rotors and controllers
 _UNIFORM = 0.65  # fraction of the selection probability that does not depend on the score
 
 
@@ -124,27 +126,46 @@ def _selected_turbulence(rng: np.random.Generator, count: int) -> tuple[NDArray,
     circle = np.exp(2j * np.pi * np.arange(256) / 256).astype(np.complex64)
     candidates = circle[rng.integers(256, size=(_CANDIDATES * count, _SLOW_HARMONICS))]
     candidates[:, 0] = rng.standard_normal(len(candidates))
-    score = _excursion_score(candidates)
-    probability = _UNIFORM / len(score) + (1 - _UNIFORM) * score / score.sum()
+    features = _features(candidates)
+    score = features[:, 0]
+    probability = (_UNIFORM + (1 - _UNIFORM) * score) / len(score)
     order = np.argsort(score)
-    levels = (np.arange(count) + rng.random(count)) / count
-    chosen = order[np.searchsorted(np.cumsum(probability[order])[:-1], levels)]
+    levels = (np.arange(count)[:, None] + rng.random((count, _PROPOSALS))) / count
+    proposed = order[np.searchsorted(np.cumsum(probability[order])[:-1], levels)]
+    errors = (features[proposed] - 1) / probability[proposed, None]
+    chosen = proposed[np.arange(count), _balanced(errors)]
     weights, excess = 1 / probability[chosen], candidates[chosen, 0].real ** 2 - 1
     for _ in range(4):  # Newton steps towards weights that give the record means their variance
         weights *= np.exp(-excess * np.clip(weights @ excess / (weights @ excess**2), -0.3, 0.3))
     return candidates[chosen].T, weights / weights.sum()
 
 
-def _excursion_score(phasors: NDArray) -> NDArray:
-    """Return a measure (c,) of the largest excursions in records with slow phasors (c, k).
+def _balanced(errors: NDArray) -> NDArray:
+    """Choose one of p proposals in each of c strata, so that their errors (c, p, k) cancel."""
+    errors = errors / np.sqrt(errors.var(axis=1).sum(axis=0))
+    choice, total = np.zeros(len(errors), dtype=int), errors[:, 0].sum(axis=0)
+    for stratum in np.tile(np.arange(len(errors)), 2):
+        totals = total + errors[stratum] - errors[stratum, choice[stratum]]
+        choice[stratum] = np.argmin((totals**2).sum(axis=1))
+        total = totals[choice[stratum]]
+    return choice
 
-    The spectrum is Kaimal's for a time scale of 30 s, low-pass filtered as by a rotor. It affects
-    the efficiency of the sampling only, not the expected value of any estimate.
+
+def _features(phasors: NDArray) -> NDArray:
+    """Return measures (c, k), of mean 1, of the excursions in records with slow phasors (c, f).
+
+    They are powers of the wind speed, of its peak and of its range after several low-pass filters.
+    The first is the score. The spectrum is Kaimal's for a time scale of 30 s; it need not be that
+    of the load case, because it only determines the efficiency of the sampling.
     """
-    hertz = np.geomspace(3e-4, 0.1, 200)
-    spectrum = (1 + 6 * 30.0 * hertz) ** (-5 / 3) / (1 + (hertz / 0.02) ** 2)
-    lines = fourier.harmonics(STEPS, STEP)[:_SLOW_HARMONICS]
-    amplitude = _wind_amplitudes(lines, 2 * np.pi * hertz, spectrum)
-    amplitude = (amplitude / amplitude[1]).astype(np.float32)
-    square = fourier.series(phasors * amplitude, 2 * _SLOW_HARMONICS, axis=1) ** 2
-    return (square ** (_EXPONENT // 2)).sum(axis=1, dtype=float)
+    omega, lines = np.geomspace(0.002, 0.6, 200), fourier.harmonics(STEPS, STEP)[:_SLOW_HARMONICS]
+    amplitude = _wind_amplitudes(lines, omega, (1 + 6 * 30.0 * omega / (2 * np.pi)) ** (-5 / 3))
+    found = []
+    for lag in _LAGS:
+        gain = (amplitude / amplitude[1] / np.hypot(1, lag * lines)).astype(np.float32)
+        wind = fourier.series(gain[:, None] * phasors.T, 2 * _SLOW_HARMONICS)
+        fourth = (wind**2) ** 2
+        found += [(fourth**2 * fourth).mean(axis=0), fourth.mean(axis=0), fourth.max(axis=0)]
+        found.append(np.ptp(wind, axis=0) ** 4)
+    features = np.array([*found, phasors[:, 0].real ** 2], dtype=float).T
+    return features / features.mean(axis=0)

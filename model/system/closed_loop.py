@@ -118,19 +118,29 @@ def summarise(solution: ClosedLoopSolution, exponent: float) -> RotorSimulation:
 
 
 def replicates(
-    whole: RotorSimulation,
-    samples: Sequence[Sample],
-    solve_with: Callable[[RotorResponse], Response],
+    whole: RotorSimulation, solution: ClosedLoopSolution
 ) -> Iterator[tuple[Response, RotorSimulation]]:
     """Yield one estimate for each of the g samples, in which that sample has more weight.
 
     The weights make the standard deviation of any smooth statistic over the replicates its standard
     error (random group method; K. M. Wolter, Introduction to Variance Estimation, 2007, chapter 2).
+    The motions change to first order, with the linearisations of drag and moorings held.
     """
-    g = len(samples)
+    samples, base, omega = solution.samples, solution.response, whole.omega
+    unit = np.eye(len(base.dofs))[:, [base.dofs.index(name) for name in ROTOR_SIGNALS]]
+    receptance = np.linalg.solve(base.stiffness_at(np.arange(len(omega))), unit)
+    velocity, g = np.moveaxis(1j * omega * base.motion, -1, 0).copy(), len(samples)
+
+    def signals(rotor: RotorResponse) -> NDArray:  # (n, k, r), per unit of the inputs
+        out = np.moveaxis(rotor.to_velocity(omega, base.dofs), -1, 0).copy() @ velocity
+        out[..., len(base.excitation.heading)] += rotor.to_wind_at(omega).T
+        return out
+
+    unchanged = signals(whole.response)
     for weights in 1 / g + (np.eye(g) - 1 / g) / np.sqrt(g - 1):
         rotor = identify(samples, whole.response.nacelle, weights)
-        response = solve_with(rotor)
+        change = np.moveaxis(receptance @ (signals(rotor) - unchanged), 0, -1)
+        response = replace(base, motion=np.add(base.motion, change, order="C"))
         estimate = replace(
             whole,
             response=rotor,

@@ -7,7 +7,7 @@ import numpy as np
 import pytest
 
 import fowtio
-from fowtio.analysis.turbine.simulation import RotorSimulator
+from fowtio.analysis.rotor_simulation import RotorSimulator
 from fowtio.checks import loads_alerts
 from fowtio.formats.units import openfast_unit
 from fowtio.results.histories import write_history
