@@ -36,7 +36,7 @@ from model.system.response import Response, solve
 # Width of a level: the smaller of two fractions. validation/scripts/rotor_sampling.py --seas
 # prints the error that follows.
 _OF_TIP_SPEED, _OF_TURBULENCE = 0.005, 0.4
-# Peak periods over 2π/sqrt(g/L), which is 10 s for OC4. The lowest level has the first one only.
+# Peak periods over 2π/sqrt(g/L), which is 10 s for OC4. The two lowest levels prefer the first.
 _PERIODS = (1.0, 0.65, 1.4)
 _MILD_HEIGHT = 0.15  # of the length scale L: the highest reference sea of the lowest level
 # Within 3.6 standard deviations of rated wind speed the controller changes its region. The sampling
@@ -79,14 +79,18 @@ class RotorSimulator:
             SeaState(
                 significant_height=1.0, peak_period=period * x, gamma=2.0, heading=self._heading
             )
-            for x in (_PERIODS if level else _PERIODS[:1])
+            for x in _PERIODS
         ]
-        sea = min(candidates, key=lambda sea: abs(self._hub_velocity([sea])[2] - frequency))
+        if level > 1:
+            candidates.sort(key=lambda sea: abs(self._hub_velocity([sea])[2] - frequency))
         middle = width * np.sqrt(level**2 + level + 1 / 3)  # root mean square over the level
-        needed = middle / max(self._hub_velocity([sea])[1], 1e-9)
-        if not level:
-            return replace(sea, significant_height=min(needed, _MILD_HEIGHT * hydro.length_scale))
-        return replace(sea, significant_height=needed) if needed < 2 * height else None
+        for sea in candidates:
+            needed = middle / max(self._hub_velocity([sea])[1], 1e-9)
+            if not level:
+                needed = min(needed, _MILD_HEIGHT * hydro.length_scale)
+            if not level or needed < 2 * height:
+                return replace(sea, significant_height=needed)
+        return None
 
     @property
     def _heading(self) -> float:
