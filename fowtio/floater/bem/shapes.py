@@ -59,7 +59,14 @@ def panel_mesh(
     omega : float
         Frequency [rad/s]. At infinity the Green function vanishes at still water, so a deck that
         closes a moonpool there is lowered by SUNK_DECK.
+
+    Raises
+    ------
+    ValueError
+        If the hull belongs to no family, so that its symmetry is unknown.
     """
+    if not hull.family:
+        raise ValueError("only hulls of model.design.families can be meshed; use a mesh file")
     if hull.family == "semi":
         return semi_mesh(hull, braces=braces, size=size, around=around, refine=refine)
     if sides := hull.members[0].sides:
