@@ -1,1 +1,1 @@
-"""Input files of the turbine: structure, aerodynamics and control."""
+"""Input files of the turbine: structure and control."""

@@ -2,5 +2,5 @@
 
 `study` has the contour surface of wind speed, Hs and Tp, `pair` the contours of records with two
 quantities, and `worst_state` the state of a contour that makes a load largest. `tables`, `figures`
-and `output` present them.
+and `report` present them.
 """

@@ -1,1 +1,1 @@
-"""Cost of floating foundations: `study` computes it, `output` presents it."""
+"""Cost of floating foundations: `study` computes it, `report` presents it."""
