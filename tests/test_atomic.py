@@ -177,12 +177,13 @@ def test_writers_into_one_folder_do_not_mix(tmp_path):
 
 def test_termination_leaves_nothing(cli, trial, monkeypatch):
     """SIGTERM while the workbook is written."""
-    from fowtio.report import workbook
 
     study = trial()
     fill(study.parent, {"out/results.nc": "old"})
     before = contents(study.parent / "out")
-    monkeypatch.setattr(workbook, "write_workbook", lambda *_: os.kill(os.getpid(), signal.SIGTERM))
+    monkeypatch.setattr(
+        "fowtio.report.folder.write_workbook", lambda *_: os.kill(os.getpid(), signal.SIGTERM)
+    )
     found = cli("run", study, "-o", study.parent / "out", "--no-figures")
     assert found.code == 143
     assert contents(study.parent / "out") == before

@@ -236,7 +236,7 @@ def solve_record(
                 tension=_line_tension(prepared, to_platform(prepared.system, amplitude), waves),
                 tension_scale=None
                 if prepared.lines is None
-                else np.sqrt(nonlinear_variance_factor(prepared.lines.growth)).ravel(),
+                else np.sqrt(nonlinear_variance_factor(prepared.lines.nonlinearity)).ravel(),
             )
         if change <= SLOW * previous:
             amplitude = amplitude + fraction * correction

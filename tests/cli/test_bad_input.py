@@ -341,7 +341,6 @@ def test_interrupted_writing_leaves_nothing(trial, cli, monkeypatch, blow, there
     """The workbook, second of two files, fails: no file of the new run appears, those of the old
     stay, no temporary folder stays.
     """
-    import fowtio.report.workbook as workbook
 
     study = trial()
     out = study.parent / "out"
@@ -353,7 +352,7 @@ def test_interrupted_writing_leaves_nothing(trial, cli, monkeypatch, blow, there
         Path(path).write_bytes(b"half")
         raise blow
 
-    monkeypatch.setattr(workbook, "write_workbook", fail)
+    monkeypatch.setattr("fowtio.report.folder.write_workbook", fail)
     before = snapshot(study.parent)
     found = cli("run", study, "-o", out, "--no-figures")
     assert found.code == (130 if blow is KeyboardInterrupt else 1)

@@ -308,10 +308,10 @@ def _run(run: Run, folder: Path, program: Path) -> str | None:
     if run.intensity and not _ended(run_folder / WIND_LOG):
         steps.insert(0, (program.with_name(f"turbsim{program.suffix}"), WIND))
     for tool, file in steps:
-        log = run_folder / f"{tool.stem}.log"
-        remove_file(run_folder, log.name)
+        output = run_folder / f"{tool.stem}.log"
+        remove_file(run_folder, output.name)
         try:
-            with log.open("xb") as stream:
+            with output.open("xb") as stream:
                 subprocess.run(
                     [tool, file],
                     cwd=run_folder,
@@ -321,9 +321,9 @@ def _run(run: Run, folder: Path, program: Path) -> str | None:
                 )
         except OSError as error:
             return f"{run.name}: {tool} does not start: {error}"
-        if not _ended(log):
-            text = log.read_text(encoding="utf-8", errors="replace")
-            return f"{run.name}: {tool.stem} failed, see {log}\n{_reason(text)}\n{_remedy(text)}"
+        if not _ended(output):
+            text = output.read_text(encoding="utf-8", errors="replace")
+            return f"{run.name}: {tool.stem} failed, see {output}\n{_reason(text)}\n{_remedy(text)}"
     move_file(folder, Path(run.name, MAIN).with_suffix(".outb"), record(folder, run).name)
     return None
 
