@@ -17,7 +17,7 @@ from model.dynamics.settings import Settings
 from model.environment.rotor_wind import RotorSensitivity
 from model.environment.sea import SeaState, spectrum_edges
 from model.frequencies import Peak, frequency_grid, integration_weights, unresolved_peaks
-from model.loads.channels import LinearOutputs, channel_response, response_spectra
+from model.loads.channels import ROTOR_CHANNELS, LinearOutputs, channel_response, response_spectra
 from model.system.response import Response
 
 MAX_REFINEMENTS = 4  # each reduces the step at a peak by a factor of up to 100
@@ -107,7 +107,11 @@ def excited_spectra(outputs: LinearOutputs, response: Response) -> np.ndarray:
 
 
 def response_peaks(outputs: LinearOutputs, response: Response) -> list[list[Peak]]:
-    """Return the peaks that the grid does not resolve, for each load case of a response."""
+    """Return the peaks that the grid does not resolve, for each load case of a response.
+
+    The rotor channels are omitted, because their simulated spectra have peaks of sampling noise.
+    """
     omega, spectra = response.excitation.omega, excited_spectra(outputs, response)
+    spectra[..., np.isin(outputs.names, ROTOR_CHANNELS), :] = 0.0
     cases = spectra.reshape(-1, *spectra.shape[-2:])
     return [unresolved_peaks(omega, one, PEAK_TOLERANCE) for one in cases]
