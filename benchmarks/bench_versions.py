@@ -111,10 +111,10 @@ def main() -> None:
     options = parser.parse_args()
     with TemporaryDirectory() as folder:
         before = extract(options.against, Path(folder) / "before")
-        for tree in (before, ROOT):  # no job is charged for compiling its modules
+        for tree in (before, ROOT):  # no job is charged for compiling modules or Numba kernels
             for name in PACKAGES:
                 compileall.compile_dir(tree / name, quiet=1)
-            processor_time(tree, JOBS["run, parked, with figures"])
+            processor_time(tree, "-m fowtio run oc4_operating.fowt")
         label = "0.3.0" if options.against == VERSION_030 else options.against[:8]
         print(f"{'Processor time [s]':44}{label:>9}{'now':>9}{'ratio':>7}")
         for name, job in JOBS.items():

@@ -295,7 +295,9 @@ def _mooring_layout(assembly: Assembly, system: MooringSystem) -> Drawing:
     """Return the moorings from the side and from above at every mean offset."""
     depth, size = system.depth, 240.0
     curves: dict[int, list[Curve]] = {1: [], 2: []}  # by the coordinate upwards
-    for n, (point, state) in enumerate(zip(assembly.points, assembly.mooring_states, strict=True)):
+    labels = list(dict.fromkeys(point.label for point in assembly.points))
+    for point, state in zip(assembly.points, assembly.mooring_states, strict=True):
+        n = labels.index(point.label)
         label, style = point.label, line_style(n)
         position = state.offset[:3]
         for k, drawn in curves.items():
@@ -349,7 +351,9 @@ def _mooring_curve(assembly: Assembly, system: MooringSystem) -> Drawing:
         for k, line in enumerate(system.line_names if name == "x" else ()):
             tension = state.fairlead_tension[:, k] * 1e-3
             tensions.append(Curve(x=offsets, y=tension, label=f"line {line}", **line_style(k + 2)))
-    for n, (point, state) in enumerate(zip(assembly.points, assembly.mooring_states, strict=True)):
+    labels = list(dict.fromkeys(point.label for point in assembly.points))
+    for point, state in zip(assembly.points, assembly.mooring_states, strict=True):
+        n = labels.index(point.label)
         at = state.offset[:1], -state.force[:1] * 1e-3
         label = f"mean at {point.label}"
         dot = Curve(
