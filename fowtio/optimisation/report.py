@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import defaultdict
 from collections.abc import Mapping
 from dataclasses import replace
 
@@ -90,11 +91,18 @@ def _alerts(result: OptimisationResult, findings: Findings) -> list[Alert]:
             shown.analysed,
             needed_cases(result.study, result.stages[name].archive.names),
         )
-        alerts += [
-            replace(alert, message=f"Stage {name}: {alert.message}")
-            for alert in all_alerts(design.model, design.analyse(cases))
-            if alert.severity in (ERROR, WARNING)
-        ]
+        kinds = defaultdict(list)
+        for alert in all_alerts(design.model, design.analyse(cases)):
+            if alert.severity in (ERROR, WARNING):
+                kinds[alert.severity, alert.code].append(alert)
+        for first, *others in kinds.values():
+            more = f" `fowtio run` lists {len(others)} more of this kind." * bool(others)
+            remedy = first.remedy
+            if "FreqFile" in remedy and design.settings.frequencies:
+                remedy = "If these channels matter, extend or refine the bands of NFrequencies."
+            alerts.append(
+                replace(first, message=f"Stage {name}: {first.message}{more}", remedy=remedy)
+            )
     return by_severity(alerts)
 
 
