@@ -1,6 +1,5 @@
 """The public names of fowtio. `fowtio/__init__.py` imports each one from here when it is first used."""
 
-from fowtio.analysis.build import build as build
 from fowtio.analysis.model import Model as Model
 from fowtio.analysis.results import LoadCaseResult as LoadCaseResult
 from fowtio.checks import all_alerts as all_alerts
@@ -27,6 +26,7 @@ from fowtio.lifetime.fatigue.study import fatigue_study as fatigue_study
 from fowtio.optimisation.run import optimise_study as optimise_study
 from fowtio.results.explorer.page import write_explorer as write_explorer
 from fowtio.results.report.run import write_results as write_results
+from fowtio.results.study_model import build as build
 from fowtio.results.study_results import StudyResults as StudyResults
 from fowtio.results.study_results import analyse as analyse
 from fowtio.results.study_results import channel_loads as channel_loads

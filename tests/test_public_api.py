@@ -107,3 +107,12 @@ def test_help_lists_the_public_functions():
     assert set(dir(fowtio)) >= set(FUNCTIONS)
     for name in FUNCTIONS:
         assert inspect.getdoc(getattr(fowtio, name)), name
+
+
+def test_the_model_attributes_of_version_0_3_follow_a_change(oc4_folder):
+    model = fowtio.build(fowtio.load(oc4_folder / "oc4.fowt"), speeds=[11.0])
+    longer = model.with_value("mooring.length", 845.0)
+    assert [case.wind_speed for case in longer.states] == [11.0]
+    assert longer.at(11.0).mean.offset[0] > model.points[0].mean.offset[0] + 1
+    assert longer.deck.path == model.case.deck
+    assert {alert.code for alert in model.alerts} <= {a.code for a in fowtio.analyse(model).alerts}

@@ -93,15 +93,13 @@ def assemble_study(
 ) -> Assembly:
     """Read a study, and assemble its model at its own load cases or at others.
 
-    With `speeds` [m/s], one operating load case is kept at each of these wind speeds. Where there
-    is none, the wind is steady.
+    For `speeds` [m/s], see `cases_at_speeds`.
     """
     model = build(study if cases is None else replace(study, states=tuple(cases)))
     assert model.source is not None
     cases = model.source.load_cases
     if speeds is not None:
-        known = {case.wind_speed: case for case in cases if case.parked is None}
-        cases = [known.get(speed) or steady_case(speed) for speed in speeds]
+        cases = cases_at_speeds(cases, speeds)
     return assemble_model(model, cases, study.settings)
 
 
@@ -132,3 +130,9 @@ def steady_case(wind_speed: float) -> LoadCase:
     """Return operation in steady wind [m/s] and still water; the turbine is parked at 0 m/s."""
     name, sea = point_label(wind_speed), SeaState(kind="still")
     return LoadCase(name=name, wind_speed=wind_speed, turbulence=None, sea=sea)
+
+
+def cases_at_speeds(cases: Sequence[LoadCase], speeds: Sequence[float]) -> tuple[LoadCase, ...]:
+    """Return one operating load case at each wind speed [m/s]; a steady one where there is none."""
+    known = {case.wind_speed: case for case in cases if case.parked is None}
+    return tuple(known.get(speed) or steady_case(speed) for speed in speeds)

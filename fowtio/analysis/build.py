@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable
 from dataclasses import fields, replace
 from pathlib import Path
 from typing import Any
@@ -20,7 +20,7 @@ from fowtio.deck.qtf import NoSecondOrderFile, deck_drift, deck_sum_forces, deck
 from fowtio.errors import CheckError
 from fowtio.formats.openfast.input import read_input
 from fowtio.formats.openfast.turbsim import hub_wind, read_turbsim
-from fowtio.progress import accepts_progress, log
+from fowtio.progress import log
 from fowtio.study.case import Study
 from fowtio.study.load_cases import LoadCase
 from model.aero.parked import Parked
@@ -32,23 +32,8 @@ from model.structure.contributions import additional_contribution
 from model.structure.dampers import Damper
 
 
-@accepts_progress
-def build(study: Study, *, states: Sequence[LoadCase] | None = None) -> Model:
-    """Read all files that a study names and return its floating turbine.
-
-    `states` replaces the load cases of the study, which are the default of `analyse` and `solve`.
-
-    Raises
-    ------
-    FormatError
-        A file cannot be read.
-    ModelError, CheckError
-        The files describe a turbine that is physically impossible.
-
-    Examples
-    --------
-    >>> model = fowtio.build(fowtio.load("my_study/oc4.fowt"))
-    """
+def build(study: Study) -> Model:
+    """Read all files that a study names; see `fowtio.build` for the errors."""
     log.info("reading the deck")
     deck = read_deck(study.deck)
     hydro = deck_hydro(deck, study.hydro)
@@ -59,7 +44,7 @@ def build(study: Study, *, states: Sequence[LoadCase] | None = None) -> Model:
     model, mooring_notes = _with_line_dynamics(model, study.options.line_dynamics)
     model, turbine_notes = with_turbine(model, study, deck)
     model, qtf_notes = _with_second_order(model, study, deck)
-    cases, notes = study.states if states is None else tuple(states), list[str]()
+    cases, notes = study.states, list[str]()
     if not cases:
         case, notes = _deck_load_case(deck, hydro, model.closed_loop)
         cases = (case,)

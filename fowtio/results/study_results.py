@@ -11,7 +11,13 @@ import xarray as xr
 
 from fowtio.alerts import Alert, by_severity, has_errors
 from fowtio.analysis.analyse import solve_cases
-from fowtio.analysis.assembly import Assembly, assemble_model, assemble_study, steady_case
+from fowtio.analysis.assembly import (
+    Assembly,
+    as_assembly,
+    assemble_model,
+    assemble_study,
+    steady_case,
+)
 from fowtio.analysis.model import Model
 from fowtio.analysis.results import LoadCaseResult, Results
 from fowtio.checks import assembly_alerts, loads_alerts
@@ -26,6 +32,7 @@ from fowtio.results.direct_comparison import DirectComparison, compare_direct
 from fowtio.results.histories import state_series
 from fowtio.results.labelled import Labelled
 from fowtio.results.rotor_comparison import RotorComparison, compare_flexible_rotor
+from fowtio.results.study_model import build
 from fowtio.study.case import Study, load
 from fowtio.study.load_cases import LoadCase
 from model.describe import brief_repr
@@ -219,7 +226,7 @@ def run_study(case: Study | str | Path, states: Sequence[LoadCase] | None = None
     >>> results = fowtio.run_study("my_study/oc4.fowt")
     >>> results.plot.rao("PtfmPitch")
     """
-    assembly = assemble_study(case if isinstance(case, Study) else load(case), cases=states)
+    assembly = as_assembly(build(case if isinstance(case, Study) else load(case), states=states))
     alerts = assembly_alerts(assembly)
     plausible = [c for c in assembly.cases if not has_errors(alerts, c.name)]
     results = StudyResults.of(assembly, solve_cases(assembly, plausible))
