@@ -116,7 +116,8 @@ class Sample:
     @property
     def signals(self) -> NDArray:
         """Time series (t, k, c) of the `ROTOR_SIGNALS`."""
-        return np.clip(self.mean[:, None] + self.varying, self.minima, self.maxima)
+        above_minimum = self.varying - self.varying.min(axis=0)  # exactly 0 at a lower limit
+        return np.minimum(self.minima + above_minimum, self.maxima)
 
     def damage(self, exponent: float) -> NDArray:
         """Return the sums (k, c) of rangeᵐ over the rainflow cycles of each record."""

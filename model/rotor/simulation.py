@@ -227,12 +227,16 @@ class RotorStep:
             rotor.start_winds[0],
         )
         fine = float(self.control.held_pitch if pitch is None else pitch.fine)
-        shaving = ((), ()) if pitch is None else (pitch.minimum_wind, pitch.minimum_pitch)
+        shaving = (
+            _curve(default=fine)
+            if pitch is None
+            else _curve(pitch.minimum_wind, pitch.minimum_pitch, fine)
+        )
         self.law = time_step.Controller(
             speed_filter=self._filter(self.control.speed_filter),
             notches=self._filter(self.control.notches),
             fine_pitch=fine,
-            minimum_pitch=_curve(*shaving, fine),
+            minimum_pitch=shaving,
             torque=self._torque_law(),
             feedback=self._feedback(),
             pitch=self._pitch_law(),

@@ -39,7 +39,7 @@ _WAKE_FEEDTHROUGH = 0.6  # of Øye's first filter
 _WAKE_RATIO = 0.39 - 0.26 * 0.7**2  # of Øye's time constants, at 70 % of the radius
 _WAKE_ITERATIONS = 3  # of the equivalent wind speed
 
-_compiled = njit(cache=True, error_model="numpy", no_cfunc_wrapper=True)
+_compiled = njit(cache=True, error_model="numpy")
 
 
 class Table(NamedTuple):

@@ -62,8 +62,8 @@ def test_extremes_grow_with_the_duration_within_the_limits(run):
 
 def test_limits_hold_in_steady_wind(study, run):
     """The linearised controller would pitch below zero in these waves."""
-    sea = replace(study.states[1].sea, significant_height=10.0)
-    result = run(replace(study.states[1], wind_speed=11.6, turbulence=None, sea=sea))
+    sea = replace(study.states[1].sea, significant_height=12.0)
+    result = run(replace(study.states[1], wind_speed=11.5, turbulence=None, sea=sea))
     pitch = result.statistics.select(["BldPitch1"])
     assert pitch.mean < 3 * pitch.std
     assert pitch.minimum == pytest.approx(0.0, abs=1e-9)
@@ -97,7 +97,7 @@ def test_a_long_time_step_is_reported(study, tmp_path):
     assert "history_step" in [alert.code for alert in found.alerts]
 
 
-def assert_histories_agree(result, seeds=8):
+def assert_histories_agree(result, seeds=16):
     """The means over hours are within 4 standard errors, plus the error of the spectral methods.
 
     That is 1 % of σ for the reference sea, 5 % of the DEL for Dirlik's method, and 0.2 σ of the
@@ -147,8 +147,10 @@ def test_standard_errors_are_the_scatter_over_seeds(run):
     stated = np.sqrt(np.mean([result.statistics.standard_error.T**2 for result in results], axis=0))
     s = results[0].statistics
     # The errors omit the effect of the mean rotor speed on the blade-passing spectra, which is all
-    # that sway and yaw have. It must stay below 0.2 % of each statistic.
-    matters = scatter > 2e-3 * np.array([s.std, s.std, s.equivalent, s.extreme, s.extreme_below])
+    # that sway and yaw have. It must stay below 0.2 % of each statistic, 0.1 % of σ for means.
+    matters = scatter > 2e-3 * np.array(
+        [s.std / 2, s.std, s.equivalent, s.extreme, s.extreme_below]
+    )
     assert matters.sum(axis=1).min() >= 5
     ratio = {
         (ESTIMATES[i], s.names[k]): scatter[i, k] / stated[i, k] for i, k in np.argwhere(matters)
