@@ -109,16 +109,16 @@ function curvePath(panel, curve, x, y, box) {
 }
 
 function interpolate(panel, plot, curve, at) { // values of a curve at x; a closed curve has several
-  const found = new Set();
+  const found = [];
   for (let n = 1; n < curve.points.length; n++) {
     const [a, b] = [curve.points[n - 1], curve.points[n]];
     if (!a || !b) continue;
     const [first, second] = [convert(panel, a[0]), convert(panel, b[0])];
     if ((at - first) * (at - second) > 0 || first === second) continue;
     const fraction = (at - first) / (second - first);
-    found.add(digits(plot.y.log ? a[1] * (b[1] / a[1]) ** fraction : a[1] + fraction * (b[1] - a[1])));
+    found.push(plot.y.log ? a[1] * (b[1] / a[1]) ** fraction : a[1] + fraction * (b[1] - a[1]));
   }
-  return [...found].join(", ");
+  return found;
 }
 
 function makeChart(chart) {
@@ -174,7 +174,7 @@ function makeChart(chart) {
     const at = value(panel.shown, p), unit = panel.shownUnit, [title] = [panel.svg.querySelector(".title").textContent];
     const words = unit === "s" ? `${digits(at)} s` : unit ? `${digits(at)} ${unit}, ${digits(1 / TO_HERTZ[unit](at))} s` : `${panel.x.label.split(" [")[0]} ${digits(at, 5)}`;
     const rows = panel.plots.map((plot) => plot.paths.filter((c) => !c.mark && !c.marker && !c.area).map((curve) => {
-      const found = interpolate(panel, plot, curve, at);
+      const found = [...new Set(interpolate(panel, plot, curve, at).map((v) => digits(v)))].join(", ");
       return !found ? "" : `<div>${swatches[curve.key] || ""}<b>${found}</b> ${plot.y.high === 190 ? "°" : ""} ${curve.key ? names[curve.key].replace(/</g, "&lt;") : ""}</div>`;
     }).join("")).join("");
     tip.innerHTML = `<div class="where">${title.replace(/</g, "&lt;")} at ${words}</div>${rows}`;

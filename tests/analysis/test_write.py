@@ -467,6 +467,11 @@ class TestFigures:
         assert mpl.rcParams["svg.fonttype"] == mpl.rcParamsDefault["svg.fonttype"]
 
 
+def _with_study(model, **changes):
+    study = dataclasses.replace(model.source.study, **changes)
+    return dataclasses.replace(model, source=dataclasses.replace(model.source, study=study))
+
+
 def _page(model, loads, folder, **more) -> str:
     """Return the report of a study without figures."""
     write_results(
@@ -509,7 +514,7 @@ class TestReport:
         assert str(oc4.model.source.study.path.resolve().parent).encode() not in text
 
     def test_text_is_escaped(self, oc4, loads, tmp_path):
-        named = oc4.model.with_value("source.study.title", "<script>alert(1)</script> & Co")
+        named = _with_study(oc4.model, title="<script>alert(1)</script> & Co")
         item = dataclasses.replace(
             loads[1], case=dataclasses.replace(loads[1].state, name="<b>bold</b>")
         )
@@ -542,7 +547,7 @@ def test_report_in_a_browser(folder, loads, tmp_path):
     script = """
     const panel = readPanel(document.querySelector("svg.panel")), at = [5, 8.3, 12, 20, 30];
     const read = () => panel.plots[0].paths.map(
-        (curve) => at.map((period) => window.interpolate(panel, panel.plots[0], curve, period)));
+        (curve) => at.map((x) => window.interpolate(panel, panel.plots[0], curve, x)[0]));
     const menu = document.querySelector(".tools select");
     menu.value = "rad/s";
     menu.dispatchEvent(new window.Event("change"));
@@ -569,8 +574,7 @@ def test_first_page_names_the_commission(oc4, loads, tmp_path):
     study = tmp_path / "a.fowt"
     lines = f'"{oc4.model.source.deck.path}" Deck', '"A & B" Client', "3 Revision", f'"{logo}" Logo'
     study.write_text("\n".join(["--- FOWTIO STUDY FILE ---", "A title", *lines]))
-    case = dataclasses.replace(oc4.model.source.study, commission=fowtio.load(study).commission)
-    named = oc4.model.with_value("source.study", case)
+    named = _with_study(oc4.model, commission=fowtio.load(study).commission)
     text = _page(named, loads, tmp_path / "out")
     assert "<dt>Client</dt><dd>A &amp; B</dd>" in text
     assert "<dt>Revision</dt><dd>3</dd>" in text
