@@ -120,8 +120,6 @@ def require_plausible(
     ----------
     state : str, optional
         Only errors that concern this load case.
-    path : Path, optional
-        Study or deck, for the message.
 
     Raises
     ------

@@ -189,11 +189,6 @@ def atomic_folder(
     outdated : callable
         Returns files below `folder` that belong to earlier results and are removed with them.
 
-    Yields
-    ------
-    Path
-        Temporary folder.
-
     Raises
     ------
     OSError

@@ -27,8 +27,6 @@ def workers(
 
     Parameters
     ----------
-    jobs : int
-        Number of processes on this machine.
     cluster : str, optional
         Address of a Dask scheduler whose workers are used instead, host:port.
     threads : bool

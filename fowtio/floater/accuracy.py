@@ -106,14 +106,8 @@ def check_database(
     ----------
     path : Path, optional
         By default the database that comes with fowtio.
-    hulls : int
-        Number of hulls.
-    seed : int
-        Of the random hulls.
     depth : float
         Water depth [m] that is checked beside deep water.
-    jobs : int
-        Number of processes.
     folder : Path, optional
         Keeps the solutions.
 
@@ -184,8 +178,6 @@ def interpolation_errors(
 
     Parameters
     ----------
-    plan : DatabasePlan
-        Of the solution.
     size : (3) array
         Diameter, radius and draft [m].
     solution : dict

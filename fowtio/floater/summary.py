@@ -42,10 +42,6 @@ def describe_semi(
         Of the mooring lines and the water [m].
     wire : bool
         Whether the lines are spiral strand wire instead of chain.
-    figure : path, optional
-        Picture to draw.
-    folder : path, optional
-        Folder to write a deck and a study into.
 
     Returns
     -------

@@ -244,8 +244,6 @@ def describe(
 
     Parameters
     ----------
-    space, modal : StateSpace, ModalForm
-        The system and its modal form.
     identifier : str
         C identifier, the name of the binary.
     operating : OperatingRange, optional

@@ -200,8 +200,6 @@ def export_study(study: Path, path: Path | None = None, **options) -> Exported:
 
     Parameters
     ----------
-    study : Path
-        Study file.
     path : Path, optional
         As in `export_fmu`, by default named after the study.
     **options
@@ -265,8 +263,6 @@ def write_fmu(
 
     Parameters
     ----------
-    path : str or Path
-        File to write.
     version, platform : str
         Of VERSIONS and PLATFORMS; "all" for binaries of all platforms in one file.
 
@@ -301,12 +297,6 @@ def compile_library(
     ----------
     sources : Path
         Folder with `fmi2.c` or `fmi3.c`.
-    binary : Path
-        Library to write.
-    compiler : sequence of str
-        Command.
-    flags : sequence of str
-        Compiler options.
 
     Raises
     ------

@@ -43,8 +43,6 @@ def write_reference(d: Description, version: str, library: Path, folder: Path) -
 
     Parameters
     ----------
-    version : str
-        FMI version.
     library : Path
         Its binary for this computer.
     folder : Path

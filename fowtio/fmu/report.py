@@ -113,8 +113,6 @@ def write_simulation(
     ----------
     folder : str or Path
         Folder for `series.csv`, `comparison.csv` if there is a record, and the figure.
-    figures : bool
-        Whether the figure is drawn.
 
     Returns
     -------

@@ -108,11 +108,6 @@ def head_lines(head: bytes) -> list[str]:
 def span(values, unit: str, factor: float = 1.0) -> str:
     """Return the range of finite values as text, such as '0 to 60 s'.
 
-    Parameters
-    ----------
-    factor : float
-        Multiplies the values.
-
     Returns
     -------
     str

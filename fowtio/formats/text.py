@@ -100,8 +100,6 @@ def find_paths(folder: str | Path, name: str) -> tuple[Path, ...]:
 
     Parameters
     ----------
-    folder : str or Path
-        Folder that a relative name starts from.
     name : str
         Path, or pattern with `*`, `?` and `[...]`.
 
@@ -127,13 +125,7 @@ def find_paths(folder: str | Path, name: str) -> tuple[Path, ...]:
 
 
 def find_file(folder: str | Path, name: str) -> Path | None:
-    """File that a name in an input file refers to, None when there is none; see `find_paths`.
-
-    Parameters
-    ----------
-    folder : str or Path
-        Folder that a relative name starts from.
-    """
+    """File that a name in an input file refers to, None when there is none; see `find_paths`."""
     return next((p for p in find_paths(folder, glob.escape(name)) if p.is_file()), None)
 
 
@@ -214,8 +206,6 @@ def number_rows(
     ----------
     first : int
         Line number (from 1) of `lines[0]`.
-    widths : sequence of int
-        Allowed numbers of columns.
     row_text : str
         What a row holds, for the message.
 
@@ -261,11 +251,6 @@ def number_table(
     path: str | Path, lines: Sequence[str], first: int, widths: Sequence[int], row_text: str
 ) -> tuple[np.ndarray, np.ndarray]:
     """Return the numbers of consecutive table lines as an array.
-
-    Parameters
-    ----------
-    path, lines, first, widths, row_text
-        As of `number_rows`.
 
     Returns
     -------

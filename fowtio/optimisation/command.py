@@ -36,14 +36,10 @@ def run_optimisation(
 
     Parameters
     ----------
-    name : str
-        Optimisation file, or name of one of fowtio.
     folder : Path or None
         For the results; default: named after the study.
     stages : sequence of str
         Only these and those that they depend on; all without any.
-    jobs : int
-        Number of processes.
     cluster : str or None
         Address of a Dask scheduler.
     fresh : bool

@@ -182,8 +182,6 @@ class Table:
 
         Parameters
         ----------
-        widths : mapping of int to int
-            Width of each column.
         left : sequence of bool
             Whether each column of the table is aligned to the left.
         """
@@ -261,8 +259,6 @@ def _blocks(
         Width of each column with headings broken at blanks, and at hyphens too.
     left : sequence of bool
         Whether a column holds texts, which can be broken.
-    width : int
-        Largest width of a block.
     """
     one = list(widths)
     floor = [min(w, _NARROWEST_TEXT) if t else w for w, t in zip(minimum, left, strict=True)]

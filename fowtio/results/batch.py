@@ -30,8 +30,6 @@ def run_studies(
     out : Path, optional
         Folder for the results of a single study, or for one folder per study; by default `results`
         with a folder per study.
-    figures : bool
-        Whether figures, reports and explorers are written.
 
     Raises
     ------

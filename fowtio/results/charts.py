@@ -90,8 +90,6 @@ def transfer_chart(
         Unit of the input.
     over : str
         Horizontal axis: "Hz", "rad/s" or "s" (period).
-    log : bool
-        Whether the axes are logarithmic.
 
     Raises
     ------

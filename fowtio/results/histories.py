@@ -54,10 +54,6 @@ def write_history(
 
     Parameters
     ----------
-    case : Study
-        Study.
-    folder : str or Path
-        Folder for the file.
     state : str or None
         Name of the state, by default the first.
     duration, step, seed
@@ -106,8 +102,6 @@ def state_series(
     ----------
     duration, step : float
         [s]. The default step is that of `resolving_step`.
-    seed : int
-        Seed of the random phases.
 
     Returns
     -------

@@ -125,8 +125,6 @@ class Plots:
             "waves" (per metre of amplitude, for the main headings) or "wind" (per m/s).
         over : str
             Horizontal axis: "Hz", "rad/s" or "s" (period).
-        log : bool
-            Whether the axes are logarithmic.
         """
 
         if to not in self._transfers:

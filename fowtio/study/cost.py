@@ -142,11 +142,6 @@ COST_FILE = Form(
 def read_cost(name: str | Path) -> CostFile:
     """Contents of a cost file.
 
-    Parameters
-    ----------
-    name : str or Path
-        Path of a cost file, or name of one that comes with fowtio.
-
     Raises
     ------
     CaseError

@@ -50,17 +50,7 @@ class Value:
 
 
 def entry(name: str, kind: Kind, help: str, default: Any = REQUIRED) -> Any:
-    """Declare a dataclass field that an input file gives.
-
-    Parameters
-    ----------
-    kind : Kind
-        Type, unit and bounds.
-    help : str
-        Meaning.
-    default : object
-        Value where the file gives none.
-    """
+    """Declare a dataclass field that an input file gives."""
     value = Value(name, "", kind, help, default)
     return field(default=MISSING if default is REQUIRED else default, metadata={"entry": value})
 
@@ -70,8 +60,6 @@ def entries(declared: type, *, optional: bool = False) -> tuple[Value, ...]:
 
     Parameters
     ----------
-    declared : type
-        Dataclass with fields made by `entry`.
     optional : bool
         Whether the file may lack them all; fields without a default then become None.
     """
@@ -250,8 +238,6 @@ def read_form(form: Form, name: str | Path) -> Contents:
 
     Parameters
     ----------
-    form : Form
-        Description of the file.
     name : str or Path
         Path of the file, or name of one that comes with fowtio.
 
@@ -326,10 +312,6 @@ def check_mapping(form: Form, path: Path, data: Mapping[str, Any], text: str = "
 
     Parameters
     ----------
-    form : Form
-        Description of the table.
-    data : mapping
-        Values by name.
     text : str
         Text of the file, to find the lines of the values.
 

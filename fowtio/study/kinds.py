@@ -45,11 +45,6 @@ class Kind:
 def nearest(word: str, known: Iterable[str]) -> str:
     """Hint for a misspelt word.
 
-    Parameters
-    ----------
-    known : iterable of str
-        Correct words.
-
     Returns
     -------
     str
@@ -79,8 +74,6 @@ def number(
         Bounds in the unit of the file: exclusive lower, inclusive lower, inclusive upper.
     whole : bool
         Accept whole numbers only and return int.
-    infinite : bool
-        Accept `inf`.
     """
     factor = IN_FILES.get(unit, 1.0)
     expected = "a whole number" if whole else "a number"
@@ -114,8 +107,6 @@ def choice(words: Iterable[str], aliases: Mapping[str, str] | None = None) -> Ki
 
     Parameters
     ----------
-    words : iterable of str
-        The values.
     aliases : mapping, optional
         Further words in files, and the values that they stand for.
     """
@@ -190,8 +181,6 @@ def opened(read: Callable[[Path], Any], expected: str = FILE.expected) -> Kind:
     ----------
     read : callable
         Reader of the file; what it raises is reported where the file is named.
-    expected : str
-        What the file must be.
     """
     return Kind(
         expected=expected,

@@ -123,8 +123,6 @@ def read_columns(path: Path, expected: str, count: int) -> np.ndarray:
         and headings are allowed above the numbers.
     expected : str
         What a line holds, for messages.
-    count : int
-        Number of columns.
 
     Returns
     -------
@@ -288,13 +286,7 @@ NOISE_BAND = (
 
 
 def load_case_row(state: LoadCase) -> dict[str, Any]:
-    """Row of a study file for a state of one sea.
-
-    Returns
-    -------
-    dict
-        Values by key.
-    """
+    """Row of a study file for a state of one sea."""
     sea, parked, current = state.sea, state.parked, state.current
     return {
         "name": state.name,

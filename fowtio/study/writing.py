@@ -13,8 +13,6 @@ def form_text(form: Form, title: str, values: Mapping[str, Any]) -> str:
 
     Parameters
     ----------
-    form : Form
-        Description of the file.
     title : str
         Second line of the file.
     values : mapping
@@ -40,11 +38,6 @@ def form_text(form: Form, title: str, values: Mapping[str, Any]) -> str:
 
 def reference_page(form: Form) -> str:
     """Reference of an input file as Markdown tables.
-
-    Parameters
-    ----------
-    form : Form
-        Description of the file.
 
     Returns
     -------

@@ -43,8 +43,6 @@ def check_records(
 
     Parameters
     ----------
-    spectra : Estimate
-        Spectra of the records.
     by_spectra : bool
         Whether anything is evaluated by these spectra. If so, records too short for them are an
         error.

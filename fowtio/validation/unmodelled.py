@@ -64,8 +64,6 @@ def unmodelled_terms(
 
     Parameters
     ----------
-    spectra : Estimate
-        Spectra of the records.
     waves : (m, k) array
         Wave spectra per Hz.
     wind : (k,) array, or None

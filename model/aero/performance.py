@@ -555,8 +555,6 @@ def operating_turbine(
 
     Parameters
     ----------
-    modes : sequence of str
-        Tower modes.
     gradient_arm : float, optional
         [m²]. The default is that of `rotor_sensitivity`.
     collective : bool

@@ -275,8 +275,6 @@ def drag_in_groups(
 
     Parameters
     ----------
-    groups : ElementGroups
-        Of drag elements.
     rates : PlatformRates
         Platform velocities in the response to the waves.
     receptance : (s, p, p, n) complex array

@@ -396,8 +396,6 @@ def move_coefficients(hydro: HydroCoefficients, offset: ArrayLike) -> HydroCoeff
 
     Parameters
     ----------
-    hydro : HydroCoefficients
-        About the old reference point.
     offset : (3,) array
         New reference point from the old one [m].
 

@@ -215,8 +215,6 @@ def scaled_frequency(
         Angular frequency [rad/s].
     diameter, radius : (...) array
         [m]
-    stretch, gravity : float
-        Of the database.
 
     Returns
     -------
@@ -238,8 +236,6 @@ def hull_frequency(
         Scaled frequency.
     diameter, radius : (...) array
         Diameter of the columns and radius of their axes [m].
-    stretch : float
-        As in `scaled_frequency`.
     gravity : float
         [m/s²]
 

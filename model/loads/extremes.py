@@ -147,8 +147,6 @@ def short_term_fractile(mean, std, rate, duration: float, fractile: float) -> np
         Of the responses; see `peak_factor`.
     duration : float
         [s]
-    fractile : float
-        Probability.
 
     Raises
     ------

@@ -353,8 +353,6 @@ def gaussian_histories(
         [rad/s]
     duration, step : float
         [s]
-    count : int
-        Number of histories.
 
     Returns
     -------

@@ -184,8 +184,6 @@ def lifetime_damage(
         Fraction of time of each load case.
     factor : float
         On the stress: concentration times thickness effect.
-    years : float
-        Length of the life.
     method : str
         See `range_distribution`.
     cycles, power : float

@@ -95,11 +95,6 @@ def constant_fit(form: VariableForm, x: NDArray, method: str) -> dict[str, float
     x : (n,) array
         Values of the variable.
     method : {"likelihood", "least_squares"}
-
-    Returns
-    -------
-    dict of str to float
-        Parameters by name.
     """
     if form.family != "weibull":
         log = np.log(x)
@@ -246,11 +241,6 @@ def fit_form(form: VariableForm, name: str, classes: Classes) -> tuple[float, ..
 
     All forms are linear but for the third coefficient. It is scanned and then refined, so that no
     starting values are needed.
-
-    Parameters
-    ----------
-    name : str
-        Name of the parameter.
 
     Returns
     -------

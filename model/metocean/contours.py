@@ -71,12 +71,8 @@ def iform_contour(distribution: JointDistribution, beta: float, count: int = 181
 
     Parameters
     ----------
-    distribution : JointDistribution
-        Of two variables.
     beta : float
         From `reliability_index`.
-    count : int
-        Number of states.
 
     Returns
     -------
@@ -93,8 +89,6 @@ def iform_surface(
 
     Parameters
     ----------
-    distribution : JointDistribution
-        Of three variables.
     beta : float
         From `reliability_index`.
     levels : int
@@ -212,12 +206,8 @@ def highest_density_contour(
 
     Parameters
     ----------
-    distribution : JointDistribution
-        Of two variables.
     probability : float
         Probability per state outside the contour.
-    count : int
-        Number of states.
 
     Returns
     -------
@@ -254,8 +244,6 @@ def sampled_contour(
 
     Parameters
     ----------
-    distribution : JointDistribution
-        Of two variables.
     probability : float
         Probability per state beyond each tangent, 0.01 or less.
     count : int

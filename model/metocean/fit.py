@@ -269,12 +269,8 @@ def bootstrap(
         By likelihood.
     states : dict of str to (n,) array
         The states of the fit.
-    count : int
-        Number of replicates.
     block : int
         States in a block: 1 for independent states, some days for an hourly record.
-    seed : int
-        Of the random numbers.
 
     Raises
     ------

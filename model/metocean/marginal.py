@@ -25,13 +25,7 @@ below 1e-10.
 
 
 def marginal_mean(distribution: JointDistribution, name: str) -> float:
-    """Return the mean of one variable, in its unit.
-
-    Parameters
-    ----------
-    name : str
-        Of the variable.
-    """
+    """Return the mean of one variable, in its unit."""
     variable, given, probability = _given_states(distribution, name)
     values = variable_from_normal(variable, _NORMAL[:, None], given)
     return float(_WEIGHT @ (values * np.ones_like(probability)) @ probability)
@@ -42,8 +36,6 @@ def marginal_return_value(distribution: JointDistribution, name: str, beta: floa
 
     Parameters
     ----------
-    name : str
-        Of the variable.
     beta : float
         Reliability index, see `reliability_index`.
 

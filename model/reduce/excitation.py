@@ -135,8 +135,6 @@ def wave_force(
 
     Parameters
     ----------
-    hydro : HydroCoefficients
-        Of the solution.
     low_frequency : str
         Of the solution, as in `excitation_at`.
     """

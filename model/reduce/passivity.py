@@ -165,8 +165,6 @@ def nearest_passive(
         Inverse root of the norm in which they are nearest.
     planes : (k, u) array, optional
         To start with, from a similar problem.
-    limit : int
-        Of iterations.
 
     Returns
     -------

@@ -135,8 +135,6 @@ def floater_ports(
 
     Parameters
     ----------
-    space : StateSpace
-        Of `floater_state_space`.
     outputs : LinearOutputs
         Standard channels.
     groups : sequence of str

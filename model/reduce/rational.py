@@ -153,8 +153,6 @@ def starting_poles(order: int, low: float, high: float) -> NDArray:
 
     Parameters
     ----------
-    order : int
-        Number of states.
     low, high : float
         Frequencies of the first and last pair [rad/s].
 

@@ -295,8 +295,6 @@ def reduce_balanced(system: StateSpace, order: int) -> tuple[StateSpace, NDArray
     ----------
     system : StateSpace
         Stable.
-    order : int
-        Number of states to keep.
 
     Returns
     -------

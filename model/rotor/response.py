@@ -157,8 +157,6 @@ def turbine_with_signals(
 
     Parameters
     ----------
-    modes : sequence of str
-        Tower modes.
     rotor : RotorDerivatives
         At the mean speed and pitch, with the mean thrust.
     means : (k,) array

@@ -153,8 +153,6 @@ def polynomial(coefficients: ArrayLike, x: ArrayLike, derivative: int = 0) -> ND
     coefficients : (k, 5) array
     x : (n,) array
         Fractions of the height.
-    derivative : int
-        Order of the derivative.
 
     Returns
     -------

@@ -115,8 +115,6 @@ def seed_interval(values, level: float = 0.95) -> np.ndarray:
     ----------
     values : (s, ...) array
         One value of each of s records.
-    level : float
-        Confidence level.
 
     Returns
     -------
@@ -146,8 +144,6 @@ def deviation_interval(
         Of the frequencies [Hz].
     duration : float
         Of all records together [s].
-    level : float
-        Confidence level.
 
     Returns
     -------

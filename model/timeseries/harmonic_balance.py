@@ -122,10 +122,6 @@ def record_model(
 
     Parameters
     ----------
-    system, mean
-        System and its mean position.
-    samples : int
-        Values of each record.
     step : float
         Time step [s].
     heading : float
@@ -193,8 +189,6 @@ def solve_record(
         Relative change of the motions at which the iteration ends. Motions smaller than
         `NEGLIGIBLE` times the largest of their kind are compared with that bound: in head waves
         sway, roll and yaw are numerical noise.
-    limit : int
-        Largest number of iterations.
 
     Raises
     ------

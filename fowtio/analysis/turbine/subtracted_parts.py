@@ -28,8 +28,6 @@ def subtracted_parts(lin_deck: Deck, offset: Sequence[float]) -> tuple[ConstantM
 
     Parameters
     ----------
-    lin_deck : Deck
-        The deck that was linearised.
     offset : (6,) sequence
         Position of the platform at the operating point [m, rad].
 

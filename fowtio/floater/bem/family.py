@@ -180,8 +180,6 @@ def solve_plan(
     ----------
     folder : path
         Keeps the solution of every hull; a run in the same folder continues from there.
-    jobs : int
-        Number of processes.
     dask : str, optional
         Address of a Dask scheduler (host:port) whose workers see the folder.
 
@@ -238,8 +236,6 @@ def solve_size(
         Of the water [m].
     rows : int, optional
         Number of frequencies, the lowest first; by default all, and zero and infinity too.
-    coarse : bool
-        Solve the coarse mesh alone.
 
     Returns
     -------

@@ -51,8 +51,6 @@ def solve_hull_file(
         Hull file or mesh file.
     folder : Path, optional
         By default results/NAME_bem.
-    jobs : int
-        Number of processes.
     reference : Path, optional
         Coefficients of the same hull to compare with: file, folder or stem.
     figures : bool
@@ -231,8 +229,6 @@ def build_database(
 
     Parameters
     ----------
-    path : Path
-        File to write.
     folder : Path
         Keeps the solutions.
     plan : Path, optional

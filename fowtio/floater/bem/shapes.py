@@ -170,8 +170,6 @@ def semi_mesh(
 
     Parameters
     ----------
-    braces : bool
-        With pontoons and braces.
     size : float or sequence of int
         Size of the panels along the profile [m], or their numbers along column, plate top, plate
         side and bottom.

@@ -69,8 +69,6 @@ def solve_hull(hull: HullFile, folder: str | Path, *, jobs: int = 1) -> BemSolut
     folder : path
         Keeps the solution of every frequency in `solved`; a run in the same folder continues from
         there.
-    jobs : int
-        Number of processes.
 
     Raises
     ------
@@ -253,8 +251,6 @@ def full_circle(
     heading : (m) array
         [rad]
     force : (m, n, 6) array
-    symmetry : str
-        Of the mesh.
 
     Returns
     -------

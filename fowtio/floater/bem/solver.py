@@ -231,8 +231,6 @@ def far_field(circle: np.ndarray, symmetry: str, omega: float, settings: BemSett
     ----------
     circle : (b, 6) array
         From `solve_frequency`.
-    symmetry : str
-        Of the mesh.
     omega : float
         [rad/s]
 

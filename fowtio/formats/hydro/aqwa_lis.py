@@ -124,8 +124,6 @@ def aqwa_coefficients(path, centre, heading, omega, force, **fields) -> HydroCoe
         [rad/s]
     force : (m, n, 6) array
         Excitation, e^{+iωt}.
-    **fields
-        Further fields of HydroCoefficients.
 
     Raises
     ------

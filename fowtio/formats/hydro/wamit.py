@@ -352,8 +352,6 @@ def wamit_table(
 
     Parameters
     ----------
-    widths : tuple of int
-        Allowed numbers of columns.
     what : str
         What a row holds, for messages.
 
@@ -631,8 +629,6 @@ def numeric_head(head: bytes, widths: tuple[int, ...], integers: tuple[int, ...]
 
     Parameters
     ----------
-    widths : tuple of int
-        Allowed numbers of columns.
     integers : tuple of int
         Columns that must hold whole numbers.
     """

@@ -167,8 +167,6 @@ def times(
         Time zone of times without their own.
     day_first : bool or None
         Whether 01/02/2020 is 1 February.
-    notes : list of str
-        Receives what was assumed.
 
     Returns
     -------

@@ -68,8 +68,6 @@ def read_sections(
     ----------
     titles : mapping of str
         Name of the section by the lower-case title that begins its rule (`--- TITLE ---`).
-    comment : str
-        Characters that begin a comment.
 
     Returns
     -------
@@ -104,8 +102,6 @@ def section_name(rule: str, titles: Mapping[str, str]) -> str | None:
     ----------
     rule : str
         Such as '--- LINE TYPES ---'.
-    titles : mapping of str
-        As of `read_sections`.
     """
     title = " ".join(rule.strip("- \t").lower().split())
     if title in titles:
@@ -120,8 +116,6 @@ def read_table(
 
     Parameters
     ----------
-    name : str
-        Name of the section, for messages.
     lines : list of (int, str)
 
     Returns

@@ -27,8 +27,6 @@ def set_values(text: str, values: Mapping[str, str], layout: str = "") -> str:
 
     Parameters
     ----------
-    values : mapping
-        Values by name.
     layout : str
         Names in the order of the file, as of `read_input`.
 

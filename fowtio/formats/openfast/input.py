@@ -331,13 +331,7 @@ def read_input(path: str | Path, layout: str = "") -> InputFile:
 
 
 def input_of_lines(path: Path, lines: list[str], layout: str = "") -> InputFile:
-    """Return an input file from its lines, as `read_input`.
-
-    Parameters
-    ----------
-    path : Path
-        For messages.
-    """
+    """Return an input file from its lines, as `read_input`."""
     out = InputFile(path, lines)
     rows = []  # line number, tokens, and values with their name
     for i, line in enumerate(out.lines, start=1):
@@ -426,11 +420,6 @@ def _name_by_position(source: InputFile, rows: list[tuple], layout: str) -> None
 
 def named_value(parts: list[str]) -> tuple[list[str], str] | None:
     """Values and name of a line `values  Name  - description`.
-
-    Parameters
-    ----------
-    parts : list of str
-        Tokens of the line.
 
     Returns
     -------
@@ -521,13 +510,7 @@ def names_in(head: bytes) -> set[str]:
 
 
 def gives(*names: str) -> Callable[[Path, bytes], bool]:
-    """Return a function that tells an input file by names to which it must give values.
-
-    Returns
-    -------
-    callable
-        For `Format.recognises`.
-    """
+    """Return a function that tells an input file by names to which it must give values."""
     return lambda path, head: {name.lower() for name in names} <= names_in(head)
 
 

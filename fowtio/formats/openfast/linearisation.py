@@ -173,11 +173,6 @@ def _checked(
 def state_dof(name: str) -> str:
     """Return the degree of freedom behind a state of ElastoDyn.
 
-    Parameters
-    ----------
-    name : str
-        Description of the state in the file.
-
     Returns
     -------
     str

@@ -63,8 +63,6 @@ def pair_study(
         [years]
     wind, method : str
         Distribution of the wind speed, and method of the fit.
-    seed : int
-        Of the direct sampling.
 
     Raises
     ------

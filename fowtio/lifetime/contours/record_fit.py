@@ -38,8 +38,6 @@ def fit_record(record: Metocean, forms: Sequence[VariableForm], method: str) -> 
     ----------
     record : Metocean
         Rows without one of the quantities are left out.
-    forms : sequence of VariableForm
-        Distribution of each quantity.
     method : str
         "likelihood" or "least_squares".
 

@@ -65,8 +65,6 @@ def find_worst_state(
 
     Parameters
     ----------
-    case : Study
-        Study of the turbine.
     return_period : float
         [years]
     around : int

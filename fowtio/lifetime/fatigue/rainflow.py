@@ -62,8 +62,6 @@ def rainflow_check(
         Stress there per tower-base moment.
     hours : int
         Hours to synthesise of each load case.
-    seed : int
-        Of the histories.
     """
     by_case = damage.by_case[:, point]
     cases = np.argsort(by_case)[::-1][:MAX_CASES]

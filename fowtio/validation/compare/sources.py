@@ -125,8 +125,6 @@ def read_source(path: str | Path, label: str, *, discard: float | None = None) -
     path : str or Path
         Study (.fowt), deck (.fst), folder of results, results.nc, time series, or spectra that RAFT
         saved.
-    label : str
-        Name in tables and figures.
     discard : float, optional
         Start of time series that is left out [s]; by default `DISCARD`, at most a quarter.
 

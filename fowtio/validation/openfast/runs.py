@@ -236,8 +236,6 @@ def run_all(runs: Sequence[Run], folder: Path, program: Path, *, jobs: int = 2) 
         With their input files.
     program : Path
         OpenFAST, with TurbSim beside it.
-    jobs : int
-        Runs at a time.
 
     Raises
     ------

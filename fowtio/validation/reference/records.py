@@ -232,10 +232,6 @@ def find_channel(
 
     Parameters
     ----------
-    name : str
-        Channel of the model.
-    present : sequence of str
-        Channels of the file.
     study_names : sequence of (str, str, float)
         Channel, name in the files and factor to SI (0: by the unit); # in both names is a number.
     """
@@ -262,8 +258,6 @@ def in_si(
 
     Parameters
     ----------
-    file_channel : FileChannel
-        The channel in it.
     unit : str
         SI unit of the channel.
     findings : list of Finding

@@ -66,8 +66,6 @@ def recorded_rotor_wind(
     ----------
     point : OperatingPoint
         In closed loop.
-    wind : WindState or None
-        Turbulence of the load case.
     fields : sequence of Path
         TurbSim's wind field of each record, which is taken instead.
 

@@ -63,15 +63,7 @@ class OperationInRecord:
 def respond_in_operation(
     model: TransferModel, records: Records, wind: RotorWind
 ) -> list[OperationInRecord]:
-    """Simulate a turbine in operation in the waves and wind of each record of a load case.
-
-    Parameters
-    ----------
-    model : TransferModel
-        Of the load case, with the channels wanted.
-    wind : RotorWind
-        That of the records.
-    """
+    """Simulate a turbine in operation in the waves and wind of each record of a load case."""
     harmonics, recorded = _harmonics(model, records), inputs_of_records(model, records, wind)
     found = [_solve(model, rotor, inputs) for rotor, inputs in recorded]
     assert isinstance(model.point.rotor, RotorSensitivity)  # the rotor operates
@@ -92,15 +84,7 @@ def respond_in_operation(
 def inputs_of_records(
     model: TransferModel, records: Records, wind: RotorWind
 ) -> list[tuple[RotorInWind, RotorRecords]]:
-    """Return waves and wind of records as a simulation of the rotor takes them.
-
-    Parameters
-    ----------
-    model : TransferModel
-        Of the load case.
-    wind : RotorWind
-        That of the records.
-    """
+    """Return waves and wind of records as a simulation of the rotor takes them."""
     harmonics = _harmonics(model, records)
     assert model.point.controlled is not None
     rotor = model.point.controlled.rotor

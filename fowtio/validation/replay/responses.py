@@ -119,13 +119,7 @@ class Replay:
 
 
 def replay_waves(model: TransferModel, records: Records, reference: Estimate) -> Replay:
-    """Replay the records of one long-crested sea without wind.
-
-    Parameters
-    ----------
-    reference : Estimate
-        Spectra of the records.
-    """
+    """Replay the records of one long-crested sea without wind."""
     model, drift = with_drift_of_records(model, records)
     rao, unsmoothed = _rao(model)
     frequency = reference.frequency
@@ -167,13 +161,7 @@ def replay_waves(model: TransferModel, records: Records, reference: Estimate) ->
 
 
 def replay_spectra(model: TransferModel, records: Records, reference: Estimate) -> Replay:
-    """Replay the records of any sea and wind with the rotor's speed and pitch held, or parked.
-
-    Parameters
-    ----------
-    reference : Estimate
-        Spectra of the records.
-    """
+    """Replay the records of any sea and wind with the rotor's speed and pitch held, or parked."""
     model, drift = with_drift_of_records(model, records)
     rotor_wind = effective_wind(model, records)
     waves, wind = _recorded_waves(model, reference), _recorded_wind(model, records, rotor_wind)
@@ -227,10 +215,6 @@ def replay_closed_loop(
 
     Parameters
     ----------
-    model : TransferModel
-        Of the load case.
-    wind : RotorWind
-        That of the records.
     found : sequence of OperationInRecord
         The model in each of them.
     """
