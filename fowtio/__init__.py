@@ -2,7 +2,7 @@
 
 >>> import fowtio
 >>> results = fowtio.run_study("my_study/oc4.fowt")  # a study, or an OpenFAST deck (main.fst)
->>> results.to_pandas()  # statistics of every channel in every state
+>>> results.to_pandas()  # statistics of every channel in every load case
 >>> results.to_xarray()  # transfer functions, spectra and matrices with names and units
 >>> results.plot.rao("PtfmPitch")  # also plot.spectrum()
 
@@ -69,9 +69,7 @@ def __dir__() -> list[str]:
 
 
 def _check_model_package() -> None:
-    """The package `model` must be ours: another one of that name first on the path would hide
-    it.
-    """
+    """Raise ImportError if another package named `model` hides that of fowtio."""
     spec = importlib.util.find_spec("model")
     ours = Path(__file__).resolve().parent.parent / "model" / "__init__.py"
     if spec is None or spec.origin is None:

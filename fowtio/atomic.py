@@ -207,9 +207,7 @@ def atomic_folder(
 
 @contextmanager
 def _workspace(folder: Path) -> Iterator[Path]:
-    """Give a hidden folder in `folder` and remove it afterwards, with the folders created for
-    it.
-    """
+    """Yield a hidden folder in `folder`; then remove it and the folders created for it."""
     missing = [p for p in (folder, *folder.parents) if not p.exists()]
     folder.mkdir(parents=True, exist_ok=True)
     with ExitStack() as stack:
@@ -244,7 +242,7 @@ def _named(error: Exception, workspace: Path, folder: Path) -> OSError | None:
 
 
 def _exchange(workspace: Path, folder: Path, outdated: Iterable[Path]) -> None:
-    """Move new files to their places and earlier ones into the workspace, or leave all as it was.
+    """Move new files to their destinations and earlier ones into the workspace, or change nothing.
 
     The journal exists while files move. Whoever finds one in an abandoned workspace moves them
     back.

@@ -9,9 +9,7 @@ from typing import Any
 
 
 class FowtioError(Exception):
-    """Any problem a user can mend; the command line prints it without a traceback and exits with
-    1.
-    """
+    """A problem that the user can correct. Commands print it without traceback and exit with 1."""
 
 
 class FormatError(FowtioError):
@@ -47,7 +45,7 @@ class FormatError(FowtioError):
 
 @dataclass(frozen=True)
 class Problem:
-    """One thing wrong in a study, with its place."""
+    """One thing wrong in a study, with its location."""
 
     text: str
     path: Path | None = None
@@ -71,9 +69,7 @@ class CaseError(FowtioError):
 
 
 class ModelError(FowtioError):
-    """The input is readable but describes something that cannot be (a line too short, a floater
-    that sinks).
-    """
+    """The input is readable but physically impossible, such as a floater that sinks."""
 
 
 class OutputError(FowtioError):

@@ -1,6 +1,4 @@
-"""Many pieces of work on several threads, processes or machines; results that are kept in files are
-not computed again.
-"""
+"""Parallel work on threads, processes or machines; results that are stored in files are reused."""
 
 from __future__ import annotations
 
@@ -22,8 +20,7 @@ from fowtio.progress import log
 def workers(
     jobs: int = 1, cluster: str | None = None, *, threads: bool = False
 ) -> Iterator[Callable[..., list]]:
-    """Give a function that maps another over pieces of work, as `run_pieces`, on workers with one
-    thread each.
+    """Yield a function like `run_pieces` that runs on single-threaded workers.
 
     Parameters
     ----------

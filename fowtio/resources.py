@@ -1,6 +1,4 @@
-"""Files that ship with fowtio: templates, reference cases and sites, in a checkout or an installed
-package.
-"""
+"""Bundled templates, reference cases and sites, in a checkout or an installed package."""
 
 from __future__ import annotations
 
@@ -17,9 +15,7 @@ def template_folder(kind: str) -> Path:
 
 
 def case_folder(name: str = "") -> Path:
-    """Return the folder of a reference case ("oc4_deepcwind", "sites", ...), or of all; raise
-    FileNotFoundError.
-    """
+    """Return the folder of a bundled example, or of all; raise FileNotFoundError if absent."""
     return _shipped("validation", name)
 
 

@@ -1,3 +1,1 @@
-"""The physics of fowtio: numpy and scipy only, frozen data in, data out. Import `fowtio`, which
-re-exports it.
-"""
+"""The physics of fowtio: pure functions of frozen data. Users import `fowtio`."""

@@ -1,3 +1,1 @@
-"""The main job: the floating turbine at its operating points, responses, loads, and their tables,
-figures and report.
-"""
+"""The model of a floating turbine, its operating points, and the analysis of load cases."""

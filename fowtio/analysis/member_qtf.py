@@ -86,9 +86,7 @@ def drift_of_members(
 
 
 def write_member_drift(drift: QTF, hydro: HydroCoefficients, path: Path) -> None:
-    """Write the forces that `drift_of_members` returns as a WAMIT .12d file, at every second
-    frequency.
-    """
+    """Write the QTF of `drift_of_members` as a WAMIT .12d file, at every second frequency."""
     assert drift.transfer is not None
     transfer = drift.transfer[:, ::2, ::2] / (hydro.density * hydro.gravity)
     write_wamit_second_order(path, drift.omega[::2], drift.heading, transfer)

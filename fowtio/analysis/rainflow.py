@@ -1,4 +1,4 @@
-"""Damage-equivalent ranges of time series by rainflow counting."""
+"""DELs of time series by rainflow counting."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ import numpy as np
 
 
 def counted_equivalent(series: Sequence[np.ndarray], step: float, exponent) -> np.ndarray:
-    """Return the damage-equivalent ranges (..., c) at 1 Hz of channels in several records.
+    """Return the DELs (..., c) at 1 Hz of channels in several records.
 
     Parameters
     ----------

@@ -78,7 +78,7 @@ def model_alerts(
 
 
 def loads_alerts(model: Model, loads: Iterable[LoadCaseResult]) -> tuple[Alert, ...]:
-    """Return what is wrong or doubtful in the results of states.
+    """Return what is wrong or doubtful in the results of load cases.
 
     Returns
     -------
@@ -105,7 +105,7 @@ def all_alerts(model: Model, loads: Iterable[LoadCaseResult]) -> tuple[Alert, ..
 
 
 def _merged(alerts: Iterable[Alert]) -> list[Alert]:
-    """Return alerts of one text as one, with all its states."""
+    """Return alerts of one text as one, with all its load cases."""
     out: dict[tuple, list[str]] = {}
     for a in alerts:
         out.setdefault((a.severity, a.code, a.message, a.remedy), []).extend(a.states)

@@ -116,7 +116,7 @@ def _published(model: Model, point: OperatingPoint) -> Iterator[Finding]:
 
 @check("point", "damping", WARNING, "Drag adds damping: each state is checked again with its own.")
 def _damping(model: Model, point: OperatingPoint) -> Iterator[Finding]:
-    """Drag can make up for a small negative damping; with each state's drag it is checked again."""
+    """Drag can make up for a small negative damping; each load case is checked again."""
     where = point.label.lower()
     modes = point.modes
     for name, omega, ratio in zip(modes.names, modes.frequency, modes.damping_ratio, strict=True):
@@ -138,9 +138,7 @@ def _damping(model: Model, point: OperatingPoint) -> Iterator[Finding]:
 
 
 def _thrust_drives(point: OperatingPoint, omega: float) -> bool:
-    """Whether the thrust of a controlled rotor grows as the hub moves downwind, at omega
-    [rad/s].
-    """
+    """Whether the closed-loop thrust grows as the hub moves downwind, at omega [rad/s]."""
     if point.system.rotor is None:
         return False
     thrust = point.system.rotor.to_velocity(np.array([omega]), ("surge",))[THRUST]

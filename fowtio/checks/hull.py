@@ -86,9 +86,7 @@ def _in_waves(hydro: HydroCoefficients) -> HydroCoefficients:
 
 @check("input", "added_mass", WARNING, "Check the radiation data (.1) and their length scale.")
 def _added_mass(model: Model) -> Iterator[Finding]:
-    """Published WAMIT data are symmetric within 3 %; a negative added mass can be true in
-    places.
-    """
+    """Published WAMIT data are symmetric within 3 %; added mass can be locally negative."""
     hydro = model.hydro
     infinite = infinite_added_mass(hydro)
     if (minimum := minimum_eigenvalue(_in_waves(hydro).added_mass)) < -0.05:

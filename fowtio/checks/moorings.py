@@ -37,9 +37,7 @@ def _depth(model: Model) -> Iterator[Finding]:
 
 @check("input", "fairleads", WARNING, "Check the coordinates of the fairleads.")
 def _fairleads(model: Model) -> Iterator[Finding]:
-    """Fairleads are on the hull; those of reference floaters are within two cube roots of
-    volume.
-    """
+    """Fairleads are on the hull; on reference floaters, within two cube roots of volume."""
     mooring = model.mooring
     if mooring is None:
         return

@@ -1,4 +1,4 @@
-"""Checks of the responses to the states."""
+"""Checks of the responses to the load cases."""
 
 from __future__ import annotations
 
@@ -87,9 +87,7 @@ def require_stable(point: OperatingPoint, response: Response, case_name: str) ->
 def _unstable_modes(
     point: OperatingPoint, response: Response, case_name: str
 ) -> Iterator[tuple[str, float, str]]:
-    """Yield name, damping ratio and a sentence for each mode that gains energy, with the drag of a
-    state.
-    """
+    """Yield name, damping ratio and a sentence for each unstable mode, with a load case's drag."""
     if np.all(point.modes.damping_ratio >= -1e-4):  # drag only dissipates energy
         return
     modes = natural_modes(point.system, point.mean, response.drag_damping)
@@ -175,9 +173,7 @@ _MOTIONS = {
 
 @check("loads", "large_motion", WARNING, "The model is linear: reduce the sea, or simulate it.")
 def _large_motions(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
-    """Beyond 15° the restoring moment of usual hulls leaves its tangent; beyond 60° they
-    capsize.
-    """
+    """Beyond 15° the restoring moment of usual hulls is nonlinear; beyond 60° they capsize."""
     largest, case_name = item.largest, item.case.name
     for label, channel in (("heel", HEEL), ("yaw", "PtfmYaw")):
         angle = np.degrees(largest.get(channel, 0.0))
@@ -218,7 +214,7 @@ def _air_gap(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
 
 @check("loads", "slack_line", WARNING, "Simulate the state in time: slack lines snap.")
 def _slack_lines(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
-    """Lines snap when they are taut again; one state in twenty is worth a simulation."""
+    """Lines snap when they are taut again; one load case in twenty is worth a simulation."""
     lines, s = tension_channels(item.statistics.names), item.statistics
     mean, std, period = s.mean[lines], s.std[lines], s.zero_crossing_period[lines]
     if not np.any(std > 0):

@@ -10,7 +10,7 @@ from fowtio.checks.hull import draft
 from fowtio.checks.registry import Finding, check
 from fowtio.study.site import Site
 
-_DEEPER = 0.1  # share of the depth that changes the length and pretension of mooring lines
+_DEEPER = 0.1  # fraction of the depth that changes the length and pretension of mooring lines
 
 
 @check(

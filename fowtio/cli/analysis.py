@@ -89,7 +89,7 @@ def history(
     step: Annotated[float | None, option("time step [s]; default: resolves all channels")] = None,
     seed: Annotated[int, option("seed of the random phases")] = 1,
 ) -> Document:
-    """Synthesise time histories of a state as a CSV file."""
+    """Synthesise time histories of a load case as a CSV file."""
     from fowtio.results.histories import history_document, write_history
     from fowtio.study.case import load
 

@@ -44,7 +44,7 @@ def contour(
 ) -> Document:
     """Environmental contours of a site or of a metocean record.
 
-    A joint distribution is fitted to a record. With --case the worst state on the contour is
+    A joint distribution is fitted to a record. With --case the worst sea state on the contour is
     sought.
     """
     from fowtio.lifetime.contours.report import contours_document

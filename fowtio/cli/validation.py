@@ -127,7 +127,7 @@ def openfast(
     ] = False,
     figures: Annotated[bool, option("draw figures")] = True,
 ) -> Document:
-    """Run the states of a study in OpenFAST, and compare.
+    """Run the load cases of a study in OpenFAST, and compare.
 
     The input files are those of the deck with the sea and wind of each load case; every change is
     listed. Completed runs are kept when the command is repeated. The report is that of

@@ -101,9 +101,7 @@ def _blade(source: InputFile, hub: float) -> BladeSections:
 
 
 def airfoil_files(source: InputFile) -> list[Path]:
-    """Return the airfoil files of AeroDyn's file: one in the line of AFNames, the others below
-    it.
-    """
+    """Return the airfoil files in and below the line of AFNames in an AeroDyn file."""
     first, count = source.line("AFNames"), source.positive("NumAFfiles")
     out = []
     for line in range(first, first + int(count)):

@@ -105,9 +105,7 @@ class Deck:
 
     @property
     def has_controller(self) -> bool:
-        """Whether the deck gives a controller that can be read, and a rotor by blades or a
-        table.
-        """
+        """Whether the deck gives a readable controller, and a rotor by blades or a table."""
         discon = self.servodyn.discon if self.servodyn is not None else None
         if self.servodyn is None or discon is None or not self.aerodynamics:
             return False

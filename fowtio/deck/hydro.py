@@ -1,6 +1,4 @@
-"""The hydrodynamic coefficients of a deck: those its HydroDyn names, or any other file that fits
-its water.
-"""
+"""Hydrodynamic coefficients of a deck, from HydroDyn or from another file for the same water."""
 
 from __future__ import annotations
 
@@ -32,9 +30,10 @@ SAME_WATER = 0.01  # of density, gravity and depth: coefficients are proportiona
 
 
 def deck_hydro(deck: Deck, path: Path | None = None) -> HydroCoefficients:
-    """Return the hydrodynamic coefficients that the deck's HydroDyn names, or those of any other
-    file, folder or stem, and with them its members outside the potential flow (PropPot False; all
-    of them with PotMod 0 and no such file).
+    """Return the coefficients that HydroDyn names, or those of another file, folder or stem.
+
+    They include the members outside the potential flow: those with PropPot False, or all of them
+    with PotMod 0 and no other file.
 
     WAMIT files take density, gravity and depth from the deck, and the length scale WAMITULEN when
     they are the deck's own (1 m otherwise). Any other format carries its water, which must be the

@@ -108,7 +108,7 @@ class HydroDyn:
 
     @property
     def centre_of_buoyancy(self) -> np.ndarray:
-        """Horizontal place (2,) of the buoyancy of all bodies [m]."""
+        """Horizontal position (2,) of the buoyancy of all bodies [m]."""
         if not self.volume:
             return np.zeros(2)
         moments = [b.volume * b.centre_of_buoyancy for b in self.bodies]
@@ -167,7 +167,7 @@ def _potential_flow(deck: InputFile) -> bool:
 
 
 def _bodies(deck: InputFile) -> tuple[PotentialBody, ...]:
-    """Return the potential-flow bodies, each with its values at its place in the lists."""
+    """Return the potential-flow bodies, each with its values at its position in the lists."""
     count, mode = deck.integer("NBody", 1), deck.integer("NBodyMod", 1)
     if deck.number("NAddDOF", 0) != 0:
         raise FormatError(

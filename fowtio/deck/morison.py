@@ -1,6 +1,4 @@
-"""Morison members of a HydroDyn deck: cylinders with their coefficients, the joints where they
-meet, ballast inside.
-"""
+"""Morison members of a HydroDyn deck, with their coefficients, joints and ballast."""
 
 from __future__ import annotations
 
@@ -326,7 +324,7 @@ def _inertia(deck: InputFile, table: Table, start, end, outside: np.ndarray) -> 
 
 @dataclass(frozen=True)
 class _Ends:
-    """Ends of the members: places of joints, joints of both ends, outward axes, diameters."""
+    """Ends of the members: positions of joints, joints of both ends, outward axes, diameters."""
 
     position: dict[str, np.ndarray]
     joints: list[list[str]]

@@ -1,5 +1,4 @@
-"""Morison members as elements: strips and end plates with drag, inertia and buoyancy of those
-outside the potential flow, ballast inside.
+"""Strips and end plates of Morison members: drag, inertia, buoyancy and ballast.
 
 Ballast in filled members is taken as frozen: its mass moves with the platform, as in HydroDyn,
 which lets the fluid in a member move with it and keeps its surface in place.
@@ -133,9 +132,7 @@ def drift_members(members: Members, hydro: HydroCoefficients) -> DriftMembers | 
 def _slender_strips(
     members: Members, i: int, density: float
 ) -> tuple[np.ndarray, np.ndarray, np.ndarray]:
-    """Return position, added mass of a cylinder, and radius of the strips of a member; zero unless
-    it is upright.
-    """
+    """Return position, cylinder added mass and radius of a member's strips; zero unless upright."""
     start, end, diameter = members.start[i], members.end[i], members.diameter[i]
     none = np.zeros(2)
     position, added, *_ = strips(
@@ -156,7 +153,7 @@ def _slender_strips(
 
 
 def _at_surface(members: Members, i: int) -> tuple[np.ndarray, np.ndarray, float]:
-    """Return place, axis and diameter of a member where it leaves still water."""
+    """Return position, axis and diameter of a member where it leaves still water."""
     start, end, diameter = members.start[i], members.end[i], members.diameter[i]
     fraction = start[2] / (start[2] - end[2])
     axis = (end - start) / np.linalg.norm(end - start)
@@ -168,9 +165,7 @@ def _at_surface(members: Members, i: int) -> tuple[np.ndarray, np.ndarray, float
 
 
 def _free_ends(members: Members, density: float) -> tuple[np.ndarray, np.ndarray]:
-    """Return position and added mass of the submerged ends of members, those that meet in a point
-    together.
-    """
+    """Return position and added mass of submerged member ends; coincident ends are merged."""
     way = members.end - members.start
     axis = way / np.linalg.norm(way, axis=1, keepdims=True)
     volume = np.pi / 12 * members.diameter**3
@@ -189,8 +184,7 @@ def _free_ends(members: Members, density: float) -> tuple[np.ndarray, np.ndarray
 def ballast_body(
     members: Members, fillings: tuple[Filling, ...], density: float
 ) -> RigidBody | None:
-    """Return the fluid in filled members as a rigid body about the platform reference point, None
-    without any.
+    """Return the fluid in filled members, if any, as a body about the platform reference point.
 
     density [kg/m3] of the sea, for fillings that take it. A member is full between its walls from
     its lower end to where its axis crosses the level; sections normal to the axis are disks,
@@ -214,9 +208,7 @@ def ballast_body(
 def _filled(
     members: Members, i: int, filling: Filling, density: float
 ) -> tuple[np.ndarray, np.ndarray, np.ndarray]:
-    """Return mass (s), position (s, 3) and own inertia (s, 3, 3) of Gauss slices of the fluid in
-    one member.
-    """
+    """Return mass (s), position (s, 3) and own inertia (s, 3, 3) of a member's fluid slices."""
     rows = (0, 1) if members.start[i, 2] <= members.end[i, 2] else (1, 0)
     low, high = ((members.start[i], members.end[i])[k] for k in rows)
     inner = (members.diameter[i] - 2 * np.asarray(members.thickness)[i])[list(rows)]
@@ -266,8 +258,7 @@ def _strips(members: Members, i: int, density: float, level: float) -> tuple[np.
 
 
 def inertia_elements(members: Members, density: float, gravity: float) -> InertiaElements | None:
-    """Return the wetted members outside the potential flow (PropPot False) as elements, None when
-    there are none.
+    """Return elements of the wetted members outside the potential flow (PropPot False), if any.
 
     density [kg/m3], gravity [m/s2]. Ends in still water or above have no pressure, as in HydroDyn.
     """

@@ -71,9 +71,7 @@ def _member_bodies(deck: InputFile, position: dict[int, np.ndarray]) -> list[Rig
 
 
 def _sections(deck: InputFile, kind: str) -> dict[int, tuple[float, float]]:
-    """Return mass per length [kg/m] and mean radius [m] of the property sets of a type of
-    member.
-    """
+    """Return mass per length [kg/m] and mean radius [m] of the property sets of a member type."""
     name, mass = _SECTIONS.get(kind, ("", None))
     count = next((n for n in name.split() if deck.has(n)), "")
     if mass is None or not count or deck.integer(count) == 0:
@@ -132,9 +130,7 @@ def _tube(ends: list[np.ndarray], sections: list[tuple[float, float]]) -> RigidB
 
 
 def _joint_masses(deck: InputFile, position: dict[int, np.ndarray]) -> list[RigidBody]:
-    """Return the concentrated masses; their inertia is about the joint, MCG their offset from
-    it.
-    """
+    """Return the joint masses; their inertia is about the joint, MCG their offset from it."""
     if deck.integer("NCmass", 0) == 0:
         return []
     table = deck.table("NCmass")

@@ -1,6 +1,4 @@
-"""Accuracy of the coefficient database: interpolated coefficients, and RAOs from them, against
-fresh solutions of other hulls.
-"""
+"""Accuracy of the database: interpolated coefficients and RAOs against direct solutions."""
 
 from __future__ import annotations
 
@@ -160,9 +158,7 @@ def random_sizes(database: HydroDatabase, count: int, seed: int) -> np.ndarray:
 
 
 def plan_between(plan: DatabasePlan) -> DatabasePlan:
-    """Return a plan with frequencies and headings half-way between those of another, and heading
-    0.
-    """
+    """Return a plan with heading 0 and the midpoints of another's frequencies and headings."""
     s, heading = np.array(plan.scaled_frequency), np.array(plan.headings_deg)
     return replace(
         plan,

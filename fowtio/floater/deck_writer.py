@@ -1,5 +1,4 @@
-"""A hull as a ready study: an OpenFAST deck with coefficients, members, moorings and turbine, and
-the study file.
+"""Writer of an OpenFAST deck and a study file for a hull with its moorings and turbine.
 
 The files of the bundled example serve as the form; values and tables are replaced by name.
 """
@@ -271,9 +270,7 @@ def _hydrodyn(plan: DeckPlan, text: str) -> str:
 
 
 def _member_tables(plan_members: Sequence[Member]):
-    """Return the rows of HydroDyn's tables: joints, members, drag coefficients, sections, axial
-    coefficients.
-    """
+    """Return HydroDyn's rows of joints, members, transverse drag, sections and axial drag."""
     axial_values = sorted({m.axial_drag for m in plan_members} | {0.0})
     ends = [m.diameters for m in plan_members]
     diameters = sorted({diameter for pair in ends for diameter in pair})
@@ -337,9 +334,7 @@ def _study(plan: DeckPlan, folder: Path) -> str:
 
 
 def _data_path(data: str, folder: Path, location: str) -> str:
-    """Return the path from a study's folder to reference data: to where they lie when the study is
-    a reference too, else to a copy.
-    """
+    """Return the relative path to reference data; they are copied unless the study is bundled."""
     root = case_folder("").resolve()
     if folder.resolve().is_relative_to(root):
         return Path(os.path.relpath(root / data, folder.resolve())).as_posix()

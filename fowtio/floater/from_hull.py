@@ -156,7 +156,7 @@ def new_study(
     depth : float, optional
         Of the water [m]; by default that of the site, else of the hull file.
     site : str, optional
-        Site file, or name of one that comes with fowtio, for the states.
+        Site file, or name of one that comes with fowtio, for the load cases.
     coefficients : {"quick", "bem"}
         Hydrodynamic coefficients in seconds, or by Capytaine.
     current : float

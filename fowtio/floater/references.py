@@ -1,5 +1,4 @@
-"""The reference hulls as ready studies: OC3 spar, ITI barge, MIT/NREL tension-leg platform, 10 MW
-semisubmersibles.
+"""Reference studies: OC3 spar, ITI barge, MIT/NREL tension-leg platform, 10 MW semisubmersibles.
 
 Numbers come from the definitions of these platforms. The three 5 MW hulls carry the turbine and
 tower of OC3 and OC4 (tower base 10 m above still water), whose linearisations come with the

@@ -19,9 +19,7 @@ SLENDER = 0.03  # of the hull's reach: members below it are lines
 
 
 def draw_scene(scene: Scene) -> Drawing:
-    """Draw a floating turbine, near and with the lines to the seabed, all axes to the same
-    scale.
-    """
+    """Draw a floating turbine to scale, in close-up and with its mooring lines."""
     rotor = scene.structure.rotor.diameter
     figure = Figure(figsize=(11.0, 5.6))
     points = np.concatenate([[np.zeros(3)], scene.start, scene.end, scene.panels.reshape(-1, 3)])
@@ -119,8 +117,9 @@ def _frame(axes, half: float, low: float, high: float) -> None:
 
 
 def _cylinder(start, end, diameter) -> np.ndarray:
-    """Return the panels (p, 4, 3) of a closed cylinder or cone, normals outwards; ends as quarters
-    that meet on the axis.
+    """Return the panels (p, 4, 3) of a closed cylinder or cone, normals outwards.
+
+    The ends are quarters that meet on the axis.
     """
     axis = _unit(end - start)
     side = _unit(np.cross(axis, [0.0, 0.0, 1.0] if abs(axis[2]) < 0.9 else [1.0, 0.0, 0.0]))

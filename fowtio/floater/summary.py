@@ -1,6 +1,4 @@
-"""Masses, ballast and stability of a semisubmersible of a few dimensions: terminal, JSON and a
-picture.
-"""
+"""Masses, ballast and stability of a parametric semisubmersible."""
 
 from __future__ import annotations
 
@@ -31,8 +29,7 @@ def describe_semi(
     figure: Path | None = None,
     folder: Path | None = None,
 ) -> tuple[Floater, Path | None]:
-    """Return a semisubmersible under the 10 MW turbine, with a picture and a study of it where they
-    are asked for.
+    """Return a semisubmersible under the 10 MW turbine; optionally write a picture and a study.
 
     Parameters
     ----------

@@ -1,6 +1,4 @@
-"""The turbines that come with fowtio: structure, mass and thrust; matrices of the DTU 10 MW
-turbine.
-"""
+"""The bundled turbines: structure, mass and thrust; matrices of the DTU 10 MW turbine."""
 
 from __future__ import annotations
 
@@ -181,9 +179,7 @@ def ten_megawatt(wind_speed: float = 0.0) -> TurbineMatrices:
 
 @lru_cache(maxsize=1)
 def ten_megawatt_structure() -> TurbineStructure:
-    """Return the 10 MW turbine's structure (tower, nacelle, rotor) from its ElastoDyn deck, for
-    loads and parked matrices.
-    """
+    """Return tower, nacelle and rotor of the 10 MW turbine from its ElastoDyn deck."""
     return read_elastodyn(turbine_folder() / "input" / "ElastoDyn.dat", STANDARD_GRAVITY).structure
 
 

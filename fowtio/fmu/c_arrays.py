@@ -8,9 +8,7 @@ from fowtio.errors import ModelError
 
 
 def sparse_table(name: str, table: np.ndarray, count: int) -> tuple[str, str]:
-    """C array of the entries of a table (row, column, value) that are not zero, with `count`
-    values.
-    """
+    """C array of the nonzero entries of a table (row, column, value), with `count` values."""
     if not np.all(np.isfinite(table)):
         raise ModelError("the state space holds a number that is not finite")
     largest = np.abs(table).max(axis=(1, 2), keepdims=True, initial=0.0)

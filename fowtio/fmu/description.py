@@ -116,7 +116,7 @@ class OperatingRange:
     wind_speed : tuple of float
         Ascending [m/s].
     own : int
-        Place of the operating point that the start values belong to.
+        Index of the operating point that the start values belong to.
     start : (k, i) array, optional
         Mean positions as initial values of the system, from that of the modal form.
     reach : (q,) array, optional

@@ -248,7 +248,7 @@ def parse_options(
 
 
 def _named_point(text: str) -> tuple[str, tuple[float, ...]]:
-    """Name and place of a text such as "crane=20,0,15"."""
+    """Name and position of a text such as "crane=20,0,15"."""
     name, _, position = text.partition("=")
     parts = [part.strip() for part in position.split(",")]
     if len(parts) != 3 or not all(map(is_number, parts)):

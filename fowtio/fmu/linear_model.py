@@ -365,8 +365,7 @@ def _connection(name: str, position: Sequence[float]) -> ConnectionPoint:
 def _respond(
     result: LoadCaseResult, headings: Sequence[float]
 ) -> tuple[Response, int, DragTable | None]:
-    """Response of a load case with headings of no energy after its own, and the position of the
-    first.
+    """Response of a load case with appended zero-energy headings, and the index of the first.
 
     These are the first heading of the elevation, those of the internal sea, and the others of the
     elevation. The drag in lower and higher waves of the same spectrum comes with it.

@@ -191,9 +191,7 @@ def _export_rows(exported: Exported, checked: bool) -> Iterator[tuple[str, str]]
 
 
 def _radiation_fit(linearised: Linearised, checked: bool) -> str:
-    """Errors of the radiation fit; after checks with the least possible one where it exceeds 1
-    %.
-    """
+    """Errors of the radiation fit; after checks with their lower bound where it exceeds 1 %."""
     radiation = linearised.radiation
     parts = [
         f"largest error {100 * radiation.largest_error:.2f} % of a pair's peak",

@@ -152,7 +152,7 @@ def _block(d: Description, index: int, states: list[int]) -> list[int]:
 
 
 def _connections(d: Description) -> list[tuple[str, str, dict[str, str]]]:
-    """Places where another model connects: name, description, and variables by their role there.
+    """Indices where another model connects: name, description, and variables by their role there.
 
     The roles are the same everywhere, so that two models connect by them.
     """
@@ -257,9 +257,7 @@ def _modes(d: Description) -> tuple[dict, list]:
 
 
 def _positions(m: ModalForm) -> np.ndarray:
-    """Rows of C without rates and accelerations, if those are the time derivatives of the
-    others.
-    """
+    """Rows of C without rates and accelerations, if those are time derivatives of the others."""
     count = len(m.c) // 3
     error = np.abs(m.c[: 2 * count] @ m.a - m.c[len(m.c) - 2 * count :])
     if len(m.c) == 3 * count and np.all(
@@ -277,9 +275,7 @@ def _starts(d: Description) -> np.ndarray:
 
 
 def _maps(d: Description) -> tuple[dict, list]:
-    """Forces and outputs as sparse tables over motions, columns and one, at each operating
-    point.
-    """
+    """Forces and outputs as sparse tables over motions, columns and one, per operating point."""
     force = [np.hstack([p.feedback, p.force, p.force_constant[:, None]]) for p in d.ports]
     output = [np.hstack([p.motion, p.direct, p.mean[:, None]]) for p in d.ports]
     if d.inside.tension is not None:  # the table has what its tangents have
@@ -335,7 +331,7 @@ def _range(d: Description) -> tuple[dict, list]:
 
 
 def _tension_rows(d: Description) -> list[int]:
-    """Places of the tensions of the table among the outputs."""
+    """Indices of the tensions of the table among the outputs."""
     assert d.inside.tension is not None
     return [d.ports[0].outputs.index(name) for name in d.inside.tension.outputs]
 

@@ -88,7 +88,7 @@ class RotorTable:
     radius, pressure_area : float
         [m], half the air density times the disk area [kg/m].
     inertia : float
-        Of rotor and generator on the slow shaft [kg m²].
+        Of rotor and generator on the low-speed shaft [kg m²].
     gear_ratio, efficiency : float
         Of the generator [-].
     hub_motion : (q,) array
@@ -126,9 +126,9 @@ class DragTable:
     height : (j,) array
         Significant wave height, ascending [m].
     damping : (j, q, q) array
-        Less that of the state.
+        Less that of the load case.
     reference : float
-        Significant wave height of the state [m].
+        Significant wave height of the load case [m].
     """
 
     height: np.ndarray

@@ -61,7 +61,7 @@ def site_load_cases(site: Site, return_period: float = 50.0) -> tuple[LoadCase, 
     Raises
     ------
     ModelError
-        The return period is shorter than two states.
+        The return period is shorter than two sea states.
     """
     fatigue = list(_fatigue(site))
     speeds = sorted({case["speed"] for case in fatigue if case["parked"] is None})
@@ -123,9 +123,7 @@ def within_turbine_data(
 def _state(
     site: Site, name: str, heading: float, fraction: float, wind_heading: float, **case
 ) -> LoadCase:
-    """Load case in one direction of the wind, and of the waves from it, for its fraction of the
-    hours.
-    """
+    """Load case for one wind direction and wave misalignment, with its fraction of the hours."""
     speed, height, period = (float(case.pop(key)) for key in ("speed", "height", "period"))
     period = max(period, 1.001 * shortest_period(height))  # fits also give seas that would break
     goes = float(np.angle(np.exp(1j * (wind_heading + heading))))

@@ -1,6 +1,4 @@
-"""What a search has evaluated: every design once, kept on disk after every generation so that a
-stopped run goes on.
-"""
+"""Archive of evaluated designs, saved after every generation so that a search can resume."""
 
 from __future__ import annotations
 
@@ -65,9 +63,7 @@ class Archive:
             self._load(self.path)
 
     def rows(self, indices) -> np.ndarray:
-        """Return the rows (N) of designs at indices (N, v), evaluating those that are not known
-        yet.
-        """
+        """Return the rows (N) of designs at indices (N, v), evaluating new ones."""
         indices = np.asarray(indices, dtype=int)
         keys = [p.tobytes() for p in indices]
         new = list(dict.fromkeys(k for k in keys if k not in self.known))
@@ -108,9 +104,7 @@ class Archive:
         )
 
     def best(self, name: str, rows=None) -> int | None:
-        """Return the row of the feasible design with the smallest value of a quantity, None when
-        none is feasible.
-        """
+        """Return the row of the feasible design that minimises a quantity, or None."""
         rows = np.arange(len(self.violation)) if rows is None else np.asarray(rows)
         rows = rows[self.feasible[rows]]
         return int(rows[np.argmin(self.value(name, rows))]) if len(rows) else None
@@ -191,9 +185,7 @@ class Archive:
 def failed_constraints(
     archive: Archive, constraints: Sequence[Constraint] = ()
 ) -> list[tuple[str, int]]:
-    """Return what designs failed at first and how many, the most frequent first; constraints are
-    told with their limits.
-    """
+    """Count the designs by their first failure, most frequent first; constraints show limits."""
     bounds = {
         (c.quantity, f"{c.relation} {c.limit:.4g}"): f"{c.quantity} {c.relation} {c.limit:.4g}"
         for c in constraints

@@ -62,9 +62,7 @@ def run_optimisation(
 
 
 def _write_loads(findings: Findings, designs: dict[str, Path], figures: bool) -> list[Path]:
-    """Write the report of the design load cases beside the optima that have been evaluated in
-    them.
-    """
+    """Write the report of the design load cases beside the optima evaluated in them."""
     files: list[Path] = []
     for name, study in designs.items():
         lifetime = findings.shown[name].site_loads

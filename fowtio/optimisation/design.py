@@ -193,7 +193,7 @@ class Design:
 
     @cached_property
     def loads(self) -> LoadTable:
-        """Statistics of the load cases that have a Share of the time."""
+        """Statistics of the load cases that have a Fraction of the time."""
         cases = self.study.fatigue_cases
         found = stack([result.all_statistics for result in self.analyse(cases)])
         return LoadTable(model=self.model, settings=self.settings, cases=cases, statistics=found)

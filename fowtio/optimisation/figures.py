@@ -1,6 +1,4 @@
-"""The figures of an optimisation: how searches went, Pareto fronts, hulls and lines of the optima,
-costs, sensitivities.
-"""
+"""Figures of an optimisation: search history, Pareto fronts, optima, costs and sensitivities."""
 
 from __future__ import annotations
 
@@ -71,16 +69,12 @@ def drawings(result: OptimisationResult, findings: Findings) -> Iterator[Drawing
 
 
 def bests(stage: StageResult, objective: str) -> list[int | None]:
-    """Return the row of the best feasible design of every generation, None where none is
-    feasible.
-    """
+    """Return the row of the best feasible design of every generation, or None."""
     return [stage.archive.best(objective, g) for g in stage.archive.generations]
 
 
 def evolution(result: OptimisationResult, name: str) -> Drawing:
-    """Return the best and the mean of the feasible designs of every generation, one panel an
-    objective.
-    """
+    """Return best and mean of the feasible designs by generation, one panel per objective."""
     stage = result.stages[name]
     a, names = stage.archive, stage.stage.objectives
     x, generation, panels = _generation_axis(stage), np.arange(len(a.generations)) + 1, []
@@ -131,9 +125,7 @@ def _with_markers(
 
 
 def variables(result: OptimisationResult, name: str) -> Drawing:
-    """Return the dimensions of the best design of every generation; lines with the straight
-    distance that they must span.
-    """
+    """Return the best design's dimensions by generation, with the chord beside each line length."""
     stage, parametric = result.stages[name], result.study.hull is None
     a, names = stage.archive, stage.stage.objectives
     shown = [k for k, n in enumerate(stage.space.names) if not (parametric and k == 3)]
@@ -242,9 +234,7 @@ def _pareto_points(
 def _published_points(
     result: OptimisationResult, findings: Findings, name: str
 ) -> dict[str, np.ndarray]:
-    """Return the published designs of a stage in its relative objectives, evaluated here and as
-    printed.
-    """
+    """Return the relative objectives of a stage's published designs, recomputed and as printed."""
     objectives, pairs = result.stages[name].stage.objectives, relative_objectives(result)
     listed = [f for f in findings.published if f.published.stage == name]
     if not listed:
@@ -266,9 +256,7 @@ def _published_points(
 
 
 def parallel(result: OptimisationResult, name: str) -> Drawing:
-    """Return the Pareto front in parallel coordinates: variables, then objectives; picks stand
-    out.
-    """
+    """Return the Pareto front in parallel coordinates, with the selected designs highlighted."""
     stage = result.stages[name]
     a, s = stage.archive, stage.stage
     names = stage.space.names
@@ -340,9 +328,7 @@ def _change(moved: Sensitivity, change: np.ndarray, y: Axis) -> Panel:
 
 
 def shown_range(values) -> tuple[float, float]:
-    """Return limits that show all values but a few far off: those beyond four times what nine of
-    ten keep to.
-    """
+    """Return axis limits without outliers beyond four times the 90th percentile."""
     values = values[np.isfinite(values)]
     far = max(4 * np.percentile(np.abs(values), 90), 0.05)
     low, high = max(values.min(), -far), min(values.max(), far)
@@ -351,9 +337,7 @@ def shown_range(values) -> tuple[float, float]:
 
 
 def hulls(findings: Findings) -> Drawing:
-    """Return plan and side view of the reference and of every stage's design, all to one scale,
-    with the lines near them.
-    """
+    """Return plan and side views of the reference and of each stage's design, to one scale."""
     shown = findings.designs
     one = [d.analysed.floater.hull.members for d in shown]
     ends = [(e, _half(m)) for members in one for m in members for e in (m.start, m.end)]
@@ -470,9 +454,7 @@ def _outline(member: Member, x, low, high, colour, alpha) -> Polygon:
 
 
 def lines(result: OptimisationResult, findings: Findings) -> Drawing:
-    """Return the most loaded line of every design at rest and at the mean offset, seen from its
-    anchor.
-    """
+    """Return the most loaded line of every design at rest and at the mean offset."""
     shown, case = findings.designs, result.study.cost_state
     shapes = [d.analysed.line_shapes(s)[0] for d in shown for s in ("", case)]
     reach = max(float(np.hypot(*(shape[-1, :2] - shape[0, :2]))) for shape in shapes)

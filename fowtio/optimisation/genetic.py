@@ -1,6 +1,4 @@
-"""Genetic algorithms on a grid of designs, with pymoo: one objective with elite count and crossover
-fraction, several with NSGA-II.
-"""
+"""Genetic algorithms of pymoo on a design grid: elitist for one objective, NSGA-II for several."""
 
 from __future__ import annotations
 
@@ -55,9 +53,7 @@ class Step(Mutation):
 
 
 class Breeding(Mating):
-    """A fraction of the children by crossover alone, each variable from either parent; the others
-    by mutation alone.
-    """
+    """Produces a fraction of the children by uniform crossover, and the others by mutation."""
 
     def __init__(self, fraction: float):
         super().__init__(
@@ -108,9 +104,7 @@ class Generational(GeneticAlgorithm):
 
 
 def chosen(shape: tuple[int, int], chance: float, random_state) -> np.ndarray:
-    """Return which variables of which children (N, v) change: each with a chance, one of every
-    child at the least.
-    """
+    """Return a random mask (N, v) of the variables to change, at least one per child."""
     out = random_state.random(shape) < chance
     out[np.arange(shape[0]), random_state.integers(shape[1], size=shape[0])] = True
     return out
@@ -124,9 +118,7 @@ def fittest(pop, groups, **_) -> np.ndarray:
 
 
 def algorithm_of(method: str, population: int, fraction: float, elite: int) -> Algorithm:
-    """Return the algorithm "ga" or "nsga2" (Deb et al. 2002; it keeps all that nothing betters and
-    has no elite count).
-    """
+    """Return the algorithm "ga" or "nsga2" (Deb et al. 2002; it has no elite count)."""
     if method == "ga":
         return Generational(population, fraction, elite)
     return NSGA2(

@@ -130,9 +130,7 @@ def _report_tables(result: OptimisationResult, findings: Findings) -> dict[str, 
 
 
 def _stage_tables(result: OptimisationResult, findings: Findings, name: str) -> list[Table]:
-    """Return the tables of a stage: what it found, its constraints, its front, why designs
-    failed.
-    """
+    """Return the tables of a stage: optima, constraints, Pareto front and failures."""
     stage = result.stages[name]
     limits = [tables.constraint_table(result, findings, name)] if stage.constraints else []
     failures = tables.failure_table(stage)
@@ -177,9 +175,7 @@ def _sections(
 
 
 def _cards(result: OptimisationResult) -> list[Card]:
-    """Return the key numbers: the optimum or the range of the picks of every stage, how much was
-    evaluated.
-    """
+    """Return the key figures: optimum or selected range of each stage, and evaluation count."""
     out = []
     for name, stage in result.stages.items():
         for objective in stage.stage.objectives:

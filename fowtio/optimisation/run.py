@@ -169,9 +169,7 @@ def _history(folder: Path | None, stage: Stage, fresh: bool) -> Path | None:
 
 
 def _search(stage: Stage, archive: Archive, start: np.ndarray | None) -> None:
-    """Search the space of a stage from grid indices (v), if given; its archive keeps what was
-    found.
-    """
+    """Search the space of a stage from grid indices (v), if given; results go to its archive."""
     known = f", {len(archive.violation)} designs known" if len(archive.violation) else ""
     log.info(f"{archive.space.size:,} designs in its space{known}")
     search(
@@ -267,8 +265,9 @@ def _result(
 def _picks(
     stage: Stage, archive: Archive, front: np.ndarray, done: dict[str, StageResult]
 ) -> np.ndarray:
-    """Return designs of the front within the picks' bounds, relative to the optimum of the stage
-    before, evenly thinned where there are many; failing that the five nearest to the best of both.
+    """Return the designs of the front within the bounds relative to the previous optimum.
+
+    Many are thinned evenly. If there are none, the five nearest to the ideal point are returned.
     """
     values = relative_values(stage, archive, front, done)
     if stage.picks is not None:
@@ -283,17 +282,13 @@ def _picks(
 def relative_values(
     stage: Stage, archive: Archive, rows, done: dict[str, StageResult]
 ) -> np.ndarray:
-    """Return the objectives (N, k) of rows over those of the optimum that the stage is relative to
-    (1 without one).
-    """
+    """Return the objectives (N, k) of rows divided by `objective_bases`."""
     values = np.stack([archive.value(n, rows) for n in stage.objectives], axis=1)
     return values / objective_bases(stage, done)
 
 
 def objective_bases(stage: Stage, done: dict[str, StageResult]) -> np.ndarray:
-    """Return the objectives (k) of the optimum that a stage is relative to (1 without one, NaN
-    where it lacks them).
-    """
+    """Return the objectives (k) of a stage's base optimum: 1 without one, NaN where missing."""
     base = done.get(stage.relative_to or "")
     if base is None or base.best is None:
         return np.ones(len(stage.objectives))
@@ -365,8 +360,9 @@ def _with_their_bases(study: OptimisationStudy, stages: Sequence[str] | None) ->
 
 
 def stage_digest(stage: Stage, space: DesignSpace, constraints: Sequence[Constraint]) -> str:
-    """Return a digest of a stage's objectives, space and constraints (not of its population: more
-    generations go on from fewer).
+    """Return a digest of a stage's objectives, space and constraints.
+
+    The population is excluded, so that a search can continue with more generations.
     """
     return hashlib.sha256(
         repr((stage.objectives, space.variables, sorted(space.fixed.items()), constraints)).encode()

@@ -1,6 +1,4 @@
-"""Searches over the grid of designs: a genetic algorithm as the source study's, NSGA-II, every
-design, and the way downhill.
-"""
+"""Searches of the design grid: genetic algorithm, NSGA-II, exhaustive search and local descent."""
 
 from __future__ import annotations
 
@@ -27,8 +25,7 @@ def search(
     seed: int,
     start: np.ndarray | None = None,
 ) -> None:
-    """Run a search to its end, every generation noted in the archive; method "ga", "nsga2" or
-    "grid".
+    """Run a search by the method "ga", "nsga2" or "grid", and archive every generation.
 
     The genetic algorithms have the design `start` (v) in their first generation, if there is one.
 
@@ -107,8 +104,7 @@ def polish(archive: Archive, objective: str, row: int, changed: int = 2) -> int:
 
 
 def polish_front(archive: Archive, objectives: Sequence[str], rows, rounds: int = 6) -> np.ndarray:
-    """Return the rows of the Pareto front after neighbours of its members have been tried until
-    none gets onto it.
+    """Return the rows of the Pareto front after a local search around its members.
 
     Neighbours differ by one step in one variable; at most so many rounds.
     """
@@ -136,9 +132,7 @@ def _moves(v: int, maximum: int) -> np.ndarray:
 
 
 def pareto_front(archive: Archive, objectives: Sequence[str], rows=None) -> np.ndarray:
-    """Return the rows of the feasible designs that no other betters in all objectives, by the first
-    objective.
-    """
+    """Return the rows of the feasible non-dominated designs, sorted by the first objective."""
     rows = np.arange(len(archive.violation)) if rows is None else np.unique(rows)
     rows = rows[archive.feasible[rows]]
     values = np.stack([archive.value(n, rows) for n in objectives], axis=1)

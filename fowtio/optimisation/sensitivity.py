@@ -1,6 +1,4 @@
-"""What a report evaluates beside the search: optima alone, each variable moved around them, the
-designs of a publication.
-"""
+"""Evaluations for the report: optima, their sensitivities, and published designs."""
 
 from __future__ import annotations
 
@@ -163,9 +161,7 @@ def findings_of(result: OptimisationResult) -> Findings:
 
 
 def shown_row(stage: StageResult) -> int:
-    """Return the row of the design that stands for a stage: its optimum, or of several objectives
-    the pick nearest to the best of each.
-    """
+    """Return the row of a stage's optimum, or of the selected design nearest to the ideal point."""
     if stage.best is not None:
         return stage.best
     front, picks = (
@@ -185,9 +181,7 @@ def widest_space(result: OptimisationResult, name: str) -> DesignSpace:
 def broken(
     constraints: Sequence[Constraint], found: Evaluation, row: int
 ) -> tuple[Constraint | str, ...]:
-    """Return the constraints that a row of an evaluation breaks, or a sentence why it did not get
-    so far.
-    """
+    """Return the constraints that a row violates, or the reason why it was not evaluated."""
     if found.reason[row]:
         return (found.reason[row],)
     return tuple(
@@ -198,8 +192,7 @@ def broken(
 def sensitivities(
     result: OptimisationResult, name: str, steps: int | None = None
 ) -> tuple[Sensitivity, ...]:
-    """Return what happens when each variable of a stage moves alone around its optimum, up to some
-    steps of the grid to either side.
+    """Vary each variable of a stage alone, by some grid steps to either side of the optimum.
 
     Others keep their values; a dimension relative to the one that moves keeps its own difference to
     it. Designs outside the stage's reduced space, where the space it came from has them, are
@@ -248,9 +241,7 @@ def sensitivities(
 
 
 def binding(stage: StageResult, moved: Sequence[Sensitivity]) -> tuple[Constraint, ...]:
-    """Return the constraints that bind at an optimum: within 2 % of their limit there, or broken by
-    one of the designs around it.
-    """
+    """Return the active constraints: within 2 % of their limit, or violated by a neighbour."""
     out = []
     for c in stage.constraints:
         values = np.concatenate([s.of(c.quantity) for s in moved])
@@ -263,9 +254,7 @@ def binding(stage: StageResult, moved: Sequence[Sensitivity]) -> tuple[Constrain
 
 
 def relative_objectives(result: OptimisationResult) -> dict[str, str]:
-    """Return the objectives that stages divide by those of another stage's optimum: that stage by
-    quantity.
-    """
+    """Return, for each relative objective, the stage whose optimum it is divided by."""
     stages = [s.stage for s in result.stages.values()]
     return {
         n: s.relative_to
@@ -276,9 +265,7 @@ def relative_objectives(result: OptimisationResult) -> dict[str, str]:
 
 
 def published_findings(result: OptimisationResult) -> tuple[PublishedFinding, ...]:
-    """Return the published designs evaluated here: printed quantities, objectives and constraints
-    of their stage.
-    """
+    """Evaluate the published designs: printed quantities, objectives and constraints."""
     listed = [p for p in result.study.published if p.stage in result.stages]
     out = []
     for name in dict.fromkeys(p.stage for p in listed):

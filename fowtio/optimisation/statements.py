@@ -45,9 +45,7 @@ def sensitivity_statement(result: OptimisationResult, findings: Findings, name: 
 
 
 def _slack_span(result: OptimisationResult, moved: Sensitivity) -> str:
-    """Return how taut the lines are over the range of a line length, in words; empty for other
-    variables.
-    """
+    """Describe line tautness over the range of a line length; empty for other variables."""
     if moved.variable.name != "line_length":
         return ""
     slack = result.model.line_slack(moved.designs)
@@ -100,9 +98,7 @@ def _value_difference(name: str, quantity: str, group) -> list[str]:
 
 
 def _relative_difference(result, findings, name: str, quantity: str, of: str, group) -> list[str]:
-    """Say how relative values of published designs compare, like for like: over the published base
-    evaluated here, and as printed.
-    """
+    """Compare the relative values of published designs, recomputed and as printed."""
     found = [
         (f, *relative_of(result, findings, f, quantity)) for f in group if f.published.stage != of
     ]
@@ -230,9 +226,7 @@ def assumptions(result: OptimisationResult) -> list[str]:
 
 
 def _of_parametric(result: OptimisationResult) -> list[str]:
-    """Return the same of parametric semisubmersibles; beside a publication, where its assumptions
-    are known to differ.
-    """
+    """Return the assumptions of parametric hulls, and known differences from a publication."""
     study = result.study
     names = {
         *result.reference_values,

@@ -1,6 +1,4 @@
-"""The tables of an optimisation: designs, quantities, constraints, costs, sensitivities, ours
-beside the published.
-"""
+"""Tables of an optimisation: designs, constraints, costs, sensitivities and published values."""
 
 from __future__ import annotations
 
@@ -255,9 +253,7 @@ def constraint_table(result: OptimisationResult, findings: Findings, name: str) 
 
 
 def margin(constraint, value: float) -> float:
-    """Return how far a value keeps from a constraint's limit in per cent of it, negative when it
-    breaks it.
-    """
+    """Return the margin to a constraint's limit in per cent of it, negative if violated."""
     over = constraint.limit - value if constraint.relation == "<=" else value - constraint.limit
     return float(100 * over / abs(constraint.limit)) if constraint.limit else float("nan")
 
@@ -283,9 +279,7 @@ def failure_table(stage: StageResult) -> Table:
 
 
 def load_case_table(result: OptimisationResult, findings: Findings) -> Table | None:
-    """Return loads of the designs in all design load cases of the site; None for parametric
-    ones.
-    """
+    """Return the loads in all design load cases of the site; None for parametric ones."""
     if result.study.hull is None or result.study.site is None:
         return None
     studies = [d.site_loads for d in findings.designs if d.site_loads]
@@ -341,8 +335,7 @@ def search_table(result: OptimisationResult) -> Table:
 
 
 def search_gap(result: OptimisationResult, name: str) -> float | None:
-    """Return by how much the genetic algorithm's best is worse than the best design known, over the
-    latter.
+    """Return the relative gap between the genetic algorithm's best and the best known design.
 
     None for other methods, and where neither a stage tried every design of the same space nor the
     search went downhill.
@@ -387,9 +380,7 @@ def quantity_table(findings: Findings) -> Table:
 
 
 def sensitivity_table(result: OptimisationResult, findings: Findings, name: str) -> Table:
-    """Return what moving each variable alone does to the objective and to the constraints that
-    bind.
-    """
+    """Return the effect of each variable on the objective and on the active constraints."""
     stage, moved = result.stages[name], findings.sensitivities[name]
     objective = stage.stage.objectives[0]
     near = list(dict.fromkeys(c.quantity for c in binding(stage, moved) if c.quantity != objective))
@@ -431,9 +422,7 @@ def variable_label(variable) -> str:
 
 
 def published_table(findings: Findings) -> Table | None:
-    """Return the published designs: printed values, ours for the very same design, the
-    difference.
-    """
+    """Return the published designs: printed values, recomputed values and their difference."""
     if not findings.published:
         return None
     names = list(dict.fromkeys(n for f in findings.published for n in f.printed))
@@ -486,9 +475,7 @@ def relative_table(result: OptimisationResult, findings: Findings) -> Table | No
 def relative_of(
     result: OptimisationResult, findings: Findings, item, name: str
 ) -> tuple[float | None, float | None, float | None]:
-    """Return a quantity of a published design over that of our optimum, of the published optimum
-    evaluated here, and as printed.
-    """
+    """Return a published design's quantity over our optimum, over theirs, and as printed."""
     of = relative_objectives(result)[name]
     base = result.stages[of]
     ours = float(base.archive.value(name, base.best)) if name in base.archive.names else None
@@ -508,9 +495,7 @@ def _ratio(value, base) -> float | None:
 
 
 def beside_table(result: OptimisationResult, findings: Findings) -> Table | None:
-    """Return our optima beside the published ones, all evaluated here, with printed values
-    below.
-    """
+    """Return our optima beside the published ones, all recomputed, with printed values below."""
     published = {
         n: [f for f in findings.published if f.published.stage == n]
         for n, s in result.stages.items()

@@ -65,7 +65,7 @@ def attributes(
 
 
 def case_attributes(loads: Sequence[LoadCaseResult]) -> dict[str, Any]:
-    """Return the global attributes of the results of states without their model."""
+    """Return the global attributes of the results of load cases without their model."""
     return {
         "source": f"fowtio {__version__}",
         "conventions": CONVENTIONS,
@@ -81,8 +81,8 @@ def variables(assembly: Assembly, loads: Sequence[LoadCaseResult]) -> dict[str, 
     Returns
     -------
     dict of str to Variable
-        Dimensions: state, operating_point, frequency, heading (of a state; not a number where it
-        has fewer than others), dof, mode, channel, gradient, line, motion (the six of the
+        Dimensions: state, operating_point, frequency, heading (of a load case; not a number where
+        it has fewer than others), dof, mode, channel, gradient, line, motion (the six of the
         platform), contribution, and those of the hydrodynamic coefficients.
     """
     points = [point.operation for point in assembly.points]

@@ -38,7 +38,7 @@ class DirectComparison:
     direct, assembled : (n, c) complex array
         Transfer functions of both.
     error : (c) array
-        Difference, weighted by the wave spectrum of the state.
+        Difference, weighted by the wave spectrum of the load case.
     source : str
         File of the linearisation.
     """
@@ -55,9 +55,10 @@ class DirectComparison:
 
 
 def compare_direct(files: Sequence[Path], item: LoadCaseResult) -> DirectComparison:
-    """Compare a linearisation of the whole system with the response to one state.
+    """Compare a linearisation of the whole system with the response to one load case.
 
-    A linearisation has no quadratic drag: compare with a state without drag or with small waves.
+    A linearisation has no quadratic drag: compare with a load case without drag or with small
+    waves.
 
     Raises
     ------

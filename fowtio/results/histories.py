@@ -1,4 +1,4 @@
-"""Synthesised time histories of one state, with OpenFAST's names and units."""
+"""Synthesised time histories of one load case, with OpenFAST's names and units."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ class HistoryFile:
     Attributes
     ----------
     item : LoadCaseResult
-        The state and its responses.
+        The load case and its responses.
     alerts : tuple of Alert
         Warnings about the load case.
     """
@@ -50,19 +50,19 @@ def write_history(
     step: float | None = None,
     seed: int = 1,
 ) -> HistoryFile:
-    """Synthesise time histories of every channel of a state and write them as CSV.
+    """Synthesise time histories of every channel of a load case and write them as CSV.
 
     Parameters
     ----------
     state : str or None
-        Name of the state, by default the first.
+        Name of the load case, by default the first.
     duration, step, seed
         As in `state_series`.
 
     Raises
     ------
     ModelError
-        There is no such state, or duration and step do not fit it.
+        There is no such load case, or duration and step do not fit it.
     """
     model = assemble_study(case)
     chosen = next((s for s in model.cases if state in (None, s.name)), None)
@@ -96,7 +96,7 @@ def resolving_step(item: LoadCaseResult) -> float:
 def state_series(
     item: LoadCaseResult, duration: float = 3600.0, step: float | None = None, seed: int = 1
 ) -> TimeSeries:
-    """Return one realisation of all channels of a state, with OpenFAST's names and units.
+    """Return one realisation of all channels of a load case, with OpenFAST's names and units.
 
     Parameters
     ----------

@@ -86,7 +86,7 @@ class Whirl:
 
 @dataclass(frozen=True, eq=False, kw_only=True)
 class RotorComparison:
-    """One state with a flexible rotor and with a rotor that is statically condensed.
+    """One load case with a flexible rotor and with a rotor that is statically condensed.
 
     Attributes
     ----------
@@ -186,7 +186,7 @@ def _rotor_dofs(point: OperatingPoint) -> tuple[str, ...]:
 
 
 def _condensed(assembly: Assembly, item: LoadCaseResult) -> tuple[ChannelResponse, np.ndarray]:
-    """Return channels and spectra (n, c) of a state with a rotor that is statically condensed."""
+    """Return channels and spectra (n, c) of a load case with a statically condensed rotor."""
     point, system = item.point, item.point.system
     dofs = tuple(d for d in system.dofs if d not in _rotor_dofs(point))
     turbine = condense(

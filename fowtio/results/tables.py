@@ -117,7 +117,7 @@ def _turbulence(state: LoadCase) -> str:
 
 
 def conditions(assembly: Assembly) -> Table:
-    """Return the sea and wind states of a study."""
+    """Return the load cases of a study."""
     rows = []
     for state in assembly.cases:
         sea, still = state.sea, state.sea.kind == "still"
@@ -251,9 +251,7 @@ def published_periods(assembly: Assembly) -> Table | None:
 
 
 def damping_with_drag(loads: Sequence[LoadCaseResult]) -> Table:
-    """Return the damping ratios of the natural modes with the drag linearised for each load
-    case.
-    """
+    """Return the modal damping ratios with the drag linearised for each load case."""
     names = tuple(dict.fromkeys(n for item in loads for n in item.point.modes.names))
     rows = []
     for item in loads:

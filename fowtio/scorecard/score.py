@@ -84,8 +84,7 @@ def score_study(name: str, case: Study) -> list[CaseScore]:
 
 
 def score_channels(model: pd.DataFrame, reference: pd.DataFrame) -> pd.DataFrame:
-    """Return values (SI), errors and intervals (per cent) and the verdict of each reference
-    channel.
+    """Return values (SI), errors and intervals [%] and the verdict of each reference channel.
 
     The error of the mean refers to |mean| + σ of the reference, and those of the extremes to the
     larger magnitude of both. The columns of both arguments are named as in `pooled_statistics`.
@@ -111,7 +110,7 @@ def score_channels(model: pd.DataFrame, reference: pd.DataFrame) -> pd.DataFrame
 
 
 def exceedance(scores: pd.DataFrame, *, interval: bool = True) -> pd.DataFrame:
-    """Return the percentage points by which each judged statistic exceeds its allowed error."""
+    """Return the percentage points by which each evaluated statistic exceeds its allowed error."""
     return pd.DataFrame(
         {
             key: scores[f"{key}_error"].abs() - limit - interval * scores[f"{key}_interval"]
@@ -121,9 +120,7 @@ def exceedance(scores: pd.DataFrame, *, interval: bool = True) -> pd.DataFrame:
 
 
 def all_scores(cases: Sequence[CaseScore]) -> pd.DataFrame:
-    """Return one table that is indexed by load case and channel, with percentages to two
-    decimals.
-    """
+    """Return one table indexed by load case and channel, with percentages to two decimals."""
     scores = pd.concat({case.name: case.channels for case in cases}, names=["case"])
     return scores.round(dict.fromkeys(scores.filter(regex="_error|_interval"), 2))
 

@@ -1,6 +1,4 @@
-"""Study file (.fowt): the deck, the turbine in wind, states of sea and wind, options,
-references.
-"""
+"""Study file (.fowt): deck, turbine, load cases, options and references."""
 
 from __future__ import annotations
 
@@ -396,7 +394,7 @@ def _check_frequencies(contents: Contents) -> None:
 
 
 def _check_references(contents: Contents, states: Sequence[str]) -> None:
-    """Note references of states that the study does not name."""
+    """Note references of load cases that the study does not name."""
     for row in contents["references"] if states and contents.sound("states") else ():
         if row["state"] not in states:
             text = f"no state {row['state']!r}; states are {', '.join(states)}"
@@ -420,7 +418,7 @@ def _free_generator(linearisations: Sequence[LinearisationEntry]) -> bool:
 def _check_wind_speeds(
     contents: Contents, states: Sequence[LoadCase], linearisations: Sequence[LinearisationEntry]
 ) -> None:
-    """Note states at wind speeds for which the study does not give the turbine."""
+    """Note load cases at wind speeds for which the study does not give the turbine."""
     if not contents.sound("linearisations", "turbine", "path"):
         return
     speeds = [row["wind_speed"] for row in contents["linearisations"] if row["wind_speed"] > 0]

@@ -389,9 +389,7 @@ def _take(form: Form, contents: Contents, given: Mapping[str, tuple[int | None, 
 
 
 def _value(item: Value, contents: Contents, key: str, line: int | None, written: Any) -> Any:
-    """Value of what is written; the default, or None, where nothing is and after noting a
-    problem.
-    """
+    """Parsed value; the default or None if it is absent or a problem was recorded."""
     word = "" if written is None else str(written).lower()
     default = None if item.default is REQUIRED else item.default
     is_blank = written is None or (word in contents.blank and word not in item.kind.options)
@@ -444,7 +442,7 @@ def _rows(table: Table, contents: Contents, line: int | None, written: Any) -> I
 def _columns(
     table: Table, contents: Contents, header: Sequence[str], line: int
 ) -> list[tuple[Value, int]]:
-    """Columns of a table with their places in its rows; none after noting what is wrong."""
+    """Columns of a table with their indices in its rows; none after noting what is wrong."""
     indices = {name.lower(): k for k, name in enumerate(header)}
     columns = {c.name.lower(): c for c in table.columns}
     missing = [c for name, c in columns.items() if name not in indices]

@@ -23,7 +23,7 @@ from model.aero.performance import operating_schedule, rotor_performance
 from model.environment.sea import SeaState
 
 _USUAL_POWER = 0.45  # coefficient of a rotor at rated wind
-TURBULENCE = "B"  # IEC class of states whose turbulence the deck does not give
+TURBULENCE = "B"  # IEC class of load cases whose turbulence the deck does not give
 _RPM, _DEGREE = np.pi / 30, np.pi / 180
 _CUT_IN, _CUT_OUT = 4.0, 25.0  # m/s, of the wind speeds at which a rated one is looked for
 _SETTING = re.compile(r"^\s*(.+?)\s*!\s*(\w+)")  # a line of ROSCO's file: value ! Name - meaning
@@ -36,8 +36,8 @@ _WIND = (
 def write_deck_study(deck: str | Path, folder: str | Path) -> tuple[Path, list[str]]:
     """Write a study file for a deck.
 
-    The study names the deck where it is; nothing is copied. States are those of the deck's sea in
-    the deck's wind and at the operating points of the turbine.
+    The study names the deck where it is; nothing is copied. Load cases are those of the deck's sea
+    in the deck's wind and at the operating points of the turbine.
 
     Parameters
     ----------
@@ -221,11 +221,11 @@ def _speeds_about_rated(deck: Deck) -> list[float]:
     return [round(2 * float(ratio * rated)) / 2 for ratio in (0.7, 1.0, 1.5)]
 
 
-# --- states ---------------------------------------------------------------------------------------
+# --- load cases -----------------------------------------------------------------------------------
 
 
 def _winds(deck: Deck, speeds: Sequence[float], notes: list[str]) -> list[dict[str, Any]]:
-    """Columns of the wind of the states: none, the deck's own, and every operating point."""
+    """Columns of the wind of the load cases: none, the deck's own, and every operating point."""
     own, intensity = _deck_wind(deck, notes)
     if own and speeds and not min(speeds) <= own <= max(speeds):
         notes.append(
@@ -259,7 +259,7 @@ def _deck_wind(deck: Deck, notes: list[str]) -> tuple[float | None, float | None
 
 
 def _sea(deck: Deck) -> tuple[dict[str, Any], dict[str, Any], list[str]]:
-    """Columns of the deck's sea in the table of states, further values of the study, and notes."""
+    """Columns of the deck's sea in the load case table, further values of the study, and notes."""
     sea, notes = deck.sea.sea if deck.sea else None, []
     if sea is None or sea.kind not in ("jonswap", "white_noise", "pierson_moskowitz"):
         sea = SeaState(kind="jonswap", significant_height=2.0, peak_period=8.0)

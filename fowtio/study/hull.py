@@ -321,9 +321,7 @@ def _hull(kind: str, shape: dict, platform: dict, mooring: dict, tower_base: flo
 
 
 def hull_dimensions(path: str | Path) -> dict[str, tuple[float, str]]:
-    """Numbers that a hull file gives, with their units, by name; those of a table as
-    "table.name".
-    """
+    """Numbers of a hull file with their units, by name; those of a table as "table.name"."""
     data = tomllib.loads(read_text(Path(path)))
     forms = {"": HULLS[read_hull(path).kind], **TABLES}
     return {

@@ -1,6 +1,4 @@
-"""Tables of load cases: comma-separated text or the first sheet of a workbook, a state in each
-row.
-"""
+"""Load case tables: comma-separated text or the first sheet of a workbook."""
 
 from __future__ import annotations
 

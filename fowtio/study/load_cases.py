@@ -1,4 +1,4 @@
-"""States of sea and wind, as study files (.fowt) and optimisation files (.opt) name them."""
+"""Load cases, as study files (.fowt) and optimisation files (.opt) name them."""
 
 from __future__ import annotations
 
@@ -59,9 +59,9 @@ class LoadCase:
     hours : float
         In a year.
     safety : float
-        Partial safety factor on the extremes; 0 for a state that counts for fatigue only.
+        Partial safety factor on the extremes; 0 for a load case that counts for fatigue only.
     design_case : str
-        Design load case of IEC 61400-3-2 that the state belongs to.
+        Design load case of IEC 61400-3-2 that the load case belongs to.
     """
 
     name: str
@@ -81,7 +81,7 @@ class LoadCase:
 
     @property
     def seas(self) -> tuple[SeaState, ...]:
-        """All seas of the state."""
+        """All seas of the load case."""
         return (self.sea, *self.more_seas)
 
     @property
@@ -286,7 +286,7 @@ NOISE_BAND = (
 
 
 def load_case_row(state: LoadCase) -> dict[str, Any]:
-    """Row of a study file for a state of one sea."""
+    """Row of a study file for a load case of one sea."""
     sea, parked, current = state.sea, state.parked, state.current
     return {
         "name": state.name,
@@ -311,7 +311,7 @@ def load_case_row(state: LoadCase) -> dict[str, Any]:
 
 
 def parse_load_cases(contents: Contents) -> tuple[LoadCase, ...]:
-    """States of a file; problems are added to its contents.
+    """Load cases of a file; problems are added to its contents.
 
     Parameters
     ----------

@@ -1,4 +1,4 @@
-"""Optimisation file (.opt): states, spaces of designs, constraints and the stages of a search."""
+"""Optimisation file (.opt): load cases, design spaces, constraints and the stages of a search."""
 
 from __future__ import annotations
 
@@ -162,7 +162,7 @@ class OptimisationStudy:
         Anchor radius and line length [m] of the reference design; a length of None has the surge
         stiffness of OC4's moorings. Without meaning for designs of a hull file.
     shares : dict
-        Fraction of the time by the name of the state.
+        Fraction of the time by the name of the load case.
     spaces : dict
         Variables by the name of the space.
     options : dict
@@ -223,7 +223,7 @@ class OptimisationStudy:
 
     @cached_property
     def cases(self) -> dict[str, LoadCase]:
-        """The load cases by name, with their Share of the time as hours per year."""
+        """The load cases by name, with their Fraction of the time as hours per year."""
         hours = {name: fraction * HOURS_PER_YEAR for name, fraction in self.shares.items()}
         return {case.name: replace(case, hours=hours.get(case.name, 0.0)) for case in self.states}
 
@@ -475,9 +475,7 @@ def _check_bands(contents: Contents) -> None:
 
 
 def _check_quantities(contents: Contents, states: Sequence[str], shares: bool) -> None:
-    """Note unknown quantities and states, and quantities of the life without a share of the
-    time.
-    """
+    """Note unknown quantities and load cases, and lifetime quantities without probabilities."""
     if contents["cost_state"] not in (None, *states):
         text = f"CostState is {contents['cost_state']!r}; states are {', '.join(states)}"
         contents.problem("cost_state", text)

@@ -1,6 +1,4 @@
-"""Tables of a study file for validation: reference time series, tolerances, decay tests,
-channels.
-"""
+"""Validation tables of a study: reference time series, tolerances, decay tests, channels."""
 
 from __future__ import annotations
 
@@ -17,7 +15,7 @@ _PATTERN = "channel, or a pattern with *; the last row that fits applies"
 
 @dataclass(frozen=True, kw_only=True)
 class Tolerance:
-    """Largest relative errors of channels; None: not judged."""
+    """Largest relative errors of channels; None: not evaluated."""
 
     channel: str = entry("Channel", TEXT, _PATTERN)
     std: float | None = entry(
@@ -38,7 +36,7 @@ class Tolerance:
 
 @dataclass(frozen=True, kw_only=True)
 class Reference:
-    """Time series that a state is compared with.
+    """Time series that a load case is compared with.
 
     Attributes
     ----------

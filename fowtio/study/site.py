@@ -38,8 +38,8 @@ class Site:
     model : JointDistribution
         Of wind and waves, wind speed first.
     directions : tuple of (float, float, float)
-        Direction that waves go, from that of the wind [rad], share of the time, and direction that
-        the wind goes [rad].
+        Direction that waves go, from that of the wind [rad], fraction of the time, and direction
+        that the wind goes [rad].
     """
 
     path: Path

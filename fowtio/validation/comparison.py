@@ -94,7 +94,7 @@ def validate(
         A model has the load cases and settings of its study; the results of `analyse` have their
         own.
     reference : Reference
-        Row of the study's reference table: state, files, tolerances.
+        Row of the study's reference table: load case, files, tolerances.
     quadratic_drag : bool
         Also solve every record with quadratic drag, which shows the error of its linearisation.
         Only for one long-crested sea without wind and current.
@@ -104,7 +104,7 @@ def validate(
     Raises
     ------
     ModelError, FormatError
-        The state is not in the study, a file cannot be read, or nothing in it can be compared.
+        The load case is not in the study, a file cannot be read, or nothing in it can be compared.
     """
     assembly = as_assembly(model)
     (prediction,) = solve_cases(assembly, [assembly.named_case(reference.state)])
@@ -518,9 +518,7 @@ def _channels(
     *,
     by_spectra: bool = True,
 ) -> tuple[ChannelComparison, ...]:
-    """Figures (c) of all channels with their verdicts; short records are not evaluated by
-    spectra.
-    """
+    """Channel figures (c) with verdicts; short records are not evaluated by spectra."""
     out = []
     for k, name in enumerate(records.names):
         channel = ChannelComparison(

@@ -42,7 +42,7 @@ _VERDICT: Cells = {"Verdict": lambda c: c.verdict}
 
 
 def title(comparison: Validation) -> str:
-    """Return state and kind of a comparison."""
+    """Return load case and kind of a comparison."""
     return f"{comparison.state}, {KINDS[comparison.kind]}"
 
 

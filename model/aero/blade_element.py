@@ -332,9 +332,7 @@ class _Wake:
         return new
 
     def _interval(self) -> tuple[NDArray, NDArray]:
-        """Return the ends (2, ..., n) of the first interval with a solution, and the residuals
-        there.
-        """
+        """Return the ends (2, ..., n) of the first interval with a solution, and its residuals."""
         ends, values = np.zeros((2, 2, *self.ratio.shape))
         open_ = np.ones(self.ratio.shape, dtype=bool)
         for interval in _INTERVALS:

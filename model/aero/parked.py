@@ -205,8 +205,7 @@ def with_tower_drag(
 def _sampling(
     position: NDArray, weight: NDArray, blades: BladesAtRest, fraction: float
 ) -> ParkedSensitivity:
-    """Return how the turbine experiences turbulence at the sections (n, 3) of its blades and its
-    tower.
+    """Return the turbulence sampling at the sections (n, 3) of blades and tower.
 
     Of the blades that stand for all positions it has those of one rotor.
     """
@@ -218,8 +217,9 @@ def _sampling(
 
 
 def _tower_bending(motion: NDArray, slope: NDArray, modes: Sequence[str]) -> NDArray:
-    """Return the changes (2, n) with the turbulence at each section of the load that bends the
-    tower: fore-aft with longitudinal, side-side with lateral turbulence.
+    """Return the sensitivity (2, n) of tower bending to the turbulence at each section.
+
+    The rows are fore-aft for longitudinal turbulence and side-side for lateral turbulence.
 
     Without tower modes it is the moment on the platform.
     """
@@ -303,9 +303,7 @@ def blades_at_rest(
 def _on_nacelle(
     frame: RotorFrame, blades: BladesAtRest, fraction: float, idling: bool
 ) -> tuple[NDArray, ...]:
-    """Return the loads of all sections: force (n, 3), its slope (n, 3, 3) over the wind, and the
-    translation and rotation (n, 3, q) of the section.
-    """
+    """Return force (n, 3), wind slope (n, 3, 3), translation and rotation (n, 3, q) of sections."""
     rotation = frame.rotation
     if idling:  # the rotor does not follow a turn of the nacelle about the shaft
         rotation = rotation - np.outer(frame.axis, frame.torque_row)
@@ -321,8 +319,7 @@ def _on_nacelle(
 def _with_slope(
     force: Callable[[NDArray], NDArray], speed: float, turbulence: float
 ) -> tuple[NDArray, NDArray]:
-    """Return mean forces (..., 3) in turbulent wind and their slope (..., 3, 3) over its
-    components.
+    """Return mean forces (..., 3) in turbulent wind and their wind derivatives (..., 3, 3).
 
     Three points of Gauss and Hermite for each component give the means of force, and of force times
     turbulence, which is the slope times the variance.

@@ -1,5 +1,4 @@
-"""Anchors for the load of a mooring line: drag-embedded anchors by mass, suction piles by length,
-diameter and wall.
+"""Sizing of drag-embedded anchors and suction piles for the load of a mooring line.
 
 Both follow curves of the ultimate holding capacity fitted to soils, for preliminary design. A pile
 takes uplift, a drag anchor does not.

@@ -1,5 +1,4 @@
-"""What a floating foundation costs to make: steel, ballast, welding, paint, mooring lines and
-anchors ([1], section 8.3.1).
+"""Manufacturing cost of hull, ballast, mooring lines and anchors ([1], section 8.3.1).
 
 The account holds what follows from dimensions, without towing, installation and turbine. Standard
 plates are joined by welds as wide as the plates are thick.

@@ -41,7 +41,7 @@ _COUNT = 32  # frequencies of the waves
 _TAILS = 0.005, 0.98  # of the energy of the waves, that lie outside of these frequencies
 _ROUNDS = 3  # each leaves a fifth to a third of the error of the one before
 _MIN_FRACTION = 1e-3  # of the relative velocity; motions with less in the waves are left out
-_STILL = 1e-9  # m/s, least deviation of a velocity
+_STILL = 1e-9  # m/s, minimum deviation of a velocity
 _C1 = sqrt(8 / pi)  # of |u| u, as C3
 _Complex = np.complex64
 
@@ -331,7 +331,7 @@ def changed_spectra(drift: SlowDrift, drag: DriftDrag, omega: np.ndarray) -> np.
 
 
 def _motion_fractions(groups: ElementGroups, rates: PlatformRates, std: np.ndarray) -> np.ndarray:
-    """Return the largest share (p,) of each platform motion in relative velocities of elements."""
+    """Return the largest fraction (p,) of each platform motion in the relative velocities."""
     size = np.sqrt((np.abs(rates.waves) ** 2).sum(axis=(2, 3)))
     return (np.abs(groups.motion) * size[:, None] / std[..., None]).max(axis=(0, 1))
 
@@ -352,12 +352,12 @@ def _slow_velocity(drift: SlowDrift, omega: np.ndarray, receptance: np.ndarray) 
 
 
 def _fractional_indices(grid: np.ndarray, wanted: np.ndarray) -> np.ndarray:
-    """Return the places of frequencies (s, k) between those of a grid (n,)."""
+    """Return the fractional indices of frequencies (s, k) between those of a grid (n,)."""
     return np.interp(wanted, grid, np.arange(len(grid)))
 
 
 def _interpolated(values: np.ndarray, index: np.ndarray) -> np.ndarray:
-    """Return values (s, ..., n) of each item between its places (s, k), linearly interpolated."""
+    """Interpolate the values (s, ..., n) of each item linearly at fractional indices (s, k)."""
     index = np.expand_dims(index, tuple(range(index.ndim - 1, values.ndim - 1)))
     below = np.minimum(index.astype(int), values.shape[-1] - 2)
     weight = (index - below).astype(values.real.dtype)

@@ -66,9 +66,7 @@ class DragElements:
         return self.water.reshape(a, w, m * n)
 
     def water_along(self, step: int = 1) -> np.ndarray:
-        """Water velocities (a, 2 e, m, k) along the resisted directions, at every so many
-        frequencies.
-        """
+        """Water velocities (a, 2 e, m, k) along the resisted directions, at some frequencies."""
         water = np.ascontiguousarray(self.water[..., ::step])
         a, w, m, n = water.shape
         out = self.selection.T @ as_real(water.reshape(a, w, m * n))
@@ -134,7 +132,7 @@ def elements_in_waves(
 def _distinct_velocities(
     position: np.ndarray, direction: np.ndarray, heading: np.ndarray
 ) -> tuple[np.ndarray, np.ndarray]:
-    """Return the places (w,) of distinct water velocities among r directions, and the selection.
+    """Return the indices (w,) of distinct water velocities among r directions, and the selection.
 
     Positions and directions (a, r, 3) are those of a designs. Velocities are alike, but for their
     sign, where distance along the waves, depth and direction are the same in all designs.
@@ -240,9 +238,7 @@ def drag_problem(
 
 
 def _moving_both_ways(selection: np.ndarray) -> tuple[np.ndarray, ...]:
-    """Return the elements with water velocity along both directions, which those are and the sign
-    of their product.
-    """
+    """Return the elements with flow along both directions, their indices and the product's sign."""
     sign, index = selection.sum(axis=0), np.zeros(selection.shape[1], dtype=int)
     moving, index_of = np.nonzero(selection.T)
     index[moving] = index_of

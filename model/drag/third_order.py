@@ -36,7 +36,7 @@ _GROUPS = 12  # of drag elements, whose velocities stand for those of all
 _THIN = 4  # of the frequencies, one is enough to see which elements move alike
 # four times as many change standard deviations by 0.1 %, that of surge in low seas by 0.4 %
 _LAGS = 384
-_HIGHEST = 1.65  # frequency of the lags, over that below which velocities have this share:
+_HIGHEST = 1.65  # frequency of the lags, over that below which velocities have this fraction:
 _ENERGY = 0.97  # of their variance
 
 # These terms are a few per cent of the response, so single precision changes it by 1e-8.
@@ -372,7 +372,7 @@ def _alike(
 def _group_weights(
     factor: np.ndarray, std: np.ndarray, alike: np.ndarray
 ) -> tuple[np.ndarray, np.ndarray]:
-    """Return the shares (s, g, e) of elements in groups, and the factor K (s, g) of each group.
+    """Return the weights (s, g, e) of elements in groups, and the factor K (s, g) of each group.
 
     Each further group forms around the element with the largest drag K s² that moves unlike those
     before. Elements are weighted by K s and have the sign of their correlation with that element.

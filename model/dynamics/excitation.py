@@ -23,7 +23,7 @@ WIND_INPUTS = 4  # longitudinal and lateral wind speed, vertical and lateral gra
 
 @dataclass(frozen=True, eq=False, kw_only=True)
 class Excitation:
-    """One-sided spectra of the inputs of one state, or of many with leading axes.
+    """One-sided spectra of the inputs of one load case, or of many with leading axes.
 
     Attributes
     ----------
@@ -39,12 +39,12 @@ class Excitation:
         Lateral wind speed averaged over the rotor [(m/s)²/(rad/s)].
     gradient_spectrum : (..., n) array
         The vertical and the lateral wind gradient have this spectrum each [(1/s)²/(rad/s)]. With a
-        parked turbine it is that of vertical gusts [(m/s)²/(rad/s)].
+        parked turbine it is that of vertical turbulence [(m/s)²/(rad/s)].
     added_force : (..., n, 6, 6) complex array, optional
         One-sided cross spectra per rad/s of forces on the platform without coherence with any
         input, as slow drift.
     mean_force : (..., 6) array, optional
-        Constant force on the platform that belongs to a state, as mean drift [N, N m].
+        Constant force on the platform that belongs to a load case, as mean drift [N, N m].
     """
 
     omega: np.ndarray

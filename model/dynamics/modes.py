@@ -139,17 +139,13 @@ def _tracked_modes(
 
 
 def _mac(one: np.ndarray, other: np.ndarray, weight: np.ndarray) -> np.ndarray:
-    """Return the modal assurance criterion (m, n) of shapes (q, m) and (q, n), with a mass matrix
-    as weight.
-    """
+    """Return the mass-weighted modal assurance criterion (m, n) of shapes (q, m) and (q, n)."""
     size = [np.einsum("qm,qr,rm->m", x.conj(), weight, x).real for x in (one, other)]
     return np.abs(one.conj().T @ weight @ other) ** 2 / size[0][:, None] / size[1]
 
 
 def _complex_modes(mass, damping, stiffness) -> tuple[np.ndarray, np.ndarray]:
-    """Return eigenvalues (m, 2q) and shapes (m, q, 2q) of systems with mass and damping (m, q,
-    q).
-    """
+    """Return eigenvalues (m, 2q) and shapes (m, q, 2q) for mass and damping (m, q, q)."""
     q = len(stiffness)
     state = np.zeros((len(mass), 2 * q, 2 * q))
     state[:, :q, q:] = np.eye(q)

@@ -169,7 +169,7 @@ def _check_table(omega, spectrum) -> None:
         raise ValueError("the spectrum of a table must be finite and not negative")
 
 
-# --- spectra
+# --- spectra --------------------------------------------------------------------------------------
 
 
 def default_gamma(significant_height: float, peak_period: float) -> float:
@@ -442,7 +442,7 @@ def moments(spectrum: ArrayLike, omega: ArrayLike, orders: ArrayLike) -> NDArray
     return values[..., 0] if orders.ndim == 0 else values
 
 
-# --- directions
+# --- directions -----------------------------------------------------------------------------------
 
 
 def spreading_weights(sea: SeaState, headings: ArrayLike) -> NDArray:

@@ -1,6 +1,4 @@
-"""Linear hydrodynamic coefficients of one floating body: interpolation, refinement and reference
-point.
-"""
+"""Linear hydrodynamic coefficients of one body: interpolation, refinement and reference point."""
 
 from __future__ import annotations
 

@@ -410,9 +410,7 @@ def _at_frequencies(
 
 
 def _tails(database: HydroDatabase, values, infinite, designs, omega, m: int):
-    """Return added mass, damping (N, n, 5) and excitation (N, m, n, 6), with their decay above the
-    data.
-    """
+    """Return added mass, damping (N, n, 5) and excitation (N, m, n, 6), decaying above the data."""
     last = hull_frequency(
         database.scaled_frequency[-1],
         designs[:, :1],

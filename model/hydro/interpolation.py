@@ -7,9 +7,7 @@ from numpy.typing import NDArray
 
 
 def bracket(grid: NDArray, x: NDArray) -> tuple[NDArray, NDArray]:
-    """Return the index of the interval and the weight of its upper end, for points inside the
-    grid.
-    """
+    """Return interval index and weight of the upper end, for points inside the grid."""
     index = np.clip(np.searchsorted(grid, x, side="right") - 1, 0, len(grid) - 2)
     return index, (x - grid[index]) / (grid[index + 1] - grid[index])
 

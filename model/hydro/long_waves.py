@@ -91,9 +91,7 @@ def _potentials(panels: NDArray) -> tuple[NDArray, NDArray]:
 
 
 def still_added_mass(flow: HullFlow, density: float) -> tuple[NDArray, NDArray]:
-    """Return the added mass (6, 6) at zero and at infinite frequency in water of a density
-    [kg/m³].
-    """
+    """Return the added mass (6, 6) at zero and infinite frequency for a water density [kg/m³]."""
     zero, infinite = (
         -density * potential.T @ flow.motion for potential in (flow.lid, flow.open_surface)
     )

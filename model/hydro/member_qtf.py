@@ -108,9 +108,7 @@ def member_drift(members: DriftMembers, omega: NDArray, heading: float, motion: 
 
 
 def _pairs(left: NDArray, right: NDArray) -> NDArray:
-    """Return the slow part (n, n, d) of products left (n, d, m) times right (n, m), summed over
-    m.
-    """
+    """Return the slow part (n, n, d) of left (n, d, m) times right (n, m), summed over m."""
     both = np.einsum("idm,jm->ijd", left, right.conj(), optimize=True) / 4
     return both + both.conj().swapaxes(0, 1)
 
@@ -296,8 +294,7 @@ def scattered_drift(
 
 
 def _scattered(x: NDArray, angle: NDArray) -> tuple[NDArray, NDArray]:
-    """Return the waves (n, s, t) that columns scatter, and those (n, s) that they send out by
-    moving.
+    """Return the waves (n, s, t) that columns scatter, and those (n, s) that they radiate.
 
     For radius times wavenumber x (n, s), at angles (t,) from the heading of the waves.
     """

@@ -256,9 +256,7 @@ def buoyancy(
 
 
 def _wetted_points(z0: float, z1: float, full: float, strip: float) -> tuple[NDArray, NDArray]:
-    """Return positions along a member (0 to 1) and lengths [m] of Gauss points on its wetted
-    part.
-    """
+    """Return positions along a member (0 to 1) and lengths [m] of its wetted Gauss points."""
     if min(z0, z1) >= 0:
         return np.zeros(0), np.zeros(0)
     cut = z0 / (z0 - z1) if max(z0, z1) > 0 else None

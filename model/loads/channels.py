@@ -1,6 +1,4 @@
-"""Linear outputs of a response: motions, tower-top deflection and acceleration, tower-base loads,
-mooring tensions.
-"""
+"""Linear output channels: motions, tower-top response, tower-base loads and mooring tensions."""
 
 from __future__ import annotations
 
@@ -102,9 +100,7 @@ class LinearOutputs:
         )
 
     def rows(self, omega: np.ndarray) -> np.ndarray:
-        """Return the channels (..., n, c, q) per unit of motion at frequencies omega (n,)
-        [rad/s].
-        """
+        """Return the channels (..., n, c, q) per unit of motion at frequencies (n,) [rad/s]."""
         iw = 1j * np.asarray(omega)[:, None, None]
         position, velocity, acceleration = (
             a[..., None, :, :] for a in (self.position, self.velocity, self.acceleration)
@@ -130,7 +126,7 @@ class ChannelResponse:
     nonlinearity : (..., c) array
         Power of the amplitude of the inputs with which that of a channel grows, 1 for linear ones.
     turning : (..., n, c) array
-        One-sided spectra per rad/s of what turning blades feel alone: their weight and local
+        One-sided spectra per rad/s of what turning blades experience alone: their weight and local
         turbulence.
     """
 
@@ -319,9 +315,7 @@ def channel_nonlinearity(outputs: LinearOutputs, response: Response) -> np.ndarr
 
 
 def _nonlinear_scale(outputs: LinearOutputs, response: Response) -> np.ndarray:
-    """Return factors (..., c) on linear channels that give them the variance of
-    `nonlinear_variance_factor`.
-    """
+    """Return the factors (..., c) that apply `nonlinear_variance_factor` to linear channels."""
     return np.sqrt(nonlinear_variance_factor(channel_nonlinearity(outputs, response)))
 
 
@@ -345,9 +339,9 @@ def channel_rows(
 
 
 def _line_rows(outputs: LinearOutputs, response: Response, omega: np.ndarray) -> np.ndarray | None:
-    """Return the dynamic tension (..., k, g, n) of the k channels that are tensions of moving
-    lines, per platform motion, then per metre of wave amplitude where waves move the water around
-    them.
+    """Return the dynamic tension (..., k, g, n) of the k tension channels of a dynamic mooring.
+
+    It is given per platform motion, then per metre of wave amplitude if waves act on the lines.
     """
     moored = outputs.line_end[outputs.line_end >= 0]
     if response.lines is None or not len(moored):
@@ -359,9 +353,7 @@ def _line_rows(outputs: LinearOutputs, response: Response, omega: np.ndarray) ->
 
 
 def channel_mean(outputs: LinearOutputs, response: Response) -> np.ndarray:
-    """Return the means (..., c) of channels, with the change of the mean position in the load
-    case.
-    """
+    """Return the channel means (..., c), including the mean offset that the load case adds."""
     mean = about_mean(outputs, response).mean
     return np.broadcast_to(mean, (*response.offset.shape[:-1], len(outputs.names)))
 
@@ -424,7 +416,8 @@ def spectra_by_cause(
 ) -> tuple[np.ndarray, np.ndarray]:
     """Return the parts (..., n, c) of the response spectra that waves and wind cause.
 
-    The incoherent part of drag counts with the waves, what turning blades feel alone with the wind.
+    The incoherent part of drag counts with the waves, what turning blades experience alone with the
+    wind.
     """
     transfer, m = channels.transfer, channels.headings
     power = transfer.real**2 + transfer.imag**2

@@ -1,4 +1,4 @@
-"""Largest responses in a state, and in all states over the years.
+"""Largest responses in a load case, and in all load cases over the years.
 
 A Gaussian response crosses a level x upwards at the rate ν exp(-(x - μ)² / 2σ²), with the rate ν of
 upcrossings of its mean. Rare crossings are independent, so that the largest value in a time T lies
@@ -76,9 +76,7 @@ def nonlinear_amplitude(amplitude, std, nonlinearity) -> np.ndarray:
 
 
 def gaussian_amplitude(amplitude, std, nonlinearity) -> np.ndarray:
-    """Return the amplitudes (...) of Gaussian responses that `nonlinear_amplitude` makes these
-    of.
-    """
+    """Return Gaussian amplitudes (...): the inverse of `nonlinear_amplitude`."""
     scale = np.sqrt(2) * np.where(np.asarray(std) > 0, std, 1.0)
     nonlinearity = np.asarray(nonlinearity)
     return scale * (amplitude / scale * np.sqrt(scipy.special.gamma(1 + nonlinearity))) ** (
@@ -187,16 +185,17 @@ def long_term_extreme(
     state_duration: float = 3600.0,
     nonlinearity=1.0,
 ) -> np.ndarray:
-    """Return the responses that are exceeded once in a return period, over all states.
+    """Return the responses that are exceeded once in a return period, over all load cases.
 
-    Solves Σ pᵢ P(largest of state i > x) = 1 / n by bisection, for n states in the return period.
+    Solves Σ pᵢ P(largest of load case i > x) = 1 / n by bisection, for n load cases in the return
+    period.
 
     Parameters
     ----------
     mean, std, rate : (s, ...) array
-        Of the response in each state; rate of upcrossings of the mean [1/s].
+        Of the response in each load case; rate of upcrossings of the mean [1/s].
     probability : (s,) array
-        Of the states; the rest is calm.
+        Of the load cases; the rest is calm.
     return_period : float
         [years]
     state_duration : float
@@ -240,7 +239,7 @@ def long_term_extreme(
 def contributions(
     level, mean, std, rate, probability, state_duration: float = 3600.0, nonlinearity=1.0
 ) -> np.ndarray:
-    """Return the fraction (s, ...) that each state has in the exceedance of a level (...).
+    """Return the fraction (s, ...) that each load case has in the exceedance of a level (...).
 
     See `long_term_extreme`.
     """

@@ -134,8 +134,7 @@ def _dirlik_parts(m0, m1, m2, m4, irregularity):
 
 
 def _tovo_parts(m0, m1, m2, m4, irregularity):
-    """Between level-crossing and range counting; Tovo and Benasciutti, Int. J. Fatigue 27 (2005)
-    867.
+    """Two Rayleigh parts; Tovo and Benasciutti, Int. J. Fatigue 27 (2005) 867.
 
     Of the peaks a fraction a2 are cycles of the narrow-band distribution in level crossing, and all
     are cycles of a Rayleigh distribution smaller by a2 in range counting; b is how far the one is
@@ -219,7 +218,7 @@ def damage_rate(ranges: RangeDistribution, curve: SNCurve, factor: float = 1.0) 
 
 
 def damage_equivalent_load(ranges: RangeDistribution, power) -> np.ndarray:
-    """Return the damage-equivalent range (...) of one cycle per second.
+    """Return the DEL (...) of one cycle per second.
 
     Constant ranges of this size do the same damage under a curve of the slope `power`, a number or
     one of each process (...).

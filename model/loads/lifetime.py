@@ -101,9 +101,7 @@ def _incoherent_moments(outputs: LinearOutputs, response: Response) -> np.ndarra
 def combined(
     outputs: LinearOutputs, names: Sequence[str], row: ArrayLike, name: str = "combination"
 ) -> LinearOutputs:
-    """Return a linear combination `row` (c,) of channels as a channel; of loads, not of
-    tensions.
-    """
+    """Return a linear combination `row` (c,) of load channels (not tensions) as a channel."""
     selected, row = outputs.select(names), np.asarray(row, dtype=float)[None]
     return replace(
         selected,
@@ -142,9 +140,9 @@ class Damage:
     moments : (s, p, 4) array
         Of the stress, in Hz.
     equivalent : (p,) array
-        Damage-equivalent range of the stress [Pa] at `cycles` cycles in the life.
+        DEL of the stress [Pa] at `cycles` cycles in the life.
     power, cycles : float
-        Slope and number of cycles of the damage-equivalent range.
+        Slope and number of cycles of the DEL.
     """
 
     years: float
@@ -187,7 +185,7 @@ def lifetime_damage(
     method : str
         See `range_distribution`.
     cycles, power : float
-        Of the damage-equivalent range; the power is by default the first slope of the curve.
+        Of the DEL; the power is by default the first slope of the curve.
     nonlinearity : float or (s, p) array
         As in `range_distribution`.
     """

@@ -128,9 +128,7 @@ def _drift_cumulants(
 
 
 def _with_energy(spectrum: np.ndarray) -> np.ndarray:
-    """Return the indices from the first to the last frequency at which a wave spectrum has
-    energy.
-    """
+    """Return the indices from the first to the last frequency with wave energy."""
     kept = np.flatnonzero(spectrum >= _MINIMUM_ENERGY * spectrum.max())
     return np.arange(kept[0], kept[-1] + 1)
 

@@ -1,4 +1,4 @@
-"""Endurance curves of welds and moorings, and what thickness and misalignment do to them."""
+"""S-N curves of welds and moorings, and what thickness and misalignment do to them."""
 
 from __future__ import annotations
 

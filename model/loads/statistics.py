@@ -62,7 +62,7 @@ class Statistics:
     moments : (..., c, 4) array
         Spectral moments m0, m1, m2 and m4 in Hz.
     equivalent : (..., c) array
-        DEL: the damage-equivalent range at 1 Hz for the Wöhler exponent `exponent`.
+        Damage-equivalent load (DEL), a range at 1 Hz for the Wöhler exponent `exponent`.
     extreme, extreme_below : (..., c) array
         Expected maximum deviations above and below the mean.
     nonlinearity : (..., c) array

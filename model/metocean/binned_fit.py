@@ -188,7 +188,7 @@ def _weibull_least_squares(form: VariableForm, x: NDArray) -> dict[str, float]:
 
 
 def _minimise(function, bounds, tolerance):
-    """Return the place of the smallest value of a function between bounds."""
+    """Return the position of the smallest value of a function between bounds."""
     options = {"xatol": tolerance}
     return float(minimize_scalar(function, bounds=bounds, method="bounded", options=options).x)
 

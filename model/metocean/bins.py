@@ -86,8 +86,7 @@ def binned_states(
 
 
 def _split(variable, given, edges, nodes: int):
-    """Return values (..., bins * nodes) inside bins and their probabilities, given values (...) of
-    another variable.
+    """Return nodes (..., bins * nodes) and their probabilities, given another variable (...).
 
     Gauss's points in the distribution function, so that the probabilities of a bin's points add up
     to the bin's.

@@ -1,6 +1,4 @@
-"""One variable of a joint distribution alone: its mean, and what it exceeds once in a return
-period.
-"""
+"""Mean and return values of a marginal distribution."""
 
 from __future__ import annotations
 

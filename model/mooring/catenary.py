@@ -124,7 +124,7 @@ def line_profile(
     horizontal, vertical, length, stiffness, friction : (...) array
         As given to `solve_lines`.
     n : int or (..., n) array
-        Number of points, equally spaced in unstretched length, or their place as part of it.
+        Number of points, equally spaced in unstretched length, or their position as part of it.
 
     Returns
     -------
@@ -234,7 +234,7 @@ def _effective_weight(weight, length, stiffness) -> NDArray:
     return np.where(np.abs(weight) < minimum, minimum, weight)
 
 
-# --- one state: (h, v) to (x, z) and its Jacobian
+# --- one state: (h, v) to (x, z) and its Jacobian -------------------------------------------------
 
 
 def _grounded(h, v, e, cb):
@@ -305,7 +305,7 @@ def _sag(h, v, e):
     return v * v * (1 / (np.sqrt(h * h + v * v) + h + _TINY) + 0.5 * e)
 
 
-# --- the inverse: (x, z) to (h, v)
+# --- the inverse: (x, z) to (h, v) ----------------------------------------------------------------
 
 
 def _solve(x, z, e, cb, seabed, start):
@@ -424,8 +424,9 @@ def _bracket(x, z, e, cb, seabed):
 
 
 def _vertical(h, z, e, contact):
-    """Return the v that gives height z at given h; z(v) is convex with seabed contact and concave
-    without.
+    """Return the v that gives height z at given h.
+
+    z(v) is convex with seabed contact and concave without.
     """
     v = np.where(contact, np.sqrt(z * z + 2 * h * z), 0.5)
     for _ in range(60):
@@ -441,13 +442,11 @@ def _vertical(h, z, e, contact):
     return v
 
 
-# --- from (h, v) to forces and stiffness
+# --- from (h, v) to forces and stiffness ----------------------------------------------------------
 
 
 def _upper_and_lower(x, h, v, below, flexibility, cb):
-    """Return upper and lower (h, v), grounded length, stiffness (2, 2, ...) and h / x, without
-    units.
-    """
+    """Return scaled upper and lower (h, v), grounded length, stiffness (2, 2, ...), h / x."""
     fxx, fxz, fzx, fzz = flexibility
     upper = np.zeros((2, 2) + x.shape)
     limp, rigid = np.isinf(fxx), np.isinf(fzz)
@@ -507,13 +506,11 @@ def _assemble(state, extra, scale, length, w, weight, light, turned) -> LineStat
     )
 
 
-# --- touching: both ends above the seabed, the sag on it
+# --- touching: both ends above the seabed, the sag on it ------------------------------------------
 
 
 def _merge_touching(mask, state, x, z, e, clear):
-    """Return the state with the touching lines replaced, and d(h, v, lower h, lower v) /
-    d(clearance).
-    """
+    """Replace the touching lines; also return d(h, v, lower h, lower v) / d clearance."""
     solved, slope = _touching(*(a[mask] for a in (x, z, e, clear)))
     out = tuple(np.array(a) for a in state)
     for array, values in zip(out, solved, strict=True):

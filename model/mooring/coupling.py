@@ -1,4 +1,4 @@
-"""Moving mooring lines on a platform: what drives them, and what their ends exert."""
+"""Dynamic mooring lines on a platform: what drives them, and what their ends exert."""
 
 from __future__ import annotations
 
@@ -132,9 +132,7 @@ def platform_lines(
 
 
 def _end_motions(system: MooringSystem, state: MooringState, rate: np.ndarray) -> np.ndarray:
-    """Return the motions of the ends (a, l, 6, g), in the order of the shapes that move them, from
-    those of all points.
-    """
+    """Return the end motions (a, l, 6, g) from those of all points, ordered as their shapes."""
     axes = solved_lines(system, state)[1].swapaxes(-1, -2)
     a, b = (axes @ rate[..., end, :, :] for end in (system.end_a, system.end_b))
     return np.concatenate([a[..., :2, :], b[..., :2, :], a[..., 2:, :], b[..., 2:, :]], axis=-2)

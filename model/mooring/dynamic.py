@@ -1,4 +1,4 @@
-"""Response of moving mooring lines to a platform in waves, with their drag linearised.
+"""Response of dynamic mooring lines to a platform in waves, with their drag linearised.
 
 Lines are solved on a coarse grid of frequencies, on which their impedance is smooth. What they add
 to the quasi-static moorings is zero at zero frequency.
@@ -32,7 +32,7 @@ _RELAXATION = (
 )
 _LIMIT = 20
 _FIRST_SPEED = 0.0226  # initial drag coefficient over sqrt(g h); 1 m/s in a depth of 200 m
-_STILL = 1e-9  # m²/s², least variance of a velocity
+_STILL = 1e-9  # m²/s², minimum variance of a velocity
 _HIGHER = 1.6  # amplitude over that of the sea state, of the second solution
 _RATIOS = 1 / _HIGHER, _HIGHER**2  # of variances; quadratic drag alone has the latter
 # Linear coefficient of |u| u over a cycle of amplitude 1, over that of a Gaussian velocity of
@@ -42,7 +42,7 @@ _SINE = 8 / (3 * np.pi) / np.sqrt(8 / np.pi)
 
 @dataclass(frozen=True, eq=False, kw_only=True)
 class LineResponse:
-    """What moving lines add to quasi-static ones, for one item or for many with a leading axis.
+    """What dynamic mooring lines add to quasi-static ones, for one item or a batch.
 
     Per unit of the g motions that drive the lines, see `PlatformLines`, at the c frequencies
     `omega` [rad/s].
@@ -186,9 +186,10 @@ def converged_drag(
 def _transfer(
     lines: PlatformLines, coefficients: np.ndarray, at: np.ndarray, *, ends_only: bool = False
 ) -> tuple[np.ndarray, np.ndarray]:
-    """Return amplitudes of all shapes (s, l, c, r, d), and forces on the ends (s, l, c, 6, d), per
-    imposed shape at some frequencies of the grid. The forces are those beyond the static ones.
-    The amplitudes take much memory; they are empty where only the forces are wanted.
+    """Return shape amplitudes (s, l, c, r, d) and end forces (s, l, c, 6, d) per imposed shape.
+
+    They are evaluated at some frequencies of the grid. The forces exclude the static part. To save
+    memory, the amplitudes are empty if only the forces are requested.
     """
     shapes, omega = lines.shapes, lines.omega[at].astype(lines.shapes.mass.dtype)
     r, d, items = shapes.mass.shape[-1], len(lines.indices), coefficients.shape[:2]
@@ -229,8 +230,9 @@ def _transfer(
 def _follow_points(
     lines: PlatformLines, force: np.ndarray, at: np.ndarray
 ) -> tuple[np.ndarray, np.ndarray]:
-    """Return the forces on the ends (s, l, c, 6, g) and the amplitudes of the imposed shapes
-    (s, l, c, d, g) per unit of what drives the lines, with free points in equilibrium.
+    """Return end forces (s, l, c, 6, g) and imposed amplitudes (s, l, c, d, g) per unit input.
+
+    Free points are in equilibrium.
     """
     imposed = lines.imposed if lines.imposed.shape[2] == 1 else lines.imposed[:, :, at]
     if lines.free is None:

@@ -27,13 +27,13 @@ from model.mooring.catenary import LineState, line_profile
 from model.mooring.system import MooringState, MooringSystem, solved_lines
 
 IN_PLANE = slice(0, 6), slice(10, 14)
-"""Places of the shapes in the plane of a line: with fixed ends, and moving the anchor along and up,
-then the fairlead.
+"""Indices of the shapes in the plane of a line: with fixed ends, and moving the anchor along and
+up, then the fairlead.
 """
 ACROSS = slice(6, 10), slice(14, 16)
-"""Places of the shapes across the plane: with fixed ends, and moving anchor and fairlead."""
+"""Indices of the shapes across the plane: with fixed ends, and moving anchor and fairlead."""
 ENDS = slice(10, 16)
-"""Places of all shapes that move ends."""
+"""Indices of all shapes that move ends."""
 
 _ELEMENTS = 20
 _SAMPLE_FREQUENCIES = np.array([0.9, 2.3, 4.1, 7.2, 13.5])  # of sqrt(g / h) in the depth h
@@ -44,7 +44,7 @@ _MIN_TENSION = 1e-3  # of the line's weight: slack parts keep a stiffness
 
 @dataclass(frozen=True, eq=False, kw_only=True)
 class LineShapes:
-    """Lines (...) reduced to r shapes, the places of which are in `IN_PLANE` and `ACROSS`.
+    """Lines (...) reduced to r shapes, the indices of which are in `IN_PLANE` and `ACROSS`.
 
     Directions of the e nodes are normal to the line in its plane, across the plane, and along it.
 
@@ -191,9 +191,7 @@ def _per_node(chain: _Chain, per_length: list[NDArray]) -> NDArray:
 
 
 def _stiffness(system: MooringSystem, chain: _Chain) -> NDArray:
-    """Return the stiffness (..., n, n) against stretching, turning and bending, with the
-    seabed's.
-    """
+    """Return the sum (..., n, n) of axial, geometric, bending and seabed stiffness."""
     turn = chain.tension / chain.stretched
     stretch = system.axial_stiffness[..., None] / chain.unstretched
     out = _joined(_blocks(chain.elements, np.stack([turn, turn, stretch], axis=-2)))
@@ -210,9 +208,7 @@ def _stiffness(system: MooringSystem, chain: _Chain) -> NDArray:
 
 
 def _turning(chain: _Chain) -> NDArray:
-    """Return how far neighbouring elements turn apart (..., 2, e - 1, n) in and across the
-    plane.
-    """
+    """Return the relative rotation (..., 2, e - 1, n) of adjacent elements, in and out of plane."""
     per_length = chain.elements[..., :2, :, :] / chain.stretched[..., None, :, None]
     e, k = per_length.shape[-2], np.arange(per_length.shape[-2] - 1)
     out = np.zeros((*per_length.shape[:-2], e - 1, e + 1, 3))

@@ -35,7 +35,7 @@ _ROTATIONS = np.array([0.0, 0, 0, 1, 1, 1])
 
 @dataclass(frozen=True, eq=False, kw_only=True)
 class LineDynamics:
-    """What moving lines (l) need beside the properties of resting ones.
+    """What dynamic mooring lines (l) need beside the properties of resting ones.
 
     Attributes
     ----------
@@ -225,9 +225,7 @@ class MooringSystem:
 
     @cached_property
     def _index(self) -> dict[str, NDArray]:
-        """Points of each kind, their seabed tolerance, and the matrices (p, l) that add line ends
-        to points.
-        """
+        """Points by kind, their seabed tolerance, and incidence matrices (p, l) of line ends."""
         kind = np.array(self.point_kind, dtype=object)
         out = {name: np.flatnonzero(kind == name) for name in _POINT_KINDS}
         eye = np.eye(len(kind))
@@ -521,13 +519,11 @@ def _refuse_lines(system: MooringSystem, bad: NDArray, problem: str) -> None:
         raise ValueError(f"line {names}: {problem}")
 
 
-# --- kinematics
+# --- kinematics -----------------------------------------------------------------------------------
 
 
 def _vessel_points(system, offset):
-    """Return arms from the displaced reference point (..., v, 3) and point motions per offset (...,
-    v, 3, 6).
-    """
+    """Return arms (..., v, 3) from the displaced reference point, and Jacobians (..., v, 3, 6)."""
     body = system.position[..., system._index["vessel"], :]
     turn = rotation(offset[..., 3:])
     arm = (turn[..., None, :, :] @ body[..., None])[..., 0]
@@ -548,9 +544,7 @@ def _positions(system, offset, arm, batch, start):
 
 
 def _point_rates(system, position, motion, seated):
-    """Return d(position) / d(platform coordinates, free coordinates) of all points (..., p, 3, 6 +
-    3c).
-    """
+    """Return d(point positions) / d(platform and free coordinates), (..., p, 3, 6 + 3c)."""
     free = system._index["connect"]
     rate = np.zeros(position.shape + (6 + 3 * free.size,))
     rate[..., system._index["vessel"], :, :6] = motion
@@ -572,7 +566,7 @@ def _free_rates(system, seated):
     return rate.reshape(rate.shape[:-2] + (-1,))
 
 
-# --- connect points
+# --- connect points -------------------------------------------------------------------------------
 
 
 def _point_equilibrium(system, position):
@@ -680,7 +674,7 @@ def _check_converged(system, force, scale):
         )
 
 
-# --- lines
+# --- lines ----------------------------------------------------------------------------------------
 
 
 def _lines(system, position, start=None):
@@ -724,9 +718,7 @@ def _check_reach(system, span):
 
 
 def _line_rates(system, lines, basis, rate, position):
-    """Return d(fairlead H, V, side, anchor H, V, side) / d(coordinates) of the lines (..., l, 6,
-    n).
-    """
+    """Return d(fairlead H, V, side, anchor H, V, side) / d(coordinates), (..., l, 6, n)."""
     local = np.zeros(lines.lateral.shape + (6, 3))
     local[..., :2, :2], local[..., 3:5, :2] = lines.stiffness, lines.anchor_stiffness
     local[..., 2, 2], local[..., 5, 2] = lines.lateral, lines.anchor_lateral
@@ -742,9 +734,7 @@ def _line_rates(system, lines, basis, rate, position):
 
 
 def _point_forces(system, lines, basis, line_rates):
-    """Return the forces of the lines on all points (..., p, 3) and their derivatives (..., p, 3,
-    n).
-    """
+    """Return the line forces on all points (..., p, 3) and their derivatives (..., p, 3, n)."""
     n = line_rates.shape[-1]
     at_b = np.stack([-lines.horizontal, -lines.vertical], -1)
     at_a = np.stack([lines.anchor_horizontal, lines.anchor_vertical], -1)
@@ -762,7 +752,7 @@ def _point_forces(system, lines, basis, line_rates):
     return force, rate.reshape(rate.shape[:-1] + (3, n))
 
 
-# --- the whole system
+# --- the whole system -----------------------------------------------------------------------------
 
 
 def _assemble(system, offset, arm, position, lines, basis, rate, seated):

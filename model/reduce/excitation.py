@@ -208,7 +208,8 @@ def fit_live_force(
     """Return the state space that estimates the wave force from the elevation until now.
 
     The part of the force that comes before the crest is lost. In waves of a given spectrum the past
-    tells some of it: the coefficients are those of the least error of the platform's motions there.
+    tells some of it: the coefficients are those of the minimum error of the platform's motions
+    there.
 
     Parameters
     ----------

@@ -98,7 +98,7 @@ def realise(fit: RationalFit) -> tuple[NDArray, NDArray, NDArray]:
 def min_damping(
     a: NDArray, b: NDArray, c: NDArray, scale: NDArray, top: float
 ) -> tuple[float, list[float]]:
-    """Return the least eigenvalue of the scaled damping matrix over all frequencies.
+    """Return the minimum eigenvalue of the scaled damping matrix over all frequencies.
 
     The frequencies where an eigenvalue changes sign follow exactly from the imaginary eigenvalues
     of the pencil of K(s) + K(-s)^T, so that no narrow negative range between grid points is missed.
@@ -172,7 +172,7 @@ def nearest_passive(
     planes : (k, u) array
         Active constraints.
     before : float
-        Least eigenvalue of the scaled damping matrices with the first coefficients.
+        Minimum eigenvalue of the scaled damping matrices with the first coefficients.
 
     References
     ----------
@@ -199,9 +199,7 @@ def nearest_passive(
 
 
 def _eigenvalues(matrices: NDArray) -> NDArray:
-    """Return the eigenvalues (w, m) of symmetric matrices, ascending; in closed form up to m =
-    2.
-    """
+    """Return ascending eigenvalues (w, m) of symmetric matrices, in closed form up to m = 2."""
     if matrices.shape[-1] > 2:
         return np.linalg.eigvalsh(matrices)
     first, last = matrices[:, 0, 0], matrices[:, -1, -1]
@@ -212,7 +210,7 @@ def _eigenvalues(matrices: NDArray) -> NDArray:
 
 
 def _minimum_change(root, planes, levels) -> tuple[NDArray, NDArray]:
-    """Return the change (u) of least norm with planes . change >= levels, and the active planes.
+    """Return the change (u) of minimum norm with planes . change >= levels, and the active planes.
 
     Least distance programming by non-negative least squares: C. L. Lawson and R. J. Hanson, Solving
     least squares problems, 1974, chapter 23.

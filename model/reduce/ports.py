@@ -394,9 +394,7 @@ def platform_matrix(dofs: Sequence[str], matrix: NDArray) -> NDArray:
 
 
 def fairlead_forces(mooring: MooringSystem, offset: NDArray) -> NDArray:
-    """Return the forces (..., l, 3) of the lines on their fairleads at platform offsets (...,
-    6).
-    """
+    """Return the fairlead forces (..., l, 3) at platform offsets (..., 6)."""
     state = mooring_state(mooring, offset)
     ends = (
         state.point_position[..., mooring.end_b, :2],

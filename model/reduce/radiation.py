@@ -196,7 +196,7 @@ def _added_mass_of_hats(grid, omega) -> NDArray:
 
 
 def _fitting_grid(data: NDArray, natural: NDArray) -> tuple[NDArray, NDArray]:
-    """Return frequencies [rad/s] to fit at and the least weight of an error of K there.
+    """Return frequencies [rad/s] to fit at and the minimum weight of an error of K there.
 
     They are those of the data (weight 1), some between and some beyond them.
     """
@@ -339,9 +339,7 @@ def _fit_from(problem: _BlockProblem, poles: NDArray) -> _PassiveFit:
 
 
 def _least_squares(columns, g, weight) -> tuple[NDArray, NDArray]:
-    """Return free coefficients (c f), pair by pair, and the inverse root of the normal
-    equations.
-    """
+    """Return free coefficients (c f) by pair, and the inverse root of the normal equations."""
     out, roots = [], []
     for k in range(g.shape[1]):
         tall = np.concatenate([weight[0][:, [k]] * columns.real, weight[1][:, [k]] * columns.imag])

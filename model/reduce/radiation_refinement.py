@@ -56,7 +56,7 @@ class KnownRadiation:
     k : (n, 6, 6) array
         K = B + i omega (A - A_inf).
     floor : (n,) array
-        Least weight of an error: 1 at the frequencies of the data, less elsewhere.
+        Minimum weight of an error: 1 at the frequencies of the data, less elsewhere.
     """
 
     omega: NDArray
@@ -140,9 +140,7 @@ class _Solution:
     weights: tuple[NDArray, NDArray]
 
     def relaxed(self) -> _Solution:
-        """Return the same with the limit of the pair with the largest error raised to that
-        error.
-        """
+        """Return a copy in which the limit of the worst pair is raised to its error."""
         pair = self.errors.pair.max(axis=0) * (1 + 1e-9)  # so that rounding leaves it below
         limit = self.problem.limit * np.where(pair == pair.max(), np.maximum(pair, 1.0), 1.0)
         problem = copy(self.problem)
@@ -206,9 +204,7 @@ class _Refinement:
         self.background = self._background()
 
     def with_pole(self, z: NDArray, block: int, omega: float) -> _Refinement:
-        """Return the problem with one pair of poles more in a block, starting from coefficients
-        z.
-        """
+        """Return the problem with another pole pair in a block, starting from coefficients z."""
         fits = self.fits(z)
         old = fits[block]
         fits[block] = replace(
@@ -361,9 +357,7 @@ def _solve(
 def _exactly_passive(
     problem: _Refinement, z: NDArray, equations: tuple[NDArray, NDArray]
 ) -> tuple[list[RationalFit], float]:
-    """Return the fits and their least damping after negative ranges between grid points are
-    removed.
-    """
+    """Remove negative damping between grid points; return the fits and their minimum damping."""
     planes, top = None, problem.known.omega.max() / 2
     for _ in range(8):
         fits = problem.fits(z)

@@ -336,7 +336,7 @@ def _relocate(omega, values, weight, poles) -> NDArray:
 
 
 def _stable(values) -> NDArray:
-    """Return poles, one of each pair, mirrored to the left and with a least damping ratio."""
+    """Return poles, one of each pair, mirrored to the left and with a minimum damping ratio."""
     values = np.asarray(values, dtype=complex)
     decay = np.maximum(np.abs(values.real), _MIN_DAMPING_RATIO * np.abs(values))
     real = np.abs(values.imag) < 1e-9 * np.abs(values)

@@ -1,7 +1,7 @@
 """Line tensions over the horizontal offset of the fairleads, as a cubic spline.
 
-The tension of a catenary grows faster than the offset. The table has this growth; a linear model
-has what the other motions do.
+The tension of a catenary grows faster than the offset. The table has this nonlinearity; a linear
+model has what the other motions do.
 """
 
 from __future__ import annotations
@@ -36,7 +36,7 @@ class TensionTable:
     motion : (2, q) array
         Horizontal offset at the fairleads per unit of each degree of freedom.
     first, step : (2,) array
-        Least offset and size of the cells [m].
+        Minimum offset and size of the cells [m].
     coefficients : (n + 3, n + 3, k) array
         For n cells in each direction, whole numbers [N].
     """
@@ -53,9 +53,7 @@ class TensionTable:
         )
 
     def tangent(self, offset: NDArray) -> tuple[NDArray, NDArray]:
-        """Return the tensions (k,) at zero offset and their slopes (k, q) of the tangent at an
-        offset (q,) within the table.
-        """
+        """Return intercepts (k,) and slopes (k, q) of the tensions at an offset (q,)."""
         position = (self.motion @ offset - self.first) / self.step
         cell = np.clip(position.astype(int), 0, len(self.coefficients) - 4)
         (x, y), (dx, dy) = _weights(position - cell)
@@ -68,7 +66,7 @@ class TensionTable:
 
 
 def _weights(fraction: NDArray) -> tuple[NDArray, NDArray]:
-    """Return the four B-splines (2, 4) at a share (2,) of a cell, and their derivatives."""
+    """Return the four B-splines (2, 4) at a fraction (2,) of a cell, and their derivatives."""
     s, r = fraction[:, None], 1 - fraction[:, None]
     weight = [r**3, 3 * s**3 - 6 * s**2 + 4, 3 * r**3 - 6 * r**2 + 4, s**3]
     slope = [-3 * r**2, 9 * s**2 - 12 * s, 12 * r - 9 * r**2, 3 * s**2]

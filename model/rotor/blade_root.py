@@ -112,9 +112,7 @@ class BladeRoot:
         freeze(self, own_wind=("c",))
 
     def turning_spectrum(self, omega: ArrayLike) -> NDArray:
-        """Return the spectrum (n,) of what this blade alone experiences: its own turbulence, and
-        its weight.
-        """
+        """Return the spectrum (n,) of the local turbulence and the weight of this blade."""
         omega = np.asarray(omega, dtype=float)
         out = np.zeros_like(omega)
         if self.turbulence is not None:
@@ -128,9 +126,7 @@ class BladeRoot:
         return out
 
     def _own_turbulence(self, wind: WindState, omega: NDArray) -> NDArray:
-        """Return the spectrum (n,) of turbulence on this blade without what it has in common with
-        the rotor.
-        """
+        """Return the turbulence spectrum (n,) of this blade without the rotor's part."""
         if isinstance(self.sampling, RotorSensitivity):
             per_wind = self.own_wind[0]
             if self.flapping is not None:

@@ -72,8 +72,7 @@ class NacelleMotion:
         return np.array([known.get(dof, np.zeros(3)) for dof in dofs]).reshape(-1, 3).T
 
     def facing(self, dofs: Sequence[str], offset: NDArray) -> float:
-        """Return the wind along the shaft in a mean position (r,), over that with the floater
-        upright.
+        """Return the wind along the shaft in a mean position (r,), over that without tilt.
 
         A platform that pitches downwind adds to the tilt of the shaft.
         """

@@ -60,8 +60,10 @@ class DiscreteFilter(NamedTuple):
 
 
 class Drivetrain(NamedTuple):
-    """Rigid rotor. The table holds thrust and torque coefficients, then their increments per
-    squared turbulence intensity within the disk.
+    """Rigid rotor.
+
+    The table holds thrust and torque coefficients, then their increments per squared turbulence
+    intensity within the disk.
     """
 
     radius: float

@@ -32,9 +32,7 @@ def platform_contribution(platform: RigidBody, gravity: float, source: str) -> C
 
 
 def hydrostatic_contribution(hydro: HydroCoefficients, source: str) -> ConstantMatrices:
-    """Return the hydrostatics: stiffness of the buoyancy and its force at the centre of
-    buoyancy.
-    """
+    """Return the hydrostatic stiffness and the buoyancy force at the centre of buoyancy."""
     lift = hydro.density * hydro.gravity * (hydro.volume or 0.0)
     x, y = (0.0, 0.0) if hydro.centre_of_buoyancy is None else hydro.centre_of_buoyancy[:2]
     force = np.array([0.0, 0.0, lift, y * lift, -x * lift, 0.0])

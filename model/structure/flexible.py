@@ -236,8 +236,7 @@ class _Bodies:
 def _partial_velocities(
     turbine: FlexibleStructure, dofs: Sequence[str], point: NDArray, azimuth: ArrayLike
 ) -> tuple[NDArray, dict[str, Callable[[], NDArray]]]:
-    """Return point masses (n) and functions of their velocity (..., n, 3) per unit rate of each
-    dof.
+    """Return point masses (n) and functions of their partial velocities (..., n, 3).
 
     The masses are in the order platform, tower, nacelle, hub, blades.
     """
@@ -392,8 +391,7 @@ def _bent_tower(structure: TurbineStructure, bent: NDArray) -> _BentTower:
 def _bent_blade(
     turbine: FlexibleStructure, shaft: NDArray, azimuth: ArrayLike, blade: int, bent: NDArray
 ) -> tuple[NDArray, NDArray, NDArray]:
-    """Return positions of a blade's nodes from the apex (..., n, 3), its frame and their motion in
-    it.
+    """Return blade nodes (..., n, 3) from the apex, the blade frame and their motion in it.
 
     The motion (..., n, 3, 3) is per unit of `BLADE_MODES`.
     """

@@ -131,9 +131,7 @@ class TowerModes:
         return turn
 
     def top_translation(self, deflection: NDArray) -> NDArray:
-        """Return the translation (3, k) of the top per unit of each mode at a deflection (k)
-        [m].
-        """
+        """Return the top translation (3, k) per unit of each mode at a deflection (k) [m]."""
         sinking = -self.top_shortening @ deflection
         return np.stack([1.0 * self.fore_aft, 1.0 * ~self.fore_aft, sinking])
 

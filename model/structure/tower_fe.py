@@ -65,9 +65,7 @@ class TowerMatrices:
         )
 
     def plane(self, plane: str) -> NDArray:
-        """Return the indices of the nodal degrees of freedom of a plane, base first, deflection
-        before slope.
-        """
+        """Return the indices of a plane's nodal DOFs, base first, deflection before slope."""
         half = 2 * (len(self.height) - 1)
         return 6 + np.arange(half) + (half if plane == "ss" else 0)
 
@@ -284,9 +282,7 @@ def with_modes(tower: Tower, fit: PolynomialFit) -> Tower:
 
 
 def clamped_frequencies(structure: TurbineStructure, modes: Sequence[str]) -> NDArray:
-    """Return the natural frequencies (k) [rad/s] of polynomial modes together, on a clamped
-    base.
-    """
+    """Return the natural frequencies (k) [rad/s] of coupled polynomial modes on a clamped base."""
     turbine = structural_matrices(structure, tuple(modes), np.zeros(len(modes)))
     stiffness = (turbine.stiffness + turbine.stiffness.T)[6:, 6:] / 2
     return np.sqrt(eigh(stiffness, turbine.mass[6:, 6:], eigvals_only=True))
@@ -295,8 +291,7 @@ def clamped_frequencies(structure: TurbineStructure, modes: Sequence[str]) -> ND
 def _plane_matrices(
     tower: Tower, rigidity, carried: float, elements: int
 ) -> tuple[NDArray, NDArray, NDArray]:
-    """Return mass, bending stiffness and weight matrices (2 (n + 1) each) for absolute nodal
-    values.
+    """Return mass, bending stiffness and weight matrices (2 (n + 1) each) in absolute DOFs.
 
     The third one is the integral of the mass above times the slope squared.
     """
@@ -325,9 +320,7 @@ def _plane_matrices(
 
 
 def _hermite(xi: NDArray, h: float) -> tuple[NDArray, NDArray, NDArray]:
-    """Return cubic shapes (g, 4), their slope and curvature at xi (g) of an element of length h
-    [m].
-    """
+    """Return cubic shapes (g, 4), slope and curvature at xi (g) of an element of length h [m]."""
     shape = np.stack(
         [
             1 - 3 * xi**2 + 2 * xi**3,
@@ -376,9 +369,7 @@ def _tower_mass(tower: Tower, elements: int) -> float:
 
 
 def _absolute(height: NDArray, plane: str, size: int) -> NDArray:
-    """Return the map (2 (n + 1), size) from all degrees of freedom to absolute values in a
-    plane.
-    """
+    """Return the map (2 (n + 1), size) from all DOFs to absolute values in a plane."""
     n = len(height) - 1
     out = np.zeros((2 * (n + 1), size))
     first = 6 + (2 * n if plane == "ss" else 0)
@@ -389,9 +380,7 @@ def _absolute(height: NDArray, plane: str, size: int) -> NDArray:
 
 
 def _head_jacobian(tower: Tower, head: RigidBody, size: int) -> NDArray:
-    """Return translation and rotation (6, size) of the centre of mass of the rotor-nacelle
-    assembly.
-    """
+    """Return translation and rotation (6, size) of the centre of mass of the tower head."""
     nodes = (size - 6) // 2
     out = np.zeros((6, size))
     out[:3, :6] = point_motion(head.centre + [0.0, 0.0, tower.top_height])

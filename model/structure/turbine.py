@@ -1,6 +1,4 @@
-"""The turbine on its tower as matrices in platform motions and tower modes, from structural
-data.
-"""
+"""Structural matrices of turbine and tower in platform motions and tower modes."""
 
 from __future__ import annotations
 

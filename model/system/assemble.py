@@ -259,9 +259,9 @@ def equilibrium(system: System) -> MeanPosition:
 
 
 def in_mean_position(system: System, mean: MeanPosition) -> System:
-    """Return the system with its masses turned as the floater leans in its mean position.
+    """Return the system with its masses turned as the floater tilts in its mean position.
 
-    The centre of mass of a spar that leans by 3 degrees lies metres aside, which couples heave with
+    The centre of mass of a spar that tilts by 3 degrees lies metres aside, which couples heave with
     pitch. HydroDyn's forces do not turn.
     """
     indices, rows = platform_indices(system.dofs)
@@ -294,9 +294,7 @@ def check_restrained(system: System, stiffness: np.ndarray, force: np.ndarray) -
 
 
 def all_parts(system: System, mean: MeanPosition) -> list[ConstantMatrices]:
-    """Return every contribution, moorings at the mean offset and infinite-frequency added mass too,
-    for people to read.
-    """
+    """Return all contributions, with mean moorings and infinite-frequency added mass."""
     out = list(system.parts)
     out.append(
         widen(added_mass_contribution(system.hydro, "hydrodynamic coefficients"), system.dofs)

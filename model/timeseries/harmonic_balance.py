@@ -56,7 +56,7 @@ class RecordModel:
     quadratic : (r, r) array
         Quadratic damping matrix.
     lines : LineResponse or None
-        Of moving mooring lines.
+        Of dynamic mooring lines.
     """
 
     system: System
@@ -91,7 +91,7 @@ class RecordResponse:
     change : float
         Relative change of the motions in the last iteration.
     tension : (2 l, k) array or None
-        Complex Fourier sums of the dynamic tension of l moving lines at fairleads, then anchors.
+        Complex Fourier sums of the dynamic tension of l lines at fairleads, then anchors.
     tension_scale : (2 l,) array or None
         Factors on their whole tension, for the variance of `nonlinear_variance_factor`.
     """
@@ -133,7 +133,7 @@ def record_model(
     restoring : MeanRestoring, optional
         Of moorings that were linearised over the motion.
     lines : LineResponse, optional
-        Of moving mooring lines, with the drag of a sea state.
+        Of dynamic mooring lines, with the drag of a sea state.
     """
     omega = 2 * np.pi * np.fft.rfftfreq(samples, step)
     omega = omega[1 : int(np.searchsorted(omega, highest))]
@@ -275,7 +275,7 @@ def record_channels(outputs: LinearOutputs, response: RecordResponse, names=None
 def _line_tension(
     prepared: RecordModel, motion: np.ndarray, waves: np.ndarray
 ) -> np.ndarray | None:
-    """Return the dynamic tension (2 l, k) of moving lines for platform motions (k, 6) and waves."""
+    """Return the dynamic tension (2 l, k) of lines for platform motions (k, 6) and waves."""
     if prepared.lines is None:
         return None
     per_drive = prepared.lines.tension @ at_frequencies(prepared.lines.omega, prepared.omega)

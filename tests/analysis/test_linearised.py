@@ -162,7 +162,6 @@ def test_regression_tests_of_openfast(name):
 
 
 # --- FAST v7 --------------------------------------------------------------------------------------
-# --------------------
 
 NAMES = {
     "surge": "Platform horizontal surge translation DOF (internal DOF index = DOF_Sg)",

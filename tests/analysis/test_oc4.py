@@ -30,8 +30,7 @@ def period(point, name, kind="frequency"):
     return 2 * np.pi / getattr(point.modes, kind)[point.modes.names.index(name)]
 
 
-# --- natural periods
-# -------------------------------------------------------------------------------------------------
+# --- natural periods ------------------------------------------------------------------------------
 
 
 @pytest.mark.parametrize(
@@ -98,8 +97,7 @@ def test_periods_of_the_linearisation(oc4):
         assert 1 / period(point, mode, "frequency_infinite") == pytest.approx(hz, rel=2e-3), mode
 
 
-# --- matrices against OpenFAST's linearisation
-# -----------------------------------------------------------------------
+# --- matrices against OpenFAST's linearisation ----------------------------------------------------
 
 
 @pytest.fixture(scope="module")
@@ -205,7 +203,6 @@ def test_study_without_linearisations_gives_the_same_motions(oc4, oc4_loads):
 
 
 # --- white noise ----------------------------------------------------------------------------------
-# -------------------
 
 WHITE_NOISE = {
     "PtfmSurge": 1.7041,
@@ -313,7 +310,6 @@ def test_a_wrong_model_does_not_pass(oc4):
 
 
 # --- moorings -------------------------------------------------------------------------------------
-# -------------------
 
 
 @pytest.mark.parametrize("surge", [0.0, 5.0])
@@ -357,8 +353,7 @@ def test_moorings_agree_with_moorpy(oc4, surge):
     assert (np.abs(state.stiffness - stiffness) / scale(stiffness)).max() < 5e-3
 
 
-# --- degrees of freedom and grid
-# -------------------------------------------------------------------------------------
+# --- degrees of freedom and grid ------------------------------------------------------------------
 
 
 def in_white_noise(oc4, dofs=None, **options):
@@ -493,7 +488,6 @@ def test_low_frequency_limit_of_the_excitation(oc4):
 
 
 # --- states ---------------------------------------------------------------------------------------
-# -------------------
 
 
 def state(heading, **sea):

@@ -50,7 +50,6 @@ def refused(cli):
 
 
 # --- files ----------------------------------------------------------------------------------------
-# -------------------
 
 
 def test_study_that_is_not_there(cli, tmp_path):
@@ -166,7 +165,6 @@ def test_waves_from_where_there_are_no_data(trial, refused):
 
 
 # --- the study ------------------------------------------------------------------------------------
-# -------------------
 
 
 def test_misspelt_name(trial, refused):
@@ -225,7 +223,6 @@ def test_values_that_cannot_be(trial, refused, old, new, words):
 
 
 # --- the deck -------------------------------------------------------------------------------------
-# -------------------
 
 
 def test_a_line_that_cannot_reach(trial, refused):
@@ -255,8 +252,7 @@ def test_a_floater_that_capsizes(trial, refused):
     refused(study, "unstable")
 
 
-# --- linearisations
-# --------------------------------------------------------------------------------------------------
+# --- linearisations -------------------------------------------------------------------------------
 
 ROW = '{wind} "linearisation/turbine/U11/m.*.lin" {deck} {mass}'
 COPY = (
@@ -330,7 +326,6 @@ def test_deck_of_another_model(trial, refused):
 
 
 # --- writing --------------------------------------------------------------------------------------
-# -------------------
 
 
 @pytest.mark.parametrize(

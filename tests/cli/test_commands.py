@@ -36,8 +36,7 @@ def program(*arguments, **options):
     )
 
 
-# --- help and usage
-# --------------------------------------------------------------------------------------------------
+# --- help and usage -------------------------------------------------------------------------------
 
 
 def test_help_lists_every_command():
@@ -72,7 +71,6 @@ def test_wrong_usage_exits_with_two(cli, arguments):
 
 
 # --- init -----------------------------------------------------------------------------------------
-# -------------------
 
 
 def test_init_writes_a_study_that_runs(cli, tmp_path):
@@ -106,7 +104,6 @@ def test_init_takes_an_empty_folder_and_refuses_any_other(cli, tmp_path):
 
 
 # --- modes ----------------------------------------------------------------------------------------
-# -------------------
 
 
 def test_modes_json(cli, oc4_folder):
@@ -141,7 +138,6 @@ def test_modes_for_people(cli, oc4_folder):
 
 
 # --- run ------------------------------------------------------------------------------------------
-# -------------------
 
 
 @pytest.fixture(scope="module")
@@ -278,7 +274,6 @@ def test_run_of_a_deck_alone(cli, trial):
 
 
 # --- check ----------------------------------------------------------------------------------------
-# -------------------
 
 
 def test_check_changes_nothing(cli, trial):
@@ -325,7 +320,6 @@ def test_check_of_a_single_file(cli, oc4_folder, name):
 
 
 # --- validate -------------------------------------------------------------------------------------
-# -------------------
 
 
 def one_reference(oc4_folder, folder, tolerance):
@@ -377,7 +371,6 @@ def test_validate_needs_references(cli, trial):
 
 
 # --- bench ----------------------------------------------------------------------------------------
-# -------------------
 
 
 def test_bench(cli, trial):

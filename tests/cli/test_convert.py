@@ -72,8 +72,7 @@ def refused(cli, tmp_path):
     return run
 
 
-# --- hydrodynamic coefficients
-# ----------------------------------------------------------------------------------------
+# --- hydrodynamic coefficients --------------------------------------------------------------------
 
 
 def test_wamit_to_capytaine_and_back(converted, oc4_folder, tmp_path):
@@ -162,7 +161,6 @@ def test_a_file_is_not_written_over_itself(refused, oc4_folder, tmp_path):
 
 
 # --- moorings -------------------------------------------------------------------------------------
-# --------------------
 
 
 def test_map_to_moordyn_and_back(converted, refused, oc4_folder, tmp_path):
@@ -190,8 +188,7 @@ def test_map_to_moordyn_and_back(converted, refused, oc4_folder, tmp_path):
     np.testing.assert_array_equal(old.position, want.position)
 
 
-# --- time series, metocean records, results
-# ---------------------------------------------------------------------------
+# --- time series, metocean records, results -------------------------------------------------------
 
 
 def test_time_series_through_all_forms(converted, oc4_folder, tmp_path):
@@ -241,8 +238,7 @@ def test_results_become_tables(converted, oc4, oc4_loads, tmp_path):
             assert table[item.case.name, name] == value  # CSV holds numbers in full
 
 
-# --- what is refused
-# --------------------------------------------------------------------------------------------------
+# --- what is refused ------------------------------------------------------------------------------
 
 
 @pytest.mark.parametrize(
@@ -278,8 +274,7 @@ def test_words_for_people(cli, sample_files, tmp_path):
     assert cli("convert", sample_files["SERIES_CSV"], tmp_path / "a.outb", "--quiet").out == ""
 
 
-# --- a study with converted files
-# -------------------------------------------------------------------------------------
+# --- a study with converted files -----------------------------------------------------------------
 
 
 def test_study_with_moordyn_and_capytaine_has_the_same_periods(converted, trial, oc4_folder):

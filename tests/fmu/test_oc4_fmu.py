@@ -538,7 +538,7 @@ def test_a_reduced_model(parked, tmp_path):
     assert bound > 0
 
 
-# --- what the tests above share
+# --- what the tests above share -------------------------------------------------------------------
 
 
 def _initial(dof: str) -> str:

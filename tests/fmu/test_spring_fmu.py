@@ -260,7 +260,7 @@ def test_fmpy_builds_the_source_code_fmu(spring, tmp_path):
     assert (tmp_path / "build" / "Spring.so").is_file()
 
 
-# --- what the tests above share
+# --- what the tests above share -------------------------------------------------------------------
 
 
 class _instance:

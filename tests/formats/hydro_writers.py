@@ -26,7 +26,6 @@ def seen_from(hydro: HydroCoefficients, point) -> tuple[HydroCoefficients, np.nd
 
 
 # AQWA .AH1 ----------------------------------------------------------------------------------------
-# -------------------
 
 
 def ah1_text(hydro, centre=(0.0, 0.0, 0.0), structures=1) -> str:
@@ -89,7 +88,6 @@ def _rows6(indices: str, matrix) -> list[str]:
 
 
 # AQWA .LIS ----------------------------------------------------------------------------------------
-# -------------------
 
 
 def spaced(title: str) -> str:
@@ -262,7 +260,6 @@ def _lis_limits(h, s) -> list[str]:
 
 
 # Nemoh --------------------------------------------------------------------------------------------
-# -------------------
 
 
 def write_nemoh(
@@ -404,7 +401,6 @@ def _tec(column, unit, zones, names, bodies) -> str:
 
 
 # OrcaFlex -----------------------------------------------------------------------------------------
-# -------------------
 
 
 def orcaflex_text(

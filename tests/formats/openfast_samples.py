@@ -69,8 +69,7 @@ def sections(text: str) -> list[str]:
     return re.split(r"(?m)^(?=-{10,})", text)
 
 
-# --- layouts of older versions
-# ----------------------------------------------------------------------------------------
+# --- layouts of older versions --------------------------------------------------------------------
 
 
 def to_version(fst: Path, version: int) -> None:
@@ -190,8 +189,7 @@ def _version_2(fst: Path) -> None:
     replace(inflow, "Filename_Uni ", "Filename     ")
 
 
-# --- linearisation files
-# ----------------------------------------------------------------------------------------------
+# --- linearisation files --------------------------------------------------------------------------
 
 
 def lin_text(
@@ -270,8 +268,7 @@ def _lin_matrix(name, matrix, digits) -> list[str]:
     return [f"{name}: {matrix.shape[0]} x {matrix.shape[1]}", *rows, ""]
 
 
-# --- binary time series and wind
-# --------------------------------------------------------------------------------------
+# --- binary time series and wind ------------------------------------------------------------------
 
 
 def outb_bytes(

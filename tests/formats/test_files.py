@@ -134,8 +134,7 @@ def test_real_files_find_their_formats():
             assert recognise(path) is known[name], path
 
 
-# --- what no format recognises
-# ----------------------------------------------------------------------------------------
+# --- what no format recognises --------------------------------------------------------------------
 
 
 @pytest.mark.parametrize(

@@ -203,7 +203,7 @@ def test_the_search_on_the_contour_covers_the_directions_of_the_site(case):
     assert both > sway(0.0)
 
 
-# --- tables of states
+# --- tables of states -----------------------------------------------------------------------------
 
 
 def test_bins_hold_the_distribution():

@@ -119,7 +119,7 @@ def test_everything_wrong_is_said_at_once(tmp_path):
     assert len(caught.value.problems) >= 3
 
 
-# --- searches on a landscape in closed form
+# --- searches on a landscape in closed form -------------------------------------------------------
 
 
 def bowl(counts=(13, 31, 25), bound=None):
@@ -391,7 +391,7 @@ def test_a_line_that_is_not_varied_keeps_the_stiffness_of_the_reference():
     )
 
 
-# --- against the source thesis
+# --- against the source thesis --------------------------------------------------------------------
 
 
 def test_published_designs_of_both_sites():

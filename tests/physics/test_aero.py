@@ -95,8 +95,7 @@ def linearised():
     return {p.wind_speed: p.turbine for p in model.points}
 
 
-# --- derivatives and operating points
-# --------------------------------------------------------------------------------
+# --- derivatives and operating points -------------------------------------------------------------
 
 
 @settings(max_examples=50)
@@ -204,7 +203,6 @@ def test_a_table_is_taken_at_its_nearest_wind_speed():
 
 
 # --- hub loads ------------------------------------------------------------------------------------
-# -------------------
 
 
 @settings(max_examples=30)
@@ -271,8 +269,7 @@ def test_spinning_inertia(nrel):
     assert np.isclose(spinning_inertia(nrel), 43_784_725 - 97**2 * 534.116, rtol=4e-3)
 
 
-# --- stiffness of forces that turn
-# -----------------------------------------------------------------------------------
+# --- stiffness of forces that turn ----------------------------------------------------------------
 
 
 def _loads(structure, names, thrust, torque, motion):
@@ -338,8 +335,7 @@ def test_follower_stiffness_is_the_derivative_of_the_force(nrel, bend):
     assert np.isclose(exact[1, 5], -thrust * frame.axis[0])
 
 
-# --- the turbine at an operating point
-# -------------------------------------------------------------------------------
+# --- the turbine at an operating point ------------------------------------------------------------
 
 
 def test_without_air_and_rotation_it_is_parked(nrel):

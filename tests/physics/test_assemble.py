@@ -173,7 +173,6 @@ def test_everything_that_adds_up_is_listed(oc4):
 
 
 # --- natural modes --------------------------------------------------------------------------------
-# -------------------
 
 
 @given(st.floats(0.1, 10.0), st.floats(0.0, 5.0), st.floats(0.1, 10.0), st.floats(0.0, 0.5))

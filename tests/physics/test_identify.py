@@ -172,8 +172,7 @@ def test_bands_follow_each_other():
     assert all(a[1] == b[0] for a, b in pairwise(BANDS))
 
 
-# --- confidence: a statistical test with many bins
-# -------------------------------------------------------------------
+# --- confidence: a statistical test with many bins ------------------------------------------------
 
 
 @pytest.fixture(scope="module")

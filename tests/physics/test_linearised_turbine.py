@@ -202,8 +202,7 @@ def test_a_state_without_its_velocity():
         second_order([record(*matrices(1), state_dof=(*DOFS, "", *DOFS[1:]))], TOP)
 
 
-# --- ElastoDyn's finite rotation step
-# --------------------------------------------------------------------------------
+# --- ElastoDyn's finite rotation step -------------------------------------------------------------
 
 
 def test_no_error_for_a_body_about_its_own_centre():
@@ -264,8 +263,7 @@ def test_contained_parts_are_taken_out():
     assert np.allclose(turbine.stiffness, stiffness, atol=1e-7 * np.abs(stiffness).max())
 
 
-# --- OpenFAST's own files
-# --------------------------------------------------------------------------------------------
+# --- OpenFAST's own files -------------------------------------------------------------------------
 
 
 @pytest.fixture(scope="module")

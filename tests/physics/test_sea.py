@@ -48,7 +48,7 @@ def _peaks(sea):
     )
 
 
-# --- spectra
+# --- spectra --------------------------------------------------------------------------------------
 
 
 def test_pierson_moskowitz_variance_up_to_a_frequency():
@@ -281,7 +281,7 @@ def test_what_no_sea_can_be(parameters, message):
         SeaState(**parameters)
 
 
-# --- directions
+# --- directions -----------------------------------------------------------------------------------
 
 
 @given(st.floats(0.5, 60), st.integers(8, 72), st.floats(-7, 7))
@@ -346,7 +346,7 @@ def test_several_seas_add_up_per_heading():
     )
 
 
-# --- linear waves
+# --- linear waves ---------------------------------------------------------------------------------
 
 
 @given(st.floats(1e-4, 50), st.floats(0.1, 5000))

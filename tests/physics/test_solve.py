@@ -55,8 +55,7 @@ def std(response, dof):
     )
 
 
-# --- linear oscillators
-# ----------------------------------------------------------------------------------------------
+# --- linear oscillators ---------------------------------------------------------------------------
 
 
 @given(
@@ -213,7 +212,6 @@ def test_responses_superpose_over_headings(oc4):
 
 
 # --- drag -----------------------------------------------------------------------------------------
-# -------------------
 
 M, C, K = 1000.0, 2000.0, 800.0  # kg, N/m, kg/m
 
@@ -368,7 +366,7 @@ def test_small_waves_are_linear(oc4, oc4_omega):
     assert std(with_drag, "surge") == pytest.approx(std(without, "surge"), rel=1e-2)
 
 
-# --- many items -------------------------------------------------------------------------------
+# --- many items -----------------------------------------------------------------------------------
 
 
 def many_spectra(singles):
@@ -429,7 +427,6 @@ def test_drag_that_has_not_settled_is_reported(oc4, oc4_omega, drag):
 
 
 # --- grid -----------------------------------------------------------------------------------------
-# -------------------
 
 
 @given(
@@ -476,8 +473,7 @@ def test_grids_that_make_no_sense(arguments):
         frequency_grid(*arguments)
 
 
-# --- symmetry of the three-column semisubmersible
-# --------------------------------------------------------------------
+# --- symmetry of the three-column semisubmersible -------------------------------------------------
 
 
 @pytest.fixture(scope="module")

@@ -59,7 +59,6 @@ DTU, NREL = (
 
 
 # --- closed forms ---------------------------------------------------------------------------------
-# -------------------
 
 
 def test_cantilever_of_the_textbook():
@@ -198,8 +197,7 @@ def test_platform_block_is_a_rigid_body(seed):
     assert np.allclose(np.diag(parts.geometric)[[0, 1, 2, 5]], 0.0, atol=1e-6)
 
 
-# --- other programs and published values
-# -----------------------------------------------------------------------------
+# --- other programs and published values ----------------------------------------------------------
 
 
 def test_dtu_10_mw_clamped():
@@ -315,7 +313,6 @@ def test_modal_quantities_follow_the_thesis():
 
 
 # --- polynomials ----------------------------------------------------------------------------------
-# -------------------
 
 
 @settings(max_examples=30)

@@ -79,7 +79,6 @@ def structure(tower=None, nacelle=None, blades=None) -> TurbineStructure:
 
 
 # --- tower modes ----------------------------------------------------------------------------------
-# -------------------
 
 
 @given(st.lists(st.floats(-2, 2), min_size=5, max_size=5), st.integers(0, 3))
@@ -175,8 +174,7 @@ def test_unknown_mode():
         tower_modes(uniform(), ("tower_fa3",))
 
 
-# --- rotor and nacelle
-# -----------------------------------------------------------------------------------------------
+# --- rotor and nacelle ----------------------------------------------------------------------------
 
 
 def spinning(r: Rotor, azimuth: float) -> RigidBody:
@@ -238,7 +236,6 @@ def test_hub_and_nacelle_join_by_the_parallel_axis_theorem():
 
 
 # --- matrices -------------------------------------------------------------------------------------
-# -------------------
 
 
 def test_rigid_tower_is_a_rigid_body():
@@ -360,8 +357,7 @@ def test_gradients_of_the_wind_make_moments():
     assert np.allclose(force[:, :3], 0, atol=1e-6)
 
 
-# --- against OpenFAST
-# ------------------------------------------------------------------------------------------------
+# --- against OpenFAST -----------------------------------------------------------------------------
 
 
 def test_masses_of_the_embedded_turbine(oc4):

@@ -41,7 +41,7 @@ def variance_up_to(state, top):
     ]
 
 
-# --- the standard's numbers
+# --- the standard's numbers -----------------------------------------------------------------------
 
 
 def test_normal_turbulence():
@@ -75,7 +75,7 @@ def test_high_frequencies_follow_the_inertial_subrange(spectrum):
     )  # 0.05 is printed to one digit; the forms give 0.0498
 
 
-# --- at a point
+# --- at a point -----------------------------------------------------------------------------------
 
 
 @pytest.mark.parametrize("hub_height", [40.0, 90.0])

@@ -107,7 +107,7 @@ def errors(found):
     return [(f.subject, f.text) for f in found.findings if f.severity == "error"]
 
 
-# --- a perfect reference
+# --- a perfect reference --------------------------------------------------------------------------
 
 
 @pytest.fixture(scope="module")
@@ -171,7 +171,7 @@ def test_tolerances_are_by_channel(oc4, side):
     assert found["T[1]"].tolerance.std == 0.2
 
 
-# --- wrong references
+# --- wrong references -----------------------------------------------------------------------------
 
 
 def rolled(steps):
@@ -264,7 +264,7 @@ def test_an_uneven_time_axis_is_named(oc4, good):
     )
 
 
-# --- other models' time series
+# --- other models' time series --------------------------------------------------------------------
 
 
 def test_channels_of_other_modules_and_units(oc4, good, perfect):

@@ -39,7 +39,7 @@ def of(found, name):
     return next(c for c in found.channels if c.name == name)
 
 
-# --- wind and waves
+# --- wind and waves -------------------------------------------------------------------------------
 
 
 @pytest.mark.parametrize(
@@ -107,7 +107,7 @@ def test_means_alone_are_judged_in_steady_wind(steady):
     assert of(steady, "PtfmYaw").verdict == "not evaluated"
 
 
-# --- decays
+# --- decays ---------------------------------------------------------------------------------------
 
 
 @pytest.mark.parametrize(("k", "period"), [(0, 112.95), (1, 17.064), (2, 25.587), (3, 2.3103)])
@@ -127,7 +127,7 @@ def test_damping_of_decays(decays, k):
     assert decays[k].fit.residual < 1e-3
 
 
-# --- what is written
+# --- what is written ------------------------------------------------------------------------------
 
 
 @pytest.fixture(scope="module")
@@ -227,7 +227,7 @@ def test_command_for_the_rigid_tower(cli, oc4_folder, tmp_path):
     assert (tmp_path / "out" / "validation.html").is_file()
 
 
-# --- the study's tables
+# --- the study's tables ---------------------------------------------------------------------------
 
 
 @pytest.fixture

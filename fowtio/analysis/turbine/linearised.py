@@ -48,7 +48,7 @@ from model.values import differences
 
 FAST7 = "FAST v7"
 WIND_TOLERANCE = 0.1  # m/s between a file's header and the study; headers have four decimals
-SPEED_TOLERANCE = 0.02  # of the rotor's speed; trimming leaves less
+SPEED_TOLERANCE = 0.02  # of the rotor speed; trimming leaves less
 PITCH_TOLERANCE = 0.5  # deg
 MASS_TOLERANCE = 0.01
 TOWER_TOLERANCE = 0.1  # of its stiffness; gravity and air change it by up to 5 %
@@ -150,9 +150,7 @@ def linearised_rotor(entry: LinearisationEntry, deck: Deck) -> RotorDerivatives:
 def _checked_records(
     entry: LinearisationEntry, deck: Deck
 ) -> tuple[list[Linearisation], Deck, tuple[ConstantMatrices, ...], list[str | Alert]]:
-    """Records in the model's axes, the deck that made them, its parts beside the turbine, and
-    notes.
-    """
+    """Records in the model's axes, their deck, its parts beside the turbine, and notes."""
     records = _records(entry)
     lin_deck, notes = _deck_of(entry, deck, records[0])
     _check_modules(records[0], lin_deck)

@@ -1,5 +1,4 @@
-"""The published controllers of the NREL 5 MW turbine, which OpenFAST's example decks name as
-libraries.
+"""The published NREL 5 MW controllers, which OpenFAST's example decks name as libraries.
 
 References
 ----------

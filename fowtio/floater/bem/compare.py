@@ -1,6 +1,4 @@
-"""A solution against coefficients of the same hull from elsewhere: added mass, damping peaks and
-excitation.
-"""
+"""Comparison of added mass, damping peaks and excitation with reference coefficients."""
 
 from __future__ import annotations
 
@@ -45,8 +43,7 @@ class Difference:
 
 
 def compare(hydro: HydroCoefficients, reference: HydroCoefficients) -> list[Difference]:
-    """Return the differences of coefficients from a reference at their frequencies within the
-    reference's.
+    """Return the differences from a reference, at the frequencies within its range.
 
     Added mass of the diagonal is compared with its value there, coupling and excitation with the
     largest value, damping at the reference's peaks with the peak.
@@ -92,9 +89,7 @@ def _difference(name: str, omega: np.ndarray, gap: np.ndarray, share_of: str) ->
 
 
 def _negligible(values, matrices, entry) -> bool:
-    """Tell whether an entry is zero beside the largest diagonal ones of its kinds of motion
-    (translations, rotations).
-    """
+    """Tell whether an entry is negligible beside the diagonal of its translations or rotations."""
     diagonal = np.abs(np.diagonal(matrices, axis1=-2, axis2=-1))
     kinds = [slice(0, 3) if k < 3 else slice(3, 6) for k in entry]
     scale = np.sqrt(np.prod([diagonal[..., kind].max() for kind in kinds]))

@@ -1,9 +1,8 @@
-"""The family of semisubmersibles of the coefficient database: hulls on a grid of Chebyshev points,
-solved in parallel.
+"""The semisubmersibles of the coefficient database, solved in parallel on a Chebyshev grid.
 
 Diameter, radius and draft vary. Every hull is solved at the same scaled frequencies
 (`model.hydro.database`): the phases of the waves between the columns and the resonances
-between them are then at the same place on all hulls, and what remains varies smoothly with the
+between them are then at the same position on all hulls, and what remains varies smoothly with the
 geometry.
 """
 
@@ -94,9 +93,7 @@ class DatabasePlan:
 
 
 def _chebyshev_points(low: float, high: float, count: int) -> np.ndarray:
-    """Return the Chebyshev points of the second kind (count) on [low, high], ascending, ends
-    included (one: the middle).
-    """
+    """Return ascending Chebyshev points of the second kind on [low, high]; one is the midpoint."""
     if count == 1:
         return np.array([(low + high) / 2])
     return (low + high) / 2 - (high - low) / 2 * np.cos(np.pi * np.arange(count) / (count - 1))
@@ -157,9 +154,7 @@ def plan_frequencies(plan: DatabasePlan, size) -> np.ndarray:
 
 
 def low_rows(plan: DatabasePlan) -> int:
-    """Return how many frequencies reach the seabed of the shallowest water on some hull (k h <
-    5).
-    """
+    """Return how many frequencies reach the shallowest seabed on some hull (k h < 5)."""
     longest = (plan.diameter[0], plan.radius[1])
     return int(
         np.sum(plan_frequencies(plan, longest) ** 2 / STANDARD_GRAVITY * min(plan.depths) <= DEEP)
@@ -344,9 +339,7 @@ def assemble_database(plan: DatabasePlan, solved: Sequence[dict], shallow=()) ->
 def _between_grids(
     values: np.ndarray, known: list[np.ndarray], wanted: list[np.ndarray]
 ) -> np.ndarray:
-    """Return values (hull, ...) of one grid of hulls on another, by polynomials through them over
-    the diameter squared.
-    """
+    """Interpolate values (hull, ...) to another hull grid, as polynomials of value / diameter²."""
     weights = [lagrange(k, w) for k, w in zip(known, wanted, strict=True)]
     tail = values.shape[1:]
     values = values.reshape(*map(len, known), -1) / known[0][:, None, None, None] ** 2
@@ -355,9 +348,7 @@ def _between_grids(
 
 
 def _still_row(plan: DatabasePlan, size, zero: np.ndarray, headings: int) -> np.ndarray:
-    """Return the row of zero frequency: added mass of still deep water, no damping, the
-    waterplane's stiffness as excitation.
-    """
+    """Return the zero-frequency row: deep-water added mass, no damping, hydrostatic excitation."""
     area = np.pi / 4 * (3 * size[0] ** 2 + plan.central_diameter**2)
     force = np.zeros((headings, 6))
     force[:, 2] = plan.density * STANDARD_GRAVITY * area

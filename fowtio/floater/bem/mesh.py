@@ -1,5 +1,4 @@
-"""Panel meshes of floating hulls: surfaces of revolution, tubes and boxes, on the smallest part
-that symmetry needs.
+"""Panel meshes of surfaces of revolution, tubes and boxes, reduced by symmetry.
 
 Panels are arrays (p, 4, 3) of corner points [m], counter-clockwise seen from the water. Curved
 surfaces become polygons with the area of the circle they stand for, so that volume and waterplane
@@ -77,9 +76,7 @@ def whole(mesh: HullMesh, lid: bool = False) -> np.ndarray:
 
 
 def _mirrored(panels: np.ndarray, axis: int) -> np.ndarray:
-    """Return panels mirrored at the plane through the origin across an axis (0 or 1), still facing
-    the water.
-    """
+    """Return panels mirrored along an axis (0 or 1) about the origin, still facing the water."""
     out = panels[:, ::-1].copy()
     out[..., axis] *= -1
     return out
@@ -138,8 +135,7 @@ def revolved(
 
 
 def _polyline(corners, size, refine: int = 1, power: float = WATERLINE_POWER) -> np.ndarray:
-    """Return points along straight pieces between corners; a piece that starts at still water is
-    finer there.
+    """Return points along a polyline, refined where a segment starts at still water.
 
     size is a length [m], or the number of panels of every piece; power is that of `revolved`.
     """

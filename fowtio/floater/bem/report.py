@@ -42,8 +42,7 @@ def solve_hull_file(
     reference: Path | None = None,
     figures: bool = True,
 ) -> tuple[BemSolution, list[Difference], list[Path]]:
-    """Solve a hull and write its coefficients: netCDF and WAMIT files (.1, .3, .hst for OpenFAST),
-    and figures.
+    """Solve a hull and write netCDF, WAMIT files (.1, .3, .hst) and figures.
 
     Parameters
     ----------

@@ -1,6 +1,4 @@
-"""Panel meshes of hulls: semisubmersible, spar, barge, tension-leg platform, and those of mesh
-files.
-"""
+"""Panel meshes of the hull families and of mesh files."""
 
 from __future__ import annotations
 
@@ -135,9 +133,7 @@ def _file_mesh(path: Path, scale: float = 1.0) -> HullMesh:
 
 
 def _gmsh(path: Path):
-    """Return a mesh of Gmsh's; Capytaine 3.0 asks meshio for its format by a name that meshio does
-    not know.
-    """
+    """Read a Gmsh mesh; Capytaine 3.0 passes meshio a format name that it does not know."""
     import meshio
 
     return meshio.read(path)
@@ -263,8 +259,7 @@ def barge_mesh(
 def _semi_braces(
     hull: Hull,
 ) -> list[tuple[np.ndarray, np.ndarray, float, tuple, tuple, tuple | None]]:
-    """Return the wet pontoons and braces of one sixth of a hull: (start, end, radius, side, start
-    and end surface).
+    """Return start, end, radius, side and end surfaces of the wet braces in a sixth of a hull.
 
     They end on the columns' and plates' walls and at still water; their joints' small openings stay
     in the walls.
@@ -286,9 +281,7 @@ def _semi_braces(
 
 
 def _brace_panels(size, around: int) -> tuple[float, int]:
-    """Return the length of a slender member's panels [m] and their number on its circle, finer with
-    the hull's.
-    """
+    """Return panel length [m] and circumferential count of a brace, refined with the hull."""
     return (min(3.0, 0.6 * size) if np.ndim(size) == 0 else 3.0), 2 * max(3, round(3 * around / 16))
 
 

@@ -1,6 +1,4 @@
-"""Hydrodynamic coefficients of one hull over its frequencies, solved in parallel; an interrupted
-run continues.
-"""
+"""Parallel, resumable computation of the hydrodynamic coefficients of one hull."""
 
 from __future__ import annotations
 
@@ -90,9 +88,7 @@ def solve_hull(hull: HullFile, folder: str | Path, *, jobs: int = 1) -> BemSolut
 
 
 def _frequencies(bem: dict) -> np.ndarray:
-    """Return the frequencies of a solution [rad/s], evenly spaced, with zero first and infinity
-    last.
-    """
+    """Return evenly spaced frequencies [rad/s], with zero first and infinity last."""
     grid = np.linspace(bem["frequency_low"], bem["frequency_high"], int(bem["frequency_count"]))
     return np.concatenate([[0.0], grid, [np.inf]])
 
@@ -119,9 +115,7 @@ def _settings(bem: dict) -> BemSettings:
 
 
 def _solve_meshes(hull: HullFile, omega: float) -> dict[str, np.ndarray]:
-    """Return the solution of one frequency [rad/s] on all meshes of a hull, as `solve_frequency`,
-    names with the mesh's number.
-    """
+    """Apply `solve_frequency` [rad/s] to all meshes of a hull; the keys carry the mesh number."""
     settings, out = _settings(hull.bem), dict[str, np.ndarray]()
     for k, mesh in enumerate(hull_meshes(hull, omega)):
         solution = solve_frequency(capytaine_body(mesh, lid=settings.lid), omega, settings)
@@ -222,8 +216,7 @@ def _free_velocity(
 
 
 def _bottom_fraction(added: float, volume: float, depth: float) -> float:
-    """Return the fraction by which a bottom would change the heave added mass of infinite
-    frequency, solved in deep water.
+    """Return the relative seabed effect on the deep-water heave added mass at infinite frequency.
 
     added is the added mass over the density [m³]. Hull and image above still water are a dipole,
     its images below the bottom lie 2 depth away.
@@ -232,9 +225,7 @@ def _bottom_fraction(added: float, volume: float, depth: float) -> float:
 
 
 def _peak_gap(damping: np.ndarray, pressure: np.ndarray) -> list[float]:
-    """Return the largest difference of the damping from the pressure on the hull, as a fraction of
-    the damping's peak, by motion.
-    """
+    """Return the largest deviation from pressure-integrated damping over its peak, by motion."""
     peak, gap = (
         np.abs(np.diagonal(x, axis1=1, axis2=2)).max(axis=0) for x in (damping, pressure - damping)
     )

@@ -1,5 +1,4 @@
-"""Hydrodynamic coefficients of a hull by the boundary-element method, with Capytaine (the extra
-`bem`).
+"""Boundary-element solution of a hull with Capytaine (the extra `bem`).
 
 Linear potential flow: radiation and diffraction by constant panels. The error of constant flat
 panels is of order 1.0 to 1.4 in their size, so the coefficients of two meshes, one with half the
@@ -252,17 +251,16 @@ def far_field(circle: np.ndarray, symmetry: str, omega: float, settings: BemSett
 
 
 def _felt_depth(omega: float, settings: BemSettings) -> float:
-    """Return the depth that a frequency is solved in; Capytaine's Green function of finite depth
-    errs at infinite frequency.
+    """Return the water depth for the solution of a frequency.
+
+    Capytaine's finite-depth Green function is inaccurate at infinite frequency.
     """
     felt = 0 < omega < np.sqrt(DEEP * settings.gravity / settings.depth)
     return settings.depth if felt else np.inf
 
 
 def _radiation_and_diffraction(body, waves, omega, depth, settings, solver):
-    """Return added mass, damping, excitation and Kochin functions (e^{-i omega t}) of one
-    frequency: all right-hand sides in one solution.
-    """
+    """Return added mass, damping, excitation and Kochin functions (e^{-i omega t})."""
     from capytaine.bem.airy_waves import airy_waves_pressure
 
     panels, wet = body.mesh_including_lid, body.hull_mask
@@ -324,8 +322,7 @@ def _motion(body, dof: str) -> np.ndarray:
 
 
 def _potential(single, double, condition: np.ndarray, method: str) -> np.ndarray:
-    """Return the potential (p, k) on the panels of Capytaine's influence matrices for normal
-    velocities (p, k).
+    """Return panel potentials (p, k) for normal velocities (p, k) from Capytaine's matrices.
 
     Symmetric hulls have block-circulant matrices; a discrete Fourier transform over the copies
     makes them block-diagonal.
@@ -355,8 +352,9 @@ def _solved(single, double, known, method: str) -> np.ndarray:
 
 
 def _three_fold(single, double, condition, method: str) -> np.ndarray:
-    """Return the potential on a hull with three-fold and mirror symmetry; blocks (6, n, n) are the
-    first columns of the matrices.
+    """Return the potential on a hull with three-fold and mirror symmetry.
+
+    The blocks (6, n, n) are the first columns of the matrices.
 
     The transform over the three turns leaves a symmetric part, which the mirror splits in two, and
     two parts that are each other's mirror image, so that one factorisation serves both.

@@ -3,7 +3,7 @@
 References
 ----------
 DNV, Bladed user manual, appendix A (the array avrSWAP). ROSCO (Abbas et al., Wind Energy Science 7,
-2022) uses the same places.
+2022) uses the same positions.
 """
 
 from __future__ import annotations
@@ -34,7 +34,7 @@ READS = {
     "Nacelle.AccelerationSS": (54,),
     "Rotor.Azimuth": (60,),
     "Platform.PitchAcceleration": (83,),
-}  # places in avrSWAP, from 1, that hold each signal of the FMU
+}  # indices in avrSWAP, from 1, that hold each signal of the FMU
 PITCH, TORQUE = 45, 47  # demanded collective blade pitch and generator torque
 
 

@@ -180,9 +180,7 @@ def simulate_fmu(
 def _steps(
     runner: Runner, record: TimeSeries | None, duration: float | None, step: float | None
 ) -> tuple[float, int]:
-    """Step [s] and number of steps; with a record a fraction of its step, and at most its
-    duration.
-    """
+    """Step [s] and number of steps; with a record a fraction of its step, up to its duration."""
     step = step or STEP
     if record is not None:
         if "Wave.Elevation" not in runner.variables:

@@ -226,9 +226,7 @@ def _lis_value(path, lines, label: str) -> float:
 
 
 def _lis_grid(path, lines, pages, structure: int) -> tuple[np.ndarray, np.ndarray]:
-    """Return frequencies [rad/s] and headings [deg] of the table of frequencies, periods and
-    directions.
-    """
+    """Return frequencies [rad/s] and headings [deg] of the frequency and direction table."""
     page = next((p for p in pages if p.kind == "grid"), None)
     if page is None:
         raise FormatError(
@@ -267,9 +265,7 @@ def _lis_grid(path, lines, pages, structure: int) -> tuple[np.ndarray, np.ndarra
 
 
 def _lis_statics(path, lines, own: Iterable[_Page]) -> dict:
-    """Return centre of gravity and, of the hydrostatics, volume, centre of buoyancy and stiffness
-    about the former.
-    """
+    """Return centre of gravity, volume, centre of buoyancy, and stiffness about the first."""
     out: dict = {}
     for page in own:
         text = "\n".join(lines[page.first : page.last])
@@ -385,9 +381,7 @@ def _after(lines, page: _Page, text: str, first: int | None = None) -> int | Non
 
 
 def _lis_force(path, lines, own, heading, omega) -> np.ndarray:
-    """Return the sum of Froude-Krylov and diffraction force (m, n, 6), checked against the two when
-    they are there.
-    """
+    """Return the excitation (m, n, 6), checked against Froude-Krylov plus diffraction if given."""
     total = _lis_table(path, lines, own, _TOTAL, heading, omega)
     if total is None:
         raise FormatError(

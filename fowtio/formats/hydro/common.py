@@ -222,7 +222,7 @@ def _check_mirror(path, values: np.ndarray, omega: np.ndarray, what: str) -> Non
 
 
 def choose_body(path, wanted, names: Sequence, what: str = "body") -> int:
-    """Return the place of the wanted body in a file of several.
+    """Return the index of the wanted body in a file of several.
 
     Parameters
     ----------

@@ -206,7 +206,7 @@ def _body(cal: _Cal) -> dict:
 
 
 def _mode(cal: _Cal, row: list[float]) -> int:
-    """Return the place (0 to 5) of a rigid motion along or about a global axis."""
+    """Return the index (0 to 5) of a rigid motion along or about a global axis."""
     kind, axis = int(row[0]), np.array(row[1:4])
     if kind not in (1, 2) or sorted(axis) != [0, 0, 1]:
         text = " ".join(f"{v:g}" for v in row)

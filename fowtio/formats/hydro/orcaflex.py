@@ -288,9 +288,7 @@ def _load_raos(path: Path, vessel: dict, own: dict, to_omega, omega, depth: floa
 
 
 def _phasors(path: Path, vessel: dict, amplitude: np.ndarray, phase: np.ndarray) -> np.ndarray:
-    """Return complex forces [N, N m per metre of amplitude] by the conventions that the vessel type
-    states.
-    """
+    """Return complex forces [N, N m per metre of amplitude] by the vessel type's conventions."""
     phase = (
         np.radians(phase)
         if _choice(path, vessel, "RAOPhaseUnitsConvention", ("degrees", "radians")) == "degrees"

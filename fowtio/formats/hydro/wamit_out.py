@@ -147,8 +147,7 @@ def _body_line(path, k: int, lines, body: dict) -> None:
 
 
 def _hydrostatics(body: dict, length: float, density: float, gravity: float) -> dict:
-    """Return stiffness without weight, volume and centre of buoyancy of a body about its origin, as
-    far as given.
+    """Return stiffness without weight, volume and centre of buoyancy in body axes, where given.
 
     The head prints lengths and volumes with dimensions; the restoring coefficients are over rho g
     L^2, L^3, L^4.

@@ -219,7 +219,7 @@ def _modes(path, column: np.ndarray, lines) -> tuple[tuple[int, ...], np.ndarray
 
 
 def _scatter(path, shape, index, table) -> np.ndarray:
-    """Return the complex numbers of the last two columns in their places, NaN elsewhere.
+    """Return the complex numbers of the last two columns in their positions, NaN elsewhere.
 
     Refuse a repetition.
     """

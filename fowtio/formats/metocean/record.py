@@ -240,7 +240,7 @@ def read_metocean(
     return _ordered(path, time, values, tuple(used), count, len(table))
 
 
-# --- columns ---
+# --- columns --------------------------------------------------------------------------------------
 
 
 def _chosen(path: Path, headings: list[str], given: dict[str, str]) -> dict[str, str]:
@@ -323,7 +323,7 @@ def _believable(
     return np.where(outside, np.nan, values)
 
 
-# --- order ---
+# --- order ----------------------------------------------------------------------------------------
 
 
 def _ordered(

@@ -152,7 +152,7 @@ def check_width(file: MooringFile, widths: Mapping[str, int]) -> None:
     Parameters
     ----------
     widths : mapping of int
-        Least number of columns by section.
+        Minimum number of columns by section.
 
     Raises
     ------

@@ -1,5 +1,4 @@
-"""The text form that OpenFAST's modules (and fowtio's study file) share: `value  Name  -
-description` lines and tables.
+"""OpenFAST-style input files: `value Name - description` lines and tables.
 
 Names decide, never line numbers, so one reader serves the layouts of many versions.
 """
@@ -76,9 +75,7 @@ class InputFile:
         return name.lower() in self.entries
 
     def line(self, name: str) -> int:
-        """Return the line number of a name; raise FormatError with the nearest known name when it
-        is not there.
-        """
+        """Return the line number of a name, or raise FormatError with the nearest known name."""
         if not self.has(name):
             near = difflib.get_close_matches(name.lower(), self.entries, n=1, cutoff=0.75)
             hint = (
@@ -92,9 +89,7 @@ class InputFile:
         return self.entries[name.lower()][0]
 
     def values(self, name: str) -> list[str]:
-        """Return the value tokens that stand before a name; raise FormatError when it is given two
-        values.
-        """
+        """Return the value tokens before a name; raise FormatError if it is given two values."""
         first = self.line(name)
         if name.lower() in self.repeated:
             again = self.repeated[name.lower()]
@@ -118,9 +113,7 @@ class InputFile:
         return unquote(values[0])
 
     def file(self, name: str) -> Path:
-        """Return the path of the file a name gives, relative to this one; raise FormatError when it
-        is not there.
-        """
+        """Return the file that a name gives, relative to this one; raise FormatError if absent."""
         text = self.text(name)
         path = find_file(self.path.parent, text)
         if path is None:
@@ -154,9 +147,7 @@ class InputFile:
             ) from None
 
     def number(self, name: str, default=_MISSING) -> float:
-        """Return the value of a name as a finite number; `default` stands for an absent name or
-        DEFAULT.
-        """
+        """Return a value as a finite number; `default` replaces an absent name or DEFAULT."""
         return self._typed(name, default, number, "a number")
 
     def positive(self, name: str, default=_MISSING) -> float:
@@ -186,9 +177,7 @@ class InputFile:
         return self._typed(name, default, _flag, "True or False")
 
     def array(self, name: str, rows: int, columns: int) -> np.ndarray:
-        """Return a (rows, columns) matrix whose first row stands on the line of the name and the
-        others below it.
-        """
+        """Return a (rows, columns) matrix that begins on the line of the name."""
         first = self.line(name)
         try:
             out = [[number(t) for t in self.values(name)[:columns]]]
@@ -315,7 +304,7 @@ def read_input(path: str | Path, layout: str = "") -> InputFile:
     """Return an OpenFAST-style input file with its values by name.
 
     OpenFAST reads by position and ignores most names. With a layout, a value under a misspelt,
-    repeated or missing name gets the name that belongs to its place, and a note says so.
+    repeated or missing name gets the name that belongs to its position, and a note says so.
 
     Parameters
     ----------
@@ -395,7 +384,7 @@ def _layout(layout: str) -> tuple[list[str], dict[str, str]]:
 
 
 def _name_by_position(source: InputFile, rows: list[tuple], layout: str) -> None:
-    """Enter the values of an input file under the names that belong to their places."""
+    """Enter the values of an input file under the names that belong to their positions."""
     known, aliases = _layout(layout)
     expected = {name.strip("?").lower() for name in known}
     values = []
@@ -467,9 +456,7 @@ def _table(source: InputFile, start: int, rows: int, what: str) -> Table:
 
 
 def _check_end(source: InputFile, i: int, columns: list[str], rows: int, what: str) -> None:
-    """Raise FormatError when the line behind a table looks like one more row: the count is then
-    wrong.
-    """
+    """Raise FormatError if a table appears to have more rows than its count."""
     while i < len(source.lines) and is_comment(source.lines[i]):
         i += 1
     parts = tokens(source.lines[i].split("!")[0]) if i < len(source.lines) else []
@@ -502,9 +489,7 @@ def _flag(text: str) -> bool:
 
 
 def names_in(head: bytes) -> set[str]:
-    """Return the lower-case names that `value  Name - description` lines of a file's beginning give
-    values to.
-    """
+    """Return the lower-case names in the `value Name - description` lines of a file's beginning."""
     found = (_NAMED.match(line) for line in head_lines(head))
     return {match[1].lower() for match in found if match}
 

@@ -298,9 +298,7 @@ def _orders(path: Path, states: tuple) -> list[int]:
 
 
 def _matrices(path: Path, lines: list[str]) -> dict[str, np.ndarray]:
-    """Return every matrix of the file by name, of which a name, a size and as many lines of numbers
-    are read.
-    """
+    """Return the matrices of the file by name."""
     out = {}
     i = 0
     while i < len(lines):

@@ -92,7 +92,7 @@ def read_rotor_table(path: str | Path) -> RotorTable:
 
 
 def write_rotor_table(path: str | Path, rotor: RotorPerformance, title: str) -> None:
-    """Write the coefficients of a rotor, every line in the place where ROSCO reads it.
+    """Write the coefficients of a rotor, every line in the position where ROSCO reads it.
 
     Parameters
     ----------
@@ -204,9 +204,7 @@ def _table(path: Path, name: str, blocks: dict, shape: tuple[int, int, int]) -> 
 
 
 def _check_identity(path: Path, blocks: dict, ratio: np.ndarray, tables: dict) -> None:
-    """Refuse tables in which the power coefficient is not the tip speed ratio times the torque
-    coefficient.
-    """
+    """Refuse tables in which Cp is not the tip speed ratio times Cq."""
     other = ratio[:, None] * tables["torque"]
     gap = np.abs(tables["power"] - other)
     wrong = gap > _IDENTITY[0] * np.abs(tables["power"]) + _IDENTITY[1]

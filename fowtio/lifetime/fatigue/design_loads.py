@@ -28,7 +28,7 @@ class DesignLoads:
     exponent : (c,) array
         Wöhler exponents.
     equivalent : (c,) array
-        Damage-equivalent ranges at 1 Hz throughout the hours of the load cases; 0 without hours.
+        DELs at 1 Hz throughout the hours of the load cases; 0 without hours.
     damage_fraction : (s, c) array
         Of each load case in the damage.
     design_cases : tuple of str
@@ -139,9 +139,7 @@ def _covers(running: LoadTable, return_period: float) -> bool:
 
 
 def _extrapolated(loads: LoadTable, k: int, return_period: float) -> tuple[float, LoadCase]:
-    """Value of a channel that is exceeded once in the return period, and the load case that does
-    most.
-    """
+    """Return value of a channel, and the load case that contributes most to it."""
     mean, nonlinearity = loads.statistics.mean[:, k], loads.statistics.nonlinearity[:, k]
     sign = -1 if np.average(mean, weights=loads.probability) < 0 else 1
     known = sign * mean, loads.statistics.std[:, k], loads.statistics.rate[:, k], loads.probability

@@ -252,7 +252,7 @@ def _ultimate(loads: UltimateLoads) -> Drawing:
 
 
 def _rainflow(check: RainflowCheck, method: str) -> Drawing:
-    """Equivalent ranges of the spectral method over those of rainflow counting."""
+    """DELs of the spectral method over those of rainflow counting."""
     counted, spectral = check.counted * MEGA, check.spectral * MEGA
     ends = np.array([0.0, 1.08 * max(counted.max(), spectral.max())])
     curves = [

@@ -15,7 +15,7 @@ from model.loads.fatigue import damage_equivalent_load, gaussian_histories, rang
 from model.loads.lifetime import Damage, combined_spectra
 from model.loads.resultants import BASE_MOMENT, COMPONENTS
 
-SLOPES = (3.0, 4.0, 5.0)  # of the damage-equivalent ranges
+SLOPES = (3.0, 4.0, 5.0)  # of the DELs
 MAX_CASES = 10
 STEP = 0.1  # s
 

@@ -98,7 +98,8 @@ def fatigue_study(
     return_period : float
         Of extremes [years].
     verify : int
-        Hours to synthesise for rainflow counting of the ten states with most damage; 0 for none.
+        Hours to synthesise for rainflow counting of the ten load cases with most damage; 0 for
+        none.
     seed : int
         Of these histories.
 

@@ -166,7 +166,7 @@ def speed_table(study: LifetimeLoads) -> Table:
 
 
 def case_table(study: LifetimeLoads) -> Table:
-    """Return all load cases with the tower-base moment, its equivalent range and damage."""
+    """Return all load cases with the tower-base moment, its DEL and damage."""
     loads, cases, k = study.loads, study.loads.cases, study.loads.statistics.index(BASE_MOMENT)
     damage, options = study.tower.by_case[:, study.worst], loads.model.options
     cells = {
@@ -303,7 +303,7 @@ def ultimate_table(loads: UltimateLoads) -> Table:
 
 
 def rainflow_table(check: RainflowCheck) -> Table:
-    """Return the damage-equivalent ranges of the spectral method and of rainflow counting."""
+    """Return the DELs of the spectral method and of rainflow counting."""
     ranges = np.stack([check.spectral * MEGA, check.counted * MEGA, 100 * check.error], axis=-1)
     rows = tuple(
         (conditions_label(case), *ranges[k].ravel().tolist()) for k, case in enumerate(check.cases)

@@ -169,9 +169,7 @@ def _modes(point: OperatingPoint) -> list[dict[str, Any]]:
 
 
 def _lines(point: OperatingPoint) -> dict[str, Any] | None:
-    """Return the shapes (l, p, 3) of the mooring lines and how they follow the platform (6, l, p,
-    3).
-    """
+    """Return the line shapes (l, p, 3) and their change per platform motion (6, l, p, 3)."""
     system, state = point.system.mooring, point.mean.mooring
     if system is None or state is None:
         return None

@@ -185,7 +185,7 @@ def _bode(transfers: Sequence[Curves], channels: Sequence[str], per: str) -> tup
 
 
 def _spectra(item: LoadCaseResult) -> Drawing:
-    """Return the response spectra of a state with the parts that waves and wind cause."""
+    """Return the response spectra of a load case with the parts that waves and wind cause."""
     drive, std, windy = item.response.excitation, item.statistics.std, has_wind(item)
     per_hertz = 2 * np.pi
     hertz = drive.omega / per_hertz

@@ -218,7 +218,7 @@ def _load_case_section(item: LoadCaseResult) -> Section:
 
 
 def _cards(assembly: Assembly, loads: Sequence[LoadCaseResult]) -> list[Card]:
-    """Return the key numbers: natural periods, largest expected motions and loads."""
+    """Return the key numbers: natural periods, expected maximum motions and loads."""
     first = assembly.points[0]
     where = first.label
     hertz = dict(zip(first.modes.names, first.modes.frequency / (2 * np.pi), strict=True))

@@ -1,4 +1,4 @@
-"""Sources beside each other: states that belong together, natural periods, differences."""
+"""Sources beside each other: load cases that belong together, natural periods, differences."""
 
 from __future__ import annotations
 
@@ -88,7 +88,7 @@ def _cases(sources: Sequence[Source], wanted: str | None) -> list[CaseComparison
 
 
 def _distance(side: Side, other: Side) -> float:
-    """Return how much two states differ in sea and wind."""
+    """Return how much two load cases differ in sea and wind."""
     out = 0.0
     for name, *_ in _CONDITIONS:
         a, b = getattr(side, name), getattr(other, name)

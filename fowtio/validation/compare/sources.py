@@ -104,7 +104,7 @@ class Source:
     periods : mapping of str to float
         Natural periods [s] by mode, empty when unknown.
     named_cases : bool
-        Whether its states have names that others can share.
+        Whether its load cases have names that others can share.
     """
 
     label: str

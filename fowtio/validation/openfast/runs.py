@@ -63,7 +63,7 @@ class Plan:
     Attributes
     ----------
     states : sequence of str
-        Names of states; empty for all.
+        Names of load cases; empty for all.
     seeds : int
         Runs of each load case.
     first_seed : int

@@ -129,9 +129,7 @@ def _wind_of_load(
     velocity: np.ndarray,
     hub: np.ndarray | None,
 ) -> tuple[np.ndarray, float]:
-    """Return the wind over the rotor (t,) for its speed, pitch and load, and that within the
-    disk.
-    """
+    """Return the rotor-effective wind (t,) for speed, pitch and load, and that within the disk."""
 
     def effective(within: float, part: slice) -> np.ndarray:
         performance = replace(turbine, within=within).performance
@@ -196,18 +194,14 @@ def rate(series: np.ndarray, step: float) -> np.ndarray:
 
 
 def _slow(series: np.ndarray, step: float) -> np.ndarray:
-    """Return a series (t,) without what the twist of a drivetrain adds to the rotor's
-    acceleration.
-    """
+    """Return a series (t,) without the rotor acceleration from drivetrain torsion."""
     lines = fourier.amplitudes(np.append(series, series[::-1]))  # without a step at the ends
     lines[np.fft.rfftfreq(2 * len(series), step) > _TWIST] = 0.0
     return fourier.series(lines, 2 * len(series))[: len(series)]
 
 
 def _within(hub: np.ndarray, rotor: np.ndarray) -> float:
-    """Return the standard deviation of what the whole rotor does not feel of the wind at the
-    hub.
-    """
+    """Return the standard deviation of the hub wind that is not rotor-effective."""
     return float(np.sqrt(max(np.var(hub) - np.var(rotor), 0.0)))
 
 

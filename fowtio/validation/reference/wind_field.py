@@ -8,7 +8,7 @@ from fowtio.formats.openfast.turbsim import WindField, hub_wind
 from model import fourier
 from model.environment.rotor_wind import RotorSensitivity
 
-SAME = 0.99  # least correlation of the winds at the hub when a record was made with a field
+SAME = 0.99  # minimum correlation of the winds at the hub when a record was made with a field
 
 
 def wind_over_rotor(
@@ -78,6 +78,6 @@ def start_in_field(
 
 
 def _cells(axis: np.ndarray, positions: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
-    """Return the cells of an even axis in which places are, and the places in them."""
+    """Return the cells of an even axis in which points are, and the positions in them."""
     position = np.clip((positions - axis[0]) / (axis[1] - axis[0]), 0.0, len(axis) - 1.001)
     return position.astype(int), position % 1

@@ -211,9 +211,7 @@ def _spectra_of(record: RotorRecords, expected: Excitation) -> Excitation:
 
 @dataclass(frozen=True, eq=False, kw_only=True)
 class _CrossWind:
-    """Lateral wind and gradients over a rotor, which its blades meet at frequencies that follow its
-    speed.
-    """
+    """Rotationally sampled lateral wind and wind gradients."""
 
     wind: WindState | None
     rotor: RotorSensitivity | None
@@ -311,9 +309,7 @@ def _from_start(
 
 
 def _apart(rest: np.ndarray, driven: np.ndarray, part: slice) -> np.ndarray:
-    """Return part of random series (d, total, c) uncorrelated with the driven one, as is
-    expected.
-    """
+    """Return the part of random series (d, total, c) that is uncorrelated with the driven one."""
     size, rest, driven = rest.std(axis=1, keepdims=True), rest[:, part], driven[part]
     rest, driven = rest - rest.mean(axis=1, keepdims=True), driven - driven.mean(axis=0)
     shared = (rest * driven).sum(axis=1, keepdims=True)

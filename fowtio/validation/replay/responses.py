@@ -161,7 +161,7 @@ def replay_waves(model: TransferModel, records: Records, reference: Estimate) ->
 
 
 def replay_spectra(model: TransferModel, records: Records, reference: Estimate) -> Replay:
-    """Replay the records of any sea and wind with the rotor's speed and pitch held, or parked."""
+    """Replay the records of any sea and wind with the rotor speed and pitch held, or parked."""
     model, drift = with_drift_of_records(model, records)
     rotor_wind = effective_wind(model, records)
     waves, wind = _recorded_waves(model, reference), _recorded_wind(model, records, rotor_wind)
@@ -455,9 +455,7 @@ def _recorded_wind(model: TransferModel, records: Records, rotor_wind) -> np.nda
 
 
 def _hub_wind_ratio(model: TransferModel, records: Records) -> np.ndarray | None:
-    """Spectrum of the recorded wind at the hub over that of the load case (k), None without
-    either.
-    """
+    """Spectrum of the recorded hub wind over that of the load case (k), None without either."""
     if records.wind is None or not np.any(model.hub_wind):
         return None
     recorded = _spectrum(records.wind, model, records)
@@ -474,9 +472,7 @@ def _spectrum(series: Sequence[np.ndarray], model: TransferModel, records: Recor
 
 
 def _moving_mean(model: TransferModel, records: Records) -> np.ndarray:
-    """Means (c) of the channels with the mean thrust of the records instead of that in steady
-    wind.
-    """
+    """Channel means (c) with the recorded mean thrust instead of that in steady wind."""
     wind = _mean_wind_change(model, records)
     return model.mean_with(model.point.system.wind_force * wind, wind)
 

@@ -186,9 +186,7 @@ class TransferModel:
 
 
 def resonances(modes: Modes, names: Sequence[str]) -> np.ndarray:
-    """Natural frequency [Hz] and damping ratio of the modes that the channels `names` show (p,
-    2).
-    """
+    """Natural frequency [Hz] and damping ratio of the modes in the channels `names` (p, 2)."""
     rows = [
         (omega / (2 * np.pi), ratio)
         for mode, omega, ratio in zip(
