@@ -1,4 +1,4 @@
-"""The public names of fowtio. `fowtio/__init__.py` imports each one from here when it is first used."""
+"""The public names of fowtio. `fowtio/__init__.py` imports each one when it is first used."""
 
 from fowtio.analysis.model import Model as Model
 from fowtio.analysis.results import LoadCaseResult as LoadCaseResult

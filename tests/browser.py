@@ -20,7 +20,8 @@ for (const width of widths) {{
   Object.assign(frame, {{ width, height: 900, srcdoc: page }});
   frame.onload = () => setTimeout(() => {{
     found[width] = look(frame.contentWindow, frame.contentDocument);
-    if (Object.keys(found).length === widths.length) document.getElementById("out").textContent = JSON.stringify(found);
+    if (Object.keys(found).length === widths.length)
+      document.getElementById("out").textContent = JSON.stringify(found);
   }}, 100);
   document.body.append(frame);
 }}
@@ -57,7 +58,9 @@ def looked_at(page: Path, script: str, folder: Path) -> dict[int, dict]:
 
 FITS = """
 const wide = [...document.querySelectorAll(".table, main table, .card, h1, figcaption")].filter(
-  (part) => part.offsetParent && part.scrollWidth > part.clientWidth + 1 && !part.closest("details"));
-const fits = { page: document.documentElement.scrollWidth <= window.innerWidth, wide: wide.map((part) => part.textContent.slice(0, 40)) };
+  (part) => part.offsetParent && part.scrollWidth > part.clientWidth + 1
+    && !part.closest("details"));
+const fits = { page: document.documentElement.scrollWidth <= window.innerWidth,
+  wide: wide.map((part) => part.textContent.slice(0, 40)) };
 """
 """Statement of a script: whether page and tables are no wider than the window."""

@@ -92,9 +92,8 @@ def test_an_oscillator_in_white_noise_has_its_exact_variance(simple_body, plate,
     mean = equilibrium(system)
     gaussian = rates(solve(system, mean, drive))[1]
     _, whole = rates(solve(system, mean, drive, drag="third_order"))
-    assert (
-        whole == pytest.approx(truth, rel=6e-3)
-    )  # the closure is exact for the kurtosis, not for the variance: a quarter of what Borgman leaves
+    # The closure is exact for the kurtosis only; the variance keeps a quarter of Borgman's error.
+    assert whole == pytest.approx(truth, rel=6e-3)
     assert abs(whole / truth - 1) < 0.5 * abs(gaussian / truth - 1)
 
 

@@ -30,7 +30,7 @@ BEAM = (
     1 / 3,
     0.0,
     0.0,
-)  # static deflection of a uniform cantilever under its own distributed load: 6 x2 - 4 x3 + x4, over 3
+)  # static deflection of a uniform cantilever under a uniform load: 6 x2 - 4 x3 + x4, over 3
 
 
 def uniform(modes=BEAM, nodes=200, **change) -> Tower:
