@@ -5,13 +5,14 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from functools import cached_property
+from pathlib import Path
 
 from fowtio.analysis.build import build
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint, operating_points
 from fowtio.errors import ModelError
 from fowtio.report.quantities import point_label
-from fowtio.study.case import Study
+from fowtio.study.case import Study, load
 from fowtio.study.load_cases import SAME_SPEED, LoadCase
 from model.describe import brief_repr
 from model.dynamics.settings import Settings
@@ -136,3 +137,18 @@ def cases_at_speeds(cases: Sequence[LoadCase], speeds: Sequence[float]) -> tuple
     """Return one operating load case at each wind speed [m/s]; a steady one where there is none."""
     known = {case.wind_speed: case for case in cases if case.parked is None}
     return tuple(known.get(speed) or steady_case(speed) for speed in speeds)
+
+
+def check_study(path: str | Path) -> Assembly:
+    """Read a study or deck, and assemble it at its load cases and at all its linearisations.
+
+    Raises
+    ------
+    FowtioError
+        For input that cannot be used.
+    """
+    study = load(path)
+    assembly = assemble_study(study)
+    used = {case.wind_speed for case in assembly.cases if case.parked is None}
+    unused = [steady_case(e.wind_speed) for e in study.linearisations if e.wind_speed not in used]
+    return replace(assembly.with_cases([*assembly.cases, *unused]), cases=assembly.cases)

@@ -107,12 +107,13 @@ def check(
     For a study or deck: the contributions to the equation of motion and the assumptions. For other
     files: format, contents and problems.
     """
-    from fowtio.cli.inspection import inspection_document
+    from fowtio.analysis.assembly import check_study
     from fowtio.results.report.assembly import check_document
-    from fowtio.results.study_results import check_study
 
     if path.suffix.lower() in (".fowt", ".fst"):
         return check_document(check_study(path))
+    from fowtio.cli.inspection import inspection_document
+
     return inspection_document(path)
 
 

@@ -26,7 +26,8 @@ from fowtio.report.chart import (
     single_panel,
 )
 from fowtio.report.document import Document, Rows
-from fowtio.report.drawing import Drawing, save
+from fowtio.report.drawing import Drawing
+from fowtio.report.plot import save
 from fowtio.report.quantities import display_unit
 from fowtio.report.table import ROW, Table, columns, table_of
 from fowtio.results.labelled import channel_statistics

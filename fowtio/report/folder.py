@@ -3,21 +3,16 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Iterable
 from contextlib import suppress
 from dataclasses import replace
 from html import unescape
 from pathlib import Path
 
-import matplotlib as mpl
-
 from fowtio.atomic import atomic_folder, inside, write_file
 from fowtio.errors import OutputError
 from fowtio.progress import log
 from fowtio.report.document import Document
-from fowtio.report.drawing import Drawing, Picture, save
 from fowtio.report.html import to_html
-from fowtio.report.plot import RC
 from fowtio.report.provenance import sha256
 from fowtio.report.workbook import Numbers, write_workbook
 
@@ -40,7 +35,11 @@ def write_document(
         if document.sheets:
             log.info("writing the workbook")
             _write_sheets(document, temporary / f"{document.workbook or document.name}.xlsx")
-        pictures = _draw(document.drawings, temporary / "figures") if figures else {}
+        pictures = {}
+        if figures:
+            from fowtio.report.plot import save_all  # loads matplotlib
+
+            pictures = save_all(document.drawings, temporary / "figures")
         if document.cover is not None:
             log.info("writing the report")
             digests = {name: sha256(temporary / name) for name in _contents(temporary)}
@@ -79,16 +78,3 @@ def _earlier_files(report: Path) -> list[Path]:
             if file.is_file() and sha256(file) == digest:
                 files.append(file)
     return files
-
-
-def _draw(drawings: Callable[[], Iterable[Drawing]], folder: Path) -> dict[str, Picture]:
-    """Draw all figures into a folder and return them by name."""
-    pictures = {}
-    with mpl.rc_context(RC):
-        for drawing in drawings():
-            log.info(f"drawing {drawing.title}")
-            name, k = drawing.name, 2
-            while name in pictures:
-                name, k = f"{drawing.name}_{k}", k + 1
-            pictures[name] = save(replace(drawing, name=name), folder)
-    return pictures

@@ -6,8 +6,10 @@ Maps and 3D views, which are not charts, use `RC` and `grid` for the same appear
 from __future__ import annotations
 
 import io
-from collections.abc import Sequence
+import re
+from collections.abc import Callable, Iterable, Sequence
 from dataclasses import replace
+from html import escape
 from itertools import groupby
 from pathlib import Path
 from typing import Any
@@ -21,13 +23,16 @@ from matplotlib.collections import LineCollection
 from matplotlib.figure import Figure
 from matplotlib.ticker import FuncFormatter, Locator, NullLocator
 
-from fowtio.atomic import atomic_file
+from fowtio.atomic import atomic_file, safe_name, write_file
+from fowtio.progress import log
 from fowtio.report.chart import (
+    COLOURS,
     DASHED,
     FONT_SIZE,
     GREY,
     GRID,
     INK,
+    PALE,
     TITLE_SIZE,
     Axis,
     Chart,
@@ -35,11 +40,15 @@ from fowtio.report.chart import (
     Panel,
     Plot,
 )
+from fowtio.report.drawing import Drawing, Picture
+from fowtio.report.svg import chart_html, chart_svg
 
 DPI = 150
 _PIXELS_PER_INCH = 96  # of a page
 _POINTS = 72 / _PIXELS_PER_INCH  # per pixel
 _MARKERS = {"circle": "o", "square": "s", "diamond": "D", "triangle": "^"}
+_PAGE_COLOURS = (*COLOURS, INK, GREY, GRID, "#FFFFFF", PALE)
+_COLOUR = re.compile(f"#({'|'.join(c[1:] for c in _PAGE_COLOURS)})", re.IGNORECASE)
 RC: dict[Any, Any] = {
     "font.family": "sans-serif",
     "font.sans-serif": ["DejaVu Sans"],
@@ -142,6 +151,47 @@ def save_figure(figure: Chart | Figure, path: Path) -> Path:
     with mpl.rc_context(RC), atomic_file(path) as temporary:
         drawn.savefig(temporary, dpi=DPI)
     return path
+
+
+def save_all(drawings: Callable[[], Iterable[Drawing]], folder: Path) -> dict[str, Picture]:
+    """Draw all figures into a folder and return them by name."""
+    pictures = {}
+    with mpl.rc_context(RC):
+        for drawing in drawings():
+            log.info(f"drawing {drawing.title}")
+            name, k = drawing.name, 2
+            while name in pictures:
+                name, k = f"{drawing.name}_{k}", k + 1
+            pictures[name] = save(replace(drawing, name=name), folder)
+    return pictures
+
+
+def save(drawing: Drawing, folder: Path) -> Picture:
+    """Write a drawing as PNG and SVG files and return it for a page.
+
+    Its colours become CSS variables there, which the dark theme changes.
+    """
+    name = safe_name(drawing.name)
+    save_figure(drawing.figure, folder / f"{name}.png")
+    if isinstance(drawing.figure, Chart):
+        svg, page = chart_svg(drawing.figure), chart_html(drawing.figure)
+    else:
+        svg = _svg(drawing.figure, name)
+        page = f'<div class="paper" role="img" aria-label="{escape(drawing.title)}">{svg}</div>'
+    write_file(folder / f"{name}.svg", svg)
+    texts = {key: getattr(drawing, key) for key in ("name", "group", "title", "caption")}
+    return Picture(**texts, html=_COLOUR.sub(lambda found: f"var(--c-{found[1].lower()})", page))
+
+
+def _svg(figure: Figure, name: str) -> str:
+    """Return a figure as SVG without prologue, metadata and names of groups."""
+    stream = io.StringIO()
+    with mpl.rc_context(RC | {"svg.hashsalt": name}):
+        figure.savefig(stream, format="svg", dpi=72, metadata={"Date": None, "Creator": None})
+    text = stream.getvalue()
+    text = text[text.index("<svg") :]
+    text = re.sub(r"\s*<metadata>.*?</metadata>", "", text, flags=re.DOTALL)
+    return re.sub(r'<g id="[^"]*"', "<g", text)
 
 
 class _Ticks(Locator):

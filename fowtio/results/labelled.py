@@ -3,19 +3,22 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
+from typing import TYPE_CHECKING
 
 import numpy as np
 import pandas as pd
 import xarray as xr
-from matplotlib.figure import Figure
 
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.formats.results import to_dataset
-from fowtio.report.plot import chart_figure
+from fowtio.report.chart import Chart
 from fowtio.results.charts import Curves, spectrum_chart, transfer_chart
 from fowtio.results.dataset import case_attributes, case_variables
 from fowtio.results.tables import has_wind, main_headings
 from model.loads.statistics import ESTIMATES, Statistics
+
+if TYPE_CHECKING:
+    from matplotlib.figure import Figure
 
 _KEYS = {
     "mean": "mean",
@@ -130,9 +133,7 @@ class Plots:
         if to not in self._transfers:
             raise ValueError(f"to={to!r}: expected 'waves' or 'wind'")
         per = {"waves": "m", "wind": "(m/s)"}[to]
-        return chart_figure(
-            transfer_chart(self._transfers[to](), channels, per=per, over=over, log=log)
-        )
+        return _figure(transfer_chart(self._transfers[to](), channels, per=per, over=over, log=log))
 
     def spectrum(
         self, channels: Sequence[str] | str = (), *, over: str = "Hz", log: bool = True
@@ -145,7 +146,13 @@ class Plots:
             As in `rao`.
         """
 
-        return chart_figure(spectrum_chart(self._spectra(), channels, over=over, log=log))
+        return _figure(spectrum_chart(self._spectra(), channels, over=over, log=log))
+
+
+def _figure(chart: Chart) -> Figure:
+    from fowtio.report.plot import chart_figure  # loads matplotlib
+
+    return chart_figure(chart)
 
 
 def channel_statistics(found: Statistics) -> dict[str, dict[str, str | float]]:

@@ -11,13 +11,7 @@ import xarray as xr
 
 from fowtio.alerts import Alert, by_severity, has_errors
 from fowtio.analysis.analyse import solve_cases
-from fowtio.analysis.assembly import (
-    Assembly,
-    as_assembly,
-    assemble_model,
-    assemble_study,
-    steady_case,
-)
+from fowtio.analysis.assembly import Assembly, as_assembly, assemble_model
 from fowtio.analysis.model import Model
 from fowtio.analysis.results import LoadCaseResult, Results
 from fowtio.checks import assembly_alerts, loads_alerts
@@ -232,18 +226,3 @@ def run_study(case: Study | str | Path, states: Sequence[LoadCase] | None = None
     results = StudyResults.of(assembly, solve_cases(assembly, plausible))
     valid = (item for item in results.loads if not has_errors(results.alerts, item.case.name))
     return replace(results, loads=tuple(valid))
-
-
-def check_study(path: str | Path) -> Assembly:
-    """Read a study or deck, and assemble it at its load cases and at all its linearisations.
-
-    Raises
-    ------
-    FowtioError
-        For input that cannot be used.
-    """
-    study = load(path)
-    assembly = assemble_study(study)
-    used = {case.wind_speed for case in assembly.cases if case.parked is None}
-    unused = [steady_case(e.wind_speed) for e in study.linearisations if e.wind_speed not in used]
-    return replace(assembly.with_cases([*assembly.cases, *unused]), cases=assembly.cases)

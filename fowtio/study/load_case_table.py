@@ -8,8 +8,6 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
-import openpyxl
-
 from fowtio.errors import FormatError
 from fowtio.formats.text import read_lines
 from fowtio.study.form import REQUIRED, Form, read_table
@@ -95,6 +93,8 @@ def _text(path: Path) -> list[tuple[int, list[str]]]:
 
 def _workbook(path: Path) -> list[tuple[int, list[str]]]:
     """Row number and cells of every row of the first sheet."""
+    import openpyxl
+
     try:
         sheet = openpyxl.load_workbook(path, read_only=True, data_only=True).worksheets[0]
         values = [["" if v is None else str(v) for v in row] for row in sheet.values]

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 from pathlib import Path
+from typing import TYPE_CHECKING
 
 from fowtio.atomic import write_file
-from fowtio.formats.metocean.record import MetoceanReport
 from fowtio.study.form import Contents, Form, Table, Value, entries, entry, read_form
 from fowtio.study.kinds import TEXT, choice, number
 from fowtio.study.load_cases import TURBULENCE_CLASSES, turbulence_kind
@@ -21,6 +21,9 @@ from model.metocean.joint_distribution import (
     JointDistribution,
     Variable,
 )
+
+if TYPE_CHECKING:
+    from fowtio.formats.metocean.record import MetoceanReport
 
 _LENGTH, _SPEED = number("m", above=0), number("m/s", minimum=0)
 _HOURS = number("h", above=0)

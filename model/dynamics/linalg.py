@@ -28,7 +28,7 @@ def solve_elementwise(equations: Callable[[], np.ndarray]) -> np.ndarray:
     work = equations()
     p, first = len(work), work[0].copy()
     solution = _eliminate(work)
-    residual = (first[:p, None] * solution).sum(axis=0) - first[p:]
+    residual = sum(first[k] * solution[k] for k in range(p)) - first[p:]
     allowed = np.sqrt(np.finfo(work.dtype).eps) * np.abs(first[p:]).max(initial=0.0)
     if np.abs(residual).max(initial=0.0) <= allowed:
         return solution
@@ -37,15 +37,17 @@ def solve_elementwise(equations: Callable[[], np.ndarray]) -> np.ndarray:
 
 
 def _eliminate(work: np.ndarray) -> np.ndarray:
-    """Return x (p, r, ...) of equations (p, p + r, ...)."""
+    """Return x (p, r, ...) of equations (p, p + r, ...), row by row to stay in the CPU cache."""
     p = len(work)
     with np.errstate(all="ignore"):
         for k in range(p):
             work[k, k + 1 :] *= 1 / work[k, k]
-            work[k + 1 :, k + 1 :] -= work[k + 1 :, k, None] * work[k, None, k + 1 :]
+            for row in work[k + 1 :]:
+                row[k + 1 :] -= row[k] * work[k, k + 1 :]
         x = work[:, p:]
         for k in range(p - 1, 0, -1):
-            x[:k] -= work[:k, k, None] * x[k]
+            for i in range(k):
+                x[i] -= work[i, k] * x[k]
     return x
 
 

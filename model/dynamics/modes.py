@@ -140,7 +140,7 @@ def _tracked_modes(
 
 def _mac(one: np.ndarray, other: np.ndarray, weight: np.ndarray) -> np.ndarray:
     """Return the mass-weighted modal assurance criterion (m, n) of shapes (q, m) and (q, n)."""
-    size = [np.einsum("qm,qr,rm->m", x.conj(), weight, x).real for x in (one, other)]
+    size = [(x.conj() * (weight @ x)).real.sum(axis=0) for x in (one, other)]
     return np.abs(one.conj().T @ weight @ other) ** 2 / size[0][:, None] / size[1]
 
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
+from itertools import combinations_with_replacement
 from typing import Any
 
 import numpy as np
@@ -386,11 +387,32 @@ def channel_transfer(outputs: LinearOutputs, response: Response) -> np.ndarray:
 
 
 def _incoherent(outputs: LinearOutputs, response: Response) -> np.ndarray:
-    """Return the spectra (..., n, c) of the channels for the incoherent part of the motions."""
-    if not np.any(response.incoherent):
-        return np.zeros((*response.incoherent.shape[:-2], len(outputs.names)))
-    rows = channel_rows(outputs, response)
-    return ((rows @ response.incoherent) * rows.conj()).sum(axis=-1).real
+    """Return the spectra (..., n, c) of the channels for the incoherent part of the motions.
+
+    A channel Σ (iω)ᵏ Rₖ x has the spectrum Σ ωʲ⁺ᵏ Rⱼ Re{iʲ⁻ᵏ S} Rₖᵀ, where S is that of x.
+    """
+    spectra, omega = response.incoherent, response.excitation.omega[:, None]
+    out = np.zeros((*spectra.shape[:-2], len(outputs.names)))
+    if not np.any(spectra):
+        return out
+    numbers = as_real(spectra.reshape(*spectra.shape[:-2], -1).astype(complex, order="C"))
+    rows = about_mean(outputs, response).position, outputs.velocity, outputs.acceleration
+    for j, k in combinations_with_replacement(range(3), 2):
+        pairs = 1j ** (k - j) * rows[j][..., :, None] * rows[k][..., None, :]
+        pairs = as_real(np.ascontiguousarray(pairs.reshape(*pairs.shape[:-2], -1)))
+        used = np.atleast_2d(pairs.any(axis=-1)).any(axis=0)
+        factor = (1 if j == k else 2) * omega ** (j + k)
+        out[..., used] += factor * (numbers @ pairs[..., used, :].swapaxes(-1, -2))
+    if response.lines is not None and np.any(outputs.line_end >= 0):
+        out[..., outputs.line_end >= 0] = incoherent_tensions(outputs, response)
+    return out
+
+
+def incoherent_tensions(outputs: LinearOutputs, response: Response) -> np.ndarray:
+    """Return the incoherent spectra (..., n, k) of the k channels that are line tensions."""
+    names = [outputs.names[k] for k in np.flatnonzero(outputs.line_end >= 0)]
+    rows = channel_rows(outputs.select(names), response)
+    return np.einsum("...ci,...ci->...c", rows @ response.incoherent, rows.conj()).real
 
 
 def _elevation(outputs: LinearOutputs, spectra: Excitation) -> np.ndarray:

@@ -14,8 +14,8 @@ from model.loads.channels import (
     LinearOutputs,
     about_mean,
     channel_response,
-    channel_rows,
     channel_transfer,
+    incoherent_tensions,
     response_spectra,
 )
 from model.loads.fatigue import (
@@ -76,10 +76,7 @@ def _incoherent_moments(outputs: LinearOutputs, response: Response) -> np.ndarra
     if response.lines is not None and len(moored):
         linear = replace(outputs, line_end=np.full_like(outputs.line_end, -1))
         out = _incoherent_moments(linear, response)
-        rows = channel_rows(outputs.select([outputs.names[k] for k in moored]), response)
-        out[..., moored] = (
-            _orders(omega) @ np.einsum("...ci,...ci->...c", rows @ spectra, rows.conj()).real
-        )
+        out[..., moored] = _orders(omega) @ incoherent_tensions(outputs, response)
         return out
     outputs = about_mean(outputs, response)
     powers = integration_weights(omega) * omega ** np.arange(ORDERS[-1] + 5)[:, None]

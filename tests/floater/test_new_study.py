@@ -6,7 +6,7 @@ import numpy as np
 import pytest
 
 import fowtio
-from fowtio.analysis.assembly import assemble_study
+from fowtio.analysis.assembly import assemble_study, check_study
 from fowtio.checks import assembly_alerts
 from fowtio.deck.deck import read_deck
 from fowtio.deck.hydro import deck_hydro
@@ -17,7 +17,6 @@ from fowtio.floater.report import write_examples
 from fowtio.floater.turbine import read_turbine
 from fowtio.formats.openfast.rotor_table import read_rotor_table
 from fowtio.resources import case_folder
-from fowtio.results.study_results import check_study
 from fowtio.study.hull import read_hull
 from model.aero.performance import rotor_derivatives, rotor_performance
 from model.design.lines import state_under_thrust

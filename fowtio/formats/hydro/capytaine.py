@@ -9,9 +9,9 @@ crest is at the origin, moments are about `rotation_center`.
 from __future__ import annotations
 
 from pathlib import Path
+from typing import TYPE_CHECKING
 
 import numpy as np
-import xarray as xr
 
 from fowtio.errors import FormatError
 from fowtio.formats.format import Format
@@ -23,10 +23,12 @@ from fowtio.formats.hydro.common import (
     hydro_problems,
     without_weight,
 )
-from fowtio.formats.netcdf import write_dataset
 from model.conventions import PLATFORM_DOFS
 from model.environment.airy import wavenumber
 from model.hydro.coefficients import HydroCoefficients, tabulated
+
+if TYPE_CHECKING:  # every deck needs this module, but few need xarray
+    import xarray as xr
 
 _FREQUENCY_DIMS = ("omega", "period", "freq", "wavenumber", "wavelength")
 _EXTRA_DIMS = ("water_depth", "rho", "g", "body_name", "forward_speed")
@@ -112,6 +114,8 @@ def read_capytaine(
 
 
 def _open(path: Path) -> xr.Dataset:
+    import xarray as xr
+
     if not path.is_file():
         raise FormatError(path, hint="The file does not exist; check its name and folder")
     try:
@@ -293,6 +297,10 @@ def write_capytaine(
     limits of the added mass; their excitation is not a number. The hydrostatic stiffness is that of
     buoyancy alone, stated in its attribute `weight`.
     """
+    import xarray as xr
+
+    from fowtio.formats.netcdf import write_dataset
+
     path, hydro = Path(path), tabulated(hydro)
     ends = [(0.0, hydro.added_mass_zero)], [(np.inf, hydro.added_mass_infinite)]
     low, high = ([(w, a) for w, a in end if a is not None] for end in ends)
@@ -356,6 +364,8 @@ def _recognises(path, head: bytes) -> bool:
         return False
     if b"radiating_dof" in head:
         return True
+    import xarray as xr
+
     try:
         with xr.open_dataset(path) as data:
             return "radiating_dof" in data.dims

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 
 import numpy as np
 
@@ -10,13 +10,13 @@ from fowtio.alerts import ATTENTION, Verdict, has_errors, notes_of
 from fowtio.lifetime.fatigue import tables
 from fowtio.lifetime.fatigue.basis import total_hours, turbulence_summary
 from fowtio.lifetime.fatigue.design_loads import DesignLoads
-from fowtio.lifetime.fatigue.figures import drawings
 from fowtio.lifetime.fatigue.rainflow import RainflowCheck
 from fowtio.lifetime.fatigue.study import FatigueStudy
 from fowtio.lifetime.fatigue.ultimate import UltimateLoads
 from fowtio.lifetime.fatigue.verdicts import LifeCheck
 from fowtio.lifetime.load_cases import conditions_label
 from fowtio.report.document import Block, Bullets, Card, Cover, Document, Figures, Rows, Section
+from fowtio.report.drawing import Drawing
 from fowtio.report.quantities import display_unit
 from fowtio.report.table import Table
 from fowtio.results.tables import settings_table
@@ -49,11 +49,17 @@ def fatigue_document(study: FatigueStudy) -> Document:
         ],
         sections=_sections(sheets, study.notes),
         sheets=[(name, [table]) for name, table in sheets.items()],
-        drawings=lambda: drawings(study),
+        drawings=lambda: _drawings(study),
         data=_data(study),
         passed=not has_errors(study.alerts),
         omits_errors=False,
     )
+
+
+def _drawings(study: FatigueStudy) -> Iterable[Drawing]:
+    from fowtio.lifetime.fatigue.figures import drawings  # loads matplotlib
+
+    return drawings(study)
 
 
 def _sections(sheets: dict[str, Table], notes: Sequence[str]) -> list[Section]:

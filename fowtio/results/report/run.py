@@ -28,7 +28,6 @@ from fowtio.results.direct_comparison import direct_drawing, direct_table
 from fowtio.results.inputs import input_files, origin, repeat_command
 from fowtio.results.labelled import channel_statistics
 from fowtio.results.report.assembly import mode_data, study_path
-from fowtio.results.report.figures import drawings
 from fowtio.results.report.workbook import sheets
 from fowtio.results.rotor_comparison import comparison_table, rotor_drawing, whirl_table
 from fowtio.results.study_results import StudyResults, collect_results
@@ -161,6 +160,8 @@ def _lead(results: StudyResults) -> str:
 
 
 def _drawings(results: StudyResults) -> Iterator[Drawing]:
+    from fowtio.results.report.figures import drawings  # loads matplotlib
+
     yield from drawings(results, results.loads)
     if results.flexible_rotor is not None:
         yield rotor_drawing(results.flexible_rotor)
