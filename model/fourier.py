@@ -11,6 +11,7 @@ import scipy.fft
 from numpy.typing import ArrayLike, NDArray
 
 from model.frequencies import integration_weights
+from model.interpolation import interpolate
 
 
 def harmonics(count: int, step: float) -> NDArray:
@@ -40,10 +41,7 @@ def random_phasors(rng: np.random.Generator, shape: int | tuple[int, ...]) -> ND
 
 def interpolated(wanted: NDArray, omega: NDArray, values: NDArray) -> NDArray:
     """Interpolate values (n, ...) linearly to other frequencies (f); zero above the last one."""
-    position = np.interp(wanted, omega, np.arange(len(omega)))
-    left = np.minimum(position.astype(int), len(omega) - 2)
-    between = values[left].T * (left + 1 - position) + values[left + 1].T * (position - left)
-    return (between * (wanted <= omega[-1])).T
+    return (interpolate(wanted, omega, values).T * (wanted <= omega[-1])).T
 
 
 def band_integrals(lines: NDArray, omega: NDArray, density: NDArray) -> NDArray:

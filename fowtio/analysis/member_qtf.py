@@ -9,7 +9,8 @@ import numpy as np
 
 from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.formats.hydro.wamit_qtf import write_wamit_second_order
-from model.conventions import platform_indices
+from model.conventions import PLATFORM_DOFS
+from model.dynamics.dofs import reindex
 from model.dynamics.excitation import Excitation, wave_headings
 from model.environment.sea import SeaState, moments, wave_spectrum
 from model.hydro.coefficients import HydroCoefficients
@@ -114,8 +115,5 @@ def _motions(
         gradient_spectrum=calm,
     )
     response = solve(point.system, point.mean, spectra)
-    indices, rows = platform_indices(response.dofs)
-    out = np.zeros((count, len(omega), 6), dtype=complex)
-    for k in range(count):
-        out[k][:, rows] = response.motion[k, indices, k].T
-    return out
+    motions = np.stack([response.motion[k, :, k].T for k in range(count)], dtype=complex)
+    return reindex(motions, response.dofs, PLATFORM_DOFS)

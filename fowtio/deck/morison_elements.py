@@ -26,15 +26,15 @@ _STRIP_LENGTH = 0.42  # of the length scale (10 m for OC4): a Gauss point for ea
 _gauss_points = cache(np.polynomial.legendre.leggauss)
 
 
-def drag_members(members: Members, density: float, *, water_level: float = 0.0) -> DragMembers:
+def drag_members(members: Members, density: float) -> DragMembers:
     """Return the drag elements of the wetted members: Gauss points along each, and the end plates.
 
-    density [kg/m3]; water_level z [m] up to which members are wetted. End plates follow HydroDyn: K
-    = 1/4 rho AxCd A with A the sum of the area vectors of the member ends that meet in the joint.
+    The density is in kg/m³. End plates follow HydroDyn: K = 1/4 rho AxCd A, where A is the sum of
+    the area vectors of the member ends that meet in the joint.
     """
-    parts = [_strips(members, i, density, water_level) for i in range(len(members.names))]
+    parts = [_strips(members, i, density) for i in range(len(members.names))]
     area = np.linalg.norm(members.plate_area, axis=1)
-    wet = (area > 1e-9) & (members.plate_position[:, 2] <= water_level)
+    wet = (area > 1e-9) & (members.plate_position[:, 2] <= 0)
     axis = members.plate_area[wet] / area[wet, None]
     parts.append(
         (
@@ -122,7 +122,6 @@ def drift_members(members: Members, hydro: HydroCoefficients) -> DriftMembers | 
         * area[:, None, None]
         * across
         * fraction,
-        surface_radius=np.where(np.abs(axis[:, 2]) > _UPRIGHT, width / 2, 0.0),
         depth=hydro.depth,
         gravity=hydro.gravity,
         density=hydro.density,
@@ -233,7 +232,7 @@ def _filled(
     )
 
 
-def _strips(members: Members, i: int, density: float, level: float) -> tuple[np.ndarray, ...]:
+def _strips(members: Members, i: int, density: float) -> tuple[np.ndarray, ...]:
     """Return position, axis, factor and axial of one member's strips below the water level."""
     start, end = members.start[i], members.end[i]
     if start[2] > end[2]:
@@ -241,7 +240,7 @@ def _strips(members: Members, i: int, density: float, level: float) -> tuple[np.
     else:
         order = slice(None)
     rise = end[2] - start[2]
-    wet = 0.0 if start[2] >= level else (1.0 if end[2] <= level else (level - start[2]) / rise)
+    wet = 0.0 if start[2] >= 0 else (1.0 if end[2] <= 0 else -start[2] / rise)
     full = np.linalg.norm(end - start)
     pieces = wet * full / (_STRIP_LENGTH * members.length_scale)
     count = int(np.ceil(pieces)) + int(pieces >= 0.1)

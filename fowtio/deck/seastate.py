@@ -42,8 +42,6 @@ class DeckSea:
         WaveMod as written.
     density, depth : float or None
         [kg/m³], [m]; None when left to the primary file.
-    level_offset : float
-        MSL2SWL [m].
     current : Current or None
         Without its depth, which is that of the deck.
     input : InputFile
@@ -56,7 +54,6 @@ class DeckSea:
     wave_model: str
     density: float | None
     depth: float | None
-    level_offset: float
     current: Current | None
     input: InputFile
     notes: tuple[Problem, ...] = field(default=())
@@ -98,7 +95,6 @@ def deck_sea(deck: InputFile) -> DeckSea:
         wave_model=text,
         density=deck.positive("WtrDens", None),
         depth=deck.positive("WtrDpth", None),
-        level_offset=deck.number("MSL2SWL", 0.0),
         current=_current(deck),
         input=deck,
         notes=tuple(notes),

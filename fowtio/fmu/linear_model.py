@@ -20,6 +20,7 @@ from fowtio.fmu.omissions import exportable_model, jonswap_sea
 from fowtio.fmu.tables import DragTable
 from fowtio.progress import log
 from fowtio.study.load_cases import SAME_SPEED, LoadCase
+from model.dynamics.dofs import platform_matrix
 from model.dynamics.excitation import Excitation
 from model.environment.sea import wave_spectrum
 from model.hydro.coefficients import HydroCoefficients, headings_cover
@@ -39,7 +40,6 @@ from model.reduce.ports import (
     fairlead_points,
     floater_ports,
     linear_range,
-    platform_matrix,
 )
 from model.reduce.radiation import RadiationFit, fit_radiation
 from model.reduce.sensitivity import ResponseSensitivity, response_sensitivity

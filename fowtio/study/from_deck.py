@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import os
 import re
 from collections.abc import Mapping, Sequence
 from pathlib import Path
@@ -13,6 +12,7 @@ import numpy as np
 from fowtio.atomic import write_file
 from fowtio.deck.deck import Deck, read_deck
 from fowtio.errors import FormatError, FowtioError
+from fowtio.formats.openfast.edit import relative_path
 from fowtio.formats.openfast.rotor_table import read_rotor_table
 from fowtio.formats.openfast.turbsim import hub_wind, read_turbsim
 from fowtio.formats.text import find_file, find_paths, read_lines
@@ -68,13 +68,13 @@ def write_deck_study(deck: str | Path, folder: str | Path) -> tuple[Path, list[s
     speeds = [row["wind_speed"] for row in linearisations if row["wind_speed"] > 0]
     rotor, found = _rotor(model)
     notes += found
-    values: dict[str, Any] = {"deck": _relative(model.path, folder)}
+    values: dict[str, Any] = {"deck": relative_path(model.path, folder)}
     if rotor and speeds:
-        values["thrust_table"] = _relative(rotor["path"], folder)
+        values["thrust_table"] = relative_path(rotor["path"], folder)
     elif rotor:
         speeds = _operating_speeds(model, rotor)
         if not model.has_controller:
-            values |= rotor | {"path": _relative(rotor["path"], folder)}
+            values |= rotor | {"path": relative_path(rotor["path"], folder)}
     elif model.has_controller and not speeds:
         speeds, notes = _speeds_about_rated(model), []
     else:
@@ -85,14 +85,6 @@ def write_deck_study(deck: str | Path, folder: str | Path) -> tuple[Path, list[s
     text = form_text(STUDY_FILE, model.title or model.path.stem, values)
     write_file(path, text)
     return path, notes + note
-
-
-def _relative(path: Path, folder: Path) -> Path:
-    """Path from a folder, absolute when they are on different drives."""
-    try:
-        return Path(os.path.relpath(path.resolve(), folder.resolve()))
-    except ValueError:
-        return path.resolve()
 
 
 # --- linearisations -------------------------------------------------------------------------------
@@ -114,10 +106,10 @@ def _linearisations(location: Path, folder: Path) -> tuple[list[dict[str, Any]],
             continue
         single = root.with_name(root.name + ".lin")
         pattern = single if single.is_file() else root.with_name(root.name + ".*[0-9].lin")
-        row = {"wind_speed": speed, "files": _relative(pattern, folder).as_posix()}
+        row = {"wind_speed": speed, "files": relative_path(pattern, folder).as_posix()}
         decks = list(root.parent.glob("*.fst"))
         if len(decks) == 1 and decks[0].stem != root.name and root.parent != location:
-            row["deck"] = _relative(decks[0], folder)
+            row["deck"] = relative_path(decks[0], folder)
         rows.append(row)
         notes.append(f"linearisation at {speed:g} m/s: {count} file{'s' * (count > 1)} {root}")
     return rows, notes

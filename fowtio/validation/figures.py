@@ -172,7 +172,7 @@ def _magnitude(
         curves=curves,
         y=Axis(low=0.0, high=1.15 * top),
         height=150,
-        note=f"σ {_signed(channel.std_error)} %, RAO {100 * channel.rao_error:.1f} %",
+        note=f"σ {signed_percent(channel.std_error)} %, RAO {100 * channel.rao_error:.1f} %",
     )
 
 
@@ -251,7 +251,7 @@ def _spectrum(comparison: SpectralValidation, inside: np.ndarray, k: int, factor
         curves=curves,
         y=y,
         height=150,
-        note=f"σ, prediction {_signed(comparison.channels[k].prediction.std_error)} %",
+        note=f"σ, prediction {signed_percent(comparison.channels[k].prediction.std_error)} %",
     )
 
 
@@ -338,7 +338,7 @@ def _decay(d: DecayComparison) -> Panel:
         ),
     ]
     last = min(d.time[-1], d.time[0] + 25 * d.period_reference)
-    period = f"period {d.period_reference:.2f} s, model {_signed(d.period_error, 2)} %"
+    period = f"period {d.period_reference:.2f} s, model {signed_percent(d.period_error, 2)} %"
     return Panel(
         title=f"{panel_label(d.channel)} [{unit}], {period}",
         x=Axis(low=d.time[0], high=last, label="Time [s]"),
@@ -371,6 +371,6 @@ def _damping(d: DecayComparison) -> Panel:
     )
 
 
-def _signed(fraction: float, decimals: int = 1) -> str:
+def signed_percent(fraction: float, decimals: int = 1) -> str:
     """A fraction in per cent with its sign."""
     return f"{100 * fraction:+.{decimals}f}".replace("-", "−")

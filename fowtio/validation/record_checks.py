@@ -10,6 +10,7 @@ from scipy.integrate import trapezoid
 from fowtio.validation.reference.records import ERROR, NOTE, WAVE, Finding, Records, file_name
 from fowtio.validation.replay.transfer import TransferModel, slowest_period
 from model.environment.airy import wavenumber
+from model.interpolation import interpolate
 from model.loads.channels import ROTOR_CHANNELS
 from model.timeseries.estimation import Estimate, estimate
 
@@ -250,9 +251,7 @@ class _Alignment:
         f, s = spectra.frequency, spectra.input_spectrum
         inside = (s > 1e-2 * s.max()) & (f >= 0.006) & (f <= model.frequency[-1])
         f, s, cross = f[inside], s[inside], spectra.cross_spectrum[inside]
-        transfer = np.stack(
-            [np.interp(f, model.frequency, c) for c in model.to_wave[model.main_heading].T], axis=1
-        )
+        transfer = interpolate(f, model.frequency, model.to_wave[model.main_heading])
         coherent = (np.abs(cross) ** 2 / s[:, None]).sum(axis=0)
         expected = np.maximum((np.abs(transfer) ** 2 * s[:, None]).sum(axis=0), 1e-300)
         product = transfer.conj() * cross / np.sqrt(np.maximum(coherent * expected, 1e-300))

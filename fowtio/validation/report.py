@@ -30,7 +30,7 @@ from fowtio.report.workbook import Numbers
 from fowtio.results.inputs import input_files, repeat_command
 from fowtio.results.tables import conditions_label
 from fowtio.validation import tables
-from fowtio.validation.figures import drawings
+from fowtio.validation.figures import drawings, signed_percent
 from fowtio.validation.reference.records import ERROR
 from fowtio.validation.results import (
     FAIL,
@@ -215,7 +215,7 @@ def cards(study: StudyValidation) -> list[Card]:
 def _largest(label: str, errors: dict[str, float], decimals: int) -> Card:
     """Card of the largest of some errors."""
     name = max(errors, key=lambda n: abs(errors[n]))
-    return Card(label=label, value=f"{_signed(errors[name], decimals)} %", note=name)
+    return Card(label=label, value=f"{signed_percent(errors[name], decimals)} %", note=name)
 
 
 def _sections(study: StudyValidation) -> list[Section]:
@@ -315,7 +315,7 @@ def _cell(light: _Light | None) -> str:
     sign, kind = _SIGNS[light.verdict]
     return (
         f"<td class='n' title='{light.verdict}'>"
-        f"<span class='{kind}'><b>{sign}</b></span> {_signed(light.error, 2)} "
+        f"<span class='{kind}'><b>{sign}</b></span> {signed_percent(light.error, 2)} "
         f"<small>{allowed}</small></td>"
     )
 
@@ -352,11 +352,6 @@ def _write_csv(numbers: Numbers, path: Path) -> None:
         np.savetxt(
             temporary, numbers.values, "%.6g", ",", header=header, comments="", encoding="utf-8"
         )
-
-
-def _signed(fraction: float, decimals: int) -> str:
-    """A fraction in per cent with its sign."""
-    return f"{100 * fraction:+.{decimals}f}".replace("-", "−")
 
 
 def _data(study: StudyValidation) -> dict:

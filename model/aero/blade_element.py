@@ -176,7 +176,7 @@ def rotor_loads(
     normal = np.mean(pressure * (lift * cosine + drag * sine), axis=0)
     tangential = np.mean(pressure * (lift * sine - drag * cosine), axis=0)
     length = np.hypot(np.diff(blade.radius), np.diff(blade.prebend))
-    span = (np.append(length, 0.0) + np.insert(length, 0, 0.0)) / 2
+    span = np.convolve(length, [0.5, 0.5])  # trapezoidal weights
     area = np.where(wake.ends, 0.0, span) * blade.chord * flow.away
     if rotor.wake.free_ends:
         span = np.where(wake.ends, 0.0, span)

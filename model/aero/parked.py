@@ -237,12 +237,6 @@ def _azimuths(structure: TurbineStructure, rotor: Parked) -> tuple[NDArray, floa
     return (rotor.azimuth or 0.0) + steps, 1 / between
 
 
-def _lengths(radius: NDArray) -> NDArray:
-    """Return the length (n,) of a blade that each of its sections stands for."""
-    step = np.diff(radius)
-    return (np.append(step, 0.0) + np.insert(step, 0, 0.0)) / 2
-
-
 def blades_at_rest(
     structure: TurbineStructure,
     frame: RotorFrame,
@@ -279,7 +273,7 @@ def blades_at_rest(
 
     angle = (rotor.blade_pitch + blade.twist)[:, None]
     chord, suction = across(angle + np.pi / 2), across(angle)  # the first to the leading edge
-    size = air_density / 2 * blade.chord * _lengths(blade.radius)
+    size = air_density / 2 * blade.chord * np.convolve(np.diff(blade.radius), [0.5, 0.5])
 
     def force(velocity: NDArray) -> NDArray:
         along, against = -(chord @ velocity), suction @ velocity

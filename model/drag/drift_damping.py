@@ -197,10 +197,6 @@ class DriftDrag:
         arrays = {n: inside * _interpolated(getattr(self, n), index) for n in ("waves", "slow")}
         return replace(self, omega=np.broadcast_to(omega, index.shape), **arrays)
 
-    def take(self, index: int | slice) -> DriftDrag:
-        """Return some items."""
-        return DriftDrag(**{name: value[index] for name, value in vars(self).items()})
-
     def among(self, rows: np.ndarray, count: int) -> DriftDrag:
         """Return the forces on more platform motions, zero except for some rows."""
         force = np.zeros((*self.force.shape[:-1], count), self.force.dtype)

@@ -6,6 +6,7 @@ A DOF is identified by its name. Those of the floating turbine have plain names 
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import dataclass
 from functools import lru_cache
 from typing import Protocol
@@ -83,6 +84,27 @@ def reindex(values: np.ndarray, source: Dofs, target: Dofs, *axes: int) -> np.nd
         values = np.take(values, index, axis=axis)
         values.swapaxes(axis, 0)[missing] = 0
     return values
+
+
+def of_platform(dofs: Sequence[str], rows: np.ndarray) -> np.ndarray:
+    """Return rows (..., 6) on the platform motions as rows (..., q) on degrees of freedom."""
+    return reindex(np.array(rows, dtype=float), PLATFORM_DOFS, tuple(dofs))
+
+
+def platform_matrix(dofs: Sequence[str], matrix: ArrayLike) -> np.ndarray:
+    """Return matrices (..., 6, 6) of the platform as (..., q, q), zero for the other DOFs."""
+    return reindex(np.array(matrix), PLATFORM_DOFS, tuple(dofs), -2, -1)
+
+
+def platform_rotation(dofs: Sequence[str], rotation: np.ndarray) -> np.ndarray:
+    """Return the matrix (q, q) that applies a rotation (3, 3) to the platform DOFs only."""
+    others = np.diag([dof not in PLATFORM_DOFS for dof in dofs])
+    return platform_matrix(dofs, np.kron(np.eye(2), rotation)) + others
+
+
+def unit_platform_forces(dofs: Sequence[str]) -> np.ndarray:
+    """Return unit forces and moments (q, 6) on the platform; locked motions have zero columns."""
+    return reindex(np.eye(len(PLATFORM_DOFS)), PLATFORM_DOFS, tuple(dofs), 0)
 
 
 @lru_cache(maxsize=256)

@@ -12,8 +12,9 @@ from scipy.interpolate import CubicSpline
 
 from model.conventions import freeze, move_force, move_matrix, weight_stiffness
 from model.describe import brief_repr
-from model.hydro.interpolation import at_heading, bracket, full_turn, interpolate, within_headings
+from model.hydro.interpolation import at_heading, full_turn, within_headings
 from model.hydro.morison import InertiaElements, added_mass_of, wave_force_on
+from model.interpolation import interpolate
 
 LOW_FREQUENCY = ("hold", "hydrostatic")
 _FADE = 1 / 30  # of the highest frequency, within which the slope of the excitation fades beyond it
@@ -244,12 +245,9 @@ def radiation_at(hydro: HydroCoefficients, omega: ArrayLike) -> tuple[NDArray, N
     low = hydro.added_mass[0] if hydro.added_mass_zero is None else hydro.added_mass_zero
     high = infinite_added_mass(hydro)
     grid = np.concatenate([[0.0], hydro.omega])
-    index, weight = bracket(grid, np.minimum(omega, grid[-1]))
     beyond = np.minimum(1.0, grid[-1] / np.maximum(omega, 1e-12)) ** 2
-    added = interpolate(np.concatenate([low[None], hydro.added_mass]), index, weight)
-    damping = interpolate(
-        np.concatenate([np.zeros((1, 6, 6)), hydro.radiation_damping]), index, weight
-    )
+    added = interpolate(omega, grid, np.concatenate([low[None], hydro.added_mass]))
+    damping = interpolate(omega, grid, np.insert(hydro.radiation_damping, 0, 0.0, axis=0))
     beyond = beyond[:, None, None]
     return high + (added - high) * beyond, damping * beyond**2
 
@@ -299,10 +297,8 @@ def excitation_at(
         lowest = np.broadcast_to(limit.astype(complex), lowest.shape)
     values = np.concatenate([lowest, given], axis=-2)
     grid = np.concatenate([[0.0], hydro.omega])
-    index, weight = bracket(grid, np.minimum(omega, grid[-1]))
     beyond = np.minimum(1.0, grid[-1] / np.maximum(omega, 1e-12)) ** 2
-    w = weight[:, None]
-    between = (1 - w) * values[..., index, :] + w * values[..., index + 1, :]
+    between = interpolate(omega, grid, values, axis=-2)
     potential = (between + _run_out(grid, values, omega)) * beyond[:, None]
     if hydro.members is None:
         return potential

@@ -1,21 +1,11 @@
-"""Interpolation of hydrodynamic data over frequencies and headings."""
+"""Interpolation of hydrodynamic data over headings."""
 
 from __future__ import annotations
 
 import numpy as np
 from numpy.typing import NDArray
 
-
-def bracket(grid: NDArray, x: NDArray) -> tuple[NDArray, NDArray]:
-    """Return interval index and weight of the upper end, for points inside the grid."""
-    index = np.clip(np.searchsorted(grid, x, side="right") - 1, 0, len(grid) - 2)
-    return index, (x - grid[index]) / (grid[index + 1] - grid[index])
-
-
-def interpolate(values: NDArray, index: NDArray, weight: NDArray) -> NDArray:
-    """Return values interpolated along their first axis, with the result of `bracket`."""
-    weight = weight.reshape(*weight.shape, *[1] * (values.ndim - 1))
-    return (1 - weight) * values[index] + weight * values[index + 1]
+from model.interpolation import interpolate
 
 
 def full_turn(heading: NDArray, values: NDArray) -> tuple[NDArray, NDArray]:
@@ -37,11 +27,7 @@ def within_headings(grid: NDArray, heading: NDArray) -> NDArray:
 
 def at_heading(grid: NDArray, values: NDArray, heading: NDArray) -> NDArray:
     """Return values (m, ...) of a grid of headings (m,) at headings (...) within it [rad]."""
-    if len(grid) == 1:
-        return np.broadcast_to(values[0], heading.shape + values.shape[1:])
-    return interpolate(
-        values, *bracket(grid, np.clip(_into_turn(heading, grid[0]), grid[0], grid[-1]))
-    )
+    return interpolate(_into_turn(heading, grid[0]), grid, values)
 
 
 def _into_turn(angle: NDArray, start: float) -> NDArray:

@@ -62,8 +62,6 @@ class DriftMembers:
         Horizontal [m²].
     surface_added_mass : (c, 3, 3) array
         Per metre of rise of the water [kg/m].
-    surface_radius : (c,) array
-        As `radius` [m].
     depth, gravity, density : float
         Of the water [m], [m/s²], [kg/m³].
     """
@@ -75,7 +73,6 @@ class DriftMembers:
     surface_position: NDArray
     surface_area: NDArray
     surface_added_mass: NDArray
-    surface_radius: NDArray
     depth: float
     gravity: float
     density: float

@@ -15,7 +15,8 @@ from numpy.lib.stride_tricks import sliding_window_view
 
 from model.conventions import turn_about_z
 from model.describe import brief_repr
-from model.hydro.interpolation import at_heading, bracket, full_turn, interpolate, within_headings
+from model.hydro.interpolation import at_heading, full_turn, within_headings
+from model.interpolation import interpolate
 
 RELATIVE_STEP = 1 / 64  # `QTF.step` over the frequency scale of the hull; 0.01 rad/s for OC4
 _NOISE = 1e-4  # of the largest force or moment; what is below is zero by symmetry
@@ -134,11 +135,11 @@ class QTF:
 
     def on_grid(self, heading: float) -> np.ndarray:
         """Return T(ω, ω') (k, k, 6) of one heading [rad] on the uniform frequencies."""
-        index, weight = bracket(self.omega, self.grid)
-        if self.transfer is not None:
-            rows = interpolate(self._at_heading(self.transfer, heading), index, weight)
-            return interpolate(rows.swapaxes(0, 1), index, weight).swapaxes(0, 1)
-        return newman_transfer(interpolate(self._at_heading(self.mean, heading), index, weight))
+        given = self.mean if self.transfer is None else self.transfer
+        rows = interpolate(self.grid, self.omega, self._at_heading(given, heading))
+        if self.transfer is None:
+            return newman_transfer(rows)
+        return interpolate(self.grid, self.omega, rows, axis=1)
 
     def _at_heading(self, values: np.ndarray, heading: float) -> np.ndarray:
         """Return values (p, ..., 6) at one heading, interpolated or turned from the nearest."""

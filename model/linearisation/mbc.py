@@ -112,24 +112,6 @@ def blade_groups(names: Sequence[str], rotating: NDArray, blades: int) -> Groups
     return Groups(indices=indices, labels=tuple(kinds))
 
 
-def to_fixed_frame(record: Linearisation, blades: int) -> Linearisation:
-    """Record with its rotating states, inputs and outputs in multi-blade coordinates.
-
-    Returns
-    -------
-    Linearisation
-        Degrees of freedom of the blades are renamed: blade1_flap1 to flap1_collective and so on. An
-        output that is there for some blades only is left out.
-
-    Raises
-    ------
-    ValueError
-        Rotating states or inputs do not come in whole groups.
-    """
-    shared, frames = _fixed_frames([record], blades)
-    return replace(record, **shared, **{name: values[0] for name, values in frames.items()})
-
-
 def _fixed_frames(
     records: Sequence[Linearisation], blades: int
 ) -> tuple[dict[str, Any], dict[str, NDArray]]:
@@ -188,7 +170,10 @@ def _fixed_frames(
 
 
 def azimuth_average(records: Sequence[Linearisation], blades: int) -> Linearisation:
-    """Mean over azimuth of records in the fixed frame.
+    """Mean over azimuth of records in multi-blade coordinates.
+
+    Blade DOFs are renamed: blade1_flap1 to flap1_collective and so on. An output that exists for
+    some blades only is left out.
 
     Parameters
     ----------
@@ -198,7 +183,7 @@ def azimuth_average(records: Sequence[Linearisation], blades: int) -> Linearisat
     Raises
     ------
     ValueError
-        The records have different states, inputs or outputs.
+        The records have different states, inputs or outputs, or rotating ones are incomplete.
     """
     first = records[0]
     for other in records[1:]:

@@ -14,6 +14,7 @@ import numpy as np
 from numpy.typing import ArrayLike, NDArray
 
 from model.conventions import PLATFORM_DOFS, freeze, rotation
+from model.dynamics.dofs import platform_rotation
 from model.dynamics.force import ConstantMatrices, widen
 from model.linearisation.mbc import azimuth_average
 from model.linearisation.state_space import Linearisation
@@ -395,7 +396,7 @@ def perturbation_error(
 
         def turned(angle, direction=direction):
             matrix = rotation(direction * angle)
-            t = _turn(dofs, matrix)
+            t = platform_rotation(dofs, matrix)
             out = fall - t @ np.linalg.solve(structural_mass, t.T @ weight)
             if thrust is not None:
                 change = t @ (hub_motion.T @ (matrix.T @ thrust)) - hub_motion.T @ thrust
@@ -406,17 +407,6 @@ def perturbation_error(
         coarse = (turned(angle) - turned(-angle)) / (2 * angle)
         exact = (turned(small) - turned(-small)) / (2 * small)
         out[:, j] = -structural_mass @ (coarse - exact)
-    return out
-
-
-def _turn(dofs: tuple[str, ...], matrix: NDArray) -> NDArray:
-    """Transformation of the degrees of freedom that turns the platform's and leaves the modes."""
-    out = np.eye(len(dofs))
-    for group in (PLATFORM_DOFS[:3], PLATFORM_DOFS[3:]):
-        for i, a in enumerate(group):
-            for j, b in enumerate(group):
-                if a in dofs and b in dofs:
-                    out[dofs.index(a), dofs.index(b)] = matrix[i, j]
     return out
 
 

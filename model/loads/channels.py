@@ -12,7 +12,7 @@ from numpy.typing import ArrayLike
 
 from model.conventions import DOF_UNITS, PLATFORM_DOFS, platform_indices
 from model.describe import brief_repr
-from model.dynamics.dofs import reindex
+from model.dynamics.dofs import of_platform, platform_matrix, reindex
 from model.dynamics.excitation import Excitation
 from model.dynamics.motion import as_real
 from model.dynamics.solve import to_input
@@ -563,11 +563,5 @@ def _tension_curvature(system: System, mean: MeanPosition) -> np.ndarray:
         mean.stiffness[np.ix_(follow, follow)], pull[rows].reshape(len(rows), 36)
     )
     bend = bend + np.tensordot(mean.mooring.tension_gradient[:, rows], moved.reshape(-1, 6, 6), 1)
-    out = np.zeros((len(bend), len(system.dofs), len(system.dofs)))
-    out[:, indices[:, None], indices] = bend[:, kept[:, None], kept]
+    out = platform_matrix(system.dofs, bend)
     return (out + out.swapaxes(1, 2)) / 2
-
-
-def of_platform(dofs: Sequence[str], rows: np.ndarray) -> np.ndarray:
-    """Return rows (..., 6) on the platform motions as rows (..., q) on degrees of freedom."""
-    return reindex(np.array(rows, dtype=float), PLATFORM_DOFS, tuple(dofs))

@@ -166,7 +166,6 @@ def lifetime_damage(
     years: float = 25.0,
     method: str = "dirlik",
     cycles: float = 1e7,
-    power: float | None = None,
     nonlinearity: ArrayLike = 1.0,
 ) -> Damage:
     """Return the fatigue of p points over a life of s load cases.
@@ -181,15 +180,15 @@ def lifetime_damage(
         On the stress: concentration times thickness effect.
     method : str
         See `range_distribution`.
-    cycles, power : float
-        Of the DEL; the power is by default the first slope of the curve.
+    cycles : float
+        Of the DEL, whose exponent is the first slope of the curve.
     nonlinearity : float or (s, p) array
         As in `range_distribution`.
     """
     ranges = range_distribution(moments, method, nonlinearity)
     seconds = np.asarray(probability, dtype=float)[:, None] * years * SECONDS_PER_YEAR
     by_case = seconds * damage_rate(ranges, curve, factor)
-    power = curve.slope if power is None else power
+    power = curve.slope
     sums = (seconds * damage_equivalent_load(ranges, power) ** power).sum(axis=0)
     return Damage(
         years=years,

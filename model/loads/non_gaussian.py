@@ -18,7 +18,8 @@ from dataclasses import replace
 
 import numpy as np
 
-from model.conventions import platform_indices
+from model.dynamics import batch
+from model.dynamics.dofs import unit_platform_forces
 from model.dynamics.motion import as_real
 from model.frequencies import resampling_weights
 from model.hydro.slow_drift import DriftingSea
@@ -118,7 +119,7 @@ def _drift_cumulants(
     for k, band in enumerate(bands):
         forces = transfer[band[0] : band[-1] + 1, band[0] : band[-1] + 1]
         if drag is not None:
-            own = drag if drag.force.ndim == 2 else drag.take(k)
+            own = drag if drag.force.ndim == 2 else batch.take(drag, k)
             forces = forces + own.at(grid[band]).transfer
         amplitude = np.sqrt(2 * step * spectra[k, band]).astype(np.float32)
         forces = forces * (amplitude[:, None] * amplitude)[..., None]
@@ -177,9 +178,7 @@ def _channels_per_force(
     outputs: LinearOutputs, response: Response, uniform: np.ndarray, dofs: np.ndarray
 ) -> np.ndarray:
     """Return the channels (..., k, c, d) per unit of d forces at uniform frequencies."""
-    indices, rows = platform_indices(response.dofs)
-    force = np.zeros((len(response.dofs), 6))
-    force[indices, rows] = 1.0
+    force = unit_platform_forces(response.dofs)
     omega = response.excitation.omega
     direct, mirrored = resampling_weights(omega, uniform)
     motion = np.linalg.solve(response.stiffness_at(np.arange(direct.shape[1])), force[:, dofs])

@@ -7,7 +7,8 @@ from dataclasses import dataclass
 import numpy as np
 
 from model.conventions import point_motion
-from model.loads.channels import LinearOutputs, join_outputs, make_outputs, of_platform
+from model.dynamics.dofs import of_platform
+from model.loads.channels import LinearOutputs, join_outputs, make_outputs
 from model.mooring.system import MooringState
 from model.structure.tower import TOWER_MODES, Tower, polynomial, tower_modes
 from model.structure.turbine import TurbineStructure

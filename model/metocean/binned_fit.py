@@ -117,7 +117,7 @@ def _weibull_start(form: VariableForm, x: NDArray) -> dict[str, float]:
     return {p: all_parameters[p] for p in form.forms}
 
 
-def _weibull_likelihood(x, steps: int = 40) -> tuple[float, float]:
+def _weibull_likelihood(x) -> tuple[float, float]:
     """Return scale and shape of a two-parameter Weibull distribution by maximum likelihood.
 
     Newton's method for the shape.
@@ -126,7 +126,7 @@ def _weibull_likelihood(x, steps: int = 40) -> tuple[float, float]:
     y = np.maximum(x / top, 1e-12)
     log = np.log(y)
     mean, k = log.mean(), float(np.clip(1.28 / max(log.std(), 1e-6), 0.2, 50.0))
-    for _ in range(steps):
+    for _ in range(40):
         p = y**k
         s0, s1, s2 = p.sum(), (p * log).sum(), (p * log**2).sum()
         error = s1 / s0 - 1 / k - mean

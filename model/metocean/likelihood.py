@@ -6,6 +6,7 @@ from collections.abc import Mapping, Sequence
 
 import numpy as np
 from numpy.typing import NDArray
+from scipy.special import exprel
 
 from model.metocean.binned_fit import ANY_SIGN, VariableForm
 from model.metocean.joint_distribution import (
@@ -196,13 +197,13 @@ def _from_middle(kind: str, t, x0: float) -> NDArray:
 
 def _middle_value(kind: str, t, x, x0: float) -> NDArray:
     s = _distance(kind, x, x0)
-    return t[0] + t[1] * s * _expm1_ratio(t[2] * s)
+    return t[0] + t[1] * s * exprel(t[2] * s)
 
 
 def _middle_gradient(kind: str, t, x, x0: float) -> NDArray:
     s = _distance(kind, x, x0)
     y = t[2] * s
-    ratio = _expm1_ratio(y)
+    ratio = exprel(y)
     small = np.abs(y) < 1e-4
     slope = np.where(small, 0.5 + y / 3, (np.exp(y) - ratio) / np.where(small, 1.0, y))
     return np.stack([np.ones_like(s), s * ratio, t[1] * s**2 * slope], axis=-1)
@@ -210,11 +211,6 @@ def _middle_gradient(kind: str, t, x, x0: float) -> NDArray:
 
 def _distance(kind: str, x, x0: float) -> NDArray:
     return np.log(np.maximum(x, 1e-12) / x0) if kind == "power" else np.asarray(x, dtype=float) - x0
-
-
-def _expm1_ratio(y) -> NDArray:
-    """Return (e^y - 1)/y, 1 at zero."""
-    return np.where(np.abs(y) < 1e-12, 1.0, np.expm1(y) / np.where(y == 0, 1.0, y))
 
 
 def _out_of_range(p: Mapping[str, NDArray]) -> bool:

@@ -20,9 +20,11 @@ from numpy.typing import ArrayLike, NDArray
 from scipy.interpolate import CubicSpline
 from scipy.linalg import cho_factor, cho_solve
 
-from model.conventions import freeze, platform_indices
+from model.conventions import PLATFORM_DOFS, freeze
+from model.dynamics.dofs import reindex
 from model.frequencies import integration_weights
 from model.hydro.coefficients import HydroCoefficients, excitation_at
+from model.interpolation import interpolate
 from model.reduce.rational import (
     frequency_response,
     normal_equations,
@@ -124,8 +126,7 @@ class WaveForce:
         potential = excitation_at(
             self.hydro, omega, self.heading[column], low_frequency=self.low_frequency
         )
-        drag = [np.interp(omega, self.omega, force) for force in self.drag[column].T]
-        return (potential + np.stack(drag, axis=1)) * self.free
+        return (potential + interpolate(omega, self.omega, self.drag[column])) * self.free
 
 
 def wave_force(
@@ -138,13 +139,11 @@ def wave_force(
     low_frequency : str
         Of the solution, as in `excitation_at`.
     """
-    indices, rows = platform_indices(response.dofs)
     spectra = response.excitation
     force = np.einsum("nij,mnj->mni", response.dynamic_stiffness, response.to_wave)
     potential = excitation_at(hydro, spectra.omega, spectra.heading, low_frequency=low_frequency)
-    drag, free = np.zeros(potential.shape, dtype=complex), np.zeros(6)
-    drag[..., rows] = force[..., indices] - potential[..., rows]
-    free[rows] = 1.0
+    free = np.isin(PLATFORM_DOFS, response.dofs).astype(float)
+    drag = reindex(force, response.dofs, PLATFORM_DOFS) - free * potential
     return WaveForce(
         hydro=hydro,
         low_frequency=low_frequency,

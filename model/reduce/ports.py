@@ -18,7 +18,8 @@ import numpy as np
 from numpy.typing import NDArray
 
 from model.conventions import PLATFORM_DOFS, freeze, point_motion
-from model.loads.channels import LinearOutputs, join_outputs, make_outputs, of_platform
+from model.dynamics.dofs import of_platform
+from model.loads.channels import LinearOutputs, join_outputs, make_outputs
 from model.loads.sections import anchor_tensions
 from model.mooring.system import MooringState, MooringSystem, mooring_state
 from model.reduce.state_space import StateSpace, mechanical_dofs
@@ -386,11 +387,6 @@ def fairlead_points(mooring: MooringSystem, state: MooringState) -> list[Connect
         ConnectionPoint(name=f"fairlead{k + 1}", position=mooring.position[end], force=forces[k])
         for k, end in enumerate(mooring.end_b)
     ]
-
-
-def platform_matrix(dofs: Sequence[str], matrix: NDArray) -> NDArray:
-    """Return a matrix (6, 6) on the platform motions as one (q, q) on degrees of freedom."""
-    return of_platform(dofs, of_platform(dofs, matrix).T).T
 
 
 def fairlead_forces(mooring: MooringSystem, offset: NDArray) -> NDArray:

@@ -14,7 +14,8 @@ from itertools import pairwise
 import numpy as np
 from numpy.typing import ArrayLike, NDArray
 
-from model.conventions import freeze, platform_indices
+from model.conventions import freeze
+from model.dynamics.dofs import platform_matrix, unit_platform_forces
 from model.hydro.coefficients import infinite_added_mass
 from model.hydro.radiation import retardation_transform
 from model.loads.channels import LinearOutputs
@@ -204,7 +205,7 @@ def force_gain(
         Complex.
     """
     omega = np.asarray(omega, dtype=float)
-    motion = _motion_under(system, mean, drag_damping, omega, _unit_forces(system))[0]
+    motion = _motion_under(system, mean, drag_damping, omega, unit_platform_forces(system.dofs))[0]
     return _output_rows(outputs, omega) @ motion
 
 
@@ -246,7 +247,8 @@ def response_sensitivity(
     nodes = nodes[(nodes > band[0]) & (nodes < band[1])]
     natural = np.asarray(natural, dtype=float)
     omega = _frequencies(nodes, band, natural, step)
-    at_nodes, rows, unit = np.isin(omega, nodes), _output_rows(outputs, omega), _unit_forces(system)
+    at_nodes, rows = np.isin(omega, nodes), _output_rows(outputs, omega)
+    unit = unit_platform_forces(system.dofs)
     wind = system.wind_force[:, None][:, : int(np.any(system.wind_force))]
     forces, waves = np.concatenate([unit, wind], axis=1), wave_force(omega)
 
@@ -308,14 +310,6 @@ def _output_rows(outputs: LinearOutputs, omega: NDArray) -> NDArray:
     return outputs.position + iw * outputs.velocity + iw**2 * outputs.acceleration
 
 
-def _unit_forces(system: System) -> NDArray:
-    """Return unit forces on the platform (q, 6), zero columns where it is not free."""
-    indices, rows = platform_indices(system.dofs)
-    unit = np.zeros((len(system.dofs), 6))
-    unit[indices, rows] = 1.0
-    return unit
-
-
 def _motion_under(
     system: System, mean: MeanPosition, drag_damping, omega, forces, loss_factors=()
 ) -> NDArray:
@@ -323,12 +317,11 @@ def _motion_under(
 
     The radiation is symmetric, as that of the state space.
     """
-    indices, rows = platform_indices(system.dofs)
     iw = 1j * omega[:, None, None]
     stiffness = mean.stiffness + iw * system.damping + iw**2 * system.mass
     water = iw * (retardation_transform(system.hydro, omega) + drag_damping)
     water = water + iw**2 * infinite_added_mass(system.hydro)
-    stiffness[:, indices[:, None], indices] += water[:, rows[:, None], rows]
+    stiffness += platform_matrix(system.dofs, water)
     loss = 1j * np.array([0.0, *loss_factors])[:, None, None, None] * mean.stiffness
     return np.linalg.solve(
         stiffness + loss, np.broadcast_to(forces + 0j, (len(omega), *forces.shape))

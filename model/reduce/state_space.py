@@ -14,6 +14,7 @@ from numpy.typing import ArrayLike, NDArray
 from scipy.linalg import cholesky, matrix_balance, solve_continuous_lyapunov, svd
 
 from model.conventions import PLATFORM_DOFS, freeze, platform_indices
+from model.dynamics.dofs import platform_matrix
 from model.hydro.coefficients import infinite_added_mass
 from model.reduce.excitation import ExcitationFit
 from model.reduce.radiation import RadiationFit
@@ -159,10 +160,9 @@ def floater_state_space(
     """
     dofs = mechanical_dofs(system.dofs)
     q, (indices, rows) = len(dofs), platform_indices(dofs)
-    platform_index, inner = np.ix_(indices, indices), np.ix_(rows, rows)
-    mass, damping = system.mass[:q, :q].copy(), system.damping[:q, :q].copy()
-    mass[platform_index] += (infinite_added_mass(system.hydro) + radiation.added_mass_change)[inner]
-    damping[platform_index] += np.asarray(drag_damping)[inner]
+    added_mass = infinite_added_mass(system.hydro) + radiation.added_mass_change
+    mass = system.mass[:q, :q] + platform_matrix(dofs, added_mass)
+    damping = system.damping[:q, :q] + platform_matrix(dofs, drag_damping)
     live = _reachable(radiation.a, np.any(radiation.b[:, rows] != 0, axis=1))
     waves = dict(excitation or {})
     ends = np.cumsum([0, q, q, int(live.sum()), *(len(fit.a) for fit in waves.values())])

@@ -14,7 +14,7 @@ from numpy.typing import NDArray
 from scipy.interpolate import make_interp_spline
 
 from model.conventions import freeze, point_motion
-from model.loads.channels import of_platform
+from model.dynamics.dofs import of_platform
 from model.mooring.system import mooring_state
 from model.reduce.state_space import mechanical_dofs
 from model.system.assemble import MeanPosition, System

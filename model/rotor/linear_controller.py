@@ -20,7 +20,6 @@ from collections.abc import Sequence
 from dataclasses import dataclass, replace
 
 import numpy as np
-from numpy.typing import NDArray
 
 from model.aero.performance import (
     RotorDerivatives,
@@ -181,15 +180,13 @@ def _close_loop(
             f"the rotor frame has {q} degrees of freedom, the turbine {len(turbine.dofs)}: use the "
             "same tower modes"
         )
+    extended = turbine.with_dofs((*turbine.dofs, ROTOR_AZIMUTH))
+    azimuth = np.eye(q + 1)[q]
     spin = np.append(r, 1.0)
     wide_t = np.append(t, 0.0)
     load_pitch = rotor.thrust_pitch * wide_t + rotor.torque_pitch * spin
-    pitch_rate = (
-        controller.pitch_proportional * _unit(q + 1) + controller.platform_feedback * wide_t
-    )
-    mass, damping, stiffness = (
-        _widen(m) for m in (turbine.mass, turbine.damping, turbine.stiffness)
-    )
+    pitch_rate = controller.pitch_proportional * azimuth + controller.platform_feedback * wide_t
+    mass, damping, stiffness = np.array([extended.mass, extended.damping, extended.stiffness])
     mass[:q, q] = mass[q, :q] = inertia * r
     mass[q, q] = inertia + generator_inertia
     by_motion = rotor.torque_wind * t / frame.axis[0] - rotor.torque_speed * r
@@ -200,19 +197,15 @@ def _close_loop(
     if controller.pitch_integral:
         tilting = np.cross(frame.axis, [1.0, 0.0, 0.0]) @ frame.rotation
         stiffness[q, :q] = -rotor.wind_speed / frame.axis[0] * rotor.torque_wind * tilting
-        stiffness -= np.outer(load_pitch, controller.pitch_integral * _unit(q + 1))
+        stiffness -= np.outer(load_pitch, controller.pitch_integral * azimuth)
     else:
         stiffness[q, q] = mass[q, q] * _SOFT_FREQUENCY**2
     return replace(
-        turbine,
-        dofs=(*turbine.dofs, ROTOR_AZIMUTH),
+        extended,
         mass=mass,
         damping=damping,
         stiffness=stiffness,
-        force=np.append(turbine.force, 0.0),
-        point=np.append(turbine.point, 0.0),
         wind_force=np.append(turbine.wind_force, rotor.torque_wind),
-        gradient_force=np.hstack([turbine.gradient_force, np.zeros((2, 1))]),
         source=f"{turbine.source}, rotor speed free",
     )
 
@@ -245,15 +238,3 @@ def controlled_turbine(
     return _close_loop(
         turbine, frame, rotor, controller, spinning_inertia(structure), generator_inertia
     )
-
-
-def _widen(matrix: NDArray) -> NDArray:
-    """Return a matrix with one more row and column of zeros."""
-    return np.pad(matrix, ((0, 1), (0, 1)))
-
-
-def _unit(size: int) -> NDArray:
-    """Return the unit vector (size) of the last degree of freedom."""
-    out = np.zeros(size)
-    out[-1] = 1.0
-    return out

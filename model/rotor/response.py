@@ -22,6 +22,7 @@ from model.aero.performance import (
 )
 from model.conventions import freeze
 from model.environment.rotor_wind import RotorSensitivity, rotor_sensitivity
+from model.interpolation import interpolate
 from model.structure.turbine import TurbineMatrices, TurbineStructure, into_wind, padded
 
 ROTOR_SIGNALS = (
@@ -116,21 +117,14 @@ class RotorResponse:
 
     def to_wind_at(self, omega: NDArray) -> NDArray:
         """Return `to_wind` (k, m) at other frequencies (m) [rad/s]."""
-        return _interpolated(omega, self.omega, self.to_wind)
+        return interpolate(omega, self.omega, self.to_wind, axis=-1)
 
     def to_velocity(self, omega: NDArray, dofs: Sequence[str]) -> NDArray:
         """Return the signals (k, q, m) per unit velocity of degrees of freedom (q)."""
         along, pitch, blades = self.nacelle.rows(dofs)[..., None]
-        wind = _interpolated(omega, self.omega, self.to_relative_wind)
-        back = _interpolated(omega, self.omega, self.to_feedback)
+        wind = interpolate(omega, self.omega, self.to_relative_wind, axis=-1)
+        back = interpolate(omega, self.omega, self.to_feedback, axis=-1)
         return back[:, :1] * along + back[:, 1:] * pitch - wind[:, None] * blades
-
-
-def _interpolated(omega: NDArray, known: NDArray, values: NDArray) -> NDArray:
-    """Return values (..., n) at other frequencies (m)."""
-    rows = values.reshape(-1, len(known))
-    out = np.array([np.interp(omega, known, row) for row in rows])
-    return out.reshape(*values.shape[:-1], len(omega))
 
 
 def turned_response(response: RotorResponse, heading: float) -> RotorResponse:

@@ -44,25 +44,15 @@ class TowerMatrices:
         Of the nodes above still water, base first [m].
     mass, elastic, geometric : (d, d) array
         Mass, elastic stiffness and stiffness by weight.
-    tower : (d, d) array
-        Mass of the tower alone.
     """
 
     height: NDArray
     mass: NDArray
     elastic: NDArray
     geometric: NDArray
-    tower: NDArray
 
     def __post_init__(self) -> None:
-        freeze(
-            self,
-            height=(None,),
-            mass=("d", "d"),
-            elastic=("d", "d"),
-            geometric=("d", "d"),
-            tower=("d", "d"),
-        )
+        freeze(self, height=(None,), mass=("d", "d"), elastic=("d", "d"), geometric=("d", "d"))
 
     def plane(self, plane: str) -> NDArray:
         """Return the indices of a plane's nodal DOFs, base first, deflection before slope."""
@@ -95,8 +85,6 @@ class TowerShapes:
         Loss by the weight [N/m].
     mass_coupling, gravity_coupling : (6, k) array
         With the platform motions.
-    tower_mass : (k,) array
-        Without the rotor-nacelle assembly [kg].
     """
 
     names: tuple[str, ...]
@@ -111,7 +99,6 @@ class TowerShapes:
     gravity_stiffness: NDArray
     mass_coupling: NDArray
     gravity_coupling: NDArray
-    tower_mass: NDArray
     clamped: bool
 
     def __post_init__(self) -> None:
@@ -129,7 +116,6 @@ class TowerShapes:
             gravity_stiffness=(k,),
             mass_coupling=(6, k),
             gravity_coupling=(6, k),
-            tower_mass=(k,),
         )
 
 
@@ -195,15 +181,12 @@ def tower_matrices(
     lever = gravity * (tower_mass + head.mass) * tower.base_height
     geometric[3, 3] -= lever
     geometric[4, 4] -= lever
-    alone = mass.copy()
     jacobian = _head_jacobian(tower, head, size)
     mass += head.mass * jacobian[:3].T @ jacobian[:3] + jacobian[3:].T @ head.inertia @ jacobian[3:]
     turn = jacobian[3:5]
     geometric -= gravity * head.mass * head.centre[2] * turn.T @ turn
     elastic[:6], elastic[:, :6] = 0.0, 0.0  # rigid motions do not strain the tower: rounding only
-    return TowerMatrices(
-        height=height, mass=mass, elastic=elastic, geometric=geometric, tower=alone
-    )
+    return TowerMatrices(height=height, mass=mass, elastic=elastic, geometric=geometric)
 
 
 def bending_modes(
@@ -474,12 +457,11 @@ def _shapes(
         gravity_stiffness=still[0],
         mass_coupling=np.zeros((6, len(names))),
         gravity_coupling=np.zeros((6, len(names))),
-        tower_mass=still[0],
         clamped=clamped,
     )
     basis = _basis(parts, blank)
-    mass, elastic, gravity, alone = (
-        basis.T @ m @ basis for m in (parts.mass, parts.elastic, parts.geometric, parts.tower)
+    mass, elastic, gravity = (
+        basis.T @ m @ basis for m in (parts.mass, parts.elastic, parts.geometric)
     )
     return replace(
         blank,
@@ -488,7 +470,6 @@ def _shapes(
         gravity_stiffness=np.diag(gravity)[6:],
         mass_coupling=mass[:6, 6:],
         gravity_coupling=gravity[:6, 6:],
-        tower_mass=np.diag(alone)[6:],
     )
 
 

@@ -18,6 +18,7 @@ from model.conventions import (
     weight_stiffness,
 )
 from model.describe import brief_repr
+from model.dynamics.dofs import platform_rotation, reindex
 from model.environment.rotor_wind import ParkedSensitivity, RotorSensitivity
 from model.structure.tower import TOWER_MODES, Tower, TowerModes, tower_modes
 
@@ -188,6 +189,20 @@ class TurbineMatrices:
             gradient_force=(2, q),
         )
 
+    def with_dofs(self, dofs: tuple[str, ...]) -> TurbineMatrices:
+        """Return the turbine over other DOFs: new ones have no terms, omitted ones are locked."""
+        return replace(
+            self,
+            dofs=dofs,
+            mass=reindex(self.mass, self.dofs, dofs, 0, 1),
+            damping=reindex(self.damping, self.dofs, dofs, 0, 1),
+            stiffness=reindex(self.stiffness, self.dofs, dofs, 0, 1),
+            force=reindex(self.force, self.dofs, dofs),
+            point=reindex(self.point, self.dofs, dofs),
+            wind_force=reindex(self.wind_force, self.dofs, dofs),
+            gradient_force=reindex(self.gradient_force, self.dofs, dofs),
+        )
+
     @property
     def lateral_force(self) -> NDArray:
         """Force (q,) per m/s of lateral wind, which acts as a sway velocity against it does."""
@@ -211,11 +226,7 @@ def into_wind(dofs: Sequence[str], heading: float) -> NDArray:
     heading : float
         Direction of the wind [rad].
     """
-    out, turn = np.eye(len(dofs)), turn_about_z(-heading)
-    kept = [(k, PLATFORM_DOFS.index(d)) for k, d in enumerate(dofs) if d in PLATFORM_DOFS]
-    indices, rows = (list(x) for x in zip(*kept, strict=True))
-    out[np.ix_(indices, indices)] = turn[np.ix_(rows, rows)]
-    return out
+    return platform_rotation(dofs, turn_about_z(-heading)[:3, :3])
 
 
 def turned_turbine(turbine: TurbineMatrices, heading: float) -> TurbineMatrices:
@@ -245,19 +256,8 @@ def padded(turbine: TurbineMatrices, dofs: Sequence[str], point: ArrayLike) -> T
     point : (k,) array
         Their values.
     """
-    k = len(dofs)
-    pad = ((0, k), (0, k))
-    return replace(
-        turbine,
-        dofs=(*turbine.dofs, *dofs),
-        mass=np.pad(turbine.mass, pad),
-        damping=np.pad(turbine.damping, pad),
-        stiffness=np.pad(turbine.stiffness, pad),
-        force=np.pad(turbine.force, (0, k)),
-        point=np.append(turbine.point, point),
-        wind_force=np.pad(turbine.wind_force, (0, k)),
-        gradient_force=np.pad(turbine.gradient_force, ((0, 0), (0, k))),
-    )
+    extended = turbine.with_dofs((*turbine.dofs, *dofs))
+    return replace(extended, point=np.append(turbine.point, point))
 
 
 def gradient_forces(structure: TurbineStructure, turbine: TurbineMatrices, arm: float) -> NDArray:

@@ -9,12 +9,12 @@ from functools import cached_property
 import numpy as np
 from numpy.typing import ArrayLike
 
-from model.conventions import PLATFORM_DOFS, freeze, platform_indices, rotation
+from model.conventions import PLATFORM_DOFS, freeze, rotation
 from model.describe import brief_repr
 from model.drag.elements import DragMembers
 from model.drag.surface import SurfaceDrag
 from model.dynamics import equilibrium as statics
-from model.dynamics.dofs import reindex
+from model.dynamics.dofs import platform_rotation, reindex
 from model.dynamics.excitation import calm
 from model.dynamics.force import ConstantMatrices, Force, LinearTerms, widen
 from model.dynamics.modes import DRIFT, Modes, damped_modes
@@ -264,13 +264,11 @@ def in_mean_position(system: System, mean: MeanPosition) -> System:
     The centre of mass of a spar that tilts by 3 degrees lies metres aside, which couples heave with
     pitch. HydroDyn's forces do not turn.
     """
-    indices, rows = platform_indices(system.dofs)
-    inner = np.ix_(indices, indices)
     heel = rotation(to_platform(system, mean.offset)[3:])
     parts = []
     for part in system.parts:
-        turn, from_part = np.eye(len(system.dofs)), rotation(to_platform(system, part.point)[3:])
-        turn[inner] = np.kron(np.eye(2), heel @ from_part.T)[np.ix_(rows, rows)]
+        from_part = rotation(to_platform(system, part.point)[3:])
+        turn = platform_rotation(system.dofs, heel @ from_part.T)
         parts.append(replace(part, mass=turn @ part.mass @ turn.T))
     return replace(system, parts=tuple(parts))
 

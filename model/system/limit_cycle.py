@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import numpy as np
 
-from model.conventions import platform_indices
 from model.drag.elements import element_motion, resisted_directions
+from model.dynamics.dofs import platform_matrix
 from model.hydro.coefficients import radiation_at
-from model.system.assemble import Modes, System
+from model.system.assemble import Modes, System, to_platform
 
 _POWER = 4 / (3 * np.pi)  # mean of K |u| u u over K U³ for a harmonic velocity of amplitude U
 
@@ -31,17 +31,14 @@ def limit_amplitude(system: System, modes: Modes, mode: int) -> float:
     ratio, omega, shape = modes.damping_ratio[mode], modes.frequency[mode], modes.shape[:, mode]
     if ratio >= 0:
         return 0.0
-    indices, rows = platform_indices(system.dofs)
-    rate = np.zeros(6, dtype=complex)
-    rate[rows] = omega * shape[indices]
+    rate = omega * to_platform(system, shape)
     lost = 0.0
     if len(system.drag):
         speed = element_motion(system.drag, resisted_directions(system.drag)) @ rate
         lost = float(system.drag.factor @ np.linalg.norm(speed, axis=1) ** 3)
     lost += float((rate.conj() @ system.quadratic_damping @ (np.abs(rate) * rate)).real)
-    mass = np.array(system.mass)
     added = radiation_at(system.hydro, np.array([omega]))[0][0]
-    mass[np.ix_(indices, indices)] += added[np.ix_(rows, rows)]
+    mass = system.mass + platform_matrix(system.dofs, added)
     gained = -ratio * omega**3 * float((shape.conj() @ mass @ shape).real)
     if not lost > 0:
         return np.inf

@@ -17,9 +17,8 @@ import numpy as np
 from scipy.optimize import least_squares
 from scipy.signal import savgol_filter
 
-from model.conventions import platform_indices
 from model.drag.elements import element_motion, linear_drag, resisted_directions
-from model.system.assemble import MeanPosition, Modes, System, natural_modes
+from model.system.assemble import MeanPosition, Modes, System, natural_modes, to_platform
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -235,9 +234,7 @@ def model_decay(
         raise ValueError(f"the model has no mode led by {dof}; there are {', '.join(modes.names)}")
     mode, row = modes.names.index(dof), system.dofs.index(dof)
     shape = modes.shape[:, mode] / modes.shape[row, mode]
-    indices, rows = platform_indices(system.dofs)
-    body = np.zeros(6, dtype=complex)
-    body[rows] = shape[indices]
+    body = to_platform(system, shape)
     motion = element_motion(system.drag, resisted_directions(system.drag))
     speed = modes.frequency[mode] * np.sqrt((np.abs(motion @ body) ** 2).sum(axis=1))
     own = modes.frequency[mode] * np.abs(body)

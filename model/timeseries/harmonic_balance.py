@@ -17,7 +17,7 @@ import numpy as np
 
 from model import fourier
 from model.conventions import DOF_UNITS, PLATFORM_DOFS, platform_indices
-from model.dynamics.dofs import reindex
+from model.dynamics.dofs import platform_matrix, reindex
 from model.dynamics.excitation import calm
 from model.dynamics.solve import linear_terms
 from model.loads.channels import LinearOutputs
@@ -144,11 +144,11 @@ def record_model(
     )
     stiffness, force = terms.impedance(omega), np.asarray(terms.excitation)[..., 0].copy()
     if moorings := restoring or mean.mooring:
-        stiffness += reindex(moorings.stiffness, PLATFORM_DOFS, system.dofs, 0, 1)
+        stiffness += platform_matrix(system.dofs, moorings.stiffness)
     if lines is not None:
         moored = np.moveaxis(lines.force @ at_frequencies(lines.omega, omega), -1, 0)
         own, by_waves = np.split(moored, [len(PLATFORM_DOFS)], axis=-1)
-        stiffness += reindex(own, PLATFORM_DOFS, system.dofs, 1, 2)
+        stiffness += platform_matrix(system.dofs, own)
         force -= reindex(by_waves.sum(axis=-1), PLATFORM_DOFS, system.dofs)
     elements = platform_drag(system).elements(omega, waves.heading)
     return RecordModel(
@@ -204,8 +204,8 @@ def solve_record(
     waves = np.fft.rfft(elevation)[1 : 1 + len(omega)]
     force, water = prepared.force * waves[:, None], _to_time(prepared.water * waves, len(elevation))
     if added_force is not None:
-        indices, rows = platform_indices(prepared.system.dofs)
-        force[:, indices] += np.fft.rfft(added_force, axis=0)[1 : 1 + len(omega), rows]
+        added = np.fft.rfft(added_force, axis=0)[1 : 1 + len(omega)]
+        force += reindex(added, PLATFORM_DOFS, prepared.system.dofs)
     damping, receptance = prepared.damping, prepared.receptance
     amplitude = _motions(receptance, force) if start is None else start
     fraction, change = 1.0, np.inf

@@ -5,13 +5,7 @@ inputs and outputs.
 import numpy as np
 import pytest
 
-from model.linearisation.mbc import (
-    azimuth_average,
-    blade_groups,
-    blade_matrices,
-    coordinate_labels,
-    to_fixed_frame,
-)
+from model.linearisation.mbc import azimuth_average, blade_groups, blade_matrices, coordinate_labels
 from model.linearisation.state_space import Linearisation
 
 
@@ -58,7 +52,7 @@ def test_whirl_comes_in_pairs_at_plus_and_minus_rotor_speed(blades):
     for uncoupled blades.
     """
     rate, w0 = 1.3, 6.0
-    fixed = to_fixed_frame(rotor(0.7, blades, rate, w0, 0.0), blades)
+    fixed = azimuth_average([rotor(0.7, blades, rate, w0, 0.0)], blades)
     found = np.sort(np.linalg.eigvals(fixed.A).imag)
     found = found[found > 0]
     orders = range(1, (blades - 1) // 2 + 1)
@@ -74,7 +68,7 @@ def test_whirl_comes_in_pairs_at_plus_and_minus_rotor_speed(blades):
 
 @pytest.mark.parametrize("blades", [3, 4, 5])
 def test_an_isotropic_rotor_has_one_fixed_frame_model_at_every_azimuth(blades):
-    records = [to_fixed_frame(rotor(psi, blades, 1.3), blades) for psi in (0.0, 0.4, 2.9)]
+    records = [azimuth_average([rotor(psi, blades, 1.3)], blades) for psi in (0.0, 0.4, 2.9)]
     for name in ("A", "B", "C", "D"):
         for other in records[1:]:
             np.testing.assert_allclose(
@@ -95,7 +89,7 @@ def test_time_history_is_the_same_in_both_frames():
         record = rotor(rate * t, blades, rate)
         return record.A @ x + record.B @ (blade_matrices(rate * t, blades)[0] @ force)
 
-    fixed = to_fixed_frame(rotor(0.0, blades, rate), blades)
+    fixed = azimuth_average([rotor(0.0, blades, rate)], blades)
     end, options = 7.0, {"rtol": 1e-10, "atol": 1e-12}
     x = solve_ivp(rotating, (0, end), np.zeros(6), **options).y[:, -1]
     z = solve_ivp(lambda t, s: fixed.A @ s + fixed.B @ force, (0, end), np.zeros(6), **options).y[
@@ -131,7 +125,7 @@ def test_first_order_rotating_states():
         azimuth=1.0,
         rotor_speed=rate,
     )
-    poles = np.linalg.eigvals(to_fixed_frame(record, 3).A)
+    poles = np.linalg.eigvals(azimuth_average([record], 3).A)
     np.testing.assert_allclose(sorted(poles.imag), [-rate, 0, rate], atol=1e-12)
     np.testing.assert_allclose(poles.real, -1 / tau, atol=1e-12)
 
@@ -139,7 +133,7 @@ def test_first_order_rotating_states():
 def test_names_of_coordinates():
     assert coordinate_labels(3) == ("collective", "cosine", "sine")
     assert coordinate_labels(4) == ("collective", "cosine", "sine", "differential")
-    fixed = to_fixed_frame(rotor(0.0, 3, 1.0), 3)
+    fixed = azimuth_average([rotor(0.0, 3, 1.0)], 3)
     assert fixed.state_dof[:3] == ("flap1_collective", "flap1_cosine", "flap1_sine")
 
 

@@ -25,7 +25,6 @@ def columns(places, draft, depth=DEPTH, step=0.5):
         surface_position=np.pad(np.array(places, dtype=float), [(0, 0), (0, 1)]),
         surface_area=area * top,
         surface_added_mass=RHO * area * top[:, None, None] * across,
-        surface_radius=RADIUS * top,
         depth=depth,
         gravity=G,
         density=RHO,

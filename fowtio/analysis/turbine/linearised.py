@@ -20,7 +20,7 @@ from fowtio.formats.openfast.input import read_input
 from fowtio.formats.openfast.linearisation import read_linearisation
 from fowtio.study.case import LinearisationEntry
 from model.aero.performance import RotorDerivatives, rotor_frame
-from model.conventions import PLATFORM_DOFS
+from model.conventions import PLATFORM_DOFS, platform_indices
 from model.dynamics.force import ConstantMatrices, widen
 from model.linearisation.blade_inputs import sensitivity, wind_from_blade_inputs
 from model.linearisation.rotor import linearised_rotor_point
@@ -518,8 +518,7 @@ def _with_structural_weight(
     parked = structural_matrices(
         structure, modes, [turbine.point[turbine.dofs.index(m)] for m in modes]
     )
-    indices = [k for k, d in enumerate(turbine.dofs) if d in PLATFORM_DOFS]
-    known = [PLATFORM_DOFS.index(turbine.dofs[k]) for k in indices]
+    indices, known = platform_indices(turbine.dofs)
     stiffness = np.array(turbine.stiffness)
     stiffness[np.ix_(indices, indices)] = parked.stiffness[np.ix_(known, known)]
     return replace(turbine, stiffness=stiffness)
@@ -538,16 +537,4 @@ def _without_free_dofs(turbine: TurbineMatrices) -> tuple[TurbineMatrices, list[
     ]
     if not free:
         return turbine, []
-    keep = [k for k, d in enumerate(turbine.dofs) if d not in free]
-    square = np.ix_(keep, keep)
-    return replace(
-        turbine,
-        dofs=tuple(turbine.dofs[k] for k in keep),
-        mass=turbine.mass[square],
-        damping=turbine.damping[square],
-        stiffness=turbine.stiffness[square],
-        force=turbine.force[keep],
-        point=turbine.point[keep],
-        wind_force=turbine.wind_force[keep],
-        gradient_force=turbine.gradient_force[:, keep],
-    ), free
+    return turbine.with_dofs(tuple(d for d in turbine.dofs if d not in free)), free

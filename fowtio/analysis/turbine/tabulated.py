@@ -185,15 +185,11 @@ def with_locked_dofs(
     known = len(turbine.dofs)
     matrices = np.array([wide.mass, wide.damping, wide.stiffness])
     matrices[:, :known, :known] = turbine.mass, turbine.damping, turbine.stiffness
-    blank = np.zeros(len(missing))
     return replace(
-        turbine,
+        turbine.with_dofs(names),
         mass=matrices[0],
         damping=matrices[1],
         stiffness=matrices[2],
-        dofs=names,
         force=np.append(turbine.force, wide.force[known:]),
         point=np.append(turbine.point, wide.point[known:]),
-        wind_force=np.append(turbine.wind_force, blank),
-        gradient_force=np.hstack([turbine.gradient_force, np.zeros((2, len(missing)))]),
     ), missing

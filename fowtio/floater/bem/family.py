@@ -219,7 +219,7 @@ def _solve_piece(plan: DatabasePlan, piece: tuple) -> dict[str, np.ndarray]:
 
 
 def solve_size(
-    plan: DatabasePlan, size, depth: float, rows: int | None = None, *, coarse: bool = False
+    plan: DatabasePlan, size, depth: float, rows: int | None = None
 ) -> dict[str, np.ndarray]:
     """Return the packed coefficients of one hull.
 
@@ -255,7 +255,7 @@ def solve_size(
     mesh = partial(
         semi_mesh, hull, size=plan.panels, around=plan.around, power=plan.waterline_power
     )
-    meshes = [mesh(refine=refine) for refine in ((1,) if coarse else (1, 2))]
+    meshes = [mesh(refine=refine) for refine in (1, 2)]
     bodies = [capytaine_body(mesh) for mesh in meshes]
 
     def solution(omega: float) -> dict[str, np.ndarray]:

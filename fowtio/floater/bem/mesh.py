@@ -12,6 +12,8 @@ from itertools import pairwise
 
 import numpy as np
 
+from model.conventions import turn_about_z
+
 WATERLINE_POWER = 1.4
 SYMMETRIES = {"none": 1, "xz": 2, "xz yz": 4, "three-fold xz": 6}
 
@@ -84,8 +86,7 @@ def _mirrored(panels: np.ndarray, axis: int) -> np.ndarray:
 
 def _turned(panels: np.ndarray, angle: float) -> np.ndarray:
     """Return panels turned about the vertical axis by an angle [rad]."""
-    c, s = np.cos(angle), np.sin(angle)
-    return panels @ np.array([[c, -s, 0.0], [s, c, 0.0], [0.0, 0.0, 1.0]]).T
+    return panels @ turn_about_z(angle)[:3, :3].T
 
 
 def revolved(

@@ -276,7 +276,7 @@ def _radiation_and_diffraction(body, waves, omega, depth, settings, solver):
         panels,
         free_surface=0.0,
         water_depth=depth,
-        wavenumber=_wavenumber(omega, depth, settings.gravity),
+        wavenumber=float(wavenumber(omega, depth, settings.gravity)),
         adjoint_double_layer=settings.method == "indirect",
     )
     weighted = (motion * body.mesh.faces_areas[:, None]).T
@@ -286,7 +286,7 @@ def _radiation_and_diffraction(body, waves, omega, depth, settings, solver):
         [airy_waves_pressure(body.mesh.faces_centers, wave) for wave in waves], axis=1
     )
     count = 6 + len(settings.headings)
-    k = _wavenumber(omega, depth, settings.gravity)
+    k = float(wavenumber(omega, depth, settings.gravity))
     kochin = _kochin(body.mesh, potential[:, :count], condition[wet, :count], k, depth)
     return forces[:, :6].imag / omega, -forces[:, :6].real, (forces[:, 6:] + incident).T, kochin
 
@@ -306,14 +306,6 @@ def _kochin(mesh, potential: np.ndarray, velocity: np.ndarray, k: float, depth: 
     wave = height * np.exp(-1j * k * (x * cos + y * sin)) * mesh.faces_areas
     slope = k * (steepness * nz - 1j * (nx * cos + ny * sin))
     return wave @ velocity - (wave * slope) @ potential
-
-
-def _wavenumber(omega: float, depth: float, gravity: float) -> float:
-    return (
-        omega**2 / gravity
-        if np.isinf(depth)
-        else float(np.asarray(wavenumber(np.array([omega]), depth, gravity))[0])
-    )
 
 
 def _motion(body, dof: str) -> np.ndarray:

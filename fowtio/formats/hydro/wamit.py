@@ -624,7 +624,7 @@ def _describe_hydrostatics(data: np.ndarray) -> list[tuple[str, str]]:
     ]
 
 
-def numeric_head(head: bytes, widths: tuple[int, ...], integers: tuple[int, ...]) -> bool:
+def _numeric_head(head: bytes, widths: tuple[int, ...], integers: tuple[int, ...]) -> bool:
     """Return whether the second line of a file is a row of numbers.
 
     Parameters
@@ -637,27 +637,28 @@ def numeric_head(head: bytes, widths: tuple[int, ...], integers: tuple[int, ...]
     return len(row) in widths and all(row[k].lstrip("-").isdigit() for k in integers)
 
 
-def _suffix(*suffixes: str, widths, integers):
+def recogniser(*suffixes: str, widths: tuple[int, ...], integers: tuple[int, ...]):
+    """Return a `Format.recognises` for tables of some widths with integers in some columns."""
     return lambda path, head: (
-        Path(path).suffix.lower() in suffixes and numeric_head(head, widths, integers)
+        Path(path).suffix.lower() in suffixes and _numeric_head(head, widths, integers)
     )
 
 
 WAMIT_RADIATION = Format(
     name="WAMIT .1 (added mass, radiation damping)",
-    recognises=_suffix(".1", widths=(4, 5), integers=(1, 2)),
+    recognises=recogniser(".1", widths=(4, 5), integers=(1, 2)),
     read=read_wamit_radiation,
     describe=_describe_radiation,
 )
 WAMIT_EXCITATION = Format(
     name="WAMIT .2, .3 (exciting force)",
-    recognises=_suffix(".2", ".3", widths=(7,), integers=(2,)),
+    recognises=recogniser(".2", ".3", widths=(7,), integers=(2,)),
     read=read_wamit_excitation,
     describe=_describe_excitation,
 )
 WAMIT_HYDROSTATICS = Format(
     name="WAMIT .hst (hydrostatic stiffness)",
-    recognises=_suffix(".hst", widths=(3,), integers=(0, 1)),
+    recognises=recogniser(".hst", widths=(3,), integers=(0, 1)),
     read=read_wamit_hydrostatics,
     describe=_describe_hydrostatics,
 )

@@ -14,7 +14,7 @@ import numpy as np
 from fowtio.atomic import write_file
 from fowtio.errors import FormatError
 from fowtio.formats.format import Format, span
-from fowtio.formats.hydro.wamit import as_period, check_polar, numeric_head, wamit_table
+from fowtio.formats.hydro.wamit import as_period, check_polar, recogniser, wamit_table
 
 _NEGLIGIBLE = 1e-4  # of the largest force or moment: what is below is zero by symmetry
 
@@ -260,21 +260,17 @@ def _describe(data) -> list[tuple[str, str]]:
     return rows
 
 
-def _by_suffix(suffixes, width: int, integer: int):
-    return lambda path, head: (
-        Path(path).suffix.lower() in suffixes and numeric_head(head, (width,), (integer,))
-    )
-
-
 WAMIT_DRIFT = Format(
     name="WAMIT .7, .8, .9 (mean drift)",
-    recognises=_by_suffix((".7", ".8", ".9"), 8, 3),
+    recognises=recogniser(".7", ".8", ".9", widths=(8,), integers=(3,)),
     read=read_wamit_drift,
     describe=_describe,
 )
 WAMIT_SECOND_ORDER = Format(
     name="WAMIT .10, .11, .12 (second-order forces)",
-    recognises=_by_suffix([f".{k}{kind}" for k in (10, 11, 12) for kind in "ds"], 9, 4),
+    recognises=recogniser(
+        ".10d", ".10s", ".11d", ".11s", ".12d", ".12s", widths=(9,), integers=(4,)
+    ),
     read=read_wamit_second_order,
     describe=_describe,
 )

@@ -112,7 +112,7 @@ def moved(text: str, source: Path, target: Path) -> str:
 
     def adapted(match: re.Match) -> str:
         path = named_path(source, unquote(match[0].strip()), match.string)
-        return match[0] if path is None else f'"{_relative(path, target)}"'
+        return match[0] if path is None else f'"{relative_path(path, target).as_posix()}"'
 
     return "\n".join(_PATH.sub(adapted, line) for line in text.split("\n"))
 
@@ -130,9 +130,9 @@ def named_path(folder: Path, value: str, name: str) -> Path | None:
     return files[0].with_name(files[0].name[: len(Path(value).name)]) if files else None
 
 
-def _relative(path: Path, folder: Path) -> str:
+def relative_path(path: Path, folder: Path) -> Path:
     """Path from a folder, absolute when they are on different drives."""
     try:
-        return Path(os.path.relpath(path.resolve(), folder)).as_posix()
+        return Path(os.path.relpath(path.resolve(), folder.resolve()))
     except ValueError:
-        return path.resolve().as_posix()
+        return path.resolve()

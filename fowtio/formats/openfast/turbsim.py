@@ -19,6 +19,7 @@ from fowtio.formats.format import Format, span
 from fowtio.formats.text import read_bytes
 from model.conventions import freeze
 from model.describe import brief_repr
+from model.interpolation import interpolate
 
 _IDS = {7: False, 8: True}
 _FASTEST = 300.0  # m/s
@@ -145,17 +146,8 @@ def hub_wind(field: WindField) -> np.ndarray:
     (t, 3) array
         [m/s], interpolated linearly between grid points.
     """
-    sides = [_interpolated(field.y, 0.0, field.velocity[:, i]) for i in range(len(field.z))]
-    return _interpolated(field.z, field.hub_height, np.stack(sides, axis=1))
-
-
-def _interpolated(axis: np.ndarray, value: float, data: np.ndarray) -> np.ndarray:
-    """Return data (t, n, 3) at a value on its axis (n)."""
-    k = int(np.clip(np.searchsorted(axis, value) - 1, 0, max(len(axis) - 2, 0)))
-    if len(axis) == 1:
-        return data[:, 0]
-    fraction = np.clip((value - axis[k]) / (axis[k + 1] - axis[k]), 0, 1)
-    return (1 - fraction) * data[:, k] + fraction * data[:, k + 1]
+    centre = interpolate(0.0, field.y, field.velocity, axis=2)
+    return interpolate(field.hub_height, field.z, centre, axis=1)
 
 
 def _describe(field: WindField) -> list[tuple[str, str]]:

@@ -11,9 +11,10 @@ import numpy as np
 from fowtio.analysis.analyse import solve_cases
 from fowtio.analysis.assembly import Assembly, OperatingPoint
 from fowtio.analysis.results import LoadCaseResult, point_channels
-from model.conventions import platform_indices
+from model.dynamics.dofs import unit_platform_forces
 from model.dynamics.excitation import input_spectra
 from model.environment.wind import wind_spectrum
+from model.interpolation import interpolate
 from model.loads.channels import MOTION_CHANNELS, LinearOutputs, about_mean, channel_rows
 from model.system.assemble import Modes, natural_modes
 from model.system.response import Response
@@ -160,12 +161,9 @@ class TransferModel:
     def to_platform_force(self) -> np.ndarray:
         """Channels (k, c, 6) per unit of force on the platform."""
         system, omega = self.point.system, self.response.excitation.omega
-        indices, kept = platform_indices(system.dofs)
-        force = np.zeros((len(system.dofs), 6))
-        force[indices, kept] = 1.0
+        force = unit_platform_forces(system.dofs)
         channels = self.per_motion @ np.linalg.solve(self.response.dynamic_stiffness, force)
-        flat = interpolated(channels.reshape(len(omega), -1), omega, self.frequency)
-        return flat.reshape(-1, len(self.names), 6)
+        return interpolate(2 * np.pi * self.frequency, omega, channels)
 
     def mean_with(self, force: np.ndarray, wind: float = 0.0) -> np.ndarray:
         """Means (c) with another mean force.
@@ -280,10 +278,7 @@ def interpolated(values: np.ndarray, omega: np.ndarray, frequency: np.ndarray) -
     -------
     (..., k, c) array
     """
-    wanted = 2 * np.pi * frequency
-    left = np.clip(np.searchsorted(omega, wanted) - 1, 0, len(omega) - 2)
-    weight = np.clip((wanted - omega[left]) / (omega[left + 1] - omega[left]), 0.0, 1.0)[:, None]
-    return (1 - weight) * values[..., left, :] + weight * values[..., left + 1, :]
+    return interpolate(2 * np.pi * frequency, omega, values, axis=-2)
 
 
 def _in_bands(spectra: np.ndarray, omega: np.ndarray, frequency: np.ndarray) -> np.ndarray:

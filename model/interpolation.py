@@ -1,0 +1,19 @@
+"""Linear interpolation of arrays along one axis."""
+
+from __future__ import annotations
+
+import numpy as np
+from numpy.typing import ArrayLike, NDArray
+
+
+def interpolate(x: ArrayLike, grid: NDArray, values: NDArray, axis: int = 0) -> NDArray:
+    """Apply `numpy.interp` along an axis of values on an ascending grid (n,).
+
+    The shape of `x` replaces that axis. The end values hold outside the grid.
+    """
+    position = np.asarray(np.interp(np.asarray(x), grid, np.arange(len(grid))))
+    left = position.astype(int)
+    trailing = values.ndim - 1 - axis % values.ndim
+    weight = (position - left).reshape(position.shape + (1,) * trailing)
+    low, high = (values.take(index, axis, mode="clip") for index in (left, left + 1))
+    return (1 - weight) * low + weight * high
