@@ -329,8 +329,10 @@ def _with_slope(
 
 def _coefficients(blade: BladeSections, table: NDArray, attack: NDArray) -> NDArray:
     """Return coefficients at angles of attack (b, n), each section from its own row."""
-    rows = [np.interp(a, blade.angle, row) for a, row in zip(attack.T, table, strict=True)]
-    return np.stack(rows, axis=-1)
+    position = np.interp(attack, blade.angle, np.arange(len(blade.angle)))
+    section, left = np.arange(len(table)), np.minimum(position.astype(int), len(blade.angle) - 2)
+    low, high = table[section, left], table[section, left + 1]
+    return low + (position - left) * (high - low)
 
 
 def tower_nodes(

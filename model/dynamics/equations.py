@@ -12,7 +12,7 @@ import numpy as np
 from model.dynamics.dofs import Dofs, reindex
 from model.dynamics.equilibrium import static_displacement
 from model.dynamics.force import LinearTerms
-from model.dynamics.linalg import semidefinite_factor, solve_elementwise
+from model.dynamics.linalg import multiply_elementwise, semidefinite_factor, solve_elementwise
 from model.dynamics.motion import Motion
 from model.frequencies import integration_weights
 
@@ -65,9 +65,7 @@ class Equations:
         if p == q:
             return whole, whole[:0]
         recovery = solve_elementwise(lambda: whole[p:].take(np.r_[p:q, driving], axis=1))
-        return whole[:p, driving] - np.einsum(
-            "ik...,kj...->ij...", whole[:p, p:q], recovery
-        ), recovery
+        return whole[:p, driving] - multiply_elementwise(whole[:p, p:q], recovery), recovery
 
     def _add(self, system: np.ndarray, terms: LinearTerms) -> np.ndarray:
         """Add terms to the dynamic stiffness and the excitation, which stand side by side."""
@@ -146,7 +144,7 @@ class Equations:
         """Return the motion of all DOFs per input (b, q, r, n) and per incoherent force."""
         p, r = len(self.retained), self.amplitude.shape[1]
         retained = motion.transfer.transpose(1, 2, 0, 3)
-        others = -np.einsum("kp...,pr...->kr...", self.recovery[:, :p], retained)
+        others = -multiply_elementwise(self.recovery[:, :p], retained)
         others[:, :r] += self.recovery[:, p:]
         whole = reindex(np.concatenate([retained, others]), self.order, self.dofs, 0).transpose(
             2, 0, 1, 3

@@ -51,6 +51,16 @@ def _eliminate(work: np.ndarray) -> np.ndarray:
     return x
 
 
+def multiply_elementwise(left: np.ndarray, right: np.ndarray) -> np.ndarray:
+    """Return the products (p, r, ...) of complex matrices (p, k, ...) and (k, r, ...)."""
+    shape = np.broadcast_shapes(left.shape[2:], right.shape[1:])
+    out = np.zeros((len(left), *shape), dtype=complex)
+    for i, k in np.ndindex(left.shape[:2]):
+        if left[i, k].any():
+            out[i] += left[i, k] * right[k]
+    return out
+
+
 def semidefinite_factor(matrices: np.ndarray) -> np.ndarray:
     """Return F with F Fᴴ = A for Hermitian matrices A that may be singular.
 

@@ -11,7 +11,7 @@ of the response dominates.
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from functools import cache
 
 import numpy as np
 
@@ -83,7 +83,8 @@ def projection_names(vector: str) -> list[str]:
     return [*COMPONENTS[vector], *(f"{vector} at {angle} deg" for angle in _SAMPLED[2:])]
 
 
-def _monomials(degrees: Sequence[int], order: int) -> np.ndarray:
+@cache
+def _monomials(degrees: tuple[int, ...] | range, order: int) -> np.ndarray:
     """Return cosⁿ⁻ᵏ θ sinᵏ θ (p, n + 1) of the order n at p angles."""
     angle, k = np.radians(degrees)[:, None], np.arange(order + 1)
     return np.cos(angle) ** (order - k) * np.sin(angle) ** k

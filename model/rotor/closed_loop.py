@@ -123,7 +123,7 @@ class Sample:
         """Return the sums (k, c) of rangeᵐ over the rainflow cycles of each record."""
         return np.array([record_damage(s.T.copy(), exponent) for s in self.varying.swapaxes(0, 1)])
 
-    @property
+    @cached_property
     def variance(self) -> NDArray:
         """Variances (k,) of the signals, by Parseval's theorem."""
         power = np.einsum("fkk->fk", self.products).real[:, :_SIGNALS]
@@ -191,9 +191,10 @@ def _feedback_response(
 def identify(
     samples: Sequence[Sample], nacelle: NacelleMotion = _NO_NACELLE, weights: NDArray | None = None
 ) -> RotorResponse:
-    """Return the best linear approximation in samples, which have equal weights by default."""
-    products = np.average([s.products for s in samples], axis=0, weights=weights)
-    feedback = np.average([s.to_feedback for s in samples], axis=0, weights=weights)
+    """Return the best linear approximation in samples, by default of equal probabilities (g,)."""
+    weights = np.full(len(samples), 1 / len(samples)) if weights is None else weights
+    products = np.tensordot(weights, [s.products for s in samples], 1)
+    feedback = np.tensordot(weights, [s.to_feedback for s in samples], 1)
     power = products[:, _INSTRUMENT, _INSTRUMENT].real
     driven = power > _CALM**2 * power.max()
     omega, products = samples[0].records.omega[driven], products[driven]
