@@ -9,7 +9,7 @@ from model.dynamics.excitation import input_spectra
 from model.dynamics.force import ConstantMatrices
 from model.environment.sea import SeaState
 from model.environment.wind import WindState
-from model.loads.channels import channel_response, linear_outputs, response_spectra
+from model.loads.channels import channel_response, channel_rows, linear_outputs, response_spectra
 from model.mooring.system import mooring_state
 from model.system.response import solve
 
@@ -221,6 +221,17 @@ def test_spectra_of_waves_and_wind_add(oc4, oc4_loads):
     assert np.all(item.spectra >= 0)
     expected = np.abs(item.channels.to_wave[0]) ** 2 * drive.wave_spectrum[0][:, None]
     assert np.allclose(parts[0], expected + item.channels.incoherent)
+
+
+def test_incoherent_spectra_are_quadratic_forms(oc4_loads):
+    """A motion x with the cross spectra x xᴴ gives a channel H x the spectrum |H x|²."""
+    item = oc4_loads["operating"]
+    x = np.random.default_rng(1).normal(size=(len(item.omega), len(item.response.dofs), 2))
+    x = x.view(complex)
+    response = replace(item.response, incoherent=x @ x.conj().swapaxes(1, 2))
+    expected = np.abs(channel_rows(item.point.outputs, response) @ x)[..., 0] ** 2
+    found = channel_response(item.point.outputs, response).incoherent
+    np.testing.assert_allclose(found, expected, rtol=1e-8)  # rounding, where terms cancel
 
 
 def test_channels_follow_the_degrees_of_freedom(oc4, point):
