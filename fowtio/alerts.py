@@ -91,41 +91,41 @@ def counted(number: int, noun: str) -> str:
     return f"{number} {noun}{'' if number == 1 else 's'}"
 
 
-def has_errors(alerts: Iterable[Alert], state: str | None = None) -> bool:
+def has_errors(alerts: Iterable[Alert], case: str | None = None) -> bool:
     """Return whether there is an error.
 
     Parameters
     ----------
-    state : str, optional
+    case : str, optional
         Only errors that concern this load case.
     """
     return any(
-        a.severity == ERROR and (state is None or not a.states or state in a.states) for a in alerts
+        a.severity == ERROR and (case is None or not a.states or case in a.states) for a in alerts
     )
 
 
-def concerning(alerts: Iterable[Alert], states: Iterable[str]) -> tuple[Alert, ...]:
+def concerning(alerts: Iterable[Alert], cases: Iterable[str]) -> tuple[Alert, ...]:
     """Return the errors and warnings that apply to at least one of the named load cases."""
-    names = set(states)
+    names = set(cases)
     serious = (a for a in alerts if a.severity != INFO)
     return tuple(a for a in serious if not a.states or names.intersection(a.states))
 
 
 def require_plausible(
-    alerts: Iterable[Alert], state: str | None = None, path: Path | None = None
+    alerts: Iterable[Alert], case: str | None = None, path: Path | None = None
 ) -> None:
     """Raise an exception if there is an error.
 
     Parameters
     ----------
-    state : str, optional
+    case : str, optional
         Only errors that concern this load case.
 
     Raises
     ------
     CheckError
     """
-    errors = [a for a in alerts if has_errors([a], state)]
+    errors = [a for a in alerts if has_errors([a], case)]
     if errors:
         raise CheckError(errors, path)
 

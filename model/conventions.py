@@ -245,5 +245,5 @@ def move_force(force: ArrayLike, offset: ArrayLike) -> NDArray:
 def platform_indices(dofs: tuple[str, ...]) -> tuple[np.ndarray, np.ndarray]:
     """Return the indices of the platform motions among degrees of freedom and among all six."""
     kept = [d for d in PLATFORM_DOFS if d in dofs]
-    places = np.array([dofs.index(d) for d in kept], dtype=int)
-    return places, np.array([PLATFORM_DOFS.index(d) for d in kept], dtype=int)
+    indices = np.array([dofs.index(d) for d in kept], dtype=int)
+    return indices, np.array([PLATFORM_DOFS.index(d) for d in kept], dtype=int)

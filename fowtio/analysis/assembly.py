@@ -76,7 +76,7 @@ class Assembly:
         names = ", ".join(case.name for case in self.cases)
         raise ModelError(f"no load case is named {name!r}; there are {names}")
 
-    def at_state(self, case: LoadCase) -> OperatingPoint:
+    def point_of(self, case: LoadCase) -> OperatingPoint:
         """Return the operating point of any load case."""
         return self.with_cases([case]).points[0]
 

@@ -8,7 +8,7 @@ import fatpack
 import numpy as np
 
 
-def counted_equivalent(series: Sequence[np.ndarray], step: float, exponent) -> np.ndarray:
+def rainflow_del(series: Sequence[np.ndarray], step: float, exponent) -> np.ndarray:
     """Return the DELs (..., c) at 1 Hz of channels in several records.
 
     Parameters

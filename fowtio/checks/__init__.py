@@ -110,8 +110,8 @@ def _merged(alerts: Iterable[Alert]) -> list[Alert]:
     for a in alerts:
         out.setdefault((a.severity, a.code, a.message, a.remedy), []).extend(a.states)
     return [
-        Alert(severity=s, code=c, message=m, remedy=r, states=tuple(dict.fromkeys(states)))
-        for (s, c, m, r), states in out.items()
+        Alert(severity=s, code=c, message=m, remedy=r, states=tuple(dict.fromkeys(cases)))
+        for (s, c, m, r), cases in out.items()
     ]
 
 

@@ -120,9 +120,9 @@ def bench(case: CASE) -> Document:
 
     The evaluation of the first load case does not include the closed-loop simulation of the rotor.
     """
-    from fowtio.results.timing import time_case
+    from fowtio.results.timing import time_study
 
-    timings = time_case(case)
+    timings = time_study(case)
     rows = [(name, f"{seconds * 1e3:9.2f} ms") for name, seconds in timings.items()]
     data = {"timings_s": timings, "units": {"timings_s": "s"}}
     return Document(summary=[Rows(f"timings of {case}", rows)], data=data, ignores_quiet=True)

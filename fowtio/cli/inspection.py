@@ -64,16 +64,16 @@ def _load_cases(path: Path) -> Contents:
     from fowtio.lifetime.fatigue.basis import basis_alerts, total_hours, turbulence_summary
     from fowtio.study.load_case_table import read_load_cases
 
-    states = read_load_cases(path)
-    speeds = [state.wind_speed for state in states]
-    names = dict.fromkeys(state.design_case for state in states if state.design_case)
+    cases = read_load_cases(path)
+    speeds = [case.wind_speed for case in cases]
+    names = dict.fromkeys(case.design_case for case in cases if case.design_case)
     return [
-        ("load cases", str(len(states))),
+        ("load cases", str(len(cases))),
         ("design load cases", ", ".join(names) or "none named"),
         ("wind speeds", f"{min(speeds):g} to {max(speeds):g} m/s"),
-        ("hours in a year", f"{total_hours(states):g}"),
-        ("turbulence", turbulence_summary(states)),
-        *((alert.severity, str(alert)) for alert in basis_alerts(states)),
+        ("hours in a year", f"{total_hours(cases):g}"),
+        ("turbulence", turbulence_summary(cases)),
+        *((alert.severity, str(alert)) for alert in basis_alerts(cases)),
     ]
 
 

@@ -58,8 +58,8 @@ def main() -> None:
     except FowtioError as error:
         message = f"error: {error}"
     except OSError as error:
-        place = f"{error.filename}: " if error.filename else ""
-        message = f"error: {place}{error.strerror or error}"
+        location = f"{error.filename}: " if error.filename else ""
+        message = f"error: {location}{error.strerror or error}"
     except MemoryError:
         message = "error: not enough memory; use fewer frequencies, headings or states"
     except Exception as error:

@@ -68,7 +68,7 @@ def site_load_cases(site: Site, return_period: float = 50.0) -> tuple[LoadCase, 
     cases = [*fatigue, *_operation(site, return_period, speeds), *_parked(site, return_period)]
     many = len(site.directions) > 1
     return tuple(
-        _state(site, f"{case['design_case']}-{k}" + f"-{j}" * many, *direction, **case)
+        _load_case(site, f"{case['design_case']}-{k}" + f"-{j}" * many, *direction, **case)
         for k, case in enumerate(cases, start=1)
         for j, direction in enumerate(site.directions, start=1)
     )
@@ -120,7 +120,7 @@ def within_turbine_data(
     return [limited.get(case, case) for case in cases], (alert,)
 
 
-def _state(
+def _load_case(
     site: Site, name: str, heading: float, fraction: float, wind_heading: float, **case
 ) -> LoadCase:
     """Load case for one wind direction and wave misalignment, with its fraction of the hours."""
@@ -206,30 +206,30 @@ def _parked(site: Site, return_period: float) -> Iterator[dict]:
             }
 
 
-def load_case_label(state: LoadCase) -> str:
+def load_case_label(case: LoadCase) -> str:
     """Return the name of a load case with its wind, sea and operation."""
-    return f"{state.name} ({conditions_label(state)})"
+    return f"{case.name} ({conditions_label(case)})"
 
 
-def conditions_label(state: LoadCase) -> str:
+def conditions_label(case: LoadCase) -> str:
     """Return wind, sea and operation of a load case in a few words."""
-    sea, parts = state.sea, [f"{state.wind_speed:.1f} m/s"]
+    sea, parts = case.sea, [f"{case.wind_speed:.1f} m/s"]
     if sea.significant_height is not None:
         parts.append(f"Hs {sea.significant_height:.2f} m")
     if sea.peak_period is not None:
         parts.append(f"Tp {sea.peak_period:.1f} s")
-    if state.wind_heading:
-        parts.append(f"wind {np.degrees(state.wind_heading):.0f}°")
+    if case.wind_heading:
+        parts.append(f"wind {np.degrees(case.wind_heading):.0f}°")
     if sea.heading:
         parts.append(f"waves {np.degrees(sea.heading):.0f}°")
-    if state.current is not None:
-        parts.append(f"current {state.current.sub_surface:.2g} m/s")
-    operation = operation_label(state)
+    if case.current is not None:
+        parts.append(f"current {case.current.sub_surface:.2g} m/s")
+    operation = operation_label(case)
     return ", ".join(parts if operation == "operating" else [*parts, operation])
 
 
-def operation_label(state: LoadCase) -> str:
+def operation_label(case: LoadCase) -> str:
     """Return whether the turbine runs, is parked or idles."""
-    if state.parked is None:
-        return "operating" if state.wind_speed else "parked"
-    return parked_label(state.parked)
+    if case.parked is None:
+        return "operating" if case.wind_speed else "parked"
+    return parked_label(case.parked)

@@ -174,7 +174,7 @@ class Design:
     def account(self) -> tuple[CostItem, ...]:
         """Cost items of hull, lines and anchors. Tendons always have suction piles."""
         file, floater, kind = self.study.cost, self.floater, self.foundation.line_kind
-        load = file.safety * self.moorings(self.study.cost_state).anchor_tension.max()
+        load = file.safety * self.moorings(self.study.cost_case).anchor_tension.max()
         if file.anchor == "drag" and kind != "tendon":
             anchor, mass = "drag", drag_anchor_mass(load, file.soil)
         else:

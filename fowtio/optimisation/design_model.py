@@ -111,7 +111,7 @@ class DesignModel:
             (template.structure, template.options, self.settings, fatigue_settings(study)),
             [replace(case, line=0) for case in study.cases.values()],
             replace(study.cost, path=Path(), title="", designs=()),
-            (self.names, study.cost_state, study.options, study.line_dynamics, study.reference),
+            (self.names, study.cost_case, study.options, study.line_dynamics, study.reference),
         )
         return hashlib.sha256(repr(inputs).encode()).hexdigest()[:16]
 

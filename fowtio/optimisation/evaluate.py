@@ -103,7 +103,7 @@ def _evaluate_chunk(
 
 def needed_cases(study: OptimisationStudy, quantities: Sequence[str]) -> list[LoadCase]:
     """Return the load cases that quantities need."""
-    named = {split_name(q)[1] or study.cost_state for q in quantities if level_of(q) == RESPONSE}
+    named = {split_name(q)[1] or study.cost_case for q in quantities if level_of(q) == RESPONSE}
     lifetime = any(level_of(q) == LIFE for q in quantities)
     return [
         case for case in study.cases.values() if case.name in named or (lifetime and case.hours)

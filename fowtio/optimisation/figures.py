@@ -455,7 +455,7 @@ def _outline(member: Member, x, low, high, colour, alpha) -> Polygon:
 
 def lines(result: OptimisationResult, findings: Findings) -> Drawing:
     """Return the most loaded line of every design at rest and at the mean offset."""
-    shown, case = findings.designs, result.study.cost_state
+    shown, case = findings.designs, result.study.cost_case
     shapes = [d.analysed.line_shapes(s)[0] for d in shown for s in ("", case)]
     reach = max(float(np.hypot(*(shape[-1, :2] - shape[0, :2]))) for shape in shapes)
     depth, panels = result.study.cost.depth, []

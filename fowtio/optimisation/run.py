@@ -130,7 +130,7 @@ def optimise_study(
             if c.stage in ("all", stage.name)
         )
         space = spaces.get(stage.space) or _reduced_space(done[stage.space.partition(":")[2]])
-        shown = [n.format(study.cost_state) for n in SHOWN]
+        shown = [n.format(study.cost_case) for n in SHOWN]
         names = tuple(
             dict.fromkeys([*stage.objectives, *(c.quantity for c in constraints), *shown])
         )
@@ -327,14 +327,15 @@ def _reference_names(study: OptimisationStudy) -> list[str]:
     names = (
         [n for s in study.stages for n in s.objectives]
         + [c.quantity for c in study.constraints]
-        + [n.format(study.cost_state) for n in SHOWN]
+        + [n.format(study.cost_case) for n in SHOWN]
     )
     names += [q for p in study.published for q in p.values]
     return list(
         dict.fromkeys(
             n
             for n in names
-            if n.split(":")[0] in QUANTITIES and (level_of(n) < LIFE or any(study.shares.values()))
+            if n.split(":")[0] in QUANTITIES
+            and (level_of(n) < LIFE or any(study.probabilities.values()))
         )
     )
 

@@ -210,7 +210,7 @@ def assumptions(result: OptimisationResult) -> list[str]:
         ),
         (
             f"Anchors are sized by {study.cost.safety:g} times the load at the mean offset of load"
-            f" case {study.cost_state}; prices are those of {study.cost.path.name}."
+            f" case {study.cost_case}; prices are those of {study.cost.path.name}."
         ),
     ]
     if study.hull is None:

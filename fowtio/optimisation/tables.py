@@ -146,7 +146,7 @@ def quantity_cells(names: Sequence[str], value: Callable[[Any, str], float | Non
 def optima_table(result: OptimisationResult, findings: Findings) -> Table:
     """Return the reference and the design of every stage with all objectives."""
     objectives = [n for s in result.stages.values() for n in s.stage.objectives]
-    shown = [n.format(result.study.cost_state) for n in SHOWN]
+    shown = [n.format(result.study.cost_case) for n in SHOWN]
     names = list(dict.fromkeys([*objectives, *shown]))
     cells = {
         "Design": lambda d: d.label,

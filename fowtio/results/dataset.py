@@ -113,7 +113,7 @@ def case_variables(
     found = stack([item.statistics for item in loads])
     return {
         **_coordinates(loads, dofs, found),
-        **_states(loads),
+        **_load_cases(loads),
         **_transfers("dof", dofs, [(item.response, item.response.dofs) for item in loads]),
         **_transfers("channel", found.names, [(i.channels, i.channels.names) for i in loads]),
         **_spectra(loads, found.names),
@@ -145,15 +145,15 @@ def _coordinates(
     }
 
 
-def _states(loads: Sequence[LoadCaseResult]) -> dict[str, Variable]:
-    states, responses = [item.case for item in loads], [item.response for item in loads]
+def _load_cases(loads: Sequence[LoadCaseResult]) -> dict[str, Variable]:
+    cases, responses = [item.case for item in loads], [item.response for item in loads]
     drives = [r.excitation for r in responses]
 
     def sea(name: str, text: str, unit: str = "") -> Variable:
-        values = [getattr(s.sea, name) for s in states]
+        values = [getattr(s.sea, name) for s in cases]
         return Variable("state", [np.nan if v is None else v for v in values], text, unit)
 
-    turbulence = [str(s.turbulence or "none") for s in states]
+    turbulence = [str(s.turbulence or "none") for s in cases]
     headings = _padded([d.heading for d in drives])
     waves = _padded([d.wave_spectrum for d in drives])
     wind = _padded([d.wind_spectrum for d in drives])
@@ -161,7 +161,7 @@ def _states(loads: Sequence[LoadCaseResult]) -> dict[str, Variable]:
     lateral = _padded([d.lateral_spectrum for d in drives])
     drag = [r.drag_damping for r in responses]
     return {
-        "state_wind_speed": Variable("state", [s.wind_speed for s in states], "mean wind", "m/s"),
+        "state_wind_speed": Variable("state", [s.wind_speed for s in cases], "mean wind", "m/s"),
         "state_turbulence": Variable("state", turbulence, "turbulence class or intensity"),
         "sea_kind": sea("kind", "wave spectrum"),
         "significant_height": sea("significant_height", "significant wave height", "m"),

@@ -99,12 +99,12 @@ def compare_direct(files: Sequence[Path], item: LoadCaseResult) -> DirectCompari
 
 def direct_table(comparison: DirectComparison) -> Table:
     """Return the difference of every channel."""
-    shares = (100 * comparison.error).tolist()
+    percent = (100 * comparison.error).tolist()
     return Table(
         name="direct_route",
         title="Linearisation of the whole system and assembled model",
         columns=columns("Channel | Unit | Difference [%:.2f]"),
-        rows=tuple(zip(comparison.names, comparison.units, shares, strict=True)),
+        rows=tuple(zip(comparison.names, comparison.units, percent, strict=True)),
         note="Difference of the complex transfer functions, weighted by the wave spectrum of the "
         "state. "
         "The linearisation has no quadratic drag.",

@@ -43,9 +43,9 @@ class HistoryFile:
 
 
 def write_history(
-    case: Study,
+    study: Study,
     folder: str | Path,
-    state: str | None = None,
+    case: str | None = None,
     duration: float = 3600.0,
     step: float | None = None,
     seed: int = 1,
@@ -54,25 +54,25 @@ def write_history(
 
     Parameters
     ----------
-    state : str or None
+    case : str or None
         Name of the load case, by default the first.
     duration, step, seed
-        As in `state_series`.
+        As in `synthesised_series`.
 
     Raises
     ------
     ModelError
         There is no such load case, or duration and step do not fit it.
     """
-    model = assemble_study(case)
-    chosen = next((s for s in model.cases if state in (None, s.name)), None)
+    model = assemble_study(study)
+    chosen = next((s for s in model.cases if case in (None, s.name)), None)
     if chosen is None:
-        raise ModelError(f"no state {state!r}; there are {', '.join(s.name for s in model.cases)}")
+        raise ModelError(f"no state {case!r}; there are {', '.join(s.name for s in model.cases)}")
     require_plausible(assembly_alerts(model), chosen.name)
     item = solve_cases(model, [chosen])[0]
     alerts = concerning(all_alerts(model.model, [item]), [chosen.name])
     require_plausible(alerts)
-    series = state_series(item, duration, step, seed)
+    series = synthesised_series(item, duration, step, seed)
     if step is not None and step > 2 * (needed := resolving_step(item)):
         text = (
             f"The time step of {step:g} s misses peaks of the fastest channels: their DELs are low."
@@ -93,7 +93,7 @@ def resolving_step(item: LoadCaseResult) -> float:
     return float(steps[steps <= longest * (1 + 1e-9)][-1])
 
 
-def state_series(
+def synthesised_series(
     item: LoadCaseResult, duration: float = 3600.0, step: float | None = None, seed: int = 1
 ) -> TimeSeries:
     """Return one realisation of all channels of a load case, with OpenFAST's names and units.

@@ -23,7 +23,7 @@ from fowtio.report.html import alerts_html
 from fowtio.results import tables
 from fowtio.results.dataset import attributes, variables
 from fowtio.results.direct_comparison import DirectComparison, compare_direct
-from fowtio.results.histories import state_series
+from fowtio.results.histories import synthesised_series
 from fowtio.results.labelled import Labelled
 from fowtio.results.rotor_comparison import RotorComparison, compare_flexible_rotor
 from fowtio.results.study_model import build
@@ -52,7 +52,7 @@ class LabelledResult(LoadCaseResult, Labelled):
 
         The duration and the time step are in seconds.
         """
-        return state_series(self, duration, step, seed)
+        return synthesised_series(self, duration, step, seed)
 
     def _repr_html_(self) -> str:
         return tables.statistics_table(self)._repr_html_()

@@ -87,9 +87,9 @@ def main_headings(item: LoadCaseResult) -> list[int]:
     return [int(k) for k in largest]
 
 
-def conditions_label(state: LoadCase) -> str:
+def conditions_label(case: LoadCase) -> str:
     """Return the sea and the wind of a load case in one line."""
-    sea = state.sea
+    sea = case.sea
     kind = _SEAS.get(sea.kind, sea.kind)
     parts = [kind[0].upper() + kind[1:]]
     if sea.significant_height is not None:
@@ -101,32 +101,32 @@ def conditions_label(state: LoadCase) -> str:
     if sea.kind != "still":
         parts.append(f"heading {np.degrees(sea.heading):g}°")
     wind = "no wind, parked"
-    if state.wind_speed:
-        wind = f"wind {point_label(state.wind_speed, state.parked)}, {_turbulence(state)}"
+    if case.wind_speed:
+        wind = f"wind {point_label(case.wind_speed, case.parked)}, {_turbulence(case)}"
     return f"{', '.join(parts)}; {wind}"
 
 
-def _turbulence(state: LoadCase) -> str:
-    if not state.wind_speed:
+def _turbulence(case: LoadCase) -> str:
+    if not case.wind_speed:
         return "–"
-    if state.turbulence is None:
+    if case.turbulence is None:
         return "steady"
-    if isinstance(state.turbulence, str):
-        return f"class {state.turbulence.replace('ETM-', 'extreme, ')}"
-    return f"{100 * state.turbulence:g} %"
+    if isinstance(case.turbulence, str):
+        return f"class {case.turbulence.replace('ETM-', 'extreme, ')}"
+    return f"{100 * case.turbulence:g} %"
 
 
 def conditions(assembly: Assembly) -> Table:
     """Return the load cases of a study."""
     rows = []
-    for state in assembly.cases:
-        sea, still = state.sea, state.sea.kind == "still"
+    for case in assembly.cases:
+        sea, still = case.sea, case.sea.kind == "still"
         spreading = "long-crested" if sea.spreading is None else f"cos²ˢ, s = {sea.spreading:g}"
         rows.append(
             (
-                state.name,
-                float(state.wind_speed) or None,
-                _turbulence(state),
+                case.name,
+                float(case.wind_speed) or None,
+                _turbulence(case),
                 _SEAS.get(sea.kind, sea.kind),
                 sea.significant_height,
                 sea.peak_period,

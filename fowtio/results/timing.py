@@ -12,7 +12,7 @@ from fowtio.analysis.assembly import assemble_model, assemble_study
 from fowtio.study.case import load
 
 
-def time_case(path: str | Path, runs: int = 5) -> dict[str, float]:
+def time_study(path: str | Path, runs: int = 5) -> dict[str, float]:
     """Return the times [s] of reading a study, and of the steps that analyse its first load case.
 
     Each step is timed in several runs, of which the fastest counts.

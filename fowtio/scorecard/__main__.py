@@ -74,11 +74,11 @@ def references(
     """Run OpenFAST for the seeds that are not stored yet, and store their statistics."""
     out, program, failures = output_folder(out, "references"), find_program(None), []
     for name, study in find_studies(folder).items():
-        for state in study.states:
-            print(f"{name}/{state.name}", flush=True)
+        for case in study.states:
+            print(f"{name}/{case.name}", flush=True)
             try:
                 with progress_line():
-                    complete_reference(study, state, out, program, seeds=seeds, jobs=jobs)
+                    complete_reference(study, case, out, program, seeds=seeds, jobs=jobs)
             except ModelError as error:
                 failures.append(f"{name}: {error}")
     if failures:

@@ -10,7 +10,7 @@ import numpy as np
 import pandas as pd
 import xarray as xr
 
-from fowtio.analysis.rainflow import counted_equivalent
+from fowtio.analysis.rainflow import rainflow_del
 from fowtio.atomic import inside, safe_name
 from fowtio.errors import ModelError
 from fowtio.formats.openfast.output import TimeSeries, read_timeseries
@@ -39,12 +39,12 @@ BATCH = 300.0  # s; longer than the surge periods of the floaters
 _PRESCRIBED_AT_STANDSTILL = ("BldPitch1", "GenPwr")
 
 
-def reference_path(case: Study, state: LoadCase) -> Path:
+def reference_path(study: Study, case: LoadCase) -> Path:
     """Return the file of the stored statistics of a load case, beside its study file."""
-    return inside(case.path.parent, f"{safe_name(state.name)}.nc")
+    return inside(study.path.parent, f"{safe_name(case.name)}.nc")
 
 
-def read_reference(case: Study, state: LoadCase) -> xr.Dataset:
+def read_reference(study: Study, case: LoadCase) -> xr.Dataset:
     """Return the statistics of a load case from the study's own records, or else the stored ones.
 
     Raises
@@ -52,15 +52,15 @@ def read_reference(case: Study, state: LoadCase) -> xr.Dataset:
     ModelError
         There is no reference, or the deck or the load case has changed since it was made.
     """
-    records = [(f, r.discard) for r in case.references if r.state == state.name for f in r.files]
+    records = [(f, r.discard) for r in study.references if r.state == case.name for f in r.files]
     if records:
-        return join_seeds([reduce_record(read_timeseries(f), state, t) for f, t in records])
-    path = reference_path(case, state)
+        return join_seeds([reduce_record(read_timeseries(f), case, t) for f, t in records])
+    path = reference_path(study, case)
     remake = f"python -m fowtio.scorecard references {path.parent}"
     if not path.is_file():
         raise ModelError(f"{path}: the reference does not exist. Create it with: {remake}")
     stored = xr.load_dataset(path, engine="h5netcdf")
-    if stored.attrs["fingerprint"] != fingerprint(case, state):
+    if stored.attrs["fingerprint"] != fingerprint(study, case):
         raise ModelError(
             f"{path}: the deck or the load case has changed since OpenFAST was run. Undo the "
             "change, or delete this file and its runs and repeat them with: " + remake
@@ -68,7 +68,7 @@ def read_reference(case: Study, state: LoadCase) -> xr.Dataset:
     return stored
 
 
-def reduce_record(series: TimeSeries, state: LoadCase, transient: float) -> xr.Dataset:
+def reduce_record(series: TimeSeries, case: LoadCase, transient: float) -> xr.Dataset:
     """Return the statistics of one record after its transient [s], in SI units.
 
     Raises
@@ -77,7 +77,7 @@ def reduce_record(series: TimeSeries, state: LoadCase, transient: float) -> xr.D
         The record is too short, lacks a channel, or has a wrong unit or a non-finite value.
     """
     step = float(np.diff(series.time).mean())
-    units, data = _scored_channels(series, state)
+    units, data = _scored_channels(series, case)
     data = data[series.time > transient + step / 2]
     count = round(len(data) * step / BATCH)
     if count < 2 or not np.isfinite(data).all():
@@ -87,13 +87,13 @@ def reduce_record(series: TimeSeries, state: LoadCase, transient: float) -> xr.D
     by_batch = {
         "batch_mean": [b.mean(axis=0) for b in batches],
         "batch_variance": [((b - data.mean(axis=0)) ** 2).mean(axis=0) for b in batches],
-        "batch_del": [counted_equivalent([b], step, exponent) for b in batches],
+        "batch_del": [rainflow_del([b], step, exponent) for b in batches],
         "batch_maximum": [b.max(axis=0) for b in batches],
         "batch_minimum": [b.min(axis=0) for b in batches],
     }
     return xr.Dataset(
         {name: (("batch", "channel"), values) for name, values in by_batch.items()}
-        | {"record_del": ("channel", counted_equivalent([data], step, exponent))}
+        | {"record_del": ("channel", rainflow_del([data], step, exponent))}
         | {"band_variance": (("band", "channel"), variances.astype(np.float32))},
         coords={
             "channel": list(units),
@@ -144,19 +144,19 @@ def pooled_statistics(reference: xr.Dataset, duration: float) -> pd.DataFrame:
     return pd.DataFrame(columns, index=pd.Index(reference.channel.values, name="channel"))
 
 
-def fingerprint(case: Study, state: LoadCase) -> str:
+def fingerprint(study: Study, case: LoadCase) -> str:
     """Return a checksum of a load case and of the numbers and flags in all files of its deck.
 
     Comments and file names do not enter it, so they can be edited without repeating the runs.
     """
-    row = load_case_row(state) | {"spreading": state.sea.spreading, "seas": len(state.more_seas)}
+    row = load_case_row(case) | {"spreading": case.sea.spreading, "seas": len(case.more_seas)}
     values = [f"{v:.6g}" if isinstance(v, float) else str(v) for _, v in sorted(row.items())]
-    return hashlib.sha256(" ".join(values + deck_values(case.deck)).encode()).hexdigest()
+    return hashlib.sha256(" ".join(values + deck_values(study.deck)).encode()).hexdigest()
 
 
-def _scored_channels(series: TimeSeries, state: LoadCase) -> tuple[dict[str, str], np.ndarray]:
+def _scored_channels(series: TimeSeries, case: LoadCase) -> tuple[dict[str, str], np.ndarray]:
     """Return the SI units and the values (t, c) of the channels that are scored in a load case."""
-    operating = state.wind_speed > 0 and state.parked is None
+    operating = case.wind_speed > 0 and case.parked is None
     units = {n: u for n, u in CHANNELS.items() if operating or n not in _PRESCRIBED_AT_STANDSTILL}
     tensions = (f"{end}[{k + 1}]" for end in ("T", "T_a") for k in range(len(series.names)))
     units |= {name: "N" for name in tensions if find_channel(name, series.names)}

@@ -58,28 +58,28 @@ def find_studies(folder: Path) -> dict[str, Study]:
     return {name: load(named[name]) for name in sorted(named)}
 
 
-def score_study(name: str, case: Study) -> list[CaseScore]:
+def score_study(name: str, study: Study) -> list[CaseScore]:
     """Analyse a study as `fowtio run` does, and score each of its load cases."""
-    references = [read_reference(case, state) for state in case.states]
+    references = [read_reference(study, case) for case in study.states]
     try:
-        results = run_study(case)
+        results = run_study(study)
         solved = {item.case.name: item for item in results.loads}
         alerts = [(a.states, a.message) for a in results.alerts if a.severity != INFO]
     except (ModelError, CheckError) as error:
         solved, alerts = {}, [((), str(error))]
     return [
         CaseScore(
-            name=f"{name}/{state.name}",
-            state=state,
+            name=f"{name}/{case.name}",
+            state=case,
             reference=reference,
-            loads=solved.get(state.name),
-            alerts=tuple(text for states, text in alerts if not states or state.name in states),
+            loads=solved.get(case.name),
+            alerts=tuple(text for cases, text in alerts if not cases or case.name in cases),
             channels=score_channels(
-                _predicted(solved.get(state.name)),
-                pooled_statistics(reference, case.settings.duration),
+                _predicted(solved.get(case.name)),
+                pooled_statistics(reference, study.settings.duration),
             ),
         )
-        for state, reference in zip(case.states, references, strict=True)
+        for case, reference in zip(study.states, references, strict=True)
     ]
 
 

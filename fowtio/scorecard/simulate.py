@@ -27,7 +27,7 @@ _MAX_STD_RATIO = 5.0  # between batches; stable records of the scorecard stay be
 _CLEARANCE = {"barge_5mw": 75.0}  # m; this rotor leaves a wind field of the default width
 
 
-def reference_plan(floater: str, state: LoadCase, stored: int, seeds: int) -> Plan:
+def reference_plan(floater: str, case: LoadCase, stored: int, seeds: int) -> Plan:
     """Return the runs that bring a load case from the stored to the requested number of seeds.
 
     No two load cases share a seed. A periodic record of length T lacks the turbulence below
@@ -37,8 +37,8 @@ def reference_plan(floater: str, state: LoadCase, stored: int, seeds: int) -> Pl
     """
     return Plan(
         seeds=seeds - stored,
-        first_seed=100 * (zlib.crc32(f"{floater}/{state.name}".encode()) % 10_000) + 1 + stored,
-        duration=1800.0 if state.wind_speed < 12 else 1200.0 if state.wind_speed < 30 else 900.0,
+        first_seed=100 * (zlib.crc32(f"{floater}/{case.name}".encode()) % 10_000) + 1 + stored,
+        duration=1800.0 if case.wind_speed < 12 else 1200.0 if case.wind_speed < 30 else 900.0,
         transient=TRANSIENT,
         step=OUTPUT_STEP,
         clearance=_CLEARANCE.get(floater, Plan.clearance),
@@ -46,7 +46,7 @@ def reference_plan(floater: str, state: LoadCase, stored: int, seeds: int) -> Pl
 
 
 def complete_reference(
-    case: Study, state: LoadCase, folder: Path, program: Path, *, seeds: int, jobs: int
+    study: Study, case: LoadCase, folder: Path, program: Path, *, seeds: int, jobs: int
 ) -> None:
     """Run the seeds that the reference of a load case lacks, below `folder`, and store them.
 
@@ -55,21 +55,21 @@ def complete_reference(
     ModelError
         A run fails, or the stored seeds belong to another input.
     """
-    floater = case.path.resolve().parent.name
-    stored = read_reference(case, state).seed.size if reference_path(case, state).exists() else 0
+    floater = study.path.resolve().parent.name
+    stored = read_reference(study, case).seed.size if reference_path(study, case).exists() else 0
     if stored >= seeds:
         return
     folder = work_folder(folder, floater)
-    plan = reference_plan(floater, state, stored, seeds)
-    _, runs = write_runs(replace(case, states=(state,)), folder, plan)
+    plan = reference_plan(floater, case, stored, seeds)
+    _, runs = write_runs(replace(study, states=(case,)), folder, plan)
     for library in runs[0].libraries:
         log.warning(f"OpenFAST loads {library.path}")
     run_all(runs, folder, program, jobs=jobs)
     for run in runs:
-        store_record(case, state, record(folder, run))
+        store_record(study, case, record(folder, run))
 
 
-def store_record(case: Study, state: LoadCase, file: Path) -> None:
+def store_record(study: Study, case: LoadCase, file: Path) -> None:
     """Append the statistics of a record to the reference of a load case.
 
     Raises
@@ -77,10 +77,10 @@ def store_record(case: Study, state: LoadCase, file: Path) -> None:
     ModelError
         The record is not stationary. OpenFAST can end normally despite a numerical instability.
     """
-    path, series = reference_path(case, state), read_timeseries(file)
-    stored = [read_reference(case, state)] if path.exists() else []
-    reference = join_seeds([*stored, reduce_record(series, state, TRANSIENT)])
-    reference.attrs |= {"fingerprint": fingerprint(case, state), "source": series.description}
+    path, series = reference_path(study, case), read_timeseries(file)
+    stored = [read_reference(study, case)] if path.exists() else []
+    reference = join_seeds([*stored, reduce_record(series, case, TRANSIENT)])
+    reference.attrs |= {"fingerprint": fingerprint(study, case), "source": series.description}
     std = reference.batch_variance.sel(channel=["NcIMUTAxs", "NcIMUTAys"]).sum("channel") ** 0.5
     if std.max() > _MAX_STD_RATIO * std.min():
         raise ModelError(

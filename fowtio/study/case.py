@@ -349,12 +349,12 @@ def load(path: str | Path) -> Study:
         return Study(path=path, title=path.stem, deck=path)
     contents = read_form(STUDY_FILE, path)
     linearisations = _linearisations(contents)
-    states, rotor = parse_load_cases(contents), rotor_entry(contents)
+    cases, rotor = parse_load_cases(contents), rotor_entry(contents)
     references, decays = read_references(contents)
     _check_frequencies(contents)
-    _check_references(contents, [s.name for s in states])
+    _check_references(contents, [s.name for s in cases])
     if rotor is None:
-        _check_wind_speeds(contents, states, linearisations)
+        _check_wind_speeds(contents, cases, linearisations)
     elif contents["turbine"] is not None:
         text = "TurbineFile and RotorTable both give the turbine in wind; name one of them"
         contents.problem("path", text)
@@ -364,7 +364,7 @@ def load(path: str | Path) -> Study:
         path=path,
         title=contents.title,
         linearisations=linearisations,
-        states=states,
+        states=cases,
         options=contents.make(Options, extras=contents.make(ExtraOutputs)),
         settings=contents.make(Settings),
         references=references,
@@ -393,11 +393,11 @@ def _check_frequencies(contents: Contents) -> None:
             contents.problem("frequency_low", text)
 
 
-def _check_references(contents: Contents, states: Sequence[str]) -> None:
+def _check_references(contents: Contents, cases: Sequence[str]) -> None:
     """Note references of load cases that the study does not name."""
-    for row in contents["references"] if states and contents.sound("states") else ():
-        if row["state"] not in states:
-            text = f"no state {row['state']!r}; states are {', '.join(states)}"
+    for row in contents["references"] if cases and contents.sound("states") else ():
+        if row["state"] not in cases:
+            text = f"no state {row['state']!r}; states are {', '.join(cases)}"
             contents.problem("references", text, row["line"])
 
 
@@ -416,7 +416,7 @@ def _free_generator(linearisations: Sequence[LinearisationEntry]) -> bool:
 
 
 def _check_wind_speeds(
-    contents: Contents, states: Sequence[LoadCase], linearisations: Sequence[LinearisationEntry]
+    contents: Contents, cases: Sequence[LoadCase], linearisations: Sequence[LinearisationEntry]
 ) -> None:
     """Note load cases at wind speeds for which the study does not give the turbine."""
     if not contents.sound("linearisations", "turbine", "path"):
@@ -426,12 +426,12 @@ def _check_wind_speeds(
     own = (not speeds or _free_generator(linearisations)) and table is None
     if (
         own
-        and any(s.wind_speed for s in states)
+        and any(s.wind_speed for s in cases)
         and contents.sound("deck")
         and _has_controller(contents["deck"])
     ):
         return
-    for case in states:
+    for case in cases:
         speed = case.wind_speed
         linearised = speeds and min(speeds) - SAME_SPEED <= speed <= max(speeds) + SAME_SPEED
         if speed == 0 or case.parked or linearised or (table is not None and table.covers(speed)):

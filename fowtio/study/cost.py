@@ -47,7 +47,7 @@ class CostFile:
     thrust: float = entry("Thrust", _FORCE, "steady load that sizes the anchors")
     line: LineType
     line_kind: str = entry("Line", choice(("chain", "wire")), "kind of mooring line", "chain")
-    hanging_share: float = entry(
+    hanging_fraction: float = entry(
         "HangingShare", number(minimum=0), "fraction of the lines' weight on the hull", 0.15
     )
     anchor: str = entry("Anchor", choice(("drag", "pile")), "kind of anchor", "drag")

@@ -285,21 +285,21 @@ NOISE_BAND = (
 )
 
 
-def load_case_row(state: LoadCase) -> dict[str, Any]:
+def load_case_row(case: LoadCase) -> dict[str, Any]:
     """Row of a study file for a load case of one sea."""
-    sea, parked, current = state.sea, state.parked, state.current
+    sea, parked, current = case.sea, case.parked, case.current
     return {
-        "name": state.name,
-        "wind_speed": state.wind_speed,
-        "turbulence": state.turbulence,
+        "name": case.name,
+        "wind_speed": case.wind_speed,
+        "turbulence": case.turbulence,
         "spectrum": sea.kind,
         "significant_height": sea.significant_height,
         "peak_period": sea.peak_period,
         "gamma": sea.gamma,
         "heading": sea.heading,
-        "wind_heading": state.wind_heading,
-        **({"yaw_error": state.yaw_error} if state.yaw_error else {}),
-        **({} if state.shear is None else {"shear": state.shear}),
+        "wind_heading": case.wind_heading,
+        **({"yaw_error": case.yaw_error} if case.yaw_error else {}),
+        **({} if case.shear is None else {"shear": case.shear}),
         "turbine": "operating" if parked is None else "idling" if parked.idling else "parked",
         **({} if parked is None else {key: getattr(parked, key) for key in _PARKED}),
         **(

@@ -161,7 +161,7 @@ class OptimisationStudy:
     reference : tuple
         Anchor radius and line length [m] of the reference design; a length of None has the surge
         stiffness of OC4's moorings. Without meaning for designs of a hull file.
-    shares : dict
+    probabilities : dict
         Fraction of the time by the name of the load case.
     spaces : dict
         Variables by the name of the space.
@@ -184,7 +184,7 @@ class OptimisationStudy:
     cost: CostFile = entry(
         "CostFile", _COST, "cost file with hull, depth, lines, anchors and prices"
     )
-    cost_state: str = entry(
+    cost_case: str = entry(
         "CostState", TEXT, "state that sizes the anchors; DEFAULT: the first", None
     )
     site: Site | None = entry(
@@ -197,7 +197,7 @@ class OptimisationStudy:
     dimensions: dict[str, tuple[float | None, str]]
     reference: tuple[float | None, float | None]
     states: tuple[LoadCase, ...]
-    shares: dict[str, float]
+    probabilities: dict[str, float]
     spaces: dict[str, tuple[DesignVariable, ...]]
     constraints: tuple[ConstraintEntry, ...]
     stages: tuple[Stage, ...]
@@ -224,7 +224,7 @@ class OptimisationStudy:
     @cached_property
     def cases(self) -> dict[str, LoadCase]:
         """The load cases by name, with their Fraction of the time as hours per year."""
-        hours = {name: fraction * HOURS_PER_YEAR for name, fraction in self.shares.items()}
+        hours = {name: fraction * HOURS_PER_YEAR for name, fraction in self.probabilities.items()}
         return {case.name: replace(case, hours=hours.get(case.name, 0.0)) for case in self.states}
 
     @property
@@ -319,13 +319,13 @@ def load_optimisation(name: str | Path) -> OptimisationStudy:
         The file does not exist or is no optimisation file.
     """
     contents = read_form(OPTIMISATION_FILE, name)
-    states = _states(contents)
-    shares = {r["name"]: r["share"] for r in contents["states"] if r["share"] is not None}
+    cases = _load_cases(contents)
+    probabilities = {r["name"]: r["share"] for r in contents["states"] if r["share"] is not None}
     if contents.sound("site") and contents["site"] is not None:
-        of_site = site_states(contents["site"])
-        states = (*states, *(case for case, _ in of_site))
-        shares |= {case.name: probability for case, probability in of_site}
-    names = [s.name for s in states]
+        of_site = site_cases(contents["site"])
+        cases = (*cases, *(case for case, _ in of_site))
+        probabilities |= {case.name: probability for case, probability in of_site}
+    names = [s.name for s in cases]
     dimensions = _dimensions(contents)
     tower = (contents["tower_diameter"], contents["tower_wall"])
     if (tower[0] is None) != (tower[1] is None):
@@ -336,7 +336,7 @@ def load_optimisation(name: str | Path) -> OptimisationStudy:
     constraints = contents.rows("constraints", _constraint)
     _check_bands(contents)
     if contents.sound("states"):
-        _check_quantities(contents, names, any(shares.values()))
+        _check_quantities(contents, names, any(probabilities.values()))
     if contents.sound("stages"):
         _check_stages(contents, stages)
         _check_constraints(contents, [s.name for s in stages])
@@ -345,13 +345,13 @@ def load_optimisation(name: str | Path) -> OptimisationStudy:
         OptimisationStudy,
         path=contents.path,
         title=contents.title,
-        cost_state=contents["cost_state"] or names[0],
+        cost_case=contents["cost_case"] or names[0],
         dimensions=dimensions,
         settings=Settings(**{value.key: contents[value.key] for value in SEARCH_SETTINGS}),
         options={option.key: contents[option.key] for option in _OPTIONS},
         reference=(contents["anchor_radius"], contents["line_length"]),
-        states=states,
-        shares=shares,
+        states=cases,
+        probabilities=probabilities,
         spaces=spaces,
         constraints=constraints,
         stages=stages,
@@ -383,7 +383,7 @@ def _dimensions(contents: Contents) -> dict[str, tuple[float | None, str]]:
         return {}
 
 
-def site_states(site: Site) -> list[tuple[LoadCase, float]]:
+def site_cases(site: Site) -> list[tuple[LoadCase, float]]:
     """Operating load cases of a site in coarse bins and all directions, with probabilities."""
     winds = np.append(np.arange(site.cut_in, site.cut_out - 1.5, _WIND_STEP), site.cut_out)
     bins = binned_states(
@@ -415,16 +415,16 @@ def site_states(site: Site) -> list[tuple[LoadCase, float]]:
     return out
 
 
-def _states(contents: Contents) -> tuple[LoadCase, ...]:
+def _load_cases(contents: Contents) -> tuple[LoadCase, ...]:
     """Read the load cases and refuse inflow that would have no effect on the designs."""
-    states = parse_load_cases(contents)
-    if not states and contents.sound("states"):
+    cases = parse_load_cases(contents)
+    if not cases and contents.sound("states"):
         contents.problem("states", "the file names no states (NStates)")
-    for case in states:
+    for case in cases:
         if case.yaw_error or (case.shear and case.wind_speed):
             text = "an optimisation models neither Shear nor the YawError of an operating turbine"
             contents.problem("states", f"{text}; set them to 0", case.line)
-    return states
+    return cases
 
 
 def _band(low: float, high: float, count: int, line: int) -> FrequencyBand:
@@ -474,22 +474,22 @@ def _check_bands(contents: Contents) -> None:
         last = row["high"]
 
 
-def _check_quantities(contents: Contents, states: Sequence[str], shares: bool) -> None:
+def _check_quantities(contents: Contents, cases: Sequence[str], probabilities: bool) -> None:
     """Note unknown quantities and load cases, and lifetime quantities without probabilities."""
-    if contents["cost_state"] not in (None, *states):
-        text = f"CostState is {contents['cost_state']!r}; states are {', '.join(states)}"
-        contents.problem("cost_state", text)
+    if contents["cost_case"] not in (None, *cases):
+        text = f"CostState is {contents['cost_case']!r}; states are {', '.join(cases)}"
+        contents.problem("cost_case", text)
     quantities = [("constraints", r["quantity"], r["line"]) for r in contents["constraints"]]
     quantities += [("stages", q, r["line"]) for r in contents["stages"] for q in r["objectives"]]
     for key, quantity, line in quantities:
-        if wrong := check_name(quantity, states):
+        if wrong := check_name(quantity, cases):
             contents.problem(key, wrong, line)
-        elif level_of(quantity) == LIFE and not shares:
+        elif level_of(quantity) == LIFE and not probabilities:
             text = f"{quantity} needs states with a Share of the time, or a Site"
             contents.problem(key, text, line)
     fixed = {"name", "stage", "line", *DIMENSIONS}
     for quantity in (q for row in contents["published"][:1] for q in row if q not in fixed):
-        if wrong := check_name(quantity, states):
+        if wrong := check_name(quantity, cases):
             contents.problem("published", wrong)
 
 

@@ -139,7 +139,7 @@ def compare_tower_loads(assembly: Assembly, comparison: Validation) -> tuple[Tow
     names = [c.name for c in comparison.channels]
     if not isinstance(comparison, SpectralValidation) or "TTDspFA" not in names:
         return ()
-    system = assembly.at_state(assembly.named_case(comparison.state)).system
+    system = assembly.point_of(assembly.named_case(comparison.state)).system
     mode = system.dofs.index("tower_fa1")
     stiffness = system.stiffness[mode, mode]
     length = assembly.model.tower.length

@@ -150,8 +150,8 @@ def _summary(study: StudyValidation) -> Iterator[Block]:
 
 def _lead(study: StudyValidation) -> str:
     """Return in a sentence what was compared."""
-    states = ", ".join(dict.fromkeys(c.state for c in study.comparisons))
-    parts = [f"the load cases {states}"] if states else []
+    cases = ", ".join(dict.fromkeys(c.state for c in study.comparisons))
+    parts = [f"the load cases {cases}"] if cases else []
     parts += [f"{len(study.decays)} decay tests"] if study.decays else []
     return (
         "Standard deviations, means, response amplitude operators and natural periods of the "
@@ -162,7 +162,7 @@ def _lead(study: StudyValidation) -> str:
 def _verdict(study: StudyValidation) -> Verdict:
     """Return whether all errors are within their tolerances."""
     channels = [(c.state, v) for c in study.comparisons for v in c.channels]
-    failed = [f"{channel.name} in {state}" for state, channel in channels if not channel.passed]
+    failed = [f"{channel.name} in {case}" for case, channel in channels if not channel.passed]
     failed += [f"decay of {d.channel}" for d in study.decays if not d.passed]
     if failed:
         reason = f"Failed: {', '.join(failed)}."

@@ -151,7 +151,7 @@ def with_flapping(
     bent, cosine, sine = np.eye(count)[-3:]
     weight = structure.gravity * many * blade.lever
     bends = _both(bent, hub[0]), _both(bent, hub[1])
-    mass, damping, stiffness = _leaning(blade, speed, hub[1:], np.stack([cosine, sine]))
+    mass, damping, stiffness = _tilting(blade, speed, hub[1:], np.stack([cosine, sine]))
     mass = many * (blade.mass * np.outer(bent, bent) + blade.lever * bends[0] + mass / 2)
     damping = many * (blade.damping * np.outer(bent, bent) + damping / 2)
     stiffness = many * (blade.stiffness * np.outer(bent, bent) + stiffness / 2) - weight * bends[1]
@@ -172,7 +172,7 @@ def with_flapping(
     return flapping, blade.participation
 
 
-def _leaning(
+def _tilting(
     blade: FlappingBlade, speed: float, hub: NDArray, flap: NDArray
 ) -> tuple[NDArray, NDArray, NDArray]:
     """Return mass, damping and stiffness (q, q) of the disk that tilts, per half the blades.

@@ -474,8 +474,8 @@ def _nacelle(system: System, structure: TurbineStructure) -> LinearOutputs:
     tilt = structure.rotor.tilt
     axes = np.array([[np.cos(tilt), 0.0, np.sin(tilt)], [0.0, 1.0, 0.0]])
     nacelle = structure.nacelle_axes
-    place = nacelle @ structure.accelerometer
-    motion = axes @ nacelle.T @ tower_top_motion(structure, system.dofs, place)[:3]
+    location = nacelle @ structure.accelerometer
+    motion = axes @ nacelle.T @ tower_top_motion(structure, system.dofs, location)[:3]
     motion = motion @ into_wind(system.dofs, system.turbine.heading)
     names = ["NcIMUTAxs", "NcIMUTAys"]
     return make_outputs(names, ["m/s^2"] * 2, system.dofs, acceleration=motion)

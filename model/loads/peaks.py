@@ -48,5 +48,5 @@ def resonance_peak(omega, magnitude, centre, span: float = 0.25) -> tuple[np.nda
     inner = (left <= 0) & (right >= 0) & (bend > 0)
     slope = left + bend * (x[..., 1] - x[..., 0])  # at the middle point
     move = np.where(inner, -slope / np.where(inner, 2 * bend, 1.0), 0.0)
-    least = 1 + move * (slope + bend * move)
-    return h[..., 1] / np.sqrt(np.maximum(least, 0.5)), np.sqrt(x[..., 1] + move)
+    minimum = 1 + move * (slope + bend * move)
+    return h[..., 1] / np.sqrt(np.maximum(minimum, 0.5)), np.sqrt(x[..., 1] + move)

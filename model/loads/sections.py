@@ -84,11 +84,11 @@ def _section(
     step = tower.length / tower.nodes
     covered = np.clip((height - tower.base_height) / step - np.arange(tower.nodes), 0.0, 1.0)
     mass = modes.mass * covered
-    place = tower.base_height + (np.arange(tower.nodes) + covered / 2) * step
-    deflection = _deflection(system, tower, place)
+    location = tower.base_height + (np.arange(tower.nodes) + covered / 2) * step
+    deflection = _deflection(system, tower, location)
     at_section = _deflection(system, tower, [height])[0]
     surge, tilt = of_platform(system.dofs, np.eye(6)[[0, 4]])
-    motion, lever = surge + place[:, None] * tilt + deflection, place - height
+    motion, lever = surge + location[:, None] * tilt + deflection, location - height
     weight_above = system.turbine.mass[0, 0] * gravity
     shear = -mass.sum() * gravity * tilt
     moment = -weight_above * at_section - (mass @ lever) * gravity * tilt

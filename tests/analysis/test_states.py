@@ -71,7 +71,7 @@ def test_extreme_turbulence(oc4_folder, tmp_path):
     model = assemble_study(fowtio.load(tmp_path / "x.fowt"), speeds=[11.0])
     state = next(s for s in model.cases if s.name == "operating")
     assert state.turbulence == "ETM-B"
-    wind = model.at_state(state).wind
+    wind = model.point_of(state).wind
     # IEC 61400-1 ed. 3 eq. 19: sigma1 = c Iref (0.072 (Vave/c + 3)(Vhub/c - 4) + 10), c = 2 m/s,
     # class I: Vave = 10 m/s, Iref = 0.14
     expected = 2 * 0.14 * (0.072 * (10 / 2 + 3) * (11 / 2 - 4) + 10)

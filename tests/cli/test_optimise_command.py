@@ -105,7 +105,7 @@ def test_the_shipped_studies_say_what_they_hold():
     assert [s.name for s in study.stages] == ["ultimate", "pareto", "fatigue"]
     # table 26: nine speeds from 9 to 25 m/s, weighted with the time at each; the site's wind is
     # below 8 m/s for 77 % of it
-    assert np.isclose(sum(study.shares.values()), 0.229, atol=0.001)
+    assert np.isclose(sum(study.probabilities.values()), 0.229, atol=0.001)
 
 
 @pytest.mark.parametrize(

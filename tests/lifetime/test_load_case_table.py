@@ -269,7 +269,7 @@ def test_a_current_pushes_the_floater(oc4_folder, tmp_path):
     path = tmp_path / "cases.csv"
     path.write_text("WindSpeed,Hs,Tp,Current,CurrentDir\n0,2,9,,\n0,2,9,0.3,0\n0,2,9,0.3,180\n")
     model = assemble_study(fowtio.load(oc4_folder / "oc4.fowt"), cases=read_load_cases(path))
-    still, ahead, back = (model.at_state(state) for state in model.cases)
+    still, ahead, back = (model.point_of(state) for state in model.cases)
     drag = next(p.force for p in ahead.system.parts if p.name == "steady current")
     offset = np.linalg.solve(still.mean.stiffness, drag)
     assert ahead.mean.offset[0] - still.mean.offset[0] == pytest.approx(offset[0], rel=0.05)

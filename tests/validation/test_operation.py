@@ -75,7 +75,7 @@ def test_another_turbine_and_floater_need_nothing_of_their_own(name, limit):
 def test_records_without_torque_tell_the_wind_too(recorded, oc4_folder):
     """From the thrust or the generator's torque it is the same, from the hub its slow part."""
     state = next(s for s in recorded.cases if s.name == "op18")
-    point = recorded.at_state(state)
+    point = recorded.point_of(state)
     reference = next(r for r in recorded.model.source.study.references if r.state == "op18")
     series = read_timeseries(oc4_folder / "reference" / "op18.outb")
     outputs = point.all_outputs

@@ -18,7 +18,7 @@ from scipy.signal import welch
 
 import fowtio
 from fowtio.analysis.assembly import assemble_study
-from fowtio.analysis.rainflow import counted_equivalent
+from fowtio.analysis.rainflow import rainflow_del
 from fowtio.formats.openfast.output import TimeSeries, read_timeseries
 from fowtio.report.chart import BLUE, DASHED, HALF, INK, SOLID, Axis, Chart, Curve, single_panel
 from fowtio.report.plot import save_figure
@@ -57,7 +57,7 @@ def statistics(series: TimeSeries, name: str) -> np.ndarray:
     """Mean, standard deviation and damage-equivalent range (exponent 4) of a channel."""
     values = series.channel(name)[(series.time >= BEGIN) & (series.time <= END)]
     step = float(series.time[1] - series.time[0])
-    equivalent = counted_equivalent([values[:, None]], step, 4.0)[0]
+    equivalent = rainflow_del([values[:, None]], step, 4.0)[0]
     return np.array([values.mean(), values.std(), equivalent])
 
 

@@ -31,8 +31,8 @@ def write_database(database: HydroDatabase, path: str | Path, plan: DatabasePlan
     """
     path, values = Path(path), np.asarray(database.values)
     change = values[1:] - values[0]
-    felt = np.flatnonzero(np.any(change != 0, axis=(0, 1, 2, 3, 5)))
-    low = change[..., : int(felt.max()) + 1 if len(felt) else 0, :]
+    affected = np.flatnonzero(np.any(change != 0, axis=(0, 1, 2, 3, 5)))
+    low = change[..., : int(affected.max()) + 1 if len(affected) else 0, :]
     data = xr.Dataset(
         {
             "deep": ((*DIMENSIONS, "scaled_frequency", "quantity"), _rounded(values[0])),

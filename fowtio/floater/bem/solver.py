@@ -190,7 +190,7 @@ def solve_frequency(body: BemBody, omega: float, settings: BemSettings) -> dict[
     """
     cpt = load_capytaine()
     solver = cpt.BEMSolver(method=settings.method, green_function=green_function())
-    floating, depth = body.floating, _felt_depth(omega, settings)
+    floating, depth = body.floating, _effective_depth(omega, settings)
     common = {
         "body": floating,
         "omega": omega,
@@ -244,19 +244,19 @@ def far_field(circle: np.ndarray, symmetry: str, omega: float, settings: BemSett
         circle,
         symmetry,
         omega,
-        depth=_felt_depth(omega, settings),
+        depth=_effective_depth(omega, settings),
         density=settings.density,
         gravity=settings.gravity,
     )
 
 
-def _felt_depth(omega: float, settings: BemSettings) -> float:
+def _effective_depth(omega: float, settings: BemSettings) -> float:
     """Return the water depth for the solution of a frequency.
 
     Capytaine's finite-depth Green function is inaccurate at infinite frequency.
     """
-    felt = 0 < omega < np.sqrt(DEEP * settings.gravity / settings.depth)
-    return settings.depth if felt else np.inf
+    finite = 0 < omega < np.sqrt(DEEP * settings.gravity / settings.depth)
+    return settings.depth if finite else np.inf
 
 
 def _radiation_and_diffraction(body, waves, omega, depth, settings, solver):

@@ -53,7 +53,7 @@ class WorstState:
 
 
 def find_worst_state(
-    case: Study,
+    study: Study,
     site: Site,
     return_period: float,
     channel: str = BASE_MOMENT,
@@ -80,8 +80,8 @@ def find_worst_state(
         The model or its response in the worst state is implausible.
     """
     low, high = hub_wind_range(site, return_period)
-    running = {s.wind_speed for s in case.states if s.parked is None}
-    known = case.wind_speeds or sorted(running)
+    running = {s.wind_speed for s in study.states if s.parked is None}
+    known = study.wind_speeds or sorted(running)
     speeds = [s for s in known if low < s < high and site.cut_in <= s <= site.cut_out]
     if not speeds:
         raise ModelError(
@@ -91,8 +91,8 @@ def find_worst_state(
     beta, rows = site_reliability_index(site, return_period), np.arange(len(speeds))
     centre, half = np.zeros(len(speeds)), np.full(len(speeds), np.pi)
     worst, value = np.zeros((len(speeds), 3)), np.zeros(len(speeds))
-    settings, on_duration = site_settings(case.settings, site)
-    assembly = assemble_model(build(case), (), settings)
+    settings, on_duration = site_settings(study.settings, site)
+    assembly = assemble_model(build(study), (), settings)
     for refinement in range(1 + refinements):
         steps = np.linspace(-1, 1, around, endpoint=refinement > 0)
         angles = centre[:, None] + half[:, None] * steps

@@ -101,7 +101,7 @@ def cost_study(name: str | Path) -> CostStudy:
 def _ballast(file: CostFile, hull: Hull, mooring: MooringSystem) -> float:
     """Return the ballast [kg] that brings a hull to its draft; raise ValueError when it sinks."""
     lines = float((mooring.length * mooring.weight_per_length).sum()) / file.gravity
-    carried = hull.steel_mass + file.turbine_mass + file.hanging_share * lines
+    carried = hull.steel_mass + file.turbine_mass + file.hanging_fraction * lines
     buoyancy = file.density * hull.volume
     if carried > buoyancy:
         raise ValueError(

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 import numpy as np
 
 from fowtio.analysis.analyse import analyse
-from fowtio.analysis.rainflow import counted_equivalent
+from fowtio.analysis.rainflow import rainflow_del
 from fowtio.lifetime.load_table import LoadTable
 from fowtio.progress import log
 from fowtio.study.load_cases import LoadCase
@@ -74,7 +74,7 @@ def rainflow_check(
         log.info(f"rainflow of {k} of {len(cases)} states")
         histories = gaussian_histories(spectrum, item.omega, 3600.0, STEP, rng, hours)
         slopes = np.array(SLOPES)[:, None]
-        counted.append(counted_equivalent(list(histories[..., None]), STEP, slopes)[:, 0])
+        counted.append(rainflow_del(list(histories[..., None]), STEP, slopes)[:, 0])
     distribution = range_distribution(damage.moments[cases, point])
     return RainflowCheck(
         cases=tuple(loads.cases[k] for k in cases),

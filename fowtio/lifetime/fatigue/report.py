@@ -194,14 +194,14 @@ def _design(design: DesignLoads, k: int) -> dict:
     }
     if design.extreme[:, k].any():
         row = design.governing[k]
-        state = design.cases[row][k]
+        case = design.cases[row][k]
         out |= {
             "extreme": design.extreme[row, k],
             "extreme_standard_error": design.extreme_error[k],
             "design_case": design.design_cases[row],
             "safety_factor": design.safety[row, k],
-            "load_case": state.name,
-            "conditions": conditions_label(state),
+            "load_case": case.name,
+            "conditions": conditions_label(case),
             "extreme_by_design_case": {
                 name: value
                 for name, value in zip(design.design_cases, design.extreme[:, k], strict=True)

@@ -289,7 +289,7 @@ def ultimate_table(loads: UltimateLoads) -> Table:
         f"Once in {years}, all states [{ROW}]": load(loads.long_term),
         f"Contour of {years} [{ROW}]": load(loads.contour),
         f"Contour, 90 % [{ROW}]": load(loads.contour_fractile),
-        "State of the contour": lambda k: conditions_label(loads.contour_state[k]),
+        "State of the contour": lambda k: conditions_label(loads.contour_case[k]),
     }
     note = (
         "Largest in a state's duration, with the sign of the mean; without safety factors (IEC"

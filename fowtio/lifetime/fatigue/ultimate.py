@@ -33,7 +33,7 @@ class UltimateLoads:
         Value that is exceeded once in the return period, over all load cases.
     contour, contour_fractile : (c,) arrays
         Expected largest value and 90 % fractile in the load cases of the contour.
-    contour_state : (c,) tuple of LoadCase
+    contour_case : (c,) tuple of LoadCase
         Load cases of `contour`.
     """
 
@@ -47,7 +47,7 @@ class UltimateLoads:
     long_term: np.ndarray
     contour: np.ndarray
     contour_fractile: np.ndarray
-    contour_state: tuple[LoadCase, ...]
+    contour_case: tuple[LoadCase, ...]
 
 
 def ultimate_loads(life: LoadTable, severe: LoadTable, return_period: float) -> UltimateLoads:
@@ -99,5 +99,5 @@ def ultimate_loads(life: LoadTable, severe: LoadTable, return_period: float) -> 
         long_term=sign * long_term,
         contour=sign * largest_on_contour.max(axis=0),
         contour_fractile=fractile(severe),
-        contour_state=tuple(severe.cases[k] for k in largest_on_contour.argmax(axis=0)),
+        contour_case=tuple(severe.cases[k] for k in largest_on_contour.argmax(axis=0)),
     )

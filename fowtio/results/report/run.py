@@ -150,11 +150,11 @@ def _lead(results: StudyResults) -> str:
     model = results.model
     lines = f", {len(model.mooring.line_names)} mooring lines" if model.mooring else ""
     names = [item.case.name for item in results.loads]
-    states = names[0] if len(names) == 1 else f"{len(names)} load cases"
+    cases = names[0] if len(names) == 1 else f"{len(names)} load cases"
     return (
         f"A turbine with a rotor of {model.rotor.diameter:.4g} m on a floater that displaces"
         f" {number(model.hydro.volume, 'm³')} m³ in {model.depth:g} m of water{lines}. Natural"
-        f" periods, motions, tower-base loads and line tensions in {states}, from the linearised"
+        f" periods, motions, tower-base loads and line tensions in {cases}, from the linearised"
         " equation of motion in the frequency domain."
     )
 
@@ -238,11 +238,11 @@ def _cards(assembly: Assembly, loads: Sequence[LoadCaseResult]) -> list[Card]:
     for label, names in shown.items():
         extremes = [(i.largest[n], n, i.case.name) for i in loads for n in names if n in units]
         if extremes:
-            value, name, state = max(extremes)
+            value, name, case = max(extremes)
             unit, factor = display_unit(units[name])
             line = f"line {name[2:-1]}, " if label == "tension" else ""
             value_text = f"{number(value * factor, unit, 0 if label == 'tension' else 1)} {unit}"
-            out.append(Card(label=f"Largest expected {label}", value=value_text, note=line + state))
+            out.append(Card(label=f"Largest expected {label}", value=value_text, note=line + case))
     return out
 
 
@@ -271,12 +271,12 @@ def _description(assembly: Assembly) -> Rows:
 def _data(results: StudyResults) -> dict:
     """Return the load cases without errors as data; the top level repeats the first one."""
     loads, rotor = results.loads, results.flexible_rotor
-    states = {item.case.name: _load_case_data(item) for item in loads}
+    cases = {item.case.name: _load_case_data(item) for item in loads}
     common = {
         "case": study_path(results),
         "title": origin(results.model)["title"],
         "settings": results.settings,
-        "states": states,
+        "states": cases,
         "modes": mode_data(results.points[0]),
         "notes": notes_of(results.alerts),
     }
@@ -297,7 +297,7 @@ def _data(results: StudyResults) -> dict:
         "resultants": dict(zip(vectors.names, vectors.units, strict=True)),
     }
     return {
-        **states[loads[0].case.name],
+        **cases[loads[0].case.name],
         "units": units,
         "state": loads[0].case.name,
         **common,

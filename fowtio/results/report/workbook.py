@@ -85,8 +85,8 @@ def _rao(item: LoadCaseResult) -> Numbers:
         phases = np.degrees(np.angle(transfer))
         for k, name in enumerate(channels.names):
             unit, factor = display_unit(channels.units[k])
-            place = f" {label}" if label else ""
-            headings += [f"{name}{place} [{unit}/{per}]", f"{name}{place} phase [deg]"]
+            suffix = f" {label}" if label else ""
+            headings += [f"{name}{suffix} [{unit}/{per}]", f"{name}{suffix} phase [deg]"]
             values += [np.abs(transfer[:, k]) * factor, phases[:, k]]
     formats = ["0.00000", *(["0.0000E+00", "0.0"] * ((len(headings) - 1) // 2))]
     return Numbers(headings=headings, values=np.stack(values, axis=1), formats=formats)

@@ -50,8 +50,8 @@ def compare(
     sources = tuple(
         read_source(path, label, discard=discard) for path, label in zip(paths, labels, strict=True)
     )
-    states = tuple(_cases(sources, state))
-    found = Comparison(sources=sources, states=states, alerts=tuple(_alerts(sources, states)))
+    cases = tuple(_cases(sources, state))
+    found = Comparison(sources=sources, states=cases, alerts=tuple(_alerts(sources, cases)))
     return replace(found, tables=tuple(all_tables(found)))
 
 
@@ -97,13 +97,13 @@ def _distance(side: Side, other: Side) -> float:
     return out
 
 
-def _alerts(sources: Sequence[Source], states: Sequence[CaseComparison]) -> list[Alert]:
+def _alerts(sources: Sequence[Source], cases: Sequence[CaseComparison]) -> list[Alert]:
     """Return an alert for every load case in which the sources have different seas or winds."""
     out = []
-    for state in states:
+    for case in cases:
         texts = []
         for name, text, unit, relative, absolute in _CONDITIONS:
-            values = [getattr(side, name) for side in state.sides]
+            values = [getattr(side, name) for side in case.sides]
             known = [v for v in values if v is not None]
             if known and np.ptp(known) > max(absolute, relative * max(known)):
                 shown = ", ".join(
@@ -113,7 +113,7 @@ def _alerts(sources: Sequence[Source], states: Sequence[CaseComparison]) -> list
                 )
                 texts.append(f"{text} [{unit}]: {shown}")
         if texts:
-            message = f"{state.name}: the conditions differ. {'; '.join(texts)}."
+            message = f"{case.name}: the conditions differ. {'; '.join(texts)}."
             remedy = "Differences of the results contain those of sea and wind."
             out.append(
                 Alert(severity=WARNING, code="conditions_differ", message=message, remedy=remedy)

@@ -40,8 +40,8 @@ def source_table(comparison: Comparison) -> Table:
     """Return what is compared, with sea and wind of every load case."""
     rows = [
         (source.label, source.kind, side.state, side.wind_speed, side.wave_height, side.wave_period)
-        for state in comparison.states
-        for source, side in zip(comparison.sources, state.sides, strict=True)
+        for case in comparison.states
+        for source, side in zip(comparison.sources, case.sides, strict=True)
     ]
     names = ("Source", "Kind", "State")
     quantities = (("Wind", "m/s"), ("Hs", "m"), ("Te", "s"))
@@ -77,7 +77,7 @@ def period_table(comparison: Comparison) -> Table | None:
 
 def case_table(
     comparison: Comparison,
-    state: CaseComparison,
+    case: CaseComparison,
     channels: Sequence[str] = (),
     figures: Sequence[str] = FIGURES,
 ) -> Table:
@@ -90,26 +90,26 @@ def case_table(
     figures : sequence of str
         Of `FIGURES`.
     """
-    units = {n: u for side in state.sides for n, u in zip(side.names, side.units, strict=True)}
-    shared = [name for name in units if sum(name in side.names for side in state.sides) > 1]
+    units = {n: u for side in case.sides for n, u in zip(side.names, side.units, strict=True)}
+    shared = [name for name in units if sum(name in side.names for side in case.sides) > 1]
     rows = []
     for figure in figures:
         for name in channels or shared:
             unit, factor = display_unit(units[name])
-            values = [side.value(name, figure) for side in state.sides]
+            values = [side.value(name, figure) for side in case.sides]
             shown = [None if v is None else v * factor for v in values]
-            std = (state.sides[0].value(name, "std") or 0.0) * factor
+            std = (case.sides[0].value(name, "std") or 0.0) * factor
             moving = [v for v in shown if v is not None and not at_rest(v, unit)]
             if moving and (figure != "equivalent" or units[name] in LOAD_UNITS):
                 label = f"{channel_label(name)}, {_HEADINGS[figure].lower()}"
                 rows.append((label, unit, *_with_differences(shown, std)))
     times = ", ".join(
         f"{label} {side.duration:.0f} s"
-        for label, side in zip(comparison.labels, state.sides, strict=True)
+        for label, side in zip(comparison.labels, case.sides, strict=True)
     )
     return Table(
-        name=f"state_{slug(state.name)}",
-        title=f"Statistics, {state.name}",
+        name=f"state_{slug(case.name)}",
+        title=f"Statistics, {case.name}",
         columns=_columns("Quantity", comparison.labels, ROW, Column(name="Unit")),
         rows=tuple(rows),
         note=(
@@ -148,30 +148,30 @@ def _with_differences(values: Sequence[float | None], scale: float = 0.0) -> lis
 def drawings(comparison: Comparison) -> Iterator[Drawing]:
     """Yield transfer functions and spectra of every load case, a line for each source."""
 
-    for state in comparison.states:
-        transfers = [side.transfer for side in state.sides if side.transfer is not None]
+    for case in comparison.states:
+        transfers = [side.transfer for side in case.sides if side.transfer is not None]
         if len(transfers) > 1:
             yield Drawing(
-                name=f"rao_{slug(state.name)}",
-                group=state.name,
-                title=f"Motions and loads in waves: {state.name}",
+                name=f"rao_{slug(case.name)}",
+                group=case.name,
+                title=f"Motions and loads in waves: {case.name}",
                 caption="Per metre of wave amplitude, in the main heading. Of time series where "
                 f"half of the response or more is coherent with the waves.{_AVERAGED}",
                 figure=transfer_chart(transfers),
             )
         yield Drawing(
-            name=f"spectra_{slug(state.name)}",
-            group=state.name,
-            title=f"Response spectra: {state.name}",
+            name=f"spectra_{slug(case.name)}",
+            group=case.name,
+            title=f"Response spectra: {case.name}",
             caption=f"One-sided spectra.{_AVERAGED}",
-            figure=spectrum_chart([side.spectra for side in state.sides]),
+            figure=spectrum_chart([side.spectra for side in case.sides]),
         )
 
 
 def comparison_document(comparison: Comparison) -> Document:
     """Return a comparison; the terminal shows the natural periods and the main channels."""
     sources = [source_table(comparison), period_table(comparison)]
-    tables = {state.name: case_table(comparison, state) for state in comparison.states}
+    tables = {case.name: case_table(comparison, case) for case in comparison.states}
     paths = [source.path for source in comparison.sources]
     *first, last = all_tables(comparison)
     return Document(
@@ -200,35 +200,35 @@ def all_tables(comparison: Comparison) -> list[Table]:
     return [table for table in found if table is not None]
 
 
-def _main_channels(state: CaseComparison) -> list[str]:
+def _main_channels(case: CaseComparison) -> list[str]:
     """Return the main motions and loads, and the line with the largest tension."""
     shared = [
         name
-        for name in dict.fromkeys(n for side in state.sides for n in side.names)
-        if sum(name in side.names for side in state.sides) > 1
+        for name in dict.fromkeys(n for side in case.sides for n in side.names)
+        if sum(name in side.names for side in case.sides) > 1
     ]
     lines = [name for name in shared if name.startswith("T[")]
-    lines.sort(key=lambda name: -max(side.value(name, "std") or 0.0 for side in state.sides))
+    lines.sort(key=lambda name: -max(side.value(name, "std") or 0.0 for side in case.sides))
     return [name for name in _MAIN if name in shared] + lines[:1]
 
 
 def _data(comparison: Comparison) -> dict:
-    states = {
-        state.name: {
+    cases = {
+        case.name: {
             "conditions": {
                 label: {k: getattr(side, k) for k in ("wind_speed", "wave_height", "wave_period")}
-                for label, side in zip(comparison.labels, state.sides, strict=True)
+                for label, side in zip(comparison.labels, case.sides, strict=True)
             },
             "channels": {
                 name: {
                     label: {figure: side.value(name, figure) for figure in FIGURES}
-                    for label, side in zip(comparison.labels, state.sides, strict=True)
+                    for label, side in zip(comparison.labels, case.sides, strict=True)
                     if name in side.names
                 }
-                for name in dict.fromkeys(n for side in state.sides for n in side.names)
+                for name in dict.fromkeys(n for side in case.sides for n in side.names)
             },
         }
-        for state in comparison.states
+        for case in comparison.states
     }
     units = {
         n: u
@@ -237,7 +237,7 @@ def _data(comparison: Comparison) -> dict:
         for n, u in zip(d.names, d.units, strict=True)
     }
     return {
-        "states": states,
+        "states": cases,
         "units": {
             "periods": "s",
             "wind_speed": "m/s",

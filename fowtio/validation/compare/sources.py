@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, TypedDict
 
 import numpy as np
 
-from fowtio.analysis.rainflow import counted_equivalent
+from fowtio.analysis.rainflow import rainflow_del
 from fowtio.errors import FormatError, ModelError
 from fowtio.files.registry import recognise
 from fowtio.formats.openfast.output import OPENFAST_OUT, TimeSeries
@@ -252,7 +252,7 @@ def _of_series(series: TimeSeries, label: str, discard: float | None) -> Side:
             "std": data.std(axis=0),
             "maximum": data.max(axis=0),
             "minimum": data.min(axis=0),
-            "equivalent": counted_equivalent([data], step, wohler_exponents(names)),
+            "equivalent": rainflow_del([data], step, wohler_exponents(names)),
         },
         duration=len(data) * step,
         spectra=curves(values=found.output_spectrum[1:] / (2 * np.pi)),

@@ -117,13 +117,13 @@ def write_runs(study: Study, folder: Path, plan: Plan) -> tuple[Study, tuple[Run
     assembly = as_assembly(build(study))
     source = assembly.model.source
     assert source is not None
-    states = [assembly.named_case(name) for name in plan.states] or assembly.cases
+    cases = [assembly.named_case(name) for name in plan.states] or assembly.cases
     if plan.duration >= TEST_RUN:
-        _note_short_records(assembly, states, plan.duration)
+        _note_short_records(assembly, cases, plan.duration)
     deck = source.deck
     require_coefficients(deck)
     if not plan.as_is and not is_version_5(deck):
-        if deck.blades is None and any(case.wind_speed for case in states):
+        if deck.blades is None and any(case.wind_speed for case in cases):
             raise ModelError(
                 f"{deck.path}: OpenFAST 5 needs the files of AeroDyn 15 for a load case with wind. "
                 "Run a deck with AeroDyn 14 in its own version, with --as-is and --program."
@@ -134,7 +134,7 @@ def write_runs(study: Study, folder: Path, plan: Plan) -> tuple[Study, tuple[Run
         _write_run(
             _planned(assembly, source, case, seed, plan), assembly, source, deck, folder, plan
         )
-        for case in states
+        for case in cases
         for seed in range(plan.first_seed, plan.first_seed + plan.seeds)
     ]
     return _with_references(study, assembly, runs, folder, plan.transient), tuple(runs)
@@ -164,7 +164,7 @@ def _write_run(
     run: Run, assembly: Assembly, source: Source, deck: Deck, folder: Path, plan: Plan
 ) -> Run:
     """Write the input of a run, unless it has a record; return it with its deck and libraries."""
-    point, run_folder = assembly.at_state(run.case), work_folder(folder, run.name)
+    point, run_folder = assembly.point_of(run.case), work_folder(folder, run.name)
     description, done = _description(run, source.deck), record(folder, run).exists()
     if plan.library is not None and plan.library.is_file():
         description += f"library {hashlib.sha256(plan.library.read_bytes()).hexdigest()}\n"
@@ -353,9 +353,9 @@ def _reason(log: str) -> str:
     return "\n".join(lines[max(last - 6, 0) : last])
 
 
-def _note_short_records(assembly: Assembly, states: Sequence[LoadCase], duration: float) -> None:
+def _note_short_records(assembly: Assembly, cases: Sequence[LoadCase], duration: float) -> None:
     """Say before the runs that their records are too short for the slowest motion."""
-    points = [assembly.at_state(case) for case in states]
+    points = [assembly.point_of(case) for case in cases]
     slowest = max(slowest_period(p.modes, p.outputs.names) for p in points)
     if duration < MIN_PERIODS * slowest:
         log.warning(

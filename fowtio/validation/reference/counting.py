@@ -7,7 +7,7 @@ from dataclasses import dataclass
 
 import numpy as np
 
-from fowtio.analysis.rainflow import counted_equivalent
+from fowtio.analysis.rainflow import rainflow_del
 from model.loads.fatigue import wohler_exponents
 
 
@@ -37,7 +37,7 @@ def counted(series: np.ndarray, step: float, names: Sequence[str]) -> SampleStat
     return SampleStatistics(
         mean=mean,
         std=series.std(axis=0),
-        equivalent=counted_equivalent([series - mean], step, wohler_exponents(names)),
+        equivalent=rainflow_del([series - mean], step, wohler_exponents(names)),
         maximum=series.max(axis=0),
         minimum=series.min(axis=0),
     )

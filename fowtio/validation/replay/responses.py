@@ -138,7 +138,7 @@ def replay_waves(model: TransferModel, records: Records, reference: Estimate) ->
         + model.incoherent
     )
     std = np.sqrt(spectrum.sum(axis=0) * frequency[1] + outside_waves)
-    mean = _moving_mean(model, records)
+    mean = _mean_with_recorded_thrust(model, records)
     return Replay(
         statistics=_statistics(model, fine, mean, std, records.duration),
         from_reference=("the wave spectrum", *_drift_source(drift), *_mean_source(model, records)),
@@ -183,7 +183,7 @@ def replay_spectra(model: TransferModel, records: Records, reference: Estimate) 
         total = np.sqrt(variance + model.std(model.incoherent) ** 2)
         responses["same_waves"] = RecordsResponse(std=total)
         series = [a + b for a, b in zip(series, drift, strict=True)]
-    mean, deviation = _moving_mean(model, records), std(waves, wind, model.cross_wind)
+    mean, deviation = _mean_with_recorded_thrust(model, records), std(waves, wind, model.cross_wind)
     return Replay(
         statistics=_statistics(model, spectrum, mean, deviation, records.duration),
         from_reference=(
@@ -471,7 +471,7 @@ def _spectrum(series: Sequence[np.ndarray], model: TransferModel, records: Recor
     return estimate(cut, [s[:, None] for s in cut], records.step, model.segment)
 
 
-def _moving_mean(model: TransferModel, records: Records) -> np.ndarray:
+def _mean_with_recorded_thrust(model: TransferModel, records: Records) -> np.ndarray:
     """Channel means (c) with the recorded mean thrust instead of that in steady wind."""
     wind = _mean_wind_change(model, records)
     return model.mean_with(model.point.system.wind_force * wind, wind)
