@@ -14,6 +14,8 @@ from fowtio.analysis.excitation import batch_excitation, case_excitation, wave_d
 from fowtio.analysis.frequencies import (
     ALERT_TOLERANCE,
     MAX_REFINEMENTS,
+    PEAK_TOLERANCE,
+    SAME_PEAK,
     load_case_grid,
     response_peaks,
     sea_edges,
@@ -182,11 +184,15 @@ def _solve_batch(model: Model, batch: _Batch, settings: Settings) -> Iterator[Lo
     )
     found = found.limited(*point.limits(found.names))
     for k, case in enumerate(cases):
-        own = response.take(k)
-        if refined := _solve_refined(model, replace(batch, cases=[case]), settings, peaks[k]):
-            yield refined
-            continue
+        own, alone = response.take(k), replace(batch, cases=[case])
         unresolved = tuple(peak for peak in peaks[k] if peak.error > ALERT_TOLERANCE)
+        if unresolved and len(cases) > 1 and not settings.frequencies:
+            # Refinement at an undamped resonance would amplify the rounding errors of the batch.
+            yield from _solve_batch(model, alone, settings)
+            continue
+        if refined := _solve_refined(model, alone, settings, peaks[k]):
+            yield _with_confirmed_peaks(refined, peaks[k], found.std[k])
+            continue
         if not unresolved:  # otherwise their alert reports a failed iteration with its cause
             _require_convergence(case, own)
         yield LoadCaseResult(
@@ -217,6 +223,26 @@ def _solve_refined(
         return next(_solve_batch(model, replace(batch, omega=omega, peaks=steps), settings))
     except ModelError:
         return None
+
+
+def _with_confirmed_peaks(
+    refined: LoadCaseResult, peaks: list[Peak], std: np.ndarray
+) -> LoadCaseResult:
+    """Drop unresolved peaks where another grid had no peak and the same standard deviations (c,).
+
+    Three values between two cancellation frequencies of the wave excitation can resemble a narrow
+    resonance. Unlike a resonance, they do so on one grid only.
+    """
+    if refined.response.failure:
+        return refined
+    agrees = np.isclose(refined.all_statistics.std**2, std**2, rtol=PEAK_TOLERANCE, atol=0.0)
+    before = [peak.frequency for peak in peaks]
+    confirmed = tuple(
+        peak
+        for peak in refined.unresolved_peaks
+        if not agrees[peak.channel] or np.isclose(before, peak.frequency, rtol=SAME_PEAK).any()
+    )
+    return replace(refined, unresolved_peaks=confirmed)
 
 
 def point_response(

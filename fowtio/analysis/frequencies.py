@@ -23,6 +23,7 @@ from model.system.response import Response
 MAX_REFINEMENTS = 4  # each reduces the step at a peak by a factor of up to 100
 PEAK_TOLERANCE = 0.004  # of a variance, or 0.2 % of a standard deviation
 ALERT_TOLERANCE = 0.03  # of a variance, or 1.5 % of a standard deviation
+SAME_PEAK = 0.02  # relative difference of frequency: about half a step of the default grid
 LOWEST_IN_WIND = 2 * np.pi * 0.0003  # rad/s; slower changes belong to the hourly mean wind speed
 
 # In units of the frequency scale of the hull, with the values of OC4

@@ -17,6 +17,7 @@ from fowtio.analysis.results import LoadCaseResult
 from fowtio.checks import (
     conditions,
     equilibrium,
+    forces,
     frequencies,
     hull,
     moorings,
@@ -38,7 +39,7 @@ __all__ = [
     "require_stable",
     "site_alerts",
 ]
-SUBJECTS = (turbine, hull, moorings, equilibrium, conditions, frequencies, results, site)
+SUBJECTS = (turbine, hull, moorings, forces, equilibrium, conditions, frequencies, results, site)
 """Modules whose import registers their checks."""
 
 

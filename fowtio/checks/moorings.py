@@ -35,6 +35,19 @@ def _depth(model: Model) -> Iterator[Finding]:
         yield f"The moorings are in {depth:g} m of water, the hull in {model.depth:g} m."
 
 
+@check("input", "constants", WARNING, "Use the same values for moorings and hydrodynamics.")
+def _constants(model: Model) -> Iterator[Finding]:
+    """Rounded values differ by less than 1 %; fresh water and sea water differ by 2.5 %."""
+    if (mooring := model.mooring) is None:
+        return
+    for name, own, hull, unit in (
+        ("Water density", mooring.density, model.density, "kg/m³"),
+        ("Gravity", mooring.gravity, model.gravity, "m/s²"),
+    ):
+        if abs(own - hull) > 0.01 * hull:
+            yield f"{name} is {own:g} {unit} for the moorings, but {hull:g} {unit} for the hull."
+
+
 @check("input", "fairleads", WARNING, "Check the coordinates of the fairleads.")
 def _fairleads(model: Model) -> Iterator[Finding]:
     """Fairleads are on the hull; on reference floaters, within two cube roots of volume."""

@@ -24,7 +24,7 @@ from model.system.closed_loop import PASS_TOLERANCE
 from model.system.limit_cycle import limit_amplitude
 from model.system.response import Response
 
-_MARGIN = 0.003
+DAMPING_MARGIN = 0.003
 """Damping ratio within which the sign is uncertain: a hundredth of the damping that the wind gives
 pitch and yaw (up to 0.36 for a 15 MW spar). The slopes of rotor tables are not known better.
 """
@@ -42,7 +42,7 @@ def _unstable(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
         if amplitude < (np.radians(2) if turns else 0.1 * cube_side(model.hydro)):
             size = f"{np.degrees(amplitude):.2g}°" if turns else f"{amplitude:.2g} m"
             text = f"{text} It grows until drag balances it, at an amplitude of {size}."
-            if ratio > -_MARGIN:
+            if ratio > -DAMPING_MARGIN:
                 yield INFO, text, "This is within the accuracy of the damping by the wind."
             else:
                 yield WARNING, text, remedy

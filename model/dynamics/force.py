@@ -140,7 +140,7 @@ class LinearisedForce:
     stage = 1
 
     def initial(self) -> Any:
-        """Return the coefficients of the first iteration; None omits the force from it."""
+        """Return the coefficients of the first iteration; None uses `Force.static` alone."""
         return None
 
     def terms(self, coefficients: Any) -> LinearTerms:
@@ -215,11 +215,12 @@ class Force:
     def linearise(
         self, position: np.ndarray, excitation: Excitation
     ) -> LinearTerms | LinearisedForce:
-        """Return the force about equilibrium positions (b, d), including its static stiffness.
+        """Return the force about equilibrium positions (b, d).
 
-        A linear force returns its terms. The default is the stiffness of `static` alone.
+        A linear force returns its terms. Terms without a `stiffness` get that of `static`. By
+        default, a force that is also a `LinearisedForce` returns itself.
         """
-        return LinearTerms(stiffness=self.static(position)[1])
+        return self if isinstance(self, LinearisedForce) else LinearTerms()
 
     def channels(self, position: np.ndarray) -> Sequence[Channel]:
         """Return the output channels about an equilibrium position (d,)."""
@@ -229,6 +230,26 @@ class Force:
     def stack(cls, designs: Sequence[Self]) -> Force:
         """Return one force whose batch axis runs over designs. The default suits linear forces."""
         return _Stacked(designs[0].name, designs[0].dofs, designs)
+
+
+def with_static_stiffness(terms: LinearTerms, force: Force, position: np.ndarray) -> LinearTerms:
+    """Give terms without a stiffness that of `Force.static` at the positions (b, d).
+
+    Raises
+    ------
+    ValueError
+        The terms have a dynamic stiffness, which may or may not contain the static one.
+    """
+    if terms.stiffness is not None or type(force).static is Force.static:
+        return terms
+    if not np.any(stiffness := force.static(position)[1]):
+        return terms
+    if terms.dynamic_stiffness is not None:
+        raise ValueError(
+            f"force {force.name!r}: static returns a stiffness, but the terms have only a "
+            "dynamic_stiffness; give the static part as stiffness"
+        )
+    return replace(terms, stiffness=stiffness)
 
 
 @dataclass(frozen=True, eq=False)

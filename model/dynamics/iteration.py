@@ -16,7 +16,13 @@ import numpy as np
 from model.dynamics import batch
 from model.dynamics.dofs import Dofs
 from model.dynamics.equations import Equations
-from model.dynamics.force import Force, LinearisedForce, LinearTerms, relative_change
+from model.dynamics.force import (
+    Force,
+    LinearisedForce,
+    LinearTerms,
+    relative_change,
+    with_static_stiffness,
+)
 from model.dynamics.motion import Motion
 from model.dynamics.settings import Settings
 
@@ -33,21 +39,28 @@ class Convergence:
 
 
 class Iterate:
-    """The current coefficients, terms and residual of one force."""
+    """The current coefficients, terms and residual of one force about the positions (b, d)."""
 
     def __init__(
-        self, force: Force, linearised: LinearisedForce, retained: Dofs, sizes: dict[str, int]
+        self,
+        force: Force,
+        linearised: LinearisedForce,
+        position: np.ndarray,
+        retained: Dofs,
+        sizes: dict[str, int],
     ):
         self.force, self.linearised, self.retained = force, linearised, retained
         self.sizes = sizes | {"d": len(force.dofs)}
         self.residual = np.full(sizes["b"], np.inf)
         self.iterations = np.zeros(sizes["b"], dtype=int)
-        self.coefficients, self.terms = linearised.initial(), LinearTerms()
-        if self.coefficients is not None:
-            self._evaluate()
+        self.position, self.coefficients = position, linearised.initial()
+        self._evaluate()
 
     def _evaluate(self) -> None:
-        terms = self.linearised.terms(self.coefficients).checked(self.force.name, **self.sizes)
+        known = self.coefficients is not None
+        terms = self.linearised.terms(self.coefficients) if known else LinearTerms()
+        terms = with_static_stiffness(terms, self.force, self.position)
+        terms = terms.checked(self.force.name, **self.sizes)
         self.terms = terms.reindexed(self.force.dofs, self.retained)
 
     def propose(self, motion: Motion) -> Any:

@@ -16,7 +16,7 @@ from model.dynamics.dofs import Dofs, reindex
 from model.dynamics.equations import Equations
 from model.dynamics.equilibrium import equilibrium
 from model.dynamics.excitation import Excitation
-from model.dynamics.force import Force, LinearisedForce, LinearTerms
+from model.dynamics.force import Force, LinearisedForce, LinearTerms, with_static_stiffness
 from model.dynamics.iteration import Convergence, Iterate, converge
 from model.dynamics.motion import as_real
 from model.dynamics.settings import Settings
@@ -213,7 +213,7 @@ def _solve_chunk(
     equations = Equations(
         dofs, retained, constant, position, excitation.omega, excitation.stacked(inputs)
     )
-    iterates = [Iterate(*pair, retained, excitation.sizes) for pair in iterated]
+    iterates = [Iterate(*item, retained, excitation.sizes) for item in iterated]
     motion, terms, convergence = converge(equations, iterates, settings)
     transfer, incoherent = equations.expand(motion)
     factor = incoherent.transpose(0, 3, 1, 2).astype(np.complex64, order="C")
@@ -238,16 +238,18 @@ def _left_hand_side(terms: LinearTerms) -> LinearTerms:
 
 def _linearise(
     forces: Sequence[Force], dofs: Dofs, position: np.ndarray, excitation: Excitation
-) -> tuple[LinearTerms, list[tuple[Force, LinearisedForce]], Dofs]:
+) -> tuple[LinearTerms, list[tuple[Force, LinearisedForce, np.ndarray]], Dofs]:
     """Return the sum of the linear forces, the iterated forces, and the DOFs to retain."""
     constant, iterated, needed, sizes = LinearTerms(), [], set(), excitation.sizes
     for force in forces:
-        found = force.linearise(reindex(position, dofs, force.dofs), excitation)
+        own = reindex(position, dofs, force.dofs)
+        found = force.linearise(own, excitation)
         if isinstance(found, LinearTerms):
-            terms = found.checked(force.name, d=len(force.dofs), **sizes)
+            terms = with_static_stiffness(found, force, own)
+            terms = terms.checked(force.name, d=len(force.dofs), **sizes)
             constant += terms.reindexed(force.dofs, dofs)
         elif isinstance(found, LinearisedForce):
-            iterated.append((force, found))
+            iterated.append((force, found, own))
         else:
             raise ValueError(
                 f"force {force.name!r}: linearise returned {type(found).__name__}, expected "
@@ -264,6 +266,6 @@ def linear_terms(
     """Return the sum of forces about a position (q,), with their initial coefficients."""
     excitation = excitation.batched()
     total, iterated, _ = _linearise(forces, dofs, position[None], excitation)
-    for pair in iterated:
-        total += Iterate(*pair, dofs, excitation.sizes).terms
+    for item in iterated:
+        total += Iterate(*item, dofs, excitation.sizes).terms
     return batch.take(total, 0)

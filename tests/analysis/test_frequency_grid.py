@@ -10,6 +10,7 @@ import pytest
 import fowtio
 from fowtio.analysis.assembly import steady_case
 from fowtio.checks import all_alerts
+from model.environment.current import Current
 from model.environment.sea import SeaState, moments
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -114,3 +115,26 @@ def test_slow_drift_extremes_do_not_depend_on_the_step_of_the_qtf():
         for step in (0.0141, 0.004)
     )
     np.testing.assert_allclose(coarse, fine, rtol=0.03)  # the requirement for maxima
+
+
+def test_an_unresolved_load_case_is_independent_of_the_table(tlp):
+    """The undamped yaw resonance amplifies rounding errors to tens of per cent."""
+    model, (_, storm) = tlp
+    current = Current(depth_independent=1.2, depth_independent_heading=1.0)
+    case = replace(steady_case(0.0), sea=storm.sea, current=current)
+    mild = replace(case, name="mild", sea=replace(storm.sea, significant_height=0.01))
+    settings = replace(DEFAULT, frequency_count=200, max_iterations=30)
+    alone, among = (fowtio.analyse(model, cases, settings)[0] for cases in ([case], [case, mild]))
+    assert alone.unresolved_peaks
+    assert among.statistics.std == pytest.approx(alone.statistics.std, rel=2e-3)
+
+
+def test_lobes_of_a_spectrum_are_no_resonance():
+    """Lobes that are about one step wide, as in the short-wave excitation of a large hull."""
+    model, _ = bundled("oc4_deepcwind/oc4")
+    omega = np.linspace(0.2, 3.0, 3000)
+    spectrum = np.exp(-(((omega - 0.7) / 0.15) ** 2)) + 1e-3 * np.sin(25 * omega) ** 2
+    case = replace(steady_case(0.0), sea=SeaState(kind="table", omega=omega, spectrum=spectrum))
+    table = BENCHMARK["changes"](model, [case], DEFAULT)
+    assert not table.pop("alert").any()
+    assert (table <= BENCHMARK["LIMITS"]).all(axis=None), table.max()

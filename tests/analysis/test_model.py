@@ -244,3 +244,10 @@ def test_a_model_written_in_python_is_a_linear_oscillator_in_heave():
     np.testing.assert_allclose(rao[inside], exact[inside], rtol=1e-5)  # single precision
     assert results[0].point.mean.offset == pytest.approx(0.0, abs=1e-9)
     assert "no_moorings" in {alert.code for alert in fowtio.all_alerts(model, results)}
+
+
+@pytest.mark.parametrize("name", ["hydro.density", "mooring.density", "mooring.gravity"])
+def test_a_constant_that_is_changed_in_one_part_only(models, name):
+    for factor, expected in ((1.0, False), (0.975, True)):
+        alerts = model_alerts(models[TABULATED].scaled(name, factor), [], [], SETTINGS)
+        assert any("for the moorings, but" in alert.message for alert in alerts) == expected

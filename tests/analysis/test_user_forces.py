@@ -64,3 +64,62 @@ def test_wrong_degrees_of_freedom(page, dof, message):
     spring = fowtio.ConstantMatrices("spring", [dof], stiffness=[[1e5]])
     with pytest.raises(fowtio.ModelError, match=message):
         fowtio.analyse(replace(page.model, forces=(spring,)), [page.swell])
+
+
+class Spring(fowtio.Force):
+    """A spring whose linear terms omit its stiffness."""
+
+    name, dofs = "spring", ("surge",)
+
+    def __init__(self, **terms):
+        self.given = fowtio.LinearTerms(**terms)
+
+    def static(self, position):
+        return 1e6 - 3e5 * position, [[3e5]]
+
+    def linearise(self, position, excitation):
+        return self.given
+
+
+class IteratedSpring(Spring, fowtio.LinearisedForce):
+    linearise = fowtio.Force.linearise
+
+    def update(self, motion, coefficients):
+        return np.ones(len(motion.mean))
+
+    def terms(self, coefficients):
+        return self.given
+
+
+def with_force(page, force):
+    return fowtio.analyse(replace(page.model, forces=(force,)), [page.swell])
+
+
+@pytest.mark.parametrize("kind", [Spring, IteratedSpring])
+def test_the_static_stiffness_acts_on_modes_and_response(page, kind):
+    """The grids differ with the initial damping; each is accurate to 0.2 %."""
+    matrices = fowtio.ConstantMatrices(
+        "spring", ["surge"], stiffness=[[3e5]], damping=[[1e6]], force=[1e6]
+    )
+    found, expected = (with_force(page, f)[0] for f in (kind(damping=[[1e6]]), matrices))
+    assert found.statistics.std[0] == pytest.approx(expected.statistics.std[0], rel=2e-3)
+    assert found.point.modes.frequency_infinite == pytest.approx(
+        expected.point.modes.frequency_infinite
+    )
+    with pytest.raises(fowtio.ModelError, match="give the static part as stiffness"):
+        with_force(page, kind(dynamic_stiffness=[[3e5 + 1e4j]]))
+
+
+@pytest.mark.parametrize(
+    ("force", "text"),
+    [
+        (fowtio.ConstantMatrices("stay", ["tower_ss2"], stiffness=[[1e6]]), "has no effect"),
+        (fowtio.ConstantMatrices("pull", ["tower_fa1"], force=[1e5]), "tower loads do not"),
+        (IteratedSpring(damping=[[-3e6]]), "surge is unstable"),
+        (IteratedSpring(stiffness=[[-3e5]]), "statically unstable in surge"),
+    ],
+)
+def test_alerts_of_forces(page, force, text):
+    assert any(text in alert.message for alert in with_force(page, force).alerts)
+    documented = (*page.damped.alerts, *page.coupled.alerts)
+    assert not {"user_force", "unstable"} & {alert.code for alert in documented}
