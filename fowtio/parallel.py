@@ -57,8 +57,6 @@ def run_pieces(
     ----------
     function : callable
         With `files` it returns a dict of arrays.
-    pieces : sequence
-        Its arguments.
     files : sequence of Path, optional
         Files (.npz) of the results, one a piece. What a file holds already is not computed again,
         so that an interrupted run continues.
@@ -104,8 +102,6 @@ def claim_folder(folder: Path, name: str, text: str) -> None:
         Created where it does not exist.
     name : str
         File in it that holds the description.
-    text : str
-        The description.
 
     Raises
     ------

@@ -19,8 +19,6 @@ def quantity(unit: str = "", *, key: str = "", default: Any = MISSING) -> Any:
         Unit of the field, "-" for a dimensionless number, "" for none.
     key : str
         Name of the field in JSON documents, by default that of the field.
-    default : object
-        Default value of the field.
 
     Examples
     --------
@@ -32,13 +30,7 @@ def quantity(unit: str = "", *, key: str = "", default: Any = MISSING) -> Any:
 
 
 def internal(default: Any = MISSING) -> Any:
-    """Declare a dataclass field that JSON documents leave out, such as large arrays.
-
-    Parameters
-    ----------
-    default : object
-        Default value of the field.
-    """
+    """Declare a dataclass field that JSON documents leave out, such as large arrays."""
     return field(default=default, metadata={"internal": True})
 
 

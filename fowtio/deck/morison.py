@@ -115,8 +115,6 @@ class Filling:
         Height z up to which they are filled [m].
     density : float or None
         [kg/m³], None for that of the sea.
-    line : int
-        Line number.
     """
 
     members: tuple[int, ...]

@@ -44,8 +44,6 @@ class DeckSea:
         [kg/m³], [m]; None when left to the primary file.
     current : Current or None
         Without its depth, which is that of the deck.
-    input : InputFile
-        The file itself.
     notes : tuple of Problem
         What was assumed.
     """

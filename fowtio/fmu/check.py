@@ -132,8 +132,6 @@ def compare_responses(
 
     Parameters
     ----------
-    path : str or Path
-        One of its files.
     drive : str
         "wave_force", "elevation", or "elevation_2", ...
     low, high : float

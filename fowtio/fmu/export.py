@@ -202,8 +202,6 @@ def export_study(study: Path, path: Path | None = None, **options) -> Exported:
     ----------
     path : Path, optional
         As in `export_fmu`, by default named after the study.
-    **options
-        Of `export_fmu`.
     """
     model = build(load(study))
     return export_fmu(model, path or inside(".", f"{study.stem}.fmu"), **options)

@@ -58,10 +58,8 @@ FINE_STEP = 0.003  # rad/s between the frequencies at which the wave force is fi
 HEIGHTS = (0.0, 0.5, 1.0, 2.0, 4.0, 8.0)  # of the load case's waves, for which drag is solved
 MAX_HEIGHT = 20.0  # m
 _SIGNALS = [MOTION_CHANNELS[name][0] for name in ROTOR_SIGNALS]
-_PORTS = {
-    "sea": "wave_force",
-    "turbulence": "wind",
-}  # inputs of the model that groups without inputs of their own need
+# inputs of the model that groups without inputs of their own need
+_PORTS = {"sea": "wave_force", "turbulence": "wind"}
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)

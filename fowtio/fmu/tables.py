@@ -21,8 +21,7 @@ DRIFT_STEP, DRIFT_TOP = 0.05, 2.5  # rad/s, of the table of slow drift
 REPEAT_PERIOD = 3600.0  # s, after which internal sea and wind repeat
 SEA_TOP, WIND_TOP = 1.0, 0.8  # Hz
 # Components of the turbulence, from the slowest on: the first have amplitudes of their own, the
-# others
-# share them in bands of 0.005 Hz.
+# others share them in bands of 0.005 Hz.
 WIND_SINGLE, WIND_BAND = 72, 18
 ROTOR_CELLS = 101  # values of the coefficients in each direction
 CONTROL_STEP = 0.1  # s between calls of the controller

@@ -42,8 +42,6 @@ class Inspection:
 
     Attributes
     ----------
-    format : str
-        Name of the format.
     rows : tuple of (str, str)
         Label and text of each property.
     """

@@ -26,8 +26,6 @@ class Variable(NamedTuple):
         Names of the dimensions, separated by blanks.
     values : array
         Numbers or texts. A complex variable is written as `<name>_real` and `<name>_imag`.
-    long_name, units : str
-        Description and unit.
     """
 
     dims: str

@@ -288,11 +288,6 @@ def fixed_width_table(lines: Sequence[str], shape: tuple[int, int]) -> np.ndarra
 
     Faster than `number_table` where most numbers are zeros, which are not converted.
 
-    Parameters
-    ----------
-    shape : tuple of int
-        Rows and columns.
-
     Returns
     -------
     (rows, columns) array or None

@@ -243,9 +243,8 @@ def _result(
         if found is not None and study.polish and stage.method != "grid":
             best = polish(archive, objective, found, changed)
     else:
-        front = pareto_front(
-            archive, stage.objectives, sorted(archive.visited)
-        )  # a history may hold more: what came after
+        # a history may hold more: what came after
+        front = pareto_front(archive, stage.objectives, sorted(archive.visited))
         if study.polish:
             front = polish_front(archive, stage.objectives, front)
         picks = _picks(stage, archive, front, done)

@@ -30,8 +30,6 @@ class HistoryFile:
 
     Attributes
     ----------
-    item : LoadCaseResult
-        The load case and its responses.
     alerts : tuple of Alert
         Warnings about the load case.
     """

@@ -65,8 +65,6 @@ class Whirl:
     ----------
     wind_speed : float
         [m/s]
-    name : str
-        Blade mode.
     backward, forward : float
         Damped frequencies [Hz].
     damping : (float, float)

@@ -86,8 +86,6 @@ class Table:
         Name of the number of rows in the file.
     key : str
         Name of the rows in the program.
-    help : str
-        Meaning.
     further : Kind, optional
         Type of columns beyond these, whose names the user chooses.
     minimum : int

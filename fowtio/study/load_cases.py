@@ -92,15 +92,7 @@ class LoadCase:
 
 
 def turbulence_kind(classes: Sequence[str], intensity: Kind) -> Kind:
-    """Turbulence as a class or an intensity.
-
-    Parameters
-    ----------
-    classes : sequence of str
-        Names of the classes.
-    intensity : Kind
-        Type of the intensity.
-    """
+    """Turbulence as a class or an intensity."""
 
     def read(written, folder):
         word = str(written).upper()

@@ -22,8 +22,7 @@ DRAG_SOILS = {
     "mk6_sand": (904.21, 0.92),
 }
 # L [m], D [m], t [mm] = c (UHC [kN])^d: ABS report on floating wind turbines, as in [1], table 23,
-# and
-# MoorPy 1.2
+# and MoorPy 1.2
 PILE_SOILS = {
     "medium_clay": ((0.5166, 0.3995), (0.1260, 0.3561), (0.8398, 0.3561)),
     "soft_clay": ((1.1161, 0.3442), (0.3095, 0.2798), (2.0580, 0.2803)),

@@ -71,8 +71,6 @@ def levelised_cost(cost: ArrayLike, energy: ArrayLike, finance: Finance, years: 
         Of hull, moorings and anchors [EUR].
     energy : (...) array
         Of a year [MWh].
-    years : float
-        Life.
     """
     rate = finance.discount_rate
     annuity = rate / (1 - (1 + rate) ** -years) if rate > 0 else 1 / years

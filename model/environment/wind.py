@@ -17,8 +17,7 @@ SPECTRA = ("kaimal", "von_karman", "api", "none")
 _REFERENCE_INTENSITY = {"A+": 0.18, "A": 0.16, "B": 0.14, "C": 0.12}
 REFERENCE_SPEED = {"I": 50.0, "II": 42.5, "III": 37.5}
 # Standard deviation over that of the longitudinal wind, and length over Lambda1, of the
-# longitudinal,
-# the lateral and the vertical component: IEC 61400-1 ed. 3, table B.1 (Kaimal)
+# longitudinal, the lateral and the vertical component: IEC 61400-1 ed. 3, table B.1 (Kaimal)
 _COMPONENTS = np.array([[1.0, 8.1], [0.8, 2.7], [0.5, 0.66]])
 COMPONENT_RATIOS = _COMPONENTS[:, 0]
 VERTICAL_RATIO = float(COMPONENT_RATIOS[2] / COMPONENT_RATIOS[1])

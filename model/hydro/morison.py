@@ -38,8 +38,6 @@ class InertiaElements:
         Force per acceleration of the water [kg].
     pressure_area : (s, 3) array
         Force per dynamic pressure [m²].
-    names : tuple of str
-        Of the members.
     volume : float
         Displaced [m³].
     centre : (3,) array

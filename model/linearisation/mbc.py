@@ -34,8 +34,6 @@ class Groups:
     ----------
     indices : (g, n) array
         Indices of the members of each group, in the order of the blades.
-    labels : tuple of str
-        Names of the groups.
     """
 
     indices: NDArray

@@ -45,8 +45,6 @@ def direct_transfer(
     ----------
     omega : (n,) array
         [rad/s]
-    column : int
-        Column of the input.
     outputs : sequence of int, optional
         Rows of the outputs, by default all y.
 

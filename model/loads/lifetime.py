@@ -129,8 +129,6 @@ class Damage:
 
     Attributes
     ----------
-    years : float
-        Length of the life.
     by_case : (s, p) array
         Damage in each load case's fraction of the life.
     total : (p,) array

@@ -19,8 +19,6 @@ class SNCurve:
         Of the steep part.
     second_slope, second_intercept : float or None
         Of the part with more cycles; None for a curve of one slope.
-    thickness_exponent : float
-        Of the thickness effect.
     reference_thickness : float
         [m]
 

@@ -91,8 +91,6 @@ def iform_surface(
     ----------
     beta : float
         From `reliability_index`.
-    levels : int
-        Number of isolines.
     around : int
         Number of states on each isoline, a closed line.
 

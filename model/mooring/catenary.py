@@ -243,9 +243,8 @@ def _grounded(h, v, e, cb):
     lying = 1 - v
     rise = np.arcsinh(v / h)
     safe = np.where(cb > 0, cb, 1.0)
-    free = np.maximum(
-        cb * lying - h, 0.0
-    )  # friction left over where the tension has come down to zero
+    # friction left over where the tension has come down to zero
+    free = np.maximum(cb * lying - h, 0.0)
     x = lying + h * rise + e * (h - 0.5 * cb * lying**2 + 0.5 * free**2 / safe)
     z = v * v * (1 / (t + h) + 0.5 * e)
     cross = -v * v / (t * (t + h))

@@ -463,11 +463,6 @@ def line_profiles(
 ) -> tuple[NDArray, NDArray]:
     """Return shape and tension along all lines, equally spaced in unstretched length from end a.
 
-    Parameters
-    ----------
-    n : int
-        Points on each line.
-
     Returns
     -------
     position : (..., l, n, 3) array
@@ -594,9 +589,8 @@ def _point_equilibrium(system, position):
         force = np.where(good[..., None], new_force, force)
         stiffness = np.where(good[..., None, None], new_stiffness, stiffness)
         scale = np.where(good, new_scale, scale)
-        near_zero = (
-            np.where(damping > 0, 1e-10, 1e-7) * scale
-        )  # below this rounding may turn any step uphill
+        # below this rounding may turn any step uphill
+        near_zero = np.where(damping > 0, 1e-10, 1e-7) * scale
         small = (_size(step) <= 1e-11 * longest) & (_size(force) <= near_zero)
         moving = moving & ~(small | (_size(force) <= 1e-14 * scale))
         if not moving.any():
@@ -617,9 +611,8 @@ def _size(vector):
 def _damped_step(force, stiffness, damping, longest):
     """Return the Newton step of the free coordinates, no longer than `longest` in any of them."""
     n = force.shape[-1]
-    floor = (
-        1e-10 * np.trace(stiffness, axis1=-2, axis2=-1) / n + 1e-6
-    )  # slack lines leave directions without stiffness
+    # slack lines leave directions without stiffness
+    floor = 1e-10 * np.trace(stiffness, axis1=-2, axis2=-1) / n + 1e-6
     matrix = stiffness + (damping + floor)[..., None, None] * np.eye(n)
     step = np.linalg.solve(matrix, force[..., None])[..., 0]
     return step * np.minimum(1.0, longest / np.maximum(_size(step), 1e-300))[..., None]

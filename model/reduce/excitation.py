@@ -161,8 +161,6 @@ def fit_wave_force(
 
     Parameters
     ----------
-    column : int
-        Index of the heading.
     min_shift : float
         Shortest time shift [s].
     """

@@ -19,8 +19,6 @@ def limit_amplitude(system: System, modes: Modes, mode: int) -> float:
     ----------
     modes : Modes
         Of that system, without drag.
-    mode : int
-        Its number.
 
     Returns
     -------

@@ -37,8 +37,6 @@ class RecordModel:
 
     Attributes
     ----------
-    samples : int
-        Values of each record.
     step : float
         Time step [s].
     omega : (k,) array
@@ -82,8 +80,6 @@ class RecordResponse:
         Angular frequencies [rad/s].
     amplitude : (k, q) array
         Complex Fourier sums of the degrees of freedom [m s or rad s over the time step].
-    samples : int
-        Values of the record.
     step : float
         Time step [s].
     iterations : int

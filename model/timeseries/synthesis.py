@@ -47,8 +47,6 @@ class Histories:
         Rotor-averaged wind about its mean [m/s].
     data : (t, c) array
         Channels with their mean.
-    names, units : tuple of str
-        Of the channels.
     """
 
     time: np.ndarray

@@ -95,9 +95,8 @@ def test_direct_route_is_the_assembled_model(still, full):
     band = (omega > 0.06) & (omega < 1.2) & away
     assert worst < 0.02
     # the fits say their own error, the largest of any response; the finite rotation step of the
-    # linearisation's own stiffness adds 0.5 %
-    # (of C55); within 8 % of a resonance, which nothing but radiation damps here, both count many
-    # times over and are left out
+    # linearisation's own stiffness adds 0.5 % (of C55); within 8 % of a resonance, which nothing
+    # but radiation damps here, both count many times over and are left out
     for name, unit in (
         ("PtfmSurge", 1.0),
         ("PtfmHeave", 1.0),

@@ -46,8 +46,8 @@ def comparison(flexible, results):
 
 def test_whirling_modes_of_a_real_linearisation_lie_two_rotor_speeds_apart(comparison):
     # a blade mode at w0 is w0 - Omega and w0 + Omega in the fixed frame; tower, drivetrain and air
-    # couple the three blade modes of
-    # this rotor, which moves their distance by up to 2 % (flap, half of critical damping), so 3 %
+    # couple the three blade modes of this rotor, which moves their distance by up to 2 % (flap,
+    # half of critical damping), so 3 %
     pairs = {p.name: p for p in comparison.whirling}
     assert set(pairs) == {"flap1", "flap2", "edge1"}
     for pair in pairs.values():

@@ -68,9 +68,8 @@ def test_tension_along_the_lines(storm):
     response = loads.response
     _, spectra = tension_along(model.model.mooring, loads.point.mean.mooring, response)
     std = np.sqrt(spectra @ integration_weights(loads.omega))
-    grown = np.sqrt(
-        nonlinear_variance_factor(response.lines.nonlinearity)
-    )  # of drag with the waves
+    # of drag with the waves
+    grown = np.sqrt(nonlinear_variance_factor(response.lines.nonlinearity))
     for name, end, place in (("T[2]", 0, -1), ("T_a[2]", 1, 0)):
         channel = loads.statistics.std[loads.channels.index(name)]
         assert grown[end, 1] * std[1, place] == pytest.approx(channel, rel=0.01)

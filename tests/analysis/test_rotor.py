@@ -115,9 +115,8 @@ def test_operating_points(study, deck):
     above, notes = rotor_turbine(entry, deck, DOFS, 16.0)
     assert np.isclose(above.rotor_speed, entry.rated_speed)
     tilt = deck.elastodyn.structure.rotor.tilt
-    assert np.isclose(
-        above.force[3], 5.2966e6 / entry.rated_speed * np.cos(tilt), rtol=2e-3
-    )  # the tower's bend tilts on
+    # the tower's bend tilts on
+    assert np.isclose(above.force[3], 5.2966e6 / entry.rated_speed * np.cos(tilt), rtol=2e-3)
     assert "speed and pitch held" in notes[0]
     assert above.dofs == DOFS
     assert above.wind_speed == 16.0
@@ -134,9 +133,8 @@ def test_gradients_are_those_of_the_general_rule(study, deck):
     thrust[0] -= 2 * turbine.tower_drag / 12.0  # gusts on the tower
     rule = gradient_forces(structure, replace(turbine, wind_force=thrust), arm)
     for row, dof in ((0, 4), (0, 6), (1, 5)):
-        assert np.isclose(
-            turbine.gradient_force[row, dof], rule[row, dof], rtol=0.02
-        )  # sideways forces and the bend of the tower
+        # sideways forces and the bend of the tower
+        assert np.isclose(turbine.gradient_force[row, dof], rule[row, dof], rtol=0.02)
 
 
 def test_free_rotor(study, deck):
@@ -145,9 +143,8 @@ def test_free_rotor(study, deck):
     held, _ = rotor_turbine(entry, deck, DOFS, 16.0)
     assert free.dofs == (*DOFS, ROTOR_AZIMUTH)
     m, b, c = free.mass[-1, -1], free.damping[-1, -1], free.stiffness[-1, -1]
-    assert np.isclose(
-        m, 43_784_725, rtol=4e-3
-    )  # Jonkman 2007: drivetrain inertia on the slow shaft
+    # Jonkman 2007: drivetrain inertia on the slow shaft
+    assert np.isclose(m, 43_784_725, rtol=4e-3)
     assert np.isclose(np.sqrt(c / m), 0.2, rtol=1e-6)
     assert np.isclose(b / (2 * np.sqrt(c * m)), 0.7, rtol=1e-6)
     assert np.array_equal(free.mass[:7, :7], held.mass)

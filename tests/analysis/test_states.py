@@ -39,9 +39,8 @@ def test_a_spectrum_from_a_file_is_that_sea(trial):
     model = assemble_study(fowtio.load(study))
     assert model.cases[0].sea.kind == "table"
     found = solve_cases(model)[0].statistics.std
-    np.testing.assert_allclose(
-        found, expected, rtol=0.01, atol=1e-6 * expected.max()
-    )  # cut at 0.02 and 0.9 Hz, drag to 1e-3
+    # cut at 0.02 and 0.9 Hz, drag to 1e-3
+    np.testing.assert_allclose(found, expected, rtol=0.01, atol=1e-6 * expected.max())
 
 
 @pytest.mark.parametrize(

@@ -81,9 +81,8 @@ def test_results_fail_whole(oc4, loads, tmp_path, monkeypatch, existing):
     def broken(*_):
         raise OSError("no space left on device")
 
-    monkeypatch.setattr(
-        "fowtio.report.html.template_folder", broken
-    )  # of the report, which is written last
+    # of the report, which is written last
+    monkeypatch.setattr("fowtio.report.html.template_folder", broken)
     if existing:
         (tmp_path / "out").mkdir()
         (tmp_path / "out" / "results.nc").write_text("old")
@@ -487,10 +486,8 @@ def _page(model, loads, folder, **more) -> str:
 class TestReport:
     def test_needs_no_network(self, page):
         outside = set(re.findall(r"https?://[^\"'<>\s)]+", page))
-        assert outside <= {
-            "http://www.w3.org/2000/svg",
-            "http://www.w3.org/1999/xlink",
-        }  # names, not addresses
+        # names, not addresses
+        assert outside <= {"http://www.w3.org/2000/svg", "http://www.w3.org/1999/xlink"}
         assert not re.search(r"<(link|iframe|img)\b|\bsrc=|fetch\(", page)
         assert "@import" not in page
         assert "url(#" in page or "url(" not in page

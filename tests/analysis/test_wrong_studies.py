@@ -58,8 +58,7 @@ OPERATING = re.sub(
     ).replace("sea   0.0        none", "sea   11.0       B   "),
 )  # the same in operation
 # file | name of a value, or a text in the file | new value or text | codes of which one is
-# expected;
-# for coefficients: .1, .3 or .hst | rows (as in the file) | column and factor
+# expected; for coefficients: .1, .3 or .hst | rows (as in the file) | column and factor
 TABLE = """
 ElastoDyn.dat | PtfmMass | 1.4E+07 | balance
 ElastoDyn.dat | PtfmMass | 1.3473E+06 | refused

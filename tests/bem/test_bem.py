@@ -94,8 +94,7 @@ def test_haskind_relation_and_signs_hold():
     omega = 1.0
     got = solved(hemisphere(), omega, density=1000.0, gravity=9.81, headings=(0.0,))
     # damping from the pressure on the hull against that from the excitation all around (Haskind):
-    # both are approximations
-    # of one number, on two meshes extrapolated: 1 %
+    # both are approximations of one number, on two meshes extrapolated: 1 %
     for k in (0, 2):
         assert got["pressure_damping"][k, k] == pytest.approx(
             got["radiation_damping"][k, k], rel=0.01

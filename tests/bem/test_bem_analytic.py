@@ -33,11 +33,9 @@ def coefficients(meshes, omega, settings):
 
 
 # Still water is a mirror: at infinite frequency of heave (potential zero there), at zero frequency
-# of sway (no flow through it). A
-# barge and its image are then a prism, here of square section 2 a x 2 a, of whose added mass the
-# barge has half. J. N. Newman,
-# Marine Hydrodynamics (1977), table 4.3: 4.754 rho a^2 per length. The ends cancel in the
-# difference of two lengths, but for their
+# of sway (no flow through it). A barge and its image are then a prism, here of square section 2 a x
+# 2 a, of whose added mass the barge has half. J. N. Newman, Marine Hydrodynamics (1977), table 4.3:
+# 4.754 rho a^2 per length. The ends cancel in the difference of two lengths, but for their
 # influence on each other, of the order of (a / length)^2; panels of a third and a sixth of a,
 # extrapolated: 1.5 %
 @pytest.mark.parametrize(("omega", "motion"), [(np.inf, 2), (0.0, 1)])
@@ -77,9 +75,8 @@ def heave_of_a_cylinder(radius, draft, depth, omega, gravity, terms=40):
     n = np.arange(terms)
     inner = n * np.pi / gap
     total, less = k + inner[:, None], k - inner[:, None]
-    overlap = (
-        (np.sin(total * gap) / total + np.sin(less * gap) / less) / 2 / norm
-    )  # of cos(inner z) and the outer functions under the hull
+    # of cos(inner z) and the outer functions under the hull
+    overlap = (np.sin(total * gap) / total + np.sin(less * gap) / less) / 2 / norm
     own = np.array(
         [gap / 3 - radius**2 / (2 * gap), *(2 * gap * (-1.0) ** n[1:] / (n[1:] * np.pi) ** 2)]
     )
@@ -127,8 +124,8 @@ def test_the_eigenfunctions_have_converged_and_keep_the_limit_of_a_shallow_gap()
 
 
 # MacCamy and Fuchs (1954) for a cylinder down to the bottom, by the sum over their scattered waves.
-# A draft of 30 m leaves
-# exp(-2 k 30 m) = 1e-3 and 6e-6 of the energy below; panels of 2.5 and 1.25 m, extrapolated: 1 %
+# A draft of 30 m leaves exp(-2 k 30 m) = 1e-3 and 6e-6 of the energy below; panels of 2.5 and 1.25
+# m, extrapolated: 1 %
 @pytest.mark.parametrize("x", [0.6, 1.0])
 def test_mean_drift_of_a_fixed_cylinder(x):
     radius, gravity = 5.0, 9.80665

@@ -85,10 +85,8 @@ def native():
 
 
 # the same panels, corners merged by Capytaine to 1e-6 m or so, solved without symmetry: 1e-5 (in
-# deep water: in finite depth the
-# Green function is fitted anew each time);
-# triangles are other panels than quadrilaterals, twice as many: 4 % of coefficients whose own mesh
-# error is 5 to 10 %
+# deep water: in finite depth the Green function is fitted anew each time); triangles are other
+# panels than quadrilaterals, twice as many: 4 % of coefficients whose own mesh error is 5 to 10 %
 @pytest.mark.parametrize(
     ("suffix", "text", "limit"), [("gdf", gdf, 1e-5), ("msh", msh, 1e-5), ("stl", stl, 0.04)]
 )
@@ -111,12 +109,10 @@ def test_a_mesh_file_gives_the_coefficients_of_its_mesh(tmp_path, native, suffix
         ],
     )
     assert result.exit_code == 0, result.output
-    assert json.loads(result.stdout)["volume"] == pytest.approx(
-        np.pi * 16 * 12, rel=1e-6
-    )  # polygons have the circle's area
-    hydro = solve_hull(
-        read_hull(tmp_path / "spar.toml"), tmp_path / "out"
-    ).hydro  # from what the command kept
+    # polygons have the circle's area
+    assert json.loads(result.stdout)["volume"] == pytest.approx(np.pi * 16 * 12, rel=1e-6)
+    # from what the command kept
+    hydro = solve_hull(read_hull(tmp_path / "spar.toml"), tmp_path / "out").hydro
     force = np.swapaxes(hydro.excitation, 0, 1)
     added, damping, waves = native
     for k in range(5):
@@ -137,8 +133,7 @@ def test_comparing_with_itself_finds_nothing_and_draws(tmp_path):
     assert result.exit_code == 0, result.output
     found = json.loads(result.stdout)["comparison"]
     assert {row["name"] for row in found} >= {"A11", "A33", "A55", "A15", "B33", "X1", "X3"}
-    assert not {"A66", "B66", "X6"} & {
-        row["name"] for row in found
-    }  # a body of revolution makes no waves in yaw: nothing to compare
+    # a body of revolution makes no waves in yaw: nothing to compare
+    assert not {"A66", "B66", "X6"} & {row["name"] for row in found}
     assert max(abs(row["largest"]) for row in found) < 1e-6  # netCDF keeps all digits
     assert {p.name for p in out.glob("*.png")} == {"mesh.png", "comparison.png"}

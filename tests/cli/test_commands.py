@@ -113,9 +113,8 @@ def test_modes_json(cli, oc4_folder):
     for mode in found["modes"]:
         assert mode["frequency_hz"] * mode["period_s"] == pytest.approx(1.0)
         assert mode["damping_ratio"] < 1
-    assert by_name["heave"]["period_s"] == pytest.approx(
-        17.064, rel=0.02
-    )  # free decay, OpenFAST 5.0 reference run
+    # free decay, OpenFAST 5.0 reference run
+    assert by_name["heave"]["period_s"] == pytest.approx(17.064, rel=0.02)
     assert [p["wind_speed"] for p in found["operating_points"]] == [0.0, 11.0]
     assert found["units"]["period_s"] == "s"
 
@@ -175,9 +174,8 @@ def test_run_json(finished, oc4_loads):
             item.statistics.std[item.channels.index(name)], rel=1e-6
         )
         assert found["units"]["statistics"][name]
-    assert found["states"]["operating"]["mean_offset"]["surge"] == pytest.approx(
-        8.2782, rel=0.015
-    )  # OpenFAST 5.0 reference run
+    # OpenFAST 5.0 reference run
+    assert found["states"]["operating"]["mean_offset"]["surge"] == pytest.approx(8.2782, rel=0.015)
     assert set(found["mean_offset"]) == set(found["units"]["mean_offset"])
 
 

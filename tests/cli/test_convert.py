@@ -200,9 +200,8 @@ def test_time_series_through_all_forms(converted, oc4_folder, tmp_path):
     got = read_timeseries(tmp_path / "d.outb")
     assert got.names == want.names
     assert got.units == want.units
-    np.testing.assert_allclose(
-        got.time, want.time, atol=1e-4
-    )  # nine digits of 8000 s in the text form
+    # nine digits of 8000 s in the text form
+    np.testing.assert_allclose(got.time, want.time, atol=1e-4)
     size = np.ptp(want.data, axis=0)
     size = np.where(size > 0, size, np.abs(want.data).max(axis=0) + 1e-300)
     assert (np.abs(got.data - want.data) / size).max() < 1e-5  # half of 1/65535 of the range

@@ -35,9 +35,8 @@ def test_clamped_frequencies_of_the_dtu_10_mw(cli):
 def test_a_floating_deck_has_both_bases(cli, oc4_folder):
     found = json.loads(cli("tower", oc4_folder / "input" / "oc4.fst", "--json").out)
     clamped, floating = (found[k]["frequency_hz"]["tower_fa1"] for k in ("clamped", "floating"))
-    assert np.isclose(
-        floating, 1 / 2.309, rtol=3e-3
-    )  # OpenFAST's decay of the tower on this floater
+    # OpenFAST's decay of the tower on this floater
+    assert np.isclose(floating, 1 / 2.309, rtol=3e-3)
     assert clamped < floating
 
 
@@ -64,9 +63,8 @@ def test_polynomials_go_back_into_a_tower_file(cli, tmp_path):
     )
     again = json.loads(cli("tower", folder / "ElastoDyn.dat", "--json").out)
     for name, hz in again["clamped"]["frequency_hz"].items():
-        assert np.isclose(
-            again["deck_polynomials"]["frequency_hz"][name], hz, rtol=1e-3
-        )  # a polynomial is not quite the mode
+        # a polynomial is not quite the mode
+        assert np.isclose(again["deck_polynomials"]["frequency_hz"][name], hz, rtol=1e-3)
 
 
 def test_printed_and_written(cli, tmp_path, oc4_folder):

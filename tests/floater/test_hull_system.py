@@ -103,9 +103,8 @@ def test_between_operating_points_matrices_lie_between():
 
 def test_optima_of_the_source_have_their_mean_position():
     # at 11 m/s, tables 31, 34 and 38. Walls and ballast density are not in the source: 3 % of
-    # pitch. The chain was chosen by
-    # table 32: 2 % of surge; the wire's weight in water follows from a cylinder of its nominal
-    # diameter: 8 %
+    # pitch. The chain was chosen by table 32: 2 % of surge; the wire's weight in water follows from
+    # a cylinder of its nominal diameter: 8 %
     for name, pitch, surge, within in (
         ("table31", 0.837, 19.87, 0.02),
         ("table34", 1.967, 21.39, 0.02),
@@ -117,9 +116,8 @@ def test_optima_of_the_source_have_their_mean_position():
 
 
 def test_upscaled_semi_has_oc4s_surge_stiffness():
-    assert reference_semi("semi_10mw").at_rest.stiffness[0, 0] == pytest.approx(
-        7.08e4, rel=1e-6
-    )  # what the line length was sought for
+    # what the line length was sought for
+    assert reference_semi("semi_10mw").at_rest.stiffness[0, 0] == pytest.approx(7.08e4, rel=1e-6)
 
 
 def test_a_written_study_is_the_same_system(tmp_path, database):
@@ -217,8 +215,7 @@ def test_long_waves_push_with_their_acceleration(database, depth):
     k = omega**2 / 9.80665 if np.isinf(depth) else wavenumber(omega, depth, 9.80665)
     push = (1025.0 * volume + got.added_mass[0, :, 0, 0]) * 9.80665 * k
     # G. I. Taylor's body in a uniform acceleration; waves decay over the draft and differ along the
-    # hull by k r = 0.04 to 0.06 and
-    # k z = 0.02: 2 %. The coarse mesh alone errs by 3.5 % here
+    # hull by k r = 0.04 to 0.06 and k z = 0.02: 2 %. The coarse mesh alone errs by 3.5 % here
     assert np.abs(got.excitation[0, 0, :, 0]) == pytest.approx(push, rel=0.02)
 
 

@@ -152,13 +152,11 @@ def test_the_internal_sea_is_the_sea(parked):
     )
     band = (omega > 0.7 * 2 * np.pi / 11) & (omega < 2.0)  # where a JONSWAP sea has energy
     amplitude = np.abs(lines[band, 0])
-    assert np.allclose(
-        amplitude**2 / 2 * period / (2 * np.pi), known[band], rtol=1e-6
-    )  # amplitudes are not random
+    # amplitudes are not random
+    assert np.allclose(amplitude**2 / 2 * period / (2 * np.pi), known[band], rtol=1e-6)
     variance = (np.abs(lines[1:, 0]) ** 2 / 2).sum()
-    assert 4 * np.sqrt(variance) == pytest.approx(
-        4.0, rel=0.01
-    )  # IEC's normalisation, and the cut tails
+    # IEC's normalisation, and the cut tails
+    assert 4 * np.sqrt(variance) == pytest.approx(4.0, rel=0.01)
     _assert_responses(parked, lines, omega, band, column=parked.linearised.column)
 
 
@@ -335,9 +333,8 @@ def test_a_point_on_the_tower_moves_with_it(parked):
         )
     place, shear, surge, pitch, yaw = pushed - rest
     assert 0 < place - surge - 20 * pitch - 3 * yaw < 1e-3  # a tenth of the height deflects little
-    weight = (
-        589.7e3 * 9.80665 * pitch
-    )  # of turbine and tower (NREL/TP-5000-60601), with the platform's tilt
+    # of turbine and tower (NREL/TP-5000-60601), with the platform's tilt
+    weight = 589.7e3 * 9.80665 * pitch
     assert shear == pytest.approx(1e5 + weight, rel=0.03)
 
 
@@ -505,12 +502,10 @@ def test_beside_openfast(parked, oc4_folder):
     by_channel = {m.channel: m for m in found.matches}
     assert {"PtfmSurge", "PtfmHeave", "PtfmPitch", "TwrBsMyt"} <= set(by_channel)
     for match in by_channel.values():
-        assert match.correlation > 0.97, (
-            match
-        )  # 0.98 is what the drag's linearisation leaves in pitch
-        assert abs(match.std_error) < 0.04, (
-            match
-        )  # one record: its own scatter is about two per cent
+        # 0.98 is what the drag's linearisation leaves in pitch
+        assert match.correlation > 0.97, match
+        # one record: its own scatter is about two per cent
+        assert abs(match.std_error) < 0.04, match
 
 
 def test_the_inputs_are_chosen_at_export(parked):

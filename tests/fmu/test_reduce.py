@@ -100,9 +100,8 @@ def test_the_real_basis_has_its_realisation(seed):
     omega = draw.uniform(0.01, 10, 7)
     a, b = realisation(poles)
     state = np.linalg.solve(1j * omega[:, None, None] * np.eye(len(a)) - a, b[:, None] + 0j)[..., 0]
-    assert np.allclose(
-        state, partial_fractions(1j * omega, poles), rtol=1e-9
-    )  # rounding of a solve
+    # rounding of a solve
+    assert np.allclose(state, partial_fractions(1j * omega, poles), rtol=1e-9)
 
 
 def test_a_block_diagonal_system_answers_by_its_modes():
@@ -124,9 +123,8 @@ def test_a_block_diagonal_system_answers_by_its_modes():
 def test_radiation_of_a_known_kernel_is_found_again():
     hydro = _made_up_hydro()
     found = fit_radiation(hydro)
-    assert (
-        found.largest_error < 2e-3
-    )  # the kernel is rational; the tail beyond the data (omega^-4 damping) is not
+    # the kernel is rational; the tail beyond the data (omega^-4 damping) is not
+    assert found.largest_error < 2e-3
     assert set(found.blocks) == {("surge", "pitch"), ("sway", "roll"), ("heave",), ("yaw",)}
     assert np.linalg.eigvals(found.a).real.max() < 0
     low = found(np.array([1e-4]))[0]
@@ -138,9 +136,8 @@ def test_radiation_of_a_known_kernel_is_found_again():
     assert (
         np.abs(np.diag(found.added_mass_change) / np.diag(hydro.added_mass_infinite)).max() < 2e-3
     )  # the data agree with themselves
-    assert (
-        np.abs(low.real).max() < 1e-4 * np.abs(retardation_transform(hydro, hydro.omega)).max()
-    )  # no damping at rest: K(0) = 0
+    # no damping at rest: K(0) = 0
+    assert np.abs(low.real).max() < 1e-4 * np.abs(retardation_transform(hydro, hydro.omega)).max()
 
 
 def test_radiation_is_passive_where_the_data_are_not():
@@ -169,9 +166,8 @@ def test_what_no_passive_kernel_can_follow():
     from dataclasses import replace
 
     hydro = _made_up_hydro()
-    assert (
-        error_bound(hydro, 2) < 3e-3
-    )  # damping that is linear between the frequencies, 0.025 rad/s apart about the peak
+    # damping that is linear between the frequencies, 0.025 rad/s apart about the peak
+    assert error_bound(hydro, 2) < 3e-3
     added, places = hydro.added_mass.copy(), hydro.omega > 2.45
     peak = np.abs(retardation_transform(hydro, hydro.omega)[:, 2, 2]).max()
     still = hydro.radiation_damping.copy()
@@ -199,9 +195,8 @@ def test_oc4_radiation(oc4, parked):
     assert radiation.min_damping[1] > -1e-5
     error = radiation.error.copy()
     floor = error_bound(parked.linearised.point.system.hydro, 2)
-    assert (
-        0.01 < floor < error[2, 2] < 0.0175
-    )  # fitted by itself, without regard to responses, heave has 1.7 %
+    # fitted by itself, without regard to responses, heave has 1.7 %
+    assert 0.01 < floor < error[2, 2] < 0.0175
     error[2, 2] = np.nan
     assert np.nanmax(error) < 0.01
     omega = np.linspace(0.001, 6, 3000)
@@ -247,9 +242,8 @@ def test_a_delayed_causal_force_is_found_again():
     assert shift == 10.0
     assert poles.real.max() < 0
     fitted = partial_fractions(1j * omega, poles) @ found[:, 0] * np.exp(s * shift)
-    assert np.abs(fitted / force[:, 0] - 1).max() == pytest.approx(
-        worst, rel=1
-    )  # worst counts a phase a little less
+    # worst counts a phase a little less
+    assert np.abs(fitted / force[:, 0] - 1).max() == pytest.approx(worst, rel=1)
     assert worst < 0.0135  # the target
 
 
@@ -296,9 +290,8 @@ def test_reduction_keeps_its_bound(seed, keep):
         / rows[:, None]
         / columns
     )
-    assert (
-        np.linalg.svd(error, compute_uv=False).max() <= bound * (1 + 1e-6) + 1e-9 * values[0]
-    )  # Glover's bound, rounding
+    # Glover's bound, rounding
+    assert np.linalg.svd(error, compute_uv=False).max() <= bound * (1 + 1e-6) + 1e-9 * values[0]
     assert np.linalg.eigvals(reduced.a).real.max() < 1e-9
 
 

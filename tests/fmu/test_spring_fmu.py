@@ -94,9 +94,8 @@ def test_input_derivatives_make_a_ramp_exact(spring):
             )
             fmu.doStep(k * 1.0, 1.0)
         assert fmu.getReal([position])[0] - 2.0 == pytest.approx(_ramp_response(20.0), rel=1e-10)
-        assert fmu.getReal([force])[0] == pytest.approx(
-            20.0
-        )  # the input stands where its slope has brought it
+        # the input stands where its slope has brought it
+        assert fmu.getReal([force])[0] == pytest.approx(20.0)
 
 
 @pytest.mark.parametrize("version", VERSIONS)
@@ -120,9 +119,8 @@ def test_halving_the_step_changes_the_input_only(spring):
         errors.append(
             abs(_march(spring["2.0"], step, round(40 / step), np.sin, ahead=True)[-1] - reference)
         )
-    assert errors[0] / errors[1] == pytest.approx(
-        4, rel=0.05
-    )  # second order; the next term is (w h)^2 / 20
+    # second order; the next term is (w h)^2 / 20
+    assert errors[0] / errors[1] == pytest.approx(4, rel=0.05)
     assert errors[1] / errors[2] == pytest.approx(4, rel=0.05)
 
 

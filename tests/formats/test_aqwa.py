@@ -49,9 +49,8 @@ def test_a_lag_of_ninety_degrees_is_a_lead_of_minus_ninety(tmp_path):
     """
     lines = ah1_text(body(), (0.0, 0.0, 0.0)).splitlines()
     first = lines.index("FORCERAO") + 1 + 2 * 5  # the second heading is 0 deg, its first frequency
-    assert float(lines[first + 1].split()[0]) == pytest.approx(
-        -90, abs=15
-    )  # slices up to 20 m from the origin
+    # slices up to 20 m from the origin
+    assert float(lines[first + 1].split()[0]) == pytest.approx(-90, abs=15)
     got = read_hydro(put(tmp_path / "a.AH1", "\n".join(lines)))
     assert np.degrees(np.angle(got.excitation[1, 0, 0])) == pytest.approx(90, abs=15)
 
@@ -68,9 +67,8 @@ def test_wave_phase_is_moved_from_the_centre_of_gravity(tmp_path):
     k = plain.omega**2 / plain.gravity  # deep water
     ratio = moved.excitation[-1, :, 2] / plain.excitation[-1, :, 2]
     np.testing.assert_allclose(ratio, np.exp(-2j * k), atol=1e-9)
-    np.testing.assert_allclose(
-        moved.excitation[1, :, 2], plain.excitation[1, :, 2], rtol=1e-9
-    )  # heading 0: no path
+    # heading 0: no path
+    np.testing.assert_allclose(moved.excitation[1, :, 2], plain.excitation[1, :, 2], rtol=1e-9)
 
 
 @pytest.mark.parametrize("kind", TEXTS)
@@ -157,9 +155,8 @@ def test_flipped_characters_give_errors_or_coefficients(tmp_path, kind):
             noticed += 1
             continue
         assert got.added_mass.shape == whole.added_mass.shape
-        np.testing.assert_allclose(
-            got.heading, whole.heading, atol=4
-        )  # a digit of a heading, in one place only
+        # a digit of a heading, in one place only
+        np.testing.assert_allclose(got.heading, whole.heading, atol=4)
     assert noticed > 10
 
 
@@ -209,9 +206,8 @@ def test_real_listing_of_a_box():
     c = np.zeros((6, 6))
     c[2, 2], c[2, 3], c[3, 2] = 4, 8, 8
     c[3, 3], c[4, 4], c[4, 5] = 4 / 3 + 16 - 8, 4 / 3 - 8, -16
-    np.testing.assert_allclose(
-        h.hydrostatic_stiffness, weight * c, atol=1e-4 * weight
-    )  # its mesh gives 1e-6 of asymmetry
+    # its mesh gives 1e-6 of asymmetry
+    np.testing.assert_allclose(h.hydrostatic_stiffness, weight * c, atol=1e-4 * weight)
     at = {round(np.degrees(b)): m for m, b in enumerate(h.heading)}
     # with the crest at the origin the two headings along y differ by the path to y = 2, twice k y
     k = h.omega**2 / h.gravity

@@ -127,9 +127,8 @@ def test_files_in_folders_with_blanks_and_backslashes(fst):
     for name in ("ElastoDyn.dat", "ElastoDyn_Tower.dat", "ElastoDyn_Blade.dat"):
         (fst.parent / name).rename(folder / name)
     samples.set_value(fst, "EDFile", '"my modules\\structure\\ElastoDyn.dat"')
-    assert read_deck(fst).elastodyn.structure.hub_height == pytest.approx(
-        90.0, abs=0.01
-    )  # NREL/TP-500-38060: 90 m
+    # NREL/TP-500-38060: 90 m
+    assert read_deck(fst).elastodyn.structure.hub_height == pytest.approx(90.0, abs=0.01)
 
 
 def test_aerodyn_and_servodyn_need_not_be_there(fst):
@@ -214,9 +213,8 @@ def test_tables_of_hydrodyn_that_do_not_fit(fst, old, new, words):
     with pytest.raises(FormatError, match=words) as error:
         read_hydrodyn(path)
     assert error.value.line is not None
-    assert (
-        abs(error.value.line - at) <= 25 or "coefficients" in words
-    )  # the row itself, or the row that refers to it
+    # the row itself, or the row that refers to it
+    assert abs(error.value.line - at) <= 25 or "coefficients" in words
 
 
 @pytest.mark.parametrize(
@@ -403,8 +401,7 @@ def test_spreading_over_a_quarter_has_the_same_variance(fst):
         samples.set_value(path, name, value)
     s = read_seastate(path).sea.spreading
     # mean of cos x of cos^2(2x) between -45 and 45 degrees: (4/pi) [sin(45) + (sin(225)/5 +
-    # sin(135)/3)/2 ...] in
-    # closed form
+    # sin(135)/3)/2 ...] in closed form
     a = np.pi / 4
     mean = (np.sin(a) + (np.sin(5 * a) / 5 + np.sin(3 * a) / 3) / 2) / a
     assert s / (s + 1) == pytest.approx(mean, rel=1e-5)  # 2000 steps of the midpoint rule

@@ -168,9 +168,8 @@ def fuzz_text(tmp_path, name, count, slow=False):
         tmp_path / "a.dat", damages(text, np.random.default_rng(seed(name, slow)), count), read
     )
     assert good + bad == count
-    assert (
-        bad > 0.1 * count
-    )  # many damages must be noticed; those of single cells of a metocean record are in its report
+    # many damages must be noticed; those of single cells of a metocean record are in its report
+    assert bad > 0.1 * count
 
 
 def fuzz_bytes(tmp_path, name, count, slow=False):

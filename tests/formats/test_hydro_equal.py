@@ -44,12 +44,10 @@ BODIES = {"synthetic": made_up, "oc4": oc4}
 
 
 # what each format keeps of a number, relative to the largest: seven digits (WAMIT, Nemoh), five
-# digits with phases to a
-# hundredth of a degree, 0.9e-4 rad (AH1), three digits of forces, up to 5e-3 (LIS), double
-# precision (netCDF,
-# OrcaFlex); moving the point adds (force x arm) to the moments, which are of that size. WAMIT's
-# damping and omega go
-# through the period, the centres in Nemoh and AQWA have three decimals (exact here)
+# digits with phases to a hundredth of a degree, 0.9e-4 rad (AH1), three digits of forces, up to
+# 5e-3 (LIS), double precision (netCDF, OrcaFlex); moving the point adds (force x arm) to the
+# moments, which are of that size. WAMIT's damping and omega go through the period, the centres in
+# Nemoh and AQWA have three decimals (exact here)
 TOLERANCE = {
     "wamit": {"default": 1e-6},
     "capytaine": {"default": 0.0},
@@ -86,9 +84,8 @@ def written(kind: str, hydro: HydroCoefficients, folder: Path) -> tuple[Path, di
 @pytest.mark.parametrize("kind", TOLERANCE)
 @pytest.mark.parametrize("body", BODIES)
 def test_one_body_in_every_format(tmp_path, body, kind):
-    want = BODIES[body](
-        9.80665 if kind == "orcaflex" else 9.81
-    )  # OrcaFlex has its own; AQWA prints three decimals
+    # OrcaFlex has its own; AQWA prints three decimals
+    want = BODIES[body](9.80665 if kind == "orcaflex" else 9.81)
     path, options = written(kind, want, tmp_path)
     got = read_hydro(path, **options)
     tolerance = dict(TOLERANCE[kind])
@@ -101,9 +98,8 @@ def test_one_body_in_every_format(tmp_path, body, kind):
         "excitation",
         "hydrostatic_stiffness",
     ]
-    fields += (
-        [] if kind == "nemoh" else ["added_mass_zero", "added_mass_infinite"]
-    )  # Nemoh's files have no limits
+    # Nemoh's files have no limits
+    fields += [] if kind == "nemoh" else ["added_mass_zero", "added_mass_infinite"]
     assert_equal(got, want, default, fields, **tolerance)
     for name in ("density", "gravity", "depth"):
         assert getattr(got, name) == pytest.approx(getattr(want, name), rel=1e-12)

@@ -47,19 +47,16 @@ def fst(tmp_path):
 
 def test_braces_float_as_the_hydrostatics_of_the_whole_hull_say(fst):
     # the embedded .hst is columns and braces by an independent integration (C33 380.10, C44 -37917,
-    # C55 -37917 over rho g); that
-    # of the columns alone is 372.48, -33805.5, -33805.5; the published volume of 13917 m3 is
-    # rounded and counts no overlap twice
+    # C55 -37917 over rho g); that of the columns alone is 372.48, -33805.5, -33805.5; the published
+    # volume of 13917 m3 is rounded and counts no overlap twice
     release(fst.parent / "HydroDyn.dat", BRACES)
     braces = inertia_elements(read_deck(fst).hydrodyn.members, 1025.0, 9.80665)
     assert braces.names == BRACES
     found = braces.stiffness / (1025 * 9.80665)
-    assert found[2, 2] == pytest.approx(
-        380.1045 - 372.4751, rel=1e-4
-    )  # figures as the files give them
-    assert found[3, 3] == pytest.approx(
-        -37917.19 + 33805.45, rel=1e-3
-    )  # the leaning braces' cut is exact here
+    # figures as the files give them
+    assert found[2, 2] == pytest.approx(380.1045 - 372.4751, rel=1e-4)
+    # the leaning braces' cut is exact here
+    assert found[3, 3] == pytest.approx(-37917.19 + 33805.45, rel=1e-3)
     assert found[4, 4] == pytest.approx(-37917.05 + 33805.45, rel=1e-3)
     assert braces.volume == pytest.approx(13917 - 13556.758, rel=0.01)
 
@@ -159,8 +156,8 @@ def strip_spar(tmp_path_factory, oc4_folder):
 
 def test_a_spar_of_strips_has_the_published_periods(strip_spar):
     # NREL/TP-500-47535 gives Ca 0.969954 for the strip-theory form of this spar and a displaced
-    # volume of 8029 m3; periods of the
-    # whole system published for OC3: surge 125, heave 30.9, pitch 29.5 s
+    # volume of 8029 m3; periods of the whole system published for OC3: surge 125, heave 30.9, pitch
+    # 29.5 s
     model = assemble_study(fowtio.load(strip_spar))
     assert model.hydro.volume == pytest.approx(8029, rel=1e-3)
     modes = dict(

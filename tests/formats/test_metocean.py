@@ -201,8 +201,7 @@ def test_buoy_files_of_columns_for_year_to_minute(tmp_path):
     ("heading", "keywords", "expected", "noted"),
     [
         # compass bearing 30: from there, running to 210 degrees; to there, 30. Heading = bearing of
-        # x (90) minus
-        # bearing
+        # x (90) minus bearing
         ("wave direction (deg)", {}, 240.0, True),
         ("wave from direction (deg)", {}, 240.0, False),
         ("wave direction, coming from (deg)", {}, 240.0, False),
@@ -332,7 +331,6 @@ def test_unknown_time_zone(tmp_path):
 def test_real_files():
     folder = Path(os.environ["FOWTIO_METOCEAN"])
     a = read_metocean(folder / "ec-benchmark_dataset_A_1year.txt")
-    assert (
-        len(a.time) + a.report.missing_steps == 366 * 24
-    )  # every hour of 1996 is there or counted as missing
+    # every hour of 1996 is there or counted as missing
+    assert len(a.time) + a.report.missing_steps == 366 * 24
     assert read_metocean(folder / "coastDat2_oneyear.csv").report.clean

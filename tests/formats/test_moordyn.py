@@ -123,9 +123,8 @@ def test_both_versions_give_one_equilibrium(tmp_path):
     one = mooring(tmp_path, V1.replace("1.5  10   0 -20", "1.5  0   0 0"))
     two = mooring(tmp_path, V2.replace("0.7    MU_KA", "0.0    MU_KA"), gravity=9.80665)
     a, b = (mooring_state(s, np.zeros(6)) for s in (one, two))
-    np.testing.assert_allclose(
-        a.fairlead_tension, b.fairlead_tension, rtol=1e-9
-    )  # same equations, same solver
+    # same equations, same solver
+    np.testing.assert_allclose(a.fairlead_tension, b.fairlead_tension, rtol=1e-9)
 
 
 @pytest.mark.parametrize("word", ["Vessel", "Coupled", "Fairlead", "Turbine1", "T1"])

@@ -205,9 +205,8 @@ def test_flipped_characters_of_the_excitation_are_noticed(folder):
         if np.allclose(
             got.heading, want.heading
         ):  # titles carry the heading once: a flip there cannot be seen
-            assert (
-                np.abs(got.excitation - want.excitation) / scale
-            ).max() < 2e-3  # twice the tolerance of the sum
+            # twice the tolerance of the sum
+            assert (np.abs(got.excitation - want.excitation) / scale).max() < 2e-3
     assert noticed > 50
 
 
@@ -250,6 +249,5 @@ def test_the_same_ellipsoid_in_nemoh_and_wamit():
     for mode in (0, 2, 4):
         a, b = nemoh.excitation[0, :, mode], wamit.excitation[0, :, mode]
         assert np.median(np.abs(a - b)) < 0.005 * np.abs(b).max()
-        assert (
-            np.median(np.abs(np.conj(a) - b)) > 0.02 * np.abs(b).max()
-        )  # the other sign would be plainly worse
+        # the other sign would be plainly worse
+        assert np.median(np.abs(np.conj(a) - b)) > 0.02 * np.abs(b).max()

@@ -232,9 +232,8 @@ def test_embedded_files_hold_second_order_systems():
     assert lin.D.shape == (29, 1679)
     rotated = [np.linalg.norm(p) for p in lin.input_point if not np.isscalar(p)]
     assert len(rotated) % 3 == 0
-    np.testing.assert_allclose(
-        rotated, 1, atol=1e-6
-    )  # rows of rotation matrices, written with eight digits
+    # rows of rotation matrices, written with eight digits
+    np.testing.assert_allclose(rotated, 1, atol=1e-6)
 
 
 @pytest.mark.reference
@@ -244,10 +243,8 @@ def test_embedded_files_hold_second_order_systems():
 def test_real_files():
     folder = Path(os.environ["FOWTIO_FORMATS"]) / "openfast_lin"
     shapes = {path.name: read_linearisation(path) for path in sorted(folder.glob("*.lin"))}
-    assert shapes["Standstill_old.1.lin"].D.shape == (
-        91,
-        6,
-    )  # version 2.3: no column of derivative orders
+    # version 2.3: no column of derivative orders
+    assert shapes["Standstill_old.1.lin"].D.shape == (91, 6)
     assert set(shapes["Standstill_old.1.lin"].state_order) == {2}
     hydro = shapes["StandstillSemi_ForID_EDHD.1.lin"]
     assert hydro.A.shape == (134, 134)

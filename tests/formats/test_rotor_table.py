@@ -61,9 +61,8 @@ def read(tmp_path, content):
 def test_what_is_written_comes_back(tmp_path, winds, entries):
     table = read(tmp_path, text(winds, entries))
     for name, values in zip(("power", "thrust", "torque"), coefficients(winds), strict=True):
-        np.testing.assert_allclose(
-            getattr(table, name), values, atol=5e-7
-        )  # six decimals were written
+        # six decimals were written
+        np.testing.assert_allclose(getattr(table, name), values, atol=5e-7)
     np.testing.assert_allclose(table.pitch, np.radians(PITCH), rtol=1e-12)
     np.testing.assert_array_equal(table.tip_speed_ratio, RATIO)
     assert table.wind_speed.tolist() == [8.0 + k for k in range(winds)]
@@ -123,6 +122,5 @@ def test_real_files(name, peak):
     table = read_rotor_table(
         Path(os.environ["FOWTIO_FORMATS"]) / "rotor_tables" / f"Cp_Ct_Cq.{name}.txt"
     )
-    assert table.power.max() == pytest.approx(
-        peak, abs=0.001
-    )  # the largest number in the file, to three digits
+    # the largest number in the file, to three digits
+    assert table.power.max() == pytest.approx(peak, abs=0.001)

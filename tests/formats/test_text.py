@@ -65,9 +65,8 @@ def test_number_refuses_what_is_none(text):
 def test_merged_columns_come_apart(values):
     # Fortran columns without blanks between: every number but the first brings its sign
     text = "".join(f"{v:+.6E}" for v in values)
-    np.testing.assert_allclose(
-        numbers(text), values, rtol=1e-6, atol=0
-    )  # seven digits were written
+    # seven digits were written
+    np.testing.assert_allclose(numbers(text), values, rtol=1e-6, atol=0)
 
 
 def test_number_table_agrees_with_the_slow_way(tmp_path):

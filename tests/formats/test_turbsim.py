@@ -41,9 +41,8 @@ def test_what_is_packed_comes_back(tmp_path, tower, ident):
     assert np.all(np.abs(field.velocity - velocity) <= 0.51 * step + 2e-6 * np.abs(velocity).max())
     np.testing.assert_allclose(field.y, [-20, -10, 0, 10, 20])
     np.testing.assert_allclose(field.z, [60, 70, 80, 90])
-    np.testing.assert_allclose(
-        np.diff(field.time), 0.1, rtol=1e-6
-    )  # the step is stored in single precision
+    # the step is stored in single precision
+    np.testing.assert_allclose(np.diff(field.time), 0.1, rtol=1e-6)
     assert field.periodic == (ident == 8)
     assert (field.mean_speed, field.hub_height) == (12, 90)
     assert field.description == "made by the tests"

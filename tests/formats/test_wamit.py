@@ -156,13 +156,11 @@ def test_headings_are_degrees_and_phases_lead(stem):
     surge = columns[(columns[:, 1] == 0) & (columns[:, 2] == 1)]
     # long waves push surge a quarter before the crest reaches the origin: the phase column says
     # about +90 deg
-    assert (
-        abs(surge[0, 4] - 90) < 15
-    )  # the synthetic slices lie up to 20 m off the origin: k x at 0.3 rad/s is 0.2 rad
+    # the synthetic slices lie up to 20 m off the origin: k x at 0.3 rad/s is 0.2 rad
+    assert abs(surge[0, 4] - 90) < 15
     force = h.excitation[1, :, 0]
-    np.testing.assert_allclose(
-        np.degrees(np.angle(force)), surge[:, 4], atol=1e-4
-    )  # seven digits of 90 deg
+    # seven digits of 90 deg
+    np.testing.assert_allclose(np.degrees(np.angle(force)), surge[:, 4], atol=1e-4)
 
 
 def test_haskind_file_is_used_when_there_is_no_other(stem):
@@ -178,9 +176,8 @@ def test_weight_in_the_hydrostatics_is_taken_off(tmp_path):
         hydrostatic_stiffness=want.hydrostatic_stiffness + weight_stiffness(mass, centre, 9.80665),
     )
     write_wamit(with_weight, tmp_path / "body")
-    assert_equal(
-        read_wamit(tmp_path / "body", weight=(mass, centre), **WATER), want, 1e-5
-    )  # a difference of larger numbers
+    # a difference of larger numbers
+    assert_equal(read_wamit(tmp_path / "body", weight=(mass, centre), **WATER), want, 1e-5)
 
 
 def renumbered(lines, columns, shift):
@@ -215,9 +212,8 @@ def test_only_added_mass_is_needed(stem):
 
 
 def test_other_periods_in_the_excitation_are_refused(stem):
-    edit(
-        stem, ".3", lambda lines: lines[: len(lines) * 4 // 5]
-    )  # the last of five frequencies is gone as a whole
+    # the last of five frequencies is gone as a whole
+    edit(stem, ".3", lambda lines: lines[: len(lines) * 4 // 5])
     with pytest.raises(FormatError, match="5 finite periods"):
         read_wamit(stem, **WATER)
 
@@ -391,9 +387,8 @@ def test_recognition_and_description(stem):
 @pytest.mark.parametrize("name", ["ellipsoid", "iti_barge", "oc3_spar", "oc4_marin_semi"])
 def test_real_files(name):
     h = read_wamit(Path(os.environ["FOWTIO_FORMATS"]) / "wamit" / name, density=1025.0)
-    diagonal = np.abs(np.diagonal(h.added_mass, axis1=1, axis2=2)).max(
-        axis=0
-    )  # a moonpool's may be negative somewhere
+    # a moonpool's may be negative somewhere
+    diagonal = np.abs(np.diagonal(h.added_mass, axis1=1, axis2=2)).max(axis=0)
     size = np.sqrt(np.outer(diagonal, diagonal)) + 1e-9 * diagonal.max()
     # reciprocity, to the discretisation of those runs
     assert (np.abs(h.added_mass - np.swapaxes(h.added_mass, 1, 2)) / size).max() < 0.05
@@ -401,8 +396,7 @@ def test_real_files(name):
         at = int(np.argmin(np.abs(h.heading)))
         assert np.degrees(np.angle(h.excitation[at, 0, 0])) == pytest.approx(90, abs=1)
         # long waves lift with the waterplane: the heave force is the heave stiffness, to k times
-        # the draft and to the
-        # heave added mass (at 0.05 rad/s and 120 m of draft 3 %)
+        # the draft and to the heave added mass (at 0.05 rad/s and 120 m of draft 3 %)
         assert h.excitation[at, 0, 2].real == pytest.approx(h.hydrostatic_stiffness[2, 2], rel=0.1)
 
 

@@ -138,9 +138,8 @@ def test_ultimate_loads_are_in_their_order(study):
 
 def test_a_heavier_sea_and_a_parked_turbine(case, three):
     k = three.statistics.index("TwrBsMyt")
-    assert abs(three.statistics.mean[2, k]) < 0.3 * abs(
-        three.statistics.mean[0, k]
-    )  # parked: drag, no thrust
+    # parked: drag, no thrust
+    assert abs(three.statistics.mean[2, k]) < 0.3 * abs(three.statistics.mean[0, k])
     assert (
         three.statistics.std[2, three.statistics.index("PtfmHeave")]
         > three.statistics.std[0, three.statistics.index("PtfmHeave")]

@@ -63,9 +63,8 @@ def test_extremes_carry_their_safety_factor_and_case(study):
     assert design.design_cases == ("1.3", "6.1")
     k, surge = loads.statistics.index("TwrBsMyt"), loads.statistics.index("PtfmSurge")
     assert design.extreme[0, k] == pytest.approx(1.35 * loads.statistics.largest[2, k])
-    assert design.extreme[0, surge] == pytest.approx(
-        loads.statistics.largest[2, surge]
-    )  # no load: no factor
+    # no load: no factor
+    assert design.extreme[0, surge] == pytest.approx(loads.statistics.largest[2, surge])
     line = loads.statistics.index("T[1]")  # factors on the mean and on the rest of the tension
     tension = 1.3 * loads.statistics.mean[2, line] + 1.75 * (
         loads.statistics.maximum[2, line] - loads.statistics.mean[2, line]

@@ -18,12 +18,8 @@ from fowtio.study.form import shipped_files
 from fowtio.study.site import load_site, site_text, write_site
 from model.metocean.joint_distribution import HEIGHT, PERIOD, WIND, sample
 
-TABLE_26 = {
-    9: (8.62, 4.17),
-    11: (9.12, 4.69),
-    17: (10.22, 6.00),
-    25: (11.38, 7.55),
-}  # thesis, Sardinia, one year
+# thesis, Sardinia, one year
+TABLE_26 = {9: (8.62, 4.17), 11: (9.12, 4.69), 17: (10.22, 6.00), 25: (11.38, 7.55)}
 HOURS = 3 * 8766
 
 
@@ -89,9 +85,8 @@ def test_a_record_of_two_quantities_gives_contours_in_their_plane(record, tmp_pa
     assert document["largest"]["direct_sampling"][0] == pytest.approx(
         document["largest"]["iform"][0], rel=0.05
     )
-    assert (
-        document["largest"]["highest_density"][0] > document["largest"]["iform"][0]
-    )  # it leaves less outside in all
+    # it leaves less outside in all
+    assert document["largest"]["highest_density"][0] > document["largest"]["iform"][0]
     assert {"contour.html", "contour.xlsx", "contours.png"} <= {
         p.name for p in (tmp_path / "out").rglob("*")
     }
@@ -156,9 +151,8 @@ def test_least_squares_agree_with_likelihood_on_good_data(record):
         study = contour_study(site, 50.0, [11.0], fitted=fitted, replicates=10)
         heights.append(study.isolines[0].max_hs)
         assert (study.isolines[0].max_hs_interval is None) == (method == "least_squares")
-    assert heights[1] == pytest.approx(
-        heights[0], rel=0.05
-    )  # classes and quantile weights against likelihood, three years
+    # classes and quantile weights against likelihood, three years
+    assert heights[1] == pytest.approx(heights[0], rel=0.05)
 
 
 def test_a_bad_record_is_counted_and_never_used(record, tmp_path):
@@ -167,9 +161,8 @@ def test_a_bad_record_is_counted_and_never_used(record, tmp_path):
     frame.loc[10:19, "Hs (m)"] = -1.0
     frame.loc[50:52, "Tp (s)"] = 9999.0
     frame = frame.drop(index=range(1000, 1000 + 14 * 24))
-    frame = pd.concat(
-        [frame.iloc[:500], frame.iloc[490:500], frame.iloc[500:]]
-    )  # ten hours twice, so one out of order
+    # ten hours twice, so one out of order
+    frame = pd.concat([frame.iloc[:500], frame.iloc[490:500], frame.iloc[500:]])
     path = tmp_path / "bad.csv"
     frame.to_csv(path, index=False)
     found = read_metocean(path)

@@ -130,9 +130,8 @@ def test_a_changed_hull_file_keeps_the_rest():
 
 def test_a_spar_by_its_dimensions(tmp_path):
     file = tmp_path / "spar.toml"
-    file.write_text(
-        'kind = "spar"\ndiameter = 9.4\ndraft = 120.0\nneck_diameter = 6.5\n'
-    )  # OC3-Hywind, NREL/TP-500-47535
+    # OC3-Hywind, NREL/TP-500-47535
+    file.write_text('kind = "spar"\ndiameter = 9.4\ndraft = 120.0\nneck_diameter = 6.5\n')
     assert read_hull(file).shape["profile"] == [[3.25, 0], [3.25, -4], [4.7, -12], [4.7, -120]]
 
 

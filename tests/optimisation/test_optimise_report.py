@@ -25,9 +25,8 @@ from fowtio.study.optimisation import FrequencyBand, Published, load_optimisatio
 from model.design.quantities import QUANTITIES, Constraint, split_name
 from model.design.space import DIMENSIONS, DesignVariable
 
-COARSE = (
-    FrequencyBand(low=0.004, high=0.4, count=50),
-)  # the report is under test, not the physics
+# the report is under test, not the physics
+COARSE = (FrequencyBand(low=0.004, high=0.4, count=50),)
 
 
 def small(**changes):
@@ -336,9 +335,8 @@ def test_json_has_units_for_all_numbers(result, findings, tmp_path):
         assert value * factor == pytest.approx(found.archive.value(n, found.best), rel=1e-12)
     assert units["values"]["tower_moment:rated"] == "N m"
     assert 1e8 < stage["values"]["tower_moment:rated"] < 1e9  # a moment of hundreds of MN m in N m
-    assert (
-        stage["ga_gap"] is None
-    )  # nothing to tell it by: no polish, no stage that tried every design
+    # nothing to tell it by: no polish, no stage that tried every design
+    assert stage["ga_gap"] is None
     assert out["stages"]["pareto"]["optimum"] is None
     assert len(out["stages"]["pareto"]["pareto"]) == len(result.stages["pareto"].front)
     assert all(p in out["stages"]["pareto"]["pareto"] for p in out["stages"]["pareto"]["picks"])

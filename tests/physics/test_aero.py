@@ -165,9 +165,8 @@ def test_operating_schedule(rotor):
     assert np.allclose(s.pitch[free], 0.0, atol=1e-12)
     full = s.power > 0.999 * rated
     assert full.sum() > 10
-    assert np.allclose(
-        s.power[full], rated, rtol=1e-5
-    )  # pitch between steps of 0.0063 deg, linearly
+    # pitch between steps of 0.0063 deg, linearly
+    assert np.allclose(s.power[full], rated, rtol=1e-5)
     assert np.all(np.diff(s.pitch[full]) > 0)
     force = DENSITY * np.pi * RADIUS**2 / 2
     assert np.allclose(s.power, force * wind**3 * ratio * cq(ratio, s.pitch), rtol=1e-9)
@@ -245,9 +244,8 @@ def test_hub_loads_are_those_of_its_blades(seed, blades):
             (r * f_n).sum() * np.cross(e_r, [1.0, 0, 0]) + (r * f_t).sum() * np.cross(e_r, e_t)
         )
     got = by_wind @ w + by_rate @ turn
-    assert np.allclose(
-        got[:3], force, rtol=1e-6, atol=1e-6 * np.abs(force).max()
-    )  # midpoint rule over 4000 elements
+    # midpoint rule over 4000 elements
+    assert np.allclose(got[:3], force, rtol=1e-6, atol=1e-6 * np.abs(force).max())
     assert np.allclose(got[3:], moment, rtol=1e-6, atol=1e-6 * np.abs(moment).max())
 
 
@@ -419,9 +417,8 @@ def test_geometry_against_openfast(nrel, linearised, speed):
     )
     assert np.isclose(t.stiffness[tower, tower], lin.stiffness[tower, tower], rtol=1e-3)
     assert abs(t.stiffness[heave, pitch] - lin.stiffness[heave, pitch]) < 0.1 * d.thrust
-    assert np.isclose(
-        t.point[tower], lin.point[tower], rtol=0.07
-    )  # the hub's mean moments are not in a thrust
+    # the hub's mean moments are not in a thrust
+    assert np.isclose(t.point[tower], lin.point[tower], rtol=0.07)
     assert np.abs(t.mass - lin.mass).max() < 1e-3 * lin.mass[pitch, pitch]
 
 

@@ -15,9 +15,8 @@ def test_the_piles_of_the_thesis(length, diameter):
     c, d = PILE_SOILS["medium_clay"][0]
     pile = suction_pile(1e3 * (length / c) ** (1 / d), safety=1.0)
     assert pile.length == pytest.approx(length, rel=1e-12)
-    assert pile.diameter == pytest.approx(
-        diameter, rel=0.0005
-    )  # printed to a millimetre of two metres
+    # printed to a millimetre of two metres
+    assert pile.diameter == pytest.approx(diameter, rel=0.0005)
     assert pile.wall == pytest.approx(0.014, abs=0.0005)  # printed to a millimetre
 
 

@@ -18,8 +18,7 @@ from model.rotor.response import ROTOR_SIGNALS
 OMEGA = np.linspace(2e-4, 25.0, 60_000)
 # OpenFAST 5.0.0 with ROSCO 2.10.6, flexible blades, an hour of each state: mean, standard deviation
 # and damage-equivalent range (Wöhler exponent 4, 1 Hz) of RootMyb1 [MN m], and the standard
-# deviation
-# of the thrust (RtAeroFxh) [kN], which says how strong the turbulence of that hour was
+# deviation of the thrust (RtAeroFxh) [kN], which says how strong the turbulence of that hour was
 _OPENFAST = {
     "op08": (5.839, 1.366, 1.954, 89.4),
     "op12": (8.120, 1.627, 2.872, 95.3),

@@ -94,9 +94,8 @@ def test_slack_limit_is_continuous():
     ]
     assert pulls[0] == 0
     assert 0 < pulls[1] < 0.05 * pulls[2]
-    assert (
-        pulls[2] < 1.0
-    )  # about w dx / asinh(V / H): a tenth of a newton, against a weight of 0.9 MN
+    # about w dx / asinh(V / H): a tenth of a newton, against a weight of 0.9 MN
+    assert pulls[2] < 1.0
 
 
 @pytest.mark.parametrize("angle", np.radians([0.0, 30.0, 60.0, 90.0]))
@@ -229,9 +228,8 @@ def test_stiffness_is_the_derivative_of_the_forces(numbers):
         x * length + moves[..., 0], z * length + moves[..., 1], length, w, ea, cb, clear * length
     )
     ways = q.grounded > 0, q.horizontal > 0, q.anchor_horizontal > 0
-    assume(
-        all(np.all(way[:, 2] == way[0, 2, 0]) for way in ways)
-    )  # no kink within a tenth of a millimetre
+    # no kink within a tenth of a millimetre
+    assume(all(np.all(way[:, 2] == way[0, 2, 0]) for way in ways))
     a, b, c, d = np.stack([getattr(q, name) for name in FORCES], -1)
     near, far = (c - b) / (2 * steps[:, None, None]), (d - a) / (4 * steps[:, None, None])
     best = np.abs(near - far).argmin(axis=0)
@@ -262,9 +260,8 @@ def test_profile_joins_the_ends_and_carries_its_weight(numbers):
         return  # the excess of a slack line has no shape of its own
     arc = np.hypot(np.diff(shape[0]), np.diff(shape[1]))
     stretched = length / 2000 * (1 + 0.5 * (shape[2][1:] + shape[2][:-1]) / ea)
-    assert arc.sum() == pytest.approx(
-        stretched.sum(), rel=1e-4
-    )  # polygon against curve with 2000 pieces
+    # polygon against curve with 2000 pieces
+    assert arc.sum() == pytest.approx(stretched.sum(), rel=1e-4)
 
 
 @settings(max_examples=100)

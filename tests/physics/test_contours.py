@@ -151,8 +151,7 @@ def test_the_tables_of_the_thesis_are_reproduced(site, table, years):
     for hub, (period, height) in table[site].items():
         _, hs, tp = crest(SITES[site], beta, hub * TO_HUB)
         # the thesis reads its values off a contour drawn with finite steps: 2 % (its own two tables
-        # differ by 1.5 % in
-        # Tp)
+        # differ by 1.5 % in Tp)
         assert hs == pytest.approx(height, rel=0.02)
         assert tp == pytest.approx(period, rel=0.02)
 

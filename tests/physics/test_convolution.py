@@ -6,10 +6,8 @@ import pytest
 from model.hydro.coefficients import HydroCoefficients
 from model.hydro.convolution import convolved_radiation, memory_kernel
 
-RATE, LEVEL = (
-    0.5,
-    3e5,
-)  # 1/s, N/m: K(t) = LEVEL exp(-RATE t) (1 - RATE t), whose integral is zero as B(0) is
+# 1/s, N/m: K(t) = LEVEL exp(-RATE t) (1 - RATE t), whose integral is zero as B(0) is
+RATE, LEVEL = (0.5, 3e5)
 
 
 def exact(omega):

@@ -107,8 +107,7 @@ def test_the_second_stage_designs_cost_what_the_thesis_says(site, table):
 def test_the_designs_of_table_32_come_in_its_order():
     order = sorted(TUSCANY, key=lambda k: total_cost(row("tuscany", *TUSCANY[k])[0]))
     # designs 3 and 26 are one hull, with lines of 780 and 775 m: the shorter chain saves less than
-    # its larger anchor
-    # costs
+    # its larger anchor costs
     assert order == sorted(TUSCANY, key=lambda k: TUSCANY[k][-1])
 
 

@@ -104,9 +104,8 @@ def test_consistency_finds_what_is_wrong():
     assert np.isclose(found.zero[0, 0], 2.0 + _added(0.0), rtol=5e-3)  # steps of 0.05 rad/s
     assert np.isnan(found.misfit[1, 1])
     doubled = replace(good, radiation_damping=2 * good.radiation_damping)
-    assert np.isclose(
-        radiation_consistency(doubled).misfit[0, 0], 1.0, atol=0.1
-    )  # the implied variation is twice the one there is
+    # the implied variation is twice the one there is
+    assert np.isclose(radiation_consistency(doubled).misfit[0, 0], 1.0, atol=0.1)
     lifted = replace(good, added_mass=good.added_mass + np.diag([0.3, 0, 0, 0, 0, 0]))
     assert np.isclose(radiation_consistency(lifted).infinite[0, 0], 2.3, atol=2e-3)
     assert radiation_consistency(lifted).misfit[0, 0] > 1

@@ -96,8 +96,7 @@ def test_27_years_of_hours_give_back_the_distribution_within_the_bootstrap(recor
         for name, value in true.items():
             low, high = interval([f[name] for f in found])
             # 19 values are compared: the 95 % interval is widened to twice its width, which is
-            # passed but once in 10
-            # 000
+            # passed but once in 10 000
             slack = (high - low) / 2
             assert np.all((value > low - slack) & (value < high + slack)), (variable.name, name)
 
@@ -109,16 +108,14 @@ def test_the_contour_of_the_fit_is_that_of_the_distribution(record, fitted):
         low, high = interval([crest(r, beta, speed)[1] for r in replicates])
         true, slack = crest(SARDINIA, beta, speed)[1], (high - low) / 2
         assert low - slack < true < high + slack
-        assert (
-            high - low
-        ) / true < 0.05  # 27 years tell the 50-year height given the wind to a few per cent
+        # 27 years tell the 50-year height given the wind to a few per cent
+        assert (high - low) / true < 0.05
 
 
 def test_good_fits_pass_the_kolmogorov_smirnov_test_and_wrong_ones_do_not(record, fitted):
     for variable in fitted.variables:
-        assert (
-            variable.goodness.ks_probability > 0.01
-        )  # fitted, so larger than uniform: 1 % is never seen
+        # fitted, so larger than uniform: 1 % is never seen
+        assert variable.goodness.ks_probability > 0.01
         assert (
             np.median(np.abs(variable.goodness.model_quantiles - variable.goodness.data_quantiles))
             < 0.05
@@ -189,9 +186,8 @@ def test_scipy_fits_the_same_three_parameter_weibull():
     for name, value in theirs.items():
         assert found[name] == pytest.approx(value, rel=2e-3)  # scipy's simplex stops at 1e-4
     for name, value in (("scale", 3.0), ("shape", 2.6), ("location", 2.0)):
-        assert found[name] == pytest.approx(
-            value, rel=0.03
-        )  # 20 000 numbers: about 1 % each, three of them correlated
+        # 20 000 numbers: about 1 % each, three of them correlated
+        assert found[name] == pytest.approx(value, rel=0.03)
 
 
 def test_fixed_coefficients_stay_and_least_squares_follow_the_classes(record):
@@ -255,9 +251,8 @@ def test_a_record_with_dependent_hours_has_wider_intervals():
         )
         for block in (1, 24)
     ]
-    assert width[1] / width[0] == pytest.approx(
-        np.sqrt(24), rel=0.15
-    )  # 400 replicates know a 95 % width to 5 %, twice
+    # 400 replicates know a 95 % width to 5 %, twice
+    assert width[1] / width[0] == pytest.approx(np.sqrt(24), rel=0.15)
 
 
 @pytest.mark.parametrize(

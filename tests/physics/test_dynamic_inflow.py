@@ -7,8 +7,7 @@ from model.rotor.time_step import Table, Wake, equivalent_wind
 
 RADIUS, STEP, WIND = 89.2, 0.05, 16.0
 # d(induced wind)/d(wind) that gives the ratio of OpenFAST's slopes of the thrust with a frozen wake
-# and
-# with one in equilibrium: DTU 10 MW turbine at 16 m/s, 179.6 and 150.4 kN s/m
+# and with one in equilibrium: DTU 10 MW turbine at 16 m/s, 179.6 and 150.4 kN s/m
 MEAN, SLOPE = 0.066, 1 - 150.4 / 179.6
 
 

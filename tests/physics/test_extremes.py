@@ -42,9 +42,8 @@ def test_simulated_hours_have_the_expected_extremes():
     rate, std = upcrossing_rate(m0, m2), np.sqrt(m0)
     x = gaussian_histories(spectrum, omega, 3600.0, 0.25, np.random.default_rng(1), 400)
     counted = np.mean(np.sum((x[:, 1:] > 0) & (x[:, :-1] <= 0), axis=1)) / 3600
-    assert counted == pytest.approx(
-        rate, rel=0.01
-    )  # 400 hours of 490 waves: 0.1 %, and the time step
+    # 400 hours of 490 waves: 0.1 %, and the time step
+    assert counted == pytest.approx(rate, rel=0.01)
     largest = x.max(axis=1)
     # the largest of 490 scatters by 0.4 sigma: 0.02 sigma over 400 hours, 4 times that; and 1 % for
     # peaks between steps

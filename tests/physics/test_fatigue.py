@@ -100,9 +100,8 @@ def test_synthesised_histories_have_the_spectrum():
     spectrum = SPECTRA["waves and tower"]
     x = gaussian_histories(spectrum, OMEGA, 3600.0, 0.125, np.random.default_rng(3), 50)
     inside = np.pi / 3600 < OMEGA  # what half a harmonic cannot hold is left out
-    assert x.var() == pytest.approx(
-        np.trapezoid(spectrum[inside], OMEGA[inside]), rel=0.02
-    )  # 50 hours, slow wind
+    # 50 hours, slow wind
+    assert x.var() == pytest.approx(np.trapezoid(spectrum[inside], OMEGA[inside]), rel=0.02)
     rate = np.diff(x, axis=1) / 0.125
     # chord of 0.125 s instead of the derivative: at the tower's 2.6 rad/s (0.125 * 2.6)^2 / 12 =
     # 0.9 %
@@ -190,9 +189,8 @@ def test_the_curves_of_dnv(detail, environment):
         assert cycles_to_failure(curve, limit * side) == pytest.approx(1e7, rel=0.008)
     meets = 1e7 if environment == "air" else 1e6
     for side in (0.9999, 1.0001):
-        assert cycles_to_failure(curve, curve.knee * side) == pytest.approx(
-            meets, rel=0.02
-        )  # of the slopes' difference
+        # of the slopes' difference
+        assert cycles_to_failure(curve, curve.knee * side) == pytest.approx(meets, rel=0.02)
 
 
 def test_free_corrosion_has_one_slope_and_a_third_of_the_life():
@@ -246,9 +244,8 @@ def test_thickness_and_misalignment():
 def test_a_tube_is_a_tube():
     tube = TubeSection(diameter=6.0, thickness=0.027)
     assert tube.area == pytest.approx(np.pi / 4 * (6.0**2 - 5.946**2))
-    assert tube.second_moment == pytest.approx(
-        np.pi / 8 * 5.973**3 * 0.027, rel=1e-4
-    )  # thin wall, (t/D)^2
+    # thin wall, (t/D)^2
+    assert tube.second_moment == pytest.approx(np.pi / 8 * 5.973**3 * 0.027, rel=1e-4)
     assert tube.modulus == pytest.approx(tube.second_moment / 3)
     with pytest.raises(ValueError, match=r"cannot have a wall of 4 m"):
         TubeSection(diameter=6.0, thickness=4.0)
@@ -280,9 +277,8 @@ def test_phases_decide_where_a_tower_breaks():
         direct = stress_moments(np.abs(stress) ** 2 * spectrum, OMEGA)
         assert m == pytest.approx(direct, rel=1e-9, abs=1e-12 * direct.max())
         if spread == "line":
-            assert m[1, 0] == pytest.approx(
-                0.0, abs=1e-9 * m[3, 0]
-            )  # at 45 degrees (sin - cos) vanishes
+            # at 45 degrees (sin - cos) vanishes
+            assert m[1, 0] == pytest.approx(0.0, abs=1e-9 * m[3, 0])
         else:
             assert m[:, 0] == pytest.approx(m[0, 0])
 

@@ -98,9 +98,8 @@ def test_the_draft_is_kept_and_the_stability_is_that_of_the_sum(diameter, radius
     hull = semisubmersible(diameter=diameter, radius=radius, draft=draft)
     f = afloat(hull, length=length)
     weight = 9.80665 * (hull.steel_mass + f.ballast_mass + TEN_MW.mass) + f.mooring_pull
-    assert weight == pytest.approx(
-        1025 * 9.80665 * hull.volume, rel=1e-12
-    )  # identity, rounding only
+    # identity, rounding only
+    assert weight == pytest.approx(1025 * 9.80665 * hull.volume, rel=1e-12)
     # rotational stiffness of buoyancy and weights = (mass g) GM, plus what the lines' pull takes:
     # an identity
     weights = -9.80665 * (f.body.mass * f.body.centre[2] + TEN_MW.mass * TEN_MW.height)

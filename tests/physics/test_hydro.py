@@ -129,9 +129,8 @@ def test_refined_coefficients_are_the_data_and_give_no_energy(seed):
     values = np.linalg.eigvalsh(
         (fine.radiation_damping + np.swapaxes(fine.radiation_damping, 1, 2)) / 2
     )
-    assert (
-        values.min() > -1e-9 * values.max()
-    )  # a spline between random data overshoots below zero; that is cut
+    # a spline between random data overshoots below zero; that is cut
+    assert values.min() > -1e-9 * values.max()
 
 
 def test_refined_coefficients_follow_a_cubic():
@@ -255,9 +254,8 @@ def test_excitation_that_cannot_be_had_is_refused(change, call, words):
 
 
 def test_headings_wrap_round_the_turn():
-    h = random_hydro(
-        headings=np.arange(-180.0, 180.0, 45.0)
-    )  # a full turn but for the closing heading
+    # a full turn but for the closing heading
+    h = random_hydro(headings=np.arange(-180.0, 180.0, 45.0))
     middle = np.radians(157.5)  # between 135 and 180 = -180
     want = (h.excitation[-1] + h.excitation[0]) / 2
     np.testing.assert_allclose(excitation_at(h, h.omega, middle), want, rtol=1e-9)
@@ -411,9 +409,8 @@ class TestCommittedOc4:
     def test_long_wave_forces_lead_by_a_quarter_in_surge_and_none_in_heave(self):
         f = excitation_at(self.hydro, self.hydro.omega[:1], 0.0)[0]
         # the long-wave surge force goes with the water's acceleration, whose phase at the origin is
-        # +90 deg (elevation
-        # e^{i(omega t - k x)}, so pressure gradient +i k). Scattered waves enter with k a, 1e-2:
-        # half a degree
+        # +90 deg (elevation e^{i(omega t - k x)}, so pressure gradient +i k). Scattered waves enter
+        # with k a, 1e-2: half a degree
         assert np.degrees(np.angle(f[0])) == pytest.approx(90.0, abs=0.5)
         assert np.degrees(np.angle(f[2])) == pytest.approx(0.0, abs=0.5)
 
@@ -444,8 +441,8 @@ class TestCommittedOc4:
         want = (k / (4 * rho * g * group))[:, None] * mean_square
         own = np.diagonal(self.hydro.radiation_damping[some], axis1=1, axis2=2)
         # both come from the same mesh by different integrals: 3 % of the mode's largest damping; in
-        # heave the forces
-        # on columns and plates nearly cancel, so their discretisation errors show enlarged
+        # heave the forces on columns and plates nearly cancel, so their discretisation errors show
+        # enlarged
         for mode, tolerance in ((0, 0.03), (1, 0.03), (2, 0.12), (5, 0.03)):
             np.testing.assert_allclose(
                 own[:, mode], want[:, mode], atol=tolerance * own[:, mode].max(), err_msg=str(mode)

@@ -70,9 +70,8 @@ def test_levels_standard_deviations_and_seed_scatter():
     found = estimate(inputs, outputs, STEP, SEGMENT)
     assert found.std == pytest.approx([2.0, 1.0], rel=0.02)  # 120 000 samples: 0.2 %
     assert found.mean == pytest.approx([7.0, 0.0], abs=0.03)
-    assert found.output_spectrum[3:-3, 1].mean() == pytest.approx(
-        2 * STEP, rel=0.02
-    )  # one-sided: variance over half the sampling rate
+    # one-sided: variance over half the sampling rate
+    assert found.output_spectrum[3:-3, 1].mean() == pytest.approx(2 * STEP, rel=0.02)
     assert found.scatter[0] == pytest.approx(found.scatter[1])
     assert 0.001 < found.scatter[0] < 0.02  # 1/sqrt(2 * 20 000) = 0.5 %
 

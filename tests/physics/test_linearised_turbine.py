@@ -227,9 +227,8 @@ def test_closed_form_of_a_tall_rigid_body():
     a = m * G * h * np.sin(t) / inertia
     moment = ((inertia + m * h**2) * a - m * h**2 * np.cos(t) * a) / t
     force = (m * h * a - m * h * np.cos(t) * a) / t
-    assert found[4, 4] == pytest.approx(
-        -moment + m * G * h, rel=1e-5
-    )  # derivative at zero by differences of 1e-5 rad
+    # derivative at zero by differences of 1e-5 rad
+    assert found[4, 4] == pytest.approx(-moment + m * G * h, rel=1e-5)
     assert found[0, 4] == pytest.approx(-force, rel=1e-5)
     assert found[3, 3] == pytest.approx(found[4, 4], rel=1e-6)
 
@@ -346,9 +345,8 @@ def test_published_values_of_running_turbines(oc4):
     8.2840e4 N/(m/s), 7.4934e6 N m/(m/s), B11 8.2756e4 N s/m and B55 7.4941e8 N m s. That code's
     mass of the bent tower is 1e-5 off, which such differences of large numbers show as 1e-3.
     """
-    steady = replace(
-        oc4.model.source.study, thrust_table=None
-    )  # the linearisation's own slope, not that in turbulence
+    # the linearisation's own slope, not that in turbulence
+    steady = replace(oc4.model.source.study, thrust_table=None)
     turbine = assemble_study(steady, speeds=[11.0]).at(11.0).turbine
     assert turbine.wind_force[0] == pytest.approx(8.2840e4, rel=2e-3)
     assert turbine.wind_force[4] == pytest.approx(7.4934e6, rel=2e-3)

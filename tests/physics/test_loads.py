@@ -15,9 +15,8 @@ from model.system.response import solve
 
 G = 9.80665
 # Tower and rotor-nacelle assembly of the embedded turbine as OpenFAST 5.0 has them: mass, first and
-# second moment about the
-# waterline, read from the mass matrix of its linearisation (M11, M15, M55; OpenFAST 5.0 reference
-# run)
+# second moment about the waterline, read from the mass matrix of its linearisation (M11, M15, M55;
+# OpenFAST 5.0 reference run)
 MASS, FIRST, SECOND = 599_107.8, 4.212162e7, 3.414907e9
 BASE = 10.0  # m, OC3-Hywind/OC4 tower
 
@@ -142,9 +141,8 @@ def test_nacelle_acceleration(point):
     rate = row(point, "NcIMUTAxs", "acceleration")
     c, s, x, z = np.cos(np.radians(5)), np.sin(np.radians(5)), -3.09528, 87.6 + 2.23336
     assert np.allclose(rate[:6], [c, 0, -s, 0, c * z + s * x, 0])
-    assert (
-        1.0 < rate[6] / c < 1.1
-    )  # the tower mode's unit is the top's; the accelerometer is above it
+    # the tower mode's unit is the top's; the accelerometer is above it
+    assert 1.0 < rate[6] / c < 1.1
     assert not row(point, "NcIMUTAxs").any()  # gravity is not sensed
     assert np.allclose(row(point, "NcIMUTAys", "acceleration")[:6], [0, 1, 0, -z, 0, x])
 

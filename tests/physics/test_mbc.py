@@ -61,9 +61,8 @@ def test_whirl_comes_in_pairs_at_plus_and_minus_rotor_speed(blades):
         *(w0 + s * k * rate for k in orders for s in (-1, 1)),
         *([w0] if blades % 2 == 0 else []),
     ]
-    np.testing.assert_allclose(
-        found, np.sort(expected), rtol=1e-9
-    )  # rounding of an eigenvalue solver
+    # rounding of an eigenvalue solver
+    np.testing.assert_allclose(found, np.sort(expected), rtol=1e-9)
 
 
 @pytest.mark.parametrize("blades", [3, 4, 5])

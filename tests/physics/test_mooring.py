@@ -251,9 +251,8 @@ def test_forces_balance_the_suspended_weight():
     s = mooring_state(OC4, REST)
     hanging = (OC4.weight_per_length * (OC4.length - s.grounded_length)).sum()
     assert s.force[2] == pytest.approx(-hanging, rel=1e-12)
-    assert (
-        np.abs(np.delete(s.force, 2)).max() < 1e-6 * hanging
-    )  # newtons and newton metres of rounding
+    # newtons and newton metres of rounding
+    assert np.abs(np.delete(s.force, 2)).max() < 1e-6 * hanging
 
 
 def test_displaced_moment_is_about_the_displaced_reference_point():

@@ -85,9 +85,8 @@ def test_added_mass_of_a_vertical_cylinder():
     )
     expected[0, 4] = expected[4, 0] = -m * draught**2 / 2
     expected[1, 3] = expected[3, 1] = m * draught**2 / 2
-    np.testing.assert_allclose(
-        a, expected, rtol=1e-12, atol=1e-6 * m
-    )  # two Gauss points integrate z^2 exactly
+    # two Gauss points integrate z^2 exactly
+    np.testing.assert_allclose(a, expected, rtol=1e-12, atol=1e-6 * m)
 
 
 def test_wave_force_on_a_vertical_cylinder():
@@ -152,9 +151,8 @@ def test_horizontal_pontoon():
     vertical = -(omega**2) * np.sinh(k * (DEPTH + z)) / np.sinh(k * DEPTH)
     x = wave_force_on(elements, omega, np.array([0.0, np.pi / 2]), **WATER)
     whole = m * (1 + ca) * length * vertical
-    np.testing.assert_allclose(
-        x[0, :, 2], whole * np.sinc(k * length / 2 / np.pi), rtol=1e-4
-    )  # panels of 4 m, k 4 m < 0.5
+    # panels of 4 m, k 4 m < 0.5
+    np.testing.assert_allclose(x[0, :, 2], whole * np.sinc(k * length / 2 / np.pi), rtol=1e-4)
     np.testing.assert_allclose(x[1, :, 2], whole, rtol=1e-12)
     np.testing.assert_allclose(x[0, :, :2], 0, atol=1e-3)
 
@@ -251,12 +249,10 @@ def test_volume_and_centre_of_a_leaning_cylinder():
     for place in s:
         wet = (offset + start + place * k)[(offset + start + place * k)[:, 2] < 0]
         total, moment = total + cell * len(wet), moment + cell * wet.sum(axis=0)
-    assert volume == pytest.approx(
-        total, rel=1e-3
-    )  # cells of 0.2 m along a member of 21 m under water
-    np.testing.assert_allclose(
-        centre, moment / total, atol=5e-3
-    )  # half a cell weighed by the cut's share, metres
+    # cells of 0.2 m along a member of 21 m under water
+    assert volume == pytest.approx(total, rel=1e-3)
+    # half a cell weighed by the cut's share, metres
+    np.testing.assert_allclose(centre, moment / total, atol=5e-3)
 
 
 def test_members_are_added_once_and_exactly():
@@ -271,9 +267,8 @@ def test_members_are_added_once_and_exactly():
         wave_force_on(elements, omega, np.array([0.2]), **WATER),
     )
     hydrostatic = excitation_at(bare, omega, np.array([0.2]), low_frequency="hydrostatic")
-    np.testing.assert_array_equal(
-        hydrostatic, excitation_at(bare, omega, np.array([0.2]))
-    )  # its limit is in it already
+    # its limit is in it already
+    np.testing.assert_array_equal(hydrostatic, excitation_at(bare, omega, np.array([0.2])))
 
 
 def test_turning_the_member_with_the_waves_turns_the_force():

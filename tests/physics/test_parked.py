@@ -138,8 +138,7 @@ def test_loads_in_steady_wind_are_those_of_openfast(oc4_folder, error, azimuth):
 
 
 # The same turbine in 600 s of wind with 11 % turbulence: standard deviations of the moments at the
-# tower base,
-# fore-aft and side-side, and of RootMyb1 [kN m] by yaw error [deg]
+# tower base, fore-aft and side-side, and of RootMyb1 [kN m] by yaw error [deg]
 _IN_GUSTS = {
     0: (3682, 8182, 2328),
     8: (3746, 5618, 1588),

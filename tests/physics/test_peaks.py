@@ -10,9 +10,8 @@ def test_the_peak_of_an_oscillator_between_the_points_of_a_grid():
     # |H| of x'' + 2 z w0 x' + w0^2 x = f has its peak 1 / (2 z sqrt(1 - z^2)) / w0^2 at w0 sqrt(1 -
     # 2 z^2)
     ratio, natural = np.array([0.02, 0.05, 0.1]), np.array([0.2, 0.05, 1.0])
-    omega = np.geomspace(
-        0.01, 3.0, 150
-    )  # 4 % apart, wider than the narrowest peak; the parabola is exact, what is left is rounding
+    # 4 % apart, wider than the narrowest peak; the parabola is exact, what is left is rounding
+    omega = np.geomspace(0.01, 3.0, 150)
     h = 1 / np.abs(
         natural[:, None] ** 2 - omega**2 + 2j * ratio[:, None] * natural[:, None] * omega
     )

@@ -100,9 +100,8 @@ def test_rotation_moves_energy_to_blade_passing_and_leaves_the_low_end():
     still, turning = (rotor_spectra(wind(), uniform_disk(rate=r), OMEGA)[0] for r in (0.0, rate))
     slow = 0.3 * rate > OMEGA
     near = np.abs(OMEGA - 3 * rate) < 0.15 * rate
-    np.testing.assert_allclose(
-        turning[slow], still[slow], rtol=0.05
-    )  # harmonics of 3P reach down this far only weakly
+    # harmonics of 3P reach down this far only weakly
+    np.testing.assert_allclose(turning[slow], still[slow], rtol=0.05)
     assert np.all(turning[near] > 5 * still[near])
 
 
@@ -128,9 +127,8 @@ def test_coherent_wind_is_seen_as_at_a_point():
     """When eddies are far larger than the rotor all blades see one wind: no 3P, no gradients."""
     state = wind()
     collective, *_ = rotor_spectra(state, uniform_disk(diameter=0.5, rate=1.2), OMEGA[:100])
-    np.testing.assert_allclose(
-        collective, wind_spectrum(state, OMEGA[:100]), rtol=0.02
-    )  # coherence over 0.5 m is above 0.98
+    # coherence over 0.5 m is above 0.98
+    np.testing.assert_allclose(collective, wind_spectrum(state, OMEGA[:100]), rtol=0.02)
 
 
 def test_blade_sampling_against_simulated_points():
@@ -184,9 +182,8 @@ def test_tip_loss_and_root():
     """
     rotor = rotor_sensitivity(126.0, 3, 1.245, 11.0)
     middle = (rotor.radius > 20) & (rotor.radius < 45)
-    np.testing.assert_allclose(
-        rotor.weight[middle] / rotor.radius[middle], 1.0, atol=0.03
-    )  # Prandtl's factor there
+    # Prandtl's factor there
+    np.testing.assert_allclose(rotor.weight[middle] / rotor.radius[middle], 1.0, atol=0.03)
     assert rotor.radius.min() > 0.15 * 63
     assert rotor.weight[-1] < 0.5 * rotor.radius[-1]
 

@@ -54,9 +54,8 @@ def _peaks(sea):
 def test_pierson_moskowitz_variance_up_to_a_frequency():
     sea = SeaState(kind="pierson_moskowitz", significant_height=7.0, peak_period=12.0)
     top = OMEGA[-1] * 12.0 / (2 * np.pi)
-    expected = (
-        7.0**2 / 16 * np.exp(-1.25 * top**-4)
-    )  # the integral of x^-5 exp(-1.25 x^-4) is elementary
+    # the integral of x^-5 exp(-1.25 x^-4) is elementary
+    expected = 7.0**2 / 16 * np.exp(-1.25 * top**-4)
     # 1e-8: the trapezoidal rule on a function whose derivatives all vanish at one end and nearly so
     # at the other
     assert moments(wave_spectrum(sea, OMEGA), OMEGA, 0) == pytest.approx(expected, rel=1e-8)
@@ -86,9 +85,8 @@ def test_jonswap_with_gamma_one_is_pierson_moskowitz():
 @pytest.mark.parametrize("gamma", [1.0, 2.0, 3.3, 5.0, 7.0, 15.0])
 def test_exact_normalisation_gives_the_height(gamma):
     sea = jonswap(gamma=gamma, normalisation="exact")
-    assert variance(sea) == pytest.approx(
-        36 / 16, rel=1e-7
-    )  # 1e-8 asked of quad, tail above e^8 rad/s below 1e-12
+    # 1e-8 asked of quad, tail above e^8 rad/s below 1e-12
+    assert variance(sea) == pytest.approx(36 / 16, rel=1e-7)
 
 
 @pytest.mark.parametrize(
@@ -188,9 +186,8 @@ def test_ochi_hubble_is_the_published_form():
             -(4 * shape + 1) / 4 * (peak / w) ** 4
         )
     sea = SeaState(kind="ochi_hubble", systems=rows)
-    np.testing.assert_allclose(
-        wave_spectrum(sea, w), expected, rtol=1e-10
-    )  # rounding in large powers
+    # rounding in large powers
+    np.testing.assert_allclose(wave_spectrum(sea, w), expected, rtol=1e-10)
 
 
 def test_ochi_hubble_with_shape_one_is_pierson_moskowitz():
@@ -209,9 +206,8 @@ def test_ochi_hubble_most_probable_height(hs):
         hs**2 / 16, rel=1e-4
     )
     swell, wind = most_probable_systems(hs)
-    assert wind[0] / hs == pytest.approx(
-        0.54, abs=0.005
-    )  # the published share is printed to two digits
+    # the published share is printed to two digits
+    assert wind[0] / hs == pytest.approx(0.54, abs=0.005)
     assert swell[1] > wind[1]
 
 
@@ -220,9 +216,8 @@ def test_white_noise_level_and_height():
     level = wave_spectrum(SeaState(kind="white_noise", level=3.0, band=(0.01, 0.25)), w)
     np.testing.assert_allclose(level, 3.0 / (2 * np.pi), rtol=1e-14)  # the same density per rad/s
     sea = SeaState(kind="white_noise", significant_height=2.0, band=(0.01, 0.25))
-    assert 4 * np.sqrt(moments(wave_spectrum(sea, w), w, 0)) == pytest.approx(
-        2.0, rel=1e-12
-    )  # exact for a constant
+    # exact for a constant
+    assert 4 * np.sqrt(moments(wave_spectrum(sea, w), w, 0)) == pytest.approx(2.0, rel=1e-12)
     assert not wave_spectrum(sea, [0.0, 2 * np.pi * 0.2501]).any()
 
 
@@ -396,9 +391,8 @@ def test_kinematics_at_still_water():
     elevation = np.exp(-1j * k * 7.0)
     tolerance = {"rtol": 1e-13}  # rounding
     np.testing.assert_allclose(wave.velocity[:, 0], w / np.tanh(k * 50.0) * elevation, **tolerance)
-    np.testing.assert_allclose(
-        wave.velocity[:, 2], 1j * w * elevation, **tolerance
-    )  # the surface moves with the water
+    # the surface moves with the water
+    np.testing.assert_allclose(wave.velocity[:, 2], 1j * w * elevation, **tolerance)
     np.testing.assert_allclose(wave.pressure_head, elevation, **tolerance)
     np.testing.assert_allclose(wave.acceleration, 1j * w[:, None] * wave.velocity, **tolerance)
     assert not wave.velocity[:, 1].any()

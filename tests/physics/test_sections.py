@@ -44,12 +44,10 @@ def test_just_below_the_top_only_the_head_is_left(oc4):
     outputs = extended(oc4, oc4.at(0.0), tower_sections=(87.599,))
     k = outputs.names.index("TwrFx@87.599m")
     head = rotor_nacelle(structure)
-    assert -outputs.acceleration[k, 0] == pytest.approx(
-        head.mass, rel=1e-3
-    )  # tower mass from its 20 nodes against the .lin's
-    assert outputs.position[k, 4] == pytest.approx(
-        head.mass * structure.gravity, rel=1e-3
-    )  # weight along the tilted section
+    # tower mass from its 20 nodes against the .lin's
+    assert -outputs.acceleration[k, 0] == pytest.approx(head.mass, rel=1e-3)
+    # weight along the tilted section
+    assert outputs.position[k, 4] == pytest.approx(head.mass * structure.gravity, rel=1e-3)
 
 
 def test_sections_join_up_with_equilibrium(oc4):
@@ -127,9 +125,8 @@ def test_relative_elevation_in_long_and_short_waves(oc4, oc4_loads):
     size = np.abs(channels.to_wave[0][:, outputs.names.index("RelElev1")])
     omega = item.response.excitation.omega
     assert size[np.argmin(np.abs(omega - 0.08))] < 0.1  # heave RAO is 0.97 there
-    assert size[np.argmin(np.abs(omega - 3.0))] == pytest.approx(
-        1.0, abs=0.02
-    )  # the floater moves less than 1 % of the wave
+    # the floater moves less than 1 % of the wave
+    assert size[np.argmin(np.abs(omega - 3.0))] == pytest.approx(1.0, abs=0.02)
 
 
 def test_synthesised_histories_have_the_spectra(oc4, oc4_loads):

@@ -81,9 +81,8 @@ def test_oscillator(simple_body, mass, added, stiffness, damping, force):
     exact = force / (stiffness - omega**2 * (mass + added) + 1j * omega * damping)
     # the added mass is interpolated between equal values: rounding only
     assert np.allclose(response.to_wave[0, :, 0], exact, rtol=1e-9)
-    assert np.angle(response.to_wave[0, 2, 0] / force) == pytest.approx(
-        -np.pi / 2
-    )  # at resonance a quarter late
+    # at resonance a quarter late
+    assert np.angle(response.to_wave[0, 2, 0] / force) == pytest.approx(-np.pi / 2)
     assert np.allclose(response.dynamic_stiffness[:, 0, 0], force / exact, rtol=1e-9)
 
 
@@ -313,9 +312,8 @@ def test_quadratic_damping_matrix_counts_as_drag(simple_body, plate):
     )
     a = solve(by_matrix, equilibrium(by_matrix), drive)
     b = solve(by_plate, equilibrium(by_plate), drive, drag="body")
-    assert a.drag_damping[2, 2] == pytest.approx(
-        b.drag_damping[2, 2], rel=2e-3
-    )  # two iterations, each to 1e-3
+    # two iterations, each to 1e-3
+    assert a.drag_damping[2, 2] == pytest.approx(b.drag_damping[2, 2], rel=2e-3)
 
 
 def test_drag_models(simple_body, plate):

@@ -103,9 +103,8 @@ def test_the_velocity_has_its_exact_kurtosis(simple_body, plate, linear):
     drive = noise(system)
     _, found = _terms(system, drive)
     _, truth = exact(60.0, linear, 100.0**2 * drive.wave_spectrum[0].max())
-    assert found.kurtosis[0, 0] == pytest.approx(
-        truth, rel=0.12
-    )  # exact for drag alone by its closure, between that and none interpolated
+    # exact for drag alone by its closure, between that and none interpolated
+    assert found.kurtosis[0, 0] == pytest.approx(truth, rel=0.12)
 
 
 def test_coherence_and_response_are_those_of_the_drag_force_itself(simple_body, plate):
@@ -151,9 +150,8 @@ def test_coherence_and_response_are_those_of_the_drag_force_itself(simple_body, 
 
 def test_the_force_left_over_has_borgmans_covariance(simple_body, plate):
     """4 / (3 pi) K^2 s^4 of a single element, its closure taken out."""
-    system = oscillator(
-        simple_body, plate, 60.0, 100.0, 20.0
-    )  # far more linear damping: nothing to close
+    # far more linear damping: nothing to close
+    system = oscillator(simple_body, plate, 60.0, 100.0, 20.0)
     drive = noise(system)
     response, found = _terms(system, drive)
     s = rates(response)[0]

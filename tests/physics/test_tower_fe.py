@@ -131,9 +131,8 @@ def test_a_tower_buckles_under_its_own_weight():
     load = np.linalg.eigvals(
         np.linalg.solve(parts.elastic[here], -parts.geometric[here])
     ).real.max()
-    assert np.isclose(
-        1 / load, 7.8373 * EI / LENGTH**3 / MU, rtol=2e-5
-    )  # the constant has five digits
+    # the constant has five digits
+    assert np.isclose(1 / load, 7.8373 * EI / LENGTH**3 / MU, rtol=2e-5)
 
 
 def test_a_free_platform_and_its_tower_move_as_a_free_beam_with_a_body():
@@ -210,9 +209,8 @@ def test_dtu_10_mw_clamped():
     assert np.allclose(hz[:2], [0.39406, 2.3039], rtol=1e-4)
     assert np.allclose(hz[:2], [0.3941, 2.3047], rtol=1e-3)
     own = clamped_frequencies(structure, TOWER_MODES[:2]) / (2 * np.pi)
-    assert np.allclose(
-        own, [0.3941, 2.3047], rtol=2e-4
-    )  # OpenFAST's digits, and the mean bend that is left out here
+    # OpenFAST's digits, and the mean bend that is left out here
+    assert np.allclose(own, [0.3941, 2.3047], rtol=2e-4)
     assert np.isclose(
         clamped_frequencies(structure, ("tower_fa1",))[0] / (2 * np.pi), 0.3997, rtol=2e-4
     )
@@ -233,9 +231,8 @@ def test_nrel_5_mw_clamped():
         :2
     ] / (2 * np.pi)
     assert np.isclose(found[0], 0.3705, rtol=1e-3)
-    assert (
-        0.95 * 2.587 < found[1] < 2.587
-    )  # polynomials of another base are stiffer than the mode itself (Rayleigh)
+    # polynomials of another base are stiffer than the mode itself (Rayleigh)
+    assert 0.95 * 2.587 < found[1] < 2.587
 
 
 def test_oc4_tower_on_its_platform(oc4):
@@ -295,9 +292,8 @@ def test_modal_quantities_follow_the_thesis():
     m = rho * np.diff(s.height)
     at_head, pitch = 1 + top * body.centre[2], body.inertia[1, 1] + body.mass * body.centre[0] ** 2
     up = structure.tower.top_height + body.centre[2]
-    assert np.isclose(
-        s.mass_coupling[0, 0], body.mass * at_head + m @ phi, rtol=3e-5
-    )  # midpoint rule, 200 pieces
+    # midpoint rule, 200 pieces
+    assert np.isclose(s.mass_coupling[0, 0], body.mass * at_head + m @ phi, rtol=3e-5)
     assert np.isclose(
         s.mass_coupling[4, 0], body.mass * at_head * up + pitch * top + m @ (phi * z), rtol=3e-5
     )
@@ -323,9 +319,8 @@ def test_a_polynomial_is_fitted_by_itself(four):
     modes = bending_modes(tower(), head(), 0.0, count=1, elements=30)
     shape = (modes.station[:, None] ** np.arange(2, 7)) @ exact
     fit = fit_polynomials(replace(modes, shape=np.stack([shape] * 2, axis=1)))
-    assert np.allclose(
-        fit.coefficients, exact, atol=1e-9 * np.abs(exact).max().clip(1)
-    )  # conditioning of the powers
+    # conditioning of the powers
+    assert np.allclose(fit.coefficients, exact, atol=1e-9 * np.abs(exact).max().clip(1))
     assert np.all(fit.residual < 1e-10)
 
 

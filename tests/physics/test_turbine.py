@@ -24,13 +24,8 @@ from model.structure.turbine import (
 
 G = 9.80665
 LENGTH, EI, MU = 80.0, 5e11, 4000.0  # m, N m2, kg/m
-BEAM = (
-    2.0,
-    -4 / 3,
-    1 / 3,
-    0.0,
-    0.0,
-)  # static deflection of a uniform cantilever under a uniform load: 6 x2 - 4 x3 + x4, over 3
+# static deflection of a uniform cantilever under a uniform load: 6 x2 - 4 x3 + x4, over 3
+BEAM = (2.0, -4 / 3, 1 / 3, 0.0, 0.0)
 
 
 def uniform(modes=BEAM, nodes=200, **change) -> Tower:
@@ -110,9 +105,8 @@ def test_first_frequency_of_a_cantilever():
     frequency = np.sqrt(found.stiffness[0, 0] / (found.mass @ found.shape[:, 0] ** 2))
     factor = frequency / np.sqrt(EI / (MU * LENGTH**4))
     assert 3.5160 < factor < 3.5160 * 1.005
-    assert factor == pytest.approx(
-        np.sqrt(16 / 5 / (104 / 405)), rel=1e-4
-    )  # the same integrals by hand
+    # the same integrals by hand
+    assert factor == pytest.approx(np.sqrt(16 / 5 / (104 / 405)), rel=1e-4)
 
 
 def test_damping_is_that_of_the_bare_tower():
@@ -369,9 +363,8 @@ def test_masses_of_the_embedded_turbine(oc4):
     # blades are lumped at 17 nodes: 0.3 %
     assert rotor_nacelle(s).mass == pytest.approx(350_000, rel=3e-3)
     assert s.hub_height == pytest.approx(90.0, abs=0.01)
-    assert s.rotor.diameter == pytest.approx(
-        126.0 * np.cos(np.radians(2.5)), abs=0.01
-    )  # swept by the coned blades
+    # swept by the coned blades
+    assert s.rotor.diameter == pytest.approx(126.0 * np.cos(np.radians(2.5)), abs=0.01)
 
 
 def test_dofs_and_rest_of_the_embedded_turbine(oc4):
@@ -381,6 +374,5 @@ def test_dofs_and_rest_of_the_embedded_turbine(oc4):
     assert not found.wind_force.any()
     # pure gravity: the pitch stiffness is minus g times the first moment, by definition
     assert found.stiffness[4, 4] == pytest.approx(-G * found.mass[0, 4], rel=1e-12)
-    assert found.stiffness[4, 4] == pytest.approx(
-        -4.13072e8, rel=1e-4
-    )  # hand calculation beside OpenFAST 5.0 reference run
+    # hand calculation beside OpenFAST 5.0 reference run
+    assert found.stiffness[4, 4] == pytest.approx(-4.13072e8, rel=1e-4)

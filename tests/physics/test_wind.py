@@ -46,9 +46,8 @@ def variance_up_to(state, top):
 
 def test_normal_turbulence():
     """IEC 61400-1 ed. 3, eq. 11; its figure 1b puts class A at 15 m/s at an intensity of 18 %."""
-    assert turbulence_sigma("A", "NTM", 15.0) / 15.0 == pytest.approx(
-        0.18, abs=0.005
-    )  # read off a figure
+    # read off a figure
+    assert turbulence_sigma("A", "NTM", 15.0) / 15.0 == pytest.approx(0.18, abs=0.005)
     assert turbulence_sigma("B", "NTM", 12.0) == pytest.approx(0.14 * 14.6, rel=1e-14)
     assert standard_deviation(wind()) == pytest.approx(0.14 * 14.6, rel=1e-14)
 
@@ -70,9 +69,8 @@ def test_high_frequencies_follow_the_inertial_subrange(spectrum):
     """IEC 61400-1 ed. 3, eq. 6: S1 tends to 0.05 sigma1^2 (Lambda1/U)^(-2/3) f^(-5/3)."""
     state, f = wind(spectrum=spectrum), 100.0
     expected = 0.05 * standard_deviation(state) ** 2 * (42.0 / 12.0) ** (-2 / 3) * f ** (-5 / 3)
-    assert in_hz(state, f) == pytest.approx(
-        expected, rel=0.01
-    )  # 0.05 is printed to one digit; the forms give 0.0498
+    # 0.05 is printed to one digit; the forms give 0.0498
+    assert in_hz(state, f) == pytest.approx(expected, rel=0.01)
 
 
 # --- at a point -----------------------------------------------------------------------------------
@@ -84,9 +82,8 @@ def test_kaimal_variance(hub_height):
     time = 8.1 * 0.7 * min(hub_height, 60.0) / 12.0
     tail = (1 + 6 * top * time) ** (-2 / 3)  # the part of the variance above `top`, by integration
     variance = standard_deviation(state) ** 2
-    assert variance_up_to(state, top) == pytest.approx(
-        variance * (1 - tail), rel=1e-7
-    )  # 1e-8 asked of quad
+    # 1e-8 asked of quad
+    assert variance_up_to(state, top) == pytest.approx(variance * (1 - tail), rel=1e-7)
     assert tail < 0.01
 
 
@@ -106,9 +103,8 @@ def test_von_karman_variance():
     time = 3.5 * 42.0 / 12.0
     tail = 4 / 71 ** (5 / 6) * 1.5 * (top * time) ** (-2 / 3)
     got = variance_up_to(state, top) / standard_deviation(state) ** 2
-    assert got == pytest.approx(
-        share - tail, rel=1e-6
-    )  # next term of the tail is (top * time)^-2 smaller
+    # next term of the tail is (top * time)^-2 smaller
+    assert got == pytest.approx(share - tail, rel=1e-6)
     assert share == pytest.approx(1.0, abs=0.002)
 
 
@@ -122,9 +118,8 @@ def test_api_spectrum():
     assert in_hz(at_ten, 0.1) == pytest.approx(expected, rel=1e-12)
     hub = 14.0 * (1 + 0.0573 * np.sqrt(1 + 0.15 * 14.0) * np.log(10.0))
     aloft = wind(spectrum="api", hub_height=100.0, mean_speed=hub)
-    assert in_hz(aloft, 0.0) == pytest.approx(
-        320 * 1.4**2 * 10**0.45, rel=1e-9
-    )  # the root finder's tolerance, 1e-12
+    # the root finder's tolerance, 1e-12
+    assert in_hz(aloft, 0.0) == pytest.approx(320 * 1.4**2 * 10**0.45, rel=1e-9)
 
 
 @pytest.mark.parametrize("intensity", [None, 0.12])

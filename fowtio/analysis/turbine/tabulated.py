@@ -160,11 +160,6 @@ def with_locked_dofs(
 
     Their rows and columns are those of the parked turbine, so they have no aerodynamic damping.
 
-    Parameters
-    ----------
-    dofs : sequence of str
-        Those that are wanted.
-
     Returns
     -------
     turbine : TurbineMatrices

@@ -20,8 +20,7 @@ from fowtio.formats.openfast.discon import Discon
 from model.rotor.controller import PitchControl, RotorController, TorqueControl, low_pass
 
 # Library, with its proportional gain [s] and integral gain [-] at zero pitch, and whether the power
-# is
-# constant above rated wind. Otherwise the torque is.
+# is constant above rated wind. Otherwise the torque is.
 _LIBRARIES = {
     "discon": (0.01882681, 0.008068634, True),
     "discon_itibarge": (0.01255121, 0.003586059, True),

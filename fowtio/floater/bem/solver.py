@@ -105,13 +105,7 @@ def green_function(**table):
 
 @dataclass(frozen=True, eq=False, kw_only=True)
 class BemBody:
-    """A body to solve.
-
-    Attributes
-    ----------
-    symmetry : str
-        Of its mesh.
-    """
+    """A body to solve."""
 
     floating: object
     symmetry: str

@@ -21,11 +21,8 @@ from model.aero.performance import RotorPerformance, wind_from_load
 from model.describe import brief_repr, internal
 
 WAVE = "Wave1Elev"
-ROTOR = (
-    "RtAeroMxh",
-    "RotSpeed",
-    "BldPitch1",
-)  # torque, speed and pitch tell the wind over the rotor
+# torque, speed and pitch tell the wind over the rotor
+ROTOR = ("RtAeroMxh", "RotSpeed", "BldPitch1")
 HUB_WINDS = ("Wind1VelX", "WindHubVelX")
 GRADIENTS = "Wind.GradientIntensity"  # records of OpenFAST do not tell the gradients themselves
 DURATION, STEP, DISCARD = 600.0, 0.1, 2000.0  # s, by default
@@ -192,9 +189,8 @@ def _steps(
         record_step = float(np.median(np.diff(record.time)))
         step = record_step / max(1, round(record_step / step))
         known = float(record.time[-1] - record.time[0])
-        duration = duration or known - runner.constant(
-            "Wave.TimeShift"
-        )  # later waves are not known
+        # later waves are not known
+        duration = duration or known - runner.constant("Wave.TimeShift")
     duration = duration or DURATION
     if duration / step > MAX_STEPS:
         raise ModelError(f"{duration:g} s in steps of {step:g} s exceed {MAX_STEPS:g} steps")

@@ -406,8 +406,6 @@ def choose_modes(path, table, lines, columns, body: int | None) -> tuple[np.ndar
     ----------
     table : (rows, columns) array
     lines : (rows,) array of int
-    columns : tuple of int
-        Columns that hold modes.
     body : int or None
         From 1; None for a file of one body.
 

@@ -24,8 +24,6 @@ class Quantity:
         Factor to SI by lower-case unit.
     low, high : float
         Plausible range, SI.
-    what : str
-        Description.
     """
 
     patterns: tuple[str, ...]

@@ -37,8 +37,7 @@ _SECTIONS = {
 _KINDS = {"fix": "fixed", "fixed": "fixed", "vessel": "vessel", "connect": "connect"}
 _WORDS = {"fixed": "Fix", "vessel": "Vessel", "connect": "Connect"}
 # The first versions of MAP took the axial stiffness in kN. Files of later versions kept the heading
-# for
-# newtons; no chain, wire or fibre rope is softer than this per mass.
+# for newtons; no chain, wire or fibre rope is softer than this per mass.
 _SOFTEST = 1e5  # N m/kg
 _REFUSED_FLAGS = {
     "linear_spring": "Lines are elastic catenaries",

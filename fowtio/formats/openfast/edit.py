@@ -101,13 +101,7 @@ def set_channels(text: str, names: Sequence[str]) -> str:
 
 
 def moved(text: str, source: Path, target: Path) -> str:
-    """Return the text of an input file for another folder: the files that it names stay.
-
-    Parameters
-    ----------
-    source, target : Path
-        Folders of the file and of its copy.
-    """
+    """Return the text of an input file for another folder: the files that it names stay."""
     target = target.resolve()
 
     def adapted(match: re.Match) -> str:

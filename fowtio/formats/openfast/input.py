@@ -20,9 +20,8 @@ from fowtio.formats.text import find_file, number, numbers, once_per_file, read_
 
 TOKEN = re.compile(r'"[^"]*"|\'[^\']*\'|[^\s,]+')
 _NAME = re.compile(r"[A-Za-z_][\w]*(\([\w, ]+\))?%?")
-_OVERFLOW = re.compile(
-    r"\*+\s+[A-Za-z_][\w()]*\s+-\s"
-)  # a value of stars, as Fortran writes one too long for its field
+# a value of stars, as Fortran writes one too long for its field
+_OVERFLOW = re.compile(r"\*+\s+[A-Za-z_][\w()]*\s+-\s")
 _TRUE, _FALSE = {"true", "t", ".true."}, {"false", "f", ".false."}
 _NAMED = re.compile(r"""\s*(?:"[^"]*"|'[^']*'|\S+)\s+([A-Za-z_][\w()]*)\s+-""")
 _MISSING = object()

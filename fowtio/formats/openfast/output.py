@@ -412,9 +412,8 @@ def _packed(data: np.ndarray) -> tuple[np.ndarray, np.ndarray, np.ndarray]:
     """
     low, extent = data.min(axis=0), np.ptp(data, axis=0)
     size = np.abs(low)
-    flat = np.where(
-        size > 0, 16384 / np.where(size > 0, size, 1.0), 1.0
-    )  # a constant is 16384 steps, zero is none
+    # a constant is 16384 steps, zero is none
+    flat = np.where(size > 0, 16384 / np.where(size > 0, size, 1.0), 1.0)
     varies = extent > 0
     with np.errstate(over="ignore"):
         slope = (

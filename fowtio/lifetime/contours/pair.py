@@ -28,8 +28,6 @@ class PairStudy:
 
     Attributes
     ----------
-    names : tuple of str
-        The quantities.
     return_period, beta : float
         Return period [years] and reliability index.
     contours : mapping of str to (n, 2) array

@@ -56,8 +56,6 @@ def rainflow_check(
     ----------
     damage : Damage
         Of the points around the tower base.
-    point : int
-        The point to check.
     row : (2,) array
         Stress there per tower-base moment.
     hours : int

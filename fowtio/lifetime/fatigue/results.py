@@ -114,8 +114,6 @@ class LifetimeLoads:
     ----------
     site : Site, or None
         With the hub height of the deck; None for load cases of a table.
-    loads : LoadTable
-        Loads in all load cases.
     section : TubeSection
         Tower base.
     factor : float

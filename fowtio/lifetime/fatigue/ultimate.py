@@ -55,8 +55,6 @@ def ultimate_loads(life: LoadTable, severe: LoadTable, return_period: float) -> 
 
     Parameters
     ----------
-    life : LoadTable
-        Loads in all load cases of the lifetime.
     severe : LoadTable
         Loads in the load cases of the contour.
     return_period : float

@@ -61,8 +61,6 @@ class Side:
         `FIGURES` of every channel, not-a-number when unknown.
     duration : float
         Time of the largest and smallest values [s].
-    spectra : Curves
-        Response spectra.
     transfer, wind_transfer : Curves or None
         Transfer functions to the waves and to the wind.
     """
@@ -97,8 +95,6 @@ class Source:
     ----------
     label : str
         Name in tables and figures.
-    kind : str
-        What it is.
     sides : tuple of Side
         Results of every load case.
     periods : mapping of str to float

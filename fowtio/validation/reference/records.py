@@ -59,8 +59,6 @@ class Finding:
         "error" makes the validation fail, "note" does not.
     subject : str
         Channel, file or property.
-    text : str
-        The remark.
     """
 
     severity: str
