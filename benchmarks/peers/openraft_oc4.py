@@ -48,7 +48,7 @@ def measure(frequencies: int, repeat: int, coefficients: Path | None) -> dict:
     setup, solve = [], []
     for _ in range(repeat):
         start = time.process_time()
-        model = raft.Assembly(design(frequencies, coefficients))
+        model = raft.Model(design(frequencies, coefficients))
         ready = time.process_time()
         model.analyzeUnloaded()
         model.analyzeCases()
