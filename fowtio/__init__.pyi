@@ -22,6 +22,7 @@ from fowtio.formats.openfast.linearisation import read_linearisation as read_lin
 from fowtio.formats.openfast.output import read_timeseries as read_timeseries
 from fowtio.lifetime.contours.study import contour_study as contour_study
 from fowtio.lifetime.cost.study import cost_study as cost_study
+from fowtio.lifetime.fatigue.results import FatigueSettings as FatigueSettings
 from fowtio.lifetime.fatigue.study import fatigue_study as fatigue_study
 from fowtio.optimisation.run import optimise_study as optimise_study
 from fowtio.results.explorer.page import write_explorer as write_explorer
@@ -39,6 +40,9 @@ from fowtio.study.optimisation import load_optimisation as load_optimisation
 from fowtio.study.site import load_site as load_site
 from fowtio.validation.compare.comparison import compare as compare
 from fowtio.validation.comparison import validate as validate
+from model.aero.parked import Parked as Parked
+from model.drag.elements import DragMembers as DragMembers
+from model.drag.forces import MorisonDrag as MorisonDrag
 from model.dynamics.dofs import PLATFORM as PLATFORM
 from model.dynamics.dofs import Body as Body
 from model.dynamics.dofs import RigidMotion as RigidMotion
@@ -50,6 +54,10 @@ from model.dynamics.force import LinearisedForce as LinearisedForce
 from model.dynamics.force import LinearTerms as LinearTerms
 from model.dynamics.motion import Motion as Motion
 from model.dynamics.settings import Settings as Settings
+from model.environment.current import Current as Current
 from model.environment.sea import SeaState as SeaState
+from model.hydro.forces import PotentialFlow as PotentialFlow
+from model.mooring.quasi_static import QuasiStaticMooring as QuasiStaticMooring
+from model.mooring.system import MooringSystem as MooringSystem
 
 __version__: str

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass
 from pathlib import Path
+from types import UnionType
 from typing import Any
 
 
@@ -108,3 +109,9 @@ def _shorten(text: str, width: int = 80) -> str:
 def install_hint(extra: str) -> str:
     """Return how to install an optional extra. fowtio is not on PyPI, so it names the clone."""
     return f'run pip install -e ".[{extra}]" in your clone of fowtio'
+
+
+def require_type(name: str, value: object, kind: type | UnionType, expected: str) -> None:
+    """Raise TypeError, which says what is `expected`, for an argument of another type."""
+    if not isinstance(value, kind):
+        raise TypeError(f"{name} has the type {type(value).__name__}, expected {expected}")

@@ -27,6 +27,11 @@ HOURS_PER_YEAR = 365.25 * 24
 STANDARD_GRAVITY = 9.80665  # m/s²
 
 
+def dof_unit(dof: str) -> str:
+    """Return the SI unit of a degree of freedom of any body; modal amplitudes are in m."""
+    return DOF_UNITS.get(dof.rpartition(".")[2], "m")
+
+
 def frozen(array: ArrayLike, dtype: type = float) -> NDArray:
     """Return a read-only copy of an array."""
     out: NDArray = np.array(array, dtype=dtype)

@@ -10,7 +10,7 @@ from pathlib import Path
 from fowtio.analysis.build import build
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint, operating_points
-from fowtio.errors import ModelError
+from fowtio.errors import ModelError, require_type
 from fowtio.report.quantities import point_label
 from fowtio.study.case import Study, load
 from fowtio.study.load_cases import SAME_SPEED, LoadCase
@@ -59,6 +59,8 @@ class Assembly:
 
     def with_cases(self, cases: Sequence[LoadCase]) -> Assembly:
         """Return the model at other load cases; only new operating points are computed."""
+        for case in cases:
+            require_type("a load case", case, LoadCase, "fowtio.LoadCase")
         known = {point.operation: point for point in self.points}
         points = dict.fromkeys(operating_points(self.model, cases, self.settings, known))
         return Assembly(
@@ -119,6 +121,7 @@ def as_assembly(model: Model | Assembly) -> Assembly:
     """
     if isinstance(model, Assembly):
         return model
+    require_type("model", model, Model, "the result of fowtio.build or fowtio.analyse")
     if model.source is None:
         raise ModelError(
             "the model has no study and therefore no load cases; pass"

@@ -51,7 +51,8 @@ def build(study: Study) -> Model:
     if hydro.excitation is None:
         notes.append("no exciting forces (is the .3 file missing?): the water is still")
     every = (*notes, *mooring_notes, *turbine_notes, *qtf_notes)
-    return replace(model, source=Source(study=study, deck=deck, load_cases=cases, notes=every))
+    source = Source(study=study, deck=deck, original=model, load_cases=cases, notes=every)
+    return replace(model, source=source)
 
 
 def _floater(study: Study, deck: Deck, hydro: HydroCoefficients) -> Model:

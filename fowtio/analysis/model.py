@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
-from dataclasses import dataclass, field, replace
+from collections.abc import Callable, Iterable, Iterator
+from dataclasses import dataclass, field, fields, replace
 from functools import cached_property
 from typing import Any, Protocol
 
@@ -28,7 +28,7 @@ from model.describe import brief_repr
 from model.drag.elements import DragMembers, no_drag
 from model.drag.linearisation import DRAG_MODELS
 from model.drag.surface import SurfaceDrag
-from model.dynamics.force import ConstantMatrices, Force
+from model.dynamics.force import ConstantMatrices, Force, force_problems
 from model.dynamics.settings import Settings
 from model.environment.current import Current
 from model.hydro.coefficients import LOW_FREQUENCY, HydroCoefficients
@@ -41,7 +41,7 @@ from model.rotor.linear_controller import RotorSchedule
 from model.structure.dampers import Damper
 from model.structure.tower import TOWER_MODES, Tower
 from model.structure.turbine import RigidBody, Rotor, TurbineStructure
-from model.values import changed, leaves
+from model.values import changed, differences, leaves
 
 
 class TurbineModel(Protocol):
@@ -91,6 +91,8 @@ class Source:
 
     Attributes
     ----------
+    original : Model
+        The model as it was read.
     load_cases : tuple of LoadCase
         Those of the study or, if it has none, the sea and wind of the deck.
     notes : tuple of str or Alert
@@ -99,6 +101,7 @@ class Source:
 
     study: Study
     deck: Deck
+    original: Model
     load_cases: tuple[LoadCase, ...]
     notes: tuple[str | Alert, ...] = ()
 
@@ -212,6 +215,8 @@ class Model:
 
     def __post_init__(self) -> None:
         freeze(self, quadratic_damping=(6, 6), accelerometer=(3,))
+        forces = self.forces if isinstance(self.forces, Iterable) else [self.forces]
+        object.__setattr__(self, "forces", tuple(forces))
         if problems := list(self._problems()):
             raise ModelError("\n".join(problems))
         require_plausible(
@@ -251,6 +256,8 @@ class Model:
             yield "the controller would have no effect: turbines holds no ControlledTurbine"
         if self.controller is None and used:
             yield "a ControlledTurbine needs a controller, but controller is None"
+        for force in self.forces:
+            yield from force_problems(force)
 
     def with_value(self, name: str, value: object) -> Model:
         """Return a copy with one value replaced.
@@ -291,6 +298,8 @@ class Model:
         """
 
         def ballasted(platform: RigidBody) -> RigidBody:
+            if np.shape(position) != (3,):
+                raise ValueError(f"the ballast position is {position!r}, expected (x, y, z) in m")
             if platform.mass + mass <= 0:
                 raise ValueError(f"{-mass:g} kg cannot be removed from {platform.mass:g} kg")
             ballast = RigidBody(mass=mass, centre=np.asarray(position), inertia=np.zeros((3, 3)))
@@ -305,6 +314,17 @@ class Model:
             return changed(self, name, change)
         except (TypeError, ValueError) as error:
             raise ModelError(f"cannot change {name}: {error}") from None
+
+    @cached_property
+    def changes(self) -> tuple[str, ...]:
+        """Names of the values that differ from the input files; empty without a source."""
+        original = self.source.original if self.source else self
+        parts = (item.name for item in fields(Model) if item.name != "source")
+        return tuple(
+            name
+            for part in parts
+            for name in differences(getattr(original, part), getattr(self, part), part)
+        )
 
     @cached_property
     def structure(self) -> TurbineStructure:

@@ -6,7 +6,6 @@ from collections.abc import Hashable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass, replace
 from functools import cached_property
-from pathlib import Path
 
 import numpy as np
 
@@ -209,7 +208,7 @@ def design_points(
 
 def _operating_point(model: Model, case: LoadCase, settings: Settings) -> OperatingPoint:
     log.info(f"operating point: {point_label(case.wind_speed, case.parked)}")
-    with _as_model_error(model.source.deck.path if model.source else None):
+    with _as_model_error(model):
         (found,) = design_points([model], case, settings)
         _ = found.modes  # checks the static stability
     return found
@@ -235,8 +234,7 @@ def _points(
         if controlled is not None and isinstance(rotor, RotorSensitivity):
             rotor = replace(rotor, speed_std=controlled.speed_std)
     turbine = turned_turbine(turbine, operation.wind_heading)
-    deck = model.source.deck if model.source else None
-    with _as_model_error((deck.mooring_path or deck.path) if deck else None):
+    with _as_model_error(model, mooring=True):
         systems = [_system(each, operation, turbine, controlled) for each in models]
         means = equilibria(systems) if len(systems) > 1 else [equilibrium(systems[0])]
     for model, upright, mean in zip(models, systems, means, strict=True):
@@ -262,11 +260,16 @@ def _points(
 
 
 @contextmanager
-def _as_model_error(path: Path | None) -> Iterator[None]:
+def _as_model_error(model: Model, *, mooring: bool = False) -> Iterator[None]:
+    """Name the deck or its mooring file in an error, unless the model differs from its files."""
     try:
         yield
     except ValueError as error:
-        raise ModelError(f"{path}: {error}" if path else str(error)) from None
+        if model.source is None or model.changes:
+            raise ModelError(str(error)) from error  # the traceback may end in the user's code
+        deck = model.source.deck
+        path = deck.mooring_path if mooring and deck.mooring_path else deck.path
+        raise ModelError(f"{path}: {error}") from None
 
 
 def _system(

@@ -123,6 +123,10 @@ def _notes(model: Model, points: Sequence[OperatingPoint]) -> list[Alert]:
     notes = _folded(
         [n if isinstance(n, Alert) else _note("assumption", n) for n in dict.fromkeys(texts)]
     )
+    if model.changes:
+        forces = f"forces ({', '.join(force.name for force in model.forces)})"
+        names = ", ".join(forces if name == "forces" else name for name in model.changes)
+        notes.insert(0, _note("changed_model", f"The model differs from its files in {names}"))
     if model.source is not None:
         deck = model.source.deck
         notes += [_note("deck", str(note)) for note in deck.notes]

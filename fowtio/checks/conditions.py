@@ -93,6 +93,17 @@ def _seas(model: Model, case: LoadCase) -> Iterator[Finding]:
             yield f"The sea of {case.name!r} has a peak period of {period:g} s."
 
 
+@check("case", "heading", WARNING, "Angles are in degrees in files and in radians in Python.")
+def _angles(model: Model, case: LoadCase) -> Iterator[Finding]:
+    angles = [("wave heading", sea.heading) for sea in case.seas]
+    angles += [("wind heading", case.wind_heading)]
+    if parked := case.parked:
+        angles += [("yaw error", parked.yaw_error), ("blade pitch", parked.blade_pitch)]
+    for name, angle in angles:
+        if abs(angle) > 2.01 * np.pi:
+            yield f"The {name} of {case.name!r} is {np.degrees(angle):g}°."
+
+
 @check("case", "heading", WARNING, "Compute the coefficients for the state's heading.")
 def _headings(model: Model, case: LoadCase) -> Iterator[Finding]:
     heading = model.hydro.heading
@@ -101,8 +112,6 @@ def _headings(model: Model, case: LoadCase) -> Iterator[Finding]:
     for sea in case.seas:
         if sea.kind == "still":
             continue
-        if abs(sea.heading) > 2.01 * np.pi:
-            yield f"The heading of {case.name!r} is {np.degrees(sea.heading):g}°."
         apart = np.mod(heading - sea.heading + 1e-9, 2 * np.pi)
         back = np.mod(sea.heading - heading + 1e-9, 2 * np.pi)
         gap = np.degrees(apart.min() + back.min())

@@ -5,16 +5,22 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import replace
 
+import numpy as np
+
 from fowtio.alerts import ERROR, WARNING
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.checks.registry import Finding, check
 from fowtio.checks.results import DAMPING_MARGIN
-from model.dynamics.force import ConstantMatrices
+from model.dynamics.equilibrium import static_terms
+from model.dynamics.force import ConstantMatrices, LinearisedForce, overrides
 from model.rotor.response import ROTOR_SIGNALS
 from model.structure.tower import TOWER_MODES
 from model.system.assemble import natural_modes
+
+_TANGENT_RTOL = 0.1  # of the restoring force; it changes a natural period by 5 %
+_AT_REST = 1e-6  # m or rad; smaller standard deviations are rounding errors
 
 
 @check("point", "user_force", WARNING, "Check the dofs of the force and Model.dofs.")
@@ -59,3 +65,30 @@ def _converged_terms(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     for name, ratio in zip(modes.names, modes.damping_ratio, strict=True):
         if ratio < -DAMPING_MARGIN < before.get(name, 0.0):
             yield f"{where}, {name} is unstable: its damping is {100 * ratio:.2g} % of critical."
+
+
+@check(
+    "loads",
+    "force_tangent",
+    WARNING,
+    "Check that static returns K = -df/dx, or linearise the force over the motion.",
+)
+def _force_tangent(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
+    """Each DOF is displaced by ±2σ, and the others by their conditional means."""
+    dofs, mean, response = item.point.system.dofs, item.point.mean, item.response
+    for force in model.forces:
+        if overrides(force, "linearise") or isinstance(force, LinearisedForce):
+            continue
+        std = np.sqrt(np.diag(response.covariance))
+        (at_rest,), (tangent,) = static_terms([force], dofs, mean.offset[None])
+        for k in np.flatnonzero(np.isin(dofs, force.dofs) & (std > _AT_REST)):
+            step = response.offset + np.outer([-2, 2], response.covariance[k] / std[k])
+            (exact,), _ = static_terms([force], dofs, mean.offset + step)
+            error = np.abs(exact - at_rest + step @ tangent.T)[:, k].max()
+            restoring = 2 * std[k] * abs(mean.stiffness[k, k])
+            if error > _TANGENT_RTOL * restoring:
+                yield (
+                    f"The force {force.name!r} differs from its tangent by {error:.3g} within two "
+                    f"standard deviations of {dofs[k]} in {item.case.name!r}; the total restoring "
+                    f"force is {restoring:.3g} (SI units)."
+                )

@@ -13,7 +13,7 @@ from fowtio.analysis.results import LoadCaseResult
 from fowtio.checks.hull import basin_scale, cube_side, draft
 from fowtio.checks.registry import Finding, check
 from fowtio.report.quantities import dof_label, tension_channels
-from model.conventions import DOF_UNITS, PLATFORM_DOFS
+from model.conventions import PLATFORM_DOFS, dof_unit
 from model.environment.sea import moments
 from model.loads.extremes import exceedance, gaussian_amplitude, peak_factor, upcrossing_rate
 from model.loads.fatigue import stress_moments
@@ -38,7 +38,7 @@ def _unstable(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     for name, ratio, text in _unstable_modes(item.point, item.response, item.case.name):
         remedy = _more_damping(item.point, name)
         amplitude = limit_amplitude(system, modes, modes.names.index(name))
-        turns = DOF_UNITS.get(name) == "rad"
+        turns = dof_unit(name) == "rad"
         if amplitude < (np.radians(2) if turns else 0.1 * cube_side(model.hydro)):
             size = f"{np.degrees(amplitude):.2g}°" if turns else f"{amplitude:.2g} m"
             text = f"{text} It grows until drag balances it, at an amplitude of {size}."

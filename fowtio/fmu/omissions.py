@@ -86,7 +86,8 @@ def omission_alerts(
 ) -> Iterator[Alert]:
     """Yield what the FMU omits, with the largest effect where `differences` contains it."""
     model = complete.model
-    forces = [f"the force {force.name!r}" for force in model.forces]
+    names = ", ".join(repr(force.name) for force in model.forces)
+    forces = [f"the force{'s' * (len(model.forces) > 1)} {names}"] if names else []
     if model.mooring is not None and model.mooring.dynamics is not None:
         forces.append("mooring line dynamics (its lines are quasi-static)")
     if model.sum_forces is not None:

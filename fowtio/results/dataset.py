@@ -18,7 +18,7 @@ from fowtio.formats.results import Variable
 from fowtio.report.quantities import channel_label, display_unit
 from fowtio.report.serialise import plain
 from fowtio.results.inputs import origin, repeat_command
-from model.conventions import DOF_UNITS, PLATFORM_DOFS
+from model.conventions import PLATFORM_DOFS, dof_unit
 from model.frequencies import integration_weights
 from model.hydro.coefficients import infinite_added_mass, tabulated
 from model.loads.channels import ChannelResponse
@@ -55,7 +55,7 @@ def attributes(
     now = datetime.datetime.now(datetime.UTC).isoformat(timespec="seconds")
     return {
         **origin(assembly.model),
-        "history": f"{now} {repeat_command(assembly.model)}",
+        "history": f"{now} {repeat_command(assembly)}",
         "notes": "\n".join(f"{a.severity}: {a}" for a in alerts),
         "gravity": assembly.model.gravity,
         "water_density": assembly.model.density,
@@ -134,7 +134,7 @@ def _coordinates(
         "omega": Variable(dims, omega, "angular frequency", "rad/s"),
         "dof": Variable("dof", dofs),
         "dof_column": Variable("dof_column", dofs),
-        "dof_unit": Variable("dof", [DOF_UNITS.get(d, "m") for d in dofs]),
+        "dof_unit": Variable("dof", [dof_unit(d) for d in dofs]),
         "gradient": Variable("gradient", ["vertical", "lateral"]),
         "motion": Variable("motion", PLATFORM_DOFS),
         "motion_column": Variable("motion_column", PLATFORM_DOFS),

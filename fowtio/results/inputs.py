@@ -5,6 +5,7 @@ from __future__ import annotations
 import os
 from pathlib import Path
 
+from fowtio.analysis.assembly import Assembly
 from fowtio.analysis.model import Model
 from fowtio.deck.deck import Deck, read_deck
 
@@ -27,11 +28,18 @@ def input_files(model: Model) -> list[Path]:
     return list({Path(os.path.abspath(f)): None for f in files if Path(f).is_file()})
 
 
-def repeat_command(model: Model, command: str = "run", folder: str = "results") -> str:
-    """Return the command line that analyses the study in its folder; empty without a study."""
-    if model.source is None:
+def repeat_command(assembly: Assembly, command: str = "run", folder: str = "results") -> str:
+    """Return the command line that repeats an analysis in the folder of its study.
+
+    It is empty if the model, the settings or the load cases were given in Python.
+    """
+    source = assembly.model.source
+    if source is None or assembly.model.changes or assembly.settings != source.study.settings:
         return ""
-    name = model.source.study.path.name
+    in_file = [case for case in source.load_cases if case.line or not source.study.states]
+    if any(case not in in_file for case in assembly.cases):
+        return ""
+    name = source.study.path.name
     quoted = f'"{name}"' if " " in name else name
     return f"fowtio {command} {quoted} -o {folder}"
 
@@ -43,7 +51,7 @@ def origin(model: Model) -> dict[str, str]:
         return {"title": title, "study": "none", "deck": "none", "deck_title": ""}
     study, deck = model.source.study, model.source.deck
     return {
-        "title": study.title or study.path.stem,
+        "title": (study.title or study.path.stem) + " (changed in Python)" * bool(model.changes),
         "study": study.path.name,
         "deck": deck.path.name,
         "deck_title": deck.title,

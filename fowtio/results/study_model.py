@@ -5,14 +5,16 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import fields, replace
 from functools import cached_property
+from pathlib import Path
 from typing import Any
 
 from fowtio.analysis.assembly import Assembly, as_assembly, cases_at_speeds
 from fowtio.analysis.build import build as read_model
 from fowtio.analysis.model import Model
 from fowtio.checks import assembly_alerts
+from fowtio.errors import require_type
 from fowtio.progress import accepts_progress
-from fowtio.study.case import Study
+from fowtio.study.case import Study, load
 from fowtio.study.load_cases import LoadCase
 
 
@@ -28,12 +30,13 @@ class StudyModel(Model):
     states = property(lambda self: self.source.load_cases)
     points = property(lambda self: self._assembly.points)
     at = property(lambda self: self._assembly.at)
+    at_state = property(lambda self: self._assembly.point_of)
     alerts = property(lambda self: assembly_alerts(self._assembly))
 
 
 @accepts_progress
 def build(
-    case: Study,
+    case: Study | str | Path,
     *,
     states: Sequence[LoadCase] | None = None,
     speeds: Sequence[float] | None = None,
@@ -43,6 +46,8 @@ def build(
 
     Parameters
     ----------
+    case : Study, str or Path
+        A study, or its file (.fowt, .fst).
     states, speeds : optional
         Load cases, or wind speeds [m/s], in place of the study's as the default of `analyse`.
     controlled : bool
@@ -59,6 +64,8 @@ def build(
     --------
     >>> model = fowtio.build(fowtio.load("my_study/oc4.fowt"))
     """
+    require_type("case", case, Study | str | Path, "a study or its file; analyse takes a Model")
+    case = case if isinstance(case, Study) else load(case)
     model = read_model(case if states is None else replace(case, states=tuple(states)))
     values: dict[str, Any] = {field.name: getattr(model, field.name) for field in fields(model)}
     if speeds is not None and (source := model.source):

@@ -15,7 +15,7 @@ from fowtio.analysis.assembly import Assembly, as_assembly, assemble_model
 from fowtio.analysis.model import Model
 from fowtio.analysis.results import LoadCaseResult, Results
 from fowtio.checks import assembly_alerts, loads_alerts
-from fowtio.errors import ModelError
+from fowtio.errors import ModelError, require_type
 from fowtio.formats.openfast.output import TimeSeries
 from fowtio.formats.results import to_dataset
 from fowtio.progress import accepts_progress
@@ -27,7 +27,7 @@ from fowtio.results.histories import synthesised_series
 from fowtio.results.labelled import Labelled
 from fowtio.results.rotor_comparison import RotorComparison, compare_flexible_rotor
 from fowtio.results.study_model import build
-from fowtio.study.case import Study, load
+from fowtio.study.case import Study
 from fowtio.study.load_cases import LoadCase
 from model.describe import brief_repr
 from model.dynamics.settings import Settings
@@ -151,6 +151,9 @@ def analyse(
     >>> results = fowtio.analyse(model, [storm], fowtio.Settings(duration=10800.0))
     >>> results.to_pandas().loc[("storm", "PtfmPitch"), "expected_maximum"]
     """
+    require_type("model", model, Model, "the Model that fowtio.build(study) returns")
+    require_type("cases", cases, Iterable | None, "a list of fowtio.LoadCase")
+    require_type("settings", settings, Settings | None, "fowtio.Settings")
     source = model.source
     if cases is None:
         cases = source.load_cases if source else ()
@@ -220,7 +223,7 @@ def run_study(case: Study | str | Path, states: Sequence[LoadCase] | None = None
     >>> results = fowtio.run_study("my_study/oc4.fowt")
     >>> results.plot.rao("PtfmPitch")
     """
-    assembly = as_assembly(build(case if isinstance(case, Study) else load(case), states=states))
+    assembly = as_assembly(build(case, states=states))
     alerts = assembly_alerts(assembly)
     plausible = [c for c in assembly.cases if not has_errors(alerts, c.name)]
     results = StudyResults.of(assembly, solve_cases(assembly, plausible))

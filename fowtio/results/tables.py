@@ -23,7 +23,7 @@ from fowtio.report.quantities import (
 from fowtio.report.table import ROW, Column, Table, columns
 from fowtio.study.case import SETTINGS
 from fowtio.study.load_cases import LoadCase
-from model.conventions import DOF_UNITS
+from model.conventions import dof_unit
 from model.dynamics.force import ConstantMatrices
 from model.dynamics.settings import Settings
 from model.environment.sea import moments
@@ -263,7 +263,7 @@ def damping_with_drag(loads: Sequence[LoadCaseResult]) -> Table:
         title="Damping ratios with drag",
         columns=columns("State", *(f"{dof_label(n)} [%]" for n in names)),
         rows=tuple(rows),
-        note="Per cent of critical. Drag is linearised for the motions of each state.",
+        note="Per cent of critical. The drag of the platform is linearised for each load case.",
     )
 
 
@@ -273,7 +273,7 @@ def mean_offsets(assembly: Assembly) -> Table:
         dict(zip(p.system.dofs, p.mean.offset.tolist(), strict=True)) for p in assembly.points
     ]
     units = {
-        dof: display_unit(DOF_UNITS.get(dof, "m"))
+        dof: display_unit(dof_unit(dof))
         for offset in offsets
         for dof in offset
         if dof not in ROTOR_DOFS
@@ -303,7 +303,7 @@ def rotor_operation(loads: Sequence[LoadCaseResult]) -> Table | None:
         found = item.statistics.select(ROTOR_CHANNELS)
         values = np.transpose([found.mean, found.std, found.minimum, found.maximum])
         for dof, row in zip(ROTOR_SIGNALS, values, strict=True):
-            unit, factor = display_unit(DOF_UNITS[dof])
+            unit, factor = display_unit(dof_unit(dof))
             rows.append((item.case.name, f"{dof_label(dof)} [{unit}]", *(row * factor).tolist()))
     if not rows:
         return None

@@ -9,7 +9,7 @@ from typing import Any, NamedTuple
 
 import numpy as np
 
-from fowtio.errors import FormatError
+from fowtio.errors import FormatError, require_type
 from fowtio.formats.text import number as read_number
 from fowtio.formats.text import read_lines
 from fowtio.study.form import Contents, Table, Value
@@ -42,7 +42,7 @@ class LoadCase:
     wind_speed : float
         Mean at hub height [m/s]; 0 is calm, with the turbine parked.
     turbulence : str, float or None
-        IEC class, with `EXTREME` before it for the extreme turbulence model; intensity as a
+        IEC class such as "B", or "ETM-B" for the extreme turbulence model; intensity as a
         fraction; None in steady wind.
     more_seas : tuple of SeaState
         Further seas at the same time, such as swell.
@@ -78,6 +78,15 @@ class LoadCase:
     safety: float = 1.0
     design_case: str = ""
     line: int = 0
+
+    def __post_init__(self) -> None:
+        for sea in self.seas:
+            require_type("sea", sea, SeaState, "fowtio.SeaState; still water has kind='still'")
+        require_type("parked", self.parked, Parked | None, "fowtio.Parked or None")
+        require_type("current", self.current, Current | None, "fowtio.Current or None")
+        for name in ("wind_speed", "hours", "safety"):
+            if not 0 <= (value := getattr(self, name)) < np.inf:
+                raise ValueError(f"load case {self.name!r}: {name} is {value}, expected 0 or more")
 
     @property
     def seas(self) -> tuple[SeaState, ...]:

@@ -121,7 +121,7 @@ def validation_document(study: StudyValidation) -> Document:
             verdicts=[_verdict(study)],
             cards=cards(study),
             inputs=inputs,
-            command=repeat_command(study.assembly.model, "validate", "validation"),
+            command=repeat_command(study.assembly, "validate", "validation"),
         ),
         alerts=study.alerts,
         summary=list(_summary(study)),

@@ -24,8 +24,10 @@ def static_terms(
     loads = np.zeros((len(forces), *position.shape))
     total = np.zeros((*position.shape, len(dofs)))
     for k, force in enumerate(forces):
-        load, stiffness = force.static(reindex(position, dofs, force.dofs))
-        terms = LinearTerms(mean_force=load, stiffness=stiffness)
+        static = force.static(reindex(position, dofs, force.dofs))
+        if not isinstance(static, tuple) or len(static) != 2:
+            raise ValueError(f"force {force.name!r}: static must return (force, stiffness)")
+        terms = LinearTerms(mean_force=static[0], stiffness=static[1])
         terms = terms.checked(force.name, b=len(position), d=len(force.dofs))
         terms = terms.reindexed(force.dofs, dofs)
         loads[k] = terms.mean_force

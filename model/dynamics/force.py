@@ -6,7 +6,7 @@ waves of m headings, followed by the wind inputs of `Excitation`.
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from typing import Any, Self
 
@@ -205,7 +205,7 @@ class Force:
     dofs: Dofs
 
     def static(self, position: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
-        """Return the steady force (b, d) at positions (b, d), and its stiffness (b, d, d)."""
+        """Return the steady force f (b, d) at positions x (b, d), and K = -df/dx (b, d, d)."""
         return np.zeros(len(self.dofs)), np.zeros((len(self.dofs),) * 2)
 
     def max_step(self) -> np.ndarray:
@@ -321,6 +321,11 @@ class ConstantMatrices(Force):
         given |= {"force": force, "point": point}
         arrays = {key: np.zeros(shapes[key]) if v is None else v for key, v in given.items()}
         vars(self).update(arrays, name=name, dofs=tuple(dofs), source=source)
+        for key, shape in shapes.items():
+            if (found := np.shape(arrays[key])) != shape:
+                raise ValueError(
+                    f"force {name!r}: {key} has shape {found}, expected {shape} for {self.dofs}"
+                )
         freeze(self, **shapes)
 
     def static(self, position: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
@@ -330,6 +335,27 @@ class ConstantMatrices(Force):
     def linearise(self, position: np.ndarray, excitation: Excitation) -> LinearTerms:
         """Return M, B and K, which hold at any position."""
         return LinearTerms(mass=self.mass, damping=self.damping, stiffness=self.stiffness)
+
+
+def force_problems(force: object) -> Iterator[str]:
+    """Yield the reasons why an object cannot act as a force."""
+    if not isinstance(force, Force):
+        yield f"{force!r} is not an instance of Force"
+    elif not (hasattr(force, "name") and hasattr(force, "dofs")):
+        yield f"{type(force).__name__} needs a name and dofs, or a Body if it takes one"
+    else:
+        name, dofs, methods = force.name, force.dofs, ("static", "linearise", "channels")
+        if not (isinstance(dofs, tuple) and 0 < len(dofs) == len(set(dofs))):
+            yield f"force {name!r}: dofs is {dofs!r}, expected a tuple of different names"
+        if not overrides(force, "linearise") and hasattr(force, "linearize"):
+            yield f"force {name!r}: rename its method linearize to linearise"
+        elif not (isinstance(force, LinearisedForce) or any(overrides(force, m) for m in methods)):
+            yield f"force {name!r} has no effect: it defines none of {', '.join(methods)}"
+
+
+def overrides(force: Force, method: str) -> bool:
+    """Return whether a force replaces a method of `Force`."""
+    return getattr(type(force), method) is not getattr(Force, method)
 
 
 def widen(part: ConstantMatrices, dofs: Sequence[str]) -> ConstantMatrices:

@@ -10,7 +10,7 @@ from typing import Any
 import numpy as np
 from numpy.typing import ArrayLike
 
-from model.conventions import DOF_UNITS, PLATFORM_DOFS, platform_indices
+from model.conventions import PLATFORM_DOFS, dof_unit, platform_indices
 from model.describe import brief_repr
 from model.dynamics.dofs import of_platform, platform_matrix, reindex
 from model.dynamics.excitation import Excitation
@@ -194,13 +194,19 @@ def _user_outputs(system: System, mean: MeanPosition) -> Iterator[LinearOutputs]
     """Yield the motions of further bodies and the channels of the user's forces."""
     for dof, row in zip(system.dofs, np.eye(len(system.dofs)), strict=True):
         if "." in dof:
-            unit = DOF_UNITS.get(dof.rpartition(".")[2], "m")
+            unit = dof_unit(dof)
             yield make_outputs([dof], [unit], system.dofs, position=row, mean=row @ mean.offset)
     for force in system.user_forces:
         for channel in force.channels(reindex(mean.offset, system.dofs, force.dofs)):
+            rows = (channel.position, channel.velocity, channel.acceleration)
+            if any(np.shape(row) not in ((), (len(force.dofs),)) for row in rows):
+                raise ValueError(
+                    f"force {force.name!r}: channel {channel.name!r} needs one coefficient for "
+                    f"each of {force.dofs}"
+                )
             position, velocity, acceleration = (
                 reindex(np.broadcast_to(row, len(force.dofs)), force.dofs, system.dofs)
-                for row in (channel.position, channel.velocity, channel.acceleration)
+                for row in rows
             )
             yield make_outputs(
                 [channel.name],

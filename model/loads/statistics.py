@@ -150,6 +150,7 @@ class Statistics:
 
     def select(self, names: Sequence[str]) -> Statistics:
         """Return the statistics of some channels, in the given order."""
+        names = [names] if isinstance(names, str) else names
         index = np.array([self.index(name) for name in names], dtype=int)
         return replace(
             self,

@@ -19,7 +19,7 @@ import numpy as np
 
 from model.dynamics.dofs import PLATFORM, Dofs
 from model.dynamics.excitation import Excitation
-from model.dynamics.force import Force, LinearisedForce, LinearTerms, relative_change
+from model.dynamics.force import Channel, Force, LinearisedForce, LinearTerms, relative_change
 from model.dynamics.motion import Motion
 from model.mooring.system import MooringSystem, mooring_state
 
@@ -98,6 +98,15 @@ class QuasiStaticMooring(Force):
     def linearise(self, position: np.ndarray, excitation: Excitation) -> LinearisedForce:
         """Return the force, beginning with the tangent stiffness."""
         return _AveragedMooring(self, self.averaged(position, np.zeros((len(position), 6, 6))))
+
+    def channels(self, position: np.ndarray) -> list[Channel]:
+        """Return the fairlead tensions "NAME.T[1]", ..., linearised by their tangent."""
+        state = mooring_state(self.system, position)
+        lines = zip(state.fairlead_tension, state.tension_gradient, strict=True)
+        return [
+            Channel(f"{self.name}.T[{k}]", "N", mean=tension, position=gradient)
+            for k, (tension, gradient) in enumerate(lines, start=1)
+        ]
 
     @cached_property
     def scale(self) -> np.ndarray:

@@ -204,10 +204,6 @@ def _user_dofs(dofs: Sequence[str], forces: Sequence[Force]) -> tuple[str, ...]:
     """Return the degrees of freedom of further bodies; raise ValueError for unknown ones."""
     known = dict.fromkeys((*PLATFORM_DOFS, *TOWER_MODES, *dofs))
     for force in forces:
-        if not (isinstance(force, Force) and hasattr(force, "name") and hasattr(force, "dofs")):
-            raise ValueError(f"{force!r} is not an instance of Force with a name and dofs")
-        if not (isinstance(force.dofs, tuple) and 0 < len(force.dofs) == len(set(force.dofs))):
-            raise ValueError(f"force {force.name!r}: dofs must be a tuple of different names")
         if unknown := [d for d in force.dofs if "." not in d and d not in (*known, *ROTOR_DOFS)]:
             raise ValueError(
                 f"force {force.name!r}: unknown degrees of freedom {unknown}; expected some of "
@@ -241,9 +237,10 @@ def equilibrium(system: System) -> MeanPosition:
         try:
             offset = reindex(statics.equilibrium(forces, free), free, system.dofs)
         except statics.NoEquilibrium as error:
+            sign = " Does static of each added force return K = -df/dx?" * bool(system.user_forces)
             raise ValueError(
                 f"{error}; can the moorings hold the mean force, and does the buoyancy carry "
-                "the weight?"
+                f"the weight?{sign}"
             ) from None
     stiffness = statics.static_terms(forces, system.dofs, offset)[1][0]
     if mooring and (slack := [system.dofs[k] for k in system.platform if stiffness[k, k] == 0]):

@@ -16,7 +16,7 @@ from dataclasses import dataclass
 import numpy as np
 
 from model import fourier
-from model.conventions import DOF_UNITS, PLATFORM_DOFS, platform_indices
+from model.conventions import PLATFORM_DOFS, dof_unit, platform_indices
 from model.dynamics.dofs import platform_matrix, reindex
 from model.dynamics.excitation import calm
 from model.dynamics.solve import linear_terms
@@ -293,7 +293,7 @@ def _with_damping(stiffness, damping, omega, platform) -> np.ndarray:
 def _relative_change(system: System, amplitude: np.ndarray, correction: np.ndarray) -> float:
     """Largest correction of a degree of freedom relative to its motion."""
     size = np.linalg.norm(amplitude + correction, axis=0)
-    rotates = np.array([DOF_UNITS.get(d, "m") == "rad" for d in system.dofs])
+    rotates = np.array([dof_unit(d) == "rad" for d in system.dofs])
     largest = np.where(rotates, size[rotates].max(initial=0.0), size[~rotates].max(initial=0.0))
     scale = np.maximum(np.maximum(size, NEGLIGIBLE * largest), np.finfo(float).tiny)
     return float(np.max(np.linalg.norm(correction, axis=0) / scale))

@@ -123,3 +123,47 @@ def test_alerts_of_forces(page, force, text):
     assert any(text in alert.message for alert in with_force(page, force).alerts)
     documented = (*page.damped.alerts, *page.coupled.alerts)
     assert not {"user_force", "unstable"} & {alert.code for alert in documented}
+
+
+def test_a_copy_of_the_floater_responds_like_the_floater(page):
+    """Motions differ by the iteration's residual, tensions by the averaging (2 %, theory.md)."""
+    found = page.pair["swell"].statistics
+    twin = found.select(["twin.surge", "twin.heave", "twin.pitch", "lines.T[2]"])
+    first = found.select(["PtfmSurge", "PtfmHeave", "PtfmPitch", "T[2]"])
+    assert twin.std[:3] == pytest.approx(first.std[:3], rel=1e-3)
+    assert (twin.mean[3], twin.std[3]) == pytest.approx((first.mean[3], first.std[3]), rel=0.02)
+    assert page.pair.to_xarray().dof_unit.sel(dof="twin.pitch") == "rad"
+
+
+def surge_force(**members):
+    return type("Mine", (fowtio.Force,), {"name": "mine", "dofs": ("surge",)} | members)()
+
+
+@pytest.mark.parametrize(
+    ("static", "warns"),
+    [
+        (lambda _, x: (-1e4 * x, 1e4), False),
+        (lambda _, x: (-1e4 * x, -1e4), True),
+        (lambda _, x: (-1e6 * np.maximum(x - 1, 0), 1e6 * (x[..., None] > 1)), True),
+        (lambda _, x: (-1e6 * np.maximum(x - 20, 0), 1e6 * (x[..., None] > 20)), False),
+    ],
+    ids=["spring", "wrong sign", "fender in reach", "fender out of reach"],
+)
+def test_a_tangent_that_does_not_represent_its_force(page, static, warns):
+    results = fowtio.analyse(replace(page.model, forces=surge_force(static=static)), [page.swell])
+    assert any(alert.code == "force_tangent" for alert in results.alerts) == warns
+
+
+@pytest.mark.parametrize(
+    ("force", "message"),
+    [
+        (surge_force(), "has no effect"),
+        (surge_force(linearize=None), "rename its method"),
+        (surge_force(dofs="surge"), "expected a tuple"),
+        (surge_force(static=lambda _, x: -x), "static must return"),
+        (surge_force(channels=lambda *_: [fowtio.Channel("F", "N", 0, [1, 2])]), "one coefficient"),
+    ],
+)
+def test_a_wrong_force_is_named_instead_of_an_input_file(page, force, message):
+    with pytest.raises(fowtio.ModelError, match=f"^force 'mine'.*{message}"):
+        fowtio.analyse(replace(page.model, forces=(force,)), [page.swell])

@@ -204,6 +204,11 @@ def _turbine_with_means(
     model: Model, rotor: ControlledRotor, modes: Sequence[str], speed: float, means: np.ndarray
 ) -> tuple[TurbineMatrices, NacelleMotion, str]:
     """Turbine about the mean values (k) of its signals, and a note."""
+    if not np.isfinite(means).all():
+        raise ModelError(
+            f"the closed-loop simulation diverges at {speed:g} m/s. Check the controller gains; "
+            "as in ROSCO, those of the pitch loop are negative."
+        )
     mean = dict(zip(ROTOR_SIGNALS, means, strict=True))
     try:
         point = rotor_derivatives(

@@ -14,7 +14,6 @@ from fowtio.lifetime.fatigue.design_loads import DesignLoads
 from fowtio.lifetime.fatigue.rainflow import RainflowCheck
 from fowtio.lifetime.fatigue.ultimate import UltimateLoads
 from fowtio.lifetime.load_table import LoadTable
-from fowtio.study.case import Study
 from fowtio.study.site import Site
 from model.describe import brief_repr
 from model.loads.fatigue import TubeSection, range_distribution
@@ -128,7 +127,6 @@ class LifetimeLoads:
         How the site and the load cases differ from what the model and settings cover.
     """
 
-    source: Study
     site: Site | None
     settings: FatigueSettings
     loads: LoadTable

@@ -10,10 +10,11 @@ from typing import NamedTuple
 import numpy as np
 
 from fowtio.alerts import Alert, by_severity
+from fowtio.analysis.assembly import Assembly
 from fowtio.analysis.build import build
 from fowtio.analysis.model import Model
 from fowtio.checks import site_alerts
-from fowtio.errors import ModelError
+from fowtio.errors import ModelError, require_type
 from fowtio.lifetime.fatigue.basis import basis_alerts
 from fowtio.lifetime.fatigue.design_loads import design_loads
 from fowtio.lifetime.fatigue.governing import assumption_alerts, lifetime_alerts, merged_notes
@@ -35,6 +36,7 @@ from fowtio.report.html import alerts_html
 from fowtio.study.case import Study
 from fowtio.study.load_cases import LoadCase
 from fowtio.study.site import Site
+from model.dynamics.settings import Settings
 from model.loads.fatigue import TubeSection, moments_around, stress_rows
 from model.loads.lifetime import Damage, lifetime_damage
 from model.loads.resultants import BASE_MOMENT
@@ -57,6 +59,13 @@ ROPE_MASS = 5.2e3
 class FatigueStudy(LifetimeLoads):
     """Loads of a lifetime with their alerts and fatigue verdicts."""
 
+    @property
+    def source(self) -> Study:
+        """The study of the model; raises ModelError for a model without one."""
+        if self.loads.model.source is None:
+            raise ModelError("the model was not built from a study")
+        return self.loads.model.source.study
+
     @cached_property
     def alerts(self) -> tuple[Alert, ...]:
         """What is wrong or doubtful in the table and its load cases, errors first."""
@@ -75,7 +84,7 @@ class FatigueStudy(LifetimeLoads):
 
 @accepts_progress
 def fatigue_study(
-    case: Study,
+    case: Study | Model | Assembly,
     site: Site | None = None,
     *,
     settings: FatigueSettings | None = None,
@@ -88,11 +97,14 @@ def fatigue_study(
 
     Parameters
     ----------
-    case : Study
-        Study of the turbine.
+    case : Study, Model or StudyResults
+        A model has the load cases and `Settings` of its study; the results of `analyse` have their
+        own.
     site : Site, optional
         Its design load cases are evaluated, unless others are given. Its wind is taken at the hub
         of the deck.
+    settings : FatigueSettings, optional
+        S-N curves, sections and design life.
     states : sequence of LoadCase, optional
         Load cases; without them and without a site those of the study.
     return_period : float
@@ -110,12 +122,17 @@ def fatigue_study(
     CheckError
         The hull touches the seabed of the site.
     """
-    settings, model = settings or FatigueSettings(), build(case)
+    require_type("case", case, Study | Model | Assembly, "the result of load, build or analyse")
+    require_type("settings", settings, FatigueSettings | None, "fowtio.FatigueSettings")
+    settings = settings or FatigueSettings()
+    model, own_cases, numerical = _inputs(build(case) if isinstance(case, Study) else case)
+    if states is None and site is None:
+        states = own_cases
     on_site = site_alerts(model, site) if site else ()
     site = site and replace(site, hub_height=model.structure.hub_height)
-    loads, found = _analyse(case, model, site, states, return_period)
+    loads, found = _analyse(model, numerical, site, states, return_period)
     if BASE_MOMENT not in loads.statistics.names or not loads.tower.any():
-        raise ModelError(f"{case.path}: no tower-base moments; the study has no turbine")
+        raise ModelError("no tower-base moments; the model has no turbine")
     log.info("damage")
     section, curve, factor, angles, tower = tower_fatigue(loads, settings)
     notes = merged_notes(loads.alerts)
@@ -134,7 +151,6 @@ def fatigue_study(
         )
     lines = _line_fatigue(loads, settings)
     return FatigueStudy(
-        source=case,
         site=site,
         settings=settings,
         loads=loads,
@@ -152,21 +168,30 @@ def fatigue_study(
     )
 
 
+def _inputs(given: Model | Assembly) -> tuple[Model, Sequence[LoadCase], Settings]:
+    """Return a model with its default load cases and settings."""
+    if isinstance(given, Assembly):
+        return given.model, given.cases, given.settings
+    if given.source is None:
+        return given, (), Settings()
+    return given, given.source.study.states, given.source.study.settings
+
+
 def _analyse(
-    study: Study,
     model: Model,
+    settings: Settings,
     site: Site | None,
     cases: Sequence[LoadCase] | None,
     return_period: float,
 ) -> tuple[LoadTable, tuple[Alert, ...]]:
-    """Analyse the given load cases, or the site's, or the study's; the alerts list adjustments."""
-    settings, alerts = study.settings, tuple[Alert, ...]()
+    """Analyse the given load cases, or the site's; the alerts list adjustments."""
+    alerts: tuple[Alert, ...] = ()
     if cases is None and site is not None:
         settings, alerts = site_settings(settings, site)
         cases = site_load_cases(site, return_period)
-    cases = study.states if cases is None else cases
-    if not any(case.hours or case.safety for case in cases):
-        raise ModelError(f"{study.path}: no load cases; name a site or a table of load cases")
+    if not cases or not any(case.hours or case.safety for case in cases):
+        where = f"{model.source.study.path}: " if model.source else ""
+        raise ModelError(f"{where}no load cases; name a site or a table of load cases")
     limited, on_wind = within_turbine_data(model, cases)
     try:
         table = load_table(model, limited, settings)

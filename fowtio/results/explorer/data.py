@@ -20,6 +20,7 @@ from fowtio.errors import CaseError, CheckError, ModelError
 from fowtio.floater.scene import deck_scene
 from fowtio.report.quantities import dof_label
 from fowtio.results.explorer.variations import Variations, slider_labels
+from fowtio.results.inputs import origin
 from fowtio.results.tables import conditions_label
 from fowtio.study.load_cases import LoadCase
 from model.conventions import PLATFORM_DOFS
@@ -73,9 +74,8 @@ def design_data(assembly: Assembly, groups: Sequence[Variations]) -> dict[str, A
                 }
             )
         points.append(_description(group) | {"solved": solved, "omitted": omitted})
-    study = model.source and model.source.study
     return {
-        "title": (study.title or study.path.stem) if study else "Floating wind turbine",
+        "title": origin(model)["title"],
         "settings": assembly.settings,
         "duration": assembly.settings.duration,
         "points": points,

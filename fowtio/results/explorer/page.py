@@ -31,13 +31,13 @@ _REPORT = "report.html"  # beside which a brief page stands
 
 @accepts_progress
 def write_explorer(
-    models: Sequence[Model | Assembly], path: str | Path, *, brief: bool = False
+    models: Model | Assembly | Sequence[Model | Assembly], path: str | Path, *, brief: bool = False
 ) -> Path:
     """Write the explorer of one design, or of two side by side.
 
     Parameters
     ----------
-    models : sequence of Model or StudyResults
+    models : Model or StudyResults, or a sequence of them
         A model has the load cases and settings of its study; the results of `analyse` have their
         own. Two designs are both solved for the load cases of either.
     path : str or Path
@@ -52,6 +52,7 @@ def write_explorer(
     ModelError
         A design has an error alert, or no load case can be solved.
     """
+    models = [models] if isinstance(models, Model | Assembly) else models
     if not 1 <= len(models) <= 2:
         raise ValueError(f"the explorer shows one design or two, not {len(models)}")
     data = _page_data([as_assembly(model) for model in models], brief)
@@ -77,6 +78,9 @@ def _page_data(assemblies: Sequence[Assembly], brief: bool) -> dict:
     cases = {fingerprint(replace(case, line=0)): case for a in assemblies for case in a.cases}
     groups = slider_stops(assemblies[0].model, list(cases.values()), brief=brief)
     designs = [design_data(assembly, groups) for assembly in assemblies]
+    if len({design["title"] for design in designs}) < len(designs):
+        for number, design in enumerate(designs, start=1):
+            design["title"] = f"{number}: {design['title']}"
     units: dict[str, str] = {}
     for point in (point for design in designs for point in design["operating"]):
         units.update(zip(point["channels"], point.pop("units"), strict=True))

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import replace
 from functools import partial
 from pathlib import Path
@@ -31,7 +31,7 @@ from fowtio.results.report.assembly import mode_data, study_path
 from fowtio.results.report.workbook import sheets
 from fowtio.results.rotor_comparison import comparison_table, rotor_drawing, whirl_table
 from fowtio.results.study_results import StudyResults, collect_results
-from model.conventions import DOF_UNITS
+from model.conventions import dof_unit
 from model.loads.channels import ROTOR_CHANNELS
 from model.loads.resultants import BASE_MOMENT, HEEL, OFFSET
 from model.rotor.response import ROTOR_SIGNALS
@@ -56,7 +56,7 @@ _CONVENTIONS = (
 @accepts_progress
 def write_results(
     model: Model,
-    loads: Sequence[LoadCaseResult],
+    loads: Iterable[LoadCaseResult],
     folder: str | Path,
     *,
     figures: bool = True,
@@ -66,6 +66,8 @@ def write_results(
 
     Parameters
     ----------
+    loads : StudyResults, or results of single load cases
+        They must come from `model` and have the same settings.
     folder : str or Path
         Folder for `results.nc`, `results.xlsx`, `report.html` and `figures/`.
     figures, report : bool
@@ -117,7 +119,7 @@ def run_document(results: StudyResults) -> Document:
             cards=_cards(results, loads),
             tables=(tables.summary(loads), tables.conditions(results)),
             inputs=input_files(results.model),
-            command=repeat_command(results.model),
+            command=repeat_command(results),
         ),
         sections=_sections(results),
         drawings=lambda: _drawings(results),
@@ -287,7 +289,7 @@ def _data(results: StudyResults) -> dict:
         [n for n in results.statistics.names if n not in vectors.names]
     )
     units = {
-        "mean_offset": {d: DOF_UNITS.get(d, "m") for d in loads[0].point.system.dofs},
+        "mean_offset": {d: dof_unit(d) for d in loads[0].point.system.dofs},
         "mooring.stiffness": "N/m, N, N m",
         "mooring.fairlead_tension": "N",
         "mooring.anchor_tension": "N",

@@ -121,7 +121,7 @@ def _notes(
         ("Study", f"{names['study']}: {names['title']}"),
         ("Deck", f"{names['deck']}: {names['deck_title']}"),
         ("Software", f"fowtio {__version__}"),
-        ("Command", repeat_command(assembly.model)),
+        ("Command", repeat_command(assembly)),
         *((f"State {item.case.name}", conditions_label(item.case)) for item in loads),
         *((alert.severity.capitalize(), str(alert)) for alert in alerts),
         *(("Assumption", text) for text in tables.assumptions(assembly)),

@@ -2,16 +2,17 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from pathlib import Path
 
 import numpy as np
 
 from fowtio.alerts import WARNING, Alert
-from fowtio.errors import ModelError
+from fowtio.errors import ModelError, require_type
 from fowtio.progress import accepts_progress
 from fowtio.report.quantities import unique_labels
+from fowtio.results.study_results import StudyResults
 from fowtio.validation.compare.report import all_tables
 from fowtio.validation.compare.results import CaseComparison, Comparison
 from fowtio.validation.compare.sources import Side, Source, read_source
@@ -25,14 +26,17 @@ _CONDITIONS = (  # name, unit, largest relative and absolute difference without 
 
 @accepts_progress
 def compare(
-    paths: Sequence[str | Path], *, state: str | None = None, discard: float | None = None
+    paths: Sequence[str | Path] | Mapping[str, str | Path | StudyResults],
+    *,
+    state: str | None = None,
+    discard: float | None = None,
 ) -> Comparison:
     """Compare studies, decks, results, time series and spectra of other programs.
 
     Parameters
     ----------
-    paths : sequence of path
-        At least two, as `read_source` takes them; the first one is the reference.
+    paths : sequence of path, or mapping of label to path or StudyResults
+        At least two; the first one is the reference.
     state : str, optional
         Compare this load case only. By default all load cases whose names the studies share; beside
         a time series or RAFT's spectra, the load case with the most similar sea and wind.
@@ -46,10 +50,11 @@ def compare(
     """
     if len(paths) < 2:
         raise ModelError("a comparison needs at least two studies or files")
-    labels = unique_labels(paths)
-    sources = tuple(
-        read_source(path, label, discard=discard) for path, label in zip(paths, labels, strict=True)
-    )
+    if not isinstance(paths, Mapping):
+        for path in paths:
+            require_type("a source", path, str | Path, "a path; pass results as {label: results}")
+        paths = dict(zip(unique_labels(paths), paths, strict=True))
+    sources = tuple(read_source(item, str(label), discard=discard) for label, item in paths.items())
     cases = tuple(_cases(sources, state))
     found = Comparison(sources=sources, states=cases, alerts=tuple(_alerts(sources, cases)))
     return replace(found, tables=tuple(all_tables(found)))

@@ -19,7 +19,7 @@ from fowtio.formats.results import RESULTS
 from fowtio.formats.series import SERIES_CSV, SERIES_NETCDF
 from fowtio.progress import log, prefixed
 from fowtio.results.charts import Curves
-from fowtio.results.study_results import run_study
+from fowtio.results.study_results import StudyResults, run_study
 from fowtio.validation.reference.records import WAVE, WIND, find_channel, in_si
 from model.describe import brief_repr
 from model.dynamics.settings import Settings
@@ -113,12 +113,14 @@ class Source:
     __repr__ = brief_repr
 
 
-def read_source(path: str | Path, label: str, *, discard: float | None = None) -> Source:
+def read_source(
+    path: str | Path | StudyResults, label: str, *, discard: float | None = None
+) -> Source:
     """Return the results of a study or file; studies and decks are analysed.
 
     Parameters
     ----------
-    path : str or Path
+    path : str, Path or StudyResults
         Study (.fowt), deck (.fst), folder of results, results.nc, time series, or spectra that RAFT
         saved.
     discard : float, optional
@@ -129,6 +131,8 @@ def read_source(path: str | Path, label: str, *, discard: float | None = None) -
     FowtioError
         The file cannot be read or holds no results.
     """
+    if isinstance(path, StudyResults):
+        return _of_results(path.to_xarray(), label, Path(label), "results in memory")
     path = Path(path)
     if path.suffix.lower() in (".fowt", ".fst"):
         with prefixed(label):
