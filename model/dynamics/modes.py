@@ -6,7 +6,7 @@ from collections.abc import Callable
 from dataclasses import dataclass
 
 import numpy as np
-from scipy.linalg import eigh
+from scipy.linalg import eig, eigh
 from scipy.optimize import linear_sum_assignment
 
 from model.describe import brief_repr
@@ -165,8 +165,17 @@ def _assignment(score: np.ndarray) -> np.ndarray:
 def _undamped_modes(
     dofs: Dofs, mass: np.ndarray, stiffness: np.ndarray
 ) -> tuple[np.ndarray, np.ndarray]:
-    """Return frequencies (m,) and shapes (q, m) of the symmetric parts of the matrices."""
+    """Return frequencies (m,) and shapes (q, m) without damping.
+
+    The symmetric parts of the matrices give orthogonal shapes, but only a lower bound of the
+    eigenvalues. With a strong follower force, such as the lift of parked blades in a storm, that
+    bound can be negative in a stable system. The complete stiffness is then used.
+    """
     values, shapes = eigh((stiffness + stiffness.T) / 2, (mass + mass.T) / 2)
+    exact, vectors = eig(stiffness, mass)
+    if exact.real.min() > max(2 * values[0], DRIFT**2):
+        order = np.argsort(exact.real)
+        values, shapes = exact.real[order], (vectors.real + vectors.imag)[:, order]
     if values[0] < -(DRIFT**2):
         leads = np.argmax(np.abs(shapes[:, 0]) * np.sqrt(np.diag(mass)))
         raise ValueError(

@@ -191,7 +191,7 @@ def _bilinear(source: Filter, step: float) -> NDArray:
     denominator = source.denominator / source.denominator[0]
     order = len(denominator) - 1
     if not order:
-        return np.ones((1, 1))
+        return np.full((1, 1), source.numerator.item() / source.denominator[0])
     numerator = np.zeros(order + 1)
     numerator[order + 1 - len(source.numerator) :] = source.numerator / source.denominator[0]
     a = np.eye(order, k=-1)

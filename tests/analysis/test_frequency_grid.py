@@ -133,7 +133,7 @@ def test_lobes_of_a_spectrum_are_no_resonance():
     """Lobes that are about one step wide, as in the short-wave excitation of a large hull."""
     model, _ = bundled("oc4_deepcwind/oc4")
     omega = np.linspace(0.2, 3.0, 3000)
-    spectrum = np.exp(-(((omega - 0.7) / 0.15) ** 2)) + 1e-3 * np.sin(25 * omega) ** 2
+    spectrum = np.exp(-(((omega - 0.7) / 0.15) ** 2)) + 4e-3 * np.sin(70 * omega) ** 2
     case = replace(steady_case(0.0), sea=SeaState(kind="table", omega=omega, spectrum=spectrum))
     table = BENCHMARK["changes"](model, [case], DEFAULT)
     assert not table.pop("alert").any()

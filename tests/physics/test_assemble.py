@@ -10,6 +10,7 @@ from scipy.linalg import eigh
 
 from model.conventions import PLATFORM_DOFS, rigid_mass, rotation
 from model.dynamics.force import ConstantMatrices, widen
+from model.dynamics.modes import damped_modes
 from model.hydro.coefficients import HydroCoefficients, radiation_at
 from model.system.assemble import (
     all_parts,
@@ -328,3 +329,16 @@ def test_drag_damps_the_modes(oc4):
     assert damped.damping_ratio[heave] - point.modes.damping_ratio[heave] == pytest.approx(
         1e6 / (2 * np.sqrt(3.84e6 * 2.85e7)), rel=0.02
     )
+
+
+def test_a_one_way_coupling_is_no_static_instability():
+    """A triangular stiffness has its diagonal as eigenvalues; its symmetric part is indefinite."""
+    mass, stiffness = np.eye(2), np.array([[1.0, 10.0], [0.0, 4.0]])
+
+    def impedance(omega):
+        return stiffness + np.multiply.outer(0.1j * omega - omega**2, mass)
+
+    modes = damped_modes(("sway", "yaw"), (mass, 0.1 * mass, stiffness), impedance, np.ones(2))
+    assert modes.names == ("sway", "yaw")
+    assert modes.frequency == pytest.approx([1.0, 2.0])
+    assert modes.damping_ratio == pytest.approx([0.05, 0.025])

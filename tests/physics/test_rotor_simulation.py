@@ -10,6 +10,7 @@ from model.dynamics.excitation import input_spectra
 from model.environment.sea import SeaState
 from model.rotor.closed_loop import RotorInWind, sample_at_rest
 from model.rotor.controller import (
+    Filter,
     MotionFeedback,
     PitchControl,
     RotorController,
@@ -195,3 +196,10 @@ def test_statistics_of_a_basin_model_follow_froude_scaling():
         sample = sample_at_rest(RotorInWind(rotor=scaled, speed=7 * time, within=time), records)
         found.append(np.sqrt(sample.variance[[0, 2, 4]]) / [1 / time, length**4, length**3])
     assert found[1] == pytest.approx(found[0], rel=1e-4)  # single precision
+
+
+def test_a_filter_without_states_has_its_gain():
+    """The integrator regulates the measured speed, so a sensor gain divides the rotor speed."""
+    sensor = Filter(numerator=np.array([2.1]), denominator=np.array([2.0]))
+    _, steady = steady_state(rotor(speed_filter=sensor), [18.0], 0.2)
+    np.testing.assert_allclose(output(steady, "rotor_speed"), SPEED / 1.05, rtol=1e-4)  # as above
