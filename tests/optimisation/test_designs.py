@@ -55,7 +55,11 @@ REPORTED = {  # quantity: channel, and attribute of the statistics
 
 def design_model(name="tuscany", **changes):
     """Return the designs of a bundled study in an operating case and a storm."""
-    cases = {"states": (RATED, STORM), "shares": {"rated": 0.9, "storm": 0.1}, "settings": SETTINGS}
+    cases = {
+        "states": (RATED, STORM),
+        "probabilities": {"rated": 0.9, "storm": 0.1},
+        "settings": SETTINGS,
+    }
     return DesignModel(replace(fowtio.load_optimisation(name), **cases | changes))
 
 

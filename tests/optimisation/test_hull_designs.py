@@ -28,7 +28,9 @@ SITES = case_folder("sites")
 def study():
     """The study with the controller, in two states and with lines that follow quasi-statically."""
     whole = fowtio.load_optimisation("controller")
-    return replace(whole, states=whole.states[:2], shares={"rated": 0.5}, line_dynamics=False)
+    return replace(
+        whole, states=whole.states[:2], probabilities={"rated": 0.5}, line_dynamics=False
+    )
 
 
 @pytest.fixture(scope="module")

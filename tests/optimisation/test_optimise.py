@@ -34,8 +34,10 @@ def small(study, **changes):
     figures.
     """
     stages = tuple(replace(s, population=20, generations=2) for s in study.stages)
-    shares = {"u11": 0.5, "u17": 0.5}
-    return replace(study, bands=FEW, stages=stages, polish=False, shares=shares, **changes)
+    probabilities = {"u11": 0.5, "u17": 0.5}
+    return replace(
+        study, bands=FEW, stages=stages, polish=False, probabilities=probabilities, **changes
+    )
 
 
 @pytest.fixture(scope="module")
@@ -421,8 +423,12 @@ def test_equivalent_loads_of_the_life_add_up_with_the_time(tuscany):
     study = replace(tuscany, bands=FEW, drag_model="relative")
     design = np.array([14.0, 45.0, 24.5, 810.0, 820.0])
 
-    def equivalent(shares):
-        return DesignModel(replace(study, shares=shares)).design(design).value("equivalent_moment")
+    def equivalent(probabilities):
+        return (
+            DesignModel(replace(study, probabilities=probabilities))
+            .design(design)
+            .value("equivalent_moment")
+        )
 
     one, other = equivalent({"u09": 1.0}), equivalent({"u17": 1.0})
     both = equivalent({"u09": 0.3, "u17": 0.2})
@@ -431,10 +437,10 @@ def test_equivalent_loads_of_the_life_add_up_with_the_time(tuscany):
 
 def test_a_site_gives_the_load_cases_of_operation():
     study = load_optimisation("lifetime")
-    site, shares = study.site, study.probabilities
-    assert set(shares) == {s.name for s in study.states[1:]}
+    site, probabilities = study.site, study.probabilities
+    assert set(probabilities) == {s.name for s in study.states[1:]}
     # the time between cut-in and cut-out by the distribution of the wind speed; bins below a
     # thousandth are left out
     wind = site.model.variables[0]
     low, high = (variable_to_normal(wind, u / site.to_hub) for u in (site.cut_in, site.cut_out))
-    assert sum(shares.values()) == pytest.approx(ndtr(high) - ndtr(low), abs=0.005)
+    assert sum(probabilities.values()) == pytest.approx(ndtr(high) - ndtr(low), abs=0.005)

@@ -38,8 +38,8 @@ def small(**changes):
     stages = tuple(
         replace(s, population=sizes[s.name][0], generations=sizes[s.name][1]) for s in study.stages
     )
-    shares = {"u11": 0.5, "u17": 0.5}
-    states = tuple(s for s in study.states if s.name in ("rated", *shares))
+    probabilities = {"u11": 0.5, "u17": 0.5}
+    states = tuple(s for s in study.states if s.name in ("rated", *probabilities))
     limits = tuple(
         replace(c, factor=0.95) if (c.stage, c.quantity) == ("fatigue", "cost") else c
         for c in study.constraints
@@ -50,7 +50,7 @@ def small(**changes):
             "constraints": limits,
             "bands": COARSE,
             "states": states,
-            "shares": shares,
+            "probabilities": probabilities,
             "stages": stages,
             "polish": False,
         }
@@ -436,8 +436,8 @@ def test_without_figures(grid_result, tmp_path):
 
 
 def test_an_incomplete_fatigue_table_is_reported(result, findings):
-    def codes(shares):
-        changed = replace(result, study=replace(result.study, shares=shares))
+    def codes(probabilities):
+        changed = replace(result, study=replace(result.study, probabilities=probabilities))
         return {alert.code for alert in optimisation_document(changed, findings).alerts}
 
     assert "fatigue_hours" not in codes({"u11": 0.5, "u17": 0.5})
