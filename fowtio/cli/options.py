@@ -20,10 +20,12 @@ def examples(*lines: str) -> str:
 
 
 def folder_option(default: str) -> typer.models.OptionInfo:
+    """Return the option `-o`, whose help names the default folder."""
     return typer.Option("-o", "--out", help=f"folder; default: {default}")
 
 
 def option(text: str) -> typer.models.OptionInfo:
+    """Return an option with a help text."""
     return typer.Option(help=text)
 
 

@@ -34,18 +34,37 @@ class AnalysedDesign(Protocol):
     """What the quantities are read from, in SI units. `case` is the name of a load case."""
 
     @property
-    def floater(self) -> Floater: ...
+    def floater(self) -> Floater:
+        """The ballasted hull with its moorings."""
+
     @property
-    def breaking_load(self) -> float: ...
+    def breaking_load(self) -> float:
+        """Minimum breaking load of a mooring line [N]."""
+
     @property
-    def account(self) -> tuple[CostItem, ...]: ...
-    def statistics(self, case: str) -> Statistics: ...
-    def moorings(self, case: str) -> MooringState: ...
-    def natural_frequency(self, case: str, dof: str) -> float: ...
-    def rao_peak(self, case: str, dof: str) -> float: ...
-    def lifetime_dels(self) -> dict[str, float]: ...
-    def damage(self) -> float: ...
-    def energy_cost(self) -> float: ...
+    def account(self) -> tuple[CostItem, ...]:
+        """Cost items of the foundation."""
+
+    def statistics(self, case: str) -> Statistics:
+        """Return the statistics of channels and resultants."""
+
+    def moorings(self, case: str) -> MooringState:
+        """Return the moorings at the operating point."""
+
+    def natural_frequency(self, case: str, dof: str) -> float:
+        """Return the frequency of the mode that is named after a DOF."""
+
+    def rao_peak(self, case: str, dof: str) -> float:
+        """Return the largest motion per metre of wave amplitude."""
+
+    def lifetime_dels(self) -> dict[str, float]:
+        """Return the DELs over the fatigue table, by channel."""
+
+    def damage(self) -> float:
+        """Return the fatigue damage of the tower base."""
+
+    def energy_cost(self) -> float:
+        """Return the levelised cost of energy."""
 
 
 Getter = Callable[[AnalysedDesign, str], float]

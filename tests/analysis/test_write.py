@@ -261,8 +261,10 @@ class TestNetcdf:
 
     def test_spectrum_integrates_to_variance(self, data):
         variance = [integration_weights(s.omega.values) @ s.values for s in data.spectrum]
-        # the same trapezoids as the statistics: rounding, and channels at rest
-        np.testing.assert_allclose(variance, data["std"].values ** 2, rtol=1e-9, atol=1e-20)
+        # The statistics integrate the incoherent spectra in single precision.
+        np.testing.assert_allclose(
+            variance, data["std"].values ** 2, rtol=np.finfo("f").eps * 4, atol=1e-20
+        )
 
     def test_frequency_in_both_units(self, data):
         np.testing.assert_allclose(2 * np.pi * data.frequency.values, data.omega.values, rtol=1e-14)

@@ -91,9 +91,8 @@ def test_check_has_the_turbine_in_operation_as_it_runs(made):
     """
     states = fowtio.load(made["semi"].study).states
     model = check_study(made["semi"].study)
-    assert max(s.wind_speed for s in states) > 25 > max(p.wind_speed for p in model.points)
-    running = {s.operation for s in states if s.parked is None and s.wind_speed > 0}
-    assert running == {p.operation for p in model.points if p.wind_speed > 0}
+    assert model.at(40.0).operation.parked
+    assert {s.operation for s in states} == {p.operation for p in model.points}
 
 
 @pytest.mark.parametrize(

@@ -159,7 +159,7 @@ def test_a_spar_of_strips_has_the_published_periods(strip_spar):
     # volume of 8029 m3; periods of the whole system published for OC3: surge 125, heave 30.9, pitch
     # 29.5 s
     model = assemble_study(fowtio.load(strip_spar))
-    assert model.hydro.volume == pytest.approx(8029, rel=1e-3)
+    assert model.model.hydro.volume == pytest.approx(8029, rel=1e-3)
     modes = dict(
         zip(model.points[0].modes.names, 2 * np.pi / model.points[0].modes.frequency, strict=True)
     )

@@ -121,6 +121,7 @@ class Floater:
         study.write_text("\n".join(lines) + "\n")
         results = fowtio.run_study(study)
         errors = [a.message for a in results.alerts if a.severity == "error"]
+        errors += [a.message for a in results.alerts if "did not converge" in a.message]
         if errors:
             raise fowtio.ModelError(" ".join(errors))
         statistics = results.to_pandas().loc["case"]

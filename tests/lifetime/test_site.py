@@ -271,7 +271,7 @@ def test_prices_of_a_cost_file_are_inputs_and_its_problems_are_reported(tmp_path
     path.write_text(source.replace("0.5          PriceSteel", "1.0          PriceSteel"))
     plain, dear = cost_study("tuscany"), cost_study(path)
     for a, b in zip(plain.designs, dear.designs, strict=True):
-        assert b.total - a.total == pytest.approx(0.5 * sum(p.mass for p in a.plating))
+        assert b.total - a.total == pytest.approx(0.5 * a.hull.steel_mass)
     assert [d.name for d in plain.ranked] == [d.name for d in dear.ranked]
     path.write_text(source.replace("PriceSteel ", "PriceStell ").replace('"drag" ', '"drg"  '))
     with pytest.raises(CaseError, match="did you mean PriceSteel") as caught:

@@ -13,7 +13,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 import fowtio
-from fowtio.analysis.assembly import assemble_study
+from fowtio.analysis.assembly import assemble_study, steady_case
 from fowtio.deck.turbine.elastodyn import read_elastodyn
 from fowtio.formats.openfast.rotor_table import read_rotor_table
 from model.aero.performance import (
@@ -90,7 +90,8 @@ def nrel():
 def linearised():
     """The turbine's matrices from OpenFAST's linearisations, by wind speed."""
     model = assemble_study(
-        fowtio.load(VALIDATION / "oc4_deepcwind" / "oc4.fowt"), speeds=[8.0, 11.0, 18.0, 24.0]
+        fowtio.load(VALIDATION / "oc4_deepcwind" / "oc4.fowt"),
+        cases=[steady_case(u) for u in (8.0, 11.0, 18.0, 24.0)],
     )
     return {p.wind_speed: p.turbine for p in model.points}
 

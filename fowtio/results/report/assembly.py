@@ -99,6 +99,7 @@ def _model_document(
 
 
 def study_path(assembly: Assembly) -> Path | None:
+    """Return the study file; None for a model that was written in Python."""
     return assembly.model.source.study.path if assembly.model.source else None
 
 
@@ -145,6 +146,7 @@ def _members(members: Any) -> str:
 
 
 def mode_data(point: OperatingPoint) -> list[NaturalMode]:
+    """Return the natural modes as the JSON output lists them."""
     modes = point.modes
     return [
         NaturalMode(
