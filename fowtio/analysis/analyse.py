@@ -29,6 +29,7 @@ from fowtio.errors import ModelError
 from fowtio.progress import log
 from fowtio.study.load_cases import LoadCase
 from model.dynamics.excitation import Excitation, wave_headings
+from model.dynamics.force import ConstantMatrices, widen
 from model.dynamics.settings import Settings
 from model.frequencies import Peak
 from model.hydro.qtf import QTF
@@ -37,6 +38,7 @@ from model.loads.statistics import statistics
 from model.system.closed_loop import RotorSimulation
 from model.system.designs import solve_designs
 from model.system.response import Response, solve
+from model.system.undamped import finite_duration_damping
 
 # Load cases times frequencies in one batch. For OC4, four times as many need 200 MB more and save
 # 6 % of the time.
@@ -136,6 +138,7 @@ def can_batch(model: Model, case: LoadCase, settings: Settings) -> bool:
     """Return whether grid and excitation are independent of the floater; see `analyse_designs`."""
     second_order = model.drift or model.drift_members or model.sum_forces or model.surface_drag
     excluded = model.closed_loop or second_order or case.current or model.current
+    excluded = excluded or model.options.drag_model == "none"  # see added_damping
     return bool(settings.frequencies and model.mooring and not excluded)
 
 
@@ -262,7 +265,15 @@ def point_response(
     system = point.system
     if rotor is not None:
         system = replace(system, rotor=rotor.response)
+    if damping := added_damping(model, point):
+        system = replace(system, parts=(*system.parts, widen(damping, system.dofs)))
     return solve(system, point.mean, excitation, settings, drag=model.options.drag_model)
+
+
+def added_damping(model: Model, point: OperatingPoint) -> ConstantMatrices | None:
+    """Return the damping of moored motions that have none; see `model.system.undamped`."""
+    drag = model.options.drag_model != "none"
+    return finite_duration_damping(point.system, point.mean, point.modes, drag=drag)
 
 
 def _require_convergence(case: LoadCase, response: Response) -> None:

@@ -6,7 +6,8 @@ from collections.abc import Iterator, Sequence
 
 import numpy as np
 
-from fowtio.alerts import ERROR, WARNING
+from fowtio.alerts import ERROR, INFO, WARNING
+from fowtio.analysis.analyse import added_damping
 from fowtio.analysis.frequencies import ALERT_TOLERANCE, default_range, excited_spectra, resonances
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
@@ -17,6 +18,9 @@ from fowtio.study.load_cases import LoadCase
 from model.dynamics.settings import Settings
 from model.environment.sea import SeaState, moments, wave_spectrum
 from model.frequencies import integration_weights
+from model.loads.channels import MOTION_CHANNELS
+from model.loads.statistics import ESTIMATES
+from model.system.undamped import SEA_STATE
 
 _WAVE_FREQUENCIES = np.geomspace(0.01, 30, 250)  # rad/s, of any sea at full scale
 _SEA_STATE = 10_800.0  # s, duration at full scale
@@ -101,6 +105,37 @@ def _stationary(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
             f"An almost undamped resonance at {centre[k] / 2 / np.pi:.3g} Hz causes "
             f"{100 * fraction[k]:.0f} % of the variance of {outputs.names[k]} in "
             f"{item.case.name!r}. It builds up for longer than a sea state lasts."
+        )
+
+
+@check("loads", "undamped", WARNING, "Add damping to this motion: AddBLin or AddBQuad.")
+def _finite_duration(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
+    """Report the added damping where its resonance holds a noticeable part of the variance."""
+    if (damping := added_damping(model, item.point)) is None:
+        return
+    omega, outputs = item.omega, item.point.outputs
+    spectra = excited_spectra(outputs, item.response)
+    duration = SEA_STATE / model.hydro.frequency_scale
+    for dof in damping.dofs:
+        spectrum = spectra[outputs.names.index(MOTION_CHANNELS[dof][0])]
+        if np.pi / duration * spectrum.max() > ALERT_TOLERANCE * moments(spectrum, omega, 0):
+            yield (
+                f"The {dof} resonance is undamped in {item.case.name!r}, so its variance grows with"
+                f" time. The result is the mean over the first {duration / 3600:.2g} h."
+            )
+
+
+@check("loads", "sampling_error", INFO, "Four times NRealisations halves it.")
+def _sampling_error(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
+    """A channel that rarely leaves a limit of the controller has few events in the records."""
+    found = item.statistics
+    error = found.standard_error[:, ESTIMATES.index("std")] / np.where(
+        found.std > 0, found.std, np.inf
+    )
+    if error[k := error.argmax()] > ALERT_TOLERANCE / 2:
+        yield (
+            f"The standard deviation of {found.names[k]} in {item.case.name!r} has a standard "
+            f"error of {100 * error[k]:.2g} %."
         )
 
 

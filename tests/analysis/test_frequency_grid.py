@@ -11,7 +11,9 @@ import fowtio
 from fowtio.analysis.assembly import steady_case
 from fowtio.checks import all_alerts
 from model.environment.current import Current
-from model.environment.sea import SeaState, moments
+from model.environment.sea import SeaState, moments, wave_spectrum
+from model.hydro.coefficients import excitation_at
+from model.system.undamped import SEA_STATE
 
 ROOT = Path(__file__).resolve().parents[2]
 BENCHMARK = runpy.run_path(str(ROOT / "benchmarks/convergence.py"))
@@ -94,7 +96,40 @@ def test_alerts_of_a_range_that_is_too_narrow(tlp):
 
 def test_alerts_of_unresolved_resonances(tlp):
     assert messages(*tlp, "unresolved_resonance", frequencies=np.linspace(0.0003, 2, 150))
-    assert messages(*bundled("iti_barge/iti", "white_noise"), "unresolved_resonance")
+    coarse = {"frequencies": np.linspace(0.0003, 2, 150), "max_iterations": 1}
+    assert "did not converge" in messages(*tlp, "unresolved_resonance", **coarse)
+
+
+def test_undamped_surge_has_its_mean_variance_over_a_sea_state():
+    """σ² = π S T / (4 m k); the 3 % allow for the response away from the resonance."""
+    model, (case,) = bundled("iti_barge/iti", "white_noise")
+    case = replace(case, sea=replace(case.sea, significant_height=0.01))  # linear moorings
+    results = fowtio.analyse(replace(model, dofs=("surge",)), [case])
+    result, duration = results[0], SEA_STATE / model.hydro.frequency_scale
+    omega, stiffness = result.point.modes.frequency, result.point.mean.stiffness.item()
+    force = excitation_at(
+        result.point.system.hydro, omega, 0.0, low_frequency=model.options.low_frequency_excitation
+    )[..., 0]
+    exact = (
+        np.pi
+        * abs(force) ** 2
+        * wave_spectrum(case.sea, omega)
+        * duration
+        * omega**2
+        / (4 * stiffness**2)
+    )
+    assert result.statistics.std[0] ** 2 == pytest.approx(exact.item(), rel=0.03)
+    assert any("surge resonance is undamped" in alert.message for alert in results.alerts)
+
+
+def test_the_tlp_converges_in_oblique_waves(tlp):
+    """They excite the undamped yaw. The limit is that of `benchmarks/convergence.py`."""
+    model, (_, storm) = tlp
+    case = replace(steady_case(0.0), sea=replace(storm.sea, heading=0.5))
+    default, fine = (
+        fowtio.analyse(model, [case], replace(DEFAULT, frequency_count=n))[0] for n in (400, 1600)
+    )
+    assert default.statistics.std == pytest.approx(fine.statistics.std, rel=0.015)
 
 
 def test_alert_of_a_resonance_that_does_not_become_stationary(tlp):

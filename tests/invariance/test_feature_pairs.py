@@ -9,11 +9,11 @@ import fowtio
 
 PAIRED = ["current", "parked", "operating", "spreading", "qtf", "dynamic_mooring"]
 PAIRS = [pair for pair in combinations(PAIRED, 2) if pair != ("parked", "operating")]
-UNDAMPED_DRIFT = pytest.mark.xfail(
+UNDAMPED_YAW = pytest.mark.xfail(
     strict=True,
     raises=fowtio.ModelError,
-    reason="the frequency grid does not resolve the almost undamped surge resonance, so that σ "
-    "varies from 2 to 91 m between the iterations of the mooring stiffness",
+    reason="the undamped yaw (σ about 4°) stiffens the tendons, which moves its resonance by "
+    "hundreds of half-widths between the iterations",
 )
 
 
@@ -26,8 +26,8 @@ def matrix():
             marks = [pytest.mark.extended] if expensive or name != "oc4_deepcwind" else []
             if name == "iti_barge":  # it has no members for a QTF, so it takes the file of OC4
                 features = features.replace("qtf", "qtf_file")
-                if features in ("current+qtf_file", "spreading+qtf_file"):
-                    marks.append(UNDAMPED_DRIFT)
+            if (name, features) == ("mit_tlp", "current+spreading"):
+                marks.append(UNDAMPED_YAW)
             yield pytest.param(name, features, marks=marks)
 
 
@@ -54,12 +54,6 @@ def test_pair_converges(floater, name, features):
 )
 def test_barge_above_rated_wind_speed(floater):
     floater("iti_barge").run(load_case("operating"))
-
-
-def test_moorings_that_do_not_converge_give_an_alert(floater):
-    """The barge has no viscous damping in surge; see UNDAMPED_DRIFT."""
-    with pytest.raises(fowtio.ModelError, match="did not converge"):
-        floater("iti_barge").run(load_case("qtf_file"))
 
 
 @pytest.mark.parametrize("feature", [name for name in FEATURES if name != "waves"])

@@ -1,0 +1,46 @@
+"""Damping that represents the finite duration of a sea state, for undamped moored motions.
+
+An undamped oscillator in random waves has no stationary variance: starting at rest, its variance
+grows as π S t / (2 m k). The mean over a time T equals the stationary variance π S / (2 c k) with
+the damping c = 2 m / T. Surge, sway and yaw need this limit, because their variance changes the
+mooring stiffness and thereby their own natural frequency.
+"""
+
+from __future__ import annotations
+
+import numpy as np
+
+from model.conventions import PLATFORM_DOFS
+from model.drag.elements import element_motion, resisted_directions
+from model.dynamics.force import ConstantMatrices
+from model.dynamics.modes import Modes
+from model.system.assemble import MeanPosition, System
+
+SEA_STATE = 7000.0  # T times the frequency scale of the hull; three hours for OC4
+MOORED_MOTIONS = ("surge", "sway", "yaw")
+
+
+def finite_duration_damping(
+    system: System, mean: MeanPosition, modes: Modes, *, drag: bool
+) -> ConstantMatrices | None:
+    """Return the damping that raises the half-widths of the moored modes to 1 / T.
+
+    Motions on which hull drag or line drag acts get none. The result is None if no motion needs it.
+    """
+    if system.mooring is None or system.mooring.dynamics:
+        return None
+    motion = element_motion(system.drag, resisted_directions(system.drag))
+    quadratic = system.drag.factor @ (motion**2).sum(axis=1) + np.diag(system.quadratic_damping)
+    damped = drag & (quadratic > 1e-12 * quadratic.max())
+    minimum, added = system.hydro.frequency_scale / SEA_STATE, {}
+    for name, omega, ratio in zip(modes.names, modes.frequency, modes.damping_ratio, strict=True):
+        if (
+            name in MOORED_MOTIONS
+            and not damped[PLATFORM_DOFS.index(name)]
+            and abs(ratio * omega) < minimum
+        ):
+            mass = np.diag(mean.stiffness)[system.dofs.index(name)] / omega**2
+            added[name] = 2 * mass * (minimum - ratio * omega)
+    if not added:
+        return None
+    return ConstantMatrices("finite duration", tuple(added), damping=np.diag(list(added.values())))
