@@ -138,8 +138,8 @@ def can_batch(model: Model, case: LoadCase, settings: Settings) -> bool:
     """Return whether grid and excitation are independent of the floater; see `analyse_designs`."""
     second_order = model.drift or model.drift_members or model.sum_forces or model.surface_drag
     excluded = model.closed_loop or second_order or case.current or model.current
-    excluded = excluded or model.options.drag_model == "none"  # see added_damping
-    return bool(settings.frequencies and model.mooring and not excluded)
+    damped = model.options.drag_model != "none"  # see added_damping
+    return bool(settings.frequencies and model.mooring and damped and not excluded)
 
 
 def _batches(assembly: Assembly) -> Iterator[_Batch]:
