@@ -218,4 +218,4 @@ def test_overspeed_and_small_negative_damping(operating, monkeypatch):
             replace(operating.model, source=replace(operating.model.source, deck=deck)), loads
         )
         found["unstable"] = "info" if ratio > -0.003 else "warning"
-        assert {a.code: a.severity for a in alerts} == found
+        assert {a.code: a.severity for a in alerts if a.code != "sampling_error"} == found

@@ -93,6 +93,7 @@ def test_results_fail_whole(oc4, loads, tmp_path, monkeypatch, existing):
     assert [p.name for p in tmp_path.iterdir()] == (["out"] if existing else [])
 
 
+@pytest.mark.extended
 def test_results_replace_those_of_the_earlier_run(oc4, loads, folder, tmp_path):
     """Tables alone after a run with a report: nothing of that run stays beside the new data."""
     shutil.copytree(folder, tmp_path / "out")

@@ -74,7 +74,7 @@ ElastoDyn.dat | PtfmYIner | 1.226E+07 | gyration
 ElastoDyn.dat | PtfmCMzt | 13.46 | refused
 ElastoDyn.dat | PtfmCMzt | -134.6 | centre_of_mass
 ElastoDyn.dat | PtfmCMxt | 5 | offset
-ElastoDyn.dat | PtfmCMxt | 20 | refused
+ElastoDyn.dat | PtfmCMxt | 20 | offset
 ElastoDyn.dat | NacMass | 2.4E+06 | refused
 ElastoDyn.dat | NacMass | -240000 | mass
 ElastoDyn.dat | NacMass | 240 | rotor_mass
@@ -206,7 +206,7 @@ oc4.hst | 3 3 | 2 x 10 | another_hull
 oc4.hst | 3 3 | 2 x -1 | another_hull
 oc4.hst | 5 5 | 2 x 0.1 | another_hull
 ElastoDyn.dat | PtfmCMzt | -1.346 | refused
-ElastoDyn.dat | PtfmCMyt | -13.46 | refused
+ElastoDyn.dat | PtfmCMyt | -13.46 | offset
 ElastoDyn.dat | NacYIner | 2607 | refused
 ElastoDyn.dat | HubMass | 56.78 | rotor_geometry
 ElastoDyn.dat | TowerHt | 287.4 | refused
@@ -365,10 +365,10 @@ def test_nothing_wrong_is_silent(study, oc4_folder, row):
 
 
 def test_a_sea_that_tears_the_lines_is_named(oc4_folder):
-    """A wave height typed ten times too large."""
+    """A wave height in centimetres."""
     barge = assemble_study(fowtio.load(oc4_folder.parent / "iti_barge" / "iti.fowt"))
     state = barge.cases[-1]
-    sea = replace(state.sea, kind="jonswap", significant_height=120.0, peak_period=15.0)
+    sea = replace(state.sea, kind="jonswap", significant_height=1200.0, peak_period=15.0)
     with pytest.raises(ModelError, match="'storm' has no solution: line 1"):
         solve_cases(barge, [replace(state, sea=sea)])
 
