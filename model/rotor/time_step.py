@@ -38,6 +38,7 @@ _HIGH_TORQUE = 1.01  # over the largest optimal torque; PI control takes over ab
 _WAKE_FEEDTHROUGH = 0.6  # of Øye's first filter
 _WAKE_RATIO = 0.39 - 0.26 * 0.7**2  # of Øye's time constants, at 70 % of the radius
 _WAKE_ITERATIONS = 3  # of the equivalent wind speed
+_MAX_INTENSITY = 1 / 3  # within the disk; the expansion fails where the flow reverses within 3 σ
 
 _compiled = njit(cache=True, error_model="numpy")
 
@@ -245,10 +246,8 @@ def _accelerate(rotor: Drivetrain, step: float, state: NDArray, wind: NDArray) -
     table = look_up(rotor.coefficients, rotor.radius, state[SPEED], wind, state[PITCH])
     thrust = np.empty(len(wind))
     for c in range(len(wind)):
-        steady, turbulent = (
-            rotor.pressure_area * wind[c] ** 2,
-            rotor.pressure_area * rotor.within**2,
-        )
+        steady = rotor.pressure_area * wind[c] ** 2
+        turbulent = steady * min(rotor.within / wind[c], _MAX_INTENSITY) ** 2
         thrust[c] = table[0, c] * steady + table[2, c] * turbulent
         torque = (table[1, c] * steady + table[3, c] * turbulent) * rotor.radius
         acceleration = (torque - state[TORQUE, c]) / rotor.inertia

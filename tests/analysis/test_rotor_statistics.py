@@ -157,3 +157,14 @@ def test_standard_errors_are_the_scatter_over_seeds(run):
     }
     print(f"scatter over standard error: {np.percentile(list(ratio.values()), [0, 50, 100])}")
     assert not {key: value for key, value in ratio.items() if not 0.48 < value < 1.59}
+
+
+def test_extreme_turbulence_near_cut_in(oc4_folder):
+    """In the lulls of DLC 1.3, the turbulence within the disk exceeds the mean wind over it."""
+    model = fowtio.build(oc4_folder.parent / "scorecard" / "semi_22mw" / "study.fowt")
+    sea = fowtio.SeaState(significant_height=1.0, peak_period=6.0)
+    case = fowtio.LoadCase(name="1.3", wind_speed=4.0, turbulence=0.6, sea=sea)
+    results = fowtio.analyse(model, [case], fowtio.Settings(realisations=64))
+    assert "rotor_convergence" not in {alert.code for alert in results.alerts}
+    thrust = results[0].statistics.select(["RtAeroFxh"])
+    assert 0 < thrust.std < thrust.mean

@@ -223,7 +223,7 @@ def test_slow_drift_of_the_internal_sea(oc4, tmp_path):
         source="",
     )
     exported = export_fmu(
-        replace(oc4, drift=drift), tmp_path / "drift.fmu", state="white_noise", inputs=["sea"]
+        replace(oc4.model, drift=drift), tmp_path / "drift.fmu", state="white_noise", inputs=["sea"]
     )
     height = exported.linearised.case.sea.significant_height  # to which the drag belongs
     start = {"Sea.Hs": height, "Sea.Tp": 11.0, "Sea.Gamma": 2.0}
