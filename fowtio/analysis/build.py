@@ -23,7 +23,10 @@ from fowtio.formats.openfast.turbsim import hub_wind, read_turbsim
 from fowtio.progress import log
 from fowtio.study.case import Study
 from fowtio.study.load_cases import LoadCase
+from fowtio.study.parts import Parts
 from model.aero.parked import Parked
+from model.conventions import PLATFORM_DOFS
+from model.dynamics.force import ConstantMatrices
 from model.environment.sea import SeaState
 from model.hydro.coefficients import HydroCoefficients
 from model.hydro.qtf import QTF
@@ -35,10 +38,10 @@ from model.structure.dampers import Damper
 def build(study: Study) -> Model:
     """Read all files that a study names; see `fowtio.build` for the errors."""
     log.info("reading the deck")
-    deck = read_deck(study.deck)
+    deck = read_deck(study.require_deck("the model"))
     hydro = deck_hydro(deck, study.hydro)
     try:
-        model = _floater(study, deck, hydro)
+        model = _with_parts(_floater(study, deck, hydro), study.parts)
     except CheckError as error:
         raise CheckError(error.alerts, deck.path) from None
     model, mooring_notes = _with_line_dynamics(model, study.options.line_dynamics)
@@ -83,6 +86,20 @@ def _floater(study: Study, deck: Deck, hydro: HydroCoefficients) -> Model:
         shear=deck.inflow.shear if deck.inflow else 0.0,
         options=ModelOptions(**_values(ModelOptions, study.options)),
     )
+
+
+def _with_parts(model: Model, parts: Parts) -> Model:
+    """Replace the additional matrices of a model with those that the study gives."""
+    terms = {"force": parts.preload, "stiffness": parts.stiffness, "damping": parts.damping}
+    if given := _given(terms):
+        base = model.additional or ConstantMatrices("additional linear terms", PLATFORM_DOFS)
+        source = "study file" + (f" and {base.source}" if model.additional else "")
+        model = replace(model, additional=replace(base, source=source, **given))
+    return replace(model, **_given({"quadratic_damping": parts.quadratic_damping}))
+
+
+def _given(values: dict[str, Any]) -> dict[str, Any]:
+    return {name: value for name, value in values.items() if value is not None}
 
 
 def _values(kind: type[Damper | ModelOptions], source: object) -> dict[str, Any]:

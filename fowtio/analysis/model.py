@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass, field, fields, replace
 from functools import cached_property
+from pathlib import Path
 from typing import Any, Protocol
 
 import numpy as np
@@ -91,6 +92,8 @@ class Source:
 
     Attributes
     ----------
+    deck : Deck or None
+        None for a study of single files.
     original : Model
         The model as it was read.
     load_cases : tuple of LoadCase
@@ -100,12 +103,17 @@ class Source:
     """
 
     study: Study
-    deck: Deck
+    deck: Deck | None
     original: Model
     load_cases: tuple[LoadCase, ...]
     notes: tuple[str | Alert, ...] = ()
 
     __repr__ = brief_repr
+
+    @property
+    def mooring_path(self) -> Path | None:
+        """The mooring file of the study, or else that of the deck."""
+        return self.study.parts.mooring or (self.deck.mooring_path if self.deck else None)
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)

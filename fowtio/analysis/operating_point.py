@@ -267,8 +267,8 @@ def _as_model_error(model: Model, *, mooring: bool = False) -> Iterator[None]:
     except ValueError as error:
         if model.source is None or model.changes:
             raise ModelError(str(error)) from error  # the traceback may end in the user's code
-        deck = model.source.deck
-        path = deck.mooring_path if mooring and deck.mooring_path else deck.path
+        study = model.source.study
+        path = (mooring and model.source.mooring_path) or study.deck or study.path
         raise ModelError(f"{path}: {error}") from None
 
 

@@ -62,7 +62,7 @@ def model_alerts(
     """Return the alerts that are known before the load cases are solved, errors first."""
     distinct = sorted(dict.fromkeys(points), key=lambda point: point.wind_speed)
     out = run_checks("input", (model,), ())
-    if model.source is not None:
+    if model.source and model.source.deck:
         out += run_checks("hydrodyn", (model, model.source.deck.hydrodyn), ())
     out += run_checks("settings", (settings, distinct), ())
     if distinct:
@@ -127,7 +127,7 @@ def _notes(model: Model, points: Sequence[OperatingPoint]) -> list[Alert]:
         forces = f"forces ({', '.join(force.name for force in model.forces)})"
         names = ", ".join(forces if name == "forces" else name for name in model.changes)
         notes.insert(0, _note("changed_model", f"The model differs from its files in {names}"))
-    if model.source is not None:
+    if model.source and model.source.deck:
         deck = model.source.deck
         notes += [_note("deck", str(note)) for note in deck.notes]
         notes += [_note("not_modelled", f"Not modelled: {item}") for item in deck.not_modelled]

@@ -239,7 +239,7 @@ def cube_side(hydro: HydroCoefficients) -> float:
 def member_draft(model: Model) -> float:
     """Return the draft [m] of the drag elements and the deck's members; zero without members."""
     heights = [model.drag.position[:, 2]]
-    if model.source and (hydrodyn := model.source.deck.hydrodyn):
+    if model.source and model.source.deck and (hydrodyn := model.source.deck.hydrodyn):
         heights += [hydrodyn.members.start[:, 2], hydrodyn.members.end[:, 2]]
     return -float(np.concatenate(heights).min(initial=0))
 

@@ -121,7 +121,7 @@ def _overspeed(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     """A turbine that shuts down has other loads than one that runs on."""
     if item.rotor is None or item.point.controlled is None:
         return
-    servodyn = model.source.deck.servodyn if model.source else None
+    servodyn = model.source.deck.servodyn if model.source and model.source.deck else None
     own = servodyn.discon if servodyn else None
     rated = item.point.controlled.rotor.controller.torque.rated_speed
     limit = (own and own.shutdown_speed) or _SHUTDOWN * rated

@@ -14,15 +14,15 @@ def input_files(model: Model) -> list[Path]:
     """Return the absolute paths of the files that a model was read from, the study file first."""
     if model.source is None:
         return []
-    study = model.source.study
-    files = [study.path, *model.source.deck.files, *_coefficients(model.source.deck, study.hydro)]
+    study, deck = model.source.study, model.source.deck
+    files = [study.path, *(deck.files if deck else ()), *_coefficients(deck, study.hydro)]
     for entry in study.linearisations:
         files += entry.files
         if entry.deck is not None:
             deck = read_deck(entry.deck)
             files += [*deck.files, *_coefficients(deck)]
     files += [entry.path for entry in (study.turbine, study.rotor) if entry is not None]
-    files += [study.drift_file] if study.drift_file is not None else []
+    files += filter(None, (study.drift_file, study.parts.mooring))
     for reference in study.references:
         files += reference.files
     return list({Path(os.path.abspath(f)): None for f in files if Path(f).is_file()})
@@ -53,14 +53,14 @@ def origin(model: Model) -> dict[str, str]:
     return {
         "title": (study.title or study.path.stem) + " (changed in Python)" * bool(model.changes),
         "study": study.path.name,
-        "deck": deck.path.name,
-        "deck_title": deck.title,
+        "deck": deck.path.name if deck else "none",
+        "deck_title": deck.title if deck else "",
     }
 
 
-def _coefficients(deck: Deck, stem: Path | None = None) -> list[Path]:
+def _coefficients(deck: Deck | None, stem: Path | None = None) -> list[Path]:
     """Return the files of the hydrodynamic coefficients, all of a set for its stem."""
-    if stem is None and deck.hydrodyn is not None and deck.hydrodyn.potential_flow:
+    if stem is None and deck and deck.hydrodyn and deck.hydrodyn.potential_flow:
         stem = deck.hydrodyn.coefficients
     if stem is None:
         return []

@@ -151,7 +151,8 @@ def fingerprint(study: Study, case: LoadCase) -> str:
     """
     row = load_case_row(case) | {"spreading": case.sea.spreading, "seas": len(case.more_seas)}
     values = [f"{v:.6g}" if isinstance(v, float) else str(v) for _, v in sorted(row.items())]
-    return hashlib.sha256(" ".join(values + deck_values(study.deck)).encode()).hexdigest()
+    values += deck_values(study.require_deck("the scorecard"))
+    return hashlib.sha256(" ".join(values).encode()).hexdigest()
 
 
 def _scored_channels(series: TimeSeries, case: LoadCase) -> tuple[dict[str, str], np.ndarray]:

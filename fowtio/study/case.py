@@ -12,7 +12,7 @@ import numpy as np
 
 from fowtio.deck.deck import read_deck
 from fowtio.deck.qtf import DRIFT_USES, SURFACE_DRAG
-from fowtio.errors import FormatError
+from fowtio.errors import FormatError, ModelError
 from fowtio.formats.openfast.linearisation import has_free_generator
 from fowtio.formats.text import find_paths
 from fowtio.formats.turbine_table import read_turbine_table
@@ -37,6 +37,7 @@ from fowtio.study.load_cases import (
     parse_load_cases,
     read_columns,
 )
+from fowtio.study.parts import Parts
 from fowtio.study.references import REFERENCE_TABLES, DecayReference, Reference, read_references
 from fowtio.study.rotor import ROTOR, RotorEntry, rotor_entry
 from model.conventions import PLATFORM_DOFS
@@ -234,7 +235,9 @@ class Study:
 
     path: Path
     title: str
-    deck: Path = entry("Deck", FILE, "OpenFAST primary file (.fst)")
+    deck: Path | None = entry(
+        "Deck", FILE, "OpenFAST primary file (.fst); it gives what the study does not name", None
+    )
     hydro: Path | None = entry(
         "HydroFile", _STEM, "hydrodynamic coefficients; DEFAULT: those of the deck", None
     )
@@ -256,6 +259,7 @@ class Study:
     direct: tuple[Path, ...] = entry(
         "DirectLin", FILES, "linearisation with the states of HydroDyn, for comparison", ()
     )
+    parts: Parts = field(default_factory=Parts)
     linearisations: tuple[LinearisationEntry, ...] = ()
     rotor: RotorEntry | None = None
     states: tuple[LoadCase, ...] = ()
@@ -267,6 +271,15 @@ class Study:
     commission: Commission = field(default_factory=Commission)
 
     __repr__ = brief_repr
+
+    def require_deck(self, purpose: str) -> Path:
+        """Return the deck, or raise ModelError that `purpose` (a noun phrase) needs one."""
+        if self.deck is None:
+            raise ModelError(
+                f"{self.path}: {purpose} needs an OpenFAST deck, but the study has none. "
+                "Name its primary file (.fst) as Deck."
+            )
+        return self.deck
 
     @cached_property
     def wind_speeds(self) -> tuple[float, ...]:
@@ -319,6 +332,7 @@ STUDY_FILE = Form(
     hint="An OpenFAST primary file (.fst) is read too; fowtio init DIR writes a study file",
     sections={
         "MODEL": entries(Study) + ROTOR,
+        "PLATFORM AND MOORING": entries(Parts),
         "LINEARISATIONS": (_LINEARISATIONS,),
         "SEA AND WIND STATES": (LOAD_CASES,),
         "OPTIONS": SETTINGS + entries(Options) + NOISE_BAND + _EXTRAS,
@@ -363,6 +377,7 @@ def load(path: str | Path) -> Study:
         Study,
         path=path,
         title=contents.title,
+        parts=contents.make(Parts),
         linearisations=linearisations,
         states=cases,
         options=contents.make(Options, extras=contents.make(ExtraOutputs)),
@@ -401,10 +416,10 @@ def _check_references(contents: Contents, cases: Sequence[str]) -> None:
             contents.problem("references", text, row["line"])
 
 
-def _has_controller(deck: Path) -> bool:
+def _has_controller(deck: Path | None) -> bool:
     """Whether a deck gives the turbine in wind by its own controller."""
     try:
-        return read_deck(deck).has_controller
+        return deck is not None and read_deck(deck).has_controller
     except FormatError:
         return False
 

@@ -14,7 +14,7 @@ from fowtio.analysis.assembly import Assembly, OperatingPoint
 from fowtio.checks import assembly_alerts, second_order_sources
 from fowtio.report.document import Block, Bullets, Document, Rows
 from fowtio.results import tables
-from fowtio.results.inputs import origin
+from fowtio.results.inputs import input_files, origin
 from model.describe import quantity
 from model.dynamics.force import ConstantMatrices
 from model.hydro.morison import added_mass_of
@@ -57,6 +57,7 @@ def modes_document(assembly: Assembly) -> Document:
 
 def check_document(assembly: Assembly) -> Document:
     """Return the contents of a study and the contributions at every operating point."""
+    source = assembly.model.source
     units = {
         "mass": "kg, kg m, kg m2",
         "stiffness": "N/m, N, N m",
@@ -66,7 +67,7 @@ def check_document(assembly: Assembly) -> Document:
         "gravity": "m/s2",
     }
     data = {
-        "files": assembly.model.source and assembly.model.source.deck.files,
+        "files": source.deck.files if source and source.deck else input_files(assembly.model),
         **{key: getattr(assembly.model, key) for key in ("depth", "density", "gravity")},
         "units": units,
         "case": study_path(assembly),
@@ -112,13 +113,13 @@ def _contents(assembly: Assembly) -> Rows:
     )
     omega = f"{len(hydro.omega)} frequencies {hydro.omega[0]:.3g} to {hydro.omega[-1]:.3g} rad/s"
     lines = "none"
-    if model.mooring is not None and deck.mooring_path is not None:
-        lines = f"{len(model.mooring.line_names)} lines ({deck.mooring_path.name})"
+    if model.mooring is not None and model.source.mooring_path is not None:
+        lines = f"{len(model.mooring.line_names)} lines ({model.source.mooring_path.name})"
     drag = f"{len(system.drag)} ({int(system.drag.axial.sum())} end plates)"
     if np.any(system.quadratic_damping):
         drag += " and the quadratic damping matrix (AddBQuad)"
     rows = [
-        ("deck", f"{deck.path}, {len(deck.files)} files"),
+        ("deck", f"{deck.path}, {len(deck.files)} files" if deck else "none"),
         ("water", water),
         ("hydrodynamics", f"{omega}, {np.asarray(hydro.heading).size} headings"),
         ("second-order waves", "; ".join(second_order_sources(model)) or "none"),

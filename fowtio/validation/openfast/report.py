@@ -51,15 +51,16 @@ class InputSummary:
 
 def summarise(study: Study, runs: Sequence[Run], folder: Path) -> InputSummary:
     """Compare the input files that `write_runs` wrote into a folder with the deck of a study."""
-    base = runs[0].deck or study.deck
+    deck = study.require_deck("running OpenFAST")
+    base = runs[0].deck or deck
     own = {run.name: compare_decks(base, folder / run.name / MAIN) for run in runs}
     common = [c for c in own[runs[0].name] if all(c in found for found in own.values())]
-    changes = {_CONVERSION: compare_decks(study.deck, base), "all runs": common}
+    changes = {_CONVERSION: compare_decks(deck, base), "all runs": common}
     changes |= {name: [c for c in found if c not in common] for name, found in own.items()}
     return InputSummary(
         changes={scope: found for scope, found in changes.items() if found},
         libraries=tuple(dict.fromkeys(library for run in runs for library in run.libraries)),
-        alerts=tuple(dict.fromkeys(_alerts(read_deck(study.deck), runs))),
+        alerts=tuple(dict.fromkeys(_alerts(read_deck(deck), runs))),
     )
 
 
@@ -159,7 +160,7 @@ def _input_document(study: Study, runs: Sequence[Run], folder: Path, lead: str) 
         title=study.title or study.path.stem,
         cover=Cover(
             kind="OpenFAST input",
-            origin=f"OpenFAST deck {study.deck.name}",
+            origin=f"OpenFAST deck {study.require_deck('running OpenFAST').name}",
             commission=study.commission,
             lead=lead,
         ),

@@ -114,9 +114,11 @@ def write_runs(study: Study, folder: Path, plan: Plan) -> tuple[Study, tuple[Run
             "OpenFAST runs the files of a study, which do not contain changes made to a Model in"
             " Python. Make the changes in the deck and pass fowtio.load(path)."
         )
+    study.require_deck("running OpenFAST")
     assembly = as_assembly(build(study))
     source = assembly.model.source
     assert source is not None
+    assert source.deck is not None
     cases = [assembly.named_case(name) for name in plan.states] or assembly.cases
     if plan.duration >= TEST_RUN:
         _note_short_records(assembly, cases, plan.duration)
@@ -142,6 +144,7 @@ def write_runs(study: Study, folder: Path, plan: Plan) -> tuple[Study, tuple[Run
 
 def _planned(assembly: Assembly, source: Source, case: LoadCase, seed: int, plan: Plan) -> Run:
     """Return a run. Without load cases, a deck keeps a wind that the model cannot represent."""
+    assert source.deck is not None
     deck, own = source.deck, not source.study.states
     has_wind = deck.aerodynamics and deck.blades is not None
     has_wind &= deck.inflow is not None and deck.inflow.speed != 0
@@ -164,6 +167,7 @@ def _write_run(
     run: Run, assembly: Assembly, source: Source, deck: Deck, folder: Path, plan: Plan
 ) -> Run:
     """Write the input of a run, unless it has a record; return it with its deck and libraries."""
+    assert source.deck is not None
     point, run_folder = assembly.point_of(run.case), work_folder(folder, run.name)
     description, done = _description(run, source.deck), record(folder, run).exists()
     if plan.library is not None and plan.library.is_file():
