@@ -1,7 +1,7 @@
 """Frames, signs, degrees of freedom and rigid-body transforms. No other module defines them.
 
-SI units, radians and rad/s. Harmonic quantities are Re{X e^{+i omega t}}. The origin is on the
-tower axis at still water, x points downwind, z up. The degrees of freedom are surge, sway, heave,
+SI units, radians and rad/s. Harmonic quantities are Re{X e^{+i omega t}}. The origin is
+OpenFAST's, at still water; x points downwind, z up. The degrees of freedom are surge, sway, heave,
 roll, pitch and yaw, then structural modes. A heading is the direction of propagation, 0 towards +x,
 counter-clockwise seen from above. At phase 0 a wave crest is at the origin.
 """
@@ -148,7 +148,7 @@ def point_motion(position: ArrayLike) -> NDArray:
     Parameters
     ----------
     position : (..., 3) array
-        Points [m] from the platform reference point.
+        Points [m] from the origin.
 
     Returns
     -------

@@ -78,6 +78,8 @@ def _floater(study: Study, deck: Deck, hydro: HydroCoefficients) -> Model:
         dampers=tuple(Damper(**_values(Damper, c)) for c in controls if c.part != "blade"),
         mooring=deck.mooring,
         accelerometer=structure.accelerometer,
+        reference_point=structure.reference_point,
+        locked_offset=deck.elastodyn.locked_offset,
         standstill=Parked(blade_pitch=deck.elastodyn.blade_pitch, azimuth=azimuth),
         dofs=study.dofs or deck.elastodyn.dofs,
         gravity=deck.gravity,

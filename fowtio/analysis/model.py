@@ -118,7 +118,7 @@ class Source:
 
 @dataclass(frozen=True, eq=False, kw_only=True)
 class Model:
-    """A floating wind turbine, in SI units about the origin on the tower axis at still water.
+    """A floating wind turbine, in SI units about the origin at still water.
 
     Only the first five attributes are required. `with_value`, `scaled`, `with_ballast` and
     `dataclasses.replace` return changed copies, which are validated like the original.
@@ -154,6 +154,11 @@ class Model:
         Tuned mass dampers.
     accelerometer : (3,) array
         Position of the nacelle accelerometer, from the tower top [m].
+    reference_point : (3,) array
+        ElastoDyn's PtfmRefxt, PtfmRefyt and PtfmRefzt [m]. The tower axis passes through it, and
+        PtfmSurge, PtfmSway and PtfmHeave are its translations.
+    locked_offset : (6,) array
+        Values at that point of the platform motions that are not among `dofs` [m, rad].
     aerodynamics : Aerodynamics or None
         Blade sections and tower drag.
     flap_mode, edge_mode : FlapMode, EdgeMode or None
@@ -203,6 +208,8 @@ class Model:
     surface_drag: SurfaceDrag | None = None
     dampers: tuple[Damper, ...] = ()
     accelerometer: NDArray = field(default_factory=lambda: np.zeros(3))
+    reference_point: NDArray = field(default_factory=lambda: np.zeros(3))
+    locked_offset: NDArray = field(default_factory=lambda: np.zeros(6))
     aerodynamics: Aerodynamics | None = None
     flap_mode: FlapMode | None = None
     edge_mode: EdgeMode | None = None
@@ -222,7 +229,13 @@ class Model:
     __repr__ = brief_repr
 
     def __post_init__(self) -> None:
-        freeze(self, quadratic_damping=(6, 6), accelerometer=(3,))
+        freeze(
+            self,
+            quadratic_damping=(6, 6),
+            accelerometer=(3,),
+            reference_point=(3,),
+            locked_offset=(6,),
+        )
         forces = self.forces if isinstance(self.forces, Iterable) else [self.forces]
         object.__setattr__(self, "forces", tuple(forces))
         if problems := list(self._problems()):
@@ -248,7 +261,8 @@ class Model:
                 " missing?)"
             )
         parts = ("platform", "tower", "nacelle", "rotor", "drag", "quadratic_damping", "dampers")
-        for part in (*parts, "additional", "controller", "gravity", "air_density"):
+        positions = ("accelerometer", "reference_point", "locked_offset")
+        for part in (*parts, *positions, "additional", "controller", "gravity", "air_density"):
             for name, value in leaves(getattr(self, part), part):
                 if isinstance(value, float | np.ndarray):
                     # the limits of a controller may be infinite
@@ -343,6 +357,7 @@ class Model:
             nacelle=self.nacelle,
             rotor=self.rotor,
             accelerometer=self.accelerometer,
+            reference_point=self.reference_point,
             gravity=self.gravity,
         )
 

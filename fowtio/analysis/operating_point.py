@@ -25,24 +25,33 @@ from model.aero.parked import yawed
 from model.conventions import PLATFORM_DOFS
 from model.describe import brief_repr
 from model.drag.elements import steady_drag
-from model.dynamics.force import ConstantMatrices
+from model.dynamics.force import ConstantMatrices, widen
 from model.dynamics.settings import Settings
 from model.environment.current import current_velocity
 from model.environment.rotor_wind import ParkedSensitivity, RotorSensitivity
 from model.environment.wind import WindState
 from model.hydro.coefficients import headings_cover
-from model.loads.channels import ROTOR_CHANNELS, LinearOutputs, join_outputs, linear_outputs
+from model.loads.channels import (
+    MOTION_CHANNELS,
+    ROTOR_CHANNELS,
+    LinearOutputs,
+    join_outputs,
+    linear_outputs,
+    motion_from_channels,
+)
 from model.loads.sections import with_extras
 from model.rotor.blade_root import BladeRoot
 from model.rotor.linear_controller import ROTOR_AZIMUTH, RotorSchedule
-from model.rotor.response import ROTOR_DOFS, ROTOR_SIGNALS, turned_response, with_idle_dofs
+from model.rotor.response import ROTOR_DOFS, ROTOR_SIGNALS, mounted_response, with_idle_dofs
 from model.structure.contributions import (
     hydrostatic_contribution,
     platform_contribution,
     turbine_contribution,
 )
 from model.structure.dampers import damper_contributions
-from model.structure.turbine import TurbineMatrices, turned_turbine
+from model.structure.frame import with_platform
+from model.structure.locked import constrained_dofs, constraint_contribution
+from model.structure.turbine import TurbineMatrices, TurbineStructure, mounted, nacelle_motion
 from model.system.assemble import (
     MeanPosition,
     Modes,
@@ -104,6 +113,18 @@ class OperatingPoint:
     def label(self) -> str:
         """Wind speed, and how a turbine at rest stands in it."""
         return point_label(self.wind_speed, self.operation.parked)
+
+    @property
+    def mean_offset(self) -> dict[str, float]:
+        """The equilibrium by degree of freedom, with the translations of the reference point."""
+        offset = dict(zip(self.system.dofs, self.mean.offset.tolist(), strict=True))
+        means = dict(zip(self.outputs.names, self.outputs.mean.tolist(), strict=True))
+        return offset | {d: means[MOTION_CHANNELS[d][0]] for d in PLATFORM_DOFS if d in offset}
+
+    def hub_displacement(self, structure: TurbineStructure, names: Sequence[str]) -> np.ndarray:
+        """Return the downwind displacement (c,) of the hub per unit of recorded channels."""
+        hub = nacelle_motion(structure, self.turbine.frame, self.system.dofs, structure.rotor.apex)
+        return hub[0] @ motion_from_channels(self.outputs, self.system.dofs, names)
 
     def limits(self, names: Sequence[str]) -> np.ndarray:
         """Return the limits (2, c) that the controller sets to channels, infinite without."""
@@ -233,7 +254,7 @@ def _points(
         turbine, rotor = with_gradients(turbine, structure, operation.wind_speed)
         if controlled is not None and isinstance(rotor, RotorSensitivity):
             rotor = replace(rotor, speed_std=controlled.speed_std)
-    turbine = turned_turbine(turbine, operation.wind_heading)
+    turbine = mounted(turbine, structure.frame(operation.wind_heading))
     with _as_model_error(model, mooring=True):
         systems = [_system(each, operation, turbine, controlled) for each in models]
         means = equilibria(systems) if len(systems) > 1 else [equilibrium(systems[0])]
@@ -276,7 +297,8 @@ def _system(
     model: Model, operation: Operation, turbine: TurbineMatrices, controlled: ControlledPoint | None
 ) -> System:
     """Assemble the equations of motion."""
-    dampers = damper_contributions(model.dampers, model.structure)
+    structure = yawed(model.structure, operation.parked or model.standstill)
+    dampers = damper_contributions(model.dampers, structure, operation.wind_heading)
     parts = [
         turbine_contribution(turbine),
         platform_contribution(model.platform, model.gravity, "PtfmMass, PtfmCM, inertias, ballast"),
@@ -293,14 +315,13 @@ def _system(
                 "steady current", PLATFORM_DOFS, force=force, source="drag members in still water"
             )
         )
-    excluded = set(ROTOR_DOFS)
-    if isinstance(model.controller, RotorSchedule) and ParkedTurbine().covers(operation):
-        excluded.add(ROTOR_AZIMUTH)
-    dofs = [
-        d for d in (turbine.dofs if model.dofs == ALL_DOFS else model.dofs) if d not in excluded
-    ]
-    dofs += [d for damper in dampers for d in damper.dofs if d.startswith("damper")]
-    dofs += [d for d in ROTOR_DOFS if d in turbine.dofs]
+    dofs = _free_dofs(model, operation, turbine, dampers)
+    if constrained := constrained_dofs(dofs, model.reference_point, model.locked_offset):
+        mass = np.sum([widen(part, PLATFORM_DOFS).mass for part in parts], axis=0)
+        parts.append(
+            constraint_contribution(constrained, model.reference_point, model.locked_offset, mass)
+        )
+        dofs = [dof for dof in with_platform(dofs) if dof in (*dofs, *constrained)]
     system = assemble(
         dofs,
         turbine,
@@ -310,8 +331,22 @@ def _system(
         model.mooring,
         model.quadratic_damping,
         current,
-        turned_response(controlled.response, operation.wind_heading) if controlled else None,
+        mounted_response(controlled.response, turbine.frame) if controlled else None,
         low_frequency=model.options.low_frequency_excitation,
         user_forces=model.forces,
     )
-    return replace(system, surface_drag=model.surface_drag)
+    values = {dof: model.locked_offset[PLATFORM_DOFS.index(dof)] for dof in constrained}
+    return replace(system, surface_drag=model.surface_drag, constrained=values)
+
+
+def _free_dofs(
+    model: Model, operation: Operation, turbine: TurbineMatrices, dampers: list[ConstantMatrices]
+) -> list[str]:
+    excluded = set(ROTOR_DOFS)
+    if isinstance(model.controller, RotorSchedule) and ParkedTurbine().covers(operation):
+        excluded.add(ROTOR_AZIMUTH)
+    return [
+        *(d for d in (turbine.dofs if model.dofs == ALL_DOFS else model.dofs) if d not in excluded),
+        *(d for damper in dampers for d in damper.dofs if d.startswith("damper")),
+        *(d for d in ROTOR_DOFS if d in turbine.dofs),
+    ]

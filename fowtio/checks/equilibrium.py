@@ -22,6 +22,8 @@ def _balance(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     hydro, dofs = point.system.hydro, point.system.dofs
     if "heave" not in dofs or not hydro.volume or hydro.hydrostatic_stiffness is None:
         return
+    if "heave" in point.system.constrained:
+        return
     rise = point.mean.offset[dofs.index("heave")]
     stiffness = point.mean.stiffness[dofs.index("heave"), dofs.index("heave")]
     fraction = rise * stiffness / (hydro.density * hydro.gravity * hydro.volume)
@@ -62,7 +64,7 @@ def _offset(model: Model, point: OperatingPoint) -> Iterator[Finding]:
             ),
         )
     if (turn := abs(np.degrees(offset.get("yaw", 0.0)))) > 10:
-        yield f"The mean yaw is {turn:.1f}° ({where})."
+        yield f"The mean yaw (PtfmYaw) is {turn:.1f}° ({where})."
 
 
 _PERIODS: dict[str, tuple[float, float]] = {

@@ -27,7 +27,7 @@ def draw_scene(scene: Scene) -> Drawing:
     flat = (
         max(
             np.hypot(points[:, 0], points[:, 1]).max() + np.max(scene.diameter, initial=0.0) / 2,
-            rotor / 2,
+            rotor / 2 + abs(scene.structure.reference_point[1]),
         )
         * 1.08
     )
@@ -87,14 +87,15 @@ def _draw_hull(axes, scene: Scene, slender: float) -> None:
 def _draw_turbine(axes, structure: TurbineStructure) -> None:
     """Draw tower, shaft and blades as lines."""
     tower, rotor = structure.tower, structure.rotor
+    x0, y0, _ = structure.reference_point
     below, above = [0.0, tower.base_height], [tower.base_height, tower.top_height]
-    axes.plot([0, 0], [0, 0], below, color=0.8 * STEEL, lw=3.0, solid_capstyle="butt")
-    axes.plot([0, 0], [0, 0], above, color="#8a8f94", lw=2.6, solid_capstyle="butt")
+    axes.plot([x0, x0], [y0, y0], below, color=0.8 * STEEL, lw=3.0, solid_capstyle="butt")
+    axes.plot([x0, x0], [y0, y0], above, color="#8a8f94", lw=2.6, solid_capstyle="butt")
     x, z = float(rotor.apex[0]), structure.hub_height
-    axes.plot([-x / 2, x], [0, 0], [z, z], color=TOWER, lw=3.4)
+    axes.plot([x0 - x / 2, x0 + x], [y0, y0], [z, z], color=TOWER, lw=3.4)
     for angle in np.pi / 2 + 2 * np.pi * np.arange(rotor.blades) / max(rotor.blades, 1):
         tip = rotor.diameter / 2 * np.array([np.cos(angle), np.sin(angle)])
-        axes.plot([x, x], [0, tip[0]], [z, z + tip[1]], color=INK, lw=1.4)
+        axes.plot([x0 + x, x0 + x], [y0, y0 + tip[0]], [z, z + tip[1]], color=INK, lw=1.4)
 
 
 def _frame(axes, half: float, low: float, high: float) -> None:

@@ -442,6 +442,8 @@ def _notes(model: Model, linearised: Linearised) -> dict:
     case, radiation = linearised.case, linearised.radiation
     excitation = linearised.excitation.get("elevation")
     live = linearised.excitation.get("live_elevation")
+    names = linearised.point.outputs.names
+    hub = linearised.point.hub_displacement(model.structure, names).round(9)
     return {
         "study": _study_title(model),
         "state": case.name,
@@ -457,6 +459,7 @@ def _notes(model: Model, linearised: Linearised) -> dict:
         "reduction_bound": linearised.reduction_bound,
         "wave_heading_rad": linearised.headings,
         "hub_height_m": model.structure.hub_height,
+        "hub_displacement": {n: float(arm) for n, arm in zip(names, hub, strict=True) if arm},
         **_rotor_gain(model, linearised),
         **_coefficients(linearised.point),
     }

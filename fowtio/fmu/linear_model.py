@@ -154,7 +154,7 @@ def linearise(
     inputs : sequence of str
         Groups of inputs, of `fowtio.fmu.description.GROUPS`.
     points : mapping of str to (x, y, z), optional
-        Points where something is attached, from the platform reference point [m].
+        Points where something is attached, from the origin [m].
     headings : sequence of float
         Of the waves that elevations from outside belong to [rad], by default that of the load case.
     moorings : bool

@@ -263,7 +263,7 @@ def _points(assembly: Assembly) -> dict[str, Variable]:
         frequency[i, at], infinite[i, at] = point.modes.frequency, point.modes.frequency_infinite
         damping[i, at] = point.modes.damping_ratio
         shape[i][:, at] = _aligned(point.modes.shape.T, point.system.dofs, dofs).T
-    offset = [_on_dofs(p.mean.offset, p.system.dofs, dofs) for p in points]
+    offset = [_on_dofs(np.array([*p.mean_offset.values()]), p.system.dofs, dofs) for p in points]
     speed = [p.turbine.rotor_speed for p in points]
     undamped = "undamped natural frequency"
     at_infinity = f"{undamped} with the added mass at infinite frequency"

@@ -269,9 +269,7 @@ def damping_with_drag(loads: Sequence[LoadCaseResult]) -> Table:
 
 def mean_offsets(assembly: Assembly) -> Table:
     """Return the equilibrium position of every operating point."""
-    offsets = [
-        dict(zip(p.system.dofs, p.mean.offset.tolist(), strict=True)) for p in assembly.points
-    ]
+    offsets = [p.mean_offset for p in assembly.points]
     units = {
         dof: display_unit(dof_unit(dof))
         for offset in offsets

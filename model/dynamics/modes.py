@@ -50,6 +50,7 @@ def damped_modes(
     scale: np.ndarray,
     *,
     gyroscopic: bool = False,
+    constrained: Dofs = (),
 ) -> Modes:
     """Return the modes, each with the mass and damping of its own frequency (p-k method).
 
@@ -66,6 +67,8 @@ def damped_modes(
         Weights of the components when the shapes are normalised.
     gyroscopic : bool
         Whether the matrices are far from symmetric, as in multi-blade coordinates.
+    constrained : tuple of str
+        DOFs that penalty springs hold. The modes of these springs, the highest, are left out.
 
     Raises
     ------
@@ -85,13 +88,15 @@ def damped_modes(
         start, first = np.abs(values[values.imag > _REAL]), first[:, values.imag > _REAL]
     else:
         start, first = _undamped_modes(dofs, mass, stiffness)
+    kept = np.argsort(start)[: len(start) - len(constrained)]
+    start, first = start[kept], first[:, kept]
     weight = np.diag(np.diag(mass)) if gyroscopic else mass
     values, ratios, shapes = _tracked_modes(matrices, stiffness, start, first, weight)
     order = np.argsort(values)
     scaled = shapes * scale[:, None]
     shapes = shapes / scaled[np.abs(scaled).argmax(axis=0), np.arange(len(values))]
     return Modes(
-        names=_names(dofs, mass, stiffness, values[order], shapes[:, order]),
+        names=_names(dofs, mass, stiffness, values[order], shapes[:, order], constrained),
         frequency=values[order],
         damping_ratio=ratios[order],
         shape=shapes[:, order],
@@ -188,11 +193,17 @@ def _undamped_modes(
 
 
 def _names(
-    dofs: Dofs, mass: np.ndarray, stiffness: np.ndarray, omega: np.ndarray, shapes: np.ndarray
+    dofs: Dofs,
+    mass: np.ndarray,
+    stiffness: np.ndarray,
+    omega: np.ndarray,
+    shapes: np.ndarray,
+    constrained: Dofs,
 ) -> Dofs:
     """Name each mode after another DOF, by its kinetic energy and its uncoupled frequency."""
     uncoupled = np.sqrt(np.diag(stiffness).clip(1e-12) / np.diag(mass))
     distance = np.abs(np.log(omega / uncoupled[:, None]))
     energy = np.diag(mass)[:, None] * np.abs(shapes) ** 2
     score = np.log(energy / energy.sum(axis=0) + 1e-6) - distance
+    score[np.isin(dofs, constrained)] = -np.inf
     return tuple(dofs[k] for k in _assignment(score.T))

@@ -20,7 +20,9 @@ from model.environment.airy import wavenumber
 from model.mooring.dynamic import at_frequencies, nonlinear_variance_factor
 from model.mooring.system import MooringState, mooring_state
 from model.rotor.response import ROTOR_SIGNALS
-from model.structure.turbine import TurbineMatrices, TurbineStructure, into_wind, tower_top_motion
+from model.structure.frame import Frame, displaced_point, with_platform
+from model.structure.tower import TOWER_MODES
+from model.structure.turbine import TurbineMatrices, TurbineStructure, mounted, nacelle_motion
 from model.system.assemble import MeanPosition, System, to_platform
 from model.system.response import Response
 
@@ -177,7 +179,9 @@ def linear_outputs(
     Motions and tower-top deflections; with a structure the acceleration of the nacelle and the
     tower-base shear and moment; with moorings the fairlead tension of every line.
     """
-    parts = [_motions(system, mean)]
+    parts = [
+        _motions(system, mean, np.zeros(3) if structure is None else structure.reference_point)
+    ]
     if structure is not None:
         base = structure.tower.base_height
         parts.append(_nacelle(system, structure))
@@ -455,21 +459,39 @@ def spectra_by_cause(
     return waves + channels.incoherent, wind + channels.turning
 
 
-def _motions(system: System, mean: MeanPosition) -> LinearOutputs:
-    """Return platform motions and tower-top deflections, which all modes of a direction make up."""
-    indices = [k for k, dof in enumerate(system.dofs) if dof in MOTION_CHANNELS]
-    named = [MOTION_CHANNELS[system.dofs[k]] for k in indices]
-    rows = np.eye(len(system.dofs))
-    for first, second in (("tower_fa1", "tower_fa2"), ("tower_ss1", "tower_ss2")):
-        if {first, second} <= set(system.dofs):
-            rows[system.dofs.index(first), system.dofs.index(second)] = 1.0
+def _motions(system: System, mean: MeanPosition, reference_point: np.ndarray) -> LinearOutputs:
+    """Return the motions of the reference point, and the tower-top deflections in platform axes."""
+    dofs, unit = system.dofs, np.eye(len(system.dofs))
+    rows = {dof: row for dof, row in zip(dofs, unit, strict=True) if dof in MOTION_CHANNELS}
+    top = reindex(np.repeat(system.turbine.frame.axes[:2, :2], 2, axis=1), TOWER_MODES, dofs)
+    rows |= {dof: row for dof, row in zip(TOWER_MODES[::2], top, strict=True) if dof in dofs}
+    means = {dof: row @ mean.offset for dof, row in rows.items()}
+    offset, jacobian = displaced_point(reference_point, to_platform(system, mean.offset))
+    for dof, value, row in zip(PLATFORM_DOFS, offset, of_platform(dofs, jacobian), strict=True):
+        if dof in system.constrained:
+            means[dof], rows[dof] = system.constrained[dof], 0 * row
+        elif dof in dofs:
+            means[dof], rows[dof] = value, row
     return make_outputs(
-        [name for name, _ in named],
-        [unit for _, unit in named],
-        system.dofs,
-        position=rows[indices],
-        mean=rows[indices] @ mean.offset,
+        [MOTION_CHANNELS[dof][0] for dof in rows],
+        [MOTION_CHANNELS[dof][1] for dof in rows],
+        dofs,
+        position=np.reshape(list(rows.values()), (-1, len(dofs))),
+        mean=list(means.values()),
     )
+
+
+def motion_from_channels(
+    outputs: LinearOutputs, dofs: Sequence[str], names: Sequence[str]
+) -> np.ndarray:
+    """Return the platform motions and first tower modes (q, c) per unit of recorded channels (c).
+
+    Motions that were not recorded are taken as zero, and channels other than motions are ignored.
+    """
+    own = tuple(d for d in (*PLATFORM_DOFS, *TOWER_MODES[::2]) if d in dofs)
+    channels = tuple(MOTION_CHANNELS[dof][0] for dof in own)
+    rows = reindex(outputs.select(channels).position, tuple(dofs), own)
+    return reindex(reindex(np.linalg.pinv(rows), own, tuple(dofs), 0), channels, tuple(names))
 
 
 def _nacelle(system: System, structure: TurbineStructure) -> LinearOutputs:
@@ -479,10 +501,8 @@ def _nacelle(system: System, structure: TurbineStructure) -> LinearOutputs:
     """
     tilt = structure.rotor.tilt
     axes = np.array([[np.cos(tilt), 0.0, np.sin(tilt)], [0.0, 1.0, 0.0]])
-    nacelle = structure.nacelle_axes
-    location = nacelle @ structure.accelerometer
-    motion = axes @ nacelle.T @ tower_top_motion(structure, system.dofs, location)[:3]
-    motion = motion @ into_wind(system.dofs, system.turbine.heading)
+    frame = system.turbine.frame
+    motion = axes @ nacelle_motion(structure, frame, system.dofs, structure.accelerometer)[:3]
     names = ["NcIMUTAxs", "NcIMUTAys"]
     return make_outputs(names, ["m/s^2"] * 2, system.dofs, acceleration=motion)
 
@@ -493,7 +513,7 @@ def tower_base_loads(
     """Return shear and moment on the tower base from all that stands above it.
 
     Inertia, gravity, damping and aerodynamic load. The turbine's own equations give the force on
-    the platform in fixed directions about the reference point. The axes of the section turn with
+    the platform in fixed directions about the tower axis. The axes of the section turn with
     the platform, so that the weight contributes to the shear.
 
     Parameters
@@ -505,23 +525,22 @@ def tower_base_loads(
     base_height : float
         Above still water [m].
     """
-    offset = np.asarray(offset, dtype=float)
-    shared = [(k, dofs.index(d)) for k, d in enumerate(turbine.dofs) if d in dofs]
-    own, indices = (list(x) for x in zip(*shared, strict=True))
-    at = np.broadcast_to(turbine.point, (*offset.shape[:-1], len(turbine.dofs))).copy()
-    at[..., own] = offset[..., indices]
+    axis, own = Frame(turbine.frame.position), with_platform(turbine.dofs)
+    turbine = replace(
+        mounted(turbine.with_dofs(own), axis.inverse), frame=Frame(heading=turbine.frame.heading)
+    )
+    offset, motion = np.asarray(offset, dtype=float), axis.motion(own, dofs)
+    at = np.where(motion.any(axis=1), offset @ motion.T, turbine.point)
     load = turbine.force - (at - turbine.point) @ turbine.stiffness.T
     weight = -load[..., 2]
-    up = np.zeros((4, 6))  # from force and moment about the reference point to the base
+    up = np.zeros((4, 6))  # from force and moment at still water to those at the base
     up[0, 0] = up[1, 1] = up[2, 4] = up[3, 3] = 1.0
     up[2, 0], up[3, 1] = -base_height, base_height
-    matrices = np.zeros((3, 4, len(dofs)))
-    above = np.stack([turbine.stiffness, turbine.damping, turbine.mass])[:, :6, own]
-    matrices[..., indices] = -up @ above
+    matrices = -up @ np.stack([turbine.stiffness, turbine.damping, turbine.mass])[:, :6] @ motion
     turn = np.zeros((4, len(dofs)))  # of the section, which moves the weight between its axes
-    for k, (axis, sign) in enumerate((("pitch", 1.0), ("roll", -1.0))):
-        if axis in dofs:
-            turn[:, dofs.index(axis)] = sign * up[:, k]
+    for k, (tilt, sign) in enumerate((("pitch", 1.0), ("roll", -1.0))):
+        if tilt in dofs:
+            turn[:, dofs.index(tilt)] = sign * up[:, k]
     return make_outputs(
         ["TwrBsFxt", "TwrBsFyt", "TwrBsMyt", "TwrBsMxt"],
         ["N", "N", "N m", "N m"],

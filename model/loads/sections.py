@@ -10,8 +10,9 @@ from model.conventions import point_motion
 from model.dynamics.dofs import of_platform
 from model.loads.channels import LinearOutputs, join_outputs, make_outputs
 from model.mooring.system import MooringState
-from model.structure.tower import TOWER_MODES, Tower, polynomial, tower_modes
-from model.structure.turbine import TurbineStructure
+from model.structure.frame import Frame
+from model.structure.tower import TOWER_MODES, tower_modes
+from model.structure.turbine import TurbineStructure, tower_bending
 from model.system.assemble import MeanPosition, System
 
 
@@ -85,9 +86,10 @@ def _section(
     covered = np.clip((height - tower.base_height) / step - np.arange(tower.nodes), 0.0, 1.0)
     mass = modes.mass * covered
     location = tower.base_height + (np.arange(tower.nodes) + covered / 2) * step
-    deflection = _deflection(system, tower, location)
-    at_section = _deflection(system, tower, [height])[0]
-    surge, tilt = of_platform(system.dofs, np.eye(6)[[0, 4]])
+    frame = system.turbine.frame
+    deflection = tower_bending(tower, frame, system.dofs, location)[:, 0]
+    at_section = tower_bending(tower, frame, system.dofs, [height])[0, 0]
+    surge, tilt = Frame(frame.position).motion(("surge", "pitch"), system.dofs)
     motion, lever = surge + location[:, None] * tilt + deflection, location - height
     weight_above = system.turbine.mass[0, 0] * gravity
     shear = -mass.sum() * gravity * tilt
@@ -110,7 +112,9 @@ def _section(
 def _modal_loads(system: System, mean: MeanPosition, structure: TurbineStructure) -> LinearOutputs:
     """Return shear C q along x and moment C q L of the modal stiffness C and the tower length L."""
     shear = np.zeros(len(system.dofs))
-    for name, along in zip(("tower_fa1", "tower_ss1"), _along_x(system), strict=True):
+    for name, along in zip(
+        ("tower_fa1", "tower_ss1"), system.turbine.frame.axes[0, :2], strict=True
+    ):
         if name in system.dofs:
             k = system.dofs.index(name)
             shear[k] = along * system.stiffness[k, k]
@@ -150,21 +154,3 @@ def relative_elevation(system: System, mean: MeanPosition, points: np.ndarray) -
         depth=system.hydro.depth,
         gravity=system.hydro.gravity,
     )
-
-
-def _along_x(system: System) -> tuple[float, float]:
-    """Return what fore-aft and side-side deflections are along x: they turn with the nacelle."""
-    heading = system.turbine.heading
-    return float(np.cos(heading)), -float(np.sin(heading))
-
-
-def _deflection(system: System, tower: Tower, heights) -> np.ndarray:
-    """Return the deflection (n, q) of the tower along x at heights (n) per unit motion."""
-    x = (np.asarray(heights, dtype=float) - tower.base_height) / tower.length
-    out = np.zeros((len(x), len(system.dofs)))
-    fore_aft, side_side = _along_x(system)
-    for k, name in enumerate(TOWER_MODES):
-        if name in system.dofs:
-            along = fore_aft if name.startswith("tower_fa") else side_side
-            out[:, system.dofs.index(name)] = along * polynomial(tower.modes[[k]], x)[:, 0]
-    return out

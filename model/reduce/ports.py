@@ -19,13 +19,12 @@ from numpy.typing import NDArray
 
 from model.conventions import PLATFORM_DOFS, freeze, point_motion
 from model.dynamics.dofs import of_platform
-from model.loads.channels import LinearOutputs, join_outputs, make_outputs
+from model.loads.channels import MOTION_CHANNELS, LinearOutputs, join_outputs, make_outputs
 from model.loads.sections import anchor_tensions
 from model.mooring.system import MooringState, MooringSystem, mooring_state
 from model.reduce.state_space import StateSpace, mechanical_dofs
 from model.rotor.response import ROTOR_SIGNALS
-from model.structure.tower import TOWER_MODES, polynomial
-from model.structure.turbine import TurbineStructure, tower_top_motion
+from model.structure.turbine import TurbineStructure, nacelle_motion, tower_motion
 from model.system.assemble import MeanPosition, System
 
 GROUPS = ("wave_force", "wind", "rotor", "platform_force", "tower_force", "points")
@@ -83,7 +82,7 @@ class ConnectionPoint:
     Attributes
     ----------
     position : (3,) array
-        In the axes of the platform at rest, from its reference point [m].
+        In the axes of the platform at rest, from the origin [m].
     force : (3,) array
         That acts there in the mean position [N].
     """
@@ -142,7 +141,7 @@ def floater_ports(
         Of GROUPS.
     """
     dofs = mechanical_dofs(system.dofs)
-    more = _channels(system, mean, structure, points, outputs.names)
+    more = _channels(system, mean, structure, points, outputs)
     q, channels = len(dofs), join_outputs([outputs, *more])
     waves = space.inputs[len(dofs) :]
     columns = _inputs(system, mean, channels, structure, (*waves, *groups), points)
@@ -245,11 +244,11 @@ def _inputs(
     if "platform_force" in groups:
         out += _forces("platform_force", at_platform, np.zeros((6, len(none))))
     if "tower_force" in groups:
-        motion = tower_top_motion(structure, dofs, np.zeros(3))
+        motion = _tower_top(system, structure)[:, :q]
         out += _forces("tower_force", motion, _tower_base_load(channels, structure))
     if "points" in groups:
         for point in points:
-            motion = _translation(dofs, structure, point.position)
+            motion = _translation(system, structure, point.position)[:, :q]
             section_load = _tower_base_load(channels, structure, point.position)[:3]
             out += _forces(f"point_{point.name}", motion, section_load, point.force)
     return out
@@ -285,7 +284,7 @@ def _tower_base_load(
     if position is not None:
         if not _on_tower(structure, position):
             return np.zeros((6, len(channels.names)))
-        x, y, height = position - [0.0, 0.0, tower.base_height]
+        x, y, height = structure.frame().local(position) - [0.0, 0.0, tower.base_height]
     section_load = {
         "TwrBsFxt": force[0],
         "TwrBsFyt": force[1],
@@ -296,19 +295,21 @@ def _tower_base_load(
 
 
 def _on_tower(structure: TurbineStructure, position: NDArray) -> bool:
-    return bool(position[2] > structure.tower.base_height and np.hypot(*position[:2]) < _ON_TOWER)
+    x, y, z = structure.frame().local(position)
+    return bool(z > structure.tower.base_height and np.hypot(x, y) < _ON_TOWER)
 
 
-def _translation(dofs: Sequence[str], structure: TurbineStructure, position: NDArray) -> NDArray:
+def _translation(system: System, structure: TurbineStructure, position: NDArray) -> NDArray:
     """Return the translation (3, q) of a point on the platform or on the tower."""
-    out, tower = of_platform(dofs, point_motion(position)), structure.tower
     if _on_tower(structure, position):
-        height = np.array([min((position[2] - tower.base_height) / tower.length, 1.0)])
-        for k, mode in enumerate(TOWER_MODES):
-            if mode in dofs:
-                shape = polynomial(tower.modes[[k]], height)[0, 0]
-                out[0 if mode.startswith("tower_fa") else 1, dofs.index(mode)] = shape
-    return out
+        return tower_motion(structure.tower, system.turbine.frame, system.dofs, position)[:3]
+    return of_platform(system.dofs, point_motion(position))
+
+
+def _tower_top(system: System, structure: TurbineStructure) -> NDArray:
+    """Return the motion (6, q) of the tower top in the axes of the platform."""
+    top = np.append(structure.reference_point[:2], structure.tower.top_height)
+    return tower_motion(structure.tower, system.turbine.frame, system.dofs, top)
 
 
 def _channels(
@@ -316,13 +317,11 @@ def _channels(
     mean: MeanPosition,
     structure: TurbineStructure,
     points: Sequence[ConnectionPoint],
-    known: Sequence[str],
+    known: LinearOutputs,
 ) -> list[LinearOutputs]:
     """Return the channels that co-simulation needs beside the standard ones."""
-    dofs = mechanical_dofs(system.dofs)
-    pad = ((0, 0), (0, len(system.dofs) - len(dofs)))
-    platform = [d for d in dofs if d in PLATFORM_DOFS]
-    motion = np.eye(len(system.dofs))[[system.dofs.index(d) for d in platform]]
+    platform = [d for d in system.dofs if d in PLATFORM_DOFS]
+    motion = known.select([MOTION_CHANNELS[d][0] for d in platform]).position
     angles = [d in PLATFORM_DOFS[3:] for d in platform]
 
     def channels(names, unit, rows, **more) -> LinearOutputs:
@@ -341,19 +340,19 @@ def _channels(
             {"acceleration": motion},
         ),
     ]
-    top = np.pad(tower_top_motion(structure, dofs, np.zeros(3))[:3], pad)
+    top = _tower_top(system, structure)[:3]
     out.append(channels([f"tower_top_velocity_{a}" for a in "xyz"], "m/s", {"velocity": top}))
     if system.turbine.wind_speed > 0:
-        hub = np.pad(tower_top_motion(structure, dofs, structure.rotor.apex)[:1], pad)
+        hub = nacelle_motion(structure, system.turbine.frame, system.dofs, structure.rotor.apex)[:1]
         speed = [system.turbine.wind_speed]
         row = {"velocity": -hub, "wind": [[1.0, 0.0, 0.0, 0.0]]}
         out.append(channels(["relative_wind"], "m/s", row, mean=speed))
     if mean.mooring is not None and system.mooring is not None:
         out.append(_fairlead_forces(system, mean.mooring, system.mooring))
-        if "T_a[1]" not in known:
+        if "T_a[1]" not in known.names:
             out.append(anchor_tensions(system, mean.mooring))
     for point in points:
-        rows = np.pad(_translation(dofs, structure, point.position), pad)
+        rows = _translation(system, structure, point.position)
         position = point.position + rows @ mean.offset
         names = [f"point_{point.name}_{{}}_{a}" for a in "xyz"]
         for quantity, unit in (("position", "m"), ("velocity", "m/s"), ("acceleration", "m/s^2")):

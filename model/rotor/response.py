@@ -23,7 +23,8 @@ from model.aero.performance import (
 from model.conventions import freeze
 from model.environment.rotor_wind import RotorSensitivity, rotor_sensitivity
 from model.interpolation import interpolate
-from model.structure.turbine import TurbineMatrices, TurbineStructure, into_wind, padded
+from model.structure.frame import Frame
+from model.structure.turbine import TurbineMatrices, TurbineStructure, padded
 
 ROTOR_SIGNALS = (
     "rotor_speed",
@@ -127,11 +128,11 @@ class RotorResponse:
         return back[:, :1] * along + back[:, 1:] * pitch - wind[:, None] * blades
 
 
-def turned_response(response: RotorResponse, heading: float) -> RotorResponse:
-    """Return the response of a rotor that faces a wind of another direction [rad]."""
+def mounted_response(response: RotorResponse, frame: Frame) -> RotorResponse:
+    """Return the response of a rotor, given in the turbine's frame, to the platform's motions."""
     nacelle = response.nacelle
-    turn = into_wind(nacelle.dofs, heading)
-    rows = {name: getattr(nacelle, name) @ turn for name in ("along", "pitch", "blades")}
+    motion = frame.motion(nacelle.dofs)
+    rows = {name: getattr(nacelle, name) @ motion for name in ("along", "pitch", "blades")}
     return replace(response, nacelle=replace(nacelle, **rows))
 
 

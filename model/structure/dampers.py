@@ -7,10 +7,11 @@ from dataclasses import dataclass
 
 import numpy as np
 
-from model.conventions import PLATFORM_DOFS, freeze, point_motion
+from model.conventions import PLATFORM_DOFS, freeze
 from model.dynamics.force import ConstantMatrices
-from model.structure.tower import TOWER_MODES, polynomial
-from model.structure.turbine import TurbineStructure, tower_top_motion
+from model.structure.frame import Frame
+from model.structure.tower import TOWER_MODES
+from model.structure.turbine import TurbineStructure, nacelle_motion, tower_motion
 
 _RIGID = PLATFORM_DOFS + TOWER_MODES
 
@@ -23,7 +24,7 @@ class Damper:
     ----------
     part : {"platform", "tower", "nacelle"}
     position : (3,) array
-        From the platform reference point, the tower base or the tower top [m].
+        From the origin, the tower base or the tower top [m].
     axis : (k, 3) array
         Directions in which the mass moves.
     free_mass, stiffness, damping : (k,) array
@@ -47,21 +48,24 @@ class Damper:
 
 
 def damper_contributions(
-    dampers: Sequence[Damper], structure: TurbineStructure
+    dampers: Sequence[Damper], structure: TurbineStructure, heading: float = 0.0
 ) -> list[ConstantMatrices]:
     """Return the terms that moving dampers add to a structure in which they are fixed.
 
     The new degrees of freedom `damper1_x`, `damper1_y`, ... are displacements along the axes.
+    `heading` [rad] is that of the turbine's frame.
     """
     return [
-        _contribution(damper, number, structure)
+        _contribution(damper, number, structure, structure.frame(heading))
         for number, damper in enumerate(dampers, start=1)
         if len(damper.axis)
     ]
 
 
-def _contribution(damper: Damper, number: int, structure: TurbineStructure) -> ConstantMatrices:
-    motion, gravity = _attachment_motion(damper, structure), structure.gravity
+def _contribution(
+    damper: Damper, number: int, structure: TurbineStructure, frame: Frame
+) -> ConstantMatrices:
+    motion, gravity = _attachment_motion(damper, structure, frame), structure.gravity
     rigid, free = len(_RIGID), len(damper.axis)
     names = tuple(f"damper{number}_{'xyz'[int(np.argmax(axis))]}" for axis in damper.axis)
     mass, damping, stiffness = np.zeros((3, rigid + free, rigid + free))
@@ -86,21 +90,11 @@ def _contribution(damper: Damper, number: int, structure: TurbineStructure) -> C
     )
 
 
-def _attachment_motion(damper: Damper, structure: TurbineStructure) -> np.ndarray:
-    """Return translation and rotation (6, 10) of a damper support in the rigid motions."""
+def _attachment_motion(damper: Damper, structure: TurbineStructure, frame: Frame) -> np.ndarray:
+    """Return translation and rotation (6, 10) of a damper support, in the axes of its part."""
     if damper.part == "nacelle":
-        return tower_top_motion(structure, _RIGID, damper.position)
-    motion = np.zeros((6, len(_RIGID)))
-    motion[3:, 3:6] = np.eye(3)
+        return nacelle_motion(structure, frame, _RIGID, damper.position)
     if damper.part == "platform":
-        motion[:3, :6] = point_motion(damper.position)
-        return motion
-    tower = structure.tower
-    motion[:3, :6] = point_motion(damper.position + [0.0, 0.0, tower.base_height])
-    x = np.array([damper.position[2] / tower.length])
-    shape, slope = polynomial(tower.modes, x)[0], polynomial(tower.modes, x, 1)[0] / tower.length
-    for k, name in enumerate(TOWER_MODES, start=6):
-        fore_aft = name.startswith("tower_fa")
-        motion[0 if fore_aft else 1, k] = shape[k - 6]
-        motion[4 if fore_aft else 3, k] = slope[k - 6] * (1 if fore_aft else -1)
-    return motion
+        return Frame(tuple(damper.position)).motion(PLATFORM_DOFS, _RIGID)
+    base = np.add(frame.position, [0.0, 0.0, structure.tower.base_height])
+    return tower_motion(structure.tower, frame, _RIGID, base + damper.position)

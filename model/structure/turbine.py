@@ -18,9 +18,10 @@ from model.conventions import (
     weight_stiffness,
 )
 from model.describe import brief_repr
-from model.dynamics.dofs import platform_rotation, reindex
+from model.dynamics.dofs import reindex
 from model.environment.rotor_wind import ParkedSensitivity, RotorSensitivity
-from model.structure.tower import TOWER_MODES, Tower, TowerModes, tower_modes
+from model.structure.frame import Frame, with_platform
+from model.structure.tower import TOWER_MODES, Tower, TowerModes, polynomial, tower_modes
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -93,7 +94,7 @@ class TurbineStructure:
     nacelle : RigidBody
         From the tower top.
     platform : RigidBody
-        From the platform reference point.
+        In the platform's frame.
     accelerometer : (3,) array
         Of the nacelle, from the tower top [m].
     gravity : float
@@ -101,6 +102,8 @@ class TurbineStructure:
     yaw : float
         Angle of the nacelle about the tower [rad]. Nacelle, rotor and accelerometer are given in
         the axes of the nacelle.
+    reference_point : (3,) array
+        Point of the tower axis at which platform motions are reported, in the platform's frame [m].
     """
 
     tower: Tower
@@ -110,11 +113,16 @@ class TurbineStructure:
     accelerometer: NDArray
     gravity: float
     yaw: float = 0.0
+    reference_point: NDArray = field(default_factory=lambda: np.zeros(3))
 
     __repr__ = brief_repr
 
     def __post_init__(self) -> None:
-        freeze(self, accelerometer=(3,))
+        freeze(self, accelerometer=(3,), reference_point=(3,))
+
+    def frame(self, heading: float = 0.0) -> Frame:
+        """Return the turbine's frame in a wind of this direction [rad]."""
+        return Frame((*self.reference_point[:2].tolist(), 0.0), heading)
 
     @property
     def hub_height(self) -> float:
@@ -129,7 +137,7 @@ class TurbineStructure:
 
 @dataclass(frozen=True, eq=False, kw_only=True)
 class TurbineMatrices:
-    """Tower, nacelle and rotor as matrices about the platform reference point.
+    """Tower, nacelle and rotor as matrices.
 
     Attributes
     ----------
@@ -151,8 +159,8 @@ class TurbineMatrices:
         [rad/s]
     sampling : RotorSensitivity or ParkedSensitivity, optional
         Sensitivity to the wind at each radius of a rotor, or at each point of a parked turbine.
-    heading : float
-        Direction that the nacelle faces, that of the wind [rad]. Tower modes turn with it.
+    frame : Frame
+        The turbine's frame within that of the matrices; see `mounted`. Tower modes rotate with it.
     tower_drag : float
         Mean drag of the tower in operation, a part of `force` [N].
     """
@@ -169,7 +177,7 @@ class TurbineMatrices:
     rotor_speed: float = 0.0
     source: str = ""
     sampling: RotorSensitivity | ParkedSensitivity | None = None
-    heading: float = 0.0
+    frame: Frame = field(default_factory=Frame)
     tower_drag: float = 0.0
 
     __repr__ = brief_repr
@@ -206,9 +214,7 @@ class TurbineMatrices:
     @property
     def lateral_force(self) -> NDArray:
         """Force (q,) per m/s of lateral wind, which acts as a sway velocity against it does."""
-        if "sway" not in self.dofs:
-            return np.zeros(len(self.dofs))
-        return self.damping @ into_wind(self.dofs, self.heading)[self.dofs.index("sway")]
+        return self.damping @ reindex(self.frame.axes[:, 1], PLATFORM_DOFS[:3], self.dofs)
 
     @property
     def wind_inputs(self) -> NDArray:
@@ -216,34 +222,15 @@ class TurbineMatrices:
         return np.vstack([self.wind_force, self.lateral_force, self.gradient_force])
 
 
-def into_wind(dofs: Sequence[str], heading: float) -> NDArray:
-    """Return the matrix (q, q) from degrees of freedom to those in axes that face the wind.
-
-    Parameters
-    ----------
-    dofs : (q,) sequence of str
-        Platform motions are turned; the others belong to the turbine.
-    heading : float
-        Direction of the wind [rad].
-    """
-    return platform_rotation(dofs, turn_about_z(-heading)[:3, :3])
-
-
-def turned_turbine(turbine: TurbineMatrices, heading: float) -> TurbineMatrices:
-    """Return a turbine that faces a wind of another direction [rad] on the same floater."""
-    if not heading:
-        return turbine
-    turn = into_wind(turbine.dofs, heading)
+def mounted(turbine: TurbineMatrices, frame: Frame) -> TurbineMatrices:
+    """Return a turbine, given in its own frame, in the degrees of freedom of the platform."""
+    motion = frame.motion(turbine.dofs)
     return replace(
         turbine,
-        mass=turn.T @ turbine.mass @ turn,
-        damping=turn.T @ turbine.damping @ turn,
-        stiffness=turn.T @ turbine.stiffness @ turn,
-        force=turbine.force @ turn,
-        point=turbine.point @ turn,
-        wind_force=turbine.wind_force @ turn,
-        gradient_force=turbine.gradient_force @ turn,
-        heading=heading,
+        wind_force=turbine.wind_force @ motion,
+        gradient_force=turbine.gradient_force @ motion,
+        frame=frame,
+        **frame.equations(turbine),
     )
 
 
@@ -367,7 +354,7 @@ def top_point_motion(
     Returns
     -------
     position : (3,) array
-        From the platform reference point [m].
+        In the turbine's frame [m].
     motion : (6, 6 + k) array
         Translation and rotation per unit of each platform motion and mode.
     """
@@ -404,6 +391,35 @@ def tower_top_motion(
     out = np.zeros((6, len(dofs)))
     out[:, rigid] = motion[:, [known.index(dofs[k]) for k in rigid]]
     return out
+
+
+def nacelle_motion(
+    structure: TurbineStructure, frame: Frame, dofs: Sequence[str], position: ArrayLike
+) -> NDArray:
+    """Return the motion (6, q) of a point (3,) of the nacelle of a mounted turbine.
+
+    The point is measured from the tower top. Point and motion are in the axes of the nacelle.
+    """
+    own, axes = with_platform(dofs), turn_about_z(structure.yaw)
+    motion = tower_top_motion(structure, own, axes[:3, :3] @ position)
+    return axes.T @ motion @ frame.motion(own, dofs)
+
+
+def tower_bending(tower: Tower, frame: Frame, dofs: Sequence[str], heights: ArrayLike) -> NDArray:
+    """Return elastic translations and rotations (n, 6, q) in platform axes at heights (n,) [m]."""
+    x = np.clip((np.asarray(heights, dtype=float) - tower.base_height) / tower.length, 0.0, 1.0)
+    shape, slope = polynomial(tower.modes, x), polynomial(tower.modes, x, 1) / tower.length
+    shape[x == 1] = 1.0  # the coefficients of a file sum to 1 only within their rounding
+    along = frame.axes[:, [int(mode.startswith("tower_ss")) for mode in TOWER_MODES]]
+    about = np.cross([0.0, 0.0, 1.0], along, axis=0)
+    motion = np.concatenate([along * shape[:, None], about * slope[:, None]], axis=1)
+    return reindex(motion, TOWER_MODES, tuple(dofs))
+
+
+def tower_motion(tower: Tower, frame: Frame, dofs: Sequence[str], position: NDArray) -> NDArray:
+    """Return the motion (6, q) of a point (3,) on the tower, both in the platform's frame."""
+    rigid = Frame(tuple(position)).motion(PLATFORM_DOFS, dofs)
+    return rigid + tower_bending(tower, frame, dofs, position[2:])[0]
 
 
 def condense(turbine: TurbineMatrices, keep: Sequence[str]) -> TurbineMatrices:

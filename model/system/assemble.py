@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
-from dataclasses import dataclass, replace
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field, replace
 from functools import cached_property
 
 import numpy as np
@@ -55,6 +55,8 @@ class System:
         See `PotentialFlow`.
     user_forces : tuple of Force
         Further forces, which may bring further bodies.
+    constrained : mapping of str to float
+        Platform motions that penalty springs hold, with their values at the reference point.
     """
 
     dofs: tuple[str, ...]
@@ -72,6 +74,7 @@ class System:
     surface_drag: SurfaceDrag | None = None
     low_frequency: str = "hold"
     user_forces: tuple[Force, ...] = ()
+    constrained: Mapping[str, float] = field(default_factory=dict)
 
     __repr__ = brief_repr
 
@@ -352,6 +355,7 @@ def natural_modes(
         lambda w: blocks(w).sum(axis=0),
         scale,
         gyroscopic=gyroscopic,
+        constrained=tuple(system.constrained),
     )
     if rotor:
         modes = _with_rotor_inertia(modes, mass, blocks(modes.frequency)[1])

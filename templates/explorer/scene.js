@@ -41,7 +41,7 @@ function platformMotion(d, time, enlarged) { // about the mean position: m and r
   const out = [0, 0, 0, 0, 0, 0], mode = Number(at("motion").value);
   if (mode < 0) {
     for (const [k, omega, size, phase] of motions[d]) out[k] += enlarged * size * Math.cos(omega * time + phase);
-    return out;
+    return atOrigin(out, DESIGNS[d].scene);
   }
   const shown = operating[d].modes[mode];
   if (shown) shown.shape.forEach(([re, im], k) => { out[k] = 3 * enlarged * (re * Math.cos(time * 1.2) - im * Math.sin(time * 1.2)); });
@@ -50,6 +50,9 @@ function platformMotion(d, time, enlarged) { // about the mean position: m and r
 
 const turned = ([x, y, z], [a, b, c, roll, pitch, yaw]) => [
   x + a + pitch * z - yaw * y, y + b + yaw * x - roll * z, z + c + roll * y - pitch * x];
+// The channels give the motion of the reference point, whereas the drawing needs that of the origin.
+const movedBy = (pose, arm) => [...turned(arm, pose).map((v, i) => v - arm[i]), ...pose.slice(3)];
+const atOrigin = (pose, scene) => movedBy(pose, scene.reference.map((v) => -v));
 
 function drawDesign(paint, design, d, box, colour) {
   const { scene } = design, point = operating[d], wide = at("zoom").value === "wide";
@@ -64,7 +67,7 @@ function drawDesign(paint, design, d, box, colour) {
     points3.forEach((p, i) => { const [u, v] = to(p); if (i) paint.lineTo(u, v); else paint.moveTo(u, v); });
     paint.strokeStyle = stroke; paint.lineWidth = Math.max(width, 0.8); paint.stroke();
   };
-  const enlarged = Number(at("scale").value), mean = DOFS.map((name) => named(d, name)?.mean ?? 0);
+  const enlarged = Number(at("scale").value), mean = atOrigin(DOFS.map((name) => named(d, name)?.mean ?? 0), scene);
   const motion = platformMotion(d, view.time, enlarged), pose = motion.map((v, k) => v + mean[k]);
   drawLines(point, motion, line, colour);
   drawPanels(paint, scene.panels, to, pose, colour);
@@ -127,7 +130,8 @@ function drawStill(paint, to, reach, colour) {
   paint.globalAlpha = 0.3; paint.fillStyle = colour("sea"); paint.fill(); paint.globalAlpha = 1;
 }
 
-function drawTurbine(scene, point, pose, line, colour, scale) {
+function drawTurbine(scene, point, platform, line, colour, scale) {
+  const pose = [...turned([scene.reference[0], scene.reference[1], 0], platform), ...platform.slice(3)];
   const [low, high] = scene.tower, [x, z] = scene.hub, radius = scene.rotor;
   line([turned([0, 0, low], pose), turned([0, 0, high], pose)], colour("tower"), 0.055 * radius * scale);
   line([turned([-x / 2, 0, z], pose), turned([x, 0, z], pose)], colour("tower"), 0.07 * radius * scale);

@@ -123,10 +123,10 @@ def test_a_mode_shape_may_miss_its_sum_by_rounding(fst):
         read_deck(fst)
 
 
-def test_platform_motions_that_are_off_are_free(fst):
+def test_platform_motions_that_are_off_are_locked(fst):
     samples.set_value(fst.parent / "ElastoDyn.dat", "PtfmYDOF", "False")
     deck = read_deck(fst)
-    assert "yaw" in deck.elastodyn.dofs
+    assert "yaw" not in deck.elastodyn.dofs
     assert "PtfmYDOF off" in notes(deck)
 
 

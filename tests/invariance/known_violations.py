@@ -16,19 +16,11 @@ class Violation(NamedTuple):
 ALL = ".*"
 TOWER = "TTDsp|NcIMU|TwrBs"
 LINES = r"T(_a)?\["
-HORIZONTAL = "PtfmSurge|PtfmSway|PtfmYaw"
 
 CAUSES = {
     # Inputs of the deck
     "the wave excitation is interpolated linearly between headings 30° apart": {
         "test_spar_rotated_with_its_moorings[45]": (3.8, f"Ptfm|{TOWER}|{LINES}")
-    },
-    "translations are given at the origin, not at ElastoDyn's reference point": {
-        "test_elastodyn_reference_point": (32, "PtfmSurge|PtfmSway")
-    },
-    # Turbine
-    "the tower modes rotate with the wind direction": {
-        "test_tower_deflection_is_in_platform_axes": (90, "TTDsp")
     },
     # Moorings
     "extreme tensions include the nonlinearity of the catenary at end B only": {

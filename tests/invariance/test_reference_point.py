@@ -6,6 +6,7 @@ import numpy as np
 import pytest
 from floaters import STATISTICS, load_case
 from scipy.optimize import brentq
+from scipy.spatial.transform import Rotation
 
 DEPTH, GRAVITY = 200.0, 9.80665
 VOLUME = 13917.0  # m³, PtfmVol0 of OC4, whose WAMITULEN is 1 m
@@ -84,8 +85,8 @@ def test_elastodyn_reference_point(floater, assert_same):
     deck.set("ElastoDyn.dat", PtfmRefzt=height)
     found = deck.run(case)
     translations = ["PtfmSurge", "PtfmSway"]
-    roll, pitch = expected.loc[["PtfmRoll", "PtfmPitch"], "mean"]
-    expected.loc[translations, "mean"] += [height * pitch, -height * roll]
+    heel = Rotation.from_rotvec(expected.loc[["PtfmRoll", "PtfmPitch", "PtfmYaw"], "mean"].tolist())
+    expected.loc[translations, "mean"] += heel.apply([0, 0, height])[:2]
     for statistics in (found, expected):  # only their means follow from the statistics at z = 0
         statistics.loc[translations, STATISTICS[1:]] = 0.0
     assert_same(found, expected.drop("PtfmHeave"))  # heave changes at second order in the heel

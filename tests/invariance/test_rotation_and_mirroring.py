@@ -4,10 +4,11 @@ import numpy as np
 import pytest
 from floaters import STATISTICS, load_case, renumber_lines, reverse_signs
 
-# The x and y components of vectors. Tower-top, nacelle and rotor channels rotate with the wind.
+# The x and y components of vectors. Nacelle and rotor channels rotate with the wind.
 VECTORS = [
     ("PtfmSurge", "PtfmSway"),
     ("PtfmRoll", "PtfmPitch"),
+    ("TTDspFA", "TTDspSS"),
     ("TwrBsFxt", "TwrBsFyt"),
     ("TwrBsMxt", "TwrBsMyt"),
 ]

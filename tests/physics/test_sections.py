@@ -10,7 +10,8 @@ import pytest
 from model.loads.channels import channel_response, linear_outputs
 from model.loads.sections import ExtraOutputs, with_extras
 from model.loads.statistics import statistics
-from model.structure.turbine import into_wind, turned_turbine
+from model.structure.frame import Frame
+from model.structure.turbine import mounted
 from model.timeseries.synthesis import synthesise
 
 
@@ -73,8 +74,8 @@ def test_wind_from_behind_is_the_turbine_turned(oc4, state):
     """
     point = oc4.at(11.0 if state == "U11" else 0.0)
     wanted = {"tower_sections": (10.0, 40.0), "modal_tower_loads": True}
-    ahead, turn = extended(oc4, point, **wanted), into_wind(point.system.dofs, np.pi)
-    system = replace(point.system, turbine=turned_turbine(point.system.turbine, np.pi))
+    ahead, turn = extended(oc4, point, **wanted), Frame(heading=np.pi).motion(point.system.dofs)
+    system = replace(point.system, turbine=mounted(point.system.turbine, Frame(heading=np.pi)))
     mean = replace(point.mean, offset=point.mean.offset @ turn)
     structure = oc4.model.structure
     behind = with_extras(

@@ -13,8 +13,9 @@ from model.environment.rotor_wind import ParkedSensitivity
 from model.environment.wind import WindState
 from model.loads.channels import LinearOutputs, make_outputs
 from model.rotor.blade_root import BladeRoot, blade_root, parked_blade_root
+from model.structure.frame import with_platform
 from model.structure.tower import TOWER_MODES
-from model.structure.turbine import TurbineMatrices, into_wind
+from model.structure.turbine import TurbineMatrices
 from model.system.assemble import MeanPosition, System
 
 BLADE_ROOT = "RootMyb1"
@@ -91,13 +92,13 @@ def _at_rest(
         model.structure,
         air.blade,
         operation.parked or model.standstill,
-        system.dofs,
+        with_platform(system.dofs),
         [x for d, x in zip(turbine.dofs, turbine.point, strict=True) if d in TOWER_MODES],
         wind_speed=operation.wind_speed,
         air_density=model.air_density,
         wind=wind,
         common=turbine.sampling if isinstance(turbine.sampling, ParkedSensitivity) else None,
     )
-    turn = into_wind(system.dofs, turbine.heading)
-    rows = {name: getattr(root, name) @ turn for name in ("position", "velocity", "acceleration")}
+    motion = turbine.frame.motion(with_platform(system.dofs), system.dofs)
+    rows = {name: getattr(root, name) @ motion for name in ("position", "velocity", "acceleration")}
     return replace(root, **rows)

@@ -26,6 +26,7 @@ from model.values import differences
 # Data that enter the matrices linearly and leave the aerodynamic terms unchanged
 _ADJUSTABLE = (
     "accelerometer",
+    "reference_point",
     "gravity",
     "nacelle.",
     "tower.station",
@@ -125,7 +126,9 @@ class TabulatedTurbine:
             turbine = with_structure(turbine, self.structure, model.structure)
         if model.dofs != ALL_DOFS:
             turbine = condense(turbine, (*PLATFORM_DOFS, *TOWER_MODES, *model.dofs))
-            turbine, missing = with_locked_dofs(turbine, model.structure, model.dofs)
+            turbine, missing = with_locked_dofs(
+                turbine, model.structure, (*PLATFORM_DOFS, *model.dofs)
+            )
             if missing:
                 text = f"{', '.join(missing)} locked there: from the structure, rotor at rest"
                 notes = (*notes, f"{point.matrices.source}: {text}")

@@ -31,7 +31,9 @@ class ElastoDyn:
     Attributes
     ----------
     dofs : tuple of str
-        The six platform motions and the tower modes that are switched on.
+        The platform motions and tower modes that are switched on.
+    locked_offset : (6,) array
+        Initial values of the platform motions that are switched off, otherwise zero [m, rad].
     own_structure : TurbineStructure
         That of the files alone, where `structure` has dampers, ballast or a substructure besides.
     rotor_speed : float
@@ -45,6 +47,7 @@ class ElastoDyn:
     path: Path
     structure: TurbineStructure
     dofs: tuple[str, ...]
+    locked_offset: np.ndarray
     own_structure: TurbineStructure
     rotor_speed: float
     blade_pitch: float
@@ -58,8 +61,6 @@ def read_elastodyn(
     path: str | Path, gravity: float = 9.80665, beams: Sequence[Path] = ()
 ) -> ElastoDyn:
     """Return an ElastoDyn deck with its tower and blade files.
-
-    Platform motions that are switched off are free all the same.
 
     Parameters
     ----------
@@ -86,20 +87,21 @@ def read_elastodyn(
         platform=_platform(deck),
         accelerometer=np.array([deck.number(n) for n in ("NcIMUxn", "NcIMUyn", "NcIMUzn")]),
         gravity=gravity,
+        reference_point=np.array([deck.number(f"PtfmRef{c}t", 0.0) for c in "xyz"]),
     )
-    modes = [m for m, flag in zip(TOWER_MODES, _TOWER_FLAGS, strict=True) if deck.flag(flag)]
-    locked = [flag for flag in _PLATFORM_FLAGS if not deck.flag(flag)]
-    if locked:
-        text = f"{', '.join(locked)} off in the deck: these platform motions are free in the model"
+    flags = zip(PLATFORM_DOFS + TOWER_MODES, _PLATFORM_FLAGS + _TOWER_FLAGS, strict=True)
+    dofs = tuple(dof for dof, flag in flags if deck.flag(flag))
+    initial = [0.0 if d in dofs else deck.number(f"Ptfm{d.title()}", 0.0) for d in PLATFORM_DOFS]
+    if locked := [flag for flag in _PLATFORM_FLAGS if not deck.flag(flag)]:
+        text = (
+            f"{', '.join(locked)} off: these motions are locked unless a study lists them in DOFs"
+        )
         notes.append(Problem(text, deck.path, deck.line(locked[0])))
-    for name in ("PtfmRefxt", "PtfmRefyt", "PtfmRefzt"):
-        if deck.number(name, 0.0) != 0.0:
-            text = f"{name} {deck.text(name)} m: motions are those of the origin at still water"
-            notes.append(Problem(text, deck.path, deck.line(name)))
     return ElastoDyn(
         path=deck.path,
         structure=structure,
-        dofs=(*PLATFORM_DOFS, *modes),
+        dofs=dofs,
+        locked_offset=np.append(initial[:3], np.radians(initial[3:])),
         own_structure=structure,
         rotor_speed=deck.number("RotSpeed") * np.pi / 30,
         blade_pitch=np.radians(deck.number("BlPitch(1)")),

@@ -282,7 +282,7 @@ def _wind(record: TimeSeries, notes: dict) -> tuple[str, np.ndarray] | None:
         )
         torque, speed, pitch = (reference_series(record, n)[1] for n in ROTOR)
         relative = wind_from_load(performance, speed, pitch, torque)
-        arms = {"PtfmSurge": 1.0, "PtfmPitch": notes["hub_height_m"], "TTDspFA": 1.0}
+        arms = notes["hub_displacement"]
         hub = sum(reference_series(record, n)[1] * a for n, a in arms.items() if n in record.names)
         moved = fourier.filtered((hub + 0 * speed)[:count], 2j * np.pi * hertz)
         return ", ".join(ROTOR), relative + np.append(moved, moved[0])

@@ -192,6 +192,7 @@ def _scene(model: Model) -> dict[str, Any]:
     return {name: getattr(hull, name).round(3) if hull else [] for name in parts} | {
         "depth": model.depth,
         "tower": [model.tower.base_height, model.tower.top_height],
+        "reference": model.reference_point.tolist(),
         "hub": [float(model.rotor.apex[0]), model.structure.hub_height],
         "rotor": model.rotor.diameter / 2,
         "blades": model.rotor.blades,

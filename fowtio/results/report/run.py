@@ -310,7 +310,7 @@ def _data(results: StudyResults) -> dict:
 def _load_case_data(item: LoadCaseResult) -> dict[str, Any]:
     """Return the mean position and the statistics of one load case."""
     point, found = item.point, item.statistics
-    offset = dict(zip(point.system.dofs, point.mean.offset, strict=True))
+    offset = point.mean_offset
     for signal, channel in zip(ROTOR_SIGNALS, ROTOR_CHANNELS, strict=True):
         if signal in offset:
             offset[signal] = found.mean[found.index(channel)]

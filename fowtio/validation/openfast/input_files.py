@@ -257,7 +257,9 @@ def _structure(run: Run, point: OperatingPoint, pitch: float) -> dict[str, str]:
     mean = dict(zip(point.outputs.names, point.outputs.mean, strict=True))
     controlled, parked = point.controlled is not None, run.case.parked
     pitch = float(mean["BldPitch1"]) if controlled else pitch
-    values = {_FREE[d]: "True" for d in point.system.dofs if d in _FREE}
+    values = {
+        _FREE[d]: "True" for d in point.system.dofs if d in _FREE.keys() - point.system.constrained
+    }
     values |= {
         "GenDOF": str(controlled or (parked is not None and parked.idling)),
         "RotSpeed": f"{point.turbine.rotor_speed * 30 / np.pi:.2f}",
@@ -305,12 +307,13 @@ def _no_library(servodyn: ServoDyn, active: list[Path], folder: Path) -> dict[st
 def _wind(run: Run, deck: Deck) -> dict[str, str]:
     """Values of InflowWind: steady wind, or the field of TurbSim."""
     case, hub = run.case, f"{deck.elastodyn.structure.hub_height:.2f}"
+    x, y, _ = deck.elastodyn.structure.reference_point
     return {
         "WindType": "3" if run.intensity else "1",
         "PropagationDir": f"{0.0 - np.degrees(case.wind_heading):g}",
         "NWindVel": "1",
-        "WindVxiList": "0",
-        "WindVyiList": "0",
+        "WindVxiList": f"{x:g}",
+        "WindVyiList": f"{y:g}",
         "WindVziList": hub,
         "HWindSpeed": f"{case.wind_speed:g}",
         "RefHt": hub,

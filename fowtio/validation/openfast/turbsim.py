@@ -31,7 +31,8 @@ def turbsim_input(
     """
     hub = structure.hub_height
     height = _field_height(structure)
-    width = structure.rotor.diameter + 2 * clearance
+    lateral = abs(structure.frame(case.wind_heading).inverse.position[1])  # of the tower axis
+    width = structure.rotor.diameter + 2 * (clearance + lateral)
     widening = width / (structure.rotor.diameter + 2 * CLEARANCE)
     scale = 8.1 * 0.7 * min(hub, 60.0)  # m, IEC 61400-1, equation 5 and annex B
     return _FORM.format(

@@ -16,12 +16,10 @@ from fowtio.validation.reference.records import Records
 from fowtio.validation.reference.wind_field import start_in_field, wind_over_rotor
 from model import fourier
 from model.aero.performance import wind_from_load
-from model.conventions import PLATFORM_DOFS
 from model.environment.rotor_wind import RotorSensitivity, rotor_spectra
 from model.environment.wind import WindState, coherence_rate, wind_spectrum
-from model.loads.channels import MOTION_CHANNELS
+from model.loads.channels import motion_from_channels
 from model.rotor.response import flapping_translation
-from model.structure.tower import TOWER_MODES
 
 FIELD, AERODYNAMIC, THRUST, GENERATOR, HUB = (
     "the wind field",
@@ -110,6 +108,7 @@ def _wind_of_field(
     assert isinstance(point.rotor, RotorSensitivity)
     assert point.system.rotor is not None
     field, time = read_turbsim(path), np.arange(len(records.waves[k])) * records.step
+    field = replace(field, y=field.y + point.turbine.frame.inverse.position[1])  # from the tower
     hub = None if records.wind is None else records.wind[k]
     start, _ = start_in_field(field, hub, records.step, point.operation.wind_heading)
     speed = records.rotor["RotSpeed"][k] if "RotSpeed" in records.rotor else point.rotor.rotor_speed
@@ -166,13 +165,9 @@ def _blade_velocity(point: OperatingPoint, records: Records, k: int) -> np.ndarr
 
     It is that of the hub, and that of their flapping where the record has the thrust.
     """
-    moved = {
-        dof: records.channels[k][:, records.names.index(channel)]
-        for dof, (channel, _) in MOTION_CHANNELS.items()
-        if dof in PLATFORM_DOFS + TOWER_MODES
-        and dof in point.turbine.dofs
-        and channel in records.names
-    }
+    dofs = point.system.dofs
+    rows = zip(dofs, motion_from_channels(point.outputs, dofs, records.names), strict=True)
+    moved = {dof: records.channels[k] @ row for dof, row in rows if row.any()}
     if not moved or point.system.rotor is None:
         return np.zeros(len(records.waves[k]))
     nacelle = point.system.rotor.nacelle

@@ -292,26 +292,18 @@ def effective_wind(model: TransferModel, records: Records) -> list[np.ndarray] |
         [m/s]; None when the records have no thrust or no surge, and for a parked turbine: the wind
         drives it by the drag of its tower too, which the thrust does not hold.
     """
-    per_speed = float(model.point.system.wind_force[0])
+    turbine = model.point.turbine
+    per_speed = float(
+        turbine.wind_force @ turbine.frame.inverse.motion(turbine.dofs, ["surge"])[:, 0]
+    )
     if model.point.operation.parked is not None or per_speed <= 0:
         return None
     if records.thrust is None or "PtfmSurge" not in records.names:
         return None
-    arms = {
-        "PtfmSurge": 1.0,
-        "PtfmPitch": model.prediction.model.structure.hub_height,
-        "TTDspFA": 1.0,
-    }
+    arms = model.point.hub_displacement(model.prediction.model.structure, records.names)
     out = []
     for thrust, channels in zip(records.thrust, records.channels, strict=True):
-        hub = np.sum(
-            [
-                channels[:, records.names.index(n)] * arm
-                for n, arm in arms.items()
-                if n in records.names
-            ],
-            axis=0,
-        )
+        hub = channels @ arms
         effective = thrust * np.cos(model.prediction.model.structure.rotor.tilt) / per_speed
         count = len(effective) - 1
         hertz = np.fft.rfftfreq(count, records.step)

@@ -1,0 +1,94 @@
+"""Rigid transformations between the frame of the platform and frames that are fixed to it.
+
+The platform's degrees of freedom (DOFs) are those of the origin. The turbine's equations are
+derived in their own frame, on the tower axis at still water with x along the wind.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from typing import Any
+
+import numpy as np
+from numpy.typing import ArrayLike, NDArray
+
+from model.conventions import (
+    PLATFORM_DOFS,
+    point_motion,
+    rotation,
+    rotation_rate,
+    skew,
+    turn_about_z,
+)
+from model.dynamics.dofs import Dofs, reindex
+
+
+@dataclass(frozen=True)
+class Frame:
+    """A frame that is fixed to the platform, with a vertical z axis.
+
+    Attributes
+    ----------
+    position : (3,) tuple of float
+        Its origin in the platform's frame [m].
+    heading : float
+        Direction of its x axis [rad].
+    """
+
+    position: tuple[float, ...] = (0.0, 0.0, 0.0)
+    heading: float = 0.0
+
+    @property
+    def axes(self) -> NDArray:
+        """Its axes as columns (3, 3)."""
+        return turn_about_z(self.heading)[:3, :3]
+
+    @property
+    def inverse(self) -> Frame:
+        """The platform's frame as seen from this one."""
+        return Frame(tuple(self.local(np.zeros(3))), -self.heading)
+
+    def local(self, point: ArrayLike) -> NDArray:
+        """Return the coordinates (..., 3) in this frame of points in the platform's frame."""
+        return np.subtract(point, self.position) @ self.axes
+
+    def motion(self, own: Sequence[str], dofs: Sequence[str] | None = None) -> NDArray:
+        """Return the DOFs `own` (r) of this frame per unit of the platform's `dofs` (q), as (r, q).
+
+        DOFs other than the six rigid-body motions are the same in both. `dofs` defaults to `own`.
+        """
+        every = with_platform(own)
+        out = np.eye(len(every))
+        out[:3, :6], out[3:6, 3:6] = self.axes.T @ point_motion(self.position), self.axes.T
+        return reindex(reindex(out, every, tuple(own), 0), every, tuple(dofs or own))
+
+    def equations(self, local: Any) -> dict[str, Any]:
+        """Return `mass`, `damping`, `stiffness`, `force` and `point` in the platform's frame.
+
+        `local` has these attributes and `dofs`, in this frame. The lever arm r of its mean force F
+        rotates with the platform, which adds the moment (θ × r) × F.
+        """
+        dofs, motion = local.dofs, self.motion(local.dofs)
+        force, point = local.force @ motion, self.inverse.motion(dofs) @ local.point
+        lever = skew(reindex(force, dofs, PLATFORM_DOFS[:3])) @ skew(self.position)
+        geometric = reindex(lever, PLATFORM_DOFS[3:], dofs, 0, 1)
+        return {
+            "mass": motion.T @ local.mass @ motion,
+            "damping": motion.T @ local.damping @ motion,
+            "stiffness": motion.T @ local.stiffness @ motion - geometric,
+            "force": force + geometric @ point,
+            "point": point,
+        }
+
+
+def with_platform(dofs: Sequence[str]) -> Dofs:
+    """Return all six platform motions, followed by the other DOFs."""
+    return tuple(dict.fromkeys((*PLATFORM_DOFS, *dofs)))
+
+
+def displaced_point(position: NDArray, offset: NDArray) -> tuple[NDArray, NDArray]:
+    """Return the six motions of a point (3,) at a finite offset (6,), and their Jacobian (6, 6)."""
+    arm, jacobian = rotation(offset[3:]) @ position, np.eye(6)
+    jacobian[:3, 3:] = -skew(arm) @ rotation_rate(offset[3:])
+    return offset + np.pad(arm - position, (0, 3)), jacobian
