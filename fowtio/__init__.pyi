@@ -19,7 +19,7 @@ from fowtio.fmu.export import export_fmu as export_fmu
 from fowtio.fmu.simulation.simulate import simulate_fmu as simulate_fmu
 from fowtio.formats.hydro.read import read_hydro as read_hydro
 from fowtio.formats.openfast.linearisation import read_linearisation as read_linearisation
-from fowtio.formats.openfast.output import read_timeseries as read_timeseries
+from fowtio.formats.series.read import read_timeseries as read_timeseries
 from fowtio.lifetime.contours.study import contour_study as contour_study
 from fowtio.lifetime.cost.study import cost_study as cost_study
 from fowtio.lifetime.fatigue.results import FatigueSettings as FatigueSettings

@@ -18,9 +18,12 @@ from fowtio.formats.hydro.wamit import wamit_stem, write_wamit
 from fowtio.formats.metocean.record import METOCEAN, metocean_problems, write_metocean
 from fowtio.formats.mooring.map import MAP, map_mooring, read_map, write_map
 from fowtio.formats.mooring.moordyn import MOORDYN, moordyn_mooring, read_moordyn, write_moordyn
-from fowtio.formats.openfast.output import OPENFAST_OUT, write_out, write_outb
+from fowtio.formats.openfast.output import write_out, write_outb
 from fowtio.formats.results import RESULTS, without_complex
-from fowtio.formats.series import SERIES_CSV, SERIES_NETCDF, write_series_csv, write_series_netcdf
+from fowtio.formats.series.netcdf import write_series_netcdf
+from fowtio.formats.series.read import SERIES_FORMATS, read_timeseries
+from fowtio.formats.series.table import write_series_csv
+from fowtio.formats.timeseries import series_problems
 
 _WATER = {"density": (1025.0, "kg/m3"), "gravity": (9.80665, "m/s2"), "depth": (np.inf, "m")}
 _Written = tuple[list[Path], list[str]]
@@ -199,16 +202,14 @@ def _convert_mooring(source: Path, target: Path, to: str, options: dict[str, Any
 
 
 def _convert_series(source: Path, target: Path, to: str, options: dict[str, Any]) -> _Written:
-    series = recognise(source).read(source)
+    series = read_timeseries(source)
     write = {
         "outb": write_outb,
         "out": write_out,
         "csv": write_series_csv,
         "netcdf": write_series_netcdf,
     }
-    path, notes = write[to](series, target), []
-    if series.trailing_bytes:
-        notes.append(f"{series.trailing_bytes} bytes behind the last sample are left out")
+    path, notes = write[to](series, target), series_problems(series)
     if to == "outb" and not path.read_bytes().startswith(b"\x03\x00"):
         notes.append("16-bit integers: each channel keeps 1/65535 of its range")
     return [path], notes
@@ -262,9 +263,7 @@ _SERIES = _Family(
 _FAMILIES = {
     MAP.name: _MOORING,
     MOORDYN.name: _MOORING,
-    OPENFAST_OUT.name: _SERIES,
-    SERIES_CSV.name: _SERIES,
-    SERIES_NETCDF.name: _SERIES,
+    **{known.name: _SERIES for known in SERIES_FORMATS},
     METOCEAN.name: _Family(
         name="a metocean record",
         options=(),

@@ -15,7 +15,7 @@ from fowtio.deck.subdyn import SUBDYN
 from fowtio.deck.turbine.elastodyn import ELASTODYN
 from fowtio.deck.turbine.servodyn import SERVODYN
 from fowtio.errors import FormatError
-from fowtio.formats.format import Format, Inspection, SeveralBodies, head_lines
+from fowtio.formats.format import Format, Inspection, SeveralBodies, head_lines, read_head
 from fowtio.formats.hydro.aqwa_ah1 import AQWA_AH1
 from fowtio.formats.hydro.aqwa_lis import AQWA_LIS
 from fowtio.formats.hydro.aqwa_qtf import AQWA_QTF
@@ -43,10 +43,15 @@ from fowtio.formats.openfast.rotor_table import ROTOR_TABLE
 from fowtio.formats.openfast.turbsim import TURBSIM
 from fowtio.formats.raft import RAFT_SPECTRA
 from fowtio.formats.results import RESULTS
-from fowtio.formats.series import SERIES_CSV, SERIES_NETCDF
+from fowtio.formats.series.bladed import BLADED
+from fowtio.formats.series.hawc2 import HAWC2
+from fowtio.formats.series.netcdf import SERIES_NETCDF
+from fowtio.formats.series.table import SERIES_CSV
 from fowtio.formats.turbine_table import TURBINE_TABLE
 
 FORMATS: dict[Format, tuple[str, ...]] = {
+    HAWC2: (),
+    BLADED: (),
     OPENFAST_DECK: (".fst",),
     ELASTODYN: (),
     HYDRODYN: (),
@@ -57,7 +62,6 @@ FORMATS: dict[Format, tuple[str, ...]] = {
     OPENFAST_LIN: (".lin",),
     FAST7_LIN: (),
     OPENFAST_OUT: (".outb", ".out"),
-    SERIES_CSV: (),
     SERIES_NETCDF: (),
     RESULTS: (),
     RAFT_SPECTRA: (),
@@ -81,6 +85,7 @@ FORMATS: dict[Format, tuple[str, ...]] = {
     NEMOH: (),
     ORCAFLEX: (".yml",),
     CAPYTAINE: (),
+    SERIES_CSV: (),
     OPENFAST_INPUT: (),
     METOCEAN: (".csv", ".tsv", ".xlsx"),
 }
@@ -93,10 +98,10 @@ _UNREAD = {
     ".gdf": "Panel meshes are not read; give the results of the run",
     ".sim": "OrcaFlex's binary files are not read; export the vessel type as text (.yml)",
     ".owr": "OrcaWave's binary results are not read; export them as text (.yml)",
+    ".xls": "Save the workbook as .xlsx or CSV",
     ".mat": "Matlab files are not read; export them as CSV or netCDF",
     ".h5": "BEMIO's HDF5 files are not read; give the files they were made of",
 }
-_HEAD = 65536
 
 
 def recognise(path: str | Path) -> Format:
@@ -111,7 +116,7 @@ def recognise(path: str | Path) -> Format:
         The file does not exist or is of no known format.
     """
     path = Path(path)
-    head = _head(path)
+    head = read_head(path)
     for candidate in FORMATS:
         if candidate.recognises(path, head):
             return candidate
@@ -212,14 +217,3 @@ def _every_body(
         rows += [(f"body {k}: {label}", text) for label, text in file_format.describe(content)]
         problems += [f"body {k}: {text}" for text in file_format.problems(content)]
     return rows, problems
-
-
-def _head(path: Path) -> bytes:
-    """Return the first bytes of a file, none of a folder or a missing file."""
-    if not path.is_file():
-        return b""
-    try:
-        with path.open("rb") as stream:
-            return stream.read(_HEAD)
-    except OSError as error:
-        raise FormatError(path, expected="a readable file", found=str(error)) from None

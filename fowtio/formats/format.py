@@ -116,3 +116,14 @@ def span(values, unit: str, factor: float = 1.0) -> str:
         return "none"
     low, high = f"{min(finite):.6g}", f"{max(finite):.6g}"
     return f"{low if low == high else f'{low} to {high}'} {unit}".strip()
+
+
+def read_head(path: Path) -> bytes:
+    """Return the first 64 kB of a file, none of a folder or a missing file."""
+    if not path.is_file():
+        return b""
+    try:
+        with path.open("rb") as stream:
+            return stream.read(65536)
+    except OSError as error:
+        raise FormatError(path, expected="a readable file", found=str(error)) from None

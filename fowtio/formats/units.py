@@ -3,26 +3,36 @@
 from __future__ import annotations
 
 import re
-from math import degrees, radians
+from math import degrees, radians, tau
 
 _UNITS = {
     "": ("", 1.0),
+    **dict.fromkeys(("s", "sec", "second", "seconds"), ("time", 1.0)),
+    "ms": ("time", 1e-3),
+    "min": ("time", 60.0),
+    "h": ("time", 3600.0),
     "m": ("length", 1.0),
     "cm": ("length", 1e-2),
     "mm": ("length", 1e-3),
     "ft": ("length", 0.3048),
-    "rad": ("angle", 1.0),
-    "deg": ("angle", radians(1.0)),
+    "in": ("length", 0.0254),
+    **dict.fromkeys(("rad", "radians"), ("angle", 1.0)),
+    "mrad": ("angle", 1e-3),
+    **dict.fromkeys(("deg", "degree", "degrees"), ("angle", radians(1.0))),
     "m/s": ("speed", 1.0),
     "m/s2": ("acceleration", 1.0),
     "cm/s2": ("acceleration", 1e-2),
+    "mm/s2": ("acceleration", 1e-3),
     "g": ("acceleration", 9.80665),
     "n": ("force", 1.0),
     "kn": ("force", 1e3),
     "mn": ("force", 1e6),
+    "kgf": ("force", 9.80665),
+    "tf": ("force", 9806.65),
     "lbf": ("force", 4.4482216),
     "kip": ("force", 4448.2216),
     "nm": ("moment", 1.0),
+    "nmm": ("moment", 1e-3),
     "knm": ("moment", 1e3),
     "mnm": ("moment", 1e6),
     "rad/s": ("angular speed", 1.0),
@@ -31,6 +41,19 @@ _UNITS = {
     "w": ("power", 1.0),
     "kw": ("power", 1e3),
     "mw": ("power", 1e6),
+}
+_FREQUENCIES = {"hz": tau, "1/s": tau, "rad/s": 1.0}
+_FROUDE = {  # exponents of the length scale and of the density ratio
+    "": (0, 0),
+    "time": (0.5, 0),
+    "length": (1, 0),
+    "angle": (0, 0),
+    "speed": (0.5, 0),
+    "angular speed": (-0.5, 0),
+    "acceleration": (0, 0),
+    "force": (3, 1),
+    "moment": (4, 1),
+    "power": (3.5, 1),
 }
 
 _WRITTEN = {  # SI unit: unit in OpenFAST's files and factor
@@ -76,4 +99,21 @@ def channel_unit(unit: str) -> tuple[str, float] | None:
     tuple of str and float, or None
         Dimension (empty without a unit) and factor; None for an unknown unit.
     """
-    return _UNITS.get(re.sub(r"[\s·*^()-]", "", unit.replace("²", "2")).lower())
+    plain = _plain(unit)
+    found = _UNITS.get(plain.lower())
+    return (found[0], 1e-3) if found and plain.startswith(("mN", "mW")) else found
+
+
+def frequency_unit(unit: str) -> float | None:
+    """Return the factor from a unit of frequency to rad/s, None for any other unit."""
+    return _FREQUENCIES.get(_plain(unit).lower())
+
+
+def froude_factor(unit: str, scale: float, density_ratio: float = 1.0) -> float:
+    """Return the factor from model scale to full scale for a quantity in a known unit."""
+    length, density = _FROUDE[_UNITS[_plain(unit).lower()][0]]
+    return scale**length * density_ratio**density
+
+
+def _plain(unit: str) -> str:
+    return re.sub(r"[\s·.*^()-]", "", re.sub("[°º]", "deg", unit.replace("²", "2")))

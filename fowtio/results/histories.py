@@ -14,8 +14,8 @@ from fowtio.analysis.results import LoadCaseResult
 from fowtio.atomic import safe_name
 from fowtio.checks import all_alerts, assembly_alerts
 from fowtio.errors import ModelError
-from fowtio.formats.openfast.output import TimeSeries
-from fowtio.formats.series import write_series_csv
+from fowtio.formats.series.table import write_series_csv
+from fowtio.formats.timeseries import TimeSeries
 from fowtio.formats.units import openfast_unit
 from fowtio.report.document import Document, Verbatim
 from fowtio.study.case import Study

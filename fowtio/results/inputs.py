@@ -8,6 +8,7 @@ from pathlib import Path
 from fowtio.analysis.assembly import Assembly
 from fowtio.analysis.model import Model
 from fowtio.deck.deck import Deck, read_deck
+from fowtio.formats.series.read import series_files
 
 
 def input_files(model: Model) -> list[Path]:
@@ -24,7 +25,8 @@ def input_files(model: Model) -> list[Path]:
     files += [entry.path for entry in (study.turbine, study.rotor) if entry is not None]
     files += filter(None, (study.drift_file, study.parts.mooring))
     for reference in study.references:
-        files += reference.files
+        files += [part for file in reference.files for part in series_files(file)]
+        files += reference.wind_fields
     return list({Path(os.path.abspath(f)): None for f in files if Path(f).is_file()})
 
 

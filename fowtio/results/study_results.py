@@ -16,8 +16,8 @@ from fowtio.analysis.model import Model
 from fowtio.analysis.results import LoadCaseResult, Results
 from fowtio.checks import assembly_alerts, loads_alerts
 from fowtio.errors import ModelError, require_type
-from fowtio.formats.openfast.output import TimeSeries
 from fowtio.formats.results import to_dataset
+from fowtio.formats.timeseries import TimeSeries
 from fowtio.progress import accepts_progress
 from fowtio.report.html import alerts_html
 from fowtio.results import tables

@@ -13,11 +13,12 @@ import xarray as xr
 from fowtio.analysis.rainflow import rainflow_del
 from fowtio.atomic import inside, safe_name
 from fowtio.errors import ModelError
-from fowtio.formats.openfast.output import TimeSeries, read_timeseries
+from fowtio.formats.series.channels import file_channels, find_channel
+from fowtio.formats.series.read import read_timeseries
+from fowtio.formats.timeseries import TimeSeries
 from fowtio.study.case import Study
 from fowtio.study.load_cases import LoadCase, load_case_row
 from fowtio.validation.openfast.deck_values import deck_values
-from fowtio.validation.reference.records import ERROR, Finding, find_channel, in_si
 from model.loads.fatigue import wohler_exponents
 from model.timeseries import sampling
 
@@ -161,11 +162,9 @@ def _scored_channels(series: TimeSeries, case: LoadCase) -> tuple[dict[str, str]
     units = {n: u for n, u in CHANNELS.items() if operating or n not in _PRESCRIBED_AT_STANDSTILL}
     tensions = (f"{end}[{k + 1}]" for end in ("T", "T_a") for k in range(len(series.names)))
     units |= {name: "N" for name in tensions if find_channel(name, series.names)}
-    found = {name: find_channel(name, series.names) for name in units}
-    findings: list[Finding] = []
-    data = [in_si(series, c, units[name], findings) for name, c in found.items() if c]
-    problems = [f"{name} is missing" for name in units if not found[name]]
-    problems += [f"{f.subject}: {f.text}" for f in findings if f.severity == ERROR]
+    found, _ = file_channels(series, units)
+    data = [series.channel(c.name) * c.factor for c in found.values()]
+    problems = [f"{name} is missing" for name in units if name not in found]
     if problems:
         raise ModelError(
             f"{series.source}: {'; '.join(problems)}. Records of fowtio openfast have all channels."

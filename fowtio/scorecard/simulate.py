@@ -8,7 +8,7 @@ from pathlib import Path
 
 from fowtio.atomic import atomic_file, work_folder
 from fowtio.errors import ModelError
-from fowtio.formats.openfast.output import read_timeseries
+from fowtio.formats.series.read import read_timeseries
 from fowtio.progress import log
 from fowtio.scorecard.references import (
     fingerprint,

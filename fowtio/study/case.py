@@ -363,8 +363,8 @@ def load(path: str | Path) -> Study:
         return Study(path=path, title=path.stem, deck=path)
     contents = read_form(STUDY_FILE, path)
     linearisations = _linearisations(contents)
-    cases, rotor = parse_load_cases(contents), rotor_entry(contents)
     references, decays = read_references(contents)
+    cases, rotor = parse_load_cases(contents), rotor_entry(contents)
     _check_frequencies(contents)
     _check_references(contents, [s.name for s in cases])
     if rotor is None:

@@ -20,6 +20,7 @@ from model.environment.sea import KINDS, SeaState
 
 EXTREME = "ETM-"  # before a turbulence class: the extreme turbulence model of IEC 61400-1
 TURBULENCE_CLASSES = ("A+", "A", "B", "C")
+FROM_REFERENCE = "reference"  # as a spectrum: that of the recorded wave elevation
 SAME_SPEED = 0.05  # m/s: closer wind speeds are one operating point
 
 
@@ -156,7 +157,9 @@ def _read_spectrum(path: Path) -> dict[str, np.ndarray]:
 
 
 _FILE = opened(_read_spectrum)
-_NAMED = choice([k for k in KINDS if k != "table"], {"pm": "pierson_moskowitz"})
+_NAMED = choice(
+    [k for k in KINDS if k != "table"], {"pm": "pierson_moskowitz", FROM_REFERENCE: FROM_REFERENCE}
+)
 _SPECTRUM = Kind(
     expected=f"{_NAMED.expected}, or a file with frequency (Hz) and spectrum (m2/Hz)",
     read=lambda written, folder: (_FILE if "." in written else _NAMED).read(written, folder),
@@ -188,7 +191,9 @@ _COLUMNS = (
         "IEC class or intensity; ETM: extreme turbulence model",
         None,
     ),
-    Value("Spectrum", "spectrum", _SPECTRUM, "wave spectrum", "jonswap"),
+    Value(
+        "Spectrum", "spectrum", _SPECTRUM, "wave spectrum; reference: as recorded (NRef)", "jonswap"
+    ),
     Value("Hs", "significant_height", number("m", minimum=0), "significant wave height", None),
     Value("Tp", "peak_period", number("s", above=0), "peak period", None),
     Value(
@@ -322,6 +327,8 @@ def parse_load_cases(contents: Contents) -> tuple[LoadCase, ...]:
     band = (contents["noise_low"], contents["noise_high"])
 
     def state(name, wind_speed, turbulence, spectrum, heading, spreading, line, **more):
+        if spectrum == FROM_REFERENCE:
+            raise ValueError("the spectrum 'reference' needs time series in table NRef of a study")
         if isinstance(spectrum, dict):
             sea = {"kind": "table", **spectrum}
         else:

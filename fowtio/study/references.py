@@ -3,12 +3,20 @@
 from __future__ import annotations
 
 import re
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 
-from fowtio.study.form import Contents, Table, Value, entries, entry
-from fowtio.study.kinds import FILE, FILES, TEXT, number
+import numpy as np
 
+from fowtio.formats.series.channels import WAVE, ChannelName
+from fowtio.formats.series.record import MEAN_REMOVED, MIN_SAMPLES, ZEROED, Recording, read_record
+from fowtio.study.form import Contents, Table, Value, defaults_of, entries, entry
+from fowtio.study.kinds import FILE, FILES, TEXT, Kind, choice, number, numbers
+from fowtio.study.load_cases import FROM_REFERENCE
+from model.timeseries.measurement import wave_spectrum
+
+VALIDATION, CALIBRATION = "validation", "calibration"
+_USE, _USE_HELP = choice((VALIDATION, CALIBRATION)), "calibration: the model was fitted to it"
 _PERCENT = number("%", above=0)
 _PATTERN = "channel, or a pattern with *; the last row that fits applies"
 
@@ -35,25 +43,37 @@ class Tolerance:
 
 
 @dataclass(frozen=True, kw_only=True)
-class Reference:
-    """Time series that a load case is compared with.
+class Reference(Recording):
+    """Time series, spectra or RAOs that a load case is compared with: a row of table NRef.
+
+    The keywords `channels`, `scale`, `density_ratio`, `window`, `zero`, `sensor`, `probe` and
+    `sheet` say how the files were recorded, like the columns of that table.
 
     Attributes
     ----------
-    line : int
-        Line in the study file.
+    state : str
+        Name of the load case.
+    discard : float
+        Initial transient [s].
+    tolerance : float
+        Allowed relative error of channels that `tolerances` does not name.
+    use : str
+        "validation", or "calibration" if the model was fitted to this reference.
     tolerances : tuple of Tolerance
         The last one that names a channel applies.
-    channels : tuple
-        Channel, its name in the files, and factor to SI (0: by the unit in the files).
+    gives_spectrum : bool
+        Whether the wave spectrum of the load case was estimated from this reference.
     """
 
-    state: str = entry("State", TEXT, "state to compare with")
-    files: tuple[Path, ...] = entry("RefFiles", FILES, "time series, one for every seed")
-    discard: float = entry("Discard", number("s"), "transient at the beginning to leave out")
-    tolerance: float = entry(
-        "Tolerance", number("%"), "largest error of standard deviations without a row in NTol"
+    state: str = entry("State", TEXT, "load case to compare with")
+    files: tuple[Path, ...] = ()
+    discard: float = entry(
+        "Discard", number("s", minimum=0), "transient to omit at the start of the Window", 0.0
     )
+    tolerance: float = entry(
+        "Tolerance", number("%", minimum=0), "allowed error of mean, σ and DEL; see also NTol", 0.1
+    )
+    use: str = entry("Use", _USE, _USE_HELP, VALIDATION)
     wind_fields: tuple[Path, ...] = entry(
         "WindFields",
         FILES,
@@ -63,7 +83,7 @@ class Reference:
     )
     line: int = 0
     tolerances: tuple[Tolerance, ...] = ()
-    channels: tuple[tuple[str, str, float], ...] = ()
+    gives_spectrum: bool = False
 
     def tolerance_of(self, channel: str) -> Tolerance:
         """Tolerances of a channel."""
@@ -72,27 +92,80 @@ class Reference:
 
 
 @dataclass(frozen=True, kw_only=True)
-class DecayReference:
-    """Free decay that the model is compared with; `line` and `channels` as of `Reference`."""
+class DecayReference(Recording):
+    """Free decay that the model is compared with: a row of table NDecay."""
 
     channel: str = entry("Channel", TEXT, "channel that decays")
     file: Path = entry("DecayFile", FILE, "time series of the decay")
     wind_speed: float = entry("WindSpeed", number("m/s"), "wind speed of the operating point")
     tolerance: float = entry("Tolerance", number("%"), "largest error of the period")
+    use: str = entry("Use", _USE, _USE_HELP, VALIDATION)
     line: int = 0
-    channels: tuple[tuple[str, str, float], ...] = ()
 
 
+def _vector(names: str, unit: str, words: tuple[str, ...] = ()) -> Kind:
+    """A fixed count of numbers, or one of some words. Times must increase."""
+    several = numbers(unit)
+
+    def read(written, folder):
+        if str(written).lower() in words:
+            return str(written).lower()
+        values = several.read(written, folder)
+        if len(values) != len(names.split()) or (unit == "s" and values[0] >= values[1]):
+            raise ValueError("write the numbers in quotation marks" if len(values) == 1 else "")
+        return values
+
+    return Kind(
+        expected=" or ".join([f'"{names}"', *words]),
+        read=read,
+        write=lambda value: value if value in words else several.write(value),
+        unit=unit,
+    )
+
+
+_RATIO = number(above=0)
+_RECORDING = defaults_of(
+    Recording,
+    Value("FroudeScale", "scale", _RATIO, "70 for files at 1:70; all other columns are full scale"),
+    Value("DensityRatio", "density_ratio", _RATIO, "water density of the study over the basin's"),
+    Value("Window", "window", _vector("start end", "s"), "part of the record to use; -: all"),
+    Value(
+        "Zero",
+        "zero",
+        _vector("start end", "s", (ZEROED, MEAN_REMOVED)),
+        "time at rest whose means are subtracted; zeroed: the files are relative to rest; mean:"
+        " means are removed and not evaluated",
+    ),
+    Value(
+        "Sensor",
+        "sensor",
+        _vector("x y z", "m"),
+        "point whose surge, sway and heave were recorded, from the platform reference point",
+    ),
+    Value("Sheet", "sheet", TEXT, "sheet of a workbook; -: the longest"),
+)
+_PROBE = defaults_of(Recording, Value("Probe", "probe", _vector("x y", "m"), "wave-probe position"))
+_NAME, *_OTHERS = entries(Reference)
+_FILES = Value(
+    "RefFiles", "files", FILES, "time series of each seed, or a table of spectra or RAOs"
+)
 _CHANNELS = (
-    Value("Channel", "channel", TEXT, "name in fowtio; # stands for a number"),
-    Value("NameInFile", "name", TEXT, "name in the files"),
-    Value("Factor", "factor", number(), "factor to SI; -: by the unit in the file", 0.0),
+    Value("Channel", "channel", TEXT, "name in fowtio, or Time; # stands for a number"),
+    Value("NameInFile", "name", TEXT, "name in the files, or HAWC2's channel number; -: omit it"),
+    Value("Unit", "unit", TEXT, "unit of the values; -: that in the file", ""),
+    Value("Sign", "sign", number(whole=True), "-1 reverses the channel", 1),
+    Value("Factor", "factor", number(), "factor to Unit, or without Unit to SI; -: none", 0.0),
 )
 _STATE = Value("State", "state", TEXT, "state, or a pattern with *")
 REFERENCE_TABLES = (
-    Table("NRef", "references", "reference time series", entries(Reference)),
+    Table(
+        "NRef",
+        "references",
+        "reference time series",
+        (_NAME, _FILES, *_OTHERS, *_RECORDING, *_PROBE),
+    ),
     Table("NTol", "tolerances", "tolerances by channel", (_STATE, *entries(Tolerance))),
-    Table("NDecay", "decays", "free decays in still water", entries(DecayReference)),
+    Table("NDecay", "decays", "free decays in still water", entries(DecayReference) + _RECORDING),
     Table("NChan", "channels", "names of channels in the reference files", _CHANNELS),
 )
 
@@ -112,6 +185,8 @@ def matches(pattern: str, name: str) -> bool:
 def read_references(contents: Contents) -> tuple[tuple[Reference, ...], tuple[DecayReference, ...]]:
     """References of a study; problems are added to its contents.
 
+    Load cases with the spectrum "reference" receive that of their first reference.
+
     Parameters
     ----------
     contents : Contents
@@ -123,10 +198,15 @@ def read_references(contents: Contents) -> tuple[tuple[Reference, ...], tuple[De
         Time series and decay tests.
     """
 
-    def channel(channel, name, factor, line):
-        if ("#" in channel) != ("#" in name):
-            raise ValueError(f"# must stand in both names or in none, not only in {name!r}")
-        return channel, name, factor
+    def channel(line, **values):
+        row = ChannelName(**values)
+        if row.name == "-":
+            return row._replace(name="")
+        if ("#" in row.channel) > ("#" in row.name):
+            raise ValueError(f"# must stand in both names, but is missing in {row.name!r}")
+        if abs(row.sign) != 1:
+            raise ValueError(f"Sign is {row.sign}, expected 1 or -1")
+        return row
 
     def tolerance(state, line, **values):
         if not any(matches(state, row["state"]) for row in contents["references"]):
@@ -140,7 +220,7 @@ def read_references(contents: Contents) -> tuple[tuple[Reference, ...], tuple[De
             raise ValueError(
                 f"{len(found.wind_fields)} wind fields for {len(found.files)} time series"
             )
-        return found
+        return _giving_spectrum(found, contents["states"])
 
     def decay(**values):
         return DecayReference(channels=channels, **values)
@@ -149,3 +229,22 @@ def read_references(contents: Contents) -> tuple[tuple[Reference, ...], tuple[De
     compared = contents["references"] and contents.sound("references")
     tolerances = contents.rows("tolerances", tolerance) if compared else ()
     return contents.rows("references", reference), contents.rows("decays", decay)
+
+
+def _giving_spectrum(reference: Reference, cases: tuple[dict, ...]) -> Reference:
+    """Put the recorded wave spectrum into the row of the load case, if that asks for it."""
+    rows = [r for r in cases if r["name"] == reference.state and r["spectrum"] == FROM_REFERENCE]
+    if not rows:
+        return reference
+    rows[0]["spectrum"] = "still"  # so that an error below is reported only once
+    each = [read_record(file, reference, {WAVE: "m"}) for file in reference.files]
+    step = max(record.step for record in each)
+    start = round(reference.discard / step)
+    waves = [r.at_step(step).values.get(WAVE, np.empty(0))[start:] for r in each]
+    if any(len(w) < MIN_SAMPLES or np.ptp(w) == 0 for w in waves):
+        raise ValueError(
+            f"the spectrum 'reference' needs {MIN_SAMPLES} or more samples of waves after Discard."
+            f" Assign {WAVE} in table NChan to one of {', '.join(each[0].names_in_file[:20])}"
+        )
+    rows[0]["spectrum"] = dict(zip(("omega", "spectrum"), wave_spectrum(waves, step), strict=True))
+    return replace(reference, gives_spectrum=True)

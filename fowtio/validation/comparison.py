@@ -15,18 +15,18 @@ from fowtio.analysis.analyse import solve_cases
 from fowtio.analysis.assembly import Assembly, as_assembly
 from fowtio.analysis.model import Model
 from fowtio.analysis.results import LoadCaseResult
-from fowtio.analysis.turbine.blade_root import BLADE_ROOT
 from fowtio.checks import loads_alerts
 from fowtio.deck.deck import Deck
 from fowtio.errors import FormatError
 from fowtio.formats.openfast.input import read_input
-from fowtio.formats.openfast.output import TimeSeries, read_timeseries
 from fowtio.formats.openfast.turbsim import read_turbsim
+from fowtio.formats.series.channels import ERROR, Finding
+from fowtio.formats.series.read import SeriesSource
 from fowtio.progress import accepts_progress, log
 from fowtio.study.references import Reference, Tolerance
 from fowtio.validation.record_checks import MIN_PERIODS, check_records, too_short
 from fowtio.validation.reference.counting import SampleStatistics, counted, of_all
-from fowtio.validation.reference.records import ERROR, Finding, Records, reference_records
+from fowtio.validation.reference.records import Records, reference_records
 from fowtio.validation.reference.rotor_wind import recorded_rotor_wind
 from fowtio.validation.reference.wind_field import SAME, start_in_field
 from fowtio.validation.replay.closed_loop import TRANSIENT, respond_in_operation, surge_period
@@ -57,7 +57,6 @@ from fowtio.validation.results import (
 )
 from fowtio.validation.tables import channel_tables
 from fowtio.validation.unmodelled import unmodelled_terms
-from model.loads.channels import ROTOR_CHANNELS
 from model.loads.statistics import ESTIMATES, Statistics
 from model.system.assemble import Modes
 from model.timeseries.errors import (
@@ -84,7 +83,7 @@ def validate(
     reference: Reference,
     *,
     quadratic_drag: bool = True,
-    series: Sequence[TimeSeries] | None = None,
+    series: Sequence[SeriesSource] | None = None,
 ) -> Validation:
     """Compare the prediction of a load case, and then its replay, with reference time series.
 
@@ -108,11 +107,8 @@ def validate(
     """
     assembly = as_assembly(model)
     (prediction,) = solve_cases(assembly, [assembly.named_case(reference.state)])
-    if series is None:
-        log.info(f"reading {len(reference.files)} time series")
-        series = [read_timeseries(path) for path in reference.files]
-    channels = prediction.statistics.select(_comparable(prediction))
-    records = reference_records(series, reference, channels.names, channels.units)
+    log.info(f"reading the reference of {reference.state}")
+    records = reference_records(reference, prediction, series)
     slowest = slowest_period(prediction.point.modes, records.names)
     if not _excited(records):
         found = _compare_means(prediction, reference, records)
@@ -127,14 +123,6 @@ def validate(
         found = _compare_spectra(prediction, reference, records, quadratic_drag)
     alerts = concerning(loads_alerts(assembly.model, [prediction]), [reference.state])
     return replace(found, alerts=alerts, tables=channel_tables(found))
-
-
-def _comparable(prediction: LoadCaseResult) -> list[str]:
-    """Return the channels without those of a fixed rotor and the root moment of an idling blade."""
-    point, parked = prediction.point, prediction.case.parked
-    omitted = [*ROTOR_CHANNELS] if point.controlled is None else []
-    omitted += [BLADE_ROOT] if parked is not None and parked.idling else []
-    return [name for name in prediction.statistics.names if name not in omitted]
 
 
 def _compare_spectra(

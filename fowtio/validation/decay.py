@@ -8,10 +8,10 @@ import numpy as np
 
 from fowtio.analysis.assembly import Assembly
 from fowtio.errors import ModelError
-from fowtio.formats.openfast.output import read_timeseries
+from fowtio.formats.series.channels import Finding
+from fowtio.formats.series.record import read_record
 from fowtio.progress import log
 from fowtio.study.references import DecayReference
-from fowtio.validation.reference.records import Finding, find_channel, in_si
 from model.describe import internal, quantity, reported
 from model.loads.channels import MOTION_CHANNELS
 from model.timeseries.decay import Decay, ModelDecay, free_decay, model_decay
@@ -93,14 +93,11 @@ def compare_decay(model: Assembly, reference: DecayReference) -> DecayComparison
             f"no mode of the model belongs to channel {reference.channel!r}; there are {known}"
         )
     channel, unit = MOTION_CHANNELS[dof]
-    series = read_timeseries(reference.file)
-    file_channel = find_channel(channel, series.names, reference.channels)
-    if file_channel is None:
-        raise ModelError(
-            f"{series.source} has no channel {channel}; it has {', '.join(series.names[:12])} ..."
-        )
-    findings: list[Finding] = []
-    motion = in_si(series, file_channel, unit, findings)
+    series = read_record(reference.file, reference, {channel: unit})
+    if channel not in series.values:
+        present = ", ".join(series.names_in_file[:12])
+        raise ModelError(f"{series.source} has no channel {channel}; it has {present} ...")
+    motion = series.values[channel]
     natural = 2 * np.pi / point.modes.frequency[point.modes.names.index(dof)]
     try:
         fit = free_decay(series.time, motion, natural)
@@ -129,5 +126,5 @@ def compare_decay(model: Assembly, reference: DecayReference) -> DecayComparison
         damping_quadratic_reference=float(fit.quadratic),
         damping_error=damping / reference_damping - 1 if reference_damping > 0 else float("nan"),
         tolerance=reference.tolerance,
-        findings=tuple(findings),
+        findings=series.findings,
     )

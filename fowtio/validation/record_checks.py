@@ -7,7 +7,9 @@ from collections.abc import Sequence
 import numpy as np
 from scipy.integrate import trapezoid
 
-from fowtio.validation.reference.records import ERROR, NOTE, WAVE, Finding, Records, file_name
+from fowtio.formats.series.channels import ERROR, NOTE, WAVE, Finding
+from fowtio.formats.series.record import file_name
+from fowtio.validation.reference.records import Records
 from fowtio.validation.replay.transfer import TransferModel, slowest_period
 from model.environment.airy import wavenumber
 from model.interpolation import interpolate

@@ -13,6 +13,7 @@ import numpy as np
 
 from fowtio.alerts import ATTENTION, FAILED, PASSED, Verdict
 from fowtio.atomic import atomic_file
+from fowtio.formats.series.channels import ERROR
 from fowtio.report.document import (
     Block,
     Bullets,
@@ -31,7 +32,6 @@ from fowtio.results.inputs import input_files, repeat_command
 from fowtio.results.tables import conditions_label
 from fowtio.validation import tables
 from fowtio.validation.figures import drawings, signed_percent
-from fowtio.validation.reference.records import ERROR
 from fowtio.validation.results import (
     FAIL,
     INCONCLUSIVE,

@@ -8,9 +8,9 @@ from operator import attrgetter
 import numpy as np
 
 from fowtio.alerts import Alert
+from fowtio.formats.series.channels import ERROR, Finding
 from fowtio.report.table import Table
 from fowtio.study.references import Tolerance
-from fowtio.validation.reference.records import ERROR, Finding
 from fowtio.validation.replay.responses import Replay
 from fowtio.validation.unmodelled import UnmodelledTerms
 from model.describe import brief_repr, internal, quantity, reported

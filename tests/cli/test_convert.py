@@ -26,8 +26,8 @@ from fowtio.formats.hydro.capytaine import write_capytaine
 from fowtio.formats.hydro.read import read_hydro
 from fowtio.formats.mooring.map import map_mooring, read_map
 from fowtio.formats.mooring.moordyn import moordyn_mooring, read_moordyn
-from fowtio.formats.openfast.output import read_timeseries
 from fowtio.formats.results import write_netcdf
+from fowtio.formats.series.read import read_timeseries
 from fowtio.results.dataset import attributes, variables
 
 WATER = {"density": 1025.0, "gravity": 9.80665, "depth": 200.0}

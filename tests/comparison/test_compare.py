@@ -10,7 +10,7 @@ import pytest
 import fowtio
 from fowtio.formats.raft import read_raft_spectra
 from fowtio.formats.results import write_netcdf
-from fowtio.formats.series import write_series_csv
+from fowtio.formats.series.table import write_series_csv
 from fowtio.results.dataset import attributes, variables
 from fowtio.validation.compare.report import case_table, period_table
 

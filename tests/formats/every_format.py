@@ -9,6 +9,7 @@ import openfast_samples as samples
 from deck_builder import feamooring_text, servodyn_text, subdyn_text
 from hydro_samples import put, synthetic
 from hydro_writers import ah1_text, lis_text, orcaflex_text, qtf_text, write_nemoh
+from series_samples import bladed, hawc2
 from test_discon import discon_text
 from test_fast7 import SAMPLE as FAST7_TEXT
 from test_map import SAMPLE as MAP_TEXT
@@ -18,8 +19,8 @@ from test_turbine_table import text as turbine_text
 from test_wamit_second_order import out_text
 
 from fowtio.formats.hydro.capytaine import write_capytaine
-from fowtio.formats.openfast.output import TimeSeries
-from fowtio.formats.series import write_series_netcdf
+from fowtio.formats.series.netcdf import write_series_netcdf
+from fowtio.formats.timeseries import TimeSeries
 
 OUT_TEXT = "Time\tPtfmSurge\n(s)\t(m)\n0.0\t1.5\n0.1\t1.6\n"
 CSV = "time,Hs (m),wind speed (m/s)\n2020-01-01 00:00,1.5,8\n2020-01-01 01:00,1.6,9\n"
@@ -92,6 +93,8 @@ def _binaries(folder: Path) -> dict[str, Path]:
         "TURBSIM": put(folder / "turbsim.bin", samples.bts_bytes(wind)),
         "OPENFAST_OUT 2": put(folder / "out_2.bin", outb),
         "SERIES_NETCDF": write_series_netcdf(series, folder / "series.nc"),
+        "HAWC2": hawc2(folder),
+        "BLADED": bladed(folder),
         "RESULTS": _results(folder / "results.nc"),
     }
 

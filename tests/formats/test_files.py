@@ -37,7 +37,7 @@ def test_every_format_is_listed():
         name
         for folder in FOLDERS
         for path in folder.rglob("*.py")
-        for name in re.findall(r"(?m)^([A-Z0-9_]+) = Format\(", path.read_text())
+        for name in re.findall(r"(?m)^([A-Z0-9_]+) = (?:Format|series_format)\(", path.read_text())
     }
     assert written == set(constants())
 

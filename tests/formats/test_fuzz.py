@@ -29,7 +29,7 @@ from fowtio.formats.mooring.map import map_mooring, read_map
 from fowtio.formats.mooring.moordyn import moordyn_mooring, read_moordyn
 from fowtio.formats.openfast.fast7 import read_fast7_lin
 from fowtio.formats.openfast.linearisation import read_linearisation
-from fowtio.formats.openfast.output import read_timeseries
+from fowtio.formats.openfast.output import read_output
 from fowtio.formats.openfast.rotor_table import read_rotor_table
 from fowtio.formats.openfast.turbsim import read_turbsim
 
@@ -44,7 +44,7 @@ DECK = (
 TEXTS = {
     "lin": (LIN_TEXT, read_linearisation),
     "fast7": (FAST7_TEXT, read_fast7_lin),
-    "out": (out_text(), read_timeseries),
+    "out": (out_text(), read_output),
     "map": (MAP_TEXT, lambda path: map_mooring(read_map(path), **WATER)),
     "moordyn 1": (V1, lambda path: moordyn_mooring(read_moordyn(path), depth=200.0)),
     "moordyn 2": (V2, lambda path: moordyn_mooring(read_moordyn(path))),
@@ -52,7 +52,7 @@ TEXTS = {
     "metocean": (frame().to_csv(index=False), read_metocean),
 }
 BYTES = {
-    f"outb {form}": (samples.outb_bytes(TIME, DATA, NAMES, UNITS, form), read_timeseries)
+    f"outb {form}": (samples.outb_bytes(TIME, DATA, NAMES, UNITS, form), read_output)
     for form in (1, 2, 3, 4)
 } | {
     f"bts {ident}": (

@@ -13,7 +13,7 @@ from hypothesis import strategies as st
 from openfast_samples import outb_bytes
 
 from fowtio.errors import FormatError
-from fowtio.formats.openfast.output import read_timeseries
+from fowtio.formats.openfast.output import read_output
 
 NAMES, UNITS = ("PtfmSurge", "TwrBsMyt", "T[1]"), ("m", "kN-m", "N")
 TIME = np.arange(200) * 0.05
@@ -23,7 +23,7 @@ DATA = np.stack([2 * np.sin(TIME), 3e4 * np.cos(3 * TIME) + 1e4, np.full(200, 7.
 def read(tmp_path, content):
     path = tmp_path / "a.outb"
     path.write_bytes(content if isinstance(content, bytes) else content.encode("latin-1"))
-    return read_timeseries(path)
+    return read_output(path)
 
 
 @pytest.mark.parametrize("form", [1, 2, 3, 4])
@@ -179,6 +179,6 @@ def test_two_channels_of_one_name(tmp_path):
 )
 def test_real_files():
     folder = Path(os.environ["FOWTIO_FORMATS"]) / "openfast_out"
-    series = read_timeseries(folder / "fastout_allnodes.outb")
+    series = read_output(folder / "fastout_allnodes.outb")
     assert series.data.shape == (101, 258)
-    assert len(read_timeseries(folder / "demo.outb").names) == 131
+    assert len(read_output(folder / "demo.outb").names) == 131

@@ -12,20 +12,11 @@ from hydro_samples import flips, put, truncations, variants
 from fowtio.errors import FormatError, FowtioError, ModelError
 from fowtio.files.registry import read, recognise
 from fowtio.formats.metocean.record import read_metocean, write_metocean
-from fowtio.formats.openfast.output import (
-    TimeSeries,
-    outb_bytes,
-    read_timeseries,
-    series_problems,
-    write_out,
-    write_outb,
-)
-from fowtio.formats.series import (
-    read_series_csv,
-    read_series_netcdf,
-    write_series_csv,
-    write_series_netcdf,
-)
+from fowtio.formats.openfast.output import outb_bytes, write_out, write_outb
+from fowtio.formats.series.netcdf import read_series_netcdf, write_series_netcdf
+from fowtio.formats.series.read import read_timeseries
+from fowtio.formats.series.table import write_series_csv
+from fowtio.formats.timeseries import TimeSeries, series_problems
 
 RNG = np.random.default_rng(3)
 NAMES, UNITS = ("PtfmSurge", "GenPwr", "T[1]", "still", "none"), ("m", "kW", "N", "m", "")
@@ -102,7 +93,7 @@ def test_out_csv_and_netcdf_to_and_fro(tmp_path):
     # nine digits of a value that may be 10 times the range of its channel
     same(replace(text, units=want.units), want, 1e-8)
     assert text.description == want.description
-    csv = read_series_csv(write_series_csv(want, tmp_path / "a.csv"))
+    csv = read_timeseries(write_series_csv(want, tmp_path / "a.csv"))
     same(csv, want, 0.0, time=0.0)
     netcdf = read_series_netcdf(write_series_netcdf(want, tmp_path / "a.nc"))
     same(netcdf, want, 0.0, time=0.0)
@@ -133,18 +124,18 @@ def test_csv_in_other_dress_and_damaged(tmp_path):
     path = write_series_csv(want, tmp_path / "a.csv")
     text = path.read_text()
     for _, content in variants(text):
-        same(read_series_csv(put(path, content)), want, 0.0)
-        assert recognise(path).name == "time series (.csv)"
+        same(read_timeseries(put(path, content)), want, 0.0)
+        assert recognise(path).name == "time series (.csv, .xlsx)"
     for count, cut in truncations(text):
         if count == 1:
             with pytest.raises(FormatError, match="rows below"):
-                read_series_csv(put(path, cut))
+                read_timeseries(put(path, cut))
         else:
-            assert len(read_series_csv(put(path, cut)).time) == count - 1
+            assert len(read_timeseries(put(path, cut)).time) == count - 1
     bad = 0
     for _, changed in flips(text, 400):
         try:
-            got = read_series_csv(put(path, changed))
+            got = read_timeseries(put(path, changed))
         except FowtioError:
             bad += 1
             continue

@@ -13,7 +13,8 @@ import pytest
 from fowtio.errors import ModelError
 from fowtio.formats.openfast.edit import set_values
 from fowtio.formats.openfast.input import read_input
-from fowtio.formats.openfast.output import TimeSeries, write_outb
+from fowtio.formats.openfast.output import write_outb
+from fowtio.formats.timeseries import TimeSeries
 from fowtio.scorecard import draw, references, report, score, simulate
 from fowtio.study.case import STUDY_FILE, load
 from fowtio.study.writing import form_text

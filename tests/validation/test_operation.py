@@ -7,7 +7,7 @@ import pytest
 
 import fowtio
 from fowtio.analysis.assembly import assemble_study
-from fowtio.formats.openfast.output import read_timeseries
+from fowtio.formats.series.read import read_timeseries
 from fowtio.resources import case_folder
 from fowtio.validation.reference.records import reference_records
 from fowtio.validation.reference.rotor_wind import (
@@ -78,8 +78,8 @@ def test_records_without_torque_tell_the_wind_too(recorded, oc4_folder):
     point = recorded.point_of(state)
     reference = next(r for r in recorded.model.source.study.references if r.state == "op18")
     series = read_timeseries(oc4_folder / "reference" / "op18.outb")
-    outputs = point.all_outputs
-    records = reference_records([series], reference, outputs.names, outputs.units)
+    prediction = fowtio.analyse(recorded.model, [state], fowtio.Settings(realisations=16))[0]
+    records = reference_records(reference, prediction, [series])
     turbulence = point.wind
 
     def effective(*without):

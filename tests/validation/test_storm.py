@@ -9,7 +9,7 @@ import pytest
 import fowtio
 from fowtio.analysis.analyse import solve_cases
 from fowtio.analysis.assembly import assemble_study
-from fowtio.formats.openfast.output import TimeSeries
+from fowtio.formats.timeseries import TimeSeries
 from fowtio.study.load_cases import Parked
 from fowtio.study.references import Reference
 from model.environment.sea import wave_spectrum

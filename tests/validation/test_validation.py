@@ -7,10 +7,10 @@ import pytest
 
 import fowtio
 from fowtio.analysis.assembly import as_assembly
-from fowtio.errors import ModelError
-from fowtio.formats.openfast.output import TimeSeries
+from fowtio.errors import FormatError, ModelError
+from fowtio.formats.series.channels import ChannelName, find_channel
+from fowtio.formats.timeseries import TimeSeries
 from fowtio.study.references import Reference, Tolerance
-from fowtio.validation.reference.records import find_channel
 from fowtio.validation.replay import transfer
 from model.environment.airy import wavenumber
 from model.timeseries.reconstruct import driven_by
@@ -255,11 +255,11 @@ def test_a_record_given_twice_is_named(oc4, good):
     )
 
 
-def test_an_uneven_time_axis_is_named(oc4, good):
-    keep = np.delete(np.arange(6001), slice(3000, 3010))
+def test_a_long_gap_is_named(oc4, good):
+    keep = np.delete(np.arange(6001), slice(3000, 3300))
     broken = replace(good[0], time=good[0].time[keep], data=good[0].data[keep])
     assert any(
-        "time axis uneven: a step of 5.5 s" in text
+        "5 % of the duration; the longest is from 1499.5 to 1650 s" in text
         for _, text in errors(compare(oc4, [broken, good[1]]))
     )
 
@@ -321,24 +321,14 @@ def test_names_that_the_study_gives(oc4, good):
         for s in good
     ]
     found = compare(
-        oc4, series, channels=(("T[#]", "MooringA_#", 10.0), ("PtfmSurge", "X_cog", 0.0))
+        oc4,
+        series,
+        channels=(ChannelName("T[#]", "MooringA_#", 10.0), ChannelName("PtfmSurge", "X_cog")),
     )
     assert errors(found) == []
     assert {"T[1]", "T[3]", "PtfmSurge"} <= {c.name for c in found.channels}
-    unknown = compare(
-        oc4,
-        [
-            replace(
-                s,
-                units=tuple(
-                    "furlong" if n == "PtfmHeave" else u
-                    for n, u in zip(s.names, s.units, strict=True)
-                ),
-            )
-            for s in good
-        ],
-    )
-    assert any(s == "PtfmHeave" and "'furlong' is not known" in text for s, text in errors(unknown))
+    with pytest.raises(FormatError, match="MooringA_1 has the unknown unit 'daN'; MooringA_2"):
+        compare(oc4, series, channels=(ChannelName("T[#]", "MooringA_#"),))
 
 
 @pytest.mark.parametrize(
@@ -358,7 +348,7 @@ def test_names_that_the_study_gives(oc4, good):
 )
 def test_names_by_pattern(name, present, expected):
     found = find_channel(name, present)
-    assert (found and found[0]) == expected
+    assert (found and found.name) == expected
 
 
 def test_without_a_wave_channel_nothing_can_be_said(oc4, good):

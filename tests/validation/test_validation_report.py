@@ -258,7 +258,10 @@ def test_tables_of_the_study_are_read(study):
     )
     case = fowtio.load(path)
     reference = case.references[0]
-    assert reference.channels == (("T[#]", "FairTen#", 0.0), ("PtfmSurge", "X", 0.001))
+    assert [c[:3] for c in reference.channels] == [
+        ("T[#]", "FairTen#", 0.0),
+        ("PtfmSurge", "X", 0.001),
+    ]
     assert (reference.tolerance_of("TwrBsMyt").std, reference.tolerance_of("TwrBsMyt").rao) == (
         0.03,
         pytest.approx(0.022),

@@ -16,7 +16,7 @@ from pathlib import Path
 import numpy as np
 
 from fowtio.formats.openfast.input import read_input
-from fowtio.formats.openfast.output import read_timeseries
+from fowtio.formats.series.read import read_timeseries
 
 DURATION = 10.0  # s
 LACKS = re.compile(r"deck lacks (.+?)(?: \(|;)")

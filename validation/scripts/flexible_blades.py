@@ -19,7 +19,8 @@ from scipy.signal import welch
 import fowtio
 from fowtio.analysis.assembly import assemble_study
 from fowtio.analysis.rainflow import rainflow_del
-from fowtio.formats.openfast.output import TimeSeries, read_timeseries
+from fowtio.formats.series.read import read_timeseries
+from fowtio.formats.timeseries import TimeSeries
 from fowtio.report.chart import BLUE, DASHED, HALF, INK, SOLID, Axis, Chart, Curve, single_panel
 from fowtio.report.plot import save_figure
 from fowtio.report.quantities import squared

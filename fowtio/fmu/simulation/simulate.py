@@ -12,8 +12,9 @@ from fowtio.errors import FormatError, ModelError
 from fowtio.fmu.simulation.discon import Discon
 from fowtio.fmu.simulation.runner import Runner
 from fowtio.formats.openfast.native import NativeLibrary
-from fowtio.formats.openfast.output import TimeSeries, read_timeseries
+from fowtio.formats.series.read import read_timeseries
 from fowtio.formats.text import is_number, number
+from fowtio.formats.timeseries import TimeSeries
 from fowtio.formats.units import channel_unit
 from fowtio.progress import log
 from model import fourier

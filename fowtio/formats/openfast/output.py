@@ -9,105 +9,23 @@ Source of the binary layout: WrBinFAST in the NWTC Library's documentation (litt
 from __future__ import annotations
 
 import struct
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from pathlib import Path
 
 import numpy as np
-import pandas as pd
 
 from fowtio.atomic import atomic_file, write_file
 from fowtio.errors import FormatError, ModelError
-from fowtio.formats.format import Format, head_lines
+from fowtio.formats.format import head_lines
 from fowtio.formats.text import number_table, numbers, read_bytes, read_lines
-from model.describe import brief_repr
+from fowtio.formats.timeseries import TimeSeries, checked_series, series_format
 
 SHORT_NAME = 10  # characters of a name and unit in FileFmtID 1 to 3
 _LOW, _RANGE = -32768, 65535  # of 16-bit integers
 _WITH_TIME, _WITHOUT_TIME, _UNCOMPRESSED, _LONG_NAMES = 1, 2, 3, 4
 
 
-@dataclass(frozen=True, eq=False, kw_only=True)
-class TimeSeries:
-    """Channels over time.
-
-    Attributes
-    ----------
-    time : (n,) array
-        [s]
-    data : (n, channels) array
-    trailing_bytes : int
-        Bytes of a binary file behind its last step, as when it was written over a longer one.
-    """
-
-    time: np.ndarray
-    data: np.ndarray
-    names: tuple[str, ...]
-    units: tuple[str, ...]
-    description: str = ""
-    source: str = ""
-    trailing_bytes: int = 0
-
-    __repr__ = brief_repr
-
-    def to_pandas(self) -> pd.DataFrame:
-        """Return the channels as columns over time, in the units of the file.
-
-        Returns
-        -------
-        pandas.DataFrame
-            `attrs["units"]` holds the unit of every column.
-        """
-        table = pd.DataFrame(
-            self.data, index=pd.Index(self.time, name="Time"), columns=list(self.names)
-        )
-        table.attrs["units"] = dict(zip(self.names, self.units, strict=True))
-        return table
-
-    def channel(self, name: str) -> np.ndarray:
-        """Return one channel by its name.
-
-        Parameters
-        ----------
-        name : str
-            In any case.
-
-        Returns
-        -------
-        (n,) array
-
-        Raises
-        ------
-        FormatError
-        """
-        lower = [n.lower() for n in self.names]
-        if name.lower() not in lower:
-            raise FormatError(
-                self.source, expected=f"a channel {name}", found=", ".join(self.names[:12]) + " ..."
-            )
-        return self.data[:, lower.index(name.lower())]
-
-    def unit(self, name: str) -> str:
-        """Return the unit of a channel.
-
-        Parameters
-        ----------
-        name : str
-            In any case.
-
-        Returns
-        -------
-        str
-            As written, without brackets.
-
-        Raises
-        ------
-        FormatError
-        """
-        self.channel(name)
-        return self.units[[n.lower() for n in self.names].index(name.lower())]
-
-
-def read_timeseries(path: str | Path) -> TimeSeries:
+def read_output(path: str | Path) -> TimeSeries:
     """Return the time series of an OpenFAST .outb or .out file, recognised by content.
 
     Raises
@@ -240,6 +158,8 @@ def _read_text(path: Path) -> TimeSeries:
         first += 1
     if len(units) != len(names):
         raise FormatError(path, first, expected=f"{len(names)} units", found=lines[first - 1])
+    while not lines[-1].strip() or "was closed on" in lines[-1]:  # HydroDyn's closing line
+        lines.pop()
     table, _ = number_table(path, lines[first:], first + 1, (len(names),), "a row of time series")
     if not table.size:
         raise FormatError(path, first, expected="rows of numbers", found="none")
@@ -254,54 +174,6 @@ def _columns(line: str) -> list[str]:
         [part.strip() for part in line.strip().split("\t")]
         if "\t" in line.strip()
         else line.split()
-    )
-
-
-def checked_series(path, time, data, names, units, description) -> TimeSeries:
-    """Return a time series after the checks that all formats share.
-
-    Parameters
-    ----------
-    time : (n,) array
-        [s]
-    data : (n, channels) array
-
-    Raises
-    ------
-    FormatError
-        Time does not ascend, a value is not finite, or a name stands for two different channels.
-    """
-    if len(time) > 1 and np.any(np.diff(time) <= 0):
-        k = int(np.argmax(np.diff(time) <= 0))
-        raise FormatError(
-            path, expected="time that ascends", found=f"{time[k + 1]:g} s after {time[k]:g} s"
-        )
-    bad = ~np.isfinite(data).all(axis=0)
-    if np.any(bad):
-        raise FormatError(
-            path,
-            expected="finite numbers",
-            found=f"NaN or infinity in {names[int(np.argmax(bad))]}",
-        )
-    if len({n.lower() for n in names}) < len(names):
-        twice = next(n for k, n in enumerate(names) if n.lower() in [m.lower() for m in names[:k]])
-        if not np.array_equal(
-            *(data[:, [k for k, n in enumerate(names) if n.lower() == twice.lower()][:2]]).T
-        ):
-            raise FormatError(
-                path,
-                expected="channels of different names",
-                found=f"{twice} twice with different values",
-            )
-    for array in (time, data):
-        array.setflags(write=False)
-    return TimeSeries(
-        time=time,
-        data=data,
-        names=tuple(names),
-        units=tuple(units),
-        description=description,
-        source=str(path),
     )
 
 
@@ -465,57 +337,9 @@ def _recognises(path, head: bytes) -> bool:
     if at is None or at + 1 >= len(lines) or len(_columns(lines[at])) < 2:
         return False
     units = _columns(lines[at + 1])
+    if path.suffix.lower() in (".csv", ".tsv", ".txt") or "," in "".join(lines[at + 2 : at + 5]):
+        return False  # a user's table, which may have gaps and decimal commas
     return len(units) == len(_columns(lines[at])) and units[0].strip("()[]").lower() in ("s", "sec")
 
 
-def describe_series(series: TimeSeries) -> list[tuple[str, str]]:
-    """Return a summary of a time series.
-
-    Returns
-    -------
-    list of (str, str)
-        Label and text.
-    """
-    step = float(np.median(np.diff(series.time))) if len(series.time) > 1 else 0.0
-    names = ", ".join(
-        f"{n} ({u})" if u else n for n, u in zip(series.names[:8], series.units, strict=False)
-    )
-    return [
-        (
-            "time",
-            (
-                f"{series.time[0]:g} to {series.time[-1]:g} s, {len(series.time)} samples, step"
-                f" {step:g} s"
-            ),
-        ),
-        ("channels", f"{len(series.names)}: {names}" + (", ..." if len(series.names) > 8 else "")),
-        ("description", series.description or "none"),
-    ]
-
-
-def series_problems(series: TimeSeries) -> list[str]:
-    """Return what is doubtful in a time series."""
-    out, steps = [], np.diff(series.time)
-    if series.trailing_bytes:
-        out.append(
-            f"{series.trailing_bytes} bytes behind the last sample that the header counts: written"
-            " over a longer file?"
-        )
-    if len(steps) and np.ptp(steps) > 1e-3 * np.median(steps):
-        out.append(f"the time step varies from {steps.min():g} to {steps.max():g} s")
-    bare = [n for n, u in zip(series.names, series.units, strict=True) if not u]
-    if bare:
-        out.append(
-            f"{len(bare)} {'channel' if len(bare) == 1 else 'channels'} without a unit:"
-            f" {', '.join(bare[:6])}{', ...' if len(bare) > 6 else ''}"
-        )
-    return out
-
-
-OPENFAST_OUT = Format(
-    name="OpenFAST time series (.outb, .out)",
-    recognises=_recognises,
-    read=read_timeseries,
-    describe=describe_series,
-    problems=series_problems,
-)
+OPENFAST_OUT = series_format("OpenFAST time series (.outb, .out)", _recognises, read_output)

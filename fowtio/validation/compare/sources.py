@@ -13,14 +13,14 @@ import numpy as np
 from fowtio.analysis.rainflow import rainflow_del
 from fowtio.errors import FormatError, ModelError
 from fowtio.files.registry import recognise
-from fowtio.formats.openfast.output import OPENFAST_OUT, TimeSeries
 from fowtio.formats.raft import RAFT_SPECTRA, ResponseSpectra
 from fowtio.formats.results import RESULTS
-from fowtio.formats.series import SERIES_CSV, SERIES_NETCDF
+from fowtio.formats.series.channels import WAVE, WIND
+from fowtio.formats.series.read import SERIES_FORMATS
+from fowtio.formats.series.record import MIN_SAMPLES, Record, Recording, read_record
 from fowtio.progress import log, prefixed
 from fowtio.results.charts import Curves
 from fowtio.results.study_results import StudyResults, run_study
-from fowtio.validation.reference.records import WAVE, WIND, find_channel, in_si
 from model.describe import brief_repr
 from model.dynamics.settings import Settings
 from model.environment.sea import moments
@@ -145,8 +145,10 @@ def read_source(
     found = recognise(file)
     if found is RESULTS:
         return _of_results(found.read(file), label, path, "results of fowtio")
-    if found in (OPENFAST_OUT, SERIES_CSV, SERIES_NETCDF):
-        side = _of_series(found.read(file), label, discard)
+    if found in SERIES_FORMATS:
+        side = _of_series(
+            read_record(file, Recording(), _UNITS | {WAVE: "m", WIND: "m/s"}), label, discard
+        )
         return Source(label=label, path=path, kind="time series", sides=(side,))
     if found is RAFT_SPECTRA:
         side = _of_spectra(found.read(file), label)
@@ -212,24 +214,20 @@ def _of_case(data: xr.Dataset, label: str) -> Side:
     )
 
 
-def _of_series(series: TimeSeries, label: str, discard: float | None) -> Side:
+def _of_series(series: Record, label: str, discard: float | None) -> Side:
     """Return the channels of a time series without its start."""
     duration = float(series.time[-1] - series.time[0])
     start = min(DISCARD, duration / 4) if discard is None else discard
     kept = series.time >= series.time[0] + start
-    units = {name: unit for name, unit in _UNITS.items() if find_channel(name, series.names)}
-    if not units or kept.sum() < 100:
-        present = ", ".join(series.names[:8]) if not units else f"{duration:g} s"
+    values = {name: channel[kept] for name, channel in series.values.items()}
+    units = {name: unit for name, unit in _UNITS.items() if name in values}
+    if not units or kept.sum() < MIN_SAMPLES:
+        present = ", ".join(series.names_in_file[:8]) if not units else f"{duration:g} s"
         expected = "channels of platform, tower or moorings" if not units else "a longer record"
-        raise FormatError(series.source, None, expected, present)
-
-    def channel(name: str, unit: str) -> np.ndarray | None:
-        file_channel = find_channel(name, series.names)
-        return None if file_channel is None else in_si(series, file_channel, unit, [])[kept]
-
-    data = np.stack([v for n, u in units.items() if (v := channel(n, u)) is not None], axis=1)
-    wave, wind = channel(WAVE, "m"), channel(WIND, "m/s")
-    step = float(np.median(np.diff(series.time)))
+        hint = "Tables NChan and NRef of a compared study give channel names and scale"
+        raise FormatError(series.source, None, expected, present, hint)
+    data = np.stack([values[name] for name in units], axis=1)
+    wave, wind, step = values.get(WAVE), values.get(WIND), series.step
     names = tuple(units)
     try:
         segment = choose_segment(len(data) * step)

@@ -1,0 +1,1 @@
+"""Time series, spectra and RAOs of other programs and of model tests."""

@@ -1,0 +1,187 @@
+"""The model's channels in the files of other programs: names, units and signs."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from math import isclose
+from typing import NamedTuple
+
+from fowtio.errors import FormatError
+from fowtio.formats.series.columns import split_unit
+from fowtio.formats.timeseries import TimeSeries
+from fowtio.formats.units import channel_unit
+
+WAVE, WIND, THRUST = "Wave1Elev", "Wind1VelX", "RtAeroFxh"
+ERROR, NOTE = "error", "note"
+_ALIASES = {
+    "PtfmSurge": r"PtfmTDx[it]?|(?:B1|PRP)Surge|Surge",
+    "PtfmSway": r"PtfmTDy[it]?|(?:B1|PRP)Sway|Sway",
+    "PtfmHeave": r"PtfmTDz[it]?|(?:B1|PRP)Heave|Heave",
+    "PtfmRoll": r"PtfmRDxi?|(?:B1|PRP)Roll|Roll",
+    "PtfmPitch": r"PtfmRDyi?|(?:B1|PRP)Pitch|Pitch",
+    "PtfmYaw": r"PtfmRDzi?|(?:B1|PRP)Yaw|Yaw",
+    "TTDspFA": r"YawBrTDxt|TwrTpTDxt",
+    "TTDspSS": r"YawBrTDyt|TwrTpTDyt",
+    "NcIMUTAxs": r"NacIMUTAxs",
+    "NcIMUTAys": r"NacIMUTAys",
+    "TwrBsFxt": r"TwrBsFxt1|TwrBsShrFA|TwrBsFx",
+    "TwrBsFyt": r"TwrBsFyt1|TwrBsFy",
+    "TwrBsMyt": r"TwrBsMyt1|TwrBsMomFA|TwrBsMy",
+    "TwrBsMxt": r"TwrBsMxt1|TwrBsMx",
+    WAVE: r"WaveElev1?|Wave1Elv|Waves1Elev|Wave[ _]?Elevation|Sea surface elevation",
+    WIND: r"WindVxi|Wind1VelXi|WindHubVelX|HubWindX",
+    THRUST: r"RtFldFxh|RtAeroFxhub|RotAeroThrust",
+    "RtAeroMxh": r"RtFldMxh|RtAeroMxhub",
+    "BldPitch1": r"PtchPMzc1|BlPitchC1",
+}
+_FAIRLEAD = (
+    r"T_?#|FairTen#|FairT#|(?:L|Line)_?#_?FairT(?:en|ension)?|Line#(?:_?Fair)?_?T(?:en|ension)?"
+    r"|(?:L|Line)#_?Fairlead_?Tension"
+)
+_ANCHOR = r"T_?a\[?#\]?|AnchTen#|AnchT#|(?:L|Line)_?#_?AnchT(?:en|ension)?"
+
+
+@dataclass(frozen=True)
+class Finding:
+    """A remark on the reference data.
+
+    Attributes
+    ----------
+    severity : str
+        "error" makes the validation fail, "note" does not.
+    subject : str
+        Channel, file or property.
+    """
+
+    severity: str
+    subject: str
+    text: str
+
+
+class ChannelName(NamedTuple):
+    """The name, unit and sign that reference files use for a channel of the model.
+
+    Attributes
+    ----------
+    channel, name : str
+        Names in fowtio and in the files; # in both stands for a number. An empty `name` excludes
+        the channel.
+    factor : float
+        Factor to `unit`, or to SI without one; 0 for none.
+    unit : str
+        Replaces the unit in the files.
+    """
+
+    channel: str
+    name: str
+    factor: float = 0.0
+    unit: str = ""
+    sign: float = 1.0
+
+
+class FileChannel(NamedTuple):
+    """Name and unit of a channel in a file, and its factor to SI, including the sign."""
+
+    name: str
+    unit: str
+    factor: float
+
+
+def find_channel(
+    name: str, present: Sequence[str], given: Sequence[ChannelName] = ()
+) -> ChannelName | None:
+    """Find a channel of the model among the names in a file.
+
+    The names that the study gives come first, then the channel's own name, then the names in other
+    modules and versions. A leading - or _ reverses the sign, as in the output lists of OpenFAST.
+    """
+    for row in given:
+        if (wanted := _instance(row.channel, row.name, name)) == "":
+            return None
+        spellings = {wanted.lower(), split_unit(wanted)[0].lower()} if wanted else set()
+        for candidate in present:  # HAWC2's "17: Mx coo: tower" is also found by its number
+            if spellings & {candidate.lower(), *re.findall(r"^(\d+): ", candidate)}:
+                return row._replace(channel=name, name=candidate)
+    taken = {row.name.lower() for row in given}
+    for pattern in filter(None, (re.escape(name), _pattern(name))):
+        for sign, prefix in ((1.0, ""), (-1.0, "[-_]")):
+            matches = re.compile(f"{prefix}(?:{pattern})", re.IGNORECASE).fullmatch
+            for text in present:
+                if text.lower() not in taken and (matches(text) or matches(text.strip("[]"))):
+                    return ChannelName(name, text, sign=sign)
+    return None
+
+
+def file_channels(
+    series: TimeSeries, units: Mapping[str, str], given: Sequence[ChannelName] = ()
+) -> tuple[dict[str, FileChannel], list[Finding]]:
+    """Find channels, which `units` gives with their SI units, and their factors to SI.
+
+    Raises
+    ------
+    FormatError
+        With all channels whose unit is missing, unknown or of another dimension.
+    """
+    present = [n for n, u in zip(series.names, series.units, strict=True) if u != "INVALID"]
+    found, findings, problems = {}, [], []
+    for name, unit in units.items():
+        if (row := find_channel(name, present, given)) is None:
+            names = filter(None, (_instance(r.channel, r.name, name) for r in given))
+            text = "the file has no column {!r}, which table NChan names"
+            findings += [Finding(NOTE, name, text.format(wanted)) for wanted in names]
+            continue
+        written = series.unit(row.name)
+        try:
+            factor = si_factor(row, row.unit or written, unit)
+        except ValueError as error:
+            problems.append(str(error))
+            continue
+        found[name] = FileChannel(row.name, row.unit or written, factor)
+        own = channel_unit(written)
+        if own and own[0] and not isclose(abs(factor), own[1], rel_tol=1e-3):
+            text = f"the file gives {written}, but table NChan sets the factor {factor:g} to {unit}"
+            findings.append(Finding(NOTE, row.name, text))
+    if problems:
+        raise unit_error(series.source, problems)
+    return found, findings
+
+
+def si_factor(row: ChannelName, written: str, unit: str) -> float:
+    """Return the factor from a written unit to an SI unit; raise ValueError if there is none."""
+    if row.factor and not row.unit:
+        return row.sign * row.factor
+    found, expected = channel_unit(written), channel_unit(unit)
+    if found is None:
+        raise ValueError(f"{row.name} has the unknown unit {written!r}")
+    if expected and found[0] != expected[0]:
+        has = f"the unit {written}, but {row.channel} needs a unit of {expected[0]}"
+        raise ValueError(f"{row.name} has {has if found[0] else 'no unit'}")
+    return row.sign * (row.factor or 1.0) * found[1]
+
+
+def unit_error(source: str, problems: Sequence[str]) -> FormatError:
+    """Return the error for channels without a usable unit."""
+    hint = (
+        f"{'; '.join(problems)}. Write the unit in the heading, as in 'Surge (m)', or give Unit or"
+        " Factor in table NChan of the study"
+    )
+    return FormatError(source, expected="a unit for every compared channel", hint=hint)
+
+
+def _pattern(name: str) -> str:
+    """Names of a channel in other modules and versions, as a regular expression."""
+    line = re.fullmatch(r"T(_a)?\[(\d+)\]", name)
+    if line:
+        return (_ANCHOR if line[1] else _FAIRLEAD).replace("#", line[2])
+    return _ALIASES.get(name, "")
+
+
+def _instance(channel: str, name_in_file: str, name: str) -> str | None:
+    """Name in the files by one row of the study, None if it is for another channel."""
+    pattern = r"(\d+)".join(re.escape(part) for part in channel.split("#"))
+    match = re.fullmatch(pattern, name, re.IGNORECASE)
+    if match is None:
+        return None
+    return name_in_file.replace("#", match[1]) if "#" in channel else name_in_file

@@ -1,0 +1,282 @@
+"""Columns of numbers with names and units, from delimited text, a workbook or a DataFrame."""
+
+from __future__ import annotations
+
+import csv
+import re
+from collections import Counter
+from collections.abc import Sequence
+from contextlib import closing, suppress
+from dataclasses import dataclass, replace
+from pathlib import Path
+from typing import NamedTuple
+
+import numpy as np
+import pandas as pd
+
+from fowtio.errors import FormatError
+from fowtio.formats.format import head_lines
+from fowtio.formats.text import number, read_lines
+from fowtio.formats.units import channel_unit, frequency_unit
+
+_WORKBOOKS = (".xlsx", ".xlsm")
+_SEPARATORS = (";", "\t", ",", "|", " ")
+_MISSING = {"", "-", "nan", "-nan", "na", "n/a", "#n/a", "#nv", "null", "none"}
+_NUMBER = re.compile(r"[-+]?(\d+(\.\d*|,\d+)?|[.,]\d+)([eEdD][-+]?\d+)?")
+_TIME_STAMP = re.compile(r"(\d{4}-\d\d-\d\d[T ])?\d\d?:\d\d:\d\d([.,]\d+)?(Z|[-+]\d\d:?\d\d)?")
+_REMARK = re.compile(r"[#%!]|\W*$|\W*[^\W\d]{2}")  # a comment, a rule, or a line of words
+_UNIT = re.compile(r"(.*?)\s*(?:\(((?:[^()]|\([^()]*\))*)\)|\[([^\[\]]*)\])")
+_SAMPLE = 200  # lines from which the layout is found
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class Columns:
+    """A table of c columns and n rows.
+
+    Attributes
+    ----------
+    names, units : (c) tuple of str
+        A table without headings has the names "1", "2" and so on. A unit may be empty.
+    values : (n, c) array
+        NaN where a value is missing. Time stamps are seconds from the first row.
+    notes : tuple of str
+        What was omitted or assumed.
+    """
+
+    source: str
+    names: tuple[str, ...]
+    units: tuple[str, ...]
+    values: np.ndarray
+    description: str = ""
+    notes: tuple[str, ...] = ()
+
+
+class _Layout(NamedTuple):
+    """Separator, number of cells in a row, and indices of the numbers and time stamps in it."""
+
+    separator: str
+    width: int
+    numeric: list[int]
+
+    def cells(self, line: str) -> list[str]:
+        cells = _split(line, self.separator)
+        return cells if any(cells[self.width :]) else cells[: self.width]
+
+    def is_row(self, line: str) -> bool:
+        cells = self.cells(line)
+        return len(cells) == self.width and _is_value(cells[self.numeric[0]])
+
+    def headings(self, line: str) -> list[str]:
+        """Return the cells of a line of names or units; none if it is another kind of line."""
+        line = line.lstrip("#%! ")
+        candidates = [self.cells(line)]
+        if self.separator == " ":
+            candidates += [re.split(p, line.strip()) for p in (r"\s+(?![\s(\[])", r"\s{2,}")]
+        cells = next((c for c in candidates if len(c) == self.width), [])
+        text = any(map(str.isalpha, line)) and not any(map(_is_value, cells))
+        return [cells[k] for k in self.numeric] if cells and text else []
+
+
+def read_columns(source: str | Path | pd.DataFrame, sheet: str = "") -> Columns:
+    """Read a table; separator, decimal sign, preamble and row of units are detected.
+
+    Raises
+    ------
+    FormatError
+        There is no table of numbers, or a row is incomplete or contains text.
+    """
+    if isinstance(source, pd.DataFrame):
+        return _of_frame(source)
+    path = Path(source)
+    if path.suffix.lower() in _WORKBOOKS:
+        return _of_workbook(path, sheet)
+    return _of_lines(path, read_lines(path))
+
+
+def first_rows(path: Path, head: bytes) -> Columns | None:
+    """Return the beginning of a table from the first bytes of its file, None if it is no table."""
+    with suppress(FormatError):
+        if path.suffix.lower() in _WORKBOOKS:
+            return _of_workbook(path, "", _SAMPLE)
+        lines = head_lines(head.removeprefix(b"\xef\xbb\xbf"))[:-1]
+        layout = _layout(path, lines)
+        return _of_lines(path, lines[: _first_row(lines, layout) + 2], layout)
+    return None
+
+
+def split_unit(heading: str) -> tuple[str, str]:
+    """Split `Surge (m)`, `Surge [m]` or `Surge_[m]` into name and unit; `T[1]` has no unit."""
+    found = _UNIT.fullmatch(heading.strip())
+    if found is None or (unit := found[2] or found[3] or "").isdigit():
+        return heading.strip(), ""
+    return found[1].rstrip("_"), unit.strip()
+
+
+def _of_frame(frame: pd.DataFrame) -> Columns:
+    given, source = frame.attrs.get("units", {}), str(frame.attrs.get("source", "DataFrame"))
+    if frame.index.name is not None or frame.index.dtype.kind in "fmM":
+        label = frame.index.name or "Time"
+        frame = frame if label in frame else frame.reset_index(names=[label])
+    columns, omitted = [], []
+    for heading, values in frame.items():
+        pair = isinstance(heading, tuple) and len(heading) == 2
+        name, unit = heading if pair else split_unit(str(heading))
+        if values.dtype.kind in "mM":
+            values, unit = (values - values.min()).dt.total_seconds(), "s"
+        if values.dtype.kind in "fiu":
+            columns.append(
+                (name, given.get(heading, unit), values.to_numpy(float, na_value=np.nan))
+            )
+        else:
+            omitted.append(name)
+    if len(columns) < 2 or frame.empty:
+        raise FormatError(
+            source, expected="two or more columns of numbers", found=str(frame.dtypes)
+        )
+    names, units, data = zip(*columns, strict=True)
+    notes = (f"columns without numbers are omitted: {', '.join(omitted)}",) if omitted else ()
+    return Columns(source=source, names=names, units=units, values=np.stack(data, 1), notes=notes)
+
+
+def _of_workbook(path: Path, sheet: str, rows: int | None = None) -> Columns:
+    """Read the named sheet, or else the one with the most rows."""
+    import openpyxl
+
+    try:
+        with closing(openpyxl.load_workbook(path, read_only=True, data_only=True)) as book:
+            names = book.sheetnames
+            chosen = sheet or max(book.worksheets, key=lambda s: s.max_row or 0).title
+            cells = (
+                list(book[chosen].iter_rows(1, rows, values_only=True)) if chosen in names else []
+            )
+    except Exception as error:  # openpyxl has no common class of errors for damaged files
+        raise FormatError(path, expected="a readable workbook", found=str(error)) from None
+    if chosen not in names:
+        raise FormatError(path, expected=f"a sheet {sheet!r}", found=", ".join(names))
+    width = max(map(len, cells), default=0)
+    texts = [["" if v is None else " ".join(str(v).split()) for v in row] for row in cells]
+    table = _of_lines(path, ["\t".join(row + [""] * (width - len(row))) for row in texts])
+    if sheet or len(names) == 1:
+        return table
+    note = f"the longest sheet, {chosen!r}, is read; the sheets are {', '.join(names)}"
+    return replace(table, notes=(*table.notes, note))
+
+
+def _of_lines(path: Path, lines: Sequence[str], layout: _Layout | None = None) -> Columns:
+    layout = layout or _layout(path, lines)
+    first, end = _first_row(lines, layout), len(lines)
+    while not layout.is_row(lines[end - 1]) and _REMARK.match(lines[end - 1]):
+        end -= 1
+    top, names, units = _headings(lines[:first], layout)
+    between = [k for k in range(top, first) if not layout.headings(lines[k])]
+    damaged = [k for k in between if not _REMARK.match(lines[k])]
+    rows = [k for k in range(first, end) if lines[k].strip(" \t;,") and lines[k][0] not in "#%!"]
+    values = _values(path, {k + 1: lines[k] for k in (*damaged, *rows)}, layout)
+    cells = layout.cells(lines[first])
+    for k, index in enumerate(layout.numeric):
+        if _TIME_STAMP.fullmatch(cells[index]):
+            values[:, k], units[k] = np.round(values[:, k] - values[0, k], 6), "s"
+    text = [str(k + 1) for k, cell in enumerate(cells) if cell and k not in layout.numeric]
+    return Columns(
+        source=str(path),
+        names=tuple(names),
+        units=tuple(units),
+        values=values,
+        description=" ".join(" ".join(line.strip("#;,") for line in lines[:top]).split()),
+        notes=(f"columns without numbers are omitted: {', '.join(text)}",) if text else (),
+    )
+
+
+def _split(line: str, separator: str) -> list[str]:
+    if '"' not in line:
+        return line.split() if separator == " " else [c.strip() for c in line.split(separator)]
+    with suppress(csv.Error):
+        rows = csv.reader([line.strip(" ")], delimiter=separator, skipinitialspace=True)
+        return [cell.strip() for cell in next(rows)]
+    return []
+
+
+def _is_value(cell: str) -> bool:
+    return bool(_NUMBER.fullmatch(cell) or _TIME_STAMP.fullmatch(cell))
+
+
+def _layout(path: Path, lines: Sequence[str]) -> _Layout:
+    """Find the separator that turns the largest part of the lines into numbers."""
+    sample = lines[:: max(len(lines) // _SAMPLE, 1)]
+    rows = {
+        s: [row for line in sample if sum(map(_is_value, row := _split(line, s))) > 1]
+        for s in _SEPARATORS
+    }
+    score = {s: sum(np.mean([_is_value(c) for c in r if c]) for r in rows[s]) for s in rows}
+    separator = next(s for s in _SEPARATORS if score[s] >= 0.9 * max(score.values()))
+    if not rows[separator]:
+        raise FormatError(path, expected="rows below the headings, of two or more numbers each")
+    width = Counter(map(len, rows[separator][::-1])).most_common(1)[0][0]
+    columns = list(zip(*(row for row in rows[separator] if len(row) == width), strict=True))
+    given = [[_is_value(c) for c in cells if c.lower() not in _MISSING] for cells in columns]
+    numeric = [k for k, flags in enumerate(given) if flags and np.mean(flags) >= 0.5]
+    if len(numeric) < 2:
+        raise FormatError(path, expected="two or more columns of numbers")
+    while separator != " " and not any(columns[width - 1]) and _ends_empty(lines, separator, width):
+        width -= 1
+    return _Layout(separator, width, numeric)
+
+
+def _ends_empty(lines: Sequence[str], separator: str, width: int) -> bool:
+    """Whether the last column has no heading, so that it is only a trailing separator."""
+    return not any(any(_split(line, separator)[width - 1 :]) for line in lines[:_SAMPLE])
+
+
+def _first_row(lines: Sequence[str], layout: _Layout) -> int:
+    """Index of the first row of data. A single row above headings belongs to the preamble."""
+    rows = (k for k, line in enumerate(lines) if layout.is_row(line))
+    first, second = next(rows), next(rows, 0)
+    names = (layout.headings(line) for line in lines[first:second])
+    return second if any(cells and all(cells) for cells in names) else first
+
+
+def _headings(lines: Sequence[str], layout: _Layout) -> tuple[int, list[str], list[str]]:
+    """Index of the line of names, the names and the units, from the lines above the data."""
+    units = [""] * len(layout.numeric)
+    for k in reversed(range(len(lines))):
+        cells = layout.headings(lines[k])
+        bare = [unit if not name else c for c in cells for name, unit in [split_unit(c)]]
+        known = [u for u in bare if u and (channel_unit(u) or frequency_unit(u))]
+        if not any(units) and known and (bare[0] in known or 2 * len(known) > len(cells)):
+            units = bare
+        elif 2 * sum(map(bool, cells)) > len(units):
+            pairs = [(c, u) if u else split_unit(c) for c, u in zip(cells, units, strict=True)]
+            names = [name or str(i + 1) for i, (name, _) in zip(layout.numeric, pairs, strict=True)]
+            return k, names, [unit for _, unit in pairs]
+    return len(lines), [str(i + 1) for i in layout.numeric], units
+
+
+def _values(path: Path, rows: dict[int, str], layout: _Layout) -> np.ndarray:
+    """Numbers (n, c) of the rows, which are given by line number."""
+    with suppress(ValueError):  # ten times as fast for a table of plain numbers
+        delimiter = layout.separator.strip(" ") or None
+        table = np.loadtxt(list(rows.values()), delimiter=delimiter, comments=None, ndmin=2)
+        if table.shape[1] == layout.width and not np.isinf(table).any():
+            return table[:, layout.numeric]
+    values, signs = [], set()
+    for line, text in rows.items():
+        cells = layout.cells(text)
+        if len(cells) != layout.width:
+            raise FormatError(path, line, expected=f"{layout.width} columns", found=text)
+        cells = [cells[k] for k in layout.numeric]
+        signs |= set(".,").intersection("".join(c for c in cells if ":" not in c))
+        if len(signs) > 1:
+            hint = "Export the table without thousands separators"
+            raise FormatError(path, line, "decimal points or decimal commas, not both", text, hint)
+        try:
+            values.append([_value(cell.replace(",", ".")) for cell in cells])
+        except ValueError as error:
+            hint = f"{error}; write a missing value as NaN or as an empty cell"
+            raise FormatError(path, line, "numbers", text, hint) from None
+    return np.array(values)
+
+
+def _value(cell: str) -> float:
+    if cell.lower() in _MISSING:
+        return np.nan
+    return pd.Timestamp(cell).timestamp() if _TIME_STAMP.fullmatch(cell) else number(cell)

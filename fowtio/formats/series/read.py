@@ -1,0 +1,64 @@
+"""The reader of time series in all formats."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pandas as pd
+
+from fowtio.formats.format import read_head
+from fowtio.formats.openfast.output import OPENFAST_OUT, read_output
+from fowtio.formats.series.bladed import BLADED, bladed_files
+from fowtio.formats.series.columns import read_columns
+from fowtio.formats.series.hawc2 import HAWC2, hawc2_files
+from fowtio.formats.series.netcdf import SERIES_NETCDF
+from fowtio.formats.series.table import SERIES_CSV, table_series
+from fowtio.formats.timeseries import TimeSeries
+
+SeriesSource = str | Path | pd.DataFrame | TimeSeries
+SERIES_FORMATS = (HAWC2, BLADED, OPENFAST_OUT, SERIES_NETCDF, SERIES_CSV)
+
+
+def read_timeseries(
+    source: SeriesSource, *, sheet: str = "", time: str = "", seconds: float = 0.0
+) -> TimeSeries:
+    """Read a time series with the channel names and units of its source.
+
+    Parameters
+    ----------
+    source : path or pandas.DataFrame
+        Output of OpenFAST, HAWC2 or Bladed, delimited text, a workbook, or fowtio's netCDF file.
+        A DataFrame has the time as its index or as a column, and the units in its headings,
+        such as "Surge (m)", or in `attrs["units"]`.
+    sheet : str
+        Sheet of a workbook; by default the longest.
+    time : str
+        Name of the time column of a table, if its heading is not recognised.
+    seconds : float
+        Factor from that column to seconds; by default that of its unit.
+
+    Raises
+    ------
+    FormatError
+    """
+    if isinstance(source, TimeSeries):
+        return source
+    if not isinstance(source, pd.DataFrame):
+        path = Path(source)
+        head = read_head(path)
+        for known in SERIES_FORMATS:
+            if known is not SERIES_CSV and known.recognises(path, head):
+                return known.read(path)
+        if path.suffix.lower() == ".outb":
+            return read_output(path)
+    return table_series(read_columns(source, sheet), time, seconds)
+
+
+def series_files(path: Path) -> list[Path]:
+    """Return all files that `read_timeseries` reads for a path."""
+    head = read_head(path)
+    if HAWC2.recognises(path, head):
+        return hawc2_files(path)
+    return (
+        [f for f in bladed_files(path) if f.is_file()] if BLADED.recognises(path, head) else [path]
+    )

@@ -1,0 +1,238 @@
+"""From a raw time series to a record: the model's channels in SI units, at the model's scale."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass, replace
+from pathlib import PureWindowsPath
+
+import numpy as np
+
+from fowtio.errors import FormatError
+from fowtio.formats.series.channels import (
+    ERROR,
+    NOTE,
+    WAVE,
+    WIND,
+    ChannelName,
+    FileChannel,
+    Finding,
+    file_channels,
+)
+from fowtio.formats.series.read import SeriesSource, read_timeseries
+from fowtio.formats.timeseries import Gap, TimeSeries
+from fowtio.formats.units import channel_unit, froude_factor
+from model.conventions import PLATFORM_DOFS
+from model.loads.channels import MOTION_CHANNELS, ROTOR_CHANNELS
+from model.timeseries.measurement import GAP, Propagation, at_origin, displacement_by, resample
+
+PLATFORM = dict(MOTION_CHANNELS[dof] for dof in PLATFORM_DOFS)
+NEVER_ZEROED = (*ROTOR_CHANNELS, "RtAeroMxh", WIND)
+ZEROED, MEAN_REMOVED = "zeroed", "mean"
+MIN_SAMPLES = 100  # for statistics
+MAX_GAPS = 0.02  # of the duration; interpolating that much lowers σ by up to 1 %
+
+
+@dataclass(frozen=True, kw_only=True)
+class Recording:
+    """How a reference was recorded. Times and positions are at the scale of the study.
+
+    Attributes
+    ----------
+    channels : tuple of ChannelName
+        Names, units and signs in the files.
+    scale, density_ratio : float
+        Length and water density of the study over those of the files, for Froude scaling.
+    window : (float, float) or None
+        Start and end of the part to use [s].
+    zero : (float, float), str or None
+        Start and end of a time at rest [s], whose means are subtracted. "zeroed": the files are
+        already relative to rest. "mean": the mean values have no meaning and are removed.
+    sensor : (3) tuple of float
+        Point whose translations were recorded, from the platform reference point [m].
+    probe : (2) tuple of float
+        Horizontal position of the wave probe [m].
+    """
+
+    channels: tuple[ChannelName, ...] = ()
+    scale: float = 1.0
+    density_ratio: float = 1.0
+    window: tuple[float, float] | None = None
+    zero: tuple[float, float] | str | None = None
+    sensor: tuple[float, float, float] = (0.0, 0.0, 0.0)
+    probe: tuple[float, float] = (0.0, 0.0)
+    sheet: str = ""
+
+    def __post_init__(self) -> None:
+        if not (self.scale > 0 and self.density_ratio > 0):
+            raise ValueError("scale and density_ratio must be above 0")
+        if isinstance(self.zero, str) and self.zero not in (ZEROED, MEAN_REMOVED):
+            raise ValueError(f"zero is {self.zero!r}, expected two times, 'zeroed' or 'mean'")
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class Record:
+    """Channels of the model in one file.
+
+    Attributes
+    ----------
+    time : (t,) array
+        Evenly spaced [s].
+    values : dict of str to (t,) array
+        By the model's names, in SI units.
+    origins : dict of str to FileChannel
+        Where each channel came from.
+    names_in_file : tuple of str
+        All channels of the file.
+    """
+
+    source: str
+    description: str
+    time: np.ndarray
+    values: dict[str, np.ndarray]
+    origins: dict[str, FileChannel]
+    names_in_file: tuple[str, ...]
+    findings: tuple[Finding, ...]
+
+    @property
+    def step(self) -> float:
+        """Time step [s]."""
+        return float(f"{np.ptp(self.time) / (len(self.time) - 1):.12g}")
+
+    def at_step(self, step: float) -> Record:
+        """Return the record with another time step [s]."""
+        time, values = _evenly(self.time, self.values, step)
+        return replace(self, time=time, values=values)
+
+
+def read_record(
+    source: SeriesSource,
+    recording: Recording,
+    units: Mapping[str, str],
+    propagation: Propagation | None = None,
+) -> Record:
+    """Read channels and apply units, signs, Froude scale, zeroing, positions and time window.
+
+    Parameters
+    ----------
+    units : mapping
+        SI unit of each wanted channel. Channels that the file lacks are left out.
+    propagation : Propagation, optional
+        Without it, the wave elevation remains that at the probe.
+
+    Raises
+    ------
+    FormatError
+        The file cannot be read, a unit is missing or wrong, or a window is outside the record.
+    """
+    series = _read(source, recording)
+    moved = any(recording.sensor) and any(name in units for name in list(PLATFORM)[:3])
+    needed = {**(dict(list(PLATFORM.items())[3:]) if moved else {}), **units}
+    origins, findings = file_channels(series, needed, recording.channels)
+    scale, ratio = recording.scale, recording.density_ratio
+    values = {
+        name: series.channel(c.name) * c.factor * froude_factor(needed[name], scale, ratio)
+        for name, c in origins.items()
+    }
+    time = series.time * np.sqrt(scale)
+    used = _inside(series.source, time, recording.window, "Window")
+    if recording.zero not in (None, ZEROED):
+        zero = recording.window if isinstance(recording.zero, str) else recording.zero
+        rest = _inside(series.source, time, zero, "Zero")
+        values |= {n: y - y[rest].mean() for n, y in values.items() if n not in NEVER_ZEROED}
+        findings += _not_at_rest(values, rest, used) if recording.zero != MEAN_REMOVED else []
+    if moved:
+        values |= _at_reference_point(series.source, values, recording.sensor)
+    findings += _time_findings(series, series.time[used], [c.name for c in origins.values()])
+    step = float(np.median(np.diff(time[used])))
+    time, values = _evenly(time[used], {n: values[n][used] for n in units if n in values}, step)
+    if propagation and WAVE in values and any(recording.probe):
+        values[WAVE] = at_origin(values[WAVE], step, recording.probe, propagation)
+    return Record(
+        source=series.source,
+        description=series.description,
+        time=time,
+        values=values,
+        origins=origins,
+        names_in_file=series.names,
+        findings=tuple(findings),
+    )
+
+
+def file_name(path: str) -> str:
+    """Return the last part of a path written on any system."""
+    return PureWindowsPath(path).name
+
+
+def _read(source: SeriesSource, recording: Recording) -> TimeSeries:
+    row = next((c for c in recording.channels if c.channel.lower() == "time"), ChannelName("", ""))
+    unit = channel_unit(row.unit) if row.unit else None
+    seconds = (row.factor or 1.0) * unit[1] if unit else row.factor
+    return read_timeseries(source, sheet=recording.sheet, time=row.name, seconds=seconds)
+
+
+def _inside(source: str, time: np.ndarray, window: tuple | None, setting: str) -> np.ndarray:
+    """Mask (t,) of a window, which may exceed the record by 1 % of its own length."""
+    start, end = window or (time[0], time[-1])
+    inside, slack = (time >= start) & (time <= end), 0.01 * (end - start)
+    if inside.sum() > 1 and start >= time[0] - slack and end <= time[-1] + slack:
+        return inside
+    expected = f"samples from {start:g} to {end:g} s ({setting})" if window else "several samples"
+    hint = "Times in a study are those of the file multiplied by the square root of FroudeScale"
+    raise FormatError(source, None, expected, f"{time[0]:g} to {time[-1]:g} s", hint)
+
+
+def _not_at_rest(
+    values: dict[str, np.ndarray], rest: np.ndarray, used: np.ndarray
+) -> list[Finding]:
+    waves = values.get(WAVE)
+    if waves is None or waves[rest].std() <= 0.25 * waves[used].std():
+        return []
+    text = f"the water is not still in this time: σ of the elevation is {waves[rest].std():.2g} m"
+    return [Finding(NOTE, "Zero", text)]
+
+
+def _at_reference_point(
+    source: str, values: dict[str, np.ndarray], sensor: tuple[float, float, float]
+) -> dict[str, np.ndarray]:
+    """Translations of the platform reference point from those of the sensor."""
+    names, lever = list(PLATFORM), np.cross(np.eye(3), sensor)
+    present = [k for k in range(3) if names[k] in values]
+    lacking = [n for k, n in enumerate(names[3:]) if lever[k, present].any() and n not in values]
+    if lacking:
+        expected = f"{', '.join(lacking)}, to transfer the motions of Sensor to the reference point"
+        raise FormatError(source, expected=expected, hint="Name these channels in table NChan")
+    rotation = np.column_stack(np.broadcast_arrays(*(values.get(n, 0.0) for n in names[3:])))
+    shift = displacement_by(rotation, sensor)
+    return {names[k]: values[names[k]] - shift[:, k] for k in present}
+
+
+def _evenly(
+    time: np.ndarray, values: dict[str, np.ndarray], step: float
+) -> tuple[np.ndarray, dict[str, np.ndarray]]:
+    if np.abs(np.diff(time) - step).max() < 0.01 * step:
+        return time, values
+    even = np.arange(time[0], time[-1] + 1e-6 * step, step)
+    return even, {name: resample(even, time, y) for name, y in values.items()}
+
+
+def _time_findings(series: TimeSeries, time: np.ndarray, names: list[str]) -> list[Finding]:
+    """Notes of the reader, uneven steps and gaps, in the time of the file."""
+    file, steps = file_name(series.source), np.diff(time)
+    usual, out = np.median(steps), [Finding(NOTE, file, note) for note in series.notes]
+    if np.abs(steps - usual).max() >= 0.01 * usual:
+        text = f"time steps of {steps.min():g} to {steps.max():g} s are resampled at {usual:g} s"
+        out.append(Finding(NOTE, file, text))
+    jumps = [Gap("all channels", *time[k : k + 2]) for k in np.flatnonzero(steps > GAP * usual)]
+    for name in ("all channels", *names):
+        ends = [gap[1:] for gap in (*jumps, *series.gaps) if gap.channel == name]
+        start, end = np.reshape(ends, (-1, 2)).clip(time[0], time[-1]).T
+        if fraction := np.maximum(end - start - usual, 0).sum() / np.ptp(time):
+            k, severe = np.argmax(end - start), fraction > MAX_GAPS
+            text = (
+                f"gaps in {name} are interpolated over {100 * fraction:.2g} % of the duration; the"
+                f" longest is from {start[k]:g} to {end[k]:g} s of the file"
+            )
+            remedy = ". Choose a Window without them" if severe else ""
+            out.append(Finding(ERROR if severe else NOTE, file, text + remedy))
+    return out

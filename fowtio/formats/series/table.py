@@ -1,0 +1,103 @@
+"""Time series in tables: delimited text, workbooks and DataFrames."""
+
+from __future__ import annotations
+
+import csv
+import re
+from dataclasses import replace
+from pathlib import Path
+
+import numpy as np
+
+from fowtio.atomic import atomic_file
+from fowtio.errors import FormatError
+from fowtio.formats.openfast.output import OPENFAST_OUT
+from fowtio.formats.series.columns import Columns, first_rows, read_columns
+from fowtio.formats.timeseries import Gap, TimeSeries, checked_series, series_format
+from fowtio.formats.units import channel_unit
+
+_TIME = re.compile(r"t|(.*[\W_])?(time|zeit|tid|tijd|temps|tiempo|tempo)([\W_].*)?", re.IGNORECASE)
+_METOCEAN_STEP = 60.0  # s; tables with longer steps hold sea states
+_COMPACT_DATE = 1e7  # larger times without a unit are dates, such as 20200131
+
+
+def table_series(table: Columns, time: str = "", seconds: float = 0.0) -> TimeSeries:
+    """Return the columns of a table over its time column, with missing values interpolated.
+
+    Parameters
+    ----------
+    time, seconds
+        Name of the time column and its factor to seconds. By default both follow from the headings.
+
+    Raises
+    ------
+    FormatError
+        There is no time column, or the time does not increase.
+    """
+    lower = [name.lower() for name in table.names]
+    index, seconds = (lower.index(time.lower()), seconds) if time.lower() in lower else (None, 0.0)
+    index = _time_column(table) if index is None else index
+    if index is None and not table.names[0].isdigit():
+        hint = "Name it 'Time (s)', or give its name for the channel Time in table NChan"
+        raise FormatError(table.source, None, "a time column", ", ".join(table.names), hint)
+    index, notes = index or 0, list(table.notes)
+    dimension, factor = channel_unit(table.units[index]) or ("unknown", 1.0)
+    if not seconds and dimension not in ("", "time"):
+        raise FormatError(
+            table.source, expected="time in s, ms, min or h", found=table.units[index]
+        )
+    if not seconds and not dimension:
+        notes.append(f"the time column {table.names[index]!r} has no unit; it is read as seconds")
+    values = table.values[~np.isnan(table.values[:, index])]
+    kept = [k for k in range(len(lower)) if k != index and not np.isnan(values[:, k]).all()]
+    if not kept:
+        raise FormatError(table.source, expected="a channel with values", found="none")
+    times, data = values[:, index] * (seconds or factor), values[:, kept]
+    names, units = [table.names[k] for k in kept], [table.units[k] for k in kept]
+    gaps = [gap for name, y in zip(names, data.T, strict=True) for gap in _fill(name, times, y)]
+    series = checked_series(table.source, times, data, names, units, table.description)
+    return replace(series, gaps=tuple(gaps), notes=tuple(notes))
+
+
+def _fill(name: str, time: np.ndarray, values: np.ndarray) -> list[Gap]:
+    """Interpolate the missing values of a channel in place, and return where they were."""
+    missing = np.isnan(values)
+    values[missing] = np.interp(time[missing], time[~missing], values[~missing])
+    edges = np.flatnonzero(np.diff(missing, prepend=False, append=False)).reshape(-1, 2)
+    return [Gap(name, *ends) for ends in time[(edges - [1, 0]).clip(0, len(time) - 1)].tolist()]
+
+
+def _time_column(table: Columns) -> int | None:
+    named = [k for k, name in enumerate(table.names) if _TIME.fullmatch(name)]
+    timed = [k for k, u in enumerate(table.units) if (channel_unit(u) or ("",))[0] == "time"]
+    leading = [0] if 0 in timed and "period" not in table.names[0].lower() else []
+    return next(iter([k for k in named if k in timed] + leading + named), None)
+
+
+def _recognises(path: Path, head: bytes) -> bool:
+    table = None if OPENFAST_OUT.recognises(path, head) else first_rows(path, head)
+    if table is None or (index := _time_column(table)) is None:
+        return False
+    time = table.values[:2, index] * (channel_unit(table.units[index]) or ("", 1.0))[1]
+    is_date = not table.units[index] and time[0] > _COMPACT_DATE
+    return not is_date and bool(np.ptp(time) < _METOCEAN_STEP)
+
+
+def write_series_csv(series: TimeSeries, path: str | Path) -> Path:
+    """Write a time series as CSV, numbers in full."""
+    titles = zip(("Time", *series.names), ("s", *series.units), strict=True)
+    table = np.column_stack([series.time, series.data])
+    with (
+        atomic_file(path) as temporary,
+        temporary.open("w", encoding="utf-8", newline="") as stream,
+    ):
+        csv.writer(stream, lineterminator="\n").writerow(
+            f"{name} ({unit})" for name, unit in titles
+        )
+        stream.writelines(",".join(map(repr, row)) + "\n" for row in table.tolist())
+    return Path(path)
+
+
+SERIES_CSV = series_format(
+    "time series (.csv, .xlsx)", _recognises, lambda path: table_series(read_columns(path))
+)

@@ -1,0 +1,226 @@
+"""Channels over time, as every reader of time series returns them."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import dataclass
+from pathlib import Path
+from typing import NamedTuple
+
+import numpy as np
+import pandas as pd
+
+from fowtio.errors import FormatError
+from fowtio.formats.format import Format
+from model.describe import brief_repr
+
+_LISTED = 60  # channels in a summary
+
+
+class Gap(NamedTuple):
+    """Times [s] of a channel between which its values are missing."""
+
+    channel: str
+    start: float
+    end: float
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class TimeSeries:
+    """Channels over time.
+
+    Attributes
+    ----------
+    time : (n,) array
+        [s]
+    data : (n, channels) array
+    trailing_bytes : int
+        Bytes of a binary file behind its last step, as when it was written over a longer one.
+    gaps : tuple of Gap
+        Missing values of a table, which `data` interpolates linearly.
+    notes : tuple of str
+        What the reader omitted or assumed.
+    """
+
+    time: np.ndarray
+    data: np.ndarray
+    names: tuple[str, ...]
+    units: tuple[str, ...]
+    description: str = ""
+    source: str = ""
+    trailing_bytes: int = 0
+    gaps: tuple[Gap, ...] = ()
+    notes: tuple[str, ...] = ()
+
+    __repr__ = brief_repr
+
+    def to_pandas(self) -> pd.DataFrame:
+        """Return the channels as columns over time, in the units of the file.
+
+        Returns
+        -------
+        pandas.DataFrame
+            `attrs["units"]` holds the unit of every column.
+        """
+        table = pd.DataFrame(
+            self.data, index=pd.Index(self.time, name="Time"), columns=list(self.names)
+        )
+        table.attrs["units"] = dict(zip(self.names, self.units, strict=True))
+        return table
+
+    def channel(self, name: str) -> np.ndarray:
+        """Return one channel by its name.
+
+        Parameters
+        ----------
+        name : str
+            In any case.
+
+        Returns
+        -------
+        (n,) array
+
+        Raises
+        ------
+        FormatError
+        """
+        lower = [n.lower() for n in self.names]
+        if name.lower() not in lower:
+            raise FormatError(
+                self.source, expected=f"a channel {name}", found=", ".join(self.names[:12]) + " ..."
+            )
+        return self.data[:, lower.index(name.lower())]
+
+    def unit(self, name: str) -> str:
+        """Return the unit of a channel.
+
+        Parameters
+        ----------
+        name : str
+            In any case.
+
+        Returns
+        -------
+        str
+            As written, without brackets.
+
+        Raises
+        ------
+        FormatError
+        """
+        self.channel(name)
+        return self.units[[n.lower() for n in self.names].index(name.lower())]
+
+
+def checked_series(path, time, data, names, units, description) -> TimeSeries:
+    """Return a time series after the checks that all formats share.
+
+    Parameters
+    ----------
+    time : (n,) array
+        [s]
+    data : (n, channels) array
+
+    Raises
+    ------
+    FormatError
+        Time does not ascend, a value is not finite, or a name stands for two different channels.
+    """
+    if len(time) > 1 and np.any(np.diff(time) <= 0):
+        k = int(np.argmax(np.diff(time) <= 0))
+        raise FormatError(
+            path, expected="time that ascends", found=f"{time[k + 1]:g} s after {time[k]:g} s"
+        )
+    bad = ~np.isfinite(data).all(axis=0)
+    if np.any(bad):
+        raise FormatError(
+            path,
+            expected="finite numbers",
+            found=f"NaN or infinity in {names[int(np.argmax(bad))]}",
+        )
+    if len({n.lower() for n in names}) < len(names):
+        twice = next(n for k, n in enumerate(names) if n.lower() in [m.lower() for m in names[:k]])
+        if not np.array_equal(
+            *(data[:, [k for k, n in enumerate(names) if n.lower() == twice.lower()][:2]]).T
+        ):
+            raise FormatError(
+                path,
+                expected="channels of different names",
+                found=f"{twice} twice with different values",
+            )
+    for array in (time, data):
+        array.setflags(write=False)
+    return TimeSeries(
+        time=time,
+        data=data,
+        names=tuple(names),
+        units=tuple(units),
+        description=description,
+        source=str(path),
+    )
+
+
+def describe_series(series: TimeSeries) -> list[tuple[str, str]]:
+    """Return a summary of a time series.
+
+    Returns
+    -------
+    list of (str, str)
+        Label and text.
+    """
+    step = float(np.median(np.diff(series.time))) if len(series.time) > 1 else 0.0
+    names = ", ".join(
+        f"{n} ({u})" if u else n for n, u in zip(series.names[:_LISTED], series.units, strict=False)
+    )
+    return [
+        (
+            "time",
+            (
+                f"{series.time[0]:g} to {series.time[-1]:g} s, {len(series.time)} samples, step"
+                f" {step:g} s"
+            ),
+        ),
+        (
+            "channels",
+            f"{len(series.names)}: {names}" + (", ..." if len(series.names) > _LISTED else ""),
+        ),
+        ("description", series.description or "none"),
+    ]
+
+
+def series_problems(series: TimeSeries) -> list[str]:
+    """Return what is doubtful in a time series."""
+    out, steps = list(series.notes), np.diff(series.time)
+    if series.gaps:
+        name, start, end = max(series.gaps, key=lambda gap: gap.end - gap.start)
+        out.append(
+            f"missing values are interpolated linearly; the longest gap of {len(series.gaps)} is"
+            f" from {start:g} to {end:g} s in {name}"
+        )
+    if series.trailing_bytes:
+        out.append(
+            f"{series.trailing_bytes} bytes behind the last sample that the header counts: written"
+            " over a longer file?"
+        )
+    if len(steps) and np.ptp(steps) > 1e-3 * np.median(steps):
+        out.append(f"the time step varies from {steps.min():g} to {steps.max():g} s")
+    bare = [n for n, u in zip(series.names, series.units, strict=True) if not u]
+    if bare:
+        out.append(
+            f"{len(bare)} {'channel' if len(bare) == 1 else 'channels'} without a unit:"
+            f" {', '.join(bare[:6])}{', ...' if len(bare) > 6 else ''}"
+        )
+    return out
+
+
+def series_format(
+    name: str, recognises: Callable[[Path, bytes], bool], read: Callable[[Path], TimeSeries]
+) -> Format:
+    """Return a file format with the summary that all time series share."""
+    return Format(
+        name=name,
+        recognises=recognises,
+        read=read,
+        describe=describe_series,
+        problems=series_problems,
+    )

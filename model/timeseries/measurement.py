@@ -1,0 +1,77 @@
+"""Processing of measured signals: resampling, sensor and probe positions, the wave spectrum."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import NamedTuple
+
+import numpy as np
+from scipy.interpolate import CubicSpline
+from scipy.signal import periodogram, welch
+from scipy.spatial.transform import Rotation
+
+from model import fourier
+from model.environment.airy import wavenumber
+
+GAP = 3.5  # usual steps; a longer step is a gap
+PERIODS_PER_SEGMENT = 32  # resolves a JONSWAP peak, whose width is a fifth of its frequency
+
+
+class Propagation(NamedTuple):
+    """Heading [rad], water depth [m] and gravity [m/s²] of long-crested waves."""
+
+    heading: float
+    depth: float
+    gravity: float
+
+
+def resample(wanted: np.ndarray, time: np.ndarray, values: np.ndarray) -> np.ndarray:
+    """Interpolate a signal (t,) by a cubic spline, but linearly in gaps, where it would overshoot.
+
+    Linear interpolation throughout would lower σ by 3 % at ten samples per period.
+    """
+    steps = np.diff(time)
+    in_gap = steps[np.searchsorted(time[1:-1], wanted)] > GAP * np.median(steps)
+    return np.where(in_gap, np.interp(wanted, time, values), CubicSpline(time, values)(wanted))
+
+
+def displacement_by(rotation: np.ndarray, point: Sequence[float]) -> np.ndarray:
+    """Return the displacements (t, 3) of a body-fixed point due to rotation vectors (t, 3)."""
+    return Rotation.from_rotvec(rotation).apply(point) - point
+
+
+def at_origin(
+    elevation: np.ndarray, step: float, probe: Sequence[float], waves: Propagation
+) -> np.ndarray:
+    """Return the wave elevation (t,) at the origin from that at a probe (x, y), by linear theory.
+
+    One end of the result lacks the waves that passed the probe outside the record.
+    """
+    distance = probe[0] * np.cos(waves.heading) + probe[1] * np.sin(waves.heading)
+    count, mean = len(elevation), elevation.mean()
+    amplitudes = fourier.amplitudes(np.pad(elevation - mean, (0, count)))
+    omega = 2 * np.pi * np.fft.rfftfreq(2 * count, step)[1:]
+    amplitudes[1:] *= np.exp(1j * wavenumber(omega, waves.depth, waves.gravity) * distance)
+    return fourier.series(amplitudes, 2 * count)[:count] + mean
+
+
+def median_frequency(signal: np.ndarray, step: float) -> float:
+    """Return the frequency [Hz] below which a signal (t,) has half of its variance."""
+    frequency, density = periodogram(signal, 1 / step)
+    return float(frequency[np.searchsorted(np.cumsum(density), density.sum() / 2)])
+
+
+def wave_spectrum(records: Sequence[np.ndarray], step: float) -> tuple[np.ndarray, np.ndarray]:
+    """Return frequencies [rad/s] and PSD [m² s/rad] of the first-order waves in records (t,).
+
+    Welch's estimate is scaled to the variance of the records. It starts where it reaches 1 % of
+    its peak, since longer waves are bound waves and basin modes, and ends at 0.01 %.
+    """
+    length = round(PERIODS_PER_SEGMENT / median_frequency(records[0], step) / step)
+    length = min(length, *map(len, records))
+    density = np.mean([welch(r, nperseg=length, noverlap=3 * length // 4)[1] for r in records], 0)
+    omega = 2 * np.pi * np.fft.rfftfreq(length, step)
+    density *= np.mean([r.var() for r in records]) / (density.sum() * omega[1])
+    first = np.flatnonzero(density > 1e-2 * density.max())[0]
+    kept = slice(max(first - 1, 1), np.flatnonzero(density > 1e-4 * density.max())[-1] + 2)
+    return omega[kept], density[kept]
