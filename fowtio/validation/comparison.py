@@ -149,8 +149,9 @@ def _replay(
 ) -> Replay:
     """Replay the records with as much of their waves and wind as their channels reveal."""
     point, source = model.point, model.prediction.model.source
+    deck = source.deck if source else None
     if point.controlled is not None:
-        fields = reference.wind_fields or (_field_of_deck(source.deck, records) if source else ())
+        fields = reference.wind_fields or (_field_of_deck(deck, records) if deck else ())
         if wind := recorded_rotor_wind(point, records, point.wind, fields):
             log.info(f"simulating the rotor in the wind of {len(records.files)} records")
             return replay_closed_loop(
@@ -162,7 +163,7 @@ def _replay(
     # The harmonic balance includes neither a current nor the user's forces.
     if not quadratic_drag or point.system.current is not None or model.prediction.model.forces:
         return replay
-    memory = _radiation_memory(source.deck) if source else None
+    memory = _radiation_memory(deck) if deck else None
     responses = respond_with_quadratic_drag(model, records, radiation_memory=memory)
     return replace(replay, responses=replay.responses | responses)
 

@@ -115,7 +115,7 @@ def validation_document(study: StudyValidation) -> Document:
         title=source.study.title or source.study.path.stem,
         cover=Cover(
             kind="Code-to-code validation against time-domain simulations",
-            origin=f"Study {source.study.path.name}, OpenFAST deck {source.deck.path.name}",
+            origin=f"Study {source.study.path.name}",
             commission=source.study.commission,
             lead=_lead(study),
             verdicts=[_verdict(study)],
