@@ -12,6 +12,7 @@ import numpy as np
 from fowtio.alerts import WARNING, Alert
 from fowtio.analysis.model import Model, ModelOptions, Source
 from fowtio.analysis.turbine.read import with_turbine
+from fowtio.deck.account.entries import Entry, account
 from fowtio.deck.deck import Deck, read_deck
 from fowtio.deck.hydro import deck_hydro
 from fowtio.deck.inflowwind import InflowWind
@@ -20,6 +21,7 @@ from fowtio.deck.qtf import NoSecondOrderFile, deck_drift, deck_sum_forces, deck
 from fowtio.errors import CheckError
 from fowtio.formats.openfast.input import read_input
 from fowtio.formats.openfast.turbsim import hub_wind, read_turbsim
+from fowtio.formats.recording import Recording, recording
 from fowtio.progress import log
 from fowtio.study.case import Study
 from fowtio.study.load_cases import LoadCase
@@ -37,6 +39,19 @@ from model.structure.dampers import Damper
 
 def build(study: Study) -> Model:
     """Read all files that a study names; see `fowtio.build` for the errors."""
+    with recording() as record:
+        model = _read(study)
+    assert model.source is not None
+    return replace(model, source=replace(model.source, inputs=_inputs(model.source, record)))
+
+
+def _inputs(source: Source, record: Recording) -> tuple[Entry, ...]:
+    """Return the account of the files that a model was read from."""
+    deck = source.deck
+    return account("main", deck.path, record, has_controller=deck.has_controller) if deck else ()
+
+
+def _read(study: Study) -> Model:
     log.info("reading the deck")
     deck = read_deck(study.require_deck("the model"))
     hydro = deck_hydro(deck, study.hydro)

@@ -14,6 +14,7 @@ from numpy.typing import ArrayLike, NDArray
 from fowtio.alerts import Alert, require_plausible
 from fowtio.analysis import validity
 from fowtio.analysis.turbine_point import TurbinePoint
+from fowtio.deck.account.entries import Entry
 from fowtio.deck.deck import Deck
 from fowtio.deck.masses import joined
 from fowtio.errors import ModelError
@@ -100,6 +101,8 @@ class Source:
         Those of the study or, if it has none, the sea and wind of the deck.
     notes : tuple of str or Alert
         Assumptions that were made when the files were read.
+    inputs : tuple of Entry
+        The state of every input of the deck and of the mooring file.
     """
 
     study: Study
@@ -107,6 +110,7 @@ class Source:
     original: Model
     load_cases: tuple[LoadCase, ...]
     notes: tuple[str | Alert, ...] = ()
+    inputs: tuple[Entry, ...] = ()
 
     __repr__ = brief_repr
 

@@ -178,19 +178,24 @@ def operating_points(
     return tuple(points[case.operation] for case in cases)
 
 
-def _turbine(model: Model, case: LoadCase, settings: Settings) -> TurbinePoint:
-    """Evaluate the turbine model that applies to a load case; see `Model.turbines`."""
-    where = f"line {case.line}, " * bool(case.line) + f"load case {case.name!r}"
+def turbine_model(model: Model, case: LoadCase) -> TurbineModel | None:
+    """Return the turbine model that applies to a load case; see `Model.turbines`."""
     candidates: tuple[TurbineModel, ...] = (ParkedTurbine(), *model.turbines)
     speed, covering = case.wind_speed, [t for t in candidates if t.covers(case.operation)]
-    if not covering:
+    exact = (t for t in covering if any(abs(s - speed) < SAME_SPEED for s in t.wind_speeds))
+    return next(exact, covering[-1]) if covering else None
+
+
+def _turbine(model: Model, case: LoadCase, settings: Settings) -> TurbinePoint:
+    where = f"line {case.line}, " * bool(case.line) + f"load case {case.name!r}"
+    speed, turbine = case.wind_speed, turbine_model(model, case)
+    if turbine is None:
         raise ModelError(
             f"{where}: no linearisation at {speed:g} m/s, nor below and above it; name its files "
             "in the study's table, or use a controller or a RotorTable"
         )
-    exact = (t for t in covering if any(abs(s - speed) < SAME_SPEED for s in t.wind_speeds))
     try:
-        return next(exact, covering[-1]).at(model, case.operation, settings)
+        return turbine.at(model, case.operation, settings)
     except OperatingPointError as error:
         remedy = "Below cut-in and above cut-out, set Turbine to parked."
         raise ModelError(f"{where}: {error}. {remedy}") from None

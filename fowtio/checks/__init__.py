@@ -25,6 +25,7 @@ from fowtio.checks import (
     site,
     turbine,
 )
+from fowtio.checks.inputs import input_alerts
 from fowtio.checks.registry import run_checks
 from fowtio.checks.results import require_stable
 from fowtio.study.load_cases import LoadCase, Operation
@@ -75,7 +76,9 @@ def model_alerts(
     for case in cases:
         out += run_checks("case", (model, case), [case.name])
         out += run_checks("case_settings", (model, case, settings), [case.name])
-    return tuple(by_severity([*_merged(out), *_notes(model, distinct)]))
+    return tuple(
+        by_severity([*_merged(out), *_notes(model, distinct), *input_alerts(model, cases)])
+    )
 
 
 def loads_alerts(model: Model, loads: Iterable[LoadCaseResult]) -> tuple[Alert, ...]:
@@ -117,7 +120,7 @@ def _merged(alerts: Iterable[Alert]) -> list[Alert]:
 
 
 def _notes(model: Model, points: Sequence[OperatingPoint]) -> list[Alert]:
-    """Return the assumptions that were made, and what the deck has that is not modelled."""
+    """Return the assumptions that were made in reading and assembly."""
     texts = [*(model.source.notes if model.source else ()), *(n for p in points for n in p.notes)]
     texts += [f"second-order wave forces of {source}" for source in second_order_sources(model)]
     notes = _folded(
@@ -130,7 +133,6 @@ def _notes(model: Model, points: Sequence[OperatingPoint]) -> list[Alert]:
     if model.source and model.source.deck:
         deck = model.source.deck
         notes += [_note("deck", str(note)) for note in deck.notes]
-        notes += [_note("not_modelled", f"Not modelled: {item}") for item in deck.not_modelled]
     return notes
 
 

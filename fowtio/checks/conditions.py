@@ -53,8 +53,8 @@ def _inflow(model: Model, case: LoadCase) -> Iterator[Finding]:
     """Wind shear and the yaw error of an operating rotor are not modelled."""
     if shear := shear_exponent(case, model.shear):
         yield (
-            f"Wind shear (exponent {shear:g}) is not modelled. The mean tower moments and the 1P "
-            "blade loads are those of a uniform wind."
+            f"Wind shear (exponent {shear:g}, from Shear or PLexp) is not modelled. The mean tower "
+            "moments and the 1P blade loads are those of a uniform wind."
         )
     if case.yaw_error:
         yield (

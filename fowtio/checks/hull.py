@@ -7,7 +7,7 @@ from dataclasses import replace
 
 import numpy as np
 
-from fowtio.alerts import ERROR, INFO, WARNING
+from fowtio.alerts import ERROR, WARNING
 from fowtio.analysis.model import Model
 from fowtio.analysis.validity import waterplane_area
 from fowtio.checks.registry import Finding, check
@@ -20,14 +20,6 @@ from model.hydro.morison import buoyancy
 from model.hydro.radiation import radiation_consistency
 
 SHORT_WAVES = 4.7  # of the frequency scale (3 rad/s for OC4); shorter waves do not load a floater
-
-
-@check("hydrodyn", "switched_off", INFO, "Results differ from OpenFAST's with this deck.")
-def _switched_off(model: Model, hydrodyn: HydroDyn) -> Iterator[Finding]:
-    if hydrodyn.potential_flow and hydrodyn.excitation_model == 0:
-        yield "HydroDyn has no wave excitation (ExctnMod 0); the model has it."
-    if hydrodyn.potential_flow and hydrodyn.radiation_model == 0:
-        yield "HydroDyn has no radiation memory (RdtnMod 0); the model has it."
 
 
 @check("input", "draft_and_depth", ERROR, "Check the depth of the water and the members.")

@@ -97,10 +97,15 @@ def new(
     return new_document(written)
 
 
-@app.command(epilog=examples("check my_study/oc4.fowt", "check main.outb"))
+@app.command(
+    epilog=examples("check my_study/oc4.fowt", "check main.fst --inputs", "check main.outb")
+)
 @presented
 def check(
     path: Annotated[Path, typer.Argument(help="study, deck or any supported file")],
+    inputs: Annotated[
+        bool, typer.Option("--inputs", help="list every input of a deck with its state and effect")
+    ] = False,
 ) -> Document:
     """Read a study or any single file and report what it contains.
 
@@ -111,7 +116,9 @@ def check(
     from fowtio.results.report.assembly import check_document
 
     if path.suffix.lower() in (".fowt", ".fst"):
-        return check_document(check_study(path))
+        return check_document(check_study(path), inputs)
+    if inputs:
+        raise typer.BadParameter("it needs a study (.fowt) or a deck (.fst)", param_hint="--inputs")
     from fowtio.cli.inspection import inspection_document
 
     return inspection_document(path)

@@ -8,8 +8,8 @@ import numpy as np
 
 from fowtio.deck.deck import Deck
 from fowtio.errors import FormatError
-from fowtio.formats.openfast.input import InputFile, is_comment, read_input, tokens, unquote
-from fowtio.formats.text import find_file, number
+from fowtio.formats.openfast.input import InputFile, is_comment, read_input, tokens
+from fowtio.formats.text import number
 from model.aero.aerodynamics import Aerodynamics
 from model.aero.blade_element import BladeSections, WakeModel
 from model.aero.dynamic_inflow import DynamicInflow
@@ -58,12 +58,13 @@ def _tower(source: InputFile) -> TowerDrag:
 def read_dynamic_inflow(deck: Deck) -> DynamicInflow | None:
     """Delay of the wake that a deck asks for, None for a wake in equilibrium.
 
-    AeroDyn up to OpenFAST 3 asks for it with WakeMod 2, later versions with DBEMT_Mod alone.
+    AeroDyn up to OpenFAST 3 asks for it with WakeMod 2 or 12, later versions with DBEMT_Mod alone.
     """
     try:
         source = _aerodyn(deck)
         model = source.integer("DBEMT_Mod", 0)
-        if model <= 0 or source.integer("WakeMod", 2) != 2 or source.integer("Wake_Mod", 1) == 0:
+        old, new = source.integer("WakeMod", 2), source.integer("Wake_Mod", 1)
+        if model <= 0 or old % 10 != 2 or new == 0:
             return None
         return DynamicInflow(time_constant=None if model == 2 else source.positive("tau1_const"))
     except FormatError:
@@ -78,7 +79,7 @@ def _blade(source: InputFile, hub: float) -> BladeSections:
     """Sections of the first blade."""
     blade = read_input(source.file("ADBlFile(1)")).table("NumBlNds")
     section = blade.integers("BlAFID") - 1
-    names = airfoil_files(source)
+    names = source.files("AFNames", "NumAFfiles")
     if section.min() < 0 or section.max() >= len(names):
         raise FormatError(
             blade.path,
@@ -100,25 +101,14 @@ def _blade(source: InputFile, hub: float) -> BladeSections:
     )
 
 
-def airfoil_files(source: InputFile) -> list[Path]:
-    """Return the airfoil files in and below the line of AFNames in an AeroDyn file."""
-    first, count = source.line("AFNames"), source.positive("NumAFfiles")
-    out = []
-    for line in range(first, first + int(count)):
-        cells = tokens(source.lines[line - 1]) if line <= len(source.lines) else []
-        name = unquote(cells[0]) if cells else ""
-        path = find_file(source.path.parent, name) if name else None
-        if path is None:
-            raise FormatError(source.path, line, expected="an existing airfoil file", found=name)
-        out.append(path)
-    return out
-
-
 def _polar(path: Path, columns: tuple[int, ...]) -> np.ndarray:
     """Lift and drag coefficient (2, a) at `_ANGLE`, of the first table of an airfoil file."""
     source = read_input(path)
     count, first = int(source.positive("NumAlf")), source.line("NumAlf")
-    lines = [(k, t) for k, t in enumerate(source.lines[first:], first + 1) if not is_comment(t)]
+    lines = [(k, t) for k, t in enumerate(source.lines[first:], first + 1) if t.strip()]
+    lines = [(k, text) for k, text in lines if not is_comment(text)]
+    if len(lines) < count:
+        raise FormatError(path, first, f"{count} rows in the polar", f"{len(lines)} rows")
     rows = []
     for line, text in lines[:count]:
         try:

@@ -9,12 +9,12 @@ from typing import Any
 
 import numpy as np
 
+from fowtio.deck.account.entries import Entry, account, omissions
 from fowtio.deck.hydrodyn import HYDRODYN, HydroDyn, read_hydrodyn
 from fowtio.deck.inflowwind import InflowWind, read_inflowwind
 from fowtio.deck.layouts import ELASTODYN_MAIN, PRIMARY
 from fowtio.deck.masses import joined, with_controls
 from fowtio.deck.morison_elements import ballast_body
-from fowtio.deck.not_modelled import NotModelled, find_not_modelled
 from fowtio.deck.seastate import SEASTATE, DeckSea, deck_sea, read_seastate
 from fowtio.deck.subdyn import read_subdyn
 from fowtio.deck.turbine.elastodyn import ELASTODYN, ElastoDyn, read_elastodyn
@@ -23,8 +23,9 @@ from fowtio.errors import FormatError, Problem
 from fowtio.formats.format import Format
 from fowtio.formats.mooring.feamooring import feamooring_mooring, read_feamooring
 from fowtio.formats.mooring.map import map_mooring, read_map
-from fowtio.formats.mooring.moordyn import moordyn_mooring, moordyn_notes, read_moordyn
+from fowtio.formats.mooring.moordyn import moordyn_mooring, read_moordyn
 from fowtio.formats.openfast.input import InputFile, gives, read_input
+from fowtio.formats.recording import recording
 from model.conventions import weight_stiffness
 from model.describe import brief_repr
 from model.mooring.system import MooringSystem
@@ -69,8 +70,6 @@ class Deck:
         AeroDyn's file of the blades, None when it does not exist.
     notes : tuple of Problem
         What was noticed, assumed or simplified while reading.
-    not_modelled : tuple of NotModelled
-        What the deck asks for that the model leaves out.
     """
 
     path: Path
@@ -90,9 +89,15 @@ class Deck:
     blades: Path | None
     files: tuple[Path, ...]
     notes: tuple[Problem, ...] = ()
-    not_modelled: tuple[NotModelled, ...] = ()
 
     __repr__ = brief_repr
+
+    @property
+    def not_modelled(self) -> tuple[Entry, ...]:
+        """The inputs that are not modelled or unknown, for any load case; read from the files."""
+        with recording() as record:
+            read_deck(self.path)
+        return omissions(account("main", self.path, record, has_controller=self.has_controller))
 
     @property
     def has_drag(self) -> bool:
@@ -189,11 +194,11 @@ def read_deck(path: str | Path) -> Deck:
     gravity, elastodyn = errors.get(lambda: _turbine(primary), (np.nan, None))
     hydrodyn, sea = errors.get(lambda: _water_modules(primary), (None, None))
     depth, density = errors.get(lambda: _water(primary, sea), (np.inf, 1025.0))
-    servodyn = errors.get(lambda: _servodyn(primary, notes))
+    servodyn = errors.get(lambda: _servodyn(primary))
     inflow = errors.get(lambda: _inflow(primary))
     substructure = errors.get(lambda: _substructure(primary))
     water = None if errors.collected else {"depth": depth, "gravity": gravity, "density": density}
-    mooring, mooring_path = errors.get(lambda: _mooring(primary, water, notes), (None, None))
+    mooring, mooring_path = errors.get(lambda: _mooring(primary, water), (None, None))
     errors.raise_all()
     if servodyn is not None and servodyn.controls:
         structure = with_controls(elastodyn.structure, servodyn.controls)
@@ -204,17 +209,17 @@ def read_deck(path: str | Path) -> Deck:
         elastodyn = replace(elastodyn, structure=structure)
     if hydrodyn is not None and hydrodyn.fillings:
         elastodyn, hydrodyn = _with_ballast(elastodyn, hydrodyn, density, gravity, notes)
-    modules = [elastodyn, hydrodyn and hydrodyn.input, sea, sea and sea.input]
+    modules = [elastodyn, servodyn, hydrodyn and hydrodyn.input, sea, sea and sea.input]
     wet = [hydrodyn.path, sea.input.path] if hydrodyn is not None else []
     controls = [c.path for c in servodyn.controls] if servodyn is not None else []
     files = [path, *elastodyn.files, *wet, *controls, mooring_path, inflow and inflow.path]
     if servodyn is not None and servodyn.discon is not None:
         files += [servodyn.discon.path, servodyn.discon.performance_file]
-    found = Deck(
+    return Deck(
         path=path,
         title=primary.lines[1].strip() if len(primary.lines) > 1 else "",
         gravity=gravity,
-        air_density=primary.number("AirDens", 1.225),
+        air_density=_air_density(primary),
         density=density,
         depth=depth,
         elastodyn=elastodyn,
@@ -229,9 +234,13 @@ def read_deck(path: str | Path) -> Deck:
         files=tuple(dict.fromkeys(f for f in files if f)),
         notes=tuple(dict.fromkeys([*notes, *(n for m in modules if m for n in m.notes)])),
     )
-    main = read_input(elastodyn.path, ELASTODYN_MAIN)
-    left = find_not_modelled(primary, main, hydrodyn, sea, servodyn, found.has_controller)
-    return replace(found, not_modelled=left)
+
+
+def _air_density(primary: InputFile) -> float:
+    """Return AeroDyn's air density or, if that is DEFAULT, the primary file's."""
+    density = primary.number("AirDens", 1.225)
+    path = primary.optional_file("AeroFile") if primary.integer("CompAero", 0) else None
+    return read_input(path).number("AirDens", density) if path else density
 
 
 def _blades(primary: InputFile) -> Path | None:
@@ -275,16 +284,10 @@ def _substructure(primary: InputFile) -> RigidBody | None:
     return read_subdyn(primary.file("SubFile")) if primary.integer("CompSub", 0) == 1 else None
 
 
-def _servodyn(primary: InputFile, notes: list[Problem]) -> ServoDyn | None:
-    """Return ServoDyn, None without it or (with a note) without its file."""
-    if primary.integer("CompServo", 0) == 0:
-        return None
-    try:
-        path = primary.file("ServoFile")
-    except FormatError as error:
-        notes.append(Problem(f"ServoFile {error.found} not found", error.path, error.line))
-        return None
-    return read_servodyn(path)
+def _servodyn(primary: InputFile) -> ServoDyn | None:
+    """Return ServoDyn; None without it or without its file, which the account reports."""
+    path = primary.optional_file("ServoFile") if primary.integer("CompServo", 0) else None
+    return read_servodyn(path) if path else None
 
 
 def _water_modules(primary: InputFile) -> tuple[HydroDyn | None, DeckSea | None]:
@@ -343,7 +346,7 @@ def _water(primary: InputFile, sea: DeckSea | None) -> tuple[float, float]:
 
 
 def _mooring(
-    primary: InputFile, water: dict[str, float] | None, notes: list[Problem]
+    primary: InputFile, water: dict[str, float] | None
 ) -> tuple[MooringSystem | None, Path | None]:
     """Return the mooring system and its file.
 
@@ -359,8 +362,6 @@ def _mooring(
     path = primary.file("MooringFile")
     read, assemble = _MOORINGS[kind]
     file = read(path)
-    if kind == 3:
-        notes.extend(moordyn_notes(file, water["depth"] if water else None))
     return None if water is None else assemble(file, **water), path
 
 

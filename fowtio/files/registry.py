@@ -7,6 +7,7 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
+from fowtio.deck.account.entries import file_account, omissions
 from fowtio.deck.deck import OPENFAST_DECK
 from fowtio.deck.hydrodyn import HYDRODYN
 from fowtio.deck.inflowwind import INFLOWWIND
@@ -159,6 +160,7 @@ def inspect(path: str | Path) -> Inspection:
         rows, problems = _every_body(file_format, path, several.names)
     else:
         rows, problems = file_format.describe(content), file_format.problems(content)
+        rows += [(e.state, str(e)) for e in omissions(file_account(path, file_format))]
     return Inspection(
         path=path, format=file_format.name, rows=tuple(rows), problems=tuple(problems)
     )

@@ -362,6 +362,7 @@ def _scan(form: Form, lines: Sequence[str], contents: Contents) -> dict[str, tup
 
 def _table_lines(lines: Sequence[str], start: int, names: Mapping) -> Iterator[tuple[int, list]]:
     """Line number and cells of the lines below a count, up to a rule, the end or a named value."""
+    width = 0  # of the heading
     for i in range(start, len(lines)):
         if is_comment(lines[i]) or not lines[i].strip():
             continue
@@ -369,8 +370,12 @@ def _table_lines(lines: Sequence[str], start: int, names: Mapping) -> Iterator[t
         named = named_value(cells)
         if is_rule(lines[i]) or _END.match(lines[i]):
             return
-        if named and named[1].lower() in names and cells[len(named[0]) + 1 :][:1] in _DASHES:
-            return
+        if named and (item := names.get(named[1].lower())):
+            described = cells[len(named[0]) + 1 :][:1] in _DASHES
+            in_table = len(cells) >= width > 0 or (not width and cells[0].isidentifier())
+            if described or isinstance(item, Table) or not in_table:
+                return
+        width = width or len(cells)
         yield i + 1, cells
 
 

@@ -121,8 +121,8 @@ HydroDyn | WAMITULEN | 50 | refused
 HydroDyn | WAMITULEN | -1 | refused
 HydroDyn | WAMITULEN | 1.1 | another_hull
 HydroDyn | PotMod | 0 | added_mass published_period
-HydroDyn | ExctnMod | 0 | switched_off
-HydroDyn | RdtnMod | 0 | switched_off
+HydroDyn | ExctnMod | 0 | not_modelled
+HydroDyn | RdtnMod | 0 | not_modelled
 HydroDyn | 0  0  0  0  0  0   AddBLin | -5e5 0 0 0 0 0   AddBLin | damping
 HydroDyn | 0  0  0  0  0  0   AddBLin | -5e3 0 0 0 0 0   AddBLin | damping
 HydroDyn | 0  0  0  0  0  0   AddBLin | 5e7 0 0 0 0 0   AddBLin | damping
@@ -311,7 +311,8 @@ def codes(study) -> set[str]:
         alerts = error.alerts
     except FowtioError:
         return {"refused"}
-    return {a.code for a in alerts} - {"assumption", "deck", "not_modelled"}
+    notes = ("assumption", "deck", "not_modelled")
+    return {a.code for a in alerts if a.severity != "info" or a.code not in notes}
 
 
 def scaled(text: str, rows: str, columns: str, factor: float) -> str:

@@ -142,7 +142,7 @@ def test_three_blades_have_their_mean(fst):
     np.testing.assert_allclose(
         deck.elastodyn.structure.rotor.node_mass, want.node_mass * scale, rtol=1e-12
     )
-    assert "without loads of the imbalance" in notes(deck)
+    assert any("imbalance" in item.effect for item in deck.not_modelled)
 
 
 def test_blades_of_beamdyn_have_its_mass(fst):
@@ -271,9 +271,7 @@ def test_masses_of_structural_control(fst):
     added = masses[1] - masses[0]
     assert added.max() == pytest.approx(added.sum()) == pytest.approx(1e4)
     assert after.rotor.node_mass.sum() - before.rotor.node_mass.sum() == pytest.approx(100.0)
-    assert [item.name for item in deck.not_modelled if "damper" in item.name] == [
-        "motion of the blade's damper d"
-    ]
+    assert "NumBStC" in [item.name for item in deck.not_modelled]
 
 
 def test_a_missing_file_of_structural_control_is_an_error(fst):
@@ -305,7 +303,7 @@ def test_a_substructure_is_a_rigid_body(fst):
     matrix = [rigid_mass(b.mass, b.centre, b.inertia) for b in (after, before)]
     yaw = arm * (30**2 / 3 + 0.99**2 / 2) + column * 2.975**2 + 5e4 * 30**2
     assert (matrix[0] - matrix[1])[5, 5] == pytest.approx(yaw, rel=1e-6)
-    assert "flexibility of the floater (SubDyn)" in [item.name for item in deck.not_modelled]
+    assert "CompSub" in [item.name for item in deck.not_modelled]
     (fst.parent / "SubDyn.dat").write_text(text.replace("0  NReact", "4  NReact"))
     with pytest.raises(FormatError, match="NReact 0"):
         read_deck(fst)
@@ -356,8 +354,8 @@ def test_waves_without_a_spectrum_are_reported(fst):
     deck = read_deck(fst)
     assert deck.sea.sea is None
     listed = {item.name: item for item in deck.not_modelled}
-    assert listed["waves of WaveMod 6"].line == samples.line_of(path, "WaveMod")
-    assert listed["wave stretching"].effect
+    assert listed["WaveMod"].line == samples.line_of(path, "WaveMod")
+    assert listed["WaveStMod"].effect
 
 
 # --- moorings -------------------------------------------------------------------------------------
@@ -382,4 +380,4 @@ def test_feamooring_lines_are_catenaries(fst):
     deck = read_deck(fst)
     force = [mooring_state(system, np.zeros(6)).force[2] for system in (deck.mooring, want)]
     assert force[0] == pytest.approx(force[1], rel=1e-3)  # friction acts on the seabed alone
-    assert "dynamics of the lines" in [item.name for item in deck.not_modelled]
+    assert "CompMooring" in [item.name for item in deck.not_modelled]

@@ -5,6 +5,7 @@ line.
 import numpy as np
 import pytest
 
+from fowtio.deck.account.entries import account, omissions
 from fowtio.errors import FormatError
 from fowtio.formats.openfast.discon import read_discon
 
@@ -123,8 +124,10 @@ def test_feedback_pitches_to_feather_when_the_nacelle_moves_downwind(tmp_path):
 
 def test_modes_that_are_not_modelled_are_listed(tmp_path):
     content = read(tmp_path, IPC_ControlMode="1", Flp_Mode="0")
-    (name, _, line), *more = content.not_modelled
-    assert name == "individual pitch control"
+    (name, _, _, line, *_), *more = (
+        e for e in omissions(account("rosco", content.path)) if not e.minor
+    )
+    assert name == "IPC_ControlMode"
     assert not more
     assert "IPC_ControlMode" in discon_text(IPC_ControlMode="1").splitlines()[line - 1]
 

@@ -116,7 +116,7 @@ def test_diffraction_of_maccamy_and_fuchs_is_reported(fst):
     at = next(k for k, line in enumerate(text) if line.startswith("SimplCd SimplCdMG"))
     text[at : at + 3] = [f"{text[at]} SimplMCF", f"{text[at + 1]} (-)", f"{text[at + 2]} T"]
     path.write_text("\n".join(text) + "\n")
-    item = next(i for i in read_deck(fst).not_modelled if "MacCamy" in i.name)
+    item = next(i for i in read_deck(fst).not_modelled if "MCF" in i.name)
     assert (item.path.name, item.line) == ("HydroDyn.dat", at + 3)
 
 

@@ -8,14 +8,10 @@ import pytest
 from test_map import WATER, equal
 from test_map import mooring as map_sample
 
+from fowtio.deck.account.entries import account, omissions
 from fowtio.errors import FormatError, ModelError
 from fowtio.formats.mooring.common import DYNAMICS
-from fowtio.formats.mooring.moordyn import (
-    moordyn_mooring,
-    moordyn_notes,
-    read_moordyn,
-    write_moordyn,
-)
+from fowtio.formats.mooring.moordyn import moordyn_mooring, read_moordyn, write_moordyn
 from fowtio.resources import case_folder
 from model.mooring.system import MooringSystem, mooring_state
 
@@ -89,6 +85,10 @@ FAIRTEN1
 """
 
 
+def omitted(path):
+    return {entry.name: entry for entry in omissions(account("moordyn", path))}
+
+
 def mooring(tmp_path, text, **keywords):
     path = tmp_path / "md.dat"
     path.write_text(text)
@@ -148,7 +148,6 @@ def test_words_for_a_fairlead(tmp_path, word):
         (V1, "(kg)  (m^3) (N)", "(kg)  (m^3) (kN)", 15, "newtons"),
         (V1, "120.5", "NaN", 8, "a number"),
         (V1, "(-)    (m)    (kg/m)", "-    (m)    (kg/m)", 7, "units"),
-        (V1, "NodeAnch  NodeFair", "From  To", 21, "attacha"),
         (V2, "coupled    30", "free    30", 14, "Free bodies"),
         (V2, "0  0  90", "10  0  90", 14, "one axis"),
         (V2, "0.7    MU_KA", "x    MU_KA", 28, "a number"),
@@ -176,14 +175,13 @@ def test_fairlead_on_a_coupled_rod(tmp_path):
     rod = """---------------------- RODS -------------------------------------------------
 ID  RodType  Attachment  Xa  Ya  Za  Xb  Yb  Zb  NumSegs  RodOutputs
 (#) (name)   (#/key)     (m) (m) (m) (m) (m) (m) (-)      (-)
-1   stub     Coupled     38  0   -14 40  0  -14  0        -
+1   stub     Coupled     38  0   -14 40  0  -14  2        -
 ---------------------- POINTS"""
     text = V2.replace("---------------------- POINTS", rod, 1)
     text = text.replace("rope     2        3  ", "rope     2        R1B")
     path = tmp_path / "md.dat"
     path.write_text(text)
-    (note,) = moordyn_notes(read_moordyn(path))
-    assert "mass and volume of rod 1" in note.text
+    assert "RodType" in omitted(path)
     found, want = (mooring_state(mooring(tmp_path, t), np.zeros(6)) for t in (text, V2))
     np.testing.assert_allclose(found.fairlead_tension, want.fairlead_tension, rtol=1e-9)
     with pytest.raises(FormatError, match="a rod that is Fixed or Coupled"):
@@ -217,9 +215,7 @@ def test_failures_and_a_bathymetry_are_noted(tmp_path):
     path.write_text(text.replace("200    WtrDpth", "sea.txt    WtrDpth"))
     file = read_moordyn(path)
     assert moordyn_mooring(file, depth=200.0).depth == 200
-    notes = [str(note) for note in moordyn_notes(file, 200.0)]
-    assert any("lines stay whole" in note for note in notes)
-    assert any("sea.txt is taken as flat at 200 m" in note for note in notes)
+    assert {"FailureID", "WtrDpth"} <= omitted(path).keys()
 
 
 def test_depth_of_the_deck(tmp_path):
@@ -236,8 +232,7 @@ def test_mass_at_a_fairlead_and_viscoelastic_lines_are_noted(tmp_path):
     )
     path = tmp_path / "md.dat"
     path.write_text(text)
-    notes = moordyn_notes(read_moordyn(path))
-    assert [n.line for n in notes] == [8, 16]
+    assert [omitted(path)[name].line for name in ("EA", "Mass")] == [8, 16]
     assert mooring(tmp_path, text).axial_stiffness.tolist() == [8e8, 1e8]
 
 
@@ -303,7 +298,7 @@ def test_real_files():
     semi_taut = read_moordyn(folder / "semi_taut_v2.dat")
     # Line 7 of the file gives the rope a static and a dynamic stiffness, 1.424e8|1.586e8 N.
     assert moordyn_mooring(semi_taut).axial_stiffness.tolist() == [2.058e9, 1.424e8] * 3
-    assert [n.line for n in moordyn_notes(semi_taut) if "viscoelastic" in n.text] == [7]
+    assert omitted(semi_taut.path)["EA"].line == 7
     with pytest.raises(FormatError, match="one turbine"):
         moordyn_mooring(read_moordyn(folder / "shared_mooring.dat"))
 
@@ -329,6 +324,5 @@ def test_bending_stiffness(tmp_path):
     rope = "rope      0.2   30      1.0e8   -1.0      "
     path.write_text(V2.replace(rope + "0.0", "rope  0.2  33.425  1.0e8  -1.0  2.7e4"))
     file = read_moordyn(path)
-    (note,) = moordyn_notes(file)
-    assert "line type rope is without its EI, which acts within 13 m" in note.text
+    assert not omitted(path)["EI"].minor
     assert moordyn_mooring(file, depth=200.0).dynamics.bending_stiffness.max() == 2.7e4

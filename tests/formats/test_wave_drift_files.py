@@ -85,7 +85,7 @@ def test_what_a_study_leaves_out(fst):
     assert deck_drift(deck, use="none") is None
     assert deck_drift(deck, use="newman").transfer is None
     assert deck_drift(deck, use="mean").band == (0.0, 0.0)
-    assert not [item for item in deck.not_modelled if "second-order" in item.name]
+    assert not [item for item in deck.not_modelled if "QTF" in item.name]
 
 
 def test_wrong_choices_are_refused(fst):

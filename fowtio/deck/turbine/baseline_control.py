@@ -76,13 +76,7 @@ def baseline_control(library: str, deck: Path) -> Discon | None:
         torque=_torque_control(constant_power),
         source=library,
     )
-    return Discon(
-        path=deck,
-        controller=controller,
-        performance_file=None,
-        shutdown_speed=None,
-        not_modelled=(),
-    )
+    return Discon(path=deck, controller=controller, performance_file=None, shutdown_speed=None)
 
 
 def baseline_constants(library: str) -> dict[str, float]:

@@ -215,7 +215,6 @@ def _rotor(
     tip = np.array([deck.number(f"TipMass({k})", 0.0) for k in blades])
     cone = np.radians([deck.number(f"PreCone({k})") for k in blades])
     mass = np.array([density[path] * step for path in blade_files])
-    _note_imbalance(deck, mass.sum(axis=1) + tip, cone, notes)
     tilt, overhang = np.radians(deck.number("ShftTilt")), deck.number("OverHang")
     return Rotor(
         blades=len(blade_files),
@@ -231,16 +230,6 @@ def _rotor(
         node_mass=np.append(mass.mean(axis=0), tip.mean()),
         diameter=2 * tip_radius * np.cos(cone.mean()),
     )
-
-
-def _note_imbalance(deck: InputFile, mass: np.ndarray, cone: np.ndarray, notes) -> None:
-    if np.ptp(mass) > 1e-6 * mass.mean():
-        listed = ", ".join(f"{m:.6g}" for m in mass)
-        text = f"blades of {listed} kg: the model has their mean, without loads of the imbalance"
-        notes.append(Problem(text, deck.path, deck.line("BldFile(1)")))
-    if np.ptp(cone) > 1e-9:
-        text = "blades of different PreCone: the model has their mean"
-        notes.append(Problem(text, deck.path, deck.line("PreCone(1)")))
 
 
 def _blade_mass(path: Path, x: np.ndarray, notes: list[Problem]) -> np.ndarray:

@@ -9,11 +9,11 @@ import numpy as np
 
 from fowtio.deck.layouts import SERVO, STRUCTURAL_CONTROL
 from fowtio.deck.turbine.baseline_control import baseline_control
-from fowtio.errors import FormatError
+from fowtio.errors import FormatError, Problem
 from fowtio.formats.format import Format
-from fowtio.formats.openfast.discon import Discon, read_discon
+from fowtio.formats.openfast.discon import DISCON, Discon, read_discon
 from fowtio.formats.openfast.input import InputFile, gives, read_input, unquote
-from fowtio.formats.text import find_file
+from fowtio.formats.text import find_file, read_bytes
 from model.conventions import freeze
 
 _PARTS = {"S": "platform", "T": "tower", "N": "nacelle", "B": "blade"}
@@ -116,8 +116,8 @@ class ServoDyn:
         NREL 5 MW turbine.
     torque_curve : VariableSpeed or None
         OpenFAST's simple variable-speed control (VSContrl 1).
-    line : int or None
-        Line of PCMode.
+    notes : tuple of Problem
+        Why ROSCO's input file could not be read.
     """
 
     path: Path
@@ -126,7 +126,7 @@ class ServoDyn:
     controller_input: Path | None
     discon: Discon | None
     torque_curve: VariableSpeed | None
-    line: int | None
+    notes: tuple[Problem, ...] = ()
 
 
 def read_servodyn(path: str | Path) -> ServoDyn:
@@ -141,6 +141,11 @@ def read_servodyn(path: str | Path) -> ServoDyn:
     controller = "none" if not any(modes) else "Bladed-style library" if 5 in modes else "built-in"
     library = deck.text("DLL_InFile", "")
     controller_input = find_file(deck.path.parent, library) if library else None
+    discon, notes = None, []
+    try:
+        discon = _discon(controller_input, deck) if 5 in modes else None
+    except FormatError as error:  # load cases without wind need no controller
+        notes.append(Problem(f"the controller is not used: {error}"))
     return ServoDyn(
         path=deck.path,
         controls=tuple(
@@ -150,19 +155,16 @@ def read_servodyn(path: str | Path) -> ServoDyn:
         ),
         controller=controller,
         controller_input=controller_input,
-        discon=_discon(controller_input, deck) if 5 in modes else None,
+        discon=discon,
         torque_curve=_variable_speed(deck) if modes[1] == 1 else None,
-        line=deck.line("PCMode") if deck.has("PCMode") else None,
+        notes=tuple(notes),
     )
 
 
 def _discon(path: Path | None, deck: InputFile) -> Discon | None:
     """Return ROSCO's input file or else a published controller, None for another one."""
-    try:
-        if path is not None:
-            return read_discon(path)
-    except FormatError:
-        pass
+    if path is not None and DISCON.recognises(path, read_bytes(path)):
+        return read_discon(path)
     return baseline_control(deck.text("DLL_FileName", ""), deck.path)
 
 

@@ -12,11 +12,12 @@ import numpy as np
 
 from fowtio.errors import FormatError, ModelError
 from fowtio.formats.openfast.input import tokens
+from fowtio.formats.recording import Cells, take
 from fowtio.formats.text import read_lines
 from model.mooring.system import LineDynamics, MooringSystem
 
 _RULE_WIDTH = 80
-_COUNT = re.compile(r"\s*(\d+)\s+N[A-Za-z]+(\s+-|\s*$)")
+_COUNT = re.compile(r"\s*(\d+)\s+N[A-Za-z]+\b")
 DYNAMICS = ("drag", "axial_drag", "added_mass", "axial_added_mass", "damping", "bending_stiffness")
 _PER_LINE = ("length", "mass_per_length", "diameter", "axial_stiffness", "seabed_friction")
 
@@ -28,13 +29,15 @@ class MooringFile:
     Attributes
     ----------
     columns : dict of list of str
-        Column names in lower case by section.
+        Column names in lower case by section; as in MoorDyn and MAP++, the position decides.
     units : dict of list of str
         Units in lower case by section.
     rows : dict of list of (int, list of str)
         Line number and tokens of each row by section.
     options : dict of (int, str)
         Line number and value by lower-case name.
+    other_sections : tuple of (int, str)
+        Line number and title of tables with an unknown title.
     """
 
     path: Path
@@ -42,6 +45,14 @@ class MooringFile:
     units: dict[str, list[str]]
     rows: dict[str, list[tuple[int, list[str]]]]
     options: dict[str, tuple[int, str]] = field(default_factory=dict)
+    other_sections: tuple[tuple[int, str], ...] = ()
+
+    def option(self, *names: str) -> tuple[int, str] | None:
+        """Take line number and value of an option under any of its names; the last one counts."""
+        given = [self.options[name] for name in names if name in self.options]
+        for line, _ in given:
+            take(self.path, line)
+        return max(given, default=None)
 
     def identifiers(self, section: str) -> list[str]:
         """Return the first column of a section, in which every entry must be different.
@@ -95,6 +106,22 @@ def read_sections(
     return sections
 
 
+def other_sections(path: Path, titles: Mapping[str, str]) -> tuple[tuple[int, str], ...]:
+    """Return line number and title of each table with rows whose title is not among `titles`."""
+    lines = [line.strip() for line in read_lines(path)]
+    return tuple(
+        (i, title.strip("- "))
+        for i, (title, units, row) in enumerate(zip(lines, lines[2:], lines[3:], strict=False), 1)
+        if title.startswith("---") and not section_name(title, titles)
+        if units.startswith("(") and not row.startswith("---")
+    )
+
+
+def with_names(headings: list[str], names: str) -> list[str]:
+    """Return the standard names of the columns, followed by any further headings."""
+    return [*names.split(), *headings[len(names.split()) :]]
+
+
 def section_name(rule: str, titles: Mapping[str, str]) -> str | None:
     """Return the section that a rule begins.
 
@@ -139,7 +166,9 @@ def read_table(
         line, text = table[min(1, len(table) - 1)]
         expected = f"column names and units in brackets in the section of {name}"
         raise FormatError(path, line, expected, text)
-    rows = [(i, tokens(text)) for i, text in table[2:]]
+    rows: list[tuple[int, list[str]]] = [
+        (i, Cells(tokens(text), Path(path), i)) for i, text in table[2:]
+    ]
     if count and int(count[1]) != len(rows):
         expected = f"{count[1]} rows in the section of {name}"
         raise FormatError(path, lines[0][0], expected, f"{len(rows)} rows")

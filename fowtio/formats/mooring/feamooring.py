@@ -15,6 +15,7 @@ import numpy as np
 from fowtio.errors import FormatError
 from fowtio.formats.format import Format, head_lines
 from fowtio.formats.openfast.input import is_rule, tokens
+from fowtio.formats.recording import name_values, take
 from fowtio.formats.text import is_number, number, read_lines
 from model.mooring.system import MooringSystem
 
@@ -60,6 +61,8 @@ def read_feamooring(path: str | Path) -> FeaMooringFile:
         for value, name in pairwise(parts):
             if lines and name in (*_NAMES, "LineCI", "LineCD") and is_number(value):
                 lines[-1][name] = number(value)
+                take(path, i)
+                name_values(path, i, [name])
     for i, line in zip(starts, lines, strict=True):
         if missing := [name for name in _NAMES if name not in line]:
             raise FormatError(path, i, f"{', '.join(missing)} of this line", "none")

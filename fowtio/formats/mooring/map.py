@@ -18,11 +18,13 @@ from fowtio.formats.mooring.common import (
     MooringFile,
     check_width,
     line_types,
+    other_sections,
     read_sections,
     read_table,
     row_text,
     rule,
     section_name,
+    with_names,
 )
 from fowtio.formats.text import number_at
 from model.mooring.system import MooringSystem
@@ -33,6 +35,11 @@ _SECTIONS = {
     "node properties": "nodes",
     "line properties": "lines",
     "solver options": "options",
+}
+_COLUMNS = {
+    "line types": "linetype diam massdeninair ea cb cintdamp ca cdn cdt",
+    "nodes": "node type x y z m v fx fy fz",
+    "lines": "line linetype unstrlen nodeanch nodefair",
 }
 _KINDS = {"fix": "fixed", "fixed": "fixed", "vessel": "vessel", "connect": "connect"}
 _WORDS = {"fixed": "Fix", "vessel": "Vessel", "connect": "Connect"}
@@ -63,7 +70,9 @@ def read_map(path: str | Path) -> MooringFile:
     columns, units, rows = {}, {}, {}
     for name, lines in sections.items():
         columns[name], units[name], rows[name] = read_table(path, name, lines)
-    file = MooringFile(path=path, columns=columns, units=units, rows=rows)
+        columns[name] = with_names(columns[name], _COLUMNS.get(name, ""))
+    others = other_sections(path, _SECTIONS)
+    file = MooringFile(path=path, columns=columns, units=units, rows=rows, other_sections=others)
     check_width(file, {"line types": 5, "nodes": 10, "lines": 5})
     return file
 

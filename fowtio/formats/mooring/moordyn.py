@@ -16,17 +16,19 @@ from pathlib import Path
 import numpy as np
 
 from fowtio.atomic import write_file
-from fowtio.errors import FormatError, ModelError, Problem
+from fowtio.errors import FormatError, ModelError
 from fowtio.formats.format import Format, head_lines
 from fowtio.formats.mooring.common import (
     MooringFile,
     check_width,
     line_types,
+    other_sections,
     read_sections,
     read_table,
     row_text,
     rule,
     section_name,
+    with_names,
 )
 from fowtio.formats.openfast.input import tokens
 from fowtio.formats.text import find_file, is_number, number, number_at, read_lines
@@ -72,21 +74,24 @@ _WORDS = {
     2: {"fixed": "Fixed", "vessel": "Coupled", "connect": "Free"},
 }
 _REFUSED = {"loads": "external loads"}
-_COLUMN_NAMES = {  # the order of the columns differs between versions
-    "length": ("unstrlen", "length"),
-    "a": ("attacha", "nodeanch", "nodea", "enda", "anch"),
-    "b": ("attachb", "nodefair", "nodeb", "endb", "fair"),
-    "type": ("linetype", "type"),
+_COLUMNS = {
+    "line types": "name diam massden ea ba ei cd ca cdax caax cl df cf",
+    "points": "id attachment x y z mass volume cda ca",
+    "lines": "id linetype attacha attachb unstrlen numsegs outputs",
+    "rod types": "name diam massden cd ca cdend caend",
+    "bodies": "id attachment x0 y0 z0 r0 p0 y0 mass cg i volume cda ca",
+    "rods": "id rodtype attachment xa ya za xb yb zb numsegs outputs",
+    "failure": "failureid",
 }
-_DYNAMICS = {  # columns of the line types in version 2 and 1
-    "drag": ("cd", "cdn"),
-    "axial_drag": ("cdax", "cdt"),
-    "added_mass": ("ca", "can"),
-    "axial_added_mass": ("caax", "cat"),
+_VERSION_1 = {
+    "line types": "name diam massden ea ba ca caax cd cdax",
+    "points": "id attachment x y z mass volume fx fy fz cda ca",
+    "lines": "id linetype unstrlen numsegs attacha attachb outputs",
 }
+_DYNAMICS = {"drag": "cd", "axial_drag": "cdax", "added_mass": "ca", "axial_added_mass": "caax"}
 _WATER = ("waterkin", "wavekin")
 _ITERATIONS = 10  # between tension and stiffness, which change each other little
-_DEPTH = ("wtrdpth", "depth", "seafloorfile", "bathymetryfile")
+_DEPTH = ("wtrdpth", "depth", "waterdepth", "seafloorfile", "bathymetryfile")
 
 
 def read_moordyn(path: str | Path) -> MooringFile:
@@ -114,9 +119,26 @@ def read_moordyn(path: str | Path) -> MooringFile:
     columns, units, rows = {}, {}, {}
     for name, lines in sections.items():
         columns[name], units[name], rows[name] = read_table(path, name, lines)
-    file = MooringFile(path=path, columns=columns, units=units, rows=rows, options=options)
+        layout = _VERSION_1 if _is_version_1(name, columns[name], rows[name]) else _COLUMNS
+        columns[name] = with_names(columns[name], layout.get(name, ""))
+    file = MooringFile(
+        path=path,
+        columns=columns,
+        units=units,
+        rows=rows,
+        options=options,
+        other_sections=other_sections(path, _SECTIONS),
+    )
     check_width(file, {"line types": 4, "points": 7, "lines": 6})
     return file
+
+
+def _is_version_1(section: str, headings: list[str], rows: list[tuple[int, list[str]]]) -> bool:
+    if section == "line types":
+        return "ei" not in headings and all(len(row) < 10 for _, row in rows)
+    if section == "lines":
+        return headings[3:4] == ["numsegs"]
+    return section == "points" and "fx" in headings
 
 
 def moordyn_mooring(
@@ -129,7 +151,7 @@ def moordyn_mooring(
     """Return the mooring system of a MoorDyn file.
 
     Coupled and vessel points, and points on coupled bodies and rods, are fairleads; points on fixed
-    ones are anchors. A line with tabulated stiffness has that of its tension at rest.
+    ones are anchors. fowtio/deck/account/tables/moordyn.yaml lists the simplifications.
 
     Parameters
     ----------
@@ -150,12 +172,15 @@ def moordyn_mooring(
             raise FormatError(file.path, i, f"a mooring system without {what}", " ".join(row))
     types = {row[0].lower(): _line_type(file, i, row) for i, row in file.rows["line types"]}
     bodies = {row[0]: _body(file, i, row) for i, row in file.rows.get("bodies", [])}
-    points = [_point(file, i, row, bodies) for i, row in file.rows["points"]]
+    depth = _depth(file, depth)
+    points = [_point(file, i, row, bodies, depth) for i, row in file.rows["points"]]
     ids, names = file.identifiers("points"), file.identifiers("lines")
+    index = {name.upper(): k for k, name in enumerate(ids)}
     for i, row in file.rows.get("rods", []):
-        points += _rod_ends(file, i, row, bodies)
-        ids += [f"R{row[0]}A", f"R{row[0]}B"]
-    lines = [_line(file, i, row, types, ids) for i, row in file.rows["lines"]]
+        ends, labels = _rod_ends(file, i, row, bodies), [f"R{row[0]}A", f"R{row[0]}B"]
+        index |= {labels[0]: len(points), labels[1]: len(points) + len(ends) - 1}
+        points, ids = points + ends, ids + labels[: len(ends)]
+    lines = [_line(file, i, row, types, index) for i, row in file.rows["lines"]]
     kinds, positions, masses, volumes, forces = zip(*points, strict=True)
     end_a, end_b, lengths, line_type = zip(*lines, strict=True)
     diameter, mass, stiffness = np.array(line_type).T
@@ -177,9 +202,9 @@ def moordyn_mooring(
             seabed_friction=np.full(
                 len(lines), _option(file, ("mu_ka", "frictioncoefficient"), 0.0)
             ),
-            depth=_depth(file, depth),
-            gravity=_option(file, ("g",), gravity),
-            density=_option(file, ("rhow", "rho", "wtrdens"), density),
+            depth=depth,
+            gravity=_option(file, ("g", "gravity"), gravity),
+            density=_option(file, ("rhow", "rho", "wtrdens", "wtrdnsty"), density),
             dynamics=_dynamics(file),
         )
         return _at_rest(system, [_stiffness_table(file, name) for name in _types_of_lines(file)])
@@ -318,63 +343,6 @@ def _friction(system: MooringSystem, version: int) -> float:
     return float(values[0]) if len(values) else 0.0
 
 
-def moordyn_notes(file: MooringFile, depth: float | None = None) -> list[Problem]:
-    """Return what of a MoorDyn file is simplified.
-
-    Parameters
-    ----------
-    depth : float, optional
-        Water depth of the deck [m].
-    """
-    notes = []
-    for i, row in file.rows["line types"]:
-        if "|" in row[3]:
-            text = f"line type {row[0]} is viscoelastic: its static stiffness is taken"
-            notes.append(Problem(text, file.path, i))
-        elif not is_number(row[3]):
-            text = f"line type {row[0]} has the stiffness of its tension at rest"
-            notes.append(Problem(text, file.path, i))
-        reach = _reach_of_bending(file, i, row)
-        if reach > 0:
-            where = f"within {reach:.2g} m of ends and touchdown"
-            text = f"the mean shape of line type {row[0]} is without its EI, which acts {where}"
-            notes.append(Problem(text, file.path, i))
-    for i, row in file.rows["points"]:
-        if _KIND_OF_WORD.get(row[1].lower()) == "vessel" and any(
-            number_at(file.path, i, text) for text in row[5:7]
-        ):
-            text = f"mass and volume of coupled point {row[0]} are left out: count them in PtfmMass"
-            notes.append(Problem(text, file.path, i))
-    heavy = [("rod", i, row) for i, row in file.rows.get("rods", [])]
-    for i, row in file.rows.get("bodies", []):
-        if any(number_at(file.path, i, text) for text in (row[8:9] + row[11:12])):
-            heavy.append(("body", i, row))
-    for name, i, row in heavy:
-        text = f"mass and volume of {name} {row[0]} are left out: count them in PtfmMass"
-        notes.append(Problem(text, file.path, i))
-    for i, row in file.rows.get("failure", [])[:1]:
-        text = f"lines stay whole: the failure of {' '.join(row)} is passed over"
-        notes.append(Problem(text, file.path, i))
-    name = next((name for name in _DEPTH if name in file.options), "")
-    if name and depth is not None:
-        i, text = file.options[name]
-        if not is_number(text):
-            text = f"the seabed of {text} is taken as flat at {depth:g} m"
-            notes.append(Problem(text, file.path, i))
-    return notes
-
-
-def _reach_of_bending(file: MooringFile, i: int, row: list[str]) -> float:
-    """Return the length (EI / w)^(1/3) over which a line type is stiff in bending [m].
-
-    It is that of a line without horizontal tension; tension makes it shorter.
-    """
-    stiffness = _bending_stiffness(file, i, row)
-    diameter, mass, _ = _line_type(file, i, row)
-    weight = abs(mass - 1025 * np.pi / 4 * diameter**2) * 9.81
-    return float(np.cbrt(stiffness / weight)) if stiffness > 0 and weight > 0 else 0.0
-
-
 def _bending_stiffness(file: MooringFile, i: int, row: list[str]) -> float:
     """Return the bending stiffness EI of a line type [N m²], zero where a curve gives it."""
     columns = file.columns["line types"]
@@ -385,12 +353,12 @@ def _bending_stiffness(file: MooringFile, i: int, row: list[str]) -> float:
 
 def _depth(file: MooringFile, deck_depth: float | None) -> float:
     """Return the water depth of the file, else the deck's."""
-    name = next((name for name in _DEPTH if name in file.options), None)
-    if name is None:
+    option = file.option(*_DEPTH)
+    if option is None:
         if deck_depth is None:
             raise FormatError(file.path, None, "an option WtrDpth", "none", "Name the water depth")
         return deck_depth
-    i, text = file.options[name]
+    i, text = option
     if is_number(text):
         return number_at(file.path, i, text)
     if deck_depth is None:
@@ -401,7 +369,7 @@ def _depth(file: MooringFile, deck_depth: float | None) -> float:
 
 def _option(file: MooringFile, names: tuple[str, ...], default: float) -> float:
     """Return the value of an option under any of its names."""
-    entry = next((file.options[name] for name in names if name in file.options), None)
+    entry = file.option(*names)
     return default if entry is None else number_at(file.path, *entry)
 
 
@@ -417,8 +385,7 @@ def _line_type(file: MooringFile, i: int, row: list[str]) -> tuple[float, ...]:
 
 def _types_of_lines(file: MooringFile) -> list[str]:
     """Return the line type of each line in lower case."""
-    column = _column(file, _COLUMN_NAMES["type"])
-    return [row[column].lower() for _, row in file.rows["lines"]]
+    return [row[1].lower() for _, row in file.rows["lines"]]
 
 
 def _stiffness_table(file: MooringFile, name: str) -> tuple[np.ndarray, np.ndarray] | None:
@@ -471,27 +438,29 @@ def _dynamics(file: MooringFile) -> LineDynamics:
     types = {row[0].lower(): (i, row) for i, row in file.rows["line types"]}
     columns, found = file.columns["line types"], []
     for i, row in file.rows["lines"]:
-        _, kind = types[row[_column(file, _COLUMN_NAMES["type"])].lower()]
-        where, values = types[kind[0].lower()][0], {}
-        for name, columns_of in _DYNAMICS.items():
-            index = next((columns.index(c) for c in columns_of if c in columns), len(kind))
+        (where, kind), values = types[row[1].lower()], {}
+        for name, column in _DYNAMICS.items():
+            index = columns.index(column)
             values[name] = number_at(file.path, where, kind[index]) if index < len(kind) else 0.0
-        length = number_at(file.path, i, row[_column(file, _COLUMN_NAMES["length"])])
-        segments = number_at(file.path, i, row[_column(file, ("numsegs",))])
+        length = number_at(file.path, i, _cell(file, row, "unstrlen"))
+        segments = number_at(file.path, i, _cell(file, row, "numsegs"))
         if segments < 1:
             raise FormatError(file.path, i, expected="NumSegs of 1 or more", found=f"{segments:g}")
         values["damping"] = _damping(file, where, kind, length / segments)
         found.append(values | {"bending_stiffness": _bending_stiffness(file, where, kind)})
-    water = next((file.options[name][1] for name in _WATER if name in file.options), "0")
-    still = water.lower() in ("0", "none", "false", "f")
+    _, water = file.option(*_WATER) or (0, "0")
+    still = water.lower() in ("", "0", "none", "false", "f")
     arrays = {name: np.array([line[name] for line in found]) for name in found[0]}
     return LineDynamics(**arrays, in_waves=not still)
 
 
 def _damping(file: MooringFile, i: int, row: list[str], segment: float) -> float:
     """Return the internal damping [N s]: as given, or from a damping ratio of the segments."""
-    text = row[4].split("|")[0] if len(row) > 4 else "0"
-    value = number_at(file.path, i, text)
+    given = row[4].split("|") if len(row) > 4 else ["0"]
+    # the first value of a viscoelastic rope describes creep and does not damp the whole line
+    text = [*given, "0"][1] if "|" in row[3] else given[0]
+    is_curve = not is_number(text) and find_file(file.path.parent, text)
+    value = 0.0 if is_curve else number_at(file.path, i, text)
     if value >= 0:
         return value
     _, mass, stiffness = _line_type(file, i, row)
@@ -516,24 +485,33 @@ def _body(file: MooringFile, i: int, row: list[str]) -> tuple[str, np.ndarray, n
     return kind, np.array(values[:3]), about_x @ about_y @ about_z
 
 
-def _point(file: MooringFile, i: int, row: list[str], bodies: dict) -> tuple:
-    """Return kind, position, mass, volume and force of a point."""
-    position = np.array([number_at(file.path, i, text) for text in row[2:5]])
+def _point(file: MooringFile, i: int, row: list[str], bodies: dict, depth: float) -> tuple:
+    """Return kind, position, mass, volume and force of a point.
+
+    With a bathymetry, fixed points in the lower half of the water are placed on the flat seabed.
+    """
+    z = str(-depth) if row[4].lower() in ("seabed", "ground", "floor", "depth") else row[4]
+    position = np.array([number_at(file.path, i, text) for text in (*row[2:4], z)])
     mass, volume = (number_at(file.path, i, text) for text in row[5:7])
     kind, position = _attached(file, i, row[1], position, bodies)
+    _, seabed = file.option(*_DEPTH) or (0, "0")
+    if kind == "fixed" and not is_number(seabed) and position[2] < -depth / 2:
+        position[2] = -depth
     if kind == "vessel":
         mass = volume = 0.0
     return kind, position, mass, volume, _force(file, i, row) * (kind == "connect")
 
 
 def _rod_ends(file: MooringFile, i: int, row: list[str], bodies: dict) -> list[tuple]:
-    """Return both ends of a fixed or coupled rod as points without mass."""
+    """Return both ends of a fixed or coupled rod, or the one point of a free connector rod."""
     if len(row) < 9:
         raise FormatError(file.path, i, "attachment and both ends of a rod", " ".join(row))
     ends = np.array([number_at(file.path, i, text) for text in row[3:9]]).reshape(2, 3)
     found = [_attached(file, i, row[2], end, bodies) for end in ends]
-    if found[0][0] == "connect":
-        hint = "Free and pinned rods are not modelled"
+    if found[0][0] == "connect" and row[9:10] == ["0"]:
+        del found[1]  # end B only gives the direction
+    elif found[0][0] == "connect":
+        hint = "A free rod is supported only as a connector (NumSegs 0)"
         raise FormatError(file.path, i, "a rod that is Fixed or Coupled", row[2], hint)
     return [(kind, position, 0.0, 0.0, np.zeros(3)) for kind, position in found]
 
@@ -576,12 +554,9 @@ def _force(file: MooringFile, i: int, row: list[str]) -> np.ndarray:
     return force
 
 
-def _line(file: MooringFile, i: int, row: list[str], types: dict, ids: list[str]) -> tuple:
+def _line(file: MooringFile, i: int, row: list[str], types: dict, ids: dict[str, int]) -> tuple:
     """Return both ends, length and type of a line."""
-    column = {key: _column(file, names) for key, names in _COLUMN_NAMES.items()}
-    if len(row) <= max(column.values()):
-        raise FormatError(file.path, i, f"{len(file.columns['lines'])} columns", " ".join(row))
-    line_type, a, b = (row[column[key]] for key in ("type", "a", "b"))
+    line_type, a, b = row[1], *(_cell(file, row, f"attach{end}").upper() for end in "ab")
     if line_type.lower() not in types:
         raise FormatError(
             file.path, i, "a line type of the list", line_type, f"Known: {', '.join(types)}"
@@ -589,18 +564,12 @@ def _line(file: MooringFile, i: int, row: list[str], types: dict, ids: list[str]
     for end in (a, b):
         if end not in ids:
             raise FormatError(file.path, i, "a point of the list of points", end)
-    length = number_at(file.path, i, row[column["length"]])
-    return ids.index(a), ids.index(b), length, types[line_type.lower()]
+    length = number_at(file.path, i, _cell(file, row, "unstrlen"))
+    return ids[a], ids[b], length, types[line_type.lower()]
 
 
-def _column(file: MooringFile, names: tuple[str, ...]) -> int:
-    """Return the index of a column of the list of lines."""
-    columns = file.columns["lines"]
-    index = next((columns.index(name) for name in names if name in columns), None)
-    if index is None:
-        expected = f"a column {' or '.join(names)} in the list of lines"
-        raise FormatError(file.path, file.rows["lines"][0][0], expected, " ".join(columns))
-    return index
+def _cell(file: MooringFile, row: list[str], column: str) -> str:
+    return row[file.columns["lines"].index(column)]
 
 
 def _recognises(path, head: bytes) -> bool:
@@ -610,7 +579,7 @@ def _recognises(path, head: bytes) -> bool:
 
 def _describe(file: MooringFile) -> list[tuple[str, str]]:
     kinds = Counter(row[1] for _, row in file.rows["points"])
-    first = "fx" in file.columns["points"] or "nodeanch" in file.columns["lines"]
+    first = "fx" in file.columns["points"] or file.columns["lines"][3] == "numsegs"
     options = ", ".join(f"{name} {text}" for name, (_, text) in file.options.items())
     return [
         ("version", "1" if first else "2"),
@@ -623,10 +592,9 @@ def _describe(file: MooringFile) -> list[tuple[str, str]]:
 
 def _problems(file: MooringFile) -> list[str]:
     """Return why the file is no static mooring system of one floater, if it is none."""
-    has_depth = any(name in file.options for name in _DEPTH)
     try:
-        deepest = max(-number_at(file.path, i, row[4]) for i, row in file.rows["points"])
-        moordyn_mooring(file, depth=None if has_depth else deepest)
+        deepest = max((-number(r[4]) for _, r in file.rows["points"] if is_number(r[4])), default=0)
+        moordyn_mooring(file, depth=deepest)
     except FormatError as error:
         return [str(error)]
     return []
@@ -637,5 +605,5 @@ MOORDYN = Format(
     recognises=_recognises,
     read=read_moordyn,
     describe=_describe,
-    problems=lambda file: [*map(str, moordyn_notes(file)), *_problems(file)],
+    problems=_problems,
 )

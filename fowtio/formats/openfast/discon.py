@@ -48,21 +48,6 @@ _NEW_WITH_MODE = {
     "CC_Mode": {"Ext_Interface": 1},
     "StC_Mode": {"Ext_Interface": 1},
 }
-_NOT_MODELLED = {
-    "IPC_ControlMode": ("individual pitch control", "blade loads at 1P are not reduced"),
-    "Y_ControlMode": ("yaw control of ROSCO", "the nacelle is fixed in yaw"),
-    "PRC_Mode": ("power reference control", "the turbine runs at its rated power and speed"),
-    "TRA_Mode": ("speed exclusion", "the rotor runs at the speeds to be avoided, too"),
-    "VS_FBP": ("control with fixed blade pitch", "the blades pitch above rated wind"),
-    "Flp_Mode": ("flap control", "flaps are fixed"),
-    "OL_Mode": ("open-loop control", "the controller's own commands are used"),
-    "PF_Mode": ("pitch faults", "all blades pitch as commanded"),
-    "AWC_Mode": ("active wake control", "its pitch commands are missing"),
-    "Ext_Mode": ("external controller", "its commands are missing"),
-    "ZMQ_Mode": ("ZeroMQ interface", "its commands are missing"),
-    "CC_Mode": ("cable control", "line lengths are constant"),
-    "StC_Mode": ("active structural control", "its forces are missing"),
-}
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -75,15 +60,12 @@ class Discon:
         Rotor performance table; None when it does not exist.
     shutdown_speed : float or None
         Of the rotor, at which the turbine shuts down [rad/s]; None when the file has none.
-    not_modelled : tuple of (str, str, int)
-        Name, effect and line of each mode that the controller leaves out.
     """
 
     path: Path
     controller: RotorController
     performance_file: Path | None
     shutdown_speed: float | None
-    not_modelled: tuple[tuple[str, str, int], ...]
 
 
 def read_discon(path: str | Path) -> Discon:
@@ -120,11 +102,6 @@ def read_discon(path: str | Path) -> Discon:
         controller=controller,
         performance_file=find_file(file.path.parent, name) if name else None,
         shutdown_speed=file.number("SD_MaxGenSpd", 0.0) / ratio or None,
-        not_modelled=tuple(
-            (what, effect, file.line(key))
-            for key, (what, effect) in _NOT_MODELLED.items()
-            if file.has(key) and file.integer(key)
-        ),
     )
 
 
@@ -137,7 +114,7 @@ def read_parameters(path: Path) -> InputFile:
     ------
     FormatError
     """
-    file = _parsed(path, read_lines(path))
+    file = parameters_of_lines(path, read_lines(path))
     if not file.has("PC_GS_KP"):
         raise FormatError(path, None, "an input file of ROSCO (DISCON.IN)", "no PC_GS_KP")
     new = {name: value for name, value in _new_inputs(file).items() if not file.has(name)}
@@ -178,7 +155,7 @@ def external_controllers(path: Path) -> list[NativeLibrary]:
     return [NativeLibrary(Path(values.get("dll_filename", "")), f"Ext_Mode in {path.name}")]
 
 
-def _parsed(path: Path, lines: list[str]) -> InputFile:
+def parameters_of_lines(path: Path, lines: list[str]) -> InputFile:
     """Return the file with its values by name, the first where a name is repeated."""
     out = InputFile(path, lines)
     for i, line in enumerate(lines, start=1):
@@ -193,7 +170,7 @@ def _with_values(file: InputFile, values: Mapping[str, object]) -> InputFile:
     for name, value in values.items():
         at = file.line(name) - 1 if file.has(name) else len(lines)
         lines[at : at + 1] = [f"{value}   ! {name}"]
-    return _parsed(file.path, lines)
+    return parameters_of_lines(file.path, lines)
 
 
 def _new_inputs(file: InputFile) -> dict[str, object]:
@@ -264,9 +241,9 @@ def _numbers(file: InputFile, name: str) -> np.ndarray:
         raise FormatError(file.path, file.line(name), f"numbers for {name}", found) from None
 
 
-def _table(file: InputFile, *names: str) -> tuple[np.ndarray, ...]:
-    """Return columns of equal length."""
-    columns = tuple(_numbers(file, name) for name in names)
+def _table(file: InputFile, count: str, *names: str) -> tuple[np.ndarray, ...]:
+    """Return columns of equal length, with at most as many rows as the input `count` gives."""
+    columns = tuple(_numbers(file, name)[: file.integer(count, None)] for name in names)
     for name, column in zip(names[1:], columns[1:], strict=True):
         if len(column) != len(columns[0]):
             expected = f"{len(columns[0])} numbers for {name}, as many as for {names[0]}"
@@ -291,7 +268,9 @@ def _notches(file: InputFile, signal: str) -> list[Filter]:
     """Return the notch filters of the generator speed ('GenSpd') or the tower top ('TwrTop')."""
     count = file.integer(f"F_{signal}Notch_N", 0)
     index = _numbers(file, f"F_{signal}Notch_Ind")[:count].astype(int) - 1
-    rows = np.array(_table(file, "F_NotchFreqs", "F_NotchBetaNum", "F_NotchBetaDen")).T
+    rows = np.array(
+        _table(file, "F_NumNotchFilts", "F_NotchFreqs", "F_NotchBetaNum", "F_NotchBetaDen")
+    ).T
     if count and (len(index) < count or index.min() < 0 or index.max() >= len(rows)):
         name = f"F_{signal}Notch_Ind"
         expected = f"{count} indices of the {len(rows)} notch filters"
@@ -301,10 +280,12 @@ def _notches(file: InputFile, signal: str) -> list[Filter]:
 
 
 def _pitch_control(file: InputFile, ratio: float) -> PitchControl:
-    schedule, proportional, integral = _table(file, "PC_GS_angles", "PC_GS_KP", "PC_GS_KI")
+    schedule, proportional, integral = _table(
+        file, "PC_GS_n", "PC_GS_angles", "PC_GS_KP", "PC_GS_KI"
+    )
     wind, minimum = np.zeros((2, 0))
     if file.integer("PS_Mode", 0):
-        wind, minimum = _table(file, "PS_WindSpeeds", "PS_BldPitchMin")
+        wind, minimum = _table(file, "PS_BldPitchMin_N", "PS_WindSpeeds", "PS_BldPitchMin")
     order = file.integer("PA_Mode", 0)
     actuator = PASS
     if order:
@@ -365,7 +346,7 @@ def _torque_control(file: InputFile, ratio: float) -> TorqueControl:
 
 def _estimator(file: InputFile) -> WindEstimator:
     corner = file.number("F_WECornerFreq")
-    wind, pole = _table(file, "WE_FOPoles_v", "WE_FOPoles")
+    wind, pole = _table(file, "WE_FOPoles_N", "WE_FOPoles_v", "WE_FOPoles")
     return WindEstimator(
         kind={1: "immersion", 2: "kalman"}.get(file.integer("WE_Mode", 0), "filter"),
         gain=file.number("WE_Gamma", 0.0),
@@ -386,7 +367,7 @@ def _feedback(file: InputFile) -> tuple[MotionFeedback, ...]:
         damping = corner[1] if len(corner) > 1 else 1.0
         high = high_pass(file.number("F_FlHighPassFreq"))
         filters = [low_pass(corner[0], damping), high, *_notches(file, "TwrTop")]
-        gain, wind = _numbers(file, "Fl_Kp"), _numbers(file, "Fl_U")
+        gain, wind = (_table(file, "Fl_n", name)[0] for name in ("Fl_Kp", "Fl_U"))
         if len(wind) != len(gain):
             wind = np.zeros(1)
         out.append(
@@ -418,7 +399,6 @@ def _describe(content: Discon) -> list[tuple[str, str]]:
         ("pitch", f"PI, {len(pitch.schedule)} gains" if pitch else "fixed"),
         ("feedback of the nacelle's motion", str(len(controller.feedback)) or "none"),
         ("rotor performance table", table),
-        *(("not modelled", f"{name}: {effect}") for name, effect, _ in content.not_modelled),
     ]
 
 

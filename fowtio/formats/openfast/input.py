@@ -16,6 +16,7 @@ import numpy as np
 
 from fowtio.errors import FormatError, Problem
 from fowtio.formats.format import Format, head_lines
+from fowtio.formats.recording import Cells, name_values, take
 from fowtio.formats.text import find_file, number, numbers, once_per_file, read_lines
 
 TOKEN = re.compile(r'"[^"]*"|\'[^\']*\'|[^\s,]+')
@@ -60,13 +61,14 @@ class InputFile:
 
     path, lines as read; entries maps a lower-case name to (line number from 1, value tokens, name
     as written), the first when a name is given again; repeated maps it to the first line that gives
-    it another value.
+    it another value. The values that a reader takes are recorded (`fowtio.formats.recording`).
     """
 
     path: Path
     lines: list[str]
     entries: dict[str, tuple[int, list[str], str]] = field(default_factory=dict)
     repeated: dict[str, int] = field(default_factory=dict)
+    renamed: dict[int, str] = field(default_factory=dict)  # by line, names from the position
     notes: list[Problem] = field(default_factory=list)
 
     def has(self, name: str) -> bool:
@@ -98,6 +100,7 @@ class InputFile:
                 expected=f"{name} once (line {first} gives it too)",
                 found=self.lines[again - 1],
             )
+        take(self.path, first)
         return self.entries[name.lower()][1]
 
     def text(self, name: str, default=_MISSING) -> str:
@@ -125,6 +128,19 @@ class InputFile:
                 f"paths are relative to {self.path.name}",
             )
         return path
+
+    def files(self, name: str, count: str) -> list[Path]:
+        """Return the files in and below the line of a name; raise FormatError if one is absent."""
+        first, out = self.line(name), []
+        take(self.path, first)
+        for line in range(first, first + int(self.positive(count))):
+            cells = tokens(self.lines[line - 1]) if line <= len(self.lines) else []
+            text = unquote(cells[0]) if cells else ""
+            path = find_file(self.path.parent, text) if text else None
+            if path is None:
+                raise FormatError(self.path, line, f"an existing file for {name}", text)
+            out.append(path)
+        return out
 
     def optional_file(self, name: str) -> Path | None:
         """Return the file that a name gives; None when the name or the file is missing."""
@@ -242,6 +258,8 @@ class InputFile:
         table = _table(self, start, rows, count or header)
         if table.rows:
             table.columns[:] = by_position(table.columns, columns, len(table.rows[0]))
+        for line in table.numbers_of_lines:
+            name_values(self.path, line, table.columns)
         return table
 
 
@@ -298,7 +316,6 @@ class Table:
         return values.astype(int)
 
 
-@once_per_file
 def read_input(path: str | Path, layout: str = "") -> InputFile:
     """Return an OpenFAST-style input file with its values by name.
 
@@ -314,7 +331,14 @@ def read_input(path: str | Path, layout: str = "") -> InputFile:
     ------
     FormatError
     """
-    path = Path(path)
+    source = _parsed(path, layout)
+    for line, name in source.renamed.items():
+        name_values(source.path, line, [name])
+    return source
+
+
+@once_per_file
+def _parsed(path: Path, layout: str) -> InputFile:
     return input_of_lines(path, read_lines(path), layout)
 
 
@@ -400,6 +424,7 @@ def _name_by_position(source: InputFile, rows: list[tuple], layout: str) -> None
         if source.repeated.get(written.lower()) == i:
             del source.repeated[written.lower()]
         if written.lower() not in aliases:
+            source.renamed[i] = name
             text = (
                 f"value of {name} by its position; the name in the file is {written or 'missing'}"
             )
@@ -447,7 +472,7 @@ def _table(source: InputFile, start: int, rows: int, what: str) -> Table:
                 found=f"{len(found)} rows",
             )
         if line.strip() and not is_comment(line):
-            found.append(tokens(line.split("!")[0]))
+            found.append(Cells(tokens(line.split("!")[0]), source.path, i + 1))
             where.append(i + 1)
         i += 1
     _check_end(source, i, columns, rows, what)

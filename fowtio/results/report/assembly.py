@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections import Counter
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
@@ -12,6 +13,9 @@ import numpy as np
 from fowtio.alerts import has_errors, notes_of
 from fowtio.analysis.assembly import Assembly, OperatingPoint
 from fowtio.checks import assembly_alerts, second_order_sources
+from fowtio.checks.inputs import applied_account
+from fowtio.deck.account.entries import UNKNOWN, UNREAD, Entry
+from fowtio.deck.account.rules import NO_EFFECT, NOT_MODELLED, USED
 from fowtio.report.document import Block, Bullets, Document, Rows
 from fowtio.results import tables
 from fowtio.results.inputs import input_files, origin
@@ -55,8 +59,8 @@ def modes_document(assembly: Assembly) -> Document:
     return _model_document(assembly, "", summary, data)
 
 
-def check_document(assembly: Assembly) -> Document:
-    """Return the contents of a study and the contributions at every operating point."""
+def check_document(assembly: Assembly, inputs: bool = False) -> Document:
+    """Return the contents of a study, and its contributions or the state of all its `inputs`."""
     source = assembly.model.source
     units = {
         "mass": "kg, kg m, kg m2",
@@ -78,11 +82,34 @@ def check_document(assembly: Assembly) -> Document:
         "operating_points": [_contributions(p) for p in assembly.points],
     }
     summary: list[Block] = [_contents(assembly), tables.conditions(assembly)]
-    for point in assembly.points:
+    entries = applied_account(assembly.model, assembly.cases)
+    data["input_counts"] = counts = dict(Counter(entry.state for entry in entries))
+    if counts:
+        summary.append(f"Inputs: {', '.join(f'{n} {state}' for state, n in counts.items())}.")
+    if inputs:
+        data["inputs"] = [entry._asdict() for entry in entries]
+        summary += _input_lists(entries)
+    for point in () if inputs else assembly.points:
         summary += [tables.subtracted_parts(point), tables.contributions(point)]
     return _model_document(
         assembly, f"{study_path(assembly)}: {origin(assembly.model)['title']}", summary, data
     )
+
+
+def _input_lists(entries: Sequence[Entry]) -> Iterator[Bullets]:
+    """Yield the inputs of each file with their line numbers, grouped by state and effect."""
+    files: dict[Path, dict[tuple[str, str], list[str]]] = {}
+    for entry in entries:
+        name = entry.name if entry.state in (USED, NO_EFFECT) else entry.setting
+        groups = files.setdefault(entry.path, {})
+        groups.setdefault((entry.state, entry.effect), []).append(f"{name} [{entry.line}]")
+    order = (UNKNOWN, UNREAD, NOT_MODELLED, USED, NO_EFFECT)
+    for path, groups in files.items():
+        texts = [
+            f"{state.capitalize()}: {', '.join(groups[state, effect])}. {effect}".strip()
+            for state, effect in sorted(groups, key=lambda group: order.index(group[0]))
+        ]
+        yield Bullets(f"{path.name} [line]", texts)
 
 
 def _model_document(

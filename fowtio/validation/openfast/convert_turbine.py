@@ -8,7 +8,6 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from fowtio.deck.aerodyn import airfoil_files
 from fowtio.deck.layouts import BLADE, ELASTODYN_MAIN, SERVO
 from fowtio.deck.turbine.servodyn import control_files, dof_mode
 from fowtio.formats.openfast.edit import set_table
@@ -87,7 +86,7 @@ def convert_aerodyn(source: InputFile, folder: Path) -> str:
     lines = filled(form("AeroDyn.dat"), source, _aerodyn_switches(source)).split("\n")
     first = next(k for k, line in enumerate(lines) if " NumAFfiles " in line)
     last = next(k for k, line in enumerate(lines[first:], first) if is_rule(line))
-    names = [f'"{path.absolute()}"' for path in airfoil_files(source)]
+    names = [f'"{path.absolute()}"' for path in source.files("AFNames", "NumAFfiles")]
     lines[first:last] = [f"{len(names)}  NumAFfiles -", f"{names[0]}  AFNames -", *names[1:]]
     text = with_rows("\n".join(lines), "NumTwrNds", source.table("NumTwrNds"))
     return write_moved(text, source.path, folder, "AeroDyn.dat")

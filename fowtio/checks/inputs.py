@@ -1,0 +1,107 @@
+"""Alerts for the inputs that do not reach the results; see `fowtio.deck.account`."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from fowtio.alerts import INFO, WARNING, Alert
+from fowtio.analysis.model import Model, Source
+from fowtio.analysis.operating_point import turbine_model
+from fowtio.analysis.turbine.controlled import ControlledTurbine
+from fowtio.analysis.turbine.tabulated import TabulatedTurbine
+from fowtio.deck.account.entries import UNKNOWN, UNREAD, Entry
+from fowtio.deck.account.rules import NO_EFFECT, NOT_MODELLED, PARTS, USED
+from fowtio.study.load_cases import LoadCase
+
+_WARNINGS = {  # by state: code, start of the message, remedy
+    NOT_MODELLED: ("not_modelled", "Not modelled", ""),
+    UNKNOWN: ("unknown_input", "Unknown input", "Check its spelling and the OpenFAST version."),
+    UNREAD: ("unread_input", "Not read", "Check the file and the notes."),
+}
+
+
+def applied_account(model: Model, cases: Sequence[LoadCase]) -> list[Entry]:
+    """Return all inputs of a model; those of a part that no load case uses have no effect."""
+    if model.source is None:
+        return []
+    parts = {part for case in cases for part in _parts(model, model.source, case)}
+    return [
+        entry
+        if entry.part in parts or entry.state == NO_EFFECT
+        else entry._replace(state=NO_EFFECT, effect=f"It applies {PARTS[entry.part]}.")
+        for entry in model.source.inputs
+    ]
+
+
+def input_alerts(model: Model, cases: Sequence[LoadCase]) -> Iterator[Alert]:
+    """Yield one warning for each effect, and one note for each module with small effects."""
+    if model.source is None:
+        return
+    parts = [(case.name, _parts(model, model.source, case)) for case in cases]
+    names = {part: tuple(name for name, used in parts if part in used) for part in PARTS}
+    warnings: dict[tuple[str, str, tuple[str, ...]], list[Entry]] = {}
+    notes: dict[str, list[Entry]] = {}
+    for entry in model.source.inputs:
+        if entry.state in (USED, NO_EFFECT) or entry.alert or not names[entry.part]:
+            continue
+        if entry.minor:
+            notes.setdefault(entry.module, []).append(entry)
+        else:
+            warnings.setdefault((entry.state, entry.effect, names[entry.part]), []).append(entry)
+    for (state, effect, concerned), entries in warnings.items():
+        code, start, remedy = _WARNINGS[state]
+        message = f"{start}: {_listed(entries)}. {effect}"
+        states = concerned if len(concerned) < len(cases) else ()
+        yield Alert(severity=WARNING, code=code, message=message, remedy=remedy, states=states)
+    for k, entries in enumerate(notes.values(), 1):
+        message = f"Not modelled, with a small effect: {_listed(entries)}."
+        remedy = "fowtio check --inputs describes the effects." * (k == len(notes))
+        yield Alert(severity=INFO, code="not_modelled", message=message, remedy=remedy)
+
+
+def _listed(entries: Sequence[Entry]) -> str:
+    """Return inputs with their lines by file. An input in several files is listed for the first."""
+    first = {entry.name: entry.path for entry in reversed(entries)}
+    shown = dict.fromkeys(entry.path for entry in entries if first[entry.name] == entry.path)
+    texts = [
+        ", ".join(f"{e.setting} (line {e.line})" for e in entries if e.path == path)
+        + f" in {path.name}"
+        for path in shown
+    ]
+    others = list(dict.fromkeys(e.path.name for e in entries if e.path not in shown))
+    if others:
+        texts.append(f"also in {', '.join(others) if len(others) < 4 else f'{len(others)} files'}")
+    return "; ".join(texts)
+
+
+def _parts(model: Model, source: Source, case: LoadCase) -> set[str]:
+    """Return the keys of `PARTS` that a load case uses."""
+    study, turbine = source.study, turbine_model(model, case)
+    own = not study.states and any(case.name == known.name for known in source.load_cases)
+    waves = any(sea.kind != "still" for sea in case.seas)
+    structure = not isinstance(turbine, TabulatedTurbine)
+    wind = structure and case.wind_speed > 0
+    operation = isinstance(turbine, ControlledTurbine)
+    rotor = operation and source.original.closed_loop
+    second_order = waves and study.drift_file is None and study.options.wave_drift == "full"
+    used = {
+        "always": True,
+        "dofs": not study.dofs,
+        "condition": own,
+        "platform": True,
+        "structure": structure,
+        "potential flow": study.hydro is None,
+        "excitation": waves and study.hydro is None,
+        "waves": waves,
+        "second order": second_order and source.original.drift is not None,
+        "sum frequencies": second_order and source.original.sum_forces is not None,
+        "mooring": model.mooring is not None,
+        "line dynamics": model.mooring is not None and model.mooring.dynamics is not None,
+        "aerodynamics": (own or wind) and not (operation and study.rotor),
+        "wind": wind,
+        "operation": operation,
+        "closed loop": rotor,
+        "blades": rotor and study.options.rotor_loads == "blades",
+        "inflow": rotor and study.options.inflow == "deck",
+    }
+    return {part for part in PARTS if used[part]}

@@ -1,0 +1,103 @@
+title: AeroDyn
+part: wind
+rows:
+- no_effect: Echo SumPrint NBlOuts BlOutNd NTwOuts TwOutNd BldNd_BladesOut BldNd_BlOutNd CavitCheck
+    Patm Pvap FluidDepth InCol_Cpmin CompAA AA_InputFile
+  text: Option of the outputs, the cavitation check or the noise calculation.
+- no_effect: DTAero IndToler MaxIter FrozenWake
+  text: Option of OpenFAST's solver or linearisation.
+- used: AirDens
+  when: CompAero
+
+# Wake
+- not_modelled: Wake_Mod WakeMod
+  when: x == 0
+  part: operation
+  text: The operating rotor has the induction of blade-element momentum theory, so thrust and torque
+    are lower than without induction.
+- not_modelled: Wake_Mod WakeMod
+  when: x % 10 == 3
+  part: operation
+  text: Blade-element momentum theory replaces the free vortex wake, which changes thrust and power.
+- not_modelled: WakeMod
+  when: x > 10
+  minor: true
+  part: closed loop
+  text: The polar form of the momentum balance is not used. With 12, the inflow is dynamic.
+- not_modelled: DBEMT_Mod
+  when: x == -1
+  minor: true
+  part: inflow
+  text: The wake is in equilibrium. OpenFAST freezes it in linearisations.
+- used: Wake_Mod WakeMod DBEMT_Mod
+  part: inflow
+- used: tau1_const
+  when: DBEMT_Mod in (1, 3) and (Wake_Mod == 1 or WakeMod % 10 == 2)
+  part: inflow
+- used: TipLoss HubLoss TanInd AIDrag TIDrag
+  part: blades
+- not_modelled: BEM_Mod
+  neutral: 1
+  minor: true
+  part: closed loop
+  text: The polar form of the momentum balance is not used, which matters for strongly coned blades.
+- not_modelled: Skew_Mod SkewMomCorr SectAvg
+  neutral: 0
+  minor: true
+  part: closed loop
+  text: The induction is not corrected for skewed or sheared inflow, which changes 1P blade loads.
+- not_modelled: SkewMod
+  neutral: [0, 1]
+  minor: true
+  part: closed loop
+  text: The induction is not corrected for skewed inflow, which changes 1P blade loads.
+- no_effect: SkewRedistr_Mod SkewRedistrFactor SkewModFactor SectAvg{Weighting,NPoints,PsiBwd,PsiFwd}
+    OLAFInputFileName
+  text: It belongs to Skew_Mod, SectAvg or Wake_Mod, which is reported.
+
+# Aerofoils and blades
+- not_modelled: UA_Mod
+  neutral: 0
+  minor: true
+  text: The polars are steady. Dynamic stall mainly affects blade loads.
+- not_modelled: AFAeroMod
+  neutral: 1
+  minor: true
+  text: The polars are steady. Dynamic stall mainly affects blade loads.
+- no_effect: UAMod FLookup IntegrationMethod UAStartRad UAEndRad SpdSound KinVisc
+  text: It belongs to UA_Mod, AFAeroMod or AFTabMod, which is reported.
+- no_effect: AoA34 UseBlCm InCol_Cm
+  text: It concerns blade torsion and the pitching moment, which are not among the results.
+- not_modelled: AFTabMod
+  neutral: 1
+  text: Only the first polar of each aerofoil is used. If there are several, thrust and torque differ.
+- used: InCol_Alfa InCol_Cl InCol_Cd NumAFfiles
+- used: AFNames
+  opens: aerofoil
+- used: ADBlFile(1)
+  opens: aerodyn_blade
+- no_effect: ADBlFile(3)
+  when: NumBl < 3
+  text: The rotor has no third blade.
+- not_modelled: ADBlFile({2,3})
+  when: x != ADBlFile1 and NumBl > 1
+  text: All blades have the shape of blade 1, so an aerodynamic imbalance is missing.
+
+# Tower, nacelle and tail fin
+- used: TwrAero
+- used: NumTwrNds TwrElev TwrDiam TwrCd
+  when: TwrAero
+- not_modelled: TwrPotent TwrShadow
+  neutral: 0
+  minor: OverHang <= 0
+  part: operation
+  text: The tower does not disturb the inflow. The missing 3P loads are large for a downwind rotor.
+- not_modelled: NacelleDrag TFinAero
+  neutral: false
+  text: The aerodynamic load on this part is missing, which matters most for a parked turbine.
+- not_modelled: Buoyancy
+  neutral: false
+  minor: true
+  text: The buoyancy of the turbine in air is missing.
+- no_effect: TwrTI TwrCb TwrCp TwrCa VolHub HubCenBx VolNac NacCenB NacArea NacCd NacDragAC TFinFile
+  text: It belongs to TwrShadow, Buoyancy, MHK, NacelleDrag or TFinAero, which is reported.

@@ -1,0 +1,119 @@
+title: ElastoDyn
+part: always
+rows:
+- no_effect: Echo SumPrint OutFile TabDelim OutFmt TStart DecFact NTwGages TwrGagNd NBlGages BldGagNd
+    BldNd_BladesOut BldNd_BlOutNd ShftGagL
+  text: Output option.
+- no_effect: Method DT
+  text: Option of the time integration.
+- no_effect: OoPDefl IPDefl TeetDefl TTDspFA TTDspSS
+  text: Initial condition.
+- {used: PtfmSurge, when: not PtfmSgDOF}
+- {used: PtfmSway, when: not PtfmSwDOF}
+- {used: PtfmHeave, when: not PtfmHvDOF}
+- {used: PtfmRoll, when: not PtfmRDOF}
+- {used: PtfmPitch, when: not PtfmPDOF}
+- {used: PtfmYaw, when: not PtfmYDOF}
+- no_effect: BlPitch(3) PreCone(3) TipMass(3) BldFile(3)
+  when: NumBl < 3
+  text: The rotor has no third blade.
+- no_effect: BlPitch(2) PreCone(2) TipMass(2) BldFile(2)
+  when: NumBl < 2
+  text: The rotor has no second blade.
+
+# Degrees of freedom
+- used: Tw{FA,SS}DOF{1,2} Ptfm{Sg,Sw,Hv,R,P,Y}DOF
+  part: dofs
+- used: FlapDOF1
+  when: CompElast == 1 and NumBl == 3
+  part: closed loop
+  text: Parked blades are rigid.
+- not_modelled: FlapDOF1 FlapDOF2 EdgeDOF DrTrDOF
+  neutral: false
+  minor: true
+  part: structure
+  text: The mode is rigid. Its resonance is missing from blade and shaft loads.
+- not_modelled: YawDOF
+  neutral: false
+  minor: YawSpr > 40 * NacYIner  # the nacelle alone has a yaw frequency above 1 Hz
+  part: structure
+  text: The nacelle is fixed to the tower top, which is accurate only for a stiff yaw spring.
+- not_modelled: PitchDOF
+  neutral: false
+  part: closed loop
+  text: The lag of ServoDyn's pitch actuator is missing, which changes the closed-loop damping.
+- not_modelled: TeetDOF
+  when: NumBl == 2
+  neutral: false
+  text: The hub is rigid, so it transmits moments that a teetering hub does not.
+- not_modelled: GenDOF
+  neutral: true
+  part: closed loop
+  text: The rotor speed follows the controller and is not fixed.
+- not_modelled: Furling
+  neutral: false
+  text: The geometry, masses and motions of the furling file are missing.
+- no_effect: TeetMod TeetDmpP TeetDmp TeetCDmp Teet{S,H}StP Teet{S,H}SSp Delta3 DTTorSpr DTTorDmp
+    YawFrctMod M_{,F,M}CSmax M_{,F,M}CD sig_v sig_v2 OmgCut PBrIner({1,2,3}) BlPIner({1,2,3}) FurlFile
+  text: It belongs to TeetDOF, DrTrDOF, YawDOF, PitchDOF or Furling, which is reported.
+
+# Operating condition
+- not_modelled: RotSpeed
+  when: not GenDOF
+  neutral: 0
+  part: condition
+  text: The rotor does not turn at this fixed speed, so its gyroscopic and aerodynamic loads differ.
+- no_effect: RotSpeed
+  text: Initial condition.
+- used: BlPitch(1) Azimuth
+- not_modelled: BlPitch({2,3})
+  when: x != BlPitch1 and not PCMode
+  part: wind
+  text: All blades have the pitch of blade 1, so the aerodynamic imbalance is missing.
+- not_modelled: AzimB1Up
+  neutral: 0
+  minor: true
+  text: Blade 1 points up at an azimuth of zero. This affects the root moment of a parked blade.
+- not_modelled: NacYaw
+  neutral: 0
+  text: The rotor and the nacelle mass are not yawed.
+
+# Geometry and masses
+- not_modelled: NumBl
+  when: x < 3
+  text: The rotor is averaged over a revolution, so its periodic inertia is missing.
+- not_modelled: PreCone({2,3})
+  when: x != PreCone1
+  text: All blades have the mean cone angle, so the 1P loads of the imbalance are missing.
+- not_modelled: TipMass({2,3})
+  when: x != TipMass1
+  part: operation
+  text: All blades have the mean mass, so the 1P loads of the imbalance are missing.
+- not_modelled: BldFile({2,3})
+  when: CompElast == 1 and x != BldFile1
+  part: operation
+  opens: elastodyn_blade
+  text: All blades have the mean mass and the same modes. If the files differ, the 1P loads of
+    the imbalance are missing.
+- used: BldFile({1,2,3})
+  when: CompElast == 1
+  opens: elastodyn_blade
+- used: TwrFile
+  opens: elastodyn_tower
+- used: Gravity NumBl TipRad HubRad PreCone({1,2,3}) HubCM OverHang ShftTilt NacCM{x,y,z}n NcIMU{x,y,z}n
+    Twr2Shft TowerHt TowerBsHt TipMass({1,2,3}) HubMass HubIner NacMass NacYIner YawBrMass BldNodes TwrNodes
+- used: PtfmCM{x,y,z}t PtfmMass Ptfm{R,P,Y,XY,YZ,XZ}Iner
+  part: platform
+- used: PtfmRef{x,y,z}t
+- not_modelled: UndSling HubIner_Teeter
+  when: NumBl == 2
+  neutral: 0
+  minor: true
+  text: The position and inertia of the hub differ slightly.
+- used: GenIner GBRatio
+  part: operation
+- not_modelled: GBoxEff
+  neutral: 100
+  minor: x > 98
+  part: operation
+  text: The gearbox has no losses, which changes power, blade pitch and thrust.

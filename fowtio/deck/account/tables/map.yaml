@@ -1,0 +1,25 @@
+title: MAP++
+part: mooring
+rows:
+- {used: LineType Diam MassDenInAir EA CB, table: line types, when: column.LineType.count(LineType) > 1}
+- no_effect: CIntDamp Ca Cdn Cdt
+  text: MAP++ is quasi-static and ignores it.
+- {used: Node Type X Y Z M V FX FY FZ, table: nodes}
+- {used: LineType UnstrLen NodeAnch NodeFair, table: lines}
+- no_effect: Line
+  text: Label.
+- not_modelled: LINEAR_SPRING OMIT_CONTACT DAMAGE_TIME
+  text: This line flag is refused.
+- no_effect: G{X,Y,Z}_{POS,A_POS,FORCE} {X,Y,Z}_FORCE {H,V,TENSION}_{FAIR,ANCH} {X,Z}_EXCURSION AZIMUTH ALTITUDE
+    ALTITUDE_ANCH {FAIR,ANCH}_TENSION LAY_LENGTH LINE_TENSION SEG_SIZE DIAGNOSTIC PLOT
+  text: Output flag of a line.
+- used: REPEAT
+- not_modelled: REF_POSITION
+  neutral: 0
+  text: The fairlead positions are measured from the origin.
+- no_effect: HELP INNER_{FTOL,GTOL,XTOL,MAX_ITS} OUTER_{MAX_ITS,TOL,BD,CD,FD,EPSILON} PG_COOKED POWELL
+    KRYLOV_ACCELERATOR msqs_fd_jacobian snes_{type,atol,rtol,stol,max_it} ksp_type pc_type
+    pc_factor_nonzeros_along_diagonal
+  text: Option of the MAP++ solver.
+- no_effect: INTEGRATION_DT KB_DEFAULT CB_DEFAULT WAVE_KINEMATICS LM_MODEL
+  text: Option of a lumped-mass model that MAP++ does not implement.

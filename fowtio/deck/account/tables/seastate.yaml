@@ -1,0 +1,64 @@
+title: SeaState (part of HydroDyn before OpenFAST 4)
+part: always
+rows:
+- no_effect: Echo SeaStSum OutSwtch OutFmt OutSFmt NWaveElev WaveElev{x,y}i NWaveKin WaveKin{x,y,z}i
+  text: Output option.
+- no_effect: X_HalfWidth Y_HalfWidth Z_Depth NX NY NZ WaveTMax WaveDT WaveNDir
+  text: Discretisation of OpenFAST's wave field. fowtio evaluates the kinematics at each member.
+- no_effect: WaveSeed({1,2}) WaveNDAmp
+  text: It selects a realisation. The results are expected values.
+- used: WtrDens WtrDpth
+- not_modelled: MSL2SWL
+  neutral: [0, default]
+  text: Water depth, heave offset and mooring tension are those at mean sea level.
+
+# Waves
+- not_modelled: WaveMod
+  when: x not in (0, 1, 2, 3, 5, 7)
+  part: condition
+  text: These waves have no known spectrum, so the water is still. Give the sea state in a study.
+- {used: WaveMod, part: condition}
+- {used: WaveHs, when: "WaveMod in (1, 2, 3)", part: condition}
+- {used: WaveTp, when: "WaveMod in (1, 2)", part: condition}
+- {used: WavePkShp, when: WaveMod == 2, part: condition}
+- {used: WvLowCOff WvHiCOff, when: "WaveMod in (2, 3, 5)", neutral: 0, part: condition}
+- {used: WaveDir, when: "WaveMod in (1, 2, 3, 5)", neutral: 0, part: condition}
+- {used: WaveDirMod, when: "WaveMod in (2, 3)", part: condition}
+- {used: WaveDirSpread WaveDirRange, when: "WaveMod in (2, 3) and WaveDirMod == 1", part: condition}
+- {used: WvKinFile GHWvFile, when: "WaveMod in (5, 7)", part: condition}
+- not_modelled: WaveStMod
+  neutral: 0
+  minor: PotMod == 1
+  part: waves
+  text: Above still water, only the mean and slowly varying drag is included.
+- not_modelled: WvDiffQTF WvSumQTF WvMnDrift
+  neutral: false
+  minor: PotMod == 1 or HasWAMIT
+  part: waves
+  text: The wave kinematics are linear, so strip-theory members lack these second-order loads.
+- {used: WvLowCOffD WvHiCOffD, when: DiffQTF and PotMod, part: second order}
+- {used: WvLowCOffS WvHiCOffS, when: SumQTF and PotMod, part: sum frequencies}
+- not_modelled: ConstWaveMod
+  when: WaveMod == 2
+  neutral: 0
+  part: condition
+  text: The sea has no constrained wave, so the extremes are those of the random sea.
+- no_effect: CrestHmax CrestTime CrestXi CrestYi
+  text: It belongs to ConstWaveMod, which is reported.
+- not_modelled: MCFD
+  neutral: 0
+  part: waves
+  text: Without the MacCamy-Fuchs correction, short waves load wide members too much.
+
+# Current
+- not_modelled: CurrMod
+  when: x > 1
+  text: The current of a user routine is missing, with its mean drag and damping.
+- used: CurrMod
+- used: CurrSSV0 CurrSSDir CurrNSRef CurrNSV0 CurrNSDir CurrDIV CurrDIDir
+  when: CurrMod == 1
+- not_modelled: WvCrntMod
+  when: CurrMod
+  neutral: 0
+  part: waves
+  text: The current changes neither the frequency nor the amplitude of the waves.

@@ -1,0 +1,120 @@
+title: ServoDyn
+part: closed loop
+rows:
+- no_effect: Echo SumPrint OutFile TabDelim OutFmt TStart
+  text: Output option.
+- no_effect: DT DLL_Ramp DLL_ProcName EXavrSWAP
+  text: Option of the time integration or of the library interface.
+
+# Pitch and torque control
+- not_modelled: PCMode VSContrl
+  when: x in (3, 4) or (x == 5 and not has_controller)
+  part: aerodynamics
+  text: The controller is neither a readable ROSCO file nor the NREL 5 MW baseline, or its rotor data
+    are missing. Its effect on thrust and on surge and pitch damping is missing.
+- not_modelled: PCMode VSContrl
+  when: x != 5 and 5 in (PCMode, VSContrl)
+  text: The library controls both blade pitch and generator torque.
+- used: PCMode VSContrl
+- used: VS_RtGnSp VS_RtTq VS_Rgn2K VS_SlPc GenEff
+  when: VSContrl == 1
+- not_modelled: GenEff
+  when: x != (VS_GenEff or 94.4)
+  text: The power is computed with the generator efficiency of the controller.
+- not_modelled: GenModel
+  when: VSContrl == 0 and GenDOF and CompAero and TimGenOn < TMax
+  part: condition
+  text: The torque of an induction generator or a user routine is missing.
+- no_effect: SIG_{SlPc,SySp,RtTq,PORt} TEC_{Freq,NPol,SRes,RRes,VLL,SLR,RLR,MR}
+  text: It belongs to GenModel, which is reported.
+- not_modelled: DLL_FileName
+  when: 5 in (PCMode, VSContrl) and has_controller and not PC_RefSpd
+  minor: true
+  text: The library is not run. From its name, it is taken to be the published NREL 5 MW controller.
+- no_effect: DLL_FileName
+  text: The library is not run. Its input file defines the controller.
+- used: DLL_InFile
+  when: 5 in (PCMode, VSContrl) and has_controller
+  opens: rosco
+- not_modelled: DLL_DT
+  when: 5 in (PCMode, VSContrl)
+  neutral: default
+  minor: x <= 0.1
+  text: The sampling delay of the controller is missing, which changes the closed-loop damping.
+- not_modelled: BPCutoff
+  when: PCMode == 5 and x < 100
+  minor: x >= 2
+  text: The lag of this pitch filter is missing, which changes the closed-loop damping.
+- no_effect: NacYaw_North Ptch_{Cntrl,SetPnt,Min,Max} PtchRate_{Min,Max} Gain_OM GenSpd_{MinOM,MaxOM,Dem}
+    GenTrq_Dem GenPwr_Dem DLL_NumTrq GenSpd_TLU GenTrq_TLU
+  text: It is passed to the library, and the supported controllers do not use it.
+- no_effect: PitSpr({1,2,3}) PitDamp({1,2,3})
+  text: It belongs to PitchDOF, which is reported.
+- not_modelled: PitNeut({1,2,3})
+  when: PCMode == 0 and x != BlPitch1 and CompAero
+  part: condition
+  text: The blades are held at BlPitch(1).
+
+# Events
+- not_modelled: TPCOn
+  when: PCMode
+  neutral: 0
+  minor: x < 0.1 * TMax
+  text: The pitch control is active all the time.
+- not_modelled: TimGenOn
+  when: GenTiStr
+  neutral: 0
+  minor: x < 0.1 * TMax
+  text: The generator is connected all the time.
+- not_modelled: SpdGenOn
+  when: not GenTiStr and x > RotSpeed * GBRatio
+  text: The generator is connected at every speed.
+- not_modelled: GenTiStp
+  neutral: true
+  minor: true
+  text: The generator remains connected if its power falls to zero.
+- not_modelled: TimGenOf
+  when: GenTiStp and x < TMax
+  text: The generator is connected all the time.
+- not_modelled: TPitManS({1,2,3}) TYawManS
+  when: x < TMax
+  part: aerodynamics
+  text: The analysis is stationary, so the manoeuvre and its final position are missing.
+- not_modelled: THSSBrDp
+  when: HSSBrMode and x < TMax
+  text: The shaft brake is not applied.
+- no_effect: GenTiStr PitManRat({1,2,3}) BlPitchF({1,2,3}) HSSBrMode HSSBrDT HSSBrTqF YawManRat NacYawF
+  text: It belongs to an event that is reported by its time or speed.
+
+# Yaw, flaps and cables
+- not_modelled: YCMode
+  when: YawDOF and TYCOn < TMax and (x != 5 or Y_ControlMode)
+  neutral: 0
+  part: wind
+  text: The nacelle does not follow the wind.
+- not_modelled: YawNeut
+  when: YawDOF and x != NacYaw
+  part: always
+  text: The yaw spring does not turn the nacelle to this angle.
+- not_modelled: AfCmode
+  neutral: 0
+  text: The flow control devices of the blades are fixed.
+- not_modelled: CCmode
+  neutral: 0
+  part: mooring
+  text: The lengths of lines and cables are constant.
+- no_effect: TYCOn YawSpr YawDamp AfC_{Mean,Amp,Phase}
+  text: It belongs to YCMode, YawDOF or AfCmode, which is reported.
+
+# Structural control
+- not_modelled: NumBStC
+  neutral: 0
+  part: always
+  text: The mass is fixed to the blade, so its damping is missing.
+- {used: NumNStC NumTStC NumSStC CompNTMD CompTTMD, part: always}
+- {used: BStCfiles, when: NumBStC, part: always, opens: structural_control}
+- {used: NStCfiles, when: NumNStC, part: always, opens: structural_control}
+- {used: TStCfiles, when: NumTStC, part: always, opens: structural_control}
+- {used: SStCfiles, when: NumSStC, part: always, opens: structural_control}
+- {used: NTMDfile, when: CompNTMD, part: always, opens: structural_control}
+- {used: TTMDfile, when: CompTTMD, part: always, opens: structural_control}

@@ -1,0 +1,37 @@
+title: SubDyn
+part: platform
+rows:
+- no_effect: Echo SumPrint SSSum SDSum OutCBModes OutFEMModes OutCOSM OutAll OutSwtch TabDelim OutDec OutFmt
+    OutSFmt NMOutputs
+  text: Output option.
+- {no_effect: MemberID NOutCnt NodeCnt *, table: NOutCnt, text: Output option.}
+- no_effect: SDdeltaT IntMethod
+  text: Option of the time integration.
+- no_effect: RB{Surge,Sway,Heave,Roll,Pitch,Yaw}
+  text: Initial condition.
+- no_effect: SttcSolve GuyanLoadCorrection ExtraMoment FEMMod NDiv CBMod Nmodes JDampings YoungE ShearG
+    XsecAs{x,y} XsecJt EA T0 CtrlChannel NSpringPropSets NInterf IJointID TPID Itf{T,R}D{X,Y,Z}ss
+  text: &elastic It concerns the flexibility, which is reported by CompSub.
+- {no_effect: PropSetID k11 *, table: k11, text: *elastic}
+- not_modelled: GuyanDampMod
+  neutral: 0
+  text: This damping of the platform motions is missing.
+- not_modelled: JointType
+  neutral: 1
+  text: The joint is rigid, so the relative motion of its members is missing.
+- not_modelled: NReact
+  neutral: 0
+  text: A substructure that is fixed to the seabed is refused.
+- no_effect: RayleighDamp GuyanDampSize JointDir{X,Y,Z} JointStiff RJointID Rct{T,R}D{X,Y,Z}ss SSIfile
+  text: It belongs to GuyanDampMod, JointType or NReact, which is reported.
+- no_effect: MemberID
+  text: Label.
+- used: NJoints JointID Joint{X,Y,Z}ss NMembers MJointID{1,2} MPropSetID{1,2} MType NCmass CMJointID JMass
+    JM{XX,YY,ZZ,XY,XZ,YZ} MCG{X,Y,Z}
+- used: NPropSets{,Cyl,Rec} N{X,Cable,Rigid}PropSets PropSetID MatDens Xsec{D,T,Sa,Sb,A}
+  optional: true
+  text: It acts if a member has this type of section.
+- not_modelled: MSpin COSMID MSpin/COSMID XsecJ{xx,yy,0} NCOSMs COSM{1,2,3}{1,2,3}
+  neutral: [0, -1]
+  minor: true
+  text: The rotary inertia of non-circular sections is approximate.
