@@ -5,12 +5,12 @@ from __future__ import annotations
 import glob
 import os
 import re
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
 
 import numpy as np
 
-from fowtio.formats.openfast.input import TOKEN, input_of_lines, unquote
+from fowtio.formats.openfast.input import TOKEN, input_of_lines, is_rule, tokens, unquote
 from fowtio.formats.text import find_file, find_paths
 
 _PATH = re.compile(  # quoted anywhere, or unquoted before the name of a file input
@@ -81,6 +81,25 @@ def set_table(text: str, count: str, rows: Sequence[str]) -> str:
     old = int(lines[at].split()[0])
     lines[at] = re.sub(r"^(\s*)\d+", lambda m: f"{len(rows):>{len(m.group(0))}}", lines[at])
     return "\n".join([*lines[: at + 3], *rows, *lines[at + 3 + old :]])
+
+
+def map_rows(text: str, change: Callable[[dict[str, str]], Mapping[str, str]]) -> str:
+    """Return the text of an input file with other cells in its tables.
+
+    `change` gets each row by column name and returns the new cells. A table starts with a line of
+    names above a line of units, and ends at a rule.
+    """
+    lines = text.split("\n")
+    columns: list[str] = []
+    for k, line in enumerate(lines):
+        if line.lstrip().startswith("("):
+            columns = tokens(lines[k - 1])
+        elif is_rule(line):
+            columns = []
+        elif row := dict(zip(columns, tokens(line), strict=False)):
+            new = row | dict(change(row))
+            lines[k] = line if new == row else "  ".join(new.values())
+    return "\n".join(lines)
 
 
 def set_channels(text: str, names: Sequence[str]) -> str:

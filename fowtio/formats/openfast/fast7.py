@@ -17,7 +17,7 @@ import numpy as np
 
 from fowtio.errors import FormatError
 from fowtio.formats.format import Format
-from fowtio.formats.openfast.linearisation import state_dof
+from fowtio.formats.openfast.linearisation import read_linearisation, state_dof
 from fowtio.formats.text import is_number, number, numbers, read_lines
 from model.linearisation.state_space import Linearisation
 
@@ -38,6 +38,13 @@ _LISTS = {
 _AZIMUTH = re.compile(r"Azimuth\s*=\s*([-+.\dEe]+).*AzimB1Up\s*=\s*([-+.\dEe]+)", re.IGNORECASE)
 _ITEM = re.compile(r"^(?:Row/column|Column|Row)\s+(\d+)\s*=\s*(.*)$")
 _VALUE = re.compile(r"\s([-+]?\d\.\d+E[-+]\d+)\s+op$")
+
+
+def read_records(path: Path) -> tuple[Linearisation, ...]:
+    """Return the one record of an OpenFAST .lin file, or all azimuths of a FAST v7 file."""
+    with path.open("rb") as file:
+        head = file.read(8192)
+    return read_fast7_lin(path) if _recognises(path, head) else (read_linearisation(path),)
 
 
 def read_fast7_lin(path: str | Path) -> tuple[Linearisation, ...]:

@@ -36,7 +36,7 @@ MAIN, WIND, WIND_FIELD, WIND_LOG = "main.fst", "wind.inp", "wind.bts", "turbsim.
 STEP = 0.25  # s, default output step
 _MINIMUM_PERIOD = 200.0  # s; shorter realisations do not resolve the wave spectrum
 _FASTEST_WAVE = 3.0  # rad/s; shorter waves have less than 0.5 % of a sea's variance at Tp 8 s
-_MOTIONS = ("PtfmSurge", "PtfmSway", "PtfmHeave", "PtfmRoll", "PtfmPitch", "PtfmYaw")
+MOTIONS = ("PtfmSurge", "PtfmSway", "PtfmHeave", "PtfmRoll", "PtfmPitch", "PtfmYaw")
 _FREE = dict(
     zip(PLATFORM_DOFS, (f"Ptfm{n}DOF" for n in ("Sg", "Sw", "Hv", "R", "P", "Y")), strict=True)
 )
@@ -46,14 +46,14 @@ _FREE |= {
     "tower_ss1": "TwSSDOF1",
     "tower_ss2": "TwSSDOF2",
 }
-_STRUCTURE = (
-    *_MOTIONS,
+STRUCTURAL_CHANNELS = (
+    *MOTIONS,
     *("TTDspFA", "TTDspSS", "NcIMUTAxs", "NcIMUTAys", "NcIMUTAzs"),
     *("TwrBsFxt", "TwrBsFyt", "TwrBsFzt", "TwrBsMxt", "TwrBsMyt", "TwrBsMzt"),
     *("YawBrMxp", "YawBrMyp", "YawBrMzp", "RootMxb1", "RootMyb1", "RotSpeed", "BldPitch1"),
 )
 _CHANNELS = {
-    "EDFile": _STRUCTURE,
+    "EDFile": STRUCTURAL_CHANNELS,
     "AeroFile": ("RtAeroFxh", "RtAeroMxh"),
     "ServoFile": ("GenTq", "GenPwr"),
     "InflowFile": ("Wind1VelX",),
@@ -269,9 +269,9 @@ def _structure(run: Run, point: OperatingPoint, pitch: float) -> dict[str, str]:
         values["Azimuth"] = f"{np.degrees(azimuth or 0.0) % 360:.2f}"
     values |= {f"BlPitch({k})": f"{np.degrees(pitch):.2f}" for k in (1, 2, 3)}
     values |= {"NacYaw": _yaw(run.case), "TTDspFA": "0", "TTDspSS": "0"}
-    for name in _MOTIONS:
+    for name in MOTIONS:
         value = mean.get(name, 0.0)
-        values[name] = f"{value if name in _MOTIONS[:3] else np.degrees(value):.2f}"
+        values[name] = f"{value if name in MOTIONS[:3] else np.degrees(value):.2f}"
     return values
 
 

@@ -52,16 +52,21 @@ class InputSummary:
 def summarise(study: Study, runs: Sequence[Run], folder: Path) -> InputSummary:
     """Compare the input files that `write_runs` wrote into a folder with the deck of a study."""
     deck = study.require_deck("running OpenFAST")
-    base = runs[0].deck or deck
-    own = {run.name: compare_decks(base, folder / run.name / MAIN) for run in runs}
-    common = [c for c in own[runs[0].name] if all(c in found for found in own.values())]
-    changes = {_CONVERSION: compare_decks(deck, base), "all runs": common}
-    changes |= {name: [c for c in found if c not in common] for name, found in own.items()}
+    mains = {run.name: folder / run.name / MAIN for run in runs}
     return InputSummary(
-        changes={scope: found for scope, found in changes.items() if found},
+        changes=deck_changes(deck, runs[0].deck or deck, mains),
         libraries=tuple(dict.fromkeys(library for run in runs for library in run.libraries)),
         alerts=tuple(dict.fromkeys(_alerts(read_deck(deck), runs))),
     )
+
+
+def deck_changes(deck: Path, base: Path, mains: dict[str, Path]) -> dict[str, Sequence[Change]]:
+    """Return by scope the changes from a deck to its conversion `base` and on to named runs."""
+    own = {name: compare_decks(base, main) for name, main in mains.items()}
+    common = [c for c in next(iter(own.values())) if all(c in found for found in own.values())]
+    changes = {_CONVERSION: compare_decks(deck, base), "all runs": common}
+    changes |= {name: [c for c in found if c not in common] for name, found in own.items()}
+    return {scope: found for scope, found in changes.items() if found}
 
 
 def _alerts(deck: Deck, runs: Sequence[Run]) -> Iterator[Alert]:
@@ -96,15 +101,15 @@ def run_openfast(
     if announce is not None:
         announce(Document(alerts=summary.alerts if program else (), summary=_listing(summary)))
     if program is None:
-        return _with_changes(_input_document(study, runs, folder, "OpenFAST was not run."), summary)
+        return with_changes(_input_document(study, runs, folder, "OpenFAST was not run."), summary)
     if announce is None:
         for library in summary.libraries:
             log.warning(f"OpenFAST will load the native library {library}")
     run_all(runs, folder, program, jobs=jobs)
     if reason := why_not_compared(runs, plan):
         lead = f"OpenFAST completed all runs of {runs[0].duration:g} s. {reason}"
-        return _with_changes(_input_document(study, runs, folder, lead), summary)
-    return _with_changes(_comparison_document(study), summary)
+        return with_changes(_input_document(study, runs, folder, lead), summary)
+    return with_changes(_comparison_document(study), summary)
 
 
 def _listing(summary: InputSummary) -> list[Block]:
@@ -114,7 +119,8 @@ def _listing(summary: InputSummary) -> list[Block]:
     return [*rows, Bullets("Native libraries that OpenFAST will load", _libraries(summary))]
 
 
-def _with_changes(document: Document, summary: InputSummary) -> Document:
+def with_changes(document: Document, summary: InputSummary) -> Document:
+    """Return a document with the changes to the deck in its report and its data."""
     changes = [{"scope": s, **asdict(c)} for s, found in summary.changes.items() for c in found]
     return replace(
         document,

@@ -124,14 +124,8 @@ def write_runs(study: Study, folder: Path, plan: Plan) -> tuple[Study, tuple[Run
         _note_short_records(assembly, cases, plan.duration)
     deck = source.deck
     require_coefficients(deck)
-    if not plan.as_is and not is_version_5(deck):
-        if deck.blades is None and any(case.wind_speed for case in cases):
-            raise ModelError(
-                f"{deck.path}: OpenFAST 5 needs the files of AeroDyn 15 for a load case with wind. "
-                "Run a deck with AeroDyn 14 in its own version, with --as-is and --program."
-            )
-        log.info("converting the deck to OpenFAST 5")
-        deck = read_deck(write_version_5(deck, work_folder(folder, "deck")))
+    if not plan.as_is:
+        deck = in_version_5(deck, folder, wind=any(case.wind_speed for case in cases))
     runs = [
         _write_run(
             _planned(assembly, source, case, seed, plan), assembly, source, deck, folder, plan
@@ -140,6 +134,19 @@ def write_runs(study: Study, folder: Path, plan: Plan) -> tuple[Study, tuple[Run
         for seed in range(plan.first_seed, plan.first_seed + plan.seeds)
     ]
     return _with_references(study, assembly, runs, folder, plan.transient), tuple(runs)
+
+
+def in_version_5(deck: Deck, folder: Path, *, wind: bool) -> Deck:
+    """Return a deck in the format of OpenFAST 5; an earlier one is converted below `folder`."""
+    if is_version_5(deck):
+        return deck
+    if deck.blades is None and wind:
+        raise ModelError(
+            f"{deck.path}: OpenFAST 5 needs the files of AeroDyn 15 for a load case with wind. "
+            "Run a deck with AeroDyn 14 in its own version, with --as-is and --program."
+        )
+    log.info("converting the deck to OpenFAST 5")
+    return read_deck(write_version_5(deck, work_folder(folder, "deck")))
 
 
 def _planned(assembly: Assembly, source: Source, case: LoadCase, seed: int, plan: Plan) -> Run:
@@ -177,7 +184,7 @@ def _write_run(
     operating = run.keeps_turbine or point.controlled is not None
     controller = _controller(source.deck, operating, plan, folder)
     if not done or not (run_folder / MAIN).exists():
-        pitch = _held_pitch(source.study, deck, run.case, point)
+        pitch = held_pitch(source.study, deck, run.case, point)
         write_input(run, deck, point, pitch, run_folder, controller)
         write_file(run_folder / "description.txt", description)
     libraries = _libraries(run_folder, controller, done or plan.allow_deck_libraries)
@@ -310,24 +317,27 @@ def _run(run: Run, folder: Path, program: Path) -> str | None:
     if run.intensity and not _ended(run_folder / WIND_LOG):
         steps.insert(0, (program.with_name(f"turbsim{program.suffix}"), WIND))
     for tool, file in steps:
-        output = run_folder / f"{tool.stem}.log"
-        remove_file(run_folder, output.name)
-        try:
-            with output.open("xb") as stream:
-                subprocess.run(
-                    [tool, file],
-                    cwd=run_folder,
-                    stdout=stream,
-                    stderr=subprocess.STDOUT,
-                    check=False,
-                )
-        except OSError as error:
-            return f"{run.name}: {tool} does not start: {error}"
-        if not _ended(output):
-            text = output.read_text(encoding="utf-8", errors="replace")
-            return f"{run.name}: {tool.stem} failed, see {output}\n{_reason(text)}\n{_remedy(text)}"
+        if error := run_program(tool, file, run_folder):
+            return f"{run.name}: {error}"
     move_file(folder, Path(run.name, MAIN).with_suffix(".outb"), record(folder, run).name)
     return None
+
+
+def run_program(tool: Path, file: str, folder: Path, remedy: str = "") -> str | None:
+    """Run OpenFAST or TurbSim in a folder, which receives its log; return what went wrong."""
+    output = folder / f"{tool.stem}.log"
+    remove_file(folder, output.name)
+    try:
+        with output.open("xb") as stream:
+            subprocess.run(
+                [tool, file], cwd=folder, stdout=stream, stderr=subprocess.STDOUT, check=False
+            )
+    except OSError as error:
+        return f"{tool} does not start: {error}"
+    if _ended(output):
+        return None
+    text = output.read_text(encoding="utf-8", errors="replace")
+    return f"{tool.stem} failed, see {output}\n{_reason(text)}\n{remedy or _remedy(text)}"
 
 
 def _remedy(log: str) -> str:
@@ -398,22 +408,27 @@ def _wind_fields(runs: Sequence[Run], folder: Path) -> tuple[Path, ...]:
     return tuple(fields) if turbulent and all(there) else ()
 
 
-def _description(run: Run, deck: Deck) -> str:
-    """Return what a record depends on: the run and the contents of the deck."""
+def deck_checksum(deck: Deck) -> str:
+    """Return a checksum of all values of a deck."""
     contents = hashlib.sha256(" ".join(deck_values(deck.path)).encode())
     for file in sorted(deck.files):
         contents.update(file.read_bytes())
+    return contents.hexdigest()
+
+
+def _description(run: Run, deck: Deck) -> str:
+    """Return what a record depends on: the run and the contents of the deck."""
     case = run.case
     wind = (case.wind_speed, run.intensity, case.parked, case.current, case.wind_heading)
     seas = "; ".join(repr(sea) for sea in case.seas)
     return (
         f"sea {seas}\nwind {wind}\nseed {run.seed}\nduration {run.duration:g} s\n"
         f"period {run.period:g} s\nstep {run.step:g} s\n"
-        f"shear {run.shear:g}\nyaw error {case.yaw_error:g}\ndeck {contents.hexdigest()}\n"
+        f"shear {run.shear:g}\nyaw error {case.yaw_error:g}\ndeck {deck_checksum(deck)}\n"
     )
 
 
-def _held_pitch(study: Study, deck: Deck, case: LoadCase, point: OperatingPoint) -> float:
+def held_pitch(study: Study, deck: Deck, case: LoadCase, point: OperatingPoint) -> float:
     """Return the blade pitch [rad] of a rotor without its controller."""
     if case.parked is not None:
         return case.parked.blade_pitch
