@@ -44,13 +44,15 @@ def input_alerts(model: Model, cases: Sequence[LoadCase]) -> Iterator[Alert]:
     for entry in model.source.inputs:
         if entry.state in (USED, NO_EFFECT) or entry.alert or not names[entry.part]:
             continue
-        if entry.minor:
-            notes.setdefault(entry.module, []).append(entry)
-        else:
+        if not entry.minor:
             warnings.setdefault((entry.state, entry.effect, names[entry.part]), []).append(entry)
+        elif not entry.of:
+            notes.setdefault(entry.module, []).append(entry)
     for (state, effect, concerned), entries in warnings.items():
         code, start, remedy = _WARNINGS[state]
-        message = f"{start}: {_listed(entries)}. {effect}"
+        message = f"{start}: {_listed([e for e in entries if not e.of])}. {effect}"
+        if parameters := dict.fromkeys(entry.name for entry in entries if entry.of):
+            message += f" Also ignored: {', '.join(parameters)}."
         states = concerned if len(concerned) < len(cases) else ()
         yield Alert(severity=WARNING, code=code, message=message, remedy=remedy, states=states)
     for k, entries in enumerate(notes.values(), 1):
@@ -90,6 +92,7 @@ def _parts(model: Model, source: Source, case: LoadCase) -> set[str]:
         "condition": own,
         "platform": True,
         "structure": structure,
+        "rigid rotor": structure and not rotor,
         "potential flow": study.hydro is None,
         "excitation": waves and study.hydro is None,
         "waves": waves,

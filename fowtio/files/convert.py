@@ -10,6 +10,7 @@ from typing import Any
 import numpy as np
 
 from fowtio.atomic import atomic_file, atomic_folder, safe_name
+from fowtio.deck.account.entries import file_account, omissions
 from fowtio.errors import FormatError
 from fowtio.files.registry import recognise
 from fowtio.formats.hydro.capytaine import write_capytaine
@@ -185,6 +186,7 @@ def _convert_mooring(source: Path, target: Path, to: str, options: dict[str, Any
     else:
         system = moordyn_mooring(read_moordyn(source), depth=options.get("depth"), **water)
         notes = ["drag, added mass and damping of the lines are left out"]
+    notes += map(str, omissions(file_account(source, recognise(source))))
     if to == "map":
         notes.append(
             f"MAP++ takes depth {system.depth:g} m, density {system.density:g} kg/m3 and gravity "

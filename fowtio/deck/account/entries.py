@@ -21,7 +21,7 @@ from fowtio.formats.mooring.moordyn import MOORDYN
 from fowtio.formats.openfast.discon import DISCON
 from fowtio.formats.openfast.input import read_input, unquote
 from fowtio.formats.recording import Recording
-from fowtio.formats.text import find_file, is_number, number
+from fowtio.formats.text import find_file, number
 
 UNKNOWN, UNREAD = "unknown", "not read"
 SINGLE_FILES = {
@@ -31,6 +31,7 @@ SINGLE_FILES = {
     DISCON.name: "rosco",
 }
 FUNCTIONS = {"abs": abs, "any": any, "str": str}
+_INACTIVE = "It is inactive with the other inputs of this deck."
 _FLAGS = {"true": 1.0, "t": 1.0, "false": 0.0, "f": 0.0}
 
 
@@ -48,7 +49,7 @@ class Entry(NamedTuple):
         "not read" if the table says used but no reader took it.
     effect : str
         The reason or the likely effect.
-    part, minor, alert
+    part, minor, alert, of
         See `fowtio.deck.account.rules`.
     """
 
@@ -62,6 +63,7 @@ class Entry(NamedTuple):
     part: str = "always"
     minor: bool = False
     alert: str = ""
+    of: tuple[str, ...] = ()
 
     @property
     def setting(self) -> str:
@@ -91,7 +93,18 @@ def account(
     """
     deck = _Deck({}, record, has_controller)
     deck.open(module, path)
-    return tuple(entry for file in deck.files.values() for entry in file.entries())
+    entries = [entry for file in deck.files.values() for entry in file.entries()]
+    switches = omissions(entries)
+    return tuple(_parameter(entry, switches) if entry.of else entry for entry in entries)
+
+
+def _parameter(entry: Entry, switches: Sequence[Entry]) -> Entry:
+    """Give a parameter the effect of its switch, which is in the same file or in another module."""
+    for switch in switches:
+        related = switch.path == entry.path or switch.module != entry.module
+        if related and key(switch.name) in map(key, entry.of):
+            return entry._replace(effect=switch.effect, part=switch.part, minor=switch.minor)
+    return entry._replace(state=NO_EFFECT, effect=_INACTIVE)
 
 
 def file_account(path: Path, file_format: Format) -> tuple[Entry, ...]:
@@ -100,8 +113,8 @@ def file_account(path: Path, file_format: Format) -> tuple[Entry, ...]:
 
 
 def omissions(entries: Sequence[Entry]) -> tuple[Entry, ...]:
-    """Return the entries that are not modelled or unknown."""
-    return tuple(entry for entry in entries if entry.state in (NOT_MODELLED, UNKNOWN))
+    """Return the entries that are not modelled or unknown, without parameters of switches."""
+    return tuple(e for e in entries if e.state in (NOT_MODELLED, UNKNOWN) and not e.of)
 
 
 @dataclass
@@ -120,8 +133,9 @@ class _Deck:
             waves = [item for item in file.items if key(item.name) in sea]
             self.files["seastate", path] = _File(self, "seastate", path, waves)
             file.items = [item for item in file.items if key(item.name) not in sea]
-        for item in file.items:
-            if not item.row and (rule := file.rule(item)) and rule.opens:
+        links = {key(name) for r in input_table(module).rules if r.opens for name in r.names}
+        for item in (item for item in file.items if key(item.name) in links):
+            if (rule := next(file.rules(item))) and rule.opens:
                 with suppress(FormatError):
                     for linked in file.linked(item):
                         self.open(rule.opens, linked)
@@ -159,9 +173,14 @@ class _File:
         rules = (*known.get(key(item.name), ()), *known.get("*", ()))
         return [r for r in rules if r.table in ("", item.section) or key(r.table) in item.row]
 
-    def rule(self, item: Item) -> Rule | None:
-        """Return the first rule that applies. If that cannot be decided, it applies."""
-        return next((r for r in self.candidates(item) if self.holds(r.when or True, item)), None)
+    def rules(self, item: Item) -> Iterator[Rule | None]:
+        """Yield the rules that apply, or None. A rule whose condition is undecidable applies."""
+        for rule in self.candidates(item):
+            if not rule.when or self.holds(rule.when, item):
+                yield rule
+                if not rule.also:
+                    return
+        yield None
 
     def holds(self, condition: bool | str, item: Item, undecided: bool = True) -> bool:
         if isinstance(condition, bool):
@@ -173,19 +192,19 @@ class _File:
 
     def entries(self) -> Iterator[Entry]:
         seen = set()
-        for item in self.items:
-            state = self._state(item)
+        for item, rule in ((item, rule) for item in self.items for rule in self.rules(item)):
+            state = self._state(item, rule)
             if (kind := (item.name, item.section, item.column, state)) not in seen:
                 seen.add(kind)
                 value = " ".join(map(unquote, item.values[:3])) + " ..." * (len(item.values) > 3)
                 name = input_table(self.module).spelling(item.name) if item.row else item.name
                 yield Entry(name, value, self.path, item.line, self.module, *state)
 
-    def _state(self, item: Item) -> tuple[Any, ...]:
+    def _state(self, item: Item, rule: Rule | None) -> tuple[Any, ...]:
         """Return the fields of an `Entry` from `state` on."""
-        rule, record = self.rule(item), self.deck.record
+        record = self.deck.record
         if rule is None and self.candidates(item):
-            return NO_EFFECT, "It is inactive with the other inputs of this deck."
+            return NO_EFFECT, _INACTIVE
         if rule is None:
             return UNKNOWN, "It is ignored.", input_table(self.module).part
         if rule.state == USED and (
@@ -199,7 +218,7 @@ class _File:
         if rule.state == USED:
             return UNREAD, "It does not reach the results.", rule.part
         minor = self.holds(rule.minor, item, undecided=False)
-        return rule.state, rule.text, rule.part, minor, rule.alert
+        return rule.state, rule.text, rule.part, minor, rule.alert, rule.of
 
 
 @cache
@@ -249,7 +268,7 @@ SPECIAL_NAMES: Mapping[str, Callable[[_File, Item], object]] = {
 
 
 def _value(texts: Sequence[str]) -> float | str:
-    if all(map(is_number, texts)):
+    with suppress(ValueError):
         return max(map(number, texts), key=abs)
     text = unquote(texts[0]).lower()
     return 1.0 if re.fullmatch(r"1p[-\d.]+", text) else _FLAGS.get(text.strip("."), text)  # WaveMod

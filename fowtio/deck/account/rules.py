@@ -18,6 +18,10 @@ minor
     True or a condition: the likely effect is below 5 %, and the alert is a note, not a warning.
 part
     A key of `PARTS`. There is no alert unless the analysis uses that part.
+of
+    Switches whose parameters these inputs are. They share its alert, and are inactive without it.
+also
+    True if the next matching row applies too, to another part.
 optional
     True if the reader decides whether a used input is active, and takes it only then.
 alert
@@ -49,6 +53,7 @@ PARTS = {
     "dofs": "unless the study lists the degrees of freedom",
     "condition": "if the load case is the deck's own",
     "platform": "unless the study gives the platform mass",
+    "rigid rotor": "unless the rotor is in closed-loop operation or linearised",
     "potential flow": "unless the study names a coefficient file",
     "excitation": "in waves, unless the study names a coefficient file",
     "structure": "unless linearisations replace the turbine",
@@ -80,6 +85,8 @@ class Rule:
     table: str = ""
     neutral: tuple[float | str, ...] = ()
     minor: bool | str = False
+    of: tuple[str, ...] = ()
+    also: bool = False
     optional: bool = False
     alert: str = ""
     opens: str = ""
@@ -129,6 +136,7 @@ def _rule(row: dict[str, Any]) -> Rule:
     return Rule(
         state=state,
         names=tuple(name for word in words for name in _expanded(word)),
+        of=tuple(name for word in row.pop("of", "").split() for name in _expanded(word)),
         neutral=tuple(neutral) if isinstance(neutral, list) else (neutral,),
         **row,
     )

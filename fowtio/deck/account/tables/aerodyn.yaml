@@ -51,9 +51,13 @@ rows:
   minor: true
   part: closed loop
   text: The induction is not corrected for skewed inflow, which changes 1P blade loads.
-- no_effect: SkewRedistr_Mod SkewRedistrFactor SkewModFactor SectAvg{Weighting,NPoints,PsiBwd,PsiFwd}
-    OLAFInputFileName
-  text: It belongs to Skew_Mod, SectAvg or Wake_Mod, which is reported.
+- not_modelled: SkewRedistr_Mod SkewRedistrFactor SkewModFactor
+  of: Skew_Mod SkewMod
+- not_modelled: SectAvg{Weighting,NPoints,PsiBwd,PsiFwd}
+  of: SectAvg
+- not_modelled: OLAFInputFileName
+  when: 3 in (Wake_Mod, WakeMod % 10)
+  of: Wake_Mod WakeMod
 
 # Aerofoils and blades
 - not_modelled: UA_Mod
@@ -64,8 +68,10 @@ rows:
   neutral: 1
   minor: true
   text: The polars are steady. Dynamic stall mainly affects blade loads.
-- no_effect: UAMod FLookup IntegrationMethod UAStartRad UAEndRad SpdSound KinVisc
-  text: It belongs to UA_Mod, AFAeroMod or AFTabMod, which is reported.
+- not_modelled: UAMod FLookup IntegrationMethod UAStartRad UAEndRad SpdSound
+  of: UA_Mod AFAeroMod
+- not_modelled: KinVisc
+  of: AFTabMod
 - no_effect: AoA34 UseBlCm InCol_Cm
   text: It concerns blade torsion and the pitching moment, which are not among the results.
 - not_modelled: AFTabMod
@@ -99,5 +105,11 @@ rows:
   neutral: false
   minor: true
   text: The buoyancy of the turbine in air is missing.
-- no_effect: TwrTI TwrCb TwrCp TwrCa VolHub HubCenBx VolNac NacCenB NacArea NacCd NacDragAC TFinFile
-  text: It belongs to TwrShadow, Buoyancy, MHK, NacelleDrag or TFinAero, which is reported.
+- not_modelled: TwrTI
+  of: TwrShadow
+- not_modelled: TwrCb TwrCp TwrCa VolHub HubCenBx VolNac NacCenB
+  of: Buoyancy MHK
+- not_modelled: NacArea NacCd NacDragAC
+  of: NacelleDrag
+- not_modelled: TFinFile
+  of: TFinAero

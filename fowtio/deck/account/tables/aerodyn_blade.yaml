@@ -6,5 +6,5 @@ rows:
   neutral: 0
   minor: abs(x) < 0.05 * TipRad
   text: The blade is not swept, which changes the inflow of the outer sections.
-- no_effect: t_c BlCb BlCenB{n,t} BlCp{n,t} BlCa{n,t,m}
-  text: It belongs to Buoyancy or MHK, which is reported.
+- not_modelled: t_c BlCb BlCenB{n,t} BlCp{n,t} BlCa{n,t,m}
+  of: Buoyancy MHK

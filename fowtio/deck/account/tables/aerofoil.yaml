@@ -9,9 +9,9 @@ rows:
   text: The polar is interpolated linearly.
 - no_effect: NonDimArea NumCoords BL_file
   text: It serves visualisation or the noise calculation.
-- no_effect: NumTabs Re UserProp Ctrl
-  text: It belongs to AFTabMod, which is reported.
-- no_effect: InclUAdata RelThickness alpha{0,1,2,Upper,Lower} eta_e C_nalpha C_lalpha T_f0 T_V0 T_p T_VL
-    b{1,2,5} A{1,2,5} S{1,2,3,4} Cn{1,2} St_sh Cd0 Cm0 k{0,1,2,3} k1_hat x_cp_bar UACutout
+- not_modelled: NumTabs Re UserProp Ctrl
+  of: AFTabMod
+- not_modelled: InclUAdata RelThickness alpha{0,1,2,Upper,Lower} eta_e C_nalpha C_lalpha T_f0 T_V0
+    T_p T_VL b{1,2,5} A{1,2,5} S{1,2,3,4} Cn{1,2} St_sh Cd0 Cm0 k{0,1,2,3} k1_hat x_cp_bar UACutout
     UACutout_delta filtCutOff
-  text: It belongs to UA_Mod or AFAeroMod, which is reported.
+  of: UA_Mod AFAeroMod

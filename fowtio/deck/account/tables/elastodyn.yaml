@@ -24,10 +24,15 @@ rows:
 # Degrees of freedom
 - used: Tw{FA,SS}DOF{1,2} Ptfm{Sg,Sw,Hv,R,P,Y}DOF
   part: dofs
+- not_modelled: FlapDOF1
+  when: x and CompElast == 1 and NumBl == 3
+  minor: true
+  part: rigid rotor
+  also: true
+  text: The blades are rigid, which shifts the tower frequencies slightly.
 - used: FlapDOF1
   when: CompElast == 1 and NumBl == 3
   part: closed loop
-  text: Parked blades are rigid.
 - not_modelled: FlapDOF1 FlapDOF2 EdgeDOF DrTrDOF
   neutral: false
   minor: true
@@ -53,9 +58,16 @@ rows:
 - not_modelled: Furling
   neutral: false
   text: The geometry, masses and motions of the furling file are missing.
-- no_effect: TeetMod TeetDmpP TeetDmp TeetCDmp Teet{S,H}StP Teet{S,H}SSp Delta3 DTTorSpr DTTorDmp
-    YawFrctMod M_{,F,M}CSmax M_{,F,M}CD sig_v sig_v2 OmgCut PBrIner({1,2,3}) BlPIner({1,2,3}) FurlFile
-  text: It belongs to TeetDOF, DrTrDOF, YawDOF, PitchDOF or Furling, which is reported.
+- not_modelled: TeetMod TeetDmpP TeetDmp TeetCDmp Teet{S,H}StP Teet{S,H}SSp Delta3
+  of: TeetDOF
+- not_modelled: DTTorSpr DTTorDmp
+  of: DrTrDOF
+- not_modelled: YawFrctMod M_{,F,M}CSmax M_{,F,M}CD sig_v sig_v2 OmgCut
+  of: YawDOF
+- not_modelled: PBrIner({1,2,3}) BlPIner({1,2,3})
+  of: PitchDOF
+- not_modelled: FurlFile
+  of: Furling
 
 # Operating condition
 - not_modelled: RotSpeed

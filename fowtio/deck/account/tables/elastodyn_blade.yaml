@@ -5,10 +5,10 @@ rows:
 - used: BldFlDmp(1) FlStTunr(1) AdjFlSt StrcTwst FlpStff BldFl1Sh({2,3,4,5,6})
   when: FlapDOF1 and NumBl == 3 and BldFile1 == BldFile2 == BldFile3
   part: closed loop
-- no_effect: BldFlDmp(2) FlStTunr(2) BldFl2Sh({2,3,4,5,6})
-  text: It belongs to FlapDOF2, which is reported.
-- no_effect: BldEdDmp(1) AdjEdSt EdgStff BldEdgSh({2,3,4,5,6})
-  text: It belongs to EdgeDOF, which is reported. Only the stability check of parked blades uses it.
+- not_modelled: BldFlDmp(2) FlStTunr(2) BldFl2Sh({2,3,4,5,6})
+  of: FlapDOF2
+- not_modelled: BldEdDmp(1) AdjEdSt EdgStff BldEdgSh({2,3,4,5,6})
+  of: EdgeDOF
 - no_effect: PitchAxis
   text: Only AeroDyn 14 uses it.
 - no_effect: CalcBMode AeroCent GJStff EAStff Alpha {Flp,Edg}Iner Pre{crv,swp}Ref {Flp,Edg}{cg,EA}Of

@@ -8,5 +8,5 @@ rows:
 - not_modelled: NTwCMass
   neutral: 0
   text: The point masses on the tower are missing from weight, inertia and tower frequencies.
-- no_effect: TwCMassHtFract TwCMass
-  text: It belongs to NTwCMass, which is reported.
+- not_modelled: TwCMassHtFract TwCMass
+  of: NTwCMass

@@ -54,8 +54,10 @@ rows:
   when: not PtfmYMod
   neutral: 0
   text: The hydrodynamic loads are those at zero yaw.
-- no_effect: ExctnCutOff PtfmYCutOff NExctnHdg
-  text: It belongs to ExctnDisp or PtfmYMod, which is reported.
+- not_modelled: ExctnCutOff
+  of: ExctnDisp
+- not_modelled: PtfmYCutOff NExctnHdg
+  of: PtfmYMod
 - not_modelled: NAddDOF
   when: PotMod
   neutral: 0

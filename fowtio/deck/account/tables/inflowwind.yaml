@@ -45,7 +45,7 @@ rows:
 - used: FileName_BTS
   when: WindType == 3
   text: The field gives the mean wind speed and the turbulence intensity at the hub.
-- no_effect: Filename FileName_Uni RefHt_Uni RefLength FileNameRoot TowerFile FileName_{u,v,w} n{x,y,z}
-    d{x,y,z} RefHt_Hawc ScaleMethod SF{x,y,z} SigmaF{x,y,z} URef WindProfile PLExp_Hawc Z0 XOffset
-    InitPosition(x)
-  text: It belongs to a WindType that is reported.
+- not_modelled: Filename FileName_Uni RefHt_Uni RefLength FileNameRoot TowerFile FileName_{u,v,w}
+    n{x,y,z} d{x,y,z} RefHt_Hawc ScaleMethod SF{x,y,z} SigmaF{x,y,z} URef WindProfile PLExp_Hawc Z0
+    XOffset InitPosition(x)
+  of: WindType

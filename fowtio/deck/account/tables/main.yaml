@@ -10,8 +10,10 @@ rows:
 - no_effect: Linearize CalcSteady TrimCase TrimTol TrimGain Twr_Kdmp Bld_Kdmp NLinTimes LinTimes
     LinInputs LinOutputs LinOutJac LinOutMod
   text: Option of OpenFAST's linearisation.
-- no_effect: KinVisc SpdSound Patm Pvap
-  text: It acts only through AeroDyn's AFTabMod, UA_Mod and CavitCheck.
+- no_effect: Patm Pvap
+  text: Only the cavitation check uses it.
+- {not_modelled: KinVisc, of: AFTabMod}
+- {not_modelled: SpdSound, of: UA_Mod AFAeroMod}
 - not_modelled: NRotors
   neutral: 1
   text: A deck with several rotors is refused.
@@ -61,8 +63,10 @@ rows:
 - not_modelled: CompIce CompSoil CompUserPtfmLd CompUserTwrLd
   neutral: 0
   text: The loads of this module are missing.
-- no_effect: IceFile SoilFile
-  text: The module is reported by its switch.
+- not_modelled: IceFile
+  of: CompIce
+- not_modelled: SoilFile
+  of: CompSoil
 - not_modelled: MirrorRotor
   neutral: false
   part: operation

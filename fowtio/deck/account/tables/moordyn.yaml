@@ -25,8 +25,8 @@ rows:
 - not_modelled: Cl
   neutral: 0
   text: Vortex-induced vibration and its fatigue loads are missing.
-- no_effect: dF cF
-  text: It belongs to Cl, which is reported.
+- not_modelled: dF cF
+  of: Cl
 
 # Points and lines
 - not_modelled: Mass Volume FX FY FZ
@@ -48,9 +48,11 @@ rows:
   text: It converts a damping ratio to BA. fowtio divides the lines itself.
 - no_effect: Outputs
   text: Output option.
-- no_effect: CtrlChan
-  text: &control It belongs to ServoDyn's CCmode, which is reported.
-- {no_effect: ChannelID *, table: control, text: *control}
+- not_modelled: CtrlChan
+  of: CCmode
+- not_modelled: ChannelID *
+  table: control
+  of: CCmode
 
 # Bodies and rods
 - used: ID Attachment X0 Y0 Z0 r0 p0 y0
@@ -61,7 +63,9 @@ rows:
   when: str(Attachment)[:3] not in ('fix', 'anc')
   neutral: [0, 0|0|0]
   text: The loads on the body itself are missing. Include them in the platform.
-- {no_effect: CG Ca, table: bodies, text: "It belongs to Mass or Volume, which is reported."}
+- not_modelled: CG Ca
+  table: bodies
+  of: Mass Volume
 - not_modelled: Attachment
   table: rods
   when: x == 'free'
@@ -71,11 +75,17 @@ rows:
   when: NumSegs and str(Attachment)[:3] not in ('fix', 'anc')
   text: The weight, buoyancy and hydrodynamic loads of the rod are missing.
 - {used: ID Attachment Xa Ya Za Xb Yb Zb, table: rods}
-- {no_effect: NumSegs, table: rods, text: &rod "It belongs to RodType, which is reported."}
-- {no_effect: Name Diam MassDen Cd Ca CdEnd CaEnd *, table: rod types, text: *rod}
+- not_modelled: NumSegs
+  table: rods
+  of: RodType
+- not_modelled: Name Diam MassDen Cd Ca CdEnd CaEnd *
+  table: rod types
+  of: RodType
 - not_modelled: FailureID
   text: The lines remain intact, so offset and tensions after the failure are missing.
-- {no_effect: "*", table: failure, text: "It belongs to FailureID, which is reported."}
+- not_modelled: FailTime FailTen *
+  table: failure
+  of: FailureID
 - {not_modelled: Object Fext Blin Bquad CSys *, table: loads, text: External loads are refused.}
 
 # Options
@@ -99,12 +109,12 @@ rows:
   neutral: 0
   text: Only axial seabed friction is included, in the mean tension. Its damping and its effect on the
     dynamic tension are missing.
-- no_effect: MC CV FricDamp StatDynFricScale
-  text: It belongs to the seabed friction, which is reported.
+- not_modelled: MC CV FricDamp StatDynFricScale
+  of: MU_KA MU_KT FrictionCoefficient
 - not_modelled: kBot kb
   when: x < 100000  # a chain sinks in by more than 0.1 m
   minor: x >= 10000
-  text: The seabed is rigid, so the lines do not sink in.
+  text: The seabed is stiff, so the lines do not sink in.
 - no_effect: kBot kb cBot cb
   text: Parameter of the contact with a seabed that is practically rigid.
 - no_effect: dtM tScheme CFL dtIC TmaxIC CdScaleIC ICDfac threshIC ICgenDynamic fileIC dtWave inertialF

@@ -90,14 +90,38 @@ rows:
 - no_effect: SU_{Mode,StartTime,FW_MinDuration,RotorSpeedThresh,RotorSpeedCornerFreq,LoadStages_N}
     SU_Load{Stages,RampDuration,HoldDuration}
   text: The start-up precedes stationary operation.
-- no_effect: IPC_{Vramp,SatMode,IntSat,KP,KI,aziOffset,CornerFreqAct} F_YawErr F_FlpCornerFreq
-    Y_{uSwitch,ErrThresh,Rate,MErrSet,omegaLPFast,omegaLPSlow} Y_IPC_{IntSat,n,KP,KI,omegaLP,zetaLP}
-    PRC_{Comm,R_Torque,R_Speed,R_Pitch,Table_n,R_Table,Pitch_Table,n,LPF_Freq,WindSpeeds,GenSpeeds}
-    VS_FBP_{n,U,Omega,Tau} TRA_{ExclSpeed,ExclBand,RateLimit} Flp_{Angle,Kp,Ki,MaxPit}
-    OL_{Filename,BP_Mode,BP_FiltFreq} RP_Gains PF_{Offsets,TimeStuck} Z_Pitch{Amplitude,Frequency}
-    Ind_{Breakpoint,BldPitch,GenTq,YawRate,Azimuth,CableControl,StructControl,R_Speed,R_Torque,R_Pitch}
-    AWC_{NumModes,n,harmonic,freq,amp,clockangle,phaseoffset,CntrGains} DLL_{FileName,InFile,ProcName}
-    ZMQ_{CommAddress,UpdatePeriod,ID} CC_{Group_N,GroupIndex,ActTau} StC_{Group_N,GroupIndex,Z_K,Z_C}
-    SD_{TimeActivate,MaxPit,MaxYawError,MaxGenSpd,Time,Method,Stage_N,StageTime,StagePitch}
-    SD_Enable{Pitch,YawError,GenSpeed,Time} SD_{,Pitch,YawError,GenSpd}CornerFreq SD_Max{Torque,Pitch}Rate
-  text: It belongs to one of the modes above, which is reported.
+- not_modelled: IPC_{Vramp,SatMode,IntSat,KP,KI,aziOffset,CornerFreqAct}
+  of: IPC_ControlMode
+- not_modelled: F_YawErr Y_{uSwitch,ErrThresh,Rate,MErrSet,omegaLPFast,omegaLPSlow}
+    Y_IPC_{IntSat,n,KP,KI,omegaLP,zetaLP}
+  of: Y_ControlMode
+- not_modelled: PRC_{Comm,R_Torque,R_Speed,R_Pitch,Table_n,R_Table,Pitch_Table}
+    PRC_{n,LPF_Freq,WindSpeeds,GenSpeeds}
+  of: PRC_Mode
+- not_modelled: VS_FBP_{n,U,Omega,Tau}
+  of: VS_FBP
+- not_modelled: TRA_{ExclSpeed,ExclBand,RateLimit}
+  of: TRA_Mode
+- not_modelled: F_FlpCornerFreq Flp_{Angle,Kp,Ki,MaxPit}
+  of: Flp_Mode
+- not_modelled: OL_{Filename,BP_Mode,BP_FiltFreq} RP_Gains Ind_R_{Speed,Torque,Pitch}
+    Ind_{Breakpoint,BldPitch,GenTq,YawRate,Azimuth,CableControl,StructControl}
+  of: OL_Mode
+- not_modelled: PF_{Offsets,TimeStuck}
+  of: PF_Mode
+- not_modelled: Z_Pitch{Amplitude,Frequency}
+  of: Z_EnableSine
+- not_modelled: AWC_{NumModes,n,harmonic,freq,amp,clockangle,phaseoffset,CntrGains}
+  of: AWC_Mode
+- not_modelled: DLL_{FileName,InFile,ProcName}
+  of: Ext_Mode
+- not_modelled: ZMQ_{CommAddress,UpdatePeriod,ID}
+  of: ZMQ_Mode
+- not_modelled: CC_{Group_N,GroupIndex,ActTau}
+  of: CC_Mode
+- not_modelled: StC_{Group_N,GroupIndex,Z_K,Z_C}
+  of: StC_Mode
+- not_modelled: SD_{TimeActivate,MaxPit,MaxYawError,MaxGenSpd,Time,Method} SD_Stage{_N,Time,Pitch}
+    SD_Enable{Pitch,YawError,GenSpeed,Time} SD_{,Pitch,YawError,GenSpd}CornerFreq
+    SD_Max{Torque,Pitch}Rate
+  of: SD_Mode

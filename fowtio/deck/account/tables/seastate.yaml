@@ -43,8 +43,8 @@ rows:
   neutral: 0
   part: condition
   text: The sea has no constrained wave, so the extremes are those of the random sea.
-- no_effect: CrestHmax CrestTime CrestXi CrestYi
-  text: It belongs to ConstWaveMod, which is reported.
+- not_modelled: CrestHmax CrestTime CrestXi CrestYi
+  of: ConstWaveMod
 - not_modelled: MCFD
   neutral: 0
   part: waves

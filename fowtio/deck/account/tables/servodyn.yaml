@@ -25,8 +25,8 @@ rows:
   when: VSContrl == 0 and GenDOF and CompAero and TimGenOn < TMax
   part: condition
   text: The torque of an induction generator or a user routine is missing.
-- no_effect: SIG_{SlPc,SySp,RtTq,PORt} TEC_{Freq,NPol,SRes,RRes,VLL,SLR,RLR,MR}
-  text: It belongs to GenModel, which is reported.
+- not_modelled: SIG_{SlPc,SySp,RtTq,PORt} TEC_{Freq,NPol,SRes,RRes,VLL,SLR,RLR,MR}
+  of: GenModel
 - not_modelled: DLL_FileName
   when: 5 in (PCMode, VSContrl) and has_controller and not PC_RefSpd
   minor: true
@@ -48,8 +48,8 @@ rows:
 - no_effect: NacYaw_North Ptch_{Cntrl,SetPnt,Min,Max} PtchRate_{Min,Max} Gain_OM GenSpd_{MinOM,MaxOM,Dem}
     GenTrq_Dem GenPwr_Dem DLL_NumTrq GenSpd_TLU GenTrq_TLU
   text: It is passed to the library, and the supported controllers do not use it.
-- no_effect: PitSpr({1,2,3}) PitDamp({1,2,3})
-  text: It belongs to PitchDOF, which is reported.
+- not_modelled: PitSpr({1,2,3}) PitDamp({1,2,3})
+  of: PitchDOF
 - not_modelled: PitNeut({1,2,3})
   when: PCMode == 0 and x != BlPitch1 and CompAero
   part: condition
@@ -83,8 +83,14 @@ rows:
 - not_modelled: THSSBrDp
   when: HSSBrMode and x < TMax
   text: The shaft brake is not applied.
-- no_effect: GenTiStr PitManRat({1,2,3}) BlPitchF({1,2,3}) HSSBrMode HSSBrDT HSSBrTqF YawManRat NacYawF
-  text: It belongs to an event that is reported by its time or speed.
+- not_modelled: GenTiStr
+  of: TimGenOn SpdGenOn
+- not_modelled: PitManRat({1,2,3}) BlPitchF({1,2,3})
+  of: TPitManS({1,2,3})
+- not_modelled: HSSBrMode HSSBrDT HSSBrTqF
+  of: THSSBrDp
+- not_modelled: YawManRat NacYawF
+  of: TYawManS
 
 # Yaw, flaps and cables
 - not_modelled: YCMode
@@ -103,8 +109,12 @@ rows:
   neutral: 0
   part: mooring
   text: The lengths of lines and cables are constant.
-- no_effect: TYCOn YawSpr YawDamp AfC_{Mean,Amp,Phase}
-  text: It belongs to YCMode, YawDOF or AfCmode, which is reported.
+- not_modelled: TYCOn
+  of: YCMode
+- not_modelled: YawSpr YawDamp
+  of: YawDOF
+- not_modelled: AfC_{Mean,Amp,Phase}
+  of: AfCmode
 
 # Structural control
 - not_modelled: NumBStC

@@ -58,7 +58,18 @@ rows:
 - used: L_{X,Y} B_{X,Y} area_{X,Y} area_ratio_{X,Y} rho_{X,Y}
   when: StC_DOF_MODE + TMD_DOF_MODE == (5 if given.StC_Omni_M else 3)
   text: It gives the mass of the liquid.
-- no_effect: StC_{X,Y,Z}_{PSP,NSP} TMD_X_{DWSP,UWSP} TMD_Y_{PLSP,NLSP} NKInpSt X Y Z F_{X,Y,Z} StC_CChan
-    {StC,TMD}_SA_MODE StC_{X,Y,Z}_C_{HIGH,LOW,BRAKE} TMD_{X,Y}_C_{HIGH,LOW,BRAKE} headLossCoeff_{X,Y}
-    PrescribedForces{Coord,CoordSys,File}
-  text: It belongs to the end stops, Use_F_TBL, StC_CMODE or a StC_DOF_MODE that is reported.
+- not_modelled: StC_{X,Y,Z}_{PSP,NSP} TMD_X_{DWSP,UWSP} TMD_Y_{PLSP,NLSP}
+  neutral: 0
+  of: StC_{X,Y,Z}_KS TMD_{X,Y}_KS
+- not_modelled: NKInpSt X Y Z F_{X,Y,Z}
+  of: Use_F_TBL
+- not_modelled: StC_CChan {StC,TMD}_SA_MODE StC_{X,Y,Z}_C_{HIGH,LOW,BRAKE}
+    TMD_{X,Y}_C_{HIGH,LOW,BRAKE}
+  neutral: 0
+  of: StC_CMODE TMD_CMODE
+- not_modelled: headLossCoeff_{X,Y}
+  when: StC_DOF_MODE == (5 if given.StC_Omni_M else 3)
+  of: StC_DOF_MODE
+- not_modelled: PrescribedForces{Coord,CoordSys,File}
+  when: StC_DOF_MODE == (6 if given.StC_Omni_M else 4)
+  of: StC_DOF_MODE

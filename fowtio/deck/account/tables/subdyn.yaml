@@ -9,10 +9,13 @@ rows:
   text: Option of the time integration.
 - no_effect: RB{Surge,Sway,Heave,Roll,Pitch,Yaw}
   text: Initial condition.
-- no_effect: SttcSolve GuyanLoadCorrection ExtraMoment FEMMod NDiv CBMod Nmodes JDampings YoungE ShearG
-    XsecAs{x,y} XsecJt EA T0 CtrlChannel NSpringPropSets NInterf IJointID TPID Itf{T,R}D{X,Y,Z}ss
-  text: &elastic It concerns the flexibility, which is reported by CompSub.
-- {no_effect: PropSetID k11 *, table: k11, text: *elastic}
+- not_modelled: SttcSolve GuyanLoadCorrection ExtraMoment FEMMod NDiv CBMod Nmodes JDampings YoungE
+    ShearG XsecAs{x,y} XsecJt EA T0 CtrlChannel NSpringPropSets NInterf IJointID TPID
+    Itf{T,R}D{X,Y,Z}ss
+  of: CompSub
+- not_modelled: PropSetID k11 *
+  table: k11
+  of: CompSub
 - not_modelled: GuyanDampMod
   neutral: 0
   text: This damping of the platform motions is missing.
@@ -22,8 +25,12 @@ rows:
 - not_modelled: NReact
   neutral: 0
   text: A substructure that is fixed to the seabed is refused.
-- no_effect: RayleighDamp GuyanDampSize JointDir{X,Y,Z} JointStiff RJointID Rct{T,R}D{X,Y,Z}ss SSIfile
-  text: It belongs to GuyanDampMod, JointType or NReact, which is reported.
+- not_modelled: RayleighDamp GuyanDampSize
+  of: GuyanDampMod
+- not_modelled: JointDir{X,Y,Z} JointStiff
+  of: JointType
+- not_modelled: RJointID Rct{T,R}D{X,Y,Z}ss SSIfile
+  of: NReact
 - no_effect: MemberID
   text: Label.
 - used: NJoints JointID Joint{X,Y,Z}ss NMembers MJointID{1,2} MPropSetID{1,2} MType NCmass CMJointID JMass
