@@ -1,0 +1,73 @@
+"""Properties of any turbine that tell it apart from the platform, water and mooring below it.
+
+Those parts change only the 6 x 6 platform block of the matrices. All arrays begin with the six
+platform motions, in fixed axes about the reference point of the platform.
+"""
+
+from __future__ import annotations
+
+import numpy as np
+from numpy.typing import NDArray
+
+from model.conventions import skew
+from model.structure.turbine import TurbineMatrices
+
+
+def rigid_body_stiffness(turbine: TurbineMatrices, gravity: float) -> NDArray:
+    """Return the stiffness (q, 6) of a turbine in uniform wind along x to platform motions.
+
+    A translation changes no force. A rotation is equivalent to the opposite rotation of gravity
+    and wind, whose effects are in the mass and damping matrices; the mean load rotates with it.
+    """
+    out = np.zeros((len(turbine.dofs), 6))
+    out[:, 3:] = turbine.mass[:, :3] @ skew(np.array([0.0, 0.0, gravity]))
+    out[:, 3:] -= turbine.damping[:, :3] @ skew(np.array([turbine.wind_speed, 0.0, 0.0]))
+    out[:6, 3:] += skew(turbine.force[:6].reshape(2, 3)).reshape(6, 3)
+    return out
+
+
+def load_from_stiffness(turbine: TurbineMatrices, gravity: float) -> NDArray:
+    """Invert `rigid_body_stiffness` for the mean load (6,) of a turbine on uncoupled springs.
+
+    Thrust and torque are approximate, since OpenFAST rotates the rotor against the wind by 2
+    degrees. The terms of a rotation about the wind direction are exact.
+    """
+    rest = turbine.stiffness[:, :6] - rigid_body_stiffness(turbine, gravity)
+    return turbine.force[:6] + rest[[1, 2, 1, 5, 5, 4], [5, 3, 3, 4, 3, 3]] * [-1, -1, 1, 1, -1, 1]
+
+
+def is_turbine_mass(mass: NDArray, top_height: float) -> bool:
+    """Return whether a mass matrix can be that of a tower with its rotor-nacelle assembly.
+
+    Added mass differs between surge and heave, and a platform lowers the centre of mass, which
+    lies at 0.6 to 0.8 of the tower-top height [m] in the 5 to 22 MW reference turbines.
+    """
+    total = mass[0, 0]
+    if total <= 0 or np.ptp(np.diag(mass)[:3]) > 0.05 * total:
+        return False
+    height = mass[0, 4] / total / top_height
+    return bool(0.4 < height < 1.05 and 0 < mass[4, 4] / total / top_height**2 - height**2 < 0.3)
+
+
+def elastic_coupling(stiffness: NDArray, mode: int, top_height: float) -> float:
+    """Return the platform load of a deflected tower mode, relative to its modal force.
+
+    Elastic forces are internal, so only gravity and wind remain: 2 to 4 % in reference turbines.
+    With a wrong mass matrix M, the stiffness -M A has a coupling of the order of 1.
+    """
+    load = stiffness[:6, mode] / np.repeat([1.0, top_height], 3)
+    return float(np.abs(load).max() / abs(stiffness[mode, mode]))
+
+
+def is_rotor_damping(damping: NDArray, thrust_slope: float, hub_height: float) -> bool:
+    """Return whether a damping matrix (6, 6) can be that of a rotor alone.
+
+    A surge velocity acts like a change of the wind, whose force is `thrust_slope` [N s/m]. By the
+    symmetry of the rotor, sway resembles heave, and yaw resembles tilt about the hub. Tilt adds
+    9 to 13 % to the pitch damping of the 5 and 10 MW reference turbines.
+    """
+    scale = thrust_slope * np.repeat([1.0, hub_height**2], 3)
+    surge, sway, heave, roll, pitch, yaw = np.diag(damping)[:6] / scale
+    tilt = pitch - damping[0, 4] * damping[4, 0] / (scale[0] * scale[4])
+    translations = abs(surge - 1) < 0.03 and abs(sway - heave) < 0.06 and -0.02 < sway < 0.3
+    return bool(translations and -0.02 < roll < 0.4 and 0 < tilt < 0.3 and abs(yaw - tilt) < 0.03)
