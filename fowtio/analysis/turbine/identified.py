@@ -1,0 +1,326 @@
+"""The turbine of linearisation files whose deck is unknown.
+
+Whatever lies below the tower is identified in the files and removed, so that the platform, the
+water and the mooring of the study count once. Matrices refer to the files' reference point.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Sequence
+from dataclasses import dataclass, field, replace
+from itertools import combinations
+
+import numpy as np
+
+from fowtio.alerts import WARNING, Alert
+from fowtio.analysis.turbine.lin_files import FAST7, LinFiles, record_alerts, written_mass
+from fowtio.analysis.turbine.linearised import (
+    blade_pitch,
+    tower_alerts,
+    with_blade_inputs,
+    without_free_dofs,
+)
+from fowtio.analysis.turbine.structure import CONTENTS, Below, KnownTurbine, possible_masses
+from fowtio.analysis.turbine_point import TurbinePoint
+from model.conventions import PLATFORM_DOFS, move_force, move_matrix, rigid_mass
+from model.dynamics.dofs import platform_rotation
+from model.dynamics.force import ConstantMatrices
+from model.linearisation import separation
+from model.linearisation.load_inputs import KILO, TOWER_BASE_LOADS, LoadInputs, output_index
+from model.linearisation.mbc import azimuth_average
+from model.linearisation.turbine import (
+    SecondOrder,
+    mechanical_dofs,
+    second_order,
+    turbine_of_linearisation,
+    with_mass,
+)
+from model.structure.flexible import SMALL_STEP
+from model.structure.frame import Frame
+from model.structure.turbine import TurbineMatrices, condense, mounted
+
+MAX_ELASTIC_COUPLING = 0.1  # see `elastic_coupling`
+MASS_RTOL = 0.02  # between the tower terms of two mass matrices of the same turbine
+BALANCE_RTOL = 0.01  # of the weight, as in the alert `balance`
+NEGLIGIBLE = 1e-3  # of the turbine's mass
+
+
+@dataclass(frozen=True, eq=False)
+class Separator:
+    """Extracts the turbine from the files of a study, in ascending order of wind speed.
+
+    Attributes
+    ----------
+    floater : callable
+        Returns the parts that whole-system files may contain, the platform first, at a platform
+        offset (6,) and about the origin.
+    measured_masses, measured_damping : list
+        What earlier files were found to contain; later ones with fewer inputs may have the same.
+    """
+
+    known: KnownTurbine
+    floater: Callable[[Sequence[float]], Sequence[ConstantMatrices]]
+    measured_masses: list[Below] = field(default_factory=list)
+    measured_damping: list[np.ndarray] = field(default_factory=list)
+
+    def turbine(self, files: LinFiles, by_blades: bool = False) -> TurbinePoint:
+        """Return the turbine alone; ValueError names what the study must add or correct."""
+        structure, parts = self.known.structure, self._parts(files)
+        below, whole = self._second_order(files, parts)
+        turbine = turbine_of_linearisation(whole, (), source=files.name)
+        turbine = replace(turbine, mass=whole.mass - below.mass(whole.point))
+        turbine = self._without_acceleration(files, turbine)
+        notes: list[str | Alert] = []
+        if by_blades:
+            turbine, note = with_blade_inputs(turbine, files.records, whole, structure.rotor.blades)
+            notes.append(note)
+        turbine, held = without_free_dofs(replace(turbine, wind_speed=files.entry.wind_speed))
+        damping = self._damping_below(files, turbine, parts, whole.wind_force is not None)
+        extra = (0, len(turbine.dofs) - 6)
+        turbine = replace(turbine, damping=turbine.damping - np.pad(damping, extra))
+        if whole.wind_force is None:
+            turbine = replace(turbine, wind_force=turbine.damping[:, 0])
+        load, more = self._mean_load(files, turbine, below, parts)
+        turbine = replace(turbine, force=np.append(load, turbine.force[6:]))
+        columns = separation.rigid_body_stiffness(turbine, structure.gravity)
+        stiffness = turbine.stiffness[:6, :6] - columns[:6]
+        turbine = replace(turbine, stiffness=np.hstack([columns, turbine.stiffness[:, 6:]]))
+        removed = _removed(files, below, damping, stiffness, turbine.mass[0, 0])
+        names = "; ".join(part.name for part in removed) or "nothing"
+        notes += [f"contains {CONTENTS[below.contents]}; removed: {names}", *held, *more]
+        notes = [f"{files.name}: {note}" if isinstance(note, str) else note for note in notes]
+        notes += record_alerts(files.entry, files.records, structure.rotor.blades)
+        if self.known.elastodyn is not None:
+            notes += tower_alerts(files.entry, turbine, self.known.elastodyn)
+        raised = mounted(turbine, Frame((0.0, 0.0, float(structure.reference_point[2]))))
+        matrices = replace(raised, frame=Frame())
+        return TurbinePoint(matrices=matrices, notes=tuple(notes), subtracted_parts=removed)
+
+    def _parts(self, files: LinFiles) -> list[ConstantMatrices]:
+        origin = Frame(tuple(self.known.structure.reference_point)).inverse
+        offset = origin.motion(PLATFORM_DOFS) @ files.inputs.point[:6]
+        return [replace(part, **origin.equations(part)) for part in self.floater(offset)]
+
+    # --- mass -------------------------------------------------------------------------------------
+
+    def _second_order(
+        self, files: LinFiles, parts: Sequence[ConstantMatrices]
+    ) -> tuple[Below, SecondOrder]:
+        """Return the masses below the tower, and the equations of all that the files contain."""
+        added = sum((part.mass for part in parts[1:]), np.zeros((6, 6)))
+        candidates = possible_masses(files, parts[0].mass, added)
+        blades, declared = self.known.structure.rotor.blades, files.entry.contents
+        if files.mass is None:
+            masses = self._turbine_masses(files)
+            below = self._tested_mass(files, [*candidates, *self._others(files, added)], masses[0])
+            points = (r.state_point[mechanical_dofs(r)[1]] for r in files.records)
+            totals = (mass + below.mass(point) for mass, point in zip(masses, points, strict=True))
+            records = list(map(with_mass, files.records, totals))
+        elif files.inputs.complete:
+            below, mean = self._measured_mass(files, candidates), azimuth_average(files.records, blades)
+            records = [with_mass(mean, np.linalg.inv(LoadInputs(mean).inverse_mass))]
+        else:
+            below = self._measured_mass(files, candidates)
+            records = [with_mass(r, np.asarray(written_mass(r))) for r in files.records]
+        if declared not in ("auto", below.contents):
+            raise ValueError(
+                f"Contents is {declared}, but the mass in {files.name} is that of"
+                f" {CONTENTS[below.contents]}; set it to {below.contents} or auto"
+            )
+        return below, second_order(records, np.zeros(3), blades)
+
+    def _turbine_masses(self, files: LinFiles) -> list[np.ndarray]:
+        """Return the turbine's own mass matrix (q, q) in each record."""
+        elastodyn, (dofs, indices, _) = self.known.elastodyn, mechanical_dofs(files.records[0])
+        pitch = blade_pitch(files.records[0], elastodyn.blade_pitch if elastodyn else 0.0)
+        return [self.known.mass(dofs, r.state_point[indices], r.azimuth, pitch) for r in files.records]
+
+    def _others(self, files: LinFiles, added: np.ndarray) -> Iterator[Below]:
+        """Yield the masses of earlier files, and the platform of ElastoDyn's file."""
+        yield from self.measured_masses
+        if self.known.elastodyn is not None:
+            body = self.known.elastodyn.structure.platform
+            mass = rigid_mass(body.mass, body.centre, body.inertia)
+            mass = move_matrix(mass, self.known.structure.reference_point)
+            yield from possible_masses(files, mass, added)
+
+    def _measured_mass(self, files: LinFiles, candidates: Sequence[Below]) -> Below:
+        """Return the difference between the mass matrix of the files and that of the turbine."""
+        assert files.mass is not None
+        inputs = files.inputs
+        own = self.known.mass(PLATFORM_DOFS + inputs.modes, inputs.point, inputs.record.azimuth)
+        rest, size = files.mass - own, np.sqrt(np.diag(own))
+        if (error := np.abs(rest / np.outer(size, size))[6:].max(initial=0.0)) > MASS_RTOL:
+            raise ValueError(
+                f"the tower's modal masses in {files.name} differ from those of the study's turbine"
+                f" by {100 * error:.0f} %; name in LinDeck the deck that made the files"
+            )
+        if abs(rest[0, 0]) < MASS_RTOL * own[0, 0]:
+            return candidates[0]
+        isotropic = np.ptp(np.diag(rest)[:3]) < NEGLIGIBLE * rest[0, 0]
+        below = candidates[1] if isotropic else candidates[:3][-1]
+        turn = platform_rotation(PLATFORM_DOFS, inputs.axes)
+        below = below._replace(platform=turn.T @ (rest[:6, :6] - below.added) @ turn)
+        self.measured_masses.append(below)
+        return below
+
+    def _tested_mass(self, files: LinFiles, candidates: Sequence[Below], own: np.ndarray) -> Below:
+        """Return the candidate with which the elastic forces of the tower are internal."""
+        record, declared = files.records[0], files.entry.contents
+        if not files.inputs.modes:
+            wanted = "system" if files.moored else declared
+            if found := [below for below in candidates if below.contents == wanted]:
+                return found[0]
+            raise ValueError(
+                f"Contents is {declared}: {files.name} has neither load inputs nor a tower mode, so"
+                f" state what it contains ({', '.join(dict.fromkeys(c.contents for c in candidates))})"
+            )
+        (_, indices, rates), top = mechanical_dofs(record), self.known.local.tower.top_height
+
+        def coupling(below: Below) -> float:
+            mass = own + below.mass(record.state_point[indices])
+            return separation.elastic_coupling(mass @ record.A[np.ix_(rates, indices)], 6, top)
+
+        fitting = [below for below in candidates if coupling(below) < MAX_ELASTIC_COUPLING]
+        if not fitting:
+            raise ValueError(
+                f"{files.name} contains neither the turbine alone nor the study's platform and added"
+                " mass; correct PtfmMass, PtfmCM, PtfmIner or HydroFile, name LinDeck, or linearise"
+                " with LinInputs 2"
+            )
+        return next((b for b in fitting if any(b is m for m in self.measured_masses)), fitting[0])
+
+    def _without_acceleration(self, files: LinFiles, turbine: TurbineMatrices) -> TurbineMatrices:
+        """Correct the tower terms of files that are not in equilibrium, such as in free fall.
+
+        With the accelerations a, the modal force is M a, and -M A exceeds the stiffness by ∂M/∂q a.
+        """
+        r = len(files.inputs.point)
+        dofs, point, acceleration = turbine.dofs[:r], turbine.point[:r], _acceleration(files)
+        stiffness, force = np.array(turbine.stiffness), np.zeros(len(turbine.dofs))
+        mass = self.known.mass(dofs, point)
+        for k in range(6, r):
+            change = self.known.mass(dofs, point + SMALL_STEP * np.eye(r)[k]) - mass
+            stiffness[:r, k] -= change @ acceleration / SMALL_STEP
+        force[6:] = turbine.mass[6:, :r] @ acceleration
+        return replace(turbine, stiffness=stiffness, force=force)
+
+    # --- damping ----------------------------------------------------------------------------------
+
+    def _damping_below(
+        self,
+        files: LinFiles,
+        turbine: TurbineMatrices,
+        parts: Sequence[ConstantMatrices],
+        has_wind_input: bool,
+    ) -> np.ndarray:
+        """Return the damping (6, 6) of the water or of dampers that hold the platform."""
+        rigid, declared = condense(turbine, turbine.dofs[: len(files.inputs.point)]), files.entry.damping
+        total, zero = rigid.damping[:6, :6], np.zeros((6, 6))
+        if not (files.moored or files.links("HydroDyn", FAST7)):
+            return zero
+        if turbine.wind_speed == 0:  # the turbine has only gyroscopic terms
+            self.measured_damping.append((total + total.T) / 2 if turbine.rotor_speed else total)
+            return self.measured_damping[-1]
+        measured = files.inputs.hydrodynamic("velocity") if files.inputs.complete else None
+        if measured is not None and not files.links("MoorDyn"):
+            self.measured_damping.append(measured)
+            return measured
+        terms = [part.damping for part in parts if part.damping.any()]
+        sums = [sum(some, zero) for k in range(len(terms), -1, -1) for some in combinations(terms, k)]
+        for damping in [*self.measured_damping, *sums] if declared is None else [declared]:
+            slope = rigid.wind_force[0] if has_wind_input else (total - damping)[0, 0]
+            if separation.is_rotor_damping(total - damping, slope, self.known.local.hub_height):
+                return damping
+        raise ValueError(
+            f"LinDamping is {'missing' if declared is None else 'wrong'}: {files.name} has more"
+            f" platform damping than that of the rotor ({total[2, 2]:.3g} N s/m in heave); give the"
+            " AddBLin of the linearised model, add its linearisation at 0 m/s, or name LinDeck"
+        )
+
+    # --- mean load --------------------------------------------------------------------------------
+
+    def _mean_load(
+        self,
+        files: LinFiles,
+        turbine: TurbineMatrices,
+        below: Below,
+        parts: Sequence[ConstantMatrices],
+    ) -> tuple[np.ndarray, list[str | Alert]]:
+        """Return the turbine's weight and mean aerodynamic load (6,), with notes."""
+        r, gravity = len(files.inputs.point), self.known.structure.gravity
+        point, acceleration = turbine.point[:r], _acceleration(files)
+        mass = self.known.mass(turbine.dofs[:r], point)[:6]
+        weight, inertia = -gravity * mass[:, 2], mass @ acceleration
+        if turbine.wind_speed == 0:
+            return weight, []
+        platform = below._replace(added=np.zeros((6, 6))).mass(point)[:6]
+        unsupported = inertia + platform @ acceleration + gravity * platform[:, 2]
+        if files.inputs.complete and files.inputs.hydrodynamic("acceleration") is not None:
+            loads = [LoadInputs(record).platform_load() for record in files.records]
+            return unsupported - np.mean(loads, axis=0), []
+        if not (files.moored or files.links("HydroDyn", FAST7)) or acceleration[2] < -gravity / 2:
+            return unsupported, []
+        if below.contents == "system":
+            support = sum(p.force - p.stiffness @ (point[:6] - p.point) for p in parts[1:])
+            load = unsupported + below.added @ acceleration[:6] - support
+            method = "the equilibrium with the study's hydrostatics and mooring"
+            reliable = abs(load[2] - weight[2]) < BALANCE_RTOL * gravity * platform[2, 2]
+        else:
+            load = separation.load_from_stiffness(condense(turbine, turbine.dofs[:r]), gravity)
+            method, reliable = "the stiffness matrix, which gives thrust and torque roughly", False
+        local, wind = self.known.local, load - weight
+        load[2] = weight[2] + wind[0] * np.tan(local.rotor.tilt - point[4])
+        reliable &= abs(wind[4] / (wind[0] * local.hub_height) - 1) < 0.1
+        load, missing = _with_outputs(files, load - inertia, local.tower.base_height)
+        return load + inertia, _mean_load_notes(files, missing, method, reliable)
+
+
+def _acceleration(files: LinFiles) -> np.ndarray:
+    """Return the mean accelerations (r,) of platform and tower at the operating point."""
+    rates = mechanical_dofs(files.records[0])[2][: len(files.inputs.point)]
+    known = [r.state_derivative[rates] for r in files.records if r.state_derivative is not None]
+    return np.mean(known, axis=0) if known else np.zeros(len(rates))
+
+
+def _with_outputs(files: LinFiles, load: np.ndarray, height: float) -> tuple[np.ndarray, list[str]]:
+    """Replace components of a load (6,) with the tower-base outputs; also name the missing ones."""
+    turn, base = platform_rotation(PLATFORM_DOFS, files.inputs.axes), np.array([0.0, 0.0, height])
+    at_base, missing = move_force(load @ turn, base), []
+    for k, channel in enumerate(TOWER_BASE_LOADS):
+        if (index := output_index(files.records[0], channel)) is None:
+            missing.append(channel)
+        else:
+            at_base[k] = KILO * np.mean([record.output_point[index] for record in files.records])
+    return turn @ move_force(at_base, -base), missing
+
+
+def _mean_load_notes(
+    files: LinFiles, missing: Sequence[str], method: str, reliable: bool
+) -> list[str | Alert]:
+    text = f"the means of {', '.join(missing)} are no outputs and are derived from {method}"
+    if reliable or {"TwrBsFxt", "TwrBsMyt"}.isdisjoint(missing):
+        return [text] if missing else []
+    message = f"{files.name}: the mean thrust is uncertain; {text}."
+    remedy = "Linearise with the tower-base loads as outputs or with LinInputs 2, or name LinDeck."
+    return [Alert(severity=WARNING, code="linearisation", message=message, remedy=remedy)]
+
+
+def _removed(
+    files: LinFiles, below: Below, damping: np.ndarray, stiffness: np.ndarray, turbine_mass: float
+) -> tuple[ConstantMatrices, ...]:
+    """Return the parts that were found below the tower, for reports."""
+    restoring = "supporting springs"
+    if below.contents == "system":
+        restoring = "hydrostatics, weight and " + ("mooring" if files.moored else "other stiffness")
+    found = (
+        ("platform mass", "mass", below.platform),
+        ("infinite-frequency added mass", "mass", below.added),
+        (restoring, "stiffness", stiffness),
+        ("additional damping or drag", "damping", damping),
+    )
+    return tuple(
+        ConstantMatrices(name, PLATFORM_DOFS, source=files.name, **{kind: matrix})
+        for name, kind, matrix in found
+        if np.abs(np.diag(matrix)[:3]).max() > NEGLIGIBLE * turbine_mass
+    )

@@ -1,0 +1,152 @@
+"""The linearisation files of one wind speed, and what they tell without the deck that made them."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
+from functools import cached_property
+from pathlib import Path
+
+import numpy as np
+
+from fowtio.alerts import WARNING, Alert
+from fowtio.errors import FormatError, ModelError
+from fowtio.formats.openfast.fast7 import read_fast7_lin
+from fowtio.formats.openfast.linearisation import read_linearisation
+from fowtio.study.case import LinearisationEntry
+from model.linearisation.load_inputs import LoadInputs
+from model.linearisation.state_space import Linearisation
+from model.linearisation.turbine import in_model_axes, mechanical_dofs
+
+FAST7 = "FAST v7"
+WIND_TOLERANCE = 0.1  # m/s between a file's header and the study; headers have four decimals
+SPEED_TOLERANCE = 0.02  # of the rotor speed; trimming leaves less
+_FROZEN = {"AD": "AeroDyn", "SrvD": "ServoDyn", "SD": "SubDyn"}  # by the prefix of their states
+
+
+@dataclass(frozen=True, eq=False)
+class LinFiles:
+    """A row of the table of linearisations. Its files are read when they are first needed."""
+
+    entry: LinearisationEntry
+
+    @cached_property
+    def records(self) -> list[Linearisation]:
+        """One record per azimuth, in the model's axes. SeaState came with Euler angles."""
+        return [in_model_axes(r, "SeaState" in r.modules) for r in entry_records(self.entry)]
+
+    @cached_property
+    def inputs(self) -> LoadInputs:
+        """Degrees of freedom and load inputs of the first record."""
+        return LoadInputs(self.records[0])
+
+    @property
+    def name(self) -> str:
+        """A short name for messages."""
+        return span(self.entry.files)
+
+    @cached_property
+    def mass(self) -> np.ndarray | None:
+        """Mass matrix of all contents in platform motions and tower modes, if the files give it."""
+        mass = self.inputs.mass_rows if self.inputs.complete else written_mass(self.records[0])
+        size = len(self.inputs.point)
+        return None if mass is None else mass[:size, :size]
+
+    def links(self, *modules: str) -> bool:
+        """Return whether the header names one of these OpenFAST modules."""
+        return any(name.startswith(modules) for name in self.records[0].modules)
+
+    @property
+    def moored(self) -> bool:
+        """Whether a mooring module was linked."""
+        return self.links("MAP", "MoorDyn")
+
+
+def entry_records(entry: LinearisationEntry) -> list[Linearisation]:
+    """Return the records of all files as written, one per azimuth.
+
+    Raises
+    ------
+    FormatError
+        The files have BeamDyn's blades, another wind speed or several rotor speeds.
+    """
+    if _is_fast7(entry.files[0]):
+        records = [record for path in entry.files for record in read_fast7_lin(path)]
+    else:
+        records = [read_linearisation(path) for path in entry.files]
+    first = records[0]
+    if any(name.startswith("BeamDyn") for name in first.modules):
+        hint = "Linearise with CompElast 1"
+        raise FormatError(first.source, None, "blades of ElastoDyn", "BeamDyn", hint)
+    try:
+        mechanical_dofs(first)
+    except ValueError as error:
+        raise ModelError(str(error)) from None
+    for record in records:
+        speed = record.wind_speed
+        if speed is not None and abs(speed - entry.wind_speed) > WIND_TOLERANCE:
+            raise FormatError(
+                record.source,
+                expected=f"a linearisation at {entry.wind_speed:g} m/s, as in the study",
+                found=f"{speed:g} m/s in its header",
+                hint="Change WindSpeed or LinFiles in the table of NLin",
+            )
+        if abs(record.rotor_speed - first.rotor_speed) > SPEED_TOLERANCE * first.rotor_speed:
+            name = Path(first.source).name
+            raise FormatError(
+                record.source,
+                expected=f"{first.rotor_speed:g} rad/s, the rotor speed of {name}",
+                found=f"{record.rotor_speed:g} rad/s",
+                hint="LinFiles must match the files of one operating point only",
+            )
+    return records
+
+
+def _is_fast7(path: Path) -> bool:
+    with path.open("rb") as file:
+        return b"Linearized model:" not in file.read(1000)
+
+
+def written_mass(record: Linearisation) -> np.ndarray | None:
+    """Return the mass matrix of a second-order FAST v7 record, with the model's signs."""
+    if "M" not in record.jacobians:
+        return None
+    sign = np.array([-1.0 if d.startswith("tower_ss") else 1.0 for d in mechanical_dofs(record)[0]])
+    return sign[:, None] * record.jacobians["M"] * sign
+
+
+def record_alerts(
+    entry: LinearisationEntry, records: Sequence[Linearisation], blades: int
+) -> Iterator[Alert]:
+    """Yield alerts for states that the model omits, and for azimuths that do not average out."""
+    first, name = records[0], span(entry.files)
+    prefixes = {state.split()[0] for state in first.state_names}
+    if frozen := [module for prefix, module in _FROZEN.items() if prefix in prefixes]:
+        yield Alert(
+            severity=WARNING,
+            code="linearisation",
+            message=f"{name}: the states of {' and '.join(frozen)} are held constant.",
+            remedy="Linearise without dynamic wake, unsteady aerofoils, dampers and SubDyn.",
+        )
+    left = abs(np.mean([np.exp(1j * blades * r.azimuth) for r in records]))
+    if first.rotor_speed >= 0.01 and left >= 0.02:  # one file of 36 is missing: 0.028
+        what = "there is one azimuth" if len(records) == 1 else "azimuths are not equally spaced"
+        yield Alert(
+            severity=WARNING,
+            code="azimuths",
+            message=f"{name}: {what}, so the effect of the passing blades remains.",
+            remedy="Linearise at equal steps over a revolution, and name all files in LinFiles.",
+        )
+
+
+def deck_beside(file: Path) -> Path | None:
+    """Return the primary file with the root name of a linearisation file, if it exists."""
+    path = file.with_name(file.name.split(".")[0] + ".fst")
+    return path if path.is_file() else None
+
+
+def span(files: Sequence[Path]) -> str:
+    """Return a short name of one or several files."""
+    if len(files) == 1:
+        return files[0].name
+    return f"{files[0].parent.name}/{files[0].name} to {files[-1].name} ({len(files)} azimuths)"

@@ -1,0 +1,208 @@
+"""The turbine's structure: from ElastoDyn's files, or identified from linearisation files."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import MISSING, dataclass, fields, replace
+from typing import Any, NamedTuple
+
+import numpy as np
+
+from fowtio.analysis.turbine.lin_files import FAST7, LinFiles
+from fowtio.deck.turbine.blade import flexible_structure
+from fowtio.deck.turbine.elastodyn import ElastoDyn
+from fowtio.errors import CaseError, Problem
+from fowtio.study.case import Study
+from fowtio.study.parts import GEOMETRY
+from model.conventions import PLATFORM_DOFS, move_matrix, rigid_mass, rotation
+from model.dynamics.dofs import platform_rotation, reindex
+from model.linearisation.equivalent import MASSLESS, TurbineGeometry, with_equivalent_masses
+from model.linearisation.load_inputs import has_free_platform
+from model.linearisation.separation import is_turbine_mass
+from model.structure.flexible import mass_and_weight
+from model.structure.turbine import RigidBody, TurbineStructure, structural_matrices
+
+TOWER_BASE_RTOL = 0.03  # of the turbine's mass; 0.1 % of a semisubmersible with its added mass
+CONTENTS = {
+    "turbine": "the turbine alone",
+    "dry": "turbine and platform without added mass",
+    "system": "the whole system",
+}
+
+
+class Below(NamedTuple):
+    """The masses (6, 6) below the tower in some files, about their reference point.
+
+    `contents` is a key of CONTENTS. The platform rotates with the heel, the added mass does not.
+    """
+
+    contents: str
+    platform: np.ndarray
+    added: np.ndarray
+
+    def mass(self, point: np.ndarray) -> np.ndarray:
+        """Return their sum (q, q) at an operating point (q,)."""
+        turn = platform_rotation(PLATFORM_DOFS, rotation(point[3:6]))
+        return np.pad(turn @ self.platform @ turn.T + self.added, (0, len(point) - 6))
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class KnownTurbine:
+    """What is known of the turbine before its equations are taken from linearisation files.
+
+    Attributes
+    ----------
+    elastodyn : ElastoDyn or None
+        None if `structure` has equivalent masses.
+    dofs, residual : tuple of str, (r, r) array
+        The part of the files' mass matrix that the equivalent masses do not reproduce.
+    """
+
+    structure: TurbineStructure
+    elastodyn: ElastoDyn | None = None
+    dofs: tuple[str, ...] = ()
+    residual: np.ndarray | None = None
+    notes: tuple[str, ...] = ()
+
+    @property
+    def local(self) -> TurbineStructure:
+        """The structure without its platform, with heights from the reference point."""
+        lowered = _raised(self.structure, -self.structure.reference_point[2])
+        return replace(lowered, platform=MASSLESS, reference_point=np.zeros(3))
+
+    def mass(
+        self, dofs: Sequence[str], point: np.ndarray, azimuth: float = 0.0, pitch: float = 0.0
+    ) -> np.ndarray:
+        """Return the mass matrix (q, q) about the reference point at an operating point (q,)."""
+        if self.elastodyn is not None:
+            flexible = replace(flexible_structure(self.elastodyn, pitch), structure=self.local)
+            return mass_and_weight(flexible, dofs, point, azimuth)[0]
+        upright = structural_matrices(self.local, dofs[6:], point[6:]).mass
+        upright = upright + reindex(np.asarray(self.residual), self.dofs, tuple(dofs), 0, 1)
+        turn = platform_rotation(dofs, rotation(point[3:6]))
+        return turn @ upright @ turn.T
+
+
+def possible_masses(files: LinFiles, platform: np.ndarray, added: np.ndarray) -> list[Below]:
+    """Return what files may contain below the tower, given a platform and its added mass (6, 6)."""
+    zero = np.zeros((6, 6))
+    out = [Below("turbine", zero, zero), Below("dry", platform, zero)]
+    measured = files.inputs.hydrodynamic("acceleration") if files.inputs.complete else None
+    if measured is not None and measured[0, 0] > 1e-6 * platform[0, 0]:
+        out.append(Below("system", platform, measured))
+    if files.links("HydroDyn", FAST7):
+        out.append(Below("system", platform, added))
+    return out
+
+
+def missing_turbine_inputs(study: Study, files: Sequence[LinFiles]) -> Iterator[Problem]:
+    """Yield what keeps the linearisations of a study without a deck from giving the turbine."""
+    unknown = [each for each in files if each.entry.deck is None]
+    locked = [each for each in unknown if not has_free_platform(each.inputs.dofs)]
+    for each in locked:
+        names = ", ".join(dof for dof in PLATFORM_DOFS if dof not in each.inputs.dofs)
+        text = f"LinDeck is missing: {each.name} lacks the platform's {names}; name the deck that"
+        text += " made it, or linearise with all six platform degrees of freedom"
+        yield Problem(text, study.path, each.entry.line)
+    if locked or study.parts.elastodyn or len(unknown) < len(files):
+        return
+    if not files:
+        yield Problem("NLin is missing: the table of the turbine's linearisation files", study.path)
+        return
+    reference = _reference(files)
+    known = PLATFORM_DOFS + reference.inputs.modes if reference else ()
+    for each in files:
+        needed = each.inputs.dofs if each.mass is None else each.inputs.modes
+        if not set(needed) <= set(known):
+            text = f"EDFile is missing: the files give no mass matrix for {each.name}; name"
+            text += " ElastoDyn's input file, or linearise with LinInputs 2 (FAST v7: MdlOrder 2)"
+            yield Problem(text, study.path, each.entry.line)
+            return
+    assert reference is not None
+    required = [f.name for f in fields(TurbineGeometry) if f.default is f.default_factory is MISSING]
+    missing = {*required, *known} - _geometry(study, reference).keys()
+    for value in (value for value in GEOMETRY if value.key in missing):
+        yield Problem(f"{value.name} is missing: {value.description}", study.path)
+
+
+def identified_structure(
+    study: Study, files: Sequence[LinFiles], platform: RigidBody, added: np.ndarray, gravity: float
+) -> KnownTurbine:
+    """Return the equivalent structure of files for which `missing_turbine_inputs` yields nothing.
+
+    The platform and its added mass (6, 6) about the origin are subtracted if the files have them.
+
+    Raises
+    ------
+    CaseError
+        What remains is not a turbine.
+    """
+    reference = _reference(files)
+    assert reference is not None
+    inputs, values = reference.inputs, _geometry(study, reference)
+    point = values.pop("reference_point")
+    bare = _raised(TurbineGeometry(**values).structure(gravity), -point[2])
+    body = rigid_mass(platform.mass, platform.centre, platform.inertia)
+    candidates = possible_masses(reference, move_matrix(body, point), move_matrix(added, point))
+    mass = _turbine_mass(study, reference, candidates, bare)
+    structure = with_equivalent_masses(bare, mass, inputs.modes, inputs.point[6:])
+    residual = mass - structural_matrices(structure, inputs.modes, inputs.point[6:]).mass
+    structure = replace(_raised(structure, point[2]), platform=platform, reference_point=point)
+    tower, sensor = structure.tower, ", ".join(f"{v:z.2f}" for v in structure.accelerometer)
+    notes = (
+        f"turbine identified from {reference.name} with a mass of {mass[0, 0] / 1e3:.4g} t, a tower"
+        f" from {tower.base_height:.4g} to {tower.top_height:.4g} m, the hub at"
+        f" {structure.hub_height:.4g} m and a rotor diameter of {structure.rotor.diameter:.4g} m",
+        f"nacelle accelerations refer to the point ({sensor}) m from the tower top (NcIMU)",
+        "blade loads and loads along the tower are not available, because linearisation files"
+        " contain no distributed properties",
+    )
+    dofs = PLATFORM_DOFS + inputs.modes
+    return KnownTurbine(structure=structure, dofs=dofs, residual=residual, notes=notes)
+
+
+def _reference(files: Sequence[LinFiles]) -> LinFiles | None:
+    """Return the files with a mass matrix that have the most tower modes and the least else."""
+    return min(
+        (each for each in files if each.mass is not None),
+        key=lambda each: (-len(each.inputs.modes), each.moored, each.entry.wind_speed),
+        default=None,
+    )
+
+
+def _geometry(study: Study, files: LinFiles) -> dict[str, Any]:
+    """Return the geometry of the files, with the values that the study gives in its place."""
+    point, found = study.geometry.get("reference_point", np.zeros(3)), files.inputs.geometry()
+    found |= {key: found[key] + point[2] for key in ("base_height", "top_height") if key in found}
+    return {**found, **study.geometry, "reference_point": point}
+
+
+def _turbine_mass(
+    study: Study, files: LinFiles, candidates: Sequence[Below], bare: TurbineStructure
+) -> np.ndarray:
+    """Return the mass matrix (r, r) of the upright turbine alone."""
+    assert files.mass is not None
+    inputs, tower = files.inputs, bare.tower
+    turn = platform_rotation(PLATFORM_DOFS + inputs.modes, inputs.axes)
+    left = (files.mass[0, 0] - candidates[-1].mass(inputs.point)[0, 0]) / 1e3
+    reason = f"the remaining {left:.4g} t do not have the mass distribution of a turbine"
+    for below in (candidate.mass(inputs.point) for candidate in candidates):
+        mass = turn.T @ (files.mass - below) @ turn
+        if not is_turbine_mass(mass, tower.top_height):
+            continue
+        error = inputs.tower_base_error(below[:6, :6], tower.base_height) if inputs.complete else 0
+        if error < TOWER_BASE_RTOL:
+            return (mass + mass.T) / 2
+        reason = f"the remaining inertia contradicts its tower-base loads by {100 * error:.0f} %"
+    text = (
+        f"{files.name} contains a platform, but not that of the study: after subtracting it,"
+        f" {reason}. Give PtfmMass, PtfmCM, PtfmIner and PtfmRef as linearised. To analyse another"
+        " platform, name EDFile or LinDeck too"
+    )
+    raise CaseError([Problem(text, study.path, files.entry.line)])
+
+
+def _raised(structure: TurbineStructure, height: float) -> TurbineStructure:
+    tower = structure.tower
+    base, top = tower.base_height + height, tower.top_height + height
+    return replace(structure, tower=replace(tower, base_height=base, top_height=top))
