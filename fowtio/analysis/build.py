@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from dataclasses import fields, replace
 from pathlib import Path
 from typing import Any
@@ -11,30 +11,39 @@ import numpy as np
 
 from fowtio.alerts import WARNING, Alert
 from fowtio.analysis.model import Model, ModelOptions, Source
+from fowtio.analysis.parts import (
+    given,
+    missing_inputs,
+    study_additional,
+    study_hydro,
+    study_mooring,
+    study_turbine,
+    study_water,
+)
+from fowtio.analysis.turbine.lin_files import LinFiles
 from fowtio.analysis.turbine.read import with_turbine
 from fowtio.deck.account.entries import Entry, account
+from fowtio.analysis.turbine.structure import KnownTurbine
 from fowtio.deck.deck import Deck, read_deck
-from fowtio.deck.hydro import deck_hydro
 from fowtio.deck.inflowwind import InflowWind
 from fowtio.deck.morison_elements import drag_members, drift_members
 from fowtio.deck.qtf import NoSecondOrderFile, deck_drift, deck_sum_forces, deck_surface_drag
-from fowtio.errors import CheckError
+from fowtio.errors import CaseError, CheckError, Problem
 from fowtio.formats.openfast.input import read_input
 from fowtio.formats.openfast.turbsim import hub_wind, read_turbsim
 from fowtio.formats.recording import Recording, recording
 from fowtio.progress import log
 from fowtio.study.case import Study
 from fowtio.study.load_cases import LoadCase
-from fowtio.study.parts import Parts
 from model.aero.parked import Parked
 from model.conventions import PLATFORM_DOFS
-from model.dynamics.force import ConstantMatrices
 from model.environment.sea import SeaState
 from model.hydro.coefficients import HydroCoefficients
 from model.hydro.qtf import QTF
 from model.mooring.system import usual_dynamics
 from model.structure.contributions import additional_contribution
 from model.structure.dampers import Damper
+from model.structure.tower import TOWER_MODES
 
 
 def build(study: Study) -> Model:
@@ -52,71 +61,89 @@ def _inputs(source: Source, record: Recording) -> tuple[Entry, ...]:
 
 
 def _read(study: Study) -> Model:
-    log.info("reading the deck")
-    deck = read_deck(study.require_deck("the model"))
-    hydro = deck_hydro(deck, study.hydro)
+    log.info("reading the deck" if study.deck else "reading the files")
+    files = [LinFiles(entry) for entry in study.linearisations]
+    if study.deck is None and (missing := list(missing_inputs(study, files))):
+        text = "without a Deck, the study must give the following (see fowtio init --files)"
+        raise CaseError([Problem(text, study.path), *missing])
+    as_read = read_deck(study.deck) if study.deck else None
+    deck = replace(as_read, **study_water(study)) if as_read else None
+    hydro = study_hydro(study, deck)
+    mooring, file_notes = study_mooring(study, deck, hydro)
+    turbine = study_turbine(study, deck, files, hydro)
+    values = _of_deck(deck) if deck else {"dofs": _common_dofs(files, turbine)}
     try:
-        model = _with_parts(_floater(study, deck, hydro), study.parts)
+        model = _floater(study, turbine, values | {"hydro": hydro, "mooring": mooring})
     except CheckError as error:
-        raise CheckError(error.alerts, deck.path) from None
+        raise CheckError(error.alerts, study.deck or study.path) from None
     model, mooring_notes = _with_line_dynamics(model, study.options.line_dynamics)
-    model, turbine_notes = with_turbine(model, study, deck)
+    model, turbine_notes = with_turbine(model, study, as_read, turbine, files)
     model, qtf_notes = _with_second_order(model, study, deck)
     cases, notes = study.states, list[str]()
-    if not cases:
+    if not cases and deck is None:
+        still = SeaState(kind="still")
+        cases = (LoadCase(name="still", wind_speed=0.0, turbulence=None, sea=still),)
+        notes.append("the study has no load cases (NStates): the water is still")
+    elif not cases and deck is not None:
         case, notes = _deck_load_case(deck, hydro, model.closed_loop)
         cases = (case,)
     if hydro.excitation is None:
         notes.append("no exciting forces (is the .3 file missing?): the water is still")
-    every = (*notes, *mooring_notes, *turbine_notes, *qtf_notes)
-    source = Source(study=study, deck=deck, original=model, load_cases=cases, notes=every)
+    every = (*notes, *file_notes, *mooring_notes, *turbine.notes, *turbine_notes, *qtf_notes)
+    source = Source(study=study, deck=as_read, original=model, load_cases=cases, notes=every)
     return replace(model, source=source)
 
 
-def _floater(study: Study, deck: Deck, hydro: HydroCoefficients) -> Model:
-    """Return the structure with its first-order hydrodynamics and mooring."""
-    structure, hydrodyn = deck.elastodyn.structure, deck.hydrodyn
-    assert hydrodyn is not None  # deck_hydro has checked it
-    added = (hydrodyn.preload, hydrodyn.stiffness, hydrodyn.damping)
-    additional = additional_contribution(*added, f"{hydrodyn.path.name} (AddF0, AddCLin, AddBLin)")
-    controls = deck.servodyn.controls if deck.servodyn else ()
-    azimuth = np.radians(read_input(deck.elastodyn.path).number("Azimuth", 0.0))
+def _floater(study: Study, turbine: KnownTurbine, values: dict[str, Any]) -> Model:
+    """Return a model of the structure and other `values`, over which the study has priority."""
+    structure = turbine.structure
+    own = given(
+        additional=study_additional(study, values.get("additional")),
+        quadratic_damping=study.parts.quadratic_damping,
+        dofs=study.dofs,
+    )
     return Model(
         platform=structure.platform,
         tower=structure.tower,
         nacelle=structure.nacelle,
         rotor=structure.rotor,
-        hydro=hydro,
-        drag=drag_members(hydrodyn.members, deck.density),
-        quadratic_damping=hydrodyn.quadratic_damping,
-        additional=additional if any(np.any(term) for term in added) else None,
-        dampers=tuple(Damper(**_values(Damper, c)) for c in controls if c.part != "blade"),
-        mooring=deck.mooring,
         accelerometer=structure.accelerometer,
         reference_point=structure.reference_point,
-        locked_offset=deck.elastodyn.locked_offset,
-        standstill=Parked(blade_pitch=deck.elastodyn.blade_pitch, azimuth=azimuth),
-        dofs=study.dofs or deck.elastodyn.dofs,
-        gravity=deck.gravity,
-        air_density=deck.air_density,
-        current=deck.sea.current if deck.sea else None,
-        shear=deck.inflow.shear if deck.inflow else 0.0,
+        gravity=structure.gravity,
+        equivalent_structure=turbine.elastodyn is None,
         options=ModelOptions(**_values(ModelOptions, study.options)),
+        **values | own,
     )
 
 
-def _with_parts(model: Model, parts: Parts) -> Model:
-    """Replace the additional matrices of a model with those that the study gives."""
-    terms = {"force": parts.preload, "stiffness": parts.stiffness, "damping": parts.damping}
-    if given := _given(terms):
-        base = model.additional or ConstantMatrices("additional linear terms", PLATFORM_DOFS)
-        source = "study file" + (f" and {base.source}" if model.additional else "")
-        model = replace(model, additional=replace(base, source=source, **given))
-    return replace(model, **_given({"quadratic_damping": parts.quadratic_damping}))
+def _common_dofs(files: Sequence[LinFiles], turbine: KnownTurbine) -> tuple[str, ...]:
+    """Return the platform motions, and the tower modes that all linearisations have."""
+    modes = [each.inputs.modes for each in files]
+    if not files and turbine.elastodyn is not None:
+        modes = [turbine.elastodyn.dofs]
+    return (*PLATFORM_DOFS, *(m for m in TOWER_MODES if all(m in known for known in modes)))
 
 
-def _given(values: dict[str, Any]) -> dict[str, Any]:
-    return {name: value for name, value in values.items() if value is not None}
+def _of_deck(deck: Deck) -> dict[str, Any]:
+    """Return the fields of `Model` that have defaults and that a deck gives."""
+    hydrodyn = deck.hydrodyn
+    assert hydrodyn is not None  # deck_hydro has checked it
+    added = (hydrodyn.preload, hydrodyn.stiffness, hydrodyn.damping)
+    additional = additional_contribution(*added, f"{hydrodyn.path.name} (AddF0, AddCLin, AddBLin)")
+    controls = deck.servodyn.controls if deck.servodyn else ()
+    azimuth = np.radians(read_input(deck.elastodyn.path).number("Azimuth", 0.0))
+    return {
+        "drag": drag_members(hydrodyn.members, deck.density),
+        "quadratic_damping": hydrodyn.quadratic_damping,
+        "additional": additional if any(np.any(term) for term in added) else None,
+        "dampers": tuple(Damper(**_values(Damper, c)) for c in controls if c.part != "blade"),
+        "locked_offset": deck.elastodyn.locked_offset,
+        "standstill": Parked(blade_pitch=deck.elastodyn.blade_pitch, azimuth=azimuth),
+        "dofs": deck.elastodyn.dofs,
+        "air_density": deck.air_density,
+        "current": deck.sea.current if deck.sea else None,
+        "shear": deck.inflow.shear if deck.inflow else 0.0,
+    }
 
 
 def _values(kind: type[Damper | ModelOptions], source: object) -> dict[str, Any]:
@@ -145,11 +172,15 @@ def _with_line_dynamics(model: Model, choice: str) -> tuple[Model, list[str]]:
     return model, [f"mooring lines move with inertia and drag: {values} ({source}); {water}"]
 
 
-def _with_second_order(model: Model, study: Study, deck: Deck) -> tuple[Model, list[str | Alert]]:
+def _with_second_order(
+    model: Model, study: Study, deck: Deck | None
+) -> tuple[Model, list[str | Alert]]:
     """Add the second-order wave forces, with notes. Published decks often omit their files."""
     wanted, members = study.options.wave_drift, None
     if wanted == "none":
         return model, ["second-order wave forces are left out (WaveDrift none)"]
+    if deck is None:  # TEMP
+        return model, []
     use = "full" if wanted == "members" else wanted
     notes: list[str | Alert] = []
     drift, missing = _from_file(deck_drift, deck, study.drift_file, use)

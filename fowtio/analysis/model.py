@@ -45,6 +45,8 @@ from model.structure.tower import TOWER_MODES, Tower
 from model.structure.turbine import RigidBody, Rotor, TurbineStructure
 from model.values import changed, differences, leaves
 
+NAME_ELASTODYN = "name ElastoDyn's input file (EDFile) or a Deck in the study"
+
 
 class TurbineModel(Protocol):
     """A method that gives the equations of the turbine in some operating conditions."""
@@ -163,6 +165,10 @@ class Model:
         PtfmSurge, PtfmSway and PtfmHeave are its translations.
     locked_offset : (6,) array
         Values at that point of the platform motions that are not among `dofs` [m, rad].
+    equivalent_structure : bool
+        True if tower, nacelle and rotor were identified from linearisation files. They then have
+        the turbine's geometry and mass matrix, but neither its mass distribution nor its stiffness,
+        and `turbines` must give the equations.
     aerodynamics : Aerodynamics or None
         Blade sections and tower drag.
     flap_mode, edge_mode : FlapMode, EdgeMode or None
@@ -214,6 +220,7 @@ class Model:
     accelerometer: NDArray = field(default_factory=lambda: np.zeros(3))
     reference_point: NDArray = field(default_factory=lambda: np.zeros(3))
     locked_offset: NDArray = field(default_factory=lambda: np.zeros(6))
+    equivalent_structure: bool = False
     aerodynamics: Aerodynamics | None = None
     flap_mode: FlapMode | None = None
     edge_mode: EdgeMode | None = None
@@ -246,7 +253,8 @@ class Model:
             raise ModelError("\n".join(problems))
         require_plausible(
             [
-                *validity.structure_errors(self.structure),
+                *validity.platform_errors(self.platform),
+                *(() if self.equivalent_structure else validity.turbine_errors(self.structure)),
                 *validity.hydro_errors(self.hydro, self.gravity),
                 *validity.drag_errors(self.drag, self.quadratic_damping, self.depth),
                 *(validity.mooring_errors(self.mooring) if self.mooring else ()),
@@ -277,6 +285,8 @@ class Model:
             yield f"air_density is {self.air_density:g} kg/m³; it must not be negative"
         if not self.dofs or len(set(self.dofs)) < len(self.dofs):
             yield f"dofs is {self.dofs}; name each degree of freedom once"
+        if self.equivalent_structure and self.options.extras.tower_sections:
+            yield f"TowerSections needs the tower's mass distribution; {NAME_ELASTODYN}"
         used = any(turbine.uses_controller for turbine in self.turbines)
         if self.controller is not None and not used:
             yield "the controller would have no effect: turbines holds no ControlledTurbine"

@@ -12,7 +12,7 @@ from model.drag.elements import DragMembers
 from model.hydro.checks import minimum_eigenvalue
 from model.hydro.coefficients import HydroCoefficients, infinite_added_mass
 from model.mooring.system import MooringSystem
-from model.structure.turbine import TurbineStructure
+from model.structure.turbine import RigidBody, TurbineStructure
 
 REMEDIES = {
     "mass": "Correct the masses (ElastoDyn).",
@@ -32,12 +32,18 @@ def _error(code: str, message: str) -> Alert:
     return Alert(severity=ERROR, code=code, message=message, remedy=REMEDIES[code])
 
 
-def structure_errors(structure: TurbineStructure) -> Iterator[Alert]:
+def platform_errors(platform: RigidBody) -> Iterator[Alert]:
+    """Yield a mass or a principal moment of inertia that is not positive."""
+    if platform.mass <= 0:
+        yield _error("mass", f"The mass of the platform is {platform.mass:g} kg.")
+    if (inertia := np.linalg.eigvalsh(platform.inertia).min()) <= 0:
+        yield _error("inertia", f"The platform has a moment of inertia of {inertia:.4g} kg m².")
+
+
+def turbine_errors(structure: TurbineStructure) -> Iterator[Alert]:
     """Yield negative masses, inertias, stiffnesses and damping ratios."""
-    platform, tower = structure.platform, structure.tower
-    nacelle, rotor = structure.nacelle, structure.rotor
+    tower, nacelle, rotor = structure.tower, structure.nacelle, structure.rotor
     for name, minimum, total, unit in (
-        ("platform", platform.mass, platform.mass, "kg"),
         ("nacelle", nacelle.mass, nacelle.mass + rotor.hub_mass, "kg"),
         ("hub", rotor.hub_mass, nacelle.mass + rotor.hub_mass, "kg"),
         ("blades", rotor.node_mass.min(initial=0), rotor.node_mass.sum(), "kg"),
@@ -45,12 +51,8 @@ def structure_errors(structure: TurbineStructure) -> Iterator[Alert]:
     ):
         if minimum < 0 or total <= 0:
             yield _error("mass", f"The mass of the {name} is {min(minimum, total):g} {unit}.")
-    for name, inertia in (
-        ("platform", np.linalg.eigvalsh(platform.inertia).min()),
-        ("nacelle", np.diag(nacelle.inertia).min()),
-        ("hub", rotor.hub_inertia),
-    ):
-        if inertia < 0 or (inertia == 0 and name == "platform"):
+    for name, inertia in (("nacelle", np.diag(nacelle.inertia).min()), ("hub", rotor.hub_inertia)):
+        if inertia < 0:
             yield _error("inertia", f"The {name} has a moment of inertia of {inertia:.4g} kg m².")
     for name, values, unit in (
         ("fore-aft stiffness", tower.stiffness_fa, " N m²"),

@@ -61,7 +61,7 @@ def _rotor_mass(model: Model) -> Iterator[Finding]:
     rotor = structure.rotor
     mass = structure.nacelle.mass + rotor.hub_mass + rotor.blades * float(np.sum(rotor.node_mass))
     area = np.pi / 4 * rotor.diameter**2
-    if not 10 < mass / area / basin_scale(model) < 60:
+    if not model.equivalent_structure and not 10 < mass / area / basin_scale(model) < 60:
         yield (
             f"Nacelle and rotor weigh {mass / 1e3:.4g} t, {mass / area:.3g} kg per square metre of "
             "the rotor's disk; turbines have 15 to 30."
@@ -132,6 +132,8 @@ def _blade_mass(model: Model) -> Iterator[Finding]:
 @check("input", "tower", WARNING, "Check the tower file: density, stiffness, damping, tuners.")
 def _tower(model: Model) -> Iterator[Finding]:
     """Towers are steel or concrete tubes: EI over mass density is E r²/2 over the density."""
+    if model.equivalent_structure:
+        return
     tower = model.tower
     for name, stiffness in (("fore-aft", tower.stiffness_fa), ("side-side", tower.stiffness_ss)):
         radius = np.sqrt(2 * stiffness / np.maximum(tower.mass_density, 1e-9) * 7850 / 2.1e11)

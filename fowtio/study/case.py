@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cached_property
 from itertools import pairwise
 from pathlib import Path
+from typing import Any
 
 import numpy as np
 
@@ -37,7 +38,7 @@ from fowtio.study.load_cases import (
     parse_load_cases,
     read_columns,
 )
-from fowtio.study.parts import Parts
+from fowtio.study.parts import GEOMETRY, MATRIX, Parts, read_geometry
 from fowtio.study.references import REFERENCE_TABLES, DecayReference, Reference, read_references
 from fowtio.study.rotor import ROTOR, RotorEntry, rotor_entry
 from model.conventions import PLATFORM_DOFS
@@ -134,6 +135,7 @@ _DRIFT, _LINES = choice((*DRIFT_USES, "members")), choice(("deck", "dynamic", "q
 _SURFACE = choice(SURFACE_DRAG)
 _LOGO = Kind(expected="an existing PNG, JPEG or SVG image", read=_read_logo, write=FILE.write)
 _ROTOR_LOADS, _INFLOW = choice(("blades", "table")), choice(("deck", "dynamic", "equilibrium"))
+_CONTENTS = choice(("auto", "turbine", "dry", "system"))
 _CLASS, _MASS = choice(("i", "ii", "iii")), choice(MASS_SOURCES)
 
 
@@ -143,8 +145,14 @@ class LinearisationEntry:
 
     wind_speed: float = entry("WindSpeed", number("m/s"), "wind speed at hub height; 0: parked")
     files: tuple[Path, ...] = entry("LinFiles", FILES, "linearisation files of all azimuths")
-    deck: Path | None = entry("LinDeck", FILE, "deck that made them; -: the one beside them", None)
+    deck: Path | None = entry("LinDeck", FILE, "deck that made them, if it is available", None)
     mass: str = entry("MassMatrix", _MASS, "source of the mass matrix", "auto")
+    contents: str = entry(
+        "Contents", _CONTENTS, "without LinDeck: turbine alone, dry floater or whole system", "auto"
+    )
+    damping: np.ndarray | None = entry(
+        "LinDamping", MATRIX, "without LinDeck: AddBLin of the linearised model; -: detected", None
+    )
     line: int = 0
 
 
@@ -223,6 +231,8 @@ class Study:
     ----------
     path : Path
         Study file, or primary file of a deck alone.
+    geometry : mapping
+        The dimensions of the turbine that the study gives, by the keys of `GEOMETRY`.
     linearisations : tuple of LinearisationEntry
         In ascending order of wind speed.
     states : tuple of LoadCase
@@ -260,6 +270,7 @@ class Study:
         "DirectLin", FILES, "linearisation with the states of HydroDyn, for comparison", ()
     )
     parts: Parts = field(default_factory=Parts)
+    geometry: Mapping[str, Any] = field(default_factory=dict)
     linearisations: tuple[LinearisationEntry, ...] = ()
     rotor: RotorEntry | None = None
     states: tuple[LoadCase, ...] = ()
@@ -334,6 +345,7 @@ STUDY_FILE = Form(
         "MODEL": entries(Study) + ROTOR,
         "PLATFORM AND MOORING": entries(Parts),
         "LINEARISATIONS": (_LINEARISATIONS,),
+        "TURBINE GEOMETRY": GEOMETRY,
         "SEA AND WIND STATES": (LOAD_CASES,),
         "OPTIONS": SETTINGS + entries(Options) + NOISE_BAND + _EXTRAS,
         "PUBLISHED NATURAL PERIODS": (Table("NPub", "published", "published periods", _PERIODS),),
@@ -365,6 +377,7 @@ def load(path: str | Path) -> Study:
     linearisations = _linearisations(contents)
     references, decays = read_references(contents)
     cases, rotor = parse_load_cases(contents), rotor_entry(contents)
+    geometry = read_geometry(contents)
     _check_frequencies(contents)
     _check_references(contents, [s.name for s in cases])
     if rotor is None:
@@ -378,6 +391,7 @@ def load(path: str | Path) -> Study:
         path=path,
         title=contents.title,
         parts=contents.make(Parts),
+        geometry=geometry,
         linearisations=linearisations,
         states=cases,
         options=contents.make(Options, extras=contents.make(ExtraOutputs)),

@@ -48,6 +48,12 @@ class Value:
     help: str = ""
     default: Any = REQUIRED
 
+    @property
+    def description(self) -> str:
+        """Meaning, type and unit, for asking the user for the value."""
+        unit = f" ({self.kind.unit})" if self.kind.unit else ""
+        return f"{self.help.partition('; DEFAULT')[0]}; expected {self.kind.expected}{unit}"
+
 
 def entry(name: str, kind: Kind, help: str, default: Any = REQUIRED) -> Any:
     """Declare a dataclass field that an input file gives."""

@@ -1,13 +1,14 @@
-"""Parts of the floating turbine that a study gives itself, without a deck or in place of its own."""
+"""Parts of the model that a study gives itself, without a deck or in place of the deck's."""
 
 from __future__ import annotations
 
 from dataclasses import dataclass, replace
 from pathlib import Path
+from typing import Any
 
 import numpy as np
 
-from fowtio.study.form import entry
+from fowtio.study.form import Contents, Value, entry
 from fowtio.study.kinds import FILE, Kind, number, numbers
 
 
@@ -72,3 +73,50 @@ class Parts:
     quadratic_damping: np.ndarray | None = entry(
         "AddBQuad", MATRIX, "additional quadratic damping", None
     )
+    elastodyn: Path | None = entry(
+        "EDFile", FILE, "ElastoDyn file of the turbine, for a study without a deck", None
+    )
+
+
+_ANGLE, _SHAPE = number("deg", minimum=-30, maximum=30), vector(5, "")
+_SHAPES = {
+    "TwFAM1Sh": ("tower_fa1", "first fore-aft"),
+    "TwFAM2Sh": ("tower_fa2", "second fore-aft"),
+    "TwSSM1Sh": ("tower_ss1", "first side-side"),
+    "TwSSM2Sh": ("tower_ss2", "second side-side"),
+}
+GEOMETRY = (
+    Value("PtfmRef", "reference_point", _POINT, "platform reference point of the files", None),
+    Value("TowerBsHt", "base_height", number("m"), "tower base above still water", None),
+    Value("TowerHt", "top_height", _LENGTH, "tower top above still water", None),
+    Value("Twr2Shft", "shaft_height", number("m"), "shaft above the tower top", None),
+    Value("OverHang", "overhang", number("m"), "rotor apex along the shaft, negative upwind", None),
+    Value("ShftTilt", "tilt", _ANGLE, "shaft tilt, negative for an upwind rotor", None),
+    Value("TipRad", "tip_radius", _LENGTH, "distance from the rotor apex to the blade tip", None),
+    Value("PreCone", "cone", _ANGLE, "cone angle of the blades", None),
+    Value("NumBl", "blades", number(whole=True, minimum=2, maximum=3), "number of blades", None),
+    Value("NcIMU", "accelerometer", _POINT, "nacelle accelerometer from the tower top", None),
+    *(
+        Value(name, key, _SHAPE, f"{mode} tower mode, coefficients of x^2 to x^6", None)
+        for name, (key, mode) in _SHAPES.items()
+    ),
+)
+"""Dimensions of the turbine, for linearisation files that do not reveal them."""
+
+
+def read_geometry(contents: Contents) -> dict[str, Any]:
+    """Return the values of GEOMETRY that a study gives, and note those that cannot be used."""
+    values = {v.key: contents[v.key] for v in GEOMETRY if contents[v.key] is not None}
+    decks = [contents["deck"], contents["elastodyn"]]
+    if all(decks):
+        contents.problem("elastodyn", "Deck and EDFile both give the turbine; name one of them")
+    decks += [row["deck"] for row in contents["linearisations"]]
+    for value in (v for v in GEOMETRY if v.key in values and v.name != "NcIMU"):
+        if any(decks):
+            text = f"{value.name} would have no effect, since ElastoDyn's file gives it; remove it"
+            contents.problem(value.key, text)
+        elif value.name in _SHAPES and abs((total := values[value.key].sum()) - 1) > 0.0015:
+            contents.problem(value.key, f"{value.name} sums to {total:g}, expected 1")
+    if values.get("base_height", -np.inf) >= values.get("top_height", np.inf):
+        contents.problem("top_height", "TowerHt is not above TowerBsHt")
+    return values

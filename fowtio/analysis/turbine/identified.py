@@ -13,7 +13,7 @@ from itertools import combinations
 import numpy as np
 
 from fowtio.alerts import WARNING, Alert
-from fowtio.analysis.turbine.lin_files import FAST7, LinFiles, record_alerts, written_mass
+from fowtio.analysis.turbine.lin_files import FAST7, LinFiles, record_alerts
 from fowtio.analysis.turbine.linearised import (
     blade_pitch,
     tower_alerts,
@@ -26,7 +26,7 @@ from model.conventions import PLATFORM_DOFS, move_force, move_matrix, rigid_mass
 from model.dynamics.dofs import platform_rotation
 from model.dynamics.force import ConstantMatrices
 from model.linearisation import separation
-from model.linearisation.load_inputs import KILO, TOWER_BASE_LOADS, LoadInputs, output_index
+from model.linearisation.load_inputs import KILO, TOWER_BASE_LOADS, LoadInputs
 from model.linearisation.mbc import azimuth_average
 from model.linearisation.turbine import (
     SecondOrder,
@@ -117,11 +117,14 @@ class Separator:
             totals = (mass + below.mass(point) for mass, point in zip(masses, points, strict=True))
             records = list(map(with_mass, files.records, totals))
         elif files.inputs.complete:
-            below, mean = self._measured_mass(files, candidates), azimuth_average(files.records, blades)
+            below, mean = (
+                self._measured_mass(files, candidates),
+                azimuth_average(files.records, blades),
+            )
             records = [with_mass(mean, np.linalg.inv(LoadInputs(mean).inverse_mass))]
         else:
             below = self._measured_mass(files, candidates)
-            records = [with_mass(r, np.asarray(written_mass(r))) for r in files.records]
+            records = list(map(with_mass, files.records, files.masses))
         if declared not in ("auto", below.contents):
             raise ValueError(
                 f"Contents is {declared}, but the mass in {files.name} is that of"
@@ -133,7 +136,9 @@ class Separator:
         """Return the turbine's own mass matrix (q, q) in each record."""
         elastodyn, (dofs, indices, _) = self.known.elastodyn, mechanical_dofs(files.records[0])
         pitch = blade_pitch(files.records[0], elastodyn.blade_pitch if elastodyn else 0.0)
-        return [self.known.mass(dofs, r.state_point[indices], r.azimuth, pitch) for r in files.records]
+        return [
+            self.known.mass(dofs, r.state_point[indices], r.azimuth, pitch) for r in files.records
+        ]
 
     def _others(self, files: LinFiles, added: np.ndarray) -> Iterator[Below]:
         """Yield the masses of earlier files, and the platform of ElastoDyn's file."""
@@ -184,9 +189,9 @@ class Separator:
         fitting = [below for below in candidates if coupling(below) < MAX_ELASTIC_COUPLING]
         if not fitting:
             raise ValueError(
-                f"{files.name} contains neither the turbine alone nor the study's platform and added"
-                " mass; correct PtfmMass, PtfmCM, PtfmIner or HydroFile, name LinDeck, or linearise"
-                " with LinInputs 2"
+                f"{files.name} has no mass matrix, and fits that of the study's turbine neither"
+                " alone nor with the platform. Check that all files have the same turbine, and"
+                " PtfmMass, PtfmCM, PtfmIner and HydroFile; or name LinDeck, or use LinInputs 2"
             )
         return next((b for b in fitting if any(b is m for m in self.measured_masses)), fitting[0])
 
@@ -202,7 +207,11 @@ class Separator:
         for k in range(6, r):
             change = self.known.mass(dofs, point + SMALL_STEP * np.eye(r)[k]) - mass
             stiffness[:r, k] -= change @ acceleration / SMALL_STEP
-        force[6:] = turbine.mass[6:, :r] @ acceleration
+        rates = mechanical_dofs(files.records[0])[2]
+        masses = files.masses or self._turbine_masses(files)
+        for record, rows in zip(files.records, masses, strict=True):
+            if record.state_derivative is not None:
+                force[6:r] += rows[6:r] @ record.state_derivative[rates] / len(masses)
         return replace(turbine, stiffness=stiffness, force=force)
 
     # --- damping ----------------------------------------------------------------------------------
@@ -215,7 +224,10 @@ class Separator:
         has_wind_input: bool,
     ) -> np.ndarray:
         """Return the damping (6, 6) of the water or of dampers that hold the platform."""
-        rigid, declared = condense(turbine, turbine.dofs[: len(files.inputs.point)]), files.entry.damping
+        rigid, declared = (
+            condense(turbine, turbine.dofs[: len(files.inputs.point)]),
+            files.entry.damping,
+        )
         total, zero = rigid.damping[:6, :6], np.zeros((6, 6))
         if not (files.moored or files.links("HydroDyn", FAST7)):
             return zero
@@ -227,7 +239,9 @@ class Separator:
             self.measured_damping.append(measured)
             return measured
         terms = [part.damping for part in parts if part.damping.any()]
-        sums = [sum(some, zero) for k in range(len(terms), -1, -1) for some in combinations(terms, k)]
+        sums = [
+            sum(some, zero) for k in range(len(terms), -1, -1) for some in combinations(terms, k)
+        ]
         for damping in [*self.measured_damping, *sums] if declared is None else [declared]:
             slope = rigid.wind_force[0] if has_wind_input else (total - damping)[0, 0]
             if separation.is_rotor_damping(total - damping, slope, self.known.local.hub_height):
@@ -268,7 +282,11 @@ class Separator:
             reliable = abs(load[2] - weight[2]) < BALANCE_RTOL * gravity * platform[2, 2]
         else:
             load = separation.load_from_stiffness(condense(turbine, turbine.dofs[:r]), gravity)
-            method, reliable = "the stiffness matrix, which gives thrust and torque roughly", False
+            method, reliable = "the stiffness matrix", False
+            if (torque := _rotor_torque(files)) is not None:
+                load[3] = weight[3] + torque - self.known.local.hub_height * load[1]
+            else:
+                method += ", whose rotor torque may be wrong by 20 %"
         local, wind = self.known.local, load - weight
         load[2] = weight[2] + wind[0] * np.tan(local.rotor.tilt - point[4])
         reliable &= abs(wind[4] / (wind[0] * local.hub_height) - 1) < 0.1
@@ -283,15 +301,27 @@ def _acceleration(files: LinFiles) -> np.ndarray:
     return np.mean(known, axis=0) if known else np.zeros(len(rates))
 
 
+def _rotor_torque(files: LinFiles) -> float | None:
+    """Return the mean aerodynamic torque [N m], if the outputs give it."""
+    torque, thrust, cp, ct = (
+        files.mean_output(f"Rt(Aero|Fld){n}") for n in ("Mxh", "Fxh", "Cp", "Ct")
+    )
+    if torque is None and (shaft := files.mean_output("RotTorq")) is not None:
+        return KILO * shaft
+    if torque is None and thrust and cp and ct and (speed := files.records[0].rotor_speed):
+        return thrust * cp / ct * files.entry.wind_speed / speed
+    return torque
+
+
 def _with_outputs(files: LinFiles, load: np.ndarray, height: float) -> tuple[np.ndarray, list[str]]:
     """Replace components of a load (6,) with the tower-base outputs; also name the missing ones."""
     turn, base = platform_rotation(PLATFORM_DOFS, files.inputs.axes), np.array([0.0, 0.0, height])
     at_base, missing = move_force(load @ turn, base), []
     for k, channel in enumerate(TOWER_BASE_LOADS):
-        if (index := output_index(files.records[0], channel)) is None:
+        if (mean := files.mean_output(channel)) is None:
             missing.append(channel)
         else:
-            at_base[k] = KILO * np.mean([record.output_point[index] for record in files.records])
+            at_base[k] = KILO * mean
     return turn @ move_force(at_base, -base), missing
 
 

@@ -14,7 +14,7 @@ from fowtio.errors import FormatError, ModelError
 from fowtio.formats.openfast.fast7 import read_fast7_lin
 from fowtio.formats.openfast.linearisation import read_linearisation
 from fowtio.study.case import LinearisationEntry
-from model.linearisation.load_inputs import LoadInputs
+from model.linearisation.load_inputs import LoadInputs, output_index
 from model.linearisation.state_space import Linearisation
 from model.linearisation.turbine import in_model_axes, mechanical_dofs
 
@@ -46,11 +46,23 @@ class LinFiles:
         return span(self.entry.files)
 
     @cached_property
+    def masses(self) -> list[np.ndarray]:
+        """At least the platform and tower rows of each record's mass matrix; empty if unknown."""
+        if self.inputs.complete:
+            return [LoadInputs(record).mass_rows for record in self.records]
+        return [mass for mass in map(written_mass, self.records) if mass is not None]
+
+    @property
     def mass(self) -> np.ndarray | None:
-        """Mass matrix of all contents in platform motions and tower modes, if the files give it."""
-        mass = self.inputs.mass_rows if self.inputs.complete else written_mass(self.records[0])
+        """Mass matrix of the first record in platform motions and tower modes, if it is known."""
         size = len(self.inputs.point)
-        return None if mass is None else mass[:size, :size]
+        return self.masses[0][:size, :size] if self.masses else None
+
+    def mean_output(self, channel: str) -> float | None:
+        """Return the azimuth average of an output channel in its own unit, None without it."""
+        if (index := output_index(self.records[0], channel)) is None:
+            return None
+        return float(np.mean([record.output_point[index] for record in self.records]))
 
     def links(self, *modules: str) -> bool:
         """Return whether the header names one of these OpenFAST modules."""

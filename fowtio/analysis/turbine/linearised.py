@@ -4,20 +4,27 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import replace
-from pathlib import Path
 
 import numpy as np
 
 from fowtio.alerts import WARNING, Alert
+from fowtio.analysis.turbine.lin_files import (
+    FAST7,
+    SPEED_TOLERANCE,
+    deck_beside,
+    entry_records,
+    record_alerts,
+    span,
+    written_mass,
+)
 from fowtio.analysis.turbine.subtracted_parts import has_ballast, subtracted_parts
 from fowtio.analysis.turbine.tabulated import with_structure
 from fowtio.analysis.turbine_point import TurbinePoint
 from fowtio.deck.deck import Deck, read_deck
 from fowtio.deck.turbine.blade import flexible_structure
+from fowtio.deck.turbine.elastodyn import ElastoDyn
 from fowtio.errors import FormatError, ModelError
-from fowtio.formats.openfast.fast7 import read_fast7_lin
 from fowtio.formats.openfast.input import read_input
-from fowtio.formats.openfast.linearisation import read_linearisation
 from fowtio.study.case import LinearisationEntry
 from model.aero.performance import RotorDerivatives, rotor_frame
 from model.conventions import PLATFORM_DOFS, platform_indices
@@ -46,9 +53,6 @@ from model.structure.turbine import (
 )
 from model.values import differences
 
-FAST7 = "FAST v7"
-WIND_TOLERANCE = 0.1  # m/s between a file's header and the study; headers have four decimals
-SPEED_TOLERANCE = 0.02  # of the rotor speed; trimming leaves less
 PITCH_TOLERANCE = 0.5  # deg
 MASS_TOLERANCE = 0.01
 TOWER_TOLERANCE = 0.1  # of its stiffness; gravity and air change it by up to 5 %
@@ -77,17 +81,17 @@ def linearised_turbine(
     records, lin_deck, parts, notes = _checked_records(entry, deck)
     try:
         turbine, more = _turbine_alone(entry, records, lin_deck, parts, by_blades)
-        turbine, free = _without_free_dofs(turbine)
-        notes += _check_tower(entry, condense(turbine, PLATFORM_DOFS + TOWER_MODES), lin_deck)
+        turbine, free = without_free_dofs(turbine)
+        notes += tower_alerts(entry, turbine, lin_deck.elastodyn)
     except ValueError as error:
         raise ModelError(str(error)) from None
-    more += [f"{', '.join(free)} held, nothing restores it"] if free else []
+    more += free
     own = deck.elastodyn.structure
     original = _as_linearised(own, lin_deck.elastodyn.structure)
     if changed := differences(original, own):
         turbine = with_structure(turbine, original, own)
         more.append(f"{', '.join(changed)} taken from the study's deck instead of LinDeck")
-    notes += [f"{_span(entry.files)}: {note}" for note in more]
+    notes += [f"{span(entry.files)}: {note}" for note in more]
     turbine = replace(turbine, wind_speed=entry.wind_speed)
     return TurbinePoint(matrices=turbine, notes=tuple(notes), subtracted_parts=parts)
 
@@ -135,14 +139,14 @@ def linearised_rotor(entry: LinearisationEntry, deck: Deck) -> RotorDerivatives:
             found=f"{len(record.input_names)} inputs, not all of these",
             hint="Linearise with LinInputs 1",
         )
-    turbine = turbine_of_linearisation(linearised, parts, source=_span(entry.files))
+    turbine = turbine_of_linearisation(linearised, parts, source=span(entry.files))
     modes = [d for d in turbine.dofs if d in TOWER_MODES]
     bent = [turbine.point[turbine.dofs.index(d)] for d in modes]
     return linearised_rotor_point(
         replace(turbine, wind_speed=entry.wind_speed),
         linearised.pitch_force,
         rotor_frame(structure, modes, bent).axis,
-        pitch=_pitch(record, lin_deck),
+        pitch=blade_pitch(record, lin_deck.elastodyn.blade_pitch),
         torque=float(torque) * gear_ratio,
     )
 
@@ -151,7 +155,7 @@ def _checked_records(
     entry: LinearisationEntry, deck: Deck
 ) -> tuple[list[Linearisation], Deck, tuple[ConstantMatrices, ...], list[str | Alert]]:
     """Records in the model's axes, their deck, its parts beside the turbine, and notes."""
-    records = _records(entry)
+    records = entry_records(entry)
     lin_deck, notes = _deck_of(entry, deck, records[0])
     _check_modules(records[0], lin_deck)
     notes += _check_operating_point(entry, records, lin_deck)
@@ -191,7 +195,7 @@ def _turbine_alone(
     turbine = turbine_of_linearisation(
         linearised,
         parts,
-        source=_span(entry.files),
+        source=span(entry.files),
         gravity=None if from_deck else lin_deck.gravity,
         rigid_mass=_rigid_mass(lin_deck, linearised.dofs, linearised.point),
         hub_motion=hub_motion(structure, linearised.dofs),
@@ -205,13 +209,19 @@ def _turbine_alone(
             "the turbine's stiffness in the platform's motions is that of its weight"
         )
     if by_blades:
-        wind = wind_from_blade_inputs(records, linearised, structure.rotor.blades)
-        sampling = sensitivity(wind, linearised.rotor_speed)
-        turbine = replace(turbine, gradient_force=wind.gradient_force, sampling=sampling)
-        notes.append(
-            f"wind's gradients and sampling from the inputs of {len(wind.radius)} nodes per blade"
-        )
+        turbine, note = with_blade_inputs(turbine, records, linearised, structure.rotor.blades)
+        notes.append(note)
     return turbine, notes
+
+
+def with_blade_inputs(
+    turbine: TurbineMatrices, records: Sequence[Linearisation], whole: SecondOrder, blades: int
+) -> tuple[TurbineMatrices, str]:
+    """Take the wind gradients and the rotational sampling from the blade node inputs."""
+    wind = wind_from_blade_inputs(records, whole, blades)
+    sampling = sensitivity(wind, whole.rotor_speed)
+    note = f"wind's gradients and sampling from the inputs of {len(wind.radius)} nodes per blade"
+    return replace(turbine, gradient_force=wind.gradient_force, sampling=sampling), note
 
 
 def hub_motion(structure: TurbineStructure, dofs: Sequence[str]) -> np.ndarray:
@@ -233,47 +243,29 @@ def hub_motion(structure: TurbineStructure, dofs: Sequence[str]) -> np.ndarray:
 # --- files and the deck that made them ------------------------------------------------------------
 
 
-def _records(entry: LinearisationEntry) -> list[Linearisation]:
-    """Records of all files, one per azimuth; a FAST v7 file holds several."""
-    if not _is_fast7(entry.files[0]):
-        return [read_linearisation(path) for path in entry.files]
-    return [record for path in entry.files for record in read_fast7_lin(path)]
-
-
-def _is_fast7(path: Path) -> bool:
-    with path.open("rb") as file:
-        return b"Linearized model:" not in file.read(1000)
-
-
 def _deck_of(
     entry: LinearisationEntry, deck: Deck, record: Linearisation
 ) -> tuple[Deck, list[str | Alert]]:
     """Deck that made a linearisation: the one named, the one beside it, or the study's own."""
     if entry.deck is not None:
         return read_deck(entry.deck), []
-    source = _span(entry.files)
+    source = span(entry.files)
     if FAST7 in record.modules:
         dry = replace(deck, hydrodyn=None, mooring=None, mooring_path=None)
         return dry, [
             f"{source}: no LinDeck named, taken as made with the study's turbine and platform, "
             "without water and moorings"
         ]
-    beside = entry.files[0].with_name(entry.files[0].name.split(".")[0] + ".fst")
-    if beside.is_file():
+    if beside := deck_beside(entry.files[0]):
         return read_deck(beside), [f"{source}: made by the deck beside it, {beside.name}"]
-    return deck, [f"{source}: no LinDeck named, taken as made by the study's own deck"]
+    message = f"{source}: the files are assumed to contain all parts of the study's deck."
+    remedy = "Name in LinDeck the deck that made the files."
+    return deck, [Alert(severity=WARNING, code="linearisation", message=message, remedy=remedy)]
 
 
 def _check_modules(record: Linearisation, lin_deck: Deck) -> None:
     """Check that the modules that were linked are those of the deck."""
     linked = {name.lower().split()[0] for name in record.modules}
-    if "beamdyn" in linked:
-        raise FormatError(
-            record.source,
-            expected="blades of ElastoDyn",
-            found="BeamDyn",
-            hint="Linearise with CompElast 1",
-        )
     if not linked or FAST7 in record.modules:
         return
     wanted = (
@@ -296,38 +288,13 @@ def _check_modules(record: Linearisation, lin_deck: Deck) -> None:
 def _check_operating_point(
     entry: LinearisationEntry, records: Sequence[Linearisation], lin_deck: Deck
 ) -> list[Alert]:
-    """Notes on rotor speed and pitch that differ from the deck's.
-
-    Another wind speed, or a mixture of rotor speeds, is an error: thrust and damping of another
-    wind speed are wrong by tens of per cent, and the remedy is one number.
-    """
-    first = records[0]
-    for record in records:
-        if (
-            record.wind_speed is not None
-            and abs(record.wind_speed - entry.wind_speed) > WIND_TOLERANCE
-        ):
-            raise FormatError(
-                record.source,
-                expected=f"a linearisation at {entry.wind_speed:g} m/s, as in the study",
-                found=f"{record.wind_speed:g} m/s in its header",
-                hint="Change WindSpeed or LinFiles in the table of NLin",
-            )
-        if abs(record.rotor_speed - first.rotor_speed) > SPEED_TOLERANCE * first.rotor_speed:
-            raise FormatError(
-                record.source,
-                expected=(
-                    f"{first.rotor_speed:g} rad/s, the rotor speed of {Path(first.source).name}"
-                ),
-                found=f"{record.rotor_speed:g} rad/s",
-                hint="LinFiles must match the files of one operating point only",
-            )
-    deck = lin_deck.elastodyn
-    notes = _check_azimuths(entry, records, deck.structure.rotor.blades)
+    """Return alerts about the records, and for a rotor speed or pitch that is not the deck's."""
+    first, deck = records[0], lin_deck.elastodyn
+    notes = list(record_alerts(entry, records, deck.structure.rotor.blades))
     if entry.deck is None or "generator_azimuth" in first.state_dof:
         return notes
     turns = [x * 30 / np.pi for x in (first.rotor_speed, deck.rotor_speed)]
-    pitch = np.degrees([_pitch(first, lin_deck), deck.blade_pitch])
+    pitch = np.degrees([blade_pitch(first, lin_deck.elastodyn.blade_pitch), deck.blade_pitch])
     for differs, name, unit, (found, expected) in (
         (
             abs(turns[0] - turns[1]) > SPEED_TOLERANCE * max(turns[1], 1.0),
@@ -343,21 +310,22 @@ def _check_operating_point(
                 Alert(
                     severity=WARNING,
                     code="linearisation",
-                    message=f"{_span(entry.files)}: {text}.",
+                    message=f"{span(entry.files)}: {text}.",
                     remedy="Name in LinDeck the deck that made the files.",
                 )
             )
     return notes
 
 
-def _check_tower(
-    entry: LinearisationEntry, turbine: TurbineMatrices, lin_deck: Deck
+def tower_alerts(
+    entry: LinearisationEntry, turbine: TurbineMatrices, elastodyn: ElastoDyn
 ) -> list[Alert]:
     """Alert when the tower of a linearisation is not that of its deck."""
     name = TOWER_MODES[0]
     if name not in turbine.dofs:
         return []
-    parked = structural_matrices(lin_deck.elastodyn.structure, (name,))
+    turbine = condense(turbine, PLATFORM_DOFS + TOWER_MODES)
+    parked = structural_matrices(elastodyn.structure, (name,))
     own, expected = (float(np.diag(t.stiffness)[t.dofs.index(name)]) for t in (turbine, parked))
     if abs(own / expected - 1) < TOWER_TOLERANCE:
         return []
@@ -365,38 +333,15 @@ def _check_tower(
         Alert(
             severity=WARNING,
             code="linearisation",
-            message=f"{_span(entry.files)}: the tower's fore-aft stiffness is {own / expected:.1f} "
-            f"times that of {lin_deck.path.name}.",
+            message=f"{span(entry.files)}: the tower's fore-aft stiffness is {own / expected:.1f} "
+            f"times that of {elastodyn.path.name}.",
             remedy="Name in LinDeck the deck that made the files.",
         )
     ]
 
 
-def _check_azimuths(
-    entry: LinearisationEntry, records: Sequence[Linearisation], blades: int
-) -> list[Alert]:
-    """Alert when the azimuths do not average out what the passing blades change.
-
-    They do at equal steps of a revolution, or of the angle between blades.
-    """
-    if records[0].rotor_speed < 0.01:
-        return []
-    left = abs(np.mean([np.exp(1j * blades * r.azimuth) for r in records]))
-    if left < 0.02:  # one file of 36 is missing: 0.028
-        return []
-    what = "there is one azimuth" if len(records) == 1 else "azimuths are not equally spaced"
-    return [
-        Alert(
-            severity=WARNING,
-            code="azimuths",
-            message=f"{_span(entry.files)}: {what}, so the effect of the passing blades remains.",
-            remedy="Linearise at equal steps over a revolution, and name all files in LinFiles.",
-        )
-    ]
-
-
-def _pitch(record: Linearisation, lin_deck: Deck) -> float:
-    """Blade pitch [rad] at the operating point: of an input or an output, else the deck's."""
+def blade_pitch(record: Linearisation, default: float) -> float:
+    """Blade pitch [rad] at the operating point: of an input or an output, else the default."""
     for name, value in zip(record.input_names, record.input_point, strict=True):
         if name.startswith(
             ("ED Blade 1 pitch", "rotor collective blade pitch", "individual pitch")
@@ -405,16 +350,7 @@ def _pitch(record: Linearisation, lin_deck: Deck) -> float:
     for name, value in zip(record.output_names, record.output_point, strict=True):
         if name.startswith(("ED BldPitch1,", "ED BlPitch1,")):
             return float(np.radians(value))
-    return lin_deck.elastodyn.blade_pitch
-
-
-def _span(files: Sequence[Path]) -> str:
-    """Short name of one or several files."""
-    return (
-        files[0].name
-        if len(files) == 1
-        else f"{files[0].parent.name}/{files[0].name} to {files[-1].name} ({len(files)} azimuths)"
-    )
+    return default
 
 
 # --- mass -----------------------------------------------------------------------------------------
@@ -440,7 +376,9 @@ def _with_deck_mass(
     records: Sequence[Linearisation], lin_deck: Deck, subtracted_parts: Sequence[ConstantMatrices]
 ) -> list[Linearisation]:
     """Records with generalised forces of the deck's structure, free of ElastoDyn's finite steps."""
-    alone = flexible_structure(lin_deck.elastodyn, _pitch(records[0], lin_deck))
+    alone = flexible_structure(
+        lin_deck.elastodyn, blade_pitch(records[0], lin_deck.elastodyn.blade_pitch)
+    )
     loaded = replace(alone, structure=lin_deck.elastodyn.structure)
     own = loaded if FAST7 in records[0].modules else alone
     dofs, indices, rates = mechanical_dofs(records[0])
@@ -463,10 +401,8 @@ def _with_deck_mass(
 
 def _mass_of_file(record: Linearisation, dofs: Sequence[str], expected: np.ndarray) -> np.ndarray:
     """Mass matrix of the deck, or of a second-order FAST v7 file; FormatError when they differ."""
-    if "M" not in record.jacobians:
+    if (mass := written_mass(record)) is None:
         return expected
-    sign = np.array([-1.0 if d.startswith("tower_ss") else 1.0 for d in dofs])
-    mass = sign[:, None] * record.jacobians["M"] * sign
     for k, dof in enumerate(dofs):
         if dof in PLATFORM_DOFS[:3] and abs(mass[k, k] / expected[k, k] - 1) > MASS_TOLERANCE:
             raise FormatError(
@@ -524,8 +460,8 @@ def _with_structural_weight(
     return replace(turbine, stiffness=stiffness)
 
 
-def _without_free_dofs(turbine: TurbineMatrices) -> tuple[TurbineMatrices, list[str]]:
-    """Turbine with rotor and nacelle held where nothing restores them, and what is held.
+def without_free_dofs(turbine: TurbineMatrices) -> tuple[TurbineMatrices, list[str]]:
+    """Turbine with rotor and nacelle held where nothing restores them, and a note on it.
 
     Such a degree of freedom cannot be condensed statically.
     """
@@ -537,4 +473,5 @@ def _without_free_dofs(turbine: TurbineMatrices) -> tuple[TurbineMatrices, list[
     ]
     if not free:
         return turbine, []
-    return turbine.with_dofs(tuple(d for d in turbine.dofs if d not in free)), free
+    kept = tuple(d for d in turbine.dofs if d not in free)
+    return turbine.with_dofs(kept), [f"{', '.join(free)} held, nothing restores it"]

@@ -4,9 +4,11 @@ from __future__ import annotations
 
 from dataclasses import dataclass, replace
 
-from fowtio.analysis.model import Model
+from fowtio.alerts import WARNING, Alert
+from fowtio.analysis.model import NAME_ELASTODYN, Model
 from fowtio.analysis.turbine_point import TurbinePoint
 from fowtio.analysis.wind import turbulent_wind
+from fowtio.errors import ModelError
 from fowtio.study.load_cases import Operation
 from model.aero.parked import parked_turbine
 from model.dynamics.settings import Settings
@@ -28,6 +30,8 @@ class ParkedTurbine:
     def at(self, model: Model, operation: Operation, settings: Settings) -> TurbinePoint:
         """Return the turbine in an operating condition that this model covers."""
         air, speed = model.aerodynamics, operation.wind_speed
+        if model.equivalent_structure:
+            return _in_calm_air(model, operation, settings)
         if operation.parked is None or air is None:
             note = "parked turbine from the structural data; blades rigid, no air"
             if operation.parked is not None:
@@ -47,3 +51,22 @@ class ParkedTurbine:
         )
         note = "parked turbine in wind: loads of AeroDyn's polars on blades and tower"
         return TurbinePoint(matrices=matrices, notes=(note,))
+
+
+def _in_calm_air(model: Model, operation: Operation, settings: Settings) -> TurbinePoint:
+    """Return the linearisation at 0 m/s in place of a structure whose stiffness is unknown."""
+    calm = operation._replace(wind_speed=0.0, parked=None)
+    table = next((turbine for turbine in model.turbines if turbine.covers(calm)), None)
+    if table is None:
+        raise ModelError(
+            f"the parked turbine needs a linearisation at 0 m/s; add one, or {NAME_ELASTODYN}"
+        )
+    point = table.at(model, calm, settings)
+    alert = Alert(
+        severity=WARNING,
+        code="linearisation",
+        message="The parked turbine has no wind loads, since it was linearised in calm air.",
+        remedy="Name a Deck with AeroDyn's files for load cases with a parked rotor in wind.",
+    )
+    matrices = replace(point.matrices, wind_speed=operation.wind_speed)
+    return replace(point, matrices=matrices, notes=(*point.notes, alert))

@@ -4,54 +4,68 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import fields, replace
+from functools import partial
 from pathlib import Path
 
 import numpy as np
 
 from fowtio.analysis.model import Model, TurbineModel
 from fowtio.analysis.turbine.controlled import ControlledTurbine
+from fowtio.analysis.turbine.identified import Separator
+from fowtio.analysis.turbine.lin_files import LinFiles, deck_beside
 from fowtio.analysis.turbine.linearised import linearised_rotor, linearised_turbine
+from fowtio.analysis.turbine.structure import KnownTurbine
+from fowtio.analysis.turbine.subtracted_parts import model_parts, subtracted_parts
 from fowtio.analysis.turbine.tabulated import TabulatedTurbine
 from fowtio.analysis.turbine_point import TurbinePoint
 from fowtio.deck.aerodyn import read_aerodynamics, read_dynamic_inflow
-from fowtio.deck.deck import Deck
+from fowtio.deck.deck import Deck, read_deck
 from fowtio.deck.turbine.blade import edge_mode, flap_mode
 from fowtio.deck.turbine.servodyn import VariableSpeed
-from fowtio.errors import FormatError, ModelError
+from fowtio.errors import CaseError, FormatError, ModelError, Problem
 from fowtio.formats.openfast.input import read_input
 from fowtio.formats.openfast.rotor_table import read_rotor_table
-from fowtio.study.case import ALL_DOFS, LinearisationEntry, Study
+from fowtio.study.case import ALL_DOFS, Study
 from model.aero.dynamic_inflow import DynamicInflow
 from model.aero.edgewise import EdgeMode
+from model.linearisation.load_inputs import has_free_platform
 from model.rotor.controller import PASS, RotorController, TorqueControl
 from model.rotor.linear_controller import ROTOR_AZIMUTH, RotorSchedule
 
+_OPEN_LOOP = "rotor speed and blade pitch are held at the values of the turbine's matrices"
 
-def with_turbine(model: Model, study: Study, deck: Deck) -> tuple[Model, list[str]]:
+
+def with_turbine(
+    model: Model, study: Study, deck: Deck | None, known: KnownTurbine, files: Sequence[LinFiles]
+) -> tuple[Model, list[str]]:
     """Return a model with the turbine of a study, and notes on what could not be read."""
+    if study.thrust_table:
+        model = replace(model, thrust_table=read_rotor_table(study.thrust_table))
+    if deck is None:
+        if study.rotor is not None:
+            study.require_deck("a RotorTable")
+        tabulated = _tabulated(model, study, None, known, files)
+        return replace(model, turbines=tabulated), [_OPEN_LOOP] if study.wind_speeds else []
     notes, air = [], None
     try:
         air = read_aerodynamics(deck)
     except FormatError as error:
         if deck.aerodynamics or any(case.parked for case in study.states):
             notes.append(f"AeroDyn's blades and tower are not used: {error}")
-    model = replace(
-        model,
-        aerodynamics=air,
-        edge_mode=None if air is None else _edge_mode(deck),
-        thrust_table=read_rotor_table(study.thrust_table) if study.thrust_table else None,
-    )
+    model = replace(model, aerodynamics=air, edge_mode=None if air is None else _edge_mode(deck))
     controller, table = _controller(study, deck)
     closed_loop = isinstance(controller, RotorController)
     in_loop = [e for e in study.linearisations if closed_loop and e.wind_speed > 0]
     tabulated = _tabulated(
-        model, study, deck, [e for e in study.linearisations if e not in in_loop]
+        model, study, deck, known, [each for each in files if each.entry not in in_loop]
     )
     if model.dofs == ALL_DOFS and not (tabulated or closed_loop):
         model = replace(model, dofs=deck.elastodyn.dofs)
     if controller is None:
         if deck.aerodynamics and not tabulated:
             notes.append("the turbine cannot operate in wind; see fowtio init --deck")
+        elif deck.has_controller:
+            notes.append(f"the deck's controller is not used: {_OPEN_LOOP}")
         return replace(model, turbines=tabulated), notes
     elastodyn = read_input(deck.elastodyn.path)
     controlled = ControlledTurbine(
@@ -75,7 +89,7 @@ def _edge_mode(deck: Deck) -> EdgeMode | None:
 
 
 def _tabulated(
-    model: Model, study: Study, deck: Deck, entries: Sequence[LinearisationEntry]
+    model: Model, study: Study, deck: Deck | None, known: KnownTurbine, files: Sequence[LinFiles]
 ) -> tuple[TabulatedTurbine, ...]:
     """Return the turbine models of the linearisation files and of the TurbineFile."""
     by_blades = study.options.wind_inputs == "blades"
@@ -84,10 +98,35 @@ def _tabulated(
             "WindInputs blades needs linearisations with node inputs (LinInputs = 2); a "
             "TurbineFile or RotorTable has none"
         )
-    tables = [[linearised_turbine(e, deck, by_blades and e.wind_speed > 0) for e in entries]]
+    floater = partial(subtracted_parts, deck) if deck else partial(model_parts, model)
+    separator, points, problems = Separator(known, floater), [], []
+    for each in files:
+        entry, blades = each.entry, by_blades and each.entry.wind_speed > 0
+        if own := _deck_for(each, deck, known):
+            points.append(linearised_turbine(entry, own, blades))
+            continue
+        try:
+            points.append(separator.turbine(each, blades))
+        except ValueError as error:
+            problems.append(Problem(str(error), study.path, entry.line))
+    if problems:
+        raise CaseError(problems)
+    tables = [points]
     if study.turbine is not None:
         tables.append([TurbinePoint(matrices=t) for t in study.turbine.table.turbines])
     return tuple(TabulatedTurbine.of(model, points) for points in tables if points)
+
+
+def _deck_for(files: LinFiles, deck: Deck | None, known: KnownTurbine) -> Deck | None:
+    """Return the deck for `linearised_turbine`; None if the files' contents must be identified."""
+    entry = files.entry
+    if deck is None:
+        if entry.deck is None or known.elastodyn is None:
+            return None
+        return replace(read_deck(entry.deck), elastodyn=known.elastodyn)
+    if entry.deck or deck_beside(entry.files[0]) or not has_free_platform(files.inputs.dofs):
+        return deck
+    return None
 
 
 def _controller(

@@ -119,7 +119,9 @@ def missing_turbine_inputs(study: Study, files: Sequence[LinFiles]) -> Iterator[
             yield Problem(text, study.path, each.entry.line)
             return
     assert reference is not None
-    required = [f.name for f in fields(TurbineGeometry) if f.default is f.default_factory is MISSING]
+    required = [
+        f.name for f in fields(TurbineGeometry) if f.default is f.default_factory is MISSING
+    ]
     missing = {*required, *known} - _geometry(study, reference).keys()
     for value in (value for value in GEOMETRY if value.key in missing):
         yield Problem(f"{value.name} is missing: {value.description}", study.path)

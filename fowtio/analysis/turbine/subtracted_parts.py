@@ -6,12 +6,13 @@ from collections.abc import Sequence
 
 import numpy as np
 
+from fowtio.analysis.model import Model
 from fowtio.deck.deck import Deck
 from fowtio.deck.hydro import deck_hydro
 from fowtio.deck.hydrodyn import HydroDyn
 from fowtio.deck.morison_elements import drag_members
 from model.conventions import PLATFORM_DOFS
-from model.drag.elements import element_motion, linear_drag, resisted_directions
+from model.drag.elements import DragMembers, element_motion, linear_drag, resisted_directions
 from model.dynamics.force import ConstantMatrices
 from model.structure.contributions import (
     added_mass_contribution,
@@ -47,7 +48,10 @@ def subtracted_parts(lin_deck: Deck, offset: Sequence[float]) -> tuple[ConstantM
         springs = (hydrodyn.preload, hydrodyn.stiffness, hydrodyn.damping)
         out.append(additional_contribution(*springs, name))
         if lin_deck.has_drag:
-            out.append(_drag_of_finite_steps(lin_deck, hydrodyn))
+            drag = drag_members(hydrodyn.members, lin_deck.density)
+            out.append(
+                _drag_of_finite_steps(drag, hydrodyn.quadratic_damping, lin_deck.depth, name)
+            )
         if has_ballast(lin_deck) and not hydrodyn.input.has("NPropSetsCyl"):
             out.append(_early_ballast(lin_deck, hydrodyn))
     if lin_deck.mooring is not None and lin_deck.mooring_path is not None:
@@ -55,24 +59,35 @@ def subtracted_parts(lin_deck: Deck, offset: Sequence[float]) -> tuple[ConstantM
     return tuple(out)
 
 
+def model_parts(model: Model, offset: Sequence[float]) -> tuple[ConstantMatrices, ...]:
+    """Return the `subtracted_parts` of a deck that has the platform and mooring of a model."""
+    source = "study"
+    return (
+        platform_contribution(model.platform, model.gravity, source),
+        hydrostatic_contribution(model.hydro, source),
+        added_mass_contribution(model.hydro, source),
+        _drag_of_finite_steps(model.drag, model.quadratic_damping, model.depth, source),
+        *([model.additional] if model.additional else []),
+        *([mooring_contribution(model.mooring, offset, source)] if model.mooring else []),
+    )
+
+
 def has_ballast(lin_deck: Deck) -> bool:
     """Whether HydroDyn carries ballast in filled members."""
     return lin_deck.hydrodyn is not None and bool(lin_deck.hydrodyn.fillings)
 
 
-def _drag_of_finite_steps(lin_deck: Deck, hydrodyn: HydroDyn) -> ConstantMatrices:
+def _drag_of_finite_steps(
+    members: DragMembers, quadratic: np.ndarray, depth: float, source: str
+) -> ConstantMatrices:
     """Damping that HydroDyn's finite velocity steps make of quadratic drag in still water."""
-    members = drag_members(hydrodyn.members, lin_deck.density)
-    step = np.radians(0.02) * max(lin_deck.depth, 1.0) if np.isfinite(lin_deck.depth) else 0.0
-    damping = hydrodyn.quadratic_damping * np.repeat([step, ROTATION_STEP], 3)
+    step = np.radians(0.02) * max(depth, 1.0) if np.isfinite(depth) else 0.0
+    damping = quadratic * np.repeat([step, ROTATION_STEP], 3)
     if len(members):
         motion = element_motion(members, resisted_directions(members))
         damping = damping + linear_drag(members, motion, step * np.eye(2))[0]
     return ConstantMatrices(
-        "drag at HydroDyn's velocity step",
-        PLATFORM_DOFS,
-        source=hydrodyn.path.name,
-        damping=damping,
+        "drag at HydroDyn's velocity step", PLATFORM_DOFS, source=source, damping=damping
     )
 
 

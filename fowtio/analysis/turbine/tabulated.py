@@ -7,7 +7,7 @@ from dataclasses import dataclass, replace
 
 import numpy as np
 
-from fowtio.analysis.model import Model
+from fowtio.analysis.model import NAME_ELASTODYN, Model
 from fowtio.analysis.turbine_point import TurbinePoint
 from fowtio.errors import ModelError
 from fowtio.study.case import ALL_DOFS
@@ -23,10 +23,10 @@ from model.structure.tower import TOWER_MODES
 from model.structure.turbine import TurbineMatrices, TurbineStructure, condense, structural_matrices
 from model.values import differences
 
+_POSITIONS = ("accelerometer", "reference_point")
 # Data that enter the matrices linearly and leave the aerodynamic terms unchanged
 _ADJUSTABLE = (
-    "accelerometer",
-    "reference_point",
+    *_POSITIONS,
     "gravity",
     "nacelle.",
     "tower.station",
@@ -116,7 +116,8 @@ class TabulatedTurbine:
         if turbine.wind_speed > 0:
             changed += differences(self.aerodynamics, model.aerodynamics, "aerodynamics")
             changed += differences(self.air_density, model.air_density, "air_density")
-        if fixed := [name for name in changed if not name.startswith(_ADJUSTABLE)]:
+        adjustable = _POSITIONS if model.equivalent_structure else _ADJUSTABLE
+        if fixed := [name for name in changed if not name.startswith(adjustable)]:
             raise ModelError(
                 f"{', '.join(fixed)} cannot be changed, because the turbine's matrices come from "
                 f"{turbine.source}. Linearise the changed turbine, or use a study without "
@@ -129,6 +130,11 @@ class TabulatedTurbine:
             turbine, missing = with_locked_dofs(
                 turbine, model.structure, (*PLATFORM_DOFS, *model.dofs)
             )
+            if missing and model.equivalent_structure:
+                raise ModelError(
+                    f"{point.matrices.source} lacks {', '.join(missing)}; remove it from DOFs, or"
+                    f" {NAME_ELASTODYN}"
+                )
             if missing:
                 text = f"{', '.join(missing)} locked there: from the structure, rotor at rest"
                 notes = (*notes, f"{point.matrices.source}: {text}")

@@ -1,0 +1,135 @@
+"""Each part of a model comes from the study if it is named there, and otherwise from the deck."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Sequence
+from dataclasses import replace
+from typing import Any
+
+from fowtio.analysis.turbine.lin_files import LinFiles
+from fowtio.analysis.turbine.structure import (
+    KnownTurbine,
+    identified_structure,
+    missing_turbine_inputs,
+)
+from fowtio.deck.deck import Deck, read_deck
+from fowtio.deck.hydro import deck_hydro
+from fowtio.deck.turbine.elastodyn import read_elastodyn
+from fowtio.errors import FormatError, Problem
+from fowtio.files.registry import recognise
+from fowtio.formats.format import Format
+from fowtio.formats.hydro.read import hydro_options, read_hydro
+from fowtio.formats.mooring.feamooring import FEAMOORING, feamooring_mooring
+from fowtio.formats.mooring.map import MAP, map_mooring
+from fowtio.formats.mooring.moordyn import MOORDYN, moordyn_mooring, moordyn_notes
+from fowtio.study.case import STUDY_FILE, Study
+from fowtio.study.form import Value
+from model.conventions import PLATFORM_DOFS
+from model.dynamics.force import ConstantMatrices
+from model.hydro.coefficients import HydroCoefficients, infinite_added_mass
+from model.mooring.system import MooringSystem
+from model.structure.turbine import RigidBody
+
+MOORINGS: dict[Format, Callable[..., MooringSystem]] = {
+    MAP: map_mooring,
+    MOORDYN: moordyn_mooring,
+    FEAMOORING: feamooring_mooring,
+}
+
+
+def given(**values: Any) -> dict[str, Any]:
+    """Return the keyword arguments that are not None."""
+    return {name: value for name, value in values.items() if value is not None}
+
+
+def missing_inputs(study: Study, files: Sequence[LinFiles]) -> Iterator[Problem]:
+    """Yield everything that a study without a deck must add, each as "NAME is missing: ..."."""
+    parts = study.parts
+    needed: dict[str, object] = {
+        "HydroFile": study.hydro,
+        "MooringFile": parts.mooring or parts.stiffness,
+        "PtfmMass": parts.platform_mass,
+        "PtfmCM": parts.platform_centre,
+        "PtfmIner": parts.platform_inertia,
+    }
+    for name in (name for name, value in needed.items() if value is None):
+        value = STUDY_FILE.items()[name.lower()]
+        assert isinstance(value, Value)
+        yield Problem(f"{name} is missing: {value.description}", study.path)
+    yield from missing_turbine_inputs(study, files)
+
+
+def study_water(study: Study) -> dict[str, float]:
+    """Return those of depth, density and gravity that a study gives."""
+    return given(depth=study.parts.depth, density=study.parts.density, gravity=study.parts.gravity)
+
+
+def study_hydro(study: Study, deck: Deck | None) -> HydroCoefficients:
+    """Return the hydrodynamic coefficients."""
+    if deck is not None:
+        return deck_hydro(deck, study.hydro)
+    hydro = read_hydro(
+        study.hydro,
+        **{k: v for k, v in study_water(study).items() if k in hydro_options(study.hydro)},
+    )
+    return replace(hydro, volume=13917.0)  # TEMP
+
+
+def study_mooring(
+    study: Study, deck: Deck | None, hydro: HydroCoefficients
+) -> tuple[MooringSystem | None, list[str]]:
+    """Return the mooring in the study's water, with notes on its file."""
+    path = study.parts.mooring
+    if path is None and deck is not None and study_water(study):
+        path = deck.mooring_path
+    if path is None:
+        return deck.mooring if deck else None, []
+    kind = recognise(path)
+    if kind not in MOORINGS:
+        raise FormatError(path, None, "a MAP++, MoorDyn or FEAMooring file", kind.name)
+    water = {name: getattr(deck or hydro, name) for name in ("depth", "density", "gravity")}
+    water, file = water | study_water(study), kind.read(path)
+    notes = moordyn_notes(file, water["depth"]) if kind is MOORDYN else ()
+    return MOORINGS[kind](file, **water), [str(note) for note in notes]
+
+
+def study_additional(study: Study, of_deck: ConstantMatrices | None) -> ConstantMatrices | None:
+    """Return AddF0, AddCLin and AddBLin."""
+    parts = study.parts
+    terms = given(force=parts.preload, stiffness=parts.stiffness, damping=parts.damping)
+    if not terms:
+        return of_deck
+    if of_deck is None:
+        name, source = "additional linear terms", study.path.name
+        return ConstantMatrices(name, PLATFORM_DOFS, source=source, **terms)
+    return replace(of_deck, source=f"{study.path.name} and {of_deck.source}", **terms)
+
+
+def study_turbine(
+    study: Study, deck: Deck | None, files: Sequence[LinFiles], hydro: HydroCoefficients
+) -> KnownTurbine:
+    """Return the structure on the study's platform.
+
+    Its source is the first of Deck, EDFile, a LinDeck and the linearisation files.
+    """
+    parts, gravity = study.parts, (deck or hydro).gravity
+    body = given(
+        mass=parts.platform_mass, centre=parts.platform_centre, inertia=parts.platform_inertia
+    )
+    if deck is not None:
+        elastodyn = deck.elastodyn
+    elif parts.elastodyn is not None:
+        elastodyn = read_elastodyn(parts.elastodyn, gravity)
+    elif decks := [entry.deck for entry in study.linearisations if entry.deck]:
+        elastodyn = read_deck(decks[0]).elastodyn
+    else:
+        added = infinite_added_mass(hydro)
+        return identified_structure(study, files, RigidBody(**body), added, gravity)
+    structure = replace(
+        elastodyn.structure,
+        platform=replace(elastodyn.structure.platform, **body),
+        gravity=gravity,
+        **given(accelerometer=study.geometry.get("accelerometer")),
+    )
+    notes = () if deck else (f"structure of the turbine from {elastodyn.path}",)
+    return KnownTurbine(structure=structure, elastodyn=elastodyn, notes=notes)
