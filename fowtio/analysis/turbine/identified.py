@@ -41,6 +41,7 @@ from model.structure.turbine import TurbineMatrices, condense, mounted
 
 MAX_ELASTIC_COUPLING = 0.1  # see `elastic_coupling`
 MASS_RTOL = 0.02  # between the tower terms of two mass matrices of the same turbine
+MAX_CORRECTION = 0.005  # of a mass matrix; two fits of the OC4 tower mode differ by 0.3 %
 BALANCE_RTOL = 0.01  # of the weight, as in the alert `balance`
 NEGLIGIBLE = 1e-3  # of the turbine's mass
 
@@ -111,7 +112,7 @@ class Separator:
         candidates = possible_masses(files, parts[0].mass, added)
         blades, declared = self.known.structure.rotor.blades, files.entry.contents
         if files.mass is None:
-            masses = self._turbine_masses(files)
+            masses = self._corrected(files, self._turbine_masses(files))
             below = self._tested_mass(files, [*candidates, *self._others(files, added)], masses[0])
             points = (r.state_point[mechanical_dofs(r)[1]] for r in files.records)
             totals = (mass + below.mass(point) for mass, point in zip(masses, points, strict=True))
@@ -139,6 +140,17 @@ class Separator:
         return [
             self.known.mass(dofs, r.state_point[indices], r.azimuth, pitch) for r in files.records
         ]
+
+    def _corrected(self, files: LinFiles, masses: list[np.ndarray]) -> list[np.ndarray]:
+        """Apply `mass_correction`, unless it is too large for files of this turbine alone."""
+        if files.inputs.dofs[6:] != ("tower_fa1",) or not files.links("HydroDyn"):
+            return masses
+        _, indices, rates = mechanical_dofs(files.records[0])
+        jacobian = np.mean([r.A[np.ix_(rates, indices)] for r in files.records], axis=0)
+        mean = np.mean(masses, axis=0)
+        change = separation.mass_correction(mean, jacobian, self.known.structure.gravity)
+        small = np.all(change**2 < MAX_CORRECTION**2 * np.outer(np.diag(mean), np.diag(mean)))
+        return [mass + change for mass in masses] if small else masses
 
     def _others(self, files: LinFiles, added: np.ndarray) -> Iterator[Below]:
         """Yield the masses of earlier files, and the platform of ElastoDyn's file."""
