@@ -59,30 +59,16 @@ def elastic_coupling(stiffness: NDArray, mode: int, top_height: float) -> float:
     return float(np.abs(load).max() / abs(stiffness[mode, mode]))
 
 
-def mass_correction(mass: NDArray, jacobian: NDArray, gravity: float) -> NDArray:
-    """Return a small change (7, 7) that makes a mass matrix fit a turbine on springs.
+def mass_correction(mass: NDArray, acceleration: NDArray, force: NDArray) -> NDArray:
+    """Return the least symmetric change (q, q) with which M gives a force (q,) its acceleration.
 
-    Without a platform, M is nearly singular in surge, pitch and the fore-aft mode: an error of 1e-4
-    in M, as from another number of nodes, changes the damping -M A by 5 %. This symmetric update
-    (Powell, 1970) restores two facts: the springs do not load the tower mode, and the mode loads
-    the platform through gravity only. It neglects the rotation of the thrust with the tower top.
-
-    Parameters
-    ----------
-    jacobian : (7, 7) array
-        Accelerations per unit of the platform motions and the first fore-aft mode.
+    This is Powell's symmetric update, scaled with the diagonal of M (Dennis and Schnabel, SIAM
+    Review 21 (1979) 443-459).
     """
-    surge, mode = jacobian[:, 0], jacobian[:, 6]
-    if abs(mass[6] @ surge) <= 1e-3 * abs(mass[0] @ surge):  # 0.5 % of the damping
-        return np.zeros((7, 7))
-    dual = np.diag(mass) * mode / (np.diag(mass) @ mode**2)
-
-    def update(load: NDArray) -> NDArray:
-        return np.outer(load, dual) + np.outer(dual, load) - (load @ mode) * np.outer(dual, dual)
-
-    residual = np.append(gravity * mass[0, 6] * np.eye(6)[4] - mass[:6] @ mode, 0.0)
-    known, free = update(residual), update(np.eye(7)[6])
-    return known - free * ((mass + known)[6] @ surge) / (free[6] @ surge)
+    residual, dual = force - mass @ acceleration, np.diag(mass) * acceleration
+    dual /= dual @ acceleration
+    half = np.outer(residual - (residual @ acceleration) * dual / 2, dual)
+    return half + half.T
 
 
 def is_rotor_damping(damping: NDArray, thrust_slope: float, hub_height: float) -> bool:

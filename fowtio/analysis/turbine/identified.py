@@ -29,6 +29,7 @@ from model.linearisation import separation
 from model.linearisation.load_inputs import KILO, TOWER_BASE_LOADS, LoadInputs
 from model.linearisation.mbc import azimuth_average
 from model.linearisation.turbine import (
+    WIND_INPUTS,
     SecondOrder,
     mechanical_dofs,
     second_order,
@@ -142,15 +143,26 @@ class Separator:
         ]
 
     def _corrected(self, files: LinFiles, masses: list[np.ndarray]) -> list[np.ndarray]:
-        """Apply `mass_correction`, unless it is too large for files of this turbine alone."""
-        if files.inputs.dofs[6:] != ("tower_fa1",) or not files.links("HydroDyn"):
+        """Fit borrowed mass matrices to the files of a turbine on known dampers.
+
+        Without a platform, M is nearly singular: an error of 1e-4, as from another number of nodes,
+        changes the damping -M A by 5 %. A surge velocity with an equal change of the wind loads the
+        dampers alone, which corrects M. The result must keep the tower's elastic forces internal.
+        """
+        known = self.measured_damping if files.entry.damping is None else [files.entry.damping]
+        wind = files.inputs.columns("|".join(WIND_INPUTS))
+        if files.inputs.dofs[6:] != ("tower_fa1",) or not wind or not known:
             return masses
-        _, indices, rates = mechanical_dofs(files.records[0])
-        jacobian = np.mean([r.A[np.ix_(rates, indices)] for r in files.records], axis=0)
-        mean = np.mean(masses, axis=0)
-        change = separation.mass_correction(mean, jacobian, self.known.structure.gravity)
-        small = np.all(change**2 < MAX_CORRECTION**2 * np.outer(np.diag(mean), np.diag(mean)))
-        return [mass + change for mass in masses] if small else masses
+        (_, indices, rates), mass = mechanical_dofs(files.records[0]), np.mean(masses, axis=0)
+        a = np.mean([record.A[rates] for record in files.records], axis=0)
+        b = np.mean([record.B[rates, wind[0]] for record in files.records], axis=0)
+        acceleration, force = -a[:, rates[0]] - b, np.append(known[0][:, 0], 0.0)
+        if abs(force[0] - mass[0] @ acceleration) < MAX_CORRECTION * abs(mass[0] @ b):
+            return masses
+        change = separation.mass_correction(mass, acceleration, force)
+        small = np.all(change**2 < MAX_CORRECTION**2 * np.outer(np.diag(mass), np.diag(mass)))
+        elastic = np.abs((mass + change) @ a[:, indices[6]])
+        return [m + change for m in masses] if small and elastic[0] < 0.01 * elastic[6] else masses
 
     def _others(self, files: LinFiles, added: np.ndarray) -> Iterator[Below]:
         """Yield the masses of earlier files, and the platform of ElastoDyn's file."""
@@ -202,8 +214,9 @@ class Separator:
         if not fitting:
             raise ValueError(
                 f"{files.name} has no mass matrix, and fits that of the study's turbine neither"
-                " alone nor with the platform. Check that all files have the same turbine, and"
-                " PtfmMass, PtfmCM, PtfmIner and HydroFile; or name LinDeck, or use LinInputs 2"
+                " alone nor with the platform. For a turbine on springs, give their AddBLin as"
+                " LinDamping; for a whole system, check PtfmMass, PtfmCM, PtfmIner and HydroFile."
+                " If the turbines differ, name LinDeck or linearise with LinInputs 2"
             )
         return next((b for b in fitting if any(b is m for m in self.measured_masses)), fitting[0])
 
