@@ -22,8 +22,8 @@ from fowtio.analysis.parts import (
 )
 from fowtio.analysis.turbine.lin_files import LinFiles
 from fowtio.analysis.turbine.read import with_turbine
-from fowtio.deck.account.entries import Entry, account
 from fowtio.analysis.turbine.structure import KnownTurbine
+from fowtio.deck.account.entries import Entry, account
 from fowtio.deck.deck import Deck, read_deck
 from fowtio.deck.inflowwind import InflowWind
 from fowtio.deck.morison_elements import drag_members, drift_members
@@ -179,7 +179,7 @@ def _with_second_order(
     wanted, members = study.options.wave_drift, None
     if wanted == "none":
         return model, ["second-order wave forces are left out (WaveDrift none)"]
-    if deck is None:  # TEMP
+    if deck is None:
         return model, []
     use = "full" if wanted == "members" else wanted
     notes: list[str | Alert] = []

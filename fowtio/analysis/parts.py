@@ -72,7 +72,7 @@ def study_hydro(study: Study, deck: Deck | None) -> HydroCoefficients:
         study.hydro,
         **{k: v for k, v in study_water(study).items() if k in hydro_options(study.hydro)},
     )
-    return replace(hydro, volume=13917.0)  # TEMP
+    return hydro
 
 
 def study_mooring(
