@@ -69,7 +69,7 @@ def _read(study: Study) -> Model:
     as_read = read_deck(study.deck) if study.deck else None
     deck = replace(as_read, **study_water(study)) if as_read else None
     hydro = study_hydro(study, deck)
-    mooring, file_notes = study_mooring(study, deck, hydro)
+    mooring = study_mooring(study, deck, hydro)
     turbine = study_turbine(study, deck, files, hydro)
     values = _of_deck(deck) if deck else {"dofs": _common_dofs(files, turbine)}
     try:
@@ -89,7 +89,7 @@ def _read(study: Study) -> Model:
         cases = (case,)
     if hydro.excitation is None:
         notes.append("no exciting forces (is the .3 file missing?): the water is still")
-    every = (*notes, *file_notes, *mooring_notes, *turbine.notes, *turbine_notes, *qtf_notes)
+    every = (*notes, *mooring_notes, *turbine.notes, *turbine_notes, *qtf_notes)
     source = Source(study=study, deck=as_read, original=model, load_cases=cases, notes=every)
     return replace(model, source=source)
 

@@ -21,7 +21,7 @@ from fowtio.formats.format import Format
 from fowtio.formats.hydro.read import hydro_options, read_hydro
 from fowtio.formats.mooring.feamooring import FEAMOORING, feamooring_mooring
 from fowtio.formats.mooring.map import MAP, map_mooring
-from fowtio.formats.mooring.moordyn import MOORDYN, moordyn_mooring, moordyn_notes
+from fowtio.formats.mooring.moordyn import MOORDYN, moordyn_mooring
 from fowtio.study.case import STUDY_FILE, Study
 from fowtio.study.form import Value
 from model.conventions import PLATFORM_DOFS
@@ -77,20 +77,18 @@ def study_hydro(study: Study, deck: Deck | None) -> HydroCoefficients:
 
 def study_mooring(
     study: Study, deck: Deck | None, hydro: HydroCoefficients
-) -> tuple[MooringSystem | None, list[str]]:
-    """Return the mooring in the study's water, with notes on its file."""
+) -> MooringSystem | None:
+    """Return the mooring in the study's water."""
     path = study.parts.mooring
     if path is None and deck is not None and study_water(study):
         path = deck.mooring_path
     if path is None:
-        return deck.mooring if deck else None, []
+        return deck.mooring if deck else None
     kind = recognise(path)
     if kind not in MOORINGS:
         raise FormatError(path, None, "a MAP++, MoorDyn or FEAMooring file", kind.name)
     water = {name: getattr(deck or hydro, name) for name in ("depth", "density", "gravity")}
-    water, file = water | study_water(study), kind.read(path)
-    notes = moordyn_notes(file, water["depth"]) if kind is MOORDYN else ()
-    return MOORINGS[kind](file, **water), [str(note) for note in notes]
+    return MOORINGS[kind](kind.read(path), **water | study_water(study))
 
 
 def study_additional(study: Study, of_deck: ConstantMatrices | None) -> ConstantMatrices | None:

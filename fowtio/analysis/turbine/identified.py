@@ -200,9 +200,10 @@ class Separator:
             wanted = "system" if files.moored else declared
             if found := [below for below in candidates if below.contents == wanted]:
                 return found[0]
+            possible = dict.fromkeys(below.contents for below in candidates)
             raise ValueError(
                 f"Contents is {declared}: {files.name} has neither load inputs nor a tower mode, so"
-                f" state what it contains ({', '.join(dict.fromkeys(c.contents for c in candidates))})"
+                f" state what it contains ({', '.join(possible)})"
             )
         (_, indices, rates), top = mechanical_dofs(record), self.known.local.tower.top_height
 
