@@ -71,6 +71,7 @@ nav:
       - Commands: commands.md
       - Input files: study_file.md
       - File formats: formats.md
+      - Inputs of a deck: deck_inputs.md
       - Alerts: alerts.md
       - Reference studies: reference_studies.md
       - Python: python.md

@@ -23,12 +23,13 @@ from fowtio.analysis.parts import (
 from fowtio.analysis.turbine.lin_files import LinFiles
 from fowtio.analysis.turbine.read import with_turbine
 from fowtio.analysis.turbine.structure import KnownTurbine
-from fowtio.deck.account.entries import Entry, account
+from fowtio.deck.account.entries import Entry, account, file_account
 from fowtio.deck.deck import Deck, read_deck
 from fowtio.deck.inflowwind import InflowWind
 from fowtio.deck.morison_elements import drag_members, drift_members
 from fowtio.deck.qtf import NoSecondOrderFile, deck_drift, deck_sum_forces, deck_surface_drag
 from fowtio.errors import CaseError, CheckError, Problem
+from fowtio.files.registry import recognise
 from fowtio.formats.openfast.input import read_input
 from fowtio.formats.openfast.turbsim import hub_wind, read_turbsim
 from fowtio.formats.recording import Recording, recording
@@ -56,8 +57,15 @@ def build(study: Study) -> Model:
 
 def _inputs(source: Source, record: Recording) -> tuple[Entry, ...]:
     """Return the account of the files that a model was read from."""
-    deck = source.deck
-    return account("main", deck.path, record, has_controller=deck.has_controller) if deck else ()
+    deck, mooring = source.deck, source.study.parts.mooring
+    entries = account("main", deck.path, record, has_controller=deck.has_controller) if deck else ()
+    if mooring is None:
+        return entries
+    kept = (entry for entry in entries if entry.module not in ("map", "moordyn", "feamooring"))
+    return (
+        *(entry for entry in kept if entry.part != "mooring"),
+        *file_account(mooring, recognise(mooring), record),
+    )
 
 
 def _read(study: Study) -> Model:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 
 from fowtio.alerts import INFO, WARNING, Alert
 from fowtio.analysis.model import Model, Source
@@ -34,26 +34,34 @@ def applied_account(model: Model, cases: Sequence[LoadCase]) -> list[Entry]:
 
 
 def input_alerts(model: Model, cases: Sequence[LoadCase]) -> Iterator[Alert]:
-    """Yield one warning for each effect, and one note for each module with small effects."""
+    """Yield the alerts for the inputs of the parts that the load cases use."""
     if model.source is None:
         return
     parts = [(case.name, _parts(model, model.source, case)) for case in cases]
     names = {part: tuple(name for name, used in parts if part in used) for part in PARTS}
+    concerned = {part: own if len(own) < len(cases) else () for part, own in names.items() if own}
+    yield from entry_alerts(model.source.inputs, concerned)
+
+
+def entry_alerts(inputs: Sequence[Entry], cases: Mapping[str, tuple[str, ...]]) -> Iterator[Alert]:
+    """Yield one warning for each effect, and one note for each module with small effects.
+
+    `cases` gives `Alert.states` for each part that is in use.
+    """
     warnings: dict[tuple[str, str, tuple[str, ...]], list[Entry]] = {}
     notes: dict[str, list[Entry]] = {}
-    for entry in model.source.inputs:
-        if entry.state in (USED, NO_EFFECT) or entry.alert or not names[entry.part]:
+    for entry in inputs:
+        if entry.state in (USED, NO_EFFECT) or entry.alert or entry.part not in cases:
             continue
         if not entry.minor:
-            warnings.setdefault((entry.state, entry.effect, names[entry.part]), []).append(entry)
+            warnings.setdefault((entry.state, entry.effect, cases[entry.part]), []).append(entry)
         elif not entry.of:
             notes.setdefault(entry.module, []).append(entry)
-    for (state, effect, concerned), entries in warnings.items():
+    for (state, effect, states), entries in warnings.items():
         code, start, remedy = _WARNINGS[state]
         message = f"{start}: {_listed([e for e in entries if not e.of])}. {effect}"
         if parameters := dict.fromkeys(entry.name for entry in entries if entry.of):
             message += f" Also ignored: {', '.join(parameters)}."
-        states = concerned if len(concerned) < len(cases) else ()
         yield Alert(severity=WARNING, code=code, message=message, remedy=remedy, states=states)
     for k, entries in enumerate(notes.values(), 1):
         message = f"Not modelled, with a small effect: {_listed(entries)}."
@@ -90,7 +98,7 @@ def _parts(model: Model, source: Source, case: LoadCase) -> set[str]:
         "always": True,
         "dofs": not study.dofs,
         "condition": own,
-        "platform": True,
+        "platform": study.parts.platform_mass is None,
         "structure": structure,
         "rigid rotor": structure and not rotor,
         "potential flow": study.hydro is None,

@@ -9,7 +9,10 @@ from typing import Any
 
 import numpy as np
 
+from fowtio.alerts import Alert, notes_of
 from fowtio.atomic import write_file
+from fowtio.checks.inputs import entry_alerts
+from fowtio.deck.account.entries import account
 from fowtio.deck.deck import Deck, read_deck
 from fowtio.deck.hydro import deck_hydro
 from fowtio.deck.turbine.elastodyn import read_elastodyn
@@ -48,6 +51,7 @@ from model.structure.tower_fe import (
 )
 from model.structure.turbine import RigidBody, TurbineStructure, platform_matrices, rotor_nacelle
 
+_PARTS = ("always", "platform", "structure", "rigid rotor")  # of the account of inputs
 _MODES = {  # label, and name of the polynomial in ElastoDyn's tower file
     "tower_fa1": ("fore-aft 1", "TwFAM1Sh"),
     "tower_fa2": ("fore-aft 2", "TwFAM2Sh"),
@@ -115,6 +119,7 @@ class TowerReport:
     deck_frequency: np.ndarray
     deck_first_alone: np.ndarray
     notes: tuple[str, ...]
+    alerts: tuple[Alert, ...] = ()
 
     __repr__ = brief_repr
 
@@ -147,6 +152,9 @@ def tower_report(path: str | Path) -> TowerReport:
         raise ModelError(f"{path}: {error}") from None
     pairs = [clamped_frequencies(structure, TOWER_MODES[k : k + 2]) for k in (0, 2)]
     alone = [clamped_frequencies(structure, (name,))[0] for name in ("tower_fa1", "tower_ss1")]
+    inputs = deck.not_modelled if deck else account("elastodyn", path)
+    structural = [entry for entry in inputs if entry.module != "seastate"]
+    alerts = tuple(entry_alerts(structural, dict.fromkeys(_PARTS, ())))
     return TowerReport(
         path=path,
         structure=structure,
@@ -155,7 +163,8 @@ def tower_report(path: str | Path) -> TowerReport:
         floating=floating,
         deck_frequency=np.concatenate(pairs),
         deck_first_alone=np.array(alone),
-        notes=(*notes, *floating_notes),
+        notes=(*notes, *floating_notes, *notes_of(alerts)),
+        alerts=alerts,
     )
 
 
@@ -385,6 +394,7 @@ def tower_document(report: TowerReport) -> Document:
             texts[f"polynomials_{base}.dat"] = _polynomial_text(modes.fit)
     return Document(
         name="tower",
+        alerts=report.alerts,
         title=f"Tower of {report.path.name}",
         cover=Cover(
             kind="Natural modes of a tower",

@@ -80,6 +80,15 @@ def read(tmp_path):
     return read
 
 
+@pytest.mark.parametrize(
+    "after", ["1 NSails", "1 NSails ! sails", "1 NSails of linen", "2 NMasts\n1 NSails"]
+)
+def test_a_line_after_a_table_needs_no_comment_or_rule(read, after):
+    boat = read(TEXT_OF_ALL.replace("1     NSails  - directly below the table", after))
+    boat.raise_problems()
+    assert [len(boat.values[name]) for name in ("crew", "sails")] == [2, 1]
+
+
 def test_values_and_tables_are_read_in_si(read, tmp_path):
     boat = read(TEXT_OF_ALL)
     boat.raise_problems()

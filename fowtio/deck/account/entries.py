@@ -107,9 +107,12 @@ def _parameter(entry: Entry, switches: Sequence[Entry]) -> Entry:
     return entry._replace(state=NO_EFFECT, effect=_INACTIVE)
 
 
-def file_account(path: Path, file_format: Format) -> tuple[Entry, ...]:
+def file_account(
+    path: Path, file_format: Format, record: Recording | None = None
+) -> tuple[Entry, ...]:
     """Return the entries of a mooring or ROSCO file on its own; none for other formats."""
-    return account(SINGLE_FILES[file_format.name], path) if file_format.name in SINGLE_FILES else ()
+    module = SINGLE_FILES.get(file_format.name)
+    return account(module, path, record) if module else ()
 
 
 def omissions(entries: Sequence[Entry]) -> tuple[Entry, ...]:
@@ -192,7 +195,8 @@ class _File:
 
     def entries(self) -> Iterator[Entry]:
         seen = set()
-        for item, rule in ((item, rule) for item in self.items for rule in self.rules(item)):
+        pairs = [(item, rule) for item in self.items for rule in self.rules(item)]
+        for item, rule in pairs:
             state = self._state(item, rule)
             if (kind := (item.name, item.section, item.column, state)) not in seen:
                 seen.add(kind)

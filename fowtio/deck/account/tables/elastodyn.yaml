@@ -108,7 +108,7 @@ rows:
   text: All blades have the mean mass and the same modes. If the files differ, the 1P loads of
     the imbalance are missing.
 - used: BldFile({1,2,3})
-  when: CompElast == 1
+  when: CompElast != 2
   opens: elastodyn_blade
 - used: TwrFile
   opens: elastodyn_tower

@@ -38,7 +38,6 @@ rows:
     all aerodynamic loads are missing.
 - not_modelled: CompSub
   when: x == 1
-  part: platform
   text: The substructure is rigid. Its elastic modes are missing, and the tower frequencies are too
     high unless it is much stiffer than the tower.
 - not_modelled: CompSub
@@ -103,7 +102,6 @@ rows:
   opens: hydrodyn
 - used: SubFile
   when: CompSub == 1
-  part: platform
   opens: subdyn
 - {used: MooringFile, when: CompMooring == 1, part: mooring, opens: map}
 - {used: MooringFile, when: CompMooring == 2, part: mooring, opens: feamooring}

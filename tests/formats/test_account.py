@@ -1,0 +1,221 @@
+"""Every input of a deck is used, has no effect, or is reported."""
+
+import json
+import os
+from dataclasses import fields, replace
+from pathlib import Path
+
+import numpy as np
+import openfast_samples as samples
+import pytest
+
+import fowtio
+from fowtio.checks.inputs import applied_account, input_alerts
+from fowtio.deck.account.entries import FUNCTIONS, SPECIAL_NAMES, UNKNOWN, UNREAD, account, compiled
+from fowtio.deck.account.rules import MODULES, PARTS, STATES, USED, input_table, key
+from fowtio.formats.openfast.input import TOKEN
+from fowtio.formats.text import is_number, number
+from fowtio.resources import case_folder
+from model.mooring.system import mooring_state
+from model.values import fingerprint
+
+RODS = """--- ROD TYPES ---
+Name Diam Mass/m Cd Ca CdEnd CaEnd
+(-) (m) (kg/m) (-) (-) (-) (-)
+joint 0.1 0 0 0 0 0
+--- RODS ---
+ID RodType Attachment Xa Ya Za Xb Yb Zb NumSegs Outputs
+(#) (-) (-) (m) (m) (m) (m) (m) (m) (-) (-)
+1 joint Free -215 0 -112 -214 0 -112 0 -
+--- POINTS"""
+OPTIONS = "---------------------- OPTIONS"
+
+
+@pytest.fixture
+def deck(tmp_path):
+    return samples.copy_deck(tmp_path / "deck").parent
+
+
+def reported(study, severity="warning", **changes) -> str:
+    """Return the alerts of the account, for the load cases of a study with changes."""
+    model = fowtio.build(study)
+    alerts = input_alerts(model, [replace(case, **changes) for case in model.states])
+    return "\n".join(f"{a.code} {a.message}" for a in alerts if a.severity == severity)
+
+
+def test_the_tables_are_consistent():
+    """A misspelt name in a condition would count as an absent input."""
+    known = {name for module in MODULES for name in input_table(module).by_name}
+    known |= {*SPECIAL_NAMES, *FUNCTIONS, *dir(list), *dir(str)}
+    for rule in (rule for module in MODULES for rule in input_table(module).rules):
+        conditions = [c for c in (rule.when, rule.minor) if c and isinstance(c, str)]
+        names = {*rule.of, *(name for c in conditions for name in compiled(c).co_names)}
+        assert set(map(key, names)) <= known, rule
+        assert rule.part in PARTS, rule
+        assert rule.opens in ("", *MODULES), rule
+        assert rule.state == USED or rule.of or rule.text.endswith("."), rule
+
+
+@pytest.mark.parametrize(
+    ("file", "name", "value", "severity"),
+    [
+        ("InflowWind.dat", "VFlowAng", "8", "warning"),
+        ("InflowWind.dat", "VFlowAng", "0.5", "info"),
+        ("AeroDyn.dat", "Wake_Mod", "3", "warning"),
+        ("AeroDyn.dat", "UA_Mod", "4", "info"),
+        ("ServoDyn.dat", "DLL_DT", "1.0", "warning"),
+    ],
+)
+def test_severity_follows_the_effect_and_needs_wind(deck, file, name, value, severity):
+    samples.set_value(deck / file, name, value)
+    where = f"{name} = {value} (line {samples.line_of(deck / file, name)})"
+    (alert,) = (a for a in reported(deck / "operating.fst", severity).split("\n") if where in a)
+    assert file in alert
+    assert name not in reported(deck / "operating.fst", severity, wind_speed=0.0)
+
+
+def test_parameters_are_reported_only_with_their_switch(deck):
+    samples.set_value(deck / "AeroDyn.dat", "NacCd", "1, 1, 1")
+    assert "NacCd" not in reported(deck / "operating.fst")
+    samples.set_value(deck / "AeroDyn.dat", "NacelleDrag", "True")
+    assert "NacCd" in reported(deck / "operating.fst")
+
+
+@pytest.mark.parametrize(
+    ("fst", "file", "old", "new", "name"),
+    [
+        ("oc4", "oc4.fst", " CompIce ", " CompIce\n1 CompMud ", "CompMud"),
+        ("oc4", "MAP.dat", "repeat", "tilt 3\nrepeat", "tilt"),
+        ("operating", "DISCON.IN", "! PS_Mode", "! PS_Mode\n1 ! FF_Mode", "FF_Mode"),
+        ("operating", "AeroDyn.dat", "TwrCp", "TwrCl", "TwrCl"),
+        ("moordyn", "MoorDyn.dat", " dtM ", " dtM\n2 Creep ", "Creep"),
+        ("moordyn", "MoorDyn.dat", "0.1   0.0", "0.1 0.0 0 0 0 7", "column 14"),
+        ("moordyn", "MoorDyn.dat", OPTIONS, f"--- NETS ---\nID\n(-)\n1\n{OPTIONS}", "section NETS"),
+    ],
+)
+def test_unknown_inputs_columns_options_and_sections(deck, fst, file, old, new, name):
+    samples.replace(deck / file, old, new)
+    assert f"unknown_input Unknown input: {name}" in reported(deck / f"{fst}.fst")
+
+
+def test_inputs_that_no_reader_took(deck, monkeypatch):
+    """The first build must not count for the second, although the parsed file is cached."""
+    assert not reported(deck / "operating.fst")
+    monkeypatch.setattr("fowtio.deck.aerodyn._tower", lambda source: None)
+    alert = reported(deck / "operating.fst")
+    assert alert.startswith("unread_input Not read: NumTwrNds")
+    assert "TwrCd" in alert
+
+
+def test_aerodyn_gives_air_density_and_dynamic_inflow(deck):
+    for name, value in {"AirDens": "1.1", "Wake_Mod": "12", "DBEMT_Mod": "2"}.items():
+        samples.set_value(deck / "AeroDyn.dat", name, value)
+    samples.replace(deck / "AeroDyn.dat", "Wake_Mod", "WakeMod")
+    model = fowtio.build(deck / "operating.fst")
+    assert model.air_density == 1.1
+    assert model.turbines[-1].inflow is not None
+
+
+def test_a_faulty_rosco_file_is_not_replaced_by_the_baseline_controller(deck):
+    samples.set_value(deck / "ServoDyn.dat", "DLL_FileName", '"DISCON.dll"')
+    samples.replace(deck / "DISCON.IN", "! PC_RefSpd", "! PC_Speed")
+    assert "PCMode = 5" in reported(deck / "operating.fst")
+    assert "PC_RefSpd" in str(fowtio.read_deck(deck / "operating.fst").notes)
+
+
+def test_a_viscoelastic_rope_is_reported_where_it_is_used(deck, cli):
+    samples.replace(deck / "MoorDyn.dat", "7.536E8  -0.8", "6E7|1.2E8  4E9|5E6")
+    study = fowtio.load(deck / "moordyn.fst")
+    assert fowtio.build(study).mooring.dynamics.damping[0] == 5e6
+    assert "EA = 6E7|1.2E8 (line 6)" in reported(study)
+    assert "viscoelastic" in cli("check", deck / "MoorDyn.dat").out
+    assert not reported(replace(study, parts=replace(study.parts, mooring=deck / "MAP.dat")))
+    parts = replace(study.parts, mooring=deck / "MoorDyn.dat")
+    assert reported(replace(fowtio.load(deck / "oc4.fst"), parts=parts)) == reported(study)
+
+
+def test_a_connector_rod_is_a_free_point(deck):
+    path = deck / "MoorDyn.dat"
+    samples.replace(path, "---------------------- POINTS", RODS)
+    samples.replace(path, "2        5        835.35", "R1B 5 200")
+    samples.replace(path, OPTIONS, f"4 chain 2 R1A 635.35 22 -\n{OPTIONS}")
+    state = mooring_state(fowtio.build(deck / "moordyn.fst").mooring, np.zeros(6))
+    # OpenFAST 5.0.0 with the platform held; its lines have 30 segments
+    assert state.fairlead_tension[1] == pytest.approx(1105.6e3, rel=0.01)
+    assert "free rod" in reported(deck / "moordyn.fst")
+
+
+def test_a_bathymetry_gives_a_warning(deck):
+    samples.replace(deck / "MoorDyn.dat", "0.0       -200.0", "0.0 -220.9")
+    samples.insert_after(deck / "MoorDyn.dat", "dtM", "seabed.txt WtrDpth")
+    assert "WtrDpth = seabed.txt" in reported(deck / "moordyn.fst")
+
+
+def test_moordyn_columns_count_by_position(deck):
+    samples.replace(deck / "MoorDyn.dat", " Cd ", " Can ")
+    assert fowtio.build(deck / "moordyn.fst").mooring.dynamics.drag[0] == 1.6
+
+
+@pytest.mark.parametrize("command", ["check --inputs", "modes", "tower", "run --no-figures"])
+def test_commands_show_the_alert(deck, cli, tmp_path, command):
+    samples.set_value(deck / "ElastoDyn.dat", "Furling", "True")
+    out = ("-o", tmp_path / "out") * command.startswith("run")
+    data = json.loads(cli(*command.split(), deck / "oc4.fst", "--json", *out).out)
+    assert [a["severity"] for a in data["alerts"] if "Furling" in a["message"]] == ["warning"]
+    if "--inputs" in command:
+        states = {entry["name"]: entry["state"] for entry in data["inputs"]}
+        assert (states["PtfmMass"], states["TMax"], states["Furling"]) == STATES
+
+
+@pytest.mark.extended
+def test_bundled_studies_give_no_warning():
+    root = case_folder("")
+    studies = [*root.rglob("*.fowt"), *root.glob("*/input/*.fst")]
+    assert len(studies) > 30
+    assert not {path: text for path in studies if (text := reported(path))}
+
+
+@pytest.mark.reference
+@pytest.mark.skipif("FOWTIO_DECKS" not in os.environ, reason="FOWTIO_DECKS is not set")
+def test_every_input_of_the_public_decks_has_one_of_three_states(subtests):
+    decks = sorted(Path(os.environ["FOWTIO_DECKS"]).rglob("*.fst"))
+    assert decks
+    for path in decks:
+        with subtests.test(path.name):
+            if "MHK" in path.name:  # refused, so that nothing is read
+                entries = account("main", path)
+            else:
+                model = fowtio.build(path)
+                windy = replace(model.states[0], wind_speed=12.0 * model.closed_loop, parked=None)
+                applied = applied_account(model, [*model.states, windy])
+                assert not [str(entry) for entry in applied if entry.state == UNREAD]
+                entries = model.source.inputs
+            assert {"main", "elastodyn_tower", "seastate"} <= {entry.module for entry in entries}
+            assert not [str(entry) for entry in entries if entry.state == UNKNOWN]
+
+
+def model_fingerprint(fst: Path) -> bytes | str:
+    try:
+        model = fowtio.build(fst)
+    except fowtio.FowtioError as error:
+        return str(error)
+    values = [getattr(model, item.name) for item in fields(model) if item.name != "source"]
+    return fingerprint(values, model.states)
+
+
+@pytest.mark.slow
+def test_every_used_number_changes_the_model(deck):
+    """A reader may take a value and then drop it. Table columns are not changed here."""
+    fst, dropped = deck / "operating.fst", set()
+    model, before = fowtio.build(fst), model_fingerprint(fst)
+    for entry in applied_account(model, model.states):
+        text = entry.path.read_text()
+        lines = text.split("\n")
+        line = lines[entry.line - 1]
+        value = TOKEN.findall(line)[0]
+        if entry.state == USED and entry.name in line and is_number(value):
+            lines[entry.line - 1] = line.replace(value, str(number(value) * 1.0001 or 1e-4), 1)
+            entry.path.write_text("\n".join(lines))
+            dropped |= {entry.name} if model_fingerprint(fst) == before else set()
+            entry.path.write_text(text)
+    assert not dropped
