@@ -26,7 +26,6 @@ from fowtio.analysis.turbine.structure import KnownTurbine
 from fowtio.deck.account.entries import Entry, account, file_account
 from fowtio.deck.deck import Deck, read_deck
 from fowtio.deck.inflowwind import InflowWind
-from fowtio.deck.morison_elements import drag_members, drift_members
 from fowtio.deck.qtf import NoSecondOrderFile, deck_drift, deck_sum_forces, deck_surface_drag
 from fowtio.errors import CaseError, CheckError, Problem
 from fowtio.files.registry import recognise
@@ -42,6 +41,8 @@ from model.environment.sea import SeaState
 from model.hydro.coefficients import HydroCoefficients
 from model.hydro.qtf import QTF
 from model.mooring.system import usual_dynamics
+from model.strip.drag import drag_members
+from model.strip.inertia import drift_members
 from model.structure.contributions import additional_contribution
 from model.structure.dampers import Damper
 from model.structure.tower import TOWER_MODES

@@ -312,7 +312,9 @@ def _system(
         *dampers,
     ]
     profile, current = operation.current or model.current, None
+    surface = model.surface_drag
     if profile is not None:
+        surface = surface and replace(surface, current=tuple(current_velocity(profile, 0.0)))
         current = current_velocity(replace(profile, depth=model.depth), model.drag.position[:, 2])
         force = steady_drag(model.drag, current)
         parts.append(
@@ -341,7 +343,7 @@ def _system(
         user_forces=model.forces,
     )
     values = {dof: model.locked_offset[PLATFORM_DOFS.index(dof)] for dof in constrained}
-    return replace(system, surface_drag=model.surface_drag, constrained=values)
+    return replace(system, surface_drag=surface, constrained=values)
 
 
 def _free_dofs(

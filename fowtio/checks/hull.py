@@ -12,12 +12,11 @@ from fowtio.analysis.model import Model
 from fowtio.analysis.validity import waterplane_area
 from fowtio.checks.registry import Finding, check
 from fowtio.deck.hydrodyn import HydroDyn
-from fowtio.deck.morison import Members
 from model.conventions import PLATFORM_DOFS
 from model.hydro.checks import asymmetry, haskind_ratio, minimum_eigenvalue, surge_force_ratio
 from model.hydro.coefficients import HydroCoefficients, infinite_added_mass
-from model.hydro.morison import buoyancy
 from model.hydro.radiation import radiation_consistency
+from model.strip.shape import buoyancy
 
 SHORT_WAVES = 4.7  # of the frequency scale (3 rad/s for OC4); shorter waves do not load a floater
 
@@ -33,10 +32,9 @@ def _drag_coefficients(model: Model, hydrodyn: HydroDyn) -> Iterator[Finding]:
     """Cylinders have 0.4 to 2; the heave plates of the OC4 hull have 9.6."""
     members = hydrodyn.members
     for name, values, maximum in (
-        ("A drag coefficient", members.drag_coefficient, 5.0),
-        ("The drag coefficient of an end plate", members.plate_coefficient, 20.0),
+        ("A drag coefficient", np.ravel([m.drag for m in members.segments]), 5.0),
+        ("The drag coefficient of an end plate", np.ravel([j.drag for j in members.joints]), 20.0),
     ):
-        values = np.ravel(values)
         if values.size and values.min() < 0:
             yield ERROR, f"{name} is {values.min():g}, which adds energy."
         if values.size and values.max() > maximum:
@@ -158,9 +156,10 @@ def _another_hull(model: Model, hydrodyn: HydroDyn) -> Iterator[Finding]:
     members = hydrodyn.members
     weight = hydro.density * hydro.gravity
     plane, volume = waterplane_area(hydro), hydro.volume or 0.0
-    stiffness, displaced = _of_members(members)
+    displaced, _, stiffness = buoyancy(members.segments, density=1.0, gravity=1.0)
     area = stiffness[2, 2]
-    if area > 0 and hydro.hydrostatic_stiffness is not None:
+    piercing = any(m.pierces for m in members.segments)
+    if piercing and hydrodyn.potential_flow and hydro.hydrostatic_stiffness is not None:
         turning = (hydro.hydrostatic_stiffness / weight - stiffness)[[3, 4], [3, 4]]
         if np.abs(turning).max() > 0.03 * volume * max(draft(model), basin_scale(model)):
             yield (
@@ -178,8 +177,6 @@ def _another_hull(model: Model, hydrodyn: HydroDyn) -> Iterator[Finding]:
                     f"The {name} of the coefficients is {theirs:.5g} {unit}, that of the members "
                     f"{ours:.5g} {unit}."
                 )
-    if len(members.names) and not np.all(members.diameter > 0):
-        yield ERROR, f"A member has a diameter of {members.diameter.min():g} m."
 
 
 @check("input", "another_hull", WARNING, "Check HydroFile, PotFile, WAMITULEN and PtfmVol0.")
@@ -205,15 +202,6 @@ def _long_waves(model: Model) -> Iterator[Finding]:
         )
 
 
-def _of_members(members: Members) -> tuple[np.ndarray, float]:
-    """Return hydrostatic stiffness (6, 6) over the weight of water, and volume [m³], of members."""
-    parts = [
-        buoyancy(*member, density=1.0, gravity=1.0)
-        for member in zip(members.start, members.end, members.diameter, strict=True)
-    ]
-    return sum((p[2] for p in parts), np.zeros((6, 6))), sum(float(p[0]) for p in parts)
-
-
 def basin_scale(model: Model) -> float:
     """Return the Froude scale of the plausibility limits: 1, or a basin model's size over OC4's.
 
@@ -232,7 +220,7 @@ def member_draft(model: Model) -> float:
     """Return the draft [m] of the drag elements and the deck's members; zero without members."""
     heights = [model.drag.position[:, 2]]
     if model.source and model.source.deck and (hydrodyn := model.source.deck.hydrodyn):
-        heights += [hydrodyn.members.start[:, 2], hydrodyn.members.end[:, 2]]
+        heights += [hydrodyn.members.points[:, 2]]
     return -float(np.concatenate(heights).min(initial=0))
 
 

@@ -14,7 +14,6 @@ from fowtio.deck.hydrodyn import HYDRODYN, HydroDyn, read_hydrodyn
 from fowtio.deck.inflowwind import InflowWind, read_inflowwind
 from fowtio.deck.layouts import ELASTODYN_MAIN, PRIMARY
 from fowtio.deck.masses import joined, with_controls
-from fowtio.deck.morison_elements import ballast_body
 from fowtio.deck.seastate import SEASTATE, DeckSea, deck_sea, read_seastate
 from fowtio.deck.subdyn import read_subdyn
 from fowtio.deck.turbine.elastodyn import ELASTODYN, ElastoDyn, read_elastodyn
@@ -29,7 +28,10 @@ from fowtio.formats.recording import recording
 from model.conventions import weight_stiffness
 from model.describe import brief_repr
 from model.mooring.system import MooringSystem
+from model.strip.drag import drag_members
+from model.strip.members import ballast_body, growth_body
 from model.structure.turbine import RigidBody
+from model.values import changed
 
 _REFUSED = {
     "NRotors": ({}, (1,)),
@@ -104,9 +106,8 @@ class Deck:
         """Whether HydroDyn has quadratic drag: of members, end plates or AddBQuad."""
         if self.hydrodyn is None:
             return False
-        members = self.hydrodyn.members
-        parts = (members.drag_coefficient, members.plate_coefficient)
-        return any(np.any(part) for part in (*parts, self.hydrodyn.quadratic_damping))
+        elements = drag_members(self.hydrodyn.members, self.density)
+        return bool(len(elements) or np.any(self.hydrodyn.quadratic_damping))
 
     @property
     def has_controller(self) -> bool:
@@ -207,7 +208,8 @@ def read_deck(path: str | Path) -> Deck:
         platform = joined([elastodyn.structure.platform, substructure])
         structure = replace(elastodyn.structure, platform=platform)
         elastodyn = replace(elastodyn, structure=structure)
-    if hydrodyn is not None and hydrodyn.fillings:
+    if hydrodyn is not None:
+        hydrodyn = _with_diffraction(hydrodyn, sea)
         elastodyn, hydrodyn = _with_ballast(elastodyn, hydrodyn, density, gravity, notes)
     modules = [elastodyn, servodyn, hydrodyn and hydrodyn.input, sea, sea and sea.input]
     wet = [hydrodyn.path, sea.input.path] if hydrodyn is not None else []
@@ -304,14 +306,26 @@ def _water_modules(primary: InputFile) -> tuple[HydroDyn | None, DeckSea | None]
     raise FormatError(primary.path, line, "CompSeaSt 1 with HydroDyn", found)
 
 
+def _with_diffraction(hydrodyn: HydroDyn, sea: DeckSea) -> HydroDyn:
+    """Give members with the keyword MCF the diameter MCFD of the sea's file."""
+    if not any(member.diffracts for member in hydrodyn.members.segments):
+        return hydrodyn
+    members = replace(hydrodyn.members, diffraction_diameter=sea.input.positive("MCFD"))
+    return replace(hydrodyn, members=members)
+
+
 def _with_ballast(
     elastodyn: ElastoDyn, hydrodyn: HydroDyn, density: float, gravity: float, notes: list[Problem]
 ) -> tuple[ElastoDyn, HydroDyn]:
-    """Return the deck with the fluid in filled members in its platform.
+    """Return the deck with marine growth and the fluid in filled members in its platform.
 
     Where AddCLin holds the restoring moment of the ballast, it is taken out there.
     """
-    body = ballast_body(hydrodyn.members, hydrodyn.fillings, density)
+    if growth := growth_body(hydrodyn.members):
+        text = f"marine growth of {growth.mass:.6g} kg is part of the platform"
+        notes.append(Problem(text, hydrodyn.path, hydrodyn.input.line("NMGDepths")))
+        elastodyn = changed(elastodyn, "structure.platform", lambda own: joined([own, growth]))
+    body = ballast_body(hydrodyn.fillings, density)
     if body is None:
         return elastodyn, hydrodyn
     line = hydrodyn.input.line("NFillGroups")

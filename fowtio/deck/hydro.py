@@ -11,12 +11,12 @@ import numpy as np
 
 from fowtio.deck.deck import Deck
 from fowtio.deck.hydrodyn import HydroDyn, PotentialBody
-from fowtio.deck.morison_elements import inertia_elements
 from fowtio.errors import FormatError
 from fowtio.formats.hydro.read import hydro_options, read_hydro
 from fowtio.formats.hydro.wamit import read_wamit
 from model.environment.airy import wavenumber
 from model.hydro.coefficients import HydroCoefficients, move_coefficients, of_members, with_members
+from model.strip.inertia import inertia_elements
 
 _ADDITIVE = (
     "added_mass",
@@ -52,7 +52,7 @@ def deck_hydro(deck: Deck, path: Path | None = None) -> HydroCoefficients:
         )
     water = {"density": deck.density, "gravity": deck.gravity, "depth": deck.depth}
     members = inertia_elements(deck.hydrodyn.members, deck.density, deck.gravity)
-    if members is not None and members.position[:, 2].min() < -deck.depth:
+    if members is not None and members.position[:, 2].min(initial=0) < -deck.depth:
         raise FormatError(
             deck.hydrodyn.path,
             expected=f"members above the seabed at {-deck.depth:g} m",

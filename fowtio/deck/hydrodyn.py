@@ -9,13 +9,14 @@ from pathlib import Path
 import numpy as np
 
 from fowtio.deck.layouts import HYDRODYN_FILE
-from fowtio.deck.morison import Filling, Members, read_fillings, read_members
+from fowtio.deck.morison import read_members
 from fowtio.errors import FormatError
 from fowtio.formats.format import Format
 from fowtio.formats.openfast.input import InputFile, gives, read_input, unquote
 from fowtio.formats.text import find_file
 from model.conventions import move_force, move_matrix
 from model.describe import brief_repr
+from model.strip.members import Filling, Members
 
 _REFERENCE_POINT = ("PtfmRefxt", "PtfmRefyt", "PtfmRefzt")
 _ADDED = {"stiffness": "AddCLin", "damping": "AddBLin", "quadratic_damping": "AddBQuad"}
@@ -117,8 +118,7 @@ class HydroDyn:
     @property
     def floats(self) -> bool:
         """Whether there is potential flow, or a member outside it in the water."""
-        low = np.minimum(self.members.start[:, 2], self.members.end[:, 2])
-        return self.potential_flow or bool(np.any((self.members.potential == 0) & (low < 0)))
+        return self.potential_flow or bool(self.members.floating)
 
     @property
     def restores_ballast(self) -> bool:
@@ -135,12 +135,12 @@ def read_hydrodyn(path: str | Path) -> HydroDyn:
     Raises
     ------
     FormatError
-        Also for what is not modelled: bodies that interact or are turned, rectangular members.
+        Also for what is not modelled: bodies that interact or are turned.
     """
     deck = read_input(path, HYDRODYN_FILE)
     potential = _potential_flow(deck)
     bodies = _bodies(deck) if potential else ()
-    members = read_members(deck, potential)
+    members, fillings = read_members(deck, potential)
     return HydroDyn(
         path=deck.path,
         potential_flow=potential,
@@ -151,7 +151,7 @@ def read_hydrodyn(path: str | Path) -> HydroDyn:
         **{name: _added_matrix(deck, key, bodies) for name, key in _ADDED.items()},
         members=members,
         input=deck,
-        fillings=read_fillings(deck, members),
+        fillings=fillings,
     )
 
 
@@ -242,7 +242,8 @@ def _describe(deck: HydroDyn) -> list[tuple[str, str]]:
     if deck.potential_flow:
         names = ", ".join(body.coefficients.name for body in deck.bodies)
         flow = f"{names}, length {deck.length_scale:g} m, volume {deck.volume:g} m3"
-    plates, filled = len(members.plate_coefficient), sum(len(f.members) for f in deck.fillings)
+    plates = sum(bool(joint.drag) for joint in members.joints)
+    filled = sum(len(f.tanks) for f in deck.fillings)
     matrices = ("preload", "stiffness", "damping", "quadratic_damping")
     added = [name.replace("_", " ") for name in matrices if np.any(getattr(deck, name))]
     return [

@@ -67,14 +67,16 @@ NumBStC? BStCfiles? NumNStC? NStCfiles? NumTStC? TStCfiles? NumSStC? SStCfiles? 
 AXIAL = "AxCoefID AxCd AxCa AxCp AxFDMod? AxVnCOff? AxFDLoFSc?"
 JOINTS = "JointID Jointxi Jointyi Jointzi JointAxID JointOvrlp"
 SECTIONS = "PropSetID PropD PropThck"
+RECTANGLES = "MPropSetID PropA PropB PropThck"
+GROWTH = "MGDpth MGThck MGDens"
 MEMBERS = """
 MemberID MJointID1 MJointID2 MPropSetID1 MPropSetID2 MSecGeom? MSpinOrient? MDivSize MCoefMod
-MHstLMod? PropWAMIT=PropPot
+MHstLMod? PropWAMIT=PropPot FDMod? VnCOffA? VnCOffB? FDLoFScA? FDLoFScB?
 """
-_COEFFICIENTS = ("Cd", "Ca", "Cp", "AxCd?", "AxCa", "AxCp", "Cb?")
+_COEFFICIENTS = ("Cp", "AxCd?", "AxCa", "AxCp", "Cb?")
 
 
-def coefficient_columns(prefix: str, ends: bool = False) -> str:
+def coefficient_columns(prefix: str, ends: bool = False, rectangular: bool = False) -> str:
     """Return the columns of a table of hydrodynamic coefficients.
 
     Parameters
@@ -85,7 +87,8 @@ def coefficient_columns(prefix: str, ends: bool = False) -> str:
         Whether the table has a column for each end of a member.
     """
     names = []
-    for name in _COEFFICIENTS:
+    transverse = ("CdA", "CdB", "CaA", "CaB") if rectangular else ("Cd", "Ca")
+    for name in (*transverse, *_COEFFICIENTS):
         mark = "?" if name.endswith("?") else ""
         for growth in ("", "MG"):
             base = f"{prefix}{name.strip('?')}{growth}"

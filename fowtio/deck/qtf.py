@@ -9,7 +9,6 @@ import numpy as np
 
 from fowtio.deck.deck import Deck
 from fowtio.deck.hydrodyn import HydroDyn
-from fowtio.deck.morison_elements import surface_drag
 from fowtio.errors import FormatError
 from fowtio.formats.hydro.aqwa_lis import read_aqwa_centre
 from fowtio.formats.hydro.aqwa_qtf import read_aqwa_qtf
@@ -19,6 +18,7 @@ from model.conventions import move_force
 from model.drag.surface import SurfaceDrag
 from model.environment.airy import wavenumber
 from model.hydro.qtf import QTF, RELATIVE_STEP
+from model.strip.drag import surface_drag
 
 DRIFT_USES = ("full", "newman", "mean", "none")
 SURFACE_DRAG = ("deck", "yes", "no")

@@ -14,7 +14,6 @@ from typing import Any
 import numpy as np
 
 from fowtio.atomic import copy_path, inside, write_file
-from fowtio.deck.morison import Members
 from fowtio.errors import ModelError
 from fowtio.floater.turbine import MATRICES, TURBINES, read_turbine
 from fowtio.formats.hydro.wamit import write_wamit
@@ -114,38 +113,6 @@ def _cylindrical(member: Member) -> Member:
         end_diameter=None,
         drag=member.drag * ratio,
         axial_drag=member.axial_drag * ratio**2,
-    )
-
-
-def morison_members(members: Sequence[Member]) -> Members:
-    """Return members as they are read from the HydroDyn file that `write_deck` writes."""
-    start, end = np.array([m.start for m in members]), np.array([m.end for m in members])
-    diameter, axial = (
-        np.array([m.diameters for m in members]),
-        np.array([m.axial_drag for m in members]),
-    )
-    outwards = (start - end) / np.linalg.norm(start - end, axis=1, keepdims=True)
-    no_inertia, no_joints = np.zeros_like(diameter), np.zeros((0, 3))
-    return Members(
-        names=tuple(m.name for m in members),
-        start=start,
-        end=end,
-        diameter=diameter,
-        drag_coefficient=np.array([(m.drag, m.drag) for m in members]),
-        potential=np.ones(len(members)),
-        plate_position=start[axial > 0],
-        plate_area=(np.pi / 4 * diameter[:, :1] ** 2 * outwards)[axial > 0],
-        plate_coefficient=axial[axial > 0],
-        added_mass_coefficient=no_inertia,
-        pressure_coefficient=no_inertia,
-        axial_added_mass=no_inertia,
-        axial_pressure=no_inertia,
-        buoyancy_coefficient=no_inertia,
-        joint_position=no_joints,
-        joint_area=no_joints,
-        joint_volume=no_joints,
-        joint_added_mass=np.zeros(0),
-        joint_pressure=np.zeros(0),
     )
 
 

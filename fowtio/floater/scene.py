@@ -14,6 +14,7 @@ from fowtio.floater.bem.shapes import hull_meshes
 from fowtio.study.hull import read_hull
 from model.design.floater import Floater
 from model.mooring.system import MooringSystem, line_profiles, mooring_state
+from model.strip.shape import MemberShape
 from model.structure.turbine import TurbineStructure
 
 
@@ -23,10 +24,6 @@ class Scene:
 
     Attributes
     ----------
-    start, end : (m, 3) array
-        Ends of the hull's cylinders [m].
-    diameter : (m, 2) array
-        Their diameters at both ends [m].
     mooring : MooringSystem or None
         At rest.
     depth : float
@@ -36,9 +33,7 @@ class Scene:
     """
 
     structure: TurbineStructure
-    start: np.ndarray
-    end: np.ndarray
-    diameter: np.ndarray
+    members: tuple[MemberShape, ...]
     mooring: MooringSystem | None
     depth: float
     panels: np.ndarray = field(default_factory=lambda: np.zeros((0, 4, 3)))
@@ -52,15 +47,10 @@ class Scene:
 
 
 def floater_scene(floater: Floater, structure: TurbineStructure) -> Scene:
-    """Return the scene of a moored hull, with its members as cylinders."""
+    """Return the scene of a moored hull."""
     members = floater.hull.members
     return Scene(
-        structure=structure,
-        start=np.array([m.start for m in members]),
-        end=np.array([m.end for m in members]),
-        diameter=np.array([m.diameters for m in members]),
-        mooring=floater.mooring,
-        depth=floater.mooring.depth,
+        structure=structure, members=members, mooring=floater.mooring, depth=floater.mooring.depth
     )
 
 
@@ -80,9 +70,7 @@ def deck_scene(deck: Deck, hull: Path | None = None) -> Scene:
     members = deck.hydrodyn.members
     return Scene(
         structure=deck.elastodyn.structure,
-        start=members.start,
-        end=members.end,
-        diameter=members.diameter,
+        members=members.segments,
         mooring=deck.mooring,
         depth=deck.depth,
         panels=panels,

@@ -22,15 +22,10 @@ def draw_scene(scene: Scene) -> Drawing:
     """Draw a floating turbine to scale, in close-up and with its mooring lines."""
     rotor = scene.structure.rotor.diameter
     figure = Figure(figsize=(11.0, 5.6))
-    points = np.concatenate([[np.zeros(3)], scene.start, scene.end, scene.panels.reshape(-1, 3)])
+    surfaces = [np.zeros((1, 4, 3)), scene.panels, *(m.panels(AROUND) for m in scene.members)]
+    points = np.concatenate(surfaces).reshape(-1, 3)
     low, high = points[:, 2].min(), scene.structure.hub_height + rotor / 2
-    flat = (
-        max(
-            np.hypot(points[:, 0], points[:, 1]).max() + np.max(scene.diameter, initial=0.0) / 2,
-            rotor / 2 + abs(scene.structure.reference_point[1]),
-        )
-        * 1.08
-    )
+    flat = 1.08 * max(np.hypot(points[:, 0], points[:, 1]).max(), rotor / 2)
     reach = max([flat, *(1.02 * np.abs(line[:, :2]).max() for line in scene.lines)])
     views = [(flat, low - 5, 1.02 * high), (reach, -scene.depth, 1.02 * high)]
     for k, (view, title) in enumerate(
@@ -44,7 +39,7 @@ def draw_scene(scene: Scene) -> Drawing:
     source = "its panels below still water and " if len(scene.panels) else ""
     caption = (
         f"To scale in all directions; lines at rest, water {scene.depth:g} m deep. The hull is "
-        f"drawn from {source}the cylinders that carry its drag."
+        f"drawn from {source}the members that carry its drag."
     )
     return Drawing(
         name="system", group="system", title="Hull, tower and lines", caption=caption, figure=figure
@@ -67,13 +62,13 @@ def _draw(axes, scene: Scene, half: float, low: float, high: float, *, seabed: b
 
 
 def _draw_hull(axes, scene: Scene, slender: float) -> None:
-    """Draw the hull in sunlight; cylinders below a diameter [m] are lines."""
+    """Draw the hull in sunlight; members below a width [m] are lines."""
     panels = [scene.panels]
-    for start, end, diameter in zip(scene.start, scene.end, scene.diameter, strict=True):
-        if diameter.max() < slender:
-            axes.plot(*zip(start, end, strict=True), color=0.8 * STEEL, lw=1.0)
+    for member in scene.members:
+        if member.size.max() < slender:
+            axes.plot(*zip(member.start, member.end, strict=True), color=0.8 * STEEL, lw=1.0)
         else:
-            panels.append(_cylinder(start, end, diameter))
+            panels.append(member.panels(AROUND))
     surface = np.concatenate(panels)
     if len(surface):
         normal = np.cross(surface[:, 2] - surface[:, 0], surface[:, 3] - surface[:, 1])
@@ -115,28 +110,6 @@ def _frame(axes, half: float, low: float, high: float) -> None:
     for axis in (axes.xaxis, axes.yaxis, axes.zaxis):
         axis.set_pane_color((1, 1, 1, 0))
         axis.set_major_locator(MaxNLocator(5))
-
-
-def _cylinder(start, end, diameter) -> np.ndarray:
-    """Return the panels (p, 4, 3) of a closed cylinder or cone, normals outwards.
-
-    The ends are quarters that meet on the axis.
-    """
-    axis = _unit(end - start)
-    side = _unit(np.cross(axis, [0.0, 0.0, 1.0] if abs(axis[2]) < 0.9 else [1.0, 0.0, 0.0]))
-    up = np.cross(axis, side)
-    angle = np.linspace(0, 2 * np.pi, AROUND + 1)
-    circle = np.cos(angle)[:, None] * side + np.sin(angle)[:, None] * up
-    low, high = (p + d / 2 * circle for p, d in ((start, diameter[0]), (end, diameter[1])))
-    wall = np.stack([low[:-1], low[1:], high[1:], high[:-1]], axis=1)
-    ends = [
-        np.stack([np.broadcast_to(p, r[:-1].shape), r[a], r[b], r[b]], axis=1)
-        for p, r, a, b in (
-            (start, low, slice(1, None), slice(None, -1)),
-            (end, high, slice(None, -1), slice(1, None)),
-        )
-    ]
-    return np.concatenate([wall, *ends])
 
 
 def _unit(v):

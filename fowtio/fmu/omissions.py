@@ -44,6 +44,7 @@ def exportable_model(result: LoadCaseResult) -> Model:
     return replace(
         model,
         mooring=model.mooring and replace(model.mooring, dynamics=None),
+        drag=replace(model.drag, cutoff=0 * model.drag.cutoff),
         drift=drift,
         drift_members=None,
         sum_forces=None,
@@ -93,6 +94,8 @@ def omission_alerts(
     if model.sum_forces is not None:
         forces.append("sum-frequency wave forces")
     drag = ["third-order drag"] if model.options != exported.model.options else []
+    if model.drag.cutoff.any():
+        forces.append("the high-pass filter of the drag")
     if forces or drag:
         size, effect = _largest_effect(differences(complete, exported))
         severity = WARNING if forces or size > SIGNIFICANT else INFO

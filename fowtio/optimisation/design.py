@@ -11,9 +11,8 @@ import numpy as np
 from fowtio.analysis.analyse import analyse, analyse_designs, can_batch
 from fowtio.analysis.model import Model
 from fowtio.analysis.results import LoadCaseResult
-from fowtio.deck.morison_elements import drag_members, drift_members, surface_drag
 from fowtio.errors import FowtioError
-from fowtio.floater.deck_writer import DeckPlan, morison_members
+from fowtio.floater.deck_writer import DeckPlan
 from fowtio.floater.turbine import read_turbine
 from fowtio.lifetime.fatigue.results import FatigueSettings
 from fowtio.lifetime.fatigue.study import tower_fatigue, tower_section
@@ -26,6 +25,7 @@ from model.design.anchors import drag_anchor_mass, suction_pile_size
 from model.design.cost import CostItem, cost_items, total_cost
 from model.design.energy import PowerCurve, levelised_cost, yearly_energy
 from model.design.floater import Floater
+from model.design.hull import morison_members
 from model.design.quantities import quantity_value
 from model.dynamics.settings import Settings
 from model.hydro.coefficients import HydroCoefficients
@@ -35,6 +35,8 @@ from model.loads.resultants import HEEL
 from model.loads.sections import ExtraOutputs
 from model.loads.statistics import Statistics, stack
 from model.mooring.system import MooringState, line_profiles, mooring_state, usual_dynamics
+from model.strip.drag import drag_members, surface_drag
+from model.strip.inertia import drift_members
 from model.structure.contributions import additional_contribution
 
 

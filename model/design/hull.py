@@ -1,8 +1,7 @@
 """A hull as a set of members: its geometry, hydrostatics, steel and ballast tanks.
 
 Coordinates refer to the tower axis at still water. Members must not overlap, except for holes.
-The "moments" of a body are the integral (4, 4) of p pᵀ with p = (x, y, z, 1). They contain its
-volume or mass, its centre and its inertia, and they add up.
+`model.strip.shape` defines the "moments" of a body.
 """
 
 from __future__ import annotations
@@ -15,29 +14,21 @@ import numpy as np
 from numpy.typing import NDArray
 from scipy.optimize import brentq
 
-from model.conventions import weight_stiffness
+from model.strip.members import Joint, Members, StripMember
+from model.strip.shape import MemberShape, Solids, unit_stiffness
 
 STEEL_DENSITY = 7850.0  # kg/m³
 CONCRETE_DENSITY = 2400.0  # kg/m³
-_NODES, _WEIGHTS = np.polynomial.legendre.leggauss(3)  # exact for cones: degree 4
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
-class Member:
-    """A straight member with a circular or rectangular section.
+class Member(MemberShape):
+    """A member with the steel and the drag of a hull design.
 
     Attributes
     ----------
     part : str
         Item of the plating to which its steel belongs.
-    start, end : (3,) array
-        Ends of the axis, the lower one first [m].
-    diameter : float
-        At the start; for a rectangular section, that of the circle of equal area [m].
-    end_diameter : float, optional
-        Of a tapered member [m].
-    sides : (float, float), optional
-        Of a rectangular section: along x and y for a column, width and height for a pontoon [m].
     drag, axial_drag : float
         Transverse drag coefficient Cd, and HydroDyn's AxCd at the start.
     wall : float
@@ -50,48 +41,13 @@ class Member:
         Whether it is an opening in another member, such as a moonpool.
     """
 
-    name: str
     part: str = "Hull"
-    start: NDArray
-    end: NDArray
-    diameter: float
-    end_diameter: float | None = None
-    sides: tuple[float, float] | None = None
     drag: float
     axial_drag: float = 0.0
     wall: float = 0.0
     plated: tuple[float, float] = (1.0, 1.0)
     ballast: bool = False
     hole: bool = False
-
-    @property
-    def length(self) -> float:
-        """Length of the axis [m]."""
-        return float(np.linalg.norm(self.end - self.start))
-
-    @property
-    def diameters(self) -> tuple[float, float]:
-        """Diameters at start and end [m]."""
-        return self.diameter, self.diameter if self.end_diameter is None else self.end_diameter
-
-    @property
-    def upright(self) -> bool:
-        """Whether the axis is vertical."""
-        x, y, z = self.end - self.start
-        return bool(abs(x) + abs(y) < 1e-6 * z)
-
-    @property
-    def pierces(self) -> bool:
-        """Whether the axis crosses still water."""
-        return bool(self.start[2] < 0 < self.end[2])
-
-    def wetted(self) -> Member:
-        """Return the member cut off where its axis crosses still water."""
-        if not self.pierces:
-            return self
-        fraction, (first, last) = self.start[2] / (self.start[2] - self.end[2]), self.diameters
-        end = (self.start + fraction * (self.end - self.start)) * [1.0, 1.0, 0.0]
-        return replace(self, end=end, end_diameter=first + fraction * (last - first))
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -187,10 +143,8 @@ class Hull:
 
     def hydrostatic_stiffness(self, density: float, gravity: float) -> NDArray:
         """Return the stiffness (6, 6) of the buoyancy about the origin, without the weight."""
-        rise = np.zeros((6, 4))  # of a point of the waterplane: heave + y roll - x pitch
-        rise[2, 3], rise[3, 1], rise[4, 0] = 1.0, 1.0, -1.0
-        buoyancy = weight_stiffness(-density * self.volume, self.centre_of_buoyancy, gravity)
-        return density * gravity * rise @ self.waterplane @ rise.T + buoyancy
+        unit = unit_stiffness(self.volume, self.centre_of_buoyancy, self.waterplane)
+        return density * gravity * unit
 
     @cached_property
     def steel(self) -> NDArray:
@@ -262,43 +216,20 @@ class Hull:
         return level, filled(level)
 
 
-class _Solids:
-    """The geometry of m members as arrays, to integrate over all of them at once."""
+class _Solids(Solids):
+    """Solids with their walls, and a negative sign for holes."""
 
     def __init__(self, members: Sequence[Member]):
-        self.start = np.array([m.start for m in members])
-        self.axis = np.array([m.end for m in members]) - self.start
-        self.length = np.linalg.norm(self.axis, axis=1)
+        super().__init__(members)
         self.upright = np.array([m.upright for m in members])
         self.sign = np.array([-1.0 if m.hole else 1.0 for m in members])
         self.wall = np.array([m.wall for m in members])
-        self.size = np.array([[m.sides or (d, d) for d in m.diameters] for m in members])
-        # Area over the product of the two sizes, and squared radius of gyration over size squared.
-        factors = np.array([(1.0, 1 / 12) if m.sides else (np.pi / 4, 1 / 16) for m in members])
-        self.fullness, gyration = factors.T
-        level = self.axis[:, [1, 0, 2]] * [-1.0, 1.0, 0.0]
-        level[self.upright] = 1.0, 0.0, 0.0
-        across = np.stack([level, np.cross(self.axis, level)], axis=1)
-        across /= np.linalg.norm(across, axis=2, keepdims=True)
-        self.gyration = np.einsum("m,mai,maj->maij", gyration, across, across)
 
-    def sections(self, along: NDArray, inset: NDArray | float = 0.0) -> NDArray:
-        """Return the area moments (m, k, 4, 4) at fractions (m, k) of the lengths."""
-        size = self.size[:, :1] + along[..., None] * (self.size[:, 1:] - self.size[:, :1])
-        size = np.maximum(size - 2 * np.reshape(inset, (-1, 1, 1)), 0.0)
-        centre = np.ones((*size.shape[:2], 4))
-        centre[..., :3] = self.start[:, None] + along[..., None] * self.axis[:, None]
-        moments = centre[..., None] * centre[..., None, :]
-        moments[..., :3, :3] += np.einsum("mka,maij->mkij", size**2, self.gyration)
-        return (self.fullness[:, None] * size.prod(axis=2))[..., None, None] * moments
 
-    def moments(
-        self,
-        first: NDArray | float = 0.0,
-        last: NDArray | float = 1.0,
-        inset: NDArray | float = 0.0,
-    ) -> NDArray:
-        """Return the volume moments (m, 4, 4) between fractions of the lengths, inside a wall."""
-        half = np.reshape(last - first, (-1, 1)) / 2
-        sections = self.sections(np.reshape(first, (-1, 1)) + half * (_NODES + 1), inset)
-        return np.einsum("mk,mkij->mij", self.length[:, None] * half * _WEIGHTS, sections)
+def morison_members(members: Sequence[Member]) -> Members:
+    """Return the drag of hull members, which all are part of the potential flow."""
+    cylinders = [replace(m, sides=None) for m in members]  # Cd refers to the diameter
+    segments = [StripMember.of(m, drag=np.full((2, 2), m.drag), potential=True) for m in cylinders]
+    pairs = zip(segments, members, strict=True)
+    joints = [Joint(ends=((s, 0),), drag=m.axial_drag) for s, m in pairs if m.axial_drag]
+    return Members(tuple(segments), tuple(joints))

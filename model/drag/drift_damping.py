@@ -20,7 +20,6 @@ belongs to `third_order_drag`.
 from __future__ import annotations
 
 from dataclasses import dataclass, replace
-from math import pi, sqrt
 
 import numpy as np
 from numpy.lib.stride_tricks import sliding_window_view
@@ -29,6 +28,7 @@ from model.describe import brief_repr
 from model.drag.surface import SurfaceDrag
 from model.drag.third_order import (
     C3,
+    STEP,
     ElementGroups,
     PlatformRates,
     main_direction,
@@ -42,7 +42,6 @@ _TAILS = 0.005, 0.98  # of the energy of the waves, that lie outside of these fr
 _ROUNDS = 3  # each leaves a fifth to a third of the error of the one before
 _MIN_FRACTION = 1e-3  # of the relative velocity; motions with less in the waves are left out
 _STILL = 1e-9  # m/s, minimum deviation of a velocity
-_C1 = sqrt(8 / pi)  # of |u| u, as C3
 _Complex = np.complex64
 
 
@@ -52,10 +51,6 @@ class SurfaceWaves:
 
     Attributes
     ----------
-    factor : (e,) array
-        Drag factor K per metre of rise of the water [kg/m²].
-    motion, rise : (2 e, p), (e, p) array
-        Motion along the resisted directions and upwards per unit of platform motion.
     omega : (w,) array
         All frequencies of the waves [rad/s].
     velocity, elevation : (2 e, w), (e, w) complex array
@@ -66,9 +61,7 @@ class SurfaceWaves:
         Of the frequencies that slow drift is computed with.
     """
 
-    factor: np.ndarray
-    motion: np.ndarray
-    rise: np.ndarray
+    drag: SurfaceDrag
     omega: np.ndarray
     velocity: np.ndarray
     elevation: np.ndarray
@@ -130,9 +123,7 @@ def slow_drift(
     if drag is not None:
         velocity, elevation = drag.in_waves(drift.grid, heading)
         surface = SurfaceWaves(
-            factor=drag.members.factor,
-            motion=drag.motion,
-            rise=drag.rise,
+            drag=drag,
             omega=drift.grid,
             velocity=velocity,
             elevation=elevation,
@@ -163,6 +154,8 @@ class DriftDrag:
         g(ω) of the slow relative velocity [m/s²].
     mean_force : (..., p) array
         [N, N m]
+    viscous_drift : (..., k, k, p) complex array, optional
+        QTF of the quadratic term of the drag, whose mean belongs to `MeanDrag`.
     """
 
     omega: np.ndarray
@@ -170,6 +163,7 @@ class DriftDrag:
     waves: np.ndarray
     slow: np.ndarray
     mean_force: np.ndarray
+    viscous_drift: np.ndarray | None = None
 
     __repr__ = brief_repr
 
@@ -229,9 +223,9 @@ def damped(drift: QTF, heading: float, drag: DriftDrag) -> QTF:
 def drag_at_surface(drift: SlowDrift, rates: PlatformRates) -> DriftDrag:
     """Return the second-order forces of drag between still water and the waves.
 
-    At a member it is K |u| u η with the relative velocity u and the relative elevation η, both
-    Gaussian. In Hermite polynomials |u| u is s² (c1 He1 + c3 He3 + ...)(u / s), and its products
-    with η contain sums over pairs of waves.
+    At a member it is f(u) η with the drag f, the relative velocity u and the relative elevation η.
+    For Gaussian u and η its quadratic part is E[f'] u η + E[f'''] cov(u, η) u² / 2. By Price's
+    theorem, E[f'''] / 2 is the derivative of E[f'] by the variance of u.
 
     References
     ----------
@@ -242,30 +236,36 @@ def drag_at_surface(drift: SlowDrift, rates: PlatformRates) -> DriftDrag:
     assert surface is not None
     body = rates.waves[:, :, 0] / np.maximum(rates.amplitude[:, :1], np.finfo(np.float32).tiny)
     body = _interpolated(body, _fractional_indices(rates.omega, surface.omega)[None])
-    both = surface.velocity - surface.motion @ body
-    elevation = surface.elevation - surface.rise @ (body / (1j * surface.omega))
+    both = surface.velocity - surface.drag.motion @ body
+    elevation = surface.elevation - surface.drag.rise @ (body / (1j * surface.omega))
     pairs = both.reshape(len(both), -1, 2, both.shape[-1])
     covariance = np.einsum("seak,sebk,sk->seab", pairs, pairs.conj(), surface.variance).real
     std, first, second = main_direction(covariance)
     velocity = first[..., None] * pairs[:, :, 0] + second[..., None] * pairs[:, :, 1]
-    motion = first[..., None] * surface.motion[::2] + second[..., None] * surface.motion[1::2]
-    force, std = surface.factor[:, None] * motion, np.maximum(std, _STILL)[..., None]
+    root = np.sqrt(surface.variance[:, None])
+    mean = surface.drag.mean_force(root * both, root * elevation)
+    main = np.stack([first, second], axis=-1)[..., None]
+    force, larger = ((surface.drag.slope(c * covariance) @ main)[..., 0] for c in (1, 1 + STEP))
+    third = (larger - force) / (STEP * np.maximum(std, _STILL)[..., None] ** 2)
     common = (velocity * elevation.conj()).real @ surface.variance[..., None]
     velocity, elevation = (
         np.take_along_axis(a, surface.indices[:, None], axis=-1) for a in (velocity, elevation)
     )
-    slow = _C1 * std / 4 * elevation.conj() + 3 * C3 * common / (4 * std) * velocity.conj()
     return DriftDrag(
         omega=drift.omega,
-        force=force,
-        waves=velocity,
-        slow=slow,
-        mean_force=((_C1 * std * common).swapaxes(1, 2) @ force)[:, 0],
+        force=np.hstack([force, common * third]),
+        waves=np.hstack([velocity, velocity]),
+        slow=np.hstack([elevation, velocity]).conj() / 4,
+        mean_force=mean,
     )
 
 
 def drag_in_groups(
-    drift: SlowDrift, groups: ElementGroups, rates: PlatformRates, receptance: np.ndarray
+    drift: SlowDrift,
+    groups: ElementGroups,
+    rates: PlatformRates,
+    receptance: np.ndarray,
+    asymmetric: bool,
 ) -> DriftDrag:
     """Return what drag in wave groups adds to the second-order forces of s items.
 
@@ -275,6 +275,8 @@ def drag_in_groups(
         Platform velocities in the response to the waves.
     receptance : (s, p, p, n) complex array
         Platform motions per unit of force on the platform.
+    asymmetric : bool
+        Whether the drag has a quadratic term.
     """
     waves, std = relative_velocity(groups, rates)
     waves = waves[:, :, 0] / np.maximum(rates.amplitude[:, :1], np.finfo(np.float32).tiny)
@@ -291,6 +293,10 @@ def drag_in_groups(
         mean_force=np.zeros((len(waves), len(moving))),
     )
     first = drift.transfer
+    if asymmetric:
+        square = groups.quadratic / std[..., None] ** 2
+        viscous = replace(found, force=square, slow=waves.conj() / 4).transfer
+        first, found = first + viscous, replace(found, viscous_drift=viscous)
     if drift.surface is not None:
         at_surface = drag_at_surface(drift, rates)
         first = first + at_surface.transfer
@@ -311,7 +317,7 @@ def drag_in_groups(
 
 def changed_spectra(drift: SlowDrift, drag: DriftDrag, omega: np.ndarray) -> np.ndarray:
     """Return what drag changes in the force spectra (s, n, p, p) of slow drift."""
-    added = drag.transfer
+    added = drag.transfer if drag.viscous_drift is None else drag.transfer + drag.viscous_drift
     now = drift.transfer + added
     s, k, _, p = now.shape
     out = np.zeros((s, k + 1, p, p), dtype=_Complex)

@@ -12,13 +12,15 @@ Earthquake Engineering and Structural Dynamics 4 (1976).
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from collections.abc import Sequence
+from dataclasses import dataclass, field, replace
+from functools import partial
 
 import numpy as np
 from numpy.typing import NDArray
 from scipy.special import erf, erfc
 
-from model.conventions import freeze, point_motion
+from model.conventions import freeze, frozen, point_motion
 from model.describe import brief_repr
 
 # quadrature over the direction of the velocity
@@ -43,20 +45,59 @@ class DragMembers:
         K [kg/m]: 1/2 rho Cd D L of a strip, 1/4 rho AxCd A of an end plate in HydroDyn.
     axial : (s,) array
         1 for end plates, 0 for strips.
+    across : (s, 3) array, optional
+        First of the two directions that a rectangular strip resists; zero for other elements.
+    weights : (s, 2) array, optional
+        Factors on K for the force along each of these directions; 1 by default.
+    cutoff : (s,) array, optional
+        Of a high-pass filter on the relative velocity [rad/s]; zero for none.
+    one_sided : (s,) array, optional
+        1 for plates with the drag 2 K |u| max(u, 0) = K |u| u + K u² along their axis.
     """
 
     position: NDArray
     axis: NDArray
     factor: NDArray
     axial: NDArray
+    across: NDArray = field(default_factory=partial(np.array, 0.0))
+    weights: NDArray = field(default_factory=partial(np.array, 1.0))
+    cutoff: NDArray = field(default_factory=partial(np.array, 0.0))
+    one_sided: NDArray = field(default_factory=partial(np.array, 0.0))
 
     __repr__ = brief_repr
 
     def __post_init__(self) -> None:
         freeze(self, position=("s", 3), axis=("s", 3), factor=("s",), axial=("s",))
+        for name, axes in {"across": [3], "weights": [2], "cutoff": [], "one_sided": []}.items():
+            object.__setattr__(self, name, frozen(np.full((len(self), *axes), getattr(self, name))))
 
     def __len__(self) -> int:
         return len(self.factor)
+
+    @property
+    def factors(self) -> NDArray:
+        """K (s, 2) along the two resisted directions [kg/m]."""
+        return self.factor[:, None] * self.weights
+
+    def take(self, index: NDArray) -> DragMembers:
+        """Return the elements with some indices, or those of a mask."""
+        return DragMembers(**{key: value[index] for key, value in vars(self).items()})
+
+    def in_oscillation(self, omega: float) -> DragMembers:
+        """Return unfiltered elements that dissipate the same power at one frequency [rad/s]."""
+        gain = np.abs(high_pass(omega, self.cutoff))
+        return replace(self, factor=self.factor * gain**3, cutoff=0 * self.cutoff)
+
+
+def high_pass(omega: NDArray | float, cutoff: NDArray | float) -> NDArray:
+    """Return the transfer function iω / (iω + cutoff) at positive frequencies [rad/s]."""
+    return 1 / (1 - 1j * np.divide(cutoff, omega))
+
+
+def joined_drag(parts: Sequence[DragMembers]) -> DragMembers:
+    """Return several sets of elements as one."""
+    arrays = [vars(part) for part in (no_drag(), *parts)]
+    return DragMembers(**{key: np.concatenate([a[key] for a in arrays]) for key in arrays[0]})
 
 
 def no_drag() -> DragMembers:
@@ -73,7 +114,7 @@ def resisted_directions(members: DragMembers) -> NDArray:
     """
     a = members.axis
     helper = np.where(np.abs(a[:, 2:]) < 0.9, [[0.0, 0.0, 1.0]], [[1.0, 0.0, 0.0]])
-    first = np.cross(a, helper)
+    first = np.where(members.across.any(axis=1)[:, None], members.across, np.cross(a, helper))
     first /= np.maximum(np.linalg.norm(first, axis=1, keepdims=True), 1e-300)
     second = np.cross(a, first)
     axial = members.axial[:, None] > 0
@@ -191,8 +232,9 @@ def steady_drag(members: DragMembers, velocity: NDArray) -> NDArray:
         [N, N m]
     """
     directions = resisted_directions(members)
-    along = np.einsum("sak,sk->sa", directions, velocity)
-    force = members.factor[:, None] * np.linalg.norm(along, axis=1, keepdims=True) * along
+    along = np.einsum("sak,sk->sa", directions, velocity) * (members.cutoff == 0)[:, None]
+    speed = np.linalg.norm(along, axis=1) + members.one_sided * along[:, 0]
+    force = members.factors * speed[:, None] * along
     return np.einsum("sai,sa->i", element_motion(members, directions), force)
 
 
@@ -215,7 +257,7 @@ def linear_drag(
     force : (..., 6, s, 2) array
         Per unit of water velocity along the resisted directions.
     """
-    scaled = members.factor[:, None, None] * coefficients
+    scaled = members.factors[..., None] * coefficients
     per_velocity = np.einsum("sai,...sab->...isb", motion, scaled)
     flat = per_velocity.reshape(*per_velocity.shape[:-2], -1)
     return flat @ motion.reshape(-1, 6), per_velocity

@@ -10,7 +10,7 @@ import numpy as np
 
 from model.conventions import STANDARD_GRAVITY
 from model.drag.drift_damping import DriftDrag, changed_spectra, drag_in_groups, slow_drift
-from model.drag.elements import DragMembers, mean_drag_increase
+from model.drag.elements import DragMembers, high_pass, joined_drag
 from model.drag.linearisation import (
     DragElements,
     DragProblem,
@@ -43,7 +43,8 @@ _MIN_AMPLITUDE = 1e-6  # of the largest; the powers of smaller ones underflow in
 class MorisonDrag(Force):
     """Quadratic drag of members on a body, linearised for a Gaussian velocity (Borgman 1967).
 
-    Its result is the damping matrix (b, d, d).
+    Its result is the damping matrix (b, d, d). All members must have the same high-pass filter,
+    if any; the result is then the constant matrix that dissipates the same power.
 
     Attributes
     ----------
@@ -75,6 +76,20 @@ class MorisonDrag(Force):
 
     def __post_init__(self) -> None:
         object.__setattr__(self, "dofs", self.body.dofs)
+        if np.any(self.members.cutoff != self.cutoff):
+            raise ValueError(f"force {self.name!r}: use one MorisonDrag for each cut-off frequency")
+
+    @property
+    def cutoff(self) -> float:
+        """Of the high-pass filter on the relative velocity [rad/s]."""
+        return float(self.members.cutoff.max(initial=0.0))
+
+    def filtered(self, motion: Motion) -> Motion:
+        """Return a motion with the spectra of the filtered one."""
+        if not self.cutoff:
+            return motion
+        gain = np.abs(high_pass(motion.omega, self.cutoff))
+        return replace(motion, amplitude=gain * motion.amplitude)
 
     @classmethod
     def stack(cls, designs: Sequence[Self]) -> MorisonDrag:
@@ -84,10 +99,9 @@ class MorisonDrag(Force):
             raise ValueError("the designs of a batch need the same quadratic damping matrix")
         index, parts = np.arange(max(len(design.members) for design in designs)), []
         for members in (design.members for design in designs):
-            arrays = {k: v.take(index, axis=0, mode="clip") for k, v in vars(members).items()}
-            parts.append(arrays | {"factor": arrays["factor"] * (index < len(members))})
-        members = DragMembers(**{k: np.concatenate([p[k] for p in parts]) for k in parts[0]})
-        return replace(designs[0], members=members, designs=len(designs))
+            padded = members.take(np.minimum(index, len(members) - 1))
+            parts.append(replace(padded, factor=padded.factor * (index < len(members))))
+        return replace(designs[0], members=joined_drag(parts), designs=len(designs))
 
     def elements(self, omega: np.ndarray, heading: np.ndarray) -> DragElements:
         """Return the elements in unit waves; those of the last grid are kept."""
@@ -100,7 +114,7 @@ class MorisonDrag(Force):
                 heading,
                 depth=self.depth,
                 gravity=self.gravity,
-                current=self.current,
+                current=None if self.cutoff else self.current,
                 body=self.body,
                 designs=self.designs,
             )
@@ -109,15 +123,18 @@ class MorisonDrag(Force):
     def problem(self, excitation: Excitation) -> DragProblem:
         """Return the part of the linearisation that does not depend on the motion."""
         quadratic = self.quadratic_damping
+        gain = np.abs(high_pass(excitation.omega, self.cutoff)) if self.cutoff else 1.0
         return drag_problem(
             self.elements(excitation.omega, excitation.heading),
             np.zeros((len(self.dofs),) * 2) if quadratic is None else quadratic,
             self.model,
-            excitation.wave_spectrum * integration_weights(excitation.omega),
+            excitation.wave_spectrum * (gain**2 * integration_weights(excitation.omega)),
         )
 
     def linearise(self, position: np.ndarray, excitation: Excitation) -> LinearisedForce:
         """Return the drag with the wave kinematics at the undisplaced members."""
+        if self.cutoff:
+            return _FilteredDrag(self.problem(excitation), self, excitation.omega)
         return _LinearDrag(self.problem(excitation))
 
 
@@ -139,6 +156,29 @@ class _LinearDrag(LinearisedForce):
 
     def result(self, motion: Motion, coefficients: np.ndarray) -> np.ndarray:
         return damping_and_force(self.problem, coefficients)[0]
+
+
+@dataclass(frozen=True, eq=False)
+class _FilteredDrag(_LinearDrag):
+    drag: MorisonDrag
+    omega: np.ndarray
+
+    def terms(self, coefficients: np.ndarray) -> LinearTerms:
+        damping, force = damping_and_force(self.problem, coefficients)
+        transfer = high_pass(self.omega, self.drag.cutoff)
+        return LinearTerms(
+            dynamic_stiffness=(1j * self.omega * transfer)[:, None, None] * damping[:, None],
+            excitation=None if force is None else np.moveaxis(transfer * force, -1, 1),
+        )
+
+    def update(self, motion: Motion, coefficients: np.ndarray) -> np.ndarray:
+        return super().update(self.drag.filtered(motion), coefficients)
+
+    def result(self, motion: Motion, coefficients: np.ndarray) -> np.ndarray:
+        both = (self.drag.filtered(motion), motion)
+        passed, total = (np.einsum("bii->bi", m.velocity_covariance) for m in both)
+        gain = np.sqrt(passed / np.where(total > 0, total, 1.0))
+        return gain[..., None] * super().result(motion, coefficients) * gain[:, None]
 
 
 def _velocity_products(problem: DragProblem, motion: Motion) -> tuple[np.ndarray, np.ndarray]:
@@ -166,16 +206,9 @@ def _receptance(motion: Motion) -> np.ndarray:
 
 
 def _groups(problem: DragProblem, motion: Motion, rates: PlatformRates) -> ElementGroups:
-    """Return the groups of elements with similar velocities.
-
-    A current U multiplies the third Hermite coefficient of |U + u| (U + u) by exp(-U² / 2 σ²).
-    """
+    """Return the groups of elements with similar velocities."""
     elements = problem.elements.rounded()
     covariance = relative_covariance(problem, *_velocity_products(problem, motion))
-    if elements.current is not None:
-        variance = np.maximum(np.trace(covariance, axis1=2, axis2=3), 1e-30)
-        reduction = np.exp(-(elements.current**2).sum(axis=1) / (2 * variance))
-        elements = replace(elements, factor=elements.factor * np.maximum(reduction, _MIN_AMPLITUDE))
     return group_elements(elements, problem.quadratic, covariance, rates)
 
 
@@ -196,7 +229,8 @@ class ThirdOrderDrag(Force):
 
     def linearise(self, position: np.ndarray, excitation: Excitation) -> LinearisedForce:
         """Return the force, which is evaluated once drag and moorings have converged."""
-        return _CubicDrag(self.drag.problem(excitation), excitation.omega)
+        has_qtf = isinstance(excitation, DriftingSea) and len(excitation.heading) == 1
+        return _CubicDrag(self.drag.problem(excitation), excitation.omega, has_qtf)
 
 
 @dataclass(frozen=True, eq=False)
@@ -210,6 +244,7 @@ class _CubicCoefficients:
 class _CubicDrag(LinearisedForce):
     problem: DragProblem
     omega: np.ndarray
+    has_qtf: bool  # to which `DriftDamping` adds the quadratic term
     stage = 3
 
     def terms(self, coefficients: _CubicCoefficients) -> LinearTerms:
@@ -225,6 +260,8 @@ class _CubicDrag(LinearisedForce):
     def update(self, motion: Motion, coefficients: _CubicCoefficients | None) -> _CubicCoefficients:
         rates = _rates(self.problem, motion)
         groups = coefficients.groups if coefficients else _groups(self.problem, motion, rates)
+        if self.has_qtf:
+            groups = replace(groups, quadratic=0 * groups.quadratic)
         terms = third_order_terms(groups, rates, _receptance(motion))
         return _CubicCoefficients(groups, terms, self._linear(motion))
 
@@ -239,8 +276,8 @@ class _CubicDrag(LinearisedForce):
 
 
 @dataclass(frozen=True, eq=False)
-class WaveCurrentDrag(Force):
-    """The increase of the mean drag of a current by the oscillating relative velocity."""
+class MeanDrag(Force):
+    """The mean drag of the oscillating relative velocity, in a current or on one-sided plates."""
 
     drag: MorisonDrag
     name: str = "mean drag in waves and current"
@@ -250,22 +287,21 @@ class WaveCurrentDrag(Force):
 
     def linearise(self, position: np.ndarray, excitation: Excitation) -> LinearisedForce:
         """Return the force, whose coefficients are those of the elements (b, 2 e) [N]."""
-        return _MeanDrag(self.drag.problem(excitation))
+        return _MeanDrag(self.drag.problem(excitation), self.drag)
 
 
 @dataclass(frozen=True, eq=False)
 class _MeanDrag(LinearisedForce):
     problem: DragProblem
+    drag: MorisonDrag
     stage = 2
 
     def terms(self, coefficients: np.ndarray) -> LinearTerms:
         return LinearTerms(mean_force=coefficients @ self.problem.elements.motion[0])
 
     def update(self, motion: Motion, coefficients: np.ndarray | None) -> np.ndarray:
-        elements = self.problem.elements
-        assert elements.current is not None
-        covariance = relative_covariance(self.problem, *_velocity_products(self.problem, motion))
-        increase = elements.factor[..., None] * mean_drag_increase(covariance, elements.current)
+        products = _velocity_products(self.problem, self.drag.filtered(motion))
+        increase = self.problem.elements.mean_force(relative_covariance(self.problem, *products))
         return increase.reshape(len(increase), -1)
 
 
@@ -284,10 +320,32 @@ class DriftDamping(Force):
     def linearise(
         self, position: np.ndarray, excitation: Excitation
     ) -> LinearTerms | LinearisedForce:
-        """Return the force, which acts on the slow drift of long-crested seas only."""
+        """Return the force, which in short-crested or regular waves is only a mean."""
         if not isinstance(excitation, DriftingSea) or len(excitation.heading) > 1:
-            return LinearTerms()
+            return _SurfaceMean(self.surface, excitation) if self.surface else LinearTerms()
         return _DriftDamping(self.drag.problem(excitation), excitation, self.surface)
+
+
+class _SurfaceMean(LinearisedForce):
+    stage = 2
+
+    def __init__(self, surface: SurfaceDrag, sea: Excitation):
+        waves = zip(*(surface.in_waves(sea.omega, angle) for angle in sea.heading), strict=True)
+        self.surface = surface
+        self.velocity, self.elevation = (np.concatenate(parts, axis=1) for parts in waves)
+
+    def terms(self, coefficients: np.ndarray) -> LinearTerms:
+        return LinearTerms(mean_force=coefficients)
+
+    def update(self, motion: Motion, coefficients: np.ndarray | None) -> np.ndarray:
+        amplitude, rate, displacement = (
+            a.reshape(*a.shape[:2], -1)[..., : self.velocity.shape[1]]
+            for a in (motion.amplitude[:, None], motion.velocity, motion.displacement)
+        )
+        return self.surface.mean_force(
+            amplitude * self.velocity - self.surface.motion @ rate,
+            amplitude * self.elevation - self.surface.rise @ displacement,
+        )
 
 
 class _DriftDamping(LinearisedForce):
@@ -304,7 +362,8 @@ class _DriftDamping(LinearisedForce):
     def update(self, motion: Motion, coefficients: None) -> DriftDrag:
         rates = _rates(self.problem, motion)
         groups = _groups(self.problem, motion, rates)
-        return drag_in_groups(self.drift, groups, rates, _receptance(motion))
+        asymmetric = self.problem.elements.asymmetric
+        return drag_in_groups(self.drift, groups, rates, _receptance(motion), asymmetric)
 
     def residual(self, motion: Motion, coefficients: DriftDrag) -> np.ndarray:
         return np.zeros(len(motion.mean))

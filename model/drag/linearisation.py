@@ -16,6 +16,7 @@ import numpy as np
 from model.drag.elements import (
     DragMembers,
     borgman_coefficients,
+    mean_drag_increase,
     mean_flow_coefficients,
     resisted_directions,
 )
@@ -48,6 +49,8 @@ class DragElements:
         1 or -1 where the water velocity along a resisted direction is one of them or its opposite.
     axial : (a, e) array
         1 for end plates, 0 for strips.
+    weights, one_sided : (a, e, 2), (a, e) array
+        See `DragMembers`.
     current : (e, 2) array or None
         Steady current along the resisted directions [m/s].
     """
@@ -57,7 +60,26 @@ class DragElements:
     water: np.ndarray
     selection: np.ndarray
     axial: np.ndarray
+    weights: np.ndarray
+    one_sided: np.ndarray
     current: np.ndarray | None = None
+
+    @property
+    def factors(self) -> np.ndarray:
+        """K (a, e, 2) along the resisted directions [kg/m]."""
+        return self.factor[..., None] * self.weights
+
+    @property
+    def asymmetric(self) -> bool:
+        """Whether the drag of an oscillating velocity has a mean."""
+        return self.current is not None or bool(self.one_sided.any())
+
+    def mean_force(self, covariance: np.ndarray) -> np.ndarray:
+        """Return the increase (s, e, 2) of the mean drag [N] by velocities (s, e, 2, 2) [m²/s²]."""
+        squares = self.one_sided[..., None] * covariance[..., 0]
+        if self.current is not None:
+            squares = squares + mean_drag_increase(covariance, self.current)
+        return self.factors * squares
 
     @property
     def flat_water(self) -> np.ndarray:
@@ -125,6 +147,8 @@ def elements_in_waves(
         water=water.reshape(designs, len(indices), len(heading), len(omega)),
         selection=selection,
         axial=members.axial.reshape(designs, count),
+        weights=members.weights.reshape(designs, count, 2),
+        one_sided=members.one_sided.reshape(designs, count),
         current=None if current is None else np.einsum("eak,ek->ea", directions, current),
     )
 
@@ -263,7 +287,7 @@ def damping_and_force(
     """
     elements, s = problem.elements, len(coefficients)
     p = elements.motion.shape[-1]
-    linear = coefficients[:, :-p].reshape(s, -1, 2, 2) * elements.factor[..., None, None]
+    linear = coefficients[:, :-p].reshape(s, -1, 2, 2) * elements.factors[..., None, :]
     pairs = elements.motion.reshape(*elements.factor.shape, 2, p)
     force = linear[..., :1] * pairs[..., :1, :] + linear[..., 1:] * pairs[..., 1:, :]
     per_velocity = force.reshape(s, -1, p).swapaxes(1, 2)
@@ -335,7 +359,9 @@ def _linear_coefficients(problem: DragProblem, covariance: np.ndarray) -> np.nda
         return _global_coefficients(elements, covariance)
     if elements.current is not None:
         flow = np.broadcast_to(elements.current, covariance.shape[:-1])
-        return mean_flow_coefficients(covariance, flow)
+        linear = mean_flow_coefficients(covariance, flow)
+        linear[..., 0, 0] += 2 * elements.one_sided * flow[..., 0]
+        return linear
     return borgman_coefficients(covariance)
 
 

@@ -7,7 +7,12 @@ from functools import cached_property
 
 import numpy as np
 
-from model.drag.elements import DragMembers, element_motion, resisted_directions
+from model.drag.elements import (
+    DragMembers,
+    element_motion,
+    mean_flow_coefficients,
+    resisted_directions,
+)
 from model.environment.airy import wave_kinematics, wavenumber
 
 
@@ -21,11 +26,14 @@ class SurfaceDrag:
         At still water, with the drag factor K per metre of rise of the water [kg/m²].
     depth, gravity : float
         [m], [m/s²]
+    current : (float, float, float)
+        At still water [m/s].
     """
 
     members: DragMembers
     depth: float
     gravity: float
+    current: tuple[float, ...] = (0.0, 0.0, 0.0)
 
     @cached_property
     def motion(self) -> np.ndarray:
@@ -37,6 +45,27 @@ class SurfaceDrag:
         """Upward motion (e, 6) per unit of platform motion."""
         x, y, _ = self.members.position.T
         return np.stack([0 * x, 0 * x, 0 * x + 1, y, -x, 0 * x], axis=1)
+
+    def slope(self, covariance: np.ndarray) -> np.ndarray:
+        """Return the mean derivative (s, e, 6, 2) of the force by the velocity, per metre of rise.
+
+        The relative velocity has the covariance (s, e, 2, 2) about the current.
+        """
+        flow = resisted_directions(self.members) @ self.current
+        linear = mean_flow_coefficients(covariance, flow)
+        linear[..., 0, 0] += 2 * self.members.one_sided * flow[:, 0]
+        force = self.members.factors[..., None] * self.motion.reshape(-1, 2, 6)
+        return force.swapaxes(1, 2) @ linear
+
+    def mean_force(self, velocity: np.ndarray, elevation: np.ndarray) -> np.ndarray:
+        """Return the mean (s, 6) of f(u) η, which is E[f'(u)] cov(u, η) by Stein's lemma.
+
+        The relative velocity u (s, 2 e, k) and elevation η (s, e, k) are complex amplitudes whose
+        squared moduli add up to the variance.
+        """
+        pairs = velocity.reshape(len(velocity), -1, 2, velocity.shape[-1])
+        slope = self.slope((pairs @ pairs.conj().swapaxes(2, 3)).real)
+        return (slope @ (pairs @ elevation.conj()[..., None]).real).sum(axis=(1, 3))
 
     def in_waves(self, omega: np.ndarray, heading: float) -> tuple[np.ndarray, np.ndarray]:
         """Return water velocities (2 e, k) along the resisted directions and elevations (e, k).

@@ -12,6 +12,10 @@ This is the first order of a series that overshoots where drag is the only dampi
 kurtosis k of the velocities is therefore limited to k / (1 + β |k|), with the β that gives an
 oscillator damped by |v| v alone in white noise its exact kurtosis [2]_, and the forces likewise.
 
+In a current, and on a one-sided plate, the drag also has a term q He2, which drives slow motions.
+By Price's theorem, q is s² times the derivative of the mean drag by s². The covariance of
+the term is 2 q q' ρ².
+
 References
 ----------
 .. [1] Borgman, "The spectral density for ocean wave forces", 1967.
@@ -30,6 +34,8 @@ from model.drag.linearisation import DragElements
 from model.frequencies import integration_weights
 
 C3 = sqrt(2 / pi) / 3
+STEP = 1e-3  # relative change of a variance, for derivatives by it
+_MIN_REDUCTION = 1e-6  # of the cubic term by a current; smaller ones underflow
 _EXACT_KURTOSIS = 1.5 * gamma(2) * gamma(2 / 3) / gamma(4 / 3) ** 2 - 3  # with |v| v alone
 _LIMIT = -1 / _EXACT_KURTOSIS - 4 / 3  # β; the first order gives a kurtosis of -3/4 there
 _GROUPS = 12  # of drag elements, whose velocities stand for those of all
@@ -102,6 +108,8 @@ class ElementGroups:
     ----------
     force : (s, g, p) array
         Force f on the platform motions; the drag of a group is f |u| u.
+    quadratic : (s, g, p) array
+        Force q on the platform motions that multiplies He2(u / s).
     motion : (s, g, p) array
         Velocity per unit of the platform velocities.
     water : (s, g, m, n) complex array
@@ -111,6 +119,7 @@ class ElementGroups:
     """
 
     force: np.ndarray
+    quadratic: np.ndarray
     motion: np.ndarray
     water: np.ndarray
     step: np.ndarray
@@ -173,7 +182,7 @@ def group_elements(
     covariance : (s, e, 2, 2) array
         Covariance of the relative velocity at the elements.
     """
-    force, motion, water = _grouped(elements, covariance, rates)
+    force, even, motion, water = _grouped(elements, covariance, rates)
     columns = np.flatnonzero(quadratic.any(axis=0))
     if len(columns):
         alone = np.broadcast_to(
@@ -185,30 +194,43 @@ def group_elements(
         water = np.concatenate([water, still], axis=1)
     step = _lag_step(rates, motion, _in_waves(motion, water, rates))
     force, motion = force.astype(_Real), motion.astype(_Real)
-    return ElementGroups(force=force, motion=motion, water=water, step=step)
+    even = np.pad(even, [(0, 0), (0, force.shape[1] - even.shape[1]), (0, 0)]).astype(_Real)
+    return ElementGroups(force=force, quadratic=even, motion=motion, water=water, step=step)
 
 
 def _grouped(
     elements: DragElements, covariance: np.ndarray, rates: PlatformRates
-) -> tuple[np.ndarray, np.ndarray, np.ndarray]:
-    """Return drag force (s, g, p), motion (s, g, p) and water velocity (s, g, m, n) of groups."""
+) -> tuple[np.ndarray, ...]:
+    """Return the force, the quadratic term, the motion and the water of `ElementGroups`.
+
+    A current U multiplies the third Hermite coefficient of |U + u| (U + u) by exp(-U² / 2 σ²).
+    """
     s, p, m, n = rates.waves.shape
     if not covariance.shape[1]:
-        return np.zeros((s, 0, p)), np.zeros((s, 0, p)), np.zeros((s, 0, m, n), _Complex)
+        return *np.zeros((3, s, 0, p)), np.zeros((s, 0, m, n), _Complex)
     std, first, second = main_direction(covariance)
     motion = (
         first[..., None] * elements.motion[:, ::2] + second[..., None] * elements.motion[:, 1::2]
     )
-    weights, factor = _group_weights(
-        elements.factor, std, _alike(elements, first, second, motion, rates)
-    )
+    factor = elements.factors[..., 0] * first**2 + elements.factors[..., 1] * second**2
+    if elements.current is not None:
+        variance = np.maximum(np.trace(covariance, axis1=2, axis2=3), 1e-30)
+        reduction = np.exp(-(elements.current**2).sum(axis=1) / (2 * variance))
+        factor *= np.maximum(reduction, _MIN_REDUCTION)
+    weights, factor = _group_weights(factor, std, _alike(elements, first, second, motion, rates))
     both = np.stack([weights * first[:, None], weights * second[:, None]], axis=-1)
     both = (both.reshape(*weights.shape[:2], -1) @ elements.selection.T).astype(_Real)
     water = (both @ elements.flat_water.astype(_Complex, copy=False).view(_Real)).view(_Complex)
     water = water.reshape(*weights.shape[:2], *elements.water.shape[2:])
     motion = weights @ motion
     force = factor[..., None] * motion
-    return force, motion, water
+    even = np.zeros_like(force)
+    if elements.asymmetric:
+        change = elements.mean_force((1 + STEP) * covariance) - elements.mean_force(covariance)
+        even = (
+            ((weights != 0).repeat(2, axis=2) * change.reshape(s, 1, -1)) @ elements.motion / STEP
+        )
+    return force, even, motion, water
 
 
 def third_order_terms(
@@ -236,19 +258,22 @@ def third_order_terms(
     drives = _Real(-18 * C3**2) * strength
     damping = ((drives * motion).swapaxes(1, 2)[:, None] @ memory.view(_Real)).view(_Complex)
     water = drives[..., None] * groups.water
+    spectrum = _force_spectrum(lags, cube, sqrt(6) * C3 * strength * std[..., None] * force)
+    if groups.quadratic.any():
+        spectrum += _force_spectrum(lags, np.cbrt(cube) ** 2, sqrt(2) * groups.quadratic)
     return ThirdOrderTerms(
         damping=damping,
         wave_force=(memory[:, :, :, None] * water[:, None]).sum(axis=2),
-        force_spectrum=_force_spectrum(lags, cube, strength * std[..., None] * force),
+        force_spectrum=spectrum,
         kurtosis=kurtosis * limited**2,
     )
 
 
-def _force_spectrum(lags: LagGrid, cube: np.ndarray, push: np.ndarray) -> np.ndarray:
-    """Return the spectra (s, p, p, n) of the force with the covariance 6 c3² Σ push ρ³ push."""
+def _force_spectrum(lags: LagGrid, power: np.ndarray, push: np.ndarray) -> np.ndarray:
+    """Return the spectra (s, p, p, n) of the force with the covariance Σ push ρⁿ push, given ρⁿ."""
     s, g, p = push.shape
-    across = push.swapaxes(1, 2) * _Real(np.sqrt(6 / np.pi) * C3)
-    later = across[:, None] @ (across @ cube.reshape(s, g, -1)).reshape(s, p, g, -1)
+    across = push.swapaxes(1, 2) * _Real(1 / sqrt(pi))
+    later = across[:, None] @ (across @ power.reshape(s, g, -1)).reshape(s, p, g, -1)
     first, second = np.triu_indices(p)
     both = np.concatenate([later[:, first, second], later[:, second, first, -2:0:-1]], axis=-1)
     out = np.empty((s, p, p, len(lags.width)), _Complex)

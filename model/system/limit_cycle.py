@@ -33,7 +33,8 @@ def limit_amplitude(system: System, modes: Modes, mode: int) -> float:
     lost = 0.0
     if len(system.drag):
         speed = element_motion(system.drag, resisted_directions(system.drag)) @ rate
-        lost = float(system.drag.factor @ np.linalg.norm(speed, axis=1) ** 3)
+        squares = system.drag.in_oscillation(omega).factors * np.abs(speed) ** 2
+        lost = float(squares.sum(axis=1) @ np.linalg.norm(speed, axis=1))
     lost += float((rate.conj() @ system.quadratic_damping @ (np.abs(rate) * rate)).real)
     added = radiation_at(system.hydro, np.array([omega]))[0][0]
     mass = system.mass + platform_matrix(system.dofs, added)

@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+
 import numpy as np
 
 from model.drag.drift_damping import DriftDrag
-from model.drag.forces import DriftDamping, MorisonDrag, ThirdOrderDrag, WaveCurrentDrag
+from model.drag.forces import DriftDamping, MeanDrag, MorisonDrag, ThirdOrderDrag
 from model.drag.linearisation import DRAG_MODELS, linear_drag_model
 from model.dynamics import solve as solver
 from model.dynamics.dofs import PLATFORM
@@ -19,6 +21,8 @@ from model.mooring.quasi_static import MeanRestoring, QuasiStaticMooring
 from model.rotor.forces import TurbulentWind
 from model.system.assemble import MeanPosition, System, check_restrained, to_platform
 
+_ABOVE = " above "  # in the name of a force, before the cut-off frequency of its filter
+
 
 class Response(solver.Solution):
     """The `Solution` of a floating turbine, with typed access to the results of its forces."""
@@ -27,7 +31,8 @@ class Response(solver.Solution):
     def drag_damping(self) -> np.ndarray:
         """Linearised drag damping (..., 6, 6) of the platform."""
         none = np.zeros((*self.offset.shape[:-1], *[len(PLATFORM.dofs)] * 2))
-        return self.forces.get(MorisonDrag.name, none)
+        names = (name for name in self.forces if name.partition(_ABOVE)[0] == MorisonDrag.name)
+        return sum((self.forces[name] for name in names), none)
 
     @property
     def restoring(self) -> MeanRestoring | None:
@@ -53,11 +58,7 @@ def system_forces(system: System, mean: MeanPosition, drag: str) -> list[Force]:
     if system.wind_inputs.any():
         forces.append(TurbulentWind(system.wind_inputs, system.dofs))
     if drag != "none" and (system.drag.factor.any() or system.quadratic_damping.any()):
-        forces.append(morison := platform_drag(system, linear_drag_model(drag)))
-        if system.current is not None:
-            forces.append(WaveCurrentDrag(morison))
-        if drag == "third_order":
-            forces += [ThirdOrderDrag(morison), DriftDamping(morison, system.surface_drag)]
+        forces += drag_forces(system, drag)
     if system.mooring is not None:
         forces.append(QuasiStaticMooring(system.mooring))
         if system.mooring.dynamics:
@@ -65,14 +66,27 @@ def system_forces(system: System, mean: MeanPosition, drag: str) -> list[Force]:
     return forces
 
 
-def platform_drag(system: System, model: str = "relative") -> MorisonDrag:
-    """Return the drag of the hull members, with the additional quadratic damping."""
+def drag_forces(system: System, drag: str) -> Iterator[Force]:
+    """Yield the drag for each cut-off frequency. Filtered drag has no terms of higher order."""
+    for cutoff in sorted({0.0, *system.drag.cutoff}):
+        yield (morison := platform_drag(system, linear_drag_model(drag), cutoff))
+        if (system.current is not None and not cutoff) or morison.members.one_sided.any():
+            yield MeanDrag(morison, morison.name.replace(MorisonDrag.name, MeanDrag.name))
+        acts = len(morison.members) or system.quadratic_damping.any()
+        if drag == "third_order" and acts and not cutoff:
+            yield from (ThirdOrderDrag(morison), DriftDamping(morison, system.surface_drag))
+
+
+def platform_drag(system: System, model: str = "relative", cutoff: float = 0.0) -> MorisonDrag:
+    """Return the drag of the members with one filter [rad/s], or of all unfiltered terms."""
+    chosen = system.drag.cutoff == cutoff
     return MorisonDrag(
-        system.drag,
+        system.drag.take(chosen),
         system.hydro.depth,
+        name=MorisonDrag.name + f"{_ABOVE}{cutoff / (2 * np.pi):.9g} Hz" * bool(cutoff),
         gravity=system.hydro.gravity,
-        current=system.current,
-        quadratic_damping=system.quadratic_damping,
+        current=None if system.current is None else system.current[chosen],
+        quadratic_damping=None if cutoff else system.quadratic_damping,
         model=model,
     )
 

@@ -11,12 +11,13 @@ References
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 import numpy as np
 
 from model import fourier
 from model.conventions import PLATFORM_DOFS, dof_unit, platform_indices
+from model.drag.elements import high_pass
 from model.dynamics.dofs import platform_matrix, reindex
 from model.dynamics.excitation import calm
 from model.dynamics.solve import linear_terms
@@ -49,6 +50,8 @@ class RecordModel:
         Wave force per metre of wave amplitude.
     water : (2 s, k) array
         Water velocity per metre along the two directions that each drag element resists.
+    current : (2 s,) array
+        Steady current along these directions [m/s].
     motion : (2 s, r) array
         Motion of the elements along these directions per unit of platform motion.
     quadratic : (r, r) array
@@ -65,6 +68,7 @@ class RecordModel:
     receptance: np.ndarray
     force: np.ndarray
     water: np.ndarray
+    current: np.ndarray
     motion: np.ndarray
     quadratic: np.ndarray
     lines: LineResponse | None
@@ -146,7 +150,9 @@ def record_model(
         own, by_waves = np.split(moored, [len(PLATFORM_DOFS)], axis=-1)
         stiffness += platform_matrix(system.dofs, own)
         force -= reindex(by_waves.sum(axis=-1), PLATFORM_DOFS, system.dofs)
-    elements = platform_drag(system).elements(omega, waves.heading)
+    unfiltered = replace(system, drag=replace(system.drag, cutoff=0 * system.drag.cutoff))
+    elements = platform_drag(unfiltered).elements(omega, waves.heading)
+    flow = elements.current
     return RecordModel(
         system=system,
         samples=samples,
@@ -156,6 +162,7 @@ def record_model(
         receptance=np.linalg.inv(_with_damping(stiffness, damping, omega, system.platform)),
         force=force,
         water=elements.water_along()[0, :, 0],
+        current=np.zeros(2 * len(system.drag)) if flow is None else flow.ravel(),
         motion=elements.motion[0][:, rows],
         quadratic=system.quadratic_damping[np.ix_(rows, rows)],
         lines=lines,
@@ -199,6 +206,7 @@ def solve_record(
     platform, omega = prepared.system.platform, prepared.omega
     waves = np.fft.rfft(elevation)[1 : 1 + len(omega)]
     force, water = prepared.force * waves[:, None], _to_time(prepared.water * waves, len(elevation))
+    water += prepared.current[:, None]
     if added_force is not None:
         added = np.fft.rfft(added_force, axis=0)[1 : 1 + len(omega)]
         force += reindex(added, PLATFORM_DOFS, prepared.system.dofs)
@@ -208,7 +216,7 @@ def solve_record(
     for iterations in range(1, limit + 1):
         velocity = (1j * omega[:, None] * amplitude[:, platform]).T
         moving = _to_time(velocity, len(elevation))
-        relative = water - prepared.motion @ moving
+        relative = _filtered(prepared, water - prepared.motion @ moving)
         drag = np.fft.rfft(_drag_force(prepared, relative, moving))[:, 1 : 1 + len(omega)]
         total = force.copy()
         total[:, platform] += (drag + damping @ velocity).T
@@ -299,6 +307,16 @@ def _relative_change(system: System, amplitude: np.ndarray, correction: np.ndarr
     return float(np.max(np.linalg.norm(correction, axis=0) / scale))
 
 
+def _filtered(prepared: RecordModel, relative: np.ndarray) -> np.ndarray:
+    """Apply the high-pass filters of the elements to their velocities (2 s, t), in place."""
+    cutoff = prepared.system.drag.cutoff.repeat(2)
+    if (rows := cutoff > 0).any():
+        sums = np.fft.rfft(relative[rows])[:, 1 : 1 + len(prepared.omega)]
+        sums *= high_pass(prepared.omega, cutoff[rows, None])
+        relative[rows] = _to_time(sums, prepared.samples)
+    return relative
+
+
 def _drag_force(prepared: RecordModel, relative: np.ndarray, moving: np.ndarray) -> np.ndarray:
     """Drag force (r, t) on the platform.
 
@@ -306,8 +324,11 @@ def _drag_force(prepared: RecordModel, relative: np.ndarray, moving: np.ndarray)
     """
     pairs = relative.reshape(len(relative) // 2, 2, relative.shape[1])
     speed = np.sqrt(pairs[:, 0] ** 2 + pairs[:, 1] ** 2)
-    speed *= prepared.system.drag.factor[:, None]
-    out = prepared.motion.T @ (speed[:, None] * pairs).reshape(relative.shape)
+    drag = prepared.system.drag
+    speed[drag.one_sided > 0] += pairs[drag.one_sided > 0, 0]
+    out = (prepared.motion.T * drag.factors.ravel()) @ (speed[:, None] * pairs).reshape(
+        relative.shape
+    )
     return out - prepared.quadratic @ (np.abs(moving) * moving)
 
 
@@ -317,8 +338,8 @@ def _equivalent_damping(
     """Damping (r, r) of the same work: E[|u|^3] / E[|u|^2] of each velocity; see `_drag_force`."""
     square = (relative.reshape(len(relative) // 2, 2, relative.shape[1]) ** 2).sum(axis=1)
     coefficient = (square**1.5).mean(axis=1) / np.maximum(square.mean(axis=1), 1e-300)
-    coefficient *= prepared.system.drag.factor
-    out = prepared.motion.T @ (coefficient.repeat(2)[:, None] * prepared.motion)
+    coefficient = coefficient[:, None] * prepared.system.drag.factors
+    out = prepared.motion.T @ (coefficient.reshape(-1, 1) * prepared.motion)
     speed = (np.abs(moving) ** 3).mean(axis=1) / np.maximum((moving**2).mean(axis=1), 1e-300)
     return out + prepared.quadratic * speed
 

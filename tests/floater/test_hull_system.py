@@ -9,11 +9,9 @@ import pytest
 
 import fowtio
 from fowtio.analysis.assembly import assemble_study
-from fowtio.deck.morison_elements import drag_members
 from fowtio.errors import CaseError, FowtioError, ModelError
 from fowtio.floater.bem.database import bundled_path, read_database
 from fowtio.floater.bem.sources import database_coefficients
-from fowtio.floater.deck_writer import morison_members
 from fowtio.floater.references import reference_semi, start_study, ten_megawatt_floater, write_semi
 from fowtio.floater.turbine import (
     MATRICES,
@@ -25,8 +23,10 @@ from fowtio.floater.turbine import (
 from fowtio.formats.openfast.edit import set_values
 from model.conventions import PLATFORM_DOFS, STANDARD_GRAVITY, TOWER_FORE_AFT
 from model.design.families import semisubmersible
+from model.design.hull import morison_members
 from model.environment.airy import wavenumber
 from model.hydro.database import interpolate
+from model.strip.drag import drag_members
 from model.structure.contributions import (
     hydrostatic_contribution,
     platform_contribution,

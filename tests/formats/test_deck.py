@@ -12,10 +12,12 @@ from fowtio.deck.deck import read_deck
 from fowtio.deck.hydro import deck_hydro
 from fowtio.deck.hydrodyn import read_hydrodyn
 from fowtio.deck.inflowwind import read_inflowwind
-from fowtio.deck.morison_elements import ballast_body, drag_members
 from fowtio.deck.seastate import read_seastate
 from fowtio.errors import FormatError
 from model.conventions import rigid_mass
+from model.strip.drag import drag_members
+from model.strip.members import ballast_body
+from model.values import differences
 
 
 @pytest.fixture
@@ -24,7 +26,7 @@ def fst(tmp_path):
 
 
 def ballast(hydro, density):
-    return ballast_body(hydro.members, hydro.fillings, density)
+    return ballast_body(hydro.fillings, density)
 
 
 def refused(fst, *parts, file="oc4.fst", line=None):
@@ -81,18 +83,8 @@ def same_deck(old, new):
     )
     for key in ("preload", "stiffness", "damping", "quadratic_damping"):
         np.testing.assert_array_equal(getattr(old.hydrodyn, key), getattr(new.hydrodyn, key))
-    for key in (
-        "start",
-        "end",
-        "diameter",
-        "drag_coefficient",
-        "plate_area",
-        "plate_coefficient",
-        "thickness",
-    ):
-        np.testing.assert_array_equal(
-            getattr(old.hydrodyn.members, key), getattr(new.hydrodyn.members, key)
-        )
+    drag = (drag_members(deck.hydrodyn.members, 1025.0) for deck in (old, new))
+    assert not differences(*drag)
     np.testing.assert_array_equal(old.mooring.position, new.mooring.position)
     for key in ("kind", "significant_height", "peak_period", "gamma", "heading", "high_cutoff"):
         assert getattr(old.sea.sea, key) == getattr(new.sea.sea, key)
@@ -241,33 +233,6 @@ def test_station_out_of_order(fst, station):
         fst.parent / "ElastoDyn_Tower.dat", "    0.5000     3170.400", f"    {station}     3170.400"
     )
     refused(fst, "ascending HtFract", file="ElastoDyn_Tower.dat")
-
-
-@pytest.mark.parametrize("model", [1, 2])
-def test_the_three_coefficient_models(fst, model):
-    """Model 1 gives every member one coefficient, model 2 interpolates over depth; model 3 is the
-    embedded deck.
-    """
-    path = fst.parent / "HydroDyn.dat"
-    text = path.read_text()
-    if model == 1:
-        text = text.replace("\n0.00 0.00 0.00 0.00 1.00 1.00", "\n0.75 0.00 0.00 0.00 1.00 1.00", 1)
-    else:
-        table = "3   NCoefDpthCyl - rows\nDpth DpthCd\n(m) (-)\n0 0.5\n10 0.7\n20 1.7\n"
-        text = re.sub(r"0 +NCoefDpthCyl.*\nDpth DpthCd\n\(m\) \(-\)\n", table, text)
-    path.write_text(
-        re.sub(r"(        3        1    TRUE)", f"        {model}        1    TRUE", text)
-    )
-    members = read_hydrodyn(path).members
-    if model == 1:
-        assert np.all(members.drag_coefficient == 0.75)
-    else:
-        # the main column: from 20 m below (1.7) to 10 m above, where the shallowest row holds: |z|
-        # is the depth
-        assert members.drag_coefficient[0].tolist() == [1.7, 0.5]
-        assert members.drag_coefficient[1, 0] == pytest.approx(
-            0.7 + 0.4 * 1.0, rel=1e-12
-        )  # at 14 m, exact
 
 
 def filled(fst, rows):

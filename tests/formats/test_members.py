@@ -12,10 +12,11 @@ import fowtio
 from fowtio.analysis.assembly import assemble_study
 from fowtio.deck.deck import read_deck
 from fowtio.deck.hydro import deck_hydro
-from fowtio.deck.morison_elements import drag_members, inertia_elements
 from fowtio.errors import FormatError
 from fowtio.formats.hydro.wamit import read_wamit, write_wamit
 from model.hydro.coefficients import excitation_at, radiation_at
+from model.strip.drag import drag_members
+from model.strip.inertia import inertia_elements
 
 BRACES = tuple(str(n) for n in (11, 12, 13, 17, 18, 19, 20, 21, 22))
 
@@ -78,10 +79,7 @@ def test_nothing_is_counted_twice_when_members_leave_the_potential_flow(fst):
     assert np.abs(damping).max() == 0
     # rho Ca pi D^2/4 L of three 26 m pontoons, three of 13.62 m and three 24.7 m braces at 0.79,
     # all but horizontal: heave
-    lengths = [
-        np.linalg.norm(deck.hydrodyn.members.end[k] - deck.hydrodyn.members.start[k])
-        for k in range(25)
-    ]
+    lengths = [member.length for member in deck.hydrodyn.members.segments]
     assert 0 < added[0, 2, 2] < 1025 * 0.63 * np.pi * 0.8**2 * sum(lengths)
     np.testing.assert_allclose(added[0], added[2], atol=1e-6 * np.abs(added).max())
     assert np.abs(excitation_at(after, omega, 0.0) - excitation_at(before, omega, 0.0)).max() > 0
@@ -107,17 +105,6 @@ def test_members_without_hydrostatics_do_not_float(fst):
     members = inertia_elements(read_deck(fst).hydrodyn.members, 1025.0, 9.80665)
     assert members.volume == 0
     assert not members.stiffness.any()
-
-
-def test_diffraction_of_maccamy_and_fuchs_is_reported(fst):
-    path = fst.parent / "HydroDyn.dat"
-    release(path, BRACES)
-    text = path.read_text().splitlines()
-    at = next(k for k, line in enumerate(text) if line.startswith("SimplCd SimplCdMG"))
-    text[at : at + 3] = [f"{text[at]} SimplMCF", f"{text[at + 1]} (-)", f"{text[at + 2]} T"]
-    path.write_text("\n".join(text) + "\n")
-    item = next(i for i in read_deck(fst).not_modelled if "MCF" in i.name)
-    assert (item.path.name, item.line) == ("HydroDyn.dat", at + 3)
 
 
 def test_members_below_the_seabed_are_refused(fst):

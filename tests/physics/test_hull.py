@@ -8,14 +8,13 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 from line_samples import catenary
 
-from fowtio.deck.morison_elements import drag_members
-from fowtio.floater.deck_writer import morison_members
 from model.design import families
 from model.design.families import semisubmersible
 from model.design.floater import TurbineMass, float_hull
-from model.design.hull import Hull, Member
+from model.design.hull import Hull, Member, morison_members
 from model.design.lines import LineType, length_for_stiffness, spread_mooring, state_under_thrust
 from model.mooring.system import mooring_state
+from model.strip.drag import drag_members
 
 FIVE_MW = TurbineMass(mass=599_718.0, height=70.0)  # NREL/TP-500-47535
 OC4 = replace(families.oc4(), ballast_density=1025.0)

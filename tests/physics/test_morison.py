@@ -10,14 +10,10 @@ from hypothesis import strategies as st
 from model.conventions import point_motion, rotation
 from model.environment.airy import wavenumber
 from model.hydro.coefficients import excitation_at, of_members, with_members
-from model.hydro.morison import (
-    InertiaElements,
-    added_mass_of,
-    buoyancy,
-    joint_end,
-    strips,
-    wave_force_on,
-)
+from model.hydro.morison import InertiaElements, added_mass_of, wave_force_on
+from model.strip.inertia import inertia_elements
+from model.strip.members import Joint, Members, StripMember
+from model.strip.shape import MemberShape, buoyancy
 
 RHO, G, DEPTH = 1025.0, 9.81, 100.0
 WATER = {"density": RHO, "gravity": G, "depth": DEPTH}
@@ -27,45 +23,26 @@ def body(
     start, end, diameter, *, ca=1.0, cp=1.0, axial=0.0, end_pressure=1.0, ends=(True, True)
 ) -> InertiaElements:
     """One closed member: diameter one number or (2); axial the added mass of its ends."""
-    start, end = np.asarray(start, float), np.asarray(end, float)
-    d = np.broadcast_to(np.asarray(diameter, float), 2)
-    k = (end - start) / np.linalg.norm(end - start)
     pair = np.ones(2)
-    parts = [
-        strips(
-            start,
-            end,
-            d,
-            added=ca * pair,
-            pressure=cp * pair,
-            axial_added=axial * pair,
-            axial_pressure=end_pressure * pair,
-            length_scale=24.0,
-            density=RHO,
-        )
-    ]
-    for place, out, size, there in ((start, -k, d[0], ends[0]), (end, k, d[1], ends[1])):
-        if there and place[2] <= 0:
-            found = joint_end(
-                out * np.pi * size**2 / 4,
-                out * np.pi * size**3 / 12,
-                added=axial,
-                pressure=end_pressure,
-                density=RHO,
-            )
-            parts.append((place[None], *(x[None] for x in found)))
-    position, added, inertia, area = (np.concatenate(c) for c in zip(*parts, strict=True))
-    volume, centre, stiffness = buoyancy(start, end, d, density=RHO, gravity=G)
-    return InertiaElements(
-        position=position,
-        added_mass=added,
-        inertia=inertia,
-        pressure_area=area,
-        names=("1",),
-        volume=volume,
-        centre=centre,
-        stiffness=stiffness,
+    member = StripMember.of(
+        shape(start, end, diameter),
+        added_mass=np.full((2, 2), ca),
+        pressure=cp * pair,
+        axial_added_mass=axial * pair,
+        axial_pressure=end_pressure * pair,
     )
+    joints = [
+        Joint(ends=((member, k),), added_mass=axial, pressure=end_pressure)
+        for k in (0, 1)
+        if ends[k]
+    ]
+    return inertia_elements(Members((member,), tuple(joints)), RHO, G, length_scale=24.0)
+
+
+def shape(start, end, diameter) -> MemberShape:
+    ends = zip(np.array([start, end], float), np.broadcast_to(diameter, 2), strict=True)
+    (low, first), (high, last) = sorted(ends, key=lambda item: item[0][2])
+    return MemberShape(name="1", start=low, end=high, diameter=first, end_diameter=last)
 
 
 def test_added_mass_of_a_vertical_cylinder():
@@ -206,23 +183,20 @@ def test_long_waves_lift_as_hydrostatics_do():
         ((5, 1, -20), (13, -6, 12), (6, 6), 1e-6),  # leaning through still water
         ((13, -6, 12), (5, 1, -20), (6, 6), 1e-6),  # the same, the other way round
         ((-4, 2, -18), (9, 5, -6), (3, 5), 1e-6),  # a cone under water
-        (
-            (2, 2, -20),
-            (2, 2, 10),
-            (10, 4),
-            2e-2,
-        ),  # an upright cone through still water: its taper at the water line is left out
+        ((2, 2, -20), (2, 2, 10), (10, 4), 1e-6),  # a cone through still water
+        # a pontoon in the surface; its polygon has corners within the step of the differences
+        ((-9, 2, -1), (12, 5, -1), (6, 6), 1e-4),
     ],
 )
 def test_buoyancy_stiffness_is_the_difference_of_the_force(start, end, diameter, tolerance):
     def force(q):
         turn = rotation(q[3:])
         a, b = (q[:3] + turn @ np.asarray(p, float) for p in (start, end))
-        volume, centre, _ = buoyancy(a, b, diameter, density=RHO, gravity=G)
+        volume, centre, _ = buoyancy([shape(a, b, diameter)], density=RHO, gravity=G)
         lift = np.array([0, 0, RHO * G * volume])
         return np.concatenate([lift, np.cross(centre - q[:3], lift)])
 
-    stiffness = buoyancy(start, end, diameter, density=RHO, gravity=G)[2]
+    stiffness = buoyancy([shape(start, end, diameter)], density=RHO, gravity=G)[2]
     step = 1e-4
     numeric = np.stack(
         [(force(-step * e) - force(step * e)) / (2 * step) for e in np.eye(6)], axis=1
@@ -233,7 +207,7 @@ def test_buoyancy_stiffness_is_the_difference_of_the_force(start, end, diameter,
 def test_volume_and_centre_of_a_leaning_cylinder():
     # by counting 160^3 cells of equal volume that lie below still water
     start, end, d = np.array([5.0, 1.0, -20.0]), np.array([13.0, -6.0, 12.0]), 6.0
-    volume, centre, _ = buoyancy(start, end, (d, d), density=RHO, gravity=G)
+    volume, centre, _ = buoyancy([shape(start, end, (d, d))], density=RHO, gravity=G)
     k = (end - start) / np.linalg.norm(end - start)
     u = np.cross(k, [0, 0, 1.0]) / np.linalg.norm(np.cross(k, [0, 0, 1.0]))
     v = np.cross(k, u)

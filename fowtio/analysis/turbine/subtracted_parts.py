@@ -10,10 +10,10 @@ from fowtio.analysis.model import Model
 from fowtio.deck.deck import Deck
 from fowtio.deck.hydro import deck_hydro
 from fowtio.deck.hydrodyn import HydroDyn
-from fowtio.deck.morison_elements import drag_members
 from model.conventions import PLATFORM_DOFS
 from model.drag.elements import DragMembers, element_motion, linear_drag, resisted_directions
 from model.dynamics.force import ConstantMatrices
+from model.strip.drag import drag_members
 from model.structure.contributions import (
     added_mass_contribution,
     additional_contribution,
@@ -97,16 +97,11 @@ def _early_ballast(lin_deck: Deck, hydrodyn: HydroDyn) -> ConstantMatrices:
     The inertia of each element about its own centre has the opposite sign there (corrected in
     OpenFAST pull request 2646). Input files of those versions have no NPropSetsCyl.
     """
-    members, inertia = hydrodyn.members, np.zeros((3, 3))
-    assert members.thickness is not None  # every HydroDyn file gives it
+    inertia = np.zeros((3, 3))
     for filling in hydrodyn.fillings:
-        for i in filling.members:
-            low, high = sorted((members.start[i], members.end[i]), key=lambda end: end[2])
-            length = np.linalg.norm(high - low)
-            axis = (high - low) / length
-            if axis[2] > 0:
-                length = min(length, max(filling.level - low[2], 0.0) / axis[2])
-            diameter = np.mean(members.diameter[i] - 2 * members.thickness[i])
+        for tank in filling.tanks:
+            length = tank.length * tank.fraction_below(filling.level)
+            axis, diameter = tank.frame[2], np.mean(tank.diameters)
             density = lin_deck.density if filling.density is None else filling.density
             mass = density * np.pi / 4 * diameter**2 * length
             inertia += mass * diameter**2 / 16 * (np.eye(3) + np.outer(axis, axis))

@@ -23,14 +23,14 @@ from model.hydro.long_waves import (
     still_added_mass,
     wave_force,
 )
-from model.hydro.morison import InertiaElements, added_mass_of, strips, wave_force_on
+from model.hydro.morison import InertiaElements, added_mass_of, wave_force_on
 from model.hydro.radiation import added_mass_of_damping, zero_added_mass_of_damping
+from model.strip.inertia import in_ideal_flow, inertia_elements
+from model.strip.members import Members
 
 OMEGA = np.concatenate([np.arange(2, 21) * 0.025, 0.5 + np.arange(1, 51) * 0.05])  # rad/s
 HEADING = np.radians(np.arange(0.0, 181.0, 10.0))
 _PANELS = 200  # of the coarse mesh at most
-_RATIO = np.array([0.1, 0.2, 0.5, 1.0, 2.0, 5.0, 10.0])  # of a rectangle's sides
-_COEFFICIENT = np.array([2.23, 1.98, 1.70, 1.51, 1.36, 1.21, 1.14])  # over π/4 side²
 _AROUND = 12  # panels on a circle of the coarse mesh
 
 
@@ -93,58 +93,9 @@ def _wave_force(hull: Hull, flow: HullFlow, columns, water: dict) -> np.ndarray:
 
 def slender_elements(members: Sequence[Member], density: float) -> InertiaElements | None:
     """Return the inertia of the wetted pontoons and braces, without their buoyancy."""
-    slender = [m for m in members if not m.upright and m.start[2] < 0]
-    if not slender:
-        return None
-    ones, none = np.ones(2), np.zeros(2)
-    parts = [
-        strips(
-            m.start,
-            m.end,
-            np.full(2, float(m.diameter)),
-            added=ones,
-            pressure=ones,
-            axial_added=none,
-            axial_pressure=none,
-            length_scale=float(np.linalg.norm(np.subtract(m.end, m.start))) / 2,
-            density=density,
-        )
-        for m in slender
-    ]
-    position, added_mass, inertia, area = map(np.concatenate, zip(*parts, strict=True))
-    counts = [len(part[0]) for part in parts]
-    shape = np.repeat([_section_factor(m) for m in slender], counts, axis=0)
-    rectangular = shape @ added_mass @ shape
-    inertia = inertia + rectangular - added_mass
-    return InertiaElements(
-        position=position,
-        added_mass=rectangular,
-        inertia=inertia,
-        pressure_area=area,
-        names=tuple(m.name for m in slender),
-        volume=0.0,
-        centre=np.zeros(3),
-        stiffness=np.zeros((6, 6)),
-    )
-
-
-def _section_factor(member: Member) -> np.ndarray:
-    """Return the matrix (3, 3) that turns the added mass of a circle into that of the section.
-
-    Of a rectangle of equal area, by DNV-RP-C205, table D-1.
-    """
-    if member.sides is None:
-        return np.eye(3)
-    level, up = member.sides
-    axis = (member.end - member.start) / member.length
-    side = np.array([-axis[1], axis[0], 0.0]) / np.hypot(*axis[:2])
-    moves = ((up, level, side), (level, up, np.cross(axis, side)))  # across the motion, along it
-    out = np.outer(axis, axis)
-    for across, along, direction in moves:
-        coefficient = np.interp(np.log(across / along), np.log(_RATIO), _COEFFICIENT)
-        added = coefficient * np.pi / 4 * across**2 / (level * up)
-        out += np.sqrt(added) * np.outer(direction, direction)
-    return out
+    slender = tuple(in_ideal_flow(m) for m in members if not m.upright and m.start[2] < 0)
+    longest = max((m.length for m in slender), default=0.0)
+    return inertia_elements(Members(slender), density, gravity=0.0, length_scale=longest / 2)
 
 
 def _meshes(hull: Hull, omega: float = 1.0) -> list[HullMesh]:

@@ -188,8 +188,14 @@ def _lines(point: OperatingPoint) -> dict[str, Any] | None:
 def _scene(model: Model) -> dict[str, Any]:
     """Return the geometry [m]; a model without a deck has no hull to draw."""
     hull = model.source and deck_scene(model.source.deck, model.source.study.hull)
-    parts = ("start", "end", "diameter", "panels")
-    return {name: getattr(hull, name).round(3) if hull else [] for name in parts} | {
+    members = hull.members if hull else ()
+    tubes = [m for m in members if not m.sides]
+    boxes = [m.panels() for m in members if m.sides]
+    return {
+        "start": np.round([m.start for m in tubes], 3),
+        "end": np.round([m.end for m in tubes], 3),
+        "diameter": np.round([m.diameters for m in tubes], 3),
+        "panels": np.concatenate([hull.panels, *boxes]).round(3) if hull else [],
         "depth": model.depth,
         "tower": [model.tower.base_height, model.tower.top_height],
         "reference": model.reference_point.tolist(),

@@ -15,7 +15,7 @@ from fowtio.atomic import inside, write_file
 from fowtio.deck.deck import Deck
 from fowtio.deck.hydrodyn import HydroDyn
 from fowtio.deck.layouts import AXIAL, JOINTS, MEMBERS, SECTIONS, coefficient_columns
-from fowtio.deck.morison import coefficient_tables
+from fowtio.deck.morison import coefficient_table
 from fowtio.deck.seastate import DeckSea
 from fowtio.errors import FormatError
 from fowtio.formats.mooring.common import MooringFile, rule
@@ -50,7 +50,7 @@ def convert_hydrodyn(deck: Deck, hydro: HydroDyn, sea: DeckSea, folder: Path) ->
     text = filled(form("HydroDyn.dat"), source, values)
     for name, matrix in _added_loads(hydro).items():
         text = set_matrix(text, name, matrix, digits=9)
-    simple, depth, member = coefficient_tables(source).values()
+    simple, depth, member = (coefficient_table(source, model) for model in (1, 2, 3))
     for count, table in {
         "NAxCoef": source.table("NAxCoef", columns=AXIAL),
         "NJoints": source.table("NJoints", columns=JOINTS),
@@ -94,7 +94,7 @@ def convert_seastate(deck: Deck, hydro: HydroDyn, sea: DeckSea, folder: Path) ->
 def _grid(hydro: HydroDyn, depth: float) -> dict[str, str]:
     """Return a wave kinematics grid that contains all members."""
     members = hydro.members
-    x, y, z = np.abs([*members.start, *members.end, np.zeros(3)]).max(axis=0) + _GRID_MARGIN
+    x, y, z = np.abs([*members.points, np.zeros(3)]).max(axis=0) + _GRID_MARGIN
     names = ("X_HalfWidth", "Y_HalfWidth", "Z_Depth", "NX", "NY", "NZ")
     values = (x, y, min(z, depth), 11, 2, 20)
     return {name: f"{value:g}" for name, value in zip(names, values, strict=True)}

@@ -1,0 +1,1 @@
+"""Strip theory: the members of a hull, and their drag, inertia, buoyancy and ballast."""

@@ -1,0 +1,104 @@
+"""Strip theory, from the input files to the loads, against hydrodyn_driver of OpenFAST 5.0.0."""
+
+import json
+from dataclasses import replace
+from types import SimpleNamespace
+
+import driver_cases as cases
+import numpy as np
+import pytest
+
+from fowtio.deck.deck import read_deck
+from fowtio.deck.hydro import deck_hydro
+from fowtio.deck.qtf import deck_surface_drag
+from fowtio.resources import case_folder
+from model.conventions import PLATFORM_DOFS
+from model.drag.elements import steady_drag
+from model.dynamics.excitation import input_spectra
+from model.dynamics.force import ConstantMatrices
+from model.dynamics.settings import Settings
+from model.dynamics.solve import solve
+from model.environment.current import Current, current_velocity
+from model.hydro.coefficients import excitation_at
+from model.strip.drag import drag_members
+from model.structure.contributions import hydrostatic_contribution, platform_contribution
+from model.system.response import drag_forces
+
+STORED = json.loads(cases.REFERENCE.read_text())
+ARM = np.repeat([1.0, 10.0], 3)  # m, which makes moments comparable with forces
+
+
+def error(found, expected, scale=1.0):
+    return np.abs((found - expected) / scale).max() / np.abs(np.divide(expected, scale)).max()
+
+
+def current_at(deck, z):
+    return current_velocity(replace(deck.sea.current or Current(), depth=deck.depth), z)
+
+
+def platform(deck):
+    return platform_contribution(deck.elastodyn.structure.platform, deck.gravity, "")
+
+
+@pytest.fixture(scope="module")
+def bare():
+    return platform(read_deck(case_folder("oc3_spar") / "input" / "oc3.fst"))
+
+
+@pytest.mark.parametrize("name", cases.MEMBERS)
+def test_loads_on_members(tmp_path, bare, name):
+    deck, stored = read_deck(cases.write_deck(tmp_path, cases.MEMBERS[name])), STORED[name]
+    hydro, body = deck_hydro(deck), platform(deck)
+    water, drag = hydrostatic_contribution(hydro, ""), drag_members(deck.hydrodyn.members, 1025.0)
+    flow, square = current_at(deck, drag.position[:, 2]), np.outer(ARM, ARM)
+    waves = excitation_at(hydro, cases.OMEGA, np.radians(cases.HEADING))
+    found = {
+        "static": (water.force + body.force - bare.force, ARM),
+        "stiffness": (water.stiffness + body.stiffness - bare.stiffness, square),
+        "mass": (hydro.added_mass[0] + body.mass - bare.mass, square),
+        "drag": (np.array([steady_drag(drag, flow - v) for v in cases.VELOCITIES]), ARM),
+        "waves": (waves.view(float), ARM.repeat(2)),
+    }
+    if name in ("grown_cone", "flooded_cone"):  # HydroDyn's moment of inertia of a cone is wrong
+        found["mass"], stored = (found["mass"][0][:3], ARM), stored | {"mass": stored["mass"][:3]}
+    errors = {key: error(value, stored[key], scale) for key, (value, scale) in found.items()}
+    print(name, {k: round(float(100 * v), 2) for k, v in errors.items()})
+    np.set_printoptions(suppress=True, linewidth=160, precision=0)
+    for k in errors:
+        if errors[k] > 0.01:
+            print(k, found[k][0] / 1e3, np.array(STORED[name][k]) / 1e3, sep="\n")
+    np.set_printoptions(precision=1)
+    # HydroDyn lumps the loads at nodes 0.25 m apart, on 18 m of draft, and interpolates the waves.
+    assert max(errors.values()) < 0.01, errors
+
+
+@pytest.mark.parametrize("name", cases.DRAG)
+def test_drag_in_irregular_waves(tmp_path, name):
+    """The member is held by stiff springs, whose deflection measures the force."""
+    deck = read_deck(cases.write_deck(tmp_path, cases.DRAG_ONLY | cases.DRAG[name], **cases.STORM))
+    drag, surface = drag_members(deck.hydrodyn.members, 1025.0), deck_surface_drag(deck, "deck")
+    flow, stiffness = current_at(deck, drag.position[:, 2]), 1e11
+    system = SimpleNamespace(
+        drag=drag,
+        hydro=deck,
+        current=flow if flow.any() else None,
+        quadratic_damping=np.zeros((6, 6)),
+        surface_drag=surface and replace(surface, current=current_at(deck, 0.0)),
+    )
+    springs = ConstantMatrices("springs", PLATFORM_DOFS, stiffness=stiffness * np.eye(6))
+    omega = np.arange(0.005, 3.0, 0.01)
+    forces = [springs, *drag_forces(system, "third_order")]
+    response = solve(forces, input_spectra(omega, deck.sea.sea), Settings())
+    slow = np.einsum("nii->i", response.incoherent[omega < cases.SLOW]).real * 0.01
+    found = {
+        "mean": steady_drag(drag, flow) + stiffness * response.offset,
+        "std": stiffness * np.sqrt(np.diag(response.covariance)),
+        "slow_std": stiffness * np.sqrt(slow),
+    }
+    for key in found:
+        print(
+            name,
+            key,
+            (found[key][:3] / 1e3).round(1),
+            np.round(np.divide(STORED[name][key], 1e3), 1),
+        )
