@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 from pathlib import Path
 
 import numpy as np
@@ -16,7 +17,9 @@ from fowtio.checks.hull import basin_scale
 from fowtio.checks.registry import Finding, check
 from fowtio.formats.openfast.rotor_table import RotorTable
 from fowtio.study.load_cases import LoadCase
+from model.drag.elements import steady_drag
 from model.dynamics.settings import Settings
+from model.environment.current import current_velocity
 from model.environment.sea import breaking_height
 from model.rotor.linear_controller import ROTOR_AZIMUTH, RotorSchedule
 
@@ -60,6 +63,19 @@ def _inflow(model: Model, case: LoadCase) -> Iterator[Finding]:
         yield (
             f"The yaw error of {np.degrees(case.yaw_error):g}° is not modelled in operation. "
             "The results are those of a rotor that is aligned with the wind."
+        )
+
+
+@check("case", "current", WARNING, "Add members with drag coefficients to the hull.")
+def _current(model: Model, case: LoadCase) -> Iterator[Finding]:
+    profile, drag = case.current or model.current, model.drag
+    if profile is None or profile.still:
+        return
+    flow = current_velocity(replace(profile, depth=model.depth), drag.position[:, 2])
+    if not np.any(steady_drag(drag, flow)):
+        yield (
+            "The current has no effect, because no member with drag is exposed to it. It acts"
+            " neither on the potential flow nor on AddBQuad or the mooring lines."
         )
 
 

@@ -12,6 +12,7 @@ from fowtio.analysis.model import Model
 from fowtio.analysis.validity import waterplane_area
 from fowtio.checks.registry import Finding, check
 from fowtio.deck.hydrodyn import HydroDyn
+from fowtio.deck.morison import reversed_tapers
 from model.conventions import PLATFORM_DOFS
 from model.hydro.checks import asymmetry, haskind_ratio, minimum_eigenvalue, surge_force_ratio
 from model.hydro.coefficients import HydroCoefficients, infinite_added_mass
@@ -55,6 +56,27 @@ def _quadratic_damping(model: Model) -> Iterator[Finding]:
                 f"Additional quadratic damping in {name} is {own:.3g}, {own / usual:.2g} times the"
                 " drag of a cube with the hull's volume."
             )
+
+
+@check("hydrodyn", "tapered_member", WARNING, "Expect differences from OpenFAST 5.0.")
+def _tapered_members(model: Model, hydrodyn: HydroDyn) -> Iterator[Finding]:
+    """Two defects of HydroDyn that fowtio does not reproduce."""
+    members = hydrodyn.members
+    wet = (joint for joint in members.joints if joint.position[2] <= 0)
+    loaded = {m.name for j in wet for m, _ in j.ends if j.drag or not m.potential}
+    if names := ", ".join(name for name in reversed_tapers(hydrodyn.input) if name in loaded):
+        yield (
+            f"HydroDyn exchanges the sections MPropSetID1 and MPropSetID2 in the end loads of the"
+            f" tapered members {names}; fowtio does not. Exchange their ends in the member table."
+        )
+    filled = [t for f in hydrodyn.fillings for t in f.tanks if t.fraction_below(f.level)]
+    grown = [m for m in members.segments if m.growth.any() and not m.potential]
+    cones = {m.name: m for m in (*filled, *grown) if not m.sides and np.ptp(m.diameters)}
+    if cones:
+        yield (
+            "HydroDyn overestimates the moment of inertia of ballast (FillMList) and marine growth"
+            f" (MGThck) on the conical members {', '.join(cones)}; fowtio uses the exact value."
+        )
 
 
 def _in_waves(hydro: HydroCoefficients) -> HydroCoefficients:

@@ -41,6 +41,7 @@ class _Row:
     """A table of one row, because the rows of HydroDyn's tables may differ in length."""
 
     table: Table
+    names: frozenset[str]  # of the columns that it has, in lower case
 
     def error(self, expected: str, found: str, hint: str = "") -> FormatError:
         return FormatError(self.table.path, self.table.numbers_of_lines[0], expected, found, hint)
@@ -50,8 +51,7 @@ class _Row:
 
     def number(self, name: str, default: float | None = None) -> float:
         """Return a value; the default replaces an optional column that the row does not have."""
-        cells = dict(zip(map(str.lower, self.table.columns), self.table.rows[0], strict=False))
-        if default is not None and name.lower() not in cells:
+        if default is not None and name.lower() not in self.names:
             return default
         return float(self.table.numbers(name)[0])
 
@@ -73,12 +73,11 @@ class _Row:
 def _rows(table: Table, last_required: str = "") -> list[_Row]:
     """Split a table into rows. After the last required column, any text begins a comment."""
     names, rows = [name.lower() for name in table.columns], []
-    first = names.index(last_required.lower()) + 1 if last_required.lower() in names else None
+    last = names.index(last_required.lower()) if last_required.lower() in names else len(names)
     for cells, line in zip(table.rows, table.numbers_of_lines, strict=True):
-        texts = (k for k in range(first or len(cells), len(cells)) if not is_number(cells[k]))
-        rows.append(
-            _Row(replace(table, rows=[cells[: next(texts, None)]], numbers_of_lines=[line]))
-        )
+        texts = (k for k, cell in enumerate(cells) if k > last and not is_number(cell))
+        own = frozenset(names[: next(texts, len(cells))])
+        rows.append(_Row(replace(table, rows=[cells], numbers_of_lines=[line]), own))
     return rows
 
 
@@ -136,6 +135,15 @@ def read_members(deck: InputFile, potential_flow: bool) -> tuple[Members, tuple[
     return members, tuple(_fillings(deck, tanks))
 
 
+def reversed_tapers(deck: InputFile) -> Iterator[str]:
+    """Yield the tapered members that HydroDyn reverses, to order their ends by z, x and y."""
+    tables = _Tables(deck)
+    for row in _rows(deck.table("NMembers", columns=MEMBERS)):
+        shape, _, order = _shape(tables, row)
+        if order == [2, 1] and np.ptp(shape.diameters):
+            yield shape.name
+
+
 class _Tables:
     """The tables to which members refer, each read once."""
 
@@ -169,7 +177,7 @@ def _shape(tables: _Tables, row: _Row) -> tuple[MemberShape, MemberShape, list[i
         points[k] = np.array([joint.number(f"Joint{c}i") for c in "xyz"])
     if np.array_equal(points[1], points[2]):
         raise row.error("a member of some length", "two equal ends")
-    low, high = order = sorted(points, key=lambda k: points[k][2])
+    low, high = order = sorted(points, key=lambda k: tuple(points[k][[2, 0, 1]]))
     rows = [row.refers(f"MPropSetID{k}", sections, expected) for k in order]
     outer, inner = np.stack([_section(section, rectangular) for section in rows], axis=1)
     unit = MemberShape(

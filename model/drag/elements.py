@@ -90,8 +90,8 @@ class DragMembers:
 
 
 def high_pass(omega: NDArray | float, cutoff: NDArray | float) -> NDArray:
-    """Return the transfer function iω / (iω + cutoff) at positive frequencies [rad/s]."""
-    return 1 / (1 - 1j * np.divide(cutoff, omega))
+    """Return the transfer function iω / (iω + cutoff) at frequencies [rad/s]."""
+    return 1 / (1 - 1j * cutoff / np.maximum(omega, 1e-30))
 
 
 def joined_drag(parts: Sequence[DragMembers]) -> DragMembers:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
-from typing import Self
+from typing import Self, TypeGuard
 
 import numpy as np
 
@@ -123,7 +123,7 @@ class MorisonDrag(Force):
     def problem(self, excitation: Excitation) -> DragProblem:
         """Return the part of the linearisation that does not depend on the motion."""
         quadratic = self.quadratic_damping
-        gain = np.abs(high_pass(excitation.omega, self.cutoff)) if self.cutoff else 1.0
+        gain = np.abs(high_pass(excitation.omega, self.cutoff))
         return drag_problem(
             self.elements(excitation.omega, excitation.heading),
             np.zeros((len(self.dofs),) * 2) if quadratic is None else quadratic,
@@ -229,8 +229,8 @@ class ThirdOrderDrag(Force):
 
     def linearise(self, position: np.ndarray, excitation: Excitation) -> LinearisedForce:
         """Return the force, which is evaluated once drag and moorings have converged."""
-        has_qtf = isinstance(excitation, DriftingSea) and len(excitation.heading) == 1
-        return _CubicDrag(self.drag.problem(excitation), excitation.omega, has_qtf)
+        has_qtf = _has_qtf(excitation) and not self.drag.cutoff
+        return _CubicDrag(self.drag.problem(excitation), self.drag, excitation.omega, has_qtf)
 
 
 @dataclass(frozen=True, eq=False)
@@ -243,26 +243,32 @@ class _CubicCoefficients:
 @dataclass(frozen=True, eq=False)
 class _CubicDrag(LinearisedForce):
     problem: DragProblem
+    drag: MorisonDrag
     omega: np.ndarray
     has_qtf: bool  # to which `DriftDamping` adds the quadratic term
     stage = 3
+
+    @property
+    def transfer(self) -> np.ndarray:
+        return high_pass(self.omega, self.drag.cutoff).astype(np.complex64)
 
     def terms(self, coefficients: _CubicCoefficients) -> LinearTerms:
         terms = coefficients.terms
         return LinearTerms(
             dynamic_stiffness=np.moveaxis(
-                1j * self.omega.astype(np.float32) * terms.damping, -1, 1
+                1j * self.omega.astype(np.float32) * self.transfer * terms.damping, -1, 1
             ),
-            excitation=np.moveaxis(terms.wave_force, -1, 1),
+            excitation=np.moveaxis(self.transfer * terms.wave_force, -1, 1),
             residual_psd=np.moveaxis(terms.force_spectrum, -1, 1),
         )
 
     def update(self, motion: Motion, coefficients: _CubicCoefficients | None) -> _CubicCoefficients:
-        rates = _rates(self.problem, motion)
-        groups = coefficients.groups if coefficients else _groups(self.problem, motion, rates)
+        filtered = self.drag.filtered(motion)
+        rates = _rates(self.problem, filtered)
+        groups = coefficients.groups if coefficients else _groups(self.problem, filtered, rates)
         if self.has_qtf:
             groups = replace(groups, quadratic=0 * groups.quadratic)
-        terms = third_order_terms(groups, rates, _receptance(motion))
+        terms = third_order_terms(groups, rates, self.transfer * _receptance(motion))
         return _CubicCoefficients(groups, terms, self._linear(motion))
 
     def residual(self, motion: Motion, coefficients: _CubicCoefficients) -> np.ndarray:
@@ -272,6 +278,7 @@ class _CubicDrag(LinearisedForce):
         return np.abs(coefficients.terms.kurtosis).max(axis=1)
 
     def _linear(self, motion: Motion) -> np.ndarray:
+        motion = self.drag.filtered(motion)
         return drag_coefficients(self.problem, *_velocity_products(self.problem, motion))
 
 
@@ -320,32 +327,10 @@ class DriftDamping(Force):
     def linearise(
         self, position: np.ndarray, excitation: Excitation
     ) -> LinearTerms | LinearisedForce:
-        """Return the force, which in short-crested or regular waves is only a mean."""
-        if not isinstance(excitation, DriftingSea) or len(excitation.heading) > 1:
-            return _SurfaceMean(self.surface, excitation) if self.surface else LinearTerms()
+        """Return the force, which acts on the slow drift of long-crested seas only."""
+        if not _has_qtf(excitation):
+            return LinearTerms()
         return _DriftDamping(self.drag.problem(excitation), excitation, self.surface)
-
-
-class _SurfaceMean(LinearisedForce):
-    stage = 2
-
-    def __init__(self, surface: SurfaceDrag, sea: Excitation):
-        waves = zip(*(surface.in_waves(sea.omega, angle) for angle in sea.heading), strict=True)
-        self.surface = surface
-        self.velocity, self.elevation = (np.concatenate(parts, axis=1) for parts in waves)
-
-    def terms(self, coefficients: np.ndarray) -> LinearTerms:
-        return LinearTerms(mean_force=coefficients)
-
-    def update(self, motion: Motion, coefficients: np.ndarray | None) -> np.ndarray:
-        amplitude, rate, displacement = (
-            a.reshape(*a.shape[:2], -1)[..., : self.velocity.shape[1]]
-            for a in (motion.amplitude[:, None], motion.velocity, motion.displacement)
-        )
-        return self.surface.mean_force(
-            amplitude * self.velocity - self.surface.motion @ rate,
-            amplitude * self.elevation - self.surface.rise @ displacement,
-        )
 
 
 class _DriftDamping(LinearisedForce):
@@ -367,3 +352,58 @@ class _DriftDamping(LinearisedForce):
 
     def residual(self, motion: Motion, coefficients: DriftDrag) -> np.ndarray:
         return np.zeros(len(motion.mean))
+
+
+def _has_qtf(excitation: Excitation) -> TypeGuard[DriftingSea]:
+    """Return whether `DriftDamping` acts."""
+    return isinstance(excitation, DriftingSea) and len(excitation.heading) == 1
+
+
+@dataclass(frozen=True, eq=False)
+class SplashZoneDrag(Force):
+    """The linear part of the drag above still water, and its mean unless `DriftDamping` has it."""
+
+    surface: SurfaceDrag
+    name: str = "drag above still water"
+    dofs: Dofs = PLATFORM.dofs
+
+    def linearise(
+        self, position: np.ndarray, excitation: Excitation
+    ) -> LinearTerms | LinearisedForce:
+        """Return the force; its coefficients (b, 6, 3 e + 1) are `linear_force` and the mean."""
+        if _has_qtf(excitation) and not any(self.surface.current):
+            return LinearTerms()
+        return _SplashZone(self.surface, excitation)
+
+
+class _SplashZone(LinearisedForce):
+    stage = 2
+
+    def __init__(self, surface: SurfaceDrag, sea: Excitation):
+        self.surface, self.omega, self.has_mean = surface, sea.omega, not _has_qtf(sea)
+        waves = [np.vstack(surface.in_waves(sea.omega, heading)) for heading in sea.heading]
+        self.waves = np.stack(waves, axis=1)  # (3 e, m, n): velocities, then elevations
+
+    def terms(self, coefficients: np.ndarray) -> LinearTerms:
+        linear, count = coefficients[..., :-1], len(self.surface.motion)
+        return LinearTerms(
+            damping=linear[..., :count] @ self.surface.motion,
+            dynamic_stiffness=(linear[..., count:] @ self.surface.rise)[:, None]
+            + 0j * self.omega[:, None, None],
+            excitation=np.moveaxis(np.tensordot(linear, self.waves, axes=1), -1, 1),
+            mean_force=coefficients[..., -1],
+        )
+
+    def update(self, motion: Motion, coefficients: np.ndarray | None) -> np.ndarray:
+        surface, waves = self.surface, self.waves.reshape(len(self.waves), -1)
+        amplitude, rate, displacement = (
+            a.reshape(*a.shape[:2], -1)[..., : waves.shape[1]]
+            for a in (motion.amplitude[:, None], motion.velocity, motion.displacement)
+        )
+        body = np.hstack([surface.motion @ rate, surface.rise @ displacement])
+        relative = np.hsplit(amplitude * waves - body, [len(surface.motion)])
+        out = np.zeros((len(body), len(PLATFORM.dofs), len(waves) + 1))
+        out[..., -1] = self.has_mean * surface.mean_force(*relative)
+        if any(surface.current):
+            out[..., :-1] = surface.linear_force(*relative)
+        return out

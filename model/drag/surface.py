@@ -10,6 +10,7 @@ import numpy as np
 from model.drag.elements import (
     DragMembers,
     element_motion,
+    mean_drag_increase,
     mean_flow_coefficients,
     resisted_directions,
 )
@@ -46,16 +47,25 @@ class SurfaceDrag:
         x, y, _ = self.members.position.T
         return np.stack([0 * x, 0 * x, 0 * x + 1, y, -x, 0 * x], axis=1)
 
-    def slope(self, covariance: np.ndarray) -> np.ndarray:
+    @cached_property
+    def flow(self) -> np.ndarray:
+        """Current (e, 2) along the resisted directions [m/s]."""
+        return resisted_directions(self.members) @ self.current
+
+    @cached_property
+    def force(self) -> np.ndarray:
+        """Force (e, 6, 2) on the platform per unit of |u| u η."""
+        return (self.members.factors[..., None] * self.motion.reshape(-1, 2, 6)).swapaxes(1, 2)
+
+    def slope(self, covariance: np.ndarray, shift: np.ndarray | float = 0.0) -> np.ndarray:
         """Return the mean derivative (s, e, 6, 2) of the force by the velocity, per metre of rise.
 
-        The relative velocity has the covariance (s, e, 2, 2) about the current.
+        The relative velocity has the covariance (s, e, 2, 2) about the current plus a shift (2,).
         """
-        flow = resisted_directions(self.members) @ self.current
+        flow = self.flow + shift
         linear = mean_flow_coefficients(covariance, flow)
         linear[..., 0, 0] += 2 * self.members.one_sided * flow[:, 0]
-        force = self.members.factors[..., None] * self.motion.reshape(-1, 2, 6)
-        return force.swapaxes(1, 2) @ linear
+        return self.force @ linear
 
     def mean_force(self, velocity: np.ndarray, elevation: np.ndarray) -> np.ndarray:
         """Return the mean (s, 6) of f(u) η, which is E[f'(u)] cov(u, η) by Stein's lemma.
@@ -63,9 +73,23 @@ class SurfaceDrag:
         The relative velocity u (s, 2 e, k) and elevation η (s, e, k) are complex amplitudes whose
         squared moduli add up to the variance.
         """
-        pairs = velocity.reshape(len(velocity), -1, 2, velocity.shape[-1])
-        slope = self.slope((pairs @ pairs.conj().swapaxes(2, 3)).real)
-        return (slope @ (pairs @ elevation.conj()[..., None]).real).sum(axis=(1, 3))
+        covariance, common = _covariances(velocity, elevation)
+        return (self.slope(covariance) @ common).sum(axis=(1, 3))
+
+    def linear_force(self, velocity: np.ndarray, elevation: np.ndarray) -> np.ndarray:
+        """Return the mean derivatives (s, 6, 3 e) of f(u) η by u, then by η; see `mean_force`.
+
+        They are E[f''] cov(u, η) and E[f], and both vanish without a current.
+        """
+        covariance, common = _covariances(velocity, elevation)
+        step = 1e-3 * np.linalg.norm(self.current)
+        changes = [self.slope(covariance, d) - self.slope(covariance, -d) for d in step * np.eye(2)]
+        by_velocity = np.concatenate([change @ common for change in changes], axis=3) / (2 * step)
+        square = np.linalg.norm(self.flow, axis=1, keepdims=True) * self.flow
+        square = square + mean_drag_increase(covariance, self.flow)
+        square += self.members.one_sided[:, None] * (covariance[..., 0] + self.flow**2)
+        parts = (by_velocity, self.force @ square[..., None])
+        return np.concatenate([a.swapaxes(1, 2).reshape(len(a), 6, -1) for a in parts], axis=2)
 
     def in_waves(self, omega: np.ndarray, heading: float) -> tuple[np.ndarray, np.ndarray]:
         """Return water velocities (2 e, k) along the resisted directions and elevations (e, k).
@@ -76,3 +100,9 @@ class SurfaceDrag:
         waves = wave_kinematics(omega, k, self.depth, self.members.position, heading)
         velocity = np.einsum("eac,ekc->eak", resisted_directions(self.members), waves.velocity)
         return velocity.reshape(-1, len(omega)), waves.pressure_head
+
+
+def _covariances(velocity: np.ndarray, elevation: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
+    """Return cov(u, u) (s, e, 2, 2) and cov(u, η) (s, e, 2, 1)."""
+    pairs = velocity.reshape(len(velocity), -1, 2, velocity.shape[-1])
+    return (pairs @ pairs.conj().swapaxes(2, 3)).real, (pairs @ elevation.conj()[..., None]).real

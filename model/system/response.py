@@ -7,7 +7,7 @@ from collections.abc import Iterator
 import numpy as np
 
 from model.drag.drift_damping import DriftDrag
-from model.drag.forces import DriftDamping, MeanDrag, MorisonDrag, ThirdOrderDrag
+from model.drag.forces import DriftDamping, MeanDrag, MorisonDrag, SplashZoneDrag, ThirdOrderDrag
 from model.drag.linearisation import DRAG_MODELS, linear_drag_model
 from model.dynamics import solve as solver
 from model.dynamics.dofs import PLATFORM
@@ -67,14 +67,19 @@ def system_forces(system: System, mean: MeanPosition, drag: str) -> list[Force]:
 
 
 def drag_forces(system: System, drag: str) -> Iterator[Force]:
-    """Yield the drag for each cut-off frequency. Filtered drag has no terms of higher order."""
+    """Yield the drag for each cut-off frequency. Filtered drag has no drift damping."""
     for cutoff in sorted({0.0, *system.drag.cutoff}):
         yield (morison := platform_drag(system, linear_drag_model(drag), cutoff))
+        suffix = morison.name.removeprefix(MorisonDrag.name)
         if (system.current is not None and not cutoff) or morison.members.one_sided.any():
-            yield MeanDrag(morison, morison.name.replace(MorisonDrag.name, MeanDrag.name))
+            yield MeanDrag(morison, MeanDrag.name + suffix)
         acts = len(morison.members) or system.quadratic_damping.any()
-        if drag == "third_order" and acts and not cutoff:
-            yield from (ThirdOrderDrag(morison), DriftDamping(morison, system.surface_drag))
+        if drag == "third_order" and acts:
+            yield ThirdOrderDrag(morison, ThirdOrderDrag.name + suffix)
+            if not cutoff:
+                yield DriftDamping(morison, system.surface_drag)
+    if drag == "third_order" and system.surface_drag is not None:
+        yield SplashZoneDrag(system.surface_drag)
 
 
 def platform_drag(system: System, model: str = "relative", cutoff: float = 0.0) -> MorisonDrag:

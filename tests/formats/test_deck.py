@@ -176,7 +176,7 @@ def test_what_hydrodyn_may_not_ask(fst, name, value, words):
         ),
         ("     43    -28.86751", "     42    -28.86751", "every JointID once"),
         ("      24        10        43 ", "      23        10        43 ", "every MemberID once"),
-        ("      24        10        43 ", "      24        10        99 ", "JointID 99"),
+        ("      24        10        43 ", "      24        10        99 ", "MJointID2 99"),
         ("      24        10        43 ", "      24        43        43 ", "of some length"),
         (
             "        1    6.50000     0.03000",
@@ -186,12 +186,12 @@ def test_what_hydrodyn_may_not_ask(fst, name, value, words):
         (
             "        3           3        1         0.0",
             "        3           3        2         0.0",
-            "Rectangular",
+            "a rectangular property set",
         ),
         (
             "        3           3        1         0.0",
             "        3           9        1         0.0",
-            "MPropSetID 9",
+            "MPropSetID2 9",
         ),
         ("    1 0.56 0.56", "   26 0.56 0.56", "coefficients of member 1"),
     ],

@@ -20,12 +20,23 @@ from model.dynamics.settings import Settings
 from model.dynamics.solve import solve
 from model.environment.current import Current, current_velocity
 from model.hydro.coefficients import excitation_at
+from model.hydro.qtf import QTF
+from model.hydro.slow_drift import with_wave_drift
 from model.strip.drag import drag_members
 from model.structure.contributions import hydrostatic_contribution, platform_contribution
 from model.system.response import drag_forces
 
 STORED = json.loads(cases.REFERENCE.read_text())
 ARM = np.repeat([1.0, 10.0], 3)  # m, which makes moments comparable with forces
+NO_DRIFT = QTF(
+    omega=np.array([0.1, 3.0]),
+    step=0.01,
+    heading=np.array([-np.pi, np.pi]),
+    mean=np.zeros((2, 2, 6)),
+    transfer=None,
+    band=(0.0, np.inf),
+    source="",
+)
 
 
 def error(found, expected, scale=1.0):
@@ -62,18 +73,13 @@ def test_loads_on_members(tmp_path, bare, name):
     if name in ("grown_cone", "flooded_cone"):  # HydroDyn's moment of inertia of a cone is wrong
         found["mass"], stored = (found["mass"][0][:3], ARM), stored | {"mass": stored["mass"][:3]}
     errors = {key: error(value, stored[key], scale) for key, (value, scale) in found.items()}
-    print(name, {k: round(float(100 * v), 2) for k, v in errors.items()})
-    np.set_printoptions(suppress=True, linewidth=160, precision=0)
-    for k in errors:
-        if errors[k] > 0.01:
-            print(k, found[k][0] / 1e3, np.array(STORED[name][k]) / 1e3, sep="\n")
-    np.set_printoptions(precision=1)
     # HydroDyn lumps the loads at nodes 0.25 m apart, on 18 m of draft, and interpolates the waves.
     assert max(errors.values()) < 0.01, errors
 
 
+@pytest.mark.parametrize("with_qtf", [False, True])
 @pytest.mark.parametrize("name", cases.DRAG)
-def test_drag_in_irregular_waves(tmp_path, name):
+def test_drag_in_irregular_waves(tmp_path, name, with_qtf):
     """The member is held by stiff springs, whose deflection measures the force."""
     deck = read_deck(cases.write_deck(tmp_path, cases.DRAG_ONLY | cases.DRAG[name], **cases.STORM))
     drag, surface = drag_members(deck.hydrodyn.members, 1025.0), deck_surface_drag(deck, "deck")
@@ -88,17 +94,23 @@ def test_drag_in_irregular_waves(tmp_path, name):
     springs = ConstantMatrices("springs", PLATFORM_DOFS, stiffness=stiffness * np.eye(6))
     omega = np.arange(0.005, 3.0, 0.01)
     forces = [springs, *drag_forces(system, "third_order")]
-    response = solve(forces, input_spectra(omega, deck.sea.sea), Settings())
+    waves = input_spectra(omega, deck.sea.sea)
+    if with_qtf:
+        waves = with_wave_drift(waves, NO_DRIFT, deck.sea.sea)
+    response = solve(forces, waves, Settings())
     slow = np.einsum("nii->i", response.incoherent[omega < cases.SLOW]).real * 0.01
     found = {
         "mean": steady_drag(drag, flow) + stiffness * response.offset,
         "std": stiffness * np.sqrt(np.diag(response.covariance)),
         "slow_std": stiffness * np.sqrt(slow),
     }
-    for key in found:
-        print(
-            name,
-            key,
-            (found[key][:3] / 1e3).round(1),
-            np.round(np.divide(STORED[name][key], 1e3), 1),
-        )
+    # One record has about 100 (filters) or 2,000 waves. That fixes a mean, which follows from the
+    # variance, to 2 % of σ. σ and its slow part depend on the highest waves and groups.
+    limits = {"mean": 0.02, "std": 0.1, "slow_std": 0.1}
+    if (
+        surface
+    ):  # The velocity at still water is also used in troughs, and sum frequencies are omitted.
+        limits = limits | {"mean": 0.03} if with_qtf else {"mean": 0.03}
+    for key, limit in limits.items():
+        stored = STORED[name]
+        assert found[key][:3] == pytest.approx(stored[key], abs=limit * max(stored["std"])), key

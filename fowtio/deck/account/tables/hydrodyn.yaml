@@ -85,52 +85,22 @@ rows:
   part: waves
   text: The members are loaded at their undisplaced position up to still water, so some second-order
     loads are missing.
-- used: NAxCoef NJoints NPropSets NPropSetsCyl NMembers NFillGroups AxCoefID AxCd JointID Joint{x,y,z}i
-    JointAxID PropSetID PropD MJointID{1,2} MPropSetID{1,2} MCoefMod NCoefDpth{,Cyl} NCoefMembers{,Cyl}
+- used: NAxCoef NJoints NPropSets NPropSetsCyl NMembers NFillGroups NMGDepths AxCoefID JointID JointAxID
+    MJointID{1,2} MPropSetID{1,2} MCoefMod MHstLMod MSecGeom MSpinOrient
   when: NMembers
-- {used: PropThck, table: PropD, when: NMembers}
 - {used: MemberID PropPot PropWAMIT, table: MJointID1}
 - {used: FillNumM FillMList FillFSLoc FillDens *, table: FillNumM}
 - no_effect: MDivSize
   text: Discretisation of OpenFAST. fowtio divides the members itself.
 - no_effect: JointOvrlp
   text: HydroDyn does not compute overlaps.
-- used: AxCa AxCp MHstLMod
-  when: NMembers and (0 in column.PropPot or not (PotMod or HasWAMIT))
-- not_modelled: AxFDMod AxVnCOff
-  when: AxCd
-  neutral: 0
-  text: The end drag acts on both sides and at all frequencies, which changes heave and pitch damping.
-- no_effect: AxFDLoFSc
-  text: It belongs to AxVnCOff, which is reported.
-- not_modelled: MSecGeom
-  neutral: 1
-  text: Rectangular members are refused.
-- no_effect: NPropSetsRec NCoefDpthRec NCoefMembersRec MSpinOrient
-  text: &rectangular It belongs to MSecGeom 2, which is refused.
-- {no_effect: "*", table: PropA, text: *rectangular}
-- {no_effect: "*", table: SimplCdA, text: *rectangular}
-- {no_effect: "*", table: DpthCdA, text: *rectangular}
-- {no_effect: "*", table: MemberCdA1, text: *rectangular}
-- {used: SimplCd, when: 1 in column.MCoefMod}
-- {used: Dpth DpthCd, table: DpthCd, when: 2 in column.MCoefMod}
-- {used: MemberID MemberCd1 MemberCd2, table: MemberCd1, when: 3 in column.MCoefMod}
-- used: Simpl{Ca,Cp,AxCa,AxCp,Cb}
-  table: SimplCd
-  when: 1 in column.MCoefMod and (0 in column.PropPot or not (PotMod or HasWAMIT))
-- used: Dpth{Ca,Cp,AxCa,AxCp,Cb}
-  table: DpthCd
-  when: 2 in column.MCoefMod and (0 in column.PropPot or not (PotMod or HasWAMIT))
-- used: Member{Ca,Cp,AxCa,AxCp,Cb}{1,2}
-  table: MemberCd1
-  when: 3 in column.MCoefMod and (0 in column.PropPot or not (PotMod or HasWAMIT))
-- not_modelled: SimplAxCd DpthAxCd MemberAxCd{1,2}
-  when: column.MPropSetID1 != column.MPropSetID2
-  neutral: 0
-  text: The axial drag of tapered members is missing.
-- not_modelled: MGThck
-  neutral: 0
-  text: The mass, buoyancy and drag of marine growth are missing.
-- no_effect: NMGDepths MGDpth MGDens {Simpl,Dpth}{Cd,Ca,Cp,AxCd,AxCa,AxCp,Cb}MG
-    Member{Cd,Ca,Cp,AxCd,AxCa,AxCp,Cb}MG{1,2}
-  text: It belongs to MGThck, which is reported.
+- {no_effect: "*", table: PropA, when: 2 not in column.MSecGeom, text: No member is rectangular.}
+- {no_effect: "*", table: SimplCdA, when: 2 not in column.MSecGeom, text: No member is rectangular.}
+- {no_effect: "*", table: DpthCdA, when: 2 not in column.MSecGeom, text: No member is rectangular.}
+- {no_effect: "*", table: MemberCdA1, when: 2 not in column.MSecGeom, text: No member is rectangular.}
+- used: Joint{x,y,z}i Ax{Cd,Ca,Cp,FDMod,VnCOff,FDLoFSc} {,M}PropSetID Prop{D,A,B,Thck} NPropSetsRec
+    NCoef{Dpth,Members}{,Cyl,Rec} Dpth MemberID MG{Dpth,Thck,Dens} FDMod {VnCOff,FDLoFSc}{A,B}
+    {Simpl,Dpth}{Cd,CdA,CdB,Ca,CaA,CaB,Cp,AxCd,AxCa,AxCp,Cb}{,MG}
+    Member{Cd,CdA,CdB,Ca,CaA,CaB,Cp,AxCd,AxCa,AxCp,Cb}{,MG}{1,2}
+  optional: true
+  text: It acts only where a member refers to it. Members of the potential flow have only drag and ballast.

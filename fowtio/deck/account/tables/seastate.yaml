@@ -45,10 +45,7 @@ rows:
   text: The sea has no constrained wave, so the extremes are those of the random sea.
 - not_modelled: CrestHmax CrestTime CrestXi CrestYi
   of: ConstWaveMod
-- not_modelled: MCFD
-  neutral: 0
-  part: waves
-  text: Without the MacCamy-Fuchs correction, short waves load wide members too much.
+- {used: MCFD, optional: true, text: It acts on members whose Cp is the keyword MCF.}
 
 # Current
 - not_modelled: CurrMod
