@@ -72,6 +72,7 @@ nav:
       - Input files: study_file.md
       - File formats: formats.md
       - Inputs of a deck: deck_inputs.md
+      - Coefficient files: coefficient_files.md
       - Alerts: alerts.md
       - Reference studies: reference_studies.md
       - Python: python.md

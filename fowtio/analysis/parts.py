@@ -13,12 +13,11 @@ from fowtio.analysis.turbine.structure import (
     missing_turbine_inputs,
 )
 from fowtio.deck.deck import Deck, read_deck
-from fowtio.deck.hydro import deck_hydro
+from fowtio.deck.hydro import deck_hydro, file_hydro
 from fowtio.deck.turbine.elastodyn import read_elastodyn
 from fowtio.errors import FormatError, Problem
 from fowtio.files.registry import recognise
 from fowtio.formats.format import Format
-from fowtio.formats.hydro.read import hydro_options, read_hydro
 from fowtio.formats.mooring.feamooring import FEAMOORING, feamooring_mooring
 from fowtio.formats.mooring.map import MAP, map_mooring
 from fowtio.formats.mooring.moordyn import MOORDYN, moordyn_mooring
@@ -67,12 +66,9 @@ def study_water(study: Study) -> dict[str, float]:
 def study_hydro(study: Study, deck: Deck | None) -> HydroCoefficients:
     """Return the hydrodynamic coefficients."""
     if deck is not None:
-        return deck_hydro(deck, study.hydro)
-    hydro = read_hydro(
-        study.hydro,
-        **{k: v for k, v in study_water(study).items() if k in hydro_options(study.hydro)},
-    )
-    return hydro
+        return deck_hydro(deck, study.hydro, **study.hydro_options)
+    assert study.hydro is not None  # see missing_inputs
+    return file_hydro(study.hydro, study_water(study), study.hydro_options)
 
 
 def study_mooring(

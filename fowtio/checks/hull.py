@@ -7,7 +7,7 @@ from dataclasses import replace
 
 import numpy as np
 
-from fowtio.alerts import ERROR, WARNING
+from fowtio.alerts import ERROR, INFO, WARNING
 from fowtio.analysis.model import Model
 from fowtio.analysis.validity import waterplane_area
 from fowtio.checks.registry import Finding, check
@@ -94,6 +94,27 @@ def _in_waves(hydro: HydroCoefficients) -> HydroCoefficients:
         radiation_damping=hydro.radiation_damping[inside],
         excitation=None if hydro.excitation is None else hydro.excitation[:, inside],
     )
+
+
+@check(
+    "input",
+    "coefficient_repair",
+    WARNING,
+    "Recompute these frequencies, with a lid if they are irregular. "
+    "HydroRepair False keeps finite values as they are.",
+)
+def _repairs(model: Model) -> Iterator[Finding]:
+    for text, omega in model.hydro.notes:
+        if omega is not None:
+            in_waves = omega <= SHORT_WAVES * model.hydro.frequency_scale
+            yield WARNING if in_waves else INFO, f"Hydrodynamic coefficients: {text}."
+
+
+@check("input", "coefficient_assumption", WARNING, "")
+def _assumptions(model: Model) -> Iterator[Finding]:
+    for text, omega in model.hydro.notes:
+        if omega is None:
+            yield f"Hydrodynamic coefficients: {text}."
 
 
 @check("input", "added_mass", WARNING, "Check the radiation data (.1) and their length scale.")

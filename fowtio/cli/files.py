@@ -2,7 +2,7 @@
 
 from dataclasses import asdict
 from pathlib import Path
-from typing import Annotated
+from typing import Annotated, Any
 
 import typer
 
@@ -10,6 +10,50 @@ from fowtio.cli.options import examples, option, presented
 from fowtio.report.document import Bullets, Document, Verbatim
 
 app = typer.Typer()
+Point = tuple[float, float, float]
+Body = Annotated[str | None, option("number or name of the body; all, or 1,2: joined rigidly")]
+Reference = Annotated[Point | None, option("reference point of the coefficients, x y z [m]")]
+Points = Annotated[str | None, option('reference points of joined bodies, "x y z; x y z" [m]')]
+Length = Annotated[float | None, option("ULEN of the WAMIT files read [m]")]
+Density = Annotated[float | None, option("water density [kg/m3]")]
+Gravity = Annotated[float | None, option("gravity [m/s2]")]
+Depth = Annotated[float | None, option("water depth [m]")]
+Frequency = Annotated[
+    str | None,
+    option(
+        "first column of WAMIT or HAMS files: period, omega, hertz, wavenumber, "
+        "deep_wavenumber or wavelength"
+    ),
+]
+Volumes = Annotated[list[float] | None, option("displaced volume [m3]; once for each joined body")]
+Mass = Annotated[float | None, option("mass whose weight the hydrostatics include [kg]")]
+Centre = Annotated[Point | None, option("centre of that mass, x y z [m]")]
+Repair = Annotated[bool | None, option("replace unphysical coefficients; this is the default")]
+
+
+def _reader_options(arguments: dict[str, Any]) -> dict[str, Any]:
+    """Return the options of `read_hydro` that were given among the arguments of a command."""
+    mass, centre = arguments["mass"], arguments["centre"]
+    if (mass is None) != (centre is None):
+        raise typer.BadParameter("--mass and --centre belong together")
+    names = (
+        "body",
+        "point",
+        "length",
+        "density",
+        "gravity",
+        "depth",
+        "frequency",
+        "volume",
+        "repair",
+    )
+    options = {name: arguments[name] for name in names if arguments[name] is not None}
+    if text := arguments["points"]:
+        try:
+            options["point"] = [float(word) for word in text.replace(";", " ").split()]
+        except ValueError:
+            raise typer.BadParameter('--points needs numbers, as in "0 0 -1; 0 0 -20"') from None
+    return options if mass is None else options | {"weight": (mass, centre)}
 
 
 @app.command(epilog=examples("init my_study --deck main.fst", "init spar --study oc3_spar"))
@@ -106,6 +150,18 @@ def check(
     inputs: Annotated[
         bool, typer.Option("--inputs", help="list every input of a deck with its state and effect")
     ] = False,
+    body: Body = None,
+    point: Reference = None,
+    points: Points = None,
+    length: Length = None,
+    density: Density = None,
+    gravity: Gravity = None,
+    depth: Depth = None,
+    frequency: Frequency = None,
+    volume: Volumes = None,
+    mass: Mass = None,
+    centre: Centre = None,
+    repair: Repair = None,
 ) -> Document:
     """Read a study or any single file and report what it contains.
 
@@ -115,13 +171,16 @@ def check(
     from fowtio.analysis.assembly import check_study
     from fowtio.results.report.assembly import check_document
 
+    options = _reader_options(locals())
     if path.suffix.lower() in (".fowt", ".fst"):
+        if options:
+            raise typer.BadParameter("these options are for single files; a study has its own")
         return check_document(check_study(path), inputs)
     if inputs:
         raise typer.BadParameter("it needs a study (.fowt) or a deck (.fst)", param_hint="--inputs")
     from fowtio.cli.inspection import inspection_document
 
-    return inspection_document(path)
+    return inspection_document(path, **options)
 
 
 @app.command(
@@ -141,18 +200,19 @@ def convert(
         str | None,
         option("format: wamit, capytaine, map, moordyn, moordyn1, outb, out, csv, netcdf"),
     ] = None,
-    body: Annotated[int | None, option("number of the body, from 1")] = None,
-    length: Annotated[float | None, option("ULEN of the WAMIT files read [m]")] = None,
     target_length: Annotated[float | None, option("ULEN of the WAMIT files written [m]")] = None,
-    density: Annotated[float | None, option("water density [kg/m3]")] = None,
-    gravity: Annotated[float | None, option("gravity [m/s2]")] = None,
-    depth: Annotated[float | None, option("water depth [m]")] = None,
-    frequency: Annotated[str | None, option("first column of WAMIT files: period or omega")] = None,
-    volume: Annotated[float | None, option("displaced volume [m3], for files without it")] = None,
-    mass: Annotated[float | None, option("mass whose weight the hydrostatics include [kg]")] = None,
-    centre: Annotated[
-        tuple[float, float, float] | None, option("centre of that mass, x y z [m]")
-    ] = None,
+    body: Body = None,
+    point: Reference = None,
+    points: Points = None,
+    length: Length = None,
+    density: Density = None,
+    gravity: Gravity = None,
+    depth: Depth = None,
+    frequency: Frequency = None,
+    volume: Volumes = None,
+    mass: Mass = None,
+    centre: Centre = None,
+    repair: Repair = None,
 ) -> Document:
     """Convert a file to an equivalent format.
 
@@ -160,22 +220,8 @@ def convert(
     """
     from fowtio.files.convert import convert as change
 
-    if (mass is None) != (centre is None):
-        raise typer.BadParameter("--mass and --centre belong together")
-    written = change(
-        source,
-        target,
-        to=to,
-        body=body,
-        length=length,
-        target_length=target_length,
-        density=density,
-        gravity=gravity,
-        depth=depth,
-        frequency=frequency,
-        volume=volume,
-        weight=None if mass is None else (mass, centre),
-    )
+    options = _reader_options(locals())
+    written = change(source, target, to=to, target_length=target_length, **options)
     title = f"{source}: {written.read_as}, written as {written.written_as}"
     lines = [*map(str, written.files), *(f"note: {n}" for n in written.notes)]
     return Document(summary=[Bullets(title, lines)], data=asdict(written))

@@ -15,12 +15,12 @@ _MESHES = (".gdf", ".stl", ".msh")
 Contents = list[tuple[str, str]]
 
 
-def inspection_document(path: Path) -> Document:
+def inspection_document(path: Path, **options) -> Document:
     """Return format, contents and problems of a file; the data have a key for every label."""
     if kind := _kind(path):
         found = Inspection(path=path, format=kind[0], rows=tuple(kind[1](path)), problems=())
     else:
-        found = inspect(path)
+        found = inspect(path, **options)
     texts: dict[str, list[str]] = {}
     for label, text in found.rows:
         texts.setdefault(label, []).append(text)

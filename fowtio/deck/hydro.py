@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from pathlib import Path
 from typing import Any
@@ -26,10 +26,11 @@ _ADDITIVE = (
     "excitation",
     "hydrostatic_stiffness",
 )
+_UNITS = {"density": "kg/m3", "gravity": "m/s2", "depth": "m"}
 SAME_WATER = 0.01  # of density, gravity and depth: coefficients are proportional to the first two
 
 
-def deck_hydro(deck: Deck, path: Path | None = None) -> HydroCoefficients:
+def deck_hydro(deck: Deck, path: Path | None = None, **options) -> HydroCoefficients:
     """Return the coefficients that HydroDyn names, or those of another file, folder or stem.
 
     They include the members outside the potential flow: those with PropPot False, or all of them
@@ -61,7 +62,7 @@ def deck_hydro(deck: Deck, path: Path | None = None) -> HydroCoefficients:
     if path is None and not deck.hydrodyn.potential_flow:
         assert members is not None  # a hull without wet members was rejected above
         return of_members(members, **water)
-    potential = _potential_hydro(deck, path, water)
+    potential = _potential_hydro(deck, path, water, options)
     if members is None:
         return potential
     if potential.excitation is None or potential.hydrostatic_stiffness is None:
@@ -73,18 +74,22 @@ def deck_hydro(deck: Deck, path: Path | None = None) -> HydroCoefficients:
     return with_members(potential, members)
 
 
-def _potential_hydro(deck: Deck, path: Path | None, water: dict[str, float]) -> HydroCoefficients:
+def _potential_hydro(
+    deck: Deck, path: Path | None, water: dict[str, float], options: dict
+) -> HydroCoefficients:
     """Return the coefficients of the potential flow."""
     assert deck.hydrodyn is not None
     if path is None:
         parts = [_about_origin(body, water) for body in deck.hydrodyn.bodies]
         hydro = parts[0] if len(parts) == 1 else _joined(deck.hydrodyn, parts)
     else:
-        hydro = _other_hydro(deck, Path(path), water)
-    if hydro.volume is not None and hydro.centre_of_buoyancy is not None:
-        return hydro
-    cob = np.append(deck.hydrodyn.centre_of_buoyancy, 0.0)
-    return replace(hydro, volume=deck.hydrodyn.volume, centre_of_buoyancy=cob)
+        if {"length", "volume"} <= set(hydro_options(path)) and options.get("body") is None:
+            options = {"volume": deck.hydrodyn.volume or None} | options
+        hydro = file_hydro(Path(path), water, options)
+    centre = hydro.centre_of_buoyancy
+    if centre is None:
+        centre = np.append(deck.hydrodyn.centre_of_buoyancy, 0.0)
+    return replace(hydro, volume=hydro.volume or deck.hydrodyn.volume, centre_of_buoyancy=centre)
 
 
 def _about_origin(body: PotentialBody, water: dict[str, float]) -> HydroCoefficients:
@@ -120,30 +125,27 @@ def _joined(hydrodyn: HydroDyn, parts: Sequence[HydroCoefficients]) -> HydroCoef
     return replace(first, **sums)
 
 
-def _other_hydro(deck: Deck, path: Path, water: dict[str, float]) -> HydroCoefficients:
-    """Return the coefficients of a file of any format, which must fit the deck."""
-    known = hydro_options(path)
-    hydro = read_hydro(path, **{name: value for name, value in water.items() if name in known})
-    for name, unit in (("density", "kg/m3"), ("gravity", "m/s2"), ("depth", "m")):
-        own, wanted = getattr(hydro, name), water[name]
+def file_hydro(
+    path: Path, water: Mapping[str, float | None], options: Mapping[str, Any]
+) -> HydroCoefficients:
+    """Return the coefficients of a study's HydroFile, with the options of `read_hydro`.
+
+    `water` has density, gravity and depth as far as they are known. They are passed to a format
+    that lacks them, and must otherwise agree with the file. The file needs a hydrostatic stiffness.
+    Raises FormatError.
+    """
+    given, known = {k: v for k, v in water.items() if v is not None}, hydro_options(path)
+    hydro = read_hydro(path, **{k: v for k, v in given.items() if k in known}, **options)
+    for name, wanted in given.items():
+        own, unit = getattr(hydro, name), _UNITS[name]
         if own != wanted and not abs(own - wanted) <= SAME_WATER * wanted:
-            raise FormatError(
-                path,
-                expected=f"coefficients for the deck's {name}, {wanted:g} {unit}",
-                found=f"{own:g} {unit}",
-                hint=(
-                    f"The deck is {deck.path}; repeat the run of the coefficients with its water,"
-                    " or name the other deck"
-                ),
-            )
+            expected = f"coefficients for the model's {name}, {wanted:g} {unit}"
+            hint = "Recompute them for this water, or correct the deck or study"
+            raise FormatError(path, None, expected, f"{own:g} {unit}", hint)
     if hydro.hydrostatic_stiffness is None:
-        raise FormatError(
-            path,
-            expected="a hydrostatic stiffness",
-            found="none",
-            hint=(
-                "A WAMIT set needs its .hst; a Capytaine file needs hydrostatics with the centre of"
-                " mass; fowtio convert with --mass and --centre gives a file that has it"
-            ),
+        hint = (
+            "A WAMIT set needs its .hst. A Capytaine file needs hydrostatics with mass properties "
+            "(HydroMass, HydroCM). A reference point off the origin needs a volume (HydroVolume)"
         )
+        raise FormatError(path, None, "a hydrostatic stiffness", "none", hint)
     return hydro

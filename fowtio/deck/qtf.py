@@ -10,7 +10,7 @@ import numpy as np
 from fowtio.deck.deck import Deck
 from fowtio.deck.hydrodyn import HydroDyn
 from fowtio.errors import FormatError
-from fowtio.formats.hydro.aqwa_lis import read_aqwa_centre
+from fowtio.formats.hydro.aqwa_lis import read_aqwa_bodies
 from fowtio.formats.hydro.aqwa_qtf import read_aqwa_qtf
 from fowtio.formats.hydro.wamit_qtf import read_wamit_drift, read_wamit_second_order
 from fowtio.formats.text import find_file
@@ -212,7 +212,9 @@ def _aqwa(deck: Deck, path: Path, sums: bool = False) -> QTF:
     if listing is None:
         hint = "Its centre of gravity is the reference point of the moments"
         raise FormatError(path, None, f"the listing {path.stem}.LIS beside it", "none", hint)
-    force = move_force(data.sum if sums else data.difference, -read_aqwa_centre(listing))
+    force = move_force(
+        data.sum if sums else data.difference, -read_aqwa_bodies(listing, None)[0][0].position
+    )
     return QTF(
         omega=data.omega,
         step=_step(deck),

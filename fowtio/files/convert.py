@@ -77,8 +77,7 @@ def convert(
         The format where the suffix does not tell it: wamit, capytaine; map, moordyn (version 2),
         moordyn1; outb, out, csv, netcdf.
     **options
-        `body`, `length`, `density`, `gravity`, `depth`, `frequency`, `weight`, `volume` of the
-        source (see `fowtio.read_hydro`) and `target_length` (WAMIT's ULEN to write) for
+        Those of `fowtio.read_hydro` and `target_length` (WAMIT's ULEN to write) for
         coefficients; `depth`, `gravity`, `density` for moorings.
 
     Raises
@@ -145,6 +144,7 @@ def _convert_hydro(source: Path, target: Path, to: str, options: dict[str, Any])
         for n in assumed
         if n in _WATER
     ]
+    notes += [note.text for note in hydro.notes]
     if "length" in assumed:
         notes.append("length scale (ULEN) taken as 1 m, which the file does not say")
     if to == "capytaine":
@@ -242,7 +242,7 @@ _HYDRO = _Family(
     name="coefficients",
     options=(
         *("body", "length", "target_length", "density", "gravity", "depth"),
-        *("frequency", "weight", "volume"),
+        *("frequency", "weight", "volume", "point", "repair"),
     ),
     suffixes={"": "wamit", ".1": "wamit", ".3": "wamit", ".hst": "wamit", ".nc": "capytaine"},
     targets=("wamit", "capytaine"),

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import replace
+from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -21,13 +22,17 @@ from fowtio.formats.hydro.aqwa_ah1 import AQWA_AH1
 from fowtio.formats.hydro.aqwa_lis import AQWA_LIS
 from fowtio.formats.hydro.aqwa_qtf import AQWA_QTF
 from fowtio.formats.hydro.capytaine import CAPYTAINE
+from fowtio.formats.hydro.common import describe_hydro
+from fowtio.formats.hydro.hams import HAMS
 from fowtio.formats.hydro.nemoh import NEMOH
 from fowtio.formats.hydro.orcaflex import ORCAFLEX
+from fowtio.formats.hydro.read import WAMIT_MEMBERS, read_hydro
 from fowtio.formats.hydro.wamit import (
     WAMIT_EXCITATION,
     WAMIT_HYDROSTATICS,
     WAMIT_RADIATION,
     WAMIT_SET,
+    set_member,
 )
 from fowtio.formats.hydro.wamit_out import WAMIT_OUTPUT
 from fowtio.formats.hydro.wamit_qtf import WAMIT_DRIFT, WAMIT_SECOND_ORDER
@@ -73,6 +78,7 @@ FORMATS: dict[Format, tuple[str, ...]] = {
     ROTOR_TABLE: (),
     DISCON: (),
     TURBINE_TABLE: (),
+    HAMS: (),
     WAMIT_RADIATION: (".1",),
     WAMIT_EXCITATION: (".2", ".3"),
     WAMIT_HYDROSTATICS: (".hst",),
@@ -145,8 +151,10 @@ def read(path: str | Path) -> Any:
     return recognise(path).read(Path(path))
 
 
-def inspect(path: str | Path) -> Inspection:
+def inspect(path: str | Path, **options) -> Inspection:
     """Return a summary of any supported file, with every body of a file of several.
+
+    The options are those of `read_hydro`. A WAMIT file is checked with the others of its set.
 
     Raises
     ------
@@ -154,6 +162,14 @@ def inspect(path: str | Path) -> Inspection:
     """
     path = Path(path)
     file_format = recognise(path)
+    options = {name: value for name, value in options.items() if value is not None}
+    if file_format in WAMIT_MEMBERS and set_member(path, ".1").is_file():
+        file_format.read(path, body="all")  # a .2 file is not read with the set if it has a .3
+        file_format = replace(WAMIT_SET, name=file_format.name)
+    if file_format.describe is describe_hydro:
+        file_format = replace(file_format, read=partial(read_hydro, **options))
+    elif options:
+        raise FormatError(path, None, f"no option for {file_format.name}", ", ".join(options))
     try:
         content = file_format.read(path)
     except SeveralBodies as several:
@@ -188,7 +204,7 @@ def _unknown(path: Path, head: bytes) -> FormatError:
     if path.is_dir():
         return FormatError(
             path,
-            expected="a file of a known format or a folder of Nemoh results",
+            expected="a file of a known format or a folder of Nemoh or HAMS results",
             found="a folder without Nemoh.cal",
             hint="Name a file in it",
         )
@@ -208,7 +224,7 @@ def _every_body(
     file_format: Format, path: Path, names: Sequence[str]
 ) -> tuple[list[tuple[str, str]], list[str]]:
     """Return rows and problems of a file of several bodies."""
-    listing = f"{len(names)}: {', '.join(names)}; one at a time is read (body, --body)"
+    listing = f"{len(names)}: {', '.join(names)}; choose one, or all (--body, HydroBody)"
     rows, problems = [("bodies", listing)], []
     for k in range(1, len(names) + 1):
         try:

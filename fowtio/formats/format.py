@@ -84,7 +84,8 @@ class SeveralBodies(FormatError):
             line,
             expected=f"one {what}",
             found=found or f"{len(self.names)}: {listing}",
-            hint=f"Choose with body=... (--body on the command line): {listing}",
+            hint="Choose with body=... (--body on the command line, HydroBody in a study): "
+            f"{listing}; or all, to join them rigidly",
         )
 
 

@@ -14,6 +14,7 @@ import numpy as np
 from fowtio.deck.deck import read_deck
 from fowtio.deck.qtf import DRIFT_USES, SURFACE_DRAG
 from fowtio.errors import FormatError, ModelError
+from fowtio.formats.hydro.wamit import FREQUENCIES
 from fowtio.formats.openfast.linearisation import has_free_generator
 from fowtio.formats.text import find_paths
 from fowtio.formats.turbine_table import read_turbine_table
@@ -233,6 +234,8 @@ class Study:
         Study file, or primary file of a deck alone.
     geometry : mapping
         The dimensions of the turbine that the study gives, by the keys of `GEOMETRY`.
+    hydro_options : dict
+        Keyword arguments of `read_hydro` for the coefficient file.
     linearisations : tuple of LinearisationEntry
         In ascending order of wind speed.
     states : tuple of LoadCase
@@ -271,6 +274,7 @@ class Study:
     )
     parts: Parts = field(default_factory=Parts)
     geometry: Mapping[str, Any] = field(default_factory=dict)
+    hydro_options: dict[str, Any] = field(default_factory=dict)
     linearisations: tuple[LinearisationEntry, ...] = ()
     rotor: RotorEntry | None = None
     states: tuple[LoadCase, ...] = ()
@@ -331,6 +335,19 @@ _EXTRAS = defaults_of(
     Value("AnchorTensions", "anchor_tensions", FLAG, "also tensions at the anchors"),
     Value("AirGapPoints", "air_gap_points", _POINTS, "points for the relative wave elevation"),
 )
+_HYDRO = tuple(
+    Value(name, f"hydro_{option}", kind, text, None)
+    for name, option, kind, text in (
+        ("HydroBody", "body", TEXT, "number or name of the body; all: joined rigidly"),
+        ("HydroRefPoint", "point", _POINTS, "reference point of each chosen body"),
+        ("HydroFrequency", "frequency", choice(FREQUENCIES), "first column of WAMIT or HAMS files"),
+        ("HydroULEN", "length", number("m", above=0), "length scale of WAMIT files; DEFAULT: 1"),
+        ("HydroVolume", "volume", numbers("m^3"), "displaced volume of each chosen body"),
+        ("HydroMass", "mass", numbers("kg"), "mass whose weight the file's stiffness includes"),
+        ("HydroCM", "centre", _POINTS, "centre of that mass"),
+        ("HydroRepair", "repair", FLAG, "replace unphysical coefficients; DEFAULT: True"),
+    )
+)
 _PERIODS = (
     Value("Mode", "mode", choice(PLATFORM_DOFS + TOWER_MODES), "degree of freedom"),
     Value("Period", "period", number("s", above=0), "natural period"),
@@ -344,6 +361,7 @@ STUDY_FILE = Form(
     sections={
         "MODEL": entries(Study) + ROTOR,
         "PLATFORM AND MOORING": entries(Parts),
+        "COEFFICIENT FILE": _HYDRO,
         "LINEARISATIONS": (_LINEARISATIONS,),
         "TURBINE GEOMETRY": GEOMETRY,
         "SEA AND WIND STATES": (LOAD_CASES,),
@@ -378,6 +396,7 @@ def load(path: str | Path) -> Study:
     references, decays = read_references(contents)
     cases, rotor = parse_load_cases(contents), rotor_entry(contents)
     geometry = read_geometry(contents)
+    hydro_options = _hydro_options(contents)
     _check_frequencies(contents)
     _check_references(contents, [s.name for s in cases])
     if rotor is None:
@@ -392,6 +411,7 @@ def load(path: str | Path) -> Study:
         title=contents.title,
         parts=contents.make(Parts),
         geometry=geometry,
+        hydro_options=hydro_options,
         linearisations=linearisations,
         states=cases,
         options=contents.make(Options, extras=contents.make(ExtraOutputs)),
@@ -412,6 +432,20 @@ def _linearisations(contents: Contents) -> tuple[LinearisationEntry, ...]:
             text = f"two linearisations at {first.wind_speed:g} m/s"
             contents.problem("linearisations", text, second.line)
     return tuple(out)
+
+
+def _hydro_options(contents: Contents) -> dict[str, Any]:
+    given = [value for value in _HYDRO if contents[value.key] is not None]
+    for value in given if contents.sound("hydro") and contents["hydro"] is None else ():
+        if value.name != "HydroRepair":
+            contents.problem(value.key, f"{value.name} describes a HydroFile, but none is named")
+    options = {value.key.removeprefix("hydro_"): contents[value.key] for value in given}
+    weight = options.pop("mass", None), options.pop("centre", None)
+    if any(weight) and not all(weight):
+        contents.problem(
+            "hydro_mass" if weight[0] else "hydro_centre", "HydroMass and HydroCM belong together"
+        )
+    return options | {"weight": weight} if all(weight) else options
 
 
 def _check_frequencies(contents: Contents) -> None:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass, fields, replace
 from functools import cached_property
 from itertools import pairwise
+from typing import NamedTuple
 
 import numpy as np
 from numpy.typing import ArrayLike, NDArray
@@ -12,13 +13,21 @@ from scipy.interpolate import CubicSpline
 
 from model.conventions import freeze, move_force, move_matrix, weight_stiffness
 from model.describe import brief_repr
-from model.hydro.interpolation import at_heading, full_turn, within_headings
+from model.environment.airy import wavenumber
+from model.hydro.interpolation import at_heading, wave_phase, within_headings
 from model.hydro.morison import InertiaElements, added_mass_of, wave_force_on
 from model.interpolation import interpolate
 
 LOW_FREQUENCY = ("hold", "hydrostatic")
 _FADE = 1 / 30  # of the highest frequency, within which the slope of the excitation fades beyond it
 _REFINED_STEP = 0.02  # of the frequency scale; 0.013 rad/s for OC4
+
+
+class Note(NamedTuple):
+    """An assumption about coefficients, or a repair with its lowest frequency [rad/s]."""
+
+    text: str
+    omega: float | None = None
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -51,6 +60,8 @@ class HydroCoefficients:
     members : InertiaElements, optional
         Members outside the potential flow (see `with_members`). All fields but the excitation
         include them. Their wave force is computed at any frequency and heading.
+    notes : tuple of Note
+        What was assumed or repaired when the data were read.
 
     Raises
     ------
@@ -72,6 +83,7 @@ class HydroCoefficients:
     gravity: float = 9.80665
     depth: float = np.inf
     members: InertiaElements | None = None
+    notes: tuple[Note, ...] = ()
 
     __repr__ = brief_repr
 
@@ -257,7 +269,7 @@ def excitation_at(
 ) -> NDArray:
     """Return the excitation at any frequency and heading.
 
-    Real and imaginary part are linear in frequency and heading, as in OpenFAST's HydroDyn. Above
+    Real and imaginary part are linear in frequency; for the heading see `interpolation`. Above
     the data the excitation falls as omega^-2 after its slope there has faded. The wave force of
     members outside the potential flow is not interpolated.
 
@@ -434,11 +446,23 @@ def _at_heading(hydro: HydroCoefficients, heading: NDArray) -> NDArray:
             f"data ({np.degrees(grid[0]):.1f} to {np.degrees(grid[-1]):.1f} deg); "
             "compute the coefficients for that heading"
         )
-    return at_heading(grid, values, heading)
+    return at_heading(grid, values / _centre_phase(hydro, grid), heading) * _centre_phase(
+        hydro, heading
+    )
+
+
+def _centre_phase(hydro: HydroCoefficients, heading: NDArray) -> NDArray | float:
+    """Return the wave phase (..., n, 1) at the centre of a hull, where it has fewest harmonics."""
+    centre = hydro.centre_of_buoyancy
+    if centre is None or np.hypot(*centre[:2]) < 0.05 * hydro.length_scale:
+        return 1.0
+    return wave_phase(centre, heading, wavenumber(hydro.omega, hydro.depth, hydro.gravity))[
+        ..., None
+    ]
 
 
 def _excitation_data(hydro: HydroCoefficients) -> tuple[NDArray, NDArray]:
-    """Return headings (m) and excitation (m, n, 6), closed to a full turn."""
+    """Return headings (m) and excitation (m, n, 6)."""
     if hydro.heading is None or hydro.excitation is None:
         raise ValueError("these hydrodynamic coefficients hold no excitation")
-    return full_turn(hydro.heading, hydro.excitation)
+    return hydro.heading, hydro.excitation

@@ -15,7 +15,7 @@ from numpy.lib.stride_tricks import sliding_window_view
 
 from model.conventions import turn_about_z
 from model.describe import brief_repr
-from model.hydro.interpolation import at_heading, full_turn, within_headings
+from model.hydro.interpolation import at_heading, within_headings
 from model.interpolation import interpolate
 
 RELATIVE_STEP = 1 / 64  # `QTF.step` over the frequency scale of the hull; 0.01 rad/s for OC4
@@ -130,21 +130,20 @@ class QTF:
 
     def covers(self, heading: float) -> bool:
         """Whether there are data for a heading [rad]; otherwise those of the nearest are turned."""
-        grid, _ = full_turn(self.heading, self.mean)
-        return bool(within_headings(grid, np.asarray(heading)))
+        return bool(within_headings(self.heading, np.asarray(heading)))
 
     def on_grid(self, heading: float) -> np.ndarray:
         """Return T(ω, ω') (k, k, 6) of one heading [rad] on the uniform frequencies."""
         given = self.mean if self.transfer is None else self.transfer
-        rows = interpolate(self.grid, self.omega, self._at_heading(given, heading))
+        rows = interpolate(self.grid, self.omega, self.at_heading(given, heading))
         if self.transfer is None:
             return newman_transfer(rows)
         return interpolate(self.grid, self.omega, rows, axis=1)
 
-    def _at_heading(self, values: np.ndarray, heading: float) -> np.ndarray:
+    def at_heading(self, values: np.ndarray, heading: float) -> np.ndarray:
         """Return values (p, ..., 6) at one heading, interpolated or turned from the nearest."""
         if self.covers(heading):
-            return at_heading(*full_turn(self.heading, values), np.asarray(heading))
+            return at_heading(self.heading, values, np.asarray(heading))
         nearest = int(np.argmax(np.cos(heading - self.heading)))
         return values[nearest] @ turn_about_z(heading - self.heading[nearest]).T
 

@@ -110,14 +110,15 @@ def test_every_problem_of_a_metocean_record(cli, tmp_path):
 def test_problems_of_coefficients(cli, tmp_path):
     want = synthetic()
     damping = want.radiation_damping.copy()
-    damping[2, 2, 2] = -0.05 * damping[:, 2, 2].max()
+    damping[2, 2, 2] = -0.02 * damping[:, 2, 2].max()
     added = want.added_mass.copy()
     added[:, 0, 4] += 0.2 * np.sqrt(added[:, 0, 0] * added[:, 4, 4])
     bent = replace(want, radiation_damping=damping, added_mass=added, added_mass_zero=None)
     found = json.loads(cli("check", write_capytaine(bent, tmp_path / "a.nc"), "--json").out)
     assert [p.split(";")[0].split(":")[0] for p in found["problems"]] == [
         "no zero-frequency added mass",
-        "the radiation damping in heave is negative at 1 frequency, down to -5 % of its largest",
+        "the radiation damping in heave is negative at 1 frequency, down to -2 % of its largest"
+        " at 0.9 rad/s",
         "the added mass is not symmetric",
     ]
 

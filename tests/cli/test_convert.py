@@ -305,7 +305,7 @@ def test_coefficients_of_other_water_are_refused(oc4_folder, tmp_path, name, val
     deck = read_deck(oc4_folder / "input" / "oc4.fst")
     own = replace(deck_hydro(deck), **{name: value})
     path = write_capytaine(own, tmp_path / "other.nc")
-    with pytest.raises(FormatError, match=rf"other\.nc.*deck's {name}.*oc4\.fst"):
+    with pytest.raises(FormatError, match=rf"other\.nc.*model's {name}"):
         deck_hydro(deck, path)
 
 

@@ -8,7 +8,7 @@ import numpy as np
 import openfast_samples as samples
 from deck_builder import feamooring_text, servodyn_text, subdyn_text
 from hydro_samples import put, synthetic
-from hydro_writers import ah1_text, lis_text, orcaflex_text, qtf_text, write_nemoh
+from hydro_writers import ah1_text, lis_text, orcaflex_text, qtf_text, write_hams, write_nemoh
 from series_samples import bladed, hawc2
 from test_discon import discon_text
 from test_fast7 import SAMPLE as FAST7_TEXT
@@ -129,6 +129,7 @@ def _hydro(folder: Path) -> dict[str, Path]:
         "AQWA_AH1": put(folder / "body.AH1", ah1_text(body)),
         "AQWA_LIS": put(folder / "body.LIS", lis_text(body)),
         "AQWA_QTF": put(folder / "body.QTF", qtf_text(np.ones((1, 2, 2, 6)), [0.0], [0.4, 0.8])),
+        "HAMS": write_hams(folder / "hams", body, 3),
         "NEMOH": write_nemoh(nemoh, body),
         "ORCAFLEX": put(
             folder / "body.yml", orcaflex_text(body, mass=1e7, centre=(0.0, 0.0, -8.0)).encode()

@@ -4,6 +4,7 @@ from pathlib import Path
 
 import numpy as np
 
+from fowtio.errors import FormatError
 from model.conventions import skew
 from model.environment.airy import wavenumber
 from model.hydro.coefficients import HydroCoefficients
@@ -122,6 +123,15 @@ def flips(text: str, count: int, seed=0, alphabet="0123456789.-+EeX *,\t"):
         character = alphabet[int(rng.integers(len(alphabet)))]
         if text[place] not in ("\n", character):
             yield place, text[:place] + character + text[place + 1 :]
+
+
+def unnoticed(read, *arguments, **options) -> HydroCoefficients | None:
+    """Return the coefficients if they are read without an error and without a note."""
+    try:
+        hydro = read(*arguments, **options)
+    except FormatError:
+        return None
+    return None if hydro.notes else hydro
 
 
 def put(path: Path, data: str | bytes) -> Path:

@@ -8,6 +8,7 @@ from pathlib import Path
 
 import numpy as np
 
+from fowtio.formats.hydro.wamit import write_wamit
 from model.conventions import weight_stiffness
 from model.environment.airy import wavenumber
 from model.hydro.coefficients import HydroCoefficients, move_coefficients
@@ -38,11 +39,13 @@ def ah1_text(hydro, centre=(0.0, 0.0, 0.0), structures=1) -> str:
         "* FILE VERSION NO 5  CREATED BY AQWA-LINE VERSION 2020 R1.",
         "*",
     ]
-    lines += [f"{structures:3d}{m:3d}{n:4d}" + "".join(head[: min(m, 6)])]
-    lines += [" " * 13 + "".join(head[a : min(a + 6, m)]) for a in range(6, m, 6)]
-    lines += [" " * 13 + "".join(head[m + a : m + a + 6]) for a in range(0, n, 6)]
-    lines += ["GENERAL", f"  1  {h.depth:16.3f}{h.density:12.3f}{h.gravity:12.3f}     0     0"]
     bodies = range(1, structures + 1)
+    for s in bodies:
+        lines += [f"{s:3d}{m:3d}{n:4d}" + "".join(head[: min(m, 6)])]
+        lines += [" " * 13 + "".join(head[a : min(a + 6, m)]) for a in range(6, m, 6)]
+        lines += [" " * 13 + "".join(head[m + a : m + a + 6]) for a in range(0, n, 6)]
+    water = f"{h.depth:16.3f}{h.density:12.3f}{h.gravity:12.3f}     0     0"
+    lines += ["GENERAL", *(f"{s:3d}  {water}" for s in bodies)]
     for name, values, form in (
         ("COG", centre, "12.3f"),
         ("DRAFT", (20.0,), "12.3f"),
@@ -52,7 +55,10 @@ def ah1_text(hydro, centre=(0.0, 0.0, 0.0), structures=1) -> str:
         lines += [name] + [
             f"{s:3d}      " + "".join(format(v, form) for v in values) for s in bodies
         ]
-    for name, matrix in (("MASS", np.eye(6)), ("HYDSTIFFNESS", h.hydrostatic_stiffness)):
+    for name, matrix in (
+        ("MASS", h.density * h.volume * np.eye(6)),
+        ("HYDSTIFFNESS", h.hydrostatic_stiffness),
+    ):
         lines += [name] + [row for s in bodies for row in _rows6(f"{s:3d}", matrix)]
     pairs = [(s, t) for s in bodies for t in bodies]
     for name, values in (("ADDEDMASS", h.added_mass), ("DAMPING", h.radiation_damping)):
@@ -140,24 +146,20 @@ def _title(text: str) -> str:
 
 
 def _lis_grid(h, structures) -> list[str]:
-    lines = [
-        _title("WAVE FREQUENCIES / PERIODS AND DIRECTIONS"),
-        "",
-        " STRUCTURE    FREQUENCY FREQUENCY  PERIOD      WAVE",
-    ]
+    """A page holds 50 rows. The first row of a page repeats the number of the structure."""
+    title, lines = _title("WAVE FREQUENCIES / PERIODS AND DIRECTIONS"), []
     for s in range(1, structures + 1):
         for n, w in enumerate(h.omega):
-            own = f"{s:7d}" if n == 0 else " " * 7
-            lines.append(
-                f"{own}{n + 1:6d}{w:10.5f}{w / (2 * np.pi):10.5f}{2 * np.pi / w:8.2f}   0.01   1.0 "
-                "  1.0   *UNDEFINED"
-            )
-        heading = np.degrees(h.heading)
-        lines += ["", "            DIRECTIONS   1       2       3", " ------", ""]
-        lines += [
-            " " * 20 + "".join(f"{v:8.2f}" for v in heading[a : a + 8])
-            for a in range(0, len(heading), 8)
-        ]
+            if n % 50 == 0:
+                lines += ["1", title, " STRUCTURE    FREQUENCY FREQUENCY  PERIOD      WAVE"]
+            values = f"{w:10.5f}{w / (2 * np.pi):10.5f}{2 * np.pi / w:8.2f}"
+            lines.append(f"{'' if n % 50 else s:7}{n + 1:6d}{values}   0.01   1.0   *UNDEFINED")
+        heading, full = np.degrees(h.heading), len(h.omega) % 50 == 0
+        lines += ["1", title] if full else []
+        lines += [f" {'STRUCTURE' * full:11}DIRECTIONS   1       2       3", " ------"]
+        for a in range(0, len(heading), 8):
+            values = "".join(f"{v:8.2f}" for v in heading[a : a + 8])
+            lines.append(f"{s if full and not a else '':7}{'':13}{values}")
     return lines
 
 
@@ -555,3 +557,28 @@ def _told(f: np.ndarray, own) -> tuple[np.ndarray, np.ndarray]:
     phase = lead if own["RAOPhaseConvention"] == "leads" else -lead
     phase = np.degrees(phase) if own["RAOPhaseUnitsConvention"] == "degrees" else phase
     return np.abs(f) / (1 if own["RAOWaveUnit"] == "amplitude" else 2), phase
+
+
+# HAMS ---------------------------------------------------------------------------------------------
+
+
+def write_hams(folder: Path, hydro, kind: int, point=(0.0, 0.0, 0.0)) -> Path:
+    """Write a HAMS folder with an Output_frequency_type and a reference point."""
+    out = folder / "Output/Wamit_format"
+    for each in (out, folder / "Input"):
+        each.mkdir(parents=True)
+    files = write_wamit(move_coefficients(hydro, point) if any(point) else hydro, out / "a")
+    w, k = hydro.omega, wavenumber(hydro.omega, hydro.depth, hydro.gravity)
+    column = (w**2 / hydro.gravity, k, w, 2 * np.pi / w, 2 * np.pi / k)[kind - 1]
+    first = {f"{2 * np.pi / a:14.6E}": f"{b:14.6E}" for a, b in zip(w, column, strict=True)}
+    for path, name in zip(files, ("AmssDamp.1", "ExcForce.3", "Hydrostat.hst"), strict=True):
+        lines = path.read_text().splitlines(keepends=True)
+        path.rename(out / name).write_text(
+            "".join(first.get(x[:14], x[:14]) + x[14:] for x in lines)
+        )
+    (folder / "Input/ControlFile.in").write_text(
+        f" Waterdepth {hydro.depth if np.isfinite(hydro.depth) else -1.0}D0\n"
+        f" Output_frequency_type {kind}  # comment\n"
+        f" Reference_body_center {' '.join(map(str, point))}\n Reference_body_length 1.D0\n"
+    )
+    return folder

@@ -6,7 +6,16 @@ from pathlib import Path
 
 import numpy as np
 import pytest
-from hydro_samples import FIELDS, assert_equal, flips, put, synthetic, truncations, variants
+from hydro_samples import (
+    FIELDS,
+    assert_equal,
+    flips,
+    put,
+    synthetic,
+    truncations,
+    unnoticed,
+    variants,
+)
 from hydro_writers import ah1_text, lis_text
 
 from fowtio.errors import FormatError
@@ -104,8 +113,9 @@ def test_parts_that_do_not_add_up_are_noticed(tmp_path):
     end = text.index("\n", row)
     words = text[row:end].split()
     words[5] = f"{10 * float(words[5]):.2E}"  # sway amplitude at heading -90
-    with pytest.raises(FormatError, match="sum of Froude-Krylov"):
-        read_hydro(put(tmp_path / "a.LIS", text[:row] + "  ".join(words) + text[end:]))
+    got = read_hydro(put(tmp_path / "a.LIS", text[:row] + "  ".join(words) + text[end:]))
+    assert [note.omega for note in got.notes] == [0.3]
+    assert got.omega[0] == 0.6
 
 
 @pytest.mark.parametrize("kind", TEXTS)
@@ -149,9 +159,7 @@ def test_flipped_characters_give_errors_or_coefficients(tmp_path, kind):
     whole = read_hydro(put(tmp_path / "whole", text))
     noticed = 0
     for _, bent in flips(text, 120, seed=11):
-        try:
-            got = read_hydro(put(tmp_path / "bent", bent))
-        except FormatError:
+        if (got := unnoticed(read_hydro, put(tmp_path / "bent", bent))) is None:
             noticed += 1
             continue
         assert got.added_mass.shape == whole.added_mass.shape
@@ -166,12 +174,11 @@ def test_flipped_characters_give_errors_or_coefficients(tmp_path, kind):
         ("AH1", "GENERAL", "GENERIC", "GENERAL"),
         ("AH1", "FORCERAO\n  1  1   1", "FORCERAO\n  1  1   2", "indices 1 1 1"),
         ("AH1", "ADDEDMASS\n  1  1   1", "ADDEDMASS\n  1  2   1", "indices 1 1 1"),
-        ("AH1", "DAMPING\n", "DAMPING\n\n  1 2 3\n", "matrix"),
+        ("AH1", "DAMPING\n", "DAMPING\n\n  1 2 3\n", "row of DAMPING"),
         ("AH1", "  1  4   5", "  1  4   6", "6 frequencies"),
         ("AH1", "E+06", "*****", "line"),
         ("LIS", "WATER  DEPTH", "WATER  TABLE", "WATER DEPTH"),
         ("LIS", "MESH BASED", "MASS BASED", "MESH BASED DISPLACEMENT"),
-        ("LIS", "CENTRE OF GRAVITY", "MIDDLE OF GRAVITY", "CENTRE OF GRAVITY"),
         ("LIS", "           RX", "           RQ", "row RX"),
     ],
 )

@@ -203,8 +203,8 @@ def test_weight_in_the_stiffness(path):
         (lambda d: d.drop_vars("omega"), "omega, period or freq"),
         (lambda d: d.assign(radiation_damping=-d.radiation_damping), "not negative"),
         (
-            lambda d: d.assign(added_mass=d.added_mass.where(d.omega != d.omega[2])),
-            "added_mass has a value",
+            lambda d: d.assign(added_mass=d.added_mass.where(d.omega < d.omega[2])),
+            "NaN at 4 of 5 frequencies",
         ),
         (
             lambda d: xr.concat([d, d.assign_coords(water_depth=9.0)], "water_depth"),

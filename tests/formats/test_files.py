@@ -165,9 +165,9 @@ def test_errors_say_what_was_tried(tmp_path, name, content, words):
 def test_every_bad_line_is_named(tmp_path):
     rows = [
         " 5.0 1 1 1.0 1.0",
-        " 5.0 1 2 ***** 1.0",
+        " 5.0 1 2 ? 1.0",
         " 5.0 1 3 1.0 1.0",
-        " 5.0 2 2 NaN 1.0",
+        " 5.0 2 2 none 1.0",
         " 5.0 2 3 x 1.0",
     ]
     path = tmp_path / "a.1"
@@ -190,8 +190,8 @@ def test_every_body_is_inspected(tmp_path):
     found = inspect_file(path)
     labels = [label for label, _ in found.rows]
     assert labels[0] == "bodies"
-    assert "body 1: periods" in labels
-    assert "body 2: periods" in labels
+    assert "body 1: frequencies" in labels
+    assert "body 2: frequencies" in labels
 
 
 def test_every_format_is_in_the_page_of_formats():

@@ -8,7 +8,7 @@ from pathlib import Path
 
 import numpy as np
 import pytest
-from hydro_samples import assert_equal, flips, put, synthetic, truncations, variants
+from hydro_samples import assert_equal, flips, put, synthetic, truncations, unnoticed, variants
 from hydro_writers import write_nemoh
 
 from fowtio.errors import FormatError
@@ -197,9 +197,7 @@ def test_flipped_characters_of_the_excitation_are_noticed(folder):
     scale = np.repeat(np.abs(want.excitation).reshape(-1, 2, 3).max(axis=(0, 2)), 3)
     for _, bent in flips(text[start:], 150, seed=2):
         put(path, text[:start] + bent)
-        try:
-            got = read_nemoh(folder)
-        except FormatError:
+        if (got := unnoticed(read_nemoh, folder)) is None:
             noticed += 1
             continue
         if np.allclose(
@@ -239,8 +237,8 @@ def test_the_same_ellipsoid_in_nemoh_and_wamit():
     WAMIT's run removed them.
     """
     root = Path(os.environ["FOWTIO_FORMATS"])
-    nemoh = read_nemoh(root / "nemoh/ellipsoid")
-    wamit = read_wamit(root / "wamit/ellipsoid", density=1000.0, gravity=9.81)
+    nemoh = read_nemoh(root / "nemoh/ellipsoid", repair=False)
+    wamit = read_wamit(root / "wamit/ellipsoid", density=1000.0, gravity=9.81, repair=False)
     np.testing.assert_allclose(nemoh.omega, wamit.omega, rtol=1e-5)
     for name, tolerance in (("added_mass", 0.01), ("radiation_damping", 0.015)):
         for i in range(5):

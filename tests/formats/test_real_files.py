@@ -11,9 +11,9 @@ import pytest
 from hydro_samples import assert_equal
 from scipy.io import loadmat
 
-from fowtio.errors import FormatError
 from fowtio.formats.hydro.read import read_hydro
 from fowtio.formats.openfast.fast7 import read_fast7_lin
+from model.hydro.coefficients import excitation_at, radiation_at
 from model.linearisation.mbc import azimuth_average
 
 pytestmark = pytest.mark.reference
@@ -37,11 +37,6 @@ def test_fast7_linearisation_against_the_matlab_toolbox():
     np.testing.assert_allclose(found, expected, rtol=1e-4, atol=1e-4)
 
 
-@pytest.mark.xfail(
-    strict=True,
-    raises=FormatError,
-    reason="wave directions on a page of their own are not read yet",
-)
 def test_both_aqwa_files_of_one_run_agree():
     root = folder("FOWTIO_FORMATS") / "aqwa"
     listing, database = read_hydro(root / "cylinder.LIS"), read_hydro(root / "cylinder.AH1")
@@ -64,3 +59,38 @@ def test_public_decks_run(cli, tmp_path, subtests):
             assert done.code == 0, done.err
             pitch = json.loads(done.out)["statistics"]["PtfmPitch"]
             assert np.isfinite([pitch["mean"], pitch["std"]]).all()
+
+
+def main_terms(hydro) -> np.ndarray:
+    """Surge and pitch terms at 1 rad/s and the stiffness, over the density."""
+    (added,), (damping,) = radiation_at(hydro, [1.0])
+    force, stiffness = excitation_at(hydro, [1.0], 0.0)[0], hydro.hydrostatic_stiffness
+    terms = added[0, 0], damping[0, 0], force[0], stiffness[2, 2], added[4, 4], stiffness[4, 4]
+    return np.array(terms) / hydro.density
+
+
+@pytest.mark.parametrize(
+    ("name", "options"),
+    [("capytaine/rm3.nc", {"point": (0, 0, -0.72, 0, 0, -21.29)}), ("aqwa/rm3.AH1", {})],
+)
+def test_solvers_agree_on_rigidly_joined_bodies(name, options):
+    """Without the coupling, the surge added mass of AQWA's float alone is twice the total.
+
+    Meshes and depths differ, hence 10 %. Heave is not compared: the solvers differ by up to 31 %
+    on this hull with a thin heave plate. Capytaine's points are those of the WAMIT run.
+    """
+    root = folder("FOWTIO_FORMATS")
+    got = main_terms(read_hydro(root / name, body="all", **options))
+    np.testing.assert_allclose(
+        got, main_terms(read_hydro(root / "wamit/rm3.out", body="all")), rtol=0.1
+    )
+
+
+def test_capytaine_sphere_about_its_centre_has_no_moments():
+    """The run rotates about z = -2 m, and the sphere of radius 5 m is centred at the origin."""
+    root = folder("FOWTIO_FORMATS")
+    hydro = read_hydro(root / "capytaine/sphere.nc", point=(0, 0, -2))
+    got, want = main_terms(hydro), main_terms(read_hydro(root / "wamit/sphere.out"))
+    np.testing.assert_allclose(got[:4], want[:4], rtol=0.05)  # different meshes
+    assert np.all(np.abs(got[4:]) < 1e-3 * 5**2 * np.abs(got[[0, 3]]))  # flat panels
+    assert hydro.notes[-1].text.startswith("at 0.02, 0.04, 0.06 rad/s")

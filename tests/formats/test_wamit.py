@@ -6,7 +6,7 @@ from pathlib import Path
 
 import numpy as np
 import pytest
-from hydro_samples import assert_equal, flips, put, synthetic, truncations, variants
+from hydro_samples import assert_equal, flips, put, synthetic, truncations, unnoticed, variants
 
 from fowtio.errors import FormatError
 from fowtio.formats.hydro.wamit import (
@@ -141,10 +141,9 @@ def test_first_column_in_radians_per_second(stem):
     assert_equal(read_wamit(stem, frequency="omega", **WATER), synthetic(), SEVEN)
 
 
-@pytest.mark.parametrize("frequency", ["wavenumber", "Hz"])
-def test_wave_numbers_are_refused(stem, frequency):
-    with pytest.raises(FormatError, match="IPEROUT"):
-        read_wamit(stem, frequency=frequency, **WATER)
+def test_an_unknown_frequency_convention_is_refused(stem):
+    with pytest.raises(FormatError, match="period, omega, hertz"):
+        read_wamit(stem, frequency="rpm", **WATER)
 
 
 def test_headings_are_degrees_and_phases_lead(stem):
@@ -196,7 +195,7 @@ def test_several_bodies_are_chosen_or_refused(stem):
         read_wamit(stem, **WATER)
     for body in (1, 2):
         assert_equal(read_wamit(stem, body=body, **WATER), synthetic(), SEVEN)
-    with pytest.raises(FormatError, match="modes of body 1, 2 only"):
+    with pytest.raises(FormatError, match="body 3, found '1, 2'"):
         read_wamit(stem, body=3, **WATER)
 
 
@@ -270,8 +269,7 @@ def test_line_ends_and_marks_of_other_systems(stem):
 @pytest.mark.parametrize(
     ("suffix", "line", "old", "new", "words"),
     [
-        (".1", 80, None, " 5.0 1 2 NaN 1.0", "line 80.*finite"),
-        (".1", 80, None, " 5.0 1 2 ***** 1.0", "line 80"),
+        (".1", 80, None, " 5.0 1 2 x 1.0", "line 80.*finite"),
         (".1", 80, None, " 5.0 1 2 1.0", "line 80.*5 columns"),
         (".1", 80, None, " 5.0 0 2 1.0 1.0", "line 80.*mode number"),
         (".1", 80, None, " 5.0 1.5 2 1.0 1.0", "line 80.*mode number"),
@@ -298,20 +296,17 @@ def test_every_truncation_is_noticed(stem):
     whole = read_wamit(stem, **WATER)
     for _, cut in truncations(text):
         put(Path(f"{stem}.3"), cut)
-        with pytest.raises(FormatError):
-            read_wamit(stem, **WATER)
+        assert not unnoticed(read_wamit, stem, **WATER)
     put(Path(f"{stem}.3"), text)
     text = Path(f"{stem}.1").read_text()
     for _, cut in truncations(text):
         put(Path(f"{stem}.1"), cut)
-        with pytest.raises(FormatError):
-            read_wamit(stem, **WATER)  # at whole periods the .3 file has more of them
+        assert not unnoticed(read_wamit, stem, **WATER)
     put(Path(f"{stem}.1"), text)
     text = Path(f"{stem}.hst").read_text()
     for _, cut in truncations(text):
         put(Path(f"{stem}.hst"), cut)
-        with pytest.raises(FormatError):
-            read_wamit(stem, **WATER)
+        assert not unnoticed(read_wamit, stem, **WATER)
     put(Path(f"{stem}.hst"), text)
     assert_equal(read_wamit(stem, **WATER), whole, 0.0)
 
@@ -321,18 +316,16 @@ def test_a_flipped_character_of_the_excitation_is_noticed_or_harmless(stem):
     check allows.
     """
     path = Path(f"{stem}.3")
-    text, want = path.read_text(), read_wamit_excitation(path)
+    text, want = path.read_text(), read_wamit(path)
     noticed = 0
     for place, bent in flips(text, 300):
         put(path, bent)
-        try:
-            got = read_wamit_excitation(path)
-        except FormatError:
+        if (got := unnoticed(read_wamit, path)) is None:
             noticed += 1
             continue
-        assert got.force.shape == want.force.shape, place
-        allowed = 1e-2 * np.abs(want.force) + 1e-5 * np.abs(want.force).max()
-        assert np.all(np.abs(got.force - want.force) <= 1.1 * allowed), place
+        assert got.excitation.shape == want.excitation.shape, place
+        allowed = 1e-2 * np.abs(want.excitation) + 1e-5 * np.abs(want.excitation).max()
+        assert np.all(np.abs(got.excitation - want.excitation) <= 1.1 * allowed), place
         np.testing.assert_array_equal(got.heading, want.heading)
     assert noticed > 100
 
@@ -340,25 +333,16 @@ def test_a_flipped_character_of_the_excitation_is_noticed_or_harmless(stem):
 def test_a_flipped_character_of_the_added_mass_is_an_error_or_a_number(stem):
     """Nothing but FormatError comes out; indices and periods cannot change without notice."""
     path = Path(f"{stem}.1")
-    text, want = path.read_text(), read_wamit_radiation(path)
+    text, want = path.read_text(), read_wamit(path)
     for _, bent in flips(text, 300, seed=3):
         put(path, bent)
-        try:
-            got = read_wamit_radiation(path)
-        except FormatError:
+        if (got := unnoticed(read_wamit, path)) is None:
             continue
-        np.testing.assert_array_equal(got.period, want.period)
-        different = (got.added_mass != want.added_mass) | (got.damping != want.damping)
+        np.testing.assert_array_equal(got.omega, want.omega)
+        different = (got.added_mass != want.added_mass) | (
+            got.radiation_damping != want.radiation_damping
+        )
         assert np.count_nonzero(different) <= 1  # one number bent, not two exchanged
-
-
-def test_one_bent_coupling_is_noticed(tmp_path):
-    want = synthetic(n=9)
-    added = np.array(want.added_mass)
-    added[4, 0, 1] += 0.5 * np.sqrt(added[4, 0, 0] * added[4, 1, 1])
-    write_wamit(replace(want, added_mass=added), tmp_path / "body")
-    with pytest.raises(FormatError, match="added mass 1,2 and 2,1"):
-        read_wamit(tmp_path / "body", **WATER)
 
 
 def test_a_negative_damping_is_noticed(tmp_path):

@@ -5,7 +5,7 @@ from pathlib import Path
 
 import numpy as np
 import pytest
-from hydro_samples import assert_equal, flips, put, synthetic, truncations
+from hydro_samples import assert_equal, flips, put, synthetic, truncations, unnoticed
 
 from fowtio.errors import FormatError
 from fowtio.formats.hydro.wamit import read_wamit
@@ -231,21 +231,20 @@ def test_out_of_several_bodies(tmp_path):
 def test_out_infinite_depth_and_turned_body(tmp_path):
     want = synthetic(depth=np.inf)
     assert read_wamit_out(put(tmp_path / "a.out", out_text(want))).depth == np.inf
-    turned = out_text(want).replace("PHIBODY =   0.0", "PHIBODY =  30.0")
-    with pytest.raises(FormatError, match="PHIBODY"):
-        read_wamit_out(put(tmp_path / "a.out", turned))
+    turned = out_text(want).replace("PHIBODY =   0.0", "PHIBODY =  90.0")
+    got = read_wamit_out(put(tmp_path / "a.out", turned))
+    # The body's x axis is the global y axis; phases are whole degrees.
+    np.testing.assert_allclose(got.excitation[1, :, 1], want.excitation[1, :, 0], rtol=0.009)
+    np.testing.assert_allclose(got.centre_of_buoyancy, (0.25, 0.5, -9.0))
 
 
 def test_damaged_out(tmp_path):
     text = out_text(synthetic(n=3))
     whole = read_wamit_out(put(tmp_path / "a.out", text))
     for _, cut in truncations(text.rstrip() + "\n"):
-        with pytest.raises(FormatError):
-            read_wamit_out(put(tmp_path / "a.out", cut))
+        assert not unnoticed(read_wamit_out, put(tmp_path / "a.out", cut))
     for _, bent in flips(text, 150):
-        try:
-            got = read_wamit_out(put(tmp_path / "a.out", bent))
-        except FormatError:
+        if (got := unnoticed(read_wamit_out, put(tmp_path / "a.out", bent))) is None:
             continue
         assert got.added_mass.shape == whole.added_mass.shape
 

@@ -1,251 +1,182 @@
-"""Ansys AQWA's hydrodynamic database (.AH1): SI, phases are lags in degrees.
+"""Ansys AQWA's hydrodynamic database (.AH1).
 
-Source of the format: AQWA's Reference Manual and the files that AQWA-Line writes (versions 14 to
-2020). Reference point, wave phase, stiffness and limits are as in the listing: see
-fowtio.formats.hydro.aqwa_lis.
+Source of the format: AQWA's Reference Manual and the files that AQWA-Line writes. Recent versions
+repeat the header for each structure; that of 2015 has one header, which begins with the number of
+structures, and no displacement. The conventions are those of the listing: see `aqwa_lis`.
 """
 
 from __future__ import annotations
 
+from itertools import pairwise, product
 from pathlib import Path
 
 import numpy as np
+from numpy.typing import ArrayLike
+from scipy.linalg import block_diag
 
 from fowtio.errors import FormatError
 from fowtio.formats.format import Format
-from fowtio.formats.hydro.aqwa_lis import aqwa_coefficients, from_lags, numbers_of
+from fowtio.formats.hydro.aqwa_lis import aqwa_coefficients, common_grid, from_lags
 from fowtio.formats.hydro.common import (
-    choose_body,
+    FLOATS_FREELY,
+    BodyChoice,
+    choose_bodies,
     coefficient_table,
     describe_hydro,
     hydro_problems,
+    numbers_of,
+    per_body,
 )
 from fowtio.formats.text import read_lines
-from model.hydro.coefficients import HydroCoefficients
+from model.hydro.bodies import HydroBody
+from model.hydro.coefficients import HydroCoefficients, Note
+
+Grid = tuple[np.ndarray, np.ndarray]  # headings [deg] and frequencies [rad/s]
+_LIMITS = {"added_mass_zero": "ADDEDMASS_LF", "added_mass_infinite": "ADDEDMASS_HF"}
+_INCOMPLETE = "Is the file complete?"
 
 
-def read_aqwa_ah1(path: str | Path, *, body: int | None = None) -> HydroCoefficients:
-    """Return the coefficients of an AQWA .AH1 file.
+def read_aqwa_ah1(
+    path: str | Path,
+    *,
+    body: BodyChoice = None,
+    volume: ArrayLike | None = None,
+    repair: bool = True,
+) -> HydroCoefficients:
+    """Return the coefficients of an AQWA .AH1 file; see `read_hydro` for the options.
 
-    The file has five digits, phases to a hundredth of a degree.
-
-    Parameters
-    ----------
-    body : int, optional
-        Structure (from 1) of a file with several; its coupling with the others is left out.
-
-    Returns
-    -------
-    HydroCoefficients
-        About the origin, waves e^{+iωt} with the crest at the origin.
-
-    Raises
-    ------
-    FormatError
+    The file has five digits, and phases to a hundredth of a degree.
     """
-    path = Path(path)
-    lines = read_lines(path)
-    first = next(
-        (k for k, line in enumerate(lines) if line.strip() and not line.lstrip().startswith("*")),
-        len(lines),
-    )
-    sections, end = _sections(lines, first)
-    heading, omega, count = _ah1_head(path, lines, first, end)
-    body_index = choose_body(path, body, range(1, count + 1), "structure")
-    general = _ah1_rows(path, lines, sections, "GENERAL", (3, 4, 5, 6, 7))[0]
-    depth, density, gravity = general[1:4] if general[0] == 1 and len(general) > 3 else general[:3]
-    centre = np.array(_ah1_rows(path, lines, sections, "COG", (4,))[body_index][1:])
-    added = _ah1_matrices(path, lines, sections, "ADDEDMASS", count, len(omega), body_index)
-    damping = _ah1_matrices(path, lines, sections, "DAMPING", count, len(omega), body_index)
-    force = _ah1_force(path, lines, sections, count, len(heading), len(omega), body_index)
-    volume = _ah1_rows(path, lines, sections, "DISPLACEMENT", (2,), needed=False)
-    buoyancy = _ah1_rows(path, lines, sections, "COB", (4,), needed=False)
-    limits = {
-        name: _ah1_matrices(path, lines, sections, section, count, 1, body_index)[0]
-        if section in sections
-        else None
-        for name, section in (
-            ("added_mass_zero", "ADDEDMASS_LF"),
-            ("added_mass_infinite", "ADDEDMASS_HF"),
-        )
+    file = _Database(Path(path))
+    structures = [int(row[0]) for row in file.table("COG", (4,))[0]]
+    chosen = [structures[k] for k in choose_bodies(path, body, structures, "structure")]
+    grids = file.grids()
+    heading, omega = common_grid(path, [grids.get(s, grids[max(grids)]) for s in chosen])
+    water = file.water()
+    bodies, notes = _bodies(file, chosen, volume, water["density"])
+    fields = {
+        "added_mass": file.matrices("ADDEDMASS", chosen, len(omega)),
+        "radiation_damping": file.matrices("DAMPING", chosen, len(omega)),
     }
-    stiffness = None
-    if "HYDSTIFFNESS" in sections and volume:
-        stiffness = _ah1_blocks(path, lines, sections["HYDSTIFFNESS"], 1, count)[body_index]
+    fields |= {k: file.matrices(v, chosen)[0] for k, v in _LIMITS.items() if v in file.sections}
+    if "HYDSTIFFNESS" in file.sections:
+        blocks, _ = file.blocks("HYDSTIFFNESS", [(s,) for s in chosen])
+        fields["hydrostatic_stiffness"] = block_diag(*blocks)
+    keys = list(product(chosen, range(1, len(heading) + 1), range(1, len(omega) + 1)))
+    polar, lines = file.blocks("FORCERAO", keys, rows=2)
+    forces = from_lags(path, polar[:, 0], polar[:, 1], lines).reshape(
+        -1, len(heading), len(omega), 6
+    )
     return aqwa_coefficients(
-        path,
-        centre,
-        heading,
-        omega,
-        force,
-        added_mass=added,
-        radiation_damping=damping,
-        **limits,
-        hydrostatic_stiffness=stiffness,
-        volume=volume[body_index][1] if volume else None,
-        centre_of_buoyancy=buoyancy[body_index][1:] if buoyancy else None,
-        density=density,
-        gravity=gravity,
-        depth=depth,
+        path, bodies, heading, omega, forces, repair=repair, notes=notes, **fields, **water
     )
 
 
-def _sections(lines, first: int) -> tuple[dict[str, tuple[int, int]], int]:
-    """Return {keyword: (first, last line)} of an .AH1 file, and where the first section begins."""
-    marks = [k for k in range(first, len(lines)) if lines[k][:1].isalpha()]
-    out = {
-        lines[k].strip().upper(): (k + 1, last)
-        for k, last in zip(marks, [*marks[1:], len(lines)], strict=False)
-    }
-    return out, marks[0] if marks else len(lines)
+def _bodies(
+    file: _Database, chosen: list[int], volume: ArrayLike | None, density: float
+) -> tuple[list[HydroBody], list[Note]]:
+    """Return the structures at their centres of gravity, and what was assumed."""
+    keys, notes = [(s,) for s in chosen], []
+
+    def values(name: str, width: int) -> list:
+        if name not in file.sections:
+            return [None] * len(keys)
+        return list(file.blocks(name, keys, rows=1, width=width)[0][:, 0])
+
+    if volume is None and "DISPLACEMENT" in file.sections:
+        volume = values("DISPLACEMENT", 1)
+    elif volume is None and "MASS" in file.sections:
+        volume = file.blocks("MASS", keys)[0][:, 0, 0] / density
+        notes.append(FLOATS_FREELY)
+    volumes = per_body(file.path, "a volume", volume, len(keys))
+    rows = zip(values("COG", 3), volumes, values("COB", 3), strict=True)
+    return [HydroBody(position=p, volume=v, centre_of_buoyancy=c) for p, v, c in rows], notes
 
 
-def _ah1_head(path, lines, first: int, end: int) -> tuple[np.ndarray, np.ndarray, int]:
-    """Return headings [deg], frequencies [rad/s] and the number of structures."""
-    values: list[float] = []
-    for k in range(first, end):
-        values += numbers_of(path, k, lines[k])
-    if len(values) < 3:
-        raise FormatError(
-            path,
-            first + 1,
-            expected="numbers of structures, headings and frequencies",
-            found="fewer",
-        )
-    count, m, n = (int(v) for v in values[:3])
-    if len(values) != 3 + m + n or min(count, m, n) < 1:
-        raise FormatError(
-            path,
-            first + 1,
-            expected=f"{m} headings and {n} frequencies",
-            found=f"{len(values) - 3} numbers",
-        )
-    omega = np.array(values[3 + m :])
-    if np.any(np.diff(omega) <= 0) or omega[0] <= 0:
-        raise FormatError(
-            path, first + 1, expected="frequencies that ascend from above zero", found=f"{omega}"
-        )
-    return np.array(values[3 : 3 + m]), omega, count
+def read_header(path, lines: list[str], k: int) -> tuple[int, Grid, int]:
+    """Return structure and grid of the header at the line index k, and the index after it."""
+    values = numbers_of(path, k, lines[k]) if k < len(lines) else []
+    if len(values) < 3 or min(values[:3]) < 1:
+        raise FormatError(path, k + 1, "structure, numbers of headings and frequencies", "fewer")
+    (structure, m, n), end = map(int, values[:3]), k + 1
+    while len(values) < 3 + m + n and end < len(lines):
+        values += numbers_of(path, end, lines[end])
+        end += 1
+    if len(values) != 3 + m + n or min(values[-n:]) <= 0:
+        expected = f"{m} headings and {n} frequencies above zero"
+        raise FormatError(path, k + 1, expected, f"{len(values) - 3} numbers")
+    return structure, (np.array(values[3 : 3 + m]), np.array(values[3 + m :])), end
 
 
-def _ah1_rows(path, lines, sections, name: str, widths, needed: bool = True) -> list[list[float]]:
-    """Return the rows of a small section, one a structure."""
-    if name not in sections:
-        if needed:
+class _Database:
+    """The sections of a file. Each holds blocks of rows, whose first row begins with indices."""
+
+    def __init__(self, path: Path):
+        self.path, self.lines = path, read_lines(path)
+        marks = [k for k, line in enumerate(self.lines) if line[:1].isalpha()] + [len(self.lines)]
+        self.header = self.lines[: marks[0]]
+        self.sections = {self.lines[a].strip().upper(): (a + 1, b) for a, b in pairwise(marks)}
+
+    def grids(self) -> dict[int, Grid]:
+        """Return the grid of each header by its first number."""
+        filled = [k for k, line in enumerate(self.header) if line.strip()[:1] not in ("", "*")]
+        grids, end = {}, 0
+        for k in filled or [len(self.header)]:
+            if k >= end:
+                structure, grid, end = read_header(self.path, self.header, k)
+                grids[structure] = grid
+        return grids
+
+    def table(self, name: str, widths: tuple[int, ...]) -> tuple[np.ndarray, np.ndarray]:
+        """Return the rows of a section and their line numbers."""
+        if name not in self.sections:
+            raise FormatError(self.path, None, f"a section {name}", "none", _INCOMPLETE)
+        first, last = self.sections[name]
+        lines, gaps = self.lines[first:last], name.startswith(("ADDEDMASS", "DAMPING", "FORCERAO"))
+        return coefficient_table(self.path, lines, first + 1, widths, f"a row of {name}", gaps=gaps)
+
+    def water(self) -> dict[str, float]:
+        """Return depth, density and gravity, which may follow the number of the structure."""
+        table, lines = self.table("GENERAL", (3, 4, 5, 6, 7, 8))
+        start = table.shape[1] > 3 and self.lines[lines[0] - 1].split()[0].isdigit()
+        return dict(zip(("depth", "density", "gravity"), table[0, start:].tolist(), strict=False))
+
+    def blocks(
+        self, name: str, keys: list, rows: int = 6, width: int = 6, optional=lambda key: False
+    ) -> tuple[np.ndarray, np.ndarray]:
+        """Return the blocks (keys, rows, width) with the given indices, and their line numbers.
+
+        An `optional` block that the file lacks is zero.
+        """
+        count = len(keys[0])
+        table, lines = self.table(name, (width, width + count))
+        first = np.isfinite(table).sum(axis=1) > width
+        wrong = first != (np.arange(len(table)) % rows == 0)
+        if wrong.any() or len(table) % rows:
+            line = lines[wrong.argmax() if wrong.any() else -1]
             raise FormatError(
-                path, expected=f"a section {name}", found="none", hint="Is the file complete?"
+                self.path, line, f"blocks of {rows} rows in {name}", "others", _INCOMPLETE
             )
-        return []
-    first, last = sections[name]
-    rows = []
-    for k in range(first, last):
-        if lines[k].strip():
-            row = numbers_of(path, k, lines[k])
-            if len(row) not in widths:
-                raise FormatError(
-                    path, k + 1, expected=f"{widths[0]} numbers of section {name}", found=lines[k]
-                )
-            rows.append(row)
-    if not rows:
-        raise FormatError(path, first + 1, expected=f"numbers of section {name}", found="none")
-    return rows
+        index = {tuple(key): k for k, key in enumerate(table[first, :count].tolist())}
+        for key in keys:
+            if key not in index and not optional(key):
+                expected = f"a block with the indices {' '.join(map(str, key))} in {name}"
+                raise FormatError(self.path, lines[0], expected, "none", _INCOMPLETE)
+        table[first, :width] = table[first, count:]
+        at = np.array([index.get(key, -1) for key in keys])
+        values = table[:, :width].reshape(-1, rows, width)[at] * (at >= 0)[:, None, None]
+        return values, lines[first][at]
 
-
-def _ah1_blocks(path, lines, where: tuple[int, int], indices: int, count: int) -> np.ndarray:
-    """Return `count` matrices (count, 6, 6).
-
-    The first of each six rows begins with `indices` whole numbers.
-    """
-    table, _ = coefficient_table(
-        path, lines[slice(*where)], where[0] + 1, (6, 6 + indices), "a row of a 6 x 6 matrix"
-    )
-    wide = np.isfinite(table[:, 6]) if table.shape[1] > 6 else np.zeros(len(table), dtype=bool)
-    if len(table) != 6 * count or not np.array_equal(np.flatnonzero(wide), 6 * np.arange(count)):
-        raise FormatError(
-            path,
-            where[0],
-            expected=f"{count} matrices of 6 rows",
-            found=f"{len(table)} rows",
-            hint="Is the file complete?",
-        )
-    table[wide] = np.roll(table[wide], -indices, axis=1)
-    return table[:, :6].reshape(count, 6, 6)
-
-
-def _ah1_matrices(
-    path, lines, sections, name: str, count: int, frequencies: int, body_index: int
-) -> np.ndarray:
-    """Return the structure's own matrices (n, 6, 6) of a section.
-
-    Indices are structure, structure and frequency.
-    """
-    if name not in sections:
-        raise FormatError(
-            path, expected=f"a section {name}", found="none", hint="Is the file complete?"
-        )
-    indices = 2 if name.endswith(("_LF", "_HF")) else 3
-    blocks = _ah1_blocks(path, lines, sections[name], indices, count * count * frequencies)
-    first = sections[name][0]
-    given = [k for k in range(first, sections[name][1]) if lines[k].strip()][::6]
-    index = np.array([numbers_of(path, k, lines[k])[:indices] for k in given])
-    want = np.indices((count, count, frequencies)[:indices]).reshape(indices, -1).T + 1
-    _in_order(path, index, want, given)
-    return blocks.reshape(count, count, frequencies, 6, 6)[body_index, body_index]
-
-
-def _in_order(path, index: np.ndarray, want: np.ndarray, lines: list[int]) -> None:
-    wrong = np.any(index != want, axis=1)
-    if np.any(wrong):
-        k = int(np.argmax(wrong))
-        text = " ".join(f"{v:g}" for v in want[k])
-        raise FormatError(
-            path,
-            lines[k] + 1,
-            expected=f"the indices {text}",
-            found=" ".join(f"{v:g}" for v in index[k]),
-        )
-
-
-def _ah1_force(
-    path, lines, sections, count, headings: int, frequencies: int, body_index: int
-) -> np.ndarray:
-    """Return the structure's force (m, n, 6), e^{+i omega t}.
-
-    A row of amplitudes with indices, a row of lags [deg].
-    """
-    if "FORCERAO" not in sections:
-        raise FormatError(
-            path, expected="a section FORCERAO", found="none", hint="Is the file complete?"
-        )
-    where = sections["FORCERAO"]
-    table, line = coefficient_table(
-        path, lines[slice(*where)], where[0] + 1, (6, 9), "a row of amplitudes (9) or phases (6)"
-    )
-    wide = np.isfinite(table[:, -1]) if table.shape[1] == 9 else np.zeros(len(table), dtype=bool)
-    total = count * headings * frequencies
-    if len(table) != 2 * total or not np.array_equal(np.flatnonzero(wide), 2 * np.arange(total)):
-        raise FormatError(
-            path,
-            where[0],
-            expected=f"{total} pairs of rows",
-            found=f"{len(table)} rows",
-            hint="Is the file complete?",
-        )
-    want = np.indices((count, headings, frequencies)).reshape(3, -1).T + 1
-    _in_order(path, table[::2, :3], want, (line[::2] - 1).tolist())
-    force = from_lags(path, table[::2, 3:9], table[1::2, :6], line[1::2])
-    return force.reshape(count, headings, frequencies, 6)[body_index]
-
-
-def _is_ah1(path, head: bytes) -> bool:
-    return (
-        head.lstrip(b"\xef\xbb\xbf")[:1] == b"*" and b"AQWA" in head[:2000] and b"GENERAL" in head
-    )
+    def matrices(self, name: str, chosen: list[int], *frequencies: int) -> np.ndarray:
+        """Return matrices (n, 6 k, 6 k) of k structures, which need not interact."""
+        keys = list(product(chosen, chosen, *(range(1, n + 1) for n in frequencies)))
+        blocks, k = self.blocks(name, keys, optional=lambda key: key[0] != key[1])[0], len(chosen)
+        return blocks.reshape(k, k, -1, 6, 6).transpose(2, 0, 3, 1, 4).reshape(-1, 6 * k, 6 * k)
 
 
 AQWA_AH1 = Format(
     name="AQWA database (.AH1)",
-    recognises=_is_ah1,
+    recognises=lambda path, head: head.lstrip(b"\xef\xbb\xbf")[:1] == b"*" and b"\nGENERAL" in head,
     read=read_aqwa_ah1,
     describe=describe_hydro,
     problems=hydro_problems,

@@ -1,4 +1,4 @@
-"""Ansys AQWA's listing (.LIS): SI, phases are lags in degrees.
+"""Ansys AQWA's listing (.LIS): metres and kilograms or tonnes, phases are lags in degrees.
 
 Source of the format: AQWA's Reference and Theory Manuals and the listings that AQWA-Line writes
 (version 2023). All matrices and forces are about the structure's centre of gravity, and the wave's
@@ -11,7 +11,7 @@ between the two. The stiffness about the centre of gravity is the hydrostatic pr
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable
+from collections.abc import Sequence
 from pathlib import Path
 
 import numpy as np
@@ -19,20 +19,34 @@ import numpy as np
 from fowtio.errors import FormatError
 from fowtio.formats.format import Format
 from fowtio.formats.hydro.common import (
-    check_damping,
-    choose_body,
+    BodyChoice,
+    checked_sum,
+    choose_bodies,
     coefficients,
     describe_hydro,
+    finite,
     hydro_problems,
+    mark_missing,
     phase_to_origin,
     wave_number,
 )
 from fowtio.formats.text import number_at, numbers, read_lines
+from model.hydro.bodies import MATRICES, HydroBody
 from model.hydro.coefficients import HydroCoefficients
 
 _LABELS = ("X", "Y", "Z", "RX", "RY", "RZ")
 _NUMBER = r"([-+]?\d[\d.]*(?:[EeDd][-+]?\d+)?)"
-_GRID_ROW = re.compile(r"\s*(?:(\d+)\s+)?(\d+)\s+(\d+\.\d+)\s+(\d+\.\d+)\s+(\d+\.\d+)\s")
+_GRID_ROW = re.compile(r"\s*(?:(\d+)\s+)?(\d+)\s+(\d+\.\d{4,})\s+(\d+\.\d{4,5})")
+_WATER = {
+    "depth": "WATER DEPTH",
+    "density": "DENSITY OF WATER",
+    "gravity": "ACCELERATION DUE TO GRAVITY",
+}
+_MATRIX_TITLES = {
+    "ADDED MASS": "added_mass",
+    "DAMPING": "radiation_damping",
+    "STIFFNESS MATRIX": "hydrostatic_stiffness",
+}
 _TOTAL = "FROUDE KRYLOV + DIFFRACTION FORCES-VARIATION WITH WAVE PERIOD/FREQUENCY"
 _PARTS = (
     "FROUDE KRYLOV FORCES-VARIATION WITH WAVE PERIOD",
@@ -40,100 +54,102 @@ _PARTS = (
 )
 
 
-def read_aqwa_lis(path: str | Path, *, body: int | None = None) -> HydroCoefficients:
-    """Return the coefficients of an AQWA .LIS file.
+def read_aqwa_lis(
+    path: str | Path, *, body: BodyChoice = None, repair: bool = True
+) -> HydroCoefficients:
+    """Return the coefficients of an AQWA .LIS file; see `read_hydro` for the options.
 
     Matrices have five digits, forces three: the .AH1 file of the same run is finer.
-
-    Parameters
-    ----------
-    body : int, optional
-        Structure (from 1) of a file with several; its coupling with the others is left out.
-
-    Returns
-    -------
-    HydroCoefficients
-        About the origin, waves e^{+iωt} with the crest at the origin.
-
-    Raises
-    ------
-    FormatError
     """
-    path = Path(path)
-    lines = [line.replace("\t", " ") for line in read_lines(path)]
-    water = [
-        _lis_value(path, lines, label)
-        for label in ("WATER DEPTH", "DENSITY OF WATER", "ACCELERATION DUE TO GRAVITY")
-    ]
-    pages = _pages(lines)
-    wanted = _wanted_structure(path, pages, body)
-    own = [page for page in pages if page.structure == wanted]
-    omega, heading = _lis_grid(path, lines, pages, wanted)
-    statics = _lis_statics(path, lines, own)
-    matrices = _lis_matrices(path, lines, own, omega)
-    force = _lis_force(path, lines, own, heading, omega)
-    depth, density, gravity = water
+    lines, water, pages, chosen = _listing(path, body)
+    if len(chosen) > 1 and any("ADDED MASS FOR FORCE" in line for line in lines):
+        hint = "To join interacting structures, give the .AH1 file of the run (option AHD1)"
+        raise FormatError(path, None, "one structure", f"{len(chosen)} that interact", hint)
+    heading, omega = common_grid(path, [_lis_grid(path, lines, pages, s) for s in chosen])
+    bodies, parts, forces = [], [], []
+    for structure in chosen:
+        own = [page for page in pages if page.structure == structure]
+        bodies.append(_lis_body(path, lines, own))
+        parts.append(_lis_matrices(path, lines, own, omega))
+        forces.append(_lis_force(path, lines, own, heading, omega))
+    matrices = {
+        name: _uncoupled([part[name] for part in parts])
+        for name in MATRICES
+        if all(name in part for part in parts)
+    }
     return aqwa_coefficients(
-        path,
-        statics.pop("centre"),
-        heading,
-        omega,
-        force,
-        **matrices,
-        **statics,
-        density=density,
-        gravity=gravity,
-        depth=depth,
+        path, bodies, heading, omega, forces, repair=repair, **matrices, **water
     )
 
 
-def read_aqwa_centre(path: str | Path, *, body: int | None = None) -> np.ndarray:
-    """Return the centre of gravity (3,) [m] of a structure in an AQWA .LIS file.
+def _uncoupled(blocks: list[np.ndarray]) -> np.ndarray:
+    """Return matrices (..., 6 k, 6 k) with k blocks (..., 6, 6) on their diagonal."""
+    return np.block([[a if a is b else np.zeros_like(a) for b in blocks] for a in blocks])
 
-    Parameters and errors as of `read_aqwa_lis`.
-    """
+
+def read_aqwa_bodies(path: str | Path, body: BodyChoice) -> tuple[list[HydroBody], float]:
+    """Return the chosen structures of a listing, and its unit of mass [kg]."""
+    lines, water, pages, chosen = _listing(path, body)
+    bodies = [_lis_body(path, lines, [p for p in pages if p.structure == s]) for s in chosen]
+    return bodies, _mass_unit(path, water["density"], water["gravity"])
+
+
+def _listing(path, body: BodyChoice) -> tuple[list[str], dict[str, float], list[_Page], list[int]]:
+    """Return lines, water, pages and the numbers of the chosen structures."""
     lines = [line.replace("\t", " ") for line in read_lines(path)]
+    water = {name: _lis_value(path, lines, label) for name, label in _WATER.items()}
     pages = _pages(lines)
-    wanted = _wanted_structure(path, pages, body)
-    return _lis_statics(path, lines, [page for page in pages if page.structure == wanted])["centre"]
-
-
-def _wanted_structure(path, pages, body: int | None) -> int:
-    """Return the number of the chosen structure."""
     structures = sorted({page.structure for page in pages if page.kind == "parameters"})
     if not structures:
-        raise FormatError(
-            path,
-            expected="HYDRODYNAMIC PARAMETERS FOR STRUCTURE n",
-            found="none",
-            hint="Did AQWA-Line run?",
-        )
-    return structures[choose_body(path, body, structures, "structure")]
+        expected = "HYDRODYNAMIC PARAMETERS FOR STRUCTURE n"
+        raise FormatError(path, None, expected, "none", "Did AQWA-Line run?")
+    chosen = choose_bodies(path, body, structures, "structure")
+    return lines, water, pages, [structures[k] for k in chosen]
 
 
-def aqwa_coefficients(path, centre, heading, omega, force, **fields) -> HydroCoefficients:
+def common_grid(path, grids: Sequence[tuple]) -> tuple[np.ndarray, np.ndarray]:
+    """Return the headings and frequencies that structures share, or raise FormatError."""
+    if not all(all(map(np.array_equal, grid, grids[0])) for grid in grids):
+        expected = "structures with the same headings and frequencies"
+        raise FormatError(path, None, expected, "different ones", "Choose one structure")
+    return grids[0]
+
+
+def _mass_unit(path, density: float, gravity: float) -> float:
+    """Return the unit of mass [kg]. AQWA accepts any consistent units; the water reveals them."""
+    unit = 1000.0 if density < 2 else 1.0
+    if not (9.5 < gravity < 10.5 and 500 < density * unit < 1500):
+        found = f"a density of {density:g} and a gravity of {gravity:g}"
+        hint = "Repeat the run in one of these unit systems"
+        raise FormatError(path, None, "metres with kilograms or tonnes", found, hint)
+    return unit
+
+
+def aqwa_coefficients(path, bodies, heading, omega, forces, **fields) -> HydroCoefficients:
     """Return AQWA's coefficients about the origin.
 
     Parameters
     ----------
-    centre : (3,) array
-        Centre of gravity [m], the reference point of AQWA's matrices, forces and wave phase.
+    bodies : sequence of HydroBody
+        At their centres of gravity, the reference points of AQWA's matrices, forces and wave phase.
     heading : (m,) array
         [deg]
     omega : (n,) array
         [rad/s]
-    force : (m, n, 6) array
-        Excitation, e^{+iωt}.
+    forces : sequence of (m, n, 6) array
+        Excitation of each body, e^{+iωt}.
 
     Raises
     ------
     FormatError
     """
-    check_damping(path, fields["radiation_damping"], omega)
-    angle = np.radians(heading)
+    unit, angle = _mass_unit(path, fields["density"], fields["gravity"]), np.radians(heading)
+    for name in fields.keys() & {"density", *MATRICES}:
+        fields[name] = unit * fields[name]
     k = wave_number(path, omega, fields["depth"], fields["gravity"])
-    force = phase_to_origin(force, angle, k, centre)
-    return coefficients(path, point=centre, omega=omega, heading=angle, excitation=force, **fields)
+    parts = [phase_to_origin(f, angle, k, b.position) for f, b in zip(forces, bodies, strict=True)]
+    force = unit * np.concatenate(parts, axis=-1)
+    return coefficients(path, bodies, omega=omega, heading=angle, excitation=force, **fields)
 
 
 def from_lags(path, amplitude: np.ndarray, lag: np.ndarray, line) -> np.ndarray:
@@ -155,6 +171,7 @@ def from_lags(path, amplitude: np.ndarray, lag: np.ndarray, line) -> np.ndarray:
     FormatError
         An amplitude is negative or a phase beyond 360 degrees.
     """
+    amplitude, lag = finite(amplitude), finite(lag)
     wrong = np.any((amplitude < 0) | (np.abs(lag) > 360.0), axis=1)
     if np.any(wrong):
         raise FormatError(
@@ -218,136 +235,84 @@ def _later_structure(lines, first: int, last: int) -> int:
 
 def _lis_value(path, lines, label: str) -> float:
     for k, line in enumerate(lines):
-        if label in re.sub(r"\s+", " ", line) and "=" in line:
-            return numbers_of(path, k, line.split("=")[1])[0]
+        if "=" in line and " ".join(line.split()).startswith(label):
+            return number_at(path, k + 1, line.split("=")[1])
     raise FormatError(
         path, expected=f"'{label} . . . ='", found="none", hint="Is this the listing of AQWA-Line?"
     )
 
 
 def _lis_grid(path, lines, pages, structure: int) -> tuple[np.ndarray, np.ndarray]:
-    """Return frequencies [rad/s] and headings [deg] of the frequency and direction table."""
-    page = next((p for p in pages if p.kind == "grid"), None)
-    if page is None:
-        raise FormatError(
-            path, expected="the table of wave frequencies and directions", found="none"
-        )
-    omega: list[float] = []
+    """Return headings [deg] and frequencies [rad/s] of their table, which may span pages."""
+    omega: dict[int, float] = {}
     heading: list[float] = []
-    current, directions = 0, False
-    for k in range(page.first, page.last):
-        frequency = _GRID_ROW.match(lines[k])
-        if "DIRECTIONS" in lines[k]:
-            directions = True
-        elif frequency:
-            own, index, *values = frequency.groups()
-            current, directions = int(own) if own else current, False
-            number, _, period = (float(v) for v in values)
+    current = 0
+    for k in (k for p in pages if p.kind == "grid" for k in range(p.first, p.last)):
+        if row := _GRID_ROW.match(lines[k]):
+            current = int(row[1] or current)
+            if not np.isclose(float(row[3]) / (2 * np.pi), float(row[4]), rtol=1e-3, atol=1e-4):
+                raise FormatError(path, k + 1, "one frequency in rad/s and in Hz", lines[k])
             if current == structure:
-                if int(index) != len(omega) + 1 or abs(number * period / (2 * np.pi) - 1) > 0.01:
-                    raise FormatError(
-                        path,
-                        k + 1,
-                        expected=f"frequency {len(omega) + 1} and its period",
-                        found=lines[k],
-                    )
-                omega.append(number)
-        elif directions and current == structure and "." in lines[k]:  # a lone 1 is the next page
-            heading += _maybe(lines[k]) or []
+                omega[int(row[2])] = float(row[3])
+        elif "." in lines[k] and (values := _maybe(lines[k])):
+            if lines[k].split()[0].isdigit():
+                current = int(values.pop(0))
+            heading += values if current == structure else []
     if not omega or not heading:
         raise FormatError(
-            path,
-            page.first,
-            expected=f"frequencies and directions of structure {structure}",
-            found="none",
+            path, None, f"frequencies and directions of structure {structure}", "none"
         )
-    return np.array(omega), np.array(heading)
+    return np.array(list(dict.fromkeys(heading))), np.array(list(omega.values()))
 
 
-def _lis_statics(path, lines, own: Iterable[_Page]) -> dict:
-    """Return centre of gravity, volume, centre of buoyancy, and stiffness about the first."""
-    out: dict = {}
-    for page in own:
-        text = "\n".join(lines[page.first : page.last])
-        if page.kind == "statics":
-            volume = re.search(rf"MESH BASED DISPLACEMENT[ .]*=\s*{_NUMBER}", text)
-            buoyancy = [re.search(rf"B{c}\s*=\s*{_NUMBER}", text) for c in "XYZ"]
-            if volume is None or None in buoyancy:
-                raise FormatError(
-                    path,
-                    page.first,
-                    expected="MESH BASED DISPLACEMENT, BX, BY and BZ",
-                    found="fewer",
-                )
-            out["volume"] = number_at(path, page.first, volume.group(1))
-            out["centre_of_buoyancy"] = np.array(
-                [number_at(path, page.first, b.group(1)) for b in buoyancy if b]
-            )
-        match = re.search(
-            rf"CENTRE OF GRAVITY\s+AT \(\s*{_NUMBER},\s*{_NUMBER},\s*{_NUMBER}\)", text
-        )
-        if page.kind == "parameters" and match:
-            out["centre"] = np.array([number_at(path, page.first, g) for g in match.groups()])
-            start = _after(lines, page, "STIFFNESS MATRIX")
-            if start is not None:
-                out["hydrostatic_stiffness"], _ = _matrix(path, lines, start, page.last)
-    if "centre" not in out:
-        raise FormatError(
-            path,
-            expected="'THE CENTRE OF GRAVITY AT (...)'",
-            found="none",
-            hint="Is the file complete?",
-        )
-    if "volume" not in out:
-        out.pop("hydrostatic_stiffness", None)
+def _lis_body(path, lines, own: Sequence[_Page]) -> HydroBody:
+    """Return a structure with its centre of gravity as the reference point."""
+    text = "\n".join(line for page in own for line in lines[page.first : page.last])
+
+    def values(*labels: str) -> np.ndarray | None:
+        found = [re.search(rf"{label}[ .]*=\s*{_NUMBER}", text) for label in labels]
+        return np.array([number_at(path, None, m[1]) for m in found if m]) if all(found) else None
+
+    centre, buoyancy = values("GX", "GY", "GZ"), values("BX", "BY", "BZ")
+    volume = values("(?:MESH BASED|VOLUMETRIC) DISPLACEMENT")
+    if at := re.search(rf"CENTRE OF GRAVITY\s+AT \(\s*{_NUMBER},\s*{_NUMBER},\s*{_NUMBER}", text):
+        centre = np.array([number_at(path, None, value) for value in at.groups()])
+    if centre is None or (volume is None) != (buoyancy is None):
+        expected = "THE CENTRE OF GRAVITY, MESH BASED DISPLACEMENT, BX, BY and BZ"
+        raise FormatError(path, None, expected, "fewer", "Is the file complete?")
+    displaced = None if volume is None else float(volume[0])
+    return HydroBody(position=centre, volume=displaced, centre_of_buoyancy=buoyancy)
+
+
+def _lis_matrices(path, lines, own, omega) -> dict[str, np.ndarray]:
+    """Return the matrices of a structure, without its coupling with others."""
+    tables: dict[str, dict[float, np.ndarray]] = {"added_mass": {}, "radiation_damping": {}}
+    out, frequency = {}, 0.0
+    for page, k in ((p, k) for p in own for k in range(p.first, p.last) if p.kind != "statics"):
+        text = " ".join(lines[k].split())
+        if value := re.search(rf"WAVE FREQUENCY =\s*{_NUMBER}", text):
+            frequency = number_at(path, k + 1, value[1])
+        name = _MATRIX_TITLES.get(text.partition(" FOR FORCE")[0])
+        if name is None or any(int(s) != page.structure for s in re.findall(r"#\s*(\d+)", text)):
+            continue
+        matrix = _matrix(path, lines, k + 1, page.last)
+        if name not in tables:
+            out[name] = matrix
+        elif page.kind == "parameters":
+            tables[name].setdefault(frequency, matrix)
+        elif name == "added_mass":
+            out["added_mass_zero" if frequency < omega.max() else "added_mass_infinite"] = matrix
+    for name, table in tables.items():
+        # four decimals against five
+        if len(table) != len(omega) or not np.allclose(list(table), omega, atol=6e-5):
+            expected = f"added mass and damping at {len(omega)} frequencies"
+            raise FormatError(path, None, expected, f"at {len(table)}", "Is the file complete?")
+        out[name] = np.array(list(table.values()))
     return out
 
 
-def _lis_matrices(path, lines, own, omega) -> dict:
-    """Return added mass and damping on the frequencies, and the limits if listed."""
-    found: dict[float, tuple[np.ndarray, np.ndarray]] = {}
-    out: dict[str, np.ndarray | None] = {"added_mass_zero": None, "added_mass_infinite": None}
-    for page in own:
-        for k in range(page.first, page.last):
-            value = re.search(rf"WAVE FREQUENCY =\s*{_NUMBER}", lines[k])
-            if not value or (page.kind == "parameters" and "WAVE PERIOD" not in lines[k]):
-                continue
-            frequency = number_at(path, k + 1, value.group(1))
-            start = _after(lines, page, "ADDED ", k)
-            if page.kind == "parameters":
-                if start is None or (after := _after(lines, page, "DAMPING", k)) is None:
-                    raise FormatError(
-                        path,
-                        k + 1,
-                        expected="added mass and damping",
-                        found="fewer",
-                        hint="Is the file complete?",
-                    )
-                found[frequency] = (
-                    _matrix(path, lines, start, page.last)[0],
-                    _matrix(path, lines, after, page.last)[0],
-                )
-            elif page.kind == "limits" and start is not None:
-                name = "added_mass_zero" if frequency < omega[0] else "added_mass_infinite"
-                out[name] = _matrix(path, lines, start, page.last)[0]
-    given = np.array(list(found))
-    if len(given) != len(omega) or not np.allclose(
-        given, omega, atol=6e-5
-    ):  # four decimals against five
-        raise FormatError(
-            path,
-            expected=f"added mass and damping at {len(omega)} frequencies",
-            found=f"at {len(given)}",
-            hint="Is the file complete?",
-        )
-    out["added_mass"], out["radiation_damping"] = (
-        np.array(list(m)) for m in zip(*found.values(), strict=True)
-    )
-    return out
-
-
-def _matrix(path, lines, start: int, last: int) -> tuple[np.ndarray, int]:
-    """Return the next matrix (6, 6), rows labelled X to RZ, and the line after it."""
+def _matrix(path, lines, start: int, last: int) -> np.ndarray:
+    """Return the next matrix (6, 6), rows labelled X to RZ."""
     rows: list[list[float]] = []
     for k in range(start, last):
         label, _, rest = lines[k].strip().partition(" ")
@@ -362,7 +327,7 @@ def _matrix(path, lines, start: int, last: int) -> tuple[np.ndarray, int]:
             raise FormatError(path, k + 1, expected=f"6 numbers of row {label}", found=lines[k])
         rows.append(values)
         if len(rows) == 6:
-            return np.array(rows), k + 1
+            return np.array(rows)
     raise FormatError(
         path,
         start + 1,
@@ -370,14 +335,6 @@ def _matrix(path, lines, start: int, last: int) -> tuple[np.ndarray, int]:
         found=f"{len(rows)} rows",
         hint="Is the file complete?",
     )
-
-
-def _after(lines, page: _Page, text: str, first: int | None = None) -> int | None:
-    """Return the line after the first that has `text` (blanks taken together) within a page."""
-    for k in range(page.first if first is None else first, page.last):
-        if re.sub(r"\s+", " ", lines[k]).strip().startswith(text.strip()):
-            return k + 1
-    return None
 
 
 def _lis_force(path, lines, own, heading, omega) -> np.ndarray:
@@ -389,14 +346,8 @@ def _lis_force(path, lines, own, heading, omega) -> np.ndarray:
         )
     parts = [_lis_table(path, lines, own, title, heading, omega) for title in _PARTS]
     if parts[0] is not None and parts[1] is not None:
-        scale = np.repeat(np.abs(total).reshape(-1, 2, 3).max(axis=(0, 2)), 3)
-        error = (np.abs(parts[0] + parts[1] - total) / scale).max()
-        if error > 0.02:  # three digits of each
-            raise FormatError(
-                path,
-                expected="the sum of Froude-Krylov and diffraction forces",
-                found=f"{error:.2g} of the largest off",
-            )
+        expected = "the sum of Froude-Krylov and diffraction forces"
+        return checked_sum(path, total, parts, 0.02, expected)  # three digits of each
     return total
 
 
@@ -405,14 +356,13 @@ def _lis_table(path, lines, own, title: str, heading, omega) -> np.ndarray | Non
 
     A heading is named in its first row only.
     """
-    rows, where = [], []
-    for page in own:
-        start = _after(lines, page, title) if page.kind == "parameters" else None
-        for k in range(start or page.last, page.last):
-            row = _maybe(lines[k])
-            if row and len(row) in (14, 15):
-                rows.append(row)
-                where.append(k)
+    rows, where, inside = [], [], False
+    for k in (k for p in own if p.kind == "parameters" for k in range(p.first, p.last)):
+        if "VARIATION" in lines[k]:
+            inside = lines[k].replace(" ", "").startswith(title.replace(" ", ""))
+        elif inside and (row := _maybe(lines[k])) and len(row) in (14, 15):
+            rows.append(row)
+            where.append(k)
     if not rows:
         return None
     if len(rows) != len(heading) * len(omega):
@@ -442,27 +392,9 @@ def _lis_table(path, lines, own, title: str, heading, omega) -> np.ndarray | Non
 def _maybe(text: str) -> list[float] | None:
     """Return the numbers of a line, None when it holds anything else."""
     try:
-        return numbers(text)
+        return numbers(mark_missing(text))
     except ValueError:
         return None
-
-
-def numbers_of(path, k: int, text: str) -> list[float]:
-    """Return the numbers of a part of a line.
-
-    Parameters
-    ----------
-    k : int
-        Index of the line, from 0.
-
-    Raises
-    ------
-    FormatError
-    """
-    try:
-        return numbers(text)
-    except ValueError as error:
-        raise FormatError(path, k + 1, expected="numbers", found=text, hint=str(error)) from None
 
 
 def _is_lis(path, head: bytes) -> bool:

@@ -7,6 +7,7 @@ the difference-frequency force, then of the sum-frequency force. About the centr
 
 from __future__ import annotations
 
+import re
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -14,14 +15,17 @@ import numpy as np
 
 from fowtio.errors import FormatError
 from fowtio.formats.format import Format, span
-from fowtio.formats.hydro.aqwa_lis import numbers_of
-from fowtio.formats.hydro.common import choose_body, coefficient_table
+from fowtio.formats.hydro.aqwa_ah1 import Grid, read_header
+from fowtio.formats.hydro.aqwa_lis import common_grid
+from fowtio.formats.hydro.common import BodyChoice, choose_bodies, coefficient_table
 from fowtio.formats.text import read_lines
+
+_HEADER = re.compile(r"\s*\d+\s+\d+\s+\d+\s+-?\d+\.\d*(\s|$)")  # three counts and a heading
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
 class AqwaSecondOrder:
-    """Second-order forces on one structure about its centre of gravity.
+    """Second-order forces on k structures, each about its centre of gravity.
 
     Attributes
     ----------
@@ -29,7 +33,7 @@ class AqwaSecondOrder:
         [rad/s]
     heading : (m,) array
         Of both waves [deg].
-    difference, sum : (m, n, n, 6) complex array
+    difference, sum : (m, n, n, 6 k) complex array
         [N/m², N m/m²], e^{+iωt}.
     """
 
@@ -39,41 +43,28 @@ class AqwaSecondOrder:
     sum: np.ndarray
 
 
-def read_aqwa_qtf(path: str | Path, *, body: int | None = None) -> AqwaSecondOrder:
-    """Return the second-order forces of an AQWA .QTF file.
-
-    Parameters
-    ----------
-    body : int, optional
-        Structure (from 1) of a file with several.
-
-    Raises
-    ------
-    FormatError
-    """
+def read_aqwa_qtf(path: str | Path, *, body: BodyChoice = None) -> AqwaSecondOrder:
+    """Return the second-order forces on the chosen structures, or raise FormatError."""
     lines = read_lines(path)
-    heads, first = _heads(path, lines)
-    table, _ = coefficient_table(
-        path,
-        lines[first:],
-        first + 1,
-        (6, 10),
-        "a row of 6 forces, with 4 indices before the first",
-    )
+    grids = _take_headers(path, lines)
+    row_text = "a row of 6 forces, with 4 indices before the first"
+    table, _ = coefficient_table(path, lines[1:], 2, (6, 10), row_text, gaps=False)
     wide = np.isfinite(table).all(axis=1)
-    wanted = np.concatenate([_indices(s, *map(len, head)) for s, head in heads.items()])
-    whole = np.array_equal(wide, np.arange(4 * len(wanted)) % 4 == 0)
-    if not whole or np.any(table[::4, :4] != wanted):
-        expected = f"{len(wanted)} blocks of 4 rows in the order of structure, heading, frequencies"
+    grids = {int(s): grids.get(s, grids[max(grids)]) for s in sorted({*table[::4, 0], *grids})}
+    count = sum(len(heading) * len(omega) ** 2 for heading, omega in grids.values())
+    whole = len(table) == 4 * count and np.array_equal(wide, np.arange(len(table)) % 4 == 0)
+    indices = (_indices(s, *map(len, grid)) for s, grid in grids.items())
+    if not whole or np.any(table[::4, :4] != np.concatenate(list(indices))):
+        expected = f"{count} blocks of 4 rows in the order of structure, heading, frequencies"
         raise FormatError(
-            path, first + 1, expected, f"{len(table)} rows, or others", "Is the file complete?"
+            path, None, expected, f"{len(table)} rows, or others", "Is the file complete?"
         )
+    chosen = [list(grids)[k] for k in choose_bodies(path, body, list(grids), "structure")]
+    heading, omega = common_grid(path, [grids[s] for s in chosen])
     blocks = table.reshape(-1, 4, 10)
-    chosen = list(heads)[choose_body(path, body, list(heads), "structure")]
-    heading, omega = heads[chosen]
-    own = blocks[wanted[:, 0] == chosen]
-    rows = np.concatenate([own[:, :1, 4:], own[:, 1:, :6]], axis=1)
-    values = rows.reshape(len(heading), len(omega), len(omega), 4, 6)
+    rows = np.concatenate([blocks[:, :1, 4:], blocks[:, 1:, :6]], axis=1)
+    values = np.concatenate([rows[table[::4, 0] == s] for s in chosen], axis=-1)
+    values = values.reshape(len(heading), len(omega), len(omega), 4, -1)
     return AqwaSecondOrder(
         omega=omega,
         heading=heading,
@@ -82,28 +73,14 @@ def read_aqwa_qtf(path: str | Path, *, body: int | None = None) -> AqwaSecondOrd
     )
 
 
-def _heads(path, lines: list[str]) -> tuple[dict[int, tuple[np.ndarray, np.ndarray]], int]:
-    """Return headings and frequencies by structure, and where the blocks begin."""
-    heads: dict[int, tuple[np.ndarray, np.ndarray]] = {}
-    k = 1
-    while k < len(lines):
-        row = numbers_of(path, k, lines[k])
-        if len(row) < 4 or int(row[0]) in heads:
-            break
-        structure, m, n = (int(v) for v in row[:3])
-        values = row[3:]
-        while len(values) < m + n and k + 1 < len(lines):
-            k += 1
-            values += numbers_of(path, k, lines[k])
-        if len(values) != m + n or min(m, n) < 1:
-            raise FormatError(
-                path, k + 1, f"{m} headings and {n} frequencies", f"{len(values)} numbers"
-            )
-        heads[structure] = np.array(values[:m]), np.array(values[m:])
-        k += 1
-    if not heads:
-        raise FormatError(path, 2, "structure, numbers of headings and frequencies", "none")
-    return heads, k
+def _take_headers(path, lines: list[str]) -> dict[int, Grid]:
+    """Return the grid of each header by its first number, and blank the lines of the headers."""
+    grids = {}
+    for k in range(1, max(len(lines), 2)):
+        if k == 1 or _HEADER.match(lines[k]):
+            structure, grid, end = read_header(path, lines, k)
+            grids[structure], lines[k:end] = grid, [""] * (end - k)
+    return grids
 
 
 def _indices(structure: int, headings: int, frequencies: int) -> np.ndarray:

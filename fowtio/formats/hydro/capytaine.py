@@ -3,7 +3,7 @@
 Source of the format: Capytaine's documentation, versions 1.5 to 3 (`assemble_dataset`). Complex
 numbers are a dimension "re", "im" (`separate_complex_values`); added mass and damping are labelled
 by radiating and influenced degree of freedom; the excitation is Froude-Krylov plus diffraction. The
-crest is at the origin, moments are about `rotation_center`.
+crest is at the origin, moments are about `rotation_center`, which files before version 3 lack.
 """
 
 from __future__ import annotations
@@ -12,105 +12,124 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 import numpy as np
+from numpy.typing import ArrayLike
+from scipy.linalg import block_diag
 
 from fowtio.errors import FormatError
 from fowtio.formats.format import Format
 from fowtio.formats.hydro.common import (
-    check_damping,
-    choose_body,
+    FLOATS_FREELY,
+    BodyChoice,
+    checked_sum,
+    choose_bodies,
     coefficients,
     describe_hydro,
     hydro_problems,
+    per_body,
+    weights_per_body,
     without_weight,
 )
 from model.conventions import PLATFORM_DOFS
 from model.environment.airy import wavenumber
-from model.hydro.coefficients import HydroCoefficients, tabulated
+from model.hydro.bodies import HydroBody
+from model.hydro.coefficients import HydroCoefficients, Note, tabulated
 
 if TYPE_CHECKING:  # every deck needs this module, but few need xarray
     import xarray as xr
 
 _FREQUENCY_DIMS = ("omega", "period", "freq", "wavenumber", "wavelength")
 _EXTRA_DIMS = ("water_depth", "rho", "g", "body_name", "forward_speed")
+_NO_CENTRE = Note(
+    "the file has no rotation centre; the origin is assumed as the reference point. Many runs "
+    "use the centre of mass: set the point of this one (--point, HydroRefPoint)"
+)
 
 
 def read_capytaine(
     path: str | Path,
     *,
-    body: str | int | None = None,
+    body: BodyChoice = None,
+    point: ArrayLike | None = None,
     weight: tuple | None = None,
-    volume: float | None = None,
+    volume: ArrayLike | None = None,
+    repair: bool = True,
 ) -> HydroCoefficients:
-    """Return the coefficients of a Capytaine netCDF file.
+    """Return the coefficients of a Capytaine netCDF file; see `read_hydro` for the options.
 
-    Capytaine's hydrostatic stiffness includes the weight. It is taken off when the file has the
-    centre of mass or `weight` is given; otherwise no stiffness is returned.
-
-    Parameters
-    ----------
-    body : str or int, optional
-        Name or number (from 1) of a file with several bodies; its coupling with the others is left
-        out.
-    weight : (float, (3,) array), optional
-        Mass [kg] and centre [m] that the run was given.
-    volume : float, optional
-        Displaced volume [m³], for a file that has none and whose rotation centre is not the origin.
-
-    Returns
-    -------
-    HydroCoefficients
-        About the origin, waves e^{+iωt}.
-
-    Raises
-    ------
-    FormatError
+    Capytaine's hydrostatic stiffness includes the weight. It is subtracted if `weight` is given or
+    the file has mass properties; otherwise no stiffness is returned.
     """
-    path = Path(path)
-    data = _open(path)
-    if "added_mass" not in data or "radiation_damping" not in data:
-        raise FormatError(
-            path,
-            expected="added_mass and radiation_damping of Capytaine",
-            found=", ".join(map(str, data)) or "nothing",
-        )
-    data = _single_problem(path, data)
+    data = _single_problem(path, _open(Path(path)))
     frequency, omega = _omega(path, data)
-    radiating = _bodies(data["radiating_dof"].values)
-    names = list(radiating)
-    body_index = choose_body(path, body, names)
-    name = names[body_index]
-    labels = _six(path, radiating[name], name)
-    force_labels = _six(path, _bodies(data["influenced_dof"].values).get(name, {}), name)
-    select = {"radiating_dof": labels, "influenced_dof": force_labels}
-    dims = (frequency, "influenced_dof", "radiating_dof")
-    added = data["added_mass"].sel(select).transpose(*dims).values.astype(float)
-    damping = data["radiation_damping"].sel(select).transpose(*dims).values.astype(float)
+    names = list(_bodies(data["radiating_dof"].values))
+    chosen = choose_bodies(path, body, names)
+    points = per_body(path, "a point", point, len(chosen), 3)
+    volumes = per_body(path, "a volume", volume, len(chosen))
+    weights = weights_per_body(path, weight, len(chosen))
+    bodies, blocks, notes = [], [], list[Note]()
+    for k, index in enumerate(chosen):
+        own = _of_body(path, data, names[index], index)
+        bodies.append(_body(path, own, points[k], volumes[k], notes))
+        blocks.append(_stiffness(path, own, weights[k], bodies[k].position, notes))
+    data = _rigid_motions(path, data, [names[k] for k in chosen])
+    added, damping = _matrices(data["added_mass"]), _matrices(data["radiation_damping"])
     finite = np.isfinite(omega) & (omega > 0)
-    point = _centre(path, data, "rotation_center", body_index, name)
-    fields = {
-        "omega": omega[finite],
-        "added_mass": added[finite],
-        "radiation_damping": damping[finite],
-        "added_mass_zero": _limit(added, omega == 0),
-        "added_mass_infinite": _limit(added, np.isinf(omega)),
-        "density": float(data["rho"]),
-        "gravity": float(data["g"]),
-        "depth": float(data["water_depth"]),
-        "volume": volume if volume is not None else _scalar(data, "disp_volume", body_index),
-        "centre_of_buoyancy": _centre(path, data, "center_of_buoyancy", body_index, name),
-    }
-    check_damping(path, fields["radiation_damping"], fields["omega"])
-    force = _excitation(path, data, frequency, force_labels)
-    if force is not None:
-        fields |= {
-            "heading": data["wave_direction"].values.astype(float).ravel(),
-            "excitation": np.conj(force[:, finite]),
-        }
-    point = np.zeros(3) if point is None else point
-    fields["hydrostatic_stiffness"] = _stiffness(
-        path, data, select, body_index, name, weight, point, fields["gravity"]
+    force = _excitation(path, data.isel({frequency: finite}), frequency)
+    return coefficients(
+        path,
+        bodies,
+        repair=repair,
+        notes=notes,
+        omega=omega[finite],
+        added_mass=added[finite],
+        radiation_damping=damping[finite],
+        added_mass_zero=_limit(added, omega == 0),
+        added_mass_infinite=_limit(added, np.isinf(omega)),
+        heading=None if force is None else data["wave_direction"].values.astype(float).ravel(),
+        excitation=None if force is None else np.conj(force),
+        hydrostatic_stiffness=None if any(b is None for b in blocks) else block_diag(*blocks),
+        density=float(data["rho"]),
+        gravity=float(data["g"]),
+        depth=float(data["water_depth"]),
     )
-    return coefficients(path, point=point, **fields)
+
+
+def _rigid_motions(path, data: xr.Dataset, names: list[str]) -> xr.Dataset:
+    """Select surge to yaw of the named bodies, in this order."""
+    for dim in ("radiating_dof", "influenced_dof"):
+        known = _bodies(data[dim].values)
+        data = data.sel({dim: [d for name in names for d in _six(path, known.get(name, {}), name)]})
+    return data
+
+
+def _of_body(path, data: xr.Dataset, name: str, index: int) -> xr.Dataset:
+    """Select the data of one body."""
+    for dim in {"body", "rigid_body_component"} & set(data.dims):
+        labels = [str(label) for label in data[dim].values]
+        data = data.isel({dim: labels.index(name) if name in labels else index})
+    return _rigid_motions(path, data, [name])
+
+
+def _matrices(array: xr.DataArray) -> np.ndarray:
+    return array.transpose(..., "influenced_dof", "radiating_dof").values.astype(float)
+
+
+def _body(path, data: xr.Dataset, point, volume, notes: list[Note]) -> HydroBody:
+    """Return point and displacement of a body, as given or from the file; add to the notes."""
+    stated = _centre(path, data, "rotation_center")
+    if point is None:
+        point = np.zeros(3) if stated is None else stated
+        notes += [_NO_CENTRE] if stated is None else []
+    elif stated is not None and not np.allclose(point, stated, atol=1e-3):
+        notes.append(Note(f"the given point replaces the file's rotation centre {stated.tolist()}"))
+    volume, mass = volume or _scalar(data, "disp_volume"), _scalar(data, "disp_mass")
+    if volume is None and mass is None and "inertia_matrix" in data:
+        mass = float(_matrices(data["inertia_matrix"])[2, 2])
+        notes.append(FLOATS_FREELY)
+    if volume is None and mass is not None:
+        volume = mass / float(data["rho"])
+    centre = _centre(path, data, "center_of_buoyancy")
+    return HydroBody(position=point, volume=volume, centre_of_buoyancy=centre)
 
 
 def _open(path: Path) -> xr.Dataset:
@@ -131,6 +150,9 @@ def _single_problem(path, data: xr.Dataset) -> xr.Dataset:
 
     Several depths, densities or speeds are refused.
     """
+    if "added_mass" not in data or "radiation_damping" not in data:
+        found = ", ".join(map(str, data)) or "nothing"
+        raise FormatError(path, None, "added_mass and radiation_damping of Capytaine", found)
     for name in _EXTRA_DIMS:
         if name in data.dims and data.sizes[name] > 1:
             raise FormatError(
@@ -196,96 +218,61 @@ def _six(path, own: dict[str, str], name: str) -> list[str]:
     return [own[dof] for dof in PLATFORM_DOFS]
 
 
-def _excitation(path, data: xr.Dataset, frequency: str, labels: list[str]) -> np.ndarray | None:
-    """Return the excitation (m, n, 6), e^{-i omega t}, or the sum of its parts."""
-    parts = [
-        _complex(data[n], frequency, labels)
-        for n in ("Froude_Krylov_force", "diffraction_force")
-        if n in data
-    ]
-    total = (
-        _complex(data["excitation_force"], frequency, labels)
-        if "excitation_force" in data
-        else None
-    )
-    if total is None and len(parts) < 2:
-        return None
-    if total is not None and len(parts) == 2:
-        with np.errstate(invalid="ignore"):
-            error = np.nanmax(np.abs(total - parts[0] - parts[1])) / np.nanmax(np.abs(total))
-        if error > 1e-4:
-            raise FormatError(
-                path,
-                expected="excitation_force equal to Froude_Krylov_force + diffraction_force",
-                found=f"a difference of {error:.2g} of the largest",
-                hint="Were the parts edited?",
-            )
-    return parts[0] + parts[1] if total is None else total
+def _excitation(path, data: xr.Dataset, frequency: str) -> np.ndarray | None:
+    """Return the excitation (m, n, d), e^{-i omega t}, or the sum of its parts."""
+    names = ("Froude_Krylov_force", "diffraction_force")
+    parts = [_complex(data[name], frequency) for name in names if name in data]
+    if "excitation_force" not in data:
+        return parts[0] + parts[1] if len(parts) == 2 else None
+    total = _complex(data["excitation_force"], frequency)
+    expected = f"excitation_force equal to {' + '.join(names)}"
+    return checked_sum(path, total, parts, 1e-4, expected) if len(parts) == 2 else total
 
 
-def _complex(array: xr.DataArray, frequency: str, labels: list[str]) -> np.ndarray:
+def _complex(array: xr.DataArray, frequency: str) -> np.ndarray:
     if "complex" in array.dims:
         array = array.sel(complex="re", drop=True) + 1j * array.sel(complex="im", drop=True)
     if "wave_direction" not in array.dims:
         array = array.expand_dims("wave_direction")
-    return (
-        array.sel(influenced_dof=labels)
-        .transpose("wave_direction", frequency, "influenced_dof")
-        .values
-    )
+    return array.transpose("wave_direction", frequency, "influenced_dof").values
 
 
-def _stiffness(path, data, select, body_index, name, weight, point, gravity) -> np.ndarray | None:
+def _stiffness(path, data: xr.Dataset, weight, point, notes: list[Note]) -> np.ndarray | None:
     """Return the buoyancy stiffness (6, 6) about the rotation centre, None when unknown."""
     if "hydrostatic_stiffness" not in data:
         return None
-    array = data["hydrostatic_stiffness"]
-    matrix = array.sel(select).transpose("influenced_dof", "radiating_dof").values.astype(float)
-    if array.attrs.get("weight") == "excluded":
+    matrix = _matrices(data["hydrostatic_stiffness"])
+    if data["hydrostatic_stiffness"].attrs.get("weight") == "excluded":
         return matrix
-    if weight is None:
-        centre = _centre(path, data, "center_of_mass", body_index, name)
-        mass = _scalar(data, "disp_mass", body_index)
-        if mass is None and "inertia_matrix" in data:
-            inertia = (
-                data["inertia_matrix"]
-                .sel(select)
-                .transpose("influenced_dof", "radiating_dof")
-                .values
-            )
-            mass = float(inertia[2, 2])
-        if centre is None or mass is None:
-            return None
-        weight = (mass, centre)
-    return without_weight(matrix, weight[0], weight[1], point, gravity)
-
-
-def _centre(path, data: xr.Dataset, variable: str, body_index: int, name: str) -> np.ndarray | None:
-    """Return the point (3) of one body, or None."""
-    if variable not in data:
+    mass, centre = weight or (_scalar(data, "disp_mass"), _centre(path, data, "center_of_mass"))
+    if weight is None and "inertia_matrix" in data:
+        inertia = _matrices(data["inertia_matrix"])
+        mass = inertia[2, 2]
+        if centre is None and mass > 0:
+            centre = point + inertia[[1, 2, 0], [5, 3, 4]] / mass
+    if mass is None or centre is None:
+        text = "the hydrostatic stiffness is left out: it includes a weight that the file does not"
+        notes.append(Note(f"{text} give (--mass and --centre, HydroMass and HydroCM)"))
         return None
-    array = data[variable]
-    if array.ndim == 2:
-        component = next(d for d in array.dims if d != "point_coordinates")
-        labels = [str(v) for v in data[component].values] if component in data.coords else []
-        array = array.isel({component: labels.index(name) if name in labels else body_index})
-    values = np.asarray(array.values, dtype=float)
+    return without_weight(matrix, mass, centre, point, float(data["g"]))
+
+
+def _centre(path, data: xr.Dataset, variable: str) -> np.ndarray | None:
+    """Return a point (3,), or None if the file does not have it."""
+    if variable not in data or data[variable].isnull().all():
+        return None
+    values = np.asarray(data[variable].values, dtype=float).ravel()
     if values.shape != (3,) or not np.all(np.isfinite(values)):
-        raise FormatError(
-            path, expected=f"three coordinates of {variable}", found=str(array.values)
-        )
+        raise FormatError(path, None, f"three coordinates of {variable}", str(values))
     return values
 
 
-def _scalar(data: xr.Dataset, variable: str, body_index: int) -> float | None:
-    if variable not in data:
-        return None
-    values = np.atleast_1d(data[variable].values)
-    return float(values[body_index if values.size > 1 else 0])
+def _scalar(data: xr.Dataset, variable: str) -> float | None:
+    return float(data[variable].item()) if variable in data and data[variable].size == 1 else None
 
 
 def _limit(values: np.ndarray, mask: np.ndarray) -> np.ndarray | None:
-    return values[mask][0] if np.any(mask) and np.all(np.isfinite(values[mask][0])) else None
+    return values[mask][0] if np.any(mask) and np.any(np.isfinite(values[mask][0])) else None
 
 
 def write_capytaine(

@@ -1,48 +1,79 @@
 """Shared by the readers of hydrodynamic coefficients.
 
-Tables, phase references, checks, a summary.
+Every reader ends in `coefficients`, which repairs the tables and refers them to the origin.
 """
 
 from __future__ import annotations
 
+import re
 from collections.abc import Sequence
 from pathlib import Path
 
 import numpy as np
+from numpy.typing import ArrayLike
 
 from fowtio.errors import FormatError
 from fowtio.formats.format import SeveralBodies, span
-from fowtio.formats.text import number_table
+from fowtio.formats.text import number_table, numbers
 from model.conventions import PLATFORM_DOFS, move_matrix, weight_stiffness
 from model.environment.airy import wavenumber
-from model.hydro.coefficients import HydroCoefficients, move_coefficients
+from model.hydro import repair as repairs
+from model.hydro.bodies import HydroBody, rigid_body
+from model.hydro.checks import scaled
+from model.hydro.coefficients import HydroCoefficients, Note
+from model.hydro.interpolation import wave_phase
 
-_LARGEST = 1e60  # beyond every coefficient
+LARGEST = 1e60  # beyond every coefficient; a larger number counts as missing
+_NOT_FINITE = re.compile(r"[-+]?\b(?:nan|inf(?:inity)?)\b|\*{3,}", re.IGNORECASE)
+FLOATS_FREELY = Note(
+    "the file has no displaced volume; the body is assumed to displace its mass "
+    "(--volume, HydroVolume)"
+)
+BodyChoice = int | str | None
+"""Number from 1, name, several of these separated by commas, or "all"; None for the only body."""
+
+
+def mark_missing(line: str) -> str:
+    """Replace NaN, Infinity and Fortran's overflow asterisks by a number above `LARGEST`."""
+    return _NOT_FINITE.sub(" 1.0E+90 ", line)
+
+
+def numbers_of(path, k: int, text: str) -> list[float]:
+    """Return the numbers of a part of the line with the index k, or raise FormatError."""
+    try:
+        return numbers(text)
+    except ValueError as error:
+        raise FormatError(path, k + 1, expected="numbers", found=text, hint=str(error)) from None
 
 
 def coefficient_table(
-    path: str | Path, lines: Sequence[str], first: int, widths: Sequence[int], row_text: str
+    path: str | Path,
+    lines: Sequence[str],
+    first: int,
+    widths: Sequence[int],
+    row_text: str,
+    *,
+    gaps: bool = True,
 ) -> tuple[np.ndarray, np.ndarray]:
     """Return a table of coefficients; parameters and values as of `text.number_table`.
+
+    With `gaps`, values that are not finite are accepted; see `mark_missing`.
 
     Raises
     ------
     FormatError
-        There is no row, a line is bad, or a number is beyond belief.
+        There is no row, or a line is bad.
     """
-    table, line_numbers = number_table(path, lines, first, widths, row_text)
+    try:
+        table, line_numbers = number_table(path, lines, first, widths, row_text)
+    except FormatError:
+        if not gaps:
+            raise
+        marked = [mark_missing(line) for line in lines]
+        table, line_numbers = number_table(path, marked, first, widths, row_text)
     if not len(table):
         raise FormatError(path, expected=row_text, found="no row")
     return table, line_numbers
-
-
-def _check_size(path, values: np.ndarray) -> None:
-    """Raise FormatError for a number that no coefficient has; its exponent is corrupt."""
-    beyond = np.abs(values) > _LARGEST
-    if np.any(beyond):
-        raise FormatError(
-            path, expected=f"numbers below {_LARGEST:g}", found=f"{values[beyond][0]:g}"
-        )
 
 
 def wave_number(path, omega, depth: float, gravity: float) -> np.ndarray:
@@ -94,9 +125,7 @@ def phase_to_origin(force: np.ndarray, heading, wavenumber, point) -> np.ndarray
     -------
     (m, n, 6) array
     """
-    heading = np.asarray(heading)[:, None]
-    path = np.cos(heading) * point[0] + np.sin(heading) * point[1]
-    return force * np.exp(-1j * np.asarray(wavenumber) * path)[..., None]
+    return force * wave_phase(point, heading, wavenumber)[..., None]
 
 
 def stiffness_about(stiffness, centre, point, displaced_weight: float) -> np.ndarray:
@@ -144,81 +173,33 @@ def without_weight(stiffness, mass: float, centre, point, gravity: float) -> np.
     )
 
 
-def _check_limits(path, added_mass: np.ndarray, zero, infinite) -> None:
-    """Check that zero- and infinite-frequency added mass are not exchanged.
-
-    added_mass (n, 6, 6) ascending in frequency; surge, sway and heave are compared with the ends of
-    the data.
-    """
-    if zero is None or infinite is None or len(added_mass) < 2:
-        return
-
-    def distance(a, b):
-        return np.linalg.norm(np.diagonal(a - b)[:3])
-
-    low, high = added_mass[0], added_mass[-1]
-    straight = distance(zero, low) + distance(infinite, high)
-    crossed = distance(zero, high) + distance(infinite, low)
-    if crossed < 0.3 * straight:
-        raise FormatError(
-            path,
-            expected="the zero-frequency added mass near that of the lowest frequency",
-            found="it near that of the highest, and the infinite-frequency one near the lowest",
-            hint="The rows of zero and infinite frequency look exchanged",
-        )
+def choose_bodies(path, wanted: BodyChoice, names: Sequence, what: str = "body") -> list[int]:
+    """Return the indices of the bodies that are to be joined rigidly; see `choose_body`."""
+    if not isinstance(wanted, str) or wanted in names:
+        return [choose_body(path, wanted, names, what)]
+    if wanted.lower() == "all":
+        return list(range(len(names)))
+    parts = [choose_body(path, part.strip(), names, what) for part in wanted.split(",")]
+    return list(dict.fromkeys(parts))
 
 
-def check_damping(path, damping: np.ndarray, omega: np.ndarray) -> None:
-    """Check that the radiation damping is not plainly negative.
-
-    A few per cent of the largest value are allowed: irregular frequencies and coarse meshes give
-    that.
-
-    Parameters
-    ----------
-    damping : (n, 6, 6) array
-    omega : (n,) array
-        [rad/s]
-
-    Raises
-    ------
-    FormatError
-    """
-    diagonal = np.diagonal(damping, axis1=1, axis2=2)
-    wrong = diagonal < -0.2 * np.abs(diagonal).max(axis=0) - 1e-9 * np.abs(damping).max()
-    if np.any(wrong):
-        n, mode = np.argwhere(wrong)[0]
-        raise FormatError(
-            path,
-            expected=f"a radiation damping in {PLATFORM_DOFS[mode]} that is not negative",
-            found=f"{diagonal[n, mode]:.4g} at {omega[n]:.4g} rad/s",
-            hint="Is the sign or the column order that of this format?",
-        )
+def per_body(path, name: str, values: ArrayLike | None, count: int, width: int = 1) -> list:
+    """Return the value of an option for each chosen body; None for each if it is not given."""
+    if values is None:
+        return [None] * count
+    array = np.asarray(values, dtype=float).ravel()
+    if len(array) != count * width or not np.all(np.isfinite(array)):
+        expected = f"{name} for each chosen body, {count * width} numbers in all"
+        raise FormatError(path, None, expected, " ".join(f"{v:g}" for v in array))
+    return array.tolist() if width == 1 else list(array.reshape(count, width))
 
 
-def _check_mirror(path, values: np.ndarray, omega: np.ndarray, what: str) -> None:
-    """Check that no single element of matrices (n, 6, 6) disagrees with its mirror.
-
-    Reciprocity makes added mass and damping symmetric. Data that are unsymmetric throughout pass:
-    that is the run's fault, not the file's.
-    """
-    if len(values) < 3:
-        return
-    diagonal = np.abs(np.diagonal(values, axis1=1, axis2=2)).max(axis=0)
-    scale = np.sqrt(np.outer(diagonal, diagonal)) + 1e-300
-    error = np.abs(values - np.swapaxes(values, 1, 2)) / scale
-    wrong = error > 0.3
-    if np.any(wrong) and np.any(wrong := wrong & (np.median(error, axis=0) < 0.03)):
-        n, i, j = np.argwhere(wrong)[0]
-        raise FormatError(
-            path,
-            expected=(
-                f"{what} {i + 1},{j + 1} and {j + 1},{i + 1} alike at {omega[n]:.4g} rad/s, as"
-                " elsewhere"
-            ),
-            found=f"{values[n, i, j]:.4g} and {values[n, j, i]:.4g}",
-            hint="One of the numbers is corrupt",
-        )
+def weights_per_body(path, weight: tuple | None, count: int) -> list:
+    """Return mass and centre of mass of each chosen body; see `per_body`."""
+    if weight is None:
+        return [None] * count
+    masses = per_body(path, "a mass", weight[0], count)
+    return list(zip(masses, per_body(path, "a centre", weight[1], count, 3), strict=True))
 
 
 def choose_body(path, wanted, names: Sequence, what: str = "body") -> int:
@@ -248,7 +229,7 @@ def choose_body(path, wanted, names: Sequence, what: str = "body") -> int:
         raise SeveralBodies(path, names, what=what)
     if isinstance(wanted, str) and wanted in names:
         return names.index(wanted)
-    if not isinstance(wanted, str) and 1 <= wanted <= len(names):
+    if str(wanted).isdecimal() and 1 <= int(wanted) <= len(names):
         return int(wanted) - 1
     listing = ", ".join(
         f"{k + 1}: {name}" if name != str(k + 1) else name for k, name in enumerate(names)
@@ -337,15 +318,17 @@ def hydro_problems(hydro: HydroCoefficients) -> list[str]:
             "no infinite-frequency added mass; that of the highest frequency is taken",
         ),
     )
-    out = [text for value, text in missing if value is None]
+    out = [note.text for note in hydro.notes]
+    out += [text for value, text in missing if value is None]
     diagonal = np.diagonal(hydro.radiation_damping, axis1=1, axis2=2)
-    fraction = diagonal.min(axis=0) / np.maximum(diagonal.max(axis=0), 1e-300)
+    fraction = diagonal.min(axis=0) / np.maximum(diagonal.max(axis=0), repairs.magnitude(diagonal))
     for mode in np.flatnonzero(fraction < -1e-3):
         count = int(np.sum(diagonal[:, mode] < 0))
         at = "1 frequency" if count == 1 else f"{count} frequencies"
         out.append(
             f"the radiation damping in {PLATFORM_DOFS[mode]} is negative at {at}, "
-            f"down to {100 * fraction[mode]:.2g} % of its largest"
+            f"down to {100 * fraction[mode]:.2g} % of its largest at "
+            f"{hydro.omega[diagonal[:, mode].argmin()]:.4g} rad/s"
         )
     for name, values in (
         ("added mass", hydro.added_mass),
@@ -357,11 +340,7 @@ def hydro_problems(hydro: HydroCoefficients) -> list[str]:
 
 def _asymmetry(name: str, values: np.ndarray) -> list[str]:
     """Return a text when matrices (n, 6, 6) are unsymmetric by more than 3 % of their diagonals."""
-    size = np.abs(np.diagonal(values, axis1=1, axis2=2)).max(axis=0)
-    scale = np.sqrt(np.outer(size, size))
-    error = np.abs(values - np.swapaxes(values, 1, 2)).max(axis=0) / np.where(
-        scale > 0, scale, np.inf
-    )
+    error = np.abs(scaled(values) - scaled(values).swapaxes(1, 2)).max(axis=0)
     i, j = np.unravel_index(np.argmax(error), (6, 6))
     if error[i, j] < 0.03:
         return []
@@ -371,38 +350,93 @@ def _asymmetry(name: str, values: np.ndarray) -> list[str]:
     ]
 
 
-def coefficients(path, *, point=(0.0, 0.0, 0.0), **fields) -> HydroCoefficients:
-    """Return coefficients about the origin after the checks that all formats share.
+def coefficients(
+    path, bodies: Sequence[HydroBody], *, repair: bool, notes: Sequence[Note] = (), **fields
+) -> HydroCoefficients:
+    """Return repaired coefficients of k rigidly joined bodies about the origin.
 
     Parameters
     ----------
-    point : (3,) array
-        Reference point of the fields [m].
+    repair : bool
+        Whether unphysical values are replaced; missing ones always are.
     **fields
-        Of HydroCoefficients; frequencies and headings in any order, excitation with them.
+        Of HydroCoefficients, with 6 k rows. Frequencies and headings may be in any order.
 
     Raises
     ------
     FormatError
-        The fields are inconsistent.
+        The fields are inconsistent, or wrong at most frequencies.
     """
     fields = {name: value for name, value in fields.items() if value is not None}
-    for value in fields.values():
-        _check_size(path, np.atleast_1d(np.where(np.isinf(value), 0, value)))
-    order = np.argsort(fields["omega"])
-    for name in ("omega", "added_mass", "radiation_damping"):
-        fields[name] = np.asarray(fields[name])[order]
-    if "excitation" in fields:
-        by_heading = np.argsort(fields["heading"])
-        fields["heading"] = np.asarray(fields["heading"])[by_heading]
-        fields["excitation"] = np.asarray(fields["excitation"])[by_heading][:, order]
+    notes = [*notes, *_drop_unusable(bodies, fields)]
     try:
-        hydro = HydroCoefficients(**fields)
-        if np.any(point):
-            hydro = move_coefficients(hydro, -np.asarray(point, dtype=float))
+        notes += _repair(fields, repair)
+        hydro = rigid_body(bodies, notes=tuple(dict.fromkeys(notes)), **fields)
     except ValueError as error:
-        raise FormatError(path, expected="consistent coefficients", found=str(error)) from None
-    _check_limits(path, hydro.added_mass, hydro.added_mass_zero, hydro.added_mass_infinite)
-    _check_mirror(path, hydro.added_mass, hydro.omega, "added mass")
-    _check_mirror(path, hydro.radiation_damping, hydro.omega, "damping")
+        hint = "Is the file complete?"
+        raise FormatError(path, None, "consistent coefficients", str(error), hint) from None
+    diagonal = np.einsum("nii->ni", hydro.radiation_damping)
+    if np.mean(diagonal < 0) > 0.75:
+        expected, found = "a radiation damping that is not negative", "mostly negative values"
+        hint = "Is the sign or the column order that of this format?"
+        raise FormatError(path, None, expected, found, hint)
     return hydro
+
+
+def finite(values: ArrayLike) -> np.ndarray:
+    """Return a copy with NaN for every value that is missing or not finite."""
+    return np.where(np.abs(values) < LARGEST, values, np.nan)
+
+
+def checked_sum(path, total, parts, tolerance: float, expected: str) -> np.ndarray:
+    """Return an excitation (m, n, d) with NaN where it is not the sum of its two parts.
+
+    The tolerance is relative to the largest force or moment of a part. A difference at most
+    frequencies raises FormatError.
+    """
+    total, parts = finite(total), finite(parts)
+    size = np.nan_to_num(np.abs(parts)).max(axis=(0, 1, 2)).reshape(-1, 3).max(axis=1)
+    wrong = np.abs(parts.sum(axis=0) - total) > tolerance * np.repeat(size, 3)
+    if wrong.any(axis=(0, 2)).mean() >= 0.5:
+        hint = "One of the three is corrupt or of another run"
+        raise FormatError(path, None, expected, "other values at most frequencies", hint)
+    return np.where(wrong, np.nan, total)
+
+
+def _drop_unusable(bodies: Sequence[HydroBody], fields: dict) -> list[Note]:
+    """Remove the limits and the stiffness from the fields if they cannot be used."""
+    notes = []
+    for limit in ("zero", "infinite"):
+        gaps = np.isnan(finite(fields.get(f"added_mass_{limit}", 0.0)))
+        if gaps.any():
+            del fields[f"added_mass_{limit}"]
+            text = f"the {limit}-frequency added mass has missing values and is left out"
+            notes.append(Note(text, 0.0))
+    unknown = any(body.volume is None and np.any(body.position) for body in bodies)
+    if unknown and fields.pop("hydrostatic_stiffness", None) is not None:
+        text = "the hydrostatic stiffness is left out: moving it to the origin needs the displaced"
+        notes.append(Note(f"{text} volume (--volume, HydroVolume)"))
+    return notes
+
+
+def _repair(fields: dict, outliers: bool) -> list[Note]:
+    """Sort and repair the tables among the fields."""
+    for name in fields.keys() - {"depth"}:
+        fields[name] = finite(fields[name]) if np.ndim(fields[name]) else fields[name]
+    order = np.argsort(fields["omega"])
+    omega, mass = fields["omega"][order], fields["added_mass"][order]
+    if not (len(omega) and np.all(np.diff(omega, prepend=0.0) > 0)):
+        raise ValueError("frequencies that are repeated or not positive")
+    force = np.zeros((0, *mass.shape[:2]))
+    if "excitation" in fields:
+        force = fields["excitation"][np.argsort(fields["heading"])]
+    damping = fields["radiation_damping"][order]
+    tables = repairs.Tables(omega, mass, damping, force.swapaxes(0, 1)[order])
+    repairs.repair(tables, outliers=outliers)
+    fields.update(
+        omega=tables.omega, added_mass=tables.added_mass, radiation_damping=tables.damping
+    )
+    if "excitation" in fields:
+        excitation = np.ascontiguousarray(tables.excitation.swapaxes(0, 1))
+        fields.update(heading=np.sort(fields["heading"]), excitation=excitation)
+    return tables.notes

@@ -9,83 +9,64 @@ where the weight has no term; it is brought to the origin here.
 from __future__ import annotations
 
 import re
-from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
 import numpy as np
+from scipy.linalg import block_diag
 
 from fowtio.errors import FormatError
-from fowtio.formats.format import Format, SeveralBodies
+from fowtio.formats.format import Format
 from fowtio.formats.hydro.common import (
-    check_damping,
+    BodyChoice,
+    checked_sum,
+    choose_bodies,
     coefficient_table,
     coefficients,
     describe_hydro,
+    finite,
     hydro_problems,
     phase_to_origin,
     stiffness_about,
     wave_number,
 )
 from fowtio.formats.text import number_at, numbers, read_lines
+from model.hydro.bodies import HydroBody
 from model.hydro.coefficients import HydroCoefficients
 
 _UNITS = {"rad/s": lambda w: w, "Hz": lambda f: 2 * np.pi * f, "(s)": lambda t: 2 * np.pi / t}
 _BETA = re.compile(r"beta\s*=\s*([-+\d.EeDd]+)")
 
 
-def read_nemoh(path: str | Path, *, body: int | None = None) -> HydroCoefficients:
-    """Return the coefficients of a Nemoh folder.
+def read_nemoh(
+    path: str | Path, *, body: BodyChoice = None, repair: bool = True
+) -> HydroCoefficients:
+    """Return the coefficients of a Nemoh folder, or of the folder that holds a file.
 
-    Hydrostatics are read when Mesh/ has them.
-
-    Parameters
-    ----------
-    path : path
-        The folder, or a file in it.
-    body : int, optional
-        Body (from 1) of a run with several; its coupling with the others is left out.
-
-    Returns
-    -------
-    HydroCoefficients
-        About the origin, waves e^{+iωt} with the crest at the origin.
-
-    Raises
-    ------
-    FormatError
+    Hydrostatics are read when Mesh/ has them. See `read_hydro` for the options.
     """
     folder = _folder(Path(path))
     case = _read_cal(_required(folder, "Nemoh.cal"))
-    body_index = _body_index(folder, case, body)
-    own = case["bodies"][body_index]
+    chosen = _chosen(folder, case, body)
     results = _required(folder, "Results", directory=True)
     radiation = _required(results, "RadiationCoefficients.tec")
-    omega, added, damping = _radiation(radiation, case, body_index)
+    omega, added, damping = _radiation(radiation, case, chosen)
     _check_frequencies(radiation, case, omega)
-    check_damping(radiation, damping, omega)
-    fields = {"omega": omega, "added_mass": added, "radiation_damping": damping}
-    excitation = _find(results, "ExcitationForce.tec")
-    if excitation:
-        fields |= _excitation(excitation, results, case, body_index, omega)
-    statics = _statics(folder, len(case["bodies"]), body_index)
-    hydro = coefficients(
-        folder,
-        point=own["point"],
-        **fields,
-        density=case["density"],
-        gravity=case["gravity"],
-        depth=case["depth"],
-        volume=statics.get("volume"),
-        centre_of_buoyancy=statics.get("centre_of_buoyancy"),
-    )
-    if "stiffness" not in statics:
-        return hydro
-    lift = hydro.density * hydro.gravity * statics["volume"]
-    stiffness = stiffness_about(
-        statics["stiffness"], statics["centre_of_gravity"], np.zeros(3), lift
-    )
-    return replace(hydro, hydrostatic_stiffness=stiffness)
+    fields = {name: case[name] for name in ("density", "gravity", "depth")}
+    fields |= {"omega": omega, "added_mass": added, "radiation_damping": damping}
+    if excitation := _find(results, "ExcitationForce.tec"):
+        fields |= _excitation(excitation, results, case, chosen, omega)
+    bodies, blocks = [], []
+    for index in chosen:
+        own, point = _statics(folder, len(case["bodies"]), index), case["bodies"][index]["point"]
+        volume, centre = own.get("volume"), own.get("centre_of_buoyancy")
+        bodies.append(HydroBody(position=point, volume=volume, centre_of_buoyancy=centre))
+        if "stiffness" in own:
+            lift = case["density"] * case["gravity"] * volume
+            blocks.append(stiffness_about(own["stiffness"], own["centre_of_gravity"], point, lift))
+    if len(blocks) == len(bodies):
+        fields["hydrostatic_stiffness"] = block_diag(*blocks)
+    return coefficients(folder, bodies, repair=repair, **fields)
 
 
 def _folder(path: Path) -> Path:
@@ -219,19 +200,13 @@ def _mode(cal: _Cal, row: list[float]) -> int:
     return 3 * (kind - 1) + int(np.argmax(axis))
 
 
-def _body_index(folder: Path, case: dict, body: int | None) -> int:
-    count = len(case["bodies"])
-    if body is None and count > 1:
-        raise SeveralBodies(folder, [str(k + 1) for k in range(count)])
-    body_index = (body or 1) - 1
-    if not 0 <= body_index < count:
-        raise FormatError(folder, expected=f"body {body}", found=f"{count} bodies")
-    own = case["bodies"][body_index]
-    if sorted(own["modes"]) != list(range(6)) or sorted(own["forces"]) != list(range(6)):
-        raise FormatError(
-            folder, expected="the six rigid motions and forces of the body", found=f"{own['modes']}"
-        )
-    return body_index
+def _chosen(folder: Path, case: dict, body: BodyChoice) -> list[int]:
+    chosen = choose_bodies(folder, body, range(1, len(case["bodies"]) + 1))
+    for own in (case["bodies"][k] for k in chosen):
+        if not sorted(own["modes"]) == sorted(own["forces"]) == list(range(6)):
+            expected = "the six rigid motions and forces of the body"
+            raise FormatError(folder, None, expected, f"{own['modes']}")
+    return chosen
 
 
 def _zones(path: Path, columns: int, count: int) -> tuple[np.ndarray, list[str], np.ndarray]:
@@ -274,13 +249,13 @@ def _zones(path: Path, columns: int, count: int) -> tuple[np.ndarray, list[str],
         raise FormatError(
             path, starts[0] + 2, expected="frequencies above zero", found=f"{column.min():g}"
         )
-    return _UNITS[unit](column), [lines[k] for k in starts], values[:, :, 1:]
+    return _UNITS[unit](column), [lines[k] for k in starts], finite(values[:, :, 1:])
 
 
 def _radiation(
-    path: Path, case: dict, body_index: int
+    path: Path, case: dict, chosen: list[int]
 ) -> tuple[np.ndarray, np.ndarray, np.ndarray]:
-    """Return omega and the body's added mass and damping (n, 6, 6).
+    """Return omega and added mass and damping (n, 6 k, 6 k) of k bodies.
 
     A zone a motion, two columns a force.
     """
@@ -288,21 +263,20 @@ def _radiation(
     motions = sum(len(b["modes"]) for b in case["bodies"])
     omega, _, values = _zones(path, 1 + 2 * forces, motions)
     order = np.argsort(omega)
-    rows, columns = _own(case, body_index, "modes"), _own(case, body_index, "forces")
+    rows, columns = _own(case, chosen, "modes"), _own(case, chosen, "forces")
     pairs = values.reshape(motions, len(omega), forces, 2)[rows][:, :, columns][:, order]
     added, damping = np.moveaxis(pairs, -1, 0).transpose(0, 2, 3, 1)
     return omega[order], added, damping
 
 
-def _own(case: dict, body_index: int, what: str) -> list[int]:
-    """Return where the body's six motions or forces are, in the order surge to yaw."""
-    start = sum(len(b[what]) for b in case["bodies"][:body_index])
-    own = case["bodies"][body_index][what]
-    return [start + own.index(k) for k in range(6)]
+def _own(case: dict, chosen: list[int], what: str) -> list[int]:
+    """Return the indices of the motions or forces of the chosen bodies, from surge to yaw."""
+    listed = [(k, mode) for k, body in enumerate(case["bodies"]) for mode in body[what]]
+    return [listed.index((k, mode)) for k in chosen for mode in range(6)]
 
 
-def _force(path: Path, case: dict, body_index: int) -> tuple[np.ndarray, np.ndarray, np.ndarray]:
-    """Return omega, heading [deg] and the body's force (m, n, 6), e^{-i omega t}."""
+def _force(path: Path, case: dict, chosen: list[int]) -> tuple[np.ndarray, np.ndarray, np.ndarray]:
+    """Return omega, heading [deg] and the force (m, n, 6 k), e^{-i omega t}."""
     forces = sum(len(b["forces"]) for b in case["bodies"])
     omega, titles, values = _zones(path, 1 + 2 * forces, case["headings"])
     found = [_BETA.search(t) for t in titles]
@@ -311,9 +285,7 @@ def _force(path: Path, case: dict, body_index: int) -> tuple[np.ndarray, np.ndar
             path, expected="'beta =' in the title of every zone", found=titles[found.index(None)]
         )
     heading = np.array([number_at(path, None, f.group(1)) for f in found if f])
-    polar = values.reshape(len(titles), len(omega), forces, 2)[
-        :, :, _own(case, body_index, "forces")
-    ]
+    polar = values.reshape(len(titles), len(omega), forces, 2)[:, :, _own(case, chosen, "forces")]
     if np.any(np.abs(polar[..., 1]) > 2 * np.pi + 1e-3):
         raise FormatError(
             path, expected="phases in radians", found=f"{np.abs(polar[..., 1]).max():g}"
@@ -322,12 +294,14 @@ def _force(path: Path, case: dict, body_index: int) -> tuple[np.ndarray, np.ndar
     return omega[order], heading, (polar[..., 0] * np.exp(1j * polar[..., 1]))[:, order]
 
 
-def _excitation(path: Path, results: Path, case: dict, body_index: int, omega: np.ndarray) -> dict:
+def _excitation(
+    path: Path, results: Path, case: dict, chosen: list[int], omega: np.ndarray
+) -> dict:
     """Return heading and excitation, conjugated and with the crest at the origin.
 
     Checked against its two parts.
     """
-    own, heading, force = _force(path, case, body_index)
+    own, heading, force = _force(path, case, chosen)
     if len(own) != len(omega) or not np.allclose(own, omega, rtol=1e-5):
         raise FormatError(
             path,
@@ -336,17 +310,10 @@ def _excitation(path: Path, results: Path, case: dict, body_index: int, omega: n
         )
     parts = [_find(results, name) for name in ("FKForce.tec", "DiffractionForce.tec")]
     if all(parts):
-        total = sum(_force(p, case, body_index)[2] for p in parts if p)
-        error = np.abs(total - force).max(axis=(0, 1)) / np.repeat(
-            np.abs(force).reshape(-1, 2, 3).max(axis=(0, 2)), 3
+        forces = [_force(p, case, chosen)[2] for p in parts if p]
+        force = checked_sum(
+            path, force, forces, 1e-3, "the sum of FKForce.tec and DiffractionForce.tec"
         )
-        if error.max() > 1e-3:
-            raise FormatError(
-                path,
-                expected="the sum of FKForce.tec and DiffractionForce.tec",
-                found=f"{error.max():.2g} of the largest off",
-                hint="One of the three is corrupt or of another run",
-            )
     angle = np.radians(heading)
     k = wave_number(path, omega, case["depth"], case["gravity"])
     return {

@@ -19,16 +19,18 @@ import yaml
 from fowtio.errors import FormatError
 from fowtio.formats.format import Format
 from fowtio.formats.hydro.common import (
-    check_damping,
     choose_body,
     coefficients,
     describe_hydro,
+    finite,
     hydro_problems,
+    mark_missing,
     phase_to_origin,
     wave_number,
 )
 from fowtio.formats.text import number, read_lines
 from model.conventions import STANDARD_GRAVITY, move_force, weight_stiffness
+from model.hydro.bodies import HydroBody
 from model.hydro.coefficients import HydroCoefficients
 
 _KILO = 1000.0  # tonnes, kilonewtons
@@ -58,6 +60,7 @@ def read_orcaflex(
     body: str | int | None = None,
     draught: str | int | None = None,
     depth: float | None = None,
+    repair: bool = True,
 ) -> HydroCoefficients:
     """Return the coefficients of a vessel type of an OrcaFlex text file.
 
@@ -101,19 +104,17 @@ def read_orcaflex(
     radiation = _radiation(
         path, own, to_omega, _get(path, vessel, "WavesReferredToBy").startswith("period")
     )
-    check_damping(path, radiation["radiation_damping"], radiation["omega"])
     volume = _number(path, _get(path, own, "DisplacedVolume"))
     buoyancy = _point(path, own, "CentreOfBuoyancy")
     stiffness = _stiffness(path, own, point, density * STANDARD_GRAVITY * volume, buoyancy)
     force = _load_raos(path, vessel, own, to_omega, radiation["omega"], depth, point)
     return coefficients(
         path,
-        point=point,
+        [HydroBody(position=point, volume=volume, centre_of_buoyancy=buoyancy)],
+        repair=repair,
         **radiation,
         **force,
         hydrostatic_stiffness=stiffness,
-        volume=volume,
-        centre_of_buoyancy=buoyancy,
         density=density,
         gravity=STANDARD_GRAVITY,
         depth=depth,
@@ -187,7 +188,7 @@ def _matrix(path: Path, tree, key: str, shape: tuple[int | None, int]) -> np.nda
             hint="Is the file complete?",
         )
     try:
-        return np.array([[number(v) for v in row] for row in rows])
+        return finite([[number(mark_missing(v).strip()) for v in row] for row in rows])
     except (ValueError, AttributeError, TypeError):
         raise FormatError(
             path, expected=f"numbers under {key.split(',')[0]}", found="others"

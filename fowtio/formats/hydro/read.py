@@ -10,6 +10,7 @@ from fowtio.formats.format import Format
 from fowtio.formats.hydro.aqwa_ah1 import AQWA_AH1
 from fowtio.formats.hydro.aqwa_lis import AQWA_LIS
 from fowtio.formats.hydro.capytaine import CAPYTAINE
+from fowtio.formats.hydro.hams import HAMS
 from fowtio.formats.hydro.nemoh import NEMOH
 from fowtio.formats.hydro.orcaflex import ORCAFLEX
 from fowtio.formats.hydro.wamit import (
@@ -23,6 +24,7 @@ from fowtio.formats.hydro.wamit_out import WAMIT_OUTPUT
 from model.hydro.coefficients import HydroCoefficients
 
 HYDRO_FORMATS: tuple[Format, ...] = (
+    HAMS,
     WAMIT_OUTPUT,
     AQWA_AH1,
     AQWA_LIS,
@@ -31,7 +33,7 @@ HYDRO_FORMATS: tuple[Format, ...] = (
     NEMOH,
     WAMIT_SET,
 )
-_MEMBERS = (WAMIT_RADIATION, WAMIT_EXCITATION, WAMIT_HYDROSTATICS)
+WAMIT_MEMBERS = (WAMIT_RADIATION, WAMIT_EXCITATION, WAMIT_HYDROSTATICS)
 
 
 def read_hydro(path: str | Path, **options) -> HydroCoefficients:
@@ -41,16 +43,24 @@ def read_hydro(path: str | Path, **options) -> HydroCoefficients:
     ----------
     path : path
         WAMIT set (its stem or .1, .3, .hst) or .out, AQWA .AH1 or .LIS, Capytaine netCDF, Nemoh
-        folder or OrcaFlex .yml.
+        or HAMS folder, or OrcaFlex .yml.
     **options
-        Of the format's own reader: `body` for all; `density` for WAMIT; `length`, `gravity`,
-        `depth`, `frequency`, `weight` for a WAMIT set. The other formats hold their water
-        themselves.
+        A format takes those that its files do not state. Points, rotations, volumes and weights
+        have one value for each chosen body.
+
+        - `body`: number from 1 or name; "all" or a list such as "1,3" joins bodies rigidly.
+        - `point`: reference point x, y, z of moments and rotations [m].
+        - `rotation`: angle of the body axes about z [rad].
+        - `frequency`: first column of WAMIT and HAMS files: "period", "omega", "hertz",
+          "wavenumber", "deep_wavenumber" or "wavelength".
+        - `length` (ULEN), `density`, `gravity`, `depth`, `volume` (displaced), in SI units.
+        - `weight`: mass [kg] and centre [m] whose restoring moment the stiffness includes.
+        - `repair`: False keeps spikes, negative damping and asymmetric entries.
 
     Returns
     -------
     HydroCoefficients
-        Dimensional, about the origin.
+        Dimensional, about the origin. Its `notes` state each repair and assumption.
 
     Raises
     ------
@@ -62,7 +72,7 @@ def read_hydro(path: str | Path, **options) -> HydroCoefficients:
     known = hydro_options(path)
     unknown = [option for option in options if option not in known]
     if unknown:
-        hint = f"It takes {', '.join(known)}; water and gravity are in the file unless named here"
+        hint = f"It takes {', '.join(known)}; the file states the rest"
         raise FormatError(
             path,
             expected=f"no option {', '.join(unknown)} for {name}",
@@ -97,7 +107,7 @@ def _reader(path: Path):
     if path.is_file():
         with open(path, "rb") as file:
             head = file.read(65536)
-        if any(f.recognises(path, head) for f in _MEMBERS):
+        if any(f.recognises(path, head) for f in WAMIT_MEMBERS) and not HAMS.recognises(path, head):
             return read_wamit, WAMIT_SET.name
     elif not path.exists() and not WAMIT_SET.recognises(path, b""):
         raise FormatError(

@@ -9,29 +9,39 @@ whatever the first column is (section 4.2).
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
+from functools import partial
 from pathlib import Path
 
 import numpy as np
+from numpy.typing import ArrayLike
 from scipy.interpolate import CubicSpline
 
 from fowtio.atomic import atomic_folder, write_file
 from fowtio.errors import FormatError
 from fowtio.formats.format import Format, SeveralBodies, span
 from fowtio.formats.hydro.common import (
-    check_damping,
+    BodyChoice,
+    choose_bodies,
     coefficient_table,
     coefficients,
     describe_hydro,
+    finite,
     hydro_problems,
-    without_weight,
+    mark_missing,
+    per_body,
+    weights_per_body,
 )
 from fowtio.formats.text import find_file, once_per_file, read_lines
-from model.hydro.coefficients import HydroCoefficients, tabulated
+from model.conventions import PLATFORM_DOFS, STANDARD_GRAVITY, turn_about_z, weight_stiffness
+from model.hydro.bodies import HydroBody
+from model.hydro.coefficients import HydroCoefficients, Note, tabulated
+from model.hydro.repair import magnitude
 
 SUFFIXES = (".1", ".2", ".3", ".hst")
-FREQUENCIES = ("period", "omega")
-_MAX_BODIES = 1000  # a larger mode number is corrupt
+FREQUENCIES = ("period", "omega", "hertz", "wavenumber", "deep_wavenumber", "wavelength")
+_HAMS_STEMS = {".1": "AmssDamp", ".3": "ExcForce", ".hst": "Hydrostat"}
+_MAX_BODIES = 100  # a larger mode number is corrupt
 _ROTATIONS = np.array([0, 0, 0, 1, 1, 1])
 
 
@@ -43,7 +53,8 @@ class WamitRadiation:
     ----------
     period : (n,) array
         [s]; 0 for infinite, -1 for zero frequency.
-    added_mass, damping : (n, 6, 6) array
+    added_mass, damping : (n, 6 k, 6 k) array
+        Of k bodies; NaN where a value is missing.
     """
 
     period: np.ndarray
@@ -61,8 +72,8 @@ class WamitExcitation:
         [s]
     heading : (m,) array
         [deg]
-    force : (m, n, 6) array
-        Complex.
+    force : (m, n, 6 k) array
+        Complex; NaN where a value is missing.
     """
 
     period: np.ndarray
@@ -77,121 +88,93 @@ def wamit_stem(path: str | Path) -> Path:
 
 
 @once_per_file
-def read_wamit_radiation(
-    path: str | Path, *, body: int | None = None, frequency: str = "period"
-) -> WamitRadiation:
-    """Return added mass and damping of a .1 file with rows in any order.
+def read_wamit_radiation(path: str | Path, *, body: BodyChoice = None) -> WamitRadiation:
+    """Return added mass and damping of a .1 file with rows in any order, or raise FormatError."""
+    return radiation_of(path, *wamit_table(path, (4, 5), "a .1 row: period, i, j, A, B"), body)
 
-    An element that only its mirror has is set equal to it; other missing elements are zero.
 
-    Parameters
-    ----------
-    body : int, optional
-        Body (from 1) of a file with several.
-    frequency : str
-        First column: "period" [s] or "omega" [rad/s].
+def radiation_of(path, table: np.ndarray, lines: np.ndarray, body: BodyChoice) -> WamitRadiation:
+    """Return the matrices of rows with period, i, j, A and B.
 
-    Raises
-    ------
-    FormatError
+    An entry that no period has equals its transpose, or is zero. One that only some periods lack
+    is NaN there, unless it is negligible at most others: programs omit small values.
     """
-    table, lines = wamit_table(path, (4, 5), "a .1 row: period, i, j, A, B")
-    table, lines = choose_modes(path, table, lines, (1, 2), body)
-    period, where = np.unique(as_period(path, table[:, 0], frequency), return_inverse=True)
-    i, j = (table[:, k].astype(int) - 1 for k in (1, 2))
-    seen = np.zeros((len(period), 6, 6), dtype=int)
-    np.add.at(seen, (where, i, j), 1)
-    if seen.max() > 1:
-        p, a, b = np.argwhere(seen > 1)[0]
-        raise FormatError(
-            path,
-            expected="each element once per period",
-            found=f"{a + 1},{b + 1} twice at period {period[p]:g}",
-        )
+    table, lines, size = choose_modes(path, table, lines, (1, 2), body)
+    period, where = np.unique(table[:, 0], return_inverse=True)
+    index = where, *(table[:, 1:3].T.astype(int) - 1)
+    seen = _given(path, (len(period), size, size), index, lines)
     damping = table[:, 4] if table.shape[1] > 4 else np.full(len(table), np.nan)
-    lacking = np.isnan(damping) & (period[where] > 0)
-    if np.any(lacking):
+    if np.any(lacking := np.isnan(damping) & (table[:, 0] > 0)):
         raise FormatError(
-            path,
-            lines[np.argmax(lacking)],
-            expected="5 columns at a finite period",
-            found="4 columns",
+            path, lines[lacking.argmax()], "5 columns at a finite period", "4 columns"
         )
-    out = np.zeros((2, len(period), 6, 6))
-    out[:, where, i, j] = table[:, 3], np.nan_to_num(damping)
-    added, damping = _fill_symmetric(out, seen)
-    _check_complete(path, seen | np.swapaxes(seen, 1, 2), period, added)
+    out = np.zeros((2, *seen.shape))
+    out[0][index], out[1][index] = finite(table[:, 3]), finite(np.nan_to_num(damping))
+    mass = np.abs(np.nan_to_num(out[0]))
+    root = np.sqrt(magnitude(np.einsum("nii->ni", mass)))
+    large = mass > 1e-3 * np.outer(root, root)
+    large = large.any(axis=0) & (large.sum(axis=0) >= 0.5 * seen.sum(axis=0))
+    out[:, ~seen & large] = np.nan
+    added, damping = _fill_symmetric(out, seen.any(axis=0))
     return WamitRadiation(period=period, added_mass=added, damping=damping)
 
 
-@once_per_file
-def read_wamit_excitation(
-    path: str | Path, *, body: int | None = None, frequency: str = "period"
-) -> WamitExcitation:
-    """Return the exciting forces of a .3 (diffraction) or .2 (Haskind) file with rows in any order.
+def _given(path, shape: tuple[int, ...], index: tuple, lines: np.ndarray) -> np.ndarray:
+    """Return the mask of the entries that rows give, or raise FormatError for a repeated one."""
+    count = np.zeros(shape, dtype=int)
+    np.add.at(count, index, 1)
+    if count.max() > 1:
+        line = lines[count[index] > 1][-1]
+        raise FormatError(path, line, "each element once per period", "this one twice")
+    return count > 0
 
-    Parameters
-    ----------
-    path, body, frequency
-        As of `read_wamit_radiation`.
+
+@once_per_file
+def read_wamit_excitation(path: str | Path, *, body: BodyChoice = None) -> WamitExcitation:
+    """Return the exciting forces of a .3 (diffraction) or .2 (Haskind) file with rows in any order.
 
     Raises
     ------
     FormatError
-        A period, heading or mode is missing, or modulus and phase contradict the complex number.
+        A row is repeated, or modulus and phase contradict the complex number.
     """
-    table, lines = wamit_table(
-        path, (7,), "a .3 row: period, heading, i, modulus, phase, real, imaginary"
-    )
-    table, lines = choose_modes(path, table, lines, (2,), body)
-    period, p = np.unique(as_period(path, table[:, 0], frequency), return_inverse=True)
+    row_text = "a .3 row: period, heading, i, modulus, phase, real, imaginary"
+    table, lines = wamit_table(path, (7,), row_text)
+    check_polar(path, finite(table[:, -4:]), ((table[:, 2] - 1) % 6 // 3).astype(int), lines)
+    return excitation_of(path, table, lines, body)
+
+
+def excitation_of(path, table: np.ndarray, lines: np.ndarray, body: BodyChoice) -> WamitExcitation:
+    """Return the forces of rows with period, heading, mode, ..., real and imaginary part.
+
+    A mode that a heading has at no period is zero.
+    """
+    table, lines, size = choose_modes(path, table, lines, (2,), body)
+    period, p = np.unique(table[:, 0], return_inverse=True)
     heading, h = np.unique(table[:, 1], return_inverse=True)
-    mode = table[:, 2].astype(int) - 1
-    seen = np.zeros((len(heading), len(period), 6), dtype=int)
-    np.add.at(seen, (h, p, mode), 1)
-    if np.any(seen != 1):
-        m, n, k = np.argwhere(seen != 1)[0]
-        raise FormatError(
-            path,
-            expected="one row for every period, heading and mode",
-            found=(
-                f"{seen[m, n, k]} rows at period {period[n]:g} s, heading {heading[m]:g} deg, mode"
-                f" {k + 1}"
-            ),
-            hint="Is the file complete?",
-        )
-    check_polar(path, table[:, -4:], mode // 3, lines)
-    force = np.zeros(seen.shape, dtype=complex)
-    force[h, p, mode] = table[:, 5] + 1j * table[:, 6]
+    index = h, p, table[:, 2].astype(int) - 1
+    seen = _given(path, (len(heading), len(period), size), index, lines)
+    force = np.where(~seen & seen.any(axis=1, keepdims=True), np.nan, 0j)
+    force[index] = finite(table[:, -2] + 1j * table[:, -1])
     return WamitExcitation(period=period, heading=heading, force=force)
 
 
 @once_per_file
-def read_wamit_hydrostatics(path: str | Path, *, body: int | None = None) -> np.ndarray:
-    """Return the non-dimensional stiffness of a .hst file (all elements or one triangle).
+def read_wamit_hydrostatics(path: str | Path, *, body: BodyChoice = None) -> np.ndarray:
+    """Return the non-dimensional stiffness (6 k, 6 k) of a .hst file, or raise FormatError.
 
-    Parameters
-    ----------
-    body : int, optional
-        Body (from 1) of a file with several.
-
-    Returns
-    -------
-    (6, 6) array
-
-    Raises
-    ------
-    FormatError
+    The file has all entries of each body, or one triangle.
     """
-    table, lines = wamit_table(path, (3,), "a .hst row: i, j, C")
-    table, lines = choose_modes(path, table, lines, (0, 1), body)
+    table, lines = wamit_table(path, (3,), "a .hst row: i, j, C", gaps=False)
+    table, lines, size = choose_modes(path, table, lines, (0, 1), body)
+    coupling = np.kron(np.eye(size // 6), np.ones((6, 6))) == 0
     i, j = (table[:, k].astype(int) - 1 for k in (0, 1))
-    seen = np.zeros((1, 6, 6), dtype=int)
+    seen = np.zeros((1, size, size), dtype=int)
     seen[0, i, j] = 1
-    out = np.zeros((1, 6, 6))
+    out = np.zeros((1, size, size))
     out[0, i, j] = table[:, 2]
     repeated = np.flatnonzero(out[0, i, j] != table[:, 2])  # equal repetitions are harmless
-    if len(repeated) or not np.all(seen | np.swapaxes(seen, 1, 2)):
+    if len(repeated) or not np.all(seen | np.swapaxes(seen, 1, 2) | coupling):
         found = "an element with two values" if len(repeated) else f"{seen.sum()} elements"
         line = lines[repeated[0]] if len(repeated) else None
         expected = "36 elements, each once, or one triangle"
@@ -204,59 +187,109 @@ def read_wamit(
     *,
     length: float = 1.0,
     density: float = 1025.0,
-    gravity: float = 9.80665,
+    gravity: float = STANDARD_GRAVITY,
     depth: float = np.inf,
     frequency: str = "period",
-    body: int | None = None,
+    body: BodyChoice = None,
+    point: ArrayLike | None = None,
+    rotation: ArrayLike | None = None,
+    volume: ArrayLike | None = None,
     weight: tuple | None = None,
+    repair: bool = True,
 ) -> HydroCoefficients:
-    """Return the hydrodynamic coefficients of a set of WAMIT files.
+    """Return the coefficients of a set of WAMIT files, given one of them or their common stem.
 
-    The .1 file must be there; .3 (or .2) and .hst are read when they are.
-
-    Parameters
-    ----------
-    path : path
-        One of the files or their common stem.
-    length : float
-        WAMIT's ULEN [m].
-    density : float
-        [kg/m³]
-    gravity : float
-        [m/s²]
-    depth : float
-        [m]
-    frequency : str
-        First column: "period" [s] or "omega" [rad/s].
-    body : int, optional
-        Body (from 1) of a run with several.
-    weight : (float, (3,) array), optional
-        Mass [kg] and centre [m] that the run was given. With a centre of gravity off the origin the
-        .hst includes the weight, which is taken off.
-
-    Raises
-    ------
-    FormatError
+    The .1 file is required; .3 (or .2) and .hst are optional. See `read_hydro` for the options.
     """
-    stem = wamit_stem(path)
-    own = {"body": body, "frequency": frequency}
-    radiation = read_wamit_radiation(_member(stem, ".1"), **own)
-    out = dimensional_radiation(_member(stem, ".1"), radiation, length, density)
-    suffix = next((s for s in (".3", ".2") if _member(stem, s).is_file()), None)
-    if suffix:
-        data = read_wamit_excitation(_member(stem, suffix), **own)
-        out |= dimensional_excitation(
-            _member(stem, suffix), data, out["omega"], length, density * gravity
-        )
-    if _member(stem, ".hst").is_file():
-        powers = length ** (2.0 + _ROTATIONS[:, None] + _ROTATIONS[None, :])
-        stiffness = (
-            density * gravity * powers * read_wamit_hydrostatics(_member(stem, ".hst"), body=body)
-        )
-        if weight is not None:
-            stiffness = without_weight(stiffness, weight[0], weight[1], np.zeros(3), gravity)
+    files = {suffix: set_member(path, suffix) for suffix in SUFFIXES}
+    path = files[".1"]
+    periods = partial(
+        as_period, path, frequency=frequency, length=length, depth=depth, gravity=gravity
+    )
+    radiation = read_wamit_radiation(path, body=body)
+    radiation = replace(radiation, period=periods(radiation.period))
+    out = dimensional_radiation(path, radiation, length, density)
+    _check_limits(path, out)
+    count = radiation.added_mass.shape[-1] // 6
+    bodies = _bodies(path, count, point, rotation, volume)
+    if forces := next((files[s] for s in (".3", ".2") if files[s].is_file()), None):
+        data = read_wamit_excitation(forces, body=body)
+        data = replace(data, period=periods(data.period))
+        out |= dimensional_excitation(forces, data, out["omega"], length, density * gravity)
+    if files[".hst"].is_file():
+        stiffness = read_wamit_hydrostatics(files[".hst"], body=body)
+        stiffness = density * gravity * _powers(length, 2, len(stiffness)) * stiffness
+        for k, load in enumerate(weights_per_body(path, weight, count) if weight else ()):
+            own = (slice(6 * k, 6 * k + 6),) * 2
+            arm = (load[1] - bodies[k].position) @ turn_about_z(bodies[k].rotation)[:3, :3]
+            stiffness[own] -= weight_stiffness(load[0], arm, gravity)
         out["hydrostatic_stiffness"] = stiffness
-    return coefficients(_member(stem, ".1"), **out, density=density, gravity=gravity, depth=depth)
+    notes = [*out.pop("notes", ()), *_doubts(out, frequency, count > 1 and point is None)]
+    out |= {"density": density, "gravity": gravity, "depth": depth}
+    return coefficients(path, bodies, repair=repair, notes=notes, **out)
+
+
+def _bodies(path, count: int, point, rotation, volume) -> list[HydroBody]:
+    """Return the bodies that the options describe; the files say nothing about them."""
+    rows = zip(
+        per_body(path, "a point", np.zeros(3 * count) if point is None else point, count, 3),
+        per_body(path, "a rotation", rotation, count),
+        per_body(path, "a volume", volume, count),
+        strict=True,
+    )
+    return [HydroBody(position=p, rotation=r or 0.0, volume=v) for p, r, v in rows]
+
+
+def _powers(length: float, power: int, size: int) -> np.ndarray:
+    """Return the factors (size, size) of a matrix whose translations scale with a power of ULEN."""
+    rotations = np.resize(_ROTATIONS, size)
+    return float(length) ** (power + rotations[:, None] + rotations)
+
+
+def _doubts(fields: dict, frequency: str, unplaced: bool) -> list[Note]:
+    """Return notes on conventions that the files do not state.
+
+    Only in long waves is the heave force large and in phase with the elevation.
+    """
+    texts = []
+    if unplaced:
+        texts.append(
+            "the reference points of all bodies are taken at the origin (--point, HydroRefPoint)"
+        )
+    if "excitation" in fields:
+        cos, sin = np.abs([np.cos(fields["heading"]), np.sin(fields["heading"])]).max(axis=1) > 0.1
+        radiates = np.einsum("nii->i", np.abs(fields["radiation_damping"]))[:5] > 0
+        absent = radiates & [cos, sin, True, sin, cos] & ~fields["excitation"].any(axis=(0, 1))[:5]
+        texts += [f"there is no excitation in {PLATFORM_DOFS[k]}" for k in np.flatnonzero(absent)]
+        low, high = fields["excitation"][0, [0, -1], 2]
+        if high.real > max(3 * abs(low), 10 * abs(high.imag)):
+            texts.append(
+                f"the first column is read as {frequency}, but the heave force at the highest "
+                "frequency is that of long waves; HAMS often writes omega (--frequency, "
+                "HydroFrequency)"
+            )
+    return [Note(text) for text in texts]
+
+
+def _check_limits(path, fields: dict) -> None:
+    """Check that the limits of the added mass in surge, sway and heave fit the ends of the data."""
+    limits = fields["added_mass_zero"], fields["added_mass_infinite"]
+    if any(limit is None for limit in limits):
+        return
+    straight, crossed = (
+        np.linalg.norm(
+            np.einsum("nii->ni", fields["added_mass"][ends] - limits)[:, :3], axis=1
+        ).sum()
+        for ends in ([0, -1], [-1, 0])
+    )
+    if crossed < 0.3 * straight:
+        raise FormatError(
+            path,
+            expected="the zero-frequency added mass near that of the lowest frequency",
+            found="it near that of the highest, and the infinite-frequency one near the lowest",
+            hint="Either the first column has another meaning (--frequency, HydroFrequency; HAMS "
+            "often writes omega), or the rows of zero and infinite frequency are exchanged",
+        )
 
 
 def dimensional_radiation(path, radiation: WamitRadiation, length: float, density: float) -> dict:
@@ -279,22 +312,20 @@ def dimensional_radiation(path, radiation: WamitRadiation, length: float, densit
     ------
     FormatError
     """
-    finite = radiation.period > 0
-    if not np.any(finite):
+    given = radiation.period > 0
+    if not np.any(given):
         raise FormatError(path, expected="added mass and damping at finite periods", found="none")
-    omega = 2 * np.pi / radiation.period[finite]
+    omega = 2 * np.pi / radiation.period[given]
     order = np.argsort(omega)
-    powers = length ** (3.0 + _ROTATIONS[:, None] + _ROTATIONS[None, :])
+    powers = _powers(length, 3, radiation.added_mass.shape[-1])
     added, damping = density * powers * radiation.added_mass, density * powers * radiation.damping
-    out = {
+    return {
         "omega": omega[order],
-        "added_mass": added[finite][order],
-        "radiation_damping": (damping[finite] * omega[:, None, None])[order],
+        "added_mass": added[given][order],
+        "radiation_damping": (damping[given] * omega[:, None, None])[order],
         "added_mass_zero": _at(added, radiation.period < 0),
         "added_mass_infinite": _at(added, radiation.period == 0),
     }
-    check_damping(path, out["radiation_damping"], out["omega"])
-    return out
 
 
 def dimensional_excitation(
@@ -314,19 +345,24 @@ def dimensional_excitation(
     Returns
     -------
     dict
-        Fields heading and excitation of HydroCoefficients.
+        Fields heading, excitation and notes of HydroCoefficients.
 
     Raises
     ------
     FormatError
     """
-    finite = data.period > 0
-    own = 2 * np.pi / data.period[finite]
-    order = np.argsort(own)
-    force = (data.force[:, finite] * weight_density * length ** (2.0 + _ROTATIONS))[:, order]
-    if len(own) != len(omega) or not np.allclose(own[order], omega, rtol=1e-4):
-        force = _interpolated(path, own[order], force, omega)
-    return {"heading": np.radians(data.heading), "excitation": force}
+    own = 2 * np.pi / data.period[data.period > 0]
+    order, notes = np.argsort(own), []
+    scale = weight_density * _powers(length, 2, data.force.shape[-1])[0]
+    own, force = own[order], (data.force[:, data.period > 0] * scale)[:, order]
+    if len(own) != len(omega) or not np.allclose(own, omega, rtol=1e-4):
+        sound = ~np.isnan(force).any(axis=(0, 2))
+        force = _interpolated(path, own[sound], force[:, sound], omega)
+        lacking = omega[~np.isclose(omega[:, None], own[sound], rtol=1e-4).any(axis=1)]
+        if 0 < len(lacking) < len(omega) / 4:  # otherwise the files are of two runs
+            text = f"at {span(lacking, 'rad/s')}, the excitation is missing and is interpolated"
+            notes.append(Note(text, lacking[0]))
+    return {"heading": np.radians(data.heading), "excitation": force, "notes": notes}
 
 
 def _interpolated(path, own: np.ndarray, force: np.ndarray, omega: np.ndarray) -> np.ndarray:
@@ -337,8 +373,7 @@ def _interpolated(path, own: np.ndarray, force: np.ndarray, omega: np.ndarray) -
     """
     few, many = sorted((own, omega), key=len)
     part = np.all(np.isclose(few[:, None], many, rtol=1e-4).any(axis=1))
-    short = few[0] > 1.01 * many[0] or few[-1] < 0.99 * many[-1]
-    if len(own) < 4 or (part and short):
+    if len(own) < 4 or (part and (few[0] > 1.01 * many[0] or few[-1] < 0.99 * many[-1])):
         expected = f"the {len(omega)} finite periods of the added mass"
         found = f"{len(own)} periods, not the same"
         raise FormatError(path, None, expected, found, "Are both files complete?")
@@ -346,7 +381,7 @@ def _interpolated(path, own: np.ndarray, force: np.ndarray, omega: np.ndarray) -
 
 
 def wamit_table(
-    path: str | Path, widths: tuple[int, ...], what: str
+    path: str | Path, widths: tuple[int, ...], what: str, *, gaps: bool = True
 ) -> tuple[np.ndarray, np.ndarray]:
     """Return the numbers of a WAMIT file without its heading line.
 
@@ -366,48 +401,42 @@ def wamit_table(
     FormatError
     """
     lines = read_lines(path)
-    start = 1 if any(c.isalpha() and c not in "EeDd" for c in lines[0].split("!")[0]) else 0
-    return coefficient_table(path, lines[start:], start + 1, widths, what)
+    start = (
+        1
+        if any(c.isalpha() and c not in "EeDd" for c in mark_missing(lines[0]).split("!")[0])
+        else 0
+    )
+    return coefficient_table(path, lines[start:], start + 1, widths, what, gaps=gaps)
 
 
-def as_period(path, column: np.ndarray, frequency: str) -> np.ndarray:
-    """Return the first column of a WAMIT file as periods.
+def as_period(
+    path,
+    column: np.ndarray,
+    frequency: str,
+    length: float = 1.0,
+    depth: float = np.inf,
+    gravity: float = STANDARD_GRAVITY,
+) -> np.ndarray:
+    """Return the first column of a file as periods [s]; 0 and -1 keep their meaning.
 
-    Parameters
-    ----------
-    frequency : str
-        "period" [s] or "omega" [rad/s].
-
-    Returns
-    -------
-    array
-        [s]; 0 and below mean infinite and zero frequency in both conventions.
-
-    Raises
-    ------
-    FormatError
+    `frequency` is one of FREQUENCIES, or FormatError is raised. Wavenumbers and wavelengths are
+    non-dimensional by the length scale.
     """
     if frequency not in FREQUENCIES:
         raise FormatError(
-            path,
-            expected="frequency 'period' or 'omega'",
-            found=frequency,
-            hint="Wave numbers (IPEROUT 3, 4) are not read; repeat the run with IPEROUT = 1",
+            path, None, f"a frequency convention: {', '.join(FREQUENCIES)}", frequency
         )
-    if frequency == "omega":
-        return np.where(column > 0, 2 * np.pi / np.where(column > 0, column, 1.0), column)
-    return column
+    x = np.where(column > 0, column, 1.0)
+    k = (2 * np.pi / x if frequency == "wavelength" else x) / length
+    omega = np.sqrt(gravity * k * (1.0 if frequency == "deep_wavenumber" else np.tanh(k * depth)))
+    period = {"period": x, "hertz": 1 / x, "omega": 2 * np.pi / x}.get(frequency, 2 * np.pi / omega)
+    return np.where(column > 0, period, column)
 
 
-def choose_modes(path, table, lines, columns, body: int | None) -> tuple[np.ndarray, np.ndarray]:
-    """Return the rows of one body with its modes counted from 1 to 6.
-
-    Parameters
-    ----------
-    table : (rows, columns) array
-    lines : (rows,) array of int
-    body : int or None
-        From 1; None for a file of one body.
+def choose_modes(
+    path, table, lines, columns, body: BodyChoice
+) -> tuple[np.ndarray, np.ndarray, int]:
+    """Return the rows of k chosen bodies with modes from 1 to 6 k, their lines, and 6 k.
 
     Raises
     ------
@@ -423,25 +452,21 @@ def choose_modes(path, table, lines, columns, body: int | None) -> tuple[np.ndar
             expected="a mode number from 1",
             found=" and ".join(f"{m:g}" for m in modes[k]),
         )
-    if body is None:
-        if modes.max() > 6:
-            k = int(np.argmax(modes.max(axis=1) > 6))
-            bodies = [str(n + 1) for n in range(int(np.ceil(modes.max() / 6)))]
-            raise SeveralBodies(
-                path, bodies, lines[k], f"mode {modes[k].max():g}", "body (modes 1 to 6)"
-            )
-        return table, lines
-    own = np.all((modes > 6 * (body - 1)) & (modes <= 6 * body), axis=1)
-    if not np.any(own):
-        found = ", ".join(str(int(n)) for n in np.unique(np.ceil(modes / 6)))
-        raise FormatError(
-            path,
-            expected=f"modes {6 * body - 5} to {6 * body} of body {body}",
-            found=f"modes of body {found} only",
+    owner, mode = np.divmod(modes.astype(int) - 1, 6)
+    names = [str(n + 1) for n in range(owner.max() + 1)]
+    if body is None and len(names) > 1:
+        k = int(np.argmax(owner.any(axis=1)))
+        raise SeveralBodies(
+            path, names, lines[k], f"mode {modes[k].max():g}", "body (modes 1 to 6)"
         )
+    chosen = choose_bodies(path, body, names)
+    own = np.isin(owner, chosen).all(axis=1)
+    if not np.any(own):
+        found = ", ".join(names[n] for n in np.unique(owner))
+        raise FormatError(path, None, f"modes of body {body}", f"modes of body {found} only")
     table = table[own]
-    table[:, columns] -= 6 * (body - 1)
-    return table, lines[own]
+    table[:, columns] = 6 * (owner[own, :, None] == chosen).argmax(axis=-1) + mode[own] + 1
+    return table, lines[own], 6 * len(chosen)
 
 
 def check_polar(path, columns: np.ndarray, group: np.ndarray, lines) -> None:
@@ -463,9 +488,9 @@ def check_polar(path, columns: np.ndarray, group: np.ndarray, lines) -> None:
     FormatError
     """
     modulus, phase, real, imaginary = columns.T
-    size = np.array([np.abs(modulus[group == g]).max(initial=0.0) for g in range(group.max() + 1)])[
-        group
-    ]
+    size = np.array(
+        [np.nanmax(np.abs(modulus[group == g]), initial=0.0) for g in range(group.max() + 1)]
+    )[group]
     wrong = (
         np.abs(modulus * np.exp(1j * np.radians(phase)) - real - 1j * imaginary)
         > 1e-2 * np.abs(modulus) + 1e-6 * size
@@ -482,30 +507,6 @@ def check_polar(path, columns: np.ndarray, group: np.ndarray, lines) -> None:
         )
 
 
-def _check_complete(path, seen, period, added) -> None:
-    """Every period must have the same elements, but for negligible ones.
-
-    In a file cut short the last one does not.
-
-    A file may leave out elements below a threshold at some periods; such an element is small (1e-3
-    of the geometric mean of its diagonals) where it is given.
-    """
-    given = seen > 0
-    lacking = ~given & given.any(axis=0)
-    diagonal = np.abs(np.diagonal(added, axis1=1, axis2=2)).max(axis=0)
-    small = np.abs(added).max(axis=0) <= 1e-3 * np.sqrt(diagonal[:, None] * diagonal)
-    np.fill_diagonal(small, False)
-    lacking &= ~small
-    if np.any(lacking):
-        p, i, j = np.argwhere(lacking)[0]
-        raise FormatError(
-            path,
-            expected=f"element {i + 1},{j + 1} at every period",
-            found=f"none at period {period[p]:g}",
-            hint="Is the file complete?",
-        )
-
-
 def _fill_symmetric(values: np.ndarray, seen: np.ndarray) -> np.ndarray:
     """Return the matrices with an element that only its mirror gives set equal to the mirror."""
     missing = (seen == 0) & (np.swapaxes(seen, -1, -2) > 0)
@@ -516,10 +517,16 @@ def _at(values: np.ndarray, mask: np.ndarray) -> np.ndarray | None:
     return values[mask][0] if np.any(mask) else None
 
 
-def _member(stem: Path, suffix: str) -> Path:
-    """Return the path of a file of a set, with the capitals it has on disk."""
-    name = stem.name + suffix
-    return find_file(stem.parent, name) or stem.with_name(name)
+def set_member(path: str | Path, suffix: str) -> Path:
+    """Return the file with a suffix in the set that a file or stem belongs to; it may not exist.
+
+    HAMS gives each file of its set another stem.
+    """
+    stem = wamit_stem(path)
+    found = find_file(stem.parent, stem.name + suffix)
+    if found is None and stem.name in _HAMS_STEMS.values() and suffix in _HAMS_STEMS:
+        found = find_file(stem.parent, _HAMS_STEMS[suffix] + suffix)
+    return found or stem.with_name(stem.name + suffix)
 
 
 def write_wamit(hydro: HydroCoefficients, stem: str | Path, *, length: float = 1.0) -> list[Path]:
@@ -662,7 +669,9 @@ WAMIT_HYDROSTATICS = Format(
 )
 WAMIT_SET = Format(
     name="WAMIT set (.1, .3, .hst by their stem)",
-    recognises=lambda path, head: not Path(path).exists() and _member(Path(path), ".1").is_file(),
+    recognises=lambda path, head: (
+        not Path(path).exists() and set_member(f"{path}.1", ".1").is_file()
+    ),
     read=read_wamit,
     describe=describe_hydro,
     problems=hydro_problems,

@@ -13,29 +13,36 @@ from pathlib import Path
 from typing import Any
 
 import numpy as np
+from scipy.linalg import block_diag
 
 from fowtio.errors import FormatError
-from fowtio.formats.format import Format, SeveralBodies
+from fowtio.formats.format import Format
 from fowtio.formats.hydro.common import (
+    BodyChoice,
+    choose_bodies,
     coefficient_table,
     coefficients,
     describe_hydro,
+    finite,
     hydro_problems,
     without_weight,
 )
 from fowtio.formats.hydro.wamit import (
     WamitExcitation,
     WamitRadiation,
-    check_polar,
-    choose_modes,
     dimensional_excitation,
     dimensional_radiation,
+    excitation_of,
+    radiation_of,
 )
 from fowtio.formats.text import number_at, numbers, read_lines
+from model.conventions import turn_about_z
+from model.hydro.bodies import HydroBody
 from model.hydro.coefficients import HydroCoefficients
 
 _PERIOD = re.compile(r"Wave period\s*(?:\(sec\))?\s*=\s*(\S+)")
 _SOLVED = re.compile(r"\s+-?\d+\.\d+\s+\d\d:\d\d:\d\d\s")
+_TITLE = re.compile(r"\s*[A-Z]{4}")  # of the next table: motions, drift forces, pressures
 _NUMBER = r"([-+]?\d[\d.]*(?:[EeDd][-+]?\d+)?)"
 
 
@@ -43,51 +50,28 @@ def read_wamit_out(
     path: str | Path,
     *,
     density: float = 1025.0,
-    body: int | None = None,
+    body: BodyChoice = None,
     excitation: str = "diffraction",
+    repair: bool = True,
 ) -> HydroCoefficients:
-    """Return the coefficients of a WAMIT .out file.
+    """Return the coefficients of a WAMIT .out file; see `read_hydro` for the options.
 
-    Parameters
-    ----------
-    density : float
-        [kg/m³]
-    body : int, optional
-        Body (from 1) of a run with several.
-    excitation : str
-        "diffraction" or "haskind"; the other one is taken when the run has only that.
-
-    Returns
-    -------
-    HydroCoefficients
-        About the origin.
-
-    Raises
-    ------
-    FormatError
-        Also for a body turned against the global axes.
+    `excitation` is "diffraction" or "haskind"; the other one is taken when the run has only that.
     """
-    path = Path(path)
     lines = read_lines(path)
     head = _head(path, lines)
-    body_index = _body_index(path, head["bodies"], body)
+    chosen = choose_bodies(path, body, range(1, len(head["bodies"]) + 1))
+    body, heads = ",".join(str(k + 1) for k in chosen), [head["bodies"][k] for k in chosen]
     blocks = _blocks(path, lines)
-    radiation = _radiation(path, lines, blocks, body)
     length, gravity = head["length"], head["gravity"]
-    out = dimensional_radiation(path, radiation, length, density)
-    data = _excitation(path, lines, blocks, excitation, body)
-    origin = head["bodies"][body_index]["origin"]
-    if data is not None:
+    out = dimensional_radiation(path, _radiation(path, lines, blocks, body), length, density)
+    if data := _excitation(path, lines, blocks, excitation, body):
         out |= dimensional_excitation(path, data, out["omega"], length, density * gravity)
-    return coefficients(
-        path,
-        point=origin,
-        **out,
-        **_hydrostatics(head["bodies"][body_index], length, density, gravity),
-        density=density,
-        gravity=gravity,
-        depth=head["depth"],
-    )
+    if all({"volumes", "stiffness", "gravity"} <= own.keys() for own in heads):
+        parts = [_stiffness(own, length, density, gravity) for own in heads]
+        out["hydrostatic_stiffness"] = block_diag(*parts)
+    out |= {"density": density, "gravity": gravity, "depth": head["depth"]}
+    return coefficients(path, [_body(own) for own in heads], repair=repair, **out)
 
 
 def _head(path, lines) -> dict:
@@ -103,16 +87,9 @@ def _head(path, lines) -> dict:
             head["depth"] = np.inf if text.lower().startswith("inf") else _value(path, k, text)
         elif "XBODY =" in line:
             values = [_value(path, k, v) for v in re.findall(r"=\s*([-+\d.EeDd]+)", line)]
-            if len(values) != 4 or values[3] != 0:
-                hint = "Turned bodies are not read; repeat the run with PHIBODY = 0"
-                raise FormatError(
-                    path,
-                    k + 1,
-                    expected="XBODY, YBODY, ZBODY and PHIBODY = 0",
-                    found=line,
-                    hint=hint,
-                )
-            head["bodies"].append({"origin": np.array(values[:3])})
+            if len(values) != 4:
+                raise FormatError(path, k + 1, "XBODY, YBODY, ZBODY and PHIBODY", line)
+            head["bodies"].append({"origin": np.array(values[:3]), "angle": np.radians(values[3])})
         elif head["bodies"]:
             _body_line(path, k, lines, head["bodies"][-1])
     for name, label in (("gravity", "Gravity:"), ("depth", "Water depth:")):
@@ -146,25 +123,23 @@ def _body_line(path, k: int, lines, body: dict) -> None:
         body["stiffness"] = c
 
 
-def _hydrostatics(body: dict, length: float, density: float, gravity: float) -> dict:
-    """Return stiffness without weight, volume and centre of buoyancy in body axes, where given.
+def _body(head: dict) -> HydroBody:
+    """Return a body from its part of the head, which has dimensions and is in body axes."""
+    axes = turn_about_z(head["angle"])[:3, :3]
+    return HydroBody(
+        position=head["origin"],
+        rotation=head["angle"],
+        volume=float(np.median(head["volumes"])) if "volumes" in head else None,
+        centre_of_buoyancy=head["origin"] + axes @ head["buoyancy"] if "buoyancy" in head else None,
+    )
 
-    The head prints lengths and volumes with dimensions; the restoring coefficients are over rho g
-    L^2, L^3, L^4.
-    """
-    if "volumes" not in body:
-        return {}
-    volume = float(np.median(body["volumes"]))
-    out: dict[str, float | np.ndarray] = {"volume": volume}
-    if "buoyancy" in body:
-        out["centre_of_buoyancy"] = body["buoyancy"] + body["origin"]
-    if "stiffness" in body and "gravity" in body:
-        rotations = np.repeat([0, 1], 3)
-        c = density * gravity * length ** (2.0 + rotations[:, None] + rotations) * body["stiffness"]
-        out["hydrostatic_stiffness"] = without_weight(
-            c, density * volume, body["gravity"], np.zeros(3), gravity
-        )
-    return out
+
+def _stiffness(head: dict, length: float, density: float, gravity: float) -> np.ndarray:
+    """Return the stiffness (6, 6) of a body in its axes, without the weight."""
+    rotations = np.repeat([0, 1], 3)
+    total = density * gravity * length ** (2.0 + rotations[:, None] + rotations) * head["stiffness"]
+    mass = density * float(np.median(head["volumes"]))
+    return without_weight(total, mass, head["gravity"], np.zeros(3), gravity)
 
 
 def _blocks(path, lines) -> list[tuple[float, int, int]]:
@@ -221,7 +196,7 @@ def _rows(lines, start: int, last: int) -> tuple[int, int]:
 
 
 def _radiation(path, lines, blocks, body) -> WamitRadiation:
-    periods, matrices = [], []
+    tables, rows = [], []
     for period, first, last in blocks:
         start = _section(lines, first, last, "ADDED-MASS")
         if start is None:
@@ -233,47 +208,24 @@ def _radiation(path, lines, blocks, body) -> WamitRadiation:
         table, where = coefficient_table(
             path, lines[begin:end], begin + 1, (width,), "a row: i, j, A, B"
         )
-        table, where = choose_modes(path, table, where, (0, 1), body)
-        out = np.zeros((2, 6, 6))
-        i, j = (table[:, c].astype(int) - 1 for c in (0, 1))
-        out[:, i, j] = table[:, 2:].T if width == 4 else table[:, 2]
-        if width == 3:
-            out[1] = 0.0
-        periods.append(period)
-        matrices.append((out, frozenset(zip(i.tolist(), j.tolist(), strict=True)), len(table)))
-    _same_elements(path, blocks, [(set(m[1]), m[2]) for m in matrices])
-    order = np.argsort(periods)
-    stack = np.array([m[0] for m in matrices])[order]
-    return WamitRadiation(
-        period=np.array(periods)[order], added_mass=stack[:, 0], damping=stack[:, 1]
-    )
-
-
-def _same_elements(path, blocks, given) -> None:
-    for (_, first, _), (elements, count) in zip(blocks, given, strict=True):
-        if elements != given[0][0] or count != len(elements):
-            raise FormatError(
-                path,
-                first + 1,
-                expected=f"the {len(given[0][0])} elements of the first block, each once",
-                found=f"{count}",
-                hint="Is the file complete?",
-            )
+        tables.append(np.pad(np.insert(table, 0, period, axis=1), ((0, 0), (0, 4 - width))))
+        rows.append(where)
+    return radiation_of(path, np.concatenate(tables), np.concatenate(rows), body)
 
 
 def _excitation(path, lines, blocks, kind: str, body) -> WamitExcitation | None:
     titles = {"diffraction": "DIFFRACTION EXCITING FORCES", "haskind": "HASKIND EXCITING FORCES"}
     if kind not in titles:
         raise FormatError(path, expected='excitation "diffraction" or "haskind"', found=kind)
-    finite = [b for b in blocks if b[0] > 0]
+    waves = [b for b in blocks if b[0] > 0]
     for title in (titles.pop(kind), *titles.values()):
-        starts = [_section(lines, first, last, title) for _, first, last in finite]
+        starts = [_section(lines, first, last, title) for _, first, last in waves]
         if any(s is not None for s in starts):
             break
     else:
         return None
     if None in starts:
-        first = finite[starts.index(None)][1]
+        first = waves[starts.index(None)][1]
         raise FormatError(
             path,
             first + 1,
@@ -281,60 +233,31 @@ def _excitation(path, lines, blocks, kind: str, body) -> WamitExcitation | None:
             found="none",
             hint="Is the file complete?",
         )
-    rows = [
-        _headings(path, lines, s, last, body)
-        for s, (_, _, last) in zip(starts, finite, strict=True)
-        if s is not None
+    parts = [
+        part
+        for start, (period, _, last) in zip(starts, waves, strict=True)
+        for part in _headings(path, lines, start or last, last, period)
     ]
-    heading = np.array(sorted(rows[0]))
-    for row, (_, first, _) in zip(rows, finite, strict=True):
-        if sorted(row) != heading.tolist():
-            raise FormatError(
-                path,
-                first + 1,
-                expected=f"{len(heading)} headings as in the first block",
-                found=f"{len(row)}",
-            )
-    period = np.array([b[0] for b in finite])
-    force = np.array([[row[h] for row in rows] for h in heading])
-    return WamitExcitation(period=period, heading=heading, force=force)
+    tables, rows = zip(*parts, strict=True)
+    return excitation_of(path, np.concatenate(tables), np.concatenate(rows), body)
 
 
-def _headings(path, lines, start: int, last: int, body) -> dict[float, np.ndarray]:
-    """Return the force (6) of every heading of one block."""
-    out = {}
-    end = (
-        _section(lines, start, last, "EXCITING FORCES")
-        or _section(lines, start, last, "RESPONSE AMPLITUDE")
-        or last + 1
-    )
-    marks = [k for k in range(start, min(end - 1, last)) if "Wave Heading (deg)" in lines[k]]
-    for mark in marks:
+def _headings(path, lines, start: int, last: int, period: float) -> list[tuple]:
+    """Return rows for `excitation_of` and their line numbers, for every heading of one block."""
+    end = next((k for k in range(start, last) if _TITLE.match(lines[k])), last)
+    out = []
+    for mark in (k for k in range(start, end) if "Wave Heading (deg)" in lines[k]):
         heading = _value(path, mark, lines[mark].split(":")[-1])
         begin, stop = _rows(lines, mark + 1, last)
         table, where = coefficient_table(
             path, lines[begin:stop], begin + 1, (3, 5), "a row: i, modulus, phase"
         )
-        table, where = choose_modes(path, table, where, (0,), body)
-        if sorted(table[:, 0]) != [1, 2, 3, 4, 5, 6] or heading in out:
-            raise FormatError(
-                path,
-                mark + 1,
-                expected="modes 1 to 6, once per heading",
-                found=f"{len(table)} rows",
-            )
-        if table.shape[1] == 5:
-            check_polar(path, table[:, 1:], np.zeros(len(table), dtype=int), where)
-        out[heading] = (table[:, 1] * np.exp(1j * np.radians(table[:, 2])))[np.argsort(table[:, 0])]
+        force = table[:, 1] * np.exp(1j * np.radians(finite(table[:, 2])))
+        columns = np.broadcast_arrays(period, heading, table[:, 0], force.real, force.imag)
+        out.append((np.column_stack(columns), where))
+    if not out:
+        raise FormatError(path, start, "a wave heading", "none", "Is the file complete?")
     return out
-
-
-def _body_index(path, bodies, body) -> int:
-    if len(bodies) > 1 and body is None:
-        raise SeveralBodies(path, [str(k + 1) for k in range(len(bodies))])
-    if body is not None and not 1 <= body <= len(bodies):
-        raise FormatError(path, expected=f"body {body}", found=f"{len(bodies)} bodies")
-    return (body or 1) - 1
 
 
 def _value(path, k: int, text: str) -> float:

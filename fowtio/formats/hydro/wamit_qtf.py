@@ -81,7 +81,10 @@ def read_wamit_drift(path: str | Path, *, frequency: str = "period") -> WamitDri
     FormatError
     """
     table, lines = wamit_table(
-        path, (8,), "a drift row: period, heading, heading, i, modulus, phase, real, imaginary"
+        path,
+        (8,),
+        "a drift row: period, heading, heading, i, modulus, phase, real, imaginary",
+        gaps=False,
     )
     period, n = np.unique(as_period(path, table[:, 0], frequency), return_inverse=True)
     headings, p = np.unique(table[:, 1:3], axis=0, return_inverse=True)
@@ -115,6 +118,7 @@ def read_wamit_second_order(path: str | Path, *, frequency: str = "period") -> W
         path,
         (9,),
         "a .12 row: period, period, heading, heading, i, modulus, phase, real, imaginary",
+        gaps=False,
     )
     period, pair = np.unique(as_period(path, table[:, :2], frequency), return_inverse=True)
     headings, p = np.unique(table[:, 2:4], axis=0, return_inverse=True)
