@@ -19,6 +19,7 @@ from fowtio.fmu.export import export_fmu as export_fmu
 from fowtio.fmu.simulation.simulate import simulate_fmu as simulate_fmu
 from fowtio.formats.hydro.read import read_hydro as read_hydro
 from fowtio.formats.openfast.linearisation import read_linearisation as read_linearisation
+from fowtio.formats.series.channels import ChannelName as ChannelName
 from fowtio.formats.series.read import read_timeseries as read_timeseries
 from fowtio.lifetime.contours.study import contour_study as contour_study
 from fowtio.lifetime.cost.study import cost_study as cost_study
@@ -37,6 +38,7 @@ from fowtio.study.case import Study as Study
 from fowtio.study.case import load as load
 from fowtio.study.load_cases import LoadCase as LoadCase
 from fowtio.study.optimisation import load_optimisation as load_optimisation
+from fowtio.study.references import Reference as Reference
 from fowtio.study.site import load_site as load_site
 from fowtio.validation.compare.comparison import compare as compare
 from fowtio.validation.comparison import validate as validate

@@ -26,7 +26,7 @@ def compare(
         list[Path],
         typer.Argument(
             help="two or more: studies (.fowt), decks (.fst), folders of results, time series "
-            "(.outb, .out, .csv), spectra that RAFT saved"
+            "(OpenFAST, HAWC2, Bladed, CSV, Excel), tables of spectra"
         ),
     ],
     out: Annotated[Path | None, folder_option("results/comparison")] = None,
@@ -66,12 +66,16 @@ def validate(
     choices: Annotated[
         bool, option("also compare the drag models and tower-base loads that a study can choose")
     ] = False,
+    strict: Annotated[
+        bool,
+        typer.Option("--strict", help="also exit with status 3 if the verdict is inconclusive"),
+    ] = False,
 ) -> Document:
-    """Compare a study with time series of OpenFAST.
+    """Validate a study against simulations or measurements.
 
-    RAOs, spectra, statistics and decay tests of the reference data that the study names, with a
-    report and a workbook. Errors are given for the prediction of fowtio run, and then for a
-    replay of the recorded waves and wind. Exit status 3: a tolerance is exceeded.
+    The study names time series, spectra, RAOs or decay tests. Mean, standard deviation and DEL are
+    evaluated for the prediction of fowtio run, and then for a replay of the recorded waves and
+    wind. The verdict is pass, fail (exit status 3) or inconclusive.
     """
     from fowtio.report.folder import write_document
     from fowtio.study.case import load
@@ -80,7 +84,7 @@ def validate(
 
     folder = output_folder(out, f"{case.stem}_validation")
     validation = validate_study(load(case), quadratic_drag=quadratic_drag, choices=choices)
-    return write_document(validation_document(validation), folder, figures=figures)
+    return write_document(validation_document(validation, strict=strict), folder, figures=figures)
 
 
 @app.command(

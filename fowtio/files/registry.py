@@ -52,6 +52,7 @@ from fowtio.formats.results import RESULTS
 from fowtio.formats.series.bladed import BLADED
 from fowtio.formats.series.hawc2 import HAWC2
 from fowtio.formats.series.netcdf import SERIES_NETCDF
+from fowtio.formats.series.spectra import FREQUENCY_TABLE
 from fowtio.formats.series.table import SERIES_CSV
 from fowtio.formats.turbine_table import TURBINE_TABLE
 
@@ -93,6 +94,7 @@ FORMATS: dict[Format, tuple[str, ...]] = {
     ORCAFLEX: (".yml",),
     CAPYTAINE: (),
     SERIES_CSV: (),
+    FREQUENCY_TABLE: (),
     OPENFAST_INPUT: (),
     METOCEAN: (".csv", ".tsv", ".xlsx"),
 }

@@ -18,28 +18,46 @@ from model.timeseries.measurement import wave_spectrum
 VALIDATION, CALIBRATION = "validation", "calibration"
 _USE, _USE_HELP = choice((VALIDATION, CALIBRATION)), "calibration: the model was fitted to it"
 _PERCENT = number("%", above=0)
+_OR_NONE = replace(
+    _PERCENT,
+    options=("-", "none"),
+    read=lambda text, folder: (
+        None if text.lower() in ("-", "none") else _PERCENT.read(text, folder)
+    ),
+)
+DEL_ALLOWANCE = 0.05  # Dirlik's method is typically within 20 % of rainflow damage: 5 % at m = 4
 _PATTERN = "channel, or a pattern with *; the last row that fits applies"
 
 
 @dataclass(frozen=True, kw_only=True)
 class Tolerance:
-    """Largest relative errors of channels; None: not evaluated."""
+    """Allowed relative errors of channels. None excludes a quantity; NaN follows from `std`."""
 
     channel: str = entry("Channel", TEXT, _PATTERN)
-    std: float | None = entry(
-        "Std", _PERCENT, "largest error of the standard deviation; -: any", None
+    std: float | None = entry("Std", _PERCENT, "allowed error of σ; -: not evaluated", None)
+    mean: float | None = entry(
+        "Mean", _OR_NONE, "allowed error of the mean; -: not evaluated; no column: Std", np.nan
     )
-    mean: float | None = entry("Mean", _PERCENT, "largest error of the mean; -: any", None)
+    equivalent: float | None = entry(
+        "DEL", _OR_NONE, "allowed error of the DEL; -: not evaluated; no column: Std + 5", np.nan
+    )
     rao: float | None = entry(
-        "RAO", _PERCENT, "largest error of the response amplitude; -: any", None
+        "RAO", _PERCENT, "allowed RAO error; -: Std for RAO tables, otherwise not evaluated", None
     )
     same_waves: float | None = entry(
         "SameWaves",
         _PERCENT,
-        "largest error of the standard deviation in the waves of the records with quadratic drag,"
-        " for records too short for spectra; -: any",
+        "allowed error of σ in the replay with quadratic drag, which short records can pass; -: not"
+        " evaluated",
         None,
     )
+
+    def allowed(self, quantity: str) -> float | None:
+        """Return the tolerance of the attribute with this name."""
+        given = getattr(self, quantity)
+        if given is None or not np.isnan(given):
+            return given
+        return None if self.std is None else self.std + DEL_ALLOWANCE * (quantity == "equivalent")
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -71,7 +89,10 @@ class Reference(Recording):
         "Discard", number("s", minimum=0), "transient to omit at the start of the Window", 0.0
     )
     tolerance: float = entry(
-        "Tolerance", number("%", minimum=0), "allowed error of mean, σ and DEL; see also NTol", 0.1
+        "Tolerance",
+        number("%", minimum=0),
+        "allowed error of mean and σ, plus 5 for the DEL, unless NTol gives others",
+        0.1,
     )
     use: str = entry("Use", _USE, _USE_HELP, VALIDATION)
     wind_fields: tuple[Path, ...] = entry(

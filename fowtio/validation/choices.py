@@ -150,7 +150,7 @@ def compare_tower_loads(assembly: Assembly, comparison: Validation) -> tuple[Tow
         reference = np.sqrt(comparison.estimate.output_spectrum[:, names.index(name)])
         full = np.sqrt(spectrum[:, names.index(name)])
         modal = deflection * stiffness * (length if name == "TwrBsMyt" else 1.0)
-        for band in TOWER_BANDS:
+        for band in map(tuple, np.divide(TOWER_BANDS, comparison.time_scale).tolist()):
             inside = (frequency >= band[0]) & (frequency <= band[1])
             fraction = float((reference[inside] ** 2).sum() / (reference**2).sum())
             if fraction < MIN_FRACTION:

@@ -1,4 +1,4 @@
-"""Code-to-code validation: the model of a load case against time series."""
+"""One load case against its reference: the prediction, and then the replay."""
 
 from __future__ import annotations
 
@@ -17,19 +17,29 @@ from fowtio.analysis.model import Model
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.checks import loads_alerts
 from fowtio.deck.deck import Deck
-from fowtio.errors import FormatError
+from fowtio.errors import FormatError, ModelError
 from fowtio.formats.openfast.input import read_input
 from fowtio.formats.openfast.turbsim import read_turbsim
-from fowtio.formats.series.channels import ERROR, Finding
+from fowtio.formats.series.channels import NOTE, WAVE, Finding
 from fowtio.formats.series.read import SeriesSource
+from fowtio.formats.series.spectra import is_frequency_table
+from fowtio.formats.timeseries import TimeSeries
 from fowtio.progress import accepts_progress, log
-from fowtio.study.references import Reference, Tolerance
-from fowtio.validation.record_checks import MIN_PERIODS, check_records, too_short
+from fowtio.study.references import Reference
+from fowtio.validation.criteria import FAIL
+from fowtio.validation.evaluation import (
+    channel_errors,
+    negligible_quantities,
+    of_short_records,
+    sampling_figures,
+    with_checks,
+)
 from fowtio.validation.reference.counting import SampleStatistics, counted, of_all
-from fowtio.validation.reference.records import Records, reference_records
+from fowtio.validation.reference.records import LIMIT, Records, reference_records
 from fowtio.validation.reference.rotor_wind import recorded_rotor_wind
 from fowtio.validation.reference.wind_field import SAME, start_in_field
 from fowtio.validation.replay.closed_loop import TRANSIENT, respond_in_operation, surge_period
+from fowtio.validation.replay.record_checks import check_constant, check_length, check_records
 from fowtio.validation.replay.responses import (
     THRUST_TOP,
     Replay,
@@ -39,15 +49,13 @@ from fowtio.validation.replay.responses import (
     respond_with_quadratic_drag,
 )
 from fowtio.validation.replay.transfer import TransferModel, slowest_period, transfer_model
+from fowtio.validation.replay.unmodelled import unmodelled_terms, verified_terms
 from fowtio.validation.results import (
-    FAIL,
     HISTOGRAM_EDGES,
-    INCONCLUSIVE,
     MEAN,
     NAN,
-    NOT_EVALUATED,
-    PASS,
     SPECTRA,
+    STATISTICS,
     WAVES,
     ChannelComparison,
     ChannelErrors,
@@ -56,24 +64,22 @@ from fowtio.validation.results import (
     Validation,
 )
 from fowtio.validation.tables import channel_tables
-from fowtio.validation.unmodelled import unmodelled_terms
-from model.loads.statistics import ESTIMATES, Statistics
+from fowtio.validation.tabulated import compare_table
 from model.system.assemble import Modes
 from model.timeseries.errors import (
     BANDS,
     WHOLE_BAND,
     amplitude_error,
-    deviation_interval,
     log_error,
     peak,
     relative_mean_error,
-    seed_interval,
     seen_by_record,
 )
-from model.timeseries.estimation import FEWEST, SEGMENT, Estimate, choose_segment, estimate
+from model.timeseries.estimation import FEWEST, Estimate, choose_segment, estimate
 from model.timeseries.reconstruct import correlation, with_phases_of
 
 MAX_FREQUENCY = 0.45  # Hz, of reconstructed time histories
+STILL_WATER = 0.05  # m, σ of the noise of a wave probe: 1 mm at 1:50
 MIN_DAMPING = 0.02  # damping ratio that drag gives a resonance at least
 
 
@@ -83,7 +89,7 @@ def validate(
     reference: Reference,
     *,
     quadratic_drag: bool = True,
-    series: Sequence[SeriesSource] | None = None,
+    series: SeriesSource | Sequence[SeriesSource] | None = None,
 ) -> Validation:
     """Compare the prediction of a load case, and then its replay, with reference time series.
 
@@ -97,8 +103,9 @@ def validate(
     quadratic_drag : bool
         Also solve every record with quadratic drag, which shows the error of its linearisation.
         Only for one long-crested sea without wind and current.
-    series : sequence of TimeSeries, optional
-        The time series, if they have been read already.
+    series : DataFrame, TimeSeries or path, or a sequence of them, optional
+        Data in place of the files of the reference: the time series of each seed, or one table of
+        spectra or RAOs. See `read_timeseries`.
 
     Raises
     ------
@@ -108,21 +115,52 @@ def validate(
     assembly = as_assembly(model)
     (prediction,) = solve_cases(assembly, [assembly.named_case(reference.state)])
     log.info(f"reading the reference of {reference.state}")
-    records = reference_records(reference, prediction, series)
-    slowest = slowest_period(prediction.point.modes, records.names)
-    if not _excited(records):
-        found = _compare_means(prediction, reference, records)
-    elif records.duration < FEWEST * slowest:
-        finding = Finding(ERROR, "record length", too_short(records.duration, slowest))
-        found = _compare_means(
-            prediction,
-            replace(reference, tolerances=(Tolerance(channel="*", std=None),)),
-            replace(records, findings=(*records.findings, finding)),
-        )
+    given = reference.files if series is None else series
+    sources = [given] if isinstance(given, SeriesSource) else list(given)
+    if (
+        not sources
+        or isinstance(sources[0], TimeSeries)
+        or not is_frequency_table(sources[0], reference.sheet)
+    ):
+        records = reference_records(reference, prediction, sources)
+        found = _compare_records(prediction, reference, records, quadratic_drag)
+    elif len(sources) == 1:
+        found = compare_table(prediction, reference, sources[0])
     else:
-        found = _compare_spectra(prediction, reference, records, quadratic_drag)
+        raise ModelError(
+            f"{reference.state}: give each table of spectra or RAOs its own row in NRef"
+        )
     alerts = concerning(loads_alerts(assembly.model, [prediction]), [reference.state])
     return replace(found, alerts=alerts, tables=channel_tables(found))
+
+
+def _compare_records(
+    prediction: LoadCaseResult, reference: Reference, records: Records, quadratic_drag: bool
+) -> Validation:
+    """Compare as much as the channels and the length of the records allow."""
+    unknown = WAVE not in records.origins and np.any(prediction.response.excitation.wave_spectrum)
+    if not unknown and not _excited(prediction, records):
+        return _compare_means(prediction, reference, records)
+    shortest = 10 * records.time_scale  # a wave period, for floaters without slow modes
+    slowest = max(slowest_period(prediction.point.modes, records.names), shortest)
+    short, has_spectra = check_length(records, slowest), records.duration >= FEWEST * slowest
+    text = (
+        "without the wave elevation there is no replay, and sea state, signs and scale are not"
+        " checked"
+    )
+    limits = (*short, *([Finding(LIMIT, WAVE, text)] if unknown else []))
+    records = replace(records, findings=(*records.findings, *limits))
+    if has_spectra and not unknown:
+        found: Validation = _compare_spectra(prediction, reference, records, quadratic_drag)
+    else:
+        errors = _prediction_errors(prediction, records)
+        figures = {"prediction": errors, **sampling_figures(prediction, records)}
+        found = Validation(
+            **_evaluated(STATISTICS, prediction, reference, records, errors, figures)
+        )
+    if not short:
+        return found
+    return replace(found, channels=tuple(of_short_records(c, has_spectra) for c in found.channels))
 
 
 def _compare_spectra(
@@ -130,14 +168,23 @@ def _compare_spectra(
 ) -> SpectralValidation:
     point = prediction.point
     stationary = records if point.controlled is None else _without_transient(records, point.modes)
-    segment = _segment(point.modes, stationary.duration)
+    segment = _segment(point.modes, stationary)
     model = transfer_model(prediction, records.names, segment, records.step)
     log.info("estimating spectra")
     spectra = estimate(
         stationary.cut(records.waves), stationary.cut(records.channels), records.step, segment
     )
     replay = _replay(model, reference, stationary, spectra, quadratic_drag)
-    return _compare(model, reference, records, stationary, spectra, replay)
+    found = _compare(model, reference, records, stationary, spectra, replay)
+    small = {(c.channel, c.quantity) for c in found.checks if c.negligible}
+    found = replace(found, findings=found.findings + check_records(model, records, small))
+    if replay.each or any(finding.severity != NOTE for finding in found.findings):
+        return found
+    failed = {c.channel for c in found.checks if c.verdict == FAIL and c.quantity != "mean"}
+    fitted = unmodelled_terms(model, records, spectra, replay.waves, replay.wind, failed)
+    return replace(
+        found, unmodelled=verified_terms(model, spectra, fitted, found.checks, records.datum)
+    )
 
 
 def _replay(
@@ -151,7 +198,9 @@ def _replay(
     point, source = model.point, model.prediction.model.source
     deck = source.deck if source else None
     if point.controlled is not None:
-        fields = reference.wind_fields or (_field_of_deck(deck, records) if deck else ())
+        fields = reference.wind_fields or (
+            _field_of_deck(deck, records, point.operation.wind_heading) if deck else ()
+        )
         if wind := recorded_rotor_wind(point, records, point.wind, fields):
             log.info(f"simulating the rotor in the wind of {len(records.files)} records")
             return replay_closed_loop(
@@ -170,35 +219,39 @@ def _replay(
 
 def _without_transient(records: Records, modes: Modes) -> Records:
     """Return records without the initial transient of a closed-loop replay."""
-    seconds = max(TRANSIENT, surge_period(modes))
+    seconds = max(TRANSIENT * records.time_scale, surge_period(modes))
     start = min(round(seconds / records.step), min(map(len, records.waves)) // 2)
     return replace(records, start=max(records.start, start))
 
 
-def _field_of_deck(deck: Deck, records: Records) -> tuple[Path, ...]:
+def _field_of_deck(deck: Deck, records: Records, heading: float) -> tuple[Path, ...]:
     """Return the wind field that a deck names, if the only record was made with it."""
     path = None if deck.inflow is None else deck.inflow.turbsim
-    if path is None or not path.is_file() or records.wind is None or len(records.wind) > 1:
+    if path is None or not path.is_file() or records.wind_x is None or len(records.wind_x) > 1:
         return ()
-    _, agreement = start_in_field(read_turbsim(path), records.wind[0], records.step)
+    _, agreement = start_in_field(read_turbsim(path), records.wind_x[0], records.step, heading)
     return (path,) if agreement > SAME else ()
 
 
-def _excited(records: Records) -> bool:
+def _excited(prediction: LoadCaseResult, records: Records) -> bool:
     """Whether waves or a changing wind excite the records."""
-    if any(np.ptp(w) > 0 for w in records.cut(records.waves)):
+    inputs, floor = prediction.response.excitation, STILL_WATER * records.time_scale**2
+    has_sea = np.any(inputs.wave_spectrum)
+    if any(np.std(w) > (0 if has_sea else floor) for w in records.cut(records.waves)):
         return True
-    wind = records.cut(records.wind or [])
-    return any(np.std(w) > 1e-3 * abs(np.mean(w)) for w in wind)
+    if records.wind_x is None:
+        return bool(np.any(inputs.wind_spectrum)) and not has_sea
+    return any(np.std(w) > 1e-3 * prediction.case.wind_speed for w in records.cut(records.wind_x))
 
 
-def _segment(modes: Modes, duration: float) -> float:
+def _segment(modes: Modes, records: Records) -> float:
     """Length of the segments [s] for the narrowest resonance and the shortest record."""
-    hertz = modes.frequency / (2 * np.pi)
+    scale = records.time_scale
+    hertz = scale * modes.frequency / (2 * np.pi)
     widths = 2 * np.maximum(modes.damping_ratio, MIN_DAMPING) * hertz
     inside = (hertz > WHOLE_BAND[0]) & (hertz < WHOLE_BAND[1])
     narrowest = float(widths[inside].min()) if inside.any() else None
-    return choose_segment(duration, narrowest, longest=SEGMENT)
+    return scale * choose_segment(max(records.duration / scale, 10 * FEWEST), narrowest)
 
 
 def _radiation_memory(deck: Deck) -> tuple[float, float] | None:
@@ -228,47 +281,35 @@ def _compare(
     """Compare the prediction with the whole records, and the replay with their stationary part."""
     kind = WAVES if model.in_long_crested_waves else SPECTRA
     histories, correlations = _histories(model, stationary, replay)
-    seen, predicted = seen_by_record(model.frequency, records.duration), model.predicted_spectrum
-    resolved = predicted if kind == WAVES else predicted * seen[:, None]
-    interval = deviation_interval(resolved, model.spacing, records.duration * len(records.files))
-    bias = model.std(predicted) / np.maximum(model.std(resolved), 1e-300) - 1
-    figures = (
-        _variants(spectra, replay)
-        | _amplitude_errors(model, spectra, replay)
-        | _record_figures(model, stationary, spectra)
-        | {"interval": interval, "record_bias": bias}
-        | correlations
-    )
-    each = _counted(stationary)
-    errors = _errors(replay.statistics, of_all(each, records.names))
-    parts: dict[str, Sequence] = {"prediction": _prediction_errors(model.prediction, records)}
+    each, datum = _counted(stationary), records.datum
+    errors = channel_errors(replay.statistics, of_all(each, records.names), datum)
+    figures: dict[str, Any] = {
+        "prediction": _prediction_errors(model.prediction, records),
+        **sampling_figures(model.prediction, records),
+        **_variants(spectra, replay),
+        **_amplitude_errors(model, spectra, replay),
+        **_record_figures(model, stationary, spectra),
+        **correlations,
+    }
     if replay.random_fraction is not None:
         # of a sum whose random part, a fraction r of the variance, is another one in the records
         fraction = replay.random_fraction
-        figures["interval_in_records"] = interval * np.sqrt(fraction * (2 - fraction))
-        one_by_one = [_errors(a, b) for a, b in zip(replay.each, each, strict=True)]
-        parts["in_each_record"] = list(zip(*one_by_one, strict=True))
-    by_spectra = any(
-        t.std is not None or t.rao is not None for t in map(reference.tolerance_of, records.names)
-    )
-    evaluated = records.duration >= MIN_PERIODS * slowest_period(model.modes, model.names)
-    widths = [2 * z * f for f, z in model.resonances if WHOLE_BAND[0] < f < WHOLE_BAND[1]]
-    top = np.inf if replay.each else THRUST_TOP
+        figures["interval_in_records"] = figures["interval"] * np.sqrt(fraction * (2 - fraction))
+        one_by_one = [channel_errors(a, b, datum) for a, b in zip(replay.each, each, strict=True)]
+        figures["in_each_record"] = list(zip(*one_by_one, strict=True))
+    widths = [2 * z * f for f, z in model.resonances if model.band[0] < f < model.band[1]]
+    top = np.inf if replay.each else THRUST_TOP / model.time_scale
+    seen = seen_by_record(model.frequency, records.duration)
     rotor_wind = np.where(model.frequency < top, model.wind, 0.0)
     return SpectralValidation(
-        **_description(kind, model.prediction, reference, records),
-        channels=_channels(kind, reference, records, errors, figures | parts, by_spectra=evaluated),
-        findings=check_records(
-            model, records, spectra, by_spectra=by_spectra, as_series=bool(replay.each)
-        ),
+        **_evaluated(kind, model.prediction, reference, records, errors, figures),
         estimate=spectra,
         replay=replay,
-        predicted_spectrum=model.through_window(predicted),
+        predicted_spectrum=model.through_window(model.predicted_spectrum),
         histograms=_histograms(records),
         histories=histories,
-        unmodelled=()
-        if replay.each
-        else unmodelled_terms(model, records, spectra, replay.waves, replay.wind),
+        unmodelled=(),
+        band=_band(model),
         narrowest=float(min(widths, default=NAN)),
         wave_error=_input_error(model, records, records.waves, model.waves.sum(axis=0)),
         wind_error=_input_error(model, records, records.wind, model.hub_wind * seen),
@@ -276,50 +317,90 @@ def _compare(
     )
 
 
+def _band(model: TransferModel) -> tuple[float, float]:
+    """Range of the amplitude errors [Hz]. RAOs exist only where the waves have energy."""
+    if not model.in_long_crested_waves:
+        return model.band
+    excited = model.frequency[model.waves[0] > 1e-3 * model.waves.max()]
+    low, high = max(model.band[0], excited[0]), min(model.band[1], excited[-1])
+    return (float(low), float(high)) if high - low > 4 / model.segment else model.band
+
+
 def _compare_means(
     prediction: LoadCaseResult, reference: Reference, records: Records
 ) -> Validation:
-    """Compare records without waves and turbulence, or too short for spectra, by their means.
+    """Compare records without waves and turbulence with the static equilibrium."""
+    found = of_all(_counted(records), records.names)
+    static = prediction.point.all_outputs.select(records.names).mean
+    errors = list(map(_mean_errors, static - records.datum, found.mean - records.datum, found.std))
+    figures = {"prediction": errors, "mean_error_rest": [own.mean_error for own in errors]}
+    return Validation(**_evaluated(MEAN, prediction, reference, records, errors, figures))
 
-    The former are compared with the static equilibrium of the load case.
-    """
-    predicted = _prediction_errors(prediction, records)
-    source = prediction.statistics if _excited(records) else prediction.point.all_outputs
-    errors = [
-        ChannelErrors(
-            mean=float(mean),
-            mean_reference=own.mean_reference,
-            mean_error=float(relative_mean_error(mean, own.mean_reference, own.std_reference)),
-            std_reference=own.std_reference,
-        )
-        for mean, own in zip(source.select(records.names).mean, predicted, strict=True)
-    ]
-    figures: dict[str, Sequence] = {
-        "prediction": predicted if _excited(records) else errors,
-        "mean_error_rest": [own.mean_error for own in errors],
-    }
-    return Validation(
-        **_description(MEAN, prediction, reference, records),
-        channels=_channels(MEAN, reference, records, errors, figures),
-        findings=records.findings,
+
+def _mean_errors(model: float, mean: float, std: float, model_std: float = NAN) -> ChannelErrors:
+    return ChannelErrors(
+        mean=float(model),
+        mean_reference=float(mean),
+        mean_error=float(relative_mean_error(model, mean, std))
+        if mean or std or not model
+        else np.inf,
+        std=float(model_std),
+        std_reference=float(std),
     )
 
 
-def _description(
-    kind: str, prediction: LoadCaseResult, reference: Reference, records: Records
-) -> dict:
-    """Fields of a Validation that describe its records."""
-    return {
+def _evaluated(
+    kind: str,
+    prediction: LoadCaseResult,
+    reference: Reference,
+    records: Records,
+    errors: Sequence[ChannelErrors],
+    figures: Mapping[str, Any],
+) -> dict[str, Any]:
+    """Fields of a `Validation`, from the errors and further figures (c) of the varying channels."""
+    predicted = prediction.statistics
+    fields = {
+        name: asdict(errors[k]) | {key: _plain(values[k]) for key, values in figures.items()}
+        for k, name in enumerate(records.names)
+    }
+    for name, mean, std, datum in records.at_rest:
+        source = prediction.point.all_outputs if kind == MEAN else predicted
+        model_std = NAN if kind == MEAN else predicted.std[predicted.index(name)]
+        own = _mean_errors(source.select([name]).mean[0] - datum, mean - datum, std, model_std)
+        fields[name] = asdict(own) | {"prediction": own}
+    small = negligible_quantities(
+        prediction, reference, {n: f["prediction"] for n, f in fields.items()}
+    )
+
+    def channel(name: str, kind: str) -> ChannelComparison:
+        found = ChannelComparison(
+            name=name,
+            unit=predicted.units[predicted.index(name)],
+            name_in_files=records.origins[name].name,
+            tolerance=reference.tolerance_of(name),
+            **fields[name],
+        )
+        return with_checks(found, kind, reference, small)
+
+    inactive = () if kind == MEAN else check_constant(predicted, records, small)
+    shared = (
+        "files",
+        "description",
+        "origins",
+        "duration",
+        "step",
+        "time_scale",
+        "unmatched",
+        "missing",
+    )
+    return {key: getattr(records, key) for key in shared} | {
         "state": reference.state,
         "kind": kind,
-        "files": records.files,
-        "tolerance": reference.tolerance,
-        "discard": reference.discard,
-        "duration": records.duration,
+        "reference": reference,
+        "channels": tuple(channel(name, kind) for name in records.names),
+        "constant": tuple(channel(c.name, MEAN) for c in records.at_rest),
+        "findings": records.findings + inactive,
         "prediction_duration": prediction.settings.duration,
-        "step": records.step,
-        "unmatched": records.unmatched,
-        "missing": records.missing,
     }
 
 
@@ -330,25 +411,7 @@ def _counted(records: Records) -> list[SampleStatistics]:
 
 def _prediction_errors(prediction: LoadCaseResult, records: Records) -> list[ChannelErrors]:
     predicted = prediction.statistics.select(records.names)
-    return _errors(predicted, of_all(_counted(records), records.names))
-
-
-def _errors(
-    model: Statistics | SampleStatistics, reference: SampleStatistics
-) -> list[ChannelErrors]:
-    """Statistics of model and records beside each other, for each channel."""
-    figures: dict[str, np.ndarray] = {}
-    for side, suffix in ((model, ""), (reference, "_reference")):
-        figures |= {name + suffix: getattr(side, name) for name in ESTIMATES}
-        figures[f"extreme{suffix}"] = np.maximum(side.maximum - side.mean, side.mean - side.minimum)
-    with np.errstate(divide="ignore", invalid="ignore"):
-        figures |= {
-            "mean_error": relative_mean_error(model.mean, reference.mean, reference.std),
-            "std_error": model.std / reference.std - 1,
-            "equivalent_error": model.equivalent / reference.equivalent - 1,
-        }
-    columns = zip(*figures.values(), strict=True)
-    return [ChannelErrors(**dict(zip(figures, map(float, c), strict=True))) for c in columns]
+    return channel_errors(predicted, of_all(_counted(records), records.names), records.datum)
 
 
 def _variants(spectra: Estimate, replay: Replay) -> dict[str, np.ndarray]:
@@ -363,7 +426,8 @@ def _amplitude_errors(
     model: TransferModel, spectra: Estimate, replay: Replay
 ) -> dict[str, np.ndarray]:
     """Errors (c) of amplitudes over frequency: of RAOs in waves, else of the roots of spectra."""
-    frequency = spectra.frequency
+    frequency, whole = spectra.frequency, _band(model)
+    bands = np.divide(BANDS, model.time_scale)
     if replay.rao is not None:
         target, amplitude, unsmoothed = map(
             np.nan_to_num, (spectra.energy_rao, replay.rao.magnitude, replay.rao.unsmoothed)
@@ -378,7 +442,10 @@ def _amplitude_errors(
         )
         weight, confidence = np.ones((1, 1)), np.ones_like(target)
 
-    def error(values: np.ndarray, against: np.ndarray = target, band=WHOLE_BAND) -> np.ndarray:
+    def error(values: np.ndarray, against: np.ndarray = target, band=whole) -> np.ndarray:
+        band = np.clip(band, *whole)
+        if band[0] == band[1]:
+            return np.full(target.shape[1], NAN)
         return amplitude_error(
             np.nan_to_num(values) * weight, np.nan_to_num(against) * weight, frequency, band
         )
@@ -391,9 +458,9 @@ def _amplitude_errors(
     return (
         {
             "rao_error": error(amplitude),
-            "rao_error_bands": np.stack([error(amplitude, band=b) for b in BANDS], axis=1),
+            "rao_error_bands": np.stack([error(amplitude, band=b) for b in bands], axis=1),
             "estimator_error": estimator,
-            "log_error": log_error(amplitude, target, confidence, frequency),
+            "log_error": log_error(amplitude, target, confidence, frequency, whole),
         }
         | {f"rao_error_{name}": error(rao) for name, rao in raos.items()}
         | _peaks(model, frequency, target, amplitude, unsmoothed)
@@ -421,27 +488,27 @@ def _peaks(
 def _resonance(model: TransferModel, target: np.ndarray, frequency) -> tuple[float, float]:
     """Band [Hz] around the natural frequency at which the reference (n) is largest."""
     natural = model.point.modes.frequency / (2 * np.pi)
-    natural = natural[(natural > WHOLE_BAND[0]) & (natural < WHOLE_BAND[1])]
+    low, high = _band(model)
+    natural = natural[(natural > low) & (natural < high)]
     if not len(natural):
-        return WHOLE_BAND
+        return low, high
     heights = [
         target[(frequency > 0.85 * n) & (frequency < 1.15 * n)].max(initial=0.0) for n in natural
     ]
     largest = natural[int(np.argmax(heights))]
-    return 0.75 * largest, 1.25 * largest
+    return max(0.75 * largest, low), min(1.25 * largest, high)
 
 
 def _record_figures(
     model: TransferModel, records: Records, spectra: Estimate
 ) -> dict[str, np.ndarray]:
     """Scatter between seeds, error of the mean at rest, coherence and kurtosis (c)."""
-    inside = (spectra.frequency >= WHOLE_BAND[0]) & (spectra.frequency <= WHOLE_BAND[1])
+    inside = spectra.frequency == spectra.frequency.clip(*_band(model))
     deviations = [y - y.mean(axis=0) for y in records.cut(records.channels)]
-    size = np.maximum(np.abs(spectra.mean), spectra.std)
+    means = model.mean - records.datum, spectra.mean - records.datum
     return {
         "scatter": spectra.scatter,
-        "mean_error_rest": relative_mean_error(model.mean, spectra.mean, spectra.std),
-        "mean_interval": seed_interval(spectra.mean_each) / size,
+        "mean_error_rest": relative_mean_error(*means, spectra.std),
         "coherence_mean": spectra.coherence[inside].mean(axis=0),
         "excess_kurtosis": kurtosis(np.concatenate([y / y.std(axis=0) for y in deviations])),
     }
@@ -472,7 +539,11 @@ def _with_phases(
     """Series (t, c) with the amplitudes of the model and the phases of a record."""
     columns = zip(reference.T, spectrum.T, strict=True)
     return np.stack(
-        [with_phases_of(y, step, s, model.frequency, MAX_FREQUENCY) for y, s in columns], axis=1
+        [
+            with_phases_of(y, step, s, model.frequency, MAX_FREQUENCY / model.time_scale)
+            for y, s in columns
+        ],
+        axis=1,
     )
 
 
@@ -498,74 +569,8 @@ def _input_error(
     return float(model.std(spectrum) / recorded - 1) if recorded > 0 else NAN
 
 
-def _channels(
-    kind: str,
-    reference: Reference,
-    records: Records,
-    errors: Sequence[ChannelErrors],
-    figures: Mapping[str, Sequence | np.ndarray],
-    *,
-    by_spectra: bool = True,
-) -> tuple[ChannelComparison, ...]:
-    """Channel figures (c) with verdicts; short records are not evaluated by spectra."""
-    out = []
-    for k, name in enumerate(records.names):
-        channel = ChannelComparison(
-            name=name,
-            unit=records.units[k],
-            name_in_files=records.names_in_files[k],
-            tolerance=reference.tolerance_of(name),
-            **asdict(errors[k]),
-            **{key: _plain(values[k]) for key, values in figures.items()},
-        )
-        out.append(_with_verdicts(kind, channel, by_spectra))
-    return tuple(out)
-
-
 def _plain(value: Any) -> Any:
     """Return one figure, numbers of numpy as those of Python."""
     if isinstance(value, np.ndarray):
         return tuple(map(float, value))
     return float(value) if isinstance(value, np.floating) else value
-
-
-def _with_verdicts(kind: str, channel: ChannelComparison, by_spectra: bool) -> ChannelComparison:
-    """Verdicts on one channel; the length of the records is allowed for where chance matters."""
-    allowed = channel.tolerance
-    if kind == MEAN:
-        return replace(channel, mean_verdict=_verdict(channel.mean_error, allowed.mean))
-    if not by_spectra:
-        allowed = replace(allowed, std=None, rao=None)
-    if np.isnan(channel.std_error_quadratic_drag):  # this replay was not computed
-        allowed = replace(allowed, same_waves=None)
-    in_records = channel.interval if kind == SPECTRA else 0.0
-    if np.isfinite(channel.std_error_same_waves):
-        in_records = 0.0
-    elif channel.in_each_record:
-        in_records = channel.interval_in_records
-    alone = kind == SPECTRA and not channel.in_each_record
-    mean_interval = channel.mean_interval if alone else 0.0
-    error = channel.prediction.std_error
-    uncertainty = channel.interval + (channel.record_bias if error > 0 else 0.0)
-    return replace(
-        channel,
-        prediction_verdict=_verdict(error, allowed.std, uncertainty),
-        std_verdict=_verdict(channel.std_error, allowed.std, in_records),
-        same_waves_verdict=_verdict(channel.std_error_quadratic_drag, allowed.same_waves),
-        mean_verdict=_verdict(channel.mean_error, allowed.mean, mean_interval),
-        rao_verdict=_verdict(channel.rao_error, allowed.rao, channel.rao_error - _own(channel)),
-    )
-
-
-def _own(channel: ChannelComparison) -> float:
-    """RAO error of the model itself, without that of the estimate; their squares add up."""
-    return float(np.sqrt(max(channel.rao_error**2 - channel.estimator_error**2, 0.0)))
-
-
-def _verdict(error: float, tolerance: float | None, interval: float = 0.0) -> str:
-    """Verdict on an error that is known within an interval to both sides."""
-    if tolerance is None:
-        return NOT_EVALUATED
-    if abs(error) <= tolerance:
-        return PASS
-    return INCONCLUSIVE if abs(error) - interval <= tolerance else FAIL

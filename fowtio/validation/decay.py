@@ -9,9 +9,11 @@ import numpy as np
 from fowtio.analysis.assembly import Assembly
 from fowtio.errors import ModelError
 from fowtio.formats.series.channels import Finding
-from fowtio.formats.series.record import read_record
+from fowtio.formats.series.record import file_name, read_record
 from fowtio.progress import log
-from fowtio.study.references import DecayReference
+from fowtio.study.references import VALIDATION, DecayReference
+from fowtio.validation.criteria import DECAY, Check
+from fowtio.validation.results import Case, as_flag, verdict_of
 from model.describe import internal, quantity, reported
 from model.loads.channels import MOTION_CHANNELS
 from model.timeseries.decay import Decay, ModelDecay, free_decay, model_decay
@@ -63,11 +65,34 @@ class DecayComparison:
     damping_error: float = quantity("-")
     tolerance: float = quantity("-")
     findings: tuple[Finding, ...] = ()
+    use: str = VALIDATION
 
     @reported
-    def passed(self) -> bool:
-        """Whether the period is within its tolerance."""
-        return abs(self.period_error) <= self.tolerance
+    def checks(self) -> tuple[Check, ...]:
+        """The errors with their tolerances."""
+        period = Check(
+            stage=DECAY,
+            channel=self.channel,
+            quantity="period",
+            error=self.period_error,
+            tolerance=self.tolerance,
+        )
+        return (period,)
+
+    @property
+    def case(self) -> Case:
+        """What the verdict depends on."""
+        return Case(f"decay {file_name(self.file)}", self.use, self.checks, self.findings)
+
+    @reported
+    def verdict(self) -> str:
+        """One of "pass", "fail" and "inconclusive"."""
+        return verdict_of([self.case])
+
+    @reported
+    def passed(self) -> bool | None:
+        """True for a pass, False for a fail, otherwise None."""
+        return as_flag(self.verdict)
 
 
 def compare_decay(model: Assembly, reference: DecayReference) -> DecayComparison:
@@ -126,5 +151,6 @@ def compare_decay(model: Assembly, reference: DecayReference) -> DecayComparison
         damping_quadratic_reference=float(fit.quadratic),
         damping_error=damping / reference_damping - 1 if reference_damping > 0 else float("nan"),
         tolerance=reference.tolerance,
+        use=reference.use,
         findings=series.findings,
     )

@@ -33,9 +33,14 @@ from fowtio.report.drawing import Drawing
 from fowtio.report.quantities import display_unit, panel_label, slug, squared, tension_channels
 from fowtio.validation.decay import DecayComparison
 from fowtio.validation.replay.responses import ModelRaos
-from fowtio.validation.results import HISTOGRAM_EDGES, WAVES, SpectralValidation, Validation
+from fowtio.validation.results import (
+    HISTOGRAM_EDGES,
+    WAVES,
+    SpectralValidation,
+    TableValidation,
+    Validation,
+)
 from model.timeseries.decay import amplitude_history
-from model.timeseries.errors import WHOLE_BAND
 
 MOTIONS = ("PtfmSurge", "PtfmHeave", "PtfmPitch")
 ROTOR = ("TwrBsMyt", "RotSpeed", "BldPitch1", "GenPwr")  # beside them in histories
@@ -49,14 +54,16 @@ def drawings(
 ) -> Iterator[Drawing]:
     """Give all figures of comparisons and decay tests, one after the other."""
     for comparison in comparisons:
+        if isinstance(comparison, TableValidation):
+            yield _table_figure(comparison)
         if not isinstance(comparison, SpectralValidation):
             continue
-        for label, names in _groups(comparison).items():
-            if raos := comparison.replay.rao:
-                yield _rao_figure(comparison, raos, names, label)
-            else:
-                yield _spectra_figure(comparison, names, label)
-        shown = _present(comparison, (*MOTIONS, TOWER[0]))
+        groups = _groups(comparison)
+        for label, names in groups.items():
+            yield _spectra_figure(comparison, names, label)
+        if raos := comparison.replay.rao:
+            yield from (_rao_figure(comparison, raos, n, label) for label, n in groups.items())
+        shown = _present(comparison, (*MOTIONS, TOWER[0])) or [comparison.channels[0].name]
         closed_loop = _present(comparison, ROTOR) if comparison.in_operation else []
         yield _history_figure(comparison, [*shown, *closed_loop])
         yield _distribution_figure(comparison, shown)
@@ -81,7 +88,7 @@ def _present(comparison: SpectralValidation, names: Sequence[str]) -> list[str]:
 
 
 def _panels(
-    comparison: SpectralValidation, names: Sequence[str], panel: Callable[[int, str, float], Panel]
+    comparison: Validation, names: Sequence[str], panel: Callable[[int, str, float], Panel]
 ) -> Chart:
     """Return a panel for each channel, made from its index, its display unit and their factor."""
     known = [c.name for c in comparison.channels]
@@ -92,15 +99,44 @@ def _panels(
 
 
 def _drawing(
-    comparison: SpectralValidation, label: str, title: str, caption: str, figure: Chart
+    comparison: Validation, label: str, title: str, caption: str, figure: Chart
 ) -> Drawing:
     return Drawing(
-        name=f"validation_{slug(comparison.state)}_{slug(label)}",
-        group=f"validation {comparison.state}",
+        name=f"validation_{slug(comparison.title)}_{slug(label)}",
+        group=f"validation {comparison.title}",
         title=title,
         caption=caption,
         figure=figure,
     )
+
+
+def _table_figure(comparison: TableValidation) -> Drawing:
+    """Spectra or RAOs of a table with those of the model."""
+    table = comparison.table
+    inside = np.isclose(comparison.omega, comparison.omega.clip(*table.omega[[0, -1]]))
+    given, hertz = table.omega / (2 * np.pi), comparison.omega[inside] / (2 * np.pi)
+
+    def panel(k: int, unit: str, factor: float) -> Panel:
+        name = comparison.channels[k].name
+        if name in table.raos:
+            values, unit = table.raos[name], f"{unit}/m"
+        else:
+            values, unit, factor = table.spectra[name], f"{squared(unit)}/Hz", 2 * np.pi * factor**2
+        model = comparison.curves[name][inside] * factor
+        curves = [
+            Curve(x=hertz, y=model, label="prediction"),
+            Curve(
+                x=given, y=values * factor, label="reference", colour=INK, width=3, marker="circle"
+            ),
+        ]
+        plot = Plot(curves=curves, y=linear_axis([0, model.max(), values.max() * factor]))
+        return Panel(
+            title=f"{panel_label(name)} [{unit}]", x=_hertz(given), plots=[plot], width=HALF
+        )
+
+    caption = f"Load case {comparison.title}. Drag is linearised in the sea state of the load case."
+    chart = _panels(comparison, list(comparison.curves), panel)
+    return _drawing(comparison, "table", "Prediction and reference table", caption, chart)
 
 
 def _records(comparison: SpectralValidation) -> str:
@@ -113,7 +149,7 @@ def _rao_figure(
 ) -> Drawing:
     """RAO magnitudes and phases with confidence bounds, and coherences."""
     estimate = comparison.estimate
-    inside = (estimate.frequency >= WHOLE_BAND[0]) & (estimate.frequency <= WHOLE_BAND[1])
+    inside = (estimate.frequency >= comparison.band[0]) & (estimate.frequency <= comparison.band[1])
     x = _hertz(estimate.frequency[inside])
 
     def panel(k: int, unit: str, factor: float) -> Panel:
@@ -130,12 +166,12 @@ def _rao_figure(
         )
 
     caption = (
-        f"Load case {comparison.state}: {_records(comparison)} of {comparison.duration:.0f} "
-        f"s, {estimate.averages:.0f} independent averages of {estimate.segment:g} s. Magnitude "
-        "√(Syy/Sηη) with 95 % bounds, phase of Sηy/Sηη, coherence γ²; the model seen through the "
-        "same window."
+        f"Load case {comparison.title}: {_records(comparison)} of {comparison.duration:.0f} s,"
+        f" {estimate.averages:.0f} independent averages of {estimate.segment:g} s. Magnitude"
+        " √(Syy/Sηη) with 95 % bounds, phase of Sηy/Sηη, coherence γ²; the model is smoothed with"
+        " the same window."
     )
-    title = f"RAOs against time series: {label}"
+    title = f"RAOs of the replay: {label}"
     return _drawing(comparison, label, title, caption, _panels(comparison, names, panel))
 
 
@@ -208,7 +244,9 @@ def _coherence(comparison: SpectralValidation, raos: ModelRaos, inside: np.ndarr
 def _spectra_figure(comparison: SpectralValidation, names: Sequence[str], label: str) -> Drawing:
     """Spectra with confidence bounds."""
     estimate = comparison.estimate
-    top = min(0.5 / comparison.step, 1.0)
+    top = min(
+        0.5 / comparison.step, (0.3 if comparison.kind == WAVES else 1) / comparison.time_scale
+    )
     inside = (estimate.frequency >= 1.5 / estimate.segment) & (estimate.frequency <= top)
     x = _hertz(estimate.frequency[inside])
 
@@ -217,11 +255,11 @@ def _spectra_figure(comparison: SpectralValidation, names: Sequence[str], label:
         return Panel(title=title, x=x, plots=[_spectrum(comparison, inside, k, factor)], width=HALF)
 
     caption = (
-        f"Load case {comparison.state}: {_records(comparison)} of {comparison.duration:.0f} "
-        f"s. Spectra with 95 % bounds ({estimate.degrees_of_freedom:.0f} degrees of freedom), the "
-        "prediction and the replay."
+        f"Load case {comparison.title}: {_records(comparison)} of {comparison.duration:.0f} "
+        f"s. Spectra with 95 % bounds ({estimate.degrees_of_freedom:.0f} degrees of freedom)."
     )
-    title = f"Wind and waves against time series: {label}"
+    title = f"Response spectra: {label}"
+    label += " spectra" * (comparison.kind == WAVES)
     return _drawing(comparison, label, title, caption, _panels(comparison, names, panel))
 
 
@@ -246,6 +284,8 @@ def _spectrum(comparison: SpectralValidation, inside: np.ndarray, k: int, factor
         Curve(x=f, y=waves, label="replay, waves alone", colour=GREEN, dash=DASHED, width=1.0),
         Curve(x=f, y=reference, label="reference", colour=INK, width=1.0),
     ]
+    if comparison.kind == WAVES:  # the replay has its own figure of RAOs
+        curves[1:4] = [Curve(x=f, y=predicted, label="prediction", width=2.0)]
     y = log_axis(reference, 5.5, headroom=30)
     return Plot(
         curves=curves,
@@ -257,10 +297,10 @@ def _spectrum(comparison: SpectralValidation, inside: np.ndarray, k: int, factor
 
 def _history_figure(comparison: SpectralValidation, names: Sequence[str]) -> Drawing:
     """Parts of the first record beside the model driven by the same waves."""
-    histories = comparison.histories
-    part = histories.time < histories.time[0] + WINDOW
+    histories, window = comparison.histories, WINDOW * comparison.time_scale
+    part = histories.time < histories.time[0] + window
     time = histories.time[part]
-    x = Axis(low=time[0], high=time[0] + WINDOW, label="Time [s]")
+    x = Axis(low=time[0], high=time[0] + window, label="Time [s]")
     shown = [("reference", histories.reference, INK, "")]
     if comparison.kind != WAVES and histories.phases is not None:
         shown.append(("model, phases of the reference", histories.phases, BLUE, ""))
@@ -281,7 +321,7 @@ def _history_figure(comparison: SpectralValidation, names: Sequence[str]) -> Dra
         return Panel(title=title, x=x, plots=[Plot(curves=curves, y=y, height=96)], width=FULL)
 
     caption = (
-        f"Load case {comparison.state}: first {WINDOW:.0f} s of the first record after the"
+        f"Load case {comparison.title}: first {window:.0f} s of the first record after the"
         " transient, deviations from the mean."
     )
     chart = _panels(comparison, names, panel)
@@ -304,7 +344,7 @@ def _distribution_figure(comparison: SpectralValidation, names: Sequence[str]) -
         plot = Plot(curves=curves, y=linear_axis([0, 0.45, density.max()]), height=90, note=note)
         return Panel(title=panel_label(channel.name), x=x, plots=[plot], width=HALF / 2)
 
-    caption = f"Load case {comparison.state}: densities of all records, and excess kurtosis."
+    caption = f"Load case {comparison.title}: densities of all records, and excess kurtosis."
     chart = _panels(comparison, names, panel)
     return _drawing(comparison, "distributions", "Distributions", caption, chart)
 

@@ -5,15 +5,13 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from functools import partial
 from html import escape
-from operator import attrgetter
 from pathlib import Path
-from typing import NamedTuple
+from textwrap import shorten
 
 import numpy as np
 
-from fowtio.alerts import ATTENTION, FAILED, PASSED, Verdict
+from fowtio.alerts import SIGNS, counted
 from fowtio.atomic import atomic_file
-from fowtio.formats.series.channels import ERROR
 from fowtio.report.document import (
     Block,
     Bullets,
@@ -22,29 +20,28 @@ from fowtio.report.document import (
     Document,
     Figures,
     Html,
+    Rows,
     Section,
     Sheet,
 )
 from fowtio.report.provenance import input_table, versions
 from fowtio.report.quantities import slug
+from fowtio.report.table import Table, columns
 from fowtio.report.workbook import Numbers
 from fowtio.results.inputs import input_files, repeat_command
 from fowtio.results.tables import conditions_label
+from fowtio.study.references import CALIBRATION, VALIDATION
 from fowtio.validation import tables
+from fowtio.validation.criteria import FAIL, REPLAY, Check, largest
 from fowtio.validation.figures import drawings, signed_percent
-from fowtio.validation.results import (
-    FAIL,
-    INCONCLUSIVE,
-    MEAN,
-    NOT_EVALUATED,
-    PASS,
-    SpectralValidation,
-    Validation,
-)
+from fowtio.validation.results import Case, SpectralValidation, Validation, as_flag
+from fowtio.validation.statements import COLOURS, CRITERIA, METHOD, headline, limits
 from fowtio.validation.study import StudyValidation
 
 MEANING = {
-    "prediction": "the result of fowtio run; nothing is taken from the reference",
+    "verdict": "pass, fail or inconclusive: the worst of the checks of all validation cases",
+    "passed": "true for pass, false for fail, otherwise null",
+    "prediction": "the result of fowtio run",
     "replay": (
         "the model with the inputs that replay_takes_from_reference lists; std_error, mean_error"
         " and the other statistics directly under a channel are those of the replay"
@@ -53,290 +50,181 @@ MEANING = {
     "from_state": "the name of prediction in version 0.3",
     "in_records": "the name of replay in version 0.3",
     "interval_in_records": (
-        "95 % interval of std_error, for what follows neither waves nor wind of the records"
+        "95 % interval of std_error, due to the response that is incoherent with the inputs"
     ),
     "interval": "95 % interval of prediction.std_error that the length of the records allows",
 }
-METHOD = (
-    (
-        "Prediction: the result of fowtio run, with nothing taken from the reference. The 95 %"
-        " interval is the sampling uncertainty of σ for a Gaussian process with the predicted"
-        " spectrum."
-    ),
-    (
-        "Replay: the model is driven by the recorded waves and, if the channels allow it, the"
-        " rotor-effective wind speed. This removes most of the sampling error, but also the error"
-        " of the wave and turbulence models. Each table lists what is taken from the reference."
-    ),
-    "σ error: standard deviation of the model over that of the reference, less one.",
-    (
-        "RAO and spectrum error: √(Σ(a − a_ref)²/Σ a_ref²) of amplitudes over 0.006 to 0.199 Hz,"
-        " for RAOs weighted by the energy of the response."
-    ),
-    (
-        "|H|₂ = √(Syy/Sηη) includes all energy, H₁ = Sηy/Sηη the part that follows the waves;"
-        " bounds after Bendat and Piersol."
-    ),
-    "The spectra of the model are seen through the same window as those of the reference.",
-    (
-        "Mean error: relative to the mean of the reference, or to its standard deviation where that"
-        " is larger."
-    ),
-    (
-        "Quadratic drag: the model without linearisation of the drag, driven by the waves of the"
-        " reference. Memory: besides, with the radiation kernel of HydroDyn, its length, step and"
-        " lag."
-    ),
-)
-_CHECKS = (
-    "Checked: signs, units, time axes, wave channels, wave height and period, lengths of the "
-    "records, missing "
-    "channels, repeated records."
-)
 _LEGEND = (
-    "Errors in per cent are followed by the tolerance. ✓ pass, ▲ inconclusive (the excess is within"
-    " the sampling uncertainty), ✕ fail; no sign: not evaluated. The prediction is the result of"
-    " fowtio run. The replay uses the recorded waves and wind."
+    "Each error in per cent is followed by its tolerance: ✓ pass, ▲ inconclusive, ✕ fail. An error"
+    " without a sign is excluded by the study."
 )
-_SIGNS = {  # sign, and its colour by that of verdicts
-    PASS: ("✓", PASSED),
-    INCONCLUSIVE: ("▲", ATTENTION),
-    FAIL: ("✕", FAILED),
-    NOT_EVALUATED: ("", ""),
-}
+_SIGNATURES = Table(
+    name="signatures",
+    title="Signatures",
+    columns=columns("Role | Name | Date | Signature"),
+    rows=tuple((role, "", "", "") for role in ("Prepared by", "Reviewed by", "Approved by")),
+)
 
 
-def validation_document(study: StudyValidation) -> Document:
-    """Return all comparisons and decay tests, with the spectra attached as CSV files."""
+def validation_document(study: StudyValidation, *, strict: bool = False) -> Document:
+    """Return the report of a validation. With `strict`, an inconclusive one gives exit status 3."""
     source, inputs = study.assembly.model.source, _inputs(study)
     assert source is not None  # references belong to a study file
+    fitted = study.cases(CALIBRATION)
+    cases = study.cases() + fitted
+    verdicts = [headline(study.cases()), *([headline(fitted, CALIBRATION)] if fitted else [])]
+    deck = f", OpenFAST deck {source.deck.path.name}" if source.deck else ""
     return Document(
         name="validation",
         title=source.study.title or source.study.path.stem,
         cover=Cover(
-            kind="Code-to-code validation against time-domain simulations",
-            origin=f"Study {source.study.path.name}",
+            kind="Validation report",
+            origin=f"Study {source.study.path.name}{deck}",
             commission=source.study.commission,
             lead=_lead(study),
-            verdicts=[_verdict(study)],
-            cards=cards(study),
+            verdicts=verdicts,
+            cards=_cards(study.cases()),
+            tables=[tables.summary(cases)],
             inputs=inputs,
             command=repeat_command(study.assembly, "validate", "validation"),
         ),
         alerts=study.alerts,
-        summary=list(_summary(study)),
-        sections=_sections(study),
+        summary=[*_summary(study, cases), *(f"{v.title}. {v.reason}" for v in verdicts[::-1])],
+        sections=_sections(study, cases),
         drawings=lambda: drawings(study.comparisons, study.decays),
-        sheets=_sheets(study, inputs),
+        sheets=_sheets(study, cases, inputs),
         attachments={
-            f"{slug(c.state)}_{c.kind}.csv": partial(_write_csv, tables.spectra_numbers(c))
+            f"{slug(c.title)}_{c.kind}.csv": partial(_write_csv, tables.spectra_numbers(c))
             for c in study.comparisons
             if isinstance(c, SpectralValidation)
         },
         data=_data(study),
-        passed=study.passed,
+        passed=study.passed if strict else study.verdict != FAIL,
     )
 
 
-def _summary(study: StudyValidation) -> Iterator[Block]:
-    for comparison in study.comparisons:
+def _validation_first(study: StudyValidation) -> list[Validation]:
+    return sorted(study.comparisons, key=lambda c: c.reference.use == CALIBRATION)
+
+
+def _summary(study: StudyValidation, cases: Sequence[Case]) -> Iterator[Block]:
+    for comparison in _validation_first(study):
         yield from comparison.tables
         yield tables.unmodelled(comparison)
-        yield tables.mapping(comparison).note
+        if names := ", ".join(comparison.unmatched):
+            yield f"Channels of the files that are not compared: {shorten(names, 300)}."
     yield tables.decay_table(study.decays)
-    yield tables.findings(study.comparisons, study.decays)
     yield from study.choice_tables
+    yield tables.findings(cases)
+    yield tables.summary(cases)
 
 
 def _lead(study: StudyValidation) -> str:
-    """Return in a sentence what was compared."""
-    cases = ", ".join(dict.fromkeys(c.state for c in study.comparisons))
-    parts = [f"the load cases {cases}"] if cases else []
-    parts += [f"{len(study.decays)} decay tests"] if study.decays else []
+    counts = {use: len(study.cases(use)) for use in (VALIDATION, CALIBRATION)}
+    cases = " and ".join(counted(n, f"{use} case") for use, n in counts.items() if n)
     return (
-        "Standard deviations, means, response amplitude operators and natural periods of the "
-        f"frequency-domain model beside time-domain simulations: {' and '.join(parts)}."
+        f"This report compares the frequency-domain model with reference data in {cases}. The"
+        " prediction is the result of fowtio run. The replay uses the recorded waves and wind."
     )
 
 
-def _verdict(study: StudyValidation) -> Verdict:
-    """Return whether all errors are within their tolerances."""
-    channels = [(c.state, v) for c in study.comparisons for v in c.channels]
-    failed = [f"{channel.name} in {case}" for case, channel in channels if not channel.passed]
-    failed += [f"decay of {d.channel}" for d in study.decays if not d.passed]
-    if failed:
-        reason = f"Failed: {', '.join(failed)}."
-        return Verdict(result=FAILED, title="Errors exceed their tolerances", reason=reason)
-    wrong = [
-        f"{c.state}: {f.subject} {f.text}."
-        for c in study.comparisons
-        for f in c.findings
-        if f.severity == ERROR
-    ]
-    if wrong:
-        return Verdict(
-            result=ATTENTION, title="The reference data have errors", reason=" ".join(wrong[:3])
-        )
-    return Verdict(
-        result=PASSED, title="No error exceeds its tolerance beyond the sampling uncertainty"
-    )
+def _largest_errors(cases: Sequence[Case]) -> dict[str, tuple[str, Check]]:
+    """Case and check with the largest error of the prediction, by quantity."""
+    titles = {c: case.title for case in cases for c in case.checks if c.stage != REPLAY}
+    quantities = dict.fromkeys(check.quantity for check in titles)
+    found = [largest(c for c in titles if c.quantity == quantity) for quantity in quantities]
+    return {check.quantity: (titles[check], check) for check in found if check}
 
 
-def cards(study: StudyValidation) -> list[Card]:
-    """Return the key numbers: verdicts, and the largest error of each comparison."""
-    verdicts = [v for c in study.comparisons for channel in c.channels for v in channel.verdicts]
-    verdicts += [PASS if d.passed else FAIL for d in study.decays]
-    inconclusive = verdicts.count(INCONCLUSIVE)
-    wrong = sum(f.severity == ERROR for c in study.comparisons for f in c.findings)
-    notes = [f"{inconclusive} inconclusive"] if inconclusive else []
-    notes.append(
-        f"{wrong} errors in the reference data" if wrong else "reference data without errors"
-    )
-    out = [
+def _cards(cases: Sequence[Case]) -> list[Card]:
+    return [
         Card(
-            label="Errors within their tolerance",
-            value=f"{verdicts.count(PASS)} of {len(verdicts)}",
-            note="; ".join(notes),
+            label=f"Largest error of a predicted {check.label}",
+            value=f"{signed_percent(check.error)} %",
+            note=f"{check.channel} in {title}: {check.verdict}",
         )
+        for title, check in _largest_errors(cases).values()
     ]
-    for comparison in study.comparisons:
-        quantity = "mean" if comparison.kind == MEAN else "σ"
-        field = "mean_error" if comparison.kind == MEAN else "std_error"
-        errors = {c.name: getattr(c.prediction, field) for c in comparison.channels if c.verdicts}
-        if errors:
-            label = f"Largest error of the predicted {quantity}, {comparison.state}"
-            out.append(_largest(label, errors, 1))
-    if study.decays:
-        errors = {d.channel: d.period_error for d in study.decays}
-        out.append(_largest("Largest error of a decay period", errors, 2))
-    return out
 
 
-def _largest(label: str, errors: dict[str, float], decimals: int) -> Card:
-    """Card of the largest of some errors."""
-    name = max(errors, key=lambda n: abs(errors[n]))
-    return Card(label=label, value=f"{signed_percent(errors[name], decimals)} %", note=name)
-
-
-def _sections(study: StudyValidation) -> list[Section]:
-    comparisons, decays = study.comparisons, study.decays
+def _sections(study: StudyValidation, cases: Sequence[Case]) -> list[Section]:
+    comparisons, decays = _validation_first(study), study.decays
     options = study.assembly.model.options
     settings = (
-        f"Drag model {options.drag_model}; excitation below the data "
-        f"{options.low_frequency_excitation}; "
-        f"wind {options.wind_spectrum}, {options.wind_averaging}."
+        f"The model uses DragModel {options.drag_model}, LowFreqExctn"
+        f" {options.low_frequency_excitation}, WindSpectrum {options.wind_spectrum} and"
+        f" WindAveraging {options.wind_averaging}."
     )
-    findings = tables.findings(comparisons, decays) or "No remarks."
     return [
+        Section("Acceptance criteria", [Bullets("", CRITERIA)], fold=[tables.all_checks(cases)]),
+        Section("Limits of this validation", [Bullets("", limits(study))]),
         Section(
-            "Overview",
-            (_LEGEND, Html(_verdict_table(study))),
-            fold=(tables.overview(comparisons, decays),),
+            "Reference data",
+            [tables.findings(cases) or "No fault was found in the reference data."],
         ),
-        Section("Checks of the reference data", (_CHECKS, findings)),
         *(_case_section(study, comparison) for comparison in comparisons),
         Section("Decay tests", (tables.decay_table(decays), Figures(group="decays"))),
         Section("Options of the study", study.choice_tables),
-        Section("Method", (tables.settings(comparisons), settings, Bullets("", METHOD))),
+        Section("Method", (Bullets("", METHOD), settings), fold=[tables.settings(comparisons)]),
+        Section("Review", [_SIGNATURES]),
     ]
 
 
 def _case_section(study: StudyValidation, comparison: Validation) -> Section:
-    case = study.assembly.named_case(comparison.state)
-    unmodelled = tables.unmodelled(comparison)
-    drawn = Figures(group=f"validation {comparison.state}") if comparison.kind != MEAN else None
-    bands = [tables.bands(comparison)] if comparison.kind != MEAN else []
-    return Section(
-        f"{comparison.state}: {tables.KINDS[comparison.kind]}",
-        (f"{conditions_label(case)}.", *comparison.tables, drawn, unmodelled),
-        fold=(*bands, tables.mapping(comparison)),
-    )
+    conditions = ("Conditions", conditions_label(study.assembly.named_case(comparison.state)))
+    content = [
+        Rows("", [conditions, *tables.provenance(comparison)]),
+        Html(_verdict_table(comparison.checks)),
+        _LEGEND,
+        *comparison.tables,
+        Figures(group=f"validation {comparison.title}"),
+        tables.unmodelled(comparison),
+    ]
+    title = f"{comparison.reference.use.capitalize()} case {comparison.title}: {comparison.verdict}"
+    return Section(title, content, fold=tables.details(comparison))
 
 
-class _Light(NamedTuple):
-    """An error with its tolerance and verdict."""
-
-    error: float
-    tolerance: float | None
-    verdict: str
-
-
-def _verdict_table(study: StudyValidation) -> str:
-    """The verdicts as an HTML table: a row for every channel, a coloured cell for every error."""
-    columns = list(_verdict_columns(study))
-    channels = dict.fromkeys(name for *_, cells in columns for name in cells)
-    spans = {heading: [c[0] for c in columns].count(heading) for heading, *_ in columns}
-    first = "".join(f'<th class="n" colspan="{n}">{escape(h)}</th>' for h, n in spans.items())
-    second = "".join(f'<th class="n">{escape(label)}</th>' for _, label, _ in columns)
+def _verdict_table(checks: Sequence[Check]) -> str:
+    """The checks as an HTML table, with a row for each channel."""
+    cells = {(c.channel, c.stage, c.label): c for c in checks}
+    keys = sorted(dict.fromkeys(key[1:] for key in cells), key=lambda key: key[0] == REPLAY)
+    head = "".join(f'<th class="n">{stage.capitalize()}<br>{label}</th>' for stage, label in keys)
     body = ""
-    for name in channels:
-        row = "".join(_cell(cells.get(name)) for *_, cells in columns)
+    for name in dict.fromkeys(c.channel for c in checks if not c.negligible):
+        row = "".join(_cell(cells.get((name, *key))) for key in keys)
         body += f"<tr><td class='s'>{escape(name)}</td>{row}</tr>"
     return (
-        f"<div class='table lights'><table><thead><tr><th></th>{first}</tr>"
-        f"<tr><th>Channel</th>{second}</tr></thead><tbody>{body}</tbody></table></div>"
+        f"<div class='table lights'><table><thead><tr><th>Channel</th>{head}</tr></thead>"
+        f"<tbody>{body}</tbody></table></div>"
     )
 
 
-def _verdict_columns(study: StudyValidation) -> Iterator[tuple[str, str, dict[str, _Light]]]:
-    """Yield comparison, quantity and the errors by channel of every column with a verdict."""
-    quantities = {
-        "σ, prediction": ("prediction.std_error", "std", "prediction_verdict"),
-        "σ, replay": ("std_error", "std", "std_verdict"),
-        "σ, same waves": ("std_error_quadratic_drag", "same_waves", "same_waves_verdict"),
-        "mean": ("mean_error", "mean", "mean_verdict"),
-        "RAO": ("rao_error", "rao", "rao_verdict"),
-    }
-    for comparison in study.comparisons:
-        for label, (error, tolerance, verdict) in quantities.items():
-            cells = {
-                c.name: _Light(
-                    attrgetter(error)(c), getattr(c.tolerance, tolerance), getattr(c, verdict)
-                )
-                for c in comparison.channels
-                if np.isfinite(attrgetter(error)(c))
-            }
-            if cells and (
-                tolerance == "std" or any(c.verdict != NOT_EVALUATED for c in cells.values())
-            ):
-                yield tables.title(comparison), label, cells
-    if study.decays:
-        cells = {
-            d.channel: _Light(d.period_error, d.tolerance, PASS if d.passed else FAIL)
-            for d in study.decays
-        }
-        yield "decay", "period", cells
-
-
-def _cell(light: _Light | None) -> str:
-    if light is None:
-        return "<td class='n'></td>"
-    allowed = f"{100 * light.tolerance:g}" if light.tolerance else "–"
-    sign, kind = _SIGNS[light.verdict]
+def _cell(check: Check | None) -> str:
+    if check is None or check.negligible:
+        return f"<td class='n'><small>{check.reason if check else ''}</small></td>"
+    allowed = "–" if check.tolerance is None else f"{100 * check.tolerance:g}"
+    colour = COLOURS.get(check.verdict, "")
     return (
-        f"<td class='n' title='{light.verdict}'>"
-        f"<span class='{kind}'><b>{sign}</b></span> {signed_percent(light.error, 2)} "
-        f"<small>{allowed}</small></td>"
+        f"<td class='n' title='{check.verdict}'><span class='{colour}'><b>{SIGNS.get(colour, '')}"
+        f"</b></span> {signed_percent(check.error)} <small>{allowed}</small></td>"
     )
 
 
-def _sheets(study: StudyValidation, inputs: Sequence[Path]) -> list[Sheet]:
-    comparisons, decays = study.comparisons, study.decays
+def _sheets(study: StudyValidation, cases: Sequence[Case], inputs: Sequence[Path]) -> list[Sheet]:
     sheets: list[Sheet] = [
-        ("Overview", [tables.overview(comparisons, decays)]),
-        ("Reference data", [tables.findings(comparisons, decays)]),
+        ("Overview", [tables.summary(cases)]),
+        ("Checks", [tables.all_checks(cases)]),
+        ("Reference data", [tables.findings(cases)]),
     ]
-    for comparison in comparisons:
-        bands = tables.bands(comparison) if comparison.kind != MEAN else None
-        sheet = [*comparison.tables, tables.unmodelled(comparison), bands]
-        sheets.append((tables.title(comparison), [*sheet, tables.mapping(comparison)]))
-        if isinstance(comparison, SpectralValidation):
-            sheets.append((f"{comparison.state} numbers", tables.spectra_numbers(comparison)))
+    for c in _validation_first(study):
+        sheets.append((c.title, [*c.tables, tables.unmodelled(c), *tables.details(c)]))
+        if isinstance(c, SpectralValidation):
+            sheets.append((f"{c.title} numbers", tables.spectra_numbers(c)))
     return [
         *sheets,
-        ("Decay tests", [tables.decay_table(decays)]),
+        ("Decay tests", [tables.decay_table(study.decays)]),
         ("Options", study.choice_tables),
-        ("Settings", [tables.settings(comparisons), versions()]),
+        ("Settings", [tables.settings(study.comparisons), versions()]),
         ("Files", [input_table(inputs)]),
     ]
 
@@ -362,7 +250,15 @@ def _data(study: StudyValidation) -> dict:
         "units": {"errors": "fraction", "segment": "s", "prediction_duration": "s"},
         "meaning": MEANING,
         "channels": references[0]["channels"] if references else {},
-        "passed": study.passed,
+        "verdict": study.verdict,
+        "passed": as_flag(study.verdict),
+        "headline": headline(study.cases()).reason,
+        "largest_errors": {
+            quantity: {"case": title, "channel": check.channel, "error": check.error}
+            for quantity, (title, check) in _largest_errors(study.cases()).items()
+        },
+        "criteria": CRITERIA,
+        "limits": limits(study),
         "references": references,
         "decays": {d.channel: d for d in study.decays},
         **(choices if study.choice_tables else {}),
@@ -374,10 +270,14 @@ def _reference(comparison: Validation) -> dict:
     return {
         "state": comparison.state,
         "kind": comparison.kind,
-        "passed": comparison.passed,
-        "tolerance": comparison.tolerance,
+        "use": comparison.reference.use,
+        "verdict": comparison.verdict,
+        "passed": as_flag(comparison.verdict),
+        "tolerance": comparison.reference.tolerance,
+        "provenance": dict(tables.provenance(comparison)),
         "files": comparison.files,
         "channels": {c.name: c for c in comparison.channels},
+        "constant_channels": {c.name: c for c in comparison.constant},
         "channels_without_counterpart": comparison.unmatched,
         "channels_missing": comparison.missing,
         "findings": comparison.findings,

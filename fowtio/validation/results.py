@@ -2,25 +2,61 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import dataclass, fields
 from operator import attrgetter
+from typing import NamedTuple
 
 import numpy as np
 
 from fowtio.alerts import Alert
-from fowtio.formats.series.channels import ERROR, Finding
+from fowtio.formats.series.channels import ERROR, FileChannel, Finding
+from fowtio.formats.series.spectra import FrequencyTable
 from fowtio.report.table import Table
-from fowtio.study.references import Tolerance
+from fowtio.study.references import Reference, Tolerance
+from fowtio.validation.criteria import FAIL, INCONCLUSIVE, PASS, PREDICTION, REPLAY, Check, worst
 from fowtio.validation.replay.responses import Replay
-from fowtio.validation.unmodelled import UnmodelledTerms
+from fowtio.validation.replay.unmodelled import UnmodelledTerms
 from model.describe import brief_repr, internal, quantity, reported
 from model.timeseries.estimation import Estimate
 
-PASS, INCONCLUSIVE, FAIL, NOT_EVALUATED = "pass", "inconclusive", "fail", "not evaluated"
-WAVES, SPECTRA, MEAN = "waves", "spectra", "mean"  # kinds of comparison
+WAVES, SPECTRA, STATISTICS, MEAN, TABLE = "waves", "spectra", "statistics", "mean", "table"
 HISTOGRAM_EDGES = np.linspace(-5, 5, 51)  # standard deviations
 NAN = float("nan")
 _UNIT = "unit of the channel"
+
+
+class Case(NamedTuple):
+    """A reference or decay test as the verdict sees it; `use` is "validation" or "calibration"."""
+
+    title: str
+    use: str
+    checks: tuple[Check, ...]
+    findings: tuple[Finding, ...]
+
+    @property
+    def has_errors(self) -> bool:
+        """Whether the reference data have an error."""
+        return any(finding.severity == ERROR for finding in self.findings)
+
+
+def verdict_of(cases: Sequence[Case]) -> str:
+    """Return the worst verdict: FAIL with an error in the data, INCONCLUSIVE without any check."""
+    if any(case.has_errors for case in cases):
+        return FAIL
+    return worst((check.verdict for case in cases for check in case.checks), INCONCLUSIVE)
+
+
+def as_flag(verdict: str) -> bool | None:
+    """Return the JSON value `passed` of a verdict."""
+    return {PASS: True, FAIL: False}.get(verdict)
+
+
+def _verdict_on(**wanted: str) -> reported:
+    """The worst verdict of the checks with these attributes, as a property."""
+    return reported(
+        lambda self: worst(c.verdict for c in self.checks if wanted.items() <= vars(c).items())
+    )
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -62,7 +98,7 @@ class ChannelErrors:
 class ChannelComparison(ChannelErrors):
     """One channel of the model against the reference.
 
-    The figures of `ChannelErrors` are those of the replay.
+    The figures of `ChannelErrors` are those of the replay, or of the prediction without one.
     Errors are fractions of the reference; NaN where a figure does not apply. `docs/validate.md`
     defines them.
 
@@ -77,9 +113,11 @@ class ChannelComparison(ChannelErrors):
         allows.
     record_bias : float
         The `prediction.std_error` of a perfect model, because a record omits slower variations.
+    equivalent_interval, step_bias : float
+        The same two for the DEL; the bias is due to peaks between the samples.
     interval_in_records : float
-        The same of `std_error` of a turbine in operation: for the part that follows neither waves
-        nor wind of the records.
+        The interval of `std_error` of a turbine in operation: for the part that follows neither
+        waves nor wind of the records.
     std_error_hub_wind : float
         Error with the load case's wind scaled to that of the records at the hub.
     std_error_same_waves : float
@@ -89,7 +127,7 @@ class ChannelComparison(ChannelErrors):
     scatter : float
         Scatter of the reference from seed to seed.
     mean_error_rest, mean_interval : float
-        Error of the mean at the position at rest; half width of the 95 % interval of the seeds.
+        Error of the mean at the position at rest; half width of the 95 % interval of the mean.
     rao_error : float
         Error of the amplitudes, weighted by energy, over the whole band.
     rao_error_same_waves, rao_error_quadratic_drag, rao_error_memory : float
@@ -112,8 +150,8 @@ class ChannelComparison(ChannelErrors):
         Of the reference with a series of the model's amplitudes and the reference's phases.
     correlation_same_waves : float
         Of the reference with the model driven by its waves (and rotor wind).
-    std_verdict, same_waves_verdict, prediction_verdict, mean_verdict, rao_verdict : str
-        PASS, INCONCLUSIVE, FAIL or NOT_EVALUATED.
+    checks : tuple of Check
+        The errors with their tolerances, from which all verdicts follow.
     """
 
     name: str = internal()
@@ -122,6 +160,8 @@ class ChannelComparison(ChannelErrors):
     prediction: ChannelErrors
     in_each_record: tuple[ChannelErrors, ...] = ()
     record_bias: float = 0.0
+    step_bias: float = 0.0
+    equivalent_interval: float = NAN
     interval: float = NAN
     interval_in_records: float = NAN
     std_error_hub_wind: float = NAN
@@ -129,7 +169,7 @@ class ChannelComparison(ChannelErrors):
     std_error_quadratic_drag: float = quantity(key="std_error_nonlinear", default=NAN)
     std_error_memory: float = NAN
     scatter: float = NAN
-    mean_error_rest: float
+    mean_error_rest: float = NAN
     mean_interval: float = NAN
     rao_error: float = NAN
     rao_error_same_waves: float = NAN
@@ -147,11 +187,7 @@ class ChannelComparison(ChannelErrors):
     correlation: float = NAN
     correlation_same_waves: float = NAN
     tolerance: Tolerance = internal()
-    std_verdict: str = NOT_EVALUATED
-    same_waves_verdict: str = NOT_EVALUATED
-    prediction_verdict: str = NOT_EVALUATED
-    mean_verdict: str = NOT_EVALUATED
-    rao_verdict: str = NOT_EVALUATED
+    checks: tuple[Check, ...] = ()
 
     @reported
     def replay(self) -> ChannelErrors:
@@ -164,27 +200,18 @@ class ChannelComparison(ChannelErrors):
     std_error_state = reported(attrgetter("prediction.std_error"))
     state_verdict = reported(attrgetter("prediction_verdict"))
 
-    @property
-    def verdicts(self) -> list[str]:
-        """Verdicts on everything that has a tolerance."""
-        verdicts = (
-            self.std_verdict,
-            self.same_waves_verdict,
-            self.prediction_verdict,
-            self.mean_verdict,
-            self.rao_verdict,
-        )
-        return [v for v in verdicts if v != NOT_EVALUATED]
+    verdict = _verdict_on()
+    prediction_verdict = _verdict_on(stage=PREDICTION)
+    replay_verdict = _verdict_on(stage=REPLAY)
+    std_verdict = _verdict_on(stage=REPLAY, quantity="std")
+    mean_verdict = _verdict_on(quantity="mean")
+    rao_verdict = _verdict_on(quantity="rao")
+    same_waves_verdict = _verdict_on(quantity="same_waves")
 
     @reported
-    def verdict(self) -> str:
-        """The worst verdict."""
-        return next((v for v in (FAIL, INCONCLUSIVE, PASS) if v in self.verdicts), NOT_EVALUATED)
-
-    @reported
-    def passed(self) -> bool:
-        """Whether nothing is outside its tolerance."""
-        return self.verdict != FAIL
+    def passed(self) -> bool | None:
+        """True for a pass, False for a fail, otherwise None."""
+        return as_flag(self.verdict)
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -217,14 +244,18 @@ class Validation:
     Attributes
     ----------
     kind : str
-        WAVES (RAOs in one long-crested sea), SPECTRA (wind or several headings) or MEAN (nothing
-        moves).
-    files : tuple of str
-        Time series.
-    tolerance : float
-        On standard deviations of channels without a tolerance of their own.
-    discard, duration, step : float
-        Transient, length of the shortest record after it, time step [s].
+        WAVES (one long-crested sea), SPECTRA (wind or several headings), STATISTICS (no replay),
+        MEAN (no waves or turbulence) or TABLE (spectra or RAOs).
+    channels, constant : tuple of ChannelComparison
+        Channels that vary in the reference, and those of which only the mean is compared.
+    description, origins
+        Header of the first file, and its columns by channel.
+    duration, step : float
+        Length of the shortest record after its transient, and time step [s].
+    time_scale : float
+        Factor on time constants, 1 at full scale.
+    suffix : str
+        Distinguishes several references of one load case.
     unmatched, missing : tuple of str
         Channels of the files that are not compared, and of the model that the files do not have.
     findings : tuple of Finding
@@ -241,10 +272,14 @@ class Validation:
     kind: str
     files: tuple[str, ...]
     channels: tuple[ChannelComparison, ...]
-    tolerance: float
-    discard: float
-    duration: float
-    step: float
+    constant: tuple[ChannelComparison, ...] = ()
+    reference: Reference
+    description: str
+    origins: dict[str, FileChannel]
+    duration: float = NAN
+    step: float = NAN
+    time_scale: float = 1.0
+    suffix: str = ""
     unmatched: tuple[str, ...]
     missing: tuple[str, ...]
     findings: tuple[Finding, ...]
@@ -259,11 +294,40 @@ class Validation:
         return "\n".join(table._repr_html_() for table in self.tables)
 
     @property
+    def title(self) -> str:
+        """Name in reports."""
+        return self.state + self.suffix
+
+    @property
+    def checks(self) -> tuple[Check, ...]:
+        """The checks of all channels."""
+        return tuple(check for c in (*self.channels, *self.constant) for check in c.checks)
+
+    @property
+    def case(self) -> Case:
+        """What the verdict depends on."""
+        return Case(self.title, self.reference.use, self.checks, self.findings)
+
+    @property
+    def verdict(self) -> str:
+        """One of "pass", "fail" and "inconclusive"."""
+        return verdict_of([self.case])
+
+    @property
     def passed(self) -> bool:
-        """Whether every channel is within its tolerances and the reference data have no error."""
-        return all(c.passed for c in self.channels) and not any(
-            f.severity == ERROR for f in self.findings
-        )
+        """Whether the verdict is a pass."""
+        return self.verdict == PASS
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class TableValidation(Validation):
+    """A comparison with a table; `curves` are the model's PSDs or RAOs (n,) at `omega` [rad/s]."""
+
+    table: FrequencyTable
+    omega: np.ndarray
+    curves: dict[str, np.ndarray]
+
+    __repr__ = brief_repr
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -281,7 +345,9 @@ class SpectralValidation(Validation):
     histograms : (b, c) array
         Densities of the reference over HISTOGRAM_EDGES.
     unmodelled : tuple of UnmodelledTerms
-        Damping and stiffness that the linear model does not have.
+        Damping and stiffness that were shown to improve the prediction.
+    band : (float, float)
+        Range of the RAO or spectrum errors [Hz].
     narrowest : float
         Smallest half-power width of a resonance [Hz].
     wave_error, wind_error, rotor_wind_error : float
@@ -295,6 +361,7 @@ class SpectralValidation(Validation):
     histograms: np.ndarray
     histories: Histories
     unmodelled: tuple[UnmodelledTerms, ...]
+    band: tuple[float, float]
     narrowest: float
     wave_error: float
     wind_error: float

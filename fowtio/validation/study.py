@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from collections import Counter
+from dataclasses import dataclass, replace
+from math import inf
 
 from fowtio.alerts import Alert, by_severity, concerning, require_plausible
 from fowtio.analysis.assembly import Assembly, assemble_study
@@ -10,6 +12,7 @@ from fowtio.checks import assembly_alerts
 from fowtio.errors import CaseError, Problem
 from fowtio.report.table import Table
 from fowtio.study.case import Study
+from fowtio.study.references import CALIBRATION, VALIDATION, Reference
 from fowtio.validation.choices import (
     DragComparison,
     TowerComparison,
@@ -18,8 +21,10 @@ from fowtio.validation.choices import (
     compare_tower_loads,
 )
 from fowtio.validation.comparison import validate
+from fowtio.validation.criteria import PASS
 from fowtio.validation.decay import DecayComparison, compare_decay
-from fowtio.validation.results import WAVES, Validation
+from fowtio.validation.results import WAVES, Case, Validation, verdict_of
+from fowtio.validation.tables import channel_tables
 from model.describe import brief_repr
 
 
@@ -41,10 +46,28 @@ class StudyValidation:
 
     __repr__ = brief_repr
 
+    def __post_init__(self) -> None:
+        numbered, count = [], Counter[str]()
+        for c in self.comparisons:
+            count[c.state] += 1
+            c = replace(c, suffix=f" ({count[c.state]})" if count[c.state] > 1 else "")
+            numbered.append(replace(c, tables=channel_tables(c)))
+        object.__setattr__(self, "comparisons", tuple(numbered))
+
+    def cases(self, use: str = VALIDATION) -> list[Case]:
+        """Return the references and decay tests of validation or of calibration."""
+        every = [c.case for c in self.comparisons] + [d.case for d in self.decays]
+        return [case for case in every if case.use == use]
+
+    @property
+    def verdict(self) -> str:
+        """The verdict on the validation cases: "pass", "fail" or "inconclusive"."""
+        return verdict_of(self.cases())
+
     @property
     def passed(self) -> bool:
-        """Whether everything is within its tolerance and the reference data have no error."""
-        return all(c.passed for c in self.comparisons) and all(d.passed for d in self.decays)
+        """Whether the verdict is a pass."""
+        return self.verdict == PASS
 
     @property
     def alerts(self) -> tuple[Alert, ...]:
@@ -81,7 +104,7 @@ def validate_study(
     assembly = assemble_study(study)
     require_plausible(assembly_alerts(assembly))
     comparisons = tuple(
-        validate(assembly, reference, quadratic_drag=quadratic_drag)
+        validate(assembly, _with_use(reference, study), quadratic_drag=quadratic_drag)
         for reference in study.references
     )
     decays = tuple(compare_decay(assembly, d) for d in study.decays)
@@ -95,3 +118,13 @@ def validate_study(
         drag_models=compare_drag_models(assembly, in_waves[0]) if in_waves else (),
         tower_loads=tuple(row for c in comparisons for row in compare_tower_loads(assembly, c)),
     )
+
+
+def _with_use(reference: Reference, study: Study) -> Reference:
+    """A reference that shares data with a calibration case is a calibration case too."""
+    for other in (r for r in study.references if r.use == CALIBRATION):
+        (a, b), (c, d) = (r.window or (-inf, inf) for r in (reference, other))
+        same = set(other.files) & set(reference.files) and other.sheet == reference.sheet
+        if same and max(a, c) < min(b, d):
+            return replace(reference, use=CALIBRATION)
+    return reference

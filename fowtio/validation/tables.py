@@ -3,109 +3,161 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
+from functools import partial
 from operator import attrgetter
 from pathlib import Path
+from textwrap import shorten
 from typing import Any
 
 import numpy as np
 
-from fowtio.report.quantities import LOAD_UNITS, channel_label, display_unit, dof_label
+from fowtio.formats.series.record import file_name
+from fowtio.report.quantities import channel_label, display_unit, dof_label
 from fowtio.report.table import Table, columns, table_of
 from fowtio.report.workbook import Numbers
+from fowtio.validation.criteria import FAIL, INCONCLUSIVE, PASS, PREDICTION, REPLAY, largest, worst
 from fowtio.validation.decay import DecayComparison
-from fowtio.validation.replay.closed_loop import TRANSIENT
 from fowtio.validation.results import (
-    FAIL,
     MEAN,
-    PASS,
-    SPECTRA,
+    TABLE,
     WAVES,
+    Case,
     ChannelComparison,
-    ChannelErrors,
     SpectralValidation,
     Validation,
+    verdict_of,
 )
-from model.timeseries.errors import BANDS, WHOLE_BAND
+from model.timeseries.errors import BANDS
 
-KINDS = {WAVES: "RAOs", SPECTRA: "spectra", MEAN: "means"}
 Cells = Mapping[str, Callable[[Any], Any]]  # heading of a column, and its cell for an item
-_SPECTRAL_DEL = "The DEL at 1 Hz (Dirlik) is compared with rainflow counting of the records."
-_AT_RANDOM = (
-    " The 95 % interval is due to the response that is incoherent with the recorded waves and wind."
-)
-_COUNTED = (
-    "The DEL at 1 Hz is computed by rainflow counting. The initial transient is omitted:"
-    f" {TRANSIENT:.0f} s, or one surge period if that is longer."
-)
+_COUNTED = "The initial transient of the replay, at least one surge period, is omitted."
 _CHANNEL: Cells = {"Channel": lambda c: c.name, "Unit": lambda c: display_unit(c.unit)[0]}
-_VERDICT: Cells = {"Verdict": lambda c: c.verdict}
 
 
-def title(comparison: Validation) -> str:
-    """Return load case and kind of a comparison."""
-    return f"{comparison.state}, {KINDS[comparison.kind]}"
-
-
-def overview(comparisons: Sequence[Validation], decays: Sequence[DecayComparison] = ()) -> Table:
-    """Return all evaluated errors with their tolerances and verdicts."""
+def summary(cases: Sequence[Case]) -> Table:
+    """Return the verdict and the largest error of each case."""
     rows = []
-    for comparison in comparisons:
-        for c in comparison.channels:
-            allowed = c.tolerance
-            values = (
-                c.prediction.std_error,
-                c.interval,
-                c.std_error,
-                allowed.std,
-                c.mean_error if allowed.mean else None,
-                allowed.mean,
-                c.rao_error,
-                allowed.rao,
-                None,
-                None,
-            )
-            rows.append((title(comparison), c.name, c.verdict, *map(_in_percent, values)))
-    for d in decays:
-        period = (*[None] * 8, d.period_error, d.tolerance)
-        name = f"decay, {d.wind_speed:g} m/s"
-        rows.append((name, d.channel, _passed(d), *map(_in_percent, period)))
-    note = (
-        "Errors are relative to the reference. Pass: within the tolerance of the study."
-        " Inconclusive: the excess is within the sampling uncertainty. Not evaluated: there is no"
-        " tolerance, or the records are too short. Mean and RAO errors are those of the replay."
-    )
+    for case in cases:
+        counts = [
+            float(sum(c.verdict == v for c in case.checks)) for v in (PASS, INCONCLUSIVE, FAIL)
+        ]
+        errors: list[float | str | None] = []
+        for replay in (False, True):
+            c = largest(c for c in case.checks if (c.stage == REPLAY) == replay)
+            errors += [100 * c.error, f"{c.label} {c.channel}"] if c else [None, ""]
+        verdict = verdict_of([case]) + " (reference data)" * case.has_errors
+        rows.append((case.title, case.use, verdict, *counts, *errors))
     headings = columns(
-        "Comparison | Channel | Verdict | σ error, prediction [%] | 95 % interval [±%:.1f]",
-        "σ error, replay [%] | σ allowed [%:.1f]",
-        "mean error [%] | mean allowed [%:.1f] | RAO error [%] | RAO allowed [%:.1f]",
-        "period error [%] | period allowed [%:.1f]",
+        "Case | Use | Verdict | Pass [:.0f] | Inconclusive [:.0f] | Fail [:.0f]",
+        "Largest error, prediction [%:.1f] | Predicted quantity",
+        "Largest error, replay [%:.1f] | Replayed quantity",
     )
-    return Table(name="overview", title="All errors", columns=headings, rows=tuple(rows), note=note)
+    return Table(name="summary", title="Verdicts by case", columns=headings, rows=tuple(rows))
+
+
+def all_checks(cases: Sequence[Case]) -> Table:
+    """Return every error with its tolerance, uncertainty and verdict."""
+    rows = [
+        (
+            *(case.title, case.use, c.stage, c.channel, c.label),
+            *map(
+                _in_percent, [None] * 3 if c.negligible else (c.error, c.tolerance, c.uncertainty)
+            ),
+            *(c.verdict, c.reason),
+        )
+        for case in cases
+        for c in sorted(case.checks, key=lambda check: check.stage == REPLAY)
+    ]
+    headings = columns(
+        "Case | Use | Stage | Channel | Quantity | Error [%:.1f] | Tolerance [%:.1f]",
+        "Uncertainty [±%:.1f] | Verdict | Reason",
+    )
+    return Table(name="checks", title="All checks", columns=headings, rows=tuple(rows))
 
 
 def channel_tables(comparison: Validation) -> tuple[Table, ...]:
     """Return the statistics of every channel: first the prediction, then the replay."""
+    taken = "only the wave spectrum" if comparison.reference.gives_spectrum else "nothing"
+    note = f"These are the results of fowtio run; {taken} is taken from the reference."
+    if comparison.kind == MEAN:
+        note = "The model is in static equilibrium, without waves and turbulence."
+    if comparison.kind == TABLE:
+        note = "Both statistics are those of the frequency range of the table."
+    else:
+        note += " A mean error is relative to σ if σ exceeds the mean."
+        note += " Means are relative to the zero of the records." * bool(comparison.reference.zero)
+    found = _statistics(comparison, PREDICTION, f"{note} Negligible values have no error.")
     if not isinstance(comparison, SpectralValidation):
-        return _mean_tables(comparison)
-    replay = _wave_tables if comparison.kind == WAVES else _wind_tables
-    return (_prediction(comparison), _predicted_loads(comparison), *replay(comparison))
+        return (found,)
+    note = f"The replay takes from the reference: {'; '.join(comparison.replay.from_reference)}."
+    return found, _statistics(comparison, REPLAY, note + f" {_COUNTED}" * comparison.in_operation)
 
 
-def _wave_tables(comparison: SpectralValidation) -> tuple[Table, ...]:
-    """Standard deviations and RAOs in one long-crested sea."""
-    deviations = {
-        **_CHANNEL,
-        "σ model [:.4f]": _displayed("std"),
-        "σ reference [:.4f]": _displayed("std_reference"),
+def _statistics(comparison: Validation, stage: str, note: str) -> Table:
+    """Values, errors and verdicts of one stage, taken from its checks."""
+    checks = {(c.channel, c.quantity): c for c in comparison.checks if c.stage == stage}
+
+    def error(quantity: str, channel: ChannelComparison) -> float | None:
+        check = checks.get((channel.name, quantity))
+        return None if check is None or check.negligible else _in_percent(check.error)
+
+    def verdict(channel: ChannelComparison) -> str:
+        own = [c for c in channel.checks if c.stage == stage and not c.negligible]
+        found = worst(c.verdict for c in own)
+        labels = [c.label for c in own if c.verdict == found]
+        return found + f": {', '.join(labels)}" * (len(labels) < len(own)) if own else "negligible"
+
+    cells = dict(_CHANNEL)
+    for quantity, label in {c.quantity: c.label for c in checks.values()}.items():
+        if quantity in ("mean", "std"):
+            cells[f"{label} model [:.3f]"] = _displayed(f"{stage}.{quantity}")
+            cells[f"{label} reference [:.3f]"] = _displayed(f"{stage}.{quantity}_reference")
+        cells[f"{label} error [%:.1f]"] = partial(error, quantity)
+    constant = [c for c in comparison.constant if verdict(c) != "negligible"]
+    heading = f"{comparison.reference.use.capitalize()} case {comparison.title}: {stage}"
+    rows = (*comparison.channels, *constant)
+    return table_of(f"validation_{stage}", heading, rows, cells | {"Verdict": verdict}, note)
+
+
+def details(comparison: Validation) -> list[Table | None]:
+    """Return the tables that explain errors, but do not enter the verdict."""
+    found = [None if comparison.kind in (MEAN, TABLE) else _predicted_loads(comparison)]
+    if isinstance(comparison, SpectralValidation):
+        found += [_variants(comparison), _each_record(comparison), _bands(comparison)]
+        found += [_raos(comparison)] if comparison.kind == WAVES else []
+    return [*found, _mapping(comparison)]
+
+
+def _varying(comparison: Validation) -> list[ChannelComparison]:
+    small = {c.channel for c in comparison.checks if c.negligible and c.quantity == "std"}
+    return [c for c in comparison.channels if c.name not in small]
+
+
+def _variants(comparison: SpectralValidation) -> Table:
+    cells = {
+        "Channel": _CHANNEL["Channel"],
         "σ error [%]": _percent("std_error"),
+        "hub wind [%]": _percent("std_error_hub_wind"),
         "same waves [%]": _percent("std_error_same_waves"),
         "quadratic drag [%]": _percent("std_error_quadratic_drag"),
         "and memory [%]": _percent("std_error_memory"),
         "scatter of seeds [%:.1f]": _percent("scatter"),
-        "DEL error [%]": _load_error,
-        **_VERDICT,
+        "extreme, model [:.3f]": _displayed("extreme"),
+        "extreme, reference [:.3f]": _displayed("extreme_reference"),
+        "Unit": _CHANNEL["Unit"],
     }
-    raos = {
+    note = (
+        "Hub wind: the turbulence is scaled to the recorded spectrum at the hub. Same waves: the"
+        " model is driven by the recorded time series. Quadratic drag: in addition, drag is not"
+        " linearised. And memory: in addition, HydroDyn's radiation kernel is used. The extreme is"
+        " the maximum deviation from the mean in a record."
+    )
+    heading = f"Load case {comparison.title}: variants of the replay"
+    return table_of("validation_variants", heading, _varying(comparison), cells, note)
+
+
+def _raos(comparison: SpectralValidation) -> Table:
+    cells = {
         "Channel": _CHANNEL["Channel"],
         "RAO error [%]": _percent("rao_error"),
         "same waves [%]": _percent("rao_error_same_waves"),
@@ -117,76 +169,9 @@ def _wave_tables(comparison: SpectralValidation) -> tuple[Table, ...]:
         "peak height [%:.1f]": _percent("peak_error"),
         "coherence [:.2f]": lambda c: c.coherence_mean,
     }
-    note = (
-        f"{_from_reference(comparison)} Same waves: driven by the recorded wave elevation."
-        " Quadratic drag: in addition, drag is not linearised. And memory: in addition, with the"
-        f" radiation memory of HydroDyn. {_SPECTRAL_DEL}"
-    )
-    estimator = "Estimator: sampling error, the RAO error that a perfect model would have."
-    heading = f"Load case {comparison.state}: RAOs"
-    return (
-        table_of("validation", _heading(comparison), comparison.channels, deviations, note),
-        table_of("validation_rao", heading, comparison.channels, raos, estimator),
-    )
-
-
-def _wind_tables(comparison: SpectralValidation) -> tuple[Table, ...]:
-    """The replay in turbulence or in several wave headings."""
-    found = (_replay(comparison), _means(comparison), _each_record(comparison))
-    return tuple(table for table in found if table is not None)
-
-
-def _replay(comparison: SpectralValidation) -> Table:
-    """Standard deviations and DELs in the waves and wind of the records."""
-    variants, more = {"95 % interval [±%:.1f]": _percent("interval_in_records")}, _AT_RANDOM
-    if not comparison.in_operation:
-        variants = {
-            "hub wind [%]": _percent("std_error_hub_wind"),
-            "same waves and wind [%]": _percent("std_error_same_waves"),
-        }
-        more = (
-            " Hub wind: the wind of the load case, scaled to the spectrum of the reference at the"
-            " hub. Same waves and wind: driven by both as time series, without gradients and blade"
-            " passing."
-        )
-    cells = {
-        **_CHANNEL,
-        "σ model [:.4f]": _displayed("std"),
-        "σ reference [:.4f]": _displayed("std_reference"),
-        "σ error [%]": _percent("std_error"),
-        **variants,
-        "DEL error [%]": _load_error,
-        "spectrum error [%:.1f]": _percent("rao_error"),
-        "correlation [:.3f]": lambda c: c.correlation_same_waves,
-        "Verdict": lambda c: c.std_verdict,
-    }
-    note = (
-        f"{_from_reference(comparison)}{more} "
-        f"{_COUNTED if comparison.in_operation else _SPECTRAL_DEL}"
-    )
-    heading = f"Load case {comparison.state}: replay"
-    return table_of("validation", heading, comparison.channels, cells, note)
-
-
-def _from_reference(comparison: SpectralValidation) -> str:
-    return f"The replay takes from the reference: {'; '.join(comparison.replay.from_reference)}."
-
-
-def _means(comparison: Validation) -> Table:
-    """Means and extremes in the waves and wind of the records."""
-    cells = {
-        **_CHANNEL,
-        "mean model [:.4f]": _displayed("mean"),
-        "mean reference [:.4f]": _displayed("mean_reference"),
-        "mean error [%]": _percent("mean_error"),
-        "extreme, model [:.3f]": _displayed("extreme"),
-        "extreme, reference [:.3f]": _displayed("extreme_reference"),
-        "excess kurtosis [:.2f]": lambda c: c.excess_kurtosis,
-        "Verdict": lambda c: c.mean_verdict,
-    }
-    note = "The extreme is the maximum deviation from the mean in a record."
-    heading = f"Load case {comparison.state}: replay, means and extremes"
-    return table_of("validation_means", heading, comparison.channels, cells, note)
+    note = "The estimator error is the RAO error that a perfect model would have."
+    heading = f"Load case {comparison.title}: RAOs"
+    return table_of("validation_rao", heading, _varying(comparison), cells, note)
 
 
 def _each_record(comparison: Validation) -> Table | None:
@@ -198,69 +183,31 @@ def _each_record(comparison: Validation) -> Table | None:
     def error(k: int, field: str) -> Callable[[Any], float | None]:
         return lambda c: _in_percent(getattr(c.in_each_record[k], field))
 
-    def range_error(k: int) -> Callable[[Any], float | None]:
-        return lambda c: _load_error(c, c.in_each_record[k])
-
     names = [Path(file).stem for file in comparison.files]
     cells = {
         "Channel": _CHANNEL["Channel"],
         **{f"σ, {name} [%]": error(k, "std_error") for k, name in enumerate(names)},
-        **{f"DEL, {name} [%]": range_error(k) for k, name in enumerate(names)},
+        **{f"DEL, {name} [%]": error(k, "equivalent_error") for k, name in enumerate(names)},
         **{f"mean, {name} [%]": error(k, "mean_error") for k, name in enumerate(names)},
     }
-    heading = f"Load case {comparison.state}: replay of each record"
-    return table_of("validation_each", heading, comparison.channels, cells, _COUNTED)
-
-
-def _prediction(comparison: Validation) -> Table:
-    cells = {
-        **_CHANNEL,
-        "σ model [:.4f]": _displayed("prediction.std"),
-        "σ reference [:.4f]": _displayed("prediction.std_reference"),
-        "σ error [%]": _percent("prediction.std_error"),
-        "95 % interval [±%:.1f]": _percent("interval"),
-        "record bias [%:.1f]": _percent("record_bias"),
-        "DEL error [%]": lambda c: _load_error(c, c.prediction),
-        "mean error [%]": _percent("prediction.mean_error"),
-        "Verdict": lambda c: c.prediction_verdict,
-    }
-    note = (
-        "These are the results of fowtio run; nothing is taken from the reference. The interval is"
-        " the sampling uncertainty of σ in the records. The record bias is the σ error of a perfect"
-        f" model, because a record omits variations slower than its length. {_SPECTRAL_DEL}"
-    )
-    heading = f"Load case {comparison.state}: prediction"
-    return table_of("validation_prediction", heading, comparison.channels, cells, note)
+    heading = f"Load case {comparison.title}: replay of each record"
+    return table_of("validation_each", heading, _varying(comparison), cells, _COUNTED)
 
 
 def _predicted_loads(comparison: Validation) -> Table:
     cells = dict(_CHANNEL)
-    for label, name in (("mean", "mean"), ("DEL", "equivalent"), ("maximum", "maximum")):
+    for label, name in (("DEL", "equivalent"), ("maximum", "maximum")):
         cells[f"{label} model [:.3f]"] = _displayed(f"prediction.{name}")
         cells[f"{label} reference [:.3f]"] = _displayed(f"prediction.{name}_reference")
     note = (
         f"The maximum of the model is expected in {comparison.prediction_duration:g} s. That of the"
         f" reference is the average over records of {comparison.duration:.0f} s."
     )
-    heading = f"Load case {comparison.state}: prediction, means, DELs and maxima"
+    heading = f"Load case {comparison.title}: predicted DELs and maxima"
     return table_of("validation_prediction_loads", heading, comparison.channels, cells, note)
 
 
-def _mean_tables(comparison: Validation) -> tuple[Table, ...]:
-    """Means in steady wind and still water, or of short records."""
-    cells = {
-        **_CHANNEL,
-        "mean model [:.4f]": _displayed("mean"),
-        "mean reference [:.4f]": _displayed("mean_reference"),
-        "mean error [%]": _percent("mean_error"),
-        **_VERDICT,
-    }
-    heading = f"Load case {comparison.state}: means"
-    note = "Error relative to the reference's mean, or to its standard deviation if that is larger."
-    return (table_of("validation", heading, comparison.channels, cells, note),)
-
-
-def bands(comparison: Validation) -> Table:
+def _bands(comparison: SpectralValidation) -> Table:
     """Return the errors by frequency band."""
 
     def band_error(k: int) -> Callable[[Any], float | None]:
@@ -268,8 +215,11 @@ def bands(comparison: Validation) -> Table:
 
     cells = {
         "Channel": _CHANNEL["Channel"],
-        f"{WHOLE_BAND[0]:g} to {WHOLE_BAND[1]:g} Hz [%]": _percent("rao_error"),
-        **{f"{low:g} to {high:g} Hz [%]": band_error(k) for k, (low, high) in enumerate(BANDS)},
+        "All, {:.3g} to {:.3g} Hz [%]".format(*comparison.band): _percent("rao_error"),
+        **{
+            f"{low:.3g} to {high:.3g} Hz [%]": band_error(k)
+            for k, (low, high) in enumerate(np.divide(BANDS, comparison.time_scale))
+        },
         "logarithmic [%:.1f]": _percent("log_error"),
         "peak lowered by the window [%:.1f]": _percent("peak_leakage"),
         "correlation, phases of the reference [:.3f]": lambda c: c.correlation,
@@ -279,33 +229,32 @@ def bands(comparison: Validation) -> Table:
         "Amplitude errors weighted by the energy of the reference; logarithmic: root mean square of"
         " ln(model/reference), weighted by coherence."
     )
-    heading = f"Load case {comparison.state}: errors by band"
-    return table_of("bands", heading, comparison.channels, cells, note)
+    heading = f"Load case {comparison.title}: errors by band"
+    return table_of("bands", heading, _varying(comparison), cells, note)
 
 
 def unmodelled(comparison: Validation) -> Table | None:
-    """Return the damping and stiffness that the linear model does not have, None without any."""
+    """Return the damping and stiffness that reduce the error, None without any."""
     if not isinstance(comparison, SpectralValidation) or not comparison.unmodelled:
         return None
     cells = {
         "Motion": lambda t: dof_label(t.dof),
-        "Natural frequency [Hz:.5f]": lambda t: t.frequency,
         "Damping ratio [%]": _percent("damping_ratio"),
-        "Damping to add [% of critical:.3f]": lambda t: 100 * t.damping / t.critical_damping,
-        "standard error of damping [%:.3f]": lambda t: 100 * t.damping_error / t.critical_damping,
+        "Damping to add [% of critical:.2f]": lambda t: 100 * t.damping / t.critical_damping,
         "Stiffness to add [%]": lambda t: 100 * t.stiffness / t.restoring,
-        "standard error of stiffness [%]": lambda t: 100 * t.stiffness_error / t.restoring,
-        "Error before [%]": _percent("error_before"),
-        "after [%]": _percent("error_after"),
-        "Damping to add, SI [:.3e]": lambda t: t.damping,
-        "Stiffness to add, SI [:.3e]": lambda t: t.stiffness,
+        "σ error before [%:.1f]": _percent("std_error_before"),
+        "σ error after [%:.1f]": _percent("std_error_after"),
+        "Spectrum error before [%:.1f]": _percent("error_before"),
+        "Spectrum error after [%:.1f]": _percent("error_after"),
+        "AddBLin, SI [:.3e]": lambda t: t.damping,
+        "AddCLin, SI [:.3e]": lambda t: t.stiffness,
     }
     note = (
-        "Linear terms on the diagonal that bring the spectra of the model closest to the reference"
-        " (least squares of amplitudes, all motions together). Negative damping: the model damps"
-        " too much."
+        "The errors after are those of a new prediction with these diagonal terms added about the"
+        " origin. The terms are fitted to this reference and may compensate for missing excitation."
+        " If you apply them, mark the reference as a calibration case."
     )
-    heading = f"Load case {comparison.state}: damping and stiffness missing in the model"
+    heading = f"Load case {comparison.title}: damping and stiffness that reduce the error"
     return table_of("unmodelled", heading, comparison.unmodelled, cells, note)
 
 
@@ -330,7 +279,7 @@ def decay_table(decays: Sequence[DecayComparison]) -> Table | None:
         "Quadratic, model [% per unit:.4f]": per_unit("damping_quadratic"),
         "Damping at half amplitude, error [%:.1f]": _percent("damping_error"),
         "residual of the fit [%:.3f]": lambda d: 100 * d.fit.residual,
-        "Verdict": _passed,
+        "Verdict": lambda d: d.verdict,
     }
     note = (
         "Damping ratio = linear + quadratic × amplitude. The quadratic part of the model is its "
@@ -339,35 +288,55 @@ def decay_table(decays: Sequence[DecayComparison]) -> Table | None:
     return table_of("decays", "Decay tests", decays, cells, note)
 
 
-def findings(
-    comparisons: Sequence[Validation], decays: Sequence[DecayComparison] = ()
-) -> Table | None:
+def findings(cases: Sequence[Case]) -> Table | None:
     """Return the remarks on the reference data, None without any."""
-    sources = [(title(c), c.findings) for c in comparisons]
-    sources += [(f"decay {d.channel}", d.findings) for d in decays]
-    rows = [(name, f.severity, f.subject, f.text) for name, remarks in sources for f in remarks]
-    headings = columns("Comparison | Severity | Subject | Finding")
+    rows = [(c.title, f.severity, f.subject, f.text) for c in cases for f in c.findings]
+    headings = columns("Case | Severity | Subject | Finding")
     heading = "Remarks on the reference data"
     if not rows:
         return None
     return Table(name="findings", title=heading, columns=headings, rows=tuple(rows))
 
 
-def mapping(comparison: Validation) -> Table:
-    """Return the names of the channels in the files."""
+def provenance(comparison: Validation) -> list[tuple[str, str]]:
+    """Return the origin of a reference and how it was processed, as labels and texts."""
+    r = comparison.reference
+    zero = (
+        r.zero
+        if isinstance(r.zero, str)
+        else r.zero and "at rest from {:g} to {:g} s".format(*r.zero)
+    )
+    length = f"{comparison.duration:.0f} s at a time step of {comparison.step:.3g} s"
+    rows = {
+        "Files": ", ".join(map(file_name, comparison.files)) + f", sheet {r.sheet}" * bool(r.sheet),
+        "File header": shorten(comparison.description, 300),
+        "Froude scale": (r.scale, r.density_ratio) != (1, 1)
+        and f"1:{r.scale:g}, density ratio {r.density_ratio:g}",
+        "Window": r.window and "{:g} to {:g} s".format(*r.window),
+        "Evaluated": comparison.kind != TABLE and f"{length}, after a transient of {r.discard:g} s",
+        "Zero": zero,
+        "Motion sensor": any(r.sensor) and "({:g}, {:g}, {:g}) m".format(*r.sensor),
+        "Wave probe": any(r.probe) and "({:g}, {:g}) m".format(*r.probe),
+    }
+    return [(label, str(text)) for label, text in rows.items() if text]
+
+
+def _mapping(comparison: Validation) -> Table:
+    origins = comparison.origins
     cells = {
-        "Channel": _CHANNEL["Channel"],
-        "Meaning": lambda c: channel_label(c.name),
-        "In the files": lambda c: c.name_in_files,
-        "SI unit": lambda c: c.unit,
+        "Channel": str,
+        "Meaning": channel_label,
+        "Name in the files": lambda name: origins[name].name,
+        "Unit in the files": lambda name: origins[name].unit,
+        "Factor to SI, before Froude scaling": lambda name: f"{origins[name].factor:g}",
     }
     unmatched = ", ".join(comparison.unmatched) or "none"
     note = f"Channels of the files that are not compared: {unmatched}."
     if comparison.missing:
         missing = ", ".join(comparison.missing)
         note += f" Channels of the model that the files do not have: {missing}."
-    heading = f"Load case {comparison.state}: channels"
-    return table_of("mapping", heading, comparison.channels, cells, note)
+    heading = f"Load case {comparison.title}: channels"
+    return table_of("mapping", heading, origins, cells, note)
 
 
 def settings(comparisons: Sequence[Validation]) -> Table:
@@ -377,10 +346,10 @@ def settings(comparisons: Sequence[Validation]) -> Table:
         return lambda v: value(v) if isinstance(v, SpectralValidation) else None
 
     cells = {
-        "Comparison": title,
+        "Case": lambda v: v.title,
         "Records [:.0f]": lambda v: float(len(v.files)),
         "Length each [s:.0f]": lambda v: v.duration,
-        "Discarded [s:.0f]": lambda v: v.discard,
+        "Discarded [s:.0f]": lambda v: v.reference.discard,
         "Step [s:.3f]": lambda v: v.step,
         "Segments [s:.0f]": estimated(lambda v: v.estimate.segment),
         "Independent averages [:.1f]": estimated(lambda v: v.estimate.averages),
@@ -393,7 +362,7 @@ def settings(comparisons: Sequence[Validation]) -> Table:
     }
     note = (
         "Welch's method, Hann window, half overlap; widths at half power. A peak narrower than the"
-        " window is lowered in model and reference alike, since both are seen through the same"
+        " window is lowered in model and reference alike, since both are smoothed with the same"
         " window."
     )
     return table_of("settings", "Estimation of the spectra", comparisons, cells, note)
@@ -403,7 +372,7 @@ def spectra_numbers(comparison: SpectralValidation) -> Numbers:
     """Return the spectra of reference and model by channel, as numbers for workbook and CSV."""
     estimate, replay = comparison.estimate, comparison.replay
     f = estimate.frequency
-    top = 0.2 if comparison.kind == WAVES else 0.5 / comparison.step
+    top = 0.2 / comparison.time_scale if comparison.kind == WAVES else 0.5 / comparison.step
     inside = (f > 0.5 / estimate.segment) & (f <= top)
     if replay.rao is not None:
         low, high = estimate.energy_bounds()
@@ -440,23 +409,9 @@ def _displayed(field: str) -> Callable[[Any], float]:
     return lambda c: attrgetter(field)(c) * display_unit(c.unit)[1]
 
 
-def _load_error(channel: ChannelComparison, errors: ChannelErrors | None = None) -> float | None:
-    """Error of the DEL of a load, by default in the inputs of the records."""
-    found = errors or channel
-    return _in_percent(found.equivalent_error) if channel.unit in LOAD_UNITS else None
-
-
 def _percent(field: str) -> Callable[[Any], float | None]:
     return lambda item: _in_percent(attrgetter(field)(item))
 
 
 def _in_percent(value: float | None) -> float | None:
     return None if value is None or not np.isfinite(value) else 100 * float(value)
-
-
-def _heading(comparison: Validation) -> str:
-    return f"Load case {comparison.state}: replay of {len(comparison.files)} time series"
-
-
-def _passed(decay: DecayComparison) -> str:
-    return PASS if decay.passed else FAIL

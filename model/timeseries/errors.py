@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import numpy as np
 from scipy.stats import norm
-from scipy.stats import t as student
 
 BANDS = ((0.006, 0.02), (0.02, 0.05), (0.05, 0.1), (0.1, 0.2))  # Hz
 WHOLE_BAND = (0.006, 0.199)
@@ -106,26 +105,6 @@ def peak(values, frequency, band) -> tuple[np.ndarray, np.ndarray]:
     with np.errstate(divide="ignore", invalid="ignore"):
         shift = np.where(curve < 0, (a - c) / (2 * curve), 0.0).clip(-0.5, 0.5)
     return frequency[at] + shift * (frequency[1] - frequency[0]), b - (a - c) * shift / 4
-
-
-def seed_interval(values, level: float = 0.95) -> np.ndarray:
-    """Return the half width of the confidence interval of a mean over records.
-
-    Parameters
-    ----------
-    values : (s, ...) array
-        One value of each of s records.
-
-    Returns
-    -------
-    (...) array
-        NaN for one record.
-    """
-    values = np.asarray(values, dtype=float)
-    count = len(values)
-    if count < 2:
-        return np.full(values.shape[1:], np.nan)
-    return student.ppf((1 + level) / 2, count - 1) * values.std(axis=0, ddof=1) / np.sqrt(count)
 
 
 def deviation_interval(

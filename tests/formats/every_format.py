@@ -75,6 +75,7 @@ def _texts(folder: Path) -> dict[str, Path]:
         "OPENFAST_OUT": OUT_TEXT,
         "METOCEAN": CSV,
         "SERIES_CSV": SERIES_CSV,
+        "FREQUENCY_TABLE": "Period (s),Heave RAO (m/m)\n8,0.1\n12,0.3\n",
         "RAFT_SPECTRA": RAFT_TEXT,
     }
     return {

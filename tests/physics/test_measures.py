@@ -11,7 +11,6 @@ from model.timeseries.errors import (
     log_error,
     rao_error,
     relative_mean_error,
-    seed_interval,
     seen_by_record,
 )
 
@@ -40,14 +39,6 @@ def test_logarithmic_error_leaves_out_what_has_no_coherence_or_no_value():
     coherence = np.where(F[:, None] > 0.1, 0.0, 1.0)
     assert log_error(model, reference, coherence, F)[0] == 0.0
     assert log_error(np.full((251, 1), np.nan), reference, np.ones((251, 1)), F)[0] == 0.0
-
-
-def test_interval_holds_the_mean_in_95_per_cent_of_the_trials():
-    """Three values, 20 000 trials: 95 % give or take 0.15 %, so 0.8 % is five times that."""
-    values = np.random.default_rng(1).normal(7.0, 2.0, (3, 20_000))
-    inside = np.abs(values.mean(axis=0) - 7.0) < seed_interval(values)
-    assert inside.mean() == pytest.approx(0.95, abs=0.008)
-    assert np.all(np.isnan(seed_interval(values[:1])))
 
 
 def test_variance_that_a_record_without_its_mean_keeps():

@@ -12,6 +12,7 @@ from fowtio.formats.series.channels import ChannelName, find_channel
 from fowtio.formats.timeseries import TimeSeries
 from fowtio.study.references import Reference, Tolerance
 from fowtio.validation.replay import transfer
+from model.dynamics.force import ConstantMatrices
 from model.environment.airy import wavenumber
 from model.timeseries.reconstruct import driven_by
 
@@ -134,12 +135,25 @@ def test_a_perfect_reference_passes(oc4, good):
     assert found.passed
 
 
-def test_nothing_is_missing_in_a_perfect_model(perfect):
-    """Damping and stiffness to add are of the size of their sampling error."""
-    assert [t.dof for t in perfect.unmodelled] == ["surge", "heave", "pitch"]
-    for terms in perfect.unmodelled:
-        assert abs(terms.damping / terms.critical_damping) < 0.3 * terms.damping_ratio
-        assert abs(terms.stiffness / terms.restoring) < 0.02
+def test_a_perfect_model_gets_no_advice(perfect):
+    assert perfect.unmodelled == ()
+
+
+def test_advice_removes_damping_that_was_added(oc4, good):
+    """Drag changes with the motion, which the fit neglects, so it finds 50 to 100 % of it."""
+    added = ConstantMatrices("damper", ["pitch"], damping=[[5e8]])
+    model = replace(oc4.model, forces=(added,))
+    found = compare(fowtio.analyse(model, oc4.cases[:1]), good)
+    assert -5e8 < next(t for t in found.unmodelled if t.dof == "pitch").damping < -2.5e8
+    advised = [
+        ConstantMatrices(t.dof, [t.dof], damping=[[t.damping]], stiffness=[[t.stiffness]])
+        for t in found.unmodelled
+    ]
+    after = fowtio.analyse(replace(model, forces=(added, *advised)), oc4.cases[:1])[0].statistics
+    pitch = next(c for c in found.channels if c.name == "PtfmPitch")
+    error = after.std[after.index("PtfmPitch")] / pitch.std_reference - 1
+    assert error == pytest.approx(found.unmodelled[-1].std_error_after)
+    assert abs(error) < abs(pitch.prediction.std_error)
 
 
 def test_too_little_response_is_seen(oc4, side):
@@ -202,9 +216,9 @@ def gauge(distance):
         ("TwrBsFxt", lambda x: x / 1000, True, "TwrBsFxt", "factor of 1/1000"),
         ("Wave1Elev", rolled(-8), False, "seed1.outb", "the channels come 4.0 s after"),
         ("Wave1Elev", rolled(2), True, "seed2.outb", "the channels come 1.0 s before"),
-        ("Wave1Elev", gauge(60.0), True, "seed1.outb", "60 m down the waves"),
+        ("Wave1Elev", gauge(60.0), True, "seed1.outb", "60 m down-wave"),
         ("Wave1Elev", lambda x: waves(7), False, "seed1.outb", "not what drove this record"),
-        ("Wave1Elev", lambda x: 1.4 * x, True, "Wave1Elev", "waves of another height"),
+        ("Wave1Elev", lambda x: 1.4 * x, True, "Wave1Elev", "the wave height differs"),
     ],
 )
 def test_a_wrong_reference_is_named(oc4, good, channel, function, both, subject, words):
@@ -232,14 +246,14 @@ def test_a_missing_channel_is_named(oc4, good):
 
 
 @pytest.mark.filterwarnings("error::RuntimeWarning")
-@pytest.mark.parametrize(("seconds", "kind"), [(1500, "waves"), (420, "waves"), (60, "mean")])
-def test_a_record_too_short_is_named_and_not_judged(oc4, good, seconds, kind):
-    """Surge has a period of 110 s; with 3.5 of them there are spectra, below only means."""
+@pytest.mark.parametrize(("seconds", "kind"), [(1000, "waves"), (420, "waves"), (60, "statistics")])
+def test_a_record_too_short_is_inconclusive(oc4, good, seconds, kind):
+    """Surge has a period of 110 s; with 3.5 of them there are spectra, below only statistics."""
     end = int((DISCARD + seconds) / STEP) + 1
     found = compare(oc4, [replace(s, time=s.time[:end], data=s.data[:end]) for s in good])
-    assert any(f"too short: {seconds} s remain" in text for _, text in errors(found))
+    assert any(f"too short: {seconds} s remain" in f.text for f in found.findings)
     assert found.kind == kind
-    assert {c.verdict for c in found.channels} == {"not evaluated"}
+    assert {c.verdict for c in found.channels} == {found.verdict} == {"inconclusive"}
     assert not found.passed
 
 
@@ -351,9 +365,10 @@ def test_names_by_pattern(name, present, expected):
     assert (found and found.name) == expected
 
 
-def test_without_a_wave_channel_nothing_can_be_said(oc4, good):
-    with pytest.raises(ModelError, match=r"no wave elevation channel .*NChan"):
-        compare(oc4, [replace(s, names=("Nothing", *s.names[1:])) for s in good])
+def test_without_a_wave_channel_there_is_no_replay(oc4, good, perfect):
+    found = compare(oc4, [replace(s, names=("Nothing", *s.names[1:])) for s in good])
+    assert found.checks == tuple(c for c in perfect.checks if c.stage == "prediction")
+    assert [(f.severity, f.subject) for f in found.findings] == [("limit", "Wave1Elev")]
 
 
 def test_the_prediction_is_that_of_analyse_and_comes_first(oc4, good):

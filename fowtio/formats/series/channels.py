@@ -14,6 +14,7 @@ from fowtio.formats.timeseries import TimeSeries
 from fowtio.formats.units import channel_unit
 
 WAVE, WIND, THRUST = "Wave1Elev", "Wind1VelX", "RtAeroFxh"
+WIND_Y = "Wind1VelY"
 ERROR, NOTE = "error", "note"
 _ALIASES = {
     "PtfmSurge": r"PtfmTDx[it]?|(?:B1|PRP)Surge|Surge",
@@ -32,6 +33,7 @@ _ALIASES = {
     "TwrBsMxt": r"TwrBsMxt1|TwrBsMx",
     WAVE: r"WaveElev1?|Wave1Elv|Waves1Elev|Wave[ _]?Elevation|Sea surface elevation",
     WIND: r"WindVxi|Wind1VelXi|WindHubVelX|HubWindX",
+    WIND_Y: r"WindVyi|Wind1VelYi|WindHubVelY|HubWindY",
     THRUST: r"RtFldFxh|RtAeroFxhub|RotAeroThrust",
     "RtAeroMxh": r"RtFldMxh|RtAeroMxhub",
     "BldPitch1": r"PtchPMzc1|BlPitchC1",
@@ -50,7 +52,7 @@ class Finding:
     Attributes
     ----------
     severity : str
-        "error" makes the validation fail, "note" does not.
+        "error" makes the validation fail, "limit" restricts what it shows, "note" informs.
     subject : str
         Channel, file or property.
     """

@@ -93,11 +93,11 @@ def read_columns(source: str | Path | pd.DataFrame, sheet: str = "") -> Columns:
     return _of_lines(path, read_lines(path))
 
 
-def first_rows(path: Path, head: bytes) -> Columns | None:
+def first_rows(path: Path, head: bytes, sheet: str = "") -> Columns | None:
     """Return the beginning of a table from the first bytes of its file, None if it is no table."""
     with suppress(FormatError):
         if path.suffix.lower() in _WORKBOOKS:
-            return _of_workbook(path, "", _SAMPLE)
+            return _of_workbook(path, sheet, _SAMPLE)
         lines = head_lines(head.removeprefix(b"\xef\xbb\xbf"))[:-1]
         layout = _layout(path, lines)
         return _of_lines(path, lines[: _first_row(lines, layout) + 2], layout)

@@ -14,6 +14,7 @@ from fowtio.formats.series.channels import (
     NOTE,
     WAVE,
     WIND,
+    WIND_Y,
     ChannelName,
     FileChannel,
     Finding,
@@ -27,7 +28,7 @@ from model.loads.channels import MOTION_CHANNELS, ROTOR_CHANNELS
 from model.timeseries.measurement import GAP, Propagation, at_origin, displacement_by, resample
 
 PLATFORM = dict(MOTION_CHANNELS[dof] for dof in PLATFORM_DOFS)
-NEVER_ZEROED = (*ROTOR_CHANNELS, "RtAeroMxh", WIND)
+NEVER_ZEROED = (*ROTOR_CHANNELS, "RtAeroMxh", WIND, WIND_Y)
 ZEROED, MEAN_REMOVED = "zeroed", "mean"
 MIN_SAMPLES = 100  # for statistics
 MAX_GAPS = 0.02  # of the duration; interpolating that much lowers σ by up to 1 %

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 from pathlib import Path
 
@@ -13,6 +13,8 @@ from fowtio.errors import ModelError, require_type
 from fowtio.progress import accepts_progress
 from fowtio.report.quantities import unique_labels
 from fowtio.results.study_results import StudyResults
+from fowtio.study.case import load
+from fowtio.study.references import Reference
 from fowtio.validation.compare.report import all_tables
 from fowtio.validation.compare.results import CaseComparison, Comparison
 from fowtio.validation.compare.sources import Side, Source, read_source
@@ -54,10 +56,25 @@ def compare(
         for path in paths:
             require_type("a source", path, str | Path, "a path; pass results as {label: results}")
         paths = dict(zip(unique_labels(paths), paths, strict=True))
-    sources = tuple(read_source(item, str(label), discard=discard) for label, item in paths.items())
+    named = _references(paths.values(), state)
+    sources = tuple(
+        read_source(item, label, discard=discard, reference=named.get(str(item)))
+        for label, item in zip(map(str, paths), paths.values(), strict=True)
+    )
     cases = tuple(_cases(sources, state))
     found = Comparison(sources=sources, states=cases, alerts=tuple(_alerts(sources, cases)))
     return replace(found, tables=tuple(all_tables(found)))
+
+
+def _references(items: Iterable[object], state: str | None) -> dict[str, Reference]:
+    """Return, by path, the row of a compared study that says how a compared file was recorded."""
+    paths = {str(item): Path(item).resolve() for item in items if isinstance(item, str | Path)}
+    rows = [r for p in paths.values() if p.suffix.lower() == ".fowt" for r in load(p).references]
+    found: dict[str, Reference] = {}
+    for row in sorted(rows, key=lambda row: row.state != state):
+        files = {file.resolve() for file in row.files}
+        found = {key: row for key, path in paths.items() if path in files} | found
+    return found
 
 
 def _cases(sources: Sequence[Source], wanted: str | None) -> list[CaseComparison]:
@@ -103,8 +120,12 @@ def _distance(side: Side, other: Side) -> float:
 
 
 def _alerts(sources: Sequence[Source], cases: Sequence[CaseComparison]) -> list[Alert]:
-    """Return an alert for every load case in which the sources have different seas or winds."""
-    out = []
+    """Return the remarks on records, and the load cases whose sources differ in seas or winds."""
+    out = [
+        Alert(severity=WARNING, code="reference_data", message=f"{f.subject}: {f.text}.")
+        for source in sources
+        for f in source.findings
+    ]
     for case in cases:
         texts = []
         for name, text, unit, relative, absolute in _CONDITIONS:

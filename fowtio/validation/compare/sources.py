@@ -13,14 +13,15 @@ import numpy as np
 from fowtio.analysis.rainflow import rainflow_del
 from fowtio.errors import FormatError, ModelError
 from fowtio.files.registry import recognise
-from fowtio.formats.raft import RAFT_SPECTRA, ResponseSpectra
 from fowtio.formats.results import RESULTS
-from fowtio.formats.series.channels import WAVE, WIND
+from fowtio.formats.series.channels import NOTE, WAVE, WIND, Finding
 from fowtio.formats.series.read import SERIES_FORMATS
 from fowtio.formats.series.record import MIN_SAMPLES, Record, Recording, read_record
+from fowtio.formats.series.spectra import FrequencyTable, is_frequency_table, read_frequency_table
 from fowtio.progress import log, prefixed
 from fowtio.results.charts import Curves
 from fowtio.results.study_results import StudyResults, run_study
+from fowtio.study.references import Reference
 from model.describe import brief_repr
 from model.dynamics.settings import Settings
 from model.environment.sea import moments
@@ -109,12 +110,17 @@ class Source:
     sides: tuple[Side, ...]
     periods: Mapping[str, float] = field(default_factory=dict)
     named_cases: bool = False
+    findings: tuple[Finding, ...] = ()
 
     __repr__ = brief_repr
 
 
 def read_source(
-    path: str | Path | StudyResults, label: str, *, discard: float | None = None
+    path: str | Path | StudyResults,
+    label: str,
+    *,
+    discard: float | None = None,
+    reference: Reference | None = None,
 ) -> Source:
     """Return the results of a study or file; studies and decks are analysed.
 
@@ -125,6 +131,8 @@ def read_source(
         saved.
     discard : float, optional
         Start of time series that is left out [s]; by default `DISCARD`, at most a quarter.
+    reference : Reference, optional
+        How the file was recorded.
 
     Raises
     ------
@@ -142,21 +150,25 @@ def read_source(
         return _of_results(results.to_xarray(), label, path, "analysed now")
     log.info(f"reading {path}")
     file = path / "results.nc" if (path / "results.nc").is_file() else path
-    found = recognise(file)
-    if found is RESULTS:
-        return _of_results(found.read(file), label, path, "results of fowtio")
-    if found in SERIES_FORMATS:
-        side = _of_series(
-            read_record(file, Recording(), _UNITS | {WAVE: "m", WIND: "m/s"}), label, discard
-        )
-        return Source(label=label, path=path, kind="time series", sides=(side,))
-    if found is RAFT_SPECTRA:
-        side = _of_spectra(found.read(file), label)
-        return Source(label=label, path=path, kind="spectra of RAFT", sides=(side,))
-    expected = (
-        "a study, a deck, results of fowtio, a time series, or spectra of RAFT (saveResponses)"
+    recording, units = reference or Recording(), _UNITS | {WAVE: "m", WIND: "m/s"}
+    if file.is_file() and is_frequency_table(file, recording.sheet):
+        table = read_frequency_table(file, recording, units)
+        kind = "spectra of RAFT" if table.description == "RAFT" else "spectra"
+        return Source(label=label, path=path, kind=kind, sides=(_of_spectra(table, label),))
+    if reference is None and (found := recognise(file)) not in SERIES_FORMATS:
+        if found is RESULTS:
+            return _of_results(found.read(file), label, path, "results of fowtio")
+        expected = "a study, a deck, results of fowtio, a time series, or a table of spectra"
+        raise FormatError(file, None, expected, found.name)
+    record = read_record(file, recording, units)
+    side = _of_series(
+        record, label, reference.discard if reference and discard is None else discard
     )
-    raise FormatError(file, None, expected, found.name)
+    findings = record.findings
+    if recording.zero or any(recording.probe):
+        text = "means are relative to Zero and phases to Probe; fowtio validate corrects for both"
+        findings += (Finding(NOTE, file.name, text),)
+    return Source(label=label, path=path, kind="time series", sides=(side,), findings=findings)
 
 
 def _of_results(data: xr.Dataset, label: str, path: Path, kind: str) -> Source:
@@ -258,27 +270,31 @@ def _of_series(series: Record, label: str, discard: float | None) -> Side:
     )
 
 
-def _of_spectra(content: ResponseSpectra, label: str) -> Side:
+def _of_spectra(table: FrequencyTable, label: str) -> Side:
     """Return the channels of a file of spectra, whose means and phases are unknown."""
-    unknown = np.full(len(content.names), np.nan)
-    spectral = stress_moments(content.spectra.T, content.omega)
-    found = moment_statistics(content.names, content.units, unknown, spectral, Settings.duration)
-    curves = partial(
-        Curves, label=label, omega=content.omega, names=content.names, units=content.units
-    )
-    energy = content.wave > 1e-4 * content.wave.max()
-    wave = np.where(energy, content.wave, np.nan)[:, None]
+    names = tuple(name for name in table.spectra if name in _UNITS)
+    if not names:
+        hint = "Name a table of RAOs in table NRef of a study, and use fowtio validate"
+        raise FormatError(table.source, expected="response spectra", hint=hint)
+    units, spectra = tuple(_UNITS[n] for n in names), np.stack([table.spectra[n] for n in names], 1)
+    sea = table.spectra.get(WAVE, np.zeros_like(table.omega))
+    unknown = np.full(len(names), np.nan)
+    spectral = stress_moments(spectra.T, table.omega)
+    found = moment_statistics(names, units, unknown, spectral, Settings.duration)
+    curves = partial(Curves, label=label, omega=table.omega, names=names, units=units)
+    energy = sea > 1e-4 * sea.max()
+    wave = np.where(energy, sea, np.nan)[:, None]
     figures = {"std": found.std, "equivalent": found.equivalent}
     return Side(
-        state=Path(content.source).stem,
-        **_sea(content.omega, content.wave),
+        state=Path(table.source).stem,
+        **(_sea(table.omega, sea) if sea.any() else _Sea(wave_height=None, wave_period=None)),
         wind_speed=None,
-        names=content.names,
-        units=content.units,
+        names=names,
+        units=units,
         figures={name: figures.get(name, unknown) for name in FIGURES},
         duration=found.duration,
-        spectra=curves(values=content.spectra),
-        transfer=curves(values=np.sqrt(content.spectra / wave)),
+        spectra=curves(values=spectra),
+        transfer=curves(values=np.sqrt(spectra / wave)) if sea.any() else None,
     )
 
 

@@ -56,7 +56,7 @@ _CHANNELS = {
     "EDFile": STRUCTURAL_CHANNELS,
     "AeroFile": ("RtAeroFxh", "RtAeroMxh"),
     "ServoFile": ("GenTq", "GenPwr"),
-    "InflowFile": ("Wind1VelX",),
+    "InflowFile": ("Wind1VelX", "Wind1VelY"),
 }
 _NO_WAKE = {"Wake_Mod": "0", "WakeMod": "0", "UA_Mod": "0", "AFAeroMod": "1"}
 """For a parked rotor, whose angles of attack are outside the range of these models."""

@@ -48,7 +48,7 @@ from fowtio.validation.openfast.input_files import (
 from fowtio.validation.openfast.missing import active_controls, missing_files, require_coefficients
 from fowtio.validation.openfast.turbsim import CLEARANCE
 from fowtio.validation.openfast.version5 import is_version_5, write_version_5
-from fowtio.validation.record_checks import MIN_PERIODS
+from fowtio.validation.replay.record_checks import MIN_PERIODS
 from fowtio.validation.replay.transfer import slowest_period
 
 TEST_RUN = 60.0  # s; a shorter record only shows that the deck runs
@@ -121,7 +121,7 @@ def write_runs(study: Study, folder: Path, plan: Plan) -> tuple[Study, tuple[Run
     assert source.deck is not None
     cases = [assembly.named_case(name) for name in plan.states] or assembly.cases
     if plan.duration >= TEST_RUN:
-        _note_short_records(assembly, cases, plan.duration)
+        _note_short_records(assembly, cases, plan.seeds * plan.duration)
     deck = source.deck
     require_coefficients(deck)
     if not plan.as_is:
@@ -373,7 +373,7 @@ def _note_short_records(assembly: Assembly, cases: Sequence[LoadCase], duration:
     slowest = max(slowest_period(p.modes, p.outputs.names) for p in points)
     if duration < MIN_PERIODS * slowest:
         log.warning(
-            f"Records of {duration:.0f} s are too short to be evaluated: they need"
+            f"Records of {duration:.0f} s in total are too short for a pass: they need"
             f" {MIN_PERIODS:.0f} periods of the slowest motion,"
             f" {np.ceil(MIN_PERIODS * slowest):.0f} s (--duration)."
         )

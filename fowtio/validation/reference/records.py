@@ -4,14 +4,17 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
+from typing import NamedTuple
 
 import numpy as np
+from scipy.integrate import cumulative_trapezoid
 
 from fowtio.analysis.assembly import assemble_model
+from fowtio.analysis.model import Model
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.analysis.turbine.blade_root import BLADE_ROOT
 from fowtio.errors import ModelError
-from fowtio.formats.series.channels import NOTE, THRUST, WAVE, WIND, Finding
+from fowtio.formats.series.channels import NOTE, THRUST, WAVE, WIND, WIND_Y, FileChannel, Finding
 from fowtio.formats.series.read import SeriesSource
 from fowtio.formats.series.record import (
     MEAN_REMOVED,
@@ -25,11 +28,21 @@ from fowtio.study.load_cases import LoadCase
 from fowtio.study.references import Reference
 from model.environment.sea import SeaState
 from model.loads.channels import ROTOR_CHANNELS
-from model.timeseries.measurement import Propagation
+from model.timeseries.measurement import Propagation, median_frequency
 
 ROTOR = {"RotSpeed": "rad/s", "BldPitch1": "rad", "RtAeroMxh": "N m", "GenTq": "N m"}
-_INPUTS = {WAVE: "m", WIND: "m/s", THRUST: "N"}
+_INPUTS = {WAVE: "m", WIND: "m/s", WIND_Y: "m/s", THRUST: "N"}
+LIMIT = "limit"  # severity of a finding
 AT_REST = 1e-3  # of the largest standard deviation of the same unit
+
+
+class Constant(NamedTuple):
+    """A channel that hardly varies, in SI units; see `Records.datum`."""
+
+    name: str
+    mean: float
+    std: float
+    datum: float
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -45,24 +58,26 @@ class Records:
     start : int
         First sample after the transient.
     waves : list of (t,) arrays
-        Wave elevation [m] of the whole records.
-    wind, thrust : list of (t,) arrays, or None
-        Wind speed at the hub [m/s] and aerodynamic thrust [N].
+        Wave elevation [m] of the whole records; zero if the files lack it.
+    wind, wind_x, thrust : list of (t,) arrays, or None
+        Hub wind speed along the mean wind and along x [m/s], and aerodynamic thrust [N].
     rotor : dict of str to list of (t,) arrays
         Rotor speed [rad/s], blade pitch [rad], torque of the air and of the generator [N m], as far
         as the files have them.
-    names, units, names_in_files : tuple of str
+    origins : dict of str to FileChannel
+        The columns of the first file that were read.
+    names, units : tuple of str
         Channels (c) that the model has and that move.
     channels : list of (t, c) arrays
         Their values in SI.
     datum : (c,) array
         The model's values at rest, which were added to zeroed records; otherwise zero.
     unmatched : tuple of str
-        Channels of the files that the model does not have, or that are at rest.
+        Channels of the files that the model does not have.
     missing : tuple of str
         Channels of the model that the files do not have.
-    at_rest : tuple of (str, float)
-        Channels that hardly move, with their standard deviation.
+    at_rest : tuple of Constant
+        Channels that hardly vary.
     findings : tuple of Finding
         Remarks on files, time axes and units.
     """
@@ -70,18 +85,21 @@ class Records:
     files: tuple[str, ...]
     step: float
     start: int
+    time_scale: float
     waves: list[np.ndarray]
     wind: list[np.ndarray] | None
+    wind_x: list[np.ndarray] | None
     thrust: list[np.ndarray] | None
     rotor: dict[str, list[np.ndarray]]
     names: tuple[str, ...]
     units: tuple[str, ...]
-    names_in_files: tuple[str, ...]
+    origins: dict[str, FileChannel]
+    description: str
     channels: list[np.ndarray]
     datum: np.ndarray
     unmatched: tuple[str, ...]
     missing: tuple[str, ...]
-    at_rest: tuple[tuple[str, float], ...]
+    at_rest: tuple[Constant, ...]
     findings: tuple[Finding, ...]
 
     @property
@@ -97,6 +115,7 @@ class Records:
             files=self.files[one],
             waves=self.waves[one],
             wind=self.wind and self.wind[one],
+            wind_x=self.wind_x and self.wind_x[one],
             thrust=self.thrust and self.thrust[one],
             rotor={name: values[one] for name, values in self.rotor.items()},
             channels=self.channels[one],
@@ -132,10 +151,8 @@ def reference_records(
     each, start = [r.at_step(step) for r in each], round(reference.discard / step)
     _check_start(each, start, reference, findings)
     data = _in_all(each, wanted, findings)
-    if WAVE not in data:
-        raise ModelError(
-            f"{each[0].source} has no wave elevation channel ({WAVE}); name it in table NChan"
-        )
+    if WAVE in data:
+        _check_scale(each[0].source, data[WAVE][0], step, reference, result)
     datum = _datum(reference, result)
     data = {name: [y + datum.get(name, 0.0) for y in values] for name, values in data.items()}
     std = {n: max(float(np.std(y[start:])) for y in data[n]) for n in units if n in data}
@@ -145,23 +162,30 @@ def reference_records(
             f"{each[0].source} has none of the model's channels ({', '.join(units)}) in motion."
             f" Assign its channels ({', '.join(each[0].names_in_file[:20])}) in table NChan"
         )
-    used = {r.origins[n].name for r in each for n in (*moving, *_INPUTS) if n in data}
+    used = {r.origins[n].name for r in each for n in (*std, *_INPUTS) if n in data}
     return Records(
         files=tuple(r.source for r in each),
         step=step,
         start=start,
-        waves=data[WAVE],
-        wind=data.get(WIND),
+        time_scale=time_scale(result.model),
+        waves=data.get(WAVE, [np.zeros_like(r.time) for r in each]),
+        wind=_along_wind(data, result.point.operation.wind_heading, findings),
+        wind_x=data.get(WIND),
         thrust=data.get(THRUST),
         rotor={name: data[name] for name in ROTOR if name in data},
         names=tuple(moving),
         units=tuple(units[n] for n in moving),
-        names_in_files=tuple(each[0].origins[n].name for n in moving),
+        origins={name: each[0].origins[name] for name in data},
+        description=each[0].description,
         channels=[np.stack([data[n][k] for n in moving], axis=1) for k in range(len(each))],
         datum=np.array([datum.get(n, 0.0) for n in moving]),
         unmatched=tuple(dict.fromkeys(n for r in each for n in r.names_in_file if n not in used)),
         missing=tuple(n for n in units if n not in data),
-        at_rest=tuple((n, s) for n, s in std.items() if n not in moving),
+        at_rest=tuple(
+            Constant(n, float(np.mean([y[start:].mean() for y in data[n]])), s, datum.get(n, 0.0))
+            for n, s in std.items()
+            if n not in moving
+        ),
         findings=tuple(dict.fromkeys([*(f for r in each for f in r.findings), *findings])),
     )
 
@@ -172,6 +196,59 @@ def comparable_channels(result: LoadCaseResult) -> dict[str, str]:
     omitted = [*ROTOR_CHANNELS] if result.point.controlled is None else []
     omitted += [BLADE_ROOT] if parked is not None and parked.idling else []
     return {n: unit for n, unit in zip(found.names, found.units, strict=True) if n not in omitted}
+
+
+def time_scale(model: Model) -> float:
+    """Return the factor on the time constants of a validation: 1 unless the model is small.
+
+    A model with a hub height below 30 m is taken as a Froude-scaled turbine of 90 m.
+    """
+    height = model.structure.hub_height
+    return float(np.sqrt(height / 90)) if 0 < height < 30 else 1.0
+
+
+def _check_scale(
+    source: str, waves: np.ndarray, step: float, reference: Reference, result: LoadCaseResult
+) -> None:
+    """Refuse waves whose period is implausible for the load case or the size of the floater."""
+    spectrum = result.response.excitation.wave_spectrum.sum(axis=0)
+    if np.ptp(waves) == 0 or not (np.any(spectrum) or reference.gives_spectrum):
+        return
+    period = 1 / median_frequency(waves, step)
+    text = (
+        f"{source}: the waves have Hs = {4 * waves.std():.3g} m and a median period of"
+        f" {period:.3g} s"
+    )
+    if reference.gives_spectrum:
+        if not 3 < period / time_scale(result.model) < 30:  # the range of wind seas and swell
+            raise ModelError(
+                f"{text}, which is implausible. Check FroudeScale and the unit of time"
+            )
+        return
+    energy = cumulative_trapezoid(spectrum, result.omega, initial=0)
+    expected = 2 * np.pi / np.interp(energy[-1] / 2, energy, result.omega)
+    if not 0.5 < period / expected < 2:
+        raise ModelError(
+            f"{text}, but load case {reference.state} has {4 * np.sqrt(energy[-1]):.3g} m and"
+            f" {expected:.3g} s. Check the unit of time and FroudeScale in table NRef; the periods"
+            f" suggest a scale near {reference.scale * (expected / period) ** 2:.3g}"
+        )
+
+
+def _along_wind(
+    data: dict[str, list[np.ndarray]], heading: float, findings: list[Finding]
+) -> list[np.ndarray] | None:
+    """The longitudinal wind speed from its components in the global frame."""
+    cos, sin = np.cos(heading), np.sin(heading)
+    if WIND not in data:
+        return None
+    if WIND_Y in data:
+        return [x * cos + y * sin for x, y in zip(data[WIND], data[WIND_Y], strict=True)]
+    if abs(sin) < 0.18:  # within 10°, lateral turbulence adds at most 1 % to σ
+        return [x / cos for x in data[WIND]]
+    text = f"at WindDir = {np.degrees(heading):g}° the hub wind is not used without {WIND_Y}"
+    findings.append(Finding(NOTE, WIND, text))
+    return None
 
 
 def _propagation(

@@ -109,7 +109,7 @@ def _wind_of_field(
     assert point.system.rotor is not None
     field, time = read_turbsim(path), np.arange(len(records.waves[k])) * records.step
     field = replace(field, y=field.y + point.turbine.frame.inverse.position[1])  # from the tower
-    hub = None if records.wind is None else records.wind[k]
+    hub = None if records.wind_x is None else records.wind_x[k]
     start, _ = start_in_field(field, hub, records.step, point.operation.wind_heading)
     speed = records.rotor["RotSpeed"][k] if "RotSpeed" in records.rotor else point.rotor.rotor_speed
     azimuth = np.cumsum(np.broadcast_to(speed, len(time))) * records.step

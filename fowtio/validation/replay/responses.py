@@ -21,16 +21,14 @@ from model.hydro.convolution import convolved_radiation
 from model.hydro.slow_drift import force_in_record
 from model.loads.fatigue import stress_moments
 from model.loads.statistics import Statistics, moment_statistics
-from model.timeseries.errors import WHOLE_BAND, seen_by_record
+from model.timeseries.errors import seen_by_record
 from model.timeseries.estimation import Estimate, estimate
 from model.timeseries.harmonic_balance import record_channels, record_model, solve_record
 from model.timeseries.reconstruct import driven_by
 
 THRUST_TOP = 0.2  # Hz: below the passing of the blades
 WORKERS = 2
-_THRUST_WIND = (
-    f"the rotor-effective wind speed below {THRUST_TOP:g} Hz, computed from thrust and hub motion"
-)
+_THRUST_WIND = "the low-frequency rotor-effective wind speed, computed from thrust and hub motion"
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -127,7 +125,7 @@ def replay_waves(model: TransferModel, records: Records, reference: Estimate) ->
     waves = estimate(
         records.waves, [w[:, None] for w in records.waves], records.step, model.segment
     ).input_spectrum[:, None]
-    usable = (frequency >= WHOLE_BAND[0] / 3) & np.isfinite(rao).all(axis=1)
+    usable = (frequency >= model.band[0] / 3) & np.isfinite(rao).all(axis=1)
     spectrum = np.where(usable[:, None], np.nan_to_num(rao) ** 2 * waves, 0.0)
     outside_waves = (model.incoherent - model.incoherent_in_waves).sum(axis=0) * model.spacing
     to_wave = model.to_wave[model.main_heading]
@@ -310,7 +308,7 @@ def effective_wind(model: TransferModel, records: Records) -> list[np.ndarray] |
         wind = fourier.amplitudes(effective[:count]) + 2j * np.pi * hertz * fourier.amplitudes(
             hub[:count]
         )
-        wind[(hertz == 0) | (hertz > THRUST_TOP)] = 0.0
+        wind[(hertz == 0) | (hertz > THRUST_TOP / model.time_scale)] = 0.0
         series = fourier.series(wind, count)
         out.append(np.append(series, series[0]))
     return out
@@ -443,7 +441,7 @@ def _recorded_wind(model: TransferModel, records: Records, rotor_wind) -> np.nda
         return model.wind
     recorded = _spectrum(rotor_wind, model, records)
     effective = np.interp(model.frequency, recorded.frequency[1:], recorded.input_spectrum[1:])
-    return np.where(model.frequency < THRUST_TOP, effective, model.wind)
+    return np.where(model.frequency < THRUST_TOP / model.time_scale, effective, model.wind)
 
 
 def _hub_wind_ratio(model: TransferModel, records: Records) -> np.ndarray | None:

@@ -11,6 +11,7 @@ import numpy as np
 from fowtio.analysis.analyse import solve_cases
 from fowtio.analysis.assembly import Assembly, OperatingPoint
 from fowtio.analysis.results import LoadCaseResult, point_channels
+from fowtio.validation.reference.records import time_scale
 from model.dynamics.dofs import unit_platform_forces
 from model.dynamics.excitation import input_spectra
 from model.environment.wind import wind_spectrum
@@ -18,6 +19,7 @@ from model.interpolation import interpolate
 from model.loads.channels import MOTION_CHANNELS, LinearOutputs, about_mean, channel_rows
 from model.system.assemble import Modes, natural_modes
 from model.system.response import Response
+from model.timeseries.errors import WHOLE_BAND
 from model.timeseries.estimation import smooth_like_welch
 
 POINTS = 1500  # frequencies at which the model is solved
@@ -81,9 +83,17 @@ class TransferModel:
     @property
     def predicted_spectrum(self) -> np.ndarray:
         """Response spectra (k, c) of the prediction per Hz."""
-        result = self.prediction
-        spectra = result.spectra[:, [result.channels.index(name) for name in self.names]]
-        return _in_bands(spectra * 2 * np.pi, result.omega, self.frequency)
+        return uniform_spectra(self.prediction, self.names, self.frequency)
+
+    @property
+    def time_scale(self) -> float:
+        """Factor on time constants, 1 at full scale."""
+        return time_scale(self.prediction.model)
+
+    @property
+    def band(self) -> tuple[float, float]:
+        """Range of the amplitude errors [Hz]."""
+        return WHOLE_BAND[0] / self.time_scale, WHOLE_BAND[1] / self.time_scale
 
     @property
     def spacing(self) -> float:
@@ -196,8 +206,8 @@ def resonances(modes: Modes, names: Sequence[str]) -> np.ndarray:
 
 
 def slowest_period(modes: Modes, names: Sequence[str]) -> float:
-    """Longest natural period [s] of the modes that the channels `names` show, 10 s without any."""
-    return 1 / min(resonances(modes, names)[:, 0], default=0.1)
+    """Longest natural period [s] of the modes that the channels `names` show, 0 without any."""
+    return 1 / min(resonances(modes, names)[:, 0], default=np.inf)
 
 
 def transfer_model(
@@ -213,12 +223,7 @@ def transfer_model(
         Segment length and time step of the spectral estimate [s].
     """
     point, case, nyquist = prediction.point, prediction.case, 0.5 / step
-    fine = replace(
-        prediction.settings, frequencies=(), frequency_high=nyquist, frequency_count=POINTS
-    )
-    (result,) = solve_cases(
-        Assembly(model=prediction.model, settings=fine, cases=(case,), points=(point,))
-    )
+    result = solve_again(prediction, frequencies=(), frequency_high=nyquist, frequency_count=POINTS)
     spacing = 1 / (PER_WINDOW * segment)
     frequency = np.arange(1, round(nyquist / spacing) + 1) * spacing
     omega = 2 * np.pi * frequency
@@ -236,6 +241,19 @@ def transfer_model(
         hub_wind=hub * 2 * np.pi,
         **_solution(point, result.response, names, frequency),
     )
+
+
+def solve_again(result: LoadCaseResult, **changes: Any) -> LoadCaseResult:
+    """Solve a load case at the same operating point with changed `Settings`."""
+    settings, cases = replace(result.settings, **changes), (result.case,)
+    assembly = Assembly(model=result.model, settings=settings, cases=cases, points=(result.point,))
+    return solve_cases(assembly)[0]
+
+
+def uniform_spectra(result: LoadCaseResult, names: Sequence[str], hertz: np.ndarray) -> np.ndarray:
+    """Return response spectra (k, c) per Hz at the multiples (k,) of a frequency."""
+    spectra = result.spectra[:, [result.channels.index(name) for name in names]]
+    return _in_bands(spectra * 2 * np.pi, result.omega, hertz)
 
 
 def with_response(model: TransferModel, response: Response) -> TransferModel:

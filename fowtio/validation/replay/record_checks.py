@@ -9,12 +9,13 @@ from scipy.integrate import trapezoid
 
 from fowtio.formats.series.channels import ERROR, NOTE, WAVE, Finding
 from fowtio.formats.series.record import file_name
-from fowtio.validation.reference.records import Records
-from fowtio.validation.replay.transfer import TransferModel, slowest_period
+from fowtio.validation.reference.records import LIMIT, Records
+from fowtio.validation.replay.transfer import TransferModel
 from model.environment.airy import wavenumber
 from model.interpolation import interpolate
 from model.loads.channels import ROTOR_CHANNELS
-from model.timeseries.estimation import Estimate, estimate
+from model.loads.statistics import Statistics
+from model.timeseries.estimation import FEWEST, Estimate, estimate
 
 FACTORS = {
     180 / np.pi: "degrees taken for radians",
@@ -28,84 +29,42 @@ FACTORS = {
     3.28: "feet taken for metres",
     1 / 3.28: "metres taken for feet",
 }
-MIN_PERIODS, MIN_AVERAGES = 20.0, 10.0
+MIN_PERIODS = 20.0
 SHIFTS = np.arange(-400.0, 400.1, 0.2)  # s, of the time axis
 DISTANCES = np.arange(-300.0, 300.25, 0.5)  # m, of the wave channel along the waves
 BETTER = 0.03  # gain in agreement from which a shift counts
 
 
 def check_records(
-    model: TransferModel,
-    records: Records,
-    spectra: Estimate,
-    *,
-    by_spectra: bool = True,
-    as_series: bool = False,
+    model: TransferModel, records: Records, small: set[tuple[str, str]]
 ) -> tuple[Finding, ...]:
-    """Check records against the model of their load case.
-
-    Parameters
-    ----------
-    by_spectra : bool
-        Whether anything is evaluated by these spectra. If so, records too short for them are an
-        error.
-    as_series : bool
-        Whether the model is compared as time series, which need no averages.
-
-    Returns
-    -------
-    tuple of Finding
-        With those of the records themselves.
-    """
-    predicted = model.prediction.statistics
-    expected = dict(zip(predicted.names, predicted.std, strict=True))
-    units = dict(zip(predicted.names, predicted.units, strict=True))
-    largest = {u: max(expected[n] for n, v in units.items() if v == u) for u in units.values()}
-    relative = {n: s / max(largest[units[n]], 1e-300) for n, s in expected.items()}
-    findings = [
-        *records.findings,
-        *_length(model, records, spectra, by_spectra, as_series),
-        *_repeated(records),
-    ]
-    findings += _at_rest(records, expected, relative, units)
+    """Check records against the response to waves that the model of their load case has."""
+    findings = _repeated(records)
     if np.any(model.waves):
         of_waves, of_wind = (
             s.sum(axis=0) for s in model.response_spectra(model.waves, model.wind, model.cross_wind)
         )
+        coherent = of_waves - model.incoherent.sum(axis=0)
         by_waves = [
             n
-            for n, a, b in zip(records.names, of_waves, of_wind, strict=True)
-            if a > 0.2 * b and relative[n] > 0.02
+            for n, a, b in zip(records.names, coherent, of_waves + of_wind, strict=True)
+            if a > b / 6 and (n, "std") not in small
         ]
         findings += [*_sea(model, records), *_agreement(model, records, by_waves)]
     return tuple(dict.fromkeys(findings))
 
 
-def _length(
-    model: TransferModel, records: Records, spectra: Estimate, by_spectra: bool, as_series: bool
-) -> list[Finding]:
-    """Records too short for their slowest motion, or for averages."""
-    slowest, severity = slowest_period(model.modes, model.names), ERROR if by_spectra else NOTE
-    out = []
-    if records.duration < MIN_PERIODS * slowest:
-        out.append(Finding(severity, "record length", too_short(records.duration, slowest)))
-    if spectra.averages < MIN_AVERAGES:
-        severity = NOTE if as_series else severity
-        text = (
-            f"too few averages: all records together give {spectra.averages:.1f} independent "
-            "segments "
-            f"of {spectra.segment:g} s; {MIN_AVERAGES:.0f} are needed"
-        )
-        out.append(Finding(severity, "record length", text))
-    return out
-
-
-def too_short(duration: float, slowest: float) -> str:
-    """Return the remark on a record that is too short for its slowest motion, both in s."""
-    return (
-        f"too short: {duration:.0f} s remain, {duration / slowest:.1f} periods of the slowest "
-        f"motion ({slowest:.0f} s); {MIN_PERIODS:.0f} are needed"
+def check_length(records: Records, slowest: float) -> tuple[Finding, ...]:
+    """Return a finding if all records together are too short for their slowest period [s]."""
+    total = sum(map(len, records.cut(records.channels))) * records.step - records.step
+    if records.duration >= FEWEST * slowest and total >= MIN_PERIODS * slowest:
+        return ()
+    text = (
+        f"too short: {records.duration:.0f} s remain, {records.duration / slowest:.1f} periods of"
+        f" the slowest mode ({slowest:.3g} s); {FEWEST:g} are needed in each record and"
+        f" {MIN_PERIODS:g} in total"
     )
+    return (Finding(LIMIT, "record length", text),)
 
 
 def _repeated(records: Records) -> list[Finding]:
@@ -119,19 +78,18 @@ def _repeated(records: Records) -> list[Finding]:
     ]
 
 
-def _at_rest(records: Records, expected, relative, units) -> list[Finding]:
-    """Channels that hardly move in the records, but do in the model."""
+def check_constant(
+    predicted: Statistics, records: Records, small: set[tuple[str, str]]
+) -> tuple[Finding, ...]:
+    """Return an error for each channel that is constant in the records but not in the model."""
     out = []
-    for name, std in records.at_rest:  # a controller may hold pitch or torque for an hour
-        if relative[name] > 0.05 and name not in ROTOR_CHANNELS:
-            reason = _factor(std / expected[name], 0.3)
-            text = (
-                f"hardly moves: σ is {std:.3g} {units[name]} in the records, {expected[name]:.3g} "
-                "in the "
-                f"model{f': {reason}' if reason else ''}; it is not compared"
-            )
-            out.append(Finding(ERROR, name, text))
-    return out
+    for name, _, std, _ in records.at_rest:  # a controller may hold pitch or torque for an hour
+        expected, unit = predicted.std[k := predicted.index(name)], predicted.units[k]
+        if (name, "std") not in small and expected > 2 * std and name not in ROTOR_CHANNELS:
+            reason = _factor(std / expected, 0.3)
+            text = f"σ is {std:.3g} {unit} in the records but {expected:.3g} {unit} in the model"
+            out.append(Finding(ERROR, name, f"{text}: {reason or 'is the sensor or DOF active?'}"))
+    return tuple(out)
 
 
 def _sea(model: TransferModel, records: Records) -> list[Finding]:
@@ -144,12 +102,15 @@ def _sea(model: TransferModel, records: Records) -> list[Finding]:
     out = []
     if abs(np.sqrt(variance / expected) - 1) > 0.1:
         text = (
-            f"waves of another height: 4σ is {4 * np.sqrt(variance):.3g} m in the records, "
+            f"the wave height differs: 4σ is {4 * np.sqrt(variance):.3g} m in the records, "
             f"{4 * np.sqrt(expected):.3g} m in the load case"
         )
         out.append(Finding(ERROR, WAVE, text))
     recorded = estimate(
-        waves, [w[:, None] for w in waves], records.step, min(200.0, records.duration)
+        waves,
+        [w[:, None] for w in waves],
+        records.step,
+        min(200 * model.time_scale, records.duration),
     )
     state, record = (
         trapezoid(f * s, f) / trapezoid(s, f)
@@ -157,7 +118,7 @@ def _sea(model: TransferModel, records: Records) -> list[Finding]:
     )
     if abs(record / state - 1) > 0.1:
         text = (
-            f"waves of another period: mean frequency {record:.4g} Hz in the records, "
+            f"the wave period differs: the mean frequency is {record:.4g} Hz in the records, "
             f"{state:.4g} Hz in the load case"
         )
         out.append(Finding(ERROR, WAVE, text))
@@ -186,25 +147,22 @@ def _agreement(model: TransferModel, records: Records, by_waves: Sequence[str]) 
         text = "wrong sign: every channel is reversed; the wave elevation has the other sign"
         return [*out, Finding(ERROR, WAVE, text)]
     for k, name in enumerate(records.names):
-        if fraction[k] <= 0.3:
+        if fraction[k] <= 0.3 or name not in by_waves:
             continue
         reversed_in = [f for f, a in usable.items() if a.score[k] < -0.5]
         if reversed_in:
             out.append(_wrong_sign(name, reversed_in, len(usable), score[k]))
-        elif score[k] < 0.5 and name in by_waves:
-            text = f"does not follow the waves as the model does (correlation {score[k]:.2f})"
+        elif score[k] < 0.5:
+            text = f"its phase to the waves differs from the model's (correlation {score[k]:.2f})"
             out.append(Finding(NOTE, name, text))
-        if name in by_waves:
-            out += _size(name, float(size[k]))
-            out += [
-                Finding(
-                    ERROR,
-                    name,
-                    f"in {f} {a.size[k] / size[k]:.3g} times the size of the other records",
-                )
-                for f, a in usable.items()
-                if not 0.5 < a.size[k] / size[k] < 2
-            ]
+        out += _size(name, float(size[k]))
+        out += [
+            Finding(
+                ERROR, name, f"in {f} {a.size[k] / size[k]:.3g} times the size of the other records"
+            )
+            for f, a in usable.items()
+            if not 0.5 < a.size[k] / size[k] < 2
+        ]
     return out
 
 
@@ -251,7 +209,7 @@ class _Alignment:
 
     def __init__(self, spectra: Estimate, model: TransferModel):
         f, s = spectra.frequency, spectra.input_spectrum
-        inside = (s > 1e-2 * s.max()) & (f >= 0.006) & (f <= model.frequency[-1])
+        inside = (s > 1e-2 * s.max()) & (f >= model.band[0]) & (f <= model.frequency[-1])
         f, s, cross = f[inside], s[inside], spectra.cross_spectrum[inside]
         transfer = interpolate(f, model.frequency, model.to_wave[model.main_heading])
         coherent = (np.abs(cross) ** 2 / s[:, None]).sum(axis=0)
@@ -259,15 +217,17 @@ class _Alignment:
         product = transfer.conj() * cross / np.sqrt(np.maximum(coherent * expected, 1e-300))
         self.fraction = coherent / spectra.output_spectrum[inside].sum(axis=0)
         self.size = np.sqrt(coherent / expected)
-        hydro = model.point.system.hydro
+        hydro, scale = model.point.system.hydro, model.time_scale
         number = wavenumber(2 * np.pi * f, hydro.depth, hydro.gravity)
-        self.delay, in_time = _best(product, 2 * np.pi * f, SHIFTS)
-        self.distance, in_space = _best(product, -number, DISTANCES)
+        self.delay, in_time = _best(product, 2 * np.pi * f, SHIFTS * scale)
+        self.distance, in_space = _best(product, -number, DISTANCES * scale**2)
         now = np.abs(product.sum(axis=0).real).mean()
         self.is_late = (
-            in_time - now > BETTER and abs(self.delay) > 0.3 and in_time >= in_space - 0.002
+            in_time - now > BETTER and abs(self.delay) > 0.3 * scale and in_time >= in_space - 0.002
         )
-        self.is_away = not self.is_late and in_space - now > BETTER and abs(self.distance) > 2.0
+        self.is_away = (
+            not self.is_late and in_space - now > BETTER and abs(self.distance) > 2 * scale**2
+        )
         turn = (
             2 * np.pi * f * self.delay
             if self.is_late
@@ -284,17 +244,19 @@ class _Alignment:
             text = (
                 "the wave channel is not what drove this record: coherence"
                 f" {self.fraction.max():.2f} at most; waves of another record, or a time axis"
-                f" shifted by more than {SHIFTS[-1]:.0f} s"
+                " with a large shift"
             )
         elif self.is_late:
             word = "after" if self.delay > 0 else "before"
             text = f"time axis shifted: the channels come {abs(self.delay):.1f} s {word} the waves"
+            text += (
+                f", unless the wave probe is {self.distance:.3g} m along the wave heading (Probe)"
+            )
         elif self.is_away:
-            word = "down" if self.distance > 0 else "up"
+            word = "down-wave" if self.distance > 0 else "up-wave"
             text = (
-                f"another wave channel: the elevation is that {abs(self.distance):.0f} m {word} "
-                "the waves "
-                "from the platform's origin"
+                f"the wave elevation appears to be that {abs(self.distance):.3g} m {word} of the"
+                " origin; give the position as Probe in table NRef"
             )
         else:
             return None

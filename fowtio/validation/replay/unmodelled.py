@@ -1,23 +1,37 @@
-"""Damping and stiffness that the linear model does not have, by comparison with a reference."""
+"""Damping and stiffness to add to a model: fitted to a reference, then verified by applying
+them.
+"""
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from collections.abc import Collection, Sequence
+from dataclasses import dataclass, replace
 
 import numpy as np
 from scipy.signal import get_window
 
+from fowtio.alerts import require_plausible
+from fowtio.analysis.analyse import solve_cases
+from fowtio.analysis.assembly import assemble_model
+from fowtio.analysis.results import LoadCaseResult
+from fowtio.checks import loads_alerts
+from fowtio.errors import FowtioError
+from fowtio.validation.criteria import Check
 from fowtio.validation.reference.records import Records
-from fowtio.validation.replay.transfer import TransferModel, interpolated
+from fowtio.validation.replay.transfer import TransferModel, interpolated, uniform_spectra
 from model.describe import internal, quantity
+from model.dynamics.force import ConstantMatrices
 from model.loads.channels import MOTION_CHANNELS
 from model.system.response import Response
+from model.timeseries.errors import amplitude_error, relative_mean_error
 from model.timeseries.estimation import Estimate
 from model.timeseries.missing_terms import missing_terms
 
 FITTED = ("surge", "sway", "heave", "roll", "pitch", "yaw")
 FITTED_IN_WIND = ("surge", "heave", "pitch")
 BAND = (0.003, 0.22)  # Hz
+GAIN = 0.8  # advice must reduce the errors to this fraction
+SIDE_EFFECT = 0.01  # by which it may increase an error that ends above its tolerance
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -37,7 +51,9 @@ class UnmodelledTerms:
     damping_error, stiffness_error : float
         Their standard errors.
     error_before, error_after : float
-        Amplitude error without and with them.
+        Error of the predicted amplitude spectrum without and with all advised terms.
+    std_error_before, std_error_after : float
+        The same for the predicted σ.
     """
 
     dof: str = internal()
@@ -51,6 +67,85 @@ class UnmodelledTerms:
     stiffness_error: float = quantity("N/m, N m")
     error_before: float = quantity("-")
     error_after: float = quantity("-")
+    std_error_before: float = quantity("-", default=np.nan)
+    std_error_after: float = quantity("-", default=np.nan)
+
+
+def verified_terms(
+    model: TransferModel,
+    spectra: Estimate,
+    terms: Sequence[UnmodelledTerms],
+    checks: Sequence[Check],
+    datum: np.ndarray,
+) -> tuple[UnmodelledTerms, ...]:
+    """Return the terms that improve the prediction when the load case is analysed with them.
+
+    They must reduce the errors of spectrum and σ of their own motion, and keep the errors of mean
+    and σ of the `checks` within their tolerances or at their present size.
+    """
+    terms = [t for t in terms if _is_physical(t)]
+    before = _errors(model, model.prediction, spectra, datum)
+    while terms:
+        try:
+            after = _errors(model, _applied(model.prediction, terms), spectra, datum)
+        except FowtioError:  # the changed model has no equilibrium or does not converge
+            return ()
+        names = [MOTION_CHANNELS[t.dof][0] for t in terms]
+        ratios = [max(abs(after[n, q] / before[n, q]) for q in ("spectrum", "std")) for n in names]
+        harmful = any(
+            abs(after[key]) > max(c.tolerance or 0.0, abs(before[key]) + SIDE_EFFECT)
+            for c in checks
+            if (key := (c.channel, c.quantity)) in after and not c.negligible
+        )
+        if max(ratios) < GAIN and not harmful:
+            return tuple(
+                replace(
+                    t,
+                    error_before=before[n, "spectrum"],
+                    error_after=after[n, "spectrum"],
+                    std_error_before=before[n, "std"],
+                    std_error_after=after[n, "std"],
+                )
+                for t, n in zip(terms, names, strict=True)
+            )
+        del terms[int(np.argmax(ratios))]
+    return ()
+
+
+def _is_physical(terms: UnmodelledTerms) -> bool:
+    """Whether the fit helped, and leaves a damped oscillation near the natural period."""
+    ratio = terms.damping_ratio + terms.damping / terms.critical_damping
+    helped = terms.error_after < GAIN * terms.error_before
+    return helped and 0 < ratio < 1 and abs(terms.stiffness) < 0.5 * terms.restoring
+
+
+def _applied(result: LoadCaseResult, terms: Sequence[UnmodelledTerms]) -> LoadCaseResult:
+    added = ConstantMatrices(
+        "advised terms",
+        [t.dof for t in terms],
+        damping=np.diag([t.damping for t in terms]),
+        stiffness=np.diag([t.stiffness for t in terms]),
+    )
+    model = replace(result.model, forces=(*result.model.forces, added))
+    (changed,) = solve_cases(assemble_model(model, [result.case], result.settings))
+    require_plausible(loads_alerts(model, [changed]))
+    return changed
+
+
+def _errors(
+    model: TransferModel, result: LoadCaseResult, spectra: Estimate, datum: np.ndarray
+) -> dict[tuple[str, str], float]:
+    """Errors of a prediction by channel and quantity."""
+    found = result.statistics.select(model.names)
+    smoothed = model.through_window(uniform_spectra(result, model.names, model.frequency))
+    amplitudes = np.sqrt([smoothed.clip(0), spectra.output_spectrum])
+    band = np.divide(BAND, model.time_scale)
+    errors = {
+        "spectrum": amplitude_error(amplitudes[0], amplitudes[1], spectra.frequency, band),
+        "std": found.std / spectra.std - 1,
+        "mean": relative_mean_error(found.mean - datum, spectra.mean - datum, spectra.std),
+    }
+    return {(n, q): float(e[k]) for q, e in errors.items() for k, n in enumerate(model.names)}
 
 
 def unmodelled_terms(
@@ -59,8 +154,9 @@ def unmodelled_terms(
     spectra: Estimate,
     waves: np.ndarray,
     wind: np.ndarray | None,
+    channels: Collection[str],
 ) -> tuple[UnmodelledTerms, ...]:
-    """Fit damping and stiffness to add to the motions whose resonance the reference shows.
+    """Fit damping and stiffness to add to the platform motions among some channels.
 
     Parameters
     ----------
@@ -69,32 +165,32 @@ def unmodelled_terms(
     wind : (k,) array, or None
         Spectrum of the wind over the rotor per Hz.
     """
+    low, high = np.divide(BAND, model.time_scale)
     modes = {
         name: (omega / (2 * np.pi), ratio)
         for name, omega, ratio in zip(
             model.modes.names, model.modes.frequency, model.modes.damping_ratio, strict=True
         )
-        if BAND[0] < omega / (2 * np.pi) < 0.2
+        if low < omega / (2 * np.pi) < model.band[1]
     }
     dofs = [
         d
         for d in (FITTED if wind is None else FITTED_IN_WIND)
-        if d in modes and MOTION_CHANNELS[d][0] in records.names
+        if d in modes and MOTION_CHANNELS[d][0] in channels
     ]
     if not dofs:
         return ()
-    inside = (model.frequency >= 0.5 * BAND[0]) & (model.frequency <= 1.1 * BAND[1])
+    inside = (model.frequency >= 0.5 * low) & (model.frequency <= 1.1 * high)
     hertz, point = model.frequency[inside], model.point
     transfer, inputs = _inputs(model, inside, waves, wind)
-    fitted = (spectra.frequency >= BAND[0]) & (spectra.frequency <= BAND[1])
+    fitted = (spectra.frequency >= low) & (spectra.frequency <= high)
     weights = _window_weights(hertz, spectra.frequency[fitted], spectra.segment, records.step)
     columns = [records.names.index(MOTION_CHANNELS[d][0]) for d in dofs]
     target = spectra.output_spectrum[fitted][:, columns]
     if wind is None:  # the RAO seen through the window, times the waves of the records
         total, energy = weights @ waves.sum(axis=0)[inside], spectra.input_spectrum[fitted]
         usable = (energy > 1e-2 * energy.max()) & (total > 1e-6 * total.max())
-        weights = weights[usable] * (energy[usable] / total[usable])[:, None]
-        target = target[usable]
+        weights[usable] *= (energy[usable] / total[usable])[:, None]
     stiffness = _matrices(model.response.dynamic_stiffness, model.response, hertz)
     rows = [point.system.dofs.index(d) for d in dofs]
     restoring = np.diag(point.mean.stiffness)[rows]

@@ -1,0 +1,184 @@
+"""Tables of response spectra (PSDs) or RAO amplitudes over frequency or period."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping
+from dataclasses import dataclass
+from pathlib import Path
+
+import numpy as np
+import pandas as pd
+
+from fowtio.errors import FormatError
+from fowtio.formats.format import Format, read_head, span
+from fowtio.formats.raft import RAFT_SPECTRA
+from fowtio.formats.series.channels import WAVE, FileChannel, find_channel, si_factor, unit_error
+from fowtio.formats.series.columns import Columns, first_rows, read_columns
+from fowtio.formats.series.record import Recording
+from fowtio.formats.units import channel_unit, frequency_unit, froude_factor
+
+_ABSCISSA = re.compile(r"(wave[ _]?)?(f|freq\w*\.?|omega|period\w*)", re.IGNORECASE)
+_SUFFIX = re.compile(r"([ _](rao|psd|spectrum|amplitude|amp|magnitude))+$", re.IGNORECASE)
+_PSD = re.compile(r"(.+?)(?:\^?2|²)[ *·]*(/ ?Hz|s/rad|/ ?\(?rad/s\)?)", re.IGNORECASE)
+_RAO = re.compile(r"(.+)/ ?(m|cm|mm|ft)")
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class FrequencyTable:
+    """Channels of the model in a table, in SI units at the scale of the study.
+
+    Attributes
+    ----------
+    omega : (n,) array
+        Ascending [rad/s].
+    spectra, raos : dict of str to (n,) array
+        One-sided PSDs per rad/s, and amplitudes per metre of wave amplitude.
+    unmatched : tuple of str
+        The other columns.
+    """
+
+    source: str
+    description: str
+    omega: np.ndarray
+    spectra: dict[str, np.ndarray]
+    raos: dict[str, np.ndarray]
+    origins: dict[str, FileChannel]
+    unmatched: tuple[str, ...]
+
+
+def is_frequency_table(source: str | Path | pd.DataFrame, sheet: str = "") -> bool:
+    """Return whether the first column of a source is a frequency or a period."""
+    if isinstance(source, pd.DataFrame):
+        return _over_frequency(read_columns(source.head()))
+    return _over_frequency(first_rows(Path(source), read_head(Path(source)), sheet))
+
+
+def read_frequency_table(
+    source: str | Path | pd.DataFrame, recording: Recording, units: Mapping[str, str]
+) -> FrequencyTable:
+    """Read the channels that `units` gives with their SI units. A column's unit tells its kind.
+
+    Raises
+    ------
+    FormatError
+        A unit is missing, a value is missing or negative, or no column is a wanted channel.
+    """
+    table = _columns(source, recording.sheet)
+    omega, rows = _frequencies(table)
+    short = [_SUFFIX.sub("", name) for name in table.names]
+    index = {name: k for names in (short, table.names) for k, name in enumerate(names) if k}
+    spectra, raos, origins, problems = {}, {}, {}, []
+    for name, unit in units.items():
+        if (row := find_channel(name, list(index), recording.channels)) is None:
+            continue
+        k = index[row.name]
+        written = (
+            row.unit if _PSD.fullmatch(row.unit) or _RAO.fullmatch(row.unit) else table.units[k]
+        )
+        try:
+            base, power, per = _kind(row.name, written)
+            factor = abs(si_factor(row._replace(unit=base), base, unit)) ** power / per
+        except ValueError as error:
+            problems.append(str(error))
+            continue
+        origins[name] = FileChannel(table.names[k], written, factor)
+        froude = froude_factor(unit, recording.scale, recording.density_ratio)
+        values = _amplitudes(table, k, rows) * factor * froude**power
+        if power == 2:
+            spectra[name] = values * np.sqrt(recording.scale)
+        else:
+            raos[name] = values / recording.scale
+    if problems:
+        raise unit_error(table.source, problems)
+    if not origins.keys() - {WAVE}:
+        found, hint = ", ".join(table.names), "Assign the columns in table NChan"
+        raise FormatError(table.source, None, "channels of the model", found, hint)
+    return FrequencyTable(
+        source=table.source,
+        description=table.description,
+        omega=omega / np.sqrt(recording.scale),
+        spectra=spectra,
+        raos=raos,
+        origins=origins,
+        unmatched=tuple(n for n in table.names[1:] if all(n != c.name for c in origins.values())),
+    )
+
+
+def _columns(source: str | Path | pd.DataFrame, sheet: str) -> Columns:
+    if isinstance(source, pd.DataFrame) or not RAFT_SPECTRA.recognises(
+        Path(source), read_head(Path(source))
+    ):
+        return read_columns(source, sheet)
+    raft = RAFT_SPECTRA.read(source)
+    return Columns(
+        source=str(source),
+        names=("Frequency", WAVE, *raft.names),
+        units=("rad/s", *(f"({unit})^2 s/rad" for unit in ("m", *raft.units))),
+        values=np.column_stack([raft.omega, raft.wave, raft.spectra]),
+        description="RAFT",
+    )
+
+
+def _kind(name: str, unit: str) -> tuple[str, int, float]:
+    """Unit of the channel, its power, and the denominator in rad/s or m."""
+    if psd := _PSD.fullmatch(unit):
+        return psd[1], 2, 2 * np.pi if "hz" in psd[2].lower() else 1.0
+    if (rao := _RAO.fullmatch(unit)) and (length := channel_unit(rao[2])):
+        return rao[1], 1, length[1]
+    raise ValueError(f"{name} has the unit {unit!r}, not one like m^2/Hz, m^2 s/rad or deg/m")
+
+
+def _frequencies(table: Columns) -> tuple[np.ndarray, np.ndarray]:
+    """Ascending frequencies above zero [rad/s], and their rows."""
+    first, unit = table.values[:, 0], table.units[0]
+    rows, factor = np.flatnonzero(first > 0), frequency_unit(unit)
+    if factor is None and channel_unit(unit) != ("time", 1.0):
+        expected = f"the unit Hz, rad/s or s for {table.names[0]}"
+        raise FormatError(table.source, expected=expected, found=unit or "none")
+    omega = first[rows] * factor if factor else 2 * np.pi / first[rows]
+    omega, order = np.unique(omega, return_index=True)
+    if len(omega) < max(len(rows), 2):
+        hint = "Use one table for each wave heading"
+        raise FormatError(table.source, expected="two or more frequencies, each once", hint=hint)
+    return omega, rows[order]
+
+
+def _amplitudes(table: Columns, k: int, rows: np.ndarray) -> np.ndarray:
+    for row in rows[~(table.values[rows, k] >= 0)]:
+        found = f"{table.values[row, k]:g} at {table.values[row, 0]:g} {table.units[0]}"
+        raise FormatError(table.source, None, f"values of 0 or more in {table.names[k]}", found)
+    return table.values[rows, k]
+
+
+def _over_frequency(table: Columns | None) -> bool:
+    return table is not None and bool(
+        _ABSCISSA.fullmatch(table.names[0])
+        or (
+            frequency_unit(table.units[0])
+            and any(_PSD.fullmatch(u) or _RAO.fullmatch(u) for u in table.units)
+        )
+    )
+
+
+def _describe(table: Columns) -> list[tuple[str, str]]:
+    omega, _ = _frequencies(table)
+    kinds: dict[str, list[str]] = {}
+    for name, unit in zip(table.names[1:], table.units[1:], strict=True):
+        kind = "PSDs" if _PSD.fullmatch(unit) else "RAOs" if _RAO.fullmatch(unit) else "not used"
+        kinds.setdefault(kind, []).append(f"{name} ({unit or 'no unit'})")
+    frequencies = f"{len(omega)}, {span(omega / (2 * np.pi), 'Hz')}"
+    return [("frequencies", frequencies), *((k, ", ".join(v)) for k, v in kinds.items())]
+
+
+def _recognises(path: Path, head: bytes) -> bool:
+    return not RAFT_SPECTRA.recognises(path, head) and _over_frequency(first_rows(path, head))
+
+
+FREQUENCY_TABLE = Format(
+    name="spectra or RAOs (.csv, .xlsx)",
+    recognises=_recognises,
+    read=read_columns,
+    describe=_describe,
+    problems=lambda table: list(table.notes),
+)

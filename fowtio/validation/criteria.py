@@ -1,0 +1,114 @@
+"""Acceptance criteria. Every verdict of a validation follows from its checks."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass
+
+import numpy as np
+
+from model.describe import reported
+
+PASS, INCONCLUSIVE, FAIL, NOT_EVALUATED = "pass", "inconclusive", "fail", "not evaluated"
+PREDICTION, REPLAY, DECAY = "prediction", "replay", "decay"
+SECONDARY = 0.1  # of the main component; a component that small adds 0.5 % to the resultant
+RESOLUTION = 1e-3  # of an angle [rad], of an offset over hub height, and of σ over the mean
+_VECTORS = (
+    ("PtfmSurge", "PtfmSway"),
+    ("PtfmRoll", "PtfmPitch", "PtfmYaw"),
+    ("TTDspFA", "TTDspSS"),
+    ("NcIMUTAxs", "NcIMUTAys"),
+    ("TwrBsFxt", "TwrBsFyt"),
+    ("TwrBsMxt", "TwrBsMyt"),
+)
+_LABELS = {"std": "σ", "equivalent": "DEL", "rao": "RAO", "same_waves": "σ with quadratic drag"}
+
+
+@dataclass(frozen=True, kw_only=True)
+class Check:
+    """One relative error with its tolerance.
+
+    Attributes
+    ----------
+    stage : str
+        PREDICTION, REPLAY or DECAY.
+    quantity : str
+        Such as "mean", "std", "equivalent" (DEL), "rao" or "period".
+    tolerance : float or None
+        None if the study excludes the quantity.
+    uncertainty : float
+        Half-width of the 95 % interval of the error.
+    negligible : bool
+        The quantity is too small for a relative error, in both model and reference.
+    obstacle : str
+        Why the reference allows no conclusion; empty if it does.
+    """
+
+    stage: str
+    channel: str
+    quantity: str
+    error: float
+    tolerance: float | None
+    uncertainty: float = 0.0
+    negligible: bool = False
+    obstacle: str = ""
+
+    @property
+    def label(self) -> str:
+        """The quantity as reports name it."""
+        return _LABELS.get(self.quantity, self.quantity)
+
+    @reported
+    def verdict(self) -> str:
+        """PASS, INCONCLUSIVE, FAIL or NOT_EVALUATED."""
+        if self.negligible or self.tolerance is None:
+            return NOT_EVALUATED
+        if self.obstacle or np.isnan(self.error):
+            return INCONCLUSIVE
+        if abs(self.error) <= self.tolerance:
+            return PASS
+        return INCONCLUSIVE if abs(self.error) <= self.tolerance + self.uncertainty else FAIL
+
+    @reported
+    def reason(self) -> str:
+        """Why the check neither passes nor fails."""
+        if self.verdict == NOT_EVALUATED:
+            return "negligible" if self.negligible else "excluded by the study"
+        sampling = "the excess is within the sampling uncertainty"
+        return (self.obstacle or sampling) if self.verdict == INCONCLUSIVE else ""
+
+
+def worst(verdicts: Iterable[str], default: str = NOT_EVALUATED) -> str:
+    """Return the worst of some verdicts, or the default if nothing was evaluated."""
+    found = set(verdicts)
+    return next((v for v in (FAIL, INCONCLUSIVE, PASS) if v in found), default)
+
+
+def largest(checks: Iterable[Check]) -> Check | None:
+    """Return the largest error that is not negligible, even if the study excludes it."""
+    relevant = (c for c in checks if not c.negligible and np.isfinite(c.error))
+    return max(relevant, key=lambda check: abs(check.error), default=None)
+
+
+def negligible(
+    mean: Mapping[str, float], std: Mapping[str, float], hub_height: float
+) -> set[tuple[str, str]]:
+    """Return the pairs of channel and "mean" or "std" that are too small for a relative error.
+
+    Parameters
+    ----------
+    mean, std : mapping
+        The larger magnitude of model and reference by channel, in SI units.
+    """
+    unit = dict.fromkeys(("PtfmSurge", "PtfmSway", "PtfmHeave"), hub_height)
+    unit |= dict.fromkeys(("PtfmRoll", "PtfmPitch", "PtfmYaw", "BldPitch1"), 1.0)
+    found = set()
+    for name in std:
+        vector = [n for n in next((v for v in _VECTORS if name in v), (name,)) if n in std]
+        main_std, main_mean = (max(values[n] for n in vector) for values in (std, mean))
+        level = 1.0 if name == "BldPitch1" else mean[name]  # the mean pitch is 0 below rated
+        if std[name] <= max(SECONDARY * main_std, RESOLUTION * level):
+            found.add((name, "std"))
+        if mean[name] <= max(SECONDARY * max(main_mean, main_std), RESOLUTION * unit.get(name, 0)):
+            found.add((name, "mean"))
+    return found

@@ -1,0 +1,141 @@
+"""What a validation report states: the verdict, its criteria, the method and its limits."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterator, Sequence
+
+from fowtio.alerts import ATTENTION, FAILED, PASSED, Verdict, counted
+from fowtio.study.references import CALIBRATION, DEL_ALLOWANCE, VALIDATION
+from fowtio.validation.criteria import (
+    FAIL,
+    INCONCLUSIVE,
+    NOT_EVALUATED,
+    PASS,
+    REPLAY,
+    RESOLUTION,
+    SECONDARY,
+    largest,
+)
+from fowtio.validation.figures import signed_percent
+from fowtio.validation.reference.records import LIMIT
+from fowtio.validation.replay.record_checks import MIN_PERIODS
+from fowtio.validation.results import MEAN, TABLE, Case, Validation, verdict_of
+from fowtio.validation.study import StudyValidation
+
+COLOURS = {PASS: PASSED, INCONCLUSIVE: ATTENTION, FAIL: FAILED}
+CRITERIA = (
+    (
+        "Each check compares one quantity of one channel: the mean, the standard deviation (σ) or"
+        " the damage-equivalent load (DEL) at 1 Hz. The error is the model value minus the"
+        " reference value, relative to the reference. A mean error is relative to σ if σ exceeds"
+        " the mean."
+    ),
+    (
+        "The study file sets the tolerances. Unless it gives one for the DEL, that of σ applies"
+        f" with {100 * DEL_ALLOWANCE:g} percentage points added for the difference between spectral"
+        " fatigue methods and rainflow counting."
+    ),
+    (
+        "A check passes if the error is within the tolerance. It fails if the error exceeds the"
+        " tolerance by more than the sampling uncertainty (95 %). Otherwise it is inconclusive."
+        f" Statistics of records with fewer than {MIN_PERIODS:g} periods of the slowest mode cannot"
+        " pass."
+    ),
+    (
+        "A quantity is not evaluated if it is negligible in both model and reference: below"
+        f" {100 * SECONDARY:g} % of the main component of the same vector (sway beside surge), a"
+        f" mean below {100 * SECONDARY:g} % of σ, a σ below {100 * RESOLUTION:g} % of the mean, or"
+        f" a mean offset below {100 * RESOLUTION:g} % of hub height or {RESOLUTION:g} rad."
+    ),
+    (
+        "The overall verdict is the worst of all checks of the validation cases. An error in their"
+        " reference data makes it fail. Calibration cases do not count."
+    ),
+)
+METHOD = (
+    (
+        "The prediction is the result of fowtio run. Its sampling uncertainty is that of a Gaussian"
+        " process with the predicted spectrum; for means it follows from batch means of the"
+        " records."
+    ),
+    (
+        "The replay drives the model with the recorded waves and, if possible, the rotor-effective"
+        " wind speed. This removes most of the sampling error, but also the error of the wave and"
+        " turbulence models, so it does not state the accuracy of fowtio run."
+    ),
+    (
+        "DELs of time series are computed by rainflow counting, and DELs of spectra by Dirlik's"
+        " method."
+    ),
+    (
+        "The RAO or spectrum error is √(Σ(a − a_ref)²/Σ a_ref²) of the response amplitudes a."
+        " Spectra of the model are smoothed with the same window as those of the records."
+    ),
+    (
+        "The reference data are checked for signs, units, scale, gaps, time shifts, wave-probe"
+        " position, wave height and period, length and duplicates. Most of these checks need the"
+        " wave elevation."
+    ),
+)
+
+
+def headline(cases: Sequence[Case], use: str = VALIDATION) -> Verdict:
+    """Return the verdict on the validation cases or the calibration cases, with its reasons."""
+    verdict, checks = verdict_of(cases), [check for case in cases for check in case.checks]
+    count = Counter(check.verdict for check in checks)
+    parts = [f"Checks: {', '.join(f'{count[v]} {v}' for v in COLOURS)}."]
+    if not cases:
+        parts = ["The study has no reference that is independent of the calibration."]
+    if wrong := [case.title for case in cases if case.has_errors]:
+        parts.append(f"The reference data have errors: {'; '.join(wrong)}.")
+    if check := largest(c for c in checks if c.stage != REPLAY):
+        case = next(case for case in cases if check in case.checks)
+        status = check.reason if check.verdict == NOT_EVALUATED else check.verdict
+        parts.append(
+            f"The largest error of the prediction is {signed_percent(check.error)} %"
+            f" ({check.label} of {check.channel} in {case.title}; {status})."
+        )
+    for kind in (INCONCLUSIVE, NOT_EVALUATED):
+        if reasons := Counter(c.reason for c in checks if c.verdict == kind):
+            listed = "; ".join(f"{reason} ({n})" for reason, n in reasons.items())
+            parts.append(f"{kind.capitalize()}: {listed}.")
+    title = "Validation" if use == VALIDATION else "Calibration cases (not a validation)"
+    return Verdict(result=COLOURS[verdict], title=f"{title}: {verdict}", reason=" ".join(parts))
+
+
+def limits(study: StudyValidation) -> list[str]:
+    """Return what the validation does not show."""
+    found = [
+        "The verdict applies to the listed load cases and channels. Extremes are not evaluated.",
+        "The uncertainties cover sampling only. Measurement uncertainty, scale effects and"
+        " assumptions that the model shares with a reference code are not included.",
+    ]
+    if fitted := [case.title for case in study.cases(CALIBRATION)]:
+        found.append(f"Agreement with the calibration cases is no validation: {'; '.join(fitted)}.")
+    compared = {c.state for c in study.comparisons}
+    if others := [case.name for case in study.assembly.cases if case.name not in compared]:
+        found.append(f"No reference exists for {counted(len(others), 'load case')} of the study.")
+    titles: dict[str, list[str]] = {}
+    for comparison in study.comparisons:
+        for text in _limits_of(comparison):
+            titles.setdefault(text, []).append(comparison.title)
+    return found + [f"{'; '.join(names)}: {text}." for text, names in titles.items()]
+
+
+def _limits_of(comparison: Validation) -> Iterator[str]:
+    if comparison.reference.gives_spectrum:
+        yield "the wave spectrum of the load case was estimated from the reference"
+    if comparison.kind == MEAN:
+        yield "the records have no waves or turbulence, so only the static equilibrium is compared"
+    if comparison.kind == TABLE:
+        yield "the table is taken as exact; means and phases are not compared"
+    yield from (f"{f.subject}: {f.text}" for f in comparison.findings if f.severity == LIMIT)
+    if comparison.missing:
+        yield f"the reference lacks {', '.join(comparison.missing)}"
+    excluded: dict[str, dict[str, None]] = {}
+    for check in comparison.checks:
+        if check.tolerance is None and not check.negligible:
+            excluded.setdefault(check.label, {})[check.channel] = None
+    for label, names in excluded.items():
+        yield f"the study excludes the {label} of {', '.join(names)}"

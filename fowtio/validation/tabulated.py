@@ -1,0 +1,161 @@
+"""The prediction of a load case against a table of spectra or RAOs."""
+
+from __future__ import annotations
+
+from dataclasses import asdict, replace
+from pathlib import Path
+
+import numpy as np
+import pandas as pd
+from scipy.integrate import trapezoid
+
+from fowtio.analysis.results import LoadCaseResult
+from fowtio.errors import ModelError
+from fowtio.formats.series.channels import ERROR, WAVE, Finding
+from fowtio.formats.series.spectra import FrequencyTable, read_frequency_table
+from fowtio.study.references import Reference
+from fowtio.validation.criteria import PREDICTION, Check
+from fowtio.validation.evaluation import negligible_quantities, with_checks
+from fowtio.validation.reference.records import LIMIT, comparable_channels
+from fowtio.validation.replay.transfer import solve_again
+from fowtio.validation.results import NAN, TABLE, ChannelComparison, ChannelErrors, TableValidation
+from model.loads.fatigue import stress_moments
+from model.loads.statistics import moment_statistics
+
+COVERED = 0.9  # of the predicted variance; a table that covers less is reported
+
+
+def compare_table(
+    prediction: LoadCaseResult, reference: Reference, source: str | Path | pd.DataFrame
+) -> TableValidation:
+    """Compare σ and DEL of spectra, and amplitudes and σ of RAOs, in the range of the table.
+
+    Raises
+    ------
+    FormatError, ModelError
+        The table cannot be read, or does not fit the load case.
+    """
+    units = comparable_channels(prediction)
+    table = read_frequency_table(source, reference, units | {WAVE: "m"})
+    _require_comparable(prediction, reference, table)
+    hertz = np.unique(np.round(np.union1d(prediction.omega, table.omega) / (2 * np.pi), 9))
+    result = solve_again(prediction, frequencies=tuple(hertz))
+    names = [name for name in units if name in table.origins]
+    curves = {name: _curve(result, name, name in table.raos) for name in names}
+    errors = {n: _errors(result, table, n, units[n], curves[n]) for n in names}
+    small, channels = negligible_quantities(prediction, reference, errors), []
+    for name, own in errors.items():
+        channel = ChannelComparison(
+            name=name,
+            unit=units[name],
+            name_in_files=table.origins[name].name,
+            tolerance=reference.tolerance_of(name),
+            prediction=own,
+            **asdict(own),
+        )
+        channel = with_checks(channel, TABLE, reference, small)
+        if name in table.raos:
+            model = np.interp(table.omega, result.omega, curves[name])
+            channel = _with_rao_check(channel, model, table.raos[name], (name, "std") in small)
+        channels.append(channel)
+    return TableValidation(
+        state=reference.state,
+        kind=TABLE,
+        reference=reference,
+        files=(table.source,),
+        description=table.description,
+        origins=table.origins,
+        channels=tuple(channels),
+        unmatched=table.unmatched,
+        missing=tuple(name for name in units if name not in names),
+        findings=tuple(_findings(result, table, [n for n in names if (n, "std") not in small])),
+        prediction_duration=prediction.settings.duration,
+        table=table,
+        omega=result.omega,
+        curves=curves,
+    )
+
+
+def _require_comparable(
+    result: LoadCaseResult, reference: Reference, table: FrequencyTable
+) -> None:
+    waves = result.response.excitation.wave_spectrum
+    if any(reference.sensor):
+        problem = "amplitudes without phases cannot be transferred from Sensor; use time series"
+    elif table.raos and (len(waves) > 1 or not np.any(waves)):
+        problem = "RAOs need a load case with one long-crested sea, in which drag is linearised"
+    elif np.any(waves) and table.omega[0] > 2 * np.average(result.omega, weights=waves.sum(axis=0)):
+        problem = (
+            f"the table begins at {table.omega[0] / (2 * np.pi):.3g} Hz, above the waves of the"
+            " load case; check FroudeScale and the unit of its first column"
+        )
+    else:
+        return
+    raise ModelError(f"{table.source}, load case {reference.state}: {problem}")
+
+
+def _curve(result: LoadCaseResult, name: str, is_rao: bool) -> np.ndarray:
+    k = result.channels.index(name)
+    return np.abs(result.channels.to_wave[0, :, k]) if is_rao else result.spectra[:, k]
+
+
+def _in_range(result: LoadCaseResult, table: FrequencyTable) -> np.ndarray:
+    return np.isclose(result.omega, result.omega.clip(*table.omega[[0, -1]]))
+
+
+def _errors(
+    result: LoadCaseResult, table: FrequencyTable, name: str, unit: str, curve: np.ndarray
+) -> ChannelErrors:
+    """Statistics of both spectra. Both RAOs are interpolated from the frequencies of the table."""
+    inside = _in_range(result, table)
+    omega, waves = result.omega[inside], result.response.excitation.wave_spectrum[0, inside]
+    if name in table.raos:
+        raos = np.interp(table.omega, result.omega, curve), table.raos[name]
+        spectra = [np.interp(omega, table.omega, rao) ** 2 * waves for rao in raos]
+    else:
+        spectra = [curve[inside], np.interp(omega, table.omega, table.spectra[name])]
+    moments = stress_moments(np.array(spectra), omega)
+    found = moment_statistics(
+        (name,) * 2, (unit,) * 2, np.zeros(2), moments, result.settings.duration
+    )
+    figures = {"mean": NAN, "mean_reference": NAN, "mean_error": NAN}
+    for key in ("std",) if name in table.raos else ("std", "equivalent"):
+        model, given = map(float, getattr(found, key))
+        error = model / given - 1 if given else np.inf
+        figures |= {key: model, f"{key}_reference": given, f"{key}_error": error}
+    return ChannelErrors(**figures)
+
+
+def _with_rao_check(
+    channel: ChannelComparison, model: np.ndarray, given: np.ndarray, negligible: bool
+) -> ChannelComparison:
+    check = Check(
+        stage=PREDICTION,
+        channel=channel.name,
+        quantity="rao",
+        error=float(np.linalg.norm(model - given) / np.linalg.norm(given))
+        if given.any()
+        else np.inf,
+        tolerance=channel.tolerance.rao or channel.tolerance.std,
+        negligible=negligible,
+    )
+    return replace(channel, rao_error=check.error, checks=(*channel.checks, check))
+
+
+def _findings(result: LoadCaseResult, table: FrequencyTable, names: list[str]) -> list[Finding]:
+    """Response outside the range of the table, and a wave spectrum of another height."""
+    inside, found = _in_range(result, table), []
+    for name in names:
+        spectrum = _curve(result, name, False)
+        part, whole = (trapezoid(spectrum[k], result.omega[k]) for k in (inside, slice(None)))
+        if part < COVERED * whole:
+            text = f"the table covers {100 * part / whole:.0f} % of the predicted variance"
+            found.append(Finding(LIMIT, name, text))
+    if WAVE in table.spectra:
+        waves = result.response.excitation.wave_spectrum.sum(axis=0)
+        expected = 4 * np.sqrt(trapezoid(waves[inside], result.omega[inside]))
+        given = 4 * np.sqrt(trapezoid(table.spectra[WAVE], table.omega))
+        if abs(given - expected) > 0.1 * expected:
+            text = f"Hs is {given:.3g} m in the table and {expected:.3g} m in the load case"
+            found.append(Finding(ERROR, WAVE, text))
+    return found
