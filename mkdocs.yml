@@ -66,7 +66,8 @@ nav:
       - FMU for co-simulation: fmu.md
       - Test a controller: controller.md
       - Connect cranes, lines, vessels: couple.md
-      - Compare with time series: validate.md
+      - Validate a model: validate.md
+      - Reference data and model tests: reference_data.md
   - Reference:
       - Commands: commands.md
       - Input files: study_file.md

@@ -48,7 +48,7 @@ from fowtio.validation.replay.responses import (
     replay_waves,
     respond_with_quadratic_drag,
 )
-from fowtio.validation.replay.transfer import TransferModel, slowest_period, transfer_model
+from fowtio.validation.replay.transfer import EXCITED, TransferModel, slowest_period, transfer_model
 from fowtio.validation.replay.unmodelled import unmodelled_terms, verified_terms
 from fowtio.validation.results import (
     HISTOGRAM_EDGES,
@@ -321,7 +321,7 @@ def _band(model: TransferModel) -> tuple[float, float]:
     """Range of the amplitude errors [Hz]. RAOs exist only where the waves have energy."""
     if not model.in_long_crested_waves:
         return model.band
-    excited = model.frequency[model.waves[0] > 1e-3 * model.waves.max()]
+    excited = model.frequency[model.waves[0] > EXCITED * model.waves.max()]
     low, high = max(model.band[0], excited[0]), min(model.band[1], excited[-1])
     return (float(low), float(high)) if high - low > 4 / model.segment else model.band
 

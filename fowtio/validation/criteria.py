@@ -8,6 +8,7 @@ from dataclasses import dataclass
 import numpy as np
 
 from model.describe import reported
+from model.timeseries.errors import SMALL_MEAN
 
 PASS, INCONCLUSIVE, FAIL, NOT_EVALUATED = "pass", "inconclusive", "fail", "not evaluated"
 PREDICTION, REPLAY, DECAY = "prediction", "replay", "decay"
@@ -109,6 +110,8 @@ def negligible(
         level = 1.0 if name == "BldPitch1" else mean[name]  # the mean pitch is 0 below rated
         if std[name] <= max(SECONDARY * main_std, RESOLUTION * level):
             found.add((name, "std"))
-        if mean[name] <= max(SECONDARY * max(main_mean, main_std), RESOLUTION * unit.get(name, 0)):
+        if mean[name] <= max(
+            SECONDARY * main_mean, SMALL_MEAN * main_std, RESOLUTION * unit.get(name, 0)
+        ):
             found.add((name, "mean"))
     return found

@@ -16,7 +16,12 @@ from fowtio.validation.reference.records import Records
 from fowtio.validation.replay.transfer import uniform_spectra
 from fowtio.validation.results import SPECTRA, WAVES, ChannelComparison, ChannelErrors
 from model.loads.statistics import ESTIMATES, Statistics
-from model.timeseries.errors import deviation_interval, relative_mean_error, seen_by_record
+from model.timeseries.errors import (
+    SMALL_MEAN,
+    deviation_interval,
+    relative_mean_error,
+    seen_by_record,
+)
 from model.timeseries.sampling import half_width, ratio
 
 BATCHES = 6  # of a record, for the interval of its mean: each has 3 or more slow periods
@@ -62,7 +67,7 @@ def sampling_figures(prediction: LoadCaseResult, records: Records) -> dict[str, 
         return np.hypot(recorded, ratio(simulated[name], getattr(found, name)))
 
     batches = np.array([[b.mean(axis=0) for b in np.array_split(y, BATCHES)] for y in each])
-    size = np.maximum(np.abs(pooled.mean(axis=0) - records.datum), pooled.std(axis=0))
+    size = np.maximum(np.abs(pooled.mean(axis=0) - records.datum), SMALL_MEAN * pooled.std(axis=0))
     curvature = np.sqrt(ratio(found.moments[:, 3], found.moments[:, 0]))  # Hz², as of a sine
     weighted = resolved * hertz[:, None] ** (2 / found.exponent)
     return {
@@ -77,15 +82,15 @@ def sampling_figures(prediction: LoadCaseResult, records: Records) -> dict[str, 
 def negligible_quantities(
     prediction: LoadCaseResult, reference: Reference, errors: Mapping[str, ChannelErrors]
 ) -> set[tuple[str, str]]:
-    """Return `criteria.negligible`, except for channels that table NTol names without a pattern."""
+    """Return `criteria.negligible`, except for σ of channels that table NTol names exactly."""
     found = prediction.statistics
     mean, std = dict.fromkeys(found.names, 0.0), dict(zip(found.names, found.std, strict=True))
     for name, e in errors.items():
         mean[name] = np.nanmax(np.abs([e.mean, e.mean_reference, 0.0]))
         std[name] = np.nanmax([e.std, e.std_reference, 0.0])
     small = negligible(mean, std, prediction.model.structure.hub_height)
-    named = {t.channel.lower(): t for t in reference.tolerances}
-    return {(n, q) for n, q in small if not getattr(named.get(n.lower()), q, None)}
+    named = {(t.channel.lower(), "std") for t in reference.tolerances}
+    return {(n, q) for n, q in small if (n.lower(), q) not in named}
 
 
 def with_checks(

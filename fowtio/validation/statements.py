@@ -26,15 +26,17 @@ from fowtio.validation.study import StudyValidation
 COLOURS = {PASS: PASSED, INCONCLUSIVE: ATTENTION, FAIL: FAILED}
 CRITERIA = (
     (
-        "Each check compares one quantity of one channel: the mean, the standard deviation (σ) or"
-        " the damage-equivalent load (DEL) at 1 Hz. The error is the model value minus the"
-        " reference value, relative to the reference. A mean error is relative to σ if σ exceeds"
-        " the mean."
-    ),
-    (
-        "The study file sets the tolerances. Unless it gives one for the DEL, that of σ applies"
-        f" with {100 * DEL_ALLOWANCE:g} percentage points added for the difference between spectral"
-        " fatigue methods and rainflow counting."
+        (
+            "Each check compares one quantity of one channel: the mean, the standard deviation (σ)"
+            " or the damage-equivalent load (DEL) at 1 Hz. The error is the model value minus the"
+            " reference value, divided by the magnitude of the reference (for a mean, by at least"
+            " σ/4)."
+        ),
+        (
+            "The study file sets the tolerances. Unless it gives one for the DEL, that of σ"
+            f" applies with {100 * DEL_ALLOWANCE:g} percentage points added for the difference"
+            " between spectral fatigue methods and rainflow counting."
+        ),
     ),
     (
         "A check passes if the error is within the tolerance. It fails if the error exceeds the"
@@ -45,7 +47,7 @@ CRITERIA = (
     (
         "A quantity is not evaluated if it is negligible in both model and reference: below"
         f" {100 * SECONDARY:g} % of the main component of the same vector (sway beside surge), a"
-        f" mean below {100 * SECONDARY:g} % of σ, a σ below {100 * RESOLUTION:g} % of the mean, or"
+        f" mean below σ/4, a σ below {100 * RESOLUTION:g} % of the mean, or"
         f" a mean offset below {100 * RESOLUTION:g} % of hub height or {RESOLUTION:g} rad."
     ),
     (
@@ -120,7 +122,7 @@ def limits(study: StudyValidation) -> list[str]:
     for comparison in study.comparisons:
         for text in _limits_of(comparison):
             titles.setdefault(text, []).append(comparison.title)
-    return found + [f"{'; '.join(names)}: {text}." for text, names in titles.items()]
+    return found + [f"{', '.join(names)}: {text}." for text, names in titles.items()]
 
 
 def _limits_of(comparison: Validation) -> Iterator[str]:

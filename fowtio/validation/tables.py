@@ -84,7 +84,6 @@ def channel_tables(comparison: Validation) -> tuple[Table, ...]:
     if comparison.kind == TABLE:
         note = "Both statistics are those of the frequency range of the table."
     else:
-        note += " A mean error is relative to σ if σ exceeds the mean."
         note += " Means are relative to the zero of the records." * bool(comparison.reference.zero)
     found = _statistics(comparison, PREDICTION, f"{note} Negligible values have no error.")
     if not isinstance(comparison, SpectralValidation):

@@ -344,7 +344,7 @@ def test_validate_json_and_tolerance_met(cli, oc4_folder, tmp_path):
     result = cli("validate", study, "--json", "-o", tmp_path / "out")
     assert result.code == 0, result.err
     found = document(result)
-    assert found["passed"] is True
+    assert found["references"][0]["passed"] is True
     channel = found["channels"]["PtfmPitch"]
     for key in ("std_error", "rao_error", "peak_error", "peak_frequency_error", "coherence_mean"):
         assert isinstance(channel[key], float)

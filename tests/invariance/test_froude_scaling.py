@@ -107,3 +107,28 @@ def test_a_basin_model_has_the_warnings_of_the_prototype(floater):
     scale_deck(deck, 0.02)
     found = warnings(scaled_case(case, 0.02))
     assert [alert.code for alert in found] == expected, [alert.message for alert in found]
+
+
+@pytest.mark.extended
+def test_validation_at_model_scale(floater, oc4_folder):
+    """OpenFAST's record scaled to 1:50 gives the same errors, within the 1 % of the grids."""
+
+    def errors(scale):
+        band = (0.005 / scale**0.5, 0.2 / scale**0.5)
+        model = fowtio.build(fowtio.load(deck.folder / "main.fst"))
+        sea = fowtio.SeaState(kind="white_noise", significant_height=1.77 * scale, band=band)
+        case = fowtio.LoadCase(name="sea", wind_speed=0.0, turbulence=None, sea=sea)
+        files = (oc4_folder / "reference/wn7_s1.outb",)
+        reference = fowtio.Reference(
+            state="sea", files=files, discard=2000 * scale**0.5, scale=scale
+        )
+        found = fowtio.validate(fowtio.analyse(model, [case]), reference, quadratic_drag=False)
+        assert not found.case.has_errors
+        return np.array(
+            [(c.std_error, c.rao_error, *c.rao_error_bands) for c in found.channels[:3]]
+        )
+
+    deck = wave_only(floater())
+    expected = errors(1.0)
+    scale_deck(deck, 0.02)
+    assert errors(0.02) == pytest.approx(expected, abs=0.01)

@@ -91,7 +91,7 @@ def test_short_records_are_announced_before_the_runs(tmp_path):
         with sent_to(notes.append, logging.WARNING):
             write_runs(case, tmp_path / f"{duration:.0f}", plan)
     assert len(notes) == 1
-    assert "Records of 60 s are too short" in notes[0]
+    assert "s in total are too short" in notes[0]
 
 
 def test_the_input_is_the_deck_in_the_sea_and_wind_of_the_state(written):

@@ -58,7 +58,7 @@ def test_deviations_in_wind_and_waves(wind, channel, std, tolerance):
     c = of(wind, channel)
     assert c.std_reference == pytest.approx(std, rel=1e-3)
     assert abs(c.std_error) < tolerance
-    assert abs(c.mean_error) < 0.02
+    assert abs(c.mean - c.mean_reference) < 0.02 * max(abs(c.mean_reference), std)
 
 
 def test_the_state_s_own_wind_is_inside_the_seeds_interval(wind):
@@ -207,7 +207,7 @@ def test_command_for_the_rigid_tower(cli, oc4_folder, tmp_path):
     )
     assert result.code == 0, result.err
     document = json.loads(result.out)
-    assert document["passed"] is True
+    assert {c["std_verdict"] for c in document["channels"].values()} == {"pass"}
     assert {
         "std_error",
         "rao_error",

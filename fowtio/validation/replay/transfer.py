@@ -23,6 +23,7 @@ from model.timeseries.errors import WHOLE_BAND
 from model.timeseries.estimation import smooth_like_welch
 
 POINTS = 1500  # frequencies at which the model is solved
+EXCITED = 0.01  # of the peak of the wave spectrum; below it, slow drift would dominate an RAO
 PER_WINDOW = 10  # uniform frequencies per frequency of the estimate
 
 
@@ -114,7 +115,7 @@ class TransferModel:
     def incoherent_in_waves(self) -> np.ndarray:
         """Incoherent spectra (k, c) where the waves have energy, else zero."""
         waves = self.waves[self.main_heading]
-        return self.incoherent * (waves > 1e-4 * waves.max())[:, None]
+        return self.incoherent * (waves > EXCITED * waves.max())[:, None]
 
     @property
     def resonances(self) -> np.ndarray:
