@@ -45,6 +45,16 @@ def _settings(settings: Settings, points: Sequence[OperatingPoint]) -> Iterator[
         yield f"Expected extremes are those of {settings.duration:g} s."
 
 
+@check("case", "duplicate_name", WARNING, "Rename the rows, or write +NAME for a simultaneous sea.")
+def _duplicate_name(model: Model, case: LoadCase) -> Iterator[Finding]:
+    if case.repeated_lines:
+        lines = ", ".join(map(str, (case.line, *case.repeated_lines)))
+        yield (
+            f"The rows in lines {lines} have the same name, {case.name!r}; they are analysed as one"
+            " load case with the sum of their wave spectra."
+        )
+
+
 @check("input", "options", WARNING, "Check the options of the study.")
 def _options(model: Model) -> Iterator[Finding]:
     if model.options.drag_model == "none" and (len(model.drag) or model.quadratic_damping.any()):

@@ -100,7 +100,7 @@ def history(
 @app.command(epilog=examples("tower main.fst", "tower ElastoDyn.dat -o results/tower"))
 @presented
 def tower(
-    deck: Annotated[Path, typer.Argument(help="OpenFAST primary file (.fst) or ElastoDyn file")],
+    deck: Annotated[Path, typer.Argument(help="study, primary file (.fst) or ElastoDyn file")],
     out: OUT = None,
 ) -> Document:
     """Natural frequencies and mode shapes of a tower.

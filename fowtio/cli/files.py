@@ -56,12 +56,21 @@ def _reader_options(arguments: dict[str, Any]) -> dict[str, Any]:
     return options if mass is None else options | {"weight": (mass, centre)}
 
 
-@app.command(epilog=examples("init my_study --deck main.fst", "init spar --study oc3_spar"))
+@app.command(
+    epilog=examples(
+        "init my_study --deck main.fst",
+        "init my_study --files my_files",
+        "init spar --study oc3_spar",
+    )
+)
 @presented
 def init(
     folder: Annotated[Path, typer.Argument(help="new or empty folder")],
     study: Annotated[
-        str, option("oc4, oc3_spar, iti_barge, mit_tlp, semi_10mw, table31, table34 or table38")
+        str,
+        option(
+            "oc4, oc4_files, oc3_spar, iti_barge, mit_tlp, semi_10mw, table31, table34 or table38"
+        ),
     ] = "oc4",
     hydro: Annotated[
         Path | None, option("hydrodynamic coefficients: file, folder or stem; not with oc4")
@@ -69,17 +78,30 @@ def init(
     deck: Annotated[
         Path | None, option("OpenFAST primary file (.fst): write a study of this deck")
     ] = None,
+    files: Annotated[
+        Path | None, option("folder of .lin, mooring and coefficient files; with --deck, .lin only")
+    ] = None,
 ) -> Document:
     """Write a study to start from.
 
-    It is the study of your own deck (--deck), of the OC4 semisubmersible, or of another reference
-    platform (--study).
+    It is the study of your own deck (--deck), of single files without a deck (--files), of the OC4
+    semisubmersible, or of another reference platform (--study).
     """
+    from fowtio.analysis.from_files import write_files_study
     from fowtio.floater.references import start_study
+    from fowtio.study.from_deck import write_deck_study
 
-    written, notes = start_study(folder, study, hydro=hydro, deck=deck)
+    if (deck or files) and (hydro or study != "oc4"):
+        raise typer.BadParameter("--study and --hydro cannot be combined with --deck or --files")
+    if deck is not None:
+        written, notes = write_deck_study(deck, folder, files)
+    elif files is not None:
+        written, notes = write_files_study(files, folder)
+    else:
+        written, notes = start_study(folder, study, hydro=hydro)
     lines = [*(f"note: {note}" for note in notes), str(written)]
-    lines.append(f"next: fowtio check {written}    fowtio run {written}")
+    first = "replace every UNKNOWN in it, then    " if files and not deck else ""
+    lines.append(f"next: {first}fowtio check {written}    fowtio run {written}")
     return Document(summary=[Verbatim("\n".join(lines))], data={"study": written, "notes": notes})
 
 

@@ -293,6 +293,19 @@ def _write_reference(name: str, folder: str | Path, hydro: HydroCoefficients | N
     )
 
 
+_EXAMPLES = {  # the files of each bundled example
+    "oc4": ("input", "linearisation", "reference", "README.md"),
+    "oc4_files": (
+        "linearisation/turbine/*/*.lin",
+        "input/hydro",
+        "input/MAP.dat",
+        "input/rotor.txt",
+        "aqwa",
+        "reference/wn7_*",
+    ),
+}
+
+
 def start_study(
     folder: str | Path,
     name: str = "oc4",
@@ -307,7 +320,8 @@ def start_study(
     folder : path
         New or empty, except for a study of a deck.
     name : str
-        "oc4", the bundled example with its linearisations, or one of REFERENCES.
+        "oc4", the bundled example with its linearisations; "oc4_files", the same without a
+        deck; or one of REFERENCES.
     hydro : path, optional
         Coefficients to put into a reference study: file, folder or stem.
     deck : path, optional
@@ -330,15 +344,15 @@ def start_study(
     folder = Path(folder)
     if folder.exists() and (not folder.is_dir() or any(folder.iterdir())):
         raise FowtioError(f"{folder} exists and is not empty; name a new folder")
-    if name == "oc4" and hydro is not None:
+    if name in _EXAMPLES and hydro is not None:
         raise ModelError(
             "the bundled example keeps its coefficients; name others in its study file (HydroFile)"
         )
-    if name not in ("oc4", *REFERENCES):
-        raise ModelError(f"no study {name!r}; there are oc4, {', '.join(REFERENCES)}")
+    if name not in (*_EXAMPLES, *REFERENCES):
+        raise ModelError(f"no study {name!r}; there are {', '.join((*_EXAMPLES, *REFERENCES))}")
     with atomic_folder(folder) as temporary:
-        if name == "oc4":
-            study = _copy_example(temporary)
+        if name in _EXAMPLES:
+            study = _copy_example(name, temporary)
         else:
             study = _write_reference(
                 name, temporary, None if hydro is None else stored_hydro(name, hydro)
@@ -346,14 +360,11 @@ def start_study(
     return folder / study.name, []
 
 
-def _copy_example(folder: Path) -> Path:
-    """Copy the bundled example into a folder and return its study file."""
-    source, study = case_folder("oc4_deepcwind"), folder / "oc4.fowt"
-    for name in ("input", "linearisation", "reference"):
-        if (source / name).is_dir():
-            copy_path(source / name, folder / name)
-    for name in ("oc4.fowt", "README.md"):
-        copy_path(source / name, folder / name)
+def _copy_example(name: str, folder: Path) -> Path:
+    """Copy a bundled example into a folder and return its study file."""
+    source, study = case_folder("oc4_deepcwind"), folder / f"{name}.fowt"
+    for path in (p for pattern in (*_EXAMPLES[name], study.name) for p in source.glob(pattern)):
+        copy_path(path, folder / path.relative_to(source))
     if not any(folder.glob("reference/*")):  # an installed package has no time series
         head, rule, _ = study.read_text().partition("---------------------- REFERENCE TIME SERIES")
         write_file(study, head + "END of study\n" if rule else head)

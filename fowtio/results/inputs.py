@@ -23,7 +23,7 @@ def input_files(model: Model) -> list[Path]:
             deck = read_deck(entry.deck)
             files += [*deck.files, *_coefficients(deck)]
     files += [entry.path for entry in (study.turbine, study.rotor) if entry is not None]
-    files += filter(None, (study.drift_file, study.parts.mooring))
+    files += filter(None, (study.drift_file, study.parts.mooring, study.parts.elastodyn))
     for reference in study.references:
         files += [part for file in reference.files for part in series_files(file)]
         files += reference.wind_fields

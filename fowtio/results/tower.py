@@ -36,6 +36,7 @@ from fowtio.report.document import Block, Bullets, Cover, Document, Figures, Sec
 from fowtio.report.drawing import Drawing
 from fowtio.report.serialise import to_json
 from fowtio.report.table import ROW, Table, columns
+from fowtio.study.case import load
 from model.conventions import STANDARD_GRAVITY
 from model.describe import brief_repr
 from model.hydro.coefficients import infinite_added_mass
@@ -130,7 +131,7 @@ def tower_report(path: str | Path) -> TowerReport:
     Parameters
     ----------
     path : str or Path
-        OpenFAST primary file (.fst) or ElastoDyn file. A primary file with HydroDyn coefficients
+        Study, primary file (.fst) or ElastoDyn file. A primary file with HydroDyn coefficients
         gives the modes on the floating platform too.
 
     Raises
@@ -141,6 +142,9 @@ def tower_report(path: str | Path) -> TowerReport:
         When the tower has no natural modes, such as one that buckles.
     """
     path = Path(path)
+    if path.suffix.lower() == ".fowt":
+        study = load(path)
+        path = study.parts.elastodyn or study.require_deck("the finite-element model of the tower")
     deck, structure, notes = _read(path)
     head = rotor_nacelle(structure)
     if np.any(structure.tower.stiffness_tuner != 1):

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from collections import Counter
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any
@@ -13,10 +14,11 @@ from fowtio.atomic import write_file
 from fowtio.deck.deck import Deck, read_deck
 from fowtio.errors import FormatError, FowtioError
 from fowtio.formats.openfast.edit import relative_path
+from fowtio.formats.openfast.linearisation import has_free_generator
 from fowtio.formats.openfast.rotor_table import read_rotor_table
 from fowtio.formats.openfast.turbsim import hub_wind, read_turbsim
 from fowtio.formats.text import find_file, find_paths, read_lines
-from fowtio.study.case import STUDY_FILE
+from fowtio.study.case import STUDY_FILE, LinearisationEntry
 from fowtio.study.load_cases import SAME_SPEED
 from fowtio.study.writing import form_text
 from model.aero.performance import operating_schedule, rotor_performance
@@ -33,7 +35,9 @@ _WIND = (
 )
 
 
-def write_deck_study(deck: str | Path, folder: str | Path) -> tuple[Path, list[str]]:
+def write_deck_study(
+    deck: str | Path, folder: str | Path, files: str | Path | None = None
+) -> tuple[Path, list[str]]:
     """Write a study file for a deck.
 
     The study names the deck where it is; nothing is copied. Load cases are those of the deck's sea
@@ -45,6 +49,8 @@ def write_deck_study(deck: str | Path, folder: str | Path) -> tuple[Path, list[s
         OpenFAST primary file (.fst).
     folder : str or Path
         Folder of the study; it is made when it does not exist.
+    files : str or Path, optional
+        Folder of linearisation files to use.
 
     Returns
     -------
@@ -64,10 +70,10 @@ def write_deck_study(deck: str | Path, folder: str | Path) -> tuple[Path, list[s
     path = folder / f"{model.path.stem}.fowt"
     if path.exists():
         raise FowtioError(f"{path} exists; name another folder")
-    linearisations, notes = _linearisations(model.path.parent, folder)
+    entries, on_files = _deck_linearisations(model, None if files is None else Path(files))
+    linearisations = linearisation_rows(entries, folder)
     speeds = [row["wind_speed"] for row in linearisations if row["wind_speed"] > 0]
-    rotor, found = _rotor(model)
-    notes += found
+    rotor, notes = _rotor(model)
     values: dict[str, Any] = {"deck": relative_path(model.path, folder)}
     if rotor and speeds:
         values["thrust_table"] = relative_path(rotor["path"], folder)
@@ -77,52 +83,107 @@ def write_deck_study(deck: str | Path, folder: str | Path) -> tuple[Path, list[s
             values |= rotor | {"path": relative_path(rotor["path"], folder)}
     elif model.has_controller and not speeds:
         speeds, notes = _speeds_about_rated(model), []
-    else:
+    elif not speeds:
         notes.append("no linearisation in wind and no rotor performance table: states without wind")
     sea, more, note = _sea(model)
     values |= more | {"linearisations": linearisations} if linearisations else more
     values["states"] = [{**wind, **sea} for wind in _winds(model, speeds, notes)]
     text = form_text(STUDY_FILE, model.title or model.path.stem, values)
     write_file(path, text)
-    return path, notes + note
+    return path, on_files + notes + note
 
 
 # --- linearisations -------------------------------------------------------------------------------
 
 
-def _linearisations(location: Path, folder: Path) -> tuple[list[dict[str, Any]], list[str]]:
-    """Rows of the table of linearisations: files of a folder and two levels below."""
-    groups: dict[tuple[Path, float], int] = {}
-    for file in (f for depth in ("", "*/", "*/*/") for f in location.glob(f"{depth}*.lin")):
-        speed = _header_speed(file)
-        if speed is not None:
-            root = file.with_name(re.sub(r"(\.\d+)?\.lin$", "", file.name))
-            groups[root, speed] = groups.get((root, speed), 0) + 1
-    rows: list[dict[str, Any]] = []
+def paths_below(location: Path, pattern: str) -> list[Path]:
+    """Return what matches a pattern in a folder and up to three levels below it."""
+    return [path for depth in range(4) for path in sorted(location.glob("*/" * depth + pattern))]
+
+
+def find_linearisations(location: Path) -> tuple[tuple[LinearisationEntry, ...], list[str]]:
+    """Return the linearisations below a folder in ascending order of wind speed, with notes.
+
+    Of several at one speed, that of the largest series of sibling folders is taken.
+    """
+    groups: dict[Path, list[Path]] = {}
+    for file in paths_below(location, "*.lin"):
+        if not re.search(r"\.\d+\.[A-Za-z]\w*\.lin$", file.name):  # of one module: root.1.ED.lin
+            groups.setdefault(_pattern(file), []).append(file)
+    series = Counter(folder.parent for folder in {pattern.parent for pattern in groups})
+    entries: list[LinearisationEntry] = []
     notes = []
-    for (root, speed), count in sorted(groups.items(), key=lambda item: (item[0][1], -item[1])):
-        if rows and speed - rows[-1]["wind_speed"] < SAME_SPEED:
-            notes.append(f"{root}: left out, another linearisation is at {speed:g} m/s too")
-            continue
-        single = root.with_name(root.name + ".lin")
-        pattern = single if single.is_file() else root.with_name(root.name + ".*[0-9].lin")
-        row = {"wind_speed": speed, "files": relative_path(pattern, folder).as_posix()}
-        decks = list(root.parent.glob("*.fst"))
-        if len(decks) == 1 and decks[0].stem != root.name and root.parent != location:
-            row["deck"] = relative_path(decks[0], folder)
-        rows.append(row)
-        notes.append(f"linearisation at {speed:g} m/s: {count} file{'s' * (count > 1)} {root}")
-    return rows, notes
+    for pattern in sorted(groups, key=lambda p: (-series[p.parent.parent], -len(groups[p]))):
+        files, speed = tuple(groups[pattern]), _header_speed(groups[pattern][0])
+        if speed is None:
+            notes.append(f"{pattern}: left out, its header has no wind speed; add its row to NLin")
+        elif any(abs(speed - entry.wind_speed) < SAME_SPEED for entry in entries):
+            notes.append(f"{pattern}: left out, another linearisation is at {speed:g} m/s too")
+        else:
+            deck = _deck_of(pattern, location)
+            entries.append(LinearisationEntry(wind_speed=speed, files=files, deck=deck))
+            count = f"{len(files)} file{'s' * (len(files) > 1)}"
+            made = f", made by {deck.name}" if deck else ""
+            notes.append(f"linearisation at {speed:g} m/s: {count} {pattern}{made}")
+    return tuple(sorted(entries, key=lambda entry: entry.wind_speed)), notes
+
+
+def linearisation_rows(entries: Sequence[LinearisationEntry], folder: Path) -> list[dict[str, Any]]:
+    """Return the rows of the table of linearisations for a study in a folder."""
+    return [
+        {
+            "wind_speed": e.wind_speed,
+            "files": relative_path(_pattern(e.files[0]), folder).as_posix(),
+        }
+        | ({"deck": relative_path(e.deck, folder)} if e.deck else {})
+        for e in entries
+    ]
+
+
+def _pattern(file: Path) -> Path:
+    """Return the pattern of the files of all azimuths."""
+    return file.with_name(re.sub(r"\.\d+\.lin$", ".*[0-9].lin", file.name))
+
+
+def _deck_of(pattern: Path, location: Path) -> Path | None:
+    """Return the readable deck with the root name of some files, or the only one in a subfolder."""
+    decks = list(pattern.parent.glob("*.fst"))
+    if len(decks) > 1 or pattern.parent == location:
+        decks = [deck for deck in decks if pattern.name.startswith(f"{deck.stem}.")]
+    try:
+        return read_deck(decks[0]).path if decks else None
+    except FormatError:
+        return None
 
 
 def _header_speed(file: Path) -> float | None:
-    """Wind speed in the header of a file of the whole system, None for other files."""
-    if not re.search(r"(^|\.)\d+\.lin$|^[^.]+\.lin$", file.name):
-        return None  # of one module, root.1.ED.lin
+    """Return the wind speed in a header; without one, zero if the rotor stands still."""
     with file.open("rb") as stream:
         head = stream.read(20_000).decode("latin-1")
-    found = next((m for pattern in _WIND if (m := pattern.search(head))), None)
-    return float(found[1]) if found else None
+    if found := next((m for pattern in _WIND if (m := pattern.search(head))), None):
+        return float(found[1])
+    return 0.0 if re.search(r"(Rotor Speed:|RotSpeed +\(rad/s\)) +0\.0+\D", head) else None
+
+
+def _deck_linearisations(
+    deck: Deck, location: Path | None
+) -> tuple[tuple[LinearisationEntry, ...], list[str]]:
+    """Return the linearisations of a folder, or those near a deck that has no controller."""
+    entries, notes = find_linearisations(location or deck.path.parent)
+    if location is not None and not entries:
+        raise FormatError(location, None, "a folder with linearisation files (.lin)", "none")
+    if entries and location is None and deck.has_controller:
+        return (), [
+            f"the linearisation files below {deck.path.parent} are not used, so that the deck's"
+            " controller operates the turbine; to use them, add --files with their folder"
+        ]
+    held = [e for e in entries if e.wind_speed > 0 and not has_free_generator(e.files[0])]
+    if deck.servodyn is not None and held:
+        notes.append(
+            "the deck's controller is not used: rotor speed and blade pitch are held as"
+            " linearised, unless you remove the table of NLin"
+        )
+    return entries, notes
 
 
 # --- rotor performance table ----------------------------------------------------------------------

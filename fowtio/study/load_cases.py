@@ -63,6 +63,8 @@ class LoadCase:
         Partial safety factor on the extremes; 0 for a load case that counts for fatigue only.
     design_case : str
         Design load case of IEC 61400-3-2 that the load case belongs to.
+    repeated_lines : tuple of int
+        Lines of further rows that have its name without a "+" before it.
     """
 
     name: str
@@ -79,6 +81,7 @@ class LoadCase:
     safety: float = 1.0
     design_case: str = ""
     line: int = 0
+    repeated_lines: tuple[int, ...] = ()
 
     def __post_init__(self) -> None:
         for sea in self.seas:
@@ -176,7 +179,7 @@ _SEA = {  # what a spectrum takes from the table
     "still": (),
 }
 _COLUMNS = (
-    Value("Name", "name", TEXT, "name; rows of one name are seas at the same time in one wind"),
+    Value("Name", "name", TEXT, "name; +NAME adds a simultaneous sea to the load case NAME"),
     Value(
         "WindSpeed",
         "wind_speed",
@@ -364,7 +367,8 @@ def parse_load_cases(contents: Contents) -> tuple[LoadCase, ...]:
 
     out: dict[str, LoadCase] = {}
     for row in contents.rows("states", state):
-        first = out.setdefault(row.name, row)
+        marked = row.name.startswith("+") and row.name[1:] in out
+        first = out.setdefault(row.name[1:] if marked else row.name, row)
         if any(getattr(first, k) != getattr(row, k) for k in ("operation", "yaw_error", "shear")):
             text = f"two rows are named {row.name!r} but have different winds"
             contents.problem("states", f"{text}; seas of one state share its wind", row.line)
@@ -372,5 +376,7 @@ def parse_load_cases(contents: Contents) -> tuple[LoadCase, ...]:
             text = f"two rows are named {row.name!r} but have different Hours or Safety"
             contents.problem("states", f"{text}; give each load case its own name", row.line)
         if first is not row:
-            out[row.name] = replace(first, more_seas=(*first.more_seas, row.sea))
+            lines = first.repeated_lines + (() if marked else (row.line,))
+            seas = (*first.more_seas, row.sea)
+            out[first.name] = replace(first, more_seas=seas, repeated_lines=lines)
     return tuple(out.values())

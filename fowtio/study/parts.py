@@ -45,7 +45,7 @@ def matrix(size: int, unit: str) -> Kind:
 
 
 MATRIX, FORCE = matrix(6, "SI"), vector(6, "N, N m")
-_POINT, _INERTIA = vector(3, "m"), matrix(3, "kg m2")
+_POINT, _TUBE, _INERTIA = vector(3, "m"), vector(2, "m"), matrix(3, "kg m2")
 _LENGTH, _MASS = number("m", above=0), number("kg", above=0)
 _DENSITY, _GRAVITY = number("kg/m3", above=0), number("m/s2", above=0)
 
@@ -72,6 +72,9 @@ class Parts:
     damping: np.ndarray | None = entry("AddBLin", MATRIX, "additional linear damping", None)
     quadratic_damping: np.ndarray | None = entry(
         "AddBQuad", MATRIX, "additional quadratic damping", None
+    )
+    tower_tube: np.ndarray | None = entry(
+        "TowerBsTube", _TUBE, "diameter and wall thickness of the tower base, for fatigue", None
     )
     elastodyn: Path | None = entry(
         "EDFile", FILE, "ElastoDyn file of the turbine, for a study without a deck", None

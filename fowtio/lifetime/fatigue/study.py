@@ -126,6 +126,7 @@ def fatigue_study(
     require_type("settings", settings, FatigueSettings | None, "fowtio.FatigueSettings")
     settings = settings or FatigueSettings()
     model, own_cases, numerical = _inputs(build(case) if isinstance(case, Study) else case)
+    settings = _with_section(settings, model)
     if states is None and site is None:
         states = own_cases
     on_site = site_alerts(model, site) if site else ()
@@ -166,6 +167,19 @@ def fatigue_study(
         site_alerts=(*on_site, *found),
         notes=tuple(notes),
     )
+
+
+def _with_section(settings: FatigueSettings, model: Model) -> FatigueSettings:
+    """Return the settings with the tower base of the study, unless they have their own."""
+    tube = model.source.study.parts.tower_tube if model.source else None
+    if settings.section is None and tube is not None:
+        return replace(settings, section=tower_section(*tube))
+    if settings.section is None and model.equivalent_structure:
+        raise ModelError(
+            "the stress in the tower base needs its diameter and wall thickness, which linearisation"
+            " files do not contain; give --diameter and --wall, or TowerBsTube in the study"
+        )
+    return settings
 
 
 def _inputs(given: Model | Assembly) -> tuple[Model, Sequence[LoadCase], Settings]:

@@ -112,7 +112,8 @@ def run_document(results: StudyResults) -> Document:
         document,
         cover=Cover(
             kind="Frequency-domain analysis of a floating wind turbine",
-            origin=f"Study {names['study']}, OpenFAST deck {names['deck']}",
+            origin=f"Study {names['study']}"
+            + f", OpenFAST deck {names['deck']}" * (names["deck"] != "none"),
             commission=source.study.commission if source else None,
             lead=_lead(results),
             verdicts=[plausibility(results.alerts)],

@@ -119,7 +119,7 @@ def _notes(
     names = origin(assembly.model)
     rows = [
         ("Study", f"{names['study']}: {names['title']}"),
-        ("Deck", f"{names['deck']}: {names['deck_title']}"),
+        ("Deck", f"{names['deck']}: {names['deck_title']}".removesuffix(": ")),
         ("Software", f"fowtio {__version__}"),
         ("Command", repeat_command(assembly)),
         *((f"State {item.case.name}", conditions_label(item.case)) for item in loads),
