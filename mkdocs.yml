@@ -45,6 +45,7 @@ nav:
   - fowtio: index.md
   - Tutorials:
       - Your deck to RAOs in five minutes: first_deck.md
+      - From .lin, MAP and WAMIT or AQWA files: without_a_deck.md
       - A spar from a drawing: spar_from_a_drawing.md
       - From a deck to a client report: client_report.md
       - Notebooks:
@@ -57,6 +58,7 @@ nav:
           - Site and fatigue: notebooks/6_site_and_fatigue.md
           - Parameter sweep: notebooks/7_parameter_sweep.md
   - How-to guides:
+      - Studies of single files: single_files.md
       - Hulls and coefficients: hulls.md
       - Tower modes: tower.md
       - Explore sea and wind: explore.md

@@ -2,6 +2,31 @@
 
 import numpy as np
 
+DOF_NAMES = {
+    "surge": "Platform horizontal surge translation DOF (internal DOF index = DOF_Sg)",
+    "sway": "Platform horizontal sway translation DOF (internal DOF index = DOF_Sw)",
+    "heave": "Platform vertical heave translation DOF (internal DOF index = DOF_Hv)",
+    "roll": "Platform roll tilt rotation DOF (internal DOF index = DOF_R)",
+    "pitch": "Platform pitch tilt rotation DOF (internal DOF index = DOF_P)",
+    "yaw": "Platform yaw rotation DOF (internal DOF index = DOF_Y)",
+    "tower_fa1": "1st tower fore-aft bending mode DOF (internal DOF index = DOF_TFA1)",
+}
+
+
+def fast7_model(mass, damping, stiffness, wind, displacement=None, acceleration=None):
+    """One azimuth of a file without outputs and control inputs."""
+    q, inverse = len(mass), np.linalg.inv(mass)
+    a = np.block([[np.zeros((q, q)), np.eye(q)], [-inverse @ stiffness, -inverse @ damping]])
+    op = np.zeros((3, q))
+    op[0] = 0.0 if acceleration is None else acceleration
+    op[2] = 0.0 if displacement is None else displacement
+    none = np.zeros((0, q))
+    return {
+        **{"M": mass, "C": damping, "K": stiffness, "F": np.zeros((q, 0)), "Fd": wind[:, None]},
+        **{"A": a, "B": np.concatenate([np.zeros(q), inverse @ wind])[:, None]},
+        **{"DspC": none, "VelC": none, "D": none[:, :0], "Dd": none[:, :1], "op": op, "yop": []},
+    }
+
 
 def fast7_text(order, dofs, controls, winds, outputs, models, delimiter="\t"):
     """Return a linearisation file of order 1 or 2.

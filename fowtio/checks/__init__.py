@@ -66,6 +66,7 @@ def model_alerts(
     if model.source and model.source.deck:
         out += run_checks("hydrodyn", (model, model.source.deck.hydrodyn), ())
     out += run_checks("settings", (settings, distinct), ())
+    out += run_checks("cases", (cases,), ())
     if distinct:
         out += run_checks("lowest_wind", (model, distinct[0]), ())
     names: dict[Operation, list[str]] = {}

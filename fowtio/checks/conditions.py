@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from pathlib import Path
@@ -53,6 +54,14 @@ def _duplicate_name(model: Model, case: LoadCase) -> Iterator[Finding]:
             f"The rows in lines {lines} have the same name, {case.name!r}; they are analysed as one"
             " load case with the sum of their wave spectra."
         )
+
+
+@check("cases", "duplicate_name", WARNING, "Give each load case its own name.")
+def _shared_names(cases: Sequence[LoadCase]) -> Iterator[Finding]:
+    """Results are stored by name, also in files, whose names may ignore the case of letters."""
+    for name, count in Counter(case.name.lower() for case in dict.fromkeys(cases)).items():
+        if count > 1:
+            yield f"{count} load cases are named {name!r}."
 
 
 @check("input", "options", WARNING, "Check the options of the study.")

@@ -8,7 +8,7 @@ from pathlib import Path
 
 import numpy as np
 import pytest
-from fast7_samples import fast7_text
+from fast7_samples import DOF_NAMES, fast7_model, fast7_text
 
 from fowtio.analysis.assembly import assemble_study
 from fowtio.analysis.turbine.linearised import linearised_turbine
@@ -163,31 +163,7 @@ def test_regression_tests_of_openfast(name):
 
 # --- FAST v7 --------------------------------------------------------------------------------------
 
-NAMES = {
-    "surge": "Platform horizontal surge translation DOF (internal DOF index = DOF_Sg)",
-    "sway": "Platform horizontal sway translation DOF (internal DOF index = DOF_Sw)",
-    "heave": "Platform vertical heave translation DOF (internal DOF index = DOF_Hv)",
-    "roll": "Platform roll tilt rotation DOF (internal DOF index = DOF_R)",
-    "pitch": "Platform pitch tilt rotation DOF (internal DOF index = DOF_P)",
-    "yaw": "Platform yaw rotation DOF (internal DOF index = DOF_Y)",
-    "tower_fa1": "1st tower fore-aft bending mode DOF (internal DOF index = DOF_TFA1)",
-}
 WIND = "horizontal hub-height wind speed  (m/s)    1.10000E+01 op"
-
-
-def fast7_model(mass, damping, stiffness, wind, displacement=None, acceleration=None):
-    """One azimuth of a file without outputs and control inputs."""
-    q, inverse = len(mass), np.linalg.inv(mass)
-    a = np.block([[np.zeros((q, q)), np.eye(q)], [-inverse @ stiffness, -inverse @ damping]])
-    op = np.zeros((3, q))
-    op[0] = 0.0 if acceleration is None else acceleration
-    op[2] = 0.0 if displacement is None else displacement
-    none = np.zeros((0, q))
-    return {
-        **{"M": mass, "C": damping, "K": stiffness, "F": np.zeros((q, 0)), "Fd": wind[:, None]},
-        **{"A": a, "B": np.concatenate([np.zeros(q), inverse @ wind])[:, None]},
-        **{"DspC": none, "VelC": none, "D": none[:, :0], "Dd": none[:, :1], "op": op, "yop": []},
-    }
 
 
 @pytest.fixture(scope="module")
@@ -229,7 +205,7 @@ def test_fast7_gives_the_matrices_that_were_written(weightless, tmp_path, order)
         for psi in np.arange(4) * np.pi / 2
     ]
     path = tmp_path / "turbine.lin"
-    text = fast7_text(order, [NAMES[d] for d in DOFS], (), (WIND,), (), models)
+    text = fast7_text(order, [DOF_NAMES[d] for d in DOFS], (), (WIND,), (), models)
     path.write_bytes(text.encode("latin-1"))
     found, subtracted, notes = condensed(entry([path], weightless.path), weightless, DOFS)
     assert [p.name for p in subtracted] == ["platform mass and weight"]
@@ -246,7 +222,7 @@ def test_fast7_mass_that_is_not_the_decks(weightless, tmp_path):
     mass = 2e7 * np.eye(7)
     model = fast7_model(mass, mass, mass, np.ones(7))
     path = tmp_path / "turbine.lin"
-    text = fast7_text(2, [NAMES[d] for d in DOFS], (), (WIND,), (), [model])
+    text = fast7_text(2, [DOF_NAMES[d] for d in DOFS], (), (WIND,), (), [model])
     path.write_bytes(text.encode("latin-1"))
     with pytest.raises(FormatError, match=r"deck's mass in surge.*2e\+07 kg.*LinDeck"):
         condensed(entry([path], weightless.path), weightless, DOFS)
@@ -280,7 +256,7 @@ def test_fast7_and_openfast_files_give_the_same_turbine(oc4, tmp_path, order):
         )
     path = tmp_path / "turbine.lin"
     wind = WIND.replace("1.10000", "1.40000")
-    text = fast7_text(order, [NAMES[d] for d in dofs], (), (wind,), (), models)
+    text = fast7_text(order, [DOF_NAMES[d] for d in dofs], (), (wind,), (), models)
     path.write_bytes(text.encode("latin-1"))
     found, _, _ = condensed(replace(given, files=(path,)), oc4.model.source.deck, DOFS)
     for k in (0, 4, 6):

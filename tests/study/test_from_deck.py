@@ -92,6 +92,17 @@ def test_linearisations_beside_the_deck(deck, tmp_path):
     assert assemble_study(case, speeds=[8.0, 12.0]).at(12.0).mean.offset[0] > 5  # thrust near rated
 
 
+def test_linearisations_replace_the_controller_only_on_request(tmp_path):
+    fst = shutil.copytree(OC4 / "input", tmp_path / "input") / "operating.fst"
+    files = shutil.copytree(OC4 / "linearisation/turbine/U11", fst.parent / "lin")
+    path, notes = write_deck_study(fst, tmp_path / "kept")
+    assert not load(path).linearisations
+    assert any("--files" in note for note in notes)
+    path, notes = write_deck_study(fst, tmp_path / "replaced", files)
+    assert load(path).wind_speeds == (11.0,)
+    assert any("controller is not used" in note for note in notes)
+
+
 def test_command_and_run(deck, tmp_path):
     runner = CliRunner()
     made = runner.invoke(app, ["init", str(tmp_path / "study"), "--deck", str(deck), "--json"])

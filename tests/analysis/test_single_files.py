@@ -1,0 +1,267 @@
+"""Studies without a deck, against the models of the decks that made their files."""
+
+import json
+import os
+import re
+from dataclasses import replace
+from pathlib import Path
+
+import fmpy
+import numpy as np
+import pytest
+from fast7_samples import DOF_NAMES, fast7_model, fast7_text
+
+import fowtio
+from fowtio.analysis.turbine.linearised import linearised_turbine
+from fowtio.errors import CaseError, ModelError
+from fowtio.formats.openfast.linearisation import read_linearisation
+from model.structure.turbine import condense, structural_matrices
+
+OC4 = Path(__file__).resolve().parents[2] / "validation" / "oc4_deepcwind"
+LIN = OC4 / "linearisation"
+FLOATER = {
+    "HydroFile": OC4 / "input/hydro/oc4",
+    "HydroVolume": 13917,
+    "WtrDpth": 200,
+    "MooringFile": OC4 / "input/MAP.dat",
+    "PtfmMass": 1.3473e7,
+    "PtfmCM": "0 0 -13.46",
+    "PtfmIner": "6.827e9 6.827e9 1.226e10",
+}
+DECK = {"Deck": OC4 / "input/oc4.fst"}
+SPRINGS = "4e5 4e5 4e5 1e9 1e9 4e7"  # AddBLin of the decks of the turbine alone
+
+
+def row(speed, files, contents="-", damping="-"):
+    return f'{speed} "{LIN / files}" {contents} "{damping}"'
+
+
+ALONE, WHOLE = row(0, "turbine/parked/m.1.lin"), row(0, "parked/main.1.lin")
+
+
+@pytest.fixture
+def study(tmp_path):
+    def write(values, *rows, cases=()):
+        lines = ["--- FOWTIO STUDY FILE ---", "test", *(f'"{v}" {k}' for k, v in values.items())]
+        lines += [f"{len(rows)} NLin", "WindSpeed LinFiles Contents LinDamping", *rows, "-----"]
+        lines += [f"{len(cases)} NStates", "Name WindSpeed Turbulence Hs Tp Turbine", *cases]
+        (tmp_path / "study.fowt").write_text("\n".join([*lines, "END"]))
+        return tmp_path / "study.fowt"
+
+    return write
+
+
+@pytest.fixture(scope="module")
+def template(tmp_path_factory):
+    path, _ = fowtio.start_study(tmp_path_factory.mktemp("files") / "oc4", "oc4_files")
+    assert not list(path.parent.rglob("*.fst"))
+    return path
+
+
+def matrices(model, index=-1):
+    return condense(model.turbines[0].points[index].matrices, model.dofs)
+
+
+def assert_same_turbine(found, expected):
+    """Compare the fore-aft terms within 1 %, the accuracy that is required of the responses."""
+    plane = [0, 4, 6]
+    for name, rows in (("mass", plane), ("damping", plane), ("stiffness", [3, 4, 6])):
+        ours, theirs = (np.diag(getattr(t, name))[rows] for t in (found, expected))
+        assert ours == pytest.approx(theirs, rel=0.01), name
+    assert found.wind_force[plane] == pytest.approx(expected.wind_force[plane], rel=0.01)
+    assert found.force[[0, 2, 4]] == pytest.approx(expected.force[[0, 2, 4]], rel=0.01)
+
+
+@pytest.mark.parametrize("hydro", ["input/hydro/oc4", "aqwa/oc4.AH1"])
+def test_template_equals_the_deck_within_one_per_cent(template, hydro, oc4_loads):
+    own = replace(fowtio.load(template), hydro=template.parent / hydro)
+    results = fowtio.analyse(fowtio.build(own))
+    for name, expected in oc4_loads.items():
+        found = results[name]
+        assert found.statistics.names == expected.statistics.names
+        assert found.point.modes.frequency == pytest.approx(expected.point.modes.frequency, rel=0.01)
+        for channel, ours, theirs in zip(
+            found.statistics.names, found.statistics.std, expected.statistics.std, strict=True
+        ):
+            # lateral responses vanish in head seas without wind
+            if name != "white_noise" or not re.search("Sway|Roll|Yaw|Ays|Fyt|Mxt", channel):
+                assert ours == pytest.approx(theirs, rel=0.01), (name, channel)
+
+
+@pytest.mark.parametrize(("files", "deck"), [(ALONE, "turbine/parked/turbine.fst"), (WHOLE, "parked/main.fst")], ids=["alone", "whole"])
+def test_load_inputs_give_the_geometry_and_mass_of_elastodyn(study, files, deck):
+    """The files have eight digits; the static deflection of 2 cm changes less than 1e-3."""
+    model = fowtio.build(study(FLOATER, files))
+    known = fowtio.read_deck(LIN / deck).elastodyn.structure
+    for name in ("apex", "tilt", "cone", "diameter", "blades"):
+        assert getattr(model.rotor, name) == pytest.approx(getattr(known.rotor, name), abs=1e-3)
+    assert (model.tower.base_height, model.tower.top_height) == pytest.approx((10, 87.6), abs=1e-3)
+    assert model.tower.modes[0] == pytest.approx(known.tower.modes[0], abs=1e-3)
+    expected = structural_matrices(known)
+    assert matrices(model).mass[0] == pytest.approx(expected.mass[0], rel=1e-3, abs=1)
+
+
+def test_whole_system_files_without_their_deck_keep_the_damping_positive(study, oc4, tmp_path):
+    """The study's deck has drag, which the files lack and which must not be subtracted."""
+    (tmp_path / "copy.lin").write_bytes((LIN / "parked/main.1.lin").read_bytes())
+    found = fowtio.build(study(DECK, row(0, tmp_path / "copy.lin"))).points[0].modes
+    assert found.damping_ratio == pytest.approx(oc4.points[0].modes.damping_ratio, abs=1e-4)
+
+
+def test_flexible_blades_without_all_load_inputs_need_elastodyn(study):
+    files, deck = row(11, "op11_flex/main.[1-4].lin"), fowtio.read_deck(LIN / "op11_flex/main.fst")
+    with pytest.raises(CaseError, match="EDFile is missing"):
+        fowtio.build(study(FLOATER, files))
+    model = fowtio.build(study(FLOATER | {"EDFile": deck.elastodyn.path}, files))
+    expected = linearised_turbine(model.source.study.linearisations[0], deck).matrices
+    assert_same_turbine(matrices(model), condense(expected, model.dofs))
+
+
+def test_fast7_asks_for_the_geometry_and_the_dampers(study, oc4, tmp_path):
+    expected, models = oc4.at(11.0).turbine, []
+    for k in range(1, 5):
+        r, mass = read_linearisation(LIN / f"turbine/U11/m.{k}.lin"), expected.mass
+        terms = -mass @ r.A[7:, 7:], -mass @ r.A[7:, :7], mass @ r.B[7:, 0]
+        models.append(fast7_model(mass, *terms, r.state_point[:7], r.state_derivative[7:]))
+    wind, path = "horizontal hub-height wind speed  (m/s)    1.10000E+01 op", tmp_path / "v7.lin"
+    path.write_text(fast7_text(2, list(DOF_NAMES.values()), (), (wind,), (), models))
+    geometry = {"TowerBsHt": 10, "TowerHt": 87.6, "Twr2Shft": 1.96256, "OverHang": -5.0191}
+    geometry |= {"ShftTilt": -5, "TipRad": 63}
+    geometry["TwFAM1Sh"] = " ".join(map(str, oc4.model.tower.modes[0]))
+    with pytest.raises(CaseError) as error:
+        fowtio.build(study(FLOATER, row(11, path)))
+    assert re.findall(r"(\w+) is missing", str(error.value)) == list(geometry)
+    with pytest.raises(CaseError, match="LinDamping is missing"):
+        fowtio.build(study(FLOATER | geometry, row(11, path)))
+    model = fowtio.build(study(FLOATER | geometry, row(11, path, damping=SPRINGS)))
+    found, expected = matrices(model), matrices(oc4.model, 2)
+    assert "the mean thrust is uncertain" in str(model.turbines[0].points[0].notes)
+    assert found.force[0] == pytest.approx(expected.force[0], rel=0.05)  # hence the warning
+    assert_same_turbine(replace(found, force=expected.force), expected)
+
+
+def test_reference_point_shifts_the_turbine(study):
+    """The same files, declared 4 m higher and 7 m aside: the parallel-axis theorem applies."""
+    low, high = (fowtio.build(study(FLOATER | {"PtfmRef": p}, ALONE)) for p in ("0 0 0", "7 0 4"))
+    assert high.structure.hub_height == pytest.approx(94, abs=1e-3)
+    moment = matrices(low).mass[0, 4] + 4 * matrices(low).mass[0, 0]
+    assert matrices(high).mass[0, 4] == pytest.approx(moment)
+    assert matrices(high).stiffness[4, 4] == pytest.approx(-high.gravity * moment)
+
+
+@pytest.mark.parametrize(
+    ("values", "rows", "message"),
+    [
+        ({}, [], "HydroFile.*MooringFile.*PtfmMass.*PtfmCM.*PtfmIner.*NLin is missing"),
+        (FLOATER | {"PtfmMass": 3.85e6}, [WHOLE], "not that of the study"),  # without ballast
+        (FLOATER | {"PtfmMass": 1.34e7}, [WHOLE], "tower-base loads"),
+        (FLOATER | {"PtfmCM": "0 0 -13.2"}, [WHOLE], "not that of the study"),
+        (FLOATER | {"PtfmCM": "0 -13"}, [ALONE], "line 8: PtfmCM.*3 numbers"),
+        (FLOATER, [row(0, "parked/main.1.lin", "turbine")], "Contents is turbine.*whole system"),
+        (FLOATER, [ALONE, row(8, "turbine/U08/m.[1-4].lin", "system")], "Contents is system"),
+        (FLOATER, [ALONE, row(8, "turbine/U08/m.[1-4].lin", "-", "0 " * 6)], "LinDamping is wrong"),
+        (FLOATER | {"TowerSections": 40}, [ALONE], "TowerSections.*EDFile"),
+        (FLOATER | {"DOFs": "surge tower_ss1"}, [ALONE], "lacks tower_ss1"),
+        (FLOATER | {"MooringFile": OC4 / "input/HydroDyn.dat"}, [ALONE], "expected a MAP"),
+        (DECK | {"TowerHt": 90}, [], "TowerHt would have no effect"),
+    ],
+)
+def test_wrong_or_missing_values_are_named(study, values, rows, message):
+    with pytest.raises(fowtio.FowtioError, match=f"(?s){message}"):
+        fowtio.analyse(fowtio.build(study(values, *rows)))
+
+
+def test_what_the_files_cannot_give_is_reported(study):
+    total = {"PtfmMass": 1.4072e7}  # wrongly with the turbine
+    model = fowtio.build(study(FLOATER | total, ALONE, cases=["storm 40 B 8 12 parked"]))
+    warnings = {a.code: a.message for a in model.alerts if a.severity == "warning"}
+    assert "no wind loads" in warnings["linearisation"]
+    assert "sinks" in warnings["balance"]
+    with pytest.raises(ModelError, match=r"tower\.stiffness_fa cannot be changed"):
+        fowtio.analyse(model.scaled("tower.stiffness_fa", 2))
+    with pytest.raises(ModelError, match="--diameter and --wall"):
+        fowtio.fatigue_study(model)
+
+
+def test_parts_replace_those_of_a_deck(study, cli):
+    parts = {"MooringFile": OC4 / "input/MoorDyn.dat", "PtfmCM": "0 0 -14", "AddBLin": "1e5 " * 6}
+    path = study(DECK | parts)
+    model, other = fowtio.build(path), fowtio.build(OC4 / "input/moordyn.fst")
+    assert model.mooring.dynamics.drag == pytest.approx(other.mooring.dynamics.drag)
+    assert (model.platform.mass, model.platform.centre[2]) == (1.3473e7, -14)
+    assert model.additional.damping == pytest.approx(1e5 * np.eye(6))
+    assert "MooringFile" in cli("openfast", path, "-o", path.parent / "runs").err
+
+
+def test_drift_file_without_a_deck(study):
+    drift = {"DriftFile": OC4 / "input/second_order.12d"}
+    found = fowtio.build(study(FLOATER | drift, ALONE)).drift
+    expected = fowtio.build(study(DECK | drift)).drift
+    assert np.allclose(found.transfer, expected.transfer)
+
+
+def test_init_finds_the_files_and_marks_the_rest(template, tmp_path, cli):
+    assert cli("init", tmp_path, "--files", template.parent).code == 0
+    path = tmp_path / "study.fowt"
+    unknown = set(re.findall(r"UNKNOWN +(\w+)", path.read_text()))
+    assert unknown == FLOATER.keys() - {"HydroFile", "MooringFile"}
+    assert set(re.findall(r"(\w+) is missing", cli("check", path).err)) == unknown
+    path.write_text(re.sub(r"UNKNOWN +(\w+)", lambda m: f'"{FLOATER[m[1]]}" {m[1]}', path.read_text()))
+    assert fowtio.build(path).wind_speeds == (8, 11, 11.4, 14, 18, 24)
+    assert "exists" in cli("init", tmp_path, "--files", template.parent).err
+
+
+@pytest.mark.parametrize(("second", "warned"), [("a", True), ("A", True), ("+a", False)])
+def test_duplicate_load_case_names(study, second, warned):
+    model = fowtio.build(study(DECK, cases=["a 0 - 2 8 -", f"{second} 0 - 1 14 -"]))
+    assert any(alert.code == "duplicate_name" for alert in model.alerts) == warned
+    assert sum(len(case.seas) for case in model.states) == 2
+
+
+@pytest.mark.parametrize("command", ["openfast", "tower"])
+def test_commands_that_need_a_deck_say_so(template, cli, command, tmp_path):
+    result = cli(command, template, "-o", tmp_path / "out")
+    assert result.code == 1
+    assert "needs an OpenFAST deck" in " ".join(result.err.split())
+
+
+@pytest.mark.extended
+@pytest.mark.parametrize(
+    "command",
+    [
+        "modes {}",
+        "history {} --state operating --duration 200",
+        "explore {}",
+        f"loads {{}} --cases {OC4 / 'load_cases.csv'} --no-figures",
+        "contour sardinia --study {} --no-figures",
+    ],
+    ids=lambda command: command.split()[0],
+)
+def test_commands_beyond_the_tutorial(template, cli, command, tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    result = cli(*command.format(template).split(), "--json")
+    assert result.code in (0, 3), result.err  # 3: the tower fails the fatigue check
+    assert not [a for a in json.loads(result.out)["alerts"] if a["severity"] == "error"]
+
+
+@pytest.mark.extended
+def test_fmu_in_fmpy(template, cli, tmp_path, oc4_loads):
+    """One hour of waves has a sampling error of about 5 % in the standard deviation."""
+    assert cli("fmu", template, "--state", "storm", "-o", tmp_path).code == 0
+    (path,) = tmp_path.glob("*.fmu")
+    series = fmpy.simulate_fmu(str(path), stop_time=3600, output_interval=0.5)
+    expected = oc4_loads["storm"].statistics
+    for name in ("PtfmHeave", "TTDspFA"):
+        assert series[name].std() == pytest.approx(expected.std[expected.index(name)], rel=0.1)
+
+
+@pytest.mark.reference
+@pytest.mark.skipif("FOWTIO_DECKS" not in os.environ, reason="FOWTIO_DECKS is not set")
+@pytest.mark.parametrize("name", ["5MW_OC3Spar_Linear", "5MW_OC4Semi_Linear"])
+def test_regression_files_of_openfast_without_their_deck(study, tmp_path, name):
+    """All 22 degrees of freedom, with drag, additional matrices and ballast in members."""
+    deck = Path(os.environ["FOWTIO_DECKS"]) / "rtest5" / name / f"{name}.fst"
+    (tmp_path / "copy.lin").write_bytes(deck.with_suffix(".1.lin").read_bytes())
+    found = fowtio.build(study({"Deck": deck}, row(0, tmp_path / "copy.lin"))).points[0].modes
+    assert found.frequency == pytest.approx(fowtio.build(deck).points[0].modes.frequency, rel=0.01)
+    assert found.damping_ratio.min() > -1e-4
