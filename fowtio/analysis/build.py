@@ -16,6 +16,7 @@ from fowtio.analysis.parts import (
     missing_inputs,
     study_additional,
     study_hydro,
+    study_members,
     study_mooring,
     study_turbine,
     study_water,
@@ -26,7 +27,7 @@ from fowtio.analysis.turbine.structure import KnownTurbine
 from fowtio.deck.account.entries import Entry, account, file_account
 from fowtio.deck.deck import Deck, read_deck
 from fowtio.deck.inflowwind import InflowWind
-from fowtio.deck.qtf import NoSecondOrderFile, deck_drift, deck_sum_forces, deck_surface_drag
+from fowtio.deck.qtf import NoSecondOrderFile, deck_drift, deck_sum_forces, stretches_waves
 from fowtio.errors import CaseError, CheckError, Problem
 from fowtio.files.registry import recognise
 from fowtio.formats.openfast.input import read_input
@@ -37,11 +38,12 @@ from fowtio.study.case import Study
 from fowtio.study.load_cases import LoadCase
 from model.aero.parked import Parked
 from model.conventions import PLATFORM_DOFS
+from model.drag.surface import SurfaceDrag
 from model.environment.sea import SeaState
 from model.hydro.coefficients import HydroCoefficients
 from model.hydro.qtf import QTF
 from model.mooring.system import usual_dynamics
-from model.strip.drag import drag_members
+from model.strip.drag import drag_members, surface_drag
 from model.strip.inertia import drift_members
 from model.structure.contributions import additional_contribution
 from model.structure.dampers import Damper
@@ -80,7 +82,9 @@ def _read(study: Study) -> Model:
     hydro = study_hydro(study, deck)
     mooring = study_mooring(study, deck, hydro)
     turbine = study_turbine(study, deck, files, hydro)
-    values = _of_deck(deck) if deck else {"dofs": _common_dofs(files, turbine)}
+    values: dict[str, Any] = _of_deck(deck) if deck else {"dofs": _common_dofs(files, turbine)}
+    members = study_members(study, deck)
+    values["drag"] = drag_members(members, (deck or hydro).density)
     try:
         model = _floater(study, turbine, values | {"hydro": hydro, "mooring": mooring})
     except CheckError as error:
@@ -99,7 +103,9 @@ def _read(study: Study) -> Model:
     if hydro.excitation is None:
         notes.append("no exciting forces (is the .3 file missing?): the water is still")
     every = (*notes, *mooring_notes, *turbine.notes, *turbine_notes, *qtf_notes)
-    source = Source(study=study, deck=as_read, original=model, load_cases=cases, notes=every)
+    source = Source(
+        study=study, deck=as_read, members=members, original=model, load_cases=cases, notes=every
+    )
     return replace(model, source=source)
 
 
@@ -142,7 +148,6 @@ def _of_deck(deck: Deck) -> dict[str, Any]:
     controls = deck.servodyn.controls if deck.servodyn else ()
     azimuth = np.radians(read_input(deck.elastodyn.path).number("Azimuth", 0.0))
     return {
-        "drag": drag_members(hydrodyn.members, deck.density),
         "quadratic_damping": hydrodyn.quadratic_damping,
         "additional": additional if any(np.any(term) for term in added) else None,
         "dampers": tuple(Damper(**_values(Damper, c)) for c in controls if c.part != "blade"),
@@ -194,11 +199,11 @@ def _with_second_order(
     notes: list[str | Alert] = []
     drift, missing = _from_file(deck_drift, deck, study.drift_file, use)
     sum_forces, no_sums = _from_file(deck_sum_forces, deck, study.drift_file, use)
-    if deck.hydrodyn is not None and (wanted == "members" or missing):
-        members = drift_members(deck.hydrodyn.members, model.hydro)
+    if wanted == "members" or missing:
+        members = drift_members(study_members(study, deck), model.hydro)
     if wanted == "members" and members is None:
         drift = None
-        notes.append("no second-order wave forces: the deck's members do not make up the hull")
+        notes.append("no second-order wave forces: the members do not make up the hull")
     for file, instead in ((missing, members), (no_sums, None)):
         if file:
             how = "left out" if instead is None else "estimated from the members of the hull"
@@ -207,11 +212,19 @@ def _with_second_order(
             notes.append(
                 Alert(severity=WARNING, code="second_order_file", message=text, remedy=remedy)
             )
-    surface = None if wanted == "mean" else deck_surface_drag(deck, study.options.surface_drag)
+    surface = None if wanted == "mean" else _surface_drag(model, study, deck)
     model = replace(
         model, drift=drift, sum_forces=sum_forces, drift_members=members, surface_drag=surface
     )
     return model, notes
+
+
+def _surface_drag(model: Model, study: Study, deck: Deck | None) -> SurfaceDrag | None:
+    """Return the drag between still water and the wave surface, if SurfaceDrag selects it."""
+    choice = study.options.surface_drag
+    if choice == "yes" or (choice == "deck" and deck is not None and stretches_waves(deck)):
+        return surface_drag(study_members(study, deck), model.density, model.gravity, model.depth)
+    return None
 
 
 def _from_file(

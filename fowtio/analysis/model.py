@@ -40,6 +40,7 @@ from model.loads.sections import ExtraOutputs
 from model.mooring.system import MooringSystem
 from model.rotor.controller import RotorController
 from model.rotor.linear_controller import RotorSchedule
+from model.strip.members import Members
 from model.structure.dampers import Damper
 from model.structure.tower import TOWER_MODES, Tower
 from model.structure.turbine import RigidBody, Rotor, TurbineStructure
@@ -97,6 +98,8 @@ class Source:
     ----------
     deck : Deck or None
         None for a study of single files.
+    members : Members
+        From which the drag elements were computed.
     original : Model
         The model as it was read.
     load_cases : tuple of LoadCase
@@ -109,6 +112,7 @@ class Source:
 
     study: Study
     deck: Deck | None
+    members: Members
     original: Model
     load_cases: tuple[LoadCase, ...]
     notes: tuple[str | Alert, ...] = ()

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
+from math import isfinite
 from typing import Any
 
 from fowtio.analysis.turbine.lin_files import LinFiles
@@ -18,6 +19,7 @@ from fowtio.deck.turbine.elastodyn import read_elastodyn
 from fowtio.errors import FormatError, Problem
 from fowtio.files.registry import recognise
 from fowtio.formats.format import Format
+from fowtio.formats.hydro.read import hydro_options, read_hydro
 from fowtio.formats.mooring.feamooring import FEAMOORING, feamooring_mooring
 from fowtio.formats.mooring.map import MAP, map_mooring
 from fowtio.formats.mooring.moordyn import MOORDYN, moordyn_mooring
@@ -27,6 +29,7 @@ from model.conventions import PLATFORM_DOFS
 from model.dynamics.force import ConstantMatrices
 from model.hydro.coefficients import HydroCoefficients, infinite_added_mass
 from model.mooring.system import MooringSystem
+from model.strip.members import Members
 from model.structure.turbine import RigidBody
 
 MOORINGS: dict[Format, Callable[..., MooringSystem]] = {
@@ -51,6 +54,12 @@ def missing_inputs(study: Study, files: Sequence[LinFiles]) -> Iterator[Problem]
         "PtfmCM": parts.platform_centre,
         "PtfmIner": parts.platform_inertia,
     }
+    if study.hydro is not None:
+        water = {k: v for k, v in study_water(study).items() if k in hydro_options(study.hydro)}
+        hydro = read_hydro(study.hydro, **water, **study.hydro_options)
+        needed["HydroVolume"] = hydro.volume
+        if "depth" in hydro_options(study.hydro) or not isfinite(hydro.depth):
+            needed["WtrDpth"] = parts.depth
     for name in (name for name, value in needed.items() if value is None):
         value = STUDY_FILE.items()[name.lower()]
         assert isinstance(value, Value)
@@ -85,6 +94,11 @@ def study_mooring(
         raise FormatError(path, None, "a MAP++, MoorDyn or FEAMooring file", kind.name)
     water = {name: getattr(deck or hydro, name) for name in ("depth", "density", "gravity")}
     return MOORINGS[kind](kind.read(path), **water | study_water(study))
+
+
+def study_members(study: Study, deck: Deck | None) -> Members:
+    """Return the members that cause drag."""
+    return study.parts.members or (deck.hydrodyn.members if deck and deck.hydrodyn else Members())
 
 
 def study_additional(study: Study, of_deck: ConstantMatrices | None) -> ConstantMatrices | None:

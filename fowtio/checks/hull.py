@@ -260,10 +260,10 @@ def cube_side(hydro: HydroCoefficients) -> float:
 
 
 def member_draft(model: Model) -> float:
-    """Return the draft [m] of the drag elements and the deck's members; zero without members."""
+    """Return the draft [m] of the drag elements and their members; zero without members."""
     heights = [model.drag.position[:, 2]]
-    if model.source and model.source.deck and (hydrodyn := model.source.deck.hydrodyn):
-        heights += [hydrodyn.members.points[:, 2]]
+    if model.source:
+        heights += [model.source.members.points[:, 2]]
     return -float(np.concatenate(heights).min(initial=0))
 
 

@@ -15,10 +15,8 @@ from fowtio.formats.hydro.aqwa_qtf import read_aqwa_qtf
 from fowtio.formats.hydro.wamit_qtf import read_wamit_drift, read_wamit_second_order
 from fowtio.formats.text import find_file
 from model.conventions import move_force
-from model.drag.surface import SurfaceDrag
 from model.environment.airy import wavenumber
 from model.hydro.qtf import QTF, RELATIVE_STEP
-from model.strip.drag import surface_drag
 
 DRIFT_USES = ("full", "newman", "mean", "none")
 SURFACE_DRAG = ("deck", "yes", "no")
@@ -77,17 +75,9 @@ def deck_drift(deck: Deck, path: Path | None = None, use: str = "full") -> QTF |
     )
 
 
-def deck_surface_drag(deck: Deck, choice: str) -> SurfaceDrag | None:
-    """Return the drag between still water and the wave surface.
-
-    The choice is one of SURFACE_DRAG; "deck" includes it if the deck stretches waves (WaveStMod).
-    """
-    if deck.hydrodyn is None or choice == "no":
-        return None
-    water = deck.sea.input if deck.sea is not None else deck.hydrodyn.input
-    if choice == "deck" and water.integer("WaveStMod", 0) == 0:
-        return None
-    return surface_drag(deck.hydrodyn.members, deck.density, deck.gravity, deck.depth)
+def stretches_waves(deck: Deck) -> bool:
+    """Return whether the deck extends the wave kinematics above still water (WaveStMod)."""
+    return deck.sea is not None and deck.sea.input.integer("WaveStMod", 0) != 0
 
 
 def deck_sum_forces(deck: Deck, path: Path | None = None, use: str = "full") -> QTF | None:

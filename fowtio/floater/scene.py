@@ -8,7 +8,6 @@ from pathlib import Path
 
 import numpy as np
 
-from fowtio.deck.deck import Deck
 from fowtio.floater.bem.mesh import whole
 from fowtio.floater.bem.shapes import hull_meshes
 from fowtio.study.hull import read_hull
@@ -54,24 +53,9 @@ def floater_scene(floater: Floater, structure: TurbineStructure) -> Scene:
     )
 
 
-def deck_scene(deck: Deck, hull: Path | None = None) -> Scene:
-    """Return the scene of a deck: its members, and a hull that they do not show.
-
-    Parameters
-    ----------
-    hull : Path, optional
-        Hull file or mesh.
-    """
-    panels = np.zeros((0, 4, 3))
-    if hull is not None:
-        mesh = hull_meshes(read_hull(hull))[0]
-        panels = np.concatenate([whole(mesh), whole(mesh, lid=True)])
-    assert deck.hydrodyn is not None  # a deck without it gives no Model
-    members = deck.hydrodyn.members
-    return Scene(
-        structure=deck.elastodyn.structure,
-        members=members.segments,
-        mooring=deck.mooring,
-        depth=deck.depth,
-        panels=panels,
-    )
+def hull_panels(hull: Path | None) -> np.ndarray:
+    """Return the panels (p, 4, 3) [m] of a hull file or mesh, if there is one."""
+    if hull is None:
+        return np.zeros((0, 4, 3))
+    mesh = hull_meshes(read_hull(hull))[0]
+    return np.concatenate([whole(mesh), whole(mesh, lid=True)])

@@ -39,7 +39,7 @@ from fowtio.study.load_cases import (
     parse_load_cases,
     read_columns,
 )
-from fowtio.study.parts import GEOMETRY, MATRIX, Parts, read_geometry
+from fowtio.study.parts import GEOMETRY, MATRIX, MEMBERS, Parts, read_geometry, read_members
 from fowtio.study.references import REFERENCE_TABLES, DecayReference, Reference, read_references
 from fowtio.study.rotor import ROTOR, RotorEntry, rotor_entry
 from model.conventions import PLATFORM_DOFS
@@ -362,6 +362,7 @@ STUDY_FILE = Form(
         "MODEL": entries(Study) + ROTOR,
         "PLATFORM AND MOORING": entries(Parts),
         "COEFFICIENT FILE": _HYDRO,
+        "DRAG MEMBERS": (MEMBERS,),
         "LINEARISATIONS": (_LINEARISATIONS,),
         "TURBINE GEOMETRY": GEOMETRY,
         "SEA AND WIND STATES": (LOAD_CASES,),
@@ -395,7 +396,7 @@ def load(path: str | Path) -> Study:
     linearisations = _linearisations(contents)
     references, decays = read_references(contents)
     cases, rotor = parse_load_cases(contents), rotor_entry(contents)
-    geometry = read_geometry(contents)
+    geometry, members = read_geometry(contents), read_members(contents)
     hydro_options = _hydro_options(contents)
     _check_frequencies(contents)
     _check_references(contents, [s.name for s in cases])
@@ -409,7 +410,7 @@ def load(path: str | Path) -> Study:
         Study,
         path=path,
         title=contents.title,
-        parts=contents.make(Parts),
+        parts=contents.make(Parts, members=members),
         geometry=geometry,
         hydro_options=hydro_options,
         linearisations=linearisations,

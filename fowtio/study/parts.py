@@ -3,13 +3,15 @@
 from __future__ import annotations
 
 from dataclasses import dataclass, replace
+from math import dist
 from pathlib import Path
 from typing import Any
 
 import numpy as np
 
-from fowtio.study.form import Contents, Value, entry
-from fowtio.study.kinds import FILE, Kind, number, numbers
+from fowtio.study.form import Contents, Table, Value, entries, entry
+from fowtio.study.kinds import FILE, TEXT, Kind, number, numbers
+from model.strip.members import Joint, Members, StripMember
 
 
 def vector(size: int, unit: str) -> Kind:
@@ -79,6 +81,54 @@ class Parts:
     elastodyn: Path | None = entry(
         "EDFile", FILE, "ElastoDyn file of the turbine, for a study without a deck", None
     )
+    members: Members | None = None
+
+    @property
+    def names(self) -> list[str]:
+        """Names in the study file of the given values that change the model."""
+        items: list[Value | Table] = [*entries(Parts), MEMBERS]
+        return [i.name for i in items if getattr(self, i.key) is not None and i.key != "tower_tube"]
+
+
+_COEFFICIENT = number(minimum=0)
+MEMBERS = Table(
+    "NMembers",
+    "members",
+    "cylinders with Morison drag",
+    (
+        Value("Name", "name", TEXT, "name of the member"),
+        *(
+            Value(f"{axis.upper()}{k}", f"{axis}{k}", number("m"), f"{axis} of end {k}")
+            for k in (1, 2)
+            for axis in "xyz"
+        ),
+        Value("Diameter", "diameter", _LENGTH, "outer diameter"),
+        Value("Cd", "drag", _COEFFICIENT, "transverse drag coefficient"),
+        Value("AxCd1", "axial1", _COEFFICIENT, "axial drag coefficient of end 1", 0.0),
+        Value("AxCd2", "axial2", _COEFFICIENT, "axial drag coefficient of end 2", 0.0),
+    ),
+)
+SAME_POINT = 1e-3  # m between ends that form a joint
+
+
+def read_members(contents: Contents) -> Members | None:
+    """Return the members of a study, if any. A joint has the largest AxCd of its ends."""
+    members, joints = [], list[Joint]()
+    for row in contents["members"]:
+        order = sorted((1, 2), key=lambda k: row[f"z{k}"])
+        start, end = (np.array([row[f"{axis}{k}"] for axis in "xyz"]) for k in order)
+        if np.array_equal(start, end):
+            contents.problem("members", f"the ends of {row['name']} coincide", row["line"])
+            continue
+        shape = {"name": row["name"], "start": start, "end": end, "diameter": row["diameter"]}
+        members.append(StripMember(drag=np.full((2, 2), row["drag"]), potential=True, **shape))
+        for side, k in enumerate(order):
+            joint = Joint(ends=((members[-1], side),), drag=row[f"axial{k}"])
+            for other in [j for j in joints if dist(j.position, joint.position) < SAME_POINT]:
+                joints.remove(other)
+                joint = Joint(ends=other.ends + joint.ends, drag=max(other.drag, joint.drag))
+            joints.append(joint)
+    return Members(tuple(members), tuple(joints)) if members else None
 
 
 _ANGLE, _SHAPE = number("deg", minimum=-30, maximum=30), vector(5, "")

@@ -79,7 +79,9 @@ def test_template_equals_the_deck_within_one_per_cent(template, hydro, oc4_loads
     for name, expected in oc4_loads.items():
         found = results[name]
         assert found.statistics.names == expected.statistics.names
-        assert found.point.modes.frequency == pytest.approx(expected.point.modes.frequency, rel=0.01)
+        assert found.point.modes.frequency == pytest.approx(
+            expected.point.modes.frequency, rel=0.01
+        )
         for channel, ours, theirs in zip(
             found.statistics.names, found.statistics.std, expected.statistics.std, strict=True
         ):
@@ -88,7 +90,11 @@ def test_template_equals_the_deck_within_one_per_cent(template, hydro, oc4_loads
                 assert ours == pytest.approx(theirs, rel=0.01), (name, channel)
 
 
-@pytest.mark.parametrize(("files", "deck"), [(ALONE, "turbine/parked/turbine.fst"), (WHOLE, "parked/main.fst")], ids=["alone", "whole"])
+@pytest.mark.parametrize(
+    ("files", "deck"),
+    [(ALONE, "turbine/parked/turbine.fst"), (WHOLE, "parked/main.fst")],
+    ids=["alone", "whole"],
+)
 def test_load_inputs_give_the_geometry_and_mass_of_elastodyn(study, files, deck):
     """The files have eight digits; the static deflection of 2 cm changes less than 1e-3."""
     model = fowtio.build(study(FLOATER, files))
@@ -206,7 +212,9 @@ def test_init_finds_the_files_and_marks_the_rest(template, tmp_path, cli):
     unknown = set(re.findall(r"UNKNOWN +(\w+)", path.read_text()))
     assert unknown == FLOATER.keys() - {"HydroFile", "MooringFile"}
     assert set(re.findall(r"(\w+) is missing", cli("check", path).err)) == unknown
-    path.write_text(re.sub(r"UNKNOWN +(\w+)", lambda m: f'"{FLOATER[m[1]]}" {m[1]}', path.read_text()))
+    path.write_text(
+        re.sub(r"UNKNOWN +(\w+)", lambda m: f'"{FLOATER[m[1]]}" {m[1]}', path.read_text())
+    )
     assert fowtio.build(path).wind_speeds == (8, 11, 11.4, 14, 18, 24)
     assert "exists" in cli("init", tmp_path, "--files", template.parent).err
 
@@ -233,7 +241,7 @@ def test_commands_that_need_a_deck_say_so(template, cli, command, tmp_path):
         "history {} --state operating --duration 200",
         "explore {}",
         f"loads {{}} --cases {OC4 / 'load_cases.csv'} --no-figures",
-        "contour sardinia --study {} --no-figures",
+        "contour sardinia --case {} --no-figures",
     ],
     ids=lambda command: command.split()[0],
 )

@@ -10,7 +10,7 @@ import pytest
 
 from fowtio.deck.deck import read_deck
 from fowtio.deck.hydro import deck_hydro
-from fowtio.deck.qtf import deck_surface_drag
+from fowtio.deck.qtf import stretches_waves
 from fowtio.resources import case_folder
 from model.conventions import PLATFORM_DOFS
 from model.drag.elements import steady_drag
@@ -22,7 +22,7 @@ from model.environment.current import Current, current_velocity
 from model.hydro.coefficients import excitation_at
 from model.hydro.qtf import QTF
 from model.hydro.slow_drift import with_wave_drift
-from model.strip.drag import drag_members
+from model.strip.drag import drag_members, surface_drag
 from model.structure.contributions import hydrostatic_contribution, platform_contribution
 from model.system.response import drag_forces
 
@@ -82,7 +82,9 @@ def test_loads_on_members(tmp_path, bare, name):
 def test_drag_in_irregular_waves(tmp_path, name, with_qtf):
     """The member is held by stiff springs, whose deflection measures the force."""
     deck = read_deck(cases.write_deck(tmp_path, cases.DRAG_ONLY | cases.DRAG[name], **cases.STORM))
-    drag, surface = drag_members(deck.hydrodyn.members, 1025.0), deck_surface_drag(deck, "deck")
+    drag, surface = drag_members(deck.hydrodyn.members, 1025.0), None
+    if stretches_waves(deck):
+        surface = surface_drag(deck.hydrodyn.members, deck.density, deck.gravity, deck.depth)
     flow, stiffness = current_at(deck, drag.position[:, 2]), 1e11
     system = SimpleNamespace(
         drag=drag,

@@ -7,10 +7,10 @@ import numpy as np
 
 import fowtio
 from fowtio.analysis.assembly import assemble_study
-from fowtio.floater.scene import deck_scene
 from fowtio.floater.scene_drawing import draw_scene
 from fowtio.report.chart import BLUE, INK
 from fowtio.report.plot import RC
+from fowtio.results.inputs import model_scene
 
 ROOT = Path(__file__).resolve().parents[2]
 CHANNELS = {
@@ -28,7 +28,7 @@ def main() -> None:
     frequency = comparison.estimate.frequency
     inside = (frequency > 0.006) & (frequency < 0.2)
     with mpl.rc_context(RC):
-        figure = draw_scene(deck_scene(fowtio.read_deck(model.model.source.study.deck))).figure
+        figure = draw_scene(model_scene(model.model)).figure
         figure.set_size_inches(9.0, 4.2)
         figure.delaxes(figure.axes[1])
         for text in list(figure.texts):

@@ -17,10 +17,9 @@ from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.checks import all_alerts
 from fowtio.errors import CaseError, CheckError, ModelError
-from fowtio.floater.scene import deck_scene
 from fowtio.report.quantities import dof_label
 from fowtio.results.explorer.variations import Variations, slider_labels
-from fowtio.results.inputs import origin
+from fowtio.results.inputs import model_scene, origin
 from fowtio.results.tables import conditions_label
 from fowtio.study.load_cases import LoadCase
 from model.conventions import PLATFORM_DOFS
@@ -186,16 +185,16 @@ def _lines(point: OperatingPoint) -> dict[str, Any] | None:
 
 
 def _scene(model: Model) -> dict[str, Any]:
-    """Return the geometry [m]; a model without a deck has no hull to draw."""
-    hull = model.source and deck_scene(model.source.deck, model.source.study.hull)
-    members = hull.members if hull else ()
+    """Return the geometry [m]; a model without a study has no hull to draw."""
+    hull = model_scene(model)
+    members = hull.members
     tubes = [m for m in members if not m.sides]
     boxes = [m.panels() for m in members if m.sides]
     return {
         "start": np.round([m.start for m in tubes], 3),
         "end": np.round([m.end for m in tubes], 3),
         "diameter": np.round([m.diameters for m in tubes], 3),
-        "panels": np.concatenate([hull.panels, *boxes]).round(3) if hull else [],
+        "panels": np.concatenate([hull.panels, *boxes]).round(3),
         "depth": model.depth,
         "tower": [model.tower.base_height, model.tower.top_height],
         "reference": model.reference_point.tolist(),

@@ -3,13 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from dataclasses import replace
 
 import numpy as np
 
 from fowtio.analysis.assembly import Assembly
 from fowtio.analysis.results import LoadCaseResult
-from fowtio.floater.scene import deck_scene
 from fowtio.floater.scene_drawing import draw_scene
 from fowtio.report.chart import (
     BLUE,
@@ -44,6 +42,7 @@ from fowtio.report.quantities import (
     worth_drawing,
 )
 from fowtio.results.charts import SPECTRUM_DECADES, Curves, transfer_chart
+from fowtio.results.inputs import model_scene
 from fowtio.results.labelled import wave_transfers, wind_transfers
 from fowtio.results.tables import conditions_label, has_wind
 from model.hydro.coefficients import excitation_at, infinite_added_mass, radiation_at
@@ -68,9 +67,8 @@ def drawings(assembly: Assembly, loads: Sequence[LoadCaseResult]) -> Iterator[Dr
         yield _rao_wind(loads)
     for item in loads:
         yield _spectra(item)
-    if source := assembly.model.source:
-        deck = replace(source.deck, mooring=assembly.model.mooring)
-        yield draw_scene(deck_scene(deck, source.study.hull))
+    if assembly.model.source:
+        yield draw_scene(model_scene(assembly.model))
     yield _hull(assembly)
     if assembly.model.mooring is not None:
         yield _mooring_layout(assembly, assembly.model.mooring)

@@ -115,6 +115,11 @@ def write_runs(study: Study, folder: Path, plan: Plan) -> tuple[Study, tuple[Run
             " Python. Make the changes in the deck and pass fowtio.load(path)."
         )
     study.require_deck("running OpenFAST")
+    if study.parts.names:
+        raise ModelError(
+            f"{study.path}: OpenFAST would run the deck without the study's"
+            f" {', '.join(study.parts.names)}. Move these values into the deck."
+        )
     assembly = as_assembly(build(study))
     source = assembly.model.source
     assert source is not None
