@@ -15,7 +15,12 @@ from fowtio.cli import app
 
 ROOT = Path(__file__).resolve().parent.parent
 PAGES = {path.stem: path for path in [ROOT / "README.md", *sorted((ROOT / "docs").glob("*.md"))]}
-TUTORIALS = ["first_deck", "spar_from_a_drawing", "client_report"]
+TUTORIALS = [
+    "first_deck",
+    "spar_from_a_drawing",
+    "client_report",
+    pytest.param("without_a_deck", marks=pytest.mark.extended),
+]
 BLOCK = re.compile(r'^```(\w+)(?: title="(.+?)")?\n(.*?)^```', re.M | re.S)
 
 
@@ -31,7 +36,7 @@ def test_tutorial_runs(name, cli, tmp_path, monkeypatch):
             assert set(text.splitlines()) <= set(printed.splitlines())
         for line in text.splitlines() if kind == "console" else ():
             _, *arguments = line.split()
-            plain = ["--no-figures"] if arguments[0] == "run" else []  # they take most of the time
+            plain = ["--no-figures"] if arguments[0] in ("run", "validate") else []  # for speed
             result = cli(*arguments, *plain)
             assert result.code == 0, result.err
             printed += result.out

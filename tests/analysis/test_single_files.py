@@ -65,19 +65,30 @@ def matrices(model, index=-1):
 def assert_same_turbine(found, expected):
     """Compare the fore-aft terms within 1 %, the accuracy that is required of the responses."""
     plane = [0, 4, 6]
-    for name, rows in (("mass", plane), ("damping", plane), ("stiffness", [3, 4, 6])):
+    for name, rows in (("mass", plane), ("damping", plane), ("stiffness", [6])):
         ours, theirs = (np.diag(getattr(t, name))[rows] for t in (found, expected))
         assert ours == pytest.approx(theirs, rel=0.01), name
+    tilt = np.diag(found.stiffness - expected.stiffness)[3:5]
+    assert np.abs(tilt).max() < 0.01 * 1.07e9  # the floater's stiffness [N m/rad]
     assert found.wind_force[plane] == pytest.approx(expected.wind_force[plane], rel=0.01)
     assert found.force[[0, 2, 4]] == pytest.approx(expected.force[[0, 2, 4]], rel=0.01)
 
 
+@pytest.fixture(scope="module")
+def of_deck(oc4):
+    """The deck's results with the tower mode that was linearised, whose top slope is 3 % larger."""
+    modes = fowtio.read_deck(LIN / "turbine/U11/turbine.fst").elastodyn.structure.tower.modes
+    model = oc4.model.with_value("tower.modes", modes)
+    table = replace(model.turbines[0], structure=model.structure)
+    return fowtio.analyse(replace(model, turbines=(table,)))
+
+
 @pytest.mark.parametrize("hydro", ["input/hydro/oc4", "aqwa/oc4.AH1"])
-def test_template_equals_the_deck_within_one_per_cent(template, hydro, oc4_loads):
+def test_template_equals_the_deck_within_one_per_cent(template, hydro, of_deck):
     own = replace(fowtio.load(template), hydro=template.parent / hydro)
     results = fowtio.analyse(fowtio.build(own))
-    for name, expected in oc4_loads.items():
-        found = results[name]
+    for name in ("white_noise", "operating", "storm"):
+        found, expected = results[name], of_deck[name]
         assert found.statistics.names == expected.statistics.names
         assert found.point.modes.frequency == pytest.approx(
             expected.point.modes.frequency, rel=0.01

@@ -44,6 +44,7 @@ MAX_ELASTIC_COUPLING = 0.1  # see `elastic_coupling`
 MASS_RTOL = 0.02  # between the tower terms of two mass matrices of the same turbine
 MAX_CORRECTION = 0.005  # of a mass matrix; two fits of the OC4 tower mode differ by 0.3 %
 BALANCE_RTOL = 0.01  # of the weight, as in the alert `balance`
+SPRINGS_RTOL = 0.02  # the finite steps change the same springs by up to 1 %
 NEGLIGIBLE = 1e-3  # of the turbine's mass
 
 
@@ -56,7 +57,7 @@ class Separator:
     floater : callable
         Returns the parts that whole-system files may contain, the platform first, at a platform
         offset (6,) and about the origin.
-    measured_masses, measured_damping : list
+    measured_masses, measured_damping, measured_springs : list
         What earlier files were found to contain; later ones with fewer inputs may have the same.
     """
 
@@ -64,6 +65,7 @@ class Separator:
     floater: Callable[[Sequence[float]], Sequence[ConstantMatrices]]
     measured_masses: list[Below] = field(default_factory=list)
     measured_damping: list[np.ndarray] = field(default_factory=list)
+    measured_springs: list[np.ndarray] = field(default_factory=list)
 
     def turbine(self, files: LinFiles, by_blades: bool = False) -> TurbinePoint:
         """Return the turbine alone; ValueError names what the study must add or correct."""
@@ -84,7 +86,7 @@ class Separator:
             turbine = replace(turbine, wind_force=turbine.damping[:, 0])
         load, more = self._mean_load(files, turbine, below, parts)
         turbine = replace(turbine, force=np.append(load, turbine.force[6:]))
-        columns = separation.rigid_body_stiffness(turbine, structure.gravity)
+        columns = self._platform_stiffness(turbine, below)
         stiffness = turbine.stiffness[:6, :6] - columns[:6]
         turbine = replace(turbine, stiffness=np.hstack([columns, turbine.stiffness[:, 6:]]))
         removed = _removed(files, below, damping, stiffness, turbine.mass[0, 0])
@@ -102,6 +104,22 @@ class Separator:
         origin = Frame(tuple(self.known.structure.reference_point)).inverse
         offset = origin.motion(PLATFORM_DOFS) @ files.inputs.point[:6]
         return [replace(part, **origin.equations(part)) for part in self.floater(offset)]
+
+    def _platform_stiffness(self, turbine: TurbineMatrices, below: Below) -> np.ndarray:
+        """Return the turbine's stiffness (q, 6) in the platform motions.
+
+        On the springs of the parked file, the yaw column is kept as written. Unlike roll and pitch,
+        it has no error from the weight in ElastoDyn's finite rotation step.
+        """
+        columns = separation.rigid_body_stiffness(turbine, self.known.structure.gravity)
+        rest = turbine.stiffness[:, :6] - columns
+        if below.contents == "turbine" and turbine.wind_speed == 0:
+            self.measured_springs.append(rest[:6])
+        elif below.contents == "turbine":
+            for springs in self.measured_springs:
+                if np.allclose(np.diag(rest), np.diag(springs), rtol=SPRINGS_RTOL):
+                    columns[:, 5] += rest[:, 5] - np.pad(springs[:, 5], (0, len(rest) - 6))
+        return columns
 
     # --- mass -------------------------------------------------------------------------------------
 
