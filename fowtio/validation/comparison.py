@@ -26,7 +26,7 @@ from fowtio.formats.series.spectra import is_frequency_table
 from fowtio.formats.timeseries import TimeSeries
 from fowtio.progress import accepts_progress, log
 from fowtio.study.references import Reference
-from fowtio.validation.criteria import FAIL
+from fowtio.validation.criteria import FAIL, mean_error
 from fowtio.validation.evaluation import (
     channel_errors,
     negligible_quantities,
@@ -72,7 +72,6 @@ from model.timeseries.errors import (
     amplitude_error,
     log_error,
     peak,
-    relative_mean_error,
     seen_by_record,
 )
 from model.timeseries.estimation import FEWEST, Estimate, choose_segment, estimate
@@ -341,9 +340,7 @@ def _mean_errors(model: float, mean: float, std: float, model_std: float = NAN) 
     return ChannelErrors(
         mean=float(model),
         mean_reference=float(mean),
-        mean_error=float(relative_mean_error(model, mean, std))
-        if mean or std or not model
-        else np.inf,
+        mean_error=float(mean_error(model, mean, std)) if mean or std or not model else np.inf,
         std=float(model_std),
         std_reference=float(std),
     )
@@ -508,7 +505,7 @@ def _record_figures(
     means = model.mean - records.datum, spectra.mean - records.datum
     return {
         "scatter": spectra.scatter,
-        "mean_error_rest": relative_mean_error(*means, spectra.std),
+        "mean_error_rest": mean_error(*means, spectra.std),
         "coherence_mean": spectra.coherence[inside].mean(axis=0),
         "excess_kurtosis": kurtosis(np.concatenate([y / y.std(axis=0) for y in deviations])),
     }

@@ -6,13 +6,15 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 
 import numpy as np
+from numpy.typing import ArrayLike
 
 from model.describe import reported
-from model.timeseries.errors import SMALL_MEAN
+from model.timeseries.errors import relative_mean_error
 
 PASS, INCONCLUSIVE, FAIL, NOT_EVALUATED = "pass", "inconclusive", "fail", "not evaluated"
 PREDICTION, REPLAY, DECAY = "prediction", "replay", "decay"
 SECONDARY = 0.1  # of the main component; a component that small adds 0.5 % to the resultant
+SMALL_MEAN = 0.25  # of σ; such a mean is 7 % of the expected one-hour extreme
 RESOLUTION = 1e-3  # of an angle [rad], of an offset over hub height, and of σ over the mean
 _VECTORS = (
     ("PtfmSurge", "PtfmSway"),
@@ -77,6 +79,11 @@ class Check:
             return "negligible" if self.negligible else "excluded by the study"
         sampling = "the excess is within the sampling uncertainty"
         return (self.obstacle or sampling) if self.verdict == INCONCLUSIVE else ""
+
+
+def mean_error(model: ArrayLike, reference: ArrayLike, std: ArrayLike) -> np.ndarray:
+    """Return the errors of means relative to the reference, or to σ/4 if that is larger."""
+    return relative_mean_error(model, reference, np.multiply(SMALL_MEAN, std))
 
 
 def worst(verdicts: Iterable[str], default: str = NOT_EVALUATED) -> str:

@@ -10,18 +10,21 @@ import numpy as np
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.formats.series.record import MEAN_REMOVED, NEVER_ZEROED
 from fowtio.study.references import Reference
-from fowtio.validation.criteria import FAIL, PREDICTION, REPLAY, Check, negligible
+from fowtio.validation.criteria import (
+    FAIL,
+    PREDICTION,
+    REPLAY,
+    SMALL_MEAN,
+    Check,
+    mean_error,
+    negligible,
+)
 from fowtio.validation.reference.counting import SampleStatistics
 from fowtio.validation.reference.records import Records
 from fowtio.validation.replay.transfer import uniform_spectra
 from fowtio.validation.results import SPECTRA, WAVES, ChannelComparison, ChannelErrors
 from model.loads.statistics import ESTIMATES, Statistics
-from model.timeseries.errors import (
-    SMALL_MEAN,
-    deviation_interval,
-    relative_mean_error,
-    seen_by_record,
-)
+from model.timeseries.errors import deviation_interval, seen_by_record
 from model.timeseries.sampling import half_width, ratio
 
 BATCHES = 6  # of a record, for the interval of its mean: each has 3 or more slow periods
@@ -40,7 +43,7 @@ def channel_errors(
     means = figures["mean"], figures["mean_reference"]
     with np.errstate(divide="ignore", invalid="ignore"):
         figures |= {
-            "mean_error": relative_mean_error(*means, reference.std),
+            "mean_error": mean_error(*means, reference.std),
             "std_error": model.std / reference.std - 1,
             "equivalent_error": model.equivalent / reference.equivalent - 1,
         }
@@ -134,7 +137,7 @@ def _replayed(c: ChannelComparison) -> Iterator[tuple[str, float, float]]:
         std = c.interval_in_records
         equivalent = c.equivalent_interval * std / (c.interval or 1.0)
     else:  # the replay of the time series shows the error of the estimated input spectra
-        std = np.nan_to_num(abs(c.std_error - c.std_error_same_waves), nan=c.interval)
+        std = np.fmin(abs(c.std_error - c.std_error_same_waves), c.interval)
         equivalent = c.equivalent_interval + c.step_bias * (c.equivalent_error > 0)
     yield "mean", c.mean_error, c.mean_interval
     yield "std", c.std_error, std

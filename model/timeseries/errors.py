@@ -7,7 +7,6 @@ from scipy.stats import norm
 
 BANDS = ((0.006, 0.02), (0.02, 0.05), (0.05, 0.1), (0.1, 0.2))  # Hz
 WHOLE_BAND = (0.006, 0.199)
-SMALL_MEAN = 0.25  # of σ; such a mean is 7 % of the expected one-hour extreme
 
 
 def rao_error(model, reference, input_spectrum, frequency, band=WHOLE_BAND) -> np.ndarray:
@@ -148,7 +147,5 @@ def seen_by_record(frequency, duration: float) -> np.ndarray:
 
 
 def relative_mean_error(model, reference, std) -> np.ndarray:
-    """Return the errors (c,) of means relative to the reference, or to σ/4 if that is larger."""
-    return (np.asarray(model) - reference) / np.maximum(
-        np.maximum(np.abs(reference), SMALL_MEAN * std), 1e-300
-    )
+    """Return the errors (c,) of means relative to the reference, or to σ if that is larger."""
+    return (np.asarray(model) - reference) / np.maximum(np.maximum(np.abs(reference), std), 1e-300)

@@ -46,7 +46,7 @@ def study(oc4_folder, tmp_path_factory):
     path = tmp_path_factory.mktemp("basin") / "study.fowt"
 
     def write(*rows, spectrum="jonswap"):
-        deck, text = oc4_folder / "input/main.fst", "\n".join(rows)
+        deck, text = fowtio.load(oc4_folder / "oc4.fowt").deck, "\n".join(rows)
         path.write_text(STUDY.format(deck=deck, spectrum=spectrum, count=len(rows), rows=text))
         return path
 

@@ -16,14 +16,14 @@ from fowtio.analysis.assembly import assemble_model
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.checks import loads_alerts
 from fowtio.errors import FowtioError
-from fowtio.validation.criteria import Check
+from fowtio.validation.criteria import Check, mean_error
 from fowtio.validation.reference.records import Records
 from fowtio.validation.replay.transfer import TransferModel, interpolated, uniform_spectra
 from model.describe import internal, quantity
 from model.dynamics.force import ConstantMatrices
 from model.loads.channels import MOTION_CHANNELS
 from model.system.response import Response
-from model.timeseries.errors import amplitude_error, relative_mean_error
+from model.timeseries.errors import amplitude_error
 from model.timeseries.estimation import Estimate
 from model.timeseries.missing_terms import missing_terms
 
@@ -143,7 +143,7 @@ def _errors(
     errors = {
         "spectrum": amplitude_error(amplitudes[0], amplitudes[1], spectra.frequency, band),
         "std": found.std / spectra.std - 1,
-        "mean": relative_mean_error(found.mean - datum, spectra.mean - datum, spectra.std),
+        "mean": mean_error(found.mean - datum, spectra.mean - datum, spectra.std),
     }
     return {(n, q): float(e[k]) for q, e in errors.items() for k, n in enumerate(model.names)}
 
