@@ -62,6 +62,8 @@ def _inputs(source: Source, record: Recording) -> tuple[Entry, ...]:
     """Return the account of the files that a model was read from."""
     deck, mooring = source.deck, source.study.parts.mooring
     entries = account("main", deck.path, record, has_controller=deck.has_controller) if deck else ()
+    if deck is None and (elastodyn := source.study.parts.elastodyn):
+        entries = account("elastodyn", elastodyn, record)
     if mooring is None:
         return entries
     kept = (entry for entry in entries if entry.module not in ("map", "moordyn", "feamooring"))

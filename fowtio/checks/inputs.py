@@ -25,11 +25,14 @@ def applied_account(model: Model, cases: Sequence[LoadCase]) -> list[Entry]:
     if model.source is None:
         return []
     parts = {part for case in cases for part in _parts(model, model.source, case)}
+    inputs = model.source.inputs
+    applied = {(entry.path, entry.line, entry.name) for entry in inputs if entry.part in parts}
     return [
         entry
         if entry.part in parts or entry.state == NO_EFFECT
         else entry._replace(state=NO_EFFECT, effect=f"It applies {PARTS[entry.part]}.")
-        for entry in model.source.inputs
+        for entry in inputs
+        if entry.part in parts or (entry.path, entry.line, entry.name) not in applied
     ]
 
 

@@ -62,13 +62,13 @@ def read_dynamic_inflow(deck: Deck) -> DynamicInflow | None:
     """
     try:
         source = _aerodyn(deck)
-        model = source.integer("DBEMT_Mod", 0)
-        old, new = source.integer("WakeMod", 2), source.integer("Wake_Mod", 1)
-        if model <= 0 or old % 10 != 2 or new == 0:
-            return None
-        return DynamicInflow(time_constant=None if model == 2 else source.positive("tau1_const"))
-    except FormatError:
+    except FormatError:  # the account reports a missing file
         return None
+    model = source.integer("DBEMT_Mod", 0)
+    old, new = source.integer("WakeMod", 2), source.integer("Wake_Mod", 1)
+    if model <= 0 or old % 10 != 2 or new == 0:
+        return None
+    return DynamicInflow(time_constant=None if model == 2 else source.positive("tau1_const"))
 
 
 def _aerodyn(deck: Deck) -> InputFile:

@@ -83,7 +83,10 @@ def check_document(assembly: Assembly, inputs: bool = False) -> Document:
     }
     summary: list[Block] = [_contents(assembly), tables.conditions(assembly)]
     entries = applied_account(assembly.model, assembly.cases)
-    data["input_counts"] = counts = dict(Counter(entry.state for entry in entries))
+    distinct = {(entry.state, entry.module, entry.name) for entry in entries}
+    data["input_counts"] = counts = dict(
+        Counter(state for state, _, _ in sorted(distinct, reverse=True))
+    )
     if counts:
         summary.append(f"Inputs: {', '.join(f'{n} {state}' for state, n in counts.items())}.")
     if inputs:
@@ -100,16 +103,19 @@ def _input_lists(entries: Sequence[Entry]) -> Iterator[Bullets]:
     """Yield the inputs of each file with their line numbers, grouped by state and effect."""
     files: dict[Path, dict[tuple[str, str], list[str]]] = {}
     for entry in entries:
-        name = entry.name if entry.state in (USED, NO_EFFECT) else entry.setting
+        name = entry.name if entry.of or entry.state in (USED, NO_EFFECT) else entry.setting
         groups = files.setdefault(entry.path, {})
         groups.setdefault((entry.state, entry.effect), []).append(f"{name} [{entry.line}]")
     order = (UNKNOWN, UNREAD, NOT_MODELLED, USED, NO_EFFECT)
+    alike: dict[tuple[str, ...], list[str]] = {}  # such as the aerofoil files
     for path, groups in files.items():
         texts = [
             f"{state.capitalize()}: {', '.join(groups[state, effect])}. {effect}".strip()
             for state, effect in sorted(groups, key=lambda group: order.index(group[0]))
         ]
-        yield Bullets(f"{path.name} [line]", texts)
+        alike.setdefault(tuple(texts), []).append(path.name)
+    for items, (first, *others) in alike.items():
+        yield Bullets(first + f" and {len(others)} more" * bool(others) + " [line]", items)
 
 
 def _model_document(

@@ -25,13 +25,13 @@ rows:
 - used: Tw{FA,SS}DOF{1,2} Ptfm{Sg,Sw,Hv,R,P,Y}DOF
   part: dofs
 - not_modelled: FlapDOF1
-  when: x and CompElast == 1 and NumBl == 3
+  when: x and CompElast != 2 and NumBl == 3
   minor: true
   part: rigid rotor
   also: true
   text: The blades are rigid, which shifts the tower frequencies slightly.
 - used: FlapDOF1
-  when: CompElast == 1 and NumBl == 3
+  when: CompElast != 2 and NumBl == 3
   part: closed loop
 - not_modelled: FlapDOF1 FlapDOF2 EdgeDOF DrTrDOF
   neutral: false
@@ -102,7 +102,7 @@ rows:
   part: operation
   text: All blades have the mean mass, so the 1P loads of the imbalance are missing.
 - not_modelled: BldFile({2,3})
-  when: CompElast == 1 and x != BldFile1
+  when: CompElast != 2 and x != BldFile1
   part: operation
   opens: elastodyn_blade
   text: All blades have the mean mass and the same modes. If the files differ, the 1P loads of
@@ -112,7 +112,10 @@ rows:
   opens: elastodyn_blade
 - used: TwrFile
   opens: elastodyn_tower
-- used: Gravity NumBl TipRad HubRad PreCone({1,2,3}) HubCM OverHang ShftTilt NacCM{x,y,z}n NcIMU{x,y,z}n
+- used: Gravity
+  optional: true
+  text: A value in the main file or the study takes precedence.
+- used: NumBl TipRad HubRad PreCone({1,2,3}) HubCM OverHang ShftTilt NacCM{x,y,z}n NcIMU{x,y,z}n
     Twr2Shft TowerHt TowerBsHt TipMass({1,2,3}) HubMass HubIner NacMass NacYIner YawBrMass BldNodes TwrNodes
 - used: PtfmCM{x,y,z}t PtfmMass Ptfm{R,P,Y,XY,YZ,XZ}Iner
   part: platform
