@@ -78,6 +78,7 @@ rows:
 - no_effect: RotSpeed
   text: Initial condition.
 - used: BlPitch(1) Azimuth
+  neutral: 0
 - not_modelled: BlPitch({2,3})
   when: x != BlPitch1 and not PCMode
   part: wind
