@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from dataclasses import fields, replace
-from pathlib import Path
 from typing import Any
 
 import numpy as np
@@ -27,7 +26,13 @@ from fowtio.analysis.turbine.structure import KnownTurbine
 from fowtio.deck.account.entries import Entry, account, file_account
 from fowtio.deck.deck import Deck, read_deck
 from fowtio.deck.inflowwind import InflowWind
-from fowtio.deck.qtf import NoSecondOrderFile, deck_drift, deck_sum_forces, stretches_waves
+from fowtio.deck.qtf import (
+    NoSecondOrderFile,
+    deck_drift,
+    deck_sum_forces,
+    file_forces,
+    stretches_waves,
+)
 from fowtio.errors import CaseError, CheckError, Problem
 from fowtio.files.registry import recognise
 from fowtio.formats.openfast.input import read_input
@@ -117,6 +122,7 @@ def _floater(study: Study, turbine: KnownTurbine, values: dict[str, Any]) -> Mod
     own = given(
         additional=study_additional(study, values.get("additional")),
         quadratic_damping=study.parts.quadratic_damping,
+        quadratic_motion=None if study.parts.quadratic_damping is None else np.eye(6),
         dofs=study.dofs,
     )
     return Model(
@@ -151,6 +157,7 @@ def _of_deck(deck: Deck) -> dict[str, Any]:
     azimuth = np.radians(read_input(deck.elastodyn.path).number("Azimuth", 0.0))
     return {
         "quadratic_damping": hydrodyn.quadratic_damping,
+        "quadratic_motion": hydrodyn.quadratic_motion,
         "additional": additional if any(np.any(term) for term in added) else None,
         "dampers": tuple(Damper(**_values(Damper, c)) for c in controls if c.part != "blade"),
         "locked_offset": deck.elastodyn.locked_offset,
@@ -195,12 +202,14 @@ def _with_second_order(
     wanted, members = study.options.wave_drift, None
     if wanted == "none":
         return model, ["second-order wave forces are left out (WaveDrift none)"]
-    if deck is None:
-        return model, []
     use = "full" if wanted == "members" else wanted
     notes: list[str | Alert] = []
-    drift, missing = _from_file(deck_drift, deck, study.drift_file, use)
-    sum_forces, no_sums = _from_file(deck_sum_forces, deck, study.drift_file, use)
+    drift, sum_forces, missing, no_sums = None, None, "", ""
+    if path := study.drift_file:
+        drift, sum_forces = file_forces(path, model.hydro, use, study.hydro_options, deck)
+    elif deck:
+        drift, missing = _from_file(deck_drift, deck, use)
+        sum_forces, no_sums = _from_file(deck_sum_forces, deck, use)
     if wanted == "members" or missing:
         members = drift_members(study_members(study, deck), model.hydro)
     if wanted == "members" and members is None:
@@ -229,12 +238,10 @@ def _surface_drag(model: Model, study: Study, deck: Deck | None) -> SurfaceDrag 
     return None
 
 
-def _from_file(
-    read: Callable[..., QTF | None], deck: Deck, source: Path | None, use: str
-) -> tuple[QTF | None, str]:
+def _from_file(read: Callable[..., QTF | None], deck: Deck, use: str) -> tuple[QTF | None, str]:
     """Return the second-order forces of a file, and the name of the file where it is missing."""
     try:
-        return read(deck, source, use), ""
+        return read(deck, use), ""
     except NoSecondOrderFile as error:
         return None, error.expected.removeprefix("a ")
 

@@ -147,8 +147,9 @@ class Model:
         First-order coefficients and hydrostatics, with the water density and depth.
     drag : DragMembers
         Morison drag elements below still water.
-    quadratic_damping : (6, 6) array
-        HydroDyn's AddBQuad.
+    quadratic_damping, quadratic_motion : (r, r), (r, 6) array
+        HydroDyn's AddBQuad, and the motions of the points where it acts, per platform motion.
+        By default these are the six motions of the origin.
     additional : ConstantMatrices or None
         Constant matrices and force, such as HydroDyn's AddCLin, AddBLin and AddF0.
     mooring : MooringSystem or None
@@ -214,6 +215,7 @@ class Model:
     hydro: HydroCoefficients
     drag: DragMembers = field(default_factory=no_drag)
     quadratic_damping: NDArray = field(default_factory=lambda: np.zeros((6, 6)))
+    quadratic_motion: NDArray = field(default_factory=lambda: np.eye(6))
     additional: ConstantMatrices | None = None
     mooring: MooringSystem | None = None
     drift: QTF | None = None
@@ -246,7 +248,8 @@ class Model:
     def __post_init__(self) -> None:
         freeze(
             self,
-            quadratic_damping=(6, 6),
+            quadratic_motion=("r", 6),
+            quadratic_damping=("r", "r"),
             accelerometer=(3,),
             reference_point=(3,),
             locked_offset=(6,),

@@ -339,6 +339,7 @@ def _system(
         model.quadratic_damping,
         current,
         mounted_response(controlled.response, turbine.frame) if controlled else None,
+        quadratic_motion=model.quadratic_motion,
         low_frequency=model.options.low_frequency_excitation,
         user_forces=model.forces,
     )

@@ -18,10 +18,12 @@ from fowtio.checks.hull import basin_scale
 from fowtio.checks.registry import Finding, check
 from fowtio.formats.openfast.rotor_table import RotorTable
 from fowtio.study.load_cases import LoadCase
+from model.conventions import PLATFORM_DOFS
 from model.drag.elements import steady_drag
 from model.dynamics.settings import Settings
 from model.environment.current import current_velocity
-from model.environment.sea import breaking_height
+from model.environment.sea import breaking_height, wave_spectrum
+from model.hydro.coefficients import excitation_error, headings_cover
 from model.rotor.linear_controller import ROTOR_AZIMUTH, RotorSchedule
 
 
@@ -139,21 +141,27 @@ def _angles(model: Model, case: LoadCase) -> Iterator[Finding]:
             yield f"The {name} of {case.name!r} is {np.degrees(angle):g}°."
 
 
-@check("case", "heading", WARNING, "Compute the coefficients for the state's heading.")
+@check("case", "heading", WARNING, "Compute the coefficients for this heading, or in steps of 10°.")
 def _headings(model: Model, case: LoadCase) -> Iterator[Finding]:
-    heading = model.hydro.heading
-    if heading is None or len(heading) < 2 or model.hydro.members is not None:
+    """The spectrum is weighted as for a motion, which falls as ω⁻² above the peak.
+
+    Directional spreading averages the error out. Steps of 45° can hide a force from the estimate.
+    """
+    hydro = model.hydro
+    if hydro.heading is None or not np.any(hydro.excitation) or len(hydro.omega) < 2:
         return
     for sea in case.seas:
-        if sea.kind == "still":
+        steps = np.mod(np.outer([1, -1], hydro.heading - sea.heading) + 1e-9, 2 * np.pi).min(axis=1)
+        if sea.kind == "still" or steps.min() < 1e-6 or not headings_cover(hydro, sea.heading):
             continue
-        apart = np.mod(heading - sea.heading + 1e-9, 2 * np.pi)
-        back = np.mod(sea.heading - heading + 1e-9, 2 * np.pi)
-        gap = np.degrees(apart.min() + back.min())
-        if gap > 45.1 and min(apart.min(), back.min()) > 1e-6:
+        spectrum, gap = wave_spectrum(sea, hydro.omega), np.degrees(steps.sum())
+        motion = np.minimum(1.0, hydro.omega[spectrum.argmax()] / hydro.omega) ** 4
+        error = excitation_error(hydro, sea.heading, spectrum * motion * np.gradient(hydro.omega))
+        if gap > 44.9 or (error.max() > 0.05 and sea.spreading is None):
             yield (
                 f"The excitation for {np.degrees(sea.heading):g}° in {case.name!r} is interpolated"
-                f" between headings {gap:.0f}° apart."
+                f" between headings {gap:.0f}° apart. The estimated error is"
+                f" {100 * error.max():.0f} % in {PLATFORM_DOFS[error.argmax()]}; it can be larger."
             )
 
 

@@ -47,7 +47,7 @@ def _drag_coefficients(model: Model, hydrodyn: HydroDyn) -> Iterator[Finding]:
 @check("input", "drag_coefficient", WARNING, "Check AddBQuad.")
 def _quadratic_damping(model: Model) -> Iterator[Finding]:
     hydro = model.hydro
-    quadratic = np.diag(model.quadratic_damping)
+    quadratic = np.diag(model.quadratic_damping).reshape(-1, 6).sum(axis=0)
     side = cube_side(hydro)  # that of the IEA 15 MW floater is 2 to 6 times this
     cube = hydro.density / 2 * np.repeat([side**2, side**5], 3)
     for name, own, usual in zip(PLATFORM_DOFS, quadratic, cube, strict=True):
@@ -160,7 +160,7 @@ def _haskind(model: Model) -> Iterator[Finding]:
     """Published data meet the relation within 20 %."""
     hydro = model.hydro
     ratio = haskind_ratio(hydro)
-    if ratio is None:
+    if ratio is None or not np.any(hydro.excitation):
         return
     bad = [k for k in range(5) if np.isfinite(ratio[k]) and not 0.8 < ratio[k] < 1.25]
     if bad:

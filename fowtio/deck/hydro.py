@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Mapping
 from dataclasses import replace
 from pathlib import Path
 from typing import Any
@@ -10,22 +10,21 @@ from typing import Any
 import numpy as np
 
 from fowtio.deck.deck import Deck
-from fowtio.deck.hydrodyn import HydroDyn, PotentialBody
+from fowtio.deck.hydrodyn import HydroDyn, PotentialFile
 from fowtio.errors import FormatError
 from fowtio.formats.hydro.read import hydro_options, read_hydro
 from fowtio.formats.hydro.wamit import read_wamit
-from model.environment.airy import wavenumber
-from model.hydro.coefficients import HydroCoefficients, move_coefficients, of_members, with_members
+from fowtio.formats.openfast.input import read_input
+from model.hydro.bodies import superposed
+from model.hydro.coefficients import (
+    HydroCoefficients,
+    Note,
+    infinite_added_mass,
+    of_members,
+    with_members,
+)
 from model.strip.inertia import inertia_elements
 
-_ADDITIVE = (
-    "added_mass",
-    "radiation_damping",
-    "added_mass_zero",
-    "added_mass_infinite",
-    "excitation",
-    "hydrostatic_stiffness",
-)
 _UNITS = {"density": "kg/m3", "gravity": "m/s2", "depth": "m"}
 SAME_WATER = 0.01  # of density, gravity and depth: coefficients are proportional to the first two
 
@@ -67,7 +66,7 @@ def deck_hydro(deck: Deck, path: Path | None = None, **options) -> HydroCoeffici
         return potential
     if potential.excitation is None or potential.hydrostatic_stiffness is None:
         raise FormatError(
-            path or deck.hydrodyn.bodies[0].coefficients,
+            path or deck.hydrodyn.files[0].coefficients,
             expected="excitation (.3) and hydrostatic stiffness (.hst)",
             found="not both",
         )
@@ -80,8 +79,7 @@ def _potential_hydro(
     """Return the coefficients of the potential flow."""
     assert deck.hydrodyn is not None
     if path is None:
-        parts = [_about_origin(body, water) for body in deck.hydrodyn.bodies]
-        hydro = parts[0] if len(parts) == 1 else _joined(deck.hydrodyn, parts)
+        hydro = _switched(deck, deck.hydrodyn, _all_bodies(deck.hydrodyn, water | options))
     else:
         if {"length", "volume"} <= set(hydro_options(path)) and options.get("body") is None:
             options = {"volume": deck.hydrodyn.volume or None} | options
@@ -92,37 +90,68 @@ def _potential_hydro(
     return replace(hydro, volume=hydro.volume or deck.hydrodyn.volume, centre_of_buoyancy=centre)
 
 
-def _about_origin(body: PotentialBody, water: dict[str, float]) -> HydroCoefficients:
-    """Return the coefficients of a body about the origin."""
-    hydro = read_wamit(
-        body.coefficients,
-        length=body.length_scale,
-        density=water["density"],
-        gravity=water["gravity"],
-        depth=water["depth"],
-    )
-    if not np.any(body.position):
+def _all_bodies(hydrodyn: HydroDyn, options: dict[str, Any]) -> HydroCoefficients:
+    """Return the coefficients of all potential-flow bodies about the origin."""
+    parts = [_of_file(file, hydrodyn.yaw, options) for file in hydrodyn.files]
+    crests = np.array([file.waves.position for file in hydrodyn.files])
+    try:
+        hydro = superposed(parts, crests) if len(parts) > 1 or crests.any() else parts[0]
+    except ValueError as error:
+        line, hint = hydrodyn.input.line("PotFile"), "Compute the excitation for a full turn"
+        raise FormatError(hydrodyn.path, line, "common wave headings", str(error), hint) from None
+    if hydro.hydrostatic_stiffness is not None:  # HydroDyn takes the yaw column from PtfmCOBxt, yt
+        stiffness, lift = hydro.hydrostatic_stiffness.copy(), hydro.density * hydro.gravity
+        stiffness[3:5, 5] = -lift * hydrodyn.volume * hydrodyn.centre_of_buoyancy
+        hydro = replace(hydro, hydrostatic_stiffness=stiffness)
+    return _headings_turned(hydro, hydrodyn.yaw)
+
+
+def _of_file(file: PotentialFile, yaw: float, options: dict[str, Any]) -> HydroCoefficients:
+    """Return a set of files about the origin. The yaw [rad] does not rotate the hydrostatics."""
+
+    def read(angle: float) -> HydroCoefficients:
+        return read_wamit(
+            file.coefficients,
+            length=file.length_scale,
+            body=",".join(str(k + 1) for k in range(len(file.bodies))) if file.bodies[1:] else None,
+            point=[body.position for body in file.bodies],
+            rotation=[body.rotation + angle for body in file.bodies],
+            volume=[body.volume or 0.0 for body in file.bodies],
+            **options,
+        )
+
+    hydro = read(0.0)
+    if yaw:
+        hydro = replace(read(yaw), hydrostatic_stiffness=hydro.hydrostatic_stiffness)
+    return _headings_turned(hydro, file.waves.rotation)
+
+
+def _headings_turned(hydro: HydroCoefficients, angle: float) -> HydroCoefficients:
+    return hydro if hydro.heading is None else replace(hydro, heading=hydro.heading + angle)
+
+
+def _switched(deck: Deck, hydrodyn: HydroDyn, hydro: HydroCoefficients) -> HydroCoefficients:
+    """Remove the loads that ExctnMod 0 and RdtnMod 0 switch off, with a note.
+
+    A deck for linearisation keeps them, because OpenFAST forces these values on it.
+    """
+    off = not (hydrodyn.excitation_model and hydrodyn.radiation_model)
+    if not off or read_input(deck.path).flag("Linearize", False):
         return hydro
-    if hydro.excitation is not None and hydro.heading is not None:
-        phase = body.wave_phase(wavenumber(hydro.omega, hydro.depth, hydro.gravity), hydro.heading)
-        hydro = replace(hydro, excitation=hydro.excitation * phase[..., None])
-    moved = move_coefficients(replace(hydro, volume=body.volume), -body.position)
-    return replace(moved, volume=None)
-
-
-def _joined(hydrodyn: HydroDyn, parts: Sequence[HydroCoefficients]) -> HydroCoefficients:
-    """Return the coefficients of bodies that move as one and do not disturb each other's waves."""
-    first = parts[0]
-    for name in ("omega", "heading"):
-        if any(not np.array_equal(getattr(part, name), getattr(first, name)) for part in parts):
-            expected = f"bodies with the same {'frequencies' if name == 'omega' else 'headings'}"
-            line = hydrodyn.input.line("PotFile")
-            raise FormatError(hydrodyn.path, line, expected, "different ones")
-    sums: dict[str, Any] = {}
-    for name in _ADDITIVE:
-        values = [getattr(part, name) for part in parts]
-        sums[name] = None if any(v is None for v in values) else sum(values)
-    return replace(first, **sums)
+    if hydrodyn.excitation_model == 0 and hydro.excitation is not None:
+        note = Note("the wave excitation is switched off, as in OpenFAST (ExctnMod 0)")
+        hydro = replace(hydro, excitation=0 * hydro.excitation, notes=(*hydro.notes, note))
+    if hydrodyn.radiation_model == 0:
+        note = Note("there is no radiation damping and the added mass is constant (RdtnMod 0)")
+        mass, zero = infinite_added_mass(hydro), np.zeros_like(hydro.added_mass)
+        hydro = replace(
+            hydro,
+            added_mass=zero + mass,
+            added_mass_zero=mass,
+            radiation_damping=zero,
+            notes=(*hydro.notes, note),
+        )
+    return hydro
 
 
 def file_hydro(

@@ -5,8 +5,10 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass
 from pathlib import Path
+from typing import Any
 
 import numpy as np
+from scipy.linalg import block_diag
 
 from fowtio.deck.layouts import HYDRODYN_FILE
 from fowtio.deck.morison import read_members
@@ -14,49 +16,35 @@ from fowtio.errors import FormatError
 from fowtio.formats.format import Format
 from fowtio.formats.openfast.input import InputFile, gives, read_input, unquote
 from fowtio.formats.text import find_file
-from model.conventions import move_force, move_matrix
+from model.conventions import skew
 from model.describe import brief_repr
+from model.hydro.bodies import HydroBody, body_motions, displacement
 from model.strip.members import Filling, Members
 
 _REFERENCE_POINT = ("PtfmRefxt", "PtfmRefyt", "PtfmRefzt")
-_ADDED = {"stiffness": "AddCLin", "damping": "AddBLin", "quadratic_damping": "AddBQuad"}
-_PHASE_AT_BODY = 2  # NBodyMod of coefficients that were computed with the body at the origin
+_COUPLED, _AT_ORIGIN = 1, 2  # NBodyMod: one run of all bodies; one run of each at the origin
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
-class PotentialBody:
-    """Potential-flow body that is fixed to the platform.
+class PotentialFile:
+    """A set of WAMIT files with the bodies that it describes.
 
     Attributes
     ----------
     coefficients : Path
-        Stem of the WAMIT files.
+        Stem of the files.
     length_scale : float
         WAMITULEN [m].
-    position : (3,) array
-        Its reference point [m].
-    phase_at_body : bool
-        Whether the wave of its excitation has phase 0 at the body.
-    volume : float
-        [m³]
-    centre_of_buoyancy : (2,) array
-        PtfmCOBxt and PtfmCOByt, which HydroDyn measures from the global origin [m].
+    bodies : tuple of HydroBody
+        Several if they interact. HydroDyn gives no height of their centres of buoyancy.
+    waves : HydroBody
+        The point and axes to which wave phases and headings refer: the body's with NBodyMod 2.
     """
 
     coefficients: Path
     length_scale: float
-    position: np.ndarray
-    phase_at_body: bool
-    volume: float
-    centre_of_buoyancy: np.ndarray
-
-    def wave_phase(self, wavenumber: np.ndarray, heading: np.ndarray) -> np.ndarray:
-        """Return the factors (m, n) that refer the wave phase of its files to the origin.
-
-        The n wavenumbers are in 1/m and the m headings in rad.
-        """
-        x, y = self.position[:2] if self.phase_at_body else (0.0, 0.0)
-        return np.exp(-1j * np.outer(x * np.cos(heading) + y * np.sin(heading), wavenumber))
+    bodies: tuple[HydroBody, ...]
+    waves: HydroBody
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -65,27 +53,33 @@ class HydroDyn:
 
     Attributes
     ----------
-    bodies : tuple of PotentialBody
+    files : tuple of PotentialFile
         Empty without potential flow.
+    yaw : float
+        PtfmRefY [rad], by which the wave and radiation loads are rotated.
     excitation_model, radiation_model : int
         ExctnMod and RdtnMod.
     preload : (6,) array
-        AddF0 [N, N m].
-    stiffness, damping, quadratic_damping : (6, 6) array
-        AddCLin, AddBLin, AddBQuad.
+        AddF0 about the origin [N, N m].
+    stiffness, damping : (6, 6) array
+        AddCLin and AddBLin about the origin.
+    quadratic_damping, quadratic_motion : (6 k, 6 k), (6 k, 6) array
+        AddBQuad, and the motions of the k bodies on which it acts.
     input : InputFile
         The file itself, with its notes.
     """
 
     path: Path
     potential_flow: bool
-    bodies: tuple[PotentialBody, ...]
+    files: tuple[PotentialFile, ...]
+    yaw: float
     excitation_model: int
     radiation_model: int
     preload: np.ndarray
     stiffness: np.ndarray
     damping: np.ndarray
     quadratic_damping: np.ndarray
+    quadratic_motion: np.ndarray
     members: Members
     input: InputFile
     fillings: tuple[Filling, ...] = ()
@@ -93,27 +87,29 @@ class HydroDyn:
     __repr__ = brief_repr
 
     @property
+    def bodies(self) -> list[HydroBody]:
+        """All potential-flow bodies."""
+        return [body for file in self.files for body in file.bodies]
+
+    @property
     def coefficients(self) -> Path | None:
         """Stem of the WAMIT files of the first body."""
-        return self.bodies[0].coefficients if self.bodies else None
+        return self.files[0].coefficients if self.files else None
 
     @property
     def length_scale(self) -> float:
         """WAMITULEN of the first body [m]."""
-        return self.bodies[0].length_scale if self.bodies else 1.0
+        return self.files[0].length_scale if self.files else 1.0
 
     @property
     def volume(self) -> float:
         """Displaced by all bodies [m³]."""
-        return sum(body.volume for body in self.bodies)
+        return displacement(self.bodies)["volume"]
 
     @property
     def centre_of_buoyancy(self) -> np.ndarray:
         """Horizontal position (2,) of the buoyancy of all bodies [m]."""
-        if not self.volume:
-            return np.zeros(2)
-        moments = [b.volume * b.centre_of_buoyancy for b in self.bodies]
-        return sum(moments, np.zeros(2)) / self.volume
+        return displacement(self.bodies)["centre_of_buoyancy"][:2] if self.volume else np.zeros(2)
 
     @property
     def floats(self) -> bool:
@@ -135,20 +131,20 @@ def read_hydrodyn(path: str | Path) -> HydroDyn:
     Raises
     ------
     FormatError
-        Also for what is not modelled: bodies that interact or are turned.
+        Also for what is not modelled: generalised modes.
     """
     deck = read_input(path, HYDRODYN_FILE)
     potential = _potential_flow(deck)
-    bodies = _bodies(deck) if potential else ()
+    files = _files(deck) if potential else ()
     members, fillings = read_members(deck, potential)
     return HydroDyn(
         path=deck.path,
         potential_flow=potential,
-        bodies=bodies,
+        files=files,
+        yaw=0.0 if deck.integer("PtfmYMod", 0) else np.radians(deck.number("PtfmRefY", 0.0)),
         excitation_model=deck.integer("ExctnMod", 1),
         radiation_model=deck.integer("RdtnMod", 1),
-        preload=_preload(deck, bodies),
-        **{name: _added_matrix(deck, key, bodies) for name, key in _ADDED.items()},
+        **_additional_loads(deck, files),
         members=members,
         input=deck,
         fillings=fillings,
@@ -166,35 +162,39 @@ def _potential_flow(deck: InputFile) -> bool:
     return model == 1
 
 
-def _bodies(deck: InputFile) -> tuple[PotentialBody, ...]:
-    """Return the potential-flow bodies, each with its values at its position in the lists."""
+def _files(deck: InputFile) -> tuple[PotentialFile, ...]:
+    """Return the sets of coefficient files: one for coupled bodies, else one for each body."""
     count, mode = deck.integer("NBody", 1), deck.integer("NBodyMod", 1)
-    if deck.number("NAddDOF", 0) != 0:
-        raise FormatError(
-            deck.path, deck.line("NAddDOF"), "NAddDOF = 0, a rigid body", deck.text("NAddDOF")
+    for name, valid, expected in (
+        ("NAddDOF", deck.number("NAddDOF", 0) == 0, "NAddDOF = 0, a rigid body"),
+        ("NBody", count >= 1, "NBody of 1 or more"),
+        ("NBodyMod", mode in (1, 2, 3), "NBodyMod 1, 2 or 3"),
+    ):
+        if not valid:
+            raise FormatError(deck.path, deck.line(name), expected, deck.text(name))
+    names = (*_REFERENCE_POINT, "PtfmRefztRot", "PtfmVol0", "PtfmCOBxt", "PtfmCOByt")
+    bodies = tuple(
+        HydroBody(
+            position=row[:3],
+            rotation=np.radians(row[3]),
+            volume=row[4],
+            centre_of_buoyancy=np.append(row[5:], 0.0),
         )
-    if count < 1 or (count > 1 and mode == 1):
-        expected = "one body, or several without coupling (NBodyMod 2 or 3)"
-        raise FormatError(deck.path, deck.line("NBody"), expected, f"{count} with NBodyMod {mode}")
-    names = (*_REFERENCE_POINT, "PtfmRefztRot", "PtfmVol0", "PtfmCOBxt", "PtfmCOByt", "WAMITULEN")
-    values = {name: _each(deck, name, count) for name in names}
-    if np.any(values["PtfmRefztRot"]):
-        expected, found = "PtfmRefztRot = 0", deck.text("PtfmRefztRot")
-        raise FormatError(deck.path, deck.line("PtfmRefztRot"), expected, found)
-    stems = deck.values("PotFile")[:count]
-    if len(stems) < count:
+        for row in np.transpose([_each(deck, name, count) for name in names])
+    )
+    groups = [bodies] if mode == _COUPLED else [(body,) for body in bodies]
+    stems, lengths = deck.values("PotFile"), _each(deck, "WAMITULEN", len(groups))
+    if len(stems) < len(groups):
         found = " ".join(stems)
         raise FormatError(deck.path, deck.line("PotFile"), f"{count} names for PotFile", found)
     return tuple(
-        PotentialBody(
+        PotentialFile(
             coefficients=_stem(deck, unquote(stem)),
-            length_scale=values["WAMITULEN"][k],
-            position=np.array([values[name][k] for name in _REFERENCE_POINT]),
-            phase_at_body=mode == _PHASE_AT_BODY,
-            volume=values["PtfmVol0"][k],
-            centre_of_buoyancy=np.array([values[f"PtfmCOB{c}t"][k] for c in "xy"]),
+            length_scale=length,
+            bodies=group,
+            waves=group[0] if mode == _AT_ORIGIN else HydroBody(),
         )
-        for k, stem in enumerate(stems)
+        for group, stem, length in zip(groups, stems, lengths, strict=False)
     )
 
 
@@ -212,35 +212,50 @@ def _stem(deck: InputFile, text: str) -> Path:
     return deck.path.parent / text if radiation is None else radiation.with_suffix("")
 
 
-def _preload(deck: InputFile, bodies: Sequence[PotentialBody]) -> np.ndarray:
-    """Return AddF0 (6) about the origin, where each body has a column.
+def additional_arrays(deck: InputFile, files: Sequence[PotentialFile]) -> dict[str, np.ndarray]:
+    """Return AddF0 (r, f) and the three matrices (r, r f) as they are written.
 
-    The six numbers of a single body may stand on the line of its name.
+    Each of the f sets of coefficient files has a block of r rows, six for each of its bodies. The
+    AddF0 of a single body may stand on one line.
     """
-    if len(bodies) < 2 and len(deck.values("AddF0")) >= 6:
-        columns = deck.array("AddF0", 1, 6)
-    else:
-        columns = deck.array("AddF0", 6, max(len(bodies), 1)).T
-    positions = [body.position for body in bodies] or [np.zeros(3)]
-    return np.sum(
-        [move_force(f, -position) for f, position in zip(columns, positions, strict=True)], axis=0
-    )
+    blocks, rows = max(len(files), 1), 6 * len(files[0].bodies) if files else 6
+    out = {
+        name: deck.array(name, rows, rows * blocks) for name in ("AddCLin", "AddBLin", "AddBQuad")
+    }
+    line = rows * blocks == 6 and len(deck.values("AddF0")) >= 6
+    return out | {
+        "AddF0": deck.array("AddF0", 1, 6).T if line else deck.array("AddF0", rows, blocks)
+    }
 
 
-def _added_matrix(deck: InputFile, name: str, bodies: Sequence[PotentialBody]) -> np.ndarray:
-    """Return a matrix (6, 6) about the origin, where each body has six columns."""
-    blocks = np.split(deck.array(name, 6, 6 * max(len(bodies), 1)), max(len(bodies), 1), axis=1)
-    positions = [body.position for body in bodies] or [np.zeros(3)]
-    return np.sum(
-        [move_matrix(block, -position) for block, position in zip(blocks, positions, strict=True)],
-        axis=0,
+def _additional_loads(deck: InputFile, files: Sequence[PotentialFile]) -> dict[str, Any]:
+    """Return the fields of `HydroDyn` for the additional loads.
+
+    They act at the reference points of the bodies, in the platform's axes. A preload off the origin
+    has a restoring moment. Since OpenFAST 2.6, there are none without potential flow.
+    """
+    arrays, active = additional_arrays(deck, files), bool(files) or not deck.has("NBody")
+    points = [body.position for file in files for body in file.bodies] or [np.zeros(3)]
+    motion = body_motions([HydroBody(position=point) for point in points])
+    preload = active * arrays.pop("AddF0").T.ravel()
+    linear, damping, quadratic = (
+        active * block_diag(*np.hsplit(v, max(len(files), 1))) for v in arrays.values()
     )
+    stiffness = motion.T @ linear @ motion
+    stiffness[3:, 3:] -= (skew(preload.reshape(-1, 6)[:, :3]) @ skew(points)).sum(axis=0)
+    return {
+        "preload": preload @ motion,
+        "stiffness": stiffness,
+        "damping": motion.T @ damping @ motion,
+        "quadratic_damping": quadratic if quadratic.any() else np.zeros((6, 6)),
+        "quadratic_motion": motion if quadratic.any() else np.eye(6),
+    }
 
 
 def _describe(deck: HydroDyn) -> list[tuple[str, str]]:
     flow, members = "none", deck.members
     if deck.potential_flow:
-        names = ", ".join(body.coefficients.name for body in deck.bodies)
+        names = ", ".join(file.coefficients.name for file in deck.files)
         flow = f"{names}, length {deck.length_scale:g} m, volume {deck.volume:g} m3"
     plates = sum(bool(joint.drag) for joint in members.joints)
     filled = sum(len(f.tanks) for f in deck.fillings)

@@ -146,7 +146,7 @@ class DesignModel:
     def export(self, name: str, dimensions: np.ndarray, folder: Path) -> Path:
         """Write a design as hull file, deck and study with the load cases; return the study."""
         name, study = safe_name(name), self.study
-        foundation = self._foundation(dimensions, np.union1d(HEADINGS, self._headings))
+        foundation = self._foundation(dimensions, np.union1d(HEADINGS[::3], self._headings))
         hull, title = foundation.floater.hull, f"{name}, found by fowtio optimise"
         if study.hull is None:
             sizes = (n for n in hull.dimensions if n != "columns" and not n.endswith("_wall"))

@@ -201,6 +201,7 @@ def _condensed(assembly: Assembly, item: LoadCaseResult) -> tuple[ChannelRespons
         system.mooring,
         system.quadratic_damping,
         system.current,
+        quadratic_motion=system.quadratic_motion,
         low_frequency=system.low_frequency,
         user_forces=system.user_forces,
     )

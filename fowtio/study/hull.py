@@ -139,7 +139,7 @@ HULLS = {
     for kind, values in _SHAPES.items()
 }
 _SHALLOWEST = 0.15  # k h; below 0.14 Capytaine 3.0 has no Green function of finite depth
-_HEADINGS = (0.0, 30.0, 60.0, 90.0, 120.0, 150.0, 180.0)
+_HEADINGS = tuple(map(float, range(0, 181, 10)))
 _BEM = (
     _named("depth", number("m", above=0, infinite=True), "depth of the water", 200.0),
     _named("density", number("kg/m3", above=0), "density of the water", 1025.0),

@@ -14,6 +14,7 @@ from model.drag.elements import DragMembers, high_pass, joined_drag
 from model.drag.linearisation import (
     DragElements,
     DragProblem,
+    QuadraticDamping,
     coefficients_at_rest,
     damping_and_force,
     drag_coefficients,
@@ -52,8 +53,8 @@ class MorisonDrag(Force):
         For the wave kinematics [m], [m/s²].
     current : (e, 3) array, optional
         Steady current at the members [m/s]. Its mean force is not part of this force.
-    quadratic_damping : (d, d) array, optional
-        Additional damping B with the force -B (|x'| x').
+    quadratic_damping, quadratic_motion : (r, r), (r, d) array, optional
+        See `QuadraticDamping`. By default it acts on the body's degrees of freedom.
     model : str
         Velocity of the linearisation: "relative" between water and element, "body" of the element
         alone, or "global" with one coefficient for all strips and one for all end plates.
@@ -68,6 +69,7 @@ class MorisonDrag(Force):
     gravity: float = STANDARD_GRAVITY
     current: np.ndarray | None = None
     quadratic_damping: np.ndarray | None = None
+    quadratic_motion: np.ndarray | None = None
     model: str = "relative"
     designs: int = 1
     _elements: dict[tuple[bytes, bytes], DragElements] = field(
@@ -122,11 +124,13 @@ class MorisonDrag(Force):
 
     def problem(self, excitation: Excitation) -> DragProblem:
         """Return the part of the linearisation that does not depend on the motion."""
-        quadratic = self.quadratic_damping
+        matrix, motion, unit = self.quadratic_damping, self.quadratic_motion, np.eye(len(self.dofs))
         gain = np.abs(high_pass(excitation.omega, self.cutoff))
         return drag_problem(
             self.elements(excitation.omega, excitation.heading),
-            np.zeros((len(self.dofs),) * 2) if quadratic is None else quadratic,
+            QuadraticDamping(
+                0 * unit if matrix is None else matrix, unit if motion is None else motion
+            ),
             self.model,
             excitation.wave_spectrum * (gain**2 * integration_weights(excitation.omega)),
         )

@@ -197,14 +197,35 @@ def _unit_waves(out, position, direction, omega, depth, gravity, heading) -> Non
         np.multiply(velocity, phases[phase_of[part]], out=out[part])
 
 
+@dataclass(frozen=True, eq=False)
+class QuadraticDamping:
+    """The force -Tᵀ B (|v| v) of velocities v = T x' at points of a body, as HydroDyn's AddBQuad.
+
+    Attributes
+    ----------
+    matrix, motion : (r, r), (r, p) array
+        B and T.
+    """
+
+    matrix: np.ndarray
+    motion: np.ndarray
+
+    def linear(self, speed: np.ndarray) -> np.ndarray:
+        """Return the damping (..., p, p) when |v| is replaced by constant speeds (..., r)."""
+        return self.motion.T @ (self.matrix * speed[..., None, :]) @ self.motion
+
+    def force(self, velocity: np.ndarray) -> np.ndarray:
+        """Return the force for velocities (p,) or (p, t) of the body."""
+        local = self.motion @ velocity
+        return -self.motion.T @ self.matrix @ (np.abs(local) * local)
+
+
 @dataclass(frozen=True, eq=False, kw_only=True)
 class DragProblem:
     """What does not change while the drag of s items is iterated.
 
     Attributes
     ----------
-    quadratic : (p, p) array
-        Quadratic damping matrix of the platform [N s²/m²].
     model : str
         One of DRAG_MODELS.
     water_covariance : (s, e, 2, 2) array
@@ -212,7 +233,7 @@ class DragProblem:
     """
 
     elements: DragElements
-    quadratic: np.ndarray
+    quadratic: QuadraticDamping
     model: str
     water_covariance: np.ndarray
 
@@ -233,13 +254,12 @@ def linear_drag_model(model: str) -> str:
 
 
 def drag_problem(
-    elements: DragElements, quadratic: np.ndarray, model: str, variance: np.ndarray
+    elements: DragElements, quadratic: QuadraticDamping, model: str, variance: np.ndarray
 ) -> DragProblem:
     """Return the drag problem of items.
 
     Parameters
     ----------
-    quadratic : (p, p) array
     variance : (s, m, n) array
         Variance of the wave elevation at every heading and frequency [m²].
     """
@@ -272,9 +292,9 @@ def _moving_both_ways(selection: np.ndarray) -> tuple[np.ndarray, ...]:
 
 
 def coefficients_at_rest(problem: DragProblem) -> np.ndarray:
-    """Return the coefficients (s, 4 e + p) for a body at rest in the waves."""
+    """Return the coefficients (s, 4 e + r) for a body at rest in the waves."""
     linear = _linear_coefficients(problem, problem.water_covariance)
-    speeds = np.zeros((len(linear), problem.elements.motion.shape[-1]))
+    speeds = np.zeros((len(linear), len(problem.quadratic.matrix)))
     return np.concatenate([linear.reshape(len(linear), -1), speeds], axis=1)
 
 
@@ -286,12 +306,12 @@ def damping_and_force(
     The force is None when drag does not depend on the velocity of the water.
     """
     elements, s = problem.elements, len(coefficients)
-    p = elements.motion.shape[-1]
-    linear = coefficients[:, :-p].reshape(s, -1, 2, 2) * elements.factors[..., None, :]
+    r, p = problem.quadratic.motion.shape
+    linear = coefficients[:, :-r].reshape(s, -1, 2, 2) * elements.factors[..., None, :]
     pairs = elements.motion.reshape(*elements.factor.shape, 2, p)
     force = linear[..., :1] * pairs[..., :1, :] + linear[..., 1:] * pairs[..., 1:, :]
     per_velocity = force.reshape(s, -1, p).swapaxes(1, 2)
-    damping = per_velocity @ elements.motion + problem.quadratic * coefficients[:, None, -p:]
+    damping = per_velocity @ elements.motion + problem.quadratic.linear(coefficients[:, -r:])
     if not problem.waves_drive:
         return damping, None
     water = as_real(elements.flat_water)
@@ -314,13 +334,14 @@ def drag_coefficients(
 
     Returns
     -------
-    (s, 4 e + p) array
+    (s, 4 e + r) array
         Linear coefficients (2, 2) of every element [m/s], which multiply K, and the speeds
         [m/s, rad/s] that multiply the columns of the quadratic damping matrix.
     """
     covariance = relative_covariance(problem, rate_covariance, wave_rate)
     linear = _linear_coefficients(problem, covariance).reshape(len(covariance), -1)
-    speeds = np.sqrt(8 / np.pi * np.diagonal(rate_covariance, axis1=1, axis2=2))
+    motion = problem.quadratic.motion
+    speeds = np.sqrt(8 / np.pi * np.abs((motion @ rate_covariance * motion).sum(axis=-1)))
     return np.concatenate([linear, speeds], axis=1)
 
 

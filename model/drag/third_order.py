@@ -30,7 +30,7 @@ from math import gamma, pi, sqrt
 import numpy as np
 import scipy
 
-from model.drag.linearisation import DragElements
+from model.drag.linearisation import DragElements, QuadraticDamping
 from model.frequencies import integration_weights
 
 C3 = sqrt(2 / pi) / 3
@@ -171,25 +171,29 @@ def _on_last_axis(matrix, values: np.ndarray) -> np.ndarray:
 
 
 def group_elements(
-    elements: DragElements, quadratic: np.ndarray, covariance: np.ndarray, rates: PlatformRates
+    elements: DragElements,
+    quadratic: QuadraticDamping,
+    covariance: np.ndarray,
+    rates: PlatformRates,
 ) -> ElementGroups:
     """Return the drag elements of s items, grouped by how they move in a response.
 
     Parameters
     ----------
-    quadratic : (p, p) array
-        Quadratic damping matrix of the platform. Each of its columns is a group of its own.
+    quadratic : QuadraticDamping
+        Each column of its matrix is a group of its own.
     covariance : (s, e, 2, 2) array
         Covariance of the relative velocity at the elements.
     """
     force, even, motion, water = _grouped(elements, covariance, rates)
-    columns = np.flatnonzero(quadratic.any(axis=0))
+    columns = np.flatnonzero(quadratic.matrix.any(axis=0))
     if len(columns):
         alone = np.broadcast_to(
-            np.eye(len(quadratic))[columns], (len(motion), len(columns), len(quadratic))
+            quadratic.motion[columns], (len(motion), len(columns), quadratic.motion.shape[1])
         )
         motion = np.concatenate([motion, alone], axis=1)
-        force = np.concatenate([force, np.broadcast_to(quadratic.T[columns], alone.shape)], axis=1)
+        loads = quadratic.matrix.T[columns] @ quadratic.motion
+        force = np.concatenate([force, np.broadcast_to(loads, alone.shape)], axis=1)
         still = np.zeros((len(motion), len(columns), *water.shape[2:]), _Complex)
         water = np.concatenate([water, still], axis=1)
     step = _lag_step(rates, motion, _in_waves(motion, water, rates))

@@ -3,15 +3,21 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import Any
 
 import numpy as np
 from numpy.typing import NDArray
 
 from model.conventions import point_motion, turn_about_z, weight_stiffness
-from model.hydro.coefficients import HydroCoefficients
+from model.environment.airy import wavenumber
+from model.hydro.coefficients import HydroCoefficients, excitation_at, radiation_at
+from model.hydro.interpolation import wave_phase, within_headings
+from model.hydro.qtf import QTF
+from model.interpolation import interpolate
 
+_SAME = 1e-4  # relative; files have periods of five digits
+_HEADING_STEP = np.radians(5.0)  # resolves bodies within five wavelengths of their centre
 MATRICES = (
     "added_mass",
     "radiation_damping",
@@ -84,3 +90,69 @@ def rigid_body(bodies: Sequence[HydroBody], **fields: Any) -> HydroCoefficients:
         mass = fields["density"] * (body.volume or 0.0)
         fields["hydrostatic_stiffness"] -= weight_stiffness(mass, body.position, fields["gravity"])
     return HydroCoefficients(**fields, **displacement(bodies))
+
+
+def superposed(parts: Sequence[HydroCoefficients], crests: NDArray) -> HydroCoefficients:
+    """Return the sum of the coefficients of bodies that do not disturb each other's waves.
+
+    All parts are about the origin, but their phases refer to wave crests at points (k, 3) [m].
+    Raises ValueError if they have no heading in common.
+    """
+    first = parts[0]
+    omega = _union([part.omega for part in parts])
+    sums: dict[str, Any] = {"heading": None, "excitation": None}
+    radiation = np.sum([radiation_at(part, omega) for part in parts], axis=0)
+    sums |= dict(zip(MATRICES[:2], radiation, strict=True))
+    for name in MATRICES[2:]:
+        values = [getattr(part, name) for part in parts]
+        sums[name] = None if any(v is None for v in values) else sum(values)
+    grids = [part.heading for part in parts if part.heading is not None]
+    if len(grids) == len(parts):
+        heading, k = _common_headings(grids, crests), wavenumber(omega, first.depth, first.gravity)
+        if not len(heading):
+            raise ValueError("the bodies have no wave heading in common")
+        sums["heading"] = heading
+        sums["excitation"] = sum(
+            excitation_at(part, omega, heading) * wave_phase(crest, heading, k)[..., None]
+            for part, crest in zip(parts, crests, strict=True)
+        )
+    notes = tuple(dict.fromkeys(note for part in parts for note in part.notes))
+    return replace(first, omega=omega, notes=notes, **sums, **displacement(parts))
+
+
+def superposed_qtf(parts: Sequence[QTF], crests: NDArray, depth: float, gravity: float) -> QTF:
+    """Return the sum of second-order forces; see `superposed`."""
+    first, omega = parts[0], _union([part.omega for part in parts])
+    heading = _common_headings([part.heading for part in parts], crests)
+    heading = heading if len(heading) else first.heading
+    k = wavenumber(omega, depth, gravity)
+    means, transfers = [], []
+    for part, crest in zip(parts, crests, strict=True):
+        inside = np.isclose(omega, np.clip(omega, *part.omega[[0, -1]]), rtol=_SAME)
+        weights = interpolate(omega, part.omega, np.eye(len(part.omega))) * inside[:, None]
+        means.append([weights @ part.at_heading(part.mean, angle) for angle in heading])
+        if part.transfer is not None:
+            one = wave_phase(crest, heading, k)[..., None] * weights
+            other = one if part.sums else one.conj()
+            own = np.array([part.at_heading(part.transfer, angle) for angle in heading])
+            transfers.append(np.einsum("pai,pijd,pbj->pabd", one, own, other, optimize=True))
+    transfer = np.sum(transfers, axis=0) if transfers else None
+    return replace(
+        first, omega=omega, heading=heading, mean=np.sum(means, axis=0), transfer=transfer
+    )
+
+
+def _union(grids: Sequence[NDArray]) -> NDArray:
+    """Return the frequencies of several files, without those that differ by rounding."""
+    values = np.sort(np.concatenate(grids))
+    return values[np.diff(values, prepend=0.0) > _SAME * values]
+
+
+def _common_headings(grids: Sequence[NDArray], crests: NDArray) -> NDArray:
+    """Return headings that all grids cover, fine enough for the phases between the bodies."""
+    heading = min(grids, key=np.ptp)
+    if np.any(np.ptp(crests[:, :2], axis=0)) and len(heading) > 1:
+        whole = within_headings(heading, heading[0] - 1e-3)
+        span = 2 * np.pi if whole else np.ptp(heading)
+        heading = heading[0] + np.linspace(0.0, span, 1 + max(round(span / _HEADING_STEP), 1))
+    return heading[np.all([within_headings(grid, heading) for grid in grids], axis=0)]

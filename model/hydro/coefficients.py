@@ -14,7 +14,7 @@ from scipy.interpolate import CubicSpline
 from model.conventions import freeze, move_force, move_matrix, weight_stiffness
 from model.describe import brief_repr
 from model.environment.airy import wavenumber
-from model.hydro.interpolation import at_heading, wave_phase, within_headings
+from model.hydro.interpolation import at_heading, heading_error, wave_phase, within_headings
 from model.hydro.morison import InertiaElements, added_mass_of, wave_force_on
 from model.interpolation import interpolate
 
@@ -391,6 +391,18 @@ def headings_cover(hydro: HydroCoefficients, heading: ArrayLike) -> NDArray:
     Data that span a full turn include all.
     """
     return within_headings(_excitation_data(hydro)[0], np.asarray(heading, dtype=float))
+
+
+def excitation_error(hydro: HydroCoefficients, heading: float, weights: NDArray) -> NDArray:
+    """Estimate the error (6,) of the excitation between headings, relative to its largest RMS.
+
+    The weights (n,) of the frequencies of the data are those of a variance.
+    """
+    grid, values = _excitation_data(hydro)
+    error = weights @ heading_error(grid, values / _centre_phase(hydro, grid), heading) ** 2
+    size = (weights @ np.abs(values) ** 2).max(axis=0).reshape(2, 3)
+    floor = 1e-4 * size.max(axis=1, keepdims=True) + 1e-300  # yaw of a body of revolution
+    return np.sqrt(error / np.maximum(size, floor).ravel())
 
 
 def move_coefficients(hydro: HydroCoefficients, offset: ArrayLike) -> HydroCoefficients:

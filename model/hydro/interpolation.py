@@ -1,8 +1,8 @@
 """Interpolation of wave forces over headings.
 
-The force on a hull of radius R is periodic in the heading, and its harmonics vanish above the order
+The force on a hull of radius R is periodic in the heading, and its harmonics decay above the order
 k R + 1. Equally spaced headings of a full turn are therefore interpolated by a Fourier series,
-which is exact if they are closer than 180° / (k R + 1). Other headings are joined by a spline.
+which resolves them at steps below 180° / (k R + 1). Other headings are joined by a spline.
 """
 
 from __future__ import annotations
@@ -50,8 +50,8 @@ def at_heading(grid: NDArray, values: NDArray, heading: NDArray) -> NDArray:
 def heading_error(grid: NDArray, values: NDArray, heading: float) -> NDArray:
     """Return an estimate of the error (..., 6) of `at_heading`.
 
-    It is the difference from an interpolation of lower order. That misses a harmonic whose zeros
-    are the given headings, so forces and moments also have the relative error of their vector.
+    It is the difference from an interpolation of lower order. It cannot reveal a harmonic whose
+    zeros are the given headings, such as the yaw moment of a square hull at steps of 45°.
     """
     grid, values = _completed(grid, values)
     best, lower = _weights(grid, np.asarray(heading))

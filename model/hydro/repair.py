@@ -7,8 +7,6 @@ resonance). Faults that extend over many frequencies are left to the checks.
 
 from __future__ import annotations
 
-from dataclasses import dataclass, field
-
 import numpy as np
 from numpy.typing import NDArray
 from scipy.interpolate import PchipInterpolator
@@ -26,7 +24,6 @@ _NEGLIGIBLE = 1e-3  # of the largest translation or rotation: yaw of a body of r
 _LISTED = 6  # frequencies or entries in a note
 
 
-@dataclass
 class Tables:
     """Coefficients of d motions during their repair; NaN marks a value to replace.
 
@@ -39,11 +36,10 @@ class Tables:
         At m headings, which may be none.
     """
 
-    omega: NDArray
-    added_mass: NDArray
-    damping: NDArray
-    excitation: NDArray
-    notes: list[Note] = field(default_factory=list)
+    def __init__(self, omega: NDArray, added_mass: NDArray, damping: NDArray, excitation: NDArray):
+        self.omega, self.added_mass, self.damping = omega, added_mass, damping
+        self.excitation = excitation
+        self.notes: list[Note] = []
 
     @property
     def by_name(self) -> dict[str, NDArray]:

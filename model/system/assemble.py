@@ -12,6 +12,7 @@ from numpy.typing import ArrayLike
 from model.conventions import PLATFORM_DOFS, freeze, rotation
 from model.describe import brief_repr
 from model.drag.elements import DragMembers
+from model.drag.linearisation import QuadraticDamping
 from model.drag.surface import SurfaceDrag
 from model.dynamics import equilibrium as statics
 from model.dynamics.dofs import platform_rotation, reindex
@@ -46,7 +47,8 @@ class System:
         None for a free floater.
     wind_force, lateral_force, gradient_force : (q,), (q,), (2, q) array
         Force per m/s of wind and of lateral wind, and per 1/s of the vertical and lateral gradient.
-    quadratic_damping : (6, 6) array
+    quadratic_damping, quadratic_motion : (r, r), (r, 6) array
+        See `QuadraticDamping`.
     current : (s, 3) array or None
         Steady current at the drag members [m/s].
     rotor : RotorResponse or None
@@ -69,6 +71,7 @@ class System:
     lateral_force: np.ndarray
     gradient_force: np.ndarray
     quadratic_damping: np.ndarray
+    quadratic_motion: np.ndarray
     current: np.ndarray | None = None
     rotor: RotorResponse | None = None
     surface_drag: SurfaceDrag | None = None
@@ -81,7 +84,12 @@ class System:
     def __post_init__(self):
         q = len(self.dofs)
         freeze(self, wind_force=(q,), lateral_force=(q,), gradient_force=(2, q))
-        freeze(self, quadratic_damping=(6, 6))
+        freeze(self, quadratic_motion=("r", 6), quadratic_damping=("r", "r"))
+
+    @property
+    def quadratic(self) -> QuadraticDamping:
+        """The additional quadratic damping of the platform."""
+        return QuadraticDamping(self.quadratic_damping, self.quadratic_motion)
 
     @property
     def wind_inputs(self) -> np.ndarray:
@@ -159,6 +167,7 @@ def assemble(
     current=None,
     rotor: RotorResponse | None = None,
     *,
+    quadratic_motion: np.ndarray | None = None,
     low_frequency: str = "hold",
     user_forces: Sequence[Force] = (),
 ) -> System:
@@ -196,6 +205,7 @@ def assemble(
         lateral_force=winds[1],
         gradient_force=winds[2:],
         quadratic_damping=np.zeros((6, 6)) if quadratic_damping is None else quadratic_damping,
+        quadratic_motion=np.eye(6) if quadratic_motion is None else quadratic_motion,
         current=current,
         rotor=rotor,
         low_frequency=low_frequency,

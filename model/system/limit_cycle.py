@@ -35,7 +35,7 @@ def limit_amplitude(system: System, modes: Modes, mode: int) -> float:
         speed = element_motion(system.drag, resisted_directions(system.drag)) @ rate
         squares = system.drag.in_oscillation(omega).factors * np.abs(speed) ** 2
         lost = float(squares.sum(axis=1) @ np.linalg.norm(speed, axis=1))
-    lost += float((rate.conj() @ system.quadratic_damping @ (np.abs(rate) * rate)).real)
+    lost -= float((rate.conj() @ system.quadratic.force(rate)).real)
     added = radiation_at(system.hydro, np.array([omega]))[0][0]
     mass = system.mass + platform_matrix(system.dofs, added)
     gained = -ratio * omega**3 * float((shape.conj() @ mass @ shape).real)

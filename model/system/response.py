@@ -92,6 +92,7 @@ def platform_drag(system: System, model: str = "relative", cutoff: float = 0.0) 
         gravity=system.hydro.gravity,
         current=None if system.current is None else system.current[chosen],
         quadratic_damping=None if cutoff else system.quadratic_damping,
+        quadratic_motion=None if cutoff else system.quadratic_motion,
         model=model,
     )
 

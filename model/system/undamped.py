@@ -30,7 +30,8 @@ def finite_duration_damping(
     if system.mooring is None or system.mooring.dynamics:
         return None
     motion = element_motion(system.drag, resisted_directions(system.drag))
-    quadratic = np.tensordot(system.drag.factors, motion**2) + np.diag(system.quadratic_damping)
+    quadratic = np.tensordot(system.drag.factors, motion**2)
+    quadratic = quadratic + np.diag(system.quadratic.linear(np.ones(1)))
     damped = drag & (quadratic > 1e-12 * quadratic.max())
     minimum, added = system.hydro.frequency_scale / SEA_STATE, {}
     for name, omega, ratio in zip(modes.names, modes.frequency, modes.damping_ratio, strict=True):

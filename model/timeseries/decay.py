@@ -237,12 +237,12 @@ def model_decay(
     body = to_platform(system, shape)
     motion = element_motion(system.drag, resisted_directions(system.drag))
     speed = modes.frequency[mode] * np.sqrt((np.abs(motion @ body) ** 2).sum(axis=1))
-    own = modes.frequency[mode] * np.abs(body)
+    own = modes.frequency[mode] * np.abs(system.quadratic_motion @ body)
     elements, periods, ratios = system.drag.in_oscillation(modes.frequency[mode]), [], []
     for a in np.atleast_1d(amplitude):
         each = 8 / (3 * np.pi) * a * speed
         damping, _ = linear_drag(elements, motion, each[:, None, None] * np.eye(2))
-        damping = damping + system.quadratic_damping * (8 / (3 * np.pi) * a * own)[None, :]
+        damping = damping + system.quadratic.linear(8 / (3 * np.pi) * a * own)
         damped = natural_modes(system, mean, damping)
         ratio = damped.damping_ratio[damped.names.index(dof)]
         frequency = damped.frequency[damped.names.index(dof)]

@@ -18,6 +18,7 @@ import numpy as np
 from model import fourier
 from model.conventions import PLATFORM_DOFS, dof_unit, platform_indices
 from model.drag.elements import high_pass
+from model.drag.linearisation import QuadraticDamping
 from model.dynamics.dofs import platform_matrix, reindex
 from model.dynamics.excitation import calm
 from model.dynamics.solve import linear_terms
@@ -54,8 +55,6 @@ class RecordModel:
         Steady current along these directions [m/s].
     motion : (2 s, r) array
         Motion of the elements along these directions per unit of platform motion.
-    quadratic : (r, r) array
-        Quadratic damping matrix.
     lines : LineResponse or None
         Of dynamic mooring lines.
     """
@@ -70,7 +69,7 @@ class RecordModel:
     water: np.ndarray
     current: np.ndarray
     motion: np.ndarray
-    quadratic: np.ndarray
+    quadratic: QuadraticDamping
     lines: LineResponse | None
 
 
@@ -164,7 +163,7 @@ def record_model(
         water=elements.water_along()[0, :, 0],
         current=np.zeros(2 * len(system.drag)) if flow is None else flow.ravel(),
         motion=elements.motion[0][:, rows],
-        quadratic=system.quadratic_damping[np.ix_(rows, rows)],
+        quadratic=QuadraticDamping(system.quadratic_damping, system.quadratic_motion[:, rows]),
         lines=lines,
     )
 
@@ -329,7 +328,7 @@ def _drag_force(prepared: RecordModel, relative: np.ndarray, moving: np.ndarray)
     out = (prepared.motion.T * drag.factors.ravel()) @ (speed[:, None] * pairs).reshape(
         relative.shape
     )
-    return out - prepared.quadratic @ (np.abs(moving) * moving)
+    return out + prepared.quadratic.force(moving)
 
 
 def _equivalent_damping(
@@ -340,8 +339,9 @@ def _equivalent_damping(
     coefficient = (square**1.5).mean(axis=1) / np.maximum(square.mean(axis=1), 1e-300)
     coefficient = coefficient[:, None] * prepared.system.drag.factors
     out = prepared.motion.T @ (coefficient.reshape(-1, 1) * prepared.motion)
+    moving = prepared.quadratic.motion @ moving
     speed = (np.abs(moving) ** 3).mean(axis=1) / np.maximum((moving**2).mean(axis=1), 1e-300)
-    return out + prepared.quadratic * speed
+    return out + prepared.quadratic.linear(speed)
 
 
 def _to_time(amplitude: np.ndarray, samples: int) -> np.ndarray:

@@ -121,8 +121,8 @@ HydroDyn | WAMITULEN | 50 | refused
 HydroDyn | WAMITULEN | -1 | refused
 HydroDyn | WAMITULEN | 1.1 | another_hull
 HydroDyn | PotMod | 0 | added_mass published_period
-HydroDyn | ExctnMod | 0 | not_modelled
-HydroDyn | RdtnMod | 0 | not_modelled
+HydroDyn | ExctnMod | 0 | coefficient_assumption
+HydroDyn | RdtnMod | 0 | coefficient_assumption
 HydroDyn | 0  0  0  0  0  0   AddBLin | -5e5 0 0 0 0 0   AddBLin | damping
 HydroDyn | 0  0  0  0  0  0   AddBLin | -5e3 0 0 0 0 0   AddBLin | damping
 HydroDyn | 0  0  0  0  0  0   AddBLin | 5e7 0 0 0 0 0   AddBLin | damping

@@ -150,8 +150,7 @@ def test_what_the_primary_file_may_not_ask(fst, name, value, words):
 @pytest.mark.parametrize(
     ("name", "value", "words"),
     [
-        ("NBody", "2", "without coupling (NBodyMod 2 or 3)"),
-        ("PtfmRefztRot", "-5", "PtfmRefztRot = 0"),
+        ("NBodyMod", "4", "NBodyMod 1, 2 or 3"),
         ("PotMod", "2", "WAMIT form"),
         ("NJoints", "43", "after 43 rows"),
         ("NJoints", "45", "44 rows"),

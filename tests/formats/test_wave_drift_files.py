@@ -8,7 +8,7 @@ from hydro_writers import lis_text, qtf_text
 from test_wamit_second_order import polar
 
 from fowtio.deck.deck import read_deck
-from fowtio.deck.qtf import deck_drift, deck_sum_forces
+from fowtio.deck.qtf import deck_drift, deck_sum_forces, file_forces
 from fowtio.errors import FormatError
 from fowtio.formats.hydro.aqwa_qtf import read_aqwa_qtf
 from model.hydro.qtf import QTF
@@ -109,9 +109,20 @@ def test_aqwa_forces_about_the_origin(fst, tmp_path):
     path = put(tmp_path / "body.QTF", qtf_text(values, (0.0, 90.0), (0.4, 0.6, 0.8)))
     assert np.allclose(read_aqwa_qtf(path).difference, values)
     with pytest.raises(FormatError, match=r"listing body\.LIS"):
-        deck_drift(read_deck(fst), path)
+        file_forces(path, synthetic(), "full", {}, None)[0]
     put(tmp_path / "body.LIS", lis_text(synthetic(), centre=(0.0, 0.0, -8.0)))
-    drift = deck_drift(read_deck(fst), path)
+    drift = file_forces(path, synthetic(), "full", {}, None)[0]
     assert np.allclose(drift.transfer[..., 4], -8 * values[..., 0])
     with pytest.raises(FormatError, match="18 blocks"):
         read_aqwa_qtf(put(tmp_path / "cut.QTF", "\n".join(path.read_text().splitlines()[:-4])))
+
+
+def test_a_drift_file_has_the_conventions_of_the_hydro_file(tmp_path):
+    """Body 2 has a surge force of 3 at z = -8 m, and the first column is ω."""
+    rows = [f"{w} 0 0 {mode} {f} 0 {f} 0" for w in (0.5, 0.8) for mode, f in ((1, 1), (7, 3))]
+    options = {"body": "2", "point": (0, 0, -8), "frequency": "omega", "length": 2.0}
+    drift, _ = file_forces(
+        put(tmp_path / "a.8", "\n".join(rows)), synthetic(), "full", options, None
+    )
+    np.testing.assert_allclose(drift.omega, (0.5, 0.8))
+    np.testing.assert_allclose(drift.mean[0, 0] / (1025 * 9.80665 * 2), (3, 0, 0, 0, -24, 0))

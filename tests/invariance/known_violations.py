@@ -19,9 +19,6 @@ LINES = r"T(_a)?\["
 
 CAUSES = {
     # Inputs of the deck
-    "the wave excitation is interpolated linearly between headings 30° apart": {
-        "test_spar_rotated_with_its_moorings[45]": (3.8, f"Ptfm|{TOWER}|{LINES}")
-    },
     # Moorings
     "extreme tensions include the nonlinearity of the catenary at end B only": {
         "test_order_of_line_ends[plain-2-quasi_static]": (2.9, f"{LINES}2"),
@@ -30,7 +27,7 @@ CAUSES = {
         "test_order_of_line_ends[clump_weight-2-dynamic]": (2.2, f"{LINES}2"),
         "test_order_of_line_ends[clump_weight-4-quasi_static]": (2.6, f"{LINES}4"),
         "test_order_of_line_ends[clump_weight-4-dynamic]": (2.6, f"{LINES}4"),
-    },
+    }
 }
 KNOWN = {
     test: Violation(*error, cause)

@@ -7,6 +7,7 @@ import numpy as np
 import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
+from scipy.signal import resample
 
 from fowtio.formats.hydro.wamit import read_wamit
 from model.conventions import move_force, point_motion, rigid_mass
@@ -257,7 +258,7 @@ def test_headings_wrap_round_the_turn():
     # a full turn but for the closing heading
     h = random_hydro(headings=np.arange(-180.0, 180.0, 45.0))
     middle = np.radians(157.5)  # between 135 and 180 = -180
-    want = (h.excitation[-1] + h.excitation[0]) / 2
+    want = resample(h.excitation, 16)[-1]
     np.testing.assert_allclose(excitation_at(h, h.omega, middle), want, rtol=1e-9)
     for turns in (-2, -1, 1):
         np.testing.assert_allclose(
@@ -283,7 +284,7 @@ def test_headings_broadcast():
     f = excitation_at(h, h.omega, np.radians([[0.0, 30.0], [60.0, 15.0]]))
     assert f.shape == (2, 2, 6, 6)
     np.testing.assert_allclose(f[1, 0], h.excitation[2], rtol=1e-9)
-    np.testing.assert_allclose(f[1, 1], h.excitation[:2].mean(axis=0), rtol=1e-9)
+    np.testing.assert_allclose(f[1, 1], excitation_at(h, h.omega, np.radians(15)), rtol=1e-9)
 
 
 @settings(max_examples=40)

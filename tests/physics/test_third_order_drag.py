@@ -9,6 +9,7 @@ import pytest
 
 from model.drag.elements import DragMembers, no_drag
 from model.drag.forces import MorisonDrag
+from model.drag.linearisation import QuadraticDamping
 from model.drag.third_order import C3, PlatformRates, group_elements, third_order_terms
 from model.dynamics.dofs import RigidMotion
 from model.dynamics.excitation import input_spectra
@@ -229,6 +230,8 @@ def _terms(system, drive):
         others=np.zeros((1, 1, 1, len(drive.omega)), complex),
     )
     covariance = np.array([[[[variance, 0.0], [0.0, 0.0]]]])
-    groups = group_elements(elements, np.zeros((1, 1)), covariance, rates)
+    groups = group_elements(
+        elements, QuadraticDamping(np.zeros((1, 1)), np.eye(1)), covariance, rates
+    )
     receptance = 1 / np.moveaxis(response.dynamic_stiffness, 0, -1)[None]
     return response, third_order_terms(groups, rates, receptance)

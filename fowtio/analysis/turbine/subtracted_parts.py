@@ -12,6 +12,7 @@ from fowtio.deck.hydro import deck_hydro
 from fowtio.deck.hydrodyn import HydroDyn
 from model.conventions import PLATFORM_DOFS
 from model.drag.elements import DragMembers, element_motion, linear_drag, resisted_directions
+from model.drag.linearisation import QuadraticDamping
 from model.dynamics.force import ConstantMatrices
 from model.strip.drag import drag_members
 from model.structure.contributions import (
@@ -49,9 +50,7 @@ def subtracted_parts(lin_deck: Deck, offset: Sequence[float]) -> tuple[ConstantM
         out.append(additional_contribution(*springs, name))
         if lin_deck.has_drag:
             drag = drag_members(hydrodyn.members, lin_deck.density)
-            out.append(
-                _drag_of_finite_steps(drag, hydrodyn.quadratic_damping, lin_deck.depth, name)
-            )
+            out.append(_drag_of_finite_steps(drag, hydrodyn, lin_deck.depth, name))
         if has_ballast(lin_deck) and not hydrodyn.input.has("NPropSetsCyl"):
             out.append(_early_ballast(lin_deck, hydrodyn))
     if lin_deck.mooring is not None and lin_deck.mooring_path is not None:
@@ -66,7 +65,7 @@ def model_parts(model: Model, offset: Sequence[float]) -> tuple[ConstantMatrices
         platform_contribution(model.platform, model.gravity, source),
         hydrostatic_contribution(model.hydro, source),
         added_mass_contribution(model.hydro, source),
-        _drag_of_finite_steps(model.drag, model.quadratic_damping, model.depth, source),
+        _drag_of_finite_steps(model.drag, model, model.depth, source),
         *([model.additional] if model.additional else []),
         *([mooring_contribution(model.mooring, offset, source)] if model.mooring else []),
     )
@@ -78,11 +77,14 @@ def has_ballast(lin_deck: Deck) -> bool:
 
 
 def _drag_of_finite_steps(
-    members: DragMembers, quadratic: np.ndarray, depth: float, source: str
+    members: DragMembers, floater: HydroDyn | Model, depth: float, source: str
 ) -> ConstantMatrices:
     """Damping that HydroDyn's finite velocity steps make of quadratic drag in still water."""
     step = np.radians(0.02) * max(depth, 1.0) if np.isfinite(depth) else 0.0
-    damping = quadratic * np.repeat([step, ROTATION_STEP], 3)
+    quadratic = QuadraticDamping(floater.quadratic_damping, floater.quadratic_motion)
+    damping = quadratic.linear(
+        np.resize(np.repeat([step, ROTATION_STEP], 3), len(quadratic.matrix))
+    )
     if len(members):
         motion = element_motion(members, resisted_directions(members))
         damping = damping + linear_drag(members, motion, step * np.eye(2))[0]

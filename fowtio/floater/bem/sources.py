@@ -24,7 +24,7 @@ from model.hydro.database import HydroDatabase, interpolate
 
 HydroSource = Callable[[Hull], HydroCoefficients]
 OMEGA = np.concatenate([np.arange(1, 21) * 0.025, 0.5 + np.arange(1, 43) * 0.05])  # rad/s
-HEADINGS = np.radians(np.arange(-180.0, 181.0, 30.0))
+HEADINGS = np.radians(np.arange(-180.0, 181.0, 10.0))
 DATABASE_LAYOUT = {"columns": 3, "plate_ratio": 2.0, "plate_height": 6.0, "central_diameter": 8.3}
 
 

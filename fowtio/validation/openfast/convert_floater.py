@@ -13,7 +13,7 @@ import numpy as np
 
 from fowtio.atomic import inside, write_file
 from fowtio.deck.deck import Deck
-from fowtio.deck.hydrodyn import HydroDyn
+from fowtio.deck.hydrodyn import HydroDyn, additional_arrays
 from fowtio.deck.layouts import AXIAL, JOINTS, MEMBERS, SECTIONS, coefficient_columns
 from fowtio.deck.morison import coefficient_table
 from fowtio.deck.seastate import DeckSea
@@ -70,15 +70,12 @@ def convert_hydrodyn(deck: Deck, hydro: HydroDyn, sea: DeckSea, folder: Path) ->
 
 
 def _added_loads(hydro: HydroDyn) -> dict[str, np.ndarray]:
-    """Return AddF0 (6, bodies) and the added matrices (6, 6 bodies).
+    """Return AddF0 and the additional matrices.
 
     Before OpenFAST 2.6, AddF0 is a row, and AddCLin contains the restoring moment of the ballast,
     which HydroDyn now computes itself.
     """
-    source, bodies = hydro.input, max(len(hydro.bodies), 1)
-    loads = {name: source.array(name, 6, 6 * bodies) for name in ("AddCLin", "AddBLin", "AddBQuad")}
-    row = bodies == 1 and len(source.values("AddF0")) >= 6
-    loads["AddF0"] = source.array("AddF0", 1, 6).T if row else source.array("AddF0", 6, bodies)
+    loads = additional_arrays(hydro.input, hydro.files)
     return loads if hydro.restores_ballast else loads | {"AddCLin": hydro.stiffness}
 
 

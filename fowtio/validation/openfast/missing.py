@@ -42,7 +42,7 @@ def require_coefficients(deck: Deck) -> None:
     """Raise ModelError for missing first-order WAMIT files; HydroDyn always reads them."""
     if deck.hydrodyn is None:
         return
-    stems = [body.coefficients for body in deck.hydrodyn.bodies]
+    stems = [body.coefficients for body in deck.hydrodyn.files]
     if names := [
         f"{s.name}.{end}" for s in stems for end in ("1", "3", "hst") if not _exists(s, end)
     ]:
@@ -72,7 +72,7 @@ def missing_hydrodynamics(deck: Deck) -> Iterator[Missing]:
     """Yield the potential-flow files that HydroDyn's switches require and the deck lacks."""
     if deck.hydrodyn is None:
         return
-    for body in deck.hydrodyn.bodies:
+    for body in deck.hydrodyn.files:
         stem, source = body.coefficients, deck.hydrodyn.input
         needs = []
         if deck.hydrodyn.radiation_model == 2:

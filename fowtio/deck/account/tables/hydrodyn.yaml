@@ -19,20 +19,33 @@ rows:
   when: x > 1
   text: Fluid-impulse theory is refused.
 - used: PotMod HasWAMIT
+- not_modelled: WAMITULEN
+  when: PotMod and NBody > 1 and NBodyMod == 1 and x != 1 and (MnDrift or NewmanApp or DiffQTF or SumQTF)
+  part: second order
+  text: HydroDyn 5.0 scales the second-order forces on further bodies like moments; fowtio does not.
+- not_modelled: PtfmRefztRot
+  when: PotMod and NewmanApp and x
+  part: second order
+  text: fowtio rotates the drift force of Newman's approximation as a vector; HydroDyn 5.0 does not.
 - used: NBody NBodyMod PotFile WAMITFile WAMITULEN PtfmRef{x,y,z}t PtfmRefztRot PtfmVol0 PtfmCOB{x,y}t
   when: PotMod or HasWAMIT
   part: potential flow
 - not_modelled: ExctnMod
-  when: PotMod
-  neutral: [1, 2]
+  when: PotMod and Linearize and x == 0
   part: excitation
-  text: The wave excitation is included, although the deck switches it off.
+  text: The deck is set up for linearisation, so the wave excitation is included nevertheless.
 - not_modelled: RdtnMod
-  when: PotMod or HasWAMIT
-  neutral: [1, 2]
+  when: PotMod and Linearize and x == 0
   part: potential flow
-  text: Radiation damping and frequency-dependent added mass are included, although the deck
-    switches them off.
+  text: The deck is set up for linearisation, so the radiation memory is included nevertheless.
+- not_modelled: ExctnMod RdtnMod
+  when: (PotMod or HasWAMIT) and x == 2
+  minor: true
+  part: potential flow
+  text: The coefficients of the .1 and .3 files are used in place of the fitted state-space model.
+- used: ExctnMod RdtnMod
+  when: PotMod or HasWAMIT
+  part: potential flow
 - not_modelled: RdtnTMax
   when: (PotMod or HasWAMIT) and RdtnMod == 1 and x < 2 * TowerHt ** 0.5  # 19 s for OC4
   part: potential flow
@@ -51,9 +64,12 @@ rows:
   part: waves
   text: The wave loads are those at zero yaw, which is accurate for a small yaw offset.
 - not_modelled: PtfmRefY
+  when: not PtfmYMod and x and (NMembers or NBodyMod == 2)
+  text: The potential-flow loads are rotated, but those of members are not. With NBodyMod 2, the
+    phases of QTFs differ from those of HydroDyn 5.0.
+- used: PtfmRefY
   when: not PtfmYMod
-  neutral: 0
-  text: The hydrodynamic loads are those at zero yaw.
+  part: potential flow
 - not_modelled: ExctnCutOff
   of: ExctnDisp
 - not_modelled: PtfmYCutOff NExctnHdg
@@ -75,6 +91,10 @@ rows:
   neutral: true
   part: second order
   text: All six components of the second-order force are included.
+- not_modelled: AddF0 AddCLin AddBLin AddBQuad
+  when: given.NBody and not PotMod
+  neutral: 0
+  text: It is ignored, because OpenFAST applies it only with potential flow (PotMod 1).
 - used: AddF0 AddCLin AddBLin AddBQuad
 
 # Strip theory
