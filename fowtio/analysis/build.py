@@ -25,7 +25,6 @@ from fowtio.analysis.turbine.read import with_turbine
 from fowtio.analysis.turbine.structure import KnownTurbine
 from fowtio.deck.account.entries import Entry, account, file_account
 from fowtio.deck.deck import Deck, read_deck
-from fowtio.deck.inflowwind import InflowWind
 from fowtio.deck.qtf import (
     NoSecondOrderFile,
     deck_drift,
@@ -35,17 +34,15 @@ from fowtio.deck.qtf import (
 )
 from fowtio.errors import CaseError, CheckError, Problem
 from fowtio.files.registry import recognise
-from fowtio.formats.openfast.input import read_input
-from fowtio.formats.openfast.turbsim import hub_wind, read_turbsim
 from fowtio.formats.recording import Recording, recording
 from fowtio.progress import log
 from fowtio.study.case import Study
+from fowtio.study.deck_case import deck_load_case
 from fowtio.study.load_cases import LoadCase
 from model.aero.parked import Parked
 from model.conventions import PLATFORM_DOFS
 from model.drag.surface import SurfaceDrag
 from model.environment.sea import SeaState
-from model.hydro.coefficients import HydroCoefficients
 from model.hydro.qtf import QTF
 from model.mooring.system import usual_dynamics
 from model.strip.drag import drag_members, surface_drag
@@ -99,14 +96,14 @@ def _read(study: Study) -> Model:
     model, mooring_notes = _with_line_dynamics(model, study.options.line_dynamics)
     model, turbine_notes = with_turbine(model, study, as_read, turbine, files)
     model, qtf_notes = _with_second_order(model, study, deck)
-    cases, notes = study.states, list[str]()
+    cases, notes = study.states, list[str | Alert]()
     if not cases and deck is None:
         still = SeaState(kind="still")
         cases = (LoadCase(name="still", wind_speed=0.0, turbulence=None, sea=still),)
         notes.append("the study has no load cases (NStates): the water is still")
     elif not cases and deck is not None:
-        case, notes = _deck_load_case(deck, hydro, model.closed_loop)
-        cases = (case,)
+        case, alerts = deck_load_case(deck, model.can_operate, waves=hydro.excitation is not None)
+        cases, notes = (case,), [*alerts]
     if hydro.excitation is None:
         notes.append("no exciting forces (is the .3 file missing?): the water is still")
     every = (*notes, *mooring_notes, *turbine.notes, *turbine_notes, *qtf_notes)
@@ -154,18 +151,19 @@ def _of_deck(deck: Deck) -> dict[str, Any]:
     added = (hydrodyn.preload, hydrodyn.stiffness, hydrodyn.damping)
     additional = additional_contribution(*added, f"{hydrodyn.path.name} (AddF0, AddCLin, AddBLin)")
     controls = deck.servodyn.controls if deck.servodyn else ()
-    azimuth = np.radians(read_input(deck.elastodyn.path).number("Azimuth", 0.0))
+    pitch, azimuth = deck.condition.held_pitch, deck.condition.azimuth or 0.0
+    pitch = deck.elastodyn.blade_pitch if pitch is None else pitch
     return {
         "quadratic_damping": hydrodyn.quadratic_damping,
         "quadratic_motion": hydrodyn.quadratic_motion,
         "additional": additional if any(np.any(term) for term in added) else None,
         "dampers": tuple(Damper(**_values(Damper, c)) for c in controls if c.part != "blade"),
         "locked_offset": deck.elastodyn.locked_offset,
-        "standstill": Parked(blade_pitch=deck.elastodyn.blade_pitch, azimuth=azimuth),
+        "standstill": Parked(blade_pitch=pitch, azimuth=azimuth),
         "dofs": deck.elastodyn.dofs,
         "air_density": deck.air_density,
         "current": deck.sea.current if deck.sea else None,
-        "shear": deck.inflow.shear if deck.inflow else 0.0,
+        "shear": deck.shear,
     }
 
 
@@ -244,44 +242,3 @@ def _from_file(read: Callable[..., QTF | None], deck: Deck, use: str) -> tuple[Q
         return read(deck, use), ""
     except NoSecondOrderFile as error:
         return None, error.expected.removeprefix("a ")
-
-
-def _deck_load_case(
-    deck: Deck, hydro: HydroCoefficients, closed_loop: bool
-) -> tuple[LoadCase, list[str]]:
-    """Return the sea and wind of a deck, with notes.
-
-    Without a wave spectrum or excitation the water is still, which suffices for natural modes.
-    """
-    speed, turbulence, notes = 0.0, None, list[str]()
-    if closed_loop and deck.inflow is not None:
-        speed, turbulence, notes = _deck_wind(deck.inflow)
-    sea = SeaState(kind="still")
-    if deck.sea is not None and hydro.excitation is not None:
-        sea = deck.sea.sea or sea
-        if deck.sea.sea is None:
-            notes.append(
-                f"WaveMod {deck.sea.wave_model} gives no wave spectrum: the state is still water; "
-                "name sea states in a study file"
-            )
-    return LoadCase(name="deck", wind_speed=speed, turbulence=turbulence, sea=sea), notes
-
-
-def _deck_wind(inflow: InflowWind) -> tuple[float, float | None, list[str]]:
-    """Wind that a deck asks for.
-
-    Returns
-    -------
-    speed : float
-        Mean at the hub [m/s]; 0 when the deck does not give it.
-    intensity : float or None
-        Of the turbulence [-]; None in steady wind.
-    notes : list of str
-    """
-    if inflow.speed is not None:
-        return inflow.speed, None, []
-    if inflow.turbsim is None or not inflow.turbsim.is_file():
-        name = inflow.turbsim.name if inflow.turbsim is not None else inflow.kind
-        return 0.0, None, [f"wind file {name} is not there or not read: the turbine is parked"]
-    wind = hub_wind(read_turbsim(inflow.turbsim))[:, 0]
-    return float(wind.mean()), float(wind.std() / wind.mean()) or None, []

@@ -350,6 +350,10 @@ class Model:
 
         return self._changed("platform", ballasted)
 
+    def can_operate(self, operation: Operation) -> bool:
+        """Return whether one of `turbines` covers an operating condition."""
+        return any(turbine.covers(operation) for turbine in self.turbines)
+
     def _changed(self, name: str, change: Callable[[Any], Any]) -> Model:
         if name.startswith("source."):
             raise ModelError(f"cannot change {name}: no result depends on the source of a model")

@@ -80,9 +80,10 @@ def _inflow(model: Model, case: LoadCase) -> Iterator[Finding]:
             f"Wind shear (exponent {shear:g}, from Shear or PLexp) is not modelled. The mean tower "
             "moments and the 1P blade loads are those of a uniform wind."
         )
-    if case.yaw_error:
+    if abs(case.yaw_error) > 1e-9:
         yield (
-            f"The yaw error of {np.degrees(case.yaw_error):g}° is not modelled in operation. "
+            f"The yaw error of {np.degrees(case.yaw_error):g}° (YawError, or PropagationDir "
+            "and NacYaw or YawNeut of a deck) is not modelled in operation. "
             "The results are those of a rotor that is aligned with the wind."
         )
 
@@ -97,6 +98,21 @@ def _current(model: Model, case: LoadCase) -> Iterator[Finding]:
         yield (
             "The current has no effect, because no member with drag is exposed to it. It acts"
             " neither on the potential flow nor on AddBQuad or the mooring lines."
+        )
+
+
+@check("case", "tower_direction", WARNING, "Use both the fore-aft and the side-side tower modes.")
+def _tower_direction(model: Model, case: LoadCase) -> Iterator[Finding]:
+    """The tower modes rotate with the wind, which is exact for an axisymmetric tower only."""
+    tower, modes = model.tower, model.tower_modes
+    stiffness = tower.stiffness_tuner[::2] * [tower.stiffness_fa.mean(), tower.stiffness_ss.mean()]
+    paired = ("tower_fa1" in modes) == ("tower_ss1" in modes)
+    difference = np.ptp(stiffness) / stiffness.max() if paired else 1.0
+    if modes and difference * np.sin(case.operation.wind_heading) ** 2 > 0.05:
+        yield (
+            "The tower is not equally flexible in both directions (TwFADOF1, TwSSDOF1, TwFAStif, "
+            "TwSSStif). Its fore-aft mode follows the wind (WindDir, or PropagationDir and NacYaw),"
+            " whereas in OpenFAST it stays along x."
         )
 
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from dataclasses import dataclass, replace
+from functools import cached_property
 from pathlib import Path
 from typing import Any
 
@@ -11,11 +12,12 @@ import numpy as np
 
 from fowtio.deck.account.entries import Entry, account, omissions
 from fowtio.deck.hydrodyn import HYDRODYN, HydroDyn, read_hydrodyn
-from fowtio.deck.inflowwind import InflowWind, read_inflowwind
+from fowtio.deck.inflowwind import INFLOWWIND, HubWind, InflowWind, read_inflowwind
 from fowtio.deck.layouts import ELASTODYN_MAIN, PRIMARY
 from fowtio.deck.masses import joined, with_controls
 from fowtio.deck.seastate import SEASTATE, DeckSea, deck_sea, read_seastate
 from fowtio.deck.subdyn import read_subdyn
+from fowtio.deck.turbine.condition import Condition, read_condition
 from fowtio.deck.turbine.elastodyn import ELASTODYN, ElastoDyn, read_elastodyn
 from fowtio.deck.turbine.servodyn import SERVODYN, ServoDyn, read_servodyn
 from fowtio.errors import FormatError, Problem
@@ -55,6 +57,8 @@ class Deck:
 
     Attributes
     ----------
+    duration : float
+        Of the run (TMax) [s].
     gravity : float
         [m/s²]
     air_density, density : float
@@ -76,6 +80,7 @@ class Deck:
 
     path: Path
     title: str
+    duration: float
     gravity: float
     air_density: float
     density: float
@@ -100,6 +105,33 @@ class Deck:
         with recording() as record:
             read_deck(self.path)
         return omissions(account("main", self.path, record, has_controller=self.has_controller))
+
+    @cached_property
+    def condition(self) -> Condition:
+        """The state of rotor, generator and nacelle."""
+        elastodyn = read_input(self.elastodyn.path, ELASTODYN_MAIN)
+        return read_condition(elastodyn, self.servodyn, self.duration)
+
+    @cached_property
+    def wind(self) -> HubWind:
+        """The wind at the hub; FormatError if its files cannot be read."""
+        height = self.elastodyn.structure.hub_height
+        return self.inflow.at_hub(height, self.duration) if self.inflow else HubWind()
+
+    @property
+    def shear(self) -> float:
+        """Power-law exponent of the wind; that of the steady wind if a wind file is missing."""
+        try:
+            return self.wind.shear
+        except FormatError:
+            return self.inflow.input.number("PLexp", 0.0) if self.inflow else 0.0
+
+    @property
+    def can_operate(self) -> bool:
+        """Whether the deck alone gives the operating turbine, controlled or at a fixed speed."""
+        state = self.condition.state
+        simple = state == "fixed speed" or (self.has_torque_curve and state == "operating")
+        return self.has_controller or (simple and self.aerodynamics and self.blades is not None)
 
     @property
     def has_drag(self) -> bool:
@@ -220,6 +252,7 @@ def read_deck(path: str | Path) -> Deck:
     return Deck(
         path=path,
         title=primary.lines[1].strip() if len(primary.lines) > 1 else "",
+        duration=primary.number("TMax", 0.0),
         gravity=gravity,
         air_density=_air_density(primary),
         density=density,
@@ -381,10 +414,7 @@ def _mooring(
 
 def _describe(deck: Deck) -> list[tuple[str, str]]:
     water = f"water {deck.density:g} kg/m3, depth {deck.depth:g} m"
-    wind, lines = "none", "none"
-    if deck.inflow is not None:
-        speed = "" if deck.inflow.speed is None else f", {deck.inflow.speed:g} m/s"
-        wind = deck.inflow.kind + speed
+    lines = "none"
     if deck.mooring is not None and deck.mooring_path is not None:
         lines = f"{len(deck.mooring.line_names)} lines ({deck.mooring_path.name})"
     return [
@@ -394,7 +424,8 @@ def _describe(deck: Deck) -> list[tuple[str, str]]:
         *(HYDRODYN.describe(deck.hydrodyn) if deck.hydrodyn else [("hydrodynamics", "none")]),
         *(SEASTATE.describe(deck.sea)[:2] if deck.sea else [("sea", "none")]),
         *(SERVODYN.describe(deck.servodyn) if deck.servodyn else []),
-        ("wind", wind),
+        *(INFLOWWIND.describe(deck.inflow) if deck.inflow else [("wind", "none")]),
+        ("rotor state", deck.condition.state),
         ("moorings", lines),
         ("files", ", ".join(f.name for f in deck.files)),
         *(("not modelled", str(item)) for item in deck.not_modelled),

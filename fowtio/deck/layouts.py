@@ -5,6 +5,11 @@ only some versions have, an equals sign an alias. Versions: FAST 8.08 to 8.17 an
 Names behind the last one that a model needs are left out.
 """
 
+import re
+from collections import Counter
+
+from fowtio.formats.openfast.input import InputFile, input_of_lines, named_value, tokens
+
 PRIMARY = """
 Echo AbortLevel TMax DT InterpOrder NumCrctn RhoInf? ConvTol? MaxConvIter? DT_UJac UJacSclFact
 NRotors? CompElast CompInflow? CompAero CompServo CompSeaState=CompSeaSt? CompHydro CompSub
@@ -101,3 +106,23 @@ Echo StC_DOF_MODE StC_X_DOF StC_Y_DOF StC_Z_DOF StC_P_X StC_P_Y StC_P_Z StC_X_DS
 StC_Z_DSP? StC_Z_PreLd? StC_X_PSP StC_X_NSP StC_Y_PSP StC_Y_NSP StC_Z_PSP? StC_Z_NSP? StC_X_M
 StC_Y_M StC_Z_M? StC_Omni_M=StC_XY_M StC_X_K StC_Y_K StC_Z_K? StC_X_C StC_Y_C StC_Z_C?
 """
+
+_REPEATED = {  # InflowWind before OpenFAST 2.5 uses one name in several sections
+    "filename": ("Filename_Uni", "FileName_BTS"),
+    "refht": ("RefHt", "RefHt_Uni", "RefHt_Hawc"),
+    "plexp": ("PLexp", "PLExp_Hawc"),
+}
+
+
+def with_distinct_names(source: InputFile) -> InputFile:
+    """Return a file with repeated names as in OpenFAST 5, and a blank after every name."""
+    seen: Counter[str] = Counter()
+    lines = []
+    for line in source.lines:
+        line = re.sub(r"^(\s*\S+\s+[A-Za-z]\w+)- ", r"\1 - ", line)
+        name = (named_value(tokens(line)) or ([], ""))[1]
+        for new in _REPEATED.get(name.lower(), ())[seen[name.lower()] :][:1]:
+            line = re.sub(rf"(?<=\s){name}\b", new, line, count=1)
+        seen[name.lower()] += 1
+        lines.append(line)
+    return source if lines == source.lines else input_of_lines(source.path, lines)

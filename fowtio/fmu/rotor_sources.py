@@ -58,6 +58,7 @@ def _rotor_numbers(r: RotorTable) -> dict[str, str]:
         "ROTOR_PRESSURE": r.pressure_area,
         "ROTOR_INERTIA": r.inertia,
         "GEAR_RATIO": r.gear_ratio,
+        "TORQUE_RATIO": r.torque_ratio,
         "GENERATOR_EFFICIENCY": r.efficiency,
         "RATIO_FIRST": r.tip_speed_ratio[0],
         "RATIO_STEP": r.tip_speed_ratio[1] - r.tip_speed_ratio[0],

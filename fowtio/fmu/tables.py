@@ -88,6 +88,8 @@ class RotorTable:
         [m], half the air density times the disk area [kg/m].
     inertia : float
         Of rotor and generator on the low-speed shaft [kg m²].
+    torque_ratio : float
+        See `ControlledRotor`.
     gear_ratio, efficiency : float
         Of the generator [-].
     hub_motion : (q,) array
@@ -109,6 +111,7 @@ class RotorTable:
     pressure_area: float
     inertia: float
     gear_ratio: float
+    torque_ratio: float
     efficiency: float
     hub_motion: np.ndarray
     nacelle_pitch: np.ndarray
@@ -238,6 +241,7 @@ def rotor_table(
         pressure_area=performance.pressure_area,
         inertia=rotor.inertia,
         gear_ratio=rotor.gear_ratio,
+        torque_ratio=rotor.torque_ratio,
         efficiency=rotor.controller.torque.efficiency,
         hub_motion=nacelle[0],
         nacelle_pitch=nacelle[1],

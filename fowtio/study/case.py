@@ -306,7 +306,7 @@ class Study:
         speeds = {e.wind_speed for e in self.linearisations}
         if self.turbine is not None:
             speeds |= set(self.turbine.table.wind_speed.tolist())
-        elif _free_generator(self.linearisations) and _has_controller(self.deck):
+        elif _free_generator(self.linearisations) and _can_operate(self.deck):
             return ()
         return tuple(sorted(s for s in speeds if s > 0))
 
@@ -395,7 +395,7 @@ def load(path: str | Path) -> Study:
     contents = read_form(STUDY_FILE, path)
     linearisations = _linearisations(contents)
     references, decays = read_references(contents)
-    cases, rotor = parse_load_cases(contents), rotor_entry(contents)
+    cases, rotor = parse_load_cases(contents, contents["deck"]), rotor_entry(contents)
     geometry, members = read_geometry(contents), read_members(contents)
     hydro_options = _hydro_options(contents)
     _check_frequencies(contents)
@@ -465,10 +465,10 @@ def _check_references(contents: Contents, cases: Sequence[str]) -> None:
             contents.problem("references", text, row["line"])
 
 
-def _has_controller(deck: Path | None) -> bool:
-    """Whether a deck gives the turbine in wind by its own controller."""
+def _can_operate(deck: Path | None) -> bool:
+    """Whether a deck gives the turbine in wind by its own controller, or at a fixed speed."""
     try:
-        return deck is not None and read_deck(deck).has_controller
+        return deck is not None and read_deck(deck).can_operate
     except FormatError:
         return False
 
@@ -492,7 +492,7 @@ def _check_wind_speeds(
         own
         and any(s.wind_speed for s in cases)
         and contents.sound("deck")
-        and _has_controller(contents["deck"])
+        and _can_operate(contents["deck"])
     ):
         return
     for case in cases:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections import Counter
 from collections.abc import Mapping, Sequence
+from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
@@ -16,10 +17,10 @@ from fowtio.errors import FormatError, FowtioError
 from fowtio.formats.openfast.edit import relative_path
 from fowtio.formats.openfast.linearisation import has_free_generator
 from fowtio.formats.openfast.rotor_table import read_rotor_table
-from fowtio.formats.openfast.turbsim import hub_wind, read_turbsim
 from fowtio.formats.text import find_file, find_paths, read_lines
 from fowtio.study.case import STUDY_FILE, LinearisationEntry
-from fowtio.study.load_cases import SAME_SPEED
+from fowtio.study.deck_case import deck_load_case
+from fowtio.study.load_cases import FROM_DECK, SAME_SPEED, Operation, load_case_row
 from fowtio.study.writing import form_text
 from model.aero.performance import operating_schedule, rotor_performance
 from model.environment.sea import SeaState
@@ -73,21 +74,22 @@ def write_deck_study(
     entries, on_files = _deck_linearisations(model, None if files is None else Path(files))
     linearisations = linearisation_rows(entries, folder)
     speeds = [row["wind_speed"] for row in linearisations if row["wind_speed"] > 0]
+    tabulated = bool(speeds)
     rotor, notes = _rotor(model)
     values: dict[str, Any] = {"deck": relative_path(model.path, folder)}
     if rotor and speeds:
         values["thrust_table"] = relative_path(rotor["path"], folder)
     elif rotor:
         speeds = _operating_speeds(model, rotor)
-        if not model.has_controller:
+        if not model.can_operate:
             values |= rotor | {"path": relative_path(rotor["path"], folder)}
     elif model.has_controller and not speeds:
         speeds, notes = _speeds_about_rated(model), []
     elif not speeds:
-        notes.append("no linearisation in wind and no rotor performance table: states without wind")
+        notes.append("no linearisation in wind and no rotor performance table: no wind is added")
     sea, more, note = _sea(model)
     values |= more | {"linearisations": linearisations} if linearisations else more
-    values["states"] = [{**wind, **sea} for wind in _winds(model, speeds, notes)]
+    values["states"] = _rows(model, speeds, sea, notes, tabulated=tabulated)
     text = form_text(STUDY_FILE, model.title or model.path.stem, values)
     write_file(path, text)
     return path, on_files + notes + note
@@ -277,38 +279,27 @@ def _speeds_about_rated(deck: Deck) -> list[float]:
 # --- load cases -----------------------------------------------------------------------------------
 
 
-def _winds(deck: Deck, speeds: Sequence[float], notes: list[str]) -> list[dict[str, Any]]:
-    """Columns of the wind of the load cases: none, the deck's own, and every operating point."""
-    own, intensity = _deck_wind(deck, notes)
-    if own and speeds and not min(speeds) <= own <= max(speeds):
-        notes.append(
-            f"state deck is without wind: the deck's {own:.3g} m/s is outside the other states' "
-            f"{min(speeds):g} to {max(speeds):g} m/s; add a state for it if the turbine runs there"
-        )
-        own = None
-    out = [{"name": "deck", "wind_speed": own if own and speeds else 0.0, "turbulence": intensity}]
-    if out[0]["wind_speed"]:  # natural periods are published for the floater without wind
-        out.insert(0, {"name": "no_wind", "wind_speed": 0.0, "turbulence": None})
+def _rows(
+    deck: Deck, speeds: Sequence[float], sea: dict[str, Any], notes: list[str], *, tabulated: bool
+) -> list[dict[str, Any]]:
+    """Return the rows of calm air, of the deck's own load case, and of every operating point."""
+
+    def can_operate(operation: Operation) -> bool:
+        if deck.can_operate and not tabulated:
+            return True
+        return bool(speeds) and min(speeds) <= operation.wind_speed <= max(speeds)
+
+    case, alerts = deck_load_case(deck, can_operate, waves=_has_wave_force(deck))
+    notes += [alert.message for alert in alerts]
+    own = load_case_row(replace(case, sea=SeaState(kind="still")))
+    own |= {"spectrum": "still" if case.sea.kind == "still" else FROM_DECK, "heading": None}
+    rows = [own]
+    if case.wind_speed or case.sea.kind == "still" != sea["spectrum"]:
+        rows.insert(0, {"name": "no_wind", "wind_speed": 0.0, **sea})  # as for published periods
     for speed in speeds:
         name = f"wind_{speed:g}".replace(".", "p")
-        out.append({"name": name, "wind_speed": speed, "turbulence": TURBULENCE})
-    return out
-
-
-def _deck_wind(deck: Deck, notes: list[str]) -> tuple[float | None, float | None]:
-    """Mean wind speed [m/s] at the hub and turbulence intensity, None where not known."""
-    inflow = deck.inflow
-    if inflow is None or not deck.aerodynamics:
-        return None, None
-    if inflow.turbsim is None:
-        return inflow.speed, None
-    try:
-        wind = hub_wind(read_turbsim(inflow.turbsim))
-    except FowtioError as error:
-        notes.append(f"the deck's wind is not used: {error}")
-        return None, None
-    along = wind[:, 0]
-    return round(float(along.mean()), 2), round(float(along.std() / along.mean()), 4)
+        rows.append({"name": name, "wind_speed": speed, "turbulence": TURBULENCE, **sea})
+    return rows
 
 
 def _sea(deck: Deck) -> tuple[dict[str, Any], dict[str, Any], list[str]]:
@@ -316,7 +307,7 @@ def _sea(deck: Deck) -> tuple[dict[str, Any], dict[str, Any], list[str]]:
     sea, notes = deck.sea.sea if deck.sea else None, []
     if sea is None or sea.kind not in ("jonswap", "white_noise", "pierson_moskowitz"):
         sea = SeaState(kind="jonswap", significant_height=2.0, peak_period=8.0)
-        notes.append("the deck has no wave spectrum: Hs 2 m and Tp 8 s in all states; change them")
+        notes.append("the deck has no wave spectrum: Hs 2 m and Tp 8 s in the added load cases")
     if not _has_wave_force(deck):
         sea = SeaState(kind="still")
         notes.append("no exciting forces beside the radiation data (.3): still water in all states")

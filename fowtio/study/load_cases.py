@@ -9,6 +9,7 @@ from typing import Any, NamedTuple
 
 import numpy as np
 
+from fowtio.deck.deck import read_deck
 from fowtio.errors import FormatError, require_type
 from fowtio.formats.text import number as read_number
 from fowtio.formats.text import read_lines
@@ -21,6 +22,7 @@ from model.environment.sea import KINDS, SeaState
 EXTREME = "ETM-"  # before a turbulence class: the extreme turbulence model of IEC 61400-1
 TURBULENCE_CLASSES = ("A+", "A", "B", "C")
 FROM_REFERENCE = "reference"  # as a spectrum: that of the recorded wave elevation
+FROM_DECK = "deck"  # as a spectrum: the sea of the deck with all its options
 SAME_SPEED = 0.05  # m/s: closer wind speeds are one operating point
 
 
@@ -161,7 +163,8 @@ def _read_spectrum(path: Path) -> dict[str, np.ndarray]:
 
 _FILE = opened(_read_spectrum)
 _NAMED = choice(
-    [k for k in KINDS if k != "table"], {"pm": "pierson_moskowitz", FROM_REFERENCE: FROM_REFERENCE}
+    [k for k in KINDS if k != "table"],
+    {FROM_DECK: FROM_DECK, "pm": "pierson_moskowitz", FROM_REFERENCE: FROM_REFERENCE},
 )
 _SPECTRUM = Kind(
     expected=f"{_NAMED.expected}, or a file with frequency (Hz) and spectrum (m2/Hz)",
@@ -195,7 +198,11 @@ _COLUMNS = (
         None,
     ),
     Value(
-        "Spectrum", "spectrum", _SPECTRUM, "wave spectrum; reference: as recorded (NRef)", "jonswap"
+        "Spectrum",
+        "spectrum",
+        _SPECTRUM,
+        "wave spectrum; deck: the deck's sea; reference: as recorded (NRef)",
+        "jonswap",
     ),
     Value("Hs", "significant_height", number("m", minimum=0), "significant wave height", None),
     Value("Tp", "peak_period", number("s", above=0), "peak period", None),
@@ -319,35 +326,55 @@ def load_case_row(case: LoadCase) -> dict[str, Any]:
     }
 
 
-def parse_load_cases(contents: Contents) -> tuple[LoadCase, ...]:
+def _row_sea(row: dict[str, Any], band: tuple[float, float]) -> SeaState:
+    spectrum = row["spectrum"]
+    if spectrum == FROM_REFERENCE:
+        raise ValueError("the spectrum 'reference' needs time series in table NRef of a study")
+    if isinstance(spectrum, dict):
+        sea = {"kind": "table", **spectrum}
+    else:
+        sea = {"kind": spectrum, **{key: row[key] for key in _SEA[spectrum]}}
+        for column in (c for c in _COLUMNS if c.key in sea and c.key != "gamma"):
+            if sea[column.key] is None:
+                raise ValueError(f"{column.name} is missing")
+    if spectrum == "white_noise":
+        sea["band"] = band
+    return SeaState(heading=row["heading"], spreading=row["spreading"], **sea)
+
+
+def _deck_sea(deck: Path | None, row: dict[str, Any]) -> SeaState:
+    if any(row[key] for key in (*_SEA["jonswap"], "heading", "spreading")):
+        raise ValueError(
+            "the spectrum 'deck' takes Hs, Tp, Gamma, WaveDir and Spreading from the deck; write - "
+            "for them, or choose another spectrum"
+        )
+    found = read_deck(deck).sea if deck else None
+    if found is None or found.sea is None:
+        raise ValueError("the spectrum 'deck' needs a study file whose Deck has a wave spectrum")
+    return found.sea
+
+
+def parse_load_cases(contents: Contents, deck: Path | None = None) -> tuple[LoadCase, ...]:
     """Load cases of a file; problems are added to its contents.
 
     Parameters
     ----------
     contents : Contents
         With the table `LOAD_CASES` and the values `NOISE_BAND`.
+    deck : Path, optional
+        Primary file for the spectrum `FROM_DECK`.
     """
     band = (contents["noise_low"], contents["noise_high"])
 
-    def state(name, wind_speed, turbulence, spectrum, heading, spreading, line, **more):
-        if spectrum == FROM_REFERENCE:
-            raise ValueError("the spectrum 'reference' needs time series in table NRef of a study")
-        if isinstance(spectrum, dict):
-            sea = {"kind": "table", **spectrum}
-        else:
-            sea = {"kind": spectrum, **{key: more[key] for key in _SEA[spectrum]}}
-            for column in (c for c in _COLUMNS if c.key in sea and c.key != "gamma"):
-                if sea[column.key] is None:
-                    raise ValueError(f"{column.name} is missing")
-        if spectrum == "white_noise":
-            sea["band"] = band
+    def state(name, wind_speed, turbulence, line, **more):
+        sea = _deck_sea(deck, more) if more["spectrum"] == FROM_DECK else _row_sea(more, band)
         turbine = more.get("turbine", "operating")
-        parked = turbine != "operating" and wind_speed > 0
+        parked = turbine != "operating" and (wind_speed > 0 or more["yaw_error"] != 0)
         return LoadCase(
             name=name or f"line {line}",
             wind_speed=wind_speed,
             turbulence=turbulence or None,
-            sea=SeaState(heading=heading, spreading=spreading, **sea),
+            sea=sea,
             parked=Parked(idling=turbine == "idling", **{key: more[key] for key in _PARKED})
             if parked
             else None,

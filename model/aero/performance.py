@@ -371,7 +371,7 @@ def operating_schedule(
     wind_speed : (n,) array
         [m/s]
     rated_power : float
-        Of the rotor: electrical power over all efficiencies [W].
+        Of the rotor: electrical power over all efficiencies [W]. If infinite, the pitch is fixed.
     rated_speed, minimum_speed : float
         [rad/s]
     fine_pitch : float, optional
@@ -395,7 +395,8 @@ def operating_schedule(
         * ratio[:, None]
         * rotor.torque_spline.ev(ratio[:, None], pitch)
     )
-    start = np.where(best * wind / rotor.radius < minimum_speed, np.argmax(power, axis=1), 0)
+    too_fast = (best * wind / rotor.radius < minimum_speed) & np.isfinite(rated_power)
+    start = np.where(too_fast, np.argmax(power, axis=1), 0)
     beyond = np.arange(len(pitch)) >= start[:, None]
     too_much = power[np.arange(len(wind)), start] > rated_power
     first = np.argmax(beyond & (power <= rated_power), axis=1)
@@ -405,7 +406,8 @@ def operating_schedule(
             f"no pitch up to {np.degrees(rotor.pitch[-1]):g} deg holds {rated_power / 1e6:g} MW at "
             f"{bad:g} m/s"
         )
-    chosen = np.where(too_much, _crossing(power, pitch, first, rated_power), pitch[start])
+    chosen = pitch[start]
+    chosen[too_much] = _crossing(power[too_much], pitch, first[too_much], rated_power)
     area, ratio_torque = rotor.pressure_area, ratio * rotor.torque_spline.ev(ratio, chosen)
     return OperatingSchedule(
         wind_speed=wind,

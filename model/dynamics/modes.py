@@ -50,6 +50,7 @@ def damped_modes(
     scale: np.ndarray,
     *,
     gyroscopic: bool = False,
+    feedback: Callable[[np.ndarray], np.ndarray] | None = None,
     constrained: Dofs = (),
 ) -> Modes:
     """Return the modes, each with the mass and damping of its own frequency (p-k method).
@@ -67,6 +68,8 @@ def damped_modes(
         Weights of the components when the shapes are normalised.
     gyroscopic : bool
         Whether the matrices are far from symmetric, as in multi-blade coordinates.
+    feedback : callable, optional
+        The part of `impedance` that also acts in `Modes.frequency_infinite`, such as a controller.
     constrained : tuple of str
         DOFs that penalty springs hold. The modes of these springs, the highest, are left out.
 
@@ -81,6 +84,11 @@ def damped_modes(
         z, each = impedance(omega), omega[:, None, None]
         return (stiffness - z.real) / each**2, z.imag / each
 
+    def without_memory(omega: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
+        assert feedback is not None
+        z, each = feedback(omega), omega[:, None, None]
+        return mass - z.real / each**2, damping + z.imag / each
+
     if massless := [dof for dof, m in zip(dofs, np.diag(mass), strict=True) if not m > 0]:
         raise ValueError(f"no force gives {', '.join(massless)} a positive mass")
     if gyroscopic:
@@ -92,6 +100,8 @@ def damped_modes(
     start, first = start[kept], first[:, kept]
     weight = np.diag(np.diag(mass)) if gyroscopic else mass
     values, ratios, shapes = _tracked_modes(matrices, stiffness, start, first, weight)
+    if feedback is not None:
+        start = _tracked_modes(without_memory, stiffness, start, first, weight)[0]
     order = np.argsort(values)
     scaled = shapes * scale[:, None]
     shapes = shapes / scaled[np.abs(scaled).argmax(axis=0), np.arange(len(values))]

@@ -141,7 +141,7 @@ def turbine_with_signals(
     modes: Sequence[str],
     rotor: RotorDerivatives,
     means: ArrayLike,
-    gear_ratio: float = 1.0,
+    torque_ratio: float = 1.0,
     flap: FlapMode | None = None,
     sampling: RotorSensitivity | None = None,
 ) -> tuple[TurbineMatrices, NacelleMotion]:
@@ -155,6 +155,8 @@ def turbine_with_signals(
         At the mean speed and pitch, with the mean thrust.
     means : (k,) array
         Of `ROTOR_SIGNALS`.
+    torque_ratio : float
+        Torque of the low-speed shaft over the generator torque.
     flap : FlapMode, optional
         Of the blades. They are rigid without it.
     sampling : RotorSensitivity, optional
@@ -180,7 +182,7 @@ def turbine_with_signals(
     pushed[[dof == FLAP_MOTIONS[0] for dof in turbine.dofs]] = participation
     stiffness = turbine.stiffness.copy()
     stiffness[:, q + THRUST] -= pushed
-    stiffness[:q, q + ROTOR_SIGNALS.index("generator_torque")] = -gear_ratio * frame.torque_row
+    stiffness[:q, q + ROTOR_SIGNALS.index("generator_torque")] = -torque_ratio * frame.torque_row
     source = f"{turbine.source}, with its controller"
     motion = NacelleMotion(dofs=turbine.dofs, along=along, pitch=pitch, blades=pushed)
     return replace(turbine, stiffness=stiffness, source=source, sampling=sampling), motion

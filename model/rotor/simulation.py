@@ -56,6 +56,8 @@ class ControlledRotor:
         Time step of the controller, which the gain of its Kalman filter depends on [s].
     gear_ratio : float
         Speed of the generator over that of the rotor [-].
+    gearbox_efficiency : float
+        Generator shaft power over rotor shaft power.
     known : RotorPerformance, optional
         Coefficients that the controller's wind estimator has. The default are those of the rotor.
     inflow : DynamicInflow, optional
@@ -67,8 +69,14 @@ class ControlledRotor:
     controller: RotorController
     control_step: float = 0.0125
     gear_ratio: float = 1.0
+    gearbox_efficiency: float = 1.0
     known: RotorPerformance | None = None
     inflow: DynamicInflow | None = None
+
+    @property
+    def torque_ratio(self) -> float:
+        """Torque of the low-speed shaft over the generator torque."""
+        return self.gear_ratio / self.gearbox_efficiency
 
     @property
     def time_scale(self) -> float:
@@ -222,6 +230,7 @@ class RotorStep:
             radius,
             area,
             float(rotor.inertia),
+            float(rotor.gearbox_efficiency),
             float(within),
             rotor.load_table,
             rotor.start_winds[0],
@@ -473,7 +482,7 @@ def _steady_guess(rotor: ControlledRotor, wind: NDArray) -> tuple[NDArray, NDArr
     speed = np.clip(best * wind / radius, law.minimum_speed, law.rated_speed)
     ratio = np.clip(speed * radius / wind, ratios[0], ratios[-1])[:, None]
     pitch = np.linspace(fine, performance.pitch[-1], 500)
-    force = performance.pressure_area * radius * wind**2
+    force = rotor.gearbox_efficiency * performance.pressure_area * radius * wind**2
     moment = force[:, None] * performance.torque_spline.ev(ratio, pitch)
     if control.pitch is None:
         return speed, np.full_like(wind, fine), np.maximum(moment[:, 0], 0.0)

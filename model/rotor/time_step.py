@@ -70,6 +70,7 @@ class Drivetrain(NamedTuple):
     radius: float
     pressure_area: float
     inertia: float
+    gearbox_efficiency: float
     within: float  # standard deviation of the wind speed within the disk
     coefficients: Table
     minimum_wind: float  # keeps the tip-speed ratio finite
@@ -250,7 +251,7 @@ def _accelerate(rotor: Drivetrain, step: float, state: NDArray, wind: NDArray) -
         turbulent = steady * min(rotor.within / wind[c], _MAX_INTENSITY) ** 2
         thrust[c] = table[0, c] * steady + table[2, c] * turbulent
         torque = (table[1, c] * steady + table[3, c] * turbulent) * rotor.radius
-        acceleration = (torque - state[TORQUE, c]) / rotor.inertia
+        acceleration = (torque - state[TORQUE, c] / rotor.gearbox_efficiency) / rotor.inertia
         state[SPEED, c] += step * (1.5 * acceleration - 0.5 * state[ACCELERATION, c])
         state[ACCELERATION, c] = acceleration
     return thrust

@@ -358,28 +358,16 @@ def natural_modes(
         np.asarray(m)[:q, :q] for m in (total.mass, total.damping, total.stiffness)
     )
     scale = np.array([SHAPE_LEVER if d in PLATFORM_DOFS[3:] else 1.0 for d in dofs])
-    gyroscopic = not all(d in PLATFORM_DOFS + TOWER_MODES or "." in d for d in dofs)
+    gyroscopic = not all(
+        d in PLATFORM_DOFS + TOWER_MODES or "." in d or d.startswith("damper") for d in dofs
+    )
     modes = damped_modes(
         dofs,
         (mass, damping, stiffness),
         lambda w: blocks(w).sum(axis=0),
         scale,
         gyroscopic=gyroscopic,
+        feedback=(lambda w: blocks(w)[1]) if rotor else None,
         constrained=tuple(system.constrained),
     )
-    if rotor:
-        modes = _with_rotor_inertia(modes, mass, blocks(modes.frequency)[1])
     return replace(modes, shape=reindex(modes.shape, dofs, system.dofs, 0))
-
-
-def _with_rotor_inertia(modes: Modes, mass: np.ndarray, rotor: np.ndarray) -> Modes:
-    """Include the rotor's dynamic stiffness (m, q, q) in `frequency_infinite`, as a modal mass."""
-    added = -np.einsum("qm,mqr,rm->m", modes.shape.conj(), rotor, modes.shape).real
-    ratio = (
-        added
-        / modes.frequency**2
-        / np.einsum("qm,qr,rm->m", modes.shape.conj(), mass, modes.shape).real
-    )
-    return replace(
-        modes, frequency_infinite=modes.frequency_infinite / np.sqrt(np.maximum(1 + ratio, 0.1))
-    )

@@ -547,7 +547,7 @@ static inline void fw_turn_rotor(const fw_model *m, fw_moment *p)
     column[COLUMN_GENERATOR] = speed * GEAR_RATIO;
     column[COLUMN_POWER] = column[COLUMN_TORQUE] * column[COLUMN_GENERATOR] * GENERATOR_EFFICIENCY;
     column[COLUMN_AZIMUTH] = fmod(state[1], FW_TURN);
-    p->rate[EXTRA_ROTOR] = (column[COLUMN_MOMENT] - column[COLUMN_TORQUE] * GEAR_RATIO) / ROTOR_INERTIA;
+    p->rate[EXTRA_ROTOR] = (column[COLUMN_MOMENT] - column[COLUMN_TORQUE] * TORQUE_RATIO) / ROTOR_INERTIA;
     p->rate[EXTRA_ROTOR + 1] = speed;
 }
 #endif

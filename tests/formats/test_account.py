@@ -218,4 +218,6 @@ def test_every_used_number_changes_the_model(deck):
             entry.path.write_text("\n".join(lines))
             dropped |= {entry.name} if model_fingerprint(fst) == before else set()
             entry.path.write_text(text)
+    dropped -= {"TMax", "TPCOn", "TimGenOn", "TimGenOf", "TPitManS(1)"}  # thresholds
+    dropped -= {"RefHt"}  # PLexp is zero
     assert dropped <= {"NumAFfiles", "NumAlf", "WaveMod"}  # whole numbers, which are truncated

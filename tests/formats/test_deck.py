@@ -373,7 +373,7 @@ def test_spreading_over_a_quarter_has_the_same_variance(fst):
 
 def test_inflow_kinds(fst):
     path = fst.parent / "InflowWind.dat"
-    assert read_inflowwind(path).speed == 11.0
+    assert read_inflowwind(path).at_hub(90.0, 600.0).speed == 11.0
     samples.set_value(path, "WindType", "3")
     samples.set_value(path, "FileName_BTS", '"wind\\a.bts"')
     assert read_inflowwind(path).turbsim == fst.parent / "wind" / "a.bts"

@@ -282,7 +282,7 @@ def test_a_missing_file_of_structural_control_is_an_error(fst):
 
 
 def test_a_substructure_is_a_rigid_body(fst):
-    """A vertical and a level tube and a mass: sums of thin-walled cylinders."""
+    """A vertical and a level tube and a mass: sums of hollow cylinders."""
     before = read_deck(fst).elastodyn.structure.platform
     text = builder.subdyn_text(
         [(0, 0, -20), (0, 0, 10), (30, 0, 10)],
@@ -301,7 +301,7 @@ def test_a_substructure_is_a_rigid_body(fst):
     want = [15 * arm + 30 * 5e4, 0, -5 * column + 10 * (arm + 5e4)]
     np.testing.assert_allclose(moment, want, rtol=1e-6, atol=1.0)
     matrix = [rigid_mass(b.mass, b.centre, b.inertia) for b in (after, before)]
-    yaw = arm * (30**2 / 3 + 0.99**2 / 2) + column * 2.975**2 + 5e4 * 30**2
+    yaw = arm * (30**2 / 3 + (1 + 0.98**2) / 4) + column * (3**2 + 2.95**2) / 2 + 5e4 * 30**2
     assert (matrix[0] - matrix[1])[5, 5] == pytest.approx(yaw, rel=1e-6)
     assert "CompSub" in [item.name for item in deck.not_modelled]
     (fst.parent / "SubDyn.dat").write_text(text.replace("0  NReact", "4  NReact"))

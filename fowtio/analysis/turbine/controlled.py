@@ -68,6 +68,8 @@ class ControlledTurbine:
         Generator speed over rotor speed.
     generator_inertia : float
         About the high-speed shaft [kg m²].
+    gearbox_efficiency : float
+        Generator shaft power over rotor shaft power, in closed loop.
     """
 
     table: RotorTable | None = None
@@ -76,6 +78,7 @@ class ControlledTurbine:
     inflow: DynamicInflow | None = None
     gear_ratio: float = 1.0
     generator_inertia: float = 0.0
+    gearbox_efficiency: float = 1.0
 
     uses_controller = True
     wind_speeds = ()
@@ -84,6 +87,11 @@ class ControlledTurbine:
     def __post_init__(self) -> None:
         if self.loads not in ("blades", "table"):
             raise ValueError(f"loads is {self.loads!r}, expected blades or table")
+        if not 0 < self.gearbox_efficiency <= 1:
+            raise ModelError(
+                f"the gearbox efficiency (GBoxEff) is {self.gearbox_efficiency:.0%}, "
+                "expected above 0 and up to 100%"
+            )
 
     def covers(self, operation: Operation) -> bool:
         """Return whether the turbine operates in wind."""
@@ -122,6 +130,7 @@ class ControlledTurbine:
             inertia=spinning_inertia(model.structure) + self.generator_inertia * self.gear_ratio**2,
             controller=model.controller,
             gear_ratio=self.gear_ratio,
+            gearbox_efficiency=self.gearbox_efficiency,
             known=self._from_table(model),
             inflow=self.inflow,
         )
@@ -216,7 +225,7 @@ def _turbine_with_means(
         )
     except ValueError as error:
         raise OperatingPointError(rotor.performance.source, speed, error) from None
-    torque = mean["generator_torque"] * rotor.gear_ratio
+    torque = mean["generator_torque"] * rotor.torque_ratio
     point = replace(point, thrust=mean["rotor_thrust"], torque=torque)
     structure = model.structure
     turbine, nacelle = turbine_with_signals(
@@ -224,7 +233,7 @@ def _turbine_with_means(
         modes,
         point,
         means,
-        rotor.gear_ratio,
+        rotor.torque_ratio,
         flap=model.flap_mode,
         sampling=_wind_sensitivity(model, point),
     )

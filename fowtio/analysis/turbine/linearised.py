@@ -43,11 +43,13 @@ from model.linearisation.turbine import (
 )
 from model.structure.contributions import platform_contribution, turbine_contribution
 from model.structure.flexible import finite_step_stiffness, mass_and_weight
+from model.structure.frame import Frame, displaced_point
 from model.structure.tower import TOWER_MODES, top_position
 from model.structure.turbine import (
     TurbineMatrices,
     TurbineStructure,
     condense,
+    mounted,
     structural_matrices,
     tower_top_motion,
 )
@@ -80,8 +82,10 @@ def linearised_turbine(
     """
     records, lin_deck, parts, notes = _checked_records(entry, deck)
     try:
-        turbine, more = _turbine_alone(entry, records, lin_deck, parts, by_blades)
+        turbine, more = _turbine_alone(entry, records, *_at_reference(lin_deck, parts), by_blades)
         turbine, free = without_free_dofs(turbine)
+        height = lin_deck.elastodyn.structure.reference_point[2]
+        turbine = replace(mounted(turbine, Frame((0.0, 0.0, height))), frame=Frame())
         notes += tower_alerts(entry, turbine, lin_deck.elastodyn)
     except ValueError as error:
         raise ModelError(str(error)) from None
@@ -124,8 +128,10 @@ def linearised_rotor(entry: LinearisationEntry, deck: Deck) -> RotorDerivatives:
         When the matrices cannot be recovered.
     """
     records, lin_deck, parts, _ = _checked_records(entry, deck)
+    lin_deck, parts = _at_reference(lin_deck, parts)
     structure, record = lin_deck.elastodyn.structure, records[0]
-    gear_ratio = read_input(lin_deck.elastodyn.path).number("GBRatio", 1.0)
+    drivetrain = read_input(lin_deck.elastodyn.path)
+    torque_ratio = drivetrain.number("GBRatio", 1.0) * 100 / drivetrain.positive("GBoxEff", 100.0)
     inputs = zip(record.input_names, record.input_point, strict=True)
     torque = next((v for name, v in inputs if name.startswith("ED Generator torque")), None)
     try:
@@ -147,7 +153,7 @@ def linearised_rotor(entry: LinearisationEntry, deck: Deck) -> RotorDerivatives:
         linearised.pitch_force,
         rotor_frame(structure, modes, bent).axis,
         pitch=blade_pitch(record, lin_deck.elastodyn.blade_pitch),
-        torque=float(torque) * gear_ratio,
+        torque=float(torque) * torque_ratio,
     )
 
 
@@ -158,10 +164,48 @@ def _checked_records(
     records = entry_records(entry)
     lin_deck, notes = _deck_of(entry, deck, records[0])
     _check_modules(records[0], lin_deck)
+    _check_alignment(lin_deck)
     notes += _check_operating_point(entry, records, lin_deck)
     euler_angles = FAST7 not in records[0].modules and read_input(lin_deck.path).has("CompSeaSt")
     records = [in_model_axes(record, euler_angles) for record in records]
-    return records, lin_deck, subtracted_parts(lin_deck, _platform_offset(records)), notes
+    reference = lin_deck.elastodyn.structure.reference_point
+    offset, _ = displaced_point(
+        -reference, lin_deck.elastodyn.locked_offset + _platform_offset(records)
+    )
+    return records, lin_deck, subtracted_parts(lin_deck, offset.tolist()), notes
+
+
+def _at_reference(
+    deck: Deck, parts: Sequence[ConstantMatrices]
+) -> tuple[Deck, tuple[ConstantMatrices, ...]]:
+    """Move the origin of structure and parts to ElastoDyn's reference point, that of the states."""
+    elastodyn, point = deck.elastodyn, deck.elastodyn.structure.reference_point
+
+    def moved(structure: TurbineStructure) -> TurbineStructure:
+        base, top = np.array([structure.tower.base_height, structure.tower.top_height]) - point[2]
+        return replace(
+            structure,
+            tower=replace(structure.tower, base_height=base, top_height=top),
+            platform=replace(structure.platform, centre=structure.platform.centre - point),
+            reference_point=np.zeros(3),
+        )
+
+    elastodyn = replace(
+        elastodyn,
+        structure=moved(elastodyn.structure),
+        own_structure=moved(elastodyn.own_structure),
+    )
+    origin = Frame(tuple(-point))
+    return replace(deck, elastodyn=elastodyn), tuple(
+        replace(p, **origin.equations(p)) for p in parts
+    )
+
+
+def _check_alignment(lin_deck: Deck) -> None:
+    """The matrices must be those of a turbine along x, because a load case rotates them."""
+    if abs(yaw := np.degrees(lin_deck.condition.nacelle_yaw)) > 1.0:
+        hint = "Linearise with nacelle and wind along x, and give WindDir in the study"
+        raise FormatError(lin_deck.elastodyn.path, None, "NacYaw 0", f"{yaw:g} deg", hint)
 
 
 def _in_second_order(

@@ -10,7 +10,7 @@ from fowtio.analysis.turbine_point import TurbinePoint
 from fowtio.analysis.wind import turbulent_wind
 from fowtio.errors import ModelError
 from fowtio.study.load_cases import Operation
-from model.aero.parked import parked_turbine
+from model.aero.parked import parked_turbine, yawed
 from model.dynamics.settings import Settings
 from model.environment.wind import standard_deviation
 from model.structure.turbine import structural_matrices
@@ -32,11 +32,12 @@ class ParkedTurbine:
         air, speed = model.aerodynamics, operation.wind_speed
         if model.equivalent_structure:
             return _in_calm_air(model, operation, settings)
-        if operation.parked is None or air is None:
+        if operation.parked is None or air is None or not speed:
             note = "parked turbine from the structural data; blades rigid, no air"
-            if operation.parked is not None:
+            if speed:
                 note = "no air loads on the parked turbine: the model has no AeroDyn data"
-            matrices = structural_matrices(model.structure, model.tower_modes)
+            structure = yawed(model.structure, operation.parked or model.standstill)
+            matrices = structural_matrices(structure, model.tower_modes)
             return TurbinePoint(matrices=replace(matrices, wind_speed=speed), notes=(note,))
         wind = turbulent_wind(operation, model.structure, model.options)
         matrices = parked_turbine(

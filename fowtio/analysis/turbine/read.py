@@ -21,7 +21,7 @@ from fowtio.analysis.turbine_point import TurbinePoint
 from fowtio.deck.aerodyn import read_aerodynamics, read_dynamic_inflow
 from fowtio.deck.deck import Deck, read_deck
 from fowtio.deck.turbine.blade import edge_mode, flap_mode
-from fowtio.deck.turbine.servodyn import VariableSpeed
+from fowtio.deck.turbine.controller import deck_controller
 from fowtio.errors import CaseError, FormatError, ModelError, Problem
 from fowtio.formats.openfast.input import read_input
 from fowtio.formats.openfast.rotor_table import read_rotor_table
@@ -29,7 +29,7 @@ from fowtio.study.case import ALL_DOFS, Study
 from model.aero.dynamic_inflow import DynamicInflow
 from model.aero.edgewise import EdgeMode
 from model.linearisation.load_inputs import has_free_platform
-from model.rotor.controller import PASS, RotorController, TorqueControl
+from model.rotor.controller import RotorController
 from model.rotor.linear_controller import ROTOR_AZIMUTH, RotorSchedule
 
 _OPEN_LOOP = "rotor speed and blade pitch are held at the values of the turbine's matrices"
@@ -70,11 +70,12 @@ def with_turbine(
     elastodyn = read_input(deck.elastodyn.path)
     controlled = ControlledTurbine(
         table=read_rotor_table(table) if table else None,
-        loads=study.options.rotor_loads if closed_loop else "table",
+        loads=study.options.rotor_loads if closed_loop or study.rotor is None else "table",
         linearised=tuple(linearised_rotor(entry, deck) for entry in in_loop),
         inflow=_dynamic_inflow(deck, study.options.inflow) if closed_loop else None,
         gear_ratio=elastodyn.number("GBRatio", 1.0),
         generator_inertia=elastodyn.number("GenIner", 0.0),
+        gearbox_efficiency=elastodyn.positive("GBoxEff", 100.0) / 100,
     )
     flap = flap_mode(deck.elastodyn) if closed_loop else None
     turbines: tuple[TurbineModel, ...] = (*tabulated, controlled)
@@ -138,14 +139,23 @@ def _controller(
     OpenFAST's simple variable-speed control, unless the study asks for the linear speed loop.
     """
     servodyn = None if study.wind_speeds else deck.servodyn
+    condition, ratio = deck.condition, read_input(deck.elastodyn.path).number("GBRatio", 1.0)
     if study.rotor is None:
-        if servodyn and servodyn.discon and deck.has_controller:
-            return servodyn.discon.controller, servodyn.discon.performance_file
-        return None, None
-    curve = servodyn.torque_curve if servodyn and deck.has_torque_curve else None
-    if curve is not None and ROTOR_AZIMUTH not in (study.dofs or ()):
-        ratio = read_input(deck.elastodyn.path).number("GBRatio", 1.0)
-        return _torque_curve_control(curve, ratio, deck.elastodyn.blade_pitch), study.rotor.path
+        if study.wind_speeds or not deck.can_operate:
+            return None, None
+        table = servodyn.discon.performance_file if servodyn and servodyn.discon else None
+        if condition.state == "fixed speed" and (speed := condition.fixed_speed):
+            fixed = RotorSchedule(
+                rated_power=np.inf,
+                rated_speed=speed,
+                minimum_speed=speed,
+                fine_pitch=condition.held_pitch,
+            )
+            return fixed, table
+        assert servodyn is not None
+        return deck_controller(servodyn, condition, ratio), table
+    if servodyn and deck.has_torque_curve and ROTOR_AZIMUTH not in (study.dofs or ()):
+        return deck_controller(servodyn, condition, ratio), study.rotor.path
     values = {item.name: getattr(study.rotor, item.name) for item in fields(RotorSchedule)}
     return RotorSchedule(**values), study.rotor.path
 
@@ -154,30 +164,3 @@ def _dynamic_inflow(deck: Deck, wanted: str) -> DynamicInflow | None:
     if wanted == "deck":
         return read_dynamic_inflow(deck)
     return DynamicInflow() if wanted == "dynamic" else None
-
-
-def _torque_curve_control(law: VariableSpeed, ratio: float, pitch: float) -> RotorController:
-    """OpenFAST's simple variable-speed control with the blades held at a pitch."""
-    speed, torque = law.curve()
-    rated = law.rated_torque * ratio
-    control = TorqueControl(
-        mode="curve",
-        rated_speed=law.rated_speed / ratio,
-        minimum_speed=0.0,
-        rated_torque=rated,
-        lowest=0.0,
-        highest=rated,
-        transition=rated,
-        rate=np.inf,
-        proportional=0.0,
-        integral=0.0,
-        optimal_gain=law.optimal_gain * ratio**3,
-        tip_speed_ratio=0.0,
-        switch_pitch=np.pi,  # never
-        constant_power=False,
-        rated_power=law.rated_torque * law.rated_speed * law.efficiency,
-        efficiency=law.efficiency,
-        curve_speed=speed / ratio,
-        curve_torque=torque * ratio,
-    )
-    return RotorController(speed_filter=PASS, pitch=None, held_pitch=pitch, torque=control)

@@ -14,11 +14,12 @@ from dataclasses import dataclass
 from itertools import takewhile
 from pathlib import Path
 
+from fowtio.deck.layouts import with_distinct_names
 from fowtio.errors import FormatError
 from fowtio.formats.openfast.edit import named_path
 from fowtio.formats.openfast.input import is_rule, named_value, read_input, tokens, unquote
 from fowtio.formats.text import is_number, number
-from fowtio.validation.openfast.forms import OUTPUT_SETTINGS, current_name, with_distinct_names
+from fowtio.validation.openfast.forms import OUTPUT_SETTINGS, current_name
 
 _CHANNELS = re.compile(r"\s*OutList\b|-+ *(OUTPUT CHANNELS|CHANNELS|OUTPUTS|MEMBER OUTPUT)\b")
 _FLAGS = {"t": "true", ".true.": "true", "f": "false", ".false.": "false"}

@@ -7,13 +7,13 @@ keeps the value of the form, which switches the new feature off.
 from __future__ import annotations
 
 import re
-from collections import Counter
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 
 from fowtio.atomic import inside, write_file
+from fowtio.deck.layouts import with_distinct_names
 from fowtio.formats.openfast.edit import moved, set_table, set_values
-from fowtio.formats.openfast.input import InputFile, Table, input_of_lines, named_value, tokens
+from fowtio.formats.openfast.input import InputFile, Table, input_of_lines
 from fowtio.resources import case_folder
 
 FORMS = case_folder("oc4_deepcwind") / "input"
@@ -45,11 +45,6 @@ _RENAMED = {
     "PropWAMIT": "PropPot",
     "MemberID_HydC": "MemberID",
 }
-_REPEATED = {  # InflowWind before OpenFAST 2.5 uses one name in several sections
-    "filename": ("Filename_Uni", "FileName_BTS"),
-    "refht": ("RefHt", "RefHt_Uni", "RefHt_Hawc"),
-    "plexp": ("PLexp", "PLExp_Hawc"),
-}
 _NEW_COLUMNS = re.compile(r"\w+(Cb|AxCp)(MG)?[12]?|AxCp|MSecGeom|MHstLMod|AxFDLoFSc")  # neutral: 1
 _NEW_TOWER_COLUMNS = {"TwrTI": "0.1", "TwrCb": "0"}
 
@@ -60,20 +55,6 @@ def current_name(name: str) -> str:
         if found := re.fullmatch(old, name, re.IGNORECASE):
             return found.expand(new)
     return name
-
-
-def with_distinct_names(source: InputFile) -> InputFile:
-    """Return a file with repeated names as in OpenFAST 5, and a blank after every name."""
-    seen: Counter[str] = Counter()
-    lines = []
-    for line in source.lines:
-        line = re.sub(r"^(\s*\S+\s+[A-Za-z]\w+)- ", r"\1 - ", line)
-        name = (named_value(tokens(line)) or ([], ""))[1]
-        for new in _REPEATED.get(name.lower(), ())[seen[name.lower()] :][:1]:
-            line = re.sub(rf"(?<=\s){name}\b", new, line, count=1)
-        seen[name.lower()] += 1
-        lines.append(line)
-    return source if lines == source.lines else input_of_lines(source.path, lines)
 
 
 def form(name: str) -> str:

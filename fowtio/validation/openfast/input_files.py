@@ -16,7 +16,14 @@ import scipy
 from fowtio.analysis.assembly import OperatingPoint
 from fowtio.atomic import inside, remove_file, safe_name, write_file
 from fowtio.deck.deck import Deck
-from fowtio.deck.layouts import ELASTODYN_MAIN, HYDRODYN_FILE, INFLOW, PRIMARY, SEASTATE_FILE
+from fowtio.deck.layouts import (
+    ELASTODYN_MAIN,
+    HYDRODYN_FILE,
+    INFLOW,
+    PRIMARY,
+    SEASTATE_FILE,
+    with_distinct_names,
+)
 from fowtio.deck.seastate import DeckSea
 from fowtio.deck.turbine.servodyn import ServoDyn
 from fowtio.errors import ModelError
@@ -26,7 +33,7 @@ from fowtio.formats.openfast.native import NativeLibrary
 from fowtio.formats.text import find_file
 from fowtio.study.load_cases import LoadCase
 from fowtio.validation.openfast.controller import Controller
-from fowtio.validation.openfast.forms import FORMS, with_distinct_names
+from fowtio.validation.openfast.forms import FORMS
 from fowtio.validation.openfast.missing import LIBRARY_MODE, active_controls, missing_hydrodynamics
 from fowtio.validation.openfast.turbsim import CLEARANCE, turbsim_input
 from model.conventions import PLATFORM_DOFS
@@ -266,6 +273,7 @@ def _structure(run: Run, point: OperatingPoint, pitch: float) -> dict[str, str]:
     }
     if parked is not None:
         azimuth = parked.azimuth if point.blade_root is None else point.blade_root.azimuth
+        values["AzimB1Up"] = "0"
         values["Azimuth"] = f"{np.degrees(azimuth or 0.0) % 360:.2f}"
     values |= {f"BlPitch({k})": f"{np.degrees(pitch):.2f}" for k in (1, 2, 3)}
     values |= {"NacYaw": _yaw(run.case), "TTDspFA": "0", "TTDspSS": "0"}

@@ -50,6 +50,7 @@ from fowtio.validation.openfast.turbsim import CLEARANCE
 from fowtio.validation.openfast.version5 import is_version_5, write_version_5
 from fowtio.validation.replay.record_checks import MIN_PERIODS
 from fowtio.validation.replay.transfer import slowest_period
+from model.values import differences
 
 TEST_RUN = 60.0  # s; a shorter record only shows that the deck runs
 TOLERANCE = 0.1  # of standard deviations, in the table of references
@@ -159,7 +160,7 @@ def _planned(assembly: Assembly, source: Source, case: LoadCase, seed: int, plan
     assert source.deck is not None
     deck, own = source.deck, not source.study.states
     has_wind = deck.aerodynamics and deck.blades is not None
-    has_wind &= deck.inflow is not None and deck.inflow.speed != 0
+    has_wind &= deck.inflow is not None and (deck.inflow.kind != "steady" or deck.wind.speed != 0)
     has_wind &= all(missing.name != "FileName_BTS" for missing in missing_files(deck))
     return Run(
         case=case,
@@ -168,9 +169,10 @@ def _planned(assembly: Assembly, source: Source, case: LoadCase, seed: int, plan
         transient=plan.transient,
         step=plan.step,
         clearance=plan.clearance,
-        shear=shear_exponent(case, deck.inflow.shear if deck.inflow else 0.0),
+        shear=shear_exponent(case, deck.shear),
         intensity=turbulence_intensity(case, assembly.model.options) if case.wind_speed else 0.0,
-        keeps_waves=own and deck.sea is not None and case.sea is deck.sea.sea,
+        keeps_waves=deck.sea is not None
+        and not (case.more_seas or case.current or differences(case.sea, deck.sea.sea)),
         keeps_turbine=own and has_wind and not case.wind_speed,
     )
 
@@ -437,6 +439,8 @@ def held_pitch(study: Study, deck: Deck, case: LoadCase, point: OperatingPoint) 
     """Return the blade pitch [rad] of a rotor without its controller."""
     if case.parked is not None:
         return case.parked.blade_pitch
+    if deck.condition.state == "fixed speed" and not (study.linearisations or study.rotor):
+        return deck.condition.held_pitch or 0.0
     if case.wind_speed == 0 or point.controlled is not None:
         return deck.elastodyn.blade_pitch
     for entry in study.linearisations:

@@ -153,7 +153,7 @@ def _load(turbine: ControlledPoint, records: Records) -> tuple[str, Sequence[np.
         return THRUST, records.thrust
     if "GenTq" not in rotor:
         return None
-    ratio, inertia = turbine.rotor.gear_ratio, turbine.rotor.inertia
+    ratio, inertia = turbine.rotor.torque_ratio, turbine.rotor.inertia
     return GENERATOR, [
         _slow(ratio * torque + inertia * rate(speed, records.step), records.step)
         for torque, speed in zip(rotor["GenTq"], rotor["RotSpeed"], strict=True)

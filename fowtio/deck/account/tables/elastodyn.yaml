@@ -11,6 +11,9 @@ rows:
 - {used: PtfmSurge, when: not PtfmSgDOF}
 - {used: PtfmSway, when: not PtfmSwDOF}
 - {used: PtfmHeave, when: not PtfmHvDOF}
+- not_modelled: PtfmYaw
+  when: abs(x) > 5 and not (PtfmYDOF and (CompMooring or AddCLin))
+  text: The floater keeps this heading, but waves, wind and current act on it as at zero yaw.
 - {used: PtfmRoll, when: not PtfmRDOF}
 - {used: PtfmPitch, when: not PtfmPDOF}
 - {used: PtfmYaw, when: not PtfmYDOF}
@@ -52,9 +55,11 @@ rows:
   neutral: false
   text: The hub is rigid, so it transmits moments that a teetering hub does not.
 - not_modelled: GenDOF
-  neutral: true
+  when: not x and RotSpeed
+  also: true
   part: closed loop
   text: The rotor speed follows the controller and is not fixed.
+- {used: GenDOF, part: condition}
 - not_modelled: Furling
   neutral: false
   text: The geometry, masses and motions of the furling file are missing.
@@ -70,26 +75,19 @@ rows:
   of: Furling
 
 # Operating condition
-- not_modelled: RotSpeed
+- used: RotSpeed
   when: not GenDOF
-  neutral: 0
-  part: condition
-  text: The rotor does not turn at this fixed speed, so its gyroscopic and aerodynamic loads differ.
 - no_effect: RotSpeed
   text: Initial condition.
-- used: BlPitch(1) Azimuth
+- used: BlPitch(1) NacYaw
+  part: condition
+- used: Azimuth AzimB1Up
+  when: not GenDOF and not RotSpeed
   neutral: 0
 - not_modelled: BlPitch({2,3})
   when: x != BlPitch1 and not PCMode
   part: wind
   text: All blades have the pitch of blade 1, so the aerodynamic imbalance is missing.
-- not_modelled: AzimB1Up
-  neutral: 0
-  minor: true
-  text: Blade 1 points up at an azimuth of zero. This affects the root moment of a parked blade.
-- not_modelled: NacYaw
-  neutral: 0
-  text: The rotor and the nacelle mass are not yawed.
 
 # Geometry and masses
 - not_modelled: NumBl
@@ -128,8 +126,5 @@ rows:
   text: The position and inertia of the hub differ slightly.
 - used: GenIner GBRatio
   part: operation
-- not_modelled: GBoxEff
-  neutral: 100
-  minor: x > 98
-  part: operation
-  text: The gearbox has no losses, which changes power, blade pitch and thrust.
+- used: GBoxEff
+  part: closed loop

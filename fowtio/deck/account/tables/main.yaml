@@ -4,7 +4,9 @@ rows:
 - no_effect: Echo AbortLevel SumPrint SttsTime ChkptTime DT_Out TStart OutFileFmt TabDelim OutFmt
     WrVTK VTK_type VTK_fields VTK_fps
   text: Output option.
-- no_effect: TMax DT ModCoupling InterpOrder NumCrctn RhoInf ConvTol MaxConvIter DT_UJac UJacSclFact
+- used: TMax
+  text: It decides which events of ServoDyn happen, and over what time a uniform wind file is averaged.
+- no_effect: DT ModCoupling InterpOrder NumCrctn RhoInf ConvTol MaxConvIter DT_UJac UJacSclFact
     AutoRelax RelaxFactor
   text: Option of the time integration.
 - no_effect: Linearize CalcSteady TrimCase TrimTol TrimGain Twr_Kdmp Bld_Kdmp NLinTimes LinTimes

@@ -12,15 +12,13 @@ rows:
   part: aerodynamics
   text: The controller is neither a readable ROSCO file nor the NREL 5 MW baseline, or its rotor data
     are missing. Its effect on thrust and on surge and pitch damping is missing.
-- not_modelled: PCMode VSContrl
-  when: x != 5 and 5 in (PCMode, VSContrl)
+- not_modelled: VSContrl
+  when: x == 0 and PCMode == 5 and TimGenOn < TMax
   text: The library controls both blade pitch and generator torque.
 - used: PCMode VSContrl
-- used: VS_RtGnSp VS_RtTq VS_Rgn2K VS_SlPc GenEff
+- used: VS_RtGnSp VS_RtTq VS_Rgn2K VS_SlPc
   when: VSContrl == 1
-- not_modelled: GenEff
-  when: x != (VS_GenEff or 94.4)
-  text: The power is computed with the generator efficiency of the controller.
+- used: GenEff
 - not_modelled: GenModel
   when: VSContrl == 0 and GenDOF and CompAero and TimGenOn < TMax
   part: condition
@@ -50,47 +48,50 @@ rows:
   text: It is passed to the library, and the supported controllers do not use it.
 - not_modelled: PitSpr({1,2,3}) PitDamp({1,2,3})
   of: PitchDOF
-- not_modelled: PitNeut({1,2,3})
-  when: PCMode == 0 and x != BlPitch1 and CompAero
-  part: condition
-  text: The blades are held at BlPitch(1).
+- not_modelled: PitNeut({2,3})
+  when: PCMode == 0 and x != PitNeut1
+  part: wind
+  text: &imbalance All blades have the pitch of blade 1, so the aerodynamic imbalance is missing.
 
 # Events
-- not_modelled: TPCOn
-  when: PCMode
-  neutral: 0
+- not_modelled: BlPitchF({2,3})
+  when: TPitManS1 < TMax and x != BlPitchF1
+  part: wind
+  text: *imbalance
+- not_modelled: TPitManS({2,3})
+  when: (x < TMax) != (TPitManS1 < TMax)
+  part: wind
+  text: *imbalance
+- &event
+  not_modelled: TPitManS({1,2,3})
+  when: 0 < x < TMax
   minor: x < 0.1 * TMax
-  text: The pitch control is active all the time.
-- not_modelled: TimGenOn
-  when: GenTiStr
-  neutral: 0
-  minor: x < 0.1 * TMax
-  text: The generator is connected all the time.
+  part: aerodynamics
+  text: The analysis is stationary. It has the state at TMax / 2, without the transient of the event.
+- {<<: *event, not_modelled: TPCOn, when: PCMode and 0 < x < TMax}
+- {<<: *event, not_modelled: TimGenOn, when: GenTiStr and 0 < x < TMax}
+- {<<: *event, not_modelled: TimGenOf, when: GenTiStp and 0 < x < TMax}
+- {<<: *event, not_modelled: THSSBrDp, when: HSSBrMode and 0 < x < TMax}
+- {<<: *event, not_modelled: TYawManS, when: YawDOF and 0 < x < TMax}
 - not_modelled: SpdGenOn
   when: not GenTiStr and x > RotSpeed * GBRatio
+  part: aerodynamics
   text: The generator is connected at every speed.
 - not_modelled: GenTiStp
   neutral: true
   minor: true
   text: The generator remains connected if its power falls to zero.
-- not_modelled: TimGenOf
-  when: GenTiStp and x < TMax
-  text: The generator is connected all the time.
-- not_modelled: TPitManS({1,2,3}) TYawManS
-  when: x < TMax
+- not_modelled: HSSBrMode HSSBrTqF
+  when: HSSBrMode and THSSBrDp < TMax and GenDOF
   part: aerodynamics
-  text: The analysis is stationary, so the manoeuvre and its final position are missing.
-- not_modelled: THSSBrDp
-  when: HSSBrMode and x < TMax
-  text: The shaft brake is not applied.
-- not_modelled: GenTiStr
-  of: TimGenOn SpdGenOn
-- not_modelled: PitManRat({1,2,3}) BlPitchF({1,2,3})
-  of: TPitManS({1,2,3})
-- not_modelled: HSSBrMode HSSBrDT HSSBrTqF
-  of: THSSBrDp
-- not_modelled: YawManRat NacYawF
-  of: TYawManS
+  text: The brake of HSSBrMode 1 is taken to hold the rotor at any torque. Other brakes are not applied.
+- used: TPCOn TimGenOn TimGenOf GenTiStr TPitManS(1) BlPitchF(1) PitNeut(1) THSSBrDp TYawManS NacYawF
+    YawNeut
+  optional: true
+  part: aerodynamics
+  text: They decide whether the turbine operates, idles or is parked, and its fixed pitch and yaw.
+- no_effect: PitManRat({1,2,3}) HSSBrDT YawManRat
+  text: It affects only the transient of an event.
 
 # Yaw, flaps and cables
 - not_modelled: YCMode
@@ -98,10 +99,6 @@ rows:
   neutral: 0
   part: wind
   text: The nacelle does not follow the wind.
-- not_modelled: YawNeut
-  when: YawDOF and x != NacYaw
-  part: always
-  text: The yaw spring does not turn the nacelle to this angle.
 - not_modelled: AfCmode
   neutral: 0
   text: The flow control devices of the blades are fixed.

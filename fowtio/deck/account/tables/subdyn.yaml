@@ -9,8 +9,8 @@ rows:
   text: Option of the time integration.
 - no_effect: RB{Surge,Sway,Heave,Roll,Pitch,Yaw}
   text: Initial condition.
-- not_modelled: SttcSolve GuyanLoadCorrection ExtraMoment FEMMod NDiv CBMod Nmodes JDampings YoungE
-    ShearG XsecAs{x,y} XsecJt EA T0 CtrlChannel NSpringPropSets NInterf IJointID TPID
+- not_modelled: SttcSolve GuyanLoadCorrection ExtraMoment FEMMod CBMod Nmodes JDampings YoungE
+    ShearG XsecAs{x,y} XsecJt CtrlChannel NSpringPropSets NInterf IJointID TPID
     Itf{T,R}D{X,Y,Z}ss
   of: CompSub
 - not_modelled: PropSetID k11 *
@@ -33,12 +33,9 @@ rows:
   of: NReact
 - no_effect: MemberID
   text: Label.
-- used: NJoints JointID Joint{X,Y,Z}ss NMembers MJointID{1,2} MPropSetID{1,2} MType NCmass CMJointID JMass
+- used: NDiv NJoints JointID Joint{X,Y,Z}ss NMembers MJointID{1,2} MPropSetID{1,2} MType NCmass CMJointID JMass
     JM{XX,YY,ZZ,XY,XZ,YZ} MCG{X,Y,Z}
-- used: NPropSets{,Cyl,Rec} N{X,Cable,Rigid}PropSets PropSetID MatDens Xsec{D,T,Sa,Sb,A}
+- used: NPropSets{,Cyl,Rec,BC,BR} N{X,Cable,Rigid}PropSets PropSetID MatDens Xsec{D,T,Sa,Sb,A}
+    XsecJ{xx,yy,0} EA T0 MSpin COSMID MSpin/COSMID NCOSMs COSM{1,2,3}{1,2,3}
   optional: true
   text: It acts if a member has this type of section.
-- not_modelled: MSpin COSMID MSpin/COSMID XsecJ{xx,yy,0} NCOSMs COSM{1,2,3}{1,2,3}
-  neutral: [0, -1]
-  minor: true
-  text: The rotary inertia of non-circular sections is approximate.

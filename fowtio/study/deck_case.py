@@ -1,0 +1,88 @@
+"""The load case that a deck itself describes, for running the deck and for `init --deck`."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from math import degrees, remainder, tau
+
+from fowtio.alerts import WARNING, Alert
+from fowtio.deck.deck import Deck
+from fowtio.deck.inflowwind import HubWind
+from fowtio.errors import FormatError
+from fowtio.study.load_cases import LoadCase, Operation
+from model.aero.parked import Parked
+from model.environment.sea import SeaState
+
+_SLOW_IDLING = 75.0  # deg of blade pitch; below it, the tip-speed ratio exceeds about 0.3
+
+
+def deck_load_case(
+    deck: Deck, can_operate: Callable[[Operation], bool], *, waves: bool
+) -> tuple[LoadCase, list[Alert]]:
+    """Return the sea, the wind and the state of the turbine, with alerts for what differs.
+
+    The air is calm if the wind cannot be read or the turbine model cannot operate in it. The water
+    is still without `waves`, and if the deck has no wave spectrum.
+    """
+    sea = (deck.sea.sea if deck.sea and waves else None) or SeaState(kind="still")
+    try:
+        wind = deck.wind if deck.aerodynamics else HubWind()
+    except FormatError as error:
+        text = f"The deck's wind (WindType) cannot be read, so the air is calm: {error}"
+        return _case(deck, sea, HubWind()), [_alert(text)]
+    case = _case(deck, sea, wind)
+    if case.wind_speed and case.parked is None and not can_operate(case.operation):
+        text = (
+            f"The deck's wind of {wind.speed:.3g} m/s (WindType, HWindSpeed) is left out, because "
+            "no supported controller, rotor table or linearisation gives the turbine in it."
+        )
+        return _case(deck, sea, HubWind()), [_alert(text)]
+    return case, [_alert(text) for text in _differences(deck, wind)]
+
+
+def _case(deck: Deck, sea: SeaState, wind: HubWind) -> LoadCase:
+    turbine, heading = deck.condition, remainder(wind.heading, tau) if wind.speed else 0.0
+    error, pitch = round(remainder(heading - turbine.nacelle_yaw, tau), 15), turbine.held_pitch
+    parked = Parked(
+        yaw_error=error,
+        blade_pitch=deck.elastodyn.blade_pitch if pitch is None else pitch,
+        azimuth=turbine.azimuth,
+        idling=turbine.state == "idling",
+    )
+    at_rest = turbine.state in ("parked", "idling") if wind.speed else error != 0
+    return LoadCase(
+        name="deck",
+        wind_speed=float(f"{wind.speed:.5g}"),
+        turbulence=(round(wind.std / wind.speed, 5) or None) if wind.speed else None,
+        sea=sea,
+        wind_heading=heading,
+        parked=parked if at_rest else None,
+        yaw_error=0.0 if at_rest else error,
+    )
+
+
+def _differences(deck: Deck, wind: HubWind) -> Iterator[str]:
+    turbine, state, pitch = deck.condition, deck.condition.state, deck.condition.held_pitch
+    if wind.omitted:
+        yield f"Not modelled in the deck's wind file (WindType): {', '.join(wind.omitted)}."
+    if turbine.fixed_speed and (not wind.speed or state == "idling"):
+        yield "The rotor is taken to be at rest, although RotSpeed is fixed and not zero (GenDOF)."
+    if not wind.speed:
+        return
+    if state == "parked" and pitch is None:
+        yield "The blades of the parked rotor stay at BlPitch(1), although PCMode controls them."
+    if state == "operating" and pitch is not None and deck.has_controller:
+        yield (
+            "The blades are held (PCMode, TPCOn, TPitManS). The model's torque control uses their "
+            "true pitch, but a library may use its own command, which changes the rotor speed."
+        )
+    if state == "idling" and pitch is not None and abs(degrees(pitch)) < _SLOW_IDLING:
+        yield (
+            f"The rotor turns freely at a fixed pitch of {degrees(pitch):g}° (GenDOF, CompServo, "
+            "TimGenOn, PCMode, BlPitch). It is taken to idle slowly, so its loads are too small."
+        )
+
+
+def _alert(message: str) -> Alert:
+    remedy = "Check the deck, or give the load case in a study."
+    return Alert(severity=WARNING, code="deck_condition", message=message, remedy=remedy)
