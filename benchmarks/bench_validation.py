@@ -11,6 +11,10 @@ import tempfile
 import time
 from pathlib import Path
 
+import numpy as np
+import pandas as pd
+
+from fowtio import read_timeseries
 from fowtio.resources import case_folder
 
 SIX_RECORDS, WHOLE = "oc4_rigid_tower.fowt", "oc4.fowt"
@@ -41,6 +45,17 @@ def measure(study: Path, *options: str) -> tuple[float, float, float]:
     return wall, usage.ru_utime + usage.ru_stime, usage.ru_maxrss / 1e6
 
 
+def reading_time(separator: str, decimal: str) -> float:
+    """Return the processor time [s] to read a table of 100,000 rows and 10 channels."""
+    frame = pd.DataFrame(np.random.default_rng(0).normal(size=(100_000, 10)).round(5))
+    with tempfile.TemporaryDirectory() as folder:
+        path = Path(folder) / "test.csv"
+        frame.add_prefix("x").to_csv(path, sep=separator, decimal=decimal, index_label="Time (s)")
+        start = time.process_time()
+        read_timeseries(path)
+    return time.process_time() - start
+
+
 def main() -> None:
     """Print the timings."""
     print(f"{'':52}{'wall':>9}{'processor':>11}{'memory':>10}   wanted")
@@ -51,6 +66,8 @@ def main() -> None:
     ):
         wall, processor, memory = measure(case_folder("oc4_deepcwind") / study, *options)
         print(f"{name:52}{wall:7.1f} s{processor:9.1f} s{memory:7.2f} GB   {wanted}")
+    for name, signs in (("points", ",."), ("commas", ";,")):
+        print(f"{'reading a million values with decimal ' + name:61}{reading_time(*signs):9.1f} s")
 
 
 if __name__ == "__main__":

@@ -10,7 +10,7 @@ from typing import Any
 import numpy as np
 from scipy.stats import kurtosis
 
-from fowtio.alerts import concerning
+from fowtio.alerts import concerning, has_errors
 from fowtio.analysis.analyse import solve_cases
 from fowtio.analysis.assembly import Assembly, as_assembly
 from fowtio.analysis.model import Model
@@ -30,6 +30,7 @@ from fowtio.validation.criteria import FAIL, mean_error
 from fowtio.validation.evaluation import (
     channel_errors,
     negligible_quantities,
+    of_invalid_result,
     of_short_records,
     sampling_figures,
     with_checks,
@@ -130,6 +131,8 @@ def validate(
             f"{reference.state}: give each table of spectra or RAOs its own row in NRef"
         )
     alerts = concerning(loads_alerts(assembly.model, [prediction]), [reference.state])
+    if has_errors(alerts):
+        found = replace(found, channels=tuple(map(of_invalid_result, found.channels)))
     return replace(found, alerts=alerts, tables=channel_tables(found))
 
 

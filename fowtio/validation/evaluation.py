@@ -160,3 +160,10 @@ def of_short_records(channel: ChannelComparison, can_fail: bool) -> ChannelCompa
         return check if can_fail and check.verdict == FAIL else replace(check, obstacle=TOO_SHORT)
 
     return replace(channel, checks=tuple(map(limited, channel.checks)))
+
+
+def of_invalid_result(channel: ChannelComparison) -> ChannelComparison:
+    """Return a channel whose checks cannot pass, because the prediction has an error alert."""
+    reason = "the prediction has an error alert"
+    checks = (c if c.verdict == FAIL else replace(c, obstacle=reason) for c in channel.checks)
+    return replace(channel, checks=tuple(checks))

@@ -26,17 +26,15 @@ from fowtio.validation.study import StudyValidation
 COLOURS = {PASS: PASSED, INCONCLUSIVE: ATTENTION, FAIL: FAILED}
 CRITERIA = (
     (
-        (
-            "Each check compares one quantity of one channel: the mean, the standard deviation (σ)"
-            " or the damage-equivalent load (DEL) at 1 Hz. The error is the model value minus the"
-            " reference value, divided by the magnitude of the reference (for a mean, by at least"
-            " σ/4)."
-        ),
-        (
-            "The study file sets the tolerances. Unless it gives one for the DEL, that of σ"
-            f" applies with {100 * DEL_ALLOWANCE:g} percentage points added for the difference"
-            " between spectral fatigue methods and rainflow counting."
-        ),
+        "Each check compares one quantity of one channel: the mean, the standard deviation (σ)"
+        " or the damage-equivalent load (DEL) at 1 Hz. The error is the model value minus the"
+        " reference value, divided by the magnitude of the reference (for a mean, by at least"
+        " σ/4)."
+    ),
+    (
+        "The study file sets the tolerances. Unless it gives one for the DEL, that of σ"
+        f" applies with {100 * DEL_ALLOWANCE:g} percentage points added for the difference"
+        " between spectral fatigue methods and rainflow counting."
     ),
     (
         "A check passes if the error is within the tolerance. It fails if the error exceeds the"

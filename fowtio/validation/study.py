@@ -23,6 +23,7 @@ from fowtio.validation.choices import (
 from fowtio.validation.comparison import validate
 from fowtio.validation.criteria import PASS
 from fowtio.validation.decay import DecayComparison, compare_decay
+from fowtio.validation.reference.records import check_recorded_sea
 from fowtio.validation.results import WAVES, Case, Validation, verdict_of
 from fowtio.validation.tables import channel_tables
 from model.describe import brief_repr
@@ -102,6 +103,8 @@ def validate_study(
         text = "the study names no reference time series (table NRef)"
         raise CaseError([Problem(text, study.path)])
     assembly = assemble_study(study)
+    for reference in study.references:
+        check_recorded_sea(assembly.model, assembly.named_case(reference.state), reference)
     require_plausible(assembly_alerts(assembly))
     comparisons = tuple(
         validate(assembly, _with_use(reference, study), quadratic_drag=quadratic_drag)

@@ -322,7 +322,7 @@ def provenance(comparison: Validation) -> list[tuple[str, str]]:
 
 def _mapping(comparison: Validation) -> Table:
     origins = comparison.origins
-    cells = {
+    cells: Cells = {
         "Channel": str,
         "Meaning": channel_label,
         "Name in the files": lambda name: origins[name].name,

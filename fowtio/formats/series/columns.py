@@ -253,9 +253,12 @@ def _headings(lines: Sequence[str], layout: _Layout) -> tuple[int, list[str], li
 
 def _values(path: Path, rows: dict[int, str], layout: _Layout) -> np.ndarray:
     """Numbers (n, c) of the rows, which are given by line number."""
-    with suppress(ValueError):  # ten times as fast for a table of plain numbers
+    lines = list(rows.values())
+    if layout.separator != "," and not any("." in line for line in lines):
+        lines = [line.replace(",", ".") for line in lines]
+    with suppress(ValueError):  # much faster for a table of plain numbers
         delimiter = layout.separator.strip(" ") or None
-        table = np.loadtxt(list(rows.values()), delimiter=delimiter, comments=None, ndmin=2)
+        table = np.loadtxt(lines, delimiter=delimiter, comments=None, ndmin=2)
         if table.shape[1] == layout.width and not np.isinf(table).any():
             return table[:, layout.numeric]
     values, signs = [], set()

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from pathlib import Path
+from typing import TypeAlias
 
 import pandas as pd
 
@@ -15,7 +16,7 @@ from fowtio.formats.series.netcdf import SERIES_NETCDF
 from fowtio.formats.series.table import SERIES_CSV, table_series
 from fowtio.formats.timeseries import TimeSeries
 
-SeriesSource = str | Path | pd.DataFrame | TimeSeries
+SeriesSource: TypeAlias = str | Path | pd.DataFrame | TimeSeries
 SERIES_FORMATS = (HAWC2, BLADED, OPENFAST_OUT, SERIES_NETCDF, SERIES_CSV)
 
 

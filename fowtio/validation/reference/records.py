@@ -207,24 +207,31 @@ def time_scale(model: Model) -> float:
     return float(np.sqrt(height / 90)) if 0 < height < 30 else 1.0
 
 
+def check_recorded_sea(model: Model, case: LoadCase, reference: Reference) -> None:
+    """Raise ModelError if a spectrum from a reference does not suit the size of the floater."""
+    sea = case.sea
+    if not reference.gives_spectrum or sea.omega is None or sea.spectrum is None:
+        return
+    period = 2 * np.pi / np.average(sea.omega, weights=sea.spectrum)
+    if not 3 < period / time_scale(model) < 30:  # the range of wind seas and swell
+        raise ModelError(
+            f"{reference.files[0]}: a mean wave period of {period:.3g} s is implausible for this"
+            " floater. Check the unit of time and FroudeScale in table NRef"
+        )
+
+
 def _check_scale(
     source: str, waves: np.ndarray, step: float, reference: Reference, result: LoadCaseResult
 ) -> None:
-    """Refuse waves whose period is implausible for the load case or the size of the floater."""
+    """Refuse waves whose period is implausible for the load case."""
     spectrum = result.response.excitation.wave_spectrum.sum(axis=0)
-    if np.ptp(waves) == 0 or not (np.any(spectrum) or reference.gives_spectrum):
+    if np.ptp(waves) == 0 or not np.any(spectrum):
         return
     period = 1 / median_frequency(waves, step)
     text = (
         f"{source}: the waves have Hs = {4 * waves.std():.3g} m and a median period of"
         f" {period:.3g} s"
     )
-    if reference.gives_spectrum:
-        if not 3 < period / time_scale(result.model) < 30:  # the range of wind seas and swell
-            raise ModelError(
-                f"{text}, which is implausible. Check FroudeScale and the unit of time"
-            )
-        return
     energy = cumulative_trapezoid(spectrum, result.omega, initial=0)
     expected = 2 * np.pi / np.interp(energy[-1] / 2, energy, result.omega)
     if not 0.5 < period / expected < 2:
