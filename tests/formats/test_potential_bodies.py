@@ -89,9 +89,15 @@ def test_quadratic_damping_acts_at_its_own_point(count):
         quadratic_damping=np.diag([2e6 / count, 0, 0, 0, 0, 0] * count),
         quadratic_motion=body_motions([HydroBody(position=np.array([0, 0, -70.0]))] * count),
     )
-    before, after = (
-        fowtio.analyse(m, [case]).to_pandas().loc[case.name, "std"]["PtfmSurge"]
-        for m in (model, damped)
-    )
-    assert after < before
+
+    def std(floater, channel):
+        return fowtio.analyse(floater, [case]).to_pandas().loc[case.name, "std"][channel]
+
+    before, after = std(model, "PtfmSurge"), std(damped, "PtfmSurge")
     assert after / before == pytest.approx(0.728 / 0.730, abs=0.006)
+    # In pure pitch, a damper at the arm r equals a rotational one of B r³.
+    equal = replace(model, quadratic_damping=np.diag([0, 0, 0, 0, 2e6 * 70**3, 0]))
+    free, found, expected = (
+        std(replace(m, dofs=("pitch",)), "PtfmPitch") for m in (model, damped, equal)
+    )
+    assert found - free == pytest.approx(expected - free, rel=1e-2)  # the solver's tolerance

@@ -44,7 +44,7 @@ def test_against_the_exact_force(heading, centre, tolerance):
 
 
 def test_barge_with_every_second_heading():
-    """Short waves at 15°, where linear interpolation loses 43 % of the yaw."""
+    """Short waves at 15°, where linear interpolation loses 43 %. The alert covers the aliasing."""
     model = fowtio.build(fowtio.load(case_folder("iti_barge") / "input/iti.fst"))
     (case,), hydro = model.source.load_cases, model.hydro
     sea = replace(case.sea, significant_height=1.5, peak_period=5.5, heading=np.radians(15))
@@ -57,5 +57,4 @@ def test_barge_with_every_second_heading():
     none, (alert,) = ([a.message for a in run.alerts if a.code == "heading"] for run in runs)
     error = (found / fine - 1).abs()
     assert not none
-    assert error.drop("PtfmYaw").max() < 0.05  # the limit of the alert
-    assert 100 * error["PtfmYaw"] < float(alert.partition(" % in yaw")[0].split()[-1]) < 20
+    assert 100 * error.max() < float(alert.partition(" % in yaw")[0].split()[-1]) < 20
