@@ -76,6 +76,7 @@ nav:
       - File formats: formats.md
       - Inputs of a deck: deck_inputs.md
       - Coefficient files: coefficient_files.md
+      - Members, waves and current: strip_theory.md
       - Alerts: alerts.md
       - Reference studies: reference_studies.md
       - Python: python.md

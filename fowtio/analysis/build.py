@@ -163,6 +163,7 @@ def _of_deck(deck: Deck) -> dict[str, Any]:
         "dofs": deck.elastodyn.dofs,
         "air_density": deck.air_density,
         "current": deck.sea.current if deck.sea else None,
+        "doppler": bool(deck.sea and deck.sea.interaction),
         "shear": deck.shear,
     }
 

@@ -193,6 +193,8 @@ class Model:
         [m/s²], [kg/m³]
     current, shear : Current or None, float
         Current and wind shear exponent of load cases that give none.
+    doppler : bool
+        Whether the surface current shifts the wave kinematics at the members.
     options : ModelOptions
         Physical options. Numerical options belong to `Settings`.
     forces : tuple of Force
@@ -238,6 +240,7 @@ class Model:
     gravity: float = 9.80665
     air_density: float = 1.225
     current: Current | None = None
+    doppler: bool = False
     shear: float = 0.0
     options: ModelOptions = field(default_factory=ModelOptions)
     forces: tuple[Force, ...] = ()

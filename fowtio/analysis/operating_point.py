@@ -27,7 +27,7 @@ from model.describe import brief_repr
 from model.drag.elements import steady_drag
 from model.dynamics.force import ConstantMatrices, widen
 from model.dynamics.settings import Settings
-from model.environment.current import current_velocity
+from model.environment.current import Current, current_velocity
 from model.environment.rotor_wind import ParkedSensitivity, RotorSensitivity
 from model.environment.wind import WindState
 from model.hydro.coefficients import headings_cover
@@ -312,9 +312,7 @@ def _system(
         *dampers,
     ]
     profile, current = operation.current or model.current, None
-    surface = model.surface_drag
     if profile is not None:
-        surface = surface and replace(surface, current=tuple(current_velocity(profile, 0.0)))
         current = current_velocity(replace(profile, depth=model.depth), model.drag.position[:, 2])
         force = steady_drag(model.drag, current)
         parts.append(
@@ -344,7 +342,8 @@ def _system(
         user_forces=model.forces,
     )
     values = {dof: model.locked_offset[PLATFORM_DOFS.index(dof)] for dof in constrained}
-    return replace(system, surface_drag=surface, constrained=values)
+    system = replace(system, surface_drag=model.surface_drag, constrained=values)
+    return system if profile is None else _with_surface_current(system, profile, model.doppler)
 
 
 def _free_dofs(
@@ -358,3 +357,13 @@ def _free_dofs(
         *(d for damper in dampers for d in damper.dofs if d.startswith("damper")),
         *(d for d in ROTOR_DOFS if d in turbine.dofs),
     ]
+
+
+def _with_surface_current(system: System, profile: Current, doppler: bool) -> System:
+    """Apply the current at still water to the drag above it and, if asked, to the waves."""
+    velocity, hydro = tuple(current_velocity(profile, 0.0).tolist()), system.hydro
+    shift, surface = velocity[:2] if doppler else (), system.surface_drag
+    if shift and hydro.members is not None:
+        hydro = replace(hydro, members=replace(hydro.members, doppler=shift))
+    surface = surface and replace(surface, current=velocity, doppler=shift)
+    return replace(system, hydro=hydro, surface_drag=surface, doppler=shift)

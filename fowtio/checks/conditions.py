@@ -96,7 +96,7 @@ def _current(model: Model, case: LoadCase) -> Iterator[Finding]:
     flow = current_velocity(replace(profile, depth=model.depth), drag.position[:, 2])
     if not np.any(steady_drag(drag, flow)):
         yield (
-            "The current has no effect, because no member with drag is exposed to it. It acts"
+            "The current exerts no force, because no member with drag is exposed to it. It acts"
             " neither on the potential flow nor on AddBQuad or the mooring lines."
         )
 
@@ -113,6 +113,25 @@ def _tower_direction(model: Model, case: LoadCase) -> Iterator[Finding]:
             "The tower is not equally flexible in both directions (TwFADOF1, TwSSDOF1, TwFAStif, "
             "TwSSStif). Its fore-aft mode follows the wind (WindDir, or PropagationDir and NacYaw),"
             " whereas in OpenFAST it stays along x."
+        )
+
+
+@check("case", "current", WARNING, "Give the sea state that occurs within the current.")
+def _waves_on_current(model: Model, case: LoadCase) -> Iterator[Finding]:
+    unchanged = any(sea.kind != "still" and sea.on_current is None for sea in case.seas)
+    if model.doppler and (case.current or model.current) and unchanged:
+        yield (
+            "WvCrntMod shifts the wave kinematics, but the spectrum of a study is used as it is"
+            " given. OpenFAST removes blocked waves and, with WvCrntMod 2, scales the spectrum."
+        )
+
+
+@check("case", "regular_wave", WARNING, "The amplitude in one regular wave is 1.414 σ.")
+def _regular_waves(model: Model, case: LoadCase) -> Iterator[Finding]:
+    if any(sea.regular for sea in case.seas):
+        yield (
+            "The sea consists of regular waves (WaveMod 1, 5 or 7). Means and standard deviations"
+            " apply, but extremes and DELs are those of random amplitudes and are too large."
         )
 
 

@@ -15,7 +15,7 @@ from fowtio.deck.hydrodyn import HYDRODYN, HydroDyn, read_hydrodyn
 from fowtio.deck.inflowwind import INFLOWWIND, HubWind, InflowWind, read_inflowwind
 from fowtio.deck.layouts import ELASTODYN_MAIN, PRIMARY
 from fowtio.deck.masses import joined, with_controls
-from fowtio.deck.seastate import SEASTATE, DeckSea, deck_sea, read_seastate
+from fowtio.deck.seastate import SEASTATE, DeckSea, deck_sea, on_current, read_seastate
 from fowtio.deck.subdyn import read_subdyn
 from fowtio.deck.turbine.condition import Condition, read_condition
 from fowtio.deck.turbine.elastodyn import ELASTODYN, ElastoDyn, read_elastodyn
@@ -31,6 +31,7 @@ from model.conventions import weight_stiffness
 from model.describe import brief_repr
 from model.mooring.system import MooringSystem
 from model.strip.drag import drag_members
+from model.strip.inertia import inertia_elements
 from model.strip.members import ballast_body, growth_body
 from model.structure.turbine import RigidBody
 from model.values import changed
@@ -241,7 +242,8 @@ def read_deck(path: str | Path) -> Deck:
         structure = replace(elastodyn.structure, platform=platform)
         elastodyn = replace(elastodyn, structure=structure)
     if hydrodyn is not None:
-        hydrodyn = _with_diffraction(hydrodyn, sea)
+        hydrodyn, sea = _with_diffraction(hydrodyn, sea), on_current(sea, depth, gravity)
+        hydrodyn = _with_water_level(hydrodyn, primary, sea, density, gravity)
         elastodyn, hydrodyn = _with_ballast(elastodyn, hydrodyn, density, gravity, notes)
     modules = [elastodyn, servodyn, hydrodyn and hydrodyn.input, sea, sea and sea.input]
     wet = [hydrodyn.path, sea.input.path] if hydrodyn is not None else []
@@ -345,6 +347,18 @@ def _with_diffraction(hydrodyn: HydroDyn, sea: DeckSea) -> HydroDyn:
         return hydrodyn
     members = replace(hydrodyn.members, diffraction_diameter=sea.input.positive("MCFD"))
     return replace(hydrodyn, members=members)
+
+
+def _with_water_level(
+    hydrodyn: HydroDyn, primary: InputFile, sea: DeckSea, density: float, gravity: float
+) -> HydroDyn:
+    """Add the buoyancy of still water above mean sea level, so that the floater rises with it."""
+    level = sea.input.number("MSL2SWL", primary.number("MSL2SWL", 0.0))
+    if not level or hydrodyn.potential_flow:  # OpenFAST refuses the combination
+        return hydrodyn
+    members = inertia_elements(hydrodyn.members, density, gravity)
+    lift = level * members.stiffness[:, 2] if members else 0.0
+    return replace(hydrodyn, preload=hydrodyn.preload + lift)
 
 
 def _with_ballast(

@@ -63,6 +63,10 @@ class _Row:
     def key(self, name: str) -> str:
         return str(self.table.integers(name)[0])
 
+    @cached_property
+    def member(self) -> str:
+        return self.key("MemberID")
+
     def refers(self, name: str, rows: Mapping[str, _Row], expected: str) -> _Row:
         """Return the row of another table that a column names."""
         if (key := self.key(name)) not in rows:
@@ -246,7 +250,7 @@ class _Coefficients:
                 raise row.error(f"coefficients by depth from {high:g} to {low:g} m", found)
             self.cells = [(r, "") for r in rows]
         elif model == _BY_MEMBER:
-            own = [r for r in rows if r.key("MemberID") == shape.name]
+            own = [r for r in rows if r.member == shape.name]
             if not own:
                 raise row.error(f"coefficients of member {shape.name} (MCoefMod 3)", "none")
             self.cells = [(own[-1], str(end)) for end in order]

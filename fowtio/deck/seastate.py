@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from pathlib import Path
 
 import numpy as np
@@ -13,8 +13,9 @@ from fowtio.errors import FormatError, Problem
 from fowtio.formats.format import Format
 from fowtio.formats.openfast.input import InputFile, gives, read_input
 from fowtio.formats.text import find_file, number_rows, read_lines
-from model.environment.current import Current
-from model.environment.sea import SeaState, default_gamma
+from model.environment.components import seas_of_components
+from model.environment.current import Current, WavesOnCurrent, current_velocity
+from model.environment.sea import SeaState, default_gamma, regular_wave
 
 WAVE_MODELS = {
     0: "still water",
@@ -26,8 +27,6 @@ WAVE_MODELS = {
     6: "wave kinematics from files",
     7: "wave components from a file",
 }
-_REGULAR_WIDTH = 0.005  # half width of the band of a regular wave, of its frequency
-_ELEVATION_BINS = 200  # at most, of the spectrum of a wave record
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -38,6 +37,10 @@ class DeckSea:
     ----------
     sea : SeaState or None
         None for waves that have no spectrum.
+    more_seas : tuple of SeaState
+        Further components or directions of a wave file.
+    interaction : int
+        WvCrntMod: 1 for the Doppler shift, 2 if the current also changes the amplitudes.
     wave_model : str
         WaveMod as written.
     density, depth : float or None
@@ -49,6 +52,8 @@ class DeckSea:
     """
 
     sea: SeaState | None
+    more_seas: tuple[SeaState, ...]
+    interaction: int
     wave_model: str
     density: float | None
     depth: float | None
@@ -87,9 +92,15 @@ def deck_sea(deck: InputFile) -> DeckSea:
         raise FormatError(deck.path, deck.line("WaveMod"), "a number for WaveMod", text)
     notes: list[Problem] = []
     read = {0: _still, 1: _regular, 2: _jonswap, 3: _white_noise, 5: _elevation, 7: _components}
-    sea = read[int(kind[0])](deck, notes) if int(kind[0]) in read else None
+    seas = read[int(kind[0])](deck, notes) if int(kind[0]) in read else []
+    if (interaction := deck.integer("WvCrntMod", 0)) not in (0, 1, 2):
+        raise FormatError(
+            deck.path, deck.line("WvCrntMod"), "WvCrntMod 0, 1 or 2", str(interaction)
+        )
     return DeckSea(
-        sea=sea,
+        sea=seas[0] if seas else None,
+        more_seas=tuple(seas[1:]),
+        interaction=interaction,
         wave_model=text,
         density=deck.positive("WtrDens", None),
         depth=deck.positive("WtrDpth", None),
@@ -99,80 +110,79 @@ def deck_sea(deck: InputFile) -> DeckSea:
     )
 
 
-def _still(deck: InputFile, notes: list[Problem]) -> SeaState:
-    return SeaState(kind="still")
+def on_current(sea: DeckSea, depth: float, gravity: float) -> DeckSea:
+    """Return the waves as the current of the deck changes them (WvCrntMod)."""
+    if not (sea.interaction and sea.current and sea.sea):
+        return sea
+    (x, y, _), seas = current_velocity(sea.current, 0.0), []
+    for waves in (sea.sea, *sea.more_seas):
+        speed = float(x * np.cos(waves.heading) + y * np.sin(waves.heading))
+        effect = WavesOnCurrent(speed, depth, gravity, scaled=sea.interaction == 2)
+        seas.append(replace(waves, on_current=effect))
+    return replace(sea, sea=seas[0], more_seas=tuple(seas[1:]))
 
 
-def _regular(deck: InputFile, notes: list[Problem]) -> SeaState:
-    """Return a narrow band with the variance H²/8 of a regular wave of height H."""
-    height, period = deck.number("WaveHs"), deck.number("WaveTp")
-    if height == 0:
-        return SeaState(kind="still")
-    if period <= 0:
-        raise FormatError(deck.path, deck.line("WaveTp"), "a period above zero", f"{period:g}")
-    text = f"regular wave of {height:g} m and {period:g} s: a narrow band of the same variance"
-    notes.append(Problem(text, deck.path, deck.line("WaveMod")))
-    band = ((1 - _REGULAR_WIDTH) / period, (1 + _REGULAR_WIDTH) / period)
-    return _sea(
-        deck,
-        "WaveHs",
-        kind="white_noise",
-        significant_height=np.sqrt(2) * height,
-        band=band,
-        heading=_heading(deck),
-    )
+def _still(deck: InputFile, notes: list[Problem]) -> list[SeaState]:
+    return [SeaState(kind="still")]
 
 
-def _jonswap(deck: InputFile, notes: list[Problem]) -> SeaState:
+def _regular(deck: InputFile, notes: list[Problem]) -> list[SeaState]:
+    """SeaState rounds the frequency, so that the wave repeats after WaveTMax."""
+    if deck.number("WaveHs") == 0:
+        return _still(deck, notes)
+    period, duration = deck.positive("WaveTp"), deck.number("WaveTMax", 0.0)
+    rounded = duration / round(duration / period) if duration >= period else period
+    if abs(rounded / period - 1) > 1e-3:
+        text = f"the wave period is {rounded:.4g} s as in OpenFAST, so that it divides WaveTMax"
+        notes.append(Problem(text, deck.path, deck.line("WaveTp")))
+    return [regular_wave(deck.positive("WaveHs"), rounded, _heading(deck))]
+
+
+def _jonswap(deck: InputFile, notes: list[Problem]) -> list[SeaState]:
     height, period = deck.number("WaveHs"), deck.number("WaveTp")
     default = default_gamma(height, period) if height > 0 and period > 0 else None
-    return _sea(
-        deck,
-        "WaveHs",
-        kind="jonswap",
-        significant_height=height,
-        peak_period=period,
-        gamma=deck.number("WavePkShp", default),
-        heading=_heading(deck),
-        spreading=_spreading(deck),
-        low_cutoff=deck.number("WvLowCOff"),
-        high_cutoff=deck.number("WvHiCOff"),
-    )
+    gamma, (low, high) = deck.number("WavePkShp", default), _cutoffs(deck)
+    return [_sea(deck, "WaveHs", peak_period=period, gamma=gamma, low_cutoff=low, high_cutoff=high)]
 
 
-def _white_noise(deck: InputFile, notes: list[Problem]) -> SeaState:
-    band = (deck.number("WvLowCOff") / (2 * np.pi), deck.number("WvHiCOff") / (2 * np.pi))
-    return _sea(
-        deck,
-        "WvHiCOff",
-        kind="white_noise",
-        significant_height=deck.number("WaveHs"),
-        band=band,
-        heading=_heading(deck),
-        spreading=_spreading(deck),
-    )
+def _white_noise(deck: InputFile, notes: list[Problem]) -> list[SeaState]:
+    band = tuple(limit / (2 * np.pi) for limit in _cutoffs(deck))
+    return [_sea(deck, "WvHiCOff", kind="white_noise", band=band)]
 
 
-def _elevation(deck: InputFile, notes: list[Problem]) -> SeaState | None:
-    """Return the spectrum of a wave record (.Elev: time [s], elevation [m]), None without it."""
-    table = _wave_file(deck, ".Elev", 2, notes)
-    if table is None or len(table) < 16:
-        return None
-    time, elevation = table[:, 0], table[:, 1] - table[:, 1].mean()
-    amplitude = np.abs(np.fft.rfft(elevation)[1:]) * 2 / len(elevation)
-    omega = 2 * np.pi * np.arange(1, len(amplitude) + 1) / (len(time) * (time[1] - time[0]))
-    return _sum_of_components(deck, omega, amplitude, _heading(deck))
+def _cutoffs(deck: InputFile) -> tuple[float, float]:
+    """Return the range of the waves [rad/s], which ends at the Nyquist frequency of WaveDT."""
+    step = deck.number("WaveDT", 0.0)
+    nyquist = np.pi / step if step > 0 else np.inf
+    return deck.number("WvLowCOff"), min(deck.number("WvHiCOff"), nyquist)
 
 
-def _components(deck: InputFile, notes: list[Problem]) -> SeaState | None:
-    """Return the spectrum of components: omega [rad/s], height [m], heading [deg], phase [rad]."""
-    table = _wave_file(deck, "", 4, notes)
-    if table is None:
-        return None
-    order = np.argsort(table[:, 0])
-    omega, height, heading = table[order, :3].T
-    mean = np.angle(np.sum(height**2 * np.exp(1j * np.radians(heading))))
-    return _sum_of_components(deck, omega, height / 2, float(mean))
+def _elevation(deck: InputFile, notes: list[Problem]) -> list[SeaState]:
+    """Return the seas of a record of time [s] and elevation [m], up to WaveTMax."""
+    if (table := _wave_file(deck, ".Elev", 2, notes)) is None:
+        return []
+    if len(table) < 2 or np.any(np.diff(table[:, 0]) <= 0):
+        expected = "a wave record with at least two rows and ascending times"
+        raise FormatError(deck.path, deck.line("WvKinFile"), expected, deck.text("WvKinFile"))
+    step = np.diff(table[:, 0]).mean()
+    elevation = table[: max(round(deck.positive("WaveTMax") / step), 2), 1]
+    amplitude = 2 * np.abs(np.fft.rfft(elevation, norm="forward"))
+    omega = 2 * np.pi * np.fft.rfftfreq(len(elevation), step)
+    return _within_cutoffs(deck, omega, amplitude, np.full(len(omega), _heading(deck)))
+
+
+def _components(deck: InputFile, notes: list[Problem]) -> list[SeaState]:
+    """Return the seas of rows of frequency [rad/s], height [m], heading [deg] and phase."""
+    if (table := _wave_file(deck, "", 4, notes)) is None:
+        return []
+    omega, height, heading, _ = table.reshape(-1, 4).T
+    return _within_cutoffs(deck, omega, np.abs(height) / 2, np.radians(heading))
+
+
+def _within_cutoffs(deck: InputFile, omega: np.ndarray, *columns: np.ndarray) -> list[SeaState]:
+    low, high = _cutoffs(deck)
+    inside = (omega > 0) & (omega >= low) & (omega <= high)
+    return seas_of_components(*(column[inside] for column in (omega, *columns)))
 
 
 def _wave_file(deck: InputFile, suffix: str, columns: int, notes) -> np.ndarray | None:
@@ -190,24 +200,6 @@ def _wave_file(deck: InputFile, suffix: str, columns: int, notes) -> np.ndarray 
     return np.array(number_rows(path, rows, start + 1, (columns,), row_text))
 
 
-def _sum_of_components(deck: InputFile, omega, amplitude, heading: float) -> SeaState:
-    """Return the spectrum of wave components, averaged over bands of frequency."""
-    inside = (omega > 0) & (omega < 2 * np.pi)  # periods above 1 s
-    omega, variance = omega[inside], amplitude[inside] ** 2 / 2
-    count = int(np.clip(len(omega) // 4, 2, _ELEVATION_BINS))
-    edges = np.linspace(omega.min() * 0.99, omega.max() * 1.01, count + 1)
-    level = np.histogram(omega, edges, weights=variance)[0] / np.diff(edges)
-    ends = np.stack([edges[:-1] * (1 + 1e-9), edges[1:] * (1 - 1e-9)], axis=1)  # constant between
-    return _sea(
-        deck,
-        "WvKinFile",
-        kind="table",
-        omega=ends.ravel(),
-        spectrum=np.repeat(level, 2),
-        heading=heading,
-    )
-
-
 def _heading(deck: InputFile) -> float:
     return float(np.radians(deck.number("WaveDir", 0.0)))
 
@@ -216,9 +208,10 @@ def _current(deck: InputFile) -> Current | None:
     """Return the standard current profile (CurrMod 1), None for others."""
     if deck.integer("CurrMod", 0) != 1:
         return None
+    default = _heading(deck) if deck.text("WaveMod") != "0" else 0.0  # as SeaState resets WaveDir
     current = Current(
         sub_surface=deck.number("CurrSSV0"),
-        sub_surface_heading=np.radians(deck.number("CurrSSDir", deck.number("WaveDir", 0.0))),
+        sub_surface_heading=np.radians(deck.number("CurrSSDir", np.degrees(default))),
         near_surface=deck.number("CurrNSV0"),
         near_surface_depth=deck.number("CurrNSRef"),
         near_surface_heading=np.radians(deck.number("CurrNSDir")),
@@ -231,31 +224,26 @@ def _current(deck: InputFile) -> Current | None:
     return None if current.still else current
 
 
-def _spreading(deck: InputFile) -> float | None:
-    """Return the exponent s of cos^2s(x/2) that spreads as OpenFAST's cos^2S(pi x/R) does.
-
-    Both have the same mean of cos x, which is s/(s + 1) for the first; at a range R of 360 degrees
-    s is S. Source: OpenFAST, HydroDyn theory, directional spreading.
-    """
-    if deck.integer("WaveDirMod", 0) != 1:
-        return None
+def _spreading(deck: InputFile) -> dict[str, float]:
+    """Return the spreading and its range. With one direction, SeaState has long-crested waves."""
+    if deck.integer("WaveDirMod", 0) != 1 or deck.integer("WaveNDir", 0) == 1:
+        return {}
     exponent, span = deck.number("WaveDirSpread"), np.radians(deck.number("WaveDirRange", 360.0))
     for name, wrong in (
         ("WaveDirSpread", exponent <= 0),
-        ("WaveDirRange", not 0 < span <= 2 * np.pi + 1e-9),
+        ("WaveDirRange", not 0 < span <= 2 * np.pi),
     ):
         if wrong:
             expected = f"{name} above zero (and up to 360 degrees)"
             raise FormatError(deck.path, deck.line(name), expected, deck.text(name))
-    x = (np.arange(2000) + 0.5) / 2000 * span - span / 2
-    weight = np.cos(np.pi * x / span) ** (2 * exponent)
-    mean = float((weight * np.cos(x)).sum() / weight.sum())
-    return mean / (1 - mean)
+    return {"spreading": exponent, "spreading_range": span}
 
 
 def _sea(deck: InputFile, name: str, **values) -> SeaState:
+    values |= {"significant_height": deck.number("WaveHs"), **_spreading(deck)}
+    heading = _heading(deck)
     try:
-        return SeaState(**values)
+        return SeaState(heading=heading, **values)
     except ValueError as error:
         raise FormatError(deck.path, deck.line(name), "a possible sea", hint=str(error)) from None
 

@@ -498,7 +498,7 @@ def _sea_parameters(table: SeaTable) -> list[Variable]:
         height, period = sea.significant_height or 0.0, sea.peak_period or 10.0
         gamma = sea.gamma or (default_gamma(height, period) if height else 3.3)
         heading = float(np.clip(sea.heading, low, high))
-        spreading = min(sea.spreading or 0.0, narrowest)
+        spreading = min(sea.equivalent_spreading or 0.0, narrowest)
         side = f"direction the {text} goes to, 0 downwind, counter-clockwise"
         directions = f"exponent s of the directions cos^2s of the {text}, 0: long-crested"
         out += [

@@ -62,7 +62,7 @@ def jonswap_sea(sea: SeaState) -> SeaState:
         significant_height=sea.significant_height or 0.0,
         peak_period=sea.peak_period or 10.0,
         heading=sea.heading,
-        spreading=sea.spreading,
+        spreading=sea.equivalent_spreading,
     )
 
 
@@ -124,6 +124,10 @@ def _unquantified(result: LoadCaseResult, internal_sea: bool) -> Iterator[tuple[
         yield severity, "applies no mean or slow drift forces to waves from its inputs"
     if internal_sea and (len(seas) > len(SEAS) or any(jonswap_sea(s) is not s for s in seas)):
         yield WARNING, f"represents the sea of the load case by at most {len(SEAS)} JONSWAP spectra"
+    if internal_sea and any(sea.equivalent_spreading != sea.spreading for sea in seas):
+        yield WARNING, "replaces the range of wave directions by an equivalent spreading over 360°"
+    if internal_sea and any(sea.on_current for sea in seas):
+        yield WARNING, "omits the effect of the current on the wave spectrum"
     if result.model.mooring is not None:
         yield INFO, "has the mooring stiffness of the static position, not its average in motion"
 

@@ -122,6 +122,8 @@ def conditions(assembly: Assembly) -> Table:
     for case in assembly.cases:
         sea, still = case.sea, case.sea.kind == "still"
         spreading = "long-crested" if sea.spreading is None else f"cos²ˢ, s = {sea.spreading:g}"
+        if sea.spreading and sea.spreading_range < 2 * np.pi:
+            spreading += f" over {np.degrees(sea.spreading_range):g}°"
         rows.append(
             (
                 case.name,

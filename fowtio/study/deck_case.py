@@ -55,6 +55,7 @@ def _case(deck: Deck, sea: SeaState, wind: HubWind) -> LoadCase:
         wind_speed=float(f"{wind.speed:.5g}"),
         turbulence=(round(wind.std / wind.speed, 5) or None) if wind.speed else None,
         sea=sea,
+        more_seas=deck.sea.more_seas if deck.sea and sea is deck.sea.sea else (),
         wind_heading=heading,
         parked=parked if at_rest else None,
         yaw_error=0.0 if at_rest else error,

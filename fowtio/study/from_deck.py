@@ -313,6 +313,8 @@ def _sea(deck: Deck) -> tuple[dict[str, Any], dict[str, Any], list[str]]:
         notes.append("no exciting forces beside the radiation data (.3): still water in all states")
     columns = {"spectrum": sea.kind, "heading": sea.heading}
     names = ("significant_height", "peak_period", "gamma", "spreading")
+    if sea.spreading is not None:
+        columns["spreading_range"] = sea.spreading_range
     columns |= {name: getattr(sea, name) for name in names if getattr(sea, name) is not None}
     if sea.gamma is not None:
         columns["gamma"] = _rounded(sea.gamma, 1.0)

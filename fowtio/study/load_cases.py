@@ -223,6 +223,13 @@ _COLUMNS = (
         "exponent s of cos-2s spreading; -: long-crested",
         None,
     ),
+    Value(
+        "SpreadRange",
+        "spreading_range",
+        number("deg", above=0, maximum=360),
+        "full range of the directions of a short-crested sea",
+        2 * np.pi,
+    ),
 )
 _SHARE = Value(
     "Share",
@@ -313,6 +320,7 @@ def load_case_row(case: LoadCase) -> dict[str, Any]:
         "peak_period": sea.peak_period,
         "gamma": sea.gamma,
         "heading": sea.heading,
+        **({"spreading_range": sea.spreading_range} if sea.spreading_range < 2 * np.pi else {}),
         "wind_heading": case.wind_heading,
         **({"yaw_error": case.yaw_error} if case.yaw_error else {}),
         **({} if case.shear is None else {"shear": case.shear}),
@@ -339,10 +347,11 @@ def _row_sea(row: dict[str, Any], band: tuple[float, float]) -> SeaState:
                 raise ValueError(f"{column.name} is missing")
     if spectrum == "white_noise":
         sea["band"] = band
+    sea["spreading_range"] = row.get("spreading_range", 2 * np.pi)
     return SeaState(heading=row["heading"], spreading=row["spreading"], **sea)
 
 
-def _deck_sea(deck: Path | None, row: dict[str, Any]) -> SeaState:
+def _deck_sea(deck: Path | None, row: dict[str, Any]) -> list[SeaState]:
     if any(row[key] for key in (*_SEA["jonswap"], "heading", "spreading")):
         raise ValueError(
             "the spectrum 'deck' takes Hs, Tp, Gamma, WaveDir and Spreading from the deck; write - "
@@ -351,7 +360,7 @@ def _deck_sea(deck: Path | None, row: dict[str, Any]) -> SeaState:
     found = read_deck(deck).sea if deck else None
     if found is None or found.sea is None:
         raise ValueError("the spectrum 'deck' needs a study file whose Deck has a wave spectrum")
-    return found.sea
+    return [found.sea, *found.more_seas]
 
 
 def parse_load_cases(contents: Contents, deck: Path | None = None) -> tuple[LoadCase, ...]:
@@ -367,14 +376,15 @@ def parse_load_cases(contents: Contents, deck: Path | None = None) -> tuple[Load
     band = (contents["noise_low"], contents["noise_high"])
 
     def state(name, wind_speed, turbulence, line, **more):
-        sea = _deck_sea(deck, more) if more["spectrum"] == FROM_DECK else _row_sea(more, band)
+        seas = _deck_sea(deck, more) if more["spectrum"] == FROM_DECK else [_row_sea(more, band)]
         turbine = more.get("turbine", "operating")
         parked = turbine != "operating" and (wind_speed > 0 or more["yaw_error"] != 0)
         return LoadCase(
             name=name or f"line {line}",
             wind_speed=wind_speed,
             turbulence=turbulence or None,
-            sea=sea,
+            sea=seas[0],
+            more_seas=tuple(seas[1:]),
             parked=Parked(idling=turbine == "idling", **{key: more[key] for key in _PARKED})
             if parked
             else None,
@@ -404,6 +414,6 @@ def parse_load_cases(contents: Contents, deck: Path | None = None) -> tuple[Load
             contents.problem("states", f"{text}; give each load case its own name", row.line)
         if first is not row:
             lines = first.repeated_lines + (() if marked else (row.line,))
-            seas = (*first.more_seas, row.sea)
+            seas = (*first.more_seas, *row.seas)
             out[first.name] = replace(first, more_seas=seas, repeated_lines=lines)
     return tuple(out.values())

@@ -114,7 +114,7 @@ def resisted_directions(members: DragMembers) -> NDArray:
     """
     a = members.axis
     helper = np.where(np.abs(a[:, 2:]) < 0.9, [[0.0, 0.0, 1.0]], [[1.0, 0.0, 0.0]])
-    first = np.where(members.across.any(axis=1)[:, None], members.across, np.cross(a, helper))
+    first = np.where(members.across.any(1, keepdims=True), members.across, np.cross(a, helper))
     first /= np.maximum(np.linalg.norm(first, axis=1, keepdims=True), 1e-300)
     second = np.cross(a, first)
     axial = members.axial[:, None] > 0

@@ -12,6 +12,7 @@ from model.conventions import STANDARD_GRAVITY
 from model.drag.drift_damping import DriftDrag, changed_spectra, drag_in_groups, slow_drift
 from model.drag.elements import DragMembers, high_pass, joined_drag
 from model.drag.linearisation import (
+    HARMONIC,
     DragElements,
     DragProblem,
     QuadraticDamping,
@@ -60,6 +61,8 @@ class MorisonDrag(Force):
         alone, or "global" with one coefficient for all strips and one for all end plates.
     designs : int
         Number of designs whose members are listed one after another; see `stack`.
+    doppler : tuple of float
+        Surface current (x, y) [m/s] that shifts the wave kinematics; empty for none.
     """
 
     members: DragMembers
@@ -72,6 +75,7 @@ class MorisonDrag(Force):
     quadratic_motion: np.ndarray | None = None
     model: str = "relative"
     designs: int = 1
+    doppler: tuple[float, ...] = ()
     _elements: dict[tuple[bytes, bytes], DragElements] = field(
         default_factory=dict, init=False, repr=False
     )
@@ -119,6 +123,7 @@ class MorisonDrag(Force):
                 current=None if self.cutoff else self.current,
                 body=self.body,
                 designs=self.designs,
+                doppler=self.doppler,
             )
         return self._elements[key]
 
@@ -126,7 +131,7 @@ class MorisonDrag(Force):
         """Return the part of the linearisation that does not depend on the motion."""
         matrix, motion, unit = self.quadratic_damping, self.quadratic_motion, np.eye(len(self.dofs))
         gain = np.abs(high_pass(excitation.omega, self.cutoff))
-        return drag_problem(
+        problem = drag_problem(
             self.elements(excitation.omega, excitation.heading),
             QuadraticDamping(
                 0 * unit if matrix is None else matrix, unit if motion is None else motion
@@ -134,6 +139,7 @@ class MorisonDrag(Force):
             self.model,
             excitation.wave_spectrum * (gain**2 * integration_weights(excitation.omega)),
         )
+        return replace(problem, harmonic=excitation.regular)
 
     def linearise(self, position: np.ndarray, excitation: Excitation) -> LinearisedForce:
         """Return the drag with the wave kinematics at the undisplaced members."""
@@ -231,8 +237,12 @@ class ThirdOrderDrag(Force):
         """Stack the Morison drag of the designs."""
         return replace(designs[0], drag=MorisonDrag.stack([design.drag for design in designs]))
 
-    def linearise(self, position: np.ndarray, excitation: Excitation) -> LinearisedForce:
+    def linearise(
+        self, position: np.ndarray, excitation: Excitation
+    ) -> LinearTerms | LinearisedForce:
         """Return the force, which is evaluated once drag and moorings have converged."""
+        if excitation.regular:  # the expansion is for Gaussian velocities
+            return LinearTerms()
         has_qtf = _has_qtf(excitation) and not self.drag.cutoff
         return _CubicDrag(self.drag.problem(excitation), self.drag, excitation.omega, has_qtf)
 
@@ -385,6 +395,7 @@ class _SplashZone(LinearisedForce):
 
     def __init__(self, surface: SurfaceDrag, sea: Excitation):
         self.surface, self.omega, self.has_mean = surface, sea.omega, not _has_qtf(sea)
+        self.scale = HARMONIC**0.5 if sea.regular else 1.0
         waves = [np.vstack(surface.in_waves(sea.omega, heading)) for heading in sea.heading]
         self.waves = np.stack(waves, axis=1)  # (3 e, m, n): velocities, then elevations
 
@@ -405,7 +416,8 @@ class _SplashZone(LinearisedForce):
             for a in (motion.amplitude[:, None], motion.velocity, motion.displacement)
         )
         body = np.hstack([surface.motion @ rate, surface.rise @ displacement])
-        relative = np.hsplit(amplitude * waves - body, [len(surface.motion)])
+        velocity, elevation = np.hsplit(amplitude * waves - body, [len(surface.motion)])
+        relative = velocity * self.scale, elevation / self.scale  # with the same covariance
         out = np.zeros((len(body), len(PLATFORM.dofs), len(waves) + 1))
         out[..., -1] = self.has_mean * surface.mean_force(*relative)
         if any(surface.current):

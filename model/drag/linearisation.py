@@ -22,9 +22,11 @@ from model.drag.elements import (
 )
 from model.dynamics.dofs import PLATFORM, Body
 from model.dynamics.motion import as_real
-from model.environment.airy import depth_profiles, phase_factor, wavenumber
+from model.environment.airy import depth_profiles, doppler_shifted, phase_factor, wavenumber
 
 DRAG_MODELS = ("relative", "third_order", "body", "global", "none")
+# A harmonic velocity has the coefficient 8 a / (3 π): that of a Gaussian one with less variance.
+HARMONIC = 16 / (9 * np.pi)
 _LEVEL = 1e-12  # component of a unit vector that counts as zero
 _ALIKE = 9  # decimals to which positions and directions are compared
 _BLOCK = 128  # elements whose velocities are computed together, in the processor's memory
@@ -114,6 +116,7 @@ def elements_in_waves(
     designs: int = 1,
     current: np.ndarray | None = None,
     body: Body = PLATFORM,
+    doppler: tuple[float, ...] = (),
 ) -> DragElements:
     """Return drag members with their velocities in unit waves.
 
@@ -129,6 +132,8 @@ def elements_in_waves(
         [m], [m/s²]
     current : (e, 3) array, optional
         Steady current at the members [m/s].
+    doppler : tuple of float
+        Surface current (x, y) [m/s] that shifts the wave kinematics; empty for none.
     """
     directions = resisted_directions(members)
     count = len(members) // designs
@@ -138,7 +143,8 @@ def elements_in_waves(
     points, ways = position[:, indices // 2].reshape(-1, 3), flat[:, indices].reshape(-1, 3)
     water = np.empty((len(points), len(heading), len(omega)), dtype=complex)
     for column, angle in enumerate(heading):
-        _unit_waves(water[:, column], points, ways, omega, depth, gravity, angle)
+        shifted = doppler_shifted(omega, angle, doppler, depth, gravity)
+        _unit_waves(water[:, column], points, ways, shifted, depth, gravity, angle)
     return DragElements(
         factor=members.factor.reshape(designs, count),
         motion=(directions @ body.displacement(members.position)).reshape(
@@ -230,12 +236,15 @@ class DragProblem:
         One of DRAG_MODELS.
     water_covariance : (s, e, 2, 2) array
         Covariance of the water velocity along the resisted directions [m²/s²].
+    harmonic : bool
+        Whether the velocities are harmonic, as in a regular wave, instead of Gaussian.
     """
 
     elements: DragElements
     quadratic: QuadraticDamping
     model: str
     water_covariance: np.ndarray
+    harmonic: bool = False
 
     @property
     def waves_drive(self) -> bool:
@@ -342,6 +351,7 @@ def drag_coefficients(
     linear = _linear_coefficients(problem, covariance).reshape(len(covariance), -1)
     motion = problem.quadratic.motion
     speeds = np.sqrt(8 / np.pi * np.abs((motion @ rate_covariance * motion).sum(axis=-1)))
+    speeds *= HARMONIC**0.5 if problem.harmonic else 1.0
     return np.concatenate([linear, speeds], axis=1)
 
 
@@ -376,6 +386,8 @@ def relative_covariance(
 def _linear_coefficients(problem: DragProblem, covariance: np.ndarray) -> np.ndarray:
     """Return the linear coefficients (s, e, 2, 2) for covariances of the relative velocity."""
     elements = problem.elements
+    if problem.harmonic:
+        covariance = HARMONIC * covariance
     if problem.model == "global":
         return _global_coefficients(elements, covariance)
     if elements.current is not None:

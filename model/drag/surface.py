@@ -14,7 +14,7 @@ from model.drag.elements import (
     mean_flow_coefficients,
     resisted_directions,
 )
-from model.environment.airy import wave_kinematics, wavenumber
+from model.environment.airy import doppler_shifted, wave_kinematics, wavenumber
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -29,12 +29,15 @@ class SurfaceDrag:
         [m], [m/s²]
     current : (float, float, float)
         At still water [m/s].
+    doppler : tuple of float
+        Surface current (x, y) [m/s] that shifts the wave kinematics; empty for none.
     """
 
     members: DragMembers
     depth: float
     gravity: float
     current: tuple[float, ...] = (0.0, 0.0, 0.0)
+    doppler: tuple[float, ...] = ()
 
     @cached_property
     def motion(self) -> np.ndarray:
@@ -96,6 +99,7 @@ class SurfaceDrag:
 
         Per metre of the amplitude of waves of frequencies (k,) [rad/s] and one heading [rad].
         """
+        omega = doppler_shifted(omega, heading, self.doppler, self.depth, self.gravity)
         k = wavenumber(omega, self.depth, self.gravity)
         waves = wave_kinematics(omega, k, self.depth, self.members.position, heading)
         velocity = np.einsum("eac,ekc->eak", resisted_directions(self.members), waves.velocity)

@@ -15,7 +15,7 @@ from model.environment.rotor_wind import (
     band_means,
     rotor_spectra,
 )
-from model.environment.sea import SeaState, directional_spectrum, wave_spectrum
+from model.environment.sea import REGULAR_WIDTH, SeaState, directional_spectrum, wave_spectrum
 from model.environment.wind import WindState
 
 WIND_INPUTS = 4  # longitudinal and lateral wind speed, vertical and lateral gradient
@@ -86,6 +86,12 @@ class Excitation:
             mean_force=None if self.mean_force is None else self.mean_force[index],
         )
 
+    @property
+    def regular(self) -> bool:
+        """Whether all wave energy lies in the narrow band that represents a regular wave."""
+        band = self.omega[self.wave_spectrum.reshape(-1, len(self.omega)).any(axis=0)]
+        return len(band) > 1 and bool(band[-1] < band[0] * (1 + 3 * REGULAR_WIDTH))
+
     def stacked(self, count: int | None = None) -> np.ndarray:
         """Return the spectra (..., r, n) of waves and of the four wind inputs.
 
@@ -117,8 +123,13 @@ def calm(omega: np.ndarray, headings: Sequence[float]) -> Excitation:
 def wave_headings(seas: Sequence[SeaState]) -> list[float]:
     """Return the directions [rad] that seas are divided into.
 
-    24 around the compass for a short-crested sea; long-crested seas have their own.
+    24 around the compass for a short-crested sea, or 13 within its range if it is alone and has
+    one; long-crested seas have their own.
     """
+    if len(seas) == 1 and seas[0].spreading and seas[0].spreading_range < 2 * np.pi:
+        # Beyond four standard deviations of a narrow distribution there is no energy.
+        span = seas[0].spreading_range * min(1.0, 8 / np.pi / np.sqrt(2 * seas[0].spreading))
+        return (seas[0].heading + span * np.arange(-6, 7) / 13).tolist()
     if any(sea.spreading is not None for sea in seas):
         return np.linspace(-np.pi, np.pi, 24, endpoint=False).tolist()
     return sorted({sea.heading for sea in seas})

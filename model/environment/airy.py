@@ -66,6 +66,31 @@ def group_velocity(omega: float, depth: float, gravity: float) -> float:
     return omega / (2 * k) * (1 + finite_depth)
 
 
+def intrinsic_frequency(omega: NDArray, speed: float, depth: float, gravity: float) -> NDArray:
+    """Return σ = ω - k U [rad/s] for a uniform current U [m/s] along the waves.
+
+    It is NaN where an opposing current exceeds the group velocity and blocks the waves.
+    """
+    intrinsic = np.geomspace(1e-3, 1e3, 6000)  # interpolation errors are below 1e-6
+    absolute = intrinsic + speed * wavenumber(intrinsic, depth, gravity)
+    rising = slice(absolute.argmax() + 1)
+    return omega * np.interp(omega, absolute[rising], (intrinsic / absolute)[rising], right=np.nan)
+
+
+def doppler_shifted(
+    omega: NDArray, heading: float, current: tuple[float, ...], depth: float, gravity: float
+) -> NDArray:
+    """Return the frequencies that give the wave kinematics in a current (x, y) [m/s], if any.
+
+    Blocked waves keep σ = 2 ω, which is the limit in deep water.
+    """
+    if not any(current):
+        return omega
+    speed = current[0] * np.cos(heading) + current[1] * np.sin(heading)
+    shifted = intrinsic_frequency(omega, speed, depth, gravity)
+    return np.where(np.isnan(shifted), 2 * omega, shifted)
+
+
 class WaveKinematics(NamedTuple):
     """Complex amplitudes per metre of wave amplitude.
 

@@ -7,6 +7,8 @@ from dataclasses import dataclass
 import numpy as np
 from numpy.typing import ArrayLike, NDArray
 
+from model.environment.airy import intrinsic_frequency, wavenumber
+
 
 @dataclass(frozen=True, kw_only=True)
 class Current:
@@ -78,3 +80,37 @@ def current_velocity(current: Current, z: ArrayLike) -> NDArray:
         out[..., 0] += wet * speed * np.cos(heading)
         out[..., 1] += wet * speed * np.sin(heading)
     return out
+
+
+@dataclass(frozen=True)
+class WavesOnCurrent:
+    """The effect of a current on a wave spectrum: it removes the waves that it blocks.
+
+    Attributes
+    ----------
+    speed : float
+        Of the surface current along the waves [m/s].
+    depth, gravity : float
+        [m], [m/s²]
+    scaled : bool
+        Whether the spectrum is that outside the current. The flux of wave action S (c_g + U) / σ
+        is then conserved (Bretherton and Garrett, Proc. R. Soc. A 302, 1968).
+    """
+
+    speed: float
+    depth: float
+    gravity: float
+    scaled: bool
+
+    def factor(self, omega: NDArray) -> NDArray:
+        """Return the factor on the spectrum at frequencies [rad/s]."""
+        omega = np.maximum(omega, 1e-6)
+        intrinsic = intrinsic_frequency(omega, self.speed, self.depth, self.gravity)
+        passes = np.isfinite(intrinsic)
+        if not self.scaled:
+            return passes * 1.0
+        both = np.array([omega, np.where(passes, intrinsic, omega)])
+        low, high = (wavenumber(f * both, self.depth, self.gravity) for f in (1 - 1e-6, 1 + 1e-6))
+        outside, inside = 2e-6 * both / (high - low)  # group velocities
+        # The factor is singular at the blocking frequency, where the waves would break.
+        return passes * outside / np.maximum(inside + self.speed, 0.05 * inside) * both[1] / omega

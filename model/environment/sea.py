@@ -17,6 +17,7 @@ import scipy
 from numpy.typing import ArrayLike, NDArray
 
 from model.conventions import STANDARD_GRAVITY, freeze
+from model.environment.current import WavesOnCurrent
 from model.frequencies import integration_weights
 
 _PEAK = ("significant_height", "peak_period")
@@ -31,6 +32,7 @@ _PARAMETERS: dict[str, tuple[tuple[str, ...], tuple[str, ...], tuple[str, ...]]]
     "still": ((), (), ()),
 }
 KINDS = tuple(_PARAMETERS)
+REGULAR_WIDTH = 0.005  # relative half width of the band that represents a regular wave
 _NODES, _WEIGHTS = np.polynomial.legendre.leggauss(100)
 
 
@@ -54,7 +56,9 @@ class SeaState:
     heading : float
         Direction of propagation [rad].
     spreading : float, optional
-        Exponent s of cos^2s((theta - heading)/2) [-]. None is a long-crested sea.
+        Exponent s of cos^2s(pi (theta - heading)/range) [-]. None is a long-crested sea.
+    spreading_range : float
+        Full range of the directions [rad].
     level : float, optional
         One-sided level of white noise over `band` [m²/Hz].
     band : tuple of float, optional
@@ -66,6 +70,8 @@ class SeaState:
         [rad/s] and [m²/(rad/s)], for table. Interpolated linearly, zero outside.
     low_cutoff, high_cutoff : float
         The spectrum is zero below and above [rad/s] (WvLowCOff and WvHiCOff of OpenFAST).
+    on_current : WavesOnCurrent, optional
+        A current that changes the spectrum.
 
     Raises
     ------
@@ -80,6 +86,7 @@ class SeaState:
     normalisation: str = "iec"
     heading: float = 0.0
     spreading: float | None = None
+    spreading_range: float = 2 * np.pi
     level: float | None = None
     band: tuple[float, float] | None = None
     systems: NDArray | None = None
@@ -87,6 +94,7 @@ class SeaState:
     spectrum: NDArray | None = None
     low_cutoff: float = 0.0
     high_cutoff: float = np.inf
+    on_current: WavesOnCurrent | None = None
 
     def __post_init__(self) -> None:
         freeze(self, systems=(2, 3), omega=("n",), spectrum=("n",))
@@ -96,6 +104,30 @@ class SeaState:
         _check_ranges(self)
         if self.kind == "table":
             _check_table(self.omega, self.spectrum)
+        if not 0 < self.spreading_range <= 2 * np.pi:
+            raise ValueError(f"spreading_range is {self.spreading_range}, expected 0 to 2 pi rad")
+
+    @property
+    def regular(self) -> bool:
+        """Whether the sea is a `regular_wave`."""
+        return self.band is not None and self.band[1] < self.band[0] * (1 + 3 * REGULAR_WIDTH)
+
+    @property
+    def equivalent_spreading(self) -> float | None:
+        """Exponent s for a range of 360° with the same mean cosine s / (s + 1) of the direction."""
+        if self.spreading is None or self.spreading_range == 2 * np.pi:
+            return self.spreading
+        weights = _WEIGHTS * np.cos(np.pi / 2 * _NODES) ** (2 * self.spreading)
+        mean = np.average(np.cos(self.spreading_range / 2 * _NODES), weights=weights)
+        return float(mean / (1 - mean))
+
+
+def regular_wave(height: float, period: float, heading: float = 0.0) -> SeaState:
+    """Return a narrow band with the variance H²/8 of a regular wave [m, s, rad]."""
+    band = (1 - REGULAR_WIDTH) / period, (1 + REGULAR_WIDTH) / period
+    return SeaState(
+        kind="white_noise", significant_height=2**0.5 * height, band=band, heading=heading
+    )
 
 
 def _check_parameters(sea: SeaState) -> None:
@@ -265,6 +297,8 @@ def wave_spectrum(sea: SeaState, omega: ArrayLike) -> NDArray:
         values = sum(parts, np.zeros(omega.shape))
     else:
         values = _WITHOUT_PEAK[sea.kind](sea, omega)
+    if sea.on_current is not None:
+        values = values * sea.on_current.factor(omega)
     kept = (omega >= sea.low_cutoff) & (omega <= sea.high_cutoff) & (omega >= 0)
     return np.where(kept, values, 0.0)
 
@@ -504,7 +538,7 @@ def _weights_of_one_heading(offset):
 
 
 def _weights_of_arcs(offset, sea: SeaState):
-    """Return the integral of cos^2s(angle/2) over the arc of each heading."""
+    """Return the integral of the spreading function over the arc of each heading."""
     if offset.size == 1:
         return np.where(np.abs(offset) <= np.pi / 4, 1.0, 0.0)
     order = np.argsort(offset)
@@ -516,17 +550,17 @@ def _weights_of_arcs(offset, sea: SeaState):
     open_ahead, open_behind = ahead > widest, behind > widest
     upper = np.where(open_ahead, np.where(open_behind, 0.0, behind), ahead) / 2
     lower = np.where(open_behind, np.where(open_ahead, 0.0, ahead), behind) / 2
-    return _spread_below(offset + upper, sea.spreading) - _spread_below(
-        offset - lower, sea.spreading
-    )
+    return _spread_below(offset + upper, sea) - _spread_below(offset - lower, sea)
 
 
-def _spread_below(angle, s):
-    """Return the integral of the normalised cos^2s(angle/2) from -pi, continued beyond ±pi."""
+def _spread_below(angle, sea):
+    """Return the integral of the spreading function from -pi, continued beyond ±pi."""
     turns = np.floor((angle + np.pi) / (2 * np.pi))
-    half = (angle - 2 * np.pi * turns) / 2
+    half = np.pi * np.clip((angle - 2 * np.pi * turns) / sea.spreading_range, -0.5, 0.5)
     return (
-        turns + 0.5 + 0.5 * np.sign(half) * scipy.special.betainc(0.5, s + 0.5, np.sin(half) ** 2)
+        turns
+        + 0.5
+        + 0.5 * np.sign(half) * scipy.special.betainc(0.5, sea.spreading + 0.5, np.sin(half) ** 2)
     )
 
 

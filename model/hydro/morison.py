@@ -9,7 +9,7 @@ import scipy
 from numpy.typing import ArrayLike, NDArray
 
 from model.conventions import freeze, point_motion
-from model.environment.airy import wave_kinematics, wavenumber
+from model.environment.airy import doppler_shifted, wave_kinematics, wavenumber
 
 _CHUNK = 2_000_000  # numbers of a wave field held at once
 
@@ -38,6 +38,8 @@ class InertiaElements:
         Further force per acceleration [kg], to be multiplied by the `diffraction_coefficient`.
     diffraction_radius : float
         For that coefficient [m].
+    doppler : tuple of float
+        Surface current (x, y) [m/s] that shifts the wave kinematics; empty for none.
     """
 
     position: NDArray
@@ -50,6 +52,7 @@ class InertiaElements:
     stiffness: NDArray
     diffracting: NDArray | None = None
     diffraction_radius: float = 0.0
+    doppler: tuple[float, ...] = ()
 
     def __post_init__(self) -> None:
         freeze(
@@ -103,13 +106,14 @@ def wave_force_on(
     motion = point_motion(elements.position)
     from_acceleration = np.einsum("sai,sab->isb", motion, elements.inertia).reshape(6, -1)
     from_pressure = np.einsum("sai,sa->is", motion, elements.pressure_area) * density * gravity
-    k = wavenumber(omega, depth, gravity)
     out = np.empty((heading.size, len(omega), 6), dtype=complex)
     count = max(1, _CHUNK // max(1, 3 * len(elements.position)))
     for row, angle in enumerate(heading.ravel()):
+        shifted = doppler_shifted(omega, angle, elements.doppler, depth, gravity)
+        k = wavenumber(shifted, depth, gravity)
         for start in range(0, len(omega), count):
             part = slice(start, start + count)
-            field = wave_kinematics(omega[part], k[part], depth, elements.position, angle)
+            field = wave_kinematics(shifted[part], k[part], depth, elements.position, angle)
             head = field.pressure_head
             acceleration = field.acceleration.swapaxes(-1, -2).reshape(-1, head.shape[-1])
             out[row, part] = (from_acceleration @ acceleration + from_pressure @ head).T

@@ -75,6 +75,7 @@ class System:
     current: np.ndarray | None = None
     rotor: RotorResponse | None = None
     surface_drag: SurfaceDrag | None = None
+    doppler: tuple[float, ...] = ()  # see MorisonDrag
     low_frequency: str = "hold"
     user_forces: tuple[Force, ...] = ()
     constrained: Mapping[str, float] = field(default_factory=dict)

@@ -94,6 +94,7 @@ def platform_drag(system: System, model: str = "relative", cutoff: float = 0.0) 
         quadratic_damping=None if cutoff else system.quadratic_damping,
         quadratic_motion=None if cutoff else system.quadratic_motion,
         model=model,
+        doppler=system.doppler,
     )
 
 

@@ -352,10 +352,10 @@ def test_spreading_over_the_full_circle_keeps_its_exponent(fst, exponent):
         ("WaveDirMod", "1"),
         ("WaveDirSpread", str(exponent)),
         ("WaveDirRange", "360"),
+        ("WaveNDir", "15"),
     ):
         samples.set_value(path, name, value)
-    # over 360 degrees OpenFAST's cos^2S(pi x / range) is cos^2S(x / 2); the midpoint rule is exact
-    # for it
+    # over 360 degrees OpenFAST's cos^2S(pi x / range) is cos^2S(x / 2)
     assert read_seastate(path).sea.spreading == pytest.approx(exponent, rel=1e-9)
 
 
@@ -363,12 +363,13 @@ def test_spreading_over_a_quarter_has_the_same_variance(fst):
     path = fst.parent / "SeaState.dat"
     for name, value in (("WaveDirMod", "1"), ("WaveDirSpread", "1"), ("WaveDirRange", "90")):
         samples.set_value(path, name, value)
-    s = read_seastate(path).sea.spreading
+    samples.set_value(path, "WaveNDir", "15")
+    s = read_seastate(path).sea.equivalent_spreading
     # mean of cos x of cos^2(2x) between -45 and 45 degrees: (4/pi) [sin(45) + (sin(225)/5 +
     # sin(135)/3)/2 ...] in closed form
     a = np.pi / 4
     mean = (np.sin(a) + (np.sin(5 * a) / 5 + np.sin(3 * a) / 3) / 2) / a
-    assert s / (s + 1) == pytest.approx(mean, rel=1e-5)  # 2000 steps of the midpoint rule
+    assert s / (s + 1) == pytest.approx(mean, rel=1e-5)  # quadrature
 
 
 def test_inflow_kinds(fst):

@@ -115,6 +115,44 @@ DRAG = {
     },
 }
 
+SPAR = {
+    "NAxCoef": ["1 0 0 1"],
+    "NJoints": ["1 0 0 -120 1 0", "2 0 0 10 1 0"],
+    "NPropSetsCyl": ["1 9.23 0.1"],
+    "SimplCd": "0 0 1 1 1 1 0 0 0 0 1 1 1 1",
+    "NMembers": ["1 1 2 1 1 1 0 1 1 1 FALSE"],
+}
+FOLLOWING = {"CurrMod": 1, "CurrSSV0": 1.5}
+SPREAD = {"WaveDirMod": 1, "WaveDirSpread": 2, "WaveDirRange": 60, "WaveDir": 5}
+# Seas whose elevation and force on the fixed `SPAR` are compared
+SEAS = {
+    "default_peak_shape": {"WavePkShp": "DEFAULT", "WaveHs": 6, "WvLowCOff": 0.52},
+    "nyquist": {"WaveMod": 3, "WaveDT": 2, "WvLowCOff": 0.4032},  # midway between two frequencies
+    "regular": {"WaveMod": "1P30", "WaveTp": 19, "WaveTMax": 50},
+    "spreading_range": SPREAD | {"WaveNDir": 25, "WaveTMax": 5000},
+    "one_direction": SPREAD | {"WaveNDir": 1},
+    "record": {"WaveMod": 5, "WvKinFile": '"many"', "WvHiCOff": 0.9},
+    "few_components": {"WaveMod": 7, "WvKinFile": '"few"', "WvLowCOff": 0.35},
+    "many_components": {"WaveMod": 7, "WvKinFile": '"many"'},
+    "doppler": CURRENT | {"WvCrntMod": 1, "CurrNSV0": 2, "WaveTp": 20},
+    "blocking": FOLLOWING | {"WvCrntMod": 1, "CurrSSDir": HEADING - 180, "CurrSSV0": 2.5},
+    "following_current": FOLLOWING | {"WvCrntMod": 2},
+    "opposing_current": FOLLOWING | {"WvCrntMod": 2, "CurrSSDir": HEADING - 180, "WvHiCOff": 1.3},
+}
+
+
+def write_sea(folder, sea):
+    """Write the deck of `SPAR` with its wave files, and return the primary file."""
+    grid = {"Z_Depth": 125, "NZ": 40, "WaveTMax": 600, "WaveDT": 1}
+    k, time = np.arange(30, 120), np.arange(900.0)
+    omega, height, phase = 2 * np.pi / 600 * k, 20 / k, k**2 % 7
+    rows = np.column_stack([omega, height, 37 * k % 140 - 40, phase])
+    np.savetxt(folder / "many", rows, fmt="%.8f")
+    np.savetxt(folder / "few", rows[::22], fmt="%.8f")
+    elevation = np.cos(np.outer(time, omega) + phase) @ height * np.where(time > 600, 3, 0.5)
+    np.savetxt(folder / "many.Elev", np.column_stack([time, elevation]), fmt="%.5f")
+    return write_deck(folder, SPAR, **grid | sea)
+
 
 def write_deck(folder, case, **sea):
     """Write the OC3 deck with the members and the sea of a case, and return its primary file."""
@@ -182,10 +220,17 @@ def drag_statistics(folder, case):
     return {"mean": force.mean(axis=0), "std": force.std(axis=0), "slow_std": slow_std}
 
 
+def sea_statistics(folder, sea):
+    write_sea(folder, sea)
+    step = sea.get("WaveDT", 1)
+    elevation, force = run_driver(folder, sea.get("WaveTMax", 600) // step, step)
+    return {"elevation": elevation.std(), "force": force.std(axis=0)[:5]}
+
+
 def main(names):
     stored = json.loads(REFERENCE.read_text()) if REFERENCE.exists() else {}
     rounded = np.vectorize(lambda x: float(f"{x:.5g}"))
-    for cases, run in ((MEMBERS, member_loads), (DRAG, drag_statistics)):
+    for cases, run in ((MEMBERS, member_loads), (DRAG, drag_statistics), (SEAS, sea_statistics)):
         for name in (name for name in cases if name in names or not names):
             with tempfile.TemporaryDirectory() as folder:
                 found = run(Path(folder), cases[name])

@@ -8,6 +8,7 @@ import driver_cases as cases
 import numpy as np
 import pytest
 
+import fowtio
 from fowtio.deck.deck import read_deck
 from fowtio.deck.hydro import deck_hydro
 from fowtio.deck.qtf import stretches_waves
@@ -19,6 +20,7 @@ from model.dynamics.force import ConstantMatrices
 from model.dynamics.settings import Settings
 from model.dynamics.solve import solve
 from model.environment.current import Current, current_velocity
+from model.frequencies import integration_weights
 from model.hydro.coefficients import excitation_at
 from model.hydro.qtf import QTF
 from model.hydro.slow_drift import with_wave_drift
@@ -77,7 +79,7 @@ def test_loads_on_members(tmp_path, bare, name):
     assert max(errors.values()) < 0.01, errors
 
 
-@pytest.mark.parametrize("with_qtf", [False, True])
+@pytest.mark.parametrize("with_qtf", [pytest.param(False, marks=pytest.mark.extended), True])
 @pytest.mark.parametrize("name", cases.DRAG)
 def test_drag_in_irregular_waves(tmp_path, name, with_qtf):
     """The member is held by stiff springs, whose deflection measures the force."""
@@ -89,6 +91,7 @@ def test_drag_in_irregular_waves(tmp_path, name, with_qtf):
     system = SimpleNamespace(
         drag=drag,
         hydro=deck,
+        doppler=(),
         current=flow if flow.any() else None,
         quadratic_damping=np.zeros((6, 6)),
         surface_drag=surface and replace(surface, current=current_at(deck, 0.0)),
@@ -116,3 +119,16 @@ def test_drag_in_irregular_waves(tmp_path, name, with_qtf):
     for key, limit in limits.items():
         stored = STORED[name]
         assert found[key][:3] == pytest.approx(stored[key], abs=limit * max(stored["std"])), key
+
+
+@pytest.mark.extended
+@pytest.mark.parametrize("name", cases.SEAS)
+def test_sea_of_a_deck(tmp_path, name):
+    results = fowtio.run_study(cases.write_sea(tmp_path, cases.SEAS[name]))
+    waves, hydro = results[0].response.excitation, results[0].point.system.hydro
+    variance = waves.wave_spectrum * integration_weights(waves.omega)
+    force = np.tensordot(variance, np.abs(excitation_at(hydro, waves.omega, waves.heading)) ** 2)
+    # SeaState has 600 s of discrete frequencies, and assigns its 25 directions to them at random.
+    assert np.sqrt(variance.sum()) == pytest.approx(STORED[name]["elevation"], rel=0.01)
+    assert np.sqrt(force[:5]) == pytest.approx(STORED[name]["force"], rel=0.03)
+    assert "unread_input" not in {alert.code for alert in results.alerts}

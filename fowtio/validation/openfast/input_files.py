@@ -332,7 +332,7 @@ def _wind(run: Run, deck: Deck) -> dict[str, str]:
 def _waves(run: Run, given: DeckSea) -> dict[str, str]:
     """Values of the waves section."""
     sea, values = run.case.sea, {"NWaveElev": "1", "WaveElevxi": "0", "WaveElevyi": "0"}
-    if not (run.keeps_waves and given.wave_model[0] in "156"):  # regular, or from a file
+    if not (run.keeps_waves and given.wave_model[0] in "1567"):  # regular, or from a file
         values |= {"WaveTMax": f"{run.period:g}", "WaveSeed(1)": str(run.seed)}
     if sea.kind != "still" and (sea.heading or sea.spreading is not None):
         values |= _square_grid(given.input, run.period)
@@ -370,7 +370,7 @@ def _sea_state(run: Run, given: DeckSea) -> dict[str, str]:
         values |= _spectrum(sea, given)
     if sea.spreading is not None:
         values |= {"WaveDirMod": "1", "WaveDirSpread": f"{sea.spreading:g}"}
-        values["WaveDirRange"] = "360"
+        values["WaveDirRange"] = f"{np.degrees(sea.spreading_range):g}"
     if run.case.current is not None:
         current = run.case.current
         values |= {"CurrMod": "1", "CurrSSV0": f"{current.sub_surface:g}"}

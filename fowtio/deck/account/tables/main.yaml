@@ -74,7 +74,8 @@ rows:
   text: The rotor turns clockwise, so mean roll and side-side loads have the wrong sign.
 - not_modelled: MSL2SWL
   neutral: 0
-  text: Water depth, heave offset and mooring tension are those at mean sea level.
+  text: Without potential flow the floater rises with the water, but its wave loads and the depth
+    are those at mean sea level. With potential flow the level is ignored, and OpenFAST refuses it.
 - used: EDFile
   opens: elastodyn
 - used: BDBldFile({1,2,3})

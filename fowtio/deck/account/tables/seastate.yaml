@@ -3,6 +3,13 @@ part: always
 rows:
 - no_effect: Echo SeaStSum OutSwtch OutFmt OutSFmt NWaveElev WaveElev{x,y}i NWaveKin WaveKin{x,y,z}i
   text: Output option.
+- not_modelled: WaveNDir
+  when: WaveMod in (2, 3) and WaveDirMod == 1 and 1 < x < 11
+  part: condition
+  text: The spreading is continuous. So few directions give smaller responses across the waves.
+- {used: WaveNDir, when: "WaveMod in (2, 3) and WaveDirMod == 1", part: condition}
+- {used: WaveTMax, when: WaveMod == 5 or WaveMod == 1 and WaveHs, part: condition}
+- {used: WaveDT, when: "WaveMod in (2, 3, 5, 7)", part: condition}
 - no_effect: X_HalfWidth Y_HalfWidth Z_Depth NX NY NZ WaveTMax WaveDT WaveNDir
   text: Discretisation of OpenFAST's wave field. fowtio evaluates the kinematics at each member.
 - no_effect: WaveSeed({1,2}) WaveNDAmp
@@ -10,7 +17,8 @@ rows:
 - used: WtrDens WtrDpth
 - not_modelled: MSL2SWL
   neutral: [0, default]
-  text: Water depth, heave offset and mooring tension are those at mean sea level.
+  text: Without potential flow the floater rises with the water, but its wave loads and the depth
+    are those at mean sea level. With potential flow the level is ignored, and OpenFAST refuses it.
 
 # Waves
 - not_modelled: WaveMod
@@ -19,18 +27,19 @@ rows:
   text: These waves have no known spectrum, so the water is still. Give the sea state in a study.
 - {used: WaveMod, part: condition}
 - {used: WaveHs, when: "WaveMod in (1, 2, 3)", part: condition}
-- {used: WaveTp, when: "WaveMod in (1, 2)", part: condition}
+- {used: WaveTp, when: WaveMod == 2 or WaveMod == 1 and WaveHs, part: condition}
 - {used: WavePkShp, when: WaveMod == 2, part: condition}
-- {used: WvLowCOff WvHiCOff, when: "WaveMod in (2, 3, 5)", neutral: 0, part: condition}
+- {used: WvLowCOff WvHiCOff, when: "WaveMod in (2, 3, 5, 7)", neutral: 0, part: condition}
 - {used: WaveDir, when: "WaveMod in (1, 2, 3, 5)", neutral: 0, part: condition}
 - {used: WaveDirMod, when: "WaveMod in (2, 3)", part: condition}
-- {used: WaveDirSpread WaveDirRange, when: "WaveMod in (2, 3) and WaveDirMod == 1", part: condition}
+- {used: WaveDirSpread WaveDirRange, when: "WaveMod in (2, 3) and WaveDirMod == 1 and WaveNDir != 1", part: condition}
 - {used: WvKinFile GHWvFile, when: "WaveMod in (5, 7)", part: condition}
 - not_modelled: WaveStMod
   neutral: 0
   minor: PotMod == 1
   part: waves
-  text: Above still water, only the mean and slowly varying drag is included.
+  text: Above still water, the drag is included up to its slowly varying part, with the velocity at
+    still water. Inertia loads and sum frequencies are missing there.
 - not_modelled: WvDiffQTF WvSumQTF WvMnDrift
   neutral: false
   minor: PotMod == 1 or HasWAMIT
@@ -54,8 +63,4 @@ rows:
 - used: CurrMod
 - used: CurrSSV0 CurrSSDir CurrNSRef CurrNSV0 CurrNSDir CurrDIV CurrDIDir
   when: CurrMod == 1
-- not_modelled: WvCrntMod
-  when: CurrMod
-  neutral: 0
-  part: waves
-  text: The current changes neither the frequency nor the amplitude of the waves.
+- {used: WvCrntMod, text: It changes the kinematics at the members and the spectrum of the deck.}
