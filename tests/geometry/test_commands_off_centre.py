@@ -1,0 +1,74 @@
+"""Commands with an off-centre tower, a wind direction and locked platform motions."""
+
+import json
+from dataclasses import replace
+
+import numpy as np
+import pytest
+from deck_variants import OFF_CENTRE, VARIANTS, write_deck
+
+import fowtio
+from fowtio.analysis.assembly import as_assembly, check_study
+from fowtio.fmu.linear_model import linearise
+from model.hydro.coefficients import infinite_added_mass
+from model.structure.dampers import Damper
+
+OBLIQUE = {
+    "primary": "operating.fst",
+    "ed": OFF_CENTRE | {"NacYaw": 90},
+    "wind": {"PropagationDir": -90, "HWindSpeed": 9},
+}
+
+
+def test_locked_motions_have_their_initial_values_and_no_modes(tmp_path, cli):
+    path = write_deck(tmp_path, **VARIANTS["locked"])
+    data = json.loads(cli("run", path, "--json", "--no-figures", "-o", tmp_path / "out").out)
+    assert (data["mean_offset"]["surge"], data["mean_offset"]["heave"]) == (6, 0)
+    assert not [alert for alert in data["alerts"] if alert["severity"] == "error"]
+    modes = check_study(path).points[0].modes
+    assert set(modes.names) == {"sway", "roll", "pitch", "tower_fa1", "tower_ss1"}
+
+
+def test_hub_motion_from_recorded_channels(tmp_path):
+    """The wind is along y. The hub is 90 m above still water and 98 m above the reference point."""
+    assembly = check_study(write_deck(tmp_path, **OBLIQUE))
+    names = ["PtfmSurge", "PtfmSway", "PtfmRoll", "TTDspFA", "GenPwr"]
+    arms = assembly.points[0].hub_displacement(assembly.model.structure, names)
+    assert arms == pytest.approx(
+        [0, 1, -98, 0, 0], rel=0.02, abs=1e-9
+    )  # 25 m × 3° of heel is 1.3 m
+
+
+@pytest.mark.extended
+def test_fmu_ports_are_on_the_tower(tmp_path):
+    assembly = check_study(write_deck(tmp_path, **OBLIQUE))
+    (ports,) = linearise(assembly, inputs=("tower_force",), points={"top": (14.43, 25, 87.6)}).ports
+    force = dict(zip(ports.inputs, ports.force.T, strict=True))
+    assert force["tower_force_y"][:7] == pytest.approx([0, 1, 0, -87.6, 0, 14.43, 1])
+    assert force["point_top_y"] == pytest.approx(force["tower_force_y"])
+    rows = dict(zip(ports.outputs, ports.motion.reshape(len(ports.outputs), 3, -1), strict=True))
+    assert rows["heave_velocity"][1] == pytest.approx(rows["PtfmHeave"][0])
+
+
+def test_period_with_infinite_frequency_added_mass(tmp_path):
+    """Without radiation memory both periods are equal, also with a controller and a damper."""
+    model = fowtio.build(write_deck(tmp_path, "operating.fst", wind={"HWindSpeed": 13}))
+    damper = Damper(
+        name="tuned",
+        part="platform",
+        position=np.zeros(3),
+        axis=np.eye(3)[2:],
+        free_mass=[1e5],
+        stiffness=[1e6],
+        damping=[1e5],
+    )
+    hydro = model.hydro
+    constant = infinite_added_mass(hydro)
+    hydro = replace(
+        hydro,
+        added_mass=0 * hydro.added_mass + constant,
+        damping=0 * hydro.damping,
+        added_mass_zero=constant,
+    )
+    modes = as_assembly(replace(model, hydro=hydro, dampers=(damper,))).points[0].modes
+    assert modes.frequency_infinite == pytest.approx(modes.frequency, rel=1e-6)
