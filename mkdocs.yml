@@ -83,6 +83,7 @@ nav:
       - extending.md
   - Explanation:
       - Conventions: conventions.md
+      - Deck geometry and condition: deck_geometry.md
       - Theory: theory.md
       - Turbine: turbine.md
       - Turbine in operation: operation.md

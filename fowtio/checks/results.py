@@ -15,9 +15,11 @@ from fowtio.checks.registry import Finding, check
 from fowtio.report.quantities import dof_label, tension_channels
 from model.conventions import PLATFORM_DOFS, dof_unit
 from model.environment.sea import moments
+from model.loads.channels import channel_transfer
 from model.loads.extremes import exceedance, gaussian_amplitude, peak_factor, upcrossing_rate
 from model.loads.fatigue import stress_moments
 from model.loads.resultants import HEEL, OFFSET
+from model.loads.sections import relative_elevation
 from model.mooring.system import mooring_state
 from model.system.assemble import natural_modes
 from model.system.closed_loop import PASS_TOLERANCE
@@ -199,10 +201,12 @@ def _air_gap(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     if "heave" not in dofs:
         return
     excitation = response.excitation
-    gap = np.abs(1 - response.to_wave[:, :, dofs.index("heave")]) ** 2 * excitation.wave_spectrum
+    at_tower = relative_elevation(item.point.system, item.point.mean, model.reference_point[None])
+    transfer = channel_transfer(at_tower, response)[0, : len(excitation.heading)]
+    gap = np.abs(transfer) ** 2 * excitation.wave_spectrum
     m0, _, m2, _ = stress_moments(gap.sum(axis=0), excitation.omega)
     crest = float(np.sqrt(m0) * peak_factor(upcrossing_rate(m0, m2), item.settings.duration))
-    mean = float(item.point.mean.offset[dofs.index("heave")])
+    mean = -float(at_tower.mean[0])
     height, keel = (model.tower.base_height + mean, draft(model) - mean)
     case_name = item.case.name
     if crest > height > basin_scale(model):  # a lower base stands for the whole platform

@@ -107,10 +107,11 @@ StC_Z_DSP? StC_Z_PreLd? StC_X_PSP StC_X_NSP StC_Y_PSP StC_Y_NSP StC_Z_PSP? StC_Z
 StC_Y_M StC_Z_M? StC_Omni_M=StC_XY_M StC_X_K StC_Y_K StC_Z_K? StC_X_C StC_Y_C StC_Z_C?
 """
 
-_REPEATED = {  # InflowWind before OpenFAST 2.5 uses one name in several sections
+_REPEATED = {  # SubDyn, and InflowWind before OpenFAST 2.5, may use one name in several sections
     "filename": ("Filename_Uni", "FileName_BTS"),
     "refht": ("RefHt", "RefHt_Uni", "RefHt_Hawc"),
     "plexp": ("PLexp", "PLExp_Hawc"),
+    "npropsets": ("NPropSets", "NPropSetsRec"),
 }
 
 

@@ -9,6 +9,7 @@ from typing import NamedTuple
 
 import numpy as np
 
+from fowtio.deck.layouts import with_distinct_names
 from fowtio.deck.masses import joined
 from fowtio.errors import FormatError
 from fowtio.formats.format import Format
@@ -34,7 +35,7 @@ def read_subdyn(path: str | Path) -> RigidBody:
     FormatError
         Also for a substructure that is fixed to the seabed.
     """
-    deck = read_input(path)
+    deck = with_distinct_names(read_input(path))
     if deck.integer("NReact", 0) > 0:
         hint = "fowtio models floating turbines"
         raise FormatError(deck.path, deck.line("NReact"), "NReact 0", deck.text("NReact"), hint)

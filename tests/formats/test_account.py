@@ -164,7 +164,7 @@ def test_commands_show_the_alert(deck, cli, tmp_path, command):
     assert [a["severity"] for a in data["alerts"] if "Furling" in a["message"]] == ["warning"]
     if "--inputs" in command:
         states = {entry["name"]: entry["state"] for entry in data["inputs"]}
-        assert (states["PtfmMass"], states["TMax"], states["Furling"]) == STATES
+        assert (states["PtfmMass"], states["DT"], states["Furling"]) == STATES
 
 
 @pytest.mark.extended

@@ -1,6 +1,7 @@
 """Geometry and operating condition of changed decks against results of OpenFAST 5.0.0."""
 
 import json
+import re
 import shutil
 import subprocess
 from dataclasses import replace
@@ -90,9 +91,12 @@ def test_steady_wind(tmp_path, variant, channels):
     assert_means(solved(tmp_path, variant), variant, channels, 0.05)
 
 
-def test_subdyn_mass():
+@pytest.mark.parametrize("count", [r"\g<0>", "NPropSets"])
+def test_subdyn_mass(tmp_path, count):
     """M_G of `subdyn_driver SubDyn.dvr`, summed in single precision about another point."""
-    body = read_subdyn(REFERENCES.with_name("SubDyn.dat"))
+    text = REFERENCES.with_name("SubDyn.dat").read_text()
+    (tmp_path / "SubDyn.dat").write_text(re.sub("NPropSets(Cyl|Rec)", count, text))
+    body = read_subdyn(tmp_path / "SubDyn.dat")
     assert body.mass == pytest.approx(5.753290e5, rel=1e-6)
     inertia = [2.021765e7, 4.594102e5, 1.255108e6, 1.683788e7, 5.910442e6, 1.345098e7]
     assert body.inertia[np.triu_indices(3)] == pytest.approx(inertia, abs=1e-5 * max(inertia))

@@ -67,7 +67,7 @@ def test_period_with_infinite_frequency_added_mass(tmp_path):
     hydro = replace(
         hydro,
         added_mass=0 * hydro.added_mass + constant,
-        damping=0 * hydro.damping,
+        radiation_damping=0 * hydro.radiation_damping,
         added_mass_zero=constant,
     )
     modes = as_assembly(replace(model, hydro=hydro, dampers=(damper,))).points[0].modes
