@@ -138,7 +138,7 @@ def export_fmu(
         "deck": the controller that the deck names, if there is one, acts inside; "none": blade
         pitch and generator torque are inputs.
     points : mapping of str to (x, y, z), optional
-        Points where something is attached, from the platform reference point [m]: their motions
+        Points where something is attached, from the origin [m]: their motions
         become outputs, forces there become inputs.
     headings : sequence of float
         Of the waves that elevations from outside belong to [rad], by default that of the load case.

@@ -49,7 +49,7 @@ _CHANNELS = {
     "Azimuth": ("Rotor.Azimuth", "azimuth of blade 1"),
     "relative_wind": ("Wind.RelativeSpeed", "wind speed that a sensor on the hub measures"),
     "hub_wind": ("Wind.HubSpeed", "wind speed at the hub, turbulence included"),
-    "sea_elevation": ("Sea.Elevation", "elevation of the internal sea at the reference point"),
+    "sea_elevation": ("Sea.Elevation", "elevation of the internal sea at the origin"),
     "in_range": (
         "Status.InRange",
         "1: wind and motions lie in the range that the model was made for; 0: they do not",
@@ -64,7 +64,7 @@ _AXES = {
     "zz": "MomentZ",
 }
 _FORCES = {
-    "wave_force": ("Wave.", "wave force or moment about the platform reference point"),
+    "wave_force": ("Wave.", "wave force or moment about the origin"),
     "platform_force": (
         "Platform.External",
         "external force or moment at the platform reference point",
@@ -106,9 +106,9 @@ def si_unit(unit: str) -> str:
 def input_name(name: str) -> tuple[str, str]:
     """Name and description of an input of the system in the FMU."""
     if name == "elevation":
-        return "Wave.Elevation", "wave elevation at the reference point, earlier by Wave.TimeShift"
+        return "Wave.Elevation", "wave elevation at the origin, earlier by Wave.TimeShift"
     if name == "live_elevation":
-        text = "wave elevation at the reference point now; the force is estimated from its past"
+        text = "wave elevation at the origin now; the force is estimated from its past"
         return "Wave.LiveElevation", text
     if name.startswith("elevation_"):
         text = "wave elevation of another heading, earlier by Wave.TimeShift"

@@ -180,11 +180,7 @@ def _connections(d: Description) -> list[tuple[str, str, dict[str, str]]]:
     groups = [
         ("PlatformPoint", "platform reference point", platform),
         ("TowerTop", "tower top", top),
-        (
-            "WaveLoad",
-            "wave forces about the platform reference point",
-            {f: f"Wave.{f}" for f in forces},
-        ),
+        ("WaveLoad", "wave forces about the origin", {f: f"Wave.{f}" for f in forces}),
         ("Controller", "turbine controller", {n.replace(".", ""): n for n in controller}),
     ]
     for name in dict.fromkeys(n.split(".")[1] for n in sorted(known) if n.startswith("Point.")):

@@ -139,7 +139,7 @@ def _tracked_modes(
         for k, found, shapes in zip(left, values, vectors, strict=True):
             found, shapes = found[found.imag > _REAL], shapes[:, found.imag > _REAL]
             nearest = _assignment(
-                _mac(first, shapes, weight)
+                _mac(shape, shapes, weight)  # the latest shapes, so that close modes stay apart
                 - 0.01 * np.log(np.abs(found) / start[:, None]) ** 2  # decides between equals
             )[k]
             if nearest < 0:

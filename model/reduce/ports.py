@@ -18,12 +18,13 @@ import numpy as np
 from numpy.typing import NDArray
 
 from model.conventions import PLATFORM_DOFS, freeze, point_motion
-from model.dynamics.dofs import of_platform
+from model.dynamics.dofs import of_platform, reindex
 from model.loads.channels import MOTION_CHANNELS, LinearOutputs, join_outputs, make_outputs
 from model.loads.sections import anchor_tensions
 from model.mooring.system import MooringState, MooringSystem, mooring_state
 from model.reduce.state_space import StateSpace, mechanical_dofs
 from model.rotor.response import ROTOR_SIGNALS
+from model.structure.frame import Frame
 from model.structure.turbine import TurbineStructure, nacelle_motion, tower_motion
 from model.system.assemble import MeanPosition, System
 
@@ -242,7 +243,8 @@ def _inputs(
     if "rotor" in groups:
         out += _rotor_signals(system, mean, channels)
     if "platform_force" in groups:
-        out += _forces("platform_force", at_platform, np.zeros((6, len(none))))
+        motion = Frame(tuple(structure.reference_point)).motion(PLATFORM_DOFS, dofs)
+        out += _forces("platform_force", motion, np.zeros((6, len(none))))
     if "tower_force" in groups:
         motion = _tower_top(system, structure)[:, :q]
         out += _forces("tower_force", motion, _tower_base_load(channels, structure))
@@ -320,8 +322,8 @@ def _channels(
     known: LinearOutputs,
 ) -> list[LinearOutputs]:
     """Return the channels that co-simulation needs beside the standard ones."""
-    platform = [d for d in system.dofs if d in PLATFORM_DOFS]
-    motion = known.select([MOTION_CHANNELS[d][0] for d in platform]).position
+    platform, motions = PLATFORM_DOFS, tuple(MOTION_CHANNELS[d][0] for d in PLATFORM_DOFS)
+    motion = reindex(known.position, known.names, motions, 0)  # zero for locked motions
     angles = [d in PLATFORM_DOFS[3:] for d in platform]
 
     def channels(names, unit, rows, **more) -> LinearOutputs:

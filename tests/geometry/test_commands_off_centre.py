@@ -3,6 +3,7 @@
 import json
 from dataclasses import replace
 
+import fmpy
 import numpy as np
 import pytest
 from deck_variants import OFF_CENTRE, VARIANTS, write_deck
@@ -72,3 +73,14 @@ def test_period_with_infinite_frequency_added_mass(tmp_path):
     )
     modes = as_assembly(replace(model, hydro=hydro, dampers=(damper,))).points[0].modes
     assert modes.frequency_infinite == pytest.approx(modes.frequency, rel=1e-6)
+
+
+@pytest.mark.extended
+def test_fmu_with_locked_motions(tmp_path, cli):
+    cli("fmu", write_deck(tmp_path, ed=VARIANTS["locked"]["ed"]), "-o", tmp_path / "locked.fmu")
+    series = fmpy.simulate_fmu(
+        str(tmp_path / "locked.fmu"), stop_time=50.0, start_values={"Sea.Hs": 2.0}
+    )
+    assert series["Platform.Surge"] == pytest.approx(6.0)
+    assert not series["Platform.YawVelocity"].any()
+    assert 0 < series["Platform.Pitch"].std() < np.radians(1)

@@ -59,6 +59,13 @@ STRUCTURAL_CHANNELS = (
     *("TwrBsFxt", "TwrBsFyt", "TwrBsFzt", "TwrBsMxt", "TwrBsMyt", "TwrBsMzt"),
     *("YawBrMxp", "YawBrMyp", "YawBrMzp", "RootMxb1", "RootMyb1", "RotSpeed", "BldPitch1"),
 )
+_RELEASED = {  # values of ServoDyn that let the turbine of a parked deck operate
+    "TPCOn": "0",
+    "GenTiStr": "True",
+    "TimGenOn": "0",
+    "HSSBrMode": "0",
+    **dict.fromkeys(("TimGenOf", "TPitManS(1)", "TPitManS(2)", "TPitManS(3)"), "1E+6"),
+}
 _CHANNELS = {
     "EDFile": STRUCTURAL_CHANNELS,
     "AeroFile": ("RtAeroFxh", "RtAeroMxh"),
@@ -200,6 +207,8 @@ def _turbine(
         modules |= {"AeroFile": _NO_WAKE if run.case.parked else {}, "InflowFile": _wind(run, deck)}
     if deck.servodyn is not None:
         control = _no_control(pitch) if point.controlled is None else {}
+        if point.controlled is not None and deck.condition.state in ("parked", "idling"):
+            control = _RELEASED | ({"PCMode": "5"} if deck.has_controller else {})
         modules["ServoFile"] = control | {"YawNeut": _yaw(run.case)}
     return modules
 
