@@ -1,6 +1,7 @@
 """Commands with an off-centre tower, a wind direction and locked platform motions."""
 
 import json
+import os
 from dataclasses import replace
 
 import fmpy
@@ -84,3 +85,15 @@ def test_fmu_with_locked_motions(tmp_path, cli):
     assert series["Platform.Surge"] == pytest.approx(6.0)
     assert not series["Platform.YawVelocity"].any()
     assert 0 < series["Platform.Pitch"].std() < np.radians(1)
+
+
+@pytest.mark.extended
+@pytest.mark.skipif("FOWTIO_EXTERNAL" not in os.environ, reason="FOWTIO_EXTERNAL is not set")
+def test_modes_of_focal():
+    """The deck has dampers, and its controller brings the pitch mode close to that of yaw."""
+    modes = (
+        check_study(f"{os.environ['FOWTIO_EXTERNAL']}/focal_c4/deck/FOCAL_C4.fst").points[0].modes
+    )
+    assert modes.frequency_infinite == pytest.approx(modes.frequency, rel=0.2)  # added mass only
+    pitch, yaw = (modes.frequency[modes.names.index(name)] for name in ("pitch", "yaw"))
+    assert abs(pitch / yaw - 1) > 0.02  # two eigenvalues, not the same one twice

@@ -172,7 +172,9 @@ def _planned(assembly: Assembly, source: Source, case: LoadCase, seed: int, plan
         shear=shear_exponent(case, deck.shear),
         intensity=turbulence_intensity(case, assembly.model.options) if case.wind_speed else 0.0,
         keeps_waves=deck.sea is not None
-        and not (case.more_seas or case.current or differences(case.sea, deck.sea.sea)),
+        and case.current is None
+        and len(case.more_seas) == len(deck.sea.more_seas)
+        and not any(map(differences, case.seas, (deck.sea.sea, *deck.sea.more_seas))),
         keeps_turbine=own and has_wind and not case.wind_speed,
     )
 
