@@ -16,6 +16,7 @@ from fowtio.analysis.turbine.parked import ParkedTurbine
 from fowtio.analysis.turbine.turbulence import in_turbulence, with_gradients
 from fowtio.analysis.turbine_point import ControlledPoint, TurbinePoint
 from fowtio.analysis.wind import turbulent_wind
+from fowtio.deck.hydro import EXCITATION_OFF
 from fowtio.errors import CaseError, ModelError, OperatingPointError, Problem
 from fowtio.progress import log
 from fowtio.report.quantities import point_label
@@ -206,7 +207,8 @@ def _check_headings(model: Model, cases: Sequence[LoadCase]) -> None:
     hydro, path = model.hydro, model.source.study.path if model.source else None
     assert hydro.heading is not None  # ensured by Model
     seas = [(case, sea) for case in cases for sea in case.seas if sea.kind != "still"]
-    if seas and hydro.members is None and not np.asarray(hydro.excitation).any():
+    expected = hydro.members is None and EXCITATION_OFF not in hydro.notes
+    if seas and expected and not np.asarray(hydro.excitation).any():
         text = "the hydrodynamic coefficients hold no excitation (is the .3 file missing?)"
         raise CaseError([Problem(text, path)])
     low, high = np.degrees(hydro.heading[[0, -1]])

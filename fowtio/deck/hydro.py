@@ -25,6 +25,7 @@ from model.hydro.coefficients import (
 )
 from model.strip.inertia import inertia_elements
 
+EXCITATION_OFF = Note("the wave excitation is switched off, as in OpenFAST (ExctnMod 0)")
 _UNITS = {"density": "kg/m3", "gravity": "m/s2", "depth": "m"}
 SAME_WATER = 0.01  # of density, gravity and depth: coefficients are proportional to the first two
 
@@ -139,7 +140,7 @@ def _switched(deck: Deck, hydrodyn: HydroDyn, hydro: HydroCoefficients) -> Hydro
     if not off or read_input(deck.path).flag("Linearize", False):
         return hydro
     if hydrodyn.excitation_model == 0 and hydro.excitation is not None:
-        note = Note("the wave excitation is switched off, as in OpenFAST (ExctnMod 0)")
+        note = EXCITATION_OFF
         hydro = replace(hydro, excitation=0 * hydro.excitation, notes=(*hydro.notes, note))
     if hydrodyn.radiation_model == 0:
         note = Note("there is no radiation damping and the added mass is constant (RdtnMod 0)")

@@ -115,7 +115,7 @@ def radiation_of(path, table: np.ndarray, lines: np.ndarray, body: BodyChoice) -
     large = mass > 1e-3 * np.outer(root, root)
     large = large.any(axis=0) & (large.sum(axis=0) >= 0.5 * seen.sum(axis=0))
     out[:, ~seen & large] = np.nan
-    added, damping = _fill_symmetric(out, seen.any(axis=0))
+    added, damping = _fill_symmetric(out, seen.sum(axis=0))
     return WamitRadiation(period=period, added_mass=added, damping=damping)
 
 
