@@ -61,6 +61,7 @@ nav:
       - Studies of single files: single_files.md
       - Hulls and coefficients: hulls.md
       - Tower modes: tower.md
+      - Linearisation, MBC and Campbell diagram: linearise.md
       - Explore sea and wind: explore.md
       - Load cases and lifetime: load_cases.md
       - Site, fatigue and cost: site_and_fatigue.md

@@ -25,8 +25,12 @@ from fowtio.lifetime.contours.study import contour_study as contour_study
 from fowtio.lifetime.cost.study import cost_study as cost_study
 from fowtio.lifetime.fatigue.results import FatigueSettings as FatigueSettings
 from fowtio.lifetime.fatigue.study import fatigue_study as fatigue_study
+from fowtio.linearisation.linearise import linearise as linearise
+from fowtio.linearisation.mbc import mbc as mbc
 from fowtio.optimisation.run import optimise_study as optimise_study
 from fowtio.results.explorer.page import write_explorer as write_explorer
+from fowtio.results.report.campbell import Campbell as Campbell
+from fowtio.results.report.campbell import campbell as campbell
 from fowtio.results.report.run import write_results as write_results
 from fowtio.results.study_model import build as build
 from fowtio.results.study_results import StudyResults as StudyResults

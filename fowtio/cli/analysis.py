@@ -6,7 +6,16 @@ from typing import Annotated
 import typer
 
 from fowtio.atomic import output_folder
-from fowtio.cli.options import CASE, OUT, examples, folder_option, option, presented
+from fowtio.cli.options import (
+    CASE,
+    OUT,
+    WIND_SPEEDS,
+    examples,
+    folder_option,
+    number_list,
+    option,
+    presented,
+)
 from fowtio.report.document import Document, Rows, Verbatim
 
 app = typer.Typer()
@@ -62,21 +71,24 @@ def explore(
     return Document(summary=[Verbatim(str(page))], data={"page": page})
 
 
-@app.command(epilog=examples("modes my_study/oc4.fowt", "modes main.fst --wind-speed 12 --json"))
+@app.command(
+    epilog=examples("modes my_study/oc4.fowt", "modes main.fst --wind-speeds 0,4:24:2 -o campbell")
+)
 @presented
-def modes(
-    case: CASE,
-    wind_speed: Annotated[
-        float | None, option("wind speed [m/s]; default: those of the states")
-    ] = None,
-) -> Document:
-    """Natural periods, damping and shapes about the mean offset."""
+def modes(case: CASE, wind_speeds: WIND_SPEEDS = None, out: OUT = None) -> Document:
+    """Natural periods, damping and shapes about the mean offset.
+
+    With -o, a report with the Campbell diagram and a workbook are written.
+    """
     from fowtio.analysis.assembly import assemble_study
+    from fowtio.report.folder import write_document
     from fowtio.results.report.assembly import modes_document
     from fowtio.study.case import load
 
-    speeds = None if wind_speed is None else [wind_speed]
-    return modes_document(assemble_study(load(case), speeds=speeds))
+    speeds = number_list(wind_speeds)
+    if min(speeds, default=0) < 0:
+        raise typer.BadParameter("wind speeds must be zero or positive")
+    return write_document(modes_document(assemble_study(load(case), speeds=speeds or None)), out)
 
 
 @app.command(epilog=examples("history my_study/oc4.fowt --state storm --duration 3600"))

@@ -2,6 +2,7 @@
 
 from collections.abc import Callable
 from inspect import Signature, signature
+from math import floor
 from pathlib import Path
 from typing import Annotated
 
@@ -29,6 +30,30 @@ def option(text: str) -> typer.models.OptionInfo:
     return typer.Option(help=text)
 
 
+def number_list(text: str | None) -> list[float]:
+    """Return the numbers of an option such as "0,4:24:2"; a range includes its end."""
+    values: list[float] = []
+    for part in (text or "").replace(",", " ").split():
+        try:
+            numbers = [float(word) for word in part.split(":")]
+            first, last, step = [*numbers, *numbers, 1.0] if len(numbers) == 1 else numbers
+            count = floor((last - first) / step + 1e-9) + 1
+        except (ValueError, ArithmeticError):
+            count = 0
+        if count < 1:
+            raise typer.BadParameter(f"{part!r} is neither a number nor a range FIRST:LAST:STEP")
+        values += [round(first + k * step, 9) for k in range(count)]
+    return values
+
+
+WIND_SPEEDS = Annotated[
+    str | None,
+    typer.Option(
+        "--wind-speeds",
+        "--wind-speed",
+        help="wind speeds [m/s] such as 0,8,12 or 4:24:2; 0 is parked; default: of the load cases",
+    ),
+]
 CASE = Annotated[Path, typer.Argument(help="study file (.fowt) or OpenFAST primary file (.fst)")]
 OUT = Annotated[Path | None, folder_option("none, nothing is written")]
 JSON = Annotated[bool, typer.Option("--json", help="print one JSON document and nothing else")]

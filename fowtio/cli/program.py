@@ -10,7 +10,7 @@ from typing import Annotated
 import typer
 
 from fowtio import __version__
-from fowtio.cli import analysis, design, files, fmu, loads, validation
+from fowtio.cli import analysis, design, files, fmu, linearisation, loads, validation
 from fowtio.cli.options import EXIT_CHECK, EXIT_INPUT, EXIT_INTERRUPTED, EXIT_TERMINATED
 from fowtio.errors import CheckError, FowtioError
 from fowtio.report.terminal import accept_any_encoding
@@ -18,7 +18,7 @@ from fowtio.report.terminal import accept_any_encoding
 app = typer.Typer(
     name="fowtio", no_args_is_help=True, rich_markup_mode=None, pretty_exceptions_enable=False
 )
-for _module in (files, analysis, validation, loads, design, fmu):
+for _module in (files, analysis, linearisation, validation, loads, design, fmu):
     app.add_typer(_module.app)
 
 
@@ -77,7 +77,10 @@ def main() -> None:
 
 def _after_interruption(arguments: list[str]) -> str:
     """Return what an interrupted command leaves behind."""
-    if arguments[:1] in (["bem"], ["optimise"]) or arguments[:2] == ["database", "build"]:
+    if arguments[:1] in (["bem"], ["optimise"], ["linearise"]) or arguments[:2] == [
+        "database",
+        "build",
+    ]:
         return "the same command continues from what is finished"
     return "no incomplete files are left"
 

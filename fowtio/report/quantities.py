@@ -11,7 +11,6 @@ from numpy.typing import ArrayLike
 
 from model.aero.parked import Parked
 from model.loads.fatigue import BLADE_EXPONENT, STEEL_EXPONENT
-from model.rotor.response import ROTOR_DOFS
 
 CHANNEL_DOFS = {
     "PtfmSurge": "surge",
@@ -77,8 +76,8 @@ def dof_label(dof: str) -> str:
     tower = {"tower_fa": "Tower fore-aft ", "tower_ss": "Tower side-side "}
     if dof[:-1] in tower:
         return tower[dof[:-1]] + dof[-1]
-    dof = dof.replace("_", " ") if dof in ROTOR_DOFS else dof
-    return re.sub(r"^([a-z]+)(\d)_", r"\1 \2, ", dof).capitalize()  # flap1_sine: Flap 1, sine
+    dof = re.sub(r"^([a-z]+)(\d+)_", r"\1 \2, ", dof)  # flap1_sine: Flap 1, sine
+    return dof.replace("_", " ").capitalize()
 
 
 def channel_label(name: str) -> str:

@@ -2,8 +2,8 @@
 
 The blades' states, inputs and outputs of one kind are a group. At azimuth ψ their fixed-frame
 coordinates are q_b = a_0 + Σ (a_k cos k ψ_b + b_k sin k ψ_b), for an even number n of blades plus
-a_d (-1)^b, with ψ_b = ψ + 2π (b - 1) / n. For states x_R = T x_N follows A_N = T⁻¹ (A T - T'),
-which holds the terms of the rotor's acceleration too.
+a_d (-1)^b, with ψ_b = ψ + 2π (b - 1) / n. For states x_R = T x_N follows A_N = T⁻¹ (A T - T').
+The term of the rotor acceleration is omitted, because its mean over a revolution is zero.
 
 References
 ----------
@@ -14,16 +14,26 @@ AIAA 2008-1300, 2008. https://doi.org/10.2514/6.2008-1300
 from __future__ import annotations
 
 import re
-from collections import Counter
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from functools import lru_cache
-from typing import Any
 
 import numpy as np
 from numpy.typing import ArrayLike, NDArray
+from scipy.linalg import matrix_balance
 
-from model.linearisation.state_space import Linearisation
+from model.linearisation.state_space import RATE, Linearisation
+
+_BLADE_NUMBERS = (  # in order of precedence
+    r"^BD_?([1-9])\b",
+    r"(?i)blade(?: root)?[ _]?([1-9])",
+    r"(?<![A-Za-z])A?B([1-9])(?=[A-Z_])",  # B1N3Alpha, AB1N001Fx, B1Pitch, Q_B1F1
+    r"(?<=[A-Za-z])([1-9])(?=,|\s|$)",  # RootMyb1
+    r"\(([1-9])\)",
+)
+_CONDENSED = ("AD ", "MD ")  # modules whose states are no structural degrees of freedom
+_SIGNAL_FIELDS = ("names", "rotating", "point")
+_EQUAL_SPACING = 1e-3  # the files give the azimuth to 1e-4 rad
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -60,14 +70,7 @@ def blade_matrices(azimuth: ArrayLike, blades: int) -> tuple[NDArray, NDArray, N
     -------
     tuple of three (..., n, n) arrays
         T₁, its first and its second derivative.
-
-    Raises
-    ------
-    ValueError
-        For fewer than three blades.
     """
-    if blades < 3:
-        raise ValueError(f"multi-blade coordinates need three blades or more, not {blades}")
     psi = np.asarray(azimuth)[..., None] + 2 * np.pi * np.arange(blades) / blades
     none = np.zeros_like(psi)
     columns: list[tuple[NDArray, ...]] = [(none + 1, none, none)]
@@ -93,95 +96,95 @@ def blade_groups(names: Sequence[str], rotating: NDArray, blades: int) -> Groups
     ValueError
         A rotating signal has no counterpart on every other blade.
     """
-    kinds: dict[str, dict[int, int]] = {}
-    for index, (name, turns) in enumerate(zip(names, rotating, strict=True)):
-        if turns:
-            label, blade = _blade_of(name)
-            kinds.setdefault(label, {})[blade] = index
-    for label, members in kinds.items():
-        if sorted(members) != list(range(1, blades + 1)):
-            raise ValueError(
-                f"rotating signal {label!r} is there for blades {sorted(members)}, "
-                f"needs 1 to {blades}"
-            )
-    indices = np.array(
-        [[m[b] for b in range(1, blades + 1)] for m in kinds.values()], dtype=int
-    ).reshape(-1, blades)
-    return Groups(indices=indices, labels=tuple(kinds))
+    groups, single = _complete_groups(names, rotating, blades)
+    if single:
+        raise ValueError(
+            f"rotating signal {names[single[0]]!r} is not there for all blades, needs 1 to {blades}"
+        )
+    return groups
 
 
-def _fixed_frames(
-    records: Sequence[Linearisation], blades: int
-) -> tuple[dict[str, Any], dict[str, NDArray]]:
-    """Fields that change alike in records of the same signals, and the matrices (n, ...) of all."""
-    first = records[0]
-    a, b, c, d, point = (
-        np.stack([getattr(r, name) for r in records])
-        for name in ("A", "B", "C", "D", "state_point")
-    )
-    if not (
-        first.state_rotating.any() or first.input_rotating.any() or first.output_rotating.any()
-    ):
-        return {}, {"A": a, "B": b, "C": c, "D": d, "state_point": point}
-    keep = _whole_outputs(first, blades)
-    output_names = tuple(first.output_names[k] for k in keep)
-    one, slope, second = blade_matrices([r.azimuth for r in records], blades)
-    rate = np.array([r.rotor_speed for r in records])[:, None, None]
-    positions = (first.state_order == 2) & (first.state_rate == 0) & (first.state_rotating > 0)
-    velocities = (first.state_order == 2) & (first.state_rate > 0) & (first.state_rotating > 0)
-    lags = (first.state_order != 2) & (first.state_rotating > 0)
-    keys = [d or n for d, n in zip(first.state_dof, first.state_names, strict=True)]
-    q, v, x = (blade_groups(keys, flags, blades) for flags in (positions, velocities, lags))
-    if sorted(q.labels) != sorted(v.labels):
-        raise ValueError(f"{first.source}: rotating positions and velocities do not pair")
-    order = [v.labels.index(label) for label in q.labels]
-    turn, turned = np.zeros_like(a) + np.eye(a.shape[-1]), np.zeros_like(a)
-    for p, w in zip(q.indices, v.indices[order], strict=True):
-        turn[:, p[:, None], p], turn[:, w[:, None], w] = one, one
-        turn[:, w[:, None], p] = rate * slope
-        turned[:, p[:, None], p] = turned[:, w[:, None], w] = rate * slope
-        turned[:, w[:, None], p] = rate**2 * second
-    for p in x.indices:
-        turn[:, p[:, None], p], turned[:, p[:, None], p] = one, rate * slope
-    back, one_back = np.linalg.inv(turn), np.linalg.inv(one)
-    driven, measured, through = back @ b, c[:, keep] @ turn, d[:, keep]
-    for p in blade_groups(first.input_names, first.input_rotating, blades).indices:
-        driven[..., p], through[..., p] = driven[..., p] @ one, through[..., p] @ one
-    for p in blade_groups(output_names, first.output_rotating[keep], blades).indices:
-        measured[:, p], through[:, p] = one_back @ measured[:, p], one_back @ through[:, p]
-    shared = {
-        "state_dof": _renamed(first.state_dof, (q, v), blades),
-        "output_names": output_names,
-        "output_point": tuple(first.output_point[k] for k in keep),
-        "state_rotating": np.zeros(a.shape[-1]),
-        "input_rotating": np.zeros(b.shape[-1]),
-        "output_rotating": np.zeros(len(keep)),
-        "jacobians": {},
-    }
-    return shared, {
-        "A": back @ (a @ turn - turned),
-        "B": driven,
-        "C": measured,
-        "D": through,
-        "state_point": (back @ point[..., None])[..., 0],
-    }
+def _complete_groups(
+    names: Sequence[str], rotating: NDArray, blades: int
+) -> tuple[Groups, list[int]]:
+    """Return the complete groups, and the indices of the other rotating signals."""
+    kinds: dict[str, dict[int, list[int]]] = {}
+    for index in np.flatnonzero(rotating):
+        label, blade = _blade_of(names[index])
+        kinds.setdefault(label, {}).setdefault(blade, []).append(int(index))
+    found = [
+        (label, members)
+        for label, by_blade in kinds.items()  # a name may occur more than once
+        for members in zip(*(by_blade.get(b + 1, []) for b in range(blades)), strict=False)
+    ]
+    indices = np.array([members for _, members in found], dtype=int).reshape(-1, blades)
+    groups = Groups(indices=indices, labels=tuple(label for label, _ in found))
+    return groups, np.setdiff1d(np.flatnonzero(rotating), indices).tolist()
+
+
+def blade_count(record: Linearisation) -> int:
+    """Return the number of blades that the states and inputs name; 3 if they name none."""
+    names = np.array([*record.state_names, *record.input_names])
+    rotating = np.concatenate([record.state_rotating, record.input_rotating]) > 0
+    default = 2 if "teeter" in record.state_dof else 3
+    return max((_blade_of(name)[1] for name in names[rotating]), default=0) or default
+
+
+def state_keys(record: Linearisation) -> list[str]:
+    """Return a name for each state, which a displacement shares with its velocity."""
+    return [
+        dof or name.replace(RATE, "").rsplit(", ", 1)[0]
+        for dof, name in zip(record.state_dof, record.state_names, strict=True)
+    ]
+
+
+def state_pairs(record: Linearisation) -> tuple[list[int], list[int]]:
+    """Return the indices of the structural displacements, and of their velocities."""
+    keys = state_keys(record)
+    rates = {keys[k]: int(k) for k in np.flatnonzero(record.state_rate)}
+    positions = [k for k, key in enumerate(keys) if key in rates and not record.state_rate[k]]
+    positions = [k for k in positions if not keys[k].startswith(_CONDENSED)]
+    return positions, [rates[keys[k]] for k in positions]
+
+
+def azimuth_weights(azimuth: ArrayLike, blades: int) -> tuple[NDArray, float]:
+    """Return averaging weights (n,), and the fraction of the blade-passing harmonic that remains.
+
+    The weights are equal for equal spacing. Otherwise they are the least-squares weights that
+    cancel this harmonic, as far as non-negative weights can.
+    """
+    harmonic = np.exp(1j * blades * np.asarray(azimuth, dtype=float))
+    weights = np.ones(len(harmonic))
+    if abs(harmonic.mean()) > _EQUAL_SPACING:
+        conditions = np.array([weights, harmonic.real, harmonic.imag])
+        weights = np.linalg.lstsq(conditions, [1.0, 0.0, 0.0], rcond=0.1)[0].clip(0)
+    weights = weights / weights.sum()
+    return weights, float(abs(weights @ harmonic))
 
 
 def azimuth_average(records: Sequence[Linearisation], blades: int) -> Linearisation:
-    """Mean over azimuth of records in multi-blade coordinates.
+    """Return the mean of `multi_blade`; ValueError also for rotating signals of two blades."""
+    if blades < 3 and (records[0].state_rotating.any() or records[0].input_rotating.any()):
+        raise ValueError(f"multi-blade coordinates need three blades or more, not {blades}")
+    return multi_blade(records, blades)[0]
 
-    Blade DOFs are renamed: blade1_flap1 to flap1_collective and so on. An output that exists for
-    some blades only is left out.
 
-    Parameters
-    ----------
-    records : sequence of Linearisation
-        Of one run, at equally spaced azimuths.
+def multi_blade(records: Sequence[Linearisation], blades: int) -> tuple[Linearisation, NDArray]:
+    """Transform the records of one operating point, and average them over azimuth.
+
+    The degree of freedom blade1_flap1 becomes flap1_collective, and "ED RootMyb2, (kN-m)" becomes
+    "ED RootMyb# [cosine], (kN-m)". Inputs and outputs that only some blades have are left out.
+
+    Returns
+    -------
+    mean : Linearisation
+    periodic : (n, x, x) array
+        The transformed state matrix of each record.
 
     Raises
     ------
     ValueError
-        The records have different states, inputs or outputs, or rotating ones are incomplete.
+        The records have different signals, or a rotating state is missing for a blade.
     """
     first = records[0]
     for other in records[1:]:
@@ -191,45 +194,114 @@ def azimuth_average(records: Sequence[Linearisation], blades: int) -> Linearisat
                     f"{other.source} has other {kind[:-6]}s than {first.source}; "
                     "average files of one run only"
                 )
-    shared, frames = _fixed_frames(records, blades)
+    azimuth = [record.azimuth for record in records]
+    weights, one = azimuth_weights(azimuth, blades)[0], blade_matrices(azimuth, blades)[0]
+    states = blade_groups(first.state_names, first.state_rotating, blades)
+    inputs, u, input_fields = _signals(records, "input", one, weights)
+    outputs, y, output_fields = _signals(records, "output", one, weights)
+    a, b, c, d, point = (
+        np.stack([getattr(r, name) for r in records]) for name in (*"ABCD", "state_point")
+    )
+    turn, turned = _state_transformation(records, states)
+    back, one_back = np.linalg.inv(turn), np.linalg.inv(one)
+    a, b, c = back @ (a @ turn - turned), back @ b, c @ turn
+    for p in inputs.indices:
+        b[..., p], d[..., p] = b[..., p] @ one, d[..., p] @ one
+    for p in outputs.indices:
+        c[:, p], d[:, p] = one_back @ c[:, p], one_back @ d[:, p]
+    frames = {"A": a, "B": b[..., u], "C": c[:, y], "D": d[:, y][..., u]}
+    frames["state_point"] = (back @ point[..., None])[..., 0]
+    means = {name: np.tensordot(weights, values, 1) for name, values in frames.items()}
     return replace(
         first,
-        **shared,
-        **{name: values.mean(axis=0) for name, values in frames.items()},
+        **(means | input_fields | output_fields),
+        state_names=_renamed(first.state_names, states),
+        state_dof=_renamed_dofs(first.state_dof, states),
+        state_rotating=np.zeros(len(first.A)),
         rotor_speed=float(np.mean([r.rotor_speed for r in records])),
+        jacobians={},
+    ), a
+
+
+def _state_transformation(
+    records: Sequence[Linearisation], states: Groups
+) -> tuple[NDArray, NDArray]:
+    """Return T and its time derivative (n, x, x)."""
+    one, slope, second = blade_matrices([r.azimuth for r in records], states.indices.shape[1])
+    rate = np.array([r.rotor_speed for r in records])[:, None, None]
+    turn = np.tile(np.eye(len(records[0].A)), (len(records), 1, 1))
+    turned, velocity = np.zeros_like(turn), dict(zip(*state_pairs(records[0]), strict=True))
+    for p in states.indices:
+        turn[:, p[:, None], p], turned[:, p[:, None], p] = one, rate * slope
+        if p[0] in velocity:
+            w = np.array([velocity[k] for k in p])[:, None]
+            turn[:, w, p], turned[:, w, p] = rate * slope, rate**2 * second
+    return turn, turned
+
+
+def _signals(
+    records: Sequence[Linearisation], kind: str, one: NDArray, weights: NDArray
+) -> tuple[Groups, NDArray, dict]:
+    """Return the groups, the kept indices and the averaged fields of the inputs or outputs."""
+    names, rotating, own = (getattr(records[0], f"{kind}_{f}") for f in _SIGNAL_FIELDS)
+    groups, single = _complete_groups(names, rotating, one.shape[-1])
+    keep, renamed = np.delete(np.arange(len(names)), single), _renamed(names, groups)
+    given = [getattr(record, f"{kind}_point") for record in records]
+    points = np.array([[np.nan if isinstance(v, tuple) else v for v in row] for row in given])
+    points[:, groups.indices] = points[:, groups.indices] @ np.linalg.inv(one).swapaxes(1, 2)
+    mean = weights @ points
+    values = (
+        tuple(renamed[k] for k in keep),
+        np.zeros(len(keep)),
+        tuple(own[k] if np.isnan(mean[k]) else float(mean[k]) for k in keep),
     )
+    return groups, keep, {f"{kind}_{f}": v for f, v in zip(_SIGNAL_FIELDS, values, strict=True)}
 
 
-def _whole_outputs(record: Linearisation, blades: int) -> list[int]:
-    """Indices of the outputs without the rotating ones that only some blades have."""
-    labels = [
-        _blade_of(n)[0] if r else ""
-        for n, r in zip(record.output_names, record.output_rotating, strict=True)
-    ]
-    count = Counter(labels)
-    return [k for k, label in enumerate(labels) if label == "" or count[label] == blades]
+def periodicity(matrices: NDArray) -> float:
+    """Return the RMS variation of state matrices (n, x, x) relative to their mean.
+
+    The Frobenius norm is taken after balancing, so that the units of the states hardly matter.
+    """
+    mean = matrices.mean(axis=0)
+    scale = matrix_balance(np.abs(matrices).mean(axis=0), permute=False, separate=True)[1][0]
+    variation, size = (np.linalg.norm(m * scale / scale[:, None]) for m in (matrices.std(0), mean))
+    return float(variation / size) if size else 0.0
 
 
-@lru_cache(maxsize=4096)  # the records of a run have the same signals
+def quasi_static(record: Linearisation) -> Linearisation:
+    """Return a record with the states of AeroDyn and MoorDyn statically condensed."""
+    lags = [k for k, name in enumerate(record.state_names) if name.startswith(_CONDENSED)]
+    if not lags:
+        return record
+    gain = record.A[:, lags] @ np.linalg.pinv(record.A[np.ix_(lags, lags)])
+    gain[lags] = 0.0
+    return replace(record, A=record.A - gain @ record.A[lags], B=record.B - gain @ record.B[lags])
+
+
+@lru_cache(maxsize=16384)  # the records of a run have the same signals
 def _blade_of(name: str) -> tuple[str, int]:
-    """Signal's name without its blade number, and the number; ValueError when it names no blade."""
-    match = re.search(r"(?i)blade(?: root)?[ _]?(\d)", name) or re.search(
-        r"(?<=[A-Za-z])([1-9])(?=(?:,|\s|$))", name
-    )
-    match = (
-        match or re.search(r"(?<![A-Za-z])B([1-9])(?=N\d)", name) or re.search(r"\(([1-9])\)", name)
-    )
-    if match is None:
-        raise ValueError(f"rotating signal {name!r} names no blade")
-    return name[: match.start(1)] + "#" + name[match.end(1) :], int(match[1])
+    """Return a name with # for its blade number, and this number; 0 if it names no blade."""
+    name = re.sub(r" \(internal DOF index = \S+\)", "", name)
+    for pattern in _BLADE_NUMBERS:
+        if match := re.search(pattern, name):
+            return name[: match.start(1)] + "#" + name[match.end(1) :], int(match[1])
+    return name, 0
 
 
-def _renamed(dofs: tuple[str, ...], groups: tuple[Groups, Groups], blades: int) -> tuple[str, ...]:
-    """Degrees of freedom with those of the blades replaced by their fixed-frame coordinates."""
+def _renamed(names: Sequence[str], groups: Groups) -> tuple[str, ...]:
+    """Return the names with the coordinate of each group member before its unit."""
+    out = list(names)
+    for label, indices in zip(groups.labels, groups.indices, strict=True):
+        text, *unit = label.rsplit(", ", 1)
+        for index, coordinate in zip(indices, coordinate_labels(len(indices)), strict=True):
+            out[index] = ", ".join([f"{text} [{coordinate}]", *unit])
+    return tuple(out)
+
+
+def _renamed_dofs(dofs: Sequence[str], groups: Groups) -> tuple[str, ...]:
     out = list(dofs)
-    for group in groups:
-        for label, indices in zip(group.labels, group.indices, strict=True):
-            kind = label.split("_", 1)[-1]
-            for index, coordinate in zip(indices, coordinate_labels(blades), strict=True):
-                out[index] = f"{kind}_{coordinate}"
+    for indices in groups.indices:
+        for index, coordinate in zip(indices, coordinate_labels(len(indices)), strict=True):
+            out[index] = dofs[index] and f"{dofs[index].split('_', 1)[-1]}_{coordinate}"
     return tuple(out)

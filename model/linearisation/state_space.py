@@ -9,6 +9,8 @@ import numpy as np
 from model.conventions import freeze
 from model.describe import brief_repr
 
+RATE = "First time derivative of "  # precedes the name of a displacement in that of its velocity
+
 
 @dataclass(frozen=True, eq=False, kw_only=True)
 class Linearisation:

@@ -16,7 +16,7 @@ from numpy.typing import ArrayLike, NDArray
 from model.conventions import PLATFORM_DOFS, freeze, rotation
 from model.dynamics.dofs import platform_rotation
 from model.dynamics.force import ConstantMatrices, widen
-from model.linearisation.mbc import azimuth_average
+from model.linearisation.mbc import azimuth_average, quasi_static
 from model.linearisation.state_space import Linearisation
 from model.structure.flexible import ROTATION_STEP
 from model.structure.tower import TOWER_MODES
@@ -244,7 +244,7 @@ def second_order(
     ValueError
         If the records are of different runs, or lack loads that give the mass matrix.
     """
-    record = azimuth_average(records, blades)
+    record = quasi_static(azimuth_average(records, blades))
     dofs, indices, rates = _fixed_dofs(record)
     mass = np.linalg.inv(_inverse_mass(record, np.asarray(tower_top, dtype=float)))
     if all(d in PLATFORM_DOFS + TOWER_MODES for d in dofs):

@@ -137,14 +137,14 @@ def test_linearisations_correct_a_wrong_rotor_table(operating, linearised):
             assert own.torque_pitch == pytest.approx(expected.torque_pitch, rel=0.02)
 
 
-def test_linearisations_with_a_free_generator_run_with_the_controller(recorded, linearised):
-    """The closed loop of OpenFAST's linearisations and that of AeroDyn's blades, both without drag
-    of the tower.
+def test_linearisations_with_a_free_generator_run_with_the_controller(operating, linearised):
+    """The closed loop of OpenFAST's linearisations and that of AeroDyn's blades, both with the
+    tower drag of the study's deck.
     """
-    state = recorded.cases[1]
+    state = operating.cases[1]
     model = assemble_study(linearised, cases=[state])
     assert "3 linearisations" in model.points[0].controlled.note
-    ours, theirs = (solve_cases(m, [state])[0] for m in (model, recorded))
+    ours, theirs = (solve_cases(m, [state])[0] for m in (model, operating))
     # the blade-element model is within 1.3 % of OpenFAST
     assert ours.statistics.std == pytest.approx(theirs.statistics.std, rel=0.02)
 

@@ -22,6 +22,7 @@ from fowtio import atomic
 COMMANDS = {
     "run": "run {study} --no-figures -o {out}",
     "history": "history {study} --duration 100 -o {out}",
+    "mbc": "mbc {oc4}/linearisation/free_generator --no-figures -o {out}",
     "tower": "tower {oc4}/input/oc4.fst -o {out}",
     "init": "init {out}",
     "init of a deck": "init {out} --deck {oc4}/input/oc4.fst",

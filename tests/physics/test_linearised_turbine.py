@@ -150,7 +150,7 @@ def test_records_of_two_runs_do_not_mix():
 
 def test_rotating_states_without_a_blade():
     """A rotating state must name its blade, or multi-blade coordinates cannot be formed."""
-    with pytest.raises(ValueError, match="rotating signal 'surge' names no blade"):
+    with pytest.raises(ValueError, match="rotating signal 'x7' is not there for all blades"):
         second_order([record(*matrices(1), state_rotating=np.repeat([0.0, 1.0], 7))], TOP)
 
 

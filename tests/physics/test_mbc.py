@@ -2,11 +2,23 @@
 inputs and outputs.
 """
 
+from dataclasses import replace
+
 import numpy as np
 import pytest
 
-from model.linearisation.mbc import azimuth_average, blade_groups, blade_matrices, coordinate_labels
-from model.linearisation.state_space import Linearisation
+from model.linearisation.mbc import (
+    azimuth_average,
+    blade_count,
+    blade_groups,
+    blade_matrices,
+    coordinate_labels,
+    multi_blade,
+    periodicity,
+    quasi_static,
+)
+from model.linearisation.modes import NamedModes, state_space_modes, track
+from model.linearisation.state_space import RATE, Linearisation
 
 
 def rotor(
@@ -140,9 +152,90 @@ def test_incomplete_groups_are_refused():
     with pytest.raises(ValueError, match="needs 1 to 3"):
         blade_groups(["blade1_flap1", "blade2_flap1"], np.ones(2), 3)
     with pytest.raises(ValueError, match="three blades or more"):
-        blade_matrices(0.0, 2)
+        azimuth_average([rotor(0.0, 2, 1.0)], 2)
 
 
 def test_files_of_different_runs_are_not_averaged():
     with pytest.raises(ValueError, match="files of one run only"):
         azimuth_average([rotor(0.0, 3, 1.0), rotor(0.0, 4, 1.0)], 3)
+
+
+@pytest.mark.parametrize(
+    "name",
+    [
+        "BD_{} RootFxr, (N)",
+        "BD_{} N1TDxr, (m)",
+        "BD_{} finite element node 2 (element order = 5) translational displacement in X, m",
+        "AD AB{}N001Alpha, (deg)",
+        "AD B{}N3Cl, (-)",
+        "AD x4 blade {}, node 2, -",
+        "ED Q_B{}F1, (m)",
+        "ED Spn2MLxb{}, (kN-m)",
+        "SrvD BlPitchCom({}), rad",
+    ],
+)
+def test_blade_number_in_the_names_of_each_module(name):
+    groups = blade_groups([name.format(k) for k in (2, 3, 1)], np.ones(3), 3)
+    assert groups.indices.tolist() == [[2, 0, 1]]
+
+
+def test_uneven_azimuths_cancel_the_blade_passing_harmonic():
+    """The stiffness is 36 + 9 cos(3ψ - 1), and most azimuths are near its maximum."""
+    azimuths = np.radians([0, 10, 20, 30, 55, 90])
+    records = [rotor(psi, 3, 1.0, np.sqrt(36 + 9 * np.cos(3 * psi - 1))) for psi in azimuths]
+    assert azimuth_average(records, 3).A[3, 0] == pytest.approx(-36, rel=1e-12)  # rounding
+
+
+def test_remaining_periodicity():
+    """A stiffness variation of 2 % changes the collective frequency by 1 %."""
+    azimuths = np.arange(4) * np.pi / 2
+    records = [rotor(psi, 3, 1.0, 6 * np.sqrt(1 + 0.02 * np.cos(3 * psi)), 0) for psi in azimuths]
+    modes, variation = state_space_modes(*multi_blade(records, 3))
+    assert variation[modes.names.index("flap1_collective")] == pytest.approx(0.01)
+    assert periodicity(np.array([np.eye(2) * 0.9, np.eye(2) * 1.1])) == pytest.approx(0.1)
+
+
+@pytest.mark.parametrize("rate", [1.3, -1.3])
+def test_backward_whirl_is_the_slower_one(rate):
+    modes, _ = state_space_modes(*multi_blade([rotor(0.4, 3, rate)], 3))
+    assert modes.names == ("flap1_backward_whirl", "flap1_collective", "flap1_forward_whirl")
+
+
+def test_two_blades_have_a_collective_and_a_differential_mode():
+    record = rotor(0.4, 2, 1.0)
+    modes, _ = state_space_modes(*multi_blade([record], blade_count(record)))
+    assert set(modes.names) == {"flap1_collective", "flap1_differential"}
+
+
+@pytest.mark.parametrize("unit", [1.0, 1e4])
+def test_crossing_modes_are_tracked_by_shape_in_any_units(unit):
+    """Both the order of the frequencies and the names are misleading at the last point."""
+    shape = np.array([[1.0, 0.5], [-0.5 * unit, unit]])
+    points = [
+        NamedModes(
+            names=("a", "b"),
+            frequency=np.array([1.0, 1.1]),
+            damping_ratio=np.zeros(2),
+            dofs=("x", "y"),
+            shape=each,
+            left=np.linalg.inv(each).T,
+        )
+        for each in (shape, shape, shape[:, ::-1])
+    ]
+    names, index, mac = track(points)
+    assert dict(zip(names, index.tolist(), strict=True)) == {"a": [0, 0, 1], "b": [1, 1, 0]}
+    assert mac[:, 1:] == pytest.approx(1.0)
+
+
+@pytest.mark.parametrize("module", ["AD", "MD"])
+def test_states_of_aerodyn_and_moordyn_are_condensed(module):
+    """Two springs of 3 and 6 in series have the stiffness 2; their joint is no structural mode."""
+    names = ("ED x, m", f"{module} z, m")
+    record = replace(
+        rotor(0.0, 2, 0.0),
+        A=[[0, 0, 1, 0], [0, 0, 0, 1], [-3, 3, 0, 0], [300, -900, 0, -1]],
+        state_names=(*names, *(name.replace(" ", f" {RATE}", 1) for name in names)),
+        state_dof=("surge", "") * 2,
+    )
+    assert quasi_static(record).A[2, 0] == pytest.approx(-2)
+    assert state_space_modes(record, record.A[None])[0].names == ("surge",)

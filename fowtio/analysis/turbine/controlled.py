@@ -112,7 +112,7 @@ class ControlledTurbine:
             performance = self._performance(model, speed)
             point = scheduled_turbine(model, model.controller, performance, inertia, speed)
         tower = model.aerodynamics.tower if model.aerodynamics else None
-        if tower is None or self.linearised:  # the thrust of linearisations includes tower drag
+        if tower is None:
             return point
         matrices = with_tower_drag(point.matrices, model.structure, tower, model.air_density)
         return replace(point, matrices=matrices)

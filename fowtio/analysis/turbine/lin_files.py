@@ -11,8 +11,7 @@ import numpy as np
 
 from fowtio.alerts import WARNING, Alert
 from fowtio.errors import FormatError, ModelError
-from fowtio.formats.openfast.fast7 import read_fast7_lin
-from fowtio.formats.openfast.linearisation import read_linearisation
+from fowtio.formats.openfast.fast7 import read_records
 from fowtio.study.case import LinearisationEntry
 from model.linearisation.load_inputs import LoadInputs, output_index
 from model.linearisation.state_space import Linearisation
@@ -82,10 +81,7 @@ def entry_records(entry: LinearisationEntry) -> list[Linearisation]:
     FormatError
         The files have BeamDyn's blades, another wind speed or several rotor speeds.
     """
-    if _is_fast7(entry.files[0]):
-        records = [record for path in entry.files for record in read_fast7_lin(path)]
-    else:
-        records = [read_linearisation(path) for path in entry.files]
+    records = [record for path in entry.files for record in read_records(path)]
     first = records[0]
     if any(name.startswith("BeamDyn") for name in first.modules):
         hint = "Linearise with CompElast 1"
@@ -112,11 +108,6 @@ def entry_records(entry: LinearisationEntry) -> list[Linearisation]:
                 hint="LinFiles must match the files of one operating point only",
             )
     return records
-
-
-def _is_fast7(path: Path) -> bool:
-    with path.open("rb") as file:
-        return b"Linearized model:" not in file.read(1000)
 
 
 def written_mass(record: Linearisation) -> np.ndarray | None:

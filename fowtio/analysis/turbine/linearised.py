@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import replace
+from pathlib import Path
 
 import numpy as np
 
@@ -20,12 +21,14 @@ from fowtio.analysis.turbine.lin_files import (
 from fowtio.analysis.turbine.subtracted_parts import has_ballast, subtracted_parts
 from fowtio.analysis.turbine.tabulated import with_structure
 from fowtio.analysis.turbine_point import TurbinePoint
+from fowtio.deck.aerodyn import read_aerodynamics
 from fowtio.deck.deck import Deck, read_deck
 from fowtio.deck.turbine.blade import flexible_structure
 from fowtio.deck.turbine.elastodyn import ElastoDyn
 from fowtio.errors import FormatError, ModelError
 from fowtio.formats.openfast.input import read_input
 from fowtio.study.case import LinearisationEntry
+from model.aero.parked import with_tower_drag
 from model.aero.performance import RotorDerivatives, rotor_frame
 from model.conventions import PLATFORM_DOFS, platform_indices
 from model.dynamics.force import ConstantMatrices, widen
@@ -148,13 +151,26 @@ def linearised_rotor(entry: LinearisationEntry, deck: Deck) -> RotorDerivatives:
     turbine = turbine_of_linearisation(linearised, parts, source=span(entry.files))
     modes = [d for d in turbine.dofs if d in TOWER_MODES]
     bent = [turbine.point[turbine.dofs.index(d)] for d in modes]
+    turbine = replace(turbine, wind_speed=entry.wind_speed)
+    if lin_deck.blades is not None and (tower := read_aerodynamics(lin_deck).tower) is not None:
+        turbine = with_tower_drag(turbine, structure, tower, -lin_deck.air_density)  # subtracts it
     return linearised_rotor_point(
-        replace(turbine, wind_speed=entry.wind_speed),
+        turbine,
         linearised.pitch_force,
         rotor_frame(structure, modes, bent).axis,
         pitch=blade_pitch(record, lin_deck.elastodyn.blade_pitch),
         torque=float(torque) * torque_ratio,
     )
+
+
+def deck_second_order(records: Sequence[Linearisation], path: Path) -> SecondOrder:
+    """Return M, B and K of all that was linearised, with the mass of the deck that made the files.
+
+    Raises FormatError or ValueError if the deck does not match the files or gives no mass.
+    """
+    files, speed = tuple(Path(r.source) for r in records), records[0].wind_speed or 0.0
+    entry = LinearisationEntry(wind_speed=speed, files=files, deck=path, mass="deck")
+    return _in_second_order(entry, *_checked_records(entry, read_deck(path))[:3])[0]
 
 
 def _checked_records(

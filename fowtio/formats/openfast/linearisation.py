@@ -16,7 +16,7 @@ import numpy as np
 from fowtio.errors import FormatError
 from fowtio.formats.format import Format, head_lines
 from fowtio.formats.text import fixed_width_table, number, number_table, numbers, read_lines
-from model.linearisation.state_space import Linearisation
+from model.linearisation.state_space import RATE, Linearisation
 
 _COUNTS = {
     "states": "Number of continuous states:",
@@ -60,7 +60,6 @@ _DOF_NAMES = {
     "DOF_TFrl": "tail_furl",
 }
 _BLADE_NAMES = {"DOF_BF": "flap", "DOF_BE": "edge"}
-_RATE = "First time derivative of "
 _ROW = re.compile(r"^\s*(\d+)\s+(.*?)\s+([TF])\s+(.*)$")
 _ABBREVIATION = re.compile(r"^[A-Z][A-Za-z]{1,5}(_\d+)? (?=[A-Z0-9])")
 
@@ -118,7 +117,7 @@ def read_linearisation(path: str | Path) -> Linearisation:
         output_rotating=np.array(outputs[2]),
         state_order=np.array(_orders(path, states)),
         state_dof=tuple(state_dof(name) for name in states[0]),
-        state_rate=np.array([_RATE in name for name in states[0]]),
+        state_rate=np.array([RATE in name for name in states[0]]),
         state_derivative=_derivatives(path, lines, counts["states"]),
         azimuth=_header(path, lines, "Azimuth:"),
         rotor_speed=_header(path, lines, "Rotor Speed:"),
@@ -293,8 +292,8 @@ def _orders(path: Path, states: tuple) -> list[int]:
             raise FormatError(path, expected="a derivative order 1 or 2 for each state", found=bad)
         return [int(order) for order in orders]
     plain = [_ABBREVIATION.sub("", name.split(",")[0]) for name in names]
-    rates = {name.replace(_RATE, "") for name in plain if _RATE in name}
-    return [2 if name.replace(_RATE, "") in rates else 1 for name in plain]
+    rates = {name.replace(RATE, "") for name in plain if RATE in name}
+    return [2 if name.replace(RATE, "") in rates else 1 for name in plain]
 
 
 def _matrices(path: Path, lines: list[str]) -> dict[str, np.ndarray]:

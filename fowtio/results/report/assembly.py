@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any
 
@@ -16,9 +16,10 @@ from fowtio.checks import assembly_alerts, second_order_sources
 from fowtio.checks.inputs import applied_account
 from fowtio.deck.account.entries import UNKNOWN, UNREAD, Entry
 from fowtio.deck.account.rules import NO_EFFECT, NOT_MODELLED, USED
-from fowtio.report.document import Block, Bullets, Document, Rows
+from fowtio.report.document import Block, Bullets, Cover, Document, Rows, Section
 from fowtio.results import tables
 from fowtio.results.inputs import input_files, origin
+from fowtio.results.report.campbell import assembly_campbell, campbell_drawing, campbell_section
 from model.describe import quantity
 from model.dynamics.force import ConstantMatrices
 from model.hydro.morison import added_mass_of
@@ -56,7 +57,16 @@ def modes_document(assembly: Assembly) -> Document:
         "notes": [note],
     }
     summary = [tables.natural_periods(assembly), tables.published_periods(assembly)]
-    return _model_document(assembly, "", summary, data)
+    diagram, path = assembly_campbell(assembly), study_path(assembly)
+    return replace(
+        _model_document(assembly, "", summary, data | {"campbell": diagram}),
+        name="modes",
+        title=origin(assembly.model)["title"],
+        cover=Cover(kind="Natural modes", origin=path.name if path else "Python model"),
+        sections=[campbell_section(diagram), Section("Natural periods", summary)],
+        sheets=[("Campbell", diagram.tables()), ("Natural periods", summary)],
+        drawings=lambda: [campbell_drawing(diagram)],
+    )
 
 
 def check_document(assembly: Assembly, inputs: bool = False) -> Document:

@@ -115,7 +115,7 @@ def run_openfast(
 def _listing(summary: InputSummary) -> list[Block]:
     """Return the changes, one line per file, and the libraries."""
     changes = summary.changes.items()
-    rows = [Rows(f"Changes to the deck: {scope}", list(_by_file(c))) for scope, c in changes]
+    rows = [Rows(f"Changes to the deck: {scope}", list(changes_by_file(c))) for scope, c in changes]
     return [*rows, Bullets("Native libraries that OpenFAST will load", _libraries(summary))]
 
 
@@ -179,7 +179,7 @@ def _libraries(summary: InputSummary) -> list[str]:
     return [str(library) for library in summary.libraries] or ["none"]
 
 
-def _by_file(changes: Sequence[Change]) -> Iterator[tuple[str, str]]:
+def changes_by_file(changes: Sequence[Change]) -> Iterator[tuple[str, str]]:
     """Yield the kind of change and the text for each file, changed values first."""
     for kind, text in {
         "changed": lambda c: None not in (c.old, c.new) and f"{c.name} {c.old} → {c.new}",

@@ -1,0 +1,114 @@
+"""Commands that make and evaluate OpenFAST linearisations."""
+
+from math import pi, radians
+from pathlib import Path
+from typing import Annotated, Literal
+
+import typer
+
+from fowtio.atomic import output_folder
+from fowtio.cli.options import (
+    CASE,
+    WIND_SPEEDS,
+    examples,
+    folder_option,
+    number_list,
+    option,
+    presented,
+)
+from fowtio.report.document import Document
+
+app = typer.Typer()
+
+
+@app.command(
+    epilog=examples(
+        "linearise main.fst --wind-speeds 0,4:24:2 -o lin --jobs 4",
+        "linearise main.fst --wind-speeds 0,8,12,18 --system turbine --fixed-speed",
+        "linearise main.fst --wind-speeds 12 --set UA_Mod=4 --set LinInputs=2",
+    )
+)
+@presented
+def linearise(
+    case: CASE,
+    out: Annotated[Path | None, folder_option("results/NAME_lin")] = None,
+    wind_speeds: WIND_SPEEDS = None,
+    azimuths: Annotated[
+        int, typer.Option(min=2, help="per revolution; for three equal blades, 4 equal 12")
+    ] = 4,
+    system: Annotated[
+        Literal["whole", "turbine", "clamped"],
+        option("the floating system, the turbine alone on springs, or on a fixed base"),
+    ] = "whole",
+    fixed_speed: Annotated[
+        bool, typer.Option("--fixed-speed", help="switch the generator degree of freedom off")
+    ] = False,
+    rotor_speeds: Annotated[
+        str | None, option("rotor speed at each wind speed [rpm]; default: of the controller")
+    ] = None,
+    pitches: Annotated[str | None, option("blade pitch at each wind speed [deg]")] = None,
+    settings: Annotated[
+        list[str] | None,
+        typer.Option("--set", help="NAME=VALUE of an OpenFAST input, also several times"),
+    ] = None,
+    jobs: Annotated[int, typer.Option(min=1, help="wind speeds at a time")] = 2,
+    program: Annotated[
+        Path | None, option("OpenFAST 5; default: on PATH, or of make openfast")
+    ] = None,
+) -> Document:
+    """Trim and linearise a deck with OpenFAST.
+
+    Writes the .lin files of each wind speed, a study that uses them, and a report of all changes to
+    the deck. Completed wind speeds are kept when the command is repeated. Exit status 3: a trim
+    did not converge.
+    """
+    from fowtio.linearisation.linearise import linearise
+    from fowtio.linearisation.report import linearise_document
+    from fowtio.report.folder import write_document
+
+    overrides = dict(text.partition("=")[::2] for text in settings or ())
+    if not all(overrides.values()):
+        raise typer.BadParameter("expected NAME=VALUE", param_hint="--set")
+    folder = output_folder(out, f"{case.stem}_lin")
+    made = linearise(
+        case,
+        folder,
+        number_list(wind_speeds),
+        system=system,
+        azimuths=azimuths,
+        fixed_speed=fixed_speed,
+        rotor_speeds=[rpm * pi / 30 for rpm in number_list(rotor_speeds)],
+        blade_pitches=[radians(angle) for angle in number_list(pitches)],
+        overrides=overrides,
+        jobs=jobs,
+        program=program,
+    )
+    return write_document(linearise_document(made, case), folder, figures=False)
+
+
+@app.command(epilog=examples("mbc lin", "mbc lin/U12/main.*.lin --json"))
+@presented
+def mbc(
+    files: Annotated[
+        list[Path], typer.Argument(help=".lin files of OpenFAST or FAST v7, or folders with them")
+    ],
+    out: Annotated[Path | None, folder_option("results/mbc")] = None,
+    axis: Annotated[
+        Literal["wind", "rotor"] | None, option("speed on the x axis; default: wind, if it varies")
+    ] = None,
+    max_frequency: Annotated[
+        float, typer.Option(min=0, help="of the modes in the diagram [Hz]")
+    ] = 3.0,
+    figures: Annotated[bool, option("draw figures")] = True,
+) -> Document:
+    """Multi-blade coordinates and Campbell diagram of .lin files.
+
+    Writes the azimuth-averaged A, B, C, D and M, B, K of each operating point (.mat, .xlsx), and a
+    report with the named modes and the remaining periodicity.
+    """
+    from fowtio.linearisation.mbc import mbc
+    from fowtio.linearisation.report import mbc_document
+    from fowtio.report.folder import write_document
+
+    document = mbc_document(mbc(files), axis, max_frequency)
+    return write_document(document, output_folder(out, "mbc"), figures=figures)

@@ -1,0 +1,1 @@
+"""OpenFAST linearisations: `linearise` makes them from a deck, and `mbc` evaluates them."""

@@ -1,0 +1,184 @@
+"""The documents of `linearise` and `mbc`."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from pathlib import Path
+from typing import Any
+
+import numpy as np
+from scipy.io import savemat
+
+from fowtio.alerts import notes_of
+from fowtio.atomic import atomic_file
+from fowtio.linearisation.linearise import Linearisations, LinearisedPoint
+from fowtio.linearisation.mbc import AveragedPoint, MbcResult
+from fowtio.linearisation.trim import RPM
+from fowtio.report.document import Bullets, Cover, Document, Rows, Section, Verbatim
+from fowtio.report.quantities import dof_label
+from fowtio.report.table import Column, Table, table_of
+from fowtio.results.report.campbell import campbell_drawing, campbell_section
+from fowtio.validation.openfast.report import InputSummary, changes_by_file, with_changes
+
+_MAX_SHEET_ENTRIES = 20_000  # larger matrices are only in the .mat file
+
+
+def linearise_document(made: Linearisations, source: Path) -> Document:
+    """Return the operating points and the changes to the deck; it fails with any trim."""
+    table, folder = _trim_table(made.points), made.points[0].deck.parents[1]
+    shared = list(changes_by_file(made.changes["all runs"]))
+    steps = [f"Campbell diagram: fowtio mbc {folder}"]
+    steps += [f"Study with these files: fowtio run {made.study}"] if made.study else []
+    document = Document(
+        name="linearise",
+        title=source.stem,
+        cover=Cover(kind="OpenFAST linearisation", origin=source.name, tables=[table]),
+        summary=[Rows("Changes in all runs (the report lists every change)", shared), table],
+        closing=[Verbatim("\n".join(steps))],
+        data={"operating_points": made.points, "study": made.study},
+        passed=all(point.trim.converged for point in made.points),
+    )
+    return with_changes(
+        document, InputSummary(changes=made.changes, libraries=(), alerts=made.alerts)
+    )
+
+
+def _trim_table(points: Sequence[LinearisedPoint]) -> Table:
+    cells = {
+        "Wind [m/s]": lambda p: p.trim.wind_speed,
+        "Rotor speed [rpm]": lambda p: p.trim.rotor_speed / RPM,
+        "Blade pitch [deg:.2f]": lambda p: np.degrees(p.trim.blade_pitch),
+        "Torque [kN m:.1f]": lambda p: p.trim.generator_torque / 1e3,
+        "Surge [m:.2f]": lambda p: p.trim.offset[0],
+        "Pitch [deg:.2f]": lambda p: np.degrees(p.trim.offset[4]),
+        "Runs [-:.0f]": lambda p: p.trim.iterations,
+        "Residual [-:.2f]": lambda p: p.trim.residual,
+        "Trim": lambda p: "converged" if p.trim.converged else "not converged",
+        "Files": lambda p: f"{len(p.files)} {'reused' if p.reused else 'new'}",
+    }
+    note = "The torque is that of the generator. The residual is relative to its tolerance."
+    return table_of("trim", "Operating points", points, cells, note)
+
+
+def mbc_document(result: MbcResult, axis: str | None, max_frequency: float) -> Document:
+    """Return the Campbell diagram, the remaining periodicity and all matrices."""
+    diagram, points = result.campbell, result.points
+    table, drawing = _point_table(points), campbell_drawing(diagram, axis, max_frequency)
+    files = [file for point in points for file in point.files]
+    masses = dict.fromkeys(f"Source of the mass matrix: {point.mass_source}." for point in points)
+    notes = Bullets("Notes", [*masses, *notes_of(result.alerts)])
+    modes = [_mode_table(point) for point in points]
+    sheets = [(f"Point {k + 1}", [modes[k], *_matrix_tables(p)]) for k, p in enumerate(points)]
+    return Document(
+        name="mbc",
+        title="Modes in multi-blade coordinates",
+        alerts=result.alerts,
+        cover=Cover(kind="MBC", origin=f"{len(files)} linearisation files", inputs=files),
+        summary=[table, *diagram.tables(max_frequency)[:2], notes],
+        sections=[
+            campbell_section(diagram, max_frequency),
+            Section("Operating points", [table, notes], fold=modes),
+        ],
+        sheets=[("Campbell", [table, *diagram.tables()]), *sheets],
+        drawings=lambda: [drawing],
+        attachments={"mbc.mat": lambda path: _write_mat(points, path)},
+        data={
+            "campbell": diagram,
+            "operating_points": [_arrays(p) | _point_data(p) for p in points],
+            "units": {"azimuths": "rad", "eigenvalues": "1/s, real and imaginary part"},
+        },
+    )
+
+
+def _percent(fraction: float) -> float | None:
+    return None if np.isnan(fraction) else 100 * float(fraction)
+
+
+def _point_table(points: Sequence[AveragedPoint]) -> Table:
+    cells = {
+        "Operating point": lambda p: p.label,
+        "First file": lambda p: Path(*p.files[0].parts[-2:]).as_posix(),
+        "Azimuths [-:.0f]": lambda p: len(p.azimuths),
+        "States [-:.0f]": lambda p: len(p.eigenvalues),
+        "Periodicity before MBC [%]": lambda p: _percent(p.periodicity[0]),
+        "Periodicity after MBC [%]": lambda p: _percent(p.periodicity[1]),
+    }
+    note = "The periodicity is the RMS variation of A with azimuth, relative to its mean."
+    return table_of("mbc_points", "Operating points", points, cells, note)
+
+
+def _modes(point: AveragedPoint) -> list[dict[str, Any]]:
+    modes, hertz = point.modes, point.modes.frequency / (2 * np.pi)
+    return [
+        {
+            "name": name,
+            "frequency_hz": hertz[k],
+            "damped_frequency_hz": hertz[k] * np.sqrt(1 - modes.damping_ratio[k] ** 2),
+            "period_s": 1 / hertz[k],
+            "damping_ratio": modes.damping_ratio[k],
+            "variation": point.variation[k],
+        }
+        for k, name in enumerate(modes.names)
+    ]
+
+
+def _mode_table(point: AveragedPoint) -> Table:
+    cells = {
+        "Mode": lambda m: dof_label(m["name"]),
+        "Natural frequency [Hz]": lambda m: m["frequency_hz"],
+        "Damped frequency [Hz]": lambda m: m["damped_frequency_hz"],
+        "Damping ratio [%]": lambda m: _percent(m["damping_ratio"]),
+        "Variation with azimuth [%]": lambda m: _percent(m["variation"]),
+    }
+    return table_of("mbc_modes", f"All modes at {point.label}", _modes(point), cells)
+
+
+def _arrays(point: AveragedPoint) -> dict[str, Any]:
+    """Return what the JSON document and the .mat file have in common."""
+    names = (*"ABCD", "state_names", "input_names", "output_names", "state_point", "rotor_speed")
+    return {
+        **{n: getattr(point, n) for n in ("wind_speed", "azimuths", "eigenvalues", "mass_source")},
+        **{n: getattr(point.state_space, n) for n in names},
+        **{n: getattr(point.second_order, n) for n in ("dofs", "mass", "damping", "stiffness")},
+    }
+
+
+def _point_data(point: AveragedPoint) -> dict[str, Any]:
+    return {
+        "files": point.files,
+        "eigenvalues": np.column_stack([point.eigenvalues.real, point.eigenvalues.imag]),
+        "periodicity": dict(zip(("before", "after"), point.periodicity, strict=True)),
+        "modes": _modes(point),
+    }
+
+
+def _write_mat(points: Sequence[AveragedPoint], path: Path) -> None:
+    """Write the cell array `points` of structures; names become cell arrays of strings."""
+    cells = [
+        {k: np.array(v, dtype=object) if isinstance(v, tuple) else v for k, v in arrays.items()}
+        for arrays in map(_arrays, points)
+    ]
+    with atomic_file(path) as temporary:
+        savemat(temporary, {"points": cells}, appendmat=False, oned_as="column")
+
+
+def _matrix_tables(point: AveragedPoint) -> list[Table]:
+    model, second = point.state_space, point.second_order
+    x, u, y, q = model.state_names, model.input_names, model.output_names, second.dofs
+    tables = []
+    for title, matrix, rows, heads in (
+        (f"Mass matrix M; source: {point.mass_source}", second.mass, q, q),
+        ("Damping matrix B", second.damping, q, q),
+        ("Stiffness matrix K", second.stiffness, q, q),
+        ("State matrix A", model.A, x, x),
+        ("Input matrix B", model.B, x, u),
+        ("Output matrix C", model.C, y, x),
+        ("Feedthrough matrix D", model.D, y, u),
+    ):
+        columns = (Column(name="Row"), *(Column(name=name, scientific=4) for name in heads))
+        cells = tuple((name, *row) for name, row in zip(rows, matrix.tolist(), strict=True))
+        if matrix.size > _MAX_SHEET_ENTRIES:
+            columns, cells = columns[:1], (("This matrix is too large; see mbc.mat.",),)
+        if matrix.size:
+            tables.append(Table(name="matrix", title=title, columns=columns, rows=cells))
+    return tables

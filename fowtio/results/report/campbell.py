@@ -1,0 +1,270 @@
+"""Campbell diagrams: frequency and damping of tracked modes over the operating points."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, replace
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+import numpy as np
+
+from fowtio.analysis.assembly import Assembly, as_assembly, assemble_model, steady_case
+from fowtio.analysis.build import build
+from fowtio.analysis.model import Model
+from fowtio.errors import ModelError
+from fowtio.report import chart
+from fowtio.report.chart import Axis, Chart, Curve, Marker, Panel, Plot
+from fowtio.report.document import Figures, Section
+from fowtio.report.drawing import Drawing
+from fowtio.report.quantities import dof_label
+from fowtio.report.table import Table, columns
+from fowtio.study.case import Study, load
+from model.describe import brief_repr, quantity
+from model.dynamics.settings import Settings
+from model.linearisation.modes import STANDSTILL, NamedModes, named_modes, track
+
+if TYPE_CHECKING:
+    from matplotlib.figure import Figure
+
+MAX_FREQUENCY = 3.0  # Hz; includes the second blade and tower modes of most turbines
+_PLATFORM_BAND = 0.15  # Hz; slower modes get their own panel
+_MIN_DAMPING = 0.01  # per cent, the lower end of the logarithmic axis
+_MARKERS: tuple[Marker, ...] = ("circle", "square", "diamond", "triangle")
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class Campbell:
+    """Frequency and damping of k modes at p operating points.
+
+    Attributes
+    ----------
+    label : str
+        Source of the modes, for the legend.
+    wind_speed, rotor_speed : (p,) array
+        [m/s], NaN if unknown, and [rad/s].
+    names : tuple of str
+        Such as "pitch", "tower_fa1" or "edge1_backward_whirl".
+    frequency_hz, damping_ratio : (k, p) array
+        The frequency is the undamped one. Both are NaN where a mode does not oscillate.
+    mac : (k, p) array
+        Modal assurance criterion with the previous operating point.
+    """
+
+    label: str
+    blades: int
+    wind_speed: np.ndarray = quantity("m/s")
+    rotor_speed: np.ndarray = quantity("rad/s")
+    names: tuple[str, ...]
+    frequency_hz: np.ndarray = quantity("Hz")
+    damping_ratio: np.ndarray = quantity("-")
+    mac: np.ndarray = quantity("-")
+
+    __repr__ = brief_repr
+
+    def plot(
+        self, *others: Campbell, axis: str | None = None, max_frequency: float = MAX_FREQUENCY
+    ) -> Figure:
+        """Draw the modes below `max_frequency` [Hz]; those of other diagrams become open markers.
+
+        `axis` is "wind" or "rotor". The default is the wind speed, unless only the rotor speed
+        varies.
+        """
+        from fowtio.report.plot import chart_figure  # loads matplotlib
+
+        return chart_figure(campbell_chart([self, *others], axis, max_frequency))
+
+    def tables(self, max_frequency: float = np.inf) -> list[Table]:
+        """Return tables of frequency, damping and MAC, with one column per operating point."""
+        labels = map(condition_label, self.wind_speed, self.rotor_speed)
+        points, shown = list(labels), _below(self, max_frequency)
+        return [
+            Table(
+                name="campbell",
+                title=title,
+                columns=columns("Mode", *(f"{point} [{unit}]" for point in points)),
+                rows=tuple(
+                    (dof_label(name), *(None if np.isnan(v) else float(v) for v in values[k]))
+                    for name, k in shown.items()
+                ),
+            )
+            for title, unit, values in (
+                ("Natural frequency", "Hz", self.frequency_hz),
+                ("Damping ratio", "%", 100 * self.damping_ratio),
+                ("MAC with the previous operating point", "-:.2f", self.mac),
+            )
+        ]
+
+
+def condition_label(wind_speed: float, rotor_speed: float) -> str:
+    """Return a label such as "8 m/s, 9.16 rpm"; an unknown wind speed (NaN) is omitted."""
+    wind = "" if np.isnan(wind_speed) else f"{wind_speed:.4g} m/s, "
+    return f"{wind}{round(rotor_speed * 30 / np.pi, 2) + 0:g} rpm"
+
+
+def tracked(
+    label: str, blades: int, speeds: Sequence[tuple[float, float]], points: Sequence[NamedModes]
+) -> Campbell:
+    """Return the diagram of the modes at pairs of wind speed and rotor speed."""
+    names, index, mac = track(points)
+
+    def gathered(name: str) -> np.ndarray:
+        padded = [np.append(getattr(modes, name), np.nan) for modes in points]
+        return np.transpose([values[k] for values, k in zip(padded, index.T, strict=True)])
+
+    wind, rotor = np.array(speeds, dtype=float).T
+    return Campbell(
+        label=label,
+        blades=blades,
+        wind_speed=wind,
+        rotor_speed=rotor,
+        names=tuple(names),
+        frequency_hz=gathered("frequency") / (2 * np.pi),
+        damping_ratio=gathered("damping_ratio"),
+        mac=mac,
+    )
+
+
+def campbell(model: Model | Study | str | Path, wind_speeds: Sequence[float] = ()) -> Campbell:
+    """Return the Campbell diagram of the coupled floating turbine, with its controller.
+
+    Parameters
+    ----------
+    model : Model, Study, str or Path
+        A model, a study, or its file (.fowt, .fst).
+    wind_speeds : sequence of float
+        Steady wind speeds [m/s], 0 for the parked turbine; by default the study's load cases.
+
+    Examples
+    --------
+    >>> diagram = fowtio.campbell("main.fst", range(4, 26, 2))
+    >>> diagram.plot(fowtio.mbc("lin").campbell).savefig("campbell.png")
+    """
+    if not isinstance(model, Model):
+        model = build(model if isinstance(model, Study) else load(model))
+    cases = [steady_case(float(speed)) for speed in wind_speeds]
+    settings = model.source.study.settings if model.source else Settings()
+    return assembly_campbell(
+        assemble_model(model, cases, settings) if cases else as_assembly(model)
+    )
+
+
+def assembly_campbell(assembly: Assembly) -> Campbell:
+    """Return the diagram of all operating points of an assembly."""
+    points = assembly.points
+    return tracked(
+        "fowtio",
+        assembly.model.structure.rotor.blades,
+        [(p.wind_speed, p.turbine.rotor_speed) for p in points],
+        [named_modes(p.modes, p.system.dofs, p.turbine.rotor_speed) for p in points],
+    )
+
+
+def campbell_section(diagram: Campbell, max_frequency: float = MAX_FREQUENCY) -> Section:
+    """Return the section of a report that shows `campbell_drawing`."""
+    frequency, damping, mac = diagram.tables(max_frequency)
+    return Section("Campbell diagram", [Figures(["campbell"]), frequency, damping], fold=[mac])
+
+
+def campbell_drawing(
+    diagram: Campbell, axis: str | None = None, max_frequency: float = MAX_FREQUENCY
+) -> Drawing:
+    """Return the diagram with its caption."""
+    return Drawing(
+        name="campbell",
+        group="modes",
+        title="Campbell diagram",
+        caption="Undamped natural frequencies and damping ratios in the fixed frame. Grey lines "
+        "are rotor harmonics. Lines connect modes of similar shape; they are dotted to standstill.",
+        figure=campbell_chart([diagram], axis, max_frequency),
+    )
+
+
+def campbell_chart(
+    diagrams: Sequence[Campbell], axis: str | None = None, max_frequency: float = MAX_FREQUENCY
+) -> Chart:
+    """Return one or several diagrams as a chart; see `Campbell.plot`."""
+    wind, rotor = (
+        np.hstack([getattr(d, f"{n}_speed") for d in diagrams]) for n in ("wind", "rotor")
+    )
+    axis = axis or ("wind" if np.ptp(wind) >= np.ptp(rotor) else "rotor")
+    if axis not in ("wind", "rotor") or (axis == "wind" and np.isnan(wind).any()):
+        raise ModelError(f"the axis is {axis!r}; expected rotor, or wind if all files state it")
+    label = "Wind speed [m/s]" if axis == "wind" else "Rotor speed [rpm]"
+    xs = {d: d.wind_speed if axis == "wind" else d.rotor_speed * 30 / np.pi for d in diagrams}
+    span = chart.linear_axis(np.hstack([*xs.values()]), zero=False, label=label, margin=0.03)
+    x = replace(span, high=span.high + 0.06 * (span.high - span.low))  # room for 1P, 3P and 6P
+    names = list(dict.fromkeys(name for d in diagrams for name in _below(d, max_frequency)))
+    slow = {name for d in diagrams for name in _below(d, _PLATFORM_BAND)}
+    groups = {
+        "Low-frequency modes": {name: k for k, name in enumerate(names) if name in slow},
+        "Structural modes": {name: k for k, name in enumerate(names) if name not in slow},
+    }
+    groups = {t: g for t, g in groups.items() if g} or {f"No modes below {max_frequency:g} Hz": {}}
+    width = chart.HALF if len(groups) > 1 else chart.FULL
+    panels = [Panel(title=t, x=x, plots=_plots(xs, g, x), width=width) for t, g in groups.items()]
+    return Chart(panels=panels)
+
+
+def _below(diagram: Campbell, limit: float) -> dict[str, int]:
+    """Return name and row of the modes that are below a frequency [Hz] at some point."""
+    return {n: k for k, n in enumerate(diagram.names) if np.nanmin(diagram.frequency_hz[k]) < limit}
+
+
+def _plots(xs: dict[Campbell, np.ndarray], styles: dict[str, int], x: Axis) -> list[Plot]:
+    """Return the plots of frequency and damping of some modes, given with their style numbers."""
+    frequency = list(_curves(xs, styles, "frequency_hz", 1))
+    damping = list(_curves(xs, styles, "damping_ratio", 100))
+    y = chart.linear_axis([v for c in frequency for v in c.y], label="Frequency [Hz]")
+    first, texts = next(iter(xs)), []
+    at, hertz = _rotor_frequency(first, xs[first], x)
+    for order in (1, first.blades, 2 * first.blades):
+        if (visible := np.flatnonzero(order * hertz < 0.97 * y.high)).size:
+            frequency.insert(0, Curve(x=at, y=order * hertz, colour=chart.PALE, width=3.0))
+            k = visible[-1]
+            texts.append((at[k] + 0.045 * (x.high - x.low), order * hertz[k], f"{order}P"))
+    return [Plot(curves=frequency, y=y, height=340.0, texts=texts), _damping_plot(damping, x)]
+
+
+def _rotor_frequency(diagram: Campbell, at: np.ndarray, x: Axis) -> tuple[np.ndarray, np.ndarray]:
+    """Return a fine grid over the operating points with a turning rotor, and 1P on it [Hz]."""
+    turning = [k for k in np.argsort(at) if abs(diagram.rotor_speed[k]) > STANDSTILL]
+    if not turning:
+        return np.zeros(0), np.zeros(0)
+    at, hertz = at[turning], np.abs(diagram.rotor_speed[turning]) / (2 * np.pi)
+    grid = np.union1d(at, np.linspace(at[0] - 0.03 * (x.high - x.low), at[-1], 100))
+    return grid, np.interp(grid, at, hertz)
+
+
+def _damping_plot(curves: list[Curve], x: Axis) -> Plot:
+    """Return a logarithmic plot if all modes are damped and differ widely, else a linear one."""
+    values, label = (
+        np.array([v for c in curves for v in c.y if np.isfinite(v)]),
+        "Damping ratio [%]",
+    )
+    if values.size and _MIN_DAMPING < values.min() < values.max() / 20:
+        y = Axis(low=values.min() / 1.4, high=values.max() * 1.4, log=True, label=label)
+        return Plot(curves=curves, y=y, height=220.0)
+    zero, y = chart.horizontal_line(x, 0.0, chart.GREY), chart.linear_axis([-0.1, *values])
+    return Plot(curves=[zero, *curves], y=replace(y, label=label), height=220.0)
+
+
+def _curves(
+    xs: dict[Campbell, np.ndarray], styles: dict[str, int], field: str, factor: float
+) -> Iterator[Curve]:
+    """Yield lines for the first diagram and open markers for the others, in the same colours."""
+    first, none = next(iter(xs)), np.full(1, np.nan)
+    for number, (diagram, x) in enumerate(xs.items()):
+        for name in (name for name in styles if name in diagram.names):
+            k, y = styles[name], factor * getattr(diagram, field)[diagram.names.index(name)]
+            line = Curve(x=x, y=y, label=dof_label(name), **chart.line_style(k))
+            marker = _MARKERS[k // len(chart.COLOURS) % len(_MARKERS)]
+            size = 4.5 + 3 * number
+            yield replace(line, marker=marker, width=size, hollow=number > 0, dash=chart.SOLID)
+            if diagram is first:
+                turning = np.where(np.abs(diagram.rotor_speed) > STANDSTILL, y, np.nan)
+                yield replace(line, dash=chart.DOTTED, width=0.8)
+                yield replace(line, y=turning, dash=chart.SOLID, width=1.2)
+    for number, diagram in enumerate(xs if len(xs) > 1 else ()):
+        key = Curve(x=none, y=none, label=diagram.label, colour=chart.INK)
+        yield replace(key, marker="circle", hollow=True, width=4.5 + 3 * number) if number else key

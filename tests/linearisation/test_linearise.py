@@ -1,0 +1,104 @@
+"""`fowtio linearise` with OpenFAST, against linearisations that were trimmed by hand."""
+
+import json
+import shutil
+import sys
+
+import numpy as np
+import pytest
+
+import fowtio
+from fowtio.formats.openfast.edit import map_rows, set_values
+from fowtio.formats.openfast.input import read_input
+from fowtio.resources import case_folder
+
+needs_openfast = pytest.mark.skipif(not shutil.which("openfast"), reason="OpenFAST is missing")
+
+
+@pytest.fixture
+def deck(oc4_folder, tmp_path):
+    return shutil.copytree(oc4_folder / "input", tmp_path / "input") / "oc4.fst"
+
+
+def modes(files):
+    found = fowtio.mbc(files).points[0].modes
+    return (dict(zip(found.names, v, strict=True)) for v in (found.frequency, found.damping_ratio))
+
+
+def test_wrong_arguments_are_reported_together(cli, deck, tmp_path):
+    options = ("--program", sys.executable, "-o", tmp_path / "out")
+    done = cli("linearise", deck, "--wind-speeds=-1,0,0", "--pitches", "3", *options)
+    assert done.code == 1
+    assert all(text in done.err for text in ("zero or positive", "twice", "found 0 and 1"))
+    assert not (tmp_path / "out").exists()
+    assert "--set UAMode: no such" in cli("linearise", deck, "--set", "UAMode=4", *options).err
+
+
+def test_tendons_are_not_linearised_by_map(tmp_path):
+    deck = next(case_folder("mit_tlp").rglob("*.fst"))
+    with pytest.raises(fowtio.ModelError, match="would slacken"):
+        fowtio.linearise(deck, tmp_path, [0], program=sys.executable)
+
+
+def test_input_of_a_deck_with_strip_theory_and_moordyn(deck, tmp_path):
+    """Python stands in for OpenFAST and fails, which leaves the input in the hidden folder."""
+    hydrodyn, strip = deck.with_name("HydroDyn.dat"), {"PropPot": "False", "MHstLMod": "1"}
+    text = map_rows(
+        hydrodyn.read_text(), lambda r: strip if "PropPot" in r and r["MemberID"] == "25" else {}
+    )
+    hydrodyn.write_text(text)
+    with pytest.raises(fowtio.ModelError, match=r"U00: python.* failed"):
+        fowtio.linearise(deck.with_name("moordyn.fst"), tmp_path, [0], program=sys.executable)
+    written = fowtio.read_deck(tmp_path / ".U00/main.fst")
+    members = read_input(written.hydrodyn.path).table("NMembers")
+    assert written.mooring_path.name == "MAP.dat"
+    assert not written.has_drag
+    assert members.column("MHstLMod")[-1] == "2"
+    assert members.numbers("MDivSize").min() >= 3
+
+
+@needs_openfast
+@pytest.mark.extended
+def test_parked_floater_is_resumed_and_invalidated(cli, deck, oc4_folder, tmp_path, monkeypatch):
+    def run(*options):
+        done = cli("linearise", deck, "-o", tmp_path / "lin", "--json", *options)
+        return done.code, json.loads(done.out or "{}")
+
+    code, data = run()
+    (point,) = data["operating_points"]
+    assert (code, point["reused"], point["trim"]["converged"]) == (0, False, True)
+    assert ("RdtnMod", "1", "0") in {(c["name"], c["old"], c["new"]) for c in data["deck_changes"]}
+    frequency, damping = modes(point["files"])
+    expected, expected_damping = modes(oc4_folder / "linearisation/parked")
+    assert frequency == pytest.approx(expected, rel=2e-3)  # single against double precision
+    assert damping == pytest.approx(expected_damping, abs=1e-4)  # Twr_Kdmp must not enter
+    assert run("--set", "NumBl=7")[0] == 1  # a failed run loses nothing
+    assert run()[1]["operating_points"][0]["reused"]
+    structure = deck.with_name("ElastoDyn.dat")
+    structure.write_text(set_values(structure.read_text(), {"NacMass": "250000"}))
+    monkeypatch.setattr("fowtio.linearisation.trim.MAX_ITERATIONS", 1)
+    code, data = run("--set", "PtfmMass=1.3e7")  # fowtio's start is now 1.2 m too low
+    assert (code, data["alerts"][0]["code"]) == (3, "trim")
+    structure.write_text(set_values(structure.read_text(), {"NacMass": "240000"}))
+    assert not run("--set", "PtfmMass=1.3e7")[1]["operating_points"][0]["reused"]
+
+
+@needs_openfast
+@pytest.mark.extended
+@pytest.mark.parametrize("system", ["whole", pytest.param("turbine", marks=pytest.mark.slow)])
+def test_study_of_the_files_equals_the_model_of_the_deck(deck, tmp_path, system):
+    deck = deck.with_name("operating.fst")
+    made = fowtio.linearise(deck, tmp_path / "lin", [18], azimuths=2, system=system)
+    trim = made.points[0].trim
+    assert trim.converged
+    # Jonkman et al. (2009), with rigid blades on land
+    assert np.degrees(trim.blade_pitch) == pytest.approx(14.92, abs=0.3)
+    assert trim.generator_torque == pytest.approx(43093.55, rel=1e-3)
+    case = fowtio.LoadCase(
+        name="a", wind_speed=18, turbulence=None, sea=fowtio.SeaState(kind="still")
+    )
+    ours, theirs = (fowtio.build(path, states=[case]).points[0] for path in (made.study, deck))
+    assert "linearisation" in ours.controlled.note
+    # fowtio's blade-element model is within 1.3 % of OpenFAST.
+    assert ours.mean.offset[[0, 4]] == pytest.approx(theirs.mean.offset[[0, 4]], rel=0.02)
+    assert ours.modes.frequency == pytest.approx(theirs.modes.frequency, rel=0.01)
