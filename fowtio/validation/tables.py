@@ -17,6 +17,7 @@ from fowtio.report.table import Table, columns, table_of
 from fowtio.report.workbook import Numbers
 from fowtio.validation.criteria import FAIL, INCONCLUSIVE, PASS, PREDICTION, REPLAY, largest, worst
 from fowtio.validation.decay import DecayComparison
+from fowtio.validation.figures import signed_percent
 from fowtio.validation.results import (
     MEAN,
     TABLE,
@@ -41,18 +42,19 @@ def summary(cases: Sequence[Case]) -> Table:
         counts = [
             float(sum(c.verdict == v for c in case.checks)) for v in (PASS, INCONCLUSIVE, FAIL)
         ]
-        errors: list[float | str | None] = []
+        errors = []
         for replay in (False, True):
             c = largest(c for c in case.checks if (c.stage == REPLAY) == replay)
-            errors += [100 * c.error, f"{c.label} {c.channel}"] if c else [None, ""]
+            errors.append(f"{signed_percent(c.error)} %, {c.label} {c.channel}" if c else "–")
         verdict = verdict_of([case]) + " (reference data)" * case.has_errors
         rows.append((case.title, case.use, verdict, *counts, *errors))
     headings = columns(
         "Case | Use | Verdict | Pass [:.0f] | Inconclusive [:.0f] | Fail [:.0f]",
-        "Largest error, prediction [%:.1f] | Predicted quantity",
-        "Largest error, replay [%:.1f] | Replayed quantity",
+        "Largest error, prediction | Largest error, replay",
     )
-    return Table(name="summary", title="Verdicts by case", columns=headings, rows=tuple(rows))
+    return Table(
+        name="verdicts_by_case", title="Verdicts by case", columns=headings, rows=tuple(rows)
+    )
 
 
 def all_checks(cases: Sequence[Case]) -> Table:

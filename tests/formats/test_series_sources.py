@@ -86,6 +86,12 @@ def test_doubtful_tables_are_refused(tmp_path, text, words):
         fowtio.read_timeseries(written(tmp_path, text))
 
 
+def test_tables_without_headings_or_with_another_suffix(tmp_path):
+    assert fowtio.read(written(tmp_path, ROWS)).names == ("2", "3")
+    text = TABLES["unit row"].replace(",", "\t").replace("2.5", "NaN")
+    check(fowtio.read(written(tmp_path, text, "test.dat")))
+
+
 def test_closing_line_of_hydrodyn(tmp_path):
     text = (
         "Time\tWave1Elev\n(s)\t(m)\n0\t0.1\n1\t0.2\n\nThis output file was closed on 01-Jan-2020.\n"

@@ -337,7 +337,9 @@ def _recognises(path, head: bytes) -> bool:
     if at is None or at + 1 >= len(lines) or len(_columns(lines[at])) < 2:
         return False
     units = _columns(lines[at + 1])
-    if path.suffix.lower() in (".csv", ".tsv", ".txt") or "," in "".join(lines[at + 2 : at + 5]):
+    suffix, bare = path.suffix.lower(), "(" not in lines[at + 1]
+    foreign = suffix in (".csv", ".tsv", ".txt") or (bare and suffix != ".out")
+    if foreign or "," in "".join(lines[at + 2 : at + 5]):
         return False  # a user's table, which may have gaps and decimal commas
     return len(units) == len(_columns(lines[at])) and units[0].strip("()[]").lower() in ("s", "sec")
 

@@ -21,13 +21,13 @@ SERIES_FORMATS = (HAWC2, BLADED, OPENFAST_OUT, SERIES_NETCDF, SERIES_CSV)
 
 
 def read_timeseries(
-    source: SeriesSource, *, sheet: str = "", time: str = "", seconds: float = 0.0
+    path: SeriesSource, *, sheet: str = "", time: str = "", seconds: float = 0.0
 ) -> TimeSeries:
     """Read a time series with the channel names and units of its source.
 
     Parameters
     ----------
-    source : path or pandas.DataFrame
+    path : path or pandas.DataFrame
         Output of OpenFAST, HAWC2 or Bladed, delimited text, a workbook, or fowtio's netCDF file.
         A DataFrame has the time as its index or as a column, and the units in its headings,
         such as "Surge (m)", or in `attrs["units"]`.
@@ -42,17 +42,17 @@ def read_timeseries(
     ------
     FormatError
     """
-    if isinstance(source, TimeSeries):
-        return source
-    if not isinstance(source, pd.DataFrame):
-        path = Path(source)
+    if isinstance(path, TimeSeries):
+        return path
+    if not isinstance(path, pd.DataFrame):
+        path = Path(path)
         head = read_head(path)
         for known in SERIES_FORMATS:
             if known is not SERIES_CSV and known.recognises(path, head):
                 return known.read(path)
         if path.suffix.lower() == ".outb":
             return read_output(path)
-    return table_series(read_columns(source, sheet), time, seconds)
+    return table_series(read_columns(path, sheet), time, seconds)
 
 
 def series_files(path: Path) -> list[Path]:

@@ -178,7 +178,7 @@ def _recognises(path: Path, head: bytes) -> bool:
 FREQUENCY_TABLE = Format(
     name="spectra or RAOs (.csv, .xlsx)",
     recognises=_recognises,
-    read=read_columns,
+    read=lambda path: read_columns(path),
     describe=_describe,
     problems=lambda table: list(table.notes),
 )

@@ -76,8 +76,11 @@ def _time_column(table: Columns) -> int | None:
 
 def _recognises(path: Path, head: bytes) -> bool:
     table = None if OPENFAST_OUT.recognises(path, head) else first_rows(path, head)
-    if table is None or (index := _time_column(table)) is None:
+    if table is None:
         return False
+    if (index := _time_column(table)) is None:  # without headings, the first column is the time
+        is_table = path.suffix.lower() in (".csv", ".tsv", ".txt", ".xlsx")
+        return is_table and table.names[0].isdigit() and table.values[0, 0] == 0
     time = table.values[:2, index] * (channel_unit(table.units[index]) or ("", 1.0))[1]
     is_date = not table.units[index] and time[0] > _COMPACT_DATE
     return not is_date and bool(np.ptp(time) < _METOCEAN_STEP)
