@@ -92,6 +92,7 @@ def test_drag_in_irregular_waves(tmp_path, name, with_qtf):
         drag=drag,
         hydro=deck,
         doppler=(),
+        quadratic_motion=np.eye(6),
         current=flow if flow.any() else None,
         quadratic_damping=np.zeros((6, 6)),
         surface_drag=surface and replace(surface, current=current_at(deck, 0.0)),
