@@ -106,7 +106,7 @@ def _in_waves(hydro: HydroCoefficients) -> HydroCoefficients:
 def _repairs(model: Model) -> Iterator[Finding]:
     for text, omega in model.hydro.notes:
         if omega is not None:
-            in_waves = omega <= SHORT_WAVES * model.hydro.frequency_scale
+            in_waves = omega <= 4 * model.hydro.frequency_scale  # periods above 2.5 s for OC4
             yield WARNING if in_waves else INFO, f"Hydrodynamic coefficients: {text}."
 
 
