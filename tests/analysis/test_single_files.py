@@ -3,6 +3,8 @@
 import json
 import os
 import re
+import shutil
+import subprocess
 from dataclasses import replace
 from pathlib import Path
 
@@ -200,6 +202,39 @@ def test_what_the_files_cannot_give_is_reported(study):
         fowtio.fatigue_study(model)
 
 
+def test_four_digits_are_too_few_for_a_turbine_alone(study, tmp_path):
+    text, path = (LIN / "turbine/parked/m.1.lin").read_text(), tmp_path / "rounded.lin"
+    path.write_text(re.sub(r"\d\.\d+E[-+]\d+", lambda m: f"{float(m[0]):.3E}", text))
+    assert "OutFmt" in str(fowtio.build(study(FLOATER, row(0, path))).source.notes)
+
+
+@pytest.mark.extended
+@pytest.mark.skipif(not shutil.which("openfast"), reason="OpenFAST is not installed")
+def test_all_structural_modes_about_a_lower_reference_point(study, tmp_path):
+    for name in ("input", "linearisation/parked"):
+        folder = shutil.copytree(OC4 / name, tmp_path / name)
+    text = (folder / "ElastoDyn.dat").read_text()
+    text = re.sub(r"\S+( +(FlapDOF1|GenDOF|DrTrDOF|TwFADOF2|TwSSDOF[12]) )", r"True\1", text)
+    (folder / "ElastoDyn.dat").write_text(re.sub(r"\S+( +PtfmRefzt)", r"-5\1", text))
+    subprocess.run(["openfast", "main.fst"], cwd=folder, check=True, capture_output=True)
+    files = row(0, folder / "main.1.lin")
+    with pytest.raises(CaseError, match="PtfmRef"):
+        fowtio.build(study(FLOATER, files))
+    found = fowtio.build(study(FLOATER | {"PtfmRef": "0 0 -5"}, files)).points[0].modes
+    expected = fowtio.build(folder / "main.fst").points[0].modes
+    assert found.frequency == pytest.approx(expected.frequency, rel=0.01)
+
+
+def test_tower_nodes_may_differ_between_files(study, tmp_path):
+    """ElastoDyn's file has 24 tower nodes, the linearisation 20: see `Separator._corrected`."""
+    shutil.copytree(OC4, tmp_path / "c", ignore=shutil.ignore_patterns("*.lin", "reference"))
+    path = tmp_path / "c/linearisation/turbine/U11/ElastoDyn.dat"
+    values, files = FLOATER | {"EDFile": path}, row(11, "turbine/U11/m.[1-4].lin", "-", SPRINGS)
+    expected = matrices(fowtio.build(study(values, files)))
+    path.write_text(re.sub(r"\S+( +TwrNodes)", r"24\1", path.read_text()))
+    assert_same_turbine(matrices(fowtio.build(study(values, files))), expected)
+
+
 def test_parts_replace_those_of_a_deck(study, cli):
     parts = {"MooringFile": OC4 / "input/MoorDyn.dat", "PtfmCM": "0 0 -14", "AddBLin": "1e5 " * 6}
     path = study(DECK | parts)
@@ -266,8 +301,8 @@ def test_commands_beyond_the_tutorial(template, cli, command, tmp_path, monkeypa
 @pytest.mark.extended
 def test_fmu_in_fmpy(template, cli, tmp_path, oc4_loads):
     """One hour of waves has a sampling error of about 5 % in the standard deviation."""
-    assert cli("fmu", template, "--state", "storm", "-o", tmp_path).code == 0
-    (path,) = tmp_path.glob("*.fmu")
+    path = tmp_path / "oc4.fmu"
+    assert cli("fmu", template, "--state", "storm", "-o", path).code == 0
     series = fmpy.simulate_fmu(str(path), stop_time=3600, output_interval=0.5)
     expected = oc4_loads["storm"].statistics
     for name in ("PtfmHeave", "TTDspFA"):

@@ -8,6 +8,7 @@ from typing import Any, NamedTuple
 
 import numpy as np
 
+from fowtio.alerts import WARNING, Alert
 from fowtio.analysis.turbine.lin_files import FAST7, LinFiles
 from fowtio.deck.turbine.blade import flexible_structure
 from fowtio.deck.turbine.elastodyn import ElastoDyn
@@ -62,7 +63,7 @@ class KnownTurbine:
     elastodyn: ElastoDyn | None = None
     dofs: tuple[str, ...] = ()
     residual: np.ndarray | None = None
-    notes: tuple[str, ...] = ()
+    notes: tuple[str | Alert, ...] = ()
 
     @property
     def local(self) -> TurbineStructure:
@@ -150,17 +151,27 @@ def identified_structure(
     structure = with_equivalent_masses(bare, mass, inputs.modes, inputs.point[6:])
     residual = mass - structural_matrices(structure, inputs.modes, inputs.point[6:]).mass
     structure = replace(_raised(structure, point[2]), platform=platform, reference_point=point)
-    tower, sensor = structure.tower, ", ".join(f"{v:z.2f}" for v in structure.accelerometer)
-    notes = (
-        f"turbine identified from {reference.name} with a mass of {mass[0, 0] / 1e3:.4g} t, a tower"
-        f" from {tower.base_height:.4g} to {tower.top_height:.4g} m, the hub at"
-        f" {structure.hub_height:.4g} m and a rotor diameter of {structure.rotor.diameter:.4g} m",
-        f"nacelle accelerations refer to the point ({sensor}) m from the tower top (NcIMU)",
-        "blade loads and loads along the tower are not available, because linearisation files"
-        " contain no distributed properties",
-    )
+    notes = tuple(_notes(reference.name, structure, mass))
     dofs = PLATFORM_DOFS + inputs.modes
     return KnownTurbine(structure=structure, dofs=dofs, residual=residual, notes=notes)
+
+
+def _notes(name: str, structure: TurbineStructure, mass: np.ndarray) -> Iterator[str | Alert]:
+    tower, sensor = structure.tower, ", ".join(f"{v:z.2f}" for v in structure.accelerometer)
+    yield (
+        f"turbine identified from {name} with a mass of {mass[0, 0] / 1e3:.4g} t, a tower from"
+        f" {tower.base_height:.4g} to {tower.top_height:.4g} m, the hub at"
+        f" {structure.hub_height:.4g} m and a rotor diameter of {structure.rotor.diameter:.4g} m"
+    )
+    yield f"nacelle accelerations refer to the point ({sensor}) m from the tower top (NcIMU)"
+    yield (
+        "blade loads and loads along the tower are not available, because linearisation files"
+        " contain no distributed properties"
+    )
+    if (spread := np.ptp(np.diag(mass)[:3]) / mass[0, 0]) > 0.01:
+        text = f"{name}: the turbine's mass differs by {100 * spread:.1f} % between the directions."
+        remedy = "Write the files with at least 8 digits (OutFmt), and check HydroFile."
+        yield Alert(severity=WARNING, code="linearisation", message=text, remedy=remedy)
 
 
 def _reference(files: Sequence[LinFiles]) -> LinFiles | None:
@@ -199,7 +210,7 @@ def _turbine_mass(
     text = (
         f"{files.name} contains a platform, but not that of the study: after subtracting it,"
         f" {reason}. Give PtfmMass, PtfmCM, PtfmIner and PtfmRef as linearised. To analyse another"
-        " platform, name EDFile or LinDeck too"
+        " platform, name EDFile or LinDeck too. If the files have few digits, change OutFmt"
     )
     raise CaseError([Problem(text, study.path, files.entry.line)])
 
