@@ -17,8 +17,10 @@ from pathlib import Path
 
 import numpy as np
 
+from fowtio.analysis.build import build
 from fowtio.errors import FowtioError
 from fowtio.files.registry import recognise
+from fowtio.study.case import load
 
 ROOT = Path(__file__).parents[1]
 OC4 = ROOT / "validation" / "oc4_deepcwind"
@@ -98,6 +100,9 @@ def main() -> None:
                 f"{path.name:<32} {name:<48} {size / 1e3:9.0f} {1e3 * seconds:9.2f}"
                 f" {size / 1e6 / seconds:7.1f}"
             )
+        start = time.process_time()
+        build(load(OC4 / "oc4_files.fowt"))
+        print(f"model of oc4_files.fowt, without a deck: {time.process_time() - start:.2f} s")
 
 
 if __name__ == "__main__":

@@ -15,23 +15,26 @@ from fowtio.cli import app
 
 ROOT = Path(__file__).resolve().parent.parent
 PAGES = {path.stem: path for path in [ROOT / "README.md", *sorted((ROOT / "docs").glob("*.md"))]}
-TUTORIALS = [
-    "first_deck",
-    "spar_from_a_drawing",
-    "client_report",
-    pytest.param("without_a_deck", marks=pytest.mark.extended),
-]
+TUTORIALS = {
+    "first_deck": (),
+    "spar_from_a_drawing": (),
+    "client_report": (),
+    "without_a_deck": pytest.mark.extended,
+}
 BLOCK = re.compile(r'^```(\w+)(?: title="(.+?)")?\n(.*?)^```', re.M | re.S)
 
 
-@pytest.mark.parametrize("name", TUTORIALS)
-def test_tutorial_runs(name, cli, tmp_path, monkeypatch):
+@pytest.mark.parametrize("name", [pytest.param(n, marks=m) for n, m in TUTORIALS.items()])
+def test_tutorial_runs(name, cli, tmp_path, monkeypatch, capsys):
     monkeypatch.chdir(tmp_path)
     monkeypatch.setenv("COLUMNS", "120")
-    printed = ""
+    printed, names = "", {}
     for kind, file, text in BLOCK.findall(PAGES[name].read_text(encoding="utf-8")):
         if file:
             _write(Path(file), text)
+        elif kind == "python":
+            exec(text, names)
+            printed += capsys.readouterr().out
         elif kind == "text":
             assert set(text.splitlines()) <= set(printed.splitlines())
         for line in text.splitlines() if kind == "console" else ():
@@ -81,7 +84,7 @@ def _write(path: Path, text: str) -> None:
     [
         pytest.param(name, marks=pytest.mark.slow if name in ("couple", "optimisation") else ())
         for name, path in PAGES.items()
-        if "```python" in path.read_text("utf-8") and name != "README"
+        if "```python" in path.read_text("utf-8") and name not in ("README", *TUTORIALS)
     ],
 )
 def test_python_examples_run(name, tmp_path, monkeypatch):

@@ -272,7 +272,7 @@ def test_duplicate_load_case_names(study, second, warned):
     assert sum(len(case.seas) for case in model.states) == 2
 
 
-@pytest.mark.parametrize("command", ["openfast", "tower"])
+@pytest.mark.parametrize("command", ["openfast", "tower", "linearise"])
 def test_commands_that_need_a_deck_say_so(template, cli, command, tmp_path):
     result = cli(command, template, "-o", tmp_path / "out")
     assert result.code == 1
@@ -285,9 +285,9 @@ def test_commands_that_need_a_deck_say_so(template, cli, command, tmp_path):
     [
         "modes {}",
         "history {} --state operating --duration 200",
-        "explore {}",
+        pytest.param("explore {}", marks=pytest.mark.slow),
         f"loads {{}} --cases {OC4 / 'load_cases.csv'} --no-figures",
-        "contour sardinia --case {} --no-figures",
+        pytest.param("contour sardinia --case {} --no-figures", marks=pytest.mark.slow),
     ],
     ids=lambda command: command.split()[0],
 )
@@ -298,15 +298,15 @@ def test_commands_beyond_the_tutorial(template, cli, command, tmp_path, monkeypa
     assert not [a for a in json.loads(result.out)["alerts"] if a["severity"] == "error"]
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_fmu_in_fmpy(template, cli, tmp_path, oc4_loads):
     """One hour of waves has a sampling error of about 5 % in the standard deviation."""
     path = tmp_path / "oc4.fmu"
     assert cli("fmu", template, "--state", "storm", "-o", path).code == 0
     series = fmpy.simulate_fmu(str(path), stop_time=3600, output_interval=0.5)
     expected = oc4_loads["storm"].statistics
-    for name in ("PtfmHeave", "TTDspFA"):
-        assert series[name].std() == pytest.approx(expected.std[expected.index(name)], rel=0.1)
+    for output, name in (("Platform.Heave", "PtfmHeave"), ("Tower.TopDeflectionFA", "TTDspFA")):
+        assert series[output].std() == pytest.approx(expected.std[expected.index(name)], rel=0.1)
 
 
 @pytest.mark.reference
