@@ -67,7 +67,7 @@ def missing_inputs(study: Study, files: Sequence[LinFiles]) -> Iterator[Problem]
     yield from missing_turbine_inputs(study, files)
 
 
-def study_water(study: Study) -> dict[str, float]:
+def study_water(study: Study) -> dict[str, Any]:
     """Return those of depth, density and gravity that a study gives."""
     return given(depth=study.parts.depth, density=study.parts.density, gravity=study.parts.gravity)
 

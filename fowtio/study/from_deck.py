@@ -174,7 +174,7 @@ def _deck_linearisations(
     entries, notes = find_linearisations(location or deck.path.parent)
     if location is not None and not entries:
         raise FormatError(location, None, "a folder with linearisation files (.lin)", "none")
-    if entries and location is None and deck.has_controller:
+    if entries and location is None and deck.can_operate:
         return (), [
             f"the linearisation files below {deck.path.parent} are not used, so that the deck's"
             " controller operates the turbine; to use them, add --files with their folder"

@@ -176,7 +176,7 @@ def _with_section(settings: FatigueSettings, model: Model) -> FatigueSettings:
         return replace(settings, section=tower_section(*tube))
     if settings.section is None and model.equivalent_structure:
         raise ModelError(
-            "the stress in the tower base needs its diameter and wall thickness, which linearisation"
+            "the tower-base stress needs the diameter and wall thickness, which linearisation"
             " files do not contain; give --diameter and --wall, or TowerBsTube in the study"
         )
     return settings
