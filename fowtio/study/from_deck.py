@@ -177,7 +177,7 @@ def _deck_linearisations(
     if entries and location is None and deck.can_operate:
         return (), [
             f"the linearisation files below {deck.path.parent} are not used, so that the deck's"
-            " controller operates the turbine; to use them, add --files with their folder"
+            " own control operates the turbine; to use them, add --files with their folder"
         ]
     held = [e for e in entries if e.wind_speed > 0 and not has_free_generator(e.files[0])]
     if deck.servodyn is not None and held:

@@ -18,11 +18,14 @@ def rigid_body_stiffness(turbine: TurbineMatrices, gravity: float) -> NDArray:
 
     A translation changes no force. A rotation is equivalent to the opposite rotation of gravity
     and wind, whose effects are in the mass and damping matrices; the mean load rotates with it.
+    The weight moment of the heel is not rotated by yaw, because the model omits the opposite terms
+    of the platform and its buoyancy.
     """
     out = np.zeros((len(turbine.dofs), 6))
     out[:, 3:] = turbine.mass[:, :3] @ skew(np.array([0.0, 0.0, gravity]))
     out[:, 3:] -= turbine.damping[:, :3] @ skew(np.array([turbine.wind_speed, 0.0, 0.0]))
     out[:6, 3:] += skew(turbine.force[:6].reshape(2, 3)).reshape(6, 3)
+    out[3:5, 5] -= gravity * turbine.mass[0, 4] * turbine.point[[4, 3]] * [1, -1]
     return out
 
 

@@ -127,6 +127,18 @@ def test_whole_system_files_without_their_deck_keep_the_damping_positive(study, 
     assert found.damping_ratio == pytest.approx(oc4.points[0].modes.damping_ratio, abs=1e-4)
 
 
+def test_heeled_whole_system_agrees_with_the_turbine_alone(study):
+    """The heel of 3.3 degrees changes the inflow, and with it the aerodynamic terms by 2 %."""
+    whole, alone = (
+        matrices(fowtio.build(study(FLOATER, parked, row(11, f"{root}.[1-4].lin"))))
+        for parked, root in ((WHOLE, "op11_blades/main"), (ALONE, "turbine/U11/m"))
+    )
+    terms = [1, 3, 4, 5], [5, 5, 4, 3]
+    assert whole.stiffness[terms] == pytest.approx(alone.stiffness[terms], rel=0.03)
+    assert whole.damping[0, [0, 4]] == pytest.approx(alone.damping[0, [0, 4]], rel=0.03)
+    assert whole.force[0] == pytest.approx(alone.force[0], rel=0.03)
+
+
 def test_flexible_blades_without_all_load_inputs_need_elastodyn(study):
     files, deck = row(11, "op11_flex/main.[1-4].lin"), fowtio.read_deck(LIN / "op11_flex/main.fst")
     with pytest.raises(CaseError, match="EDFile is missing"):
@@ -194,7 +206,7 @@ def test_what_the_files_cannot_give_is_reported(study):
     total = {"PtfmMass": 1.4072e7}  # wrongly with the turbine
     model = fowtio.build(study(FLOATER | total, ALONE, cases=["storm 40 B 8 12 parked"]))
     warnings = {a.code: a.message for a in model.alerts if a.severity == "warning"}
-    assert "no wind loads" in warnings["linearisation"]
+    assert "no wind loads" in warnings["wind"]
     assert "sinks" in warnings["balance"]
     with pytest.raises(ModelError, match=r"tower\.stiffness_fa cannot be changed"):
         fowtio.analyse(model.scaled("tower.stiffness_fa", 2))

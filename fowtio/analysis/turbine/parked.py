@@ -15,6 +15,13 @@ from model.dynamics.settings import Settings
 from model.environment.wind import standard_deviation
 from model.structure.turbine import structural_matrices
 
+_NO_WIND_LOADS = Alert(
+    severity=WARNING,
+    code="wind",
+    message="The parked turbine has no wind loads, because the model has no AeroDyn data.",
+    remedy="Name a Deck with AeroDyn's files for load cases with a parked rotor in wind.",
+)
+
 
 @dataclass(frozen=True)
 class ParkedTurbine:
@@ -33,9 +40,9 @@ class ParkedTurbine:
         if model.equivalent_structure:
             return _in_calm_air(model, operation, settings)
         if operation.parked is None or air is None or not speed:
-            note = "parked turbine from the structural data; blades rigid, no air"
+            note: str | Alert = "parked turbine from the structural data; blades rigid, no air"
             if speed:
-                note = "no air loads on the parked turbine: the model has no AeroDyn data"
+                note = _NO_WIND_LOADS
             structure = yawed(model.structure, operation.parked or model.standstill)
             matrices = structural_matrices(structure, model.tower_modes)
             return TurbinePoint(matrices=replace(matrices, wind_speed=speed), notes=(note,))
@@ -63,11 +70,5 @@ def _in_calm_air(model: Model, operation: Operation, settings: Settings) -> Turb
             f"the parked turbine needs a linearisation at 0 m/s; add one, or {NAME_ELASTODYN}"
         )
     point = table.at(model, calm, settings)
-    alert = Alert(
-        severity=WARNING,
-        code="linearisation",
-        message="The parked turbine has no wind loads, since it was linearised in calm air.",
-        remedy="Name a Deck with AeroDyn's files for load cases with a parked rotor in wind.",
-    )
     matrices = replace(point.matrices, wind_speed=operation.wind_speed)
-    return replace(point, matrices=matrices, notes=(*point.notes, alert))
+    return replace(point, matrices=matrices, notes=(*point.notes, _NO_WIND_LOADS))

@@ -64,7 +64,7 @@ def with_turbine(
     if controller is None:
         if deck.aerodynamics and not tabulated:
             notes.append("the turbine cannot operate in wind; see fowtio init --deck")
-        elif deck.can_operate:
+        elif deck.has_controller or deck.has_torque_curve:
             notes.append(f"the deck's controller is not used: {_OPEN_LOOP}")
         return replace(model, turbines=tabulated), notes
     elastodyn = read_input(deck.elastodyn.path)
