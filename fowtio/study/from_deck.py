@@ -34,6 +34,14 @@ _WIND = (
     re.compile(r"Wind Speed:\s+(\S+) m/s"),
     re.compile(r"horizontal hub-height wind speed\s+\(m/s\)\s+(\S+)\s+op"),
 )
+_CONTROLLER_KEPT = (
+    "the linearisation files near the deck give only the wind speeds of the load cases; to use"
+    " them in place of the deck's rotor and controller, add --files with their folder"
+)
+_CONTROLLER_REPLACED = (
+    "the deck's controller is not used: rotor speed and blade pitch are held as linearised, unless"
+    " you remove the table of NLin"
+)
 
 
 def write_deck_study(
@@ -71,16 +79,23 @@ def write_deck_study(
     path = folder / f"{model.path.stem}.fowt"
     if path.exists():
         raise FowtioError(f"{path} exists; name another folder")
-    entries, on_files = _deck_linearisations(model, None if files is None else Path(files))
-    linearisations = linearisation_rows(entries, folder)
-    speeds = [row["wind_speed"] for row in linearisations if row["wind_speed"] > 0]
-    tabulated = bool(speeds)
+    entries, on_files = find_linearisations(Path(files or model.path.parent))
+    if files and not entries:
+        raise FormatError(files, None, "a folder with linearisation files (.lin)", "none")
+    speeds = [entry.wind_speed for entry in entries if entry.wind_speed > 0]
+    if entries and not files and model.can_operate:
+        entries, on_files = (), [_CONTROLLER_KEPT]
+    elif model.servodyn and any(
+        e.wind_speed and not has_free_generator(e.files[0]) for e in entries
+    ):
+        on_files.append(_CONTROLLER_REPLACED)
+    linearisations, tabulated = linearisation_rows(entries, folder), bool(entries and speeds)
     rotor, notes = _rotor(model)
     values: dict[str, Any] = {"deck": relative_path(model.path, folder)}
-    if rotor and speeds:
+    if rotor and tabulated:
         values["thrust_table"] = relative_path(rotor["path"], folder)
     elif rotor:
-        speeds = _operating_speeds(model, rotor)
+        speeds = speeds or _operating_speeds(model, rotor)
         if not model.can_operate:
             values |= rotor | {"path": relative_path(rotor["path"], folder)}
     elif model.has_controller and not speeds:
@@ -165,27 +180,6 @@ def _header_speed(file: Path) -> float | None:
     if found := next((m for pattern in _WIND if (m := pattern.search(head))), None):
         return float(found[1])
     return 0.0 if re.search(r"(Rotor Speed:|RotSpeed +\(rad/s\)) +0\.0+\D", head) else None
-
-
-def _deck_linearisations(
-    deck: Deck, location: Path | None
-) -> tuple[tuple[LinearisationEntry, ...], list[str]]:
-    """Return the linearisations of a folder, or those near a deck that has no controller."""
-    entries, notes = find_linearisations(location or deck.path.parent)
-    if location is not None and not entries:
-        raise FormatError(location, None, "a folder with linearisation files (.lin)", "none")
-    if entries and location is None and deck.can_operate:
-        return (), [
-            f"the linearisation files below {deck.path.parent} are not used, so that the deck's"
-            " own control operates the turbine; to use them, add --files with their folder"
-        ]
-    held = [e for e in entries if e.wind_speed > 0 and not has_free_generator(e.files[0])]
-    if deck.servodyn is not None and held:
-        notes.append(
-            "the deck's controller is not used: rotor speed and blade pitch are held as"
-            " linearised, unless you remove the table of NLin"
-        )
-    return entries, notes
 
 
 # --- rotor performance table ----------------------------------------------------------------------
