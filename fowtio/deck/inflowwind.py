@@ -7,6 +7,7 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 
 import numpy as np
+from numpy.typing import ArrayLike
 
 from fowtio.deck.layouts import INFLOW, with_distinct_names
 from fowtio.errors import FormatError
@@ -94,7 +95,7 @@ def _uniform(source: InputFile, height: float, duration: float) -> HubWind:
     hub = profile + slope * (height - reference) + gust
     if not (mean := float(hub.mean())):
         return HubWind()
-    others = {
+    others: dict[str, ArrayLike] = {
         f"variation of the speed ({hub.min():.3g} to {hub.max():.3g} m/s)": np.ptp(hub) / mean,
         "variation of the direction": np.ptp(direction),
         "upflow": vertical / mean + np.radians(upflow),

@@ -17,7 +17,7 @@ def deck_controller(servodyn: ServoDyn, condition: Condition, gear_ratio: float)
 
     The switches that park a turbine do not apply, so that a study can still operate it.
     """
-    curve = servodyn.torque_curve and _curve_control(servodyn.torque_curve, gear_ratio)
+    curve = _curve_control(servodyn.torque_curve, gear_ratio) if servodyn.torque_curve else None
     operating = condition.state == "operating"
     pitch = condition.held_pitch
     if servodyn.discon is None:
