@@ -11,7 +11,6 @@ from fowtio.analysis.analyse import solve_cases
 from fowtio.analysis.assembly import assemble_study
 from fowtio.analysis.build import build as build_model
 from fowtio.analysis.turbine.linearised import linearised_rotor
-from fowtio.analysis.turbine.read import with_turbine
 from fowtio.checks import assembly_alerts, loads_alerts, results
 from fowtio.deck.deck import read_deck
 from fowtio.deck.turbine.servodyn import VariableSpeed
@@ -177,7 +176,7 @@ def test_surge_that_the_controller_drives_is_no_fault_of_the_study(oc4_folder):
     assert "the controller drives it" in alert.message
 
 
-def test_simple_variable_speed_control_runs_on_its_torque_curve(oc4_folder):
+def test_simple_variable_speed_control_runs_on_its_torque_curve(oc4_folder, monkeypatch):
     """A deck with VSContrl 1 and a rotor table: the torque below rated is K times the square of the
     speed.
     """
@@ -190,9 +189,9 @@ def test_simple_variable_speed_control_runs_on_its_torque_curve(oc4_folder):
     assert not replace(deck, servodyn=constant).has_torque_curve  # it holds one wind speed only
     study = fowtio.load(deck.path)
     table = RotorEntry(path=oc4_folder / "input" / "rotor.txt", rated_power=5e6, rated_speed=1.267)
-    model, _ = with_turbine(
-        build_model(study), replace(study, rotor=table), replace(deck, servodyn=simple)
-    )
+    monkeypatch.setattr("fowtio.deck.deck.read_servodyn", lambda path: simple)
+    assert build_model(study).closed_loop  # AeroDyn's blades suffice
+    model = build_model(replace(study, rotor=table))
     rotor = model.turbines[0].rotor(model)
     speed, pitch, torque = steady_state(rotor, 8.0, 0.2)[1][:3, 0]
     assert torque == pytest.approx(2.332 * 97**3 * speed**2, rel=1e-3)  # lines between 50 points
