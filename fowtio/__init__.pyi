@@ -2,6 +2,8 @@
 
 from fowtio.analysis.model import Model as Model
 from fowtio.analysis.results import LoadCaseResult as LoadCaseResult
+from fowtio.calibration.calibrate import calibrate as calibrate
+from fowtio.calibration.results import Calibration as Calibration
 from fowtio.checks import all_alerts as all_alerts
 from fowtio.deck.deck import read_deck as read_deck
 from fowtio.errors import CaseError as CaseError
@@ -42,6 +44,7 @@ from fowtio.study.case import Study as Study
 from fowtio.study.case import load as load
 from fowtio.study.load_cases import LoadCase as LoadCase
 from fowtio.study.optimisation import load_optimisation as load_optimisation
+from fowtio.study.parts import Coefficient as Coefficient
 from fowtio.study.references import Reference as Reference
 from fowtio.study.site import load_site as load_site
 from fowtio.validation.compare.comparison import compare as compare

@@ -30,6 +30,7 @@ def calls(oc4_folder, oc4, tmp_path_factory):
         "analyse": ((small, []), {}, fowtio.FowtioError),
         "build": ((fowtio.load(oc4.model.source.study.deck),), {}, None),
         "campbell": ((nothing,), {}, fowtio.FowtioError),
+        "calibrate": ((nothing,), {}, fowtio.FowtioError),
         "channel_loads": ((responses,), {}, None),
         "check_fmu": ((nothing,), {}, AttributeError),
         "compare": (([nothing],), {}, fowtio.FowtioError),

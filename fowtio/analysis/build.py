@@ -9,6 +9,7 @@ from typing import Any
 import numpy as np
 
 from fowtio.alerts import WARNING, Alert
+from fowtio.analysis.coefficients import coefficient_problems, damping_fields, with_drag
 from fowtio.analysis.model import Model, ModelOptions, Source
 from fowtio.analysis.parts import (
     given,
@@ -47,6 +48,7 @@ from model.hydro.qtf import QTF
 from model.mooring.system import usual_dynamics
 from model.strip.drag import drag_members, surface_drag
 from model.strip.inertia import drift_members
+from model.strip.members import Members
 from model.structure.contributions import additional_contribution
 from model.structure.dampers import Damper
 from model.structure.tower import TOWER_MODES
@@ -57,7 +59,31 @@ def build(study: Study) -> Model:
     with recording() as record:
         model = _read(study)
     assert model.source is not None
-    return replace(model, source=replace(model.source, inputs=_inputs(model.source, record)))
+    model = replace(model, source=replace(model.source, inputs=_inputs(model.source, record)))
+    return with_coefficients(model, study) if study.parts.coefficients else model
+
+
+def with_coefficients(model: Model, study: Study) -> Model:
+    """Return the model of a study from that of the same study without table NCoef.
+
+    Raises
+    ------
+    CaseError
+        A row names no member, or two rows set the same coefficient.
+    """
+    source, rows = model.source, study.parts.coefficients
+    assert source is not None
+    if problems := list(coefficient_problems(rows, source.members, study.path)):
+        raise CaseError(problems)
+    members = with_drag(source.members, rows)
+    model = replace(model, source=None, **damping_fields(model, rows))
+    if members is not source.members:
+        surface = _surface_drag(model, study, source.deck, members)
+        model = replace(model, drag=drag_members(members, model.density), surface_drag=surface)
+    values = ", ".join(f"{c.name} = {c.value:.4g}" for c in rows if c.value is not None)
+    notes = (*source.notes, *[f"table NCoef sets {values}"] * bool(values))
+    source = replace(source, study=study, members=members, original=model, notes=notes)
+    return replace(model, source=source)
 
 
 def _inputs(source: Source, record: Recording) -> tuple[Entry, ...]:
@@ -222,18 +248,20 @@ def _with_second_order(
             notes.append(
                 Alert(severity=WARNING, code="second_order_file", message=text, remedy=remedy)
             )
-    surface = None if wanted == "mean" else _surface_drag(model, study, deck)
+    surface = _surface_drag(model, study, deck, study_members(study, deck))
     model = replace(
         model, drift=drift, sum_forces=sum_forces, drift_members=members, surface_drag=surface
     )
     return model, notes
 
 
-def _surface_drag(model: Model, study: Study, deck: Deck | None) -> SurfaceDrag | None:
+def _surface_drag(
+    model: Model, study: Study, deck: Deck | None, members: Members
+) -> SurfaceDrag | None:
     """Return the drag between still water and the wave surface, if SurfaceDrag selects it."""
-    choice = study.options.surface_drag
+    choice = "no" if study.options.wave_drift in ("none", "mean") else study.options.surface_drag
     if choice == "yes" or (choice == "deck" and deck is not None and stretches_waves(deck)):
-        return surface_drag(study_members(study, deck), model.density, model.gravity, model.depth)
+        return surface_drag(members, model.density, model.gravity, model.depth)
     return None
 
 

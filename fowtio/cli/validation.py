@@ -89,6 +89,48 @@ def validate(
 
 @app.command(
     epilog=examples(
+        "calibrate my_study/oc4.fowt",
+        "calibrate my_study/oc4.fowt --on decays --fit CdFactor --fit AxCd",
+        "calibrate basin.fowt --on sea2 --fit AddBQuad:surge,sway --fit AddBLin:pitch",
+    )
+)
+@presented
+def calibrate(
+    case: Annotated[Path, typer.Argument(help="study file (.fowt) with table NDecay or NRef")],
+    out: Annotated[Path | None, folder_option("results/NAME_calibration")] = None,
+    on: Annotated[
+        list[str] | None,
+        option(
+            "load case, file name or 'decays' to fit to, also several times; default: the rows "
+            "with Use calibration, else the decays, else the first reference"
+        ),
+    ] = None,
+    fit: Annotated[
+        list[str] | None,
+        option(
+            "coefficient as NAME:OF, also several times; default: table NCoef, else AddBLin and "
+            "AddBQuad of the recorded motions"
+        ),
+    ] = None,
+    figures: Annotated[bool, option("draw figures")] = True,
+) -> Document:
+    """Fit damping or drag coefficients to decay tests and records.
+
+    The command gives 95 % intervals, writes a study that uses the coefficients, and validates it
+    against the other references. The exit status is 3 unless the fit passes.
+    """
+    from fowtio.calibration.calibrate import calibrate
+    from fowtio.calibration.report import calibration_document, study_path
+    from fowtio.report.folder import write_document
+
+    folder = output_folder(out, f"{case.stem}_calibration")
+    path = study_path(case, folder)
+    document = calibration_document(calibrate(case, on=on or (), fit=fit or ()), path)
+    return write_document(document, folder, figures=figures)
+
+
+@app.command(
+    epilog=examples(
         "openfast my_study/oc4.fowt",
         "openfast my_study/oc4.fowt --state storm --seeds 3 --jobs 3",
         "openfast main.fst --duration 10",

@@ -39,7 +39,16 @@ from fowtio.study.load_cases import (
     parse_load_cases,
     read_columns,
 )
-from fowtio.study.parts import GEOMETRY, MATRIX, MEMBERS, Parts, read_geometry, read_members
+from fowtio.study.parts import (
+    COEFFICIENTS,
+    GEOMETRY,
+    MATRIX,
+    MEMBERS,
+    Coefficient,
+    Parts,
+    read_geometry,
+    read_members,
+)
 from fowtio.study.references import REFERENCE_TABLES, DecayReference, Reference, read_references
 from fowtio.study.rotor import ROTOR, RotorEntry, rotor_entry
 from model.conventions import PLATFORM_DOFS
@@ -117,7 +126,7 @@ def _read_logo(written: str, folder: Path) -> Path:
     return path
 
 
-_STEM = Kind(expected="existing files", read=_read_stem, write=FILE.write)
+_STEM = Kind(expected="existing files", read=_read_stem, write=FILE.write, path=True)
 _DOF_NAMES = Kind(expected="6, 7, all or names of degrees of freedom", read=_read_dofs)
 _POINTS = Kind(
     expected='points "x y z; x y z"',
@@ -134,7 +143,9 @@ _DRAG, _LOW, _SPECTRUM = choice(DRAG_MODELS), choice(LOW_FREQUENCY), choice(WIND
 _AVERAGING, _INPUTS = choice(("rotor", "point")), choice(("rotor", "blades"))
 _DRIFT, _LINES = choice((*DRIFT_USES, "members")), choice(("deck", "dynamic", "quasi_static"))
 _SURFACE = choice(SURFACE_DRAG)
-_LOGO = Kind(expected="an existing PNG, JPEG or SVG image", read=_read_logo, write=FILE.write)
+_LOGO = Kind(
+    expected="an existing PNG, JPEG or SVG image", read=_read_logo, write=FILE.write, path=True
+)
 _ROTOR_LOADS, _INFLOW = choice(("blades", "table")), choice(("deck", "dynamic", "equilibrium"))
 _CONTENTS = choice(("auto", "turbine", "dry", "system"))
 _CLASS, _MASS = choice(("i", "ii", "iii")), choice(MASS_SOURCES)
@@ -363,6 +374,7 @@ STUDY_FILE = Form(
         "PLATFORM AND MOORING": entries(Parts),
         "COEFFICIENT FILE": _HYDRO,
         "DRAG MEMBERS": (MEMBERS,),
+        "DAMPING AND DRAG COEFFICIENTS": (COEFFICIENTS,),
         "LINEARISATIONS": (_LINEARISATIONS,),
         "TURBINE GEOMETRY": GEOMETRY,
         "SEA AND WIND STATES": (LOAD_CASES,),
@@ -397,6 +409,7 @@ def load(path: str | Path) -> Study:
     references, decays = read_references(contents)
     cases, rotor = parse_load_cases(contents, contents["deck"]), rotor_entry(contents)
     geometry, members = read_geometry(contents), read_members(contents)
+    coefficients = contents.rows("coefficients", Coefficient)
     hydro_options = _hydro_options(contents)
     _check_frequencies(contents)
     _check_references(contents, [s.name for s in cases])
@@ -410,7 +423,7 @@ def load(path: str | Path) -> Study:
         Study,
         path=path,
         title=contents.title,
-        parts=contents.make(Parts, members=members),
+        parts=contents.make(Parts, members=members, coefficients=coefficients),
         geometry=geometry,
         hydro_options=hydro_options,
         linearisations=linearisations,

@@ -262,7 +262,7 @@ def read_form(form: Form, name: str | Path) -> Contents:
             path, 1, expected=f"'--- {form.title} ---'", found=lines[0], hint=form.hint
         )
     contents = Contents(path, lines[1].strip() if len(lines) > 1 else path.stem)
-    _take(form, contents, _scan(form, lines, contents))
+    _take(form, contents, scan(form, lines, contents))
     return contents
 
 
@@ -342,7 +342,7 @@ def _unknown(form: Form, contents: Contents, name: str, line: int | None) -> Non
     contents.problem(name, f"unknown name {name}; {hint}", line)
 
 
-def _scan(form: Form, lines: Sequence[str], contents: Contents) -> dict[str, tuple[int, Any]]:
+def scan(form: Form, lines: Sequence[str], contents: Contents) -> dict[str, tuple[int, Any]]:
     """Line and text of every named value, line and lines of every table, by lower-case name."""
     given: dict[str, tuple[int, Any]] = {}
     items, line, ended = form.items(), 3, False

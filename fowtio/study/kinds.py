@@ -33,6 +33,8 @@ class Kind:
         Unit in the file; empty without one.
     options : tuple of str
         Words that are values, though they may stand for "not given" elsewhere.
+    path : bool
+        Whether a value other than the `options` is a path from the folder of the file.
     """
 
     expected: str
@@ -40,6 +42,7 @@ class Kind:
     write: Callable[[Any], str] = str
     unit: str = ""
     options: tuple[str, ...] = ()
+    path: bool = False
 
 
 def nearest(word: str, known: Iterable[str]) -> str:
@@ -148,8 +151,10 @@ WORDS = Kind(
     expected="words", read=lambda written, folder: tuple(str(written).split()), write=" ".join
 )
 FLAG = Kind(expected="True or False", read=_read_flag)
-FILE = Kind(expected="an existing file", read=_read_file, write=lambda path: path.as_posix())
-FILES = Kind(expected="existing files, by a name or a pattern with *", read=_read_files)
+FILE = Kind(
+    expected="an existing file", read=_read_file, write=lambda path: path.as_posix(), path=True
+)
+FILES = Kind(expected="existing files, by a name or a pattern with *", read=_read_files, path=True)
 
 
 def numbers(unit: str = "") -> Kind:
@@ -186,4 +191,5 @@ def opened(read: Callable[[Path], Any], expected: str = FILE.expected) -> Kind:
         expected=expected,
         read=lambda written, folder: read(_read_file(written, folder)),
         write=FILE.write,
+        path=True,
     )

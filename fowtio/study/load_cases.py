@@ -169,6 +169,8 @@ _NAMED = choice(
 _SPECTRUM = Kind(
     expected=f"{_NAMED.expected}, or a file with frequency (Hz) and spectrum (m2/Hz)",
     read=lambda written, folder: (_FILE if "." in written else _NAMED).read(written, folder),
+    options=_NAMED.options,
+    path=True,
 )
 _CLASSES = (*TURBULENCE_CLASSES, *(EXTREME + c for c in TURBULENCE_CLASSES))
 _TURBULENCE = turbulence_kind(_CLASSES, number("%", minimum=0, maximum=100))

@@ -10,8 +10,9 @@ from typing import Any
 import numpy as np
 
 from fowtio.study.form import Contents, Table, Value, entries, entry
-from fowtio.study.kinds import FILE, TEXT, Kind, number, numbers
-from model.strip.members import Joint, Members, StripMember
+from fowtio.study.kinds import FILE, FLAG, TEXT, Kind, choice, number, numbers
+from model.conventions import PLATFORM_DOFS
+from model.strip.members import FaceDrag, Joint, Members, StripMember
 
 
 def vector(size: int, unit: str) -> Kind:
@@ -50,6 +51,80 @@ MATRIX, FORCE = matrix(6, "SI"), vector(6, "N, N m")
 _POINT, _TUBE, _INERTIA = vector(3, "m"), vector(2, "m"), matrix(3, "kg m2")
 _LENGTH, _MASS = number("m", above=0), number("kg", above=0)
 _DENSITY, _GRAVITY = number("kg/m3", above=0), number("m/s2", above=0)
+_COEFFICIENT = number(minimum=0)
+DAMPING = ("AddBLin", "AddBQuad")
+DRAG = ("Cd", "CdA", "CdB", "AxCd", "CdFactor", "AxCdFactor")
+_KIND = choice(DAMPING + DRAG)
+
+
+@dataclass(frozen=True)
+class Coefficient:
+    """A damping or drag coefficient that a study sets and `calibrate` fits: a row of table NCoef.
+
+    Attributes
+    ----------
+    kind : str
+        AddBLin, AddBQuad, Cd, CdA, CdB, AxCd, CdFactor or AxCdFactor.
+    of : str
+        Platform motions, or names of members with the wildcard *, separated by blanks.
+    value : float or None
+        In SI units; None keeps the model's value. A fit starts from it.
+    fit : bool
+        False excludes the coefficient from a calibration.
+    minimum, maximum : float
+        Bounds of a fit.
+
+    Raises
+    ------
+    ValueError
+        A name is unknown, or the numbers are negative or not in order.
+
+    Examples
+    --------
+    >>> fowtio.Coefficient("AddBQuad", "surge sway")
+    >>> fowtio.Coefficient("Cd", "column*", maximum=2.0)
+    """
+
+    kind: str = entry("Coefficient", _KIND, "diagonal damping term, or drag coefficient")
+    of: str = entry("Of", TEXT, "platform motions, or members; * stands for any text", "*")
+    value: float | None = entry("Value", _COEFFICIENT, "in SI units; -: that of the model", None)
+    fit: bool = entry("Fit", FLAG, "whether fowtio calibrate fits it", True)
+    minimum: float = entry("Min", _COEFFICIENT, "lower bound of the fit", 0.0)
+    maximum: float = entry("Max", number(above=0, infinite=True), "upper bound of the fit", np.inf)
+    line: int = 0
+
+    def __post_init__(self) -> None:
+        if self.kind.lower() not in _KIND.options:
+            raise ValueError(f"the coefficient is {self.kind!r}, expected {_KIND.expected}")
+        object.__setattr__(self, "kind", _KIND.read(self.kind, Path()))
+        groups = (set(PLATFORM_DOFS[:3]), set(PLATFORM_DOFS[3:]))
+        if self.kind in DAMPING and not any(set(self.targets) <= group for group in groups):
+            raise ValueError(
+                f"Of is {self.of!r}, expected some of surge, sway and heave, or some of roll,"
+                " pitch and yaw"
+            )
+        inside = self.value is None or self.minimum <= self.value <= self.maximum
+        if not (inside and 0 <= self.minimum < self.maximum):
+            raise ValueError("expected 0 ≤ Min ≤ Value ≤ Max, with Min below Max")
+
+    @property
+    def targets(self) -> list[str]:
+        """The words of `of` in lower case."""
+        return self.of.lower().replace(",", " ").split() or ["*"]
+
+    @property
+    def name(self) -> str:
+        """The form that the command line takes, such as AddBLin:surge,sway."""
+        return f"{self.kind}:{','.join(self.targets)}"
+
+    @property
+    def unit(self) -> str:
+        """The SI unit."""
+        units = {"AddBLin": ("N s/m", "N m s/rad"), "AddBQuad": ("N s²/m²", "N m s²/rad²")}
+        return units.get(self.kind, "--")[self.targets[0] in PLATFORM_DOFS[3:]]
+
+
+COEFFICIENTS = Table("NCoef", "coefficients", "damping and drag coefficients", entries(Coefficient))
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -82,19 +157,20 @@ class Parts:
         "EDFile", FILE, "ElastoDyn file of the turbine, for a study without a deck", None
     )
     members: Members | None = None
+    coefficients: tuple[Coefficient, ...] = ()
 
     @property
     def names(self) -> list[str]:
         """Names in the study file of the given values that change the model."""
         items: list[Value | Table] = [*entries(Parts), MEMBERS]
+        items += [COEFFICIENTS] * any(c.value is not None for c in self.coefficients)
         return [i.name for i in items if getattr(self, i.key) is not None and i.key != "tower_tube"]
 
 
-_COEFFICIENT = number(minimum=0)
 MEMBERS = Table(
     "NMembers",
     "members",
-    "cylinders with Morison drag",
+    "members with Morison drag",
     (
         Value("Name", "name", TEXT, "name of the member"),
         *(
@@ -102,10 +178,14 @@ MEMBERS = Table(
             for k in (1, 2)
             for axis in "xyz"
         ),
-        Value("Diameter", "diameter", _LENGTH, "outer diameter"),
+        Value(
+            "Diameter", "diameter", _LENGTH, "outer diameter, or side A of a rectangular section"
+        ),
+        Value("SideB", "side", _LENGTH, "side B, the height of a pontoon; -: a cylinder", None),
         Value("Cd", "drag", _COEFFICIENT, "transverse drag coefficient"),
         Value("AxCd1", "axial1", _COEFFICIENT, "axial drag coefficient of end 1", 0.0),
         Value("AxCd2", "axial2", _COEFFICIENT, "axial drag coefficient of end 2", 0.0),
+        Value("OneSided", "one_sided", FLAG, "axial drag in suction only (AxFDMod 1)", False),
     ),
 )
 SAME_POINT = 1e-3  # m between ends that form a joint
@@ -121,12 +201,18 @@ def read_members(contents: Contents) -> Members | None:
             contents.problem("members", f"the ends of {row['name']} coincide", row["line"])
             continue
         shape = {"name": row["name"], "start": start, "end": end, "diameter": row["diameter"]}
+        if row["side"]:
+            sides = row["diameter"], row["side"]
+            shape |= {"sides": sides, "diameter": 2 * np.sqrt(np.prod(sides) / np.pi)}
         members.append(StripMember(drag=np.full((2, 2), row["drag"]), potential=True, **shape))
+        face = FaceDrag(one_sided=row["one_sided"])
         for side, k in enumerate(order):
-            joint = Joint(ends=((members[-1], side),), drag=row[f"axial{k}"])
+            joint = Joint(ends=((members[-1], side),), drag=row[f"axial{k}"], face=face)
             for other in [j for j in joints if dist(j.position, joint.position) < SAME_POINT]:
                 joints.remove(other)
-                joint = Joint(ends=other.ends + joint.ends, drag=max(other.drag, joint.drag))
+                joint = replace(
+                    max(other, joint, key=lambda j: j.drag), ends=other.ends + joint.ends
+                )
             joints.append(joint)
     return Members(tuple(members), tuple(joints)) if members else None
 

@@ -118,10 +118,24 @@ class DecayReference(Recording):
 
     channel: str = entry("Channel", TEXT, "channel that decays")
     file: Path = entry("DecayFile", FILE, "time series of the decay")
-    wind_speed: float = entry("WindSpeed", number("m/s"), "wind speed of the operating point")
-    tolerance: float = entry("Tolerance", number("%"), "largest error of the period")
+    wind_speed: float = entry("WindSpeed", number("m/s"), "wind speed of the operating point", 0.0)
+    tolerance: float = entry("Tolerance", number("%"), "largest error of the period", 0.05)
+    damping_tolerance: float | None = entry(
+        "DampingTol", _OR_NONE, "largest error of the damping ratio; -: not evaluated", 0.2
+    )  # 20 % of the damping change a resonant σ by 10 %, the default tolerance of table NRef
     use: str = entry("Use", _USE, _USE_HELP, VALIDATION)
     line: int = 0
+
+    @property
+    def files(self) -> tuple[Path, ...]:
+        """The file, as in `Reference`."""
+        return (self.file,)
+
+    @property
+    def title(self) -> str:
+        """The name of the test in reports."""
+        start = f" from {self.window[0]:g} s" if self.window else ""
+        return f"decay {Path(self.file).name} {self.sheet}".rstrip() + start
 
 
 def _vector(names: str, unit: str, words: tuple[str, ...] = ()) -> Kind:

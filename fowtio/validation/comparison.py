@@ -141,7 +141,7 @@ def _compare_records(
 ) -> Validation:
     """Compare as much as the channels and the length of the records allow."""
     unknown = WAVE not in records.origins and np.any(prediction.response.excitation.wave_spectrum)
-    if not unknown and not _excited(prediction, records):
+    if not unknown and not is_excited(prediction, records):
         return _compare_means(prediction, reference, records)
     shortest = 10 * records.time_scale  # a wave period, for floaters without slow modes
     slowest = max(slowest_period(prediction.point.modes, records.names), shortest)
@@ -235,7 +235,7 @@ def _field_of_deck(deck: Deck, records: Records, heading: float) -> tuple[Path, 
     return (path,) if agreement > SAME else ()
 
 
-def _excited(prediction: LoadCaseResult, records: Records) -> bool:
+def is_excited(prediction: LoadCaseResult, records: Records) -> bool:
     """Whether waves or a changing wind excite the records."""
     inputs, floor = prediction.response.excitation, STILL_WATER * records.time_scale**2
     has_sea = np.any(inputs.wave_spectrum)

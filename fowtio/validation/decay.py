@@ -2,23 +2,25 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 import numpy as np
 
-from fowtio.analysis.assembly import Assembly
+from fowtio.analysis.assembly import Assembly, steady_case
+from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.errors import ModelError
-from fowtio.formats.series.channels import Finding
-from fowtio.formats.series.record import file_name, read_record
+from fowtio.formats.series.channels import NOTE, Finding
+from fowtio.formats.series.record import read_record
 from fowtio.progress import log
-from fowtio.study.references import VALIDATION, DecayReference
-from fowtio.validation.criteria import DECAY, Check
+from fowtio.study.references import DecayReference
+from fowtio.validation.criteria import DECAY, PASS, Check
 from fowtio.validation.results import Case, as_flag, verdict_of
 from model.describe import internal, quantity, reported
 from model.loads.channels import MOTION_CHANNELS
 from model.timeseries.decay import Decay, ModelDecay, free_decay, model_decay
 
 AMPLITUDES = 6  # at which the model is evaluated
+DOF_OF = {channel: dof for dof, (channel, _) in MOTION_CHANNELS.items()}
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -43,6 +45,8 @@ class DecayComparison:
         Per unit of the channel.
     damping_error : float
         Error of the damping ratio at half of the first amplitude.
+    level_errors : (2,) array
+        Errors of the damping ratio at a low and a high amplitude of the record (`Decay.levels`).
     tolerance : float
         On the period.
     """
@@ -64,8 +68,12 @@ class DecayComparison:
     damping_quadratic_reference: float = quantity("damping ratio per unit of the channel")
     damping_error: float = quantity("-")
     tolerance: float = quantity("-")
-    findings: tuple[Finding, ...] = ()
-    use: str = VALIDATION
+    level_errors: np.ndarray = quantity("-")
+    release: float = quantity("s")
+    fit_residual: float = quantity("fraction of the variance")
+    reference: DecayReference = internal()
+    findings: tuple[Finding, ...]
+    use: str
 
     @reported
     def checks(self) -> tuple[Check, ...]:
@@ -76,13 +84,25 @@ class DecayComparison:
             quantity="period",
             error=self.period_error,
             tolerance=self.tolerance,
+            obstacle=self.fit.defect,
         )
-        return (period,)
+        k, allowed = np.argmax(np.abs(self.level_errors)), self.reference.damping_tolerance
+        scatter = np.sqrt(np.diag(self.fit.level_covariance)) / self.fit.damping(self.fit.levels)
+        damping = replace(
+            period,
+            quantity="damping",
+            error=float(self.level_errors[k]),
+            tolerance=allowed,
+            uncertainty=float(abs(1.96 * scatter[k] * (1 + self.level_errors[k]))),
+        )
+        if damping.verdict == PASS and 1.96 * scatter.max() > (allowed or 0.0):
+            damping = replace(damping, obstacle="the noise of the decay exceeds the tolerance")
+        return period, damping
 
     @property
     def case(self) -> Case:
         """What the verdict depends on."""
-        return Case(f"decay {file_name(self.file)}", self.use, self.checks, self.findings)
+        return Case(self.reference.title, self.use, self.checks, self.findings)
 
     @reported
     def verdict(self) -> str:
@@ -109,7 +129,7 @@ def compare_decay(model: Assembly, reference: DecayReference) -> DecayComparison
         The model has no such mode, the file no such channel, or nothing decays.
     """
     log.info(f"decay of {reference.channel}")
-    point = model.at(reference.wind_speed)
+    point = model.point_of(steady_case(reference.wind_speed))
     dofs = {MOTION_CHANNELS[n][0].lower(): n for n in point.modes.names if n in MOTION_CHANNELS}
     dof = dofs.get(reference.channel.lower())
     if dof is None:
@@ -127,9 +147,10 @@ def compare_decay(model: Assembly, reference: DecayReference) -> DecayComparison
     try:
         fit = free_decay(series.time, motion, natural)
     except ValueError as error:
-        raise ModelError(f"{series.source}: {error}") from None
+        remedy = "Check Channel, Window and FroudeScale in table NDecay"
+        raise ModelError(f"{series.source}: {error}. {remedy}") from None
     amplitude = np.linspace(0.0, abs(fit.start), AMPLITUDES)
-    decay = model_decay(point.system, point.mean, point.modes, dof, amplitude)
+    decay = channel_decay(point, channel, amplitude)
     half = abs(fit.start) / 2
     damping = float(np.interp(half, decay.amplitude, decay.damping))
     reference_damping = float(fit.damping(half))
@@ -152,5 +173,26 @@ def compare_decay(model: Assembly, reference: DecayReference) -> DecayComparison
         damping_error=damping / reference_damping - 1 if reference_damping > 0 else float("nan"),
         tolerance=reference.tolerance,
         use=reference.use,
-        findings=series.findings,
+        level_errors=np.interp(fit.levels, amplitude, decay.damping) / fit.damping(fit.levels) - 1,
+        release=fit.release,
+        fit_residual=fit.residual,
+        reference=reference,
+        findings=(*series.findings, *_other_decays(fit, channel)),
     )
+
+
+def channel_decay(point: OperatingPoint, channel: str, amplitude: np.ndarray) -> ModelDecay:
+    """Return the mode of a motion channel at amplitudes (k,) of that channel."""
+    dof, modes = DOF_OF[channel], point.modes
+    shape = modes.shape[:, modes.names.index(dof)]
+    seen = point.outputs.select([channel]).position[0] @ shape
+    of_dof = amplitude * abs(shape[point.system.dofs.index(dof)] / seen)
+    return replace(model_decay(point.system, point.mean, modes, dof, of_dof), amplitude=amplitude)
+
+
+def _other_decays(fit: Decay, channel: str) -> list[Finding]:
+    text = (
+        f"the decay released at {fit.release:.0f} s is used; give those near"
+        f" {', '.join(f'{t:.0f}' for t in fit.others)} s their own rows with a Window"
+    )
+    return [Finding(NOTE, channel, text)] if fit.others else []

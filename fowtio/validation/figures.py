@@ -368,7 +368,8 @@ def _decay(d: DecayComparison) -> Panel:
     """Return the history of a decay test."""
     unit, factor = display_unit(d.unit)
     shape = (d.damping_linear, d.damping_quadratic, d.fit.start, d.fit.phase)
-    model = amplitude_history(d.fit.time, 2 * np.pi / d.period, *shape) * factor
+    model = amplitude_history(d.fit.time, 2 * np.pi / d.period, *shape)
+    model = (model + d.fit.drift * (d.fit.time - d.fit.time[0])) * factor
     curves = [
         Curve(
             x=d.time, y=(d.motion - d.fit.offset) * factor, label="reference", colour=INK, width=1
@@ -377,11 +378,11 @@ def _decay(d: DecayComparison) -> Panel:
             x=d.fit.time, y=model, label="model, from the first extreme on", dash=DASHED, width=1
         ),
     ]
-    last = min(d.time[-1], d.time[0] + 25 * d.period_reference)
+    last = min(d.time[-1], d.release + 25 * d.period_reference)
     period = f"period {d.period_reference:.2f} s, model {signed_percent(d.period_error, 2)} %"
     return Panel(
         title=f"{panel_label(d.channel)} [{unit}], {period}",
-        x=Axis(low=d.time[0], high=last, label="Time [s]"),
+        x=Axis(low=max(d.time[0], d.release - 4 * d.period), high=last, label="Time [s]"),
         plots=[Plot(curves=curves, y=linear_axis(np.concatenate([c.y for c in curves])))],
         width=HALF,
     )
@@ -406,7 +407,7 @@ def _damping(d: DecayComparison) -> Panel:
             high=float(max(line.max() * factor, by_cycle[0].max())),
             label=f"Amplitude [{unit}]",
         ),
-        plots=[Plot(curves=curves, y=Axis(low=0.0, high=max(1.25 * float(model.max()), 0.1)))],
+        plots=[Plot(curves=curves, y=Axis(low=0.0, high=max(1.25 * np.max([model, fit]), 0.1)))],
         width=HALF,
     )
 

@@ -261,6 +261,7 @@ def _data(study: StudyValidation) -> dict:
         "limits": limits(study),
         "references": references,
         "decays": {d.channel: d for d in study.decays},
+        "decay_tests": [{"channel": d.channel, "result": d} for d in study.decays],
         **(choices if study.choice_tables else {}),
     }
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections import Counter
 from dataclasses import dataclass, replace
 from math import inf
+from typing import TypeVar
 
 from fowtio.alerts import Alert, by_severity, concerning, require_plausible
 from fowtio.analysis.assembly import Assembly, assemble_study
@@ -12,7 +13,7 @@ from fowtio.checks import assembly_alerts
 from fowtio.errors import CaseError, Problem
 from fowtio.report.table import Table
 from fowtio.study.case import Study
-from fowtio.study.references import CALIBRATION, VALIDATION, Reference
+from fowtio.study.references import CALIBRATION, VALIDATION, DecayReference, Reference
 from fowtio.validation.choices import (
     DragComparison,
     TowerComparison,
@@ -27,6 +28,8 @@ from fowtio.validation.reference.records import check_recorded_sea
 from fowtio.validation.results import WAVES, Case, Validation, verdict_of
 from fowtio.validation.tables import channel_tables
 from model.describe import brief_repr
+
+Row = TypeVar("Row", Reference, DecayReference)
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -107,10 +110,10 @@ def validate_study(
         check_recorded_sea(assembly.model, assembly.named_case(reference.state), reference)
     require_plausible(assembly_alerts(assembly))
     comparisons = tuple(
-        validate(assembly, _with_use(reference, study), quadratic_drag=quadratic_drag)
+        validate(assembly, with_use(reference, study), quadratic_drag=quadratic_drag)
         for reference in study.references
     )
-    decays = tuple(compare_decay(assembly, d) for d in study.decays)
+    decays = tuple(compare_decay(assembly, with_use(d, study)) for d in study.decays)
     if not choices:
         return StudyValidation(assembly=assembly, comparisons=comparisons, decays=decays)
     in_waves = [r for r, c in zip(study.references, comparisons, strict=True) if c.kind == WAVES]
@@ -123,9 +126,10 @@ def validate_study(
     )
 
 
-def _with_use(reference: Reference, study: Study) -> Reference:
+def with_use(reference: Row, study: Study) -> Row:
     """A reference that shares data with a calibration case is a calibration case too."""
-    for other in (r for r in study.references if r.use == CALIBRATION):
+    rows: list[Reference | DecayReference] = [*study.references, *study.decays]
+    for other in (r for r in rows if r.use == CALIBRATION):
         (a, b), (c, d) = (r.window or (-inf, inf) for r in (reference, other))
         same = set(other.files) & set(reference.files) and other.sheet == reference.sheet
         if same and max(a, c) < min(b, d):

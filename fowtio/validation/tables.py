@@ -270,6 +270,8 @@ def decay_table(decays: Sequence[DecayComparison]) -> Table | None:
     cells = {
         "Channel": lambda d: d.channel,
         "Unit": _CHANNEL["Unit"],
+        "Use": lambda d: d.use,
+        "Release [s:.1f]": lambda d: d.release,
         "First amplitude [:.3f]": lambda d: abs(d.fit.start) * display_unit(d.unit)[1],
         "Period, reference [s:.3f]": lambda d: d.period_reference,
         "Period, model [s:.3f]": lambda d: d.period,
@@ -278,7 +280,8 @@ def decay_table(decays: Sequence[DecayComparison]) -> Table | None:
         "Linear damping, model [%:.3f]": _percent("damping_linear"),
         "Quadratic, reference [% per unit:.4f]": per_unit("damping_quadratic_reference"),
         "Quadratic, model [% per unit:.4f]": per_unit("damping_quadratic"),
-        "Damping at half amplitude, error [%:.1f]": _percent("damping_error"),
+        "Damping error, low amplitude [%:.1f]": lambda d: 100 * d.level_errors[0],
+        "Damping error, high amplitude [%:.1f]": lambda d: 100 * d.level_errors[1],
         "residual of the fit [%:.3f]": lambda d: 100 * d.fit.residual,
         "Verdict": lambda d: d.verdict,
     }

@@ -1,5 +1,7 @@
 """Free decay against integrated equations of motion, and the model's against closed forms."""
 
+from contextlib import suppress
+
 import numpy as np
 import pytest
 from scipy.integrate import solve_ivp
@@ -104,3 +106,68 @@ def test_quadratic_damping_matrix_counts_too(simple_body):
     mean = equilibrium(body)
     found = model_decay(body, mean, natural_modes(body, mean), "heave", [2.0])
     assert found.damping[0] == pytest.approx(4 * factor * 2.0 / (3 * np.pi * MASS), rel=1e-6)
+
+
+def basin_record(lead: str, tail: str = "", step: float = 0.25):
+    """Time, motion and release time of a decay with ζ = 1 % + 1.27 % per metre."""
+    free = integrated(2 * 0.01 * MASS * OMEGA, 6e4, 4.0, step=step)[1]
+    t = np.arange(0, 300, step)
+    before = {
+        "hold": np.interp(t, [50, 150], [0, 4]),
+        "no hold": np.interp(t, [284, 300], [0, 4]),
+        "overshoot": np.interp(t, [50, 100, 150], [0, 6, 4]),
+        "both sides": np.interp(t, [20, 60, 120, 200], [0, -6, -6, 4]),
+        "shaking": np.interp(t, [20, 50], [0, 4]) + 0.2 * np.sin(OMEGA * (t - 300)),
+        "pumped": np.interp(t, [180, 300], [0, 4]) * np.cos(OMEGA * (t - 300)),
+    }[lead]
+    after = {
+        "": [],
+        "caught": np.interp(t, [0, 30], [free[-1], -7]),
+        "again": np.concatenate([np.interp(t, [0, 30], [free[-1], 3.2]), 0.8 * free]),
+    }[tail]
+    motion = np.concatenate([before, free, after])
+    return step * np.arange(len(motion)), motion
+
+
+@pytest.mark.parametrize("tail", ["", "caught", "again"])
+@pytest.mark.parametrize(
+    "lead", ["hold", "no hold", "overshoot", "both sides", "shaking", "pumped"]
+)
+def test_the_release_is_found_with_noise_drift_offset_and_spikes(lead, tail):
+    """The noise gives the damping a standard error of 0.7 %; 3 % is the tolerance without it."""
+    time, motion = basin_record(lead, tail)
+    motion = 50 - motion + 1e-3 * time + np.random.default_rng(1).normal(0, 0.04, len(time))
+    motion[[100, 1700]] += 3
+    found = free_decay(time, motion, 1.3 * 2 * np.pi / OMEGA)
+    assert found.release == pytest.approx(300, abs=2)
+    expected = 0.01 + 4 * 6e4 / (3 * np.pi * MASS) * found.levels
+    assert found.damping(found.levels) == pytest.approx(expected, rel=0.03)
+    assert not found.defect
+    assert len(found.others) == (tail == "again")
+
+
+def test_the_covariance_is_the_scatter_in_correlated_noise():
+    """60 samples give σ to 9 %. The formula for white noise would be 2.8 times too small."""
+    time, motion = integrated(2 * 0.01 * MASS * OMEGA, 6e4, 4.0)
+    noise = np.random.default_rng(0).normal(0, 0.02, (60, len(time)))
+    fits = [free_decay(time, motion + np.convolve(n, np.ones(8), "same"), 31.0) for n in noise]
+    stated = np.sqrt(np.mean([np.diag(fit.covariance) for fit in fits], axis=0))
+    assert np.std([(f.linear, f.quadratic) for f in fits], axis=0) == pytest.approx(
+        stated, rel=0.27
+    )
+
+
+@pytest.mark.parametrize("kind", ["steady", "growing", "beating", "noise", "random response"])
+def test_other_motions_are_never_a_good_decay(kind):
+    time = np.arange(0, 1500, 0.5)
+    sine = np.cos(OMEGA * time)
+    for noise in np.random.default_rng(0).normal(size=(5, len(time))):
+        motion = {
+            "steady": sine,
+            "growing": sine * np.exp(time / 1000),
+            "beating": sine + 0.7 * np.cos(1.15 * OMEGA * time),
+            "noise": noise,
+            "random response": np.convolve(noise, sine * np.exp(-time / 100))[: len(time)],
+        }[kind]
+        with suppress(ValueError):
+            assert free_decay(time, motion + 0.01 * noise, 31.0).defect

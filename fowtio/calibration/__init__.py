@@ -1,0 +1,1 @@
+"""Damping and drag coefficients fitted to decay tests and records."""
