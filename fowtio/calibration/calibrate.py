@@ -66,7 +66,8 @@ def calibrate(
     """
     require_type("study", study, Study | str | Path, "a study or its file")
     study = study if isinstance(study, Study) else load(study)
-    chosen = _chosen_rows(study, [on] if isinstance(on, str) else on)
+    on = [on] if isinstance(on, str) else on
+    chosen = _chosen_rows(study, on)
     wanted = [_parsed(c) for c in ([fit] if isinstance(fit, str | Coefficient) else fit)]
     base = build(_with_table(study, ()))
     assert base.source is not None
@@ -105,7 +106,7 @@ def calibrate(
         estimate=found,
         fitted_channels={k: o.channels for k, o in enumerate(observations) if o in used and o},
         changes=tuple(_changes(_rows(marked), observations, before, as_assembly(model))),
-        arguments=tuple(_arguments([on] if isinstance(on, str) else on, wanted)),
+        arguments=tuple(_arguments(on, wanted)),
     )
 
 

@@ -58,6 +58,8 @@ class Decay:
         Fraction of the variance of the smoothed oscillation that the fit leaves.
     others : tuple of float
         Times [s] of further decays in the record, which are not used.
+    resumes : bool
+        Whether the oscillation grows again without a pause, as in beats or waves.
     """
 
     period: float
@@ -76,6 +78,7 @@ class Decay:
     fitted: np.ndarray
     residual: float
     others: tuple[float, ...]
+    resumes: bool
 
     def damping(self, amplitude):
         """Return the equivalent damping ratios at amplitudes."""
@@ -102,6 +105,8 @@ class Decay:
         """Why the fit is poor; empty for a good one."""
         if self.residual > MAX_RESIDUAL:
             return f"the decay fit leaves {100 * self.residual:.0f} % of the variance"
+        if self.resumes:
+            return "the oscillation grows again after the decay"
         if round(2 * np.ptp(self.time) / self.period) < MIN_HALF_CYCLES:
             return f"the decay has fewer than {MIN_HALF_CYCLES} free half cycles"
         significant = self.damping(self.levels) ** 2 > 4 * np.diag(self.level_covariance)
@@ -157,6 +162,7 @@ def free_decay(time, motion, period: float) -> Decay:
             f" none were found in {np.ptp(time):.4g} s at periods near {period:.3g} s"
         )
     others = [where[r.start] for r in runs[1:] if np.ptp(value[r]) > np.ptp(value[runs[0]]) / 2]
+    resumes = _resumes(where, value, runs[0])
     where, value = where[runs[0]], value[runs[0]]
     keep = (time >= where[0]) & (time <= where[-1])
     time, motion = time[keep], motion[keep]
@@ -183,6 +189,7 @@ def free_decay(time, motion, period: float) -> Decay:
         fitted=fitted,
         residual=float(left / whole),
         others=tuple(sorted(others)),
+        resumes=resumes,
     )
 
 
@@ -210,6 +217,14 @@ def _free_runs(where: np.ndarray, value: np.ndarray) -> list[slice]:
     return sorted(runs, key=lambda run: -np.sum(np.diff(value[run]) ** 2))
 
 
+def _resumes(where: np.ndarray, value: np.ndarray, run: slice) -> bool:
+    """Whether two half cycles of a third of the first follow a run before any rest or hold."""
+    size, duration = np.abs(np.diff(value)), np.diff(where)
+    unbroken = np.cumprod(duration[run.stop - 1 :] < 4 * duration[run.start])
+    large = size[run.stop - 1 :] > max(size[run.start] / 3, 1.25 * size[run.stop - 2])
+    return bool(unbroken @ large > 1)
+
+
 def _fit(time, motion, where, value) -> tuple[np.ndarray, np.ndarray]:
     """Return the parameters (8,) of `_history` and their covariance, starting from extremes.
 
@@ -220,7 +235,9 @@ def _fit(time, motion, where, value) -> tuple[np.ndarray, np.ndarray]:
     ratio = np.clip(np.log(half[0] / half[-1]) / (np.pi * (len(half) - 1)), 1e-3, 0.3)
     guess = [w, ratio, 0, half[0], np.pi * (value[0] < value[1]), value[-2:].mean(), 0, 0]
     scale = np.array([w / 100, 0.01, 0.01 / half[0], half[0], 1, half[0], half[0] * w / 100, 0.01])
-    found = least_squares(lambda u: (_history(u * scale, time) - motion) / half[0], guess / scale)
+    found = least_squares(
+        lambda u: (_history(u * scale, time) - motion) / half[0], guess / scale, max_nfev=40
+    )
     hertz, density = periodogram(found.fun)
     distance = np.abs(2 * np.pi * hertz / (w * (time[1] - time[0])) - 1)
     near = density[np.argsort(distance)[: max(np.sum(distance < 0.5), 8)]]

@@ -68,6 +68,7 @@ def test_the_command_recovers_the_deck_and_predicts_another_decay(study, tmp_pat
     assert "would replace" in str(again.exception)
 
 
+@pytest.mark.extended
 def test_quadratic_damping_replaces_the_heave_plates(study):
     """ρ AxCd A / 4 of three plates of 24 m; the braces add a little."""
     path = study("1 NCoef\nCoefficient Value Fit\nAxCd 0 False\n" + DECAYS)
@@ -123,7 +124,8 @@ def test_a_copied_study_names_the_same_files(oc4, tmp_path):
     path.write_text(file.with_table(COEFFICIENTS, [{"kind": "Cd"}], ["a comment"]))
     new = fowtio.load(path)
     for table in ("linearisations", "references", "decays"):
-        assert [r.files for r in getattr(new, table)] == [r.files for r in getattr(old, table)]
+        a, b = ([f.resolve() for r in getattr(s, table) for f in r.files] for s in (old, new))
+        assert a == b
     assert {r.use for r in new.references} == {"calibration"}
 
 

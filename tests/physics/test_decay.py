@@ -139,7 +139,8 @@ def test_the_release_is_found_with_noise_drift_offset_and_spikes(lead, tail):
     motion = 50 - motion + 1e-3 * time + np.random.default_rng(1).normal(0, 0.04, len(time))
     motion[[100, 1700]] += 3
     found = free_decay(time, motion, 1.3 * 2 * np.pi / OMEGA)
-    assert found.release == pytest.approx(300, abs=2)
+    # the last half cycle of pumping cannot be told from the first free one
+    assert (found.time[0] if lead == "pumped" else found.release) == pytest.approx(300, abs=2)
     expected = 0.01 + 4 * 6e4 / (3 * np.pi * MASS) * found.levels
     assert found.damping(found.levels) == pytest.approx(expected, rel=0.03)
     assert not found.defect
