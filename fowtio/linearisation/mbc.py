@@ -211,11 +211,12 @@ def _second_order(
     if "M" in records[0].jacobians:
         loaded = [with_mass(record, record.jacobians["M"]) for record in records]
         return second_order(loaded, np.zeros(3), blades), "the file"
-    if mean.state_dof[:6] == PLATFORM_DOFS and LoadInputs(records[0]).complete:
+    positions, rates = transformation.state_pairs(mean)
+    elastodyn = all(mean.state_dof[k] for k in positions)
+    if elastodyn and mean.state_dof[:6] == PLATFORM_DOFS and LoadInputs(records[0]).complete:
         mean = in_model_axes(mean, "SeaState" in mean.modules)
         loaded = [with_mass(mean, np.linalg.inv(LoadInputs(mean).inverse_mass))]
         return second_order(loaded, np.zeros(3), blades), "the load inputs"
-    positions, rates = transformation.state_pairs(mean)
     keys = transformation.state_keys(mean)
     accelerations = transformation.quasi_static(mean).A[rates]
     return SecondOrder(

@@ -17,6 +17,7 @@ import re
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from functools import lru_cache
+from typing import Any
 
 import numpy as np
 from numpy.typing import ArrayLike, NDArray
@@ -109,9 +110,9 @@ def _complete_groups(
 ) -> tuple[Groups, list[int]]:
     """Return the complete groups, and the indices of the other rotating signals."""
     kinds: dict[str, dict[int, list[int]]] = {}
-    for index in np.flatnonzero(rotating):
+    for index in np.flatnonzero(rotating).tolist():
         label, blade = _blade_of(names[index])
-        kinds.setdefault(label, {}).setdefault(blade, []).append(int(index))
+        kinds.setdefault(label, {}).setdefault(blade, []).append(index)
     found = [
         (label, members)
         for label, by_blade in kinds.items()  # a name may occur more than once
@@ -211,7 +212,7 @@ def multi_blade(records: Sequence[Linearisation], blades: int) -> tuple[Linearis
         c[:, p], d[:, p] = one_back @ c[:, p], one_back @ d[:, p]
     frames = {"A": a, "B": b[..., u], "C": c[:, y], "D": d[:, y][..., u]}
     frames["state_point"] = (back @ point[..., None])[..., 0]
-    means = {name: np.tensordot(weights, values, 1) for name, values in frames.items()}
+    means: dict[str, Any] = {name: np.tensordot(weights, v, 1) for name, v in frames.items()}
     return replace(
         first,
         **(means | input_fields | output_fields),
