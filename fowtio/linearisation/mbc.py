@@ -28,10 +28,10 @@ from model.linearisation.state_space import Linearisation
 from model.linearisation.turbine import SecondOrder, in_model_axes, second_order, with_mass
 
 _MODULE_FILE = re.compile(r"(\.\d+)\.[A-Za-z]\w*\.lin$")  # of LinOutMod, such as main.1.ED.lin
-_MAX_HARMONIC = 0.02  # one missing file of 36 would leave 0.028 with equal weights
+_MAX_HARMONIC = 0.06  # remains of 3P if one of two azimuths is a time step (2°) late
 _MAX_VARIATION = 0.1  # of an eigenvalue; the error of the average is of the order of its square
 _NEGATIVE_DAMPING = -1e-3  # finite differences give an undamped mode up to 1e-4
-_DIVERGENCE = 0.01  # 1/s; finite differences move the zero eigenvalue of the azimuth by less
+_DIVERGENCE = 0.01  # 1/s; a slower divergence may be an error of the finite differences
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -267,7 +267,11 @@ def _sampling(point: AveragedPoint, record: Linearisation) -> Iterator[tuple[str
 
 
 def _growth(point: AveragedPoint) -> Iterator[tuple[str, str, str]]:
-    modes, real = point.modes, point.eigenvalues[point.eigenvalues.imag == 0].real
+    """Yield unstable modes. The azimuth is neutrally stable, whatever its averaged column says."""
+    model = point.state_space
+    azimuth = (np.array(model.state_dof) == "generator_azimuth") & (model.state_rate == 0)
+    values = np.linalg.eigvals(model.A * ~azimuth)
+    modes, real = point.modes, values[values.imag == 0].real
     found = [
         f"{dof_label(name)} has a damping ratio of {100 * ratio:.2f} %"
         for name, ratio in zip(modes.names, modes.damping_ratio, strict=True)

@@ -232,7 +232,8 @@ def _rotor_frequency(diagram: Campbell, at: np.ndarray, x: Axis) -> tuple[np.nda
     if not turning:
         return np.zeros(0), np.zeros(0)
     at, hertz = at[turning], np.abs(diagram.rotor_speed[turning]) / (2 * np.pi)
-    grid = np.union1d(at, np.linspace(at[0] - 0.03 * (x.high - x.low), at[-1], 100))
+    start = at[0] if np.ptp(at) else at[0] - 0.1 * (x.high - x.low)
+    grid = np.union1d(at, np.linspace(start, at[-1], 100))
     return grid, np.interp(grid, at, hertz)
 
 

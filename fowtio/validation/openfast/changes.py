@@ -73,11 +73,16 @@ def _differences(old: Path | None, new: Path) -> Iterator[tuple[str, str, Values
         a, b = (inputs.get(key, ("", []))[1] for inputs in (before, after))
         if OUTPUT_SETTINGS.fullmatch(name) or _same(a, b):
             continue
-        if b and len(a) in (0, len(b)) and all(map(_is_input_file, [*a, *b])):
+        to_map = key == "mooringfile" and _uses_map(after) != _uses_map(before)  # nothing in common
+        if b and not to_map and len(a) in (0, len(b)) and all(map(_is_input_file, [*a, *b])):
             for k, file in enumerate(b):
                 yield from _differences(Path(a[k]) if a else None, Path(file))
         else:
             yield (old or new).name, name, a, b
+
+
+def _uses_map(main: dict[str, tuple[str, list[str | Path]]]) -> bool:
+    return main.get("compmooring", ("", []))[1] == ["1"]
 
 
 def _inputs(path: Path) -> dict[str, tuple[str, list[str | Path]]]:
