@@ -28,6 +28,7 @@ MODEL_ERROR = 0.02
 BAND_RATIO = 1.5  # of the edges of a band; a resonance stays inside it if the period is 10 % off
 MIN_CYCLES = 4  # in the record, at the lowest frequency that is used
 MIN_VARIANCE = 0.01  # fraction of the variance below which a band is not used
+SECONDARY = 0.25  # of the main component; smaller motions mostly result from asymmetries
 PADDING = 4  # the periodogram is evaluated this many times per 1 / duration
 
 
@@ -89,11 +90,11 @@ class RecordObservation:
 
     @cached_property
     def channels(self) -> list[str]:
-        """The platform motions that the study evaluates, unless negligible in either source."""
+        """The platform motions that the study evaluates, unless secondary in either source."""
         found, small = self.initial.statistics, set()
         recorded = {name: np.concatenate(self._of(name)).std() for name in self.records.names}
         for std in (recorded, dict(zip(found.names, found.std, strict=True))):
-            small |= negligible(std, std, self.initial.model.structure.hub_height)
+            small |= negligible(std, std, self.initial.model.structure.hub_height, SECONDARY)
         names = (n for n in PLATFORM if n in self.records.names and (n, "std") not in small)
         return [n for n in names if self.reference.tolerance_of(n).std is not None]
 

@@ -70,13 +70,13 @@ def calibration_document(result: Calibration, path: Path) -> Document:
         ],
         closing=[Verbatim(f"Calibrated study: {path}")],
         sections=[
-            Section("Calibration", [Bullets("", METHOD), *changes], fold=[correlation]),
+            Section("Calibration", [*changes, Bullets("Method of the fit", METHOD)], fold=[correlation]),
             *validation.sections,
         ],
         sheets=[("Calibration", [coefficients, correlation, *changes]), *validation.sheets],
         attachments={**validation.attachments, path.name: lambda to: write_file(to, text)},
         data=_data(result) | {"study": path, "validation": validation.data},
-        passed=result.verdict == PASS,
+        passed=result.verdict == PASS and validation.passed,
     )
 
 
@@ -97,6 +97,8 @@ def _data(result: Calibration) -> dict:
 def _fit_verdict(result: Calibration) -> Verdict:
     found = result.estimate
     text = f"χ² is {found.chi_square:.1f} for {found.freedom} degrees of freedom."
+    if not found.freedom:
+        text = "There are no more data than coefficients, so only other cases can test the fit."
     title, reason = f"Fit: {result.verdict}", " ".join([text, *result.reasons])
     return Verdict(result=COLOURS[result.verdict], title=title, reason=reason)
 

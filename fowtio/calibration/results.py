@@ -171,6 +171,7 @@ class Calibration:
                 remedy="Add a case with another amplitude, or fit only one of them.",
             )
             for i, j in np.argwhere(np.abs(np.triu(correlation, 1)) > CORRELATED)
+            if {self.coefficients[i].status, self.coefficients[j].status} != {IDENTIFIED}
         ]
         zero = ", ".join(c.name for c in self.coefficients if c.value == 0)
         if zero and self.estimate.probability < SIGNIFICANCE:

@@ -117,7 +117,8 @@ def calibrate(
     """Fit damping or drag coefficients to decay tests and records.
 
     The command gives 95 % intervals, writes a study that uses the coefficients, and validates it
-    against the other references. The exit status is 3 unless the fit passes.
+    against the other references. The exit status is 3 if the fit does not pass or the validation
+    fails.
     """
     from fowtio.calibration.calibrate import calibrate
     from fowtio.calibration.report import calibration_document, study_path

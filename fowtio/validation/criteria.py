@@ -99,7 +99,10 @@ def largest(checks: Iterable[Check]) -> Check | None:
 
 
 def negligible(
-    mean: Mapping[str, float], std: Mapping[str, float], hub_height: float
+    mean: Mapping[str, float],
+    std: Mapping[str, float],
+    hub_height: float,
+    secondary: float = SECONDARY,
 ) -> set[tuple[str, str]]:
     """Return the pairs of channel and "mean" or "std" that are too small for a relative error.
 
@@ -115,10 +118,10 @@ def negligible(
         vector = [n for n in next((v for v in _VECTORS if name in v), (name,)) if n in std]
         main_std, main_mean = (max(values[n] for n in vector) for values in (std, mean))
         level = 1.0 if name == "BldPitch1" else mean[name]  # the mean pitch is 0 below rated
-        if std[name] <= max(SECONDARY * main_std, RESOLUTION * level):
+        if std[name] <= max(secondary * main_std, RESOLUTION * level):
             found.add((name, "std"))
         if mean[name] <= max(
-            SECONDARY * main_mean, SMALL_MEAN * main_std, RESOLUTION * unit.get(name, 0)
+            secondary * main_mean, SMALL_MEAN * main_std, RESOLUTION * unit.get(name, 0)
         ):
             found.add((name, "mean"))
     return found
