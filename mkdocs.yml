@@ -71,6 +71,7 @@ nav:
       - Connect cranes, lines, vessels: couple.md
       - Validate a model: validate.md
       - Reference data and model tests: reference_data.md
+      - Calibrate damping and drag: calibrate.md
   - Reference:
       - Commands: commands.md
       - Input files: study_file.md
@@ -95,6 +96,7 @@ nav:
   - Validation:
       - Scorecard: validation.md
       - Detailed comparisons: validation_examples.md
+      - Basin tests: basin.md
       - Results of the source: source_results.md
       - Other programs: peers.md
       - Invariance tests: invariance.md

@@ -20,7 +20,7 @@ from fowtio.resources import case_folder
 SIX_RECORDS, WHOLE = "oc4_rigid_tower.fowt", "oc4.fowt"
 
 
-def measure(study: Path, *options: str) -> tuple[float, float, float]:
+def measure(study: Path, *options: str, job: str = "validate") -> tuple[float, float, float]:
     """Return wall time [s], processor time [s] and peak memory [GB] of one validation with its
     report.
     """
@@ -30,7 +30,7 @@ def measure(study: Path, *options: str) -> tuple[float, float, float]:
             sys.executable,
             "-m",
             "fowtio",
-            "validate",
+            job,
             str(study),
             "-o",
             str(Path(folder) / "out"),
@@ -66,6 +66,9 @@ def main() -> None:
     ):
         wall, processor, memory = measure(case_folder("oc4_deepcwind") / study, *options)
         print(f"{name:52}{wall:7.1f} s{processor:9.1f} s{memory:7.2f} GB   {wanted}")
+    study, name = case_folder("oc4_deepcwind") / SIX_RECORDS, "calibration on 6 records, report"
+    wall, processor, memory = measure(study, "--fit=CdFactor", "--fit=AxCd", job="calibrate")
+    print(f"{name:52}{wall:7.1f} s{processor:9.1f} s{memory:7.2f} GB")
     for name, signs in (("points", ",."), ("commas", ";,")):
         print(f"{'reading a million values with decimal ' + name:61}{reading_time(*signs):9.1f} s")
 

@@ -190,7 +190,10 @@ def _usable(
     for row, found in ((_rows(study)[k], observations[k]) for k in chosen):
         text = ""
         if found is None:
-            text = "a fit needs time series of platform motions in waves or turbulent wind"
+            text = (
+                "give time series of platform motions in waves or turbulent wind that table"
+                " NTol does not exclude"
+            )
         elif isinstance(found, DecayObservation) and found.decay.fit.defect:
             text = f"{found.decay.fit.defect}; select a free decay with Window"
         if text:

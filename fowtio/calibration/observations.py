@@ -96,7 +96,8 @@ class RecordObservation:
         for std in (recorded, dict(zip(found.names, found.std, strict=True))):
             small |= negligible(std, std, self.initial.model.structure.hub_height, SECONDARY)
         names = (n for n in PLATFORM if n in self.records.names and (n, "std") not in small)
-        return [n for n in names if self.reference.tolerance_of(n).std is not None]
+        allowed = {name: self.reference.tolerance_of(name) for name in names}
+        return [n for n, t in allowed.items() if {t.std, t.same_waves, t.rao} != {None}]
 
     def residuals(self, assembly: Assembly) -> np.ndarray:
         """Return the errors of σ in all bands over their standard errors."""

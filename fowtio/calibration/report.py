@@ -70,7 +70,9 @@ def calibration_document(result: Calibration, path: Path) -> Document:
         ],
         closing=[Verbatim(f"Calibrated study: {path}")],
         sections=[
-            Section("Calibration", [*changes, Bullets("Method of the fit", METHOD)], fold=[correlation]),
+            Section(
+                "Calibration", [*changes, Bullets("Method of the fit", METHOD)], fold=[correlation]
+            ),
             *validation.sections,
         ],
         sheets=[("Calibration", [coefficients, correlation, *changes]), *validation.sheets],

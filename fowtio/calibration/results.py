@@ -160,7 +160,7 @@ class Calibration:
 
     @property
     def alerts(self) -> list[Alert]:
-        """Warnings about coefficients that the data cannot separate or that end at zero."""
+        """Warnings about coefficients that the data cannot separate or may bias."""
         names, correlation = [c.name for c in self.coefficients], self.estimate.correlation
         found = [
             Alert(
@@ -178,6 +178,13 @@ class Calibration:
             text = f"The fit is poor with {zero} at zero; negative damping is not allowed."
             remedy = "Fit the drag of the members, or look for a missing excitation."
             found.append(Alert(severity=WARNING, code="zero_damping", message=text, remedy=remedy))
+        fitted = {r.state for k, r in enumerate(self.study.references) if k in self.fitted_channels}
+        if windy := [c.name for c in self.study.states if c.name in fitted and c.turbulence]:
+            text = f"Errors of the wind loads in {', '.join(windy)} enter the coefficients."
+            remedy = "The intervals may be too narrow; prefer tests without wind."
+            found.append(
+                Alert(severity=WARNING, code="calibration_in_wind", message=text, remedy=remedy)
+            )
         return found
 
     def study_text(self, folder: Path) -> str:

@@ -12,6 +12,7 @@ from typer.testing import CliRunner
 
 import fowtio
 from fowtio import Coefficient
+from fowtio.analysis.assembly import assemble_study
 from fowtio.analysis.coefficients import damping_fields
 from fowtio.cli.program import app
 from fowtio.study.case import STUDY_FILE
@@ -143,6 +144,16 @@ def test_pull_and_hold(oc4, tmp_path, scale):
     assert found.release == pytest.approx(90, abs=0.5)
     assert np.radians(found.damping_quadratic_reference) == pytest.approx(0.0142, rel=0.02)
     assert found.verdict == "pass"
+
+
+def test_the_drag_of_the_lines_damps_a_decay(oc4_folder):
+    """OpenFAST 5.0 with moordyn.fst (20 segments, DT 0.1 s), released from a surge of 8 m.
+
+    The lines give a third of the damping. The record gives the total to 5 %.
+    """
+    assembly = assemble_study(fowtio.load(oc4_folder / "input/moordyn.fst"))
+    decay = DecayReference(channel="PtfmSurge", file=HERE / "surge_moordyn.csv")
+    assert np.abs(compare_decay(assembly, decay).level_errors).max() < 0.05
 
 
 def test_a_poor_decay_neither_passes_nor_calibrates(oc4, study, tmp_path):
