@@ -17,6 +17,7 @@ from numpy.typing import ArrayLike, NDArray
 from model.aero.blade_element import BladeSections
 from model.aero.performance import RotorFrame, rotor_frame
 from model.conventions import PLATFORM_DOFS, freeze, skew
+from model.dynamics.dofs import reindex
 from model.environment.rotor_wind import ParkedSensitivity
 from model.environment.wind import COMPONENT_RATIOS
 from model.structure.tower import TOWER_MODES, tower_modes
@@ -183,21 +184,14 @@ def with_tower_drag(
         [kg/m³]
     """
     modes = [d for d in turbine.dofs if d in TOWER_MODES]
-    kept = [turbine.dofs.index(d) for d in (*PLATFORM_DOFS, *modes)]
-    deflection = turbine.point[kept[6:]]
+    deflection = turbine.point[[turbine.dofs.index(mode) for mode in modes]]
     mean, slope, motion, _ = _tower_loads(
         structure, modes, deflection, tower, (turbine.wind_speed, 0.0), air_density
     )
-    force, damping, wind_force = (
-        turbine.force.copy(),
-        turbine.damping.copy(),
-        turbine.wind_force.copy(),
-    )
-    force[kept] += np.einsum("nki,nk->i", motion, mean)
-    wind_force[kept] += np.einsum("nki,nk->i", motion, slope[..., 0])
-    damping[np.ix_(kept, kept)] += np.einsum(
-        "nki,nkl,nlj->ij", motion, slope, motion, optimize=True
-    )
+    motion = reindex(motion, (*PLATFORM_DOFS, *modes), turbine.dofs, 2)
+    force = turbine.force + np.einsum("nki,nk->i", motion, mean)
+    wind_force = turbine.wind_force + np.einsum("nki,nk->i", motion, slope[..., 0])
+    damping = turbine.damping + np.einsum("nki,nkl,nlj->ij", motion, slope, motion, optimize=True)
     drag = float(mean[:, 0].sum())
     return replace(turbine, force=force, damping=damping, wind_force=wind_force, tower_drag=drag)
 

@@ -52,14 +52,14 @@ def is_turbine_mass(mass: NDArray, top_height: float) -> bool:
     return bool(0.4 < height < 1.05 and 0 < mass[4, 4] / total / top_height**2 - height**2 < 0.3)
 
 
-def elastic_coupling(stiffness: NDArray, mode: int, top_height: float) -> float:
-    """Return the platform load of a deflected tower mode, relative to its modal force.
+def elastic_coupling(stiffness: NDArray, weight: NDArray, top_height: float) -> float:
+    """Return the platform load of the first tower mode, relative to its modal force.
 
-    Elastic forces are internal, so only gravity and wind remain: 2 to 4 % in reference turbines.
-    With a wrong mass matrix M, the stiffness -M A has a coupling of the order of 1.
+    Elastic forces are internal. The moment of the displaced `weight` g M is subtracted, and the
+    wind leaves less than 1 %. With a wrong M, the stiffness -M A has a coupling of up to 1.
     """
-    load = stiffness[:6, mode] / np.repeat([1.0, top_height], 3)
-    return float(np.abs(load).max() / abs(stiffness[mode, mode]))
+    load = stiffness[:6, 6] + [0.0, 0.0, 0.0, -weight[1, 6], weight[0, 6], 0.0]
+    return float(np.abs(load / np.repeat([1.0, top_height], 3)).max() / abs(stiffness[6, 6]))
 
 
 def mass_correction(mass: NDArray, acceleration: NDArray, force: NDArray) -> NDArray:
@@ -72,6 +72,36 @@ def mass_correction(mass: NDArray, acceleration: NDArray, force: NDArray) -> NDA
     dual /= dual @ acceleration
     half = np.outer(residual - (residual @ acceleration) * dual / 2, dual)
     return half + half.T
+
+
+def surge_damper(mass: NDArray, by_damper: NDArray, by_tower: NDArray) -> float:
+    """Return the damper [N s/m] whose `mass_correction` makes the elastic forces internal.
+
+    The accelerations (q,) are those due to the damper and to a deflection of the tower.
+    """
+    without, unit = (
+        (mass + mass_correction(mass, by_damper, c * np.eye(len(mass))[0]))[0] @ by_tower
+        for c in (0.0, 1.0)
+    )
+    return float(without / (without - unit))
+
+
+def estimated_rotor_damping(total: NDArray, wind_force: NDArray, radius: float) -> NDArray:
+    """Return the rotor's part of a damping matrix (6, 6) with unknown dampers below the tower.
+
+    A surge velocity acts like a change of the wind, whose force (6,) is given. The damping of tilt
+    and yaw about the hub is 0.17 to 0.22 R² times that of surge in the 5 to 22 MW reference
+    turbines. The small damping in the rotor plane is kept if the dampers are alike in surge and
+    sway. Dampers are assumed not to couple other motions than surge with pitch and sway with roll.
+    """
+    out, slope = np.array(total), wind_force[0]
+    height, tilt = wind_force[4] / slope, 0.2 * radius**2 * slope
+    in_plane = total[1, 1] - total[0, 0] + slope
+    in_plane *= 0 < in_plane < 0.15 * slope
+    out[np.ix_([0, 4], [0, 4])] = slope * np.outer([1, height], [1, height]) + np.diag([0, tilt])
+    out[np.ix_([1, 3], [1, 3])] = in_plane * np.outer([1, -height], [1, -height])
+    out[2, 2], out[5, 5] = in_plane + wind_force[2] ** 2 / slope, tilt
+    return out
 
 
 def is_rotor_damping(damping: NDArray, thrust_slope: float, hub_height: float) -> bool:

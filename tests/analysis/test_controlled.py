@@ -119,7 +119,8 @@ def test_linearisations_correct_a_wrong_rotor_table(operating, linearised):
     """
     blades = operating.points[0].controlled.rotor.performance
     points = [
-        linearised_rotor(entry, operating.model.source.deck) for entry in linearised.linearisations
+        linearised_rotor(entry, operating.model.source.deck)[0]
+        for entry in linearised.linearisations
     ]
     wrong = replace(blades, thrust=0.8 * blades.thrust, power=0.8 * blades.power)
     found = performance_through(wrong, points)

@@ -148,7 +148,7 @@ def test_flexible_blades_without_all_load_inputs_need_elastodyn(study):
     assert_same_turbine(matrices(model), condense(expected, model.dofs))
 
 
-def test_fast7_asks_for_the_geometry_and_the_dampers(study, oc4, tmp_path):
+def test_fast7_asks_for_the_geometry(study, oc4, tmp_path):
     expected, models = oc4.at(11.0).turbine, []
     for k in range(1, 5):
         r, mass = read_linearisation(LIN / f"turbine/U11/m.{k}.lin"), expected.mass
@@ -162,13 +162,46 @@ def test_fast7_asks_for_the_geometry_and_the_dampers(study, oc4, tmp_path):
     with pytest.raises(CaseError) as error:
         fowtio.build(study(FLOATER, row(11, path)))
     assert re.findall(r"(\w+) is missing", str(error.value)) == list(geometry)
-    with pytest.raises(CaseError, match="LinDamping is missing"):
-        fowtio.build(study(FLOATER | geometry, row(11, path)))
     model = fowtio.build(study(FLOATER | geometry, row(11, path, damping=SPRINGS)))
     found, expected = matrices(model), matrices(oc4.model, 2)
     assert "the mean thrust is uncertain" in str(model.turbines[0].points[0].notes)
     assert found.force[0] == pytest.approx(expected.force[0], rel=0.05)  # hence the warning
     assert_same_turbine(replace(found, force=expected.force), expected)
+
+
+def warnings_of(model):
+    notes = (note for point in model.turbines[0].points for note in point.notes)
+    return " ".join(note.message for note in notes if not isinstance(note, str))
+
+
+@pytest.mark.parametrize("damping", ["-", SPRINGS])
+def test_parked_floater_with_a_turbine_on_dampers_and_another_tower_mode(study, oc4, damping):
+    """The two mode shapes differ by 3 % in the top slope, and the matrices may do so too."""
+    model = fowtio.build(study(FLOATER, WHOLE, row(11, "turbine/U11/m.[1-4].lin", "-", damping)))
+    found, expected, plane = matrices(model), matrices(oc4.model, 2), ([0, 4, 6], [0, 4, 6])
+    assert found.damping[plane] == pytest.approx(expected.damping[plane], rel=0.03)
+    assert found.stiffness[6, 6] == pytest.approx(expected.stiffness[6, 6], rel=0.03)
+    assert "another turbine" in warnings_of(model)
+
+
+def test_unknown_dampers_are_estimated(study, oc4):
+    values = FLOATER | {"EDFile": LIN / "turbine/U11/ElastoDyn.dat"}
+    model = fowtio.build(study(values, row(11, "turbine/U11/m.[1-4].lin")))
+    assert_same_turbine(matrices(model), matrices(oc4.model, 2))
+    assert "estimated as 4e+05 4e+05 4e+05 1e+09" in warnings_of(model)
+
+
+def test_another_floater_than_the_linearised_one_is_reported(study):
+    assert not warnings_of(fowtio.build(study(FLOATER, WHOLE)))
+    stiffer = fowtio.build(study(FLOATER | {"AddCLin": "0 0 0 0 0 1e8"}, WHOLE))
+    assert "linearised floater: yaw" in warnings_of(stiffer)
+
+
+def test_the_linearised_platform_is_subtracted_when_the_study_varies_it(study):
+    files = row(11, "op11_flex/main.[1-4].lin")
+    values = FLOATER | {"EDFile": fowtio.read_deck(LIN / "op11_flex/main.fst").elastodyn.path}
+    same, varied = (fowtio.build(study(values | v, files)) for v in ({}, {"PtfmCM": "0 0 -14.5"}))
+    assert matrices(varied).stiffness[4, 6] == pytest.approx(matrices(same).stiffness[4, 6])
 
 
 def test_reference_point_shifts_the_turbine(study):
@@ -217,7 +250,9 @@ def test_what_the_files_cannot_give_is_reported(study):
 def test_four_digits_are_too_few_for_a_turbine_alone(study, tmp_path):
     text, path = (LIN / "turbine/parked/m.1.lin").read_text(), tmp_path / "rounded.lin"
     path.write_text(re.sub(r"\d\.\d+E[-+]\d+", lambda m: f"{float(m[0]):.3E}", text))
-    assert "OutFmt" in str(fowtio.build(study(FLOATER, row(0, path))).source.notes)
+    model = fowtio.build(study(FLOATER, row(0, path)))
+    assert "OutFmt" in str(model.source.notes)
+    assert "four digits" in warnings_of(model)
 
 
 @pytest.mark.extended

@@ -90,6 +90,9 @@ def test_tower_drag_in_operation_is_that_of_a_cylinder(structure):
     """
     bare = replace(structural_matrices(structure, MODES), wind_speed=12.0)
     found = with_tower_drag(bare, structure, POLE)
+    planar = tuple(dof for dof in bare.dofs if dof not in ("sway", "roll", "yaw"))
+    locked = with_tower_drag(bare.with_dofs(planar), structure, POLE)
+    assert locked.damping == pytest.approx(found.with_dofs(planar).damping)
     low, high = structure.tower.base_height, structure.tower.top_height
     drag = 1.225 / 2 * 0.8 * 5.0 * (high - low) * 12.0**2
     force, damping = found.force - bare.force, found.damping - bare.damping

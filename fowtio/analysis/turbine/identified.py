@@ -12,10 +12,11 @@ from itertools import combinations
 
 import numpy as np
 
-from fowtio.alerts import WARNING, Alert
+from fowtio.alerts import Alert
 from fowtio.analysis.turbine.lin_files import FAST7, LinFiles, record_alerts
 from fowtio.analysis.turbine.linearised import (
     blade_pitch,
+    hub_motion,
     tower_alerts,
     with_blade_inputs,
     without_free_dofs,
@@ -41,8 +42,10 @@ from model.structure.frame import Frame
 from model.structure.turbine import TurbineMatrices, condense, mounted
 
 MAX_ELASTIC_COUPLING = 0.1  # see `elastic_coupling`
+DOUBTFUL_COUPLING = 0.02  # changes the pitch period of OC4 by 0.4 %
 MASS_RTOL = 0.02  # between the tower terms of two mass matrices of the same turbine
-MAX_CORRECTION = 0.005  # of a mass matrix; two fits of the OC4 tower mode differ by 0.3 %
+SAME_TURBINE = 5e-4  # of a mass matrix; another number of nodes changes it by 1e-4
+FLOATER_RTOL = 0.2  # of a stiffness; it changes a natural period by 10 %
 BALANCE_RTOL = 0.01  # of the weight, as in the alert `balance`
 SPRINGS_RTOL = 0.02  # the finite steps change the same springs by up to 1 %
 NEGLIGIBLE = 1e-3  # of the turbine's mass
@@ -70,16 +73,15 @@ class Separator:
     def turbine(self, files: LinFiles, by_blades: bool = False) -> TurbinePoint:
         """Return the turbine alone; ValueError names what the study must add or correct."""
         structure, parts = self.known.structure, self._parts(files)
-        below, whole = self._second_order(files, parts)
+        below, whole, notes = self._second_order(files, parts)
         turbine = turbine_of_linearisation(whole, (), source=files.name)
         turbine = replace(turbine, mass=whole.mass - below.mass(whole.point))
         turbine = self._without_acceleration(files, turbine)
-        notes: list[str | Alert] = []
         if by_blades:
             turbine, note = with_blade_inputs(turbine, files.records, whole, structure.rotor.blades)
             notes.append(note)
         turbine, held = without_free_dofs(replace(turbine, wind_speed=files.entry.wind_speed))
-        damping = self._damping_below(files, turbine, parts, whole.wind_force is not None)
+        damping, doubts = self._damping_below(files, turbine, parts, whole.wind_force is not None)
         extra = (0, len(turbine.dofs) - 6)
         turbine = replace(turbine, damping=turbine.damping - np.pad(damping, extra))
         if whole.wind_force is None:
@@ -92,6 +94,8 @@ class Separator:
         removed = _removed(files, below, damping, stiffness, turbine.mass[0, 0])
         names = "; ".join(part.name for part in removed) or "nothing"
         notes += [f"contains {CONTENTS[below.contents]}; removed: {names}", *held, *more]
+        notes += [*doubts, *_floater_alerts(files, stiffness, parts)]
+        notes += self._coupling_alerts(files, turbine) if files.mass is None else ()
         notes = [f"{files.name}: {note}" if isinstance(note, str) else note for note in notes]
         notes += record_alerts(files.entry, files.records, structure.rotor.blades)
         if self.known.elastodyn is not None:
@@ -125,13 +129,14 @@ class Separator:
 
     def _second_order(
         self, files: LinFiles, parts: Sequence[ConstantMatrices]
-    ) -> tuple[Below, SecondOrder]:
-        """Return the masses below the tower, and the equations of all that the files contain."""
+    ) -> tuple[Below, SecondOrder, list[str | Alert]]:
+        """Return the masses below the tower, the equations of all in the files, and alerts."""
+        notes: list[str | Alert] = []
         added = sum((part.mass for part in parts[1:]), np.zeros((6, 6)))
         candidates = possible_masses(files, parts[0].mass, added)
         blades, declared = self.known.structure.rotor.blades, files.entry.contents
         if files.mass is None:
-            masses = self._corrected(files, self._turbine_masses(files))
+            masses, notes = self._corrected(files, self._turbine_masses(files))
             below = self._tested_mass(files, [*candidates, *self._others(files, added)], masses[0])
             points = (r.state_point[mechanical_dofs(r)[1]] for r in files.records)
             totals = (mass + below.mass(point) for mass, point in zip(masses, points, strict=True))
@@ -150,7 +155,7 @@ class Separator:
                 f"Contents is {declared}, but the mass in {files.name} is that of"
                 f" {CONTENTS[below.contents]}; set it to {below.contents} or auto"
             )
-        return below, second_order(records, np.zeros(3), blades)
+        return below, second_order(records, np.zeros(3), blades), notes
 
     def _turbine_masses(self, files: LinFiles) -> list[np.ndarray]:
         """Return the turbine's own mass matrix (q, q) in each record."""
@@ -160,8 +165,10 @@ class Separator:
             self.known.mass(dofs, r.state_point[indices], r.azimuth, pitch) for r in files.records
         ]
 
-    def _corrected(self, files: LinFiles, masses: list[np.ndarray]) -> list[np.ndarray]:
-        """Fit borrowed mass matrices to the files of a turbine on known dampers.
+    def _corrected(
+        self, files: LinFiles, masses: list[np.ndarray]
+    ) -> tuple[list[np.ndarray], list[str | Alert]]:
+        """Fit borrowed mass matrices to the files of a turbine on dampers.
 
         Without a platform, M is nearly singular: an error of 1e-4, as from another number of nodes,
         changes the damping -M A by 5 %. A surge velocity with an equal change of the wind loads the
@@ -169,18 +176,26 @@ class Separator:
         """
         known = self.measured_damping if files.entry.damping is None else [files.entry.damping]
         wind = files.inputs.columns("|".join(WIND_INPUTS))
-        if files.inputs.dofs[6:] != ("tower_fa1",) or not wind or not known:
-            return masses
-        (_, indices, rates), mass = mechanical_dofs(files.records[0]), np.mean(masses, axis=0)
-        a = np.mean([record.A[rates] for record in files.records], axis=0)
-        b = np.mean([record.B[rates, wind[0]] for record in files.records], axis=0)
-        acceleration, force = -a[:, rates[0]] - b, np.append(known[0][:, 0], 0.0)
-        if abs(force[0] - mass[0] @ acceleration) < MAX_CORRECTION * abs(mass[0] @ b):
-            return masses
-        change = separation.mass_correction(mass, acceleration, force)
-        small = np.all(change**2 < MAX_CORRECTION**2 * np.outer(np.diag(mass), np.diag(mass)))
-        elastic = np.abs((mass + change) @ a[:, indices[6]])
-        return [m + change for m in masses] if small and elastic[0] < 0.01 * elastic[6] else masses
+        if files.moored or "tower_fa1" not in files.inputs.modes or not wind:
+            return masses, []
+        (dofs, indices, rates), changes = mechanical_dofs(files.records[0]), []
+        for record, mass in zip(files.records, masses, strict=True):
+            a, b = record.A[rates], record.B[rates, wind[0]]
+            acceleration = -a[:, rates[0]] - b
+            if abs(acceleration[0]) <= abs(b[0]):  # there is no damper
+                return masses, []
+            found = separation.surge_damper(mass, acceleration, a[:, indices[6]])
+            damper = next((d[0, 0] for d in known if abs(d[0, 0] / found - 1) < 0.03), found)
+            if abs(damper - mass[0] @ acceleration) < 0.005 * abs(mass[0] @ b):
+                return masses, []
+            force = damper * np.eye(len(dofs))[0]
+            changes.append(separation.mass_correction(mass, acceleration, force))
+        size = np.sqrt(np.diag(masses[0]))
+        if (largest := np.abs(changes / np.outer(size, size)).max()) > MASS_RTOL:
+            return masses, []
+        text = f"the study has another turbine; its mass matrix is adjusted by {largest:.2%}"
+        alert = files.warning(text, "Use files of one turbine, or name LinDeck.")
+        return list(np.add(masses, changes)), [alert] if largest > SAME_TURBINE else []
 
     def _others(self, files: LinFiles, added: np.ndarray) -> Iterator[Below]:
         """Yield the masses of earlier files, and the platform of ElastoDyn's file."""
@@ -223,21 +238,36 @@ class Separator:
                 f"Contents is {declared}: {files.name} has neither load inputs nor a tower mode, so"
                 f" state what it contains ({', '.join(possible)})"
             )
-        (_, indices, rates), top = mechanical_dofs(record), self.known.local.tower.top_height
+        _, indices, rates = mechanical_dofs(record)
 
         def coupling(below: Below) -> float:
             mass = own + below.mass(record.state_point[indices])
-            return separation.elastic_coupling(mass @ record.A[np.ix_(rates, indices)], 6, top)
+            return self._coupling(files, -mass @ record.A[np.ix_(rates, indices)], own)
 
         fitting = [below for below in candidates if coupling(below) < MAX_ELASTIC_COUPLING]
         if not fitting:
             raise ValueError(
                 f"{files.name} has no mass matrix, and fits that of the study's turbine neither"
-                " alone nor with the platform. For a turbine on springs, give their AddBLin as"
-                " LinDamping; for a whole system, check PtfmMass, PtfmCM, PtfmIner and HydroFile."
-                " If the turbines differ, name LinDeck or linearise with LinInputs 2"
+                " alone nor with the platform. Check that the turbines are the same, and for a"
+                " whole system PtfmMass, PtfmCM, PtfmIner and HydroFile. Otherwise name LinDeck, or"
+                " linearise with LinInputs 2"
             )
-        return next((b for b in fitting if any(b is m for m in self.measured_masses)), fitting[0])
+        measured = [below for below in fitting if any(below is m for m in self.measured_masses)]
+        return measured[0] if measured else min(fitting, key=lambda b: max(coupling(b), 0.005))
+
+    def _coupling(self, files: LinFiles, stiffness: np.ndarray, mass: np.ndarray) -> float:
+        if not files.inputs.modes:
+            return 0.0
+        local = self.known.local
+        return separation.elastic_coupling(stiffness, local.gravity * mass, local.tower.top_height)
+
+    def _coupling_alerts(self, files: LinFiles, turbine: TurbineMatrices) -> Iterator[Alert]:
+        if (error := self._coupling(files, turbine.stiffness, turbine.mass)) > DOUBTFUL_COUPLING:
+            yield files.warning(
+                f"the study's masses fit the files only within {error:.0%}, which changes the"
+                " natural periods of pitch and tower",
+                "Check PtfmMass, PtfmCM, PtfmIner and HydroFile, or linearise with LinInputs 2.",
+            )
 
     def _without_acceleration(self, files: LinFiles, turbine: TurbineMatrices) -> TurbineMatrices:
         """Correct the tower terms of files that are not in equilibrium, such as in free fall.
@@ -266,22 +296,22 @@ class Separator:
         turbine: TurbineMatrices,
         parts: Sequence[ConstantMatrices],
         has_wind_input: bool,
-    ) -> np.ndarray:
-        """Return the damping (6, 6) of the water or of dampers that hold the platform."""
+    ) -> tuple[np.ndarray, list[Alert]]:
+        """Return the damping (6, 6) of the water or of dampers on the platform, with alerts."""
         rigid, declared = (
             condense(turbine, turbine.dofs[: len(files.inputs.point)]),
             files.entry.damping,
         )
         total, zero = rigid.damping[:6, :6], np.zeros((6, 6))
         if not (files.moored or files.links("HydroDyn", FAST7)):
-            return zero
+            return zero, []
         if turbine.wind_speed == 0:  # the turbine has only gyroscopic terms
             self.measured_damping.append((total + total.T) / 2 if turbine.rotor_speed else total)
-            return self.measured_damping[-1]
+            return self.measured_damping[-1], []
         measured = files.inputs.hydrodynamic("velocity") if files.inputs.complete else None
         if measured is not None and not files.links("MoorDyn"):
             self.measured_damping.append(measured)
-            return measured
+            return measured, []
         terms = [part.damping for part in parts if part.damping.any()]
         sums = [
             sum(some, zero) for k in range(len(terms), -1, -1) for some in combinations(terms, k)
@@ -289,12 +319,41 @@ class Separator:
         for damping in [*self.measured_damping, *sums] if declared is None else [declared]:
             slope = rigid.wind_force[0] if has_wind_input else (total - damping)[0, 0]
             if separation.is_rotor_damping(total - damping, slope, self.known.local.hub_height):
-                return damping
-        raise ValueError(
-            f"LinDamping is {'missing' if declared is None else 'wrong'}: {files.name} has more"
-            f" platform damping than that of the rotor ({total[2, 2]:.3g} N s/m in heave); give the"
-            " AddBLin of the linearised model, add its linearisation at 0 m/s, or name LinDeck"
-        )
+                return damping, []
+        rotor = self._rotor_damping(files, rigid, has_wind_input)
+        found = " ".join(f"{value:.3g}" for value in np.diag(total - rotor))
+        if declared is not None:  # an adjusted mass matrix leaves an error of 2 % in pitch
+            plane, damping = np.ix_([0, 4], [0, 4]), np.array(declared)
+            damping[plane] = (total - rotor)[plane]
+            close = np.allclose(np.diag(damping), np.diag(declared), rtol=0.05)
+            height = self.known.local.hub_height
+            if close and separation.is_rotor_damping(total - damping, rotor[0, 0], height):
+                return damping, []
+            raise ValueError(f"LinDamping is wrong: {files.name} has about {found}")
+        text = f"the damping below the tower is estimated as {found} (SI) and removed"
+        remedy = "For exact values, give LinDamping, the linearisation at 0 m/s or LinDeck."
+        return total - rotor, [files.warning(text, remedy)]
+
+    def _rotor_damping(
+        self, files: LinFiles, rigid: TurbineMatrices, has_wind_input: bool
+    ) -> np.ndarray:
+        """Estimate the damping (6, 6) from the wind input, or from the velocity of the tower."""
+        local, force = self.known.local, rigid.wind_force
+        if "tower_fa1" in rigid.dofs:
+            hub = hub_motion(local, rigid.dofs)[0]
+            force = force if has_wind_input else hub * rigid.damping[0, 6] / hub[6]
+            if abs(rigid.damping[6, 0] / force[6] - 1) > 0.1:
+                raise ValueError(
+                    f"the mass matrix of the study's turbine does not fit {files.name}; name"
+                    " LinDeck, or linearise with LinInputs 2 and at least 8 digits (OutFmt)"
+                )
+        elif not has_wind_input:
+            raise ValueError(
+                f"LinDamping is missing or wrong: {files.name} has more damping than a rotor; give"
+                " the AddBLin of the linearised model"
+            )
+        total, radius = rigid.damping[:6, :6], local.rotor.diameter / 2
+        return separation.estimated_rotor_damping(total, force[:6], radius)
 
     # --- mean load --------------------------------------------------------------------------------
 
@@ -327,6 +386,9 @@ class Separator:
         else:
             load = separation.load_from_stiffness(condense(turbine, turbine.dofs[:r]), gravity)
             method, reliable = "the stiffness matrix", False
+            if len(turbine.dofs) > r:  # stiff springs amplify any error of the blade masses
+                load[[1, 5]] = weight[[1, 5]]
+                method += " without side force and yaw moment"
             if (torque := _rotor_torque(files)) is not None:
                 load[3] = weight[3] + torque - self.known.local.hub_height * load[1]
             else:
@@ -375,9 +437,25 @@ def _mean_load_notes(
     text = f"the means of {', '.join(missing)} are no outputs and are derived from {method}"
     if reliable or {"TwrBsFxt", "TwrBsMyt"}.isdisjoint(missing):
         return [text] if missing else []
-    message = f"{files.name}: the mean thrust is uncertain; {text}."
     remedy = "Linearise with the tower-base loads as outputs or with LinInputs 2, or name LinDeck."
-    return [Alert(severity=WARNING, code="linearisation", message=message, remedy=remedy)]
+    return [files.warning(f"the mean thrust is uncertain; {text}", remedy)]
+
+
+def _floater_alerts(
+    files: LinFiles, stiffness: np.ndarray, parts: Sequence[ConstantMatrices]
+) -> Iterator[Alert]:
+    """Compare the stiffness (6, 6) that was removed from a whole system with its replacement."""
+    own = np.sum([np.diag(part.stiffness) for part in parts], axis=0)
+    other = [
+        f"{dof} {removed:.3g} by {added:.3g}"
+        for dof, removed, added in zip(PLATFORM_DOFS, np.diag(stiffness), own, strict=True)
+        if abs(added - removed) > FLOATER_RTOL * abs(removed)
+    ]
+    if files.moored and other:
+        yield files.warning(
+            f"the study replaces the stiffness of the linearised floater: {', '.join(other)} (SI)",
+            "If the floater is the same, check AddCLin, MooringFile, WtrDpth, HydroFile, PtfmCM.",
+        )
 
 
 def _removed(

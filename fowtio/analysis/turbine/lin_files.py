@@ -63,6 +63,11 @@ class LinFiles:
             return None
         return float(np.mean([record.output_point[index] for record in self.records]))
 
+    def warning(self, text: str, remedy: str) -> Alert:
+        """Return an alert that begins with the name of the files."""
+        message = f"{self.name}: {text}."
+        return Alert(severity=WARNING, code="linearisation", message=message, remedy=remedy)
+
     def links(self, *modules: str) -> bool:
         """Return whether the header names one of these OpenFAST modules."""
         return any(name.startswith(modules) for name in self.records[0].modules)
@@ -121,8 +126,14 @@ def written_mass(record: Linearisation) -> np.ndarray | None:
 def record_alerts(
     entry: LinearisationEntry, records: Sequence[Linearisation], blades: int
 ) -> Iterator[Alert]:
-    """Yield alerts for states that the model omits, and for azimuths that do not average out."""
+    """Yield alerts for too few digits, omitted states, and azimuths that do not average out."""
     first, name = records[0], span(entry.files)
+    if _is_ill_conditioned(first):
+        yield LinFiles(entry).warning(
+            "four digits are too few for a turbine without a platform, and the natural periods may"
+            " be wrong by several per cent",
+            'Linearise with OutFmt "ES17.9E3".',
+        )
     prefixes = {state.split()[0] for state in first.state_names}
     if frozen := [module for prefix, module in _FROZEN.items() if prefix in prefixes]:
         yield Alert(
@@ -140,6 +151,19 @@ def record_alerts(
             message=f"{name}: {what}, so the effect of the passing blades remains.",
             remedy="Linearise at equal steps over a revolution, and name all files in LinFiles.",
         )
+
+
+def _is_ill_conditioned(record: Linearisation) -> bool:
+    """Whether a record has OpenFAST's usual four digits, and a tower without a mass below it.
+
+    A deflected tower then accelerates its base by 0.3 to 0.4 of its top; a spar has 0.17.
+    """
+    dofs, indices, rates = mechanical_dofs(record)
+    if not {"surge", "tower_fa1"} <= set(dofs):
+        return False
+    mode = dofs.index("tower_fa1")
+    base, top = record.A[[rates[0], rates[mode]], indices[mode]]
+    return abs(base) > 0.25 * abs(top) and all(float(f"{v:.3e}") == v for v in (base, top))
 
 
 def deck_beside(file: Path) -> Path | None:

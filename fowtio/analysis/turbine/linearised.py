@@ -115,8 +115,10 @@ def _as_linearised(own: TurbineStructure, linearised: TurbineStructure) -> Turbi
     return replace(own, tower=tower, nacelle=linearised.nacelle, rotor=rotor)
 
 
-def linearised_rotor(entry: LinearisationEntry, deck: Deck) -> RotorDerivatives:
-    """Thrust and torque of the rotor in a linearisation whose generator turns freely.
+def linearised_rotor(
+    entry: LinearisationEntry, deck: Deck
+) -> tuple[RotorDerivatives, list[str | Alert]]:
+    """Return thrust and torque of a linearisation whose generator turns freely, with notes.
 
     Parameters
     ----------
@@ -130,7 +132,7 @@ def linearised_rotor(entry: LinearisationEntry, deck: Deck) -> RotorDerivatives:
     ModelError
         When the matrices cannot be recovered.
     """
-    records, lin_deck, parts, _ = _checked_records(entry, deck)
+    records, lin_deck, parts, notes = _checked_records(entry, deck)
     lin_deck, parts = _at_reference(lin_deck, parts)
     structure, record = lin_deck.elastodyn.structure, records[0]
     drivetrain = read_input(lin_deck.elastodyn.path)
@@ -154,13 +156,14 @@ def linearised_rotor(entry: LinearisationEntry, deck: Deck) -> RotorDerivatives:
     turbine = replace(turbine, wind_speed=entry.wind_speed)
     if lin_deck.blades is not None and (tower := read_aerodynamics(lin_deck).tower) is not None:
         turbine = with_tower_drag(turbine, structure, tower, -lin_deck.air_density)  # subtracts it
-    return linearised_rotor_point(
+    rotor = linearised_rotor_point(
         turbine,
         linearised.pitch_force,
         rotor_frame(structure, modes, bent).axis,
         pitch=blade_pitch(record, lin_deck.elastodyn.blade_pitch),
         torque=float(torque) * torque_ratio,
     )
+    return rotor, [*notes, *tower_alerts(entry, without_free_dofs(turbine)[0], lin_deck.elastodyn)]
 
 
 def deck_second_order(records: Sequence[Linearisation], path: Path) -> SecondOrder:

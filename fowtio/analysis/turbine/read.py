@@ -9,6 +9,7 @@ from pathlib import Path
 
 import numpy as np
 
+from fowtio.alerts import Alert
 from fowtio.analysis.model import Model, TurbineModel
 from fowtio.analysis.turbine.controlled import ControlledTurbine
 from fowtio.analysis.turbine.identified import Separator
@@ -37,7 +38,7 @@ _OPEN_LOOP = "rotor speed and blade pitch are held at the values of the turbine'
 
 def with_turbine(
     model: Model, study: Study, deck: Deck | None, known: KnownTurbine, files: Sequence[LinFiles]
-) -> tuple[Model, list[str]]:
+) -> tuple[Model, list[str | Alert]]:
     """Return a model with the turbine of a study, and notes on what could not be read."""
     if study.thrust_table:
         model = replace(model, thrust_table=read_rotor_table(study.thrust_table))
@@ -46,7 +47,7 @@ def with_turbine(
             study.require_deck("a RotorTable")
         tabulated = _tabulated(model, study, None, known, files)
         return replace(model, turbines=tabulated), [_OPEN_LOOP] if study.wind_speeds else []
-    notes, air = [], None
+    notes, air = list[str | Alert](), None
     try:
         air = read_aerodynamics(deck)
     except FormatError as error:
@@ -68,10 +69,12 @@ def with_turbine(
             notes.append(f"the deck's controller is not used: {_OPEN_LOOP}")
         return replace(model, turbines=tabulated), notes
     elastodyn = read_input(deck.elastodyn.path)
+    rotors = [linearised_rotor(entry, deck) for entry in in_loop]
+    notes += [note for _, more in rotors for note in more]
     controlled = ControlledTurbine(
         table=read_rotor_table(table) if table else None,
         loads=study.options.rotor_loads if closed_loop or study.rotor is None else "table",
-        linearised=tuple(linearised_rotor(entry, deck) for entry in in_loop),
+        linearised=tuple(rotor for rotor, _ in rotors),
         inflow=_dynamic_inflow(deck, study.options.inflow) if closed_loop else None,
         gear_ratio=elastodyn.number("GBRatio", 1.0),
         generator_inertia=elastodyn.number("GenIner", 0.0),

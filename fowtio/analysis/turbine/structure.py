@@ -20,6 +20,7 @@ from model.dynamics.dofs import platform_rotation, reindex
 from model.linearisation.equivalent import MASSLESS, TurbineGeometry, with_equivalent_masses
 from model.linearisation.load_inputs import has_free_platform
 from model.linearisation.separation import is_turbine_mass
+from model.linearisation.turbine import WIND_INPUTS
 from model.structure.flexible import mass_and_weight
 from model.structure.turbine import RigidBody, TurbineStructure, structural_matrices
 
@@ -105,6 +106,7 @@ def missing_turbine_inputs(study: Study, files: Sequence[LinFiles]) -> Iterator[
         text = f"LinDeck is missing: {each.name} lacks the platform's {names}; name the deck that"
         text += " made it, or linearise with all six platform degrees of freedom"
         yield Problem(text, study.path, each.entry.line)
+    yield from _missing_columns(study, [each for each in unknown if each not in locked])
     if locked or study.parts.elastodyn or len(unknown) < len(files):
         return
     if not files:
@@ -126,6 +128,19 @@ def missing_turbine_inputs(study: Study, files: Sequence[LinFiles]) -> Iterator[
     missing = {*required, *known} - _geometry(study, reference).keys()
     for value in (value for value in GEOMETRY if value.key in missing):
         yield Problem(f"{value.name} is missing: {value.description}", study.path)
+
+
+def _missing_columns(study: Study, files: Sequence[LinFiles]) -> Iterator[Problem]:
+    """Yield the columns of table NLin that files with a rigid tower cannot do without."""
+    parked = any(each.entry.wind_speed == 0 for each in files)
+    for each in (each for each in files if not (each.inputs.modes or each.inputs.complete)):
+        entry, has_wind = each.entry, each.inputs.columns("|".join(WIND_INPUTS))
+        if entry.contents == "auto" and each.mass is None and not each.moored:
+            text = f"Contents is missing: what {each.name} contains ({', '.join(CONTENTS)})"
+            yield Problem(text, study.path, entry.line)
+        if entry.damping is None and each.links("HydroDyn", FAST7) and not (parked or has_wind):
+            text = f"LinDamping is missing: AddBLin of the model that made {each.name}"
+            yield Problem(text, study.path, entry.line)
 
 
 def identified_structure(
@@ -150,6 +165,7 @@ def identified_structure(
     mass = _turbine_mass(study, reference, candidates, bare)
     structure = with_equivalent_masses(bare, mass, inputs.modes, inputs.point[6:])
     residual = mass - structural_matrices(structure, inputs.modes, inputs.point[6:]).mass
+    residual[2, 2] = residual[0, 0]  # what remains of the added mass in heave has no weight
     structure = replace(_raised(structure, point[2]), platform=platform, reference_point=point)
     notes = tuple(_notes(reference.name, structure, mass))
     dofs = PLATFORM_DOFS + inputs.modes
