@@ -140,7 +140,7 @@ def _compare_records(
     prediction: LoadCaseResult, reference: Reference, records: Records, quadratic_drag: bool
 ) -> Validation:
     """Compare as much as the channels and the length of the records allow."""
-    unknown = WAVE not in records.origins and np.any(prediction.response.excitation.wave_spectrum)
+    unknown = _lacks_waves(prediction, records)
     if not unknown and not is_excited(prediction, records):
         return _compare_means(prediction, reference, records)
     shortest = 10 * records.time_scale  # a wave period, for floaters without slow modes
@@ -163,6 +163,15 @@ def _compare_records(
     if not short:
         return found
     return replace(found, channels=tuple(of_short_records(c, has_spectra) for c in found.channels))
+
+
+def _lacks_waves(prediction: LoadCaseResult, records: Records) -> bool:
+    """Whether the load case has waves, and the wave channel is missing or its probe has failed."""
+    if not np.any(prediction.response.excitation.wave_spectrum):
+        return False
+    recorded = np.concatenate(records.cut(records.channels)).std(axis=0)
+    moving = np.mean(recorded > 0.3 * prediction.statistics.select(records.names).std) > 0.5
+    return WAVE not in records.origins or bool(moving and not any(map(np.ptp, records.waves)))
 
 
 def _compare_spectra(

@@ -28,6 +28,7 @@ from model.timeseries.errors import deviation_interval, seen_by_record
 from model.timeseries.sampling import half_width, ratio
 
 BATCHES = 6  # of a record, for the interval of its mean: each has 3 or more slow periods
+TRANSIENT_ERROR = 0.5  # allowed in addition if a record has too few periods for an interval
 TOO_SHORT = "the records are too short"
 
 
@@ -149,15 +150,16 @@ def _replayed(c: ChannelComparison) -> Iterator[tuple[str, float, float]]:
         yield "rao", c.rao_error, c.rao_error - own
 
 
-def of_short_records(channel: ChannelComparison, can_fail: bool) -> ChannelComparison:
+def of_short_records(channel: ChannelComparison, has_spectra: bool) -> ChannelComparison:
     """Return a channel whose statistics cannot pass, and fail only beyond their full interval."""
     full = {c.quantity: c.uncertainty for c in channel.checks if c.stage == PREDICTION}
 
     def limited(check: Check) -> Check:
         if check.quantity == "same_waves":  # a deterministic comparison
             return check
-        check = replace(check, uncertainty=max(check.uncertainty, full.get(check.quantity, 0.0)))
-        return check if can_fail and check.verdict == FAIL else replace(check, obstacle=TOO_SHORT)
+        interval = max(check.uncertainty, full.get(check.quantity, 0.0))
+        check = replace(check, uncertainty=interval + (0.0 if has_spectra else TRANSIENT_ERROR))
+        return check if check.verdict == FAIL else replace(check, obstacle=TOO_SHORT)
 
     return replace(channel, checks=tuple(map(limited, channel.checks)))
 

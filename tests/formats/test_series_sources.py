@@ -31,6 +31,14 @@ TABLES = {
     "trailing separator": NAMES + "s,mm,N\n" + ROWS.replace("\n", ",\n"),
     "missing value": PLAIN.replace("2.5", ""),
     "NaN": PLAIN.replace("2.5", "NaN"),
+    "Excel error": PLAIN.replace("2.5", "#DIV/0!"),
+    "logger code": PLAIN.replace("2.5", "-9999"),
+    "minus sign": PLAIN.replace("-", "\N{MINUS SIGN}"),
+    "gains": "1,2,3\n1.0,0.5,0.5\n" + PLAIN,
+    "quotients": "t / s,Surge x / mm,T[1] / N\n" + ROWS,
+    "suffix": "time_ms,Surge x (mm),T[1] (N)\n0,1.5,-2\n500,2.5,4\n1000,3.5,8\n",
+    "midnight": NAMES
+    + ",mm,N\n1.3.2024 23:59:59.5,1.5,-2\n2.3.2024 00:00:00,2.5,4\n2.3.2024 00:00:00.5,3.5,8\n",
     "time in ms": (
         "Surge x (mm),Zeit (ms),Status,T[1] (N)\n1.5,0,ok,-2\n2.5,500,ok,4\n3.5,1000,ok,8\n"
     ),
@@ -55,7 +63,7 @@ def test_layouts_of_tables(tmp_path, kind):
     check(fowtio.read_timeseries(path))
     check(series := fowtio.read(path))
     reported = any("0 to 1 s in Surge x" in text for text in series_problems(series))
-    assert reported == (kind in ("missing value", "NaN"))
+    assert reported == (kind in ("missing value", "NaN", "Excel error", "logger code"))
 
 
 def test_workbooks_and_data_frames(tmp_path):
@@ -75,6 +83,7 @@ def test_workbooks_and_data_frames(tmp_path):
     [
         (PLAIN.replace("2.5", "OVER"), "line 3: expected numbers"),
         (PLAIN + "1.5,4", "line 5: expected 3 columns"),
+        (PLAIN.replace("Surge x (mm)", "Time (s)"), "one time axis"),
         (PLAIN + PLAIN, "line 5"),
         (TABLES["decimal commas"].replace(";8", ";8.000"), "thousands separators"),
         (PLAIN.replace("Time (s)", "Sample"), "a time column"),

@@ -257,6 +257,22 @@ def test_a_record_too_short_is_inconclusive(oc4, good, seconds, kind):
     assert not found.passed
 
 
+def test_the_shortest_record_fails_with_a_gross_error(oc4, good):
+    end, factor = (
+        int((DISCARD + 300) / STEP),
+        np.where(np.array(good[0].names) == "PtfmHeave", 10, 1),
+    )
+    found = compare(oc4, [replace(s, time=s.time[:end], data=s.data[:end] * factor) for s in good])
+    assert (found.kind, found.verdict) == ("statistics", "fail")
+
+
+def test_a_dead_wave_probe_does_not_reduce_the_comparison_to_means(oc4, good):
+    alive = np.array(good[0].names) != "Wave1Elev"
+    doubled = [replace(s, data=(2 * s.data - s.data.mean(axis=0)) * alive) for s in good]
+    found = compare(oc4, doubled)
+    assert (found.kind, found.verdict) == ("statistics", "fail")
+
+
 def test_a_record_that_ends_with_the_transient_is_refused(oc4, good):
     with pytest.raises(ModelError, match="fewer than 100 samples"):
         compare(oc4, good, discard=2990.0)

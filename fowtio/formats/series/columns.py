@@ -8,6 +8,7 @@ from collections import Counter
 from collections.abc import Sequence
 from contextlib import closing, suppress
 from dataclasses import dataclass, replace
+from itertools import islice, pairwise
 from pathlib import Path
 from typing import NamedTuple
 
@@ -22,10 +23,17 @@ from fowtio.formats.units import channel_unit, frequency_unit
 _WORKBOOKS = (".xlsx", ".xlsm")
 _SEPARATORS = (";", "\t", ",", "|", " ")
 _MISSING = {"", "-", "nan", "-nan", "na", "n/a", "#n/a", "#nv", "null", "none"}
+_MISSING |= {"#div/0!", "#value!", "#num!", "#ref!"}
+_DAY = 86400.0  # s
 _NUMBER = re.compile(r"[-+]?(\d+(\.\d*|,\d+)?|[.,]\d+)([eEdD][-+]?\d+)?")
-_TIME_STAMP = re.compile(r"(\d{4}-\d\d-\d\d[T ])?\d\d?:\d\d:\d\d([.,]\d+)?(Z|[-+]\d\d:?\d\d)?")
+_TIME_STAMP = re.compile(
+    r"(?:\d\d?[./]\d\d?[./]\d{4} )?"  # the order of day and month is unknown, so this is not read
+    r"((\d{4}[-/]\d\d[-/]\d\d[T ])?\d\d?:\d\d:\d\d([.,]\d+)?(Z|[-+]\d\d:?\d\d)?)"
+)
 _REMARK = re.compile(r"[#%!]|\W*$|\W*[^\W\d]{2}")  # a comment, a rule, or a line of words
 _UNIT = re.compile(r"(.*?)\s*(?:\(((?:[^()]|\([^()]*\))*)\)|\[([^\[\]]*)\])")
+_SUFFIX = re.compile(r"_(ms|sec|[cm]m|deg|rad|[kM]Nm?|Nm|rpm|[kM]W)$")  # one letter is ambiguous
+_PREAMBLE = 6  # rows of numbers, such as channel numbers and gains
 _SAMPLE = 200  # lines from which the layout is found
 
 
@@ -98,7 +106,8 @@ def first_rows(path: Path, head: bytes, sheet: str = "") -> Columns | None:
     with suppress(FormatError):
         if path.suffix.lower() in _WORKBOOKS:
             return _of_workbook(path, sheet, _SAMPLE)
-        lines = head_lines(head.removeprefix(b"\xef\xbb\xbf"))[:-1]
+        head = head.removeprefix(b"\xef\xbb\xbf").replace("\N{MINUS SIGN}".encode(), b"-")
+        lines = head_lines(head)[:-1]
         layout = _layout(path, lines)
         return _of_lines(path, lines[: _first_row(lines, layout) + 2], layout)
     return None
@@ -112,6 +121,15 @@ def split_unit(heading: str) -> tuple[str, str]:
     return found[1].rstrip("_"), unit.strip()
 
 
+def _with_unit(heading: str) -> tuple[str, str]:
+    """Return name and unit, also of `Surge / m` and of `surge_mm`, which keeps its name."""
+    name, unit = split_unit(heading)
+    if not unit and (parts := name.partition(" / "))[2] and channel_unit(parts[2]):
+        return parts[0], parts[2]
+    suffix = _SUFFIX.search(name)
+    return name, unit or (suffix[1] if suffix else "")
+
+
 def _of_frame(frame: pd.DataFrame) -> Columns:
     given, source = frame.attrs.get("units", {}), str(frame.attrs.get("source", "DataFrame"))
     if frame.index.name is not None or frame.index.dtype.kind in "fmM":
@@ -120,7 +138,7 @@ def _of_frame(frame: pd.DataFrame) -> Columns:
     columns, omitted = [], []
     for heading, values in frame.items():
         pair = isinstance(heading, tuple) and len(heading) == 2
-        name, unit = heading if pair else split_unit(str(heading))
+        name, unit = heading if pair else _with_unit(str(heading))
         if values.dtype.kind in "mM":
             values, unit = (values - values.min()).dt.total_seconds(), "s"
         if values.dtype.kind in "fiu":
@@ -174,7 +192,9 @@ def _of_lines(path: Path, lines: Sequence[str], layout: _Layout | None = None) -
     values = _values(path, {k + 1: lines[k] for k in (*damaged, *rows)}, layout)
     cells = layout.cells(lines[first])
     for k, index in enumerate(layout.numeric):
-        if _TIME_STAMP.fullmatch(cells[index]):
+        if stamp := _TIME_STAMP.fullmatch(cells[index]):
+            if not stamp[2]:  # the time of day restarts at midnight
+                values[1:, k] += _DAY * np.cumsum(np.diff(values[:, k]) < -_DAY / 2)
             values[:, k], units[k] = np.round(values[:, k] - values[0, k], 6), "s"
     text = [str(k + 1) for k, cell in enumerate(cells) if cell and k not in layout.numeric]
     return Columns(
@@ -188,6 +208,7 @@ def _of_lines(path: Path, lines: Sequence[str], layout: _Layout | None = None) -
 
 
 def _split(line: str, separator: str) -> list[str]:
+    line = line.replace("\N{MINUS SIGN}", "-")
     if '"' not in line:
         return line.split() if separator == " " else [c.strip() for c in line.split(separator)]
     with suppress(csv.Error):
@@ -228,11 +249,14 @@ def _ends_empty(lines: Sequence[str], separator: str, width: int) -> bool:
 
 
 def _first_row(lines: Sequence[str], layout: _Layout) -> int:
-    """Index of the first row of data. A single row above headings belongs to the preamble."""
-    rows = (k for k, line in enumerate(lines) if layout.is_row(line))
-    first, second = next(rows), next(rows, 0)
-    names = (layout.headings(line) for line in lines[first:second])
-    return second if any(cells and all(cells) for cells in names) else first
+    """Index of the first row of data. A few rows above the headings belong to the preamble."""
+    rows = list(islice((k for k, line in enumerate(lines) if layout.is_row(line)), _PREAMBLE))
+    headed = rows[0] > 0 and layout.headings(lines[rows[0] - 1])
+    for above, row in pairwise(rows[:2] if headed else rows):
+        names = (layout.headings(line) for line in lines[above:row])
+        if any(cells and all(c.lower() not in _MISSING for c in cells) for cells in names):
+            return row
+    return rows[0]
 
 
 def _headings(lines: Sequence[str], layout: _Layout) -> tuple[int, list[str], list[str]]:
@@ -245,7 +269,7 @@ def _headings(lines: Sequence[str], layout: _Layout) -> tuple[int, list[str], li
         if not any(units) and known and (bare[0] in known or 2 * len(known) > len(cells)):
             units = bare
         elif 2 * sum(map(bool, cells)) > len(units):
-            pairs = [(c, u) if u else split_unit(c) for c, u in zip(cells, units, strict=True)]
+            pairs = [(c, u) if u else _with_unit(c) for c, u in zip(cells, units, strict=True)]
             names = [name or str(i + 1) for i, (name, _) in zip(layout.numeric, pairs, strict=True)]
             return k, names, [unit for _, unit in pairs]
     return len(lines), [str(i + 1) for i in layout.numeric], units
@@ -282,4 +306,5 @@ def _values(path: Path, rows: dict[int, str], layout: _Layout) -> np.ndarray:
 def _value(cell: str) -> float:
     if cell.lower() in _MISSING:
         return np.nan
-    return pd.Timestamp(cell).timestamp() if _TIME_STAMP.fullmatch(cell) else number(cell)
+    stamp = _TIME_STAMP.fullmatch(cell)
+    return pd.Timestamp(stamp[1]).timestamp() if stamp else number(cell)

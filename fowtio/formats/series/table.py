@@ -54,9 +54,31 @@ def table_series(table: Columns, time: str = "", seconds: float = 0.0) -> TimeSe
         raise FormatError(table.source, expected="a channel with values", found="none")
     times, data = values[:, index] * (seconds or factor), values[:, kept]
     names, units = [table.names[k] for k in kept], [table.units[k] for k in kept]
+    _check_one_time(table, index)
+    for name, y in zip(names, data.T, strict=True):
+        if (marked := _sentinels(y)).any():
+            notes.append(f"{y[marked][0]:g} in {name} is read as a missing value")
+            y[marked] = np.nan
     gaps = [gap for name, y in zip(names, data.T, strict=True) for gap in _fill(name, times, y)]
     series = checked_series(table.source, times, data, names, units, table.description)
     return replace(series, gaps=tuple(gaps), notes=tuple(notes))
+
+
+def _check_one_time(table: Columns, index: int) -> None:
+    """Refuse channels that have their own, different time column of the same name."""
+    for k, name in enumerate(table.names):
+        same = (name, table.units[k]) == (table.names[index], table.units[index])
+        if same and not np.allclose(table.values[:, k], table.values[:, index], equal_nan=True):
+            found = f"different times in columns {index + 1} and {k + 1}"
+            hint = "Export all channels at the same times"
+            raise FormatError(table.source, None, "one time axis", found, hint)
+
+
+def _sentinels(values: np.ndarray) -> np.ndarray:
+    """Return the mask of a data logger's codes for missing values, far outside the signal."""
+    marked = np.isin(np.abs(values), (999.0, 9999.0, 99999.0))
+    rest = values[~marked & ~np.isnan(values)]
+    return marked & (len(rest) > 1 and np.abs(values - rest.mean()) > 3 * np.ptp(rest))
 
 
 def _fill(name: str, time: np.ndarray, values: np.ndarray) -> list[Gap]:
