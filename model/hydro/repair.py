@@ -61,6 +61,7 @@ def repair(tables: Tables, *, outliers: bool = True) -> None:
         raise ValueError(f"missing values or NaN at {gaps.sum()} of {len(gaps)} frequencies")
     _fill(tables, f"values are missing or not finite ({_marked(tables)})")
     if outliers and len(tables.omega) > 2:
+        _zeros(tables)
         _negative_damping(tables)
         _asymmetry(tables)
         if len(tables.omega) >= MIN_FREQUENCIES:
@@ -137,6 +138,14 @@ def _fill(tables: Tables, fault: str) -> None:
             values[marked] = curve.view(values.dtype)[marked]
     for name in ("omega", "added_mass", "damping", "excitation"):
         setattr(tables, name, getattr(tables, name)[kept])
+
+
+def _zeros(tables: Tables) -> None:
+    """Omit a frequency at which a failed solution has left a whole table at zero."""
+    for values in (tables.added_mass, tables.excitation):
+        given = values.any(axis=(1, 2))
+        values[1:-1][given[:-2] & ~given[1:-1] & given[2:]] = np.nan
+    _fill(tables, f"all values are zero ({_marked(tables)})")
 
 
 def _negative_damping(tables: Tables) -> None:
