@@ -15,7 +15,7 @@ ROSCO_VERSION = 2.10.6
 export NO_MKDOCS_2_WARNING = 1  # an advertisement of its successor
 unexport PYTHONDONTWRITEBYTECODE  # dependencies are compiled when they are first used; most never are
 
-.PHONY: demo test openfast scorecard references lock oldest docs bench clean
+.PHONY: demo test openfast scorecard references differential lock oldest docs bench clean
 
 $(VENV)/.installed: pyproject.toml requirements.lock
 	@test -x $(BIN)/pip || $(PYTHON) -m venv $(VENV)
@@ -60,6 +60,11 @@ scorecard: $(VENV)/.installed
 
 references: openfast
 	$(BIN)/python -m fowtio.scorecard references --seeds $(SEEDS) -o $(OUT)/references
+
+# Changed inputs in fowtio against stored OpenFAST results; see docs/differential.md.
+differential: $(VENV)/.installed
+	OPENBLAS_NUM_THREADS=1 $(BIN)/python -m fowtio.differential compare -o $(OUT)/differential \
+	    $(if $(filter 1,$(ACCEPT)),--accept)
 
 # One lock file for all platforms and supported versions of Python; see CONTRIBUTING.md.
 lock:

@@ -95,6 +95,7 @@ nav:
       - Architecture: architecture.md
   - Validation:
       - Scorecard: validation.md
+      - One input at a time: differential.md
       - Detailed comparisons: validation_examples.md
       - Basin tests: basin.md
       - Results of the source: source_results.md

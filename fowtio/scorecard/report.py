@@ -48,7 +48,7 @@ def scorecard_document(cases: Sequence[CaseScore]) -> Document:
 def publish(root: Path, report: Path, cases: Sequence[CaseScore]) -> None:
     """Update the documentation of a clone from its baselines and the folder of the report."""
     pages = generated_pages(root)
-    pages[_PAGE] = _replace_block(pages[_PAGE], "conditions", _markdown(tables.conditions(cases)))
+    pages[_PAGE] = replace_block(pages[_PAGE], "conditions", markdown(tables.conditions(cases)))
     for name, text in pages.items():
         write_file(inside(root, name), text)
     copy_path(report / "figures/scorecard.png", inside(root, "docs/figures/scorecard.png"))
@@ -62,13 +62,13 @@ def generated_pages(root: Path) -> dict[str, str]:
     blocks = [
         ("README.md", "statement", statement),
         (_PAGE, "statement", statement),
-        (_PAGE, "channels", _markdown(tables.channel_summary(scores))),
-        (_PAGE, "cases", _markdown(tables.case_summary(scores))),
-        (_PAGE, "public", f"{tables.headline(public)}\n\n{_markdown(tables.case_summary(public))}"),
+        (_PAGE, "channels", markdown(tables.channel_summary(scores))),
+        (_PAGE, "cases", markdown(tables.case_summary(scores))),
+        (_PAGE, "public", f"{tables.headline(public)}\n\n{markdown(tables.case_summary(public))}"),
     ]
     pages = {name: (root / name).read_text(encoding="utf-8") for name in ("README.md", _PAGE)}
     for page, name, content in blocks:
-        pages[page] = _replace_block(pages[page], name, content)
+        pages[page] = replace_block(pages[page], name, content)
     return pages
 
 
@@ -77,8 +77,9 @@ def _case_section(case: CaseScore) -> Section:
     return Section(case.name, [Bullets("", case.alerts), tables.case_details(case), spectra])
 
 
-def _replace_block(page: str, name: str, content: str) -> str:
-    start, end = f"<!-- scorecard: {name} -->", "<!-- end -->"
+def replace_block(page: str, name: str, content: str, command: str = "scorecard") -> str:
+    """Replace a generated part of a page; raise ModelError unless it occurs once."""
+    start, end = f"<!-- {command}: {name} -->", "<!-- end -->"
     block = f"{start}\n\n{content}\n\n{end}"
     page, count = re.subn(f"{start}.*?{end}", lambda _: block, page, flags=re.DOTALL)
     if count != 1:
@@ -86,7 +87,8 @@ def _replace_block(page: str, name: str, content: str) -> str:
     return page
 
 
-def _markdown(table: Table) -> str:
+def markdown(table: Table) -> str:
+    """Return a table for the documentation, with numbers aligned to the right."""
     rule = ["---:" if table.numeric(k) else "---" for k in range(len(table.columns))]
     rows = [[column.heading for column in table.columns], rule, *table.text()]
     return "\n".join(f"| {' | '.join(row)} |" for row in rows)

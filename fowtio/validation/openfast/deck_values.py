@@ -21,13 +21,22 @@ def deck_values(main: Path) -> list[str]:
     values: list[str] = []
     for file in files:  # the list grows by the files that each one names
         content = file.read_text(encoding="latin-1")
-        lines = [] if "\0" in content else content.splitlines()
-        for line in lines[2:] if content.startswith("---") else lines:
-            text = _COMMENT.split(line)[0]
-            values += filter(_VALUE.fullmatch, re.split(r'[\s,"]+', text.lower()))
-            for name in re.findall(r'"([^"]+)"', text):
+        values += text_values(content)
+        for line in _without_comments(content):
+            for name in re.findall(r'"([^"]+)"', line):
                 files += [f for f in _named(file.parent, name) if f not in files]
     return values
+
+
+def text_values(content: str) -> list[str]:
+    """Return the numbers and flags in the text of one file."""
+    words = re.split(r'[\s,"]+', " ".join(_without_comments(content)).lower())
+    return list(filter(_VALUE.fullmatch, words))
+
+
+def _without_comments(content: str) -> list[str]:
+    lines = [] if "\0" in content else content.splitlines()
+    return [_COMMENT.split(line)[0] for line in lines[2 if content.startswith("---") else 0 :]]
 
 
 def _named(folder: Path, name: str) -> list[Path]:

@@ -1,0 +1,1 @@
+"""Differential testing: the effect of each changed input in OpenFAST and in fowtio."""

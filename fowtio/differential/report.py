@@ -1,0 +1,97 @@
+"""Tables of the comparison, for the terminal and for docs/differential.md."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from pathlib import Path
+
+import pandas as pd
+
+from fowtio.atomic import write_file
+from fowtio.differential.compare import AGREES, REPORTED, TOLERANCE, VERDICTS, WRONG
+from fowtio.differential.variants import BASE, COMBINATION, Variant
+from fowtio.report.document import Document
+from fowtio.report.table import Table, columns
+from fowtio.scorecard.report import markdown, replace_block
+
+PAGE, RESULTS = Path("docs/differential.md"), "results.csv"
+_FEW = 20  # a selection up to this size is listed in full
+
+
+def write_results(results: pd.DataFrame, path: Path) -> None:
+    """Write the table of `compare` as CSV."""
+    write_file(path, results.to_csv(index_label="name", float_format="%.2f", lineterminator="\n"))
+
+
+def read_results(path: Path) -> pd.DataFrame:
+    """Read a file of `write_results`."""
+    return pd.read_csv(path, index_col="name").fillna({"alert": ""})
+
+
+def differential_document(results: pd.DataFrame) -> Document:
+    """Return the counts by module and the silently wrong decks, with all rows attached."""
+    wrong = results[results.verdict == WRONG]
+    listed = results if len(results) <= _FEW else wrong
+    return Document(
+        title="Changed inputs against OpenFAST",
+        summary=[_headline(results), _counts(results), _details(listed) if len(listed) else None],
+        data={"changes": results.reset_index(names="name").to_dict("records")},
+        attachments={RESULTS: lambda path: write_results(results, path)},
+        passed=wrong.empty,
+    )
+
+
+def generated_page(page: str, results: pd.DataFrame, variants: Mapping[str, Variant]) -> str:
+    """Return the text of PAGE with the tables of these results."""
+    bases = [
+        (v.name, v.base.name if v.base else "", v.about, *results.loc[v.name, ["error", "quantity"]])
+        for v in variants.values()
+        if v.module == BASE
+    ]
+    labels = {
+        v.name: f"{v.base.name}: `{v.about or v.name.split('/', 2)[2]}`"
+        for v in variants.values()
+        if v.base
+    }
+    by_module = results[results.module != BASE].rename(index=labels).groupby("module")
+    blocks = {
+        "summary": f"{_headline(results)}\n\n{markdown(_counts(results))}",
+        "bases": markdown(_table("Deck | From | Description | Error [%:.1f] | Quantity", bases)),
+        "changes": "\n\n".join(f"### {m}\n\n{markdown(_details(rows))}" for m, rows in by_module),
+    }
+    for name, content in blocks.items():
+        page = replace_block(page, name, content, "differential")
+    return page
+
+
+def _headline(results: pd.DataFrame) -> str:
+    kinds = {
+        "single changes": results[~results.module.isin([BASE, COMBINATION])],
+        "combinations": results[results.module == COMBINATION],
+    }
+    return " ".join(
+        f"Of {len(rows)} {kind}, {sum(rows.verdict == AGREES)} agree, "
+        f"{sum(rows.verdict == REPORTED)} are reported and {sum(rows.verdict == WRONG)} are "
+        f"silently wrong; {sum(rows.effect > TOLERANCE)} change the response of OpenFAST by more "
+        f"than {TOLERANCE:g} %."
+        for kind, rows in kinds.items()
+        if len(rows)
+    )
+
+
+def _counts(results: pd.DataFrame) -> Table:
+    rows = [
+        (name, len(of), sum(of.effect > TOLERANCE), *(sum(of.verdict == v) for v in VERDICTS))
+        for name, of in results[results.module != BASE].groupby("module")
+    ]
+    names = ["Changes", f"Effect above {TOLERANCE:g} %", *map(str.capitalize, VERDICTS)]
+    return _table(" | ".join(["Module", *(f"{name} [:.0f]" for name in names)]), rows)
+
+
+def _details(results: pd.DataFrame) -> Table:
+    rows = results[["effect", "error", "quantity", "verdict"]].itertuples()
+    return _table("Change | Effect [%:.0f] | Error [%:.1f] | Quantity | Verdict", list(rows))
+
+
+def _table(headings: str, rows: list[tuple]) -> Table:
+    return Table(name="differential", title="", columns=columns(headings), rows=tuple(rows))
