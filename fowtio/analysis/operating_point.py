@@ -305,7 +305,8 @@ def _system(
 ) -> System:
     """Assemble the equations of motion."""
     structure = yawed(model.structure, operation.parked or model.standstill)
-    dampers = damper_contributions(model.dampers, structure, operation.wind_heading)
+    moving = tuple(damper_contributions(model.dampers, structure, operation.wind_heading))
+    dampers = [damper.matrices for damper in moving]
     parts = [
         turbine_contribution(turbine),
         platform_contribution(model.platform, model.gravity, "PtfmMass, PtfmCM, inertias, ballast"),
@@ -368,4 +369,4 @@ def _with_surface_current(system: System, profile: Current, doppler: bool) -> Sy
     if shift and hydro.members is not None:
         hydro = replace(hydro, members=replace(hydro.members, doppler=shift))
     surface = surface and replace(surface, current=velocity, doppler=shift)
-    return replace(system, hydro=hydro, surface_drag=surface, doppler=shift)
+    return replace(system, hydro=hydro, surface_drag=surface, dampers=moving, doppler=shift)

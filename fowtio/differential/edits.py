@@ -38,7 +38,9 @@ def edited(text: str, name: str, value: Value) -> str:
     for row, column in cells:
         words = lines[row].split()
         scaled = isinstance(value, str) and value.startswith("*")
-        words[column] = f"{float(words[column]) * float(str(value)[1:]):g}" if scaled else str(value)
+        words[column] = (
+            f"{float(words[column]) * float(str(value)[1:]):g}" if scaled else str(value)
+        )
         lines[row] = "  ".join(words)
     return "\n".join(lines)
 

@@ -44,7 +44,12 @@ def differential_document(results: pd.DataFrame) -> Document:
 def generated_page(page: str, results: pd.DataFrame, variants: Mapping[str, Variant]) -> str:
     """Return the text of PAGE with the tables of these results."""
     bases = [
-        (v.name, v.base.name if v.base else "", v.about, *results.loc[v.name, ["error", "quantity"]])
+        (
+            v.name,
+            v.base.name if v.base else "",
+            v.about,
+            *results.loc[v.name, ["error", "quantity"]],
+        )
         for v in variants.values()
         if v.module == BASE
     ]

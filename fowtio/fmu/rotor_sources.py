@@ -125,6 +125,9 @@ def _control_numbers(step: RotorStep) -> dict[str, str]:
     numbers = {
         "ESTIMATOR_GAIN": 0.0 if estimator is None else estimator.gain,
         "ESTIMATOR_STEP": step.rotor.control_step,
+        "ASSUMED_RADIUS": step.rotor.assumed.radius,
+        "ASSUMED_PRESSURE": step.rotor.assumed.pressure_area,
+        "ASSUMED_INERTIA": step.rotor.assumed.inertia,
         "SMOOTHER_TORQUE": 0.0 if smoother is None else smoother.torque_gain,
         "SMOOTHER_PITCH": 0.0 if smoother is None else smoother.pitch_gain,
         "PITCH_SPEED": 0.0 if pitch is None else pitch.speed,

@@ -22,7 +22,7 @@ from model.mooring.system import MooringState, mooring_state
 from model.rotor.response import ROTOR_SIGNALS
 from model.structure.frame import Frame, displaced_point, with_platform
 from model.structure.tower import TOWER_MODES
-from model.structure.turbine import TurbineMatrices, TurbineStructure, mounted, nacelle_motion
+from model.structure.turbine import TurbineStructure, mounted, nacelle_motion
 from model.system.assemble import MeanPosition, System, to_platform
 from model.system.response import Response
 
@@ -185,7 +185,7 @@ def linear_outputs(
     if structure is not None:
         base = structure.tower.base_height
         parts.append(_nacelle(system, structure))
-        parts.append(tower_base_loads(system.turbine, system.dofs, mean.offset, base))
+        parts.append(tower_base_loads(system, mean.offset, base, base))
     if mean.mooring is not None:
         parts.append(_tensions(system, mean, mean.mooring))
     outputs = join_outputs([*parts, *_user_outputs(system, mean)])
@@ -508,7 +508,7 @@ def _nacelle(system: System, structure: TurbineStructure) -> LinearOutputs:
 
 
 def tower_base_loads(
-    turbine: TurbineMatrices, dofs: Sequence[str], offset: np.ndarray, base_height: float
+    system: System, offset: np.ndarray, base_height: float, dampers_above: float
 ) -> LinearOutputs:
     """Return shear and moment on the tower base from all that stands above it.
 
@@ -518,13 +518,14 @@ def tower_base_loads(
 
     Parameters
     ----------
-    dofs : sequence of str
-        The q degrees of freedom of the model.
     offset : (..., q) array
         Mean offset, with leading axes for designs.
     base_height : float
         Above still water [m].
+    dampers_above : float
+        Dampers below this height count as fixed masses [m].
     """
+    turbine, dofs = system.turbine, system.dofs
     axis, own = Frame(turbine.frame.position), with_platform(turbine.dofs)
     turbine = replace(
         mounted(turbine.with_dofs(own), axis.inverse), frame=Frame(heading=turbine.frame.heading)
@@ -537,6 +538,11 @@ def tower_base_loads(
     up[0, 0] = up[1, 1] = up[2, 4] = up[3, 3] = 1.0
     up[2, 0], up[3, 1] = -base_height, base_height
     matrices = -up @ np.stack([turbine.stiffness, turbine.damping, turbine.mass])[:, :6] @ motion
+    mean, from_origin = load[..., :6] @ up.T, up @ axis.inverse.motion(PLATFORM_DOFS).T
+    for part in (damper.matrices for damper in system.dampers if damper.height >= dampers_above):
+        rows = np.stack([part.stiffness, part.damping, part.mass])[:, :6]
+        stroke = -from_origin @ reindex(rows, part.dofs, dofs)
+        matrices, mean = matrices + stroke, mean + offset @ stroke[0].T
     turn = np.zeros((4, len(dofs)))  # of the section, which moves the weight between its axes
     for k, (tilt, sign) in enumerate((("pitch", 1.0), ("roll", -1.0))):
         if tilt in dofs:
@@ -549,7 +555,7 @@ def tower_base_loads(
         velocity=matrices[1],
         acceleration=matrices[2],
         wind=up @ turbine.wind_inputs[:, :6].T,
-        mean=load[..., :6] @ up.T + weight[..., None] * (offset @ turn.T),
+        mean=mean + weight[..., None] * (offset @ turn.T),
     )
 
 

@@ -8,7 +8,7 @@ import numpy as np
 
 from model.conventions import point_motion
 from model.dynamics.dofs import of_platform
-from model.loads.channels import LinearOutputs, join_outputs, make_outputs
+from model.loads.channels import LinearOutputs, join_outputs, make_outputs, tower_base_loads
 from model.mooring.system import MooringState
 from model.structure.frame import Frame
 from model.structure.tower import TOWER_MODES, tower_modes
@@ -53,7 +53,7 @@ def with_extras(
     parts = [outputs]
     if structure is not None:
         for height in extras.tower_sections:
-            parts.append(_section(outputs, system, mean, structure, height))
+            parts.append(_section(system, mean, structure, height))
         if extras.modal_tower_loads and {"tower_fa1", "tower_ss1"} & set(system.dofs):
             parts.append(_modal_loads(system, mean, structure))
     if extras.anchor_tensions and mean.mooring is not None:
@@ -64,11 +64,7 @@ def with_extras(
 
 
 def _section(
-    outputs: LinearOutputs,
-    system: System,
-    mean: MeanPosition,
-    structure: TurbineStructure,
-    height: float,
+    system: System, mean: MeanPosition, structure: TurbineStructure, height: float
 ) -> LinearOutputs:
     """Return shear along x and moment about y in a tower section.
 
@@ -95,7 +91,8 @@ def _section(
     shear = -mass.sum() * gravity * tilt
     moment = -weight_above * at_section - (mass @ lever) * gravity * tilt
     moment = moment - gravity * mass @ (deflection - at_section)
-    added, base = np.stack([shear, moment]), outputs.select(["TwrBsFxt", "TwrBsMyt"])
+    base = tower_base_loads(system, mean.offset, tower.base_height, height)
+    added, base = np.stack([shear, moment]), base.select(["TwrBsFxt", "TwrBsMyt"])
     down = np.array([[1.0, 0.0], [tower.base_height - height, 1.0]])
     return make_outputs(
         [f"TwrFx@{height:g}m", f"TwrMy@{height:g}m"],

@@ -244,6 +244,9 @@ class WindEstimator:
     pole_wind, pole : (k,) array
         Poles of the rotor speed [1/s] over the wind [m/s] that 'kalman' assumes; empty: those of
         the performance table.
+    radius, air_density, inertia : float or None
+        Rotor radius [m], air density [kg/m³] and drivetrain inertia [kg m²] that the controller
+        assumes. The defaults are the actual values.
     """
 
     kind: str
@@ -253,6 +256,9 @@ class WindEstimator:
     torque: Filter = PASS
     pole_wind: NDArray = field(default_factory=lambda: np.zeros(0))
     pole: NDArray = field(default_factory=lambda: np.zeros(0))
+    radius: float | None = None
+    air_density: float | None = None
+    inertia: float | None = None
 
     def __post_init__(self) -> None:
         freeze(self, pole_wind=("k",), pole=("k",))

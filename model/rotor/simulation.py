@@ -79,6 +79,16 @@ class ControlledRotor:
         return self.gear_ratio / self.gearbox_efficiency
 
     @property
+    def assumed(self) -> time_step.AssumedRotor:
+        """The rotor as the controller knows it."""
+        law, actual = self.controller.estimator or _NO_ESTIMATOR, self.performance
+        radius = law.radius or actual.radius
+        area = (law.air_density or actual.air_density) / 2 * np.pi * radius**2
+        return time_step.AssumedRotor(
+            float(radius), float(area), float(law.inertia or self.inertia)
+        )
+
+    @property
     def time_scale(self) -> float:
         """Froude factor on the times and wind speeds of the discretisation; 1 at full scale."""
         return min(float(np.sqrt(self.performance.radius / _FULL_SCALE)), 1.0)
@@ -269,7 +279,7 @@ class RotorStep:
             bool(law.constant_power),
             _curve(law.curve_speed, law.curve_torque),
             self._filter(law.reference_filter),
-            law.tip_speed_ratio / self.drivetrain.radius,
+            law.tip_speed_ratio / self.rotor.assumed.radius,
         )
         copied = time_step.TorqueLaw._fields[len(derived) :]
         return time_step.TorqueLaw(*derived, *(float(getattr(law, name)) for name in copied))
@@ -312,7 +322,8 @@ class RotorStep:
             kind=ESTIMATORS.index(law.kind),
             immersion_gain=float(law.gain),
             control_step=float(self.rotor.control_step),
-            decay=np.pi / (2 * _LENGTH * self.drivetrain.radius),
+            decay=np.pi / (2 * _LENGTH * self.rotor.assumed.radius),
+            rotor=self.rotor.assumed,
             kalman_gains=gains,
             power_coefficient=self.rotor.estimator_table,
             measured=self._filter(law.measured),
@@ -504,11 +515,11 @@ def kalman_gains(rotor: ControlledRotor, step: float) -> tuple[NDArray, NDArray]
     """
     wind = np.arange(1.0, 40.0, time_step.KALMAN_SPACING)
     speed, pitch, _ = rotor.approximate_state(wind)
-    performance = rotor.known or rotor.performance
-    length = _LENGTH * performance.radius
-    ratio = speed * performance.radius / wind
+    performance, assumed = rotor.known or rotor.performance, rotor.assumed
+    length = _LENGTH * assumed.radius
+    ratio = speed * assumed.radius / wind
     power = np.maximum(ratio * performance.torque_spline.ev(ratio, pitch), 0.05)
-    slope = power * performance.pressure_area * wind**2 / (rotor.inertia * speed)
+    slope = power * assumed.pressure_area * wind**2 / (assumed.inertia * speed)
     dynamics, noise = np.zeros((2, len(wind), 3, 3))
     estimator = rotor.controller.estimator
     dynamics[:, 0, 0] = -slope * wind / speed

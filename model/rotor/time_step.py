@@ -85,6 +85,14 @@ class Wake(NamedTuple):
     induction: Table
 
 
+class AssumedRotor(NamedTuple):
+    """The constants of `Drivetrain` that the controller uses; they may differ from the actual."""
+
+    radius: float
+    pressure_area: float
+    inertia: float
+
+
 class Estimator(NamedTuple):
     """Wind speed estimator."""
 
@@ -92,6 +100,7 @@ class Estimator(NamedTuple):
     immersion_gain: float
     control_step: float
     decay: float  # of the estimated turbulence, per metre of advection
+    rotor: AssumedRotor
     kalman_gains: NDArray  # (k, 3), at multiples of KALMAN_SPACING
     power_coefficient: Table
     measured: DiscreteFilter
@@ -279,18 +288,18 @@ def _estimate_wind(
         state[ESTIMATED_SPEED],
         state[ESTIMATED_MEAN],
     )
-    torque = look_up(law.power_coefficient, rotor.radius, speed, last, state[PITCH])[0]
+    torque = look_up(law.power_coefficient, law.rotor.radius, speed, last, state[PITCH])[0]
     for c in range(len(wind)):
-        torque[c] = max(torque[c], 0.0) * rotor.pressure_area * last[c] ** 3 / speed[c]
+        torque[c] = max(torque[c], 0.0) * law.rotor.pressure_area * last[c] ** 3 / speed[c]
     if law.kind == IMMERSION:
         for c in range(len(wind)):
-            predicted = own_speed[c] + step * (torque[c] - state[TORQUE, c]) / rotor.inertia
+            predicted = own_speed[c] + step * (torque[c] - state[TORQUE, c]) / law.rotor.inertia
             mean[c] = last[c] + law.immersion_gain * (speed[c] - predicted)
             own_speed[c], state[ESTIMATED_TURBULENCE, c] = speed[c], 0.0
         return _estimated_sum(rotor, state)
     innovation = np.empty(len(wind))
     for c in range(len(wind)):
-        acceleration = (torque[c] - generator[c]) / rotor.inertia
+        acceleration = (torque[c] - generator[c]) / law.rotor.inertia
         own_speed[c] += step * acceleration
         state[ESTIMATED_TURBULENCE, c] *= 1 - step * law.decay * mean[c]
         # ROSCO compares the measured speed with the estimate of its previous step.

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import dataclass
+from typing import NamedTuple
 
 import numpy as np
 
@@ -47,16 +48,27 @@ class Damper:
             raise ValueError(f"part is {self.part!r}, expected platform, tower or nacelle")
 
 
+class DamperTerms(NamedTuple):
+    """The terms of a moving damper, which loads the tower sections up to `height` [m]."""
+
+    matrices: ConstantMatrices
+    height: float
+
+
 def damper_contributions(
     dampers: Sequence[Damper], structure: TurbineStructure, heading: float = 0.0
-) -> list[ConstantMatrices]:
+) -> list[DamperTerms]:
     """Return the terms that moving dampers add to a structure in which they are fixed.
 
     The new degrees of freedom `damper1_x`, `damper1_y`, ... are displacements along the axes.
     `heading` [rad] is that of the turbine's frame.
     """
+    origin = {"platform": -np.inf, "tower": structure.tower.base_height, "nacelle": np.inf}
     return [
-        _contribution(damper, number, structure, structure.frame(heading))
+        DamperTerms(
+            _contribution(damper, number, structure, structure.frame(heading)),
+            origin[damper.part] + damper.position[2],
+        )
         for number, damper in enumerate(dampers, start=1)
         if len(damper.axis)
     ]

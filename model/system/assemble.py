@@ -27,6 +27,7 @@ from model.mooring.system import MooringState, MooringSystem, mooring_state
 from model.rotor.forces import RotorFeedback
 from model.rotor.response import ROTOR_DOFS, ROTOR_SIGNALS, RotorResponse
 from model.structure.contributions import added_mass_contribution
+from model.structure.dampers import DamperTerms
 from model.structure.tower import TOWER_MODES
 from model.structure.turbine import TurbineMatrices
 
@@ -57,6 +58,8 @@ class System:
         See `PotentialFlow`.
     user_forces : tuple of Force
         Further forces, which may bring further bodies.
+    dampers : tuple of DamperTerms
+        Those of the parts that are moving dampers, for the loads in the tower.
     constrained : mapping of str to float
         Platform motions that penalty springs hold, with their values at the reference point.
     """
@@ -78,6 +81,7 @@ class System:
     doppler: tuple[float, ...] = ()  # see MorisonDrag
     low_frequency: str = "hold"
     user_forces: tuple[Force, ...] = ()
+    dampers: tuple[DamperTerms, ...] = ()
     constrained: Mapping[str, float] = field(default_factory=dict)
 
     __repr__ = brief_repr

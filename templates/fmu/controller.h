@@ -44,8 +44,8 @@ static inline double fw_filtered(const fw_filter *f, const double *old, double *
 static inline double fw_rotor_torque(double wind, double speed, double pitch)
 {
     double coefficient[3];
-    fw_coefficients(speed * ROTOR_RADIUS / wind, pitch, coefficient);
-    return fmax(coefficient[2], 0.0) * ROTOR_PRESSURE * ROTOR_RADIUS * wind * wind;
+    fw_coefficients(speed * ASSUMED_RADIUS / wind, pitch, coefficient);
+    return fmax(coefficient[2], 0.0) * ASSUMED_PRESSURE * ASSUMED_RADIUS * wind * wind;
 }
 
 static inline double fw_estimate_wind(const double *old, double *new, double wind, double speed)
@@ -59,10 +59,10 @@ static inline double fw_estimate_wind(const double *old, double *new, double win
     if (ESTIMATOR == IMMERSION) {
         new[C_ROTOR] = speed;
         new[C_GUST] = 0.0;
-        new[C_MEAN] = seen + ESTIMATOR_GAIN * (speed - old[C_ROTOR] + CONTROL_STEP / ROTOR_INERTIA * (old[C_TORQUE] - moment));
+        new[C_MEAN] = seen + ESTIMATOR_GAIN * (speed - old[C_ROTOR] + CONTROL_STEP / ASSUMED_INERTIA * (old[C_TORQUE] - moment));
     } else {
-        double change = CONTROL_STEP * (moment - torque) / ROTOR_INERTIA, error;
-        double decay = CONTROL_STEP * 3.141592653589793 * mean / (12.0 * ROTOR_RADIUS);
+        double change = CONTROL_STEP * (moment - torque) / ASSUMED_INERTIA, error;
+        double decay = CONTROL_STEP * 3.141592653589793 * mean / (12.0 * ASSUMED_RADIUS);
         /* ROSCO compares the measured speed with the estimate of its step before */
         error = speed - old[C_ROTOR] - (1.0 - ESTIMATOR_STEP / CONTROL_STEP) * change;
         new[C_ROTOR] = old[C_ROTOR] + change + fw_lookup(seen, N_KALMAN, kalman_wind, kalman_gain[0]) * error;
@@ -85,7 +85,7 @@ static inline double fw_control_torque(const double *old, double *new, double sp
     double top = CONSTANT_POWER ? fmin(RATED_POWER / GENERATOR_EFFICIENCY / speed, TORQUE_HIGHEST) : RATED_TORQUE, asked = RATED_SPEED, wanted;
     if (TORQUE_LAW == NO_TORQUE) return 0.0;
     if (TORQUE_LAW == CURVE) return old[C_PITCH] >= lowest + SWITCH_PITCH ? top : fw_lookup(speed, N_CURVE, curve_speed, curve_torque);
-    if (TORQUE_LAW == WIND_ESTIMATE) asked = BEST_RATIO * wind / ROTOR_RADIUS;
+    if (TORQUE_LAW == WIND_ESTIMATE) asked = BEST_RATIO * wind / ASSUMED_RADIUS;
     if (TORQUE_LAW == POWER) asked = cbrt(fmax(old[C_POWER], 0.0) / GENERATOR_EFFICIENCY / OPTIMAL_GAIN);
     if (TORQUE_LAW == TORQUE) asked = sqrt(fmax(old[C_TORQUE], 0.0) / OPTIMAL_GAIN);
     asked = fmin(fw_filtered(&filter_reference, old, new, asked), RATED_SPEED);

@@ -37,7 +37,7 @@ def test_a_damper_acts_as_a_mass_that_depends_on_frequency(deck):
     """m (k + i w c) / (k - w2 m + i w c) along its axis; the part beyond m is the
     contribution's.
     """
-    (part,) = damper_contributions(deck.servodyn.controls, deck.elastodyn.structure)
+    ((part, _),) = damper_contributions(deck.servodyn.controls, deck.elastodyn.structure)
     assert part.dofs == (*PLATFORM_DOFS, *TOWER_MODES, "damper1_z")
     row = point_motion(PLACE)[2]
     for omega in (0.05, 0.2, 0.5):
@@ -58,7 +58,7 @@ def test_a_sideways_damper_sinks_when_the_platform_tilts(tmp_path):
         fst, platform={"tmd.dat": builder.damper_text(mode=2, masses=(MASS, MASS, 0.0))}
     )
     deck = read_deck(fst)
-    (part,) = damper_contributions(deck.servodyn.controls, deck.elastodyn.structure)
+    ((part, _),) = damper_contributions(deck.servodyn.controls, deck.elastodyn.structure)
     pitch, roll = PLATFORM_DOFS.index("pitch"), PLATFORM_DOFS.index("roll")
     assert part.stiffness[10, pitch] == pytest.approx(-MASS * deck.gravity)
     assert part.stiffness[11, roll] == pytest.approx(MASS * deck.gravity)

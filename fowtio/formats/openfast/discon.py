@@ -355,6 +355,9 @@ def _estimator(file: InputFile) -> WindEstimator:
         torque=low_pass(file.number("F_LPFCornerFreq"), _SCHEDULE_DAMPING),
         pole_wind=wind,
         pole=pole,
+        radius=file.number("WE_BladeRadius", None),
+        air_density=file.number("WE_RhoAir", None),
+        inertia=file.number("WE_Jtot", None),
     )
 
 

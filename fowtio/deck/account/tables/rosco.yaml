@@ -52,21 +52,10 @@ rows:
   when: WE_Mode and not exists
   minor: true
   text: The file does not exist. The estimator uses the performance of AeroDyn's blades.
-- used: WE_GearboxRatio PerfFileName
+- used: WE_BladeRadius WE_GearboxRatio PerfFileName
 - {used: WE_Gamma, when: WE_Mode == 1}
 - {used: WE_FOPoles_N WE_FOPoles_v WE_FOPoles, when: WE_Mode == 2}
-- not_modelled: WE_BladeRadius
-  when: TipRad and abs(x / TipRad - 1) > 0.005
-  minor: abs(x / TipRad - 1) < 0.02
-  text: The controller uses the actual rotor radius, which changes the speed below rated wind.
-- not_modelled: WE_RhoAir
-  when: WE_Mode and AirDens and abs(x / AirDens - 1) > 0.005
-  minor: abs(x / AirDens - 1) < 0.05
-  text: The estimator uses the actual air density, so the bias of its wind speed is missing.
-- not_modelled: WE_Jtot
-  when: WE_Mode
-  minor: true
-  text: The estimator uses the actual drivetrain inertia.
+- {used: WE_RhoAir WE_Jtot, when: WE_Mode}
 - no_effect: WE_CP_n WE_CP PerfTableSize
   text: The rotor performance table gives the power coefficient and its own size.
 
