@@ -345,7 +345,7 @@ def _system(
         user_forces=model.forces,
     )
     values = {dof: model.locked_offset[PLATFORM_DOFS.index(dof)] for dof in constrained}
-    system = replace(system, surface_drag=model.surface_drag, constrained=values)
+    system = replace(system, surface_drag=model.surface_drag, constrained=values, dampers=moving)
     return system if profile is None else _with_surface_current(system, profile, model.doppler)
 
 
@@ -369,4 +369,4 @@ def _with_surface_current(system: System, profile: Current, doppler: bool) -> Sy
     if shift and hydro.members is not None:
         hydro = replace(hydro, members=replace(hydro.members, doppler=shift))
     surface = surface and replace(surface, current=velocity, doppler=shift)
-    return replace(system, hydro=hydro, surface_drag=surface, dampers=moving, doppler=shift)
+    return replace(system, hydro=hydro, surface_drag=surface, doppler=shift)

@@ -20,10 +20,11 @@ from fowtio.formats.openfast.rotor_table import RotorTable
 from fowtio.study.load_cases import LoadCase
 from model.conventions import PLATFORM_DOFS
 from model.drag.elements import steady_drag
+from model.dynamics.excitation import wave_headings
 from model.dynamics.settings import Settings
 from model.environment.current import current_velocity
-from model.environment.sea import breaking_height, wave_spectrum
-from model.hydro.coefficients import excitation_error, headings_cover
+from model.environment.sea import breaking_height, directional_spectrum, wave_spectrum
+from model.hydro.coefficients import excitation_at, excitation_error, headings_cover
 from model.rotor.linear_controller import ROTOR_AZIMUTH, RotorSchedule
 
 
@@ -198,6 +199,31 @@ def _headings(model: Model, case: LoadCase) -> Iterator[Finding]:
                 f" between headings {gap:.0f}° apart. The estimated error is"
                 f" {100 * error.max():.0f} % in {PLATFORM_DOFS[error.argmax()]}; it can be larger."
             )
+
+
+@check("case", "heading", WARNING, "Compute the coefficients in steps of 10°.")
+def _headings_of_openfast(model: Model, case: LoadCase) -> Iterator[Finding]:
+    """The deck's own load case is expected to give the results of OpenFAST."""
+    hydro, source = model.hydro, model.source
+    if source is None or source.study.states or hydro.heading is None or len(hydro.heading) < 2:
+        return
+    headings = wave_headings(case.seas)
+    if not (np.any(hydro.excitation) and len(headings) and headings_cover(hydro, headings).all()):
+        return
+    nodes = np.eye(len(hydro.heading))
+    weights = [np.interp(headings, hydro.heading, node, period=2 * np.pi) for node in nodes]
+    linear = np.einsum("hm,hnd->mnd", weights, excitation_at(hydro, hydro.omega, hydro.heading))
+    forces = np.array([excitation_at(hydro, hydro.omega, headings), linear])
+    variance = directional_spectrum(case.seas, hydro.omega, headings) * np.gradient(hydro.omega)
+    own, other = np.sqrt(np.einsum("mn,kmnd->kd", variance, np.abs(forces) ** 2))
+    floor = 0.3 * own.reshape(2, 3).max(axis=1).repeat(3) + 1e-300  # of forces and of moments
+    difference = np.abs(other - own) / np.maximum(own, floor)
+    if difference.max() > 0.05:
+        yield (
+            "The waves (WaveDir, WaveDirMod) lie between the headings of the coefficients. OpenFAST"
+            " interpolates linearly, which is less accurate: its wave load in"
+            f" {PLATFORM_DOFS[difference.argmax()]} differs by {100 * difference.max():.0f} %."
+        )
 
 
 @check("case", "drift_heading", WARNING, "Compute the second-order forces for this heading too.")

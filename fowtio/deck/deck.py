@@ -14,7 +14,7 @@ from fowtio.deck.account.entries import Entry, account, omissions
 from fowtio.deck.hydrodyn import HYDRODYN, HydroDyn, read_hydrodyn
 from fowtio.deck.inflowwind import INFLOWWIND, HubWind, InflowWind, read_inflowwind
 from fowtio.deck.layouts import ELASTODYN_MAIN, PRIMARY
-from fowtio.deck.masses import joined, with_controls
+from fowtio.deck.masses import from_origin, joined, with_controls
 from fowtio.deck.seastate import SEASTATE, DeckSea, deck_sea, on_current, read_seastate
 from fowtio.deck.subdyn import read_subdyn
 from fowtio.deck.turbine.condition import Condition, read_condition
@@ -235,6 +235,8 @@ def read_deck(path: str | Path) -> Deck:
     mooring, mooring_path = errors.get(lambda: _mooring(primary, water), (None, None))
     errors.raise_all()
     if servodyn is not None and servodyn.controls:
+        controls = from_origin(servodyn.controls, elastodyn.structure.reference_point)
+        servodyn = replace(servodyn, controls=controls)
         structure = with_controls(elastodyn.structure, servodyn.controls)
         elastodyn = replace(elastodyn, structure=structure)
     if substructure is not None:

@@ -25,6 +25,16 @@ def joined(bodies: Sequence[RigidBody]) -> RigidBody:
     return RigidBody(mass=mass, centre=centre, inertia=inertia)
 
 
+def from_origin(
+    controls: Sequence[StructuralControl], reference_point: np.ndarray
+) -> tuple[StructuralControl, ...]:
+    """Refer platform dampers to the origin; ServoDyn measures them from ElastoDyn's PtfmRef."""
+    return tuple(
+        replace(c, position=c.position + reference_point) if c.part == "platform" else c
+        for c in controls
+    )
+
+
 def with_controls(
     structure: TurbineStructure, controls: Sequence[StructuralControl]
 ) -> TurbineStructure:

@@ -37,10 +37,8 @@ def edited(text: str, name: str, value: Value) -> str:
         return set_values(text, {name: str(value)})
     for row, column in cells:
         words = lines[row].split()
-        scaled = isinstance(value, str) and value.startswith("*")
-        words[column] = (
-            f"{float(words[column]) * float(str(value)[1:]):g}" if scaled else str(value)
-        )
+        new, _, factor = str(value).partition("*")
+        words[column] = new or f"{float(words[column]) * float(factor):g}"
         lines[row] = "  ".join(words)
     return "\n".join(lines)
 

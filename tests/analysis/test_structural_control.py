@@ -16,6 +16,7 @@ import fowtio
 from fowtio.analysis.assembly import assemble_study
 from fowtio.deck.deck import read_deck
 from model.conventions import PLATFORM_DOFS, point_motion
+from model.loads.sections import ExtraOutputs, with_extras
 from model.structure.dampers import damper_contributions
 from model.structure.tower import TOWER_MODES
 
@@ -73,3 +74,18 @@ def test_the_model_has_the_damper_and_its_weight(deck):
     # the weight over the heave stiffness of waterplane and moorings; the moorings' is not constant
     want = -MASS * deck.gravity / without.mean.stiffness[heave, heave]
     assert sunk == pytest.approx(want, rel=0.05)
+
+
+def test_the_stroke_of_a_tower_damper_loads_only_the_sections_below_it(tmp_path):
+    """The damper is 50 m above still water. Its inertia force is -m q'' and its moment m g q."""
+    fst, mass = samples.copy_deck(tmp_path / "deck"), 2e4
+    text = builder.damper_text(free="x", place=(0.0, 0.0, 40.0), masses=(mass, 0.0, 0.0))
+    builder.add_control(fst, tower={"tmd.dat": text})
+    assembly = assemble_study(fowtio.load(fst))
+    point, structure = assembly.points[0], assembly.model.structure
+    extras = ExtraOutputs(tower_sections=(30.0, 60.0))
+    outputs = with_extras(point.outputs, point.system, point.mean, structure, extras)
+    moments = outputs.select(["TwrBsMyt", "TwrMy@30m", "TwrMy@60m"])
+    stroke = point.system.dofs.index("damper1_x")
+    assert moments.acceleration[:, stroke] / mass == pytest.approx([-40, -20, 0])
+    assert moments.position[:, stroke] / (mass * structure.gravity) == pytest.approx([1, 1, 0])

@@ -70,6 +70,8 @@ class ControlledTurbine:
         About the high-speed shaft [kg m²].
     gearbox_efficiency : float
         Generator shaft power over rotor shaft power, in closed loop.
+    control_step : float
+        Time step of the controller, on which the gain of its Kalman filter depends [s].
     """
 
     table: RotorTable | None = None
@@ -79,6 +81,7 @@ class ControlledTurbine:
     gear_ratio: float = 1.0
     generator_inertia: float = 0.0
     gearbox_efficiency: float = 1.0
+    control_step: float = ControlledRotor.control_step
 
     uses_controller = True
     wind_speeds = ()
@@ -131,6 +134,7 @@ class ControlledTurbine:
             controller=model.controller,
             gear_ratio=self.gear_ratio,
             gearbox_efficiency=self.gearbox_efficiency,
+            control_step=self.control_step,
             known=self._from_table(model),
             inflow=self.inflow,
         )

@@ -79,10 +79,20 @@ def with_turbine(
         gear_ratio=elastodyn.number("GBRatio", 1.0),
         generator_inertia=elastodyn.number("GenIner", 0.0),
         gearbox_efficiency=elastodyn.positive("GBoxEff", 100.0) / 100,
+        control_step=_control_step(deck),
     )
     flap = flap_mode(deck.elastodyn) if closed_loop else None
     turbines: tuple[TurbineModel, ...] = (*tabulated, controlled)
     return replace(model, turbines=turbines, controller=controller, flap_mode=flap), notes
+
+
+def _control_step(deck: Deck) -> float:
+    """Return the interval at which OpenFAST calls the controller library [s]."""
+    step = read_input(deck.path).positive("DT", ControlledTurbine.control_step)
+    if deck.servodyn is None:
+        return step
+    servodyn = read_input(deck.servodyn.path)
+    return servodyn.number("DLL_DT", 0.0) or servodyn.positive("DT", step)
 
 
 def _edge_mode(deck: Deck) -> EdgeMode | None:

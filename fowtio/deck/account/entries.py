@@ -30,7 +30,7 @@ SINGLE_FILES = {
     FEAMOORING.name: "feamooring",
     DISCON.name: "rosco",
 }
-FUNCTIONS = {"abs": abs, "any": any, "str": str}
+FUNCTIONS = {"abs": abs, "any": any, "min": min, "str": str}
 _INACTIVE = "It is inactive with the other inputs of this deck."
 _FLAGS = {"true": 1.0, "t": 1.0, "false": 0.0, "f": 0.0}
 
@@ -171,6 +171,11 @@ class _File:
         names = [unquote(text) for text in item.values[: int(count)]]
         return [path for name in names if name and (path := find_file(self.path.parent, name))]
 
+    def column(self, name: str) -> Sequence[object]:
+        """Return a column of this file, or else of another file of the deck."""
+        files = (self, *self.deck.files.values())
+        return next((file.columns[name] for file in files if name in file.columns), [])
+
     def candidates(self, item: Item) -> list[Rule]:
         known = input_table(self.module).by_name
         rules = (*known.get(key(item.name), ()), *known.get("*", ()))
@@ -190,7 +195,7 @@ class _File:
             return condition
         try:  # the code comes from fowtio's tables; text from a deck is never evaluated
             return bool(eval(compiled(condition), {"__builtins__": {}}, _Scope(self, item)))
-        except (TypeError, ZeroDivisionError):  # such as text in place of a number
+        except (TypeError, ValueError, ZeroDivisionError):  # such as text in place of a number
             return undecided
 
     def entries(self) -> Iterator[Entry]:
@@ -266,7 +271,7 @@ SPECIAL_NAMES: Mapping[str, Callable[[_File, Item], object]] = {
         key(other.name) == key(item.name) and other.line < item.line for other in file.items
     ),
     "has_controller": lambda file, item: file.deck.has_controller,
-    "column": lambda file, item: _Lookup(lambda name: file.columns.get(name, [])),
+    "column": lambda file, item: _Lookup(file.column),
     "given": lambda file, item: _Lookup(lambda name: name in file.values or name in item.row),
 }
 

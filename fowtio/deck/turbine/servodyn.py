@@ -231,7 +231,7 @@ def read_structural_control(path: str | Path, part: str = "platform") -> Structu
     if mode == _INDEPENDENT:
         total, free = sum(value(f"{c}_M") for c in "XYZ"), [value(f"{c}_M") for c in "XYZ"]
     elif mode in (_OMNI_XY, _OMNI_XYZ):
-        axes, total = [0, 1, 2], value("XY_M") or value("X_M")
+        axes, total = [0, 1, 2], value("Omni_M") or value("XY_M") or value("X_M")
         free = [total, total, total if mode == _OMNI_XYZ else 0.0]
     elif mode == _LIQUID:
         axes, total, free = [], _liquid_mass(deck), [0.0] * 3

@@ -110,6 +110,12 @@ rows:
   when: NMembers
 - {used: MemberID PropPot PropWAMIT, table: MJointID1}
 - {used: FillNumM FillMList FillFSLoc FillDens *, table: FillNumM}
+- not_modelled: MDivSize  # fewer than 12 nodes per peak wavelength
+  when: WaveMod in (1, 2) and x > 0.13 * WaveTp ** 2
+  minor: PropPot
+  part: condition
+  text: fowtio divides the members more finely. With such long elements, the wave loads of OpenFAST
+    have not converged.
 - no_effect: MDivSize
   text: Discretisation of OpenFAST. fowtio divides the members itself.
 - no_effect: JointOvrlp

@@ -6,7 +6,10 @@ rows:
   text: Output option.
 - used: TMax
   text: It decides which events of ServoDyn happen, and over what time a uniform wind file is averaged.
-- no_effect: DT ModCoupling InterpOrder NumCrctn RhoInf ConvTol MaxConvIter DT_UJac UJacSclFact
+- used: DT
+  optional: true
+  text: It is the default time step of the controller.
+- no_effect: ModCoupling InterpOrder NumCrctn RhoInf ConvTol MaxConvIter DT_UJac UJacSclFact
     AutoRelax RelaxFactor
   text: Option of the time integration.
 - no_effect: Linearize CalcSteady TrimCase TrimTol TrimGain Twr_Kdmp Bld_Kdmp NLinTimes LinTimes

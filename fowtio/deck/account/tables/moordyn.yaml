@@ -42,6 +42,12 @@ rows:
   part: line dynamics
   text: The drag and added mass of the point are missing from the dynamic tension.
 - {used: ID LineType AttachA AttachB UnstrLen, table: lines}
+- not_modelled: NumSegs
+  table: lines
+  when: x < 10 and UnstrLen / x > 0.4 * WtrDpth > 0
+  part: line dynamics
+  text: fowtio divides the lines more finely. With so few segments, the tensions of MoorDyn have not
+    converged.
 - used: NumSegs
   table: lines
   part: line dynamics

@@ -10,6 +10,20 @@ rows:
 - {used: WaveNDir, when: "WaveMod in (2, 3) and WaveDirMod == 1", part: condition}
 - {used: WaveTMax, when: WaveMod == 5 or WaveMod == 1 and WaveHs, part: condition}
 - {used: WaveDT, when: "WaveMod in (2, 3, 5, 7)", part: condition}
+- not_modelled: Z_Depth
+  when: NMembers and WaveMod and x != 'default' and x < min(-min(column.Jointzi), 0.8 * WaveTp ** 2)
+  <<: &grid
+    minor: 0 not in column.PropPot
+    part: condition
+    text: OpenFAST's wave grid is too shallow or too coarse for the members. fowtio uses the exact
+      kinematics, so the strip-theory loads differ.
+- not_modelled: NX  # fewer than 8 points per peak wavelength
+  when: NMembers and WaveMod in (1, 2) and X_HalfWidth / (x - 1) > 0.2 * WaveTp ** 2
+  <<: *grid
+- not_modelled: NY
+  when: NMembers and WaveMod in (1, 2) and (WaveDir % 180 or WaveDirMod)
+    and Y_HalfWidth / (x - 1) > 0.2 * WaveTp ** 2
+  <<: *grid
 - no_effect: X_HalfWidth Y_HalfWidth Z_Depth NX NY NZ WaveTMax WaveDT WaveNDir
   text: Discretisation of OpenFAST's wave field. fowtio evaluates the kinematics at each member.
 - no_effect: WaveSeed({1,2}) WaveNDAmp
@@ -45,6 +59,10 @@ rows:
   minor: PotMod == 1 or HasWAMIT
   part: waves
   text: The wave kinematics are linear, so strip-theory members lack these second-order loads.
+- not_modelled: WvLowCOffD
+  when: PotMod and MnDrift and x > 0
+  part: second order
+  text: The mean drift force is included. OpenFAST 5 omits it unless this cut-off frequency is 0.
 - {used: WvLowCOffD WvHiCOffD, when: DiffQTF and PotMod, part: second order}
 - {used: WvLowCOffS WvHiCOffS, when: SumQTF and PotMod, part: sum frequencies}
 - not_modelled: ConstWaveMod

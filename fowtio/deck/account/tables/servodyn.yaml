@@ -3,7 +3,10 @@ part: closed loop
 rows:
 - no_effect: Echo SumPrint OutFile TabDelim OutFmt TStart
   text: Output option.
-- no_effect: DT DLL_Ramp DLL_ProcName EXavrSWAP
+- used: DT
+  optional: true
+  text: DLL_DT, or else this time step, sets the gain of ROSCO's wind speed estimator.
+- no_effect: DLL_Ramp DLL_ProcName EXavrSWAP
   text: Option of the time integration or of the library interface.
 
 # Pitch and torque control

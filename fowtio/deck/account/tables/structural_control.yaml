@@ -15,6 +15,11 @@ rows:
 - used: StC_DOF_MODE TMD_DOF_MODE
 - used: StC_{X,Y,Z}_DOF TMD_{X,Y}_DOF
   when: 1 in (StC_DOF_MODE, TMD_DOF_MODE)
+- not_modelled: StC_P_{X,Y} TMD_P_{X,Y}
+  when: (NumTStC or CompTTMD) and StC_DOF_MODE + TMD_DOF_MODE
+  neutral: 0
+  text: The mass of a tower damper lies on the tower axis, so the moment of its weight is missing.
+    Dampers on other parts have their exact position.
 - used: StC_P_{X,Y,Z} TMD_P_{X,Y,Z}
   when: 0 < StC_DOF_MODE + TMD_DOF_MODE <= (5 if given.StC_Omni_M else 3)
 - not_modelled: StC_X_M TMD_X_M
