@@ -40,6 +40,9 @@ _INTENSITY, _LENGTH = 0.18, 6.0  # turbulence that ROSCO's estimator assumes, le
 _SPEED_NOISE, _MODEL_NOISE, _MEAN_NOISE = 0.02, 1e-5, 2.0**2 / 600  # its noise covariances
 _LONG_STEP, _LAST_SECONDS = 0.5, 20.0  # s: a transient decays in long steps, then in the given ones
 _FULL_SCALE = 63.0  # m, radius of the NREL 5 MW rotor
+# Relative change of the states in a linearisation. It exceeds the remaining transient, so that it
+# averages the slopes at the optimal tip-speed ratio, which is a kink in the estimator's table.
+_PERTURBATION = 1e-4
 _NO_ESTIMATOR = WindEstimator(kind="filter", gain=0.0, measured=PASS, output=PASS)
 _NO_SMOOTHER = SetPointSmoother(torque_gain=0.0, pitch_gain=0.0, filter=PASS)
 
@@ -471,7 +474,8 @@ def linear_response(
     """
     state, steady = steady_state(rotor, wind, step)
     size = len(state)
-    scale = np.append(np.maximum(np.abs(state[:, 0]), 1e-3), [1.0, 1.0, 1.0]) * 1e-7
+    scale = np.append(np.maximum(np.abs(state[:, 0]), 1e-3), [1.0, 1.0, 1.0]) * _PERTURBATION
+    scale[time_step.ESTIMATED_TURBULENCE] = scale[time_step.ESTIMATED_MEAN]
     changes = np.hstack([np.diag(scale), -np.diag(scale)])
     inputs = np.array([[wind], [0.0], [0.0]]) + changes[size:]
     ends = RotorStep(rotor, step)(state + changes[:size], *inputs)

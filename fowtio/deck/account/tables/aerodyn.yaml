@@ -94,6 +94,12 @@ rows:
 - used: NumTwrNds TwrElev TwrDiam TwrCd
   when: TwrAero
 - not_modelled: TwrPotent TwrShadow
+  when: x and OverHang <= 0 and CompAero and RotSpeed and WindType in (1, 2)
+  part: condition
+  also: true
+  text: The 3P loads due to the tower are missing. Without turbulence they dominate the side-side
+    tower loads.
+- not_modelled: TwrPotent TwrShadow
   neutral: 0
   minor: OverHang <= 0
   part: operation

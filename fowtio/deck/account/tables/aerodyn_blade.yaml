@@ -1,6 +1,11 @@
 title: AeroDyn blade
 part: wind
 rows:
+- not_modelled: BlCrvAng  # at the tip, it differs from the slope by more than 0.1 rad
+  when: BlSpn == column.BlSpn[-1]
+    and abs(x / 57.3 - (BlCrvAC - column.BlCrvAC[-2]) / (BlSpn - column.BlSpn[-2])) > 0.1
+  part: blades
+  text: It contradicts the slope of BlCrvAC. fowtio uses the angle, but OpenFAST 5 may not.
 - used: NumBlNds BlSpn BlCrvAC BlCrvAng BlTwist BlChord BlAFID
 - not_modelled: BlSwpAC
   neutral: 0

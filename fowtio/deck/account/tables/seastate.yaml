@@ -60,7 +60,7 @@ rows:
   part: waves
   text: The wave kinematics are linear, so strip-theory members lack these second-order loads.
 - not_modelled: WvLowCOffD
-  when: PotMod and MnDrift and x > 0
+  when: PotMod and (MnDrift or DiffQTF) and x > 0
   part: second order
   text: The mean drift force is included. OpenFAST 5 omits it unless this cut-off frequency is 0.
 - {used: WvLowCOffD WvHiCOffD, when: DiffQTF and PotMod, part: second order}
