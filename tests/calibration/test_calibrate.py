@@ -190,7 +190,7 @@ def test_one_basin_sea_predicts_the_others(external, tmp_path):
     """The aim is 15 %. docs/basin.md reports the miss in the pitch of the highest sea."""
     for name in ("deck", "model_scale.csv"):
         (tmp_path / name).symlink_to(external / "basin_waves" / name)
-    path = shutil.copy(HERE.parents[1] / "validation/basin/members.fowt", tmp_path)
+    path = shutil.copy(HERE.parents[1] / "docs/basin/members.fowt", tmp_path)
     result = fowtio.calibrate(path, on="sea2")
     assert result.verdict == "pass"
     errors = {(c.case, c.channel): c.error_after for c in result.changes if c.quantity == "σ"}
