@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections import Counter
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 
 import numpy as np
@@ -31,6 +31,7 @@ _MODULE_FILE = re.compile(r"(\.\d+)\.[A-Za-z]\w*\.lin$")  # of LinOutMod, such a
 _MAX_HARMONIC = 0.06  # remains of 3P if one of two azimuths is a time step (2°) late
 _MAX_VARIATION = 0.1  # of an eigenvalue; the error of the average is of the order of its square
 _NEGATIVE_DAMPING = -1e-3  # finite differences give an undamped mode up to 1e-4
+_MAX_AZIMUTH_STIFFNESS = 0.003  # 1/s², the square of a surge frequency
 _DIVERGENCE = 0.01  # 1/s; a slower divergence may be an error of the finite differences
 
 
@@ -179,7 +180,8 @@ def _averaged(records: Sequence[Linearisation]) -> AveragedPoint:
         mean, periodic = transformation.multi_blade(records, blades)
     except ValueError as error:
         raise ModelError(f"{first.source}: {error}") from None
-    modes, variation = state_space_modes(mean, periodic)
+    kept = ~_spurious_azimuth(mean)
+    modes, variation = state_space_modes(replace(mean, A=mean.A * kept), periodic * kept)
     before, after = map(transformation.periodicity, (np.array([r.A for r in records]), periodic))
     equations, source = _second_order(records, mean, blades)
     several = len(records) > 1
@@ -196,6 +198,14 @@ def _averaged(records: Sequence[Linearisation]) -> AveragedPoint:
         variation=variation if several else variation + np.nan,
         periodicity=(before, after) if several else (np.nan, np.nan),
     )
+
+
+def _spurious_azimuth(mean: Linearisation) -> np.ndarray:
+    """Return the mask (x,) of the azimuth if it has a stiffness, which a turning rotor lacks."""
+    generator = np.array(mean.state_dof) == "generator_azimuth"
+    azimuth, speed = generator & (mean.state_rate == 0), generator & (mean.state_rate == 1)
+    stiff = np.abs(mean.A[speed, azimuth]).sum() > _MAX_AZIMUTH_STIFFNESS
+    return azimuth & stiff & (abs(mean.rotor_speed) > STANDSTILL)
 
 
 def _second_order(
@@ -249,6 +259,9 @@ def _sampling(point: AveragedPoint, record: Linearisation) -> Iterator[tuple[str
             f"{100 * remaining:.0f} % of the {point.blades}P variation.",
             "Linearise at four or more equally spaced azimuths.",
         )
+    if _spurious_azimuth(point.state_space).any():
+        text = "the averaged torque depends on the azimuth; the modes omit this column of A."
+        yield "periodicity", text, "Remove the azimuth state from A before designing a controller."
     beam = [name.startswith("BD") for name in record.state_names]
     if point.blades < 3:
         text = "a rotor with fewer than three blades remains periodic in any coordinates."

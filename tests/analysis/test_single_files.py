@@ -169,6 +169,14 @@ def test_fast7_asks_for_the_geometry(study, oc4, tmp_path):
     assert_same_turbine(replace(found, force=expected.force), expected)
 
 
+def test_contents_and_dampers_are_asked_for_in_the_first_round(study, tmp_path):
+    unit, zero, path = np.eye(6), np.zeros(6), tmp_path / "rigid.lin"
+    model = fast7_model(unit, unit, unit, zero, zero, zero)
+    path.write_text(fast7_text(1, list(DOF_NAMES.values())[:6], (), (), (), [model]))
+    with pytest.raises(CaseError, match=r"(?s)PtfmMass.*Contents is missing.*LinDamping.*EDFile"):
+        fowtio.build(study({}, row(11, path)))
+
+
 def warnings_of(model):
     notes = (note for point in model.turbines[0].points for note in point.notes)
     return " ".join(note.message for note in notes if not isinstance(note, str))

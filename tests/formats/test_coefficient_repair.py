@@ -68,6 +68,12 @@ def test_one_wrong_value(tmp_path, name, index, factor, words):
     assert_equal(through("wamit", faulty, tmp_path, repair=False), faulty, 1e-6)
 
 
+def test_a_frequency_without_any_excitation_is_left_out(tmp_path):
+    got = through("wamit", scaled(BODY, "excitation", np.s_[:, 8], 0.0), tmp_path)
+    assert got.omega == pytest.approx(np.delete(BODY.omega, 8), rel=1e-5)
+    assert "all values are zero" in got.notes[0].text
+
+
 @pytest.mark.parametrize("width", [2.0, 0.5, 0.1, 0.03])
 @pytest.mark.parametrize("offset", [0.0, 0.02, 0.3])
 def test_a_resonance_is_kept(tmp_path, width, offset):

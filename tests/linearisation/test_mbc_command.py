@@ -3,6 +3,7 @@
 import json
 import os
 import shutil
+from dataclasses import replace
 from pathlib import Path
 
 import numpy as np
@@ -10,6 +11,7 @@ import pytest
 from scipy.io import loadmat
 
 import fowtio
+from fowtio.formats.openfast.fast7 import read_records
 from fowtio.results.report.campbell import campbell_chart
 
 third_party = pytest.mark.skipif("FOWTIO_FORMATS" not in os.environ, reason="no FOWTIO_FORMATS")
@@ -33,6 +35,25 @@ def test_flexible_rotor(cli, oc4_folder, tmp_path):
     heave = list(saved["dofs"]).index("heave")
     # Robertson et al. (2014) give 3.836e6 N/m; the moorings add 0.5 %.
     assert saved["stiffness"][heave, heave] == pytest.approx(3.836e6, rel=0.01)
+
+
+def test_a_spurious_stiffness_of_the_azimuth_leaves_the_modes_unchanged(oc4_folder, monkeypatch):
+    """ROSCO's published files of the IEA 15 MW turbine have entries of this size."""
+
+    def faulty(path):
+        (record,) = read_records(path)
+        azimuth, speed = np.flatnonzero(np.array(record.state_dof) == "generator_azimuth")
+        a = np.array(record.A)
+        a[speed, azimuth] = 0.3
+        return [replace(record, A=a)]
+
+    files = oc4_folder / "linearisation/free_generator/U18.*.lin"
+    expected = fowtio.mbc(files).points[0].modes.damping_ratio
+    monkeypatch.setattr("fowtio.linearisation.mbc.read_records", faulty)
+    found = fowtio.mbc(files)
+    # The sound files have a small azimuth column too.
+    assert found.points[0].modes.damping_ratio == pytest.approx(expected, abs=1e-3)
+    assert any("depends on the azimuth" in alert.message for alert in found.alerts)
 
 
 def test_mass_from_load_inputs_equals_that_from_the_deck(oc4_folder, tmp_path):

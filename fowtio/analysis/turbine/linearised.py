@@ -532,7 +532,8 @@ def without_free_dofs(turbine: TurbineMatrices) -> tuple[TurbineMatrices, list[s
     free = [
         d
         for d, square in zip(turbine.dofs, own, strict=True)
-        if d not in PLATFORM_DOFS + TOWER_MODES and square < SLOWEST_HELD**2
+        if d == "generator_azimuth"
+        or (d not in PLATFORM_DOFS + TOWER_MODES and square < SLOWEST_HELD**2)
     ]
     if not free:
         return turbine, []
