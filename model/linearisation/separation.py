@@ -91,15 +91,17 @@ def estimated_rotor_damping(total: NDArray, wind_force: NDArray, radius: float) 
 
     A surge velocity acts like a change of the wind, whose force (6,) is given. The damping of tilt
     and yaw about the hub is 0.17 to 0.22 R² times that of surge in the 5 to 22 MW reference
-    turbines. The small damping in the rotor plane is kept if the dampers are alike in surge and
-    sway. Dampers are assumed not to couple other motions than surge with pitch and sway with roll.
+    turbines. The small damping in the rotor plane is taken from the sway-roll term if that is
+    plausible, and otherwise from the assumption of equal dampers in surge and sway.
     """
     out, slope = np.array(total), wind_force[0]
     height, tilt = wind_force[4] / slope, 0.2 * radius**2 * slope
-    in_plane = total[1, 1] - total[0, 0] + slope
-    in_plane *= 0 < in_plane < 0.15 * slope
+    in_plane, limit = -total[3, 1] / height, 0.2 * slope  # the 10 MW rotor has 0.13 at cut-out
+    if not 0 < in_plane < limit:
+        in_plane = np.clip(total[1, 1] - total[0, 0] + slope, 0.0, limit)
     out[np.ix_([0, 4], [0, 4])] = slope * np.outer([1, height], [1, height]) + np.diag([0, tilt])
     out[np.ix_([1, 3], [1, 3])] = in_plane * np.outer([1, -height], [1, -height])
+    out[3, 3] += in_plane * radius**2 / 2  # roll also turns the rotor about its shaft
     out[2, 2], out[5, 5] = in_plane + wind_force[2] ** 2 / slope, tilt
     return out
 

@@ -172,7 +172,8 @@ def test_fast7_asks_for_the_geometry(study, oc4, tmp_path):
 def test_contents_and_dampers_are_asked_for_in_the_first_round(study, tmp_path):
     unit, zero, path = np.eye(6), np.zeros(6), tmp_path / "rigid.lin"
     model = fast7_model(unit, unit, unit, zero, zero, zero)
-    path.write_text(fast7_text(1, list(DOF_NAMES.values())[:6], (), (), (), [model]))
+    shear = "vertical power law wind shear  (-)    2.00000E-01 op"
+    path.write_text(fast7_text(1, list(DOF_NAMES.values())[:6], (), (shear,), (), [model]))
     with pytest.raises(CaseError, match=r"(?s)PtfmMass.*Contents is missing.*LinDamping.*EDFile"):
         fowtio.build(study({}, row(11, path)))
 
@@ -189,6 +190,7 @@ def test_parked_floater_with_a_turbine_on_dampers_and_another_tower_mode(study, 
     found, expected, plane = matrices(model), matrices(oc4.model, 2), ([0, 4, 6], [0, 4, 6])
     assert found.damping[plane] == pytest.approx(expected.damping[plane], rel=0.03)
     assert found.stiffness[6, 6] == pytest.approx(expected.stiffness[6, 6], rel=0.03)
+    assert found.damping[1, 1] == pytest.approx(expected.damping[1, 1], rel=0.2)  # 1 % of surge
     assert "another turbine" in warnings_of(model)
 
 
