@@ -21,10 +21,10 @@ from fowtio.analysis.parts import (
     study_turbine,
     study_water,
 )
-from fowtio.analysis.turbine.lin_files import LinFiles
+from fowtio.analysis.turbine.lin_files import LinFiles, deck_beside
 from fowtio.analysis.turbine.read import with_turbine
 from fowtio.analysis.turbine.structure import KnownTurbine
-from fowtio.deck.account.entries import Entry, account, file_account
+from fowtio.deck.account.entries import Entry, account, file_account, omissions
 from fowtio.deck.deck import Deck, read_deck
 from fowtio.deck.qtf import (
     NoSecondOrderFile,
@@ -92,6 +92,7 @@ def _inputs(source: Source, record: Recording) -> tuple[Entry, ...]:
     entries = account("main", deck.path, record, has_controller=deck.has_controller) if deck else ()
     if deck is None and (elastodyn := source.study.parts.elastodyn):
         entries = account("elastodyn", elastodyn, record)
+    entries += tuple(e for e in _of_linearised_decks(source, record) if e not in entries)
     if mooring is None:
         return entries
     kept = (entry for entry in entries if entry.module not in ("map", "moordyn", "feamooring"))
@@ -99,6 +100,14 @@ def _inputs(source: Source, record: Recording) -> tuple[Entry, ...]:
         *(entry for entry in kept if entry.part != "mooring"),
         *file_account(mooring, recognise(mooring), record),
     )
+
+
+def _of_linearised_decks(source: Source, record: Recording) -> dict[Entry, None]:
+    """Return the omissions of the LinDecks in the parts that are subtracted from their files."""
+    paths = (entry.deck or deck_beside(entry.files[0]) for entry in source.study.linearisations)
+    read = dict.fromkeys(path for path in paths if path and path in record.taken)
+    found = (entry for path in read for entry in omissions(account("main", path, record)))
+    return dict.fromkeys(e for e in found if e.part in ("always", "platform") and not e.minor)
 
 
 def _read(study: Study) -> Model:

@@ -9,9 +9,10 @@ from pathlib import Path
 
 import numpy as np
 
-from fowtio.alerts import ERROR, WARNING
+from fowtio.alerts import ERROR, INFO, WARNING
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
+from fowtio.analysis.results import LoadCaseResult
 from fowtio.analysis.turbine.controlled import ControlledTurbine
 from fowtio.analysis.wind import shear_exponent
 from fowtio.checks.hull import basin_scale
@@ -25,6 +26,7 @@ from model.dynamics.settings import Settings
 from model.environment.current import current_velocity
 from model.environment.sea import breaking_height, directional_spectrum, wave_spectrum
 from model.hydro.coefficients import excitation_at, excitation_error, headings_cover
+from model.loads.statistics import CONSTANT_AMPLITUDE
 from model.rotor.linear_controller import ROTOR_AZIMUTH, RotorSchedule
 
 
@@ -127,13 +129,19 @@ def _waves_on_current(model: Model, case: LoadCase) -> Iterator[Finding]:
         )
 
 
-@check("case", "regular_wave", WARNING, "The amplitude in one regular wave is 1.414 σ.")
-def _regular_waves(model: Model, case: LoadCase) -> Iterator[Finding]:
-    if any(sea.regular for sea in case.seas):
+@check("loads", "regular_wave", WARNING, "The amplitude in one regular wave is 1.414 σ.")
+def _regular_waves(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
+    if not any(sea.regular for sea in item.case.seas):
+        return
+    found, text = item.statistics, "The sea consists of regular waves (WaveMod 1, 5 or 7)."
+    random = (found.nonlinearity > CONSTANT_AMPLITUDE) & (found.std > 0)
+    if item.rotor is not None or random.any():
         yield (
-            "The sea consists of regular waves (WaveMod 1, 5 or 7). Means and standard deviations"
-            " apply, but extremes and DELs are those of random amplitudes and are too large."
+            f"{text} Means and standard deviations apply. Rotor channels and responses at several"
+            " frequencies have the extremes and DELs of random amplitudes, which are too large."
         )
+    else:
+        yield INFO, f"{text} The statistics are those of a sinusoid; time histories are modulated."
 
 
 @check("case", "sea", WARNING, "Check Hs and Tp of the state.")

@@ -44,6 +44,9 @@ def input_alerts(model: Model, cases: Sequence[LoadCase]) -> Iterator[Alert]:
     names = {part: tuple(name for name, used in parts if part in used) for part in PARTS}
     concerned = {part: own if len(own) < len(cases) else () for part, own in names.items() if own}
     yield from entry_alerts(model.source.inputs, concerned)
+    for problem in model.source.deck.misplaced if model.source.deck else ():
+        remedy = "Restore the order of the lines."
+        yield Alert(severity=WARNING, code="input_order", message=str(problem), remedy=remedy)
 
 
 def entry_alerts(inputs: Sequence[Entry], cases: Mapping[str, tuple[str, ...]]) -> Iterator[Alert]:

@@ -14,7 +14,7 @@ from fowtio.checks.registry import Finding, check
 from model.mooring.system import mooring_state
 
 
-@check("input", "anchors", WARNING, "Check the depth and the coordinates of the anchors.")
+@check("input", "anchors", WARNING, "Check WtrDpth and column Z of the anchors.")
 def _anchors(model: Model) -> Iterator[Finding]:
     mooring = model.mooring
     if mooring is None:
@@ -24,15 +24,15 @@ def _anchors(model: Model) -> Iterator[Finding]:
         mooring.point_names, mooring.point_kind, height, mooring.position[:, 2], strict=True
     ):
         if kind == "fixed" and above > max(basin_scale(model), 0.01 * mooring.depth):
-            yield f"Anchor {name} is {above:.4g} m above the seabed (z = {z:.4g} m)."
+            yield f"Anchor {name} (Z = {z:.4g} m) is {above:.4g} m above the seabed (WtrDpth)."
 
 
 @check("input", "mooring_depth", WARNING, "Check WtrDpth of the deck and of its mooring file.")
 def _depth(model: Model) -> Iterator[Finding]:
-    """MoorDyn's files can have a depth of their own; 1 % is a sloping seabed or the tide."""
+    """A mooring file can have a depth of its own; 1 % is a sloping seabed or the tide."""
     depth = model.depth if model.mooring is None else model.mooring.depth
     if abs(depth - model.depth) > 0.01 * model.depth:
-        yield f"The moorings are in {depth:g} m of water, the hull in {model.depth:g} m."
+        yield f"The moorings are in {depth:g} m of water, the hull in {model.depth:g} m (WtrDpth)."
 
 
 @check("input", "constants", WARNING, "Use the same values for moorings and hydrodynamics.")

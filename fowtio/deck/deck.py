@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass, replace
 from functools import cached_property
 from pathlib import Path
@@ -13,7 +13,7 @@ import numpy as np
 from fowtio.deck.account.entries import Entry, account, omissions
 from fowtio.deck.hydrodyn import HYDRODYN, HydroDyn, read_hydrodyn
 from fowtio.deck.inflowwind import INFLOWWIND, HubWind, InflowWind, read_inflowwind
-from fowtio.deck.layouts import ELASTODYN_MAIN, PRIMARY
+from fowtio.deck.layouts import ELASTODYN_MAIN, PRIMARY, TOWER
 from fowtio.deck.masses import from_origin, joined, with_controls
 from fowtio.deck.seastate import SEASTATE, DeckSea, deck_sea, on_current, read_seastate
 from fowtio.deck.subdyn import read_subdyn
@@ -25,7 +25,7 @@ from fowtio.formats.format import Format
 from fowtio.formats.mooring.feamooring import feamooring_mooring, read_feamooring
 from fowtio.formats.mooring.map import map_mooring, read_map
 from fowtio.formats.mooring.moordyn import moordyn_mooring, read_moordyn
-from fowtio.formats.openfast.input import InputFile, gives, read_input
+from fowtio.formats.openfast.input import InputFile, gives, misplaced, read_input
 from fowtio.formats.recording import recording
 from model.conventions import weight_stiffness
 from model.describe import brief_repr
@@ -77,6 +77,8 @@ class Deck:
         AeroDyn's file of the blades, None when it does not exist.
     notes : tuple of Problem
         What was noticed, assumed or simplified while reading.
+    misplaced : tuple of Problem
+        Lines in the wrong order, to which OpenFAST gives another meaning.
     """
 
     path: Path
@@ -97,6 +99,7 @@ class Deck:
     blades: Path | None
     files: tuple[Path, ...]
     notes: tuple[Problem, ...] = ()
+    misplaced: tuple[Problem, ...] = ()
 
     __repr__ = brief_repr
 
@@ -272,7 +275,17 @@ def read_deck(path: str | Path) -> Deck:
         blades=_blades(primary),
         files=tuple(dict.fromkeys(f for f in files if f)),
         notes=tuple(dict.fromkeys([*notes, *(n for m in modules if m for n in m.notes)])),
+        misplaced=tuple(_misplaced(path, *elastodyn.files[:2])),
     )
+
+
+def _misplaced(primary: Path, elastodyn: Path, tower: Path) -> Iterator[Problem]:
+    """Check the order in the files whose input names OpenFAST ignores."""
+    for path, layout in ((primary, PRIMARY), (elastodyn, ELASTODYN_MAIN), (tower, TOWER)):
+        if pairs := misplaced(source := read_input(path, layout), layout):
+            listed = ", ".join(f"{name} as {other}" for name, other in pairs)
+            text = f"OpenFAST reads by position and takes {listed}. fowtio follows the names."
+            yield Problem(text, path, source.line(pairs[0][0]))
 
 
 def _air_density(primary: InputFile) -> float:

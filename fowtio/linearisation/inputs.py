@@ -105,7 +105,7 @@ def linearisable(folder: Path, deck: Deck, overrides: Mapping[str, str]) -> RunI
         module = Path(file).stem
         if main.integer(f"Comp{module}"):
             path = main.file(f"{module}File")
-            texts[file] = read_text(path)
+            texts[file] = "\n".join([*read_input(path).lines, ""])
             if path.resolve() != (folder / file).resolve():
                 texts[file] = moved(texts[file], path.parent, folder)
                 texts[MAIN] = set_values(texts[MAIN], {f"{module}File": f'"{file}"'})

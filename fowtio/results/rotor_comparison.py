@@ -180,7 +180,8 @@ def _whirling(point: OperatingPoint) -> Iterator[Whirl]:
 
 
 def _rotor_dofs(point: OperatingPoint) -> tuple[str, ...]:
-    return tuple(d for d in point.system.dofs if d not in PLATFORM_DOFS + TOWER_MODES + ROTOR_DOFS)
+    flexible = set(point.turbine.dofs) - {*PLATFORM_DOFS, *TOWER_MODES, *ROTOR_DOFS}
+    return tuple(d for d in point.system.dofs if d in flexible)
 
 
 def _condensed(assembly: Assembly, item: LoadCaseResult) -> tuple[ChannelResponse, np.ndarray]:

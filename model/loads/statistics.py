@@ -33,6 +33,9 @@ from model.system.response import Response
 
 ESTIMATES = ("mean", "std", "equivalent", "maximum", "minimum")
 """The attributes of `Statistics` that have a standard error, in the order of its last axis."""
+CONSTANT_AMPLITUDE = 1e-3
+"""The `nonlinearity` of a response to a regular wave: towards 0, all amplitudes become √2 σ."""
+_ONE_FREQUENCY = 0.99  # m2² / (m0 m4), about the share of the variance at the wave frequency
 
 _CHANNEL_AXIS = {
     "mean": -1,
@@ -187,16 +190,19 @@ def statistics(
     for name, spectrum in (added_spectra or {}).items():
         added = stress_moments(spectrum, response.excitation.omega)
         moments[..., extended.names.index(name), :] += added
+    m0, _, m2, m4 = np.moveaxis(moments, -1, 0)
+    harmonic = response.excitation.regular & (m2**2 > _ONE_FREQUENCY * m0 * m4)
+    skewness, kurtosis = channel_shape(extended, response, m0, rotor.cumulants if rotor else None)
     found = moment_statistics(
         extended.names,
         extended.units,
         channel_mean(extended, response),
         moments,
         duration,
-        nonlinearity=channel_nonlinearity(extended, response),
-        shape=channel_shape(
-            extended, response, moments[..., 0], rotor.cumulants if rotor else None
+        nonlinearity=np.where(
+            harmonic, CONSTANT_AMPLITUDE, channel_nonlinearity(extended, response)
         ),
+        shape=(skewness * ~harmonic, kurtosis * ~harmonic),
     )
     resultants = [_resultant(name, found) for name in resultant_names(outputs)]
     found = _join([found.select(outputs.names), *resultants])
@@ -319,12 +325,15 @@ def _resultant(name: str, channels: Statistics) -> Statistics:
     cross = projection_cross_moments(sampled.moments)
     moments = directional_moments(cross)
     std = np.where(moments[..., 0] > 0, np.sqrt(moments[..., 0]), np.inf)
+    principal = sampled.std.argmax(axis=-1, keepdims=True)
+    nonlinearity = np.take_along_axis(sampled.nonlinearity, principal, axis=-1)
     around = moment_statistics(
         [name],
         sampled.units[:1],
         directional_cumulants(sampled.mean, 1),
         moments,
         channels.duration,
+        nonlinearity=nonlinearity,
         shape=(
             directional_cumulants(sampled.skewness * sampled.std**3, 3) / std**3,
             directional_cumulants(sampled.kurtosis * sampled.std**4, 4) / std**4,
@@ -339,7 +348,7 @@ def _resultant(name: str, channels: Statistics) -> Statistics:
         equivalent=around.equivalent.max(axis=-1, keepdims=True),
         extreme=np.abs(around.largest).max(axis=-1, keepdims=True) - mean,
         extreme_below=mean,
-        nonlinearity=np.ones_like(mean),
+        nonlinearity=nonlinearity,
         skewness=np.take_along_axis(around.skewness, principal, axis=-1),
         kurtosis=np.take_along_axis(around.kurtosis, principal, axis=-1),
         standard_error=sampled.standard_error.max(axis=-2, keepdims=True),

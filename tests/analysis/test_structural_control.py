@@ -89,3 +89,7 @@ def test_the_stroke_of_a_tower_damper_loads_only_the_sections_below_it(tmp_path)
     stroke = point.system.dofs.index("damper1_x")
     assert moments.acceleration[:, stroke] / mass == pytest.approx([-40, -20, 0])
     assert moments.position[:, stroke] / (mass * structure.gravity) == pytest.approx([1, 1, 0])
+
+
+def test_a_damper_is_no_part_of_a_flexible_rotor(deck):
+    assert fowtio.run(deck.path).flexible_rotor is None

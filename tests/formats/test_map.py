@@ -122,7 +122,6 @@ def test_embedded_file(tmp_path):
         ("1.0D8", "*****", 5, "a number"),
         ("(-)       (m)", "x       (m)", 3, "units"),
         ("repeat 240", "repeat x", 25, "a number"),
-        ("Fix     800   0  depth", "Fix     800   0  -250", None, "seabed"),
         ("1 chain 450", "1 chain -450", None, "length"),
     ],
 )

@@ -149,7 +149,6 @@ def test_words_for_a_fairlead(tmp_path, word):
         (V1, "120.5", "NaN", 8, "a number"),
         (V1, "(-)    (m)    (kg/m)", "-    (m)    (kg/m)", 7, "units"),
         (V2, "coupled    30", "free    30", 14, "Free bodies"),
-        (V2, "0  0  90", "10  0  90", 14, "one axis"),
         (V2, "0.7    MU_KA", "x    MU_KA", 28, "a number"),
     ],
 )

@@ -89,7 +89,10 @@ def test_regular_wave_at_the_heave_resonance(oc4):
     expected = nonlinear_std(results[0], np.cos(2 * np.pi * np.arange(170) / 17), ["PtfmHeave"])
     # The band is 1 % wide. Gaussian drag coefficients would be 33 % too large.
     assert statistic(results, "PtfmHeave") == pytest.approx(expected[0], rel=0.01)
-    assert "regular_wave" in warnings(results)
+    heave, amplitude = results[0].statistics.select(["PtfmHeave"]), 2**0.5 * expected[0]
+    assert heave.extreme == pytest.approx(amplitude, rel=0.01)
+    assert heave.equivalent == pytest.approx(2 * amplitude / 17 ** (1 / heave.exponent), rel=0.01)
+    assert "regular_wave" not in warnings(results)
 
 
 @pytest.mark.extended

@@ -21,7 +21,7 @@ from fowtio.formats.mooring.moordyn import MOORDYN
 from fowtio.formats.openfast.discon import DISCON
 from fowtio.formats.openfast.input import read_input, unquote
 from fowtio.formats.recording import Recording
-from fowtio.formats.text import find_file, number
+from fowtio.formats.text import find_file, number, read_bytes
 
 UNKNOWN, UNREAD = "unknown", "not read"
 SINGLE_FILES = {
@@ -264,9 +264,19 @@ class _Scope(dict[str, object]):
         return next((other.values[name] for other in files if name in other.values), 0.0)
 
 
+def _differs(file: _File, item: Item) -> bool:
+    """Tell whether the file of a blade has other contents than that of blade 1."""
+    names = key(item.name), key(item.name)[:-1] + "1"
+    paths = (
+        path for other in file.items if key(other.name) in names for path in file.linked(other)
+    )
+    return len(set(map(read_bytes, paths))) > 1
+
+
 SPECIAL_NAMES: Mapping[str, Callable[[_File, Item], object]] = {
     "x": lambda file, item: _value(item.values),
     "exists": lambda file, item: bool(file.linked(item)),
+    "differs": _differs,
     "repeated": lambda file, item: any(
         key(other.name) == key(item.name) and other.line < item.line for other in file.items
     ),
@@ -278,6 +288,6 @@ SPECIAL_NAMES: Mapping[str, Callable[[_File, Item], object]] = {
 
 def _value(texts: Sequence[str]) -> float | str:
     with suppress(ValueError):
-        return max(map(number, texts), key=abs)
+        return max((number(unquote(text)) for text in texts), key=abs)
     text = unquote(texts[0]).lower()
     return 1.0 if re.fullmatch(r"1p[-\d.]+", text) else _FLAGS.get(text.strip("."), text)  # WaveMod

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator, Mapping, Sequence
 from itertools import takewhile
 from pathlib import Path
@@ -14,9 +13,15 @@ from fowtio.formats.mooring.map import read_map
 from fowtio.formats.mooring.moordyn import read_moordyn
 from fowtio.formats.openfast.discon import parameters_of_lines
 from fowtio.formats.openfast.input import is_comment, is_rule, named_value, tokens
+from fowtio.formats.openfast.syntax import (
+    CHANNEL_LIST,
+    ends_channels,
+    included_lines,
+    usual_form,
+    without_epilogue,
+)
 from fowtio.formats.text import is_number, read_lines
 
-_CHANNELS = re.compile(r"\s*(OutList|[-=].*(CHANNELS|OutList))", re.IGNORECASE)
 _MAP_FLAGS = 5  # index of the first flag of a line
 
 
@@ -42,10 +47,10 @@ def file_items(module: str, path: Path, names: Mapping[int, Sequence[str]]) -> l
         return list(_mooring_items(read_moordyn(path)))
     if module == "map":
         return list(_map_items(read_map(path)))
-    lines = read_lines(path)
     if module == "rosco":
-        entries = parameters_of_lines(path, lines).entries.values()
+        entries = parameters_of_lines(path, read_lines(path)).entries.values()
         return [Item(name, values, line) for line, values, name in entries]
+    lines = without_epilogue(included_lines(path))
     if module == "aerofoil":  # up to the first polar; AFTabMod accounts for the others
         end = next(
             (i for i, line in enumerate(lines, 1) if "numalf" in line.lower().split()[:2]), 0
@@ -59,10 +64,10 @@ def _named_items(
 ) -> Iterator[Item]:
     """Yield the values and cells of an OpenFAST-style file, from line number `first`."""
     heading: Sequence[str] = ()
-    channels = False
+    channels, lines = False, [usual_form(line) for line in lines]
     for i, line in enumerate(lines[first - 1 :], first):
-        ends = line.lstrip(' "')[:3].upper() == "END"
-        channels = not ends and (channels or bool(_CHANNELS.match(line)))
+        ends = ends_channels(line)
+        channels = not ends and (channels or bool(CHANNEL_LIST.match(line)))
         if channels or ends or is_comment(line) or line.lstrip()[:1] in "(":
             continue
         parts = tokens(line.split("!")[0])
@@ -82,7 +87,15 @@ def _named_items(
             )
             if values and (name := names.get(i, [name])[0]):
                 heading = ()
-                yield Item(name, values, i)
+                yield Item(name, [*values, *_further_rows(lines[i:], name)], i)
+
+
+def _further_rows(lines: Sequence[str], name: str) -> list[str]:
+    """Return the numbers of one of HydroDyn's matrices that follow its first row."""
+    if key(name) not in ("addf0", "addclin", "addblin", "addbquad"):
+        return []
+    rows = (tokens(line.split("!")[0]) for line in lines if not is_comment(line))
+    return [cell for row in takewhile(lambda row: all(map(is_number, row)), rows) for cell in row]
 
 
 def _cells(
@@ -101,7 +114,7 @@ def _mooring_items(file: MooringFile) -> Iterator[Item]:
     for section, rows in file.rows.items():
         for line, cells in rows:
             yield from _cells(file.columns[section], list(cells), line, section)
-    lines = read_lines(file.path)
+    lines = included_lines(file.path)
     for line, value in file.options.values():
         yield Item(tokens(lines[line - 1])[1], [value], line, section="options")
     for line, title in file.other_sections:

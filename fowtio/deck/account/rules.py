@@ -30,6 +30,7 @@ opens
     The table for the file that the input names.
 
 A condition is a Python expression. `x` is the value, `exists` says whether it names a file,
+`differs` whether that file has other contents than the one of blade 1,
 `repeated` whether an earlier line has the same name, and `has_controller` whether fowtio has the
 deck's controller. Other names are inputs, without their parentheses, of the same table row, the
 same file, or else the deck; absent ones are 0. Flags are 0 or 1, text is in lower case, and a list

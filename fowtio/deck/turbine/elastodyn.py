@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 
 import numpy as np
@@ -111,7 +111,11 @@ def read_elastodyn(
 
 
 def _tower(deck: InputFile, tower: InputFile, notes: list[Problem]) -> Tower:
-    table = tower.table(header="HtFract", rows=tower.integer("NTwInpSt"))
+    columns = "HtFract TMassDen TwFAStif TwSSStif"
+    table = tower.table(header="HtFract", rows=tower.integer("NTwInpSt"), columns=columns)
+    if len(table) == 1:  # a uniform tower
+        top = ["1", *table.rows[0][1:]]
+        table = replace(table, rows=[*table.rows, top], numbers_of_lines=table.numbers_of_lines * 2)
     _check_stations(table, "HtFract", distinct=True)
     if not deck.number("TowerBsHt") < deck.number("TowerHt"):
         expected = f"TowerHt above TowerBsHt ({deck.number('TowerBsHt'):g})"

@@ -12,8 +12,8 @@ import numpy as np
 
 from fowtio.errors import FormatError, ModelError
 from fowtio.formats.openfast.input import tokens
+from fowtio.formats.openfast.syntax import included_lines
 from fowtio.formats.recording import Cells, take
-from fowtio.formats.text import read_lines
 from model.mooring.system import LineDynamics, MooringSystem
 
 _RULE_WIDTH = 80
@@ -92,7 +92,7 @@ def read_sections(
     """
     sections: dict[str, list[tuple[int, str]]] = {}
     name = None
-    for i, line in enumerate(read_lines(path), start=1):
+    for i, line in enumerate(included_lines(Path(path)), start=1):
         if line.strip().startswith("---"):
             name = section_name(line, titles)
             if name in sections:
@@ -100,7 +100,7 @@ def read_sections(
             if name:
                 sections[name] = []
             continue
-        text = line if line.lstrip().startswith("(") else re.split(f"[{comment}]", line)[0]
+        text = line if line.lstrip().startswith(("(", "[")) else re.split(f"[{comment}]", line)[0]
         if name and text.strip():
             sections[name].append((i, text))
     return sections
@@ -108,7 +108,7 @@ def read_sections(
 
 def other_sections(path: Path, titles: Mapping[str, str]) -> tuple[tuple[int, str], ...]:
     """Return line number and title of each table with rows whose title is not among `titles`."""
-    lines = [line.strip() for line in read_lines(path)]
+    lines = [line.strip() for line in included_lines(path)]
     return tuple(
         (i, title.strip("- "))
         for i, (title, units, row) in enumerate(zip(lines, lines[2:], lines[3:], strict=False), 1)
@@ -162,7 +162,7 @@ def read_table(
     table = lines[1:] if count else lines
     if count and not table:
         return [], [], []
-    if len(table) < 2 or not table[1][1].lstrip().startswith("("):
+    if len(table) < 2 or not table[1][1].lstrip().startswith(("(", "[")):
         line, text = table[min(1, len(table) - 1)]
         expected = f"column names and units in brackets in the section of {name}"
         raise FormatError(path, line, expected, text)

@@ -87,7 +87,7 @@ def map_mooring(
     Parameters
     ----------
     depth : float
-        Water depth [m].
+        Water depth [m]. The seabed is at the deepest anchor, unless that is in the upper half.
     gravity : float
         [m/s²]
     density : float
@@ -105,6 +105,9 @@ def map_mooring(
     points = [_node(file.path, i, row, depth) for i, row in file.rows["nodes"]]
     in_kilonewtons = "(kn)" in file.units["line types"][3:4]
     lines = [_line(file.path, i, row, types, ids, in_kilonewtons) for i, row in file.rows["lines"]]
+    deepest = max((-point[1][2] for point in points if point[0] == "fixed"), default=0.0)
+    if deepest > depth / 2:  # MAP++ ignores the depth: a line rests at the level of its anchor
+        depth = float(deepest)
     angles = np.radians((0.0, *_repeat(file)))
     try:
         return _repeated(points, ids, lines, angles, depth, gravity, density)

@@ -476,8 +476,6 @@ def _body(file: MooringFile, i: int, row: list[str]) -> tuple[str, np.ndarray, n
     values = [number_at(file.path, i, text) for text in row[2:9]]
     if len(values) < 7:
         raise FormatError(file.path, i, "position, orientation and mass of a body", " ".join(row))
-    if np.count_nonzero(values[3:6]) > 1:
-        raise FormatError(file.path, i, "a body turned about one axis at most", " ".join(row[5:8]))
     r, p, y = np.radians(values[3:6])
     about_x = np.array([[1, 0, 0], [0, np.cos(r), -np.sin(r)], [0, np.sin(r), np.cos(r)]])
     about_y = np.array([[np.cos(p), 0, np.sin(p)], [0, 1, 0], [-np.sin(p), 0, np.cos(p)]])
@@ -497,6 +495,9 @@ def _point(file: MooringFile, i: int, row: list[str], bodies: dict, depth: float
     _, seabed = file.option(*_DEPTH) or (0, "0")
     if kind == "fixed" and not is_number(seabed) and position[2] < -depth / 2:
         position[2] = -depth
+    if kind == "fixed" and position[2] < -1.001 * depth:
+        hint = "The point is below the seabed; correct Z or WtrDpth"
+        raise FormatError(file.path, i, f"Z of at least {-depth:g} m", f"{position[2]:g}", hint)
     if kind == "vessel":
         mass = volume = 0.0
     return kind, position, mass, volume, _force(file, i, row) * (kind == "connect")
@@ -561,6 +562,7 @@ def _line(file: MooringFile, i: int, row: list[str], types: dict, ids: dict[str,
         raise FormatError(
             file.path, i, "a line type of the list", line_type, f"Known: {', '.join(types)}"
         )
+    a, b = (end if end in ids else re.sub(r"^(C|CON|P|POINT)(?=\d)", "", end) for end in (a, b))
     for end in (a, b):
         if end not in ids:
             raise FormatError(file.path, i, "a point of the list of points", end)

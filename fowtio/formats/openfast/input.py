@@ -10,20 +10,23 @@ import re
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
 from difflib import SequenceMatcher
+from functools import lru_cache
+from itertools import takewhile
 from pathlib import Path
 
 import numpy as np
 
 from fowtio.errors import FormatError, Problem
 from fowtio.formats.format import Format, head_lines
+from fowtio.formats.openfast.syntax import included_lines, usual_form, without_epilogue
 from fowtio.formats.recording import Cells, name_values, take
-from fowtio.formats.text import find_file, number, numbers, once_per_file, read_lines
+from fowtio.formats.text import find_file, number, numbers
 
 TOKEN = re.compile(r'"[^"]*"|\'[^\']*\'|[^\s,]+')
 _NAME = re.compile(r"[A-Za-z_][\w]*(\([\w, ]+\))?%?")
 # a value of stars, as Fortran writes one too long for its field
 _OVERFLOW = re.compile(r"\*+\s+[A-Za-z_][\w()]*\s+-\s")
-_TRUE, _FALSE = {"true", "t", ".true."}, {"false", "f", ".false."}
+_TRUE, _FALSE = {"true", "t", ".true.", ".t."}, {"false", "f", ".false.", ".f."}
 _NAMED = re.compile(r"""\s*(?:"[^"]*"|'[^']*'|\S+)\s+([A-Za-z_][\w()]*)\s+-""")
 _MISSING = object()
 
@@ -198,25 +201,17 @@ class InputFile:
             out = [[number(t) for t in self.values(name)[:columns]]]
         except ValueError:
             out = [[]]
-        for i in range(first, first + rows - 1):
-            line = self.lines[i] if i < len(self.lines) else ""
+        below = enumerate([*self.lines[first:], *["end of file"] * rows], first + 1)
+        filled = [(i, text) for i, text in below if text.strip() and not is_comment(text)]
+        lines = [(first, self.lines[first - 1]), *filled[: rows - 1]]
+        for _, line in lines[1:]:
             try:
                 out.append(numbers(" ".join(tokens(line)[:columns])))
             except ValueError:
                 out.append([])
-        for offset, row in enumerate(out):
+        for k, (row, (i, line)) in enumerate(zip(out, lines, strict=True), start=1):
             if len(row) != columns:
-                found = (
-                    self.lines[first - 1 + offset]
-                    if first - 1 + offset < len(self.lines)
-                    else "end of file"
-                )
-                raise FormatError(
-                    self.path,
-                    first + offset,
-                    expected=f"{columns} numbers (row {offset + 1} of {name})",
-                    found=found,
-                )
+                raise FormatError(self.path, i, f"{columns} numbers (row {k} of {name})", line)
         return np.array(out)
 
     def table(
@@ -331,22 +326,22 @@ def read_input(path: str | Path, layout: str = "") -> InputFile:
     ------
     FormatError
     """
-    source = _parsed(path, layout)
+    source = _parsed(Path(path), tuple(included_lines(Path(path))), layout)
     for line, name in source.renamed.items():
         name_values(source.path, line, [name])
     return source
 
 
-@once_per_file
-def _parsed(path: Path, layout: str) -> InputFile:
-    return input_of_lines(path, read_lines(path), layout)
+@lru_cache(maxsize=64)
+def _parsed(path: Path, lines: tuple[str, ...], layout: str) -> InputFile:
+    return input_of_lines(path, [*lines[:2], *map(usual_form, lines[2:])], layout)
 
 
 def input_of_lines(path: Path, lines: list[str], layout: str = "") -> InputFile:
     """Return an input file from its lines, as `read_input`."""
     out = InputFile(path, lines)
     rows = []  # line number, tokens, and values with their name
-    for i, line in enumerate(out.lines, start=1):
+    for i, line in enumerate(without_epilogue(lines), start=1):
         if is_rule(line) or (i == 2 and is_rule(out.lines[0])):
             continue
         parts = tokens(line)
@@ -400,6 +395,14 @@ def by_position(names: Sequence[str], layout: str, count: int | None = None) -> 
     return out
 
 
+def misplaced(source: InputFile, layout: str) -> list[tuple[str, str]]:
+    """Return the names whose position is that of an input with another value, with that input."""
+    expected = [n for word in _layout(layout)[0] if source.has(n := word.strip("?"))]
+    values = {name: source.entries[name.lower()][1] for name in expected}
+    pairs = zip(sorted(expected, key=source.line), expected, strict=True)
+    return [(name, other) for name, other in pairs if values[name] != values[other]]
+
+
 def _layout(layout: str) -> tuple[list[str], dict[str, str]]:
     """Return expected names and known aliases of a layout."""
     words = [word.split("=") for word in layout.split()]
@@ -414,7 +417,9 @@ def _name_by_position(source: InputFile, rows: list[tuple], layout: str) -> None
     for i, parts, named in rows:
         value, name = named or (parts[:1], "")
         described = parts[len(value) + bool(name) :][:1] in (["-"], ["–"])  # no row of a table
-        if i > 2 and value and (described or name.lower() in expected):
+        bare = list(takewhile(lambda part: part[0] not in "!#%([", parts))
+        alone = len(bare) == 1 and (_is_number(bare[0]) or bare[0].lower() in _TRUE | _FALSE)
+        if i > 2 and value and (described or alone or name.lower() in expected):
             values.append((i, value, name))
     names = by_position([name for *_, name in values], layout)
     for (i, value, written), name in zip(values, names, strict=True):
@@ -475,7 +480,8 @@ def _table(source: InputFile, start: int, rows: int, what: str) -> Table:
             found.append(Cells(tokens(line.split("!")[0]), source.path, i + 1))
             where.append(i + 1)
         i += 1
-    _check_end(source, i, columns, rows, what)
+    if what != "NumBlNds":  # this table ends its file, and AeroDyn ignores further rows
+        _check_end(source, i, columns, rows, what)
     return Table(source.path, columns, found, where)
 
 

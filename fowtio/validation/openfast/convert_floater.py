@@ -23,7 +23,8 @@ from fowtio.formats.mooring.feamooring import read_feamooring
 from fowtio.formats.mooring.moordyn import read_moordyn, write_moordyn
 from fowtio.formats.openfast.edit import moved, set_matrix, set_table, set_values
 from fowtio.formats.openfast.input import read_input, unquote
-from fowtio.formats.text import is_number, number, read_lines, read_text
+from fowtio.formats.openfast.syntax import included_lines
+from fowtio.formats.text import is_number, number, read_text
 from fowtio.validation.openfast.forms import filled, form, row_text, with_rows, write_moved
 from model.mooring.system import LineDynamics, MooringSystem
 
@@ -137,7 +138,7 @@ def convert_moordyn(path: Path, folder: Path) -> str:
 
 def _without_outputs(file: MooringFile, folder: Path) -> list[str]:
     """Return the lines of a MoorDyn 2 file, with its unquoted paths adapted to another folder."""
-    lines = read_lines(file.path)
+    lines = included_lines(file.path)
     stiffnesses = [(k, row[3]) for k, row in file.rows["line types"]]
     for k, cell in (*stiffnesses, *file.options.values()):
         if not is_number(cell):
@@ -159,7 +160,7 @@ def _reordered(file: MooringFile) -> list[str]:
         for row, new in rows + [(row, "0") for _, row in file.rows[section]]:
             cells = dict(enumerate(row))
             lines.append("  ".join(new if k is None else cells.get(k, "-") for k in order))
-    original = read_lines(file.path)
+    original = included_lines(file.path)
     return [*lines, rule("OPTIONS"), *(original[k - 1] for k, _ in file.options.values())]
 
 

@@ -23,7 +23,7 @@ def deck_values(main: Path) -> list[str]:
         content = file.read_text(encoding="latin-1")
         values += text_values(content)
         for line in _without_comments(content):
-            for name in re.findall(r'"([^"]+)"', line):
+            for name in re.findall(r'"([^"]+)"', line) + re.findall(r"^\s*@\s*(\S+)", line):
                 files += [f for f in _named(file.parent, name) if f not in files]
     return values
 

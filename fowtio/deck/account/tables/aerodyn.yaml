@@ -86,7 +86,7 @@ rows:
   when: NumBl < 3
   text: The rotor has no third blade.
 - not_modelled: ADBlFile({2,3})
-  when: x != ADBlFile1 and NumBl > 1
+  when: NumBl > 1 and differs
   text: All blades have the shape of blade 1, so an aerodynamic imbalance is missing.
 
 # Tower, nacelle and tail fin

@@ -36,6 +36,10 @@ rows:
 - used: FlapDOF1
   when: CompElast != 2 and NumBl == 3
   part: closed loop
+- not_modelled: DrTrDOF
+  when: x and DTTorSpr < 10 * GenIner * GBRatio ** 2  # torsional frequency below 0.5 Hz
+  part: operation
+  text: The shaft is rigid. One that is so soft interacts with the controller.
 - not_modelled: FlapDOF1 FlapDOF2 EdgeDOF DrTrDOF
   neutral: false
   minor: true
@@ -77,6 +81,11 @@ rows:
 # Operating condition
 - used: RotSpeed
   when: not GenDOF
+- not_modelled: RotSpeed
+  when: x and not CompAero and (not CompServo or TimGenOn >= TMax)
+  part: condition
+  text: Nothing brakes the rotor, but it is taken to be at rest. The gyroscopic coupling of pitch
+    and yaw is missing.
 - no_effect: RotSpeed
   text: Initial condition.
 - used: BlPitch(1) NacYaw
@@ -85,7 +94,7 @@ rows:
   when: not GenDOF and not RotSpeed
   neutral: 0
 - not_modelled: BlPitch({2,3})
-  when: x != BlPitch1 and not PCMode
+  when: x != BlPitch1 and (not PCMode or TPCOn > 0.1 * TMax)
   part: wind
   text: All blades have the pitch of blade 1, so the aerodynamic imbalance is missing.
 
@@ -101,11 +110,14 @@ rows:
   part: operation
   text: All blades have the mean mass, so the 1P loads of the imbalance are missing.
 - not_modelled: BldFile({2,3})
-  when: CompElast != 2 and x != BldFile1
+  when: CompElast != 2 and differs
   part: operation
   opens: elastodyn_blade
-  text: All blades have the mean mass and the same modes. If the files differ, the 1P loads of
+  text: All blades have the mean mass and the same modes. The 1P loads of
     the imbalance are missing.
+- no_effect: BldFile({2,3})
+  when: CompElast != 2 and x != BldFile1
+  text: The file is a copy of that of blade 1.
 - used: BldFile({1,2,3})
   when: CompElast != 2
   opens: elastodyn_blade

@@ -101,7 +101,7 @@ rows:
 - not_modelled: WaveDisp AMMod HstMod
   when: NMembers
   neutral: 0
-  minor: PotMod == 1
+  minor: PotMod == 1 and 0 not in column.PropPot
   part: waves
   text: The members are loaded at their undisplaced position up to still water, so some second-order
     loads are missing.

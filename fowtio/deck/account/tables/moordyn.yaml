@@ -61,6 +61,11 @@ rows:
   of: CCmode
 
 # Bodies and rods
+- not_modelled: r0 p0 y0
+  table: bodies
+  when: x and str(Attachment)[:3] not in ('fix', 'anc')
+  text: fowtio rotates a coupled body as MoorDyn rotates a fixed one. OpenFAST 5.0 applies the inverse
+    rotation, so its fairleads are elsewhere. Give the points in the axes of the platform.
 - used: ID Attachment X0 Y0 Z0 r0 p0 y0
   table: bodies
   text: Free and pinned bodies are refused.
@@ -107,6 +112,11 @@ rows:
 - not_modelled: WaterKin
   when: x == 'seastate' and CurrMod
   text: The current does not load the lines, so the mean offset is too small.
+- not_modelled: WaterKin  # the grid ends within a wavelength, or has fewer than 8 points in one
+  when: x == 'seastate' and WaveMod in (1, 2) and not 1.56 < X_HalfWidth / WaveTp ** 2 < 0.2 * (NX - 1)
+  part: condition
+  text: OpenFAST's wave grid (X_HalfWidth, NX) is too small or too coarse for the lines. fowtio uses
+    the exact kinematics, so the dynamic tension differs.
 - {used: WaterKin WaveKin, part: line dynamics}
 - not_modelled: Currents
   neutral: 0

@@ -50,13 +50,13 @@ rows:
 - {used: WvKinFile GHWvFile, when: "WaveMod in (5, 7)", part: condition}
 - not_modelled: WaveStMod
   neutral: 0
-  minor: PotMod == 1
+  minor: PotMod == 1 and 0 not in column.PropPot
   part: waves
   text: Above still water, the drag is included up to its slowly varying part, with the velocity at
     still water. Inertia loads and sum frequencies are missing there.
 - not_modelled: WvDiffQTF WvSumQTF WvMnDrift
   neutral: false
-  minor: PotMod == 1 or HasWAMIT
+  minor: PotMod == 1 and 0 not in column.PropPot or HasWAMIT
   part: waves
   text: The wave kinematics are linear, so strip-theory members lack these second-order loads.
 - not_modelled: WvLowCOffD

@@ -52,7 +52,7 @@ rows:
 - not_modelled: PitSpr({1,2,3}) PitDamp({1,2,3})
   of: PitchDOF
 - not_modelled: PitNeut({2,3})
-  when: PCMode == 0 and x != PitNeut1
+  when: x != PitNeut1 and (not PCMode or TPCOn > 0.1 * TMax)
   part: wind
   text: &imbalance All blades have the pitch of blade 1, so the aerodynamic imbalance is missing.
 

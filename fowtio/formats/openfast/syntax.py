@@ -1,0 +1,76 @@
+"""The alternative syntax that OpenFAST accepts in input files, reduced to its usual form."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+from pathlib import Path
+
+from fowtio.errors import FormatError
+from fowtio.formats.text import find_file, read_lines
+
+CHANNEL_LIST = re.compile(r"\s*(OutList|[-=].*(CHANNELS|OutList))", re.IGNORECASE)
+_INCLUDE = re.compile(r"""\s*@\s*("[^"]*"|'[^']*'|\S+)(?:\s+(\d+)(?:-(\d+))?\b)?""")
+_NUMBER = r"[-+]?(?:\d+(?:\.\d*)?|\.\d+)(?:[eEdD][-+]?\d+|[-+]\d+)?"
+_LEADING_NUMBERS = re.compile(rf"(?:[\s,;]*(?:\d{{1,3}}\*)?{_NUMBER}(?![^\s,;!]))+;?")
+_LIST_DIRECTED = re.compile(r"[\d.][*;+-]")
+_KEYWORD = r"(?:true|false|t|f|default)\b"
+_NAME_FIRST = re.compile(
+    rf"""^\s*(?!{_KEYWORD}|OutList|END\b)([a-z][\w()]*)\s+({_NUMBER}|{_KEYWORD}|"[^"]*")"""
+    r"(?=\s+-\s|\s*!|\s*$)",
+    re.IGNORECASE,
+)
+_ATTACHED_COMMENT = re.compile(r"^(\s*[-+.\w]+(?:\s+[\w()]+)?)!")
+
+
+def included_lines(path: Path, parents: tuple[Path, ...] = ()) -> list[str]:
+    """Return the lines of a file with each `@file [first[-last]]` replaced by the lines it names.
+
+    The coordinates of an aerofoil (NumCoords) are not needed and not included.
+
+    Raises
+    ------
+    FormatError
+        A file is missing or includes itself.
+    """
+    lines, parents = [], (*parents, path)
+    for i, line in enumerate(read_lines(path), start=1):
+        match = _INCLUDE.match(line) if "@" in line and "numcoords" not in line.lower() else None
+        if match is None:
+            lines.append(line)
+            continue
+        other = find_file(path.parent, match[1].strip("\"'"))
+        if other is None or any(other.samefile(parent) for parent in parents):
+            raise FormatError(path, i, "an existing file that does not include itself", line)
+        first, last = int(match[2] or 1), int(match[3]) if match[3] else None
+        lines += included_lines(other, parents)[first - 1 : last]
+    return lines
+
+
+def usual_form(line: str) -> str:
+    """Return a line with plain numbers, the value before the name, and units in parentheses.
+
+    Fortran also reads repeat counts (6*0), semicolons and exponents without a letter (2.4+5).
+    """
+    if _LIST_DIRECTED.search(line) and (values := _LEADING_NUMBERS.match(line)):
+        text = re.sub(r"(?<=[\d.])(?=[-+])", "E", values[0].replace(";", " "))
+        text = re.sub(r"(\d+)\*([^\s,]+)", lambda m: " ".join([m[2]] * int(m[1])), text)
+        line = text + line[values.end() :]
+    if line.lstrip().startswith("["):
+        return line.replace("[", "(").replace("]", ")")
+    if "!" in line:
+        line = _ATTACHED_COMMENT.sub(r"\1 !", line)
+    swapped = _NAME_FIRST.match(line)
+    return f"{swapped[2]}   {swapped[1]}{line[swapped.end() :]}" if swapped else line
+
+
+def ends_channels(line: str) -> bool:
+    """Tell whether a line closes a list of output channels."""
+    return line.lstrip(' "')[:3].upper() == "END"
+
+
+def without_epilogue(lines: Sequence[str]) -> Sequence[str]:
+    """Drop the text after the last list of output channels, which OpenFAST does not read."""
+    lists = [i for i, line in enumerate(lines) if CHANNEL_LIST.match(line)]
+    ends = (i for i in range(max(lists, default=len(lines)), len(lines)) if ends_channels(lines[i]))
+    return lines[: next(ends, len(lines))]
