@@ -70,7 +70,8 @@ def ends_channels(line: str) -> bool:
 
 
 def without_epilogue(lines: Sequence[str]) -> Sequence[str]:
-    """Drop the text after the last list of output channels, which OpenFAST does not read."""
+    """Drop the text after the last list of output channels, unless it has further sections."""
     lists = [i for i, line in enumerate(lines) if CHANNEL_LIST.match(line)]
     ends = (i for i in range(max(lists, default=len(lines)), len(lines)) if ends_channels(lines[i]))
-    return lines[: next(ends, len(lines))]
+    end = next(ends, len(lines))
+    return lines if any(re.match(r"[-=]{3,}\s*\w", line) for line in lines[end:]) else lines[:end]
