@@ -75,7 +75,7 @@ def plausibility(alerts: Iterable[Alert]) -> Verdict:
     found = list(dict.fromkeys(alerts))
     errors, warnings = (sum(a.severity == kind for a in found) for kind in (ERROR, WARNING))
     if errors:
-        reason = "No statistics are shown for the states concerned."
+        reason = "No statistics are shown for the load cases concerned."
         return Verdict(
             result=FAILED, title=f"Plausibility: {counted(errors, 'error')}", reason=reason
         )

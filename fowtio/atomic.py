@@ -22,6 +22,7 @@ from __future__ import annotations
 
 import hashlib
 import json
+import logging
 import os
 import re
 import shutil
@@ -30,6 +31,7 @@ import tempfile
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import ExitStack, contextmanager, suppress
 from pathlib import Path
+from typing import BinaryIO
 
 from fowtio.errors import OutputError
 
@@ -37,6 +39,8 @@ try:
     import fcntl
 except ImportError:  # Windows has no locks of folders: abandoned workspaces stay
     fcntl = None  # type: ignore[assignment]
+
+log = logging.getLogger(__name__)
 
 _PREFIX = ".fowtio-"
 _JUNCTION = 0xA0000003  # IO_REPARSE_TAG_MOUNT_POINT: a link to a folder on Windows
@@ -142,6 +146,27 @@ def move_file(folder: Path, source: str | Path, target: str | Path) -> None:
 def remove_file(folder: Path, name: str | Path) -> None:
     """Delete a file, if it exists, by its path relative to a trusted folder, as in `inside`."""
     _entry(folder, name).unlink(missing_ok=True)
+
+
+@contextmanager
+def program_log(folder: Path, name: str) -> Iterator[BinaryIO]:
+    """Give a new file for the output of a program, once no earlier program writes to that name.
+
+    A program outlives a fowtio that is killed. It inherits the lock on its log, so a resumed run
+    waits for it instead of writing the same results at the same time.
+    """
+    path = _entry(folder, name)
+    if fcntl and path.is_file():
+        with _locked(path, wait=False) as free:
+            if not free:
+                log.warning(f"Waiting until the earlier program that writes {path} has ended.")
+        with _locked(path):
+            pass
+    remove_file(folder, name)
+    with path.open("xb") as stream:
+        with suppress(OSError, AttributeError):  # a system without locks
+            fcntl.flock(stream, fcntl.LOCK_EX)
+        yield stream
 
 
 @contextmanager
@@ -320,11 +345,11 @@ def _exclusive(folder: Path) -> Iterator[None]:
 
 
 @contextmanager
-def _locked(folder: Path, *, wait: bool = True) -> Iterator[bool]:
-    """Lock a folder until the block or the process ends; give False if that is not possible."""
+def _locked(path: Path, *, wait: bool = True) -> Iterator[bool]:
+    """Lock a path until the block or the process ends; give False if that is not possible."""
     with ExitStack() as stack:
         try:
-            handle = os.open(folder, os.O_RDONLY)
+            handle = os.open(path, os.O_RDONLY)
             stack.callback(os.close, handle)
             fcntl.flock(handle, fcntl.LOCK_EX | (0 if wait else fcntl.LOCK_NB))
         except (OSError, AttributeError):  # in use, removed just now, or a system without locks

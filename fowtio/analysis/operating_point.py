@@ -214,8 +214,8 @@ def _check_headings(model: Model, cases: Sequence[LoadCase]) -> None:
     low, high = np.degrees(hydro.heading[[0, -1]])
     problems = [
         Problem(
-            f"state {case.name!r}: wave heading {np.degrees(sea.heading):g} deg lies outside the"
-            f" excitation data ({low:g} to {high:g} deg)",
+            f"load case {case.name!r}: wave heading {np.degrees(sea.heading):g} deg lies outside"
+            f" the excitation data ({low:g} to {high:g} deg)",
             path,
             case.line or None,
         )
@@ -310,7 +310,7 @@ def _system(
     parts = [
         turbine_contribution(turbine),
         platform_contribution(model.platform, model.gravity, "PtfmMass, PtfmCM, inertias, ballast"),
-        hydrostatic_contribution(model.hydro, "hydrodynamic coefficients and PtfmVol0"),
+        hydrostatic_contribution(model.hydro, "hydrodynamic coefficients and volume"),
         *([model.additional] if model.additional else []),
         *dampers,
     ]

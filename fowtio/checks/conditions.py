@@ -144,7 +144,7 @@ def _regular_waves(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
         yield INFO, f"{text} The statistics are those of a sinusoid; time histories are modulated."
 
 
-@check("case", "sea", WARNING, "Check Hs and Tp of the state.")
+@check("case", "sea", WARNING, "Check Hs and Tp of the load case.")
 def _seas(model: Model, case: LoadCase) -> Iterator[Finding]:
     """The highest measured Hs is 19 m (WMO, 2013); seas break at 0.6 of the depth."""
     scale = basin_scale(model)
@@ -248,7 +248,7 @@ def _drift_heading(model: Model, case: LoadCase) -> Iterator[Finding]:
         )
 
 
-@check("case", "wind", WARNING, "Check WindSpeed and Turbulence of the state.")
+@check("case", "wind", WARNING, "Check WindSpeed and Turbulence of the load case.")
 def _wind(model: Model, case: LoadCase) -> Iterator[Finding]:
     """Turbines stop at 25 to 30 m/s; offshore turbulence is 5 to 20 %, and more in slow wind.
 

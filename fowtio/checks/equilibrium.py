@@ -116,7 +116,9 @@ def _published(model: Model, point: OperatingPoint) -> Iterator[Finding]:
             )
 
 
-@check("point", "damping", WARNING, "Drag adds damping: each state is checked again with its own.")
+@check(
+    "point", "damping", WARNING, "Drag adds damping: each load case is checked again with its own."
+)
 def _damping(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     """Drag can make up for a small negative damping; each load case is checked again."""
     where = point.label.lower()

@@ -71,7 +71,7 @@ def entry_alerts(inputs: Sequence[Entry], cases: Mapping[str, tuple[str, ...]]) 
         yield Alert(severity=WARNING, code=code, message=message, remedy=remedy, states=states)
     for k, entries in enumerate(notes.values(), 1):
         message = f"Not modelled, with a small effect: {_listed(entries)}."
-        remedy = "fowtio check --inputs describes the effects." * (k == len(notes))
+        remedy = "For the effects, see fowtio check --inputs." * (k == len(notes))
         yield Alert(severity=INFO, code="not_modelled", message=message, remedy=remedy)
 
 

@@ -194,7 +194,7 @@ def _large_motions(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
         )
 
 
-@check("loads", "air_gap", WARNING, "Raise the tower base, or leave the state out.")
+@check("loads", "air_gap", WARNING, "Raise the tower base, or leave the load case out.")
 def _air_gap(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     """Crest against the tower base and trough against the keel, both in the moving hull's axes."""
     response, dofs = item.response, item.response.dofs
@@ -216,7 +216,7 @@ def _air_gap(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
         yield f"The keel, {keel:.1f} m deep, leaves the water in {case_name!r}."
 
 
-@check("loads", "slack_line", WARNING, "Simulate the state in time: slack lines snap.")
+@check("loads", "slack_line", WARNING, "Simulate the load case in time: slack lines snap.")
 def _slack_lines(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     """Lines snap when they are taut again; one load case in twenty is worth a simulation."""
     lines, s = tension_channels(item.statistics.names), item.statistics
@@ -233,7 +233,7 @@ def _slack_lines(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
         )
 
 
-@check("loads", "stiffening", WARNING, "Simulate the state in time (fowtio openfast).")
+@check("loads", "stiffening", WARNING, "Simulate the load case in time (fowtio openfast).")
 def _stiffening_moorings(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     """A linear model gives the floater one natural period, whatever its offset.
 
@@ -253,5 +253,5 @@ def _stiffening_moorings(model: Model, item: LoadCaseResult) -> Iterator[Finding
             yield (
                 f"Within one standard deviation of the offset in {item.case.name!r}, {std:.1f} m, "
                 f"the mooring stiffness grows from {low / 1e3:.0f} to {high / 1e3:.0f} kN/m: "
-                "offset and tensions are less certain than in other states."
+                "offset and tensions are less certain than in other load cases."
             )

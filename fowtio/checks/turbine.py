@@ -168,7 +168,7 @@ def _tower_height(model: Model) -> Iterator[Finding]:
     "point",
     "edgewise",
     WARNING,
-    "The loads leave this vibration out. Simulate the state, with unsteady aerofoils.",
+    "The loads leave this vibration out. Simulate the load case, with unsteady aerofoils.",
 )
 def _edgewise(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     """Blades at rest vibrate where the air feeds them more than the structure damps."""

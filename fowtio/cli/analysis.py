@@ -96,7 +96,7 @@ def modes(case: CASE, wind_speeds: WIND_SPEEDS = None, out: OUT = None) -> Docum
 def history(
     case: CASE,
     out: Annotated[Path | None, folder_option("results/NAME")] = None,
-    state: Annotated[str | None, option("name of the state; default: the first")] = None,
+    state: Annotated[str | None, option("name of the load case; default: the first")] = None,
     duration: Annotated[float, option("duration [s]")] = 3600.0,
     step: Annotated[float | None, option("time step [s]; default: resolves all channels")] = None,
     seed: Annotated[int, option("seed of the random phases")] = 1,

@@ -24,7 +24,7 @@ def fmu(
     out: Annotated[
         Path | None, typer.Option("-o", "--out", help="FMU or folder; default: as the study")
     ] = None,
-    state: Annotated[str | None, option("state to linearise about; default: the first")] = None,
+    state: Annotated[str | None, option("load case to linearise about; default: the first")] = None,
     fmi: Annotated[str, option("FMI version: 2, 3 or both")] = "2",
     inputs: Annotated[
         str,

@@ -46,7 +46,7 @@ def linearise(
     rotor_speeds: Annotated[
         str | None, option("rotor speed at each wind speed [rpm]; default: of the controller")
     ] = None,
-    pitches: Annotated[str | None, option("blade pitch at each wind speed [deg]")] = None,
+    blade_pitches: Annotated[str | None, option("blade pitch at each wind speed [deg]")] = None,
     settings: Annotated[
         list[str] | None,
         typer.Option("--set", help="NAME=VALUE of an OpenFAST input, also several times"),
@@ -78,7 +78,7 @@ def linearise(
         azimuths=azimuths,
         fixed_speed=fixed_speed,
         rotor_speeds=[rpm * pi / 30 for rpm in number_list(rotor_speeds)],
-        blade_pitches=[radians(angle) for angle in number_list(pitches)],
+        blade_pitches=[radians(angle) for angle in number_list(blade_pitches)],
         overrides=overrides,
         jobs=jobs,
         program=program,

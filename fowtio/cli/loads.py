@@ -81,7 +81,8 @@ def loads(
         str | None, option("site (.site, or a name) whose design load cases are evaluated")
     ] = None,
     cases: Annotated[
-        Path | None, option("table of load cases (.csv, .xlsx); default: the states of the study")
+        Path | None,
+        option("table of load cases (.csv, .xlsx); default: the load cases of the study"),
     ] = None,
     curve: Annotated[str, option("S-N curve of DNV-RP-C203: B1 to W3")] = "D",
     environment: Annotated[
@@ -114,7 +115,7 @@ def loads(
         float, typer.Option("--return-period", help="return period of the ultimate loads [years]")
     ] = 50.0,
     verify: Annotated[
-        bool, typer.Option("--verify", help="check the ten worst states by rainflow counting")
+        bool, typer.Option("--verify", help="check the ten worst load cases by rainflow counting")
     ] = False,
     hours: Annotated[int, option("hours synthesised of each, with --verify")] = 5,
     figures: Annotated[bool, option("draw figures")] = True,

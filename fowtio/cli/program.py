@@ -61,7 +61,7 @@ def main() -> None:
         location = f"{error.filename}: " if error.filename else ""
         message = f"error: {location}{error.strerror or error}"
     except MemoryError:
-        message = "error: not enough memory; use fewer frequencies, headings or states"
+        message = "error: not enough memory; use fewer frequencies, headings or load cases"
     except Exception as error:
         if "--verbose" in sys.argv:
             raise

@@ -31,7 +31,7 @@ def compare(
     ],
     out: Annotated[Path | None, folder_option("results/comparison")] = None,
     state: Annotated[
-        str | None, option("state to compare; default: all that the studies share")
+        str | None, option("load case to compare; default: all that the studies share")
     ] = None,
     discard: Annotated[
         float | None,
@@ -143,9 +143,9 @@ def openfast(
     case: CASE,
     out: Annotated[Path | None, folder_option("results/NAME_openfast")] = None,
     state: Annotated[
-        list[str] | None, option("state to run, also several times; default: all")
+        list[str] | None, option("load case to run, also several times; default: all")
     ] = None,
-    seeds: Annotated[int, typer.Option(min=1, help="runs of each state")] = 1,
+    seeds: Annotated[int, typer.Option(min=1, help="runs of each load case")] = 1,
     duration: Annotated[
         float, typer.Option(min=1, help="length of each record [s]; below 60: a test run")
     ] = 3600.0,

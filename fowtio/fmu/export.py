@@ -386,7 +386,7 @@ def _study_title(model: Model) -> str:
 def _title(model: Model, linearised: Linearised) -> str:
     speeds = sorted({p.wind_speed for p in (linearised.points[0], linearised.points[-1])})
     wind = " to ".join(f"{s:g}" for s in speeds) + " m/s" if speeds[-1] > 0 else "parked"
-    return f"{_study_title(model)}, state {linearised.case.name}, {wind}"
+    return f"{_study_title(model)}, load case {linearised.case.name}, {wind}"
 
 
 def _operating_range(linearised: Linearised) -> OperatingRange:

@@ -144,7 +144,7 @@ def _describe(data: xr.Dataset) -> list[tuple[str, str]]:
     return [
         ("title", str(data.attrs.get("title", "none"))),
         ("written by", str(data.attrs.get("source", "not said"))),
-        ("states", ", ".join(map(str, data["state"].values))),
+        ("load cases", ", ".join(map(str, data["state"].values))),
         (
             "channels",
             f"{data.sizes['channel']}: {', '.join(map(str, data['channel'].values[:12]))}",

@@ -44,6 +44,7 @@ _DRAG_COLUMN = re.compile(r"(Simpl|Dpth|Member)?(Ax)?Cd[AB]?(MG)?[12]?", re.IGNO
 _ELEMENTS_PER_HUB_HEIGHT = 30  # of strip-theory members; the cost grows as the cube of the nodes
 _REQUIRED: dict[str, Values] = {
     MAIN: {"OutFmt": '"ES17.9E3"', "LinOutputs": 1, "LinOutJac": False, "LinOutMod": False},
+    ED: {"NTwGages": 0, "NBlGages": 0},  # their nodes may not exist with --set BldNodes
     AERO: {"UA_Mod": 0, "DBEMT_Mod": 0, "NacelleDrag": False, "CompAA": False},
     INFLOW: {"VFlowAng": 0, "SensorType": 0},
     SEA: {"WvDiffQTF": False, "WvSumQTF": False, "CurrMod": 0, "WaveStMod": 0},

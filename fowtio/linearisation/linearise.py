@@ -271,7 +271,7 @@ def _start(
         (point,) = assemble_model(model, [case], study.settings).points
         pitch = runs.held_pitch(study, deck, case, point)
     except ModelError as error:
-        hint = "\nAlternatively, give --rotor-speeds and --pitches." * bool(case.wind_speed)
+        hint = "\nAlternatively, give --rotor-speeds and --blade-pitches." * bool(case.wind_speed)
         raise ModelError(f"{error}{hint}") from None
     mean = dict(zip(point.outputs.names, point.outputs.mean.tolist(), strict=True))
     own = (point.turbine.rotor_speed, mean["BldPitch1"] if point.controlled else pitch)

@@ -21,6 +21,11 @@ from fowtio.results.report.campbell import campbell_drawing, campbell_section
 from fowtio.validation.openfast.report import InputSummary, changes_by_file, with_changes
 
 _MAX_SHEET_ENTRIES = 20_000  # larger matrices are only in the .mat file
+_MBC_LEAD = (
+    "These are the modes of the system that was linearised, after the multi-blade coordinate (MBC)"
+    " transformation and the average over azimuth. If the files hold the turbine alone, they are"
+    " not the modes of the floater, which fowtio modes gives."
+)
 
 
 def linearise_document(made: Linearisations, source: Path) -> Document:
@@ -50,7 +55,7 @@ def _trim_table(points: Sequence[LinearisedPoint]) -> Table:
         "Blade pitch [deg:.2f]": lambda p: np.degrees(p.trim.blade_pitch),
         "Torque [kN m:.1f]": lambda p: p.trim.generator_torque / 1e3,
         "Surge [m:.2f]": lambda p: p.trim.offset[0],
-        "Pitch [deg:.2f]": lambda p: np.degrees(p.trim.offset[4]),
+        "Platform pitch [deg:.2f]": lambda p: np.degrees(p.trim.offset[4]),
         "Runs [-:.0f]": lambda p: p.trim.iterations,
         "Residual [-:.2f]": lambda p: p.trim.residual,
         "Trim": lambda p: "converged" if p.trim.converged else "not converged",
@@ -65,7 +70,10 @@ def mbc_document(result: MbcResult, axis: str | None, max_frequency: float) -> D
     diagram, points = result.campbell, result.points
     table, drawing = _point_table(points), campbell_drawing(diagram, axis, max_frequency)
     files = [file for point in points for file in point.files]
-    masses = dict.fromkeys(f"Source of the mass matrix: {point.mass_source}." for point in points)
+    labels: dict[str, list[str]] = {}
+    for point in points:
+        labels.setdefault(point.mass_source, []).append(point.label)
+    masses = [f"Source of the mass matrix at {'; '.join(at)}: {s}." for s, at in labels.items()]
     notes = Bullets("Notes", [*masses, *notes_of(result.alerts)])
     modes = [_mode_table(point) for point in points]
     sheets = [(f"Point {k + 1}", [modes[k], *_matrix_tables(p)]) for k, p in enumerate(points)]
@@ -73,7 +81,9 @@ def mbc_document(result: MbcResult, axis: str | None, max_frequency: float) -> D
         name="mbc",
         title="Modes in multi-blade coordinates",
         alerts=result.alerts,
-        cover=Cover(kind="MBC", origin=f"{len(files)} linearisation files", inputs=files),
+        cover=Cover(
+            kind="MBC", origin=f"{len(files)} linearisation files", lead=_MBC_LEAD, inputs=files
+        ),
         summary=[table, *diagram.tables(max_frequency)[:2], notes],
         sections=[
             campbell_section(diagram, max_frequency),

@@ -14,6 +14,7 @@ import numpy as np
 
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
+from fowtio.atomic import remove_file
 from fowtio.errors import ModelError
 from fowtio.formats.openfast.edit import set_matrix
 from fowtio.formats.series.read import read_timeseries
@@ -45,7 +46,7 @@ _STEPS, _TRIM_TIME = 100, 5.0  # per time scale, and in time scales
 _UNSTEADY_STEPS = 500  # AeroDyn integrates the unsteady aerofoil states explicitly
 _SPRING_FREQUENCY, _DECAY_RATE = 3.0, 3.0  # per time scale
 _TO_SI = np.repeat([1.0, np.pi / 180], 3)
-_REMEDY = "OpenFAST 5 is required. Change inputs with --set; a diverging run needs a smaller DT."
+_REMEDY = "Change an input with --set NAME=VALUE, such as a smaller DT if the run diverges."
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -130,6 +131,8 @@ def trim_and_linearise(job: Job, program: Path) -> Trim:
         _set_preload(run, springs(job.model, job.point).force)
     while trim.residual > 1 and trim.iterations < MAX_ITERATIONS:
         trim = _corrected(job, trim, _simulate(run, trim, program))
+    for file in run.folder.glob("*.lin"):  # of an OpenFAST that outlived an interruption
+        remove_file(run.folder, file.name)
     _set_linearisation(job, duration)
     record = _simulate(run, trim, program)
     last = record["Time"] >= record["Time"][-1] - _revolution(trim)

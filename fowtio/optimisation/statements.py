@@ -270,7 +270,7 @@ def _of_parametric(result: OptimisationResult) -> list[str]:
             else ""
         )
         out.append(
-            f"Damage weights the study's states{seas} with their share of the time: it ranks"
+            f"Damage weights the study's load cases{seas} with their share of the time: it ranks"
             " designs and is no lifetime."
         )
     return out

@@ -90,7 +90,9 @@ def case_note(names: Sequence[str]) -> str:
     """Return which load case quantities are of, when it is one and their labels do not say it."""
     cases = {split_name(n)[1] for n in names} - {""}
     return (
-        f"Quantities of a sea and wind are those of state {cases.pop()}." if len(cases) == 1 else ""
+        f"Quantities of a sea and wind are those of load case {cases.pop()}."
+        if len(cases) == 1
+        else ""
     )
 
 

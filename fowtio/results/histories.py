@@ -65,7 +65,9 @@ def write_history(
     model = assemble_study(study)
     chosen = next((s for s in model.cases if case in (None, s.name)), None)
     if chosen is None:
-        raise ModelError(f"no state {case!r}; there are {', '.join(s.name for s in model.cases)}")
+        raise ModelError(
+            f"no load case {case!r}; there are {', '.join(s.name for s in model.cases)}"
+        )
     require_plausible(assembly_alerts(model), chosen.name)
     item = solve_cases(model, [chosen])[0]
     alerts = concerning(all_alerts(model.model, [item]), [chosen.name])
@@ -123,7 +125,7 @@ def synthesised_series(
         data=np.column_stack([found.elevation, found.wind, data * factors]),
         names=("Wave1Elev", "RotorWind", *found.names),
         units=("m", "m/s", *units),
-        description=f"synthesised response to state {item.state.name}, seed {seed}",
+        description=f"synthesised response to load case {item.state.name}, seed {seed}",
     )
 
 

@@ -196,7 +196,9 @@ def wind_transfers(loads: Sequence[LoadCaseResult]) -> list[Curves]:
 
     windy = [item for item in loads if has_wind(item)]
     if not windy:
-        raise ValueError("no state has turbulence, so there is no transfer function to the wind")
+        raise ValueError(
+            "no load case has turbulence, so there is no transfer function to the wind"
+        )
     return [_curves(item, item.channels.to_wind) for item in windy]
 
 

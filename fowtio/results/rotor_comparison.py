@@ -251,7 +251,7 @@ def comparison_table(comparison: RotorComparison) -> Table:
             "Difference to waves [%:.2f] | Difference to wind [%:.2f]"
         ),
         rows=tuple(rows),
-        note=f"State {comparison.state}, {comparison.wind_speed:g} m/s. In the condensed model "
+        note=f"Load case {comparison.state}, {comparison.wind_speed:g} m/s. In the condensed model "
         "the "
         f"{len(comparison.condensed)} degrees of freedom of blades and drivetrain follow "
         "statically. "
@@ -315,6 +315,6 @@ def rotor_drawing(comparison: RotorComparison) -> Drawing:
         group="flexible_rotor",
         title="Transfer functions with a flexible and with a condensed rotor",
         caption="Per metre of wave amplitude and per m/s of the wind over the rotor, "
-        f"state {comparison.state}.",
+        f"load case {comparison.state}.",
         figure=Chart(panels=panels, columns=len(drawn)),
     )

@@ -45,7 +45,7 @@ _ENDS = {"fixed": "anchor", "connect": "junction", "vessel": "fairlead"}
 _WINDS = {"kaimal": "Kaimal", "von_karman": "von Kármán", "api": "API"}
 _GAUSSIAN_DRAG = (
     "Drag is linearised for the Gaussian relative velocity of water and body, "
-    "iterated in each state"
+    "iterated in each load case"
 )
 _DRAG = {
     "relative": f"{_GAUSSIAN_DRAG}.",
@@ -139,9 +139,9 @@ def conditions(assembly: Assembly) -> Table:
         )
     return Table(
         name="conditions",
-        title="Sea and wind states",
+        title="Load cases",
         columns=columns(
-            "State | Wind [m/s] | Turbulence | Sea | Hs [m] | Tp [s] | Gamma | "
+            "Load case | Wind [m/s] | Turbulence | Sea | Hs [m] | Tp [s] | Gamma | "
             "Heading [deg:.1f] | Spreading"
         ),
         rows=tuple(rows),
@@ -154,7 +154,7 @@ def summary(loads: Sequence[LoadCaseResult]) -> Table:
     return Table(
         name="summary",
         title="Key figures",
-        columns=columns("State", *figures[0]),
+        columns=columns("Load case", *figures[0]),
         rows=tuple((i.case.name, *f.values()) for i, f in zip(loads, figures, strict=True)),
         note=f"{WORST_DIRECTION} {_extremes(loads[0])}",
     )
@@ -263,7 +263,7 @@ def damping_with_drag(loads: Sequence[LoadCaseResult]) -> Table:
     return Table(
         name="damping_with_drag",
         title="Damping ratios with drag",
-        columns=columns("State", *(f"{dof_label(n)} [%]" for n in names)),
+        columns=columns("Load case", *(f"{dof_label(n)} [%]" for n in names)),
         rows=tuple(rows),
         note="Per cent of critical. The drag of the platform is linearised for each load case.",
     )
@@ -310,7 +310,7 @@ def rotor_operation(loads: Sequence[LoadCaseResult]) -> Table | None:
     return Table(
         name="rotor_operation",
         title="Rotor in operation",
-        columns=columns("State", "Signal", "Mean", "Std", "Expected min", "Expected max"),
+        columns=columns("Load case", "Signal", "Mean", "Std", "Expected min", "Expected max"),
         rows=tuple(rows),
         note="Simulated in closed loop with the motion of the hub. The torque is that of the "
         f"high-speed shaft. Extremes in {loads[0].settings.duration:g} s.",
@@ -331,7 +331,7 @@ def standard_errors(loads: Sequence[LoadCaseResult]) -> Table | None:
     return Table(
         name="standard_errors",
         title="Standard errors of the statistics",
-        columns=columns("State", "Channel", "Unit", *(f"{name} [{ROW}]" for name in headings)),
+        columns=columns("Load case", "Channel", "Unit", *(f"{name} [{ROW}]" for name in headings)),
         rows=tuple(rows),
         note=f"Sampling error of {loads[0].settings.realisations} closed-loop realisations. Four "
         "times as many (NRealisations) halve it. It does not include the error of the model.",
@@ -390,8 +390,8 @@ def mooring_tensions(assembly: Assembly, loads: Sequence[LoadCaseResult]) -> Tab
         name="mooring_tensions",
         title="Mooring tensions",
         columns=columns(
-            "State | Line | End A | End B | Mean [kN] | Std [kN] | Expected max [kN] | Expected min"
-            " [kN] | At A without waves [kN] | Anchor uplift [deg:.1f] | On seabed [m:.1f]"
+            "Load case | Line | End A | End B | Mean [kN] | Std [kN] | Expected max [kN] | Expected"
+            " min [kN] | At A without waves [kN] | Anchor uplift [deg:.1f] | On seabed [m:.1f]"
         ),
         rows=tuple(rows),
         note=(
@@ -500,7 +500,7 @@ def contributions(point: OperatingPoint) -> Table:
         title=f"Contributions to the equation of motion, {where}",
         columns=_contribution_columns(),
         rows=(*rows, ("Sum", *total, "equilibrium at the mean offset")),
-        note="About the platform reference point; forces at the mean offset.",
+        note="Matrices and moments are about the origin, and forces are at the mean offset.",
     )
 
 
@@ -529,7 +529,7 @@ def assumptions(assembly: Assembly) -> list[str]:
     turbulent = any(s.turbulence is not None for s in assembly.cases)
     wind = [f"Turbulence: {_WINDS[options.wind_spectrum]} spectrum, {seen}."] if turbulent else []
     return [
-        "Responses are linear about the mean offset and Gaussian; waves and wind are uncorrelated.",
+        "The equations are linearised about the mean offset; waves and wind are uncorrelated.",
         _DRAG[options.drag_model],
         _LOW_FREQUENCY[options.low_frequency_excitation],
         *wind,

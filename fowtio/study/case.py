@@ -377,7 +377,7 @@ STUDY_FILE = Form(
         "DAMPING AND DRAG COEFFICIENTS": (COEFFICIENTS,),
         "LINEARISATIONS": (_LINEARISATIONS,),
         "TURBINE GEOMETRY": GEOMETRY,
-        "SEA AND WIND STATES": (LOAD_CASES,),
+        "LOAD CASES": (LOAD_CASES,),
         "OPTIONS": SETTINGS + entries(Options) + NOISE_BAND + _EXTRAS,
         "PUBLISHED NATURAL PERIODS": (Table("NPub", "published", "published periods", _PERIODS),),
         "REFERENCES": REFERENCE_TABLES,
@@ -474,7 +474,7 @@ def _check_references(contents: Contents, cases: Sequence[str]) -> None:
     """Note references of load cases that the study does not name."""
     for row in contents["references"] if cases and contents.sound("states") else ():
         if row["state"] not in cases:
-            text = f"no state {row['state']!r}; states are {', '.join(cases)}"
+            text = f"no load case {row['state']!r}; load cases are {', '.join(cases)}"
             contents.problem("references", text, row["line"])
 
 
@@ -522,5 +522,5 @@ def _check_wind_speeds(
                 "the study has no linearisation in wind, no TurbineFile and no RotorTable, and its "
                 "deck no controller of ROSCO with a rotor table"
             )
-        text = f"state {case.name!r} has a wind speed of {speed:g} m/s; {reason}"
+        text = f"load case {case.name!r} has a wind speed of {speed:g} m/s; {reason}"
         contents.problem("states", text, case.line)

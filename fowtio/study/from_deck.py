@@ -304,7 +304,9 @@ def _sea(deck: Deck) -> tuple[dict[str, Any], dict[str, Any], list[str]]:
         notes.append("the deck has no wave spectrum: Hs 2 m and Tp 8 s in the added load cases")
     if not _has_wave_force(deck):
         sea = SeaState(kind="still")
-        notes.append("no exciting forces beside the radiation data (.3): still water in all states")
+        notes.append(
+            "no exciting forces beside the radiation data (.3): still water in all load cases"
+        )
     columns = {"spectrum": sea.kind, "heading": sea.heading}
     names = ("significant_height", "peak_period", "gamma", "spreading")
     if sea.spreading is not None:

@@ -293,9 +293,9 @@ _LOAD_CASE = (
         "partial safety factor on extremes; 0: fatigue only",
         1.0,
     ),
-    Value("DLC", "design_case", TEXT, "design load case that the state belongs to", ""),
+    Value("DLC", "design_case", TEXT, "design load case that the row belongs to", ""),
 )
-LOAD_CASES = Table("NStates", "states", "states of sea and wind", (*_COLUMNS, *_LOAD_CASE))
+LOAD_CASES = Table("NStates", "states", "load cases", (*_COLUMNS, *_LOAD_CASE))
 DESIGN_LOAD_CASES = replace(
     LOAD_CASES,
     columns=(
@@ -410,7 +410,7 @@ def parse_load_cases(contents: Contents, deck: Path | None = None) -> tuple[Load
         first = out.setdefault(row.name[1:] if marked else row.name, row)
         if any(getattr(first, k) != getattr(row, k) for k in ("operation", "yaw_error", "shear")):
             text = f"two rows are named {row.name!r} but have different winds"
-            contents.problem("states", f"{text}; seas of one state share its wind", row.line)
+            contents.problem("states", f"{text}; seas of one load case share its wind", row.line)
         if row.hours not in (0.0, first.hours) or row.safety not in (0.0, 1.0, first.safety):
             text = f"two rows are named {row.name!r} but have different Hours or Safety"
             contents.problem("states", f"{text}; give each load case its own name", row.line)

@@ -185,12 +185,12 @@ class OptimisationStudy:
         "CostFile", _COST, "cost file with hull, depth, lines, anchors and prices"
     )
     cost_case: str = entry(
-        "CostState", TEXT, "state that sizes the anchors; DEFAULT: the first", None
+        "CostState", TEXT, "load case that sizes the anchors; DEFAULT: the first", None
     )
     site: Site | None = entry(
         "Site",
         _SITE,
-        "site whose winds and seas in operation join the states, for the fatigue",
+        "site whose winds and seas in operation join the load cases, for the fatigue",
         None,
     )
     database: Path | None = entry("Database", FILE, "database of hydrodynamic coefficients", None)
@@ -281,7 +281,7 @@ OPTIMISATION_FILE = Form(
     suffix=".opt",
     sections={
         "SYSTEM": entries(OptimisationStudy) + _FURTHER + NOISE_BAND,
-        "SEA AND WIND STATES": (DESIGN_LOAD_CASES,),
+        "LOAD CASES": (DESIGN_LOAD_CASES,),
         "FREQUENCIES": (Table("NFrequencies", "bands", "frequency bands", entries(FrequencyBand)),),
         "DESIGN VARIABLES": (Table("NVariables", "spaces", "variables", _VARIABLES, minimum=1),),
         "CONSTRAINTS": (
@@ -419,7 +419,7 @@ def _load_cases(contents: Contents) -> tuple[LoadCase, ...]:
     """Read the load cases and refuse inflow that would have no effect on the designs."""
     cases = parse_load_cases(contents)
     if not cases and contents.sound("states"):
-        contents.problem("states", "the file names no states (NStates)")
+        contents.problem("states", "the file names no load cases (NStates)")
     for case in cases:
         if case.yaw_error or (case.shear and case.wind_speed):
             text = "an optimisation models neither Shear nor the YawError of an operating turbine"
@@ -477,7 +477,7 @@ def _check_bands(contents: Contents) -> None:
 def _check_quantities(contents: Contents, cases: Sequence[str], probabilities: bool) -> None:
     """Note unknown quantities and load cases, and lifetime quantities without probabilities."""
     if contents["cost_case"] not in (None, *cases):
-        text = f"CostState is {contents['cost_case']!r}; states are {', '.join(cases)}"
+        text = f"CostState is {contents['cost_case']!r}; load cases are {', '.join(cases)}"
         contents.problem("cost_case", text)
     quantities = [("constraints", r["quantity"], r["line"]) for r in contents["constraints"]]
     quantities += [("stages", q, r["line"]) for r in contents["stages"] for q in r["objectives"]]
@@ -485,7 +485,7 @@ def _check_quantities(contents: Contents, cases: Sequence[str], probabilities: b
         if wrong := check_name(quantity, cases):
             contents.problem(key, wrong, line)
         elif level_of(quantity) == LIFE and not probabilities:
-            text = f"{quantity} needs states with a Share of the time, or a Site"
+            text = f"{quantity} needs load cases with a Share of the time, or a Site"
             contents.problem(key, text, line)
     fixed = {"name", "stage", "line", *DIMENSIONS}
     for quantity in (q for row in contents["published"][:1] for q in row if q not in fixed):

@@ -191,7 +191,7 @@ _CHANNELS = (
     Value("Sign", "sign", number(whole=True), "-1 reverses the channel", 1),
     Value("Factor", "factor", number(), "factor to Unit, or without Unit to SI; -: none", 0.0),
 )
-_STATE = Value("State", "state", TEXT, "state, or a pattern with *")
+_STATE = Value("State", "state", TEXT, "load case, or a pattern with *")
 REFERENCE_TABLES = (
     Table(
         "NRef",
@@ -245,7 +245,7 @@ def read_references(contents: Contents) -> tuple[tuple[Reference, ...], tuple[De
 
     def tolerance(state, line, **values):
         if not any(matches(state, row["state"]) for row in contents["references"]):
-            raise ValueError("no reference time series of this state")
+            raise ValueError("no reference time series of this load case")
         return state, Tolerance(**values)
 
     def reference(state, **values):

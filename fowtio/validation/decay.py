@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import dataclass, replace
+from textwrap import shorten
 
 import numpy as np
 
@@ -140,8 +141,11 @@ def compare_decay(model: Assembly, reference: DecayReference) -> DecayComparison
     channel, unit = MOTION_CHANNELS[dof]
     series = read_record(reference.file, reference, {channel: unit})
     if channel not in series.values:
-        present = ", ".join(series.names_in_file[:12])
-        raise ModelError(f"{series.source} has no channel {channel}; it has {present} ...")
+        present = shorten(", ".join(series.names_in_file), 200)
+        raise ModelError(
+            f"{series.source} has no channel {channel}; it has {present}. Assign one of them in"
+            f' the study:\n1  NChan\nChannel  NameInFile\n{channel}  "NAME"'
+        )
     motion = series.values[channel]
     natural = 2 * np.pi / point.modes.frequency[point.modes.names.index(dof)]
     try:

@@ -310,7 +310,8 @@ def _history_figure(comparison: SpectralValidation, names: Sequence[str]) -> Dra
 
     def panel(k: int, unit: str, factor: float) -> Panel:
         channel = comparison.channels[k]
-        correlation = (channel.correlation, channel.correlation_same_waves)
+        correlation = [channel.correlation] * (comparison.kind != WAVES)
+        correlation.append(channel.correlation_same_waves)
         found = " and ".join(f"{c:.3f}" for c in correlation if np.isfinite(c))
         curves = [
             Curve(x=time, y=values[part, k] * factor, label=text, colour=colour, dash=dash, width=1)
@@ -322,7 +323,8 @@ def _history_figure(comparison: SpectralValidation, names: Sequence[str]) -> Dra
 
     caption = (
         f"Load case {comparison.title}: first {window:.0f} s of the first record after the"
-        " transient, deviations from the mean."
+        " transient, as deviations from the mean. The correlations with the reference cover all"
+        " records, in the order of the legend."
     )
     chart = _panels(comparison, names, panel)
     return _drawing(comparison, "histories", "Time histories", caption, chart)
@@ -414,4 +416,4 @@ def _damping(d: DecayComparison) -> Panel:
 
 def signed_percent(fraction: float, decimals: int = 1) -> str:
     """A fraction in per cent with its sign."""
-    return f"{100 * fraction:+.{decimals}f}".replace("-", "−")
+    return f"{100 * fraction:+z.{decimals}f}".replace("-", "−")

@@ -29,7 +29,8 @@ from fowtio.report.quantities import slug
 from fowtio.report.table import Table, columns
 from fowtio.report.workbook import Numbers
 from fowtio.results.inputs import input_files, repeat_command
-from fowtio.results.tables import conditions_label
+from fowtio.results.report.assembly import model_contents
+from fowtio.results.tables import assumptions, conditions_label
 from fowtio.study.references import CALIBRATION, VALIDATION
 from fowtio.validation import tables
 from fowtio.validation.criteria import FAIL, REPLAY, Check, largest
@@ -55,8 +56,8 @@ MEANING = {
     "interval": "95 % interval of prediction.std_error that the length of the records allows",
 }
 _LEGEND = (
-    "Each error in per cent is followed by its tolerance: ✓ pass, ▲ inconclusive, ✕ fail. An error"
-    " without a sign is excluded by the study."
+    "The table gives errors in per cent, with the tolerances in brackets: ✓ pass, ▲ inconclusive,"
+    " ✕ fail. An error without one of these symbols is excluded by the study."
 )
 _SIGNATURES = Table(
     name="signatures",
@@ -156,6 +157,10 @@ def _sections(study: StudyValidation, cases: Sequence[Case]) -> list[Section]:
         f" WindAveraging {options.wind_averaging}."
     )
     return [
+        Section(
+            "Model",
+            [model_contents(study.assembly), Bullets("Assumptions", assumptions(study.assembly))],
+        ),
         Section("Acceptance criteria", [Bullets("", CRITERIA)], fold=[tables.all_checks(cases)]),
         Section("Limits of this validation", [Bullets("", limits(study))]),
         Section(
@@ -206,7 +211,7 @@ def _cell(check: Check | None) -> str:
     colour = COLOURS.get(check.verdict, "")
     return (
         f"<td class='n' title='{check.verdict}'><span class='{colour}'><b>{SIGNS.get(colour, '')}"
-        f"</b></span> {signed_percent(check.error)} <small>{allowed}</small></td>"
+        f"</b></span> {signed_percent(check.error)} <small>({allowed})</small></td>"
     )
 
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterator, Sequence
+from textwrap import shorten
 
 from fowtio.alerts import ATTENTION, FAILED, PASSED, Verdict, counted
 from fowtio.study.references import CALIBRATION, DEL_ALLOWANCE, VALIDATION
@@ -115,7 +116,8 @@ def limits(study: StudyValidation) -> list[str]:
         found.append(f"Agreement with the calibration cases is no validation: {'; '.join(fitted)}.")
     compared = {c.state for c in study.comparisons}
     if others := [case.name for case in study.assembly.cases if case.name not in compared]:
-        found.append(f"No reference exists for {counted(len(others), 'load case')} of the study.")
+        count, listed = counted(len(others), "load case"), shorten(", ".join(others), 200)
+        found.append(f"No reference exists for {count} of the study: {listed}.")
     titles: dict[str, list[str]] = {}
     for comparison in study.comparisons:
         for text in _limits_of(comparison):

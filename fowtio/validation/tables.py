@@ -111,8 +111,8 @@ def _statistics(comparison: Validation, stage: str, note: str) -> Table:
     cells = dict(_CHANNEL)
     for quantity, label in {c.quantity: c.label for c in checks.values()}.items():
         if quantity in ("mean", "std"):
-            cells[f"{label} model [:.3f]"] = _displayed(f"{stage}.{quantity}")
-            cells[f"{label} reference [:.3f]"] = _displayed(f"{stage}.{quantity}_reference")
+            cells[f"{label} model"] = _displayed(f"{stage}.{quantity}")
+            cells[f"{label} reference"] = _displayed(f"{stage}.{quantity}_reference")
         cells[f"{label} error [%:.1f]"] = partial(error, quantity)
     constant = [c for c in comparison.constant if verdict(c) != "negligible"]
     heading = f"{comparison.reference.use.capitalize()} case {comparison.title}: {stage}"
@@ -198,8 +198,8 @@ def _each_record(comparison: Validation) -> Table | None:
 def _predicted_loads(comparison: Validation) -> Table:
     cells = dict(_CHANNEL)
     for label, name in (("DEL", "equivalent"), ("maximum", "maximum")):
-        cells[f"{label} model [:.3f]"] = _displayed(f"prediction.{name}")
-        cells[f"{label} reference [:.3f]"] = _displayed(f"prediction.{name}_reference")
+        cells[f"{label} model"] = _displayed(f"prediction.{name}")
+        cells[f"{label} reference"] = _displayed(f"prediction.{name}_reference")
     note = (
         f"The maximum of the model is expected in {comparison.prediction_duration:g} s. That of the"
         f" reference is the average over records of {comparison.duration:.0f} s."

@@ -414,7 +414,7 @@ class TestWorkbook:
     def test_headings_stay_in_view(self, book):
         assert book["RAO operating"].freeze_panes == "B2"
         assert book["Statistics"].freeze_panes == "B3"
-        assert book["Statistics"]["A2"].value == "State"
+        assert book["Statistics"]["A2"].value == "Load case"
         assert book["Statistics"]["E3"].number_format == "#,##0.000"
         assert book["RAO storm"]["B2"].number_format == "0.0000E+00"
 

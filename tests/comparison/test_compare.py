@@ -98,7 +98,10 @@ def test_command_writes_report_and_json(cli, folder, tmp_path):
     pitch = found["states"]["storm"]["channels"]["PtfmPitch"]
     assert pitch["new"]["std"] == pytest.approx(1.1 * pitch["old"]["std"])
     assert {p.name for p in (tmp_path / "out").iterdir()} == {"comparison.html", "comparison.xlsx"}
-    assert "no state 'calm'; there are white_noise, storm" in cli(*arguments, "--state", "calm").err
+    assert (
+        "no load case 'calm'; there are white_noise, storm"
+        in cli(*arguments, "--state", "calm").err
+    )
 
 
 def test_other_files_are_refused(cli, folder, oc4_folder):

@@ -2,12 +2,14 @@
 
 import json
 import shutil
+import subprocess
 import sys
 
 import numpy as np
 import pytest
 
 import fowtio
+from fowtio.atomic import program_log
 from fowtio.formats.openfast.edit import map_rows, set_values
 from fowtio.formats.openfast.input import read_input
 from fowtio.resources import case_folder
@@ -27,11 +29,21 @@ def modes(files):
 
 def test_wrong_arguments_are_reported_together(cli, deck, tmp_path):
     options = ("--program", sys.executable, "-o", tmp_path / "out")
-    done = cli("linearise", deck, "--wind-speeds=-1,0,0", "--pitches", "3", *options)
+    done = cli("linearise", deck, "--wind-speeds=-1,0,0", "--blade-pitches", "3", *options)
     assert done.code == 1
     assert all(text in done.err for text in ("zero or positive", "twice", "found 0 and 1"))
     assert not (tmp_path / "out").exists()
     assert "--set UAMode: no such" in cli("linearise", deck, "--set", "UAMode=4", *options).err
+
+
+@pytest.mark.skipif(sys.platform == "win32", reason="Windows has no flock")
+def test_a_run_waits_for_the_program_of_a_killed_one(tmp_path):
+    with program_log(tmp_path, "run.log") as stream:
+        orphan = subprocess.Popen(
+            ["sh", "-c", "sleep 0.3; touch last"], cwd=tmp_path, stdout=stream
+        )
+    with orphan, program_log(tmp_path, "run.log"):
+        assert (tmp_path / "last").exists()
 
 
 def test_tendons_are_not_linearised_by_map(tmp_path):
@@ -53,6 +65,7 @@ def test_input_of_a_deck_with_strip_theory_and_moordyn(deck, tmp_path):
     members = read_input(written.hydrodyn.path).table("NMembers")
     assert written.mooring_path.name == "MAP.dat"
     assert not written.has_drag
+    assert read_input(written.elastodyn.path).integer("NBlGages") == 0
     assert members.column("MHstLMod")[-1] == "2"
     assert members.numbers("MDivSize").min() >= 3
 

@@ -93,7 +93,7 @@ def test_modes_draws_the_diagram(cli, oc4_folder, tmp_path):
     done = cli("modes", oc4_folder / "oc4.fowt", "--wind-speeds", "0,8:14:6", "-o", tmp_path)
     assert done.code == 0
     figure = (tmp_path / "figures/campbell.svg").read_text()
-    assert all(text in figure for text in ("1P", "Tower fore-aft 1", "Damping ratio"))
+    assert all(text in figure for text in ("1P", "3P", "6P", "Tower fore-aft 1", "Damping ratio"))
     assert cli("modes", oc4_folder / "oc4.fowt", "--wind-speeds", "8:4:1").code == 2
 
 

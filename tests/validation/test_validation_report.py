@@ -271,7 +271,7 @@ def test_tables_of_the_study_are_read(study):
     [
         (
             ("operating     PtfmSurge   3.0", "elsewhere     PtfmSurge   3.0"),
-            "line 55: elsewhere: no reference time series of this state",
+            "line 55: elsewhere: no reference time series of this load case",
         ),
         (
             ("operating     PtfmSurge   3.0", "operating     PtfmSurge   -3.0"),

@@ -434,7 +434,7 @@ def _with_outputs(files: LinFiles, load: np.ndarray, height: float) -> tuple[np.
 def _mean_load_notes(
     files: LinFiles, missing: Sequence[str], method: str, reliable: bool
 ) -> list[str | Alert]:
-    text = f"the means of {', '.join(missing)} are no outputs and are derived from {method}"
+    text = f"the outputs lack {', '.join(missing)}, whose means are derived from {method}"
     if reliable or {"TwrBsFxt", "TwrBsMyt"}.isdisjoint(missing):
         return [text] if missing else []
     remedy = "Linearise with the tower-base loads as outputs or with LinInputs 2, or name LinDeck."

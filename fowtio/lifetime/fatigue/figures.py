@@ -185,8 +185,8 @@ def _damage_by_case(study: LifetimeLoads) -> Drawing:
     return Drawing(
         name="damage_by_state",
         group="fatigue",
-        title="Damage by state",
-        caption="Damage of every state at the worst point of the tower base.",
+        title="Damage by load case",
+        caption="Damage of every load case at the worst point of the tower base.",
         figure=figure,
     )
 
@@ -244,7 +244,7 @@ def _ultimate(loads: UltimateLoads) -> Drawing:
     caption = (
         "Ultimate loads by several definitions, over the value that is exceeded once in "
         f"{loads.return_period:g} "
-        "years over all states."
+        "years over all load cases."
     )
     return Drawing(
         name="ultimate", group="ultimate", title="Ultimate loads", caption=caption, figure=figure
@@ -269,7 +269,7 @@ def _rainflow(check: RainflowCheck, method: str) -> Drawing:
     caption = (
         f"Damage-equivalent stress ranges at 1 Hz at the worst point: {method} against rainflow "
         "counting of "
-        f"{check.hours} synthesised hours per state."
+        f"{check.hours} synthesised hours per load case."
     )
     return Drawing(
         name="rainflow",

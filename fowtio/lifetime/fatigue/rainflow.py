@@ -69,7 +69,7 @@ def rainflow_check(
     results = analyse(loads.model, [loads.cases[k] for k in cases], loads.settings)
     for k, item in enumerate(results, start=1):
         spectrum = combined_spectra(item.point.outputs, item.response, COMPONENTS[BASE_MOMENT], row)
-        log.info(f"rainflow of {k} of {len(cases)} states")
+        log.info(f"rainflow of {k} of {len(cases)} load cases")
         histories = gaussian_histories(spectrum, item.omega, 3600.0, STEP, rng, hours)
         slopes = np.array(SLOPES)[:, None]
         counted.append(rainflow_del(list(histories[..., None]), STEP, slopes)[:, 0])

@@ -242,9 +242,9 @@ def design_table(design: DesignLoads) -> Table:
             "Governing load case": governing(lambda row, k: conditions_label(design.cases[row][k])),
         }
         note += (
-            " Extremes are expected values in the duration of a state, of loads times the partial"
-            " safety factor; the blade root in DLC 1.1 has the value exceeded once in the return"
-            " period."
+            " Extremes are expected values in the duration of a load case, of loads times the"
+            " partial safety factor; the blade root in DLC 1.1 has the value exceeded once in the"
+            " return period."
         )
     return table_of("design", "Design loads", range(len(design.channels)), cells, note)
 
@@ -259,7 +259,7 @@ def extremes_table(design: DesignLoads) -> Table:
         "Channel": lambda k: design.channels[k],
         "Unit": lambda k: display_unit(design.units[k])[0],
         **{
-            f"{f'DLC {name}' if name else 'Other states'} [{ROW}]": cell(row)
+            f"{f'DLC {name}' if name else 'Other load cases'} [{ROW}]": cell(row)
             for row, name in enumerate(design.design_cases)
         },
     }
@@ -285,17 +285,17 @@ def ultimate_table(loads: UltimateLoads) -> Table:
         f"|μ| + σ [{ROW}]": load(loads.objective),
         f"Expected largest [{ROW}]": load(loads.expected),
         f"90 % fractile [{ROW}]": load(loads.fractile),
-        "Governing state": lambda k: conditions_label(loads.governing[k]),
-        f"Once in {years}, all states [{ROW}]": load(loads.long_term),
+        "Governing load case": lambda k: conditions_label(loads.governing[k]),
+        f"Once in {years}, all load cases [{ROW}]": load(loads.long_term),
         f"Contour of {years} [{ROW}]": load(loads.contour),
         f"Contour, 90 % [{ROW}]": load(loads.contour_fractile),
         "State of the contour": lambda k: conditions_label(loads.contour_case[k]),
     }
     note = (
-        "Largest in a state's duration, with the sign of the mean; without safety factors (IEC"
-        " 61400-3: 1.35 on normal design situations). The value of all states extrapolates Gaussian"
-        " responses: too high where the controller limits the thrust that causes them. For a"
-        " resultant it takes the mean and the largest σ in the same direction, which is"
+        "Largest in a load case's duration, with the sign of the mean; without safety factors (IEC"
+        " 61400-3: 1.35 on normal design situations). The value of all load cases extrapolates"
+        " Gaussian responses: too high where the controller limits the thrust that causes them. For"
+        " a resultant it takes the mean and the largest σ in the same direction, which is"
         " conservative."
     )
     title = "Ultimate loads by several definitions"
@@ -313,7 +313,7 @@ def rainflow_table(check: RainflowCheck) -> Table:
         for slope in check.slopes
     )
     note = (
-        "Equivalent ranges at 1 Hz at the worst point, of the states that do most damage; "
+        "Equivalent ranges at 1 Hz at the worst point, of the load cases that do most damage; "
         f"{check.hours} synthesised hours each."
     )
     return Table(

@@ -46,8 +46,7 @@ def modes_document(assembly: Assembly) -> Document:
     points = [{"wind_speed": p.wind_speed, "modes": mode_data(p)} for p in assembly.points]
     note = (
         "periods use the added mass at the frequency of each mode; period_infinite_added_mass_s "
-        "uses "
-        "the infinite-frequency added mass, as a linearisation without radiation memory does"
+        "uses the infinite-frequency added mass, as a linearisation without radiation memory does"
     )
     data = {
         "units": {"wind_speed": "m/s"},
@@ -62,7 +61,13 @@ def modes_document(assembly: Assembly) -> Document:
         _model_document(assembly, "", summary, data | {"campbell": diagram}),
         name="modes",
         title=origin(assembly.model)["title"],
-        cover=Cover(kind="Natural modes", origin=path.name if path else "Python model"),
+        cover=Cover(
+            kind="Natural modes",
+            origin=path.name if path else "Python model",
+            lead="These are the modes of the coupled floating turbine about its mean position. The"
+            " damping excludes viscous drag, which depends on the sea state.",
+            inputs=input_files(assembly.model),
+        ),
         sections=[campbell_section(diagram), Section("Natural periods", summary)],
         sheets=[("Campbell", diagram.tables()), ("Natural periods", summary)],
         drawings=lambda: [campbell_drawing(diagram)],
@@ -91,14 +96,15 @@ def check_document(assembly: Assembly, inputs: bool = False) -> Document:
         "states": [s.name for s in assembly.cases],
         "operating_points": [_contributions(p) for p in assembly.points],
     }
-    summary: list[Block] = [_contents(assembly), tables.conditions(assembly)]
+    summary: list[Block] = [model_contents(assembly), tables.conditions(assembly)]
     entries = applied_account(assembly.model, assembly.cases)
     distinct = {(entry.state, entry.module, entry.name) for entry in entries}
     data["input_counts"] = counts = dict(
         Counter(state for state, _, _ in sorted(distinct, reverse=True))
     )
     if counts:
-        summary.append(f"Inputs: {', '.join(f'{n} {state}' for state, n in counts.items())}.")
+        listed = ", ".join(f"{n} {state}" for state, n in counts.items())
+        summary.append(f"Inputs: {listed}." + " The option --inputs lists them." * (not inputs))
     if inputs:
         data["inputs"] = [entry._asdict() for entry in entries]
         summary += _input_lists(entries)
@@ -147,9 +153,10 @@ def study_path(assembly: Assembly) -> Path | None:
     return assembly.model.source.study.path if assembly.model.source else None
 
 
-def _contents(assembly: Assembly) -> Rows:
+def model_contents(assembly: Assembly) -> Rows:
+    """Return the water, hydrodynamics, mooring and degrees of freedom of a study."""
     model, hydro, system = assembly.model, assembly.model.hydro, assembly.points[0].system
-    assert model.source is not None  # `check` reads a study
+    assert model.source is not None
     deck = model.source.deck
     water = (
         f"depth {model.depth:g} m, density {model.density:g} kg/m³, gravity {model.gravity:g} m/s²"
@@ -162,14 +169,14 @@ def _contents(assembly: Assembly) -> Rows:
     if np.any(system.quadratic_damping):
         drag += " and the quadratic damping matrix (AddBQuad)"
     rows = [
-        ("deck", f"{deck.path}, {len(deck.files)} files" if deck else "none"),
+        ("deck", f"{deck.path.name}, {len(deck.files)} files" if deck else "none"),
         ("water", water),
         ("hydrodynamics", f"{omega}, {np.asarray(hydro.heading).size} headings"),
         ("second-order waves", "; ".join(second_order_sources(model)) or "none"),
         ("drag elements", drag),
         ("moorings", lines),
         ("degrees of freedom", ", ".join(system.dofs)),
-        ("states", ", ".join(s.name for s in assembly.cases)),
+        ("load cases", ", ".join(s.name for s in assembly.cases)),
     ]
     if consistency := consistency_text(hydro):
         rows.insert(3, ("radiation", consistency))
@@ -185,7 +192,7 @@ def _members(members: Any) -> str:
     return (
         f"{len(names)} (PropPot False: {', '.join(shown)}); volume {members.volume:.1f} m³, "
         f"C33 {members.stiffness[2, 2] / 1e3:.1f} kN/m, A11 {mass[0]:.0f} t, A22 {mass[1]:.0f} t, "
-        f"A33 {mass[2]:.0f} t, included in the hydrostatics and added mass below"
+        f"A33 {mass[2]:.0f} t, included in the hydrostatics and added mass"
     )
 
 

@@ -215,9 +215,12 @@ def _plots(xs: dict[Campbell, np.ndarray], styles: dict[str, int], x: Axis) -> l
     """Return the plots of frequency and damping of some modes, given with their style numbers."""
     frequency = list(_curves(xs, styles, "frequency_hz", 1))
     damping = list(_curves(xs, styles, "damping_ratio", 100))
-    y = chart.linear_axis([v for c in frequency for v in c.y], label="Frequency [Hz]")
     first, texts = next(iter(xs)), []
     at, hertz = _rotor_frequency(first, xs[first], x)
+    shown = np.array([v for c in frequency for v in c.y])
+    if not (shown < _PLATFORM_BAND).any():  # a harmonic above the highest mode matters too
+        shown = np.append(shown, 2 * first.blades * hertz)
+    y = chart.linear_axis(shown, label="Frequency [Hz]")
     for order in (1, first.blades, 2 * first.blades):
         if (visible := np.flatnonzero(order * hertz < 0.97 * y.high)).size:
             frequency.insert(0, Curve(x=at, y=order * hertz, colour=chart.PALE, width=3.0))

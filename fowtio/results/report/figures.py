@@ -107,7 +107,7 @@ def _linear(where: str, transfers: Sequence[Curves], channels: Sequence[str]) ->
         group="rao",
         title=f"Response amplitude operators{_at(where)}",
         caption="Per metre of wave amplitude over the period of the waves, with the drag "
-        "linearised for each state.",
+        "linearised for each load case.",
         figure=Chart(panels=panels),
     )
 

@@ -51,7 +51,7 @@ def _first_sheets(
         "Rotor": tables.rotor_operation(loads),
         "Mooring tensions": tables.mooring_tensions(assembly, loads),
         "Mooring lines": tables.mooring_lines(assembly),
-        "Statistics": joined("statistics", "Statistics", "State", by_case),
+        "Statistics": joined("statistics", "Statistics", "Load case", by_case),
         "Standard errors": tables.standard_errors(loads),
     }
     return [(name, [table]) for name, table in sheets.items() if table is not None]
@@ -122,7 +122,7 @@ def _notes(
         ("Deck", f"{names['deck']}: {names['deck_title']}".removesuffix(": ")),
         ("Software", f"fowtio {__version__}"),
         ("Command", repeat_command(assembly)),
-        *((f"State {item.case.name}", conditions_label(item.case)) for item in loads),
+        *((f"Load case {item.case.name}", conditions_label(item.case)) for item in loads),
         *((alert.severity.capitalize(), str(alert)) for alert in alerts),
         *(("Assumption", text) for text in tables.assumptions(assembly)),
         *(("Convention", f"{text.rstrip('.')}.") for text in CONVENTIONS.split(". ")),

@@ -90,7 +90,7 @@ def _cases(sources: Sequence[Source], wanted: str | None) -> list[CaseComparison
             names = [side.state for side in source.sides]
             if wanted not in names:
                 raise ModelError(
-                    f"{source.path}: no state {wanted!r}; there are {', '.join(names)}"
+                    f"{source.path}: no load case {wanted!r}; there are {', '.join(names)}"
                 )
         shared = [wanted]
     elif len(named) < len(sources) or not shared:

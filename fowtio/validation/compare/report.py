@@ -43,7 +43,7 @@ def source_table(comparison: Comparison) -> Table:
         for case in comparison.states
         for source, side in zip(comparison.sources, case.sides, strict=True)
     ]
-    names = ("Source", "Kind", "State")
+    names = ("Source", "Kind", "Load case")
     quantities = (("Wind", "m/s"), ("Hs", "m"), ("Te", "s"))
     return Table(
         name="sources",

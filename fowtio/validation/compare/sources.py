@@ -146,7 +146,7 @@ def read_source(
         with prefixed(label):
             results = run_study(path)
         if not results.loads:
-            raise ModelError(f"{path}: no state can be solved; fowtio check {path} says why")
+            raise ModelError(f"{path}: no load case can be solved; fowtio check {path} says why")
         return _of_results(results.to_xarray(), label, path, "analysed now")
     log.info(f"reading {path}")
     file = path / "results.nc" if (path / "results.nc").is_file() else path

@@ -372,7 +372,7 @@ def _sea_state(run: Run, given: DeckSea) -> dict[str, str]:
     sea = run.case.sea
     if run.case.more_seas or sea.kind not in _SPECTRA:
         what = "several seas at a time" if run.case.more_seas else f"a {sea.kind} spectrum"
-        raise ModelError(f"state {run.case.name!r}: OpenFAST has no waves of {what}")
+        raise ModelError(f"load case {run.case.name!r}: OpenFAST has no waves of {what}")
     values = {"WaveMod": _SPECTRA[sea.kind]}
     values |= {"WaveDir": f"{np.degrees(sea.heading):g}", "WaveDirMod": "0", "ConstWaveMod": "0"}
     if sea.kind != "still":

@@ -18,7 +18,7 @@ from fowtio.analysis.assembly import Assembly, OperatingPoint, as_assembly
 from fowtio.analysis.build import build
 from fowtio.analysis.model import Source
 from fowtio.analysis.wind import shear_exponent, turbulence_intensity
-from fowtio.atomic import inside, move_file, remove_file, work_folder, write_file
+from fowtio.atomic import inside, move_file, program_log, work_folder, write_file
 from fowtio.deck.deck import Deck, read_deck
 from fowtio.errors import ModelError
 from fowtio.formats.openfast.discon import external_controllers
@@ -335,9 +335,8 @@ def _run(run: Run, folder: Path, program: Path) -> str | None:
 def run_program(tool: Path, file: str, folder: Path, remedy: str = "") -> str | None:
     """Run OpenFAST or TurbSim in a folder, which receives its log; return what went wrong."""
     output = folder / f"{tool.stem}.log"
-    remove_file(folder, output.name)
     try:
-        with output.open("xb") as stream:
+        with program_log(folder, output.name) as stream:
             subprocess.run(
                 [tool, file], cwd=folder, stdout=stream, stderr=subprocess.STDOUT, check=False
             )
@@ -449,6 +448,6 @@ def held_pitch(study: Study, deck: Deck, case: LoadCase, point: OperatingPoint) 
         if abs(entry.wind_speed - case.wind_speed) < SAME_SPEED:
             return read_deck(entry.deck or deck.path).elastodyn.blade_pitch
     raise ModelError(
-        f"state {case.name!r}: neither the deck nor a linearisation at {case.wind_speed:g} m/s"
+        f"load case {case.name!r}: neither the deck nor a linearisation at {case.wind_speed:g} m/s"
         " says how the rotor turns; name the controller in ServoDyn's file"
     )
