@@ -114,7 +114,8 @@ def _line_properties(model: Model) -> Iterator[Finding]:
         if np.any(bad):
             k = np.flatnonzero(bad)
             lines = ", ".join(str(mooring.line_names[i]) for i in k)
-            yield f"Line {lines} has {text} {values[k[0]]:.4g} {unit}".rstrip() + "."
+            subject = f"Line {lines} has" if len(k) == 1 else f"Lines {lines} have"
+            yield f"{subject} {text} {values[k[0]]:.4g} {unit}".rstrip() + "."
 
 
 @check("point", "mooring_lines", WARNING, "Check length and mass of the lines, and the anchors.")
@@ -137,7 +138,8 @@ def _lines(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     ):
         if np.any(bad):
             names = ", ".join(str(mooring.line_names[k]) for k in np.flatnonzero(bad))
-            yield f"Line {names} is {text} ({where})."
+            subject = f"Line {names} is" if np.sum(bad) == 1 else f"Lines {names} are"
+            yield f"{subject} {text} ({where})."
 
 
 @check("input", "no_moorings", WARNING, "Name the mooring file in the deck (CompMooring).")

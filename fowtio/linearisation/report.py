@@ -31,7 +31,7 @@ _MBC_LEAD = (
 def linearise_document(made: Linearisations, source: Path) -> Document:
     """Return the operating points and the changes to the deck; it fails with any trim."""
     table, folder = _trim_table(made.points), made.points[0].deck.parents[1]
-    shared = list(changes_by_file(made.changes["all runs"]))
+    shared = [row for row in changes_by_file(made.changes["all runs"]) if row[0] == "changed"]
     steps = [f"Campbell diagram: fowtio mbc {folder}"]
     steps += [f"Study with these files: fowtio run {made.study}"] if made.study else []
     document = Document(

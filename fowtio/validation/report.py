@@ -112,8 +112,11 @@ def _summary(study: StudyValidation, cases: Sequence[Case]) -> Iterator[Block]:
     for comparison in _validation_first(study):
         yield from comparison.tables
         yield tables.unmodelled(comparison)
-        if names := ", ".join(comparison.unmatched):
-            yield f"Channels of the files that are not compared: {shorten(names, 300)}."
+    if names := ", ".join(dict.fromkeys(n for c in study.comparisons for n in c.unmatched)):
+        yield (
+            f"Channels of the files that are not compared: {shorten(names, 300)}. Table NChan can"
+            " assign them, if the model has that output or degree of freedom."
+        )
     yield tables.decay_table(study.decays)
     yield from study.choice_tables
     yield tables.findings(cases)

@@ -135,6 +135,8 @@ def _limits_of(comparison: Validation) -> Iterator[str]:
     yield from (f"{f.subject}: {f.text}" for f in comparison.findings if f.severity == LIMIT)
     if comparison.missing:
         yield f"the reference lacks {', '.join(comparison.missing)}"
+    if names := shorten(", ".join(comparison.unmatched), 200):
+        yield f"no channel of the model is compared with {names}"
     excluded: dict[str, dict[str, None]] = {}
     for check in comparison.checks:
         if check.tolerance is None and not check.negligible:

@@ -247,13 +247,14 @@ def unmodelled(comparison: Validation) -> Table | None:
         "σ error after [%:.1f]": _percent("std_error_after"),
         "Spectrum error before [%:.1f]": _percent("error_before"),
         "Spectrum error after [%:.1f]": _percent("error_after"),
-        "AddBLin, SI [:.3e]": lambda t: t.damping,
-        "AddCLin, SI [:.3e]": lambda t: t.stiffness,
+        "Δ AddBLin, SI [:.3e]": lambda t: t.damping,
+        "Δ AddCLin, SI [:.3e]": lambda t: t.stiffness,
     }
     note = (
         "The errors after are those of a new prediction with these diagonal terms added about the"
         " origin. The terms are fitted to this reference and may compensate for missing excitation."
-        " If you apply them, mark the reference as a calibration case."
+        " To apply them, add them to the present matrices and mark the reference as a calibration"
+        " case. The command fowtio calibrate fits damping with confidence intervals."
     )
     heading = f"Load case {comparison.title}: damping and stiffness that reduce the error"
     return table_of("unmodelled", heading, comparison.unmodelled, cells, note)
