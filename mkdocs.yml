@@ -1,5 +1,5 @@
 site_name: fowtio
-site_description: Frequency-domain model of a floating wind turbine, read from its OpenFAST deck
+site_description: Frequency-domain model of a floating wind turbine, from its OpenFAST deck or from single files
 docs_dir: docs
 site_dir: build/site
 use_directory_urls: false  # pages open as files; searching them needs `mkdocs serve`
@@ -82,7 +82,7 @@ nav:
       - Alerts: alerts.md
       - Reference studies: reference_studies.md
       - Python: python.md
-      - extending.md
+      - Your own forces and bodies: extending.md
   - Explanation:
       - Conventions: conventions.md
       - Deck geometry and condition: deck_geometry.md

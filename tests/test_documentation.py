@@ -64,6 +64,11 @@ def test_readme_runs_in_order(cli, oc4_folder, tmp_path, monkeypatch):
             assert result.code == 0, result.err
 
 
+def test_the_index_links_to_every_page():
+    linked = re.findall(r"\((\w+)\.md", PAGES["index"].read_text(encoding="utf-8"))
+    assert set(PAGES) - set(linked) == {"README", "index"}
+
+
 def test_no_text_installs_fowtio_by_name():
     """fowtio is not on PyPI, so that command would install someone else's package."""
     by_name = re.compile(r"""fowtio\[|(pip[3x]?|conda|uv) (install|add)( +-\S+)*[ "'\\]+fowtio\b""")
