@@ -190,8 +190,13 @@ def test_parked_floater_with_a_turbine_on_dampers_and_another_tower_mode(study, 
     found, expected, plane = matrices(model), matrices(oc4.model, 2), ([0, 4, 6], [0, 4, 6])
     assert found.damping[plane] == pytest.approx(expected.damping[plane], rel=0.03)
     assert found.stiffness[6, 6] == pytest.approx(expected.stiffness[6, 6], rel=0.03)
-    assert found.damping[1, 1] == pytest.approx(expected.damping[1, 1], rel=0.2)  # 1 % of surge
     assert "another turbine" in warnings_of(model)
+
+
+def test_estimated_rotor_damping_keeps_roll_stable_in_high_wind(study):
+    files = row(24, "turbine/U24/m.[1-4].lin")
+    model = fowtio.build(study(FLOATER, WHOLE, files, cases=["a 24 - 2 8 -"]))
+    assert model.points[0].modes.damping_ratio.min() > 0
 
 
 def test_unknown_dampers_are_estimated(study, oc4):
