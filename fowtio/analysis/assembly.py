@@ -72,11 +72,7 @@ class Assembly:
 
     def named_case(self, name: str) -> LoadCase:
         """Return a load case by its name; raise ModelError with the known names."""
-        for case in self.cases:
-            if case.name == name:
-                return case
-        names = ", ".join(case.name for case in self.cases)
-        raise ModelError(f"no load case is named {name!r}; there are {names}")
+        return named_case(self.cases, name)
 
     def point_of(self, case: LoadCase) -> OperatingPoint:
         """Return the operating point of any load case."""
@@ -89,6 +85,15 @@ class Assembly:
                 return point
         speeds = [point.wind_speed for point in self.points]
         raise ModelError(f"no operating point at {wind_speed:g} m/s; there are {speeds}")
+
+
+def named_case(cases: Sequence[LoadCase], name: str) -> LoadCase:
+    """Return the first load case of a name; raise ModelError with the known names."""
+    for case in cases:
+        if case.name == name:
+            return case
+    names = ", ".join(case.name for case in cases)
+    raise ModelError(f"no load case is named {name!r}; there are {names}")
 
 
 def assemble_study(

@@ -45,7 +45,8 @@ from fowtio.study.case import load
 from model.describe import brief_repr
 from model.environment.sea import SeaState
 from model.environment.wind import WindState
-from model.reduce.state_space import mechanical_dofs, modal_form
+from model.reduce.equations import mechanical_dofs
+from model.reduce.state_space import modal_form
 from model.reduce.wind_filter import averaging_filter, rotor_gain
 
 VERSIONS = ("2.0", "3.0")

@@ -18,21 +18,18 @@ from fowtio.errors import ModelError
 from fowtio.fmu.description import GROUPS, SEAS
 from fowtio.fmu.omissions import exportable_model, jonswap_sea
 from fowtio.fmu.tables import DragTable
+from fowtio.linear.waves import check_headings, with_headings
 from fowtio.progress import log
 from fowtio.study.load_cases import SAME_SPEED, LoadCase
-from model.dynamics.dofs import platform_matrix
+from model.conventions import PLATFORM_DOFS
+from model.dynamics.dofs import platform_matrix, reindex
 from model.dynamics.excitation import Excitation
 from model.environment.sea import wave_spectrum
 from model.hydro.coefficients import HydroCoefficients, headings_cover
 from model.hydro.qtf import QTF
 from model.loads.channels import MOTION_CHANNELS
-from model.reduce.excitation import (
-    ExcitationFit,
-    WaveForce,
-    fit_live_force,
-    fit_wave_force,
-    wave_force,
-)
+from model.reduce.equations import mechanical_dofs, tangent_equations
+from model.reduce.excitation import ExcitationFit, WaveForce, fit_live_force, wave_force
 from model.reduce.ports import (
     ConnectionPoint,
     Ports,
@@ -41,20 +38,14 @@ from model.reduce.ports import (
     floater_ports,
     linear_range,
 )
-from model.reduce.radiation import RadiationFit, fit_radiation
-from model.reduce.sensitivity import ResponseSensitivity, response_sensitivity
-from model.reduce.state_space import (
-    StateSpace,
-    floater_state_space,
-    mechanical_dofs,
-    reduce_balanced,
-)
+from model.reduce.radiation import RadiationFit
+from model.reduce.reduction import WAVE_STEP, Reduction, reduce_equations
+from model.reduce.sensitivity import fitting_frequencies
+from model.reduce.state_space import StateSpace, floater_state_space, reduce_balanced
 from model.reduce.tension_table import TensionTable, tension_table
 from model.rotor.response import ROTOR_SIGNALS
 from model.system.response import Response
 
-BAND = (2 * np.pi * 0.005, 2 * np.pi * 0.5)  # rad/s in which the responses weight the fits
-FINE_STEP = 0.003  # rad/s between the frequencies at which the wave force is fitted
 HEIGHTS = (0.0, 0.5, 1.0, 2.0, 4.0, 8.0)  # of the load case's waves, for which drag is solved
 MAX_HEIGHT = 20.0  # m
 _SIGNALS = [MOTION_CHANNELS[name][0] for name in ROTOR_SIGNALS]
@@ -171,7 +162,7 @@ def linearise(
     _check_request(case, inputs, order, alone=moorings and not points)
     own = [_connection(name, position) for name, position in (points or {}).items()]
     headings = tuple(headings) or (case.sea.heading,)
-    _check_headings(assembly.model.hydro, headings)
+    check_headings(assembly.model.hydro, headings)
     require_plausible(assembly_alerts(assembly), case.name)
     (complete,) = solve_cases(assembly, [case])
     model = exportable_model(complete)
@@ -183,7 +174,7 @@ def linearise(
     waves = wave_force(point.system.hydro, response, low_frequency=low_frequency)
     columns = (column, *range(len(waves.heading) - len(headings) + 1, len(waves.heading)))
     fits = _fits(model, case, point, response, waves, columns, inputs)
-    space = floater_state_space(point.system, point.mean, response.drag_damping, *fits)
+    space = floater_state_space(fits)
     every = _operating_points(results, assembly.cases)
     ports = _ports(model, every, point, space, inputs, own, moorings)
     space, bound = _reduced(space, order)
@@ -196,8 +187,8 @@ def linearise(
         columns=columns,
         waves=waves,
         data=model.hydro.omega,
-        radiation=fits[0],
-        excitation=fits[1],
+        radiation=fits.radiation,
+        excitation=dict(fits.excitation),
         space=space,
         points=every,
         ports=ports,
@@ -223,17 +214,6 @@ def _check_request(
         )
 
 
-def _check_headings(hydro: HydroCoefficients, headings: Sequence[float]) -> None:
-    """Raise ModelError for headings of the elevation without wave forces."""
-    for heading in headings:
-        if hydro.heading is not None and not headings_cover(hydro, heading):
-            first, last = np.degrees(hydro.heading[[0, -1]])
-            raise ModelError(
-                f"there are no wave forces for the heading {np.degrees(heading):g} deg; the "
-                f"hydrodynamic data have {first:g} to {last:g} deg"
-            )
-
-
 def _fits(
     model: Model,
     case: LoadCase,
@@ -242,41 +222,25 @@ def _fits(
     waves: WaveForce,
     columns: Sequence[int],
     inputs: Sequence[str],
-) -> tuple[RadiationFit, dict[str, ExcitationFit]]:
-    """State spaces of radiation, and of the force of each elevation from outside (columns)."""
-    log.info("fitting radiation")
+) -> Reduction:
+    """Reduce the equations, with an input for each elevation from outside (columns)."""
+    log.info("fitting radiation and excitation")
     channels = point.outputs.select([n for n in point.outputs.names if n not in _SIGNALS])
-
-    def sensitivity(column: int, **step: float) -> ResponseSensitivity:
-        return response_sensitivity(
-            point.system,
-            point.mean,
-            channels,
-            response.drag_damping,
-            lambda omega: waves.at(omega, column),
-            BAND,
-            data=model.hydro.omega,
-            natural=point.modes.frequency,
-            **step,
-        )
-
-    radiation = fit_radiation(point.system.hydro, sensitivity(columns[0]), data=model.hydro.omega)
-    if "elevation" not in inputs:
-        return radiation, {}
-    log.info("fitting excitation")
-    fine = {column: sensitivity(column, step=FINE_STEP) for column in columns}
-    targets = {c: s.force_targets(radiation(s.omega)) for c, s in fine.items()}
-    found = [fit_wave_force(waves, c, targets[c]) for c in columns]
-    shift = max(fit.shift for fit in found)  # one for all elevations
-    found = [
-        fit if fit.shift == shift else fit_wave_force(waves, c, targets[c], min_shift=shift)
-        for fit, c in zip(found, columns, strict=True)
-    ]
-    first = fine[columns[0]]
-    spectrum = wave_spectrum(jonswap_sea(case.sea), first.omega)
-    live = fit_live_force(waves, columns[0], first.omega, spectrum, first.compliance)
-    more = {f"elevation_{k}": fit for k, fit in enumerate(found[1:], start=2)}
-    return radiation, {"elevation": found[0], "live_elevation": live, **more}
+    equations = tangent_equations(point.system, point.mean, channels, response.drag_damping)
+    named = {"elevation" + f"_{k + 1}" * bool(k): column for k, column in enumerate(columns)}
+    data, natural = model.hydro.omega, point.modes.frequency
+    found = reduce_equations(
+        equations, waves, named, data=data, natural=natural, elevations="elevation" in inputs
+    )
+    if not found.excitation:
+        return found
+    omega = fitting_frequencies(equations, data, natural, WAVE_STEP)
+    motion = equations.responses(omega)[0][..., : len(equations.dofs)]
+    compliance = reindex(motion, equations.dofs, PLATFORM_DOFS, 1, 2)
+    spectrum = wave_spectrum(jonswap_sea(case.sea), omega)
+    live = fit_live_force(waves, columns[0], omega, spectrum, compliance)
+    first = {"elevation": found.excitation["elevation"], "live_elevation": live}
+    return replace(found, excitation={**first, **found.excitation})
 
 
 def _reduced(space: StateSpace, order: int | None) -> tuple[StateSpace, float]:
@@ -370,11 +334,7 @@ def _respond(
     """
     case, point, drive = result.case, result.point, result.response.excitation
     added = np.concatenate([headings[:1], _sea_headings(point.system.hydro), headings[1:]])
-    wide = replace(
-        drive,
-        heading=np.concatenate([drive.heading, added]),
-        wave_spectrum=np.pad(drive.wave_spectrum, ((0, len(added)), (0, 0))),
-    )
+    wide = with_headings(drive, added)
 
     def solve_in(spectra: Excitation) -> Response:
         response = point_response(result.model, point, spectra, result.settings, result.rotor)

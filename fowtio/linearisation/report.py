@@ -7,10 +7,9 @@ from pathlib import Path
 from typing import Any
 
 import numpy as np
-from scipy.io import savemat
 
 from fowtio.alerts import notes_of
-from fowtio.atomic import atomic_file
+from fowtio.formats.matlab import write_mat
 from fowtio.linearisation.linearise import Linearisations, LinearisedPoint
 from fowtio.linearisation.mbc import AveragedPoint, MbcResult
 from fowtio.linearisation.trim import RPM
@@ -91,7 +90,7 @@ def mbc_document(result: MbcResult, axis: str | None, max_frequency: float) -> D
         ],
         sheets=[("Campbell", [table, *diagram.tables()]), *sheets],
         drawings=lambda: [drawing],
-        attachments={"mbc.mat": lambda path: _write_mat(points, path)},
+        attachments={"mbc.mat": lambda path: write_mat(path, {"points": [*map(_arrays, points)]})},
         data={
             "campbell": diagram,
             "operating_points": [_arrays(p) | _point_data(p) for p in points],
@@ -160,16 +159,6 @@ def _point_data(point: AveragedPoint) -> dict[str, Any]:
         "periodicity": dict(zip(("before", "after"), point.periodicity, strict=True)),
         "modes": _modes(point),
     }
-
-
-def _write_mat(points: Sequence[AveragedPoint], path: Path) -> None:
-    """Write the cell array `points` of structures; names become cell arrays of strings."""
-    cells = [
-        {k: np.array(v, dtype=object) if isinstance(v, tuple) else v for k, v in arrays.items()}
-        for arrays in map(_arrays, points)
-    ]
-    with atomic_file(path) as temporary:
-        savemat(temporary, {"points": cells}, appendmat=False, oned_as="column")
 
 
 def _matrix_tables(point: AveragedPoint) -> list[Table]:

@@ -25,6 +25,7 @@ from model.conventions import freeze, rotation, skew
 from model.environment.rotor_wind import rotor_sensitivity
 from model.structure.tower import TowerModes, tower_modes
 from model.structure.turbine import (
+    ControlInputs,
     TurbineMatrices,
     TurbineStructure,
     structural_matrices,
@@ -588,8 +589,10 @@ def _at_operating_point(
     damping = hub.T @ (by_wind @ frame.translation - by_rate @ frame.rotation)
     damping += gyroscopic_matrix(frame, spinning_inertia(structure) * rotor.rotor_speed)
     leaning = -rotor.wind_speed * hub.T @ by_wind @ skew([1.0, 0.0, 0.0]) @ frame.rotation
+    by_pitch = rotor.thrust_pitch * frame.thrust_row + rotor.torque_pitch * frame.torque_row
     return replace(
         still,
+        controls=ControlInputs.of_pitch(rotor.pitch, by_pitch) if collective else None,
         damping=still.damping + damping,
         stiffness=still.stiffness
         + follower_stiffness(tower_modes(structure.tower, modes), frame, rotor)

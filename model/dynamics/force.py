@@ -91,7 +91,7 @@ class LinearTerms:
         return LinearTerms(
             **{
                 key: reindex(
-                    value, source, target, *(k for k, a in enumerate(_AXES[key]) if a == "d")
+                    value, source, target, *(~k for k, a in enumerate(_AXES[key][::-1]) if a == "d")
                 )
                 for key, value in self._given().items()
             }

@@ -20,7 +20,7 @@ from model.linearisation.mbc import azimuth_average, quasi_static
 from model.linearisation.state_space import Linearisation
 from model.structure.flexible import ROTATION_STEP
 from model.structure.tower import TOWER_MODES
-from model.structure.turbine import TurbineMatrices
+from model.structure.turbine import ControlInputs, TurbineMatrices
 
 PLATFORM_LOADS = tuple(
     f"ED Platform {axis} {kind}, node 1" for kind in ("force", "moment") for axis in "XYZ"
@@ -55,6 +55,8 @@ class SecondOrder:
         [rad/s]
     pitch_force : (q,) array or None
         Per rad of collective blade pitch, None when the record has no such input.
+    pitch : float
+        Operating point of that input [rad], NaN if it is unknown.
     """
 
     dofs: tuple[str, ...]
@@ -65,6 +67,7 @@ class SecondOrder:
     point: NDArray
     rotor_speed: float
     pitch_force: NDArray | None = None
+    pitch: float = math.nan
 
     def __post_init__(self) -> None:
         q = len(self.dofs)
@@ -254,6 +257,7 @@ def second_order(
         columns = [c for name in names if (c := _column(record, name)) is not None]
         return mass @ record.B[rates, columns[0]] if columns else None
 
+    inputs = zip(record.input_names, record.input_point, strict=False)
     return SecondOrder(
         dofs=dofs,
         mass=mass,
@@ -261,6 +265,7 @@ def second_order(
         stiffness=-mass @ record.A[np.ix_(rates, indices)],
         wind_force=force_of(WIND_INPUTS),
         pitch_force=force_of(_PITCH_INPUTS),
+        pitch=next((float(v) for name, v in inputs if name.startswith(_PITCH_INPUTS)), math.nan),
         point=record.state_point[indices],
         rotor_speed=record.rotor_speed,
     )
@@ -314,7 +319,9 @@ def turbine_of_linearisation(
         wind_force = (
             damping[:, linearised.dofs.index("surge")] if "surge" in linearised.dofs else zero[0]
         )
+    by_pitch = linearised.pitch_force
     return TurbineMatrices(
+        controls=None if by_pitch is None else ControlInputs.of_pitch(linearised.pitch, by_pitch),
         dofs=linearised.dofs,
         mass=linearised.mass - sum((p.mass for p in parts), zero),
         damping=damping,

@@ -392,7 +392,7 @@ def channel_transfer(outputs: LinearOutputs, response: Response) -> np.ndarray:
     m = len(response.excitation.heading)
     out[..., m:, :] += outputs.wind[:, : motion.shape[-2] - m, None]
     if np.any(np.isfinite(outputs.wave_point)):
-        out[..., :m, :] += _elevation(outputs, response.excitation)
+        out[..., :m, :] += channel_elevation(outputs, response.excitation)
     return out
 
 
@@ -425,7 +425,7 @@ def incoherent_tensions(outputs: LinearOutputs, response: Response) -> np.ndarra
     return np.einsum("...ci,...ci->...c", rows @ response.incoherent, rows.conj()).real
 
 
-def _elevation(outputs: LinearOutputs, spectra: Excitation) -> np.ndarray:
+def channel_elevation(outputs: LinearOutputs, spectra: Excitation) -> np.ndarray:
     """Return the wave elevation (..., c, m, n) in the channels per metre at the origin."""
     point = outputs.wave_point
     x, y = np.moveaxis(np.nan_to_num(point), -1, 0)[..., None]

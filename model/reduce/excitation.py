@@ -13,7 +13,8 @@ Ocean Research 17 (1995).
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
+from itertools import compress
 
 import numpy as np
 from numpy.typing import ArrayLike, NDArray
@@ -22,9 +23,12 @@ from scipy.linalg import cho_factor, cho_solve
 
 from model.conventions import PLATFORM_DOFS, freeze
 from model.dynamics.dofs import reindex
+from model.dynamics.excitation import calm
 from model.frequencies import integration_weights
 from model.hydro.coefficients import HydroCoefficients, excitation_at
 from model.interpolation import interpolate
+from model.loads.channels import LinearOutputs, channel_elevation
+from model.reduce.equations import LinearEquations, force_signals, froude_factor
 from model.reduce.rational import (
     frequency_response,
     normal_equations,
@@ -37,6 +41,7 @@ from model.reduce.rational import (
 from model.reduce.sensitivity import PHASE_WEIGHT, ForceTargets
 from model.system.response import Response
 
+# Times, frequencies and lengths are those at full scale; see `froude_factor`.
 _TARGET = 0.0135  # largest relative error of any response, phases weighted by PHASE_WEIGHT
 _SHIFTS = ((20.0, 48), (40.0, 72), (60.0, 108))  # s, and orders of the memory, tried in turn
 _MEMORY = 140.0  # s that the memory lasts beyond the shift
@@ -62,7 +67,8 @@ _FORCE_WEIGHT = 0.3
 _BELOW_WEIGHT = 3.0
 _LIVE_FLOOR = 1e-3  # s, of the waves' energy at every frequency
 _LIVE_BAND, _LIVE_POLES, _LIVE_DAMPING = (0.1, 3.0), 16, 0.25  # rad/s; of the live estimate
-_LEVER = np.repeat([1.0, 30.0], 3)  # m, to compare forces with moments
+_LEVER = 30.0  # m, to compare forces with moments
+_ROUNDING = 1e-4  # of the largest term of an equation, some of which are in single precision
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -71,10 +77,12 @@ class ExcitationFit:
 
     Attributes
     ----------
-    a, b, c : (r, r), (r,), (6, r) array
+    a, b, c : (r, r), (r,), (6 + e, r) array
+    others : (e,) tuple of str
+        As in `WaveForce`.
     shift : float
         [s]
-    error : (6,) array
+    error : (6 + e,) array
         Largest error over the frequencies of the data relative to the largest value of each force,
         zero where there is no force.
     worst : float
@@ -87,9 +95,10 @@ class ExcitationFit:
     shift: float
     error: NDArray
     worst: float
+    others: tuple[str, ...] = ()
 
     def __post_init__(self) -> None:
-        freeze(self, a=("r", "r"), b=("r",), c=(6, "r"), error=(6,))
+        freeze(self, a=("r", "r"), b=("r",), c=("l", "r"), error=("l",))
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -104,10 +113,14 @@ class WaveForce:
         [rad/s]
     heading : (m,) array
         [rad]
-    drag : (m, n, 6) array
-        Complex drag force.
+    drag : (m, n, 6 + e) array
+        Complex loads other than those of potential flow and of the elevation in the channels.
     free : (6,) array
         1 where the platform is free to move.
+    others : (e,) tuple of str
+        Loads that follow those on the platform: on other bodies, and direct terms of channels.
+    outputs : LinearOutputs or None
+        Channels, some of which may contain the wave elevation at a point.
     """
 
     hydro: HydroCoefficients
@@ -116,17 +129,34 @@ class WaveForce:
     heading: NDArray
     drag: NDArray
     free: NDArray
+    others: tuple[str, ...] = ()
+    outputs: LinearOutputs | None = None
 
     def __post_init__(self) -> None:
-        freeze(self, omega=("n",), heading=("m",), drag=("m", "n", 6), free=(6,))
+        freeze(self, omega=("n",), heading=("m",), drag=("m", "n", "l"), free=(6,))
+
+    @property
+    def names(self) -> tuple[str, ...]:
+        """Names of the 6 + e loads."""
+        return (*force_signals(PLATFORM_DOFS), *self.others)
+
+    def loads(self, equations: LinearEquations, omega: NDArray, columns: Sequence[int]) -> NDArray:
+        """Return the loads (k, q + c, m) of some headings in the order of the equations."""
+        forces = np.stack([self.at(omega, column) for column in columns], axis=2)
+        return reindex(forces, self.names, tuple(equations.loads), 1)
 
     def at(self, omega: ArrayLike, column: int) -> NDArray:
-        """Return the force (k, 6) at frequencies omega (k) [rad/s] from one of the headings."""
+        """Return the loads (k, 6 + e) at frequencies omega (k) [rad/s] from one of the headings."""
         omega = np.asarray(omega, dtype=float)
         potential = excitation_at(
             self.hydro, omega, self.heading[column], low_frequency=self.low_frequency
         )
-        return (potential + interpolate(omega, self.omega, self.drag[column])) * self.free
+        loads = interpolate(omega, self.omega, self.drag[column])
+        loads[:, :6] = (loads[:, :6] + potential) * self.free
+        if self.outputs is not None:
+            elevation = channel_elevation(self.outputs, calm(omega, [self.heading[column]]))
+            loads += reindex(elevation[:, 0].T, self.outputs.names, self.names)
+        return loads
 
 
 def wave_force(
@@ -154,6 +184,20 @@ def wave_force(
     )
 
 
+def wave_loads(equations: LinearEquations, response: Response, raos: NDArray) -> WaveForce:
+    """Return all wave loads of solved equations, given the RAOs (m, n, c) of their channels."""
+    system, outputs, q = equations.system, equations.outputs, len(equations.dofs)
+    waves = wave_force(system.hydro, response, low_frequency=system.low_frequency)
+    terms = equations.motion_loads(waves.omega) * response.to_wave[:, :, None]
+    loads = np.pad(raos, ((0, 0), (0, 0), (q, 0))) - terms.sum(axis=3)
+    acts = np.abs(loads).max(axis=(0, 1)) > _ROUNDING * np.abs(terms).max(axis=(0, 1, 3))
+    acts &= np.isin(list(equations.loads), waves.names, invert=True)
+    loads[..., q:] -= np.moveaxis(channel_elevation(outputs, response.excitation), 0, -1)
+    others = tuple(compress(equations.loads, acts))
+    drag = np.concatenate([waves.drag, loads[..., acts]], axis=2)
+    return replace(waves, drag=drag, others=others, outputs=outputs)
+
+
 def fit_wave_force(
     waves: WaveForce, column: int, targets: ForceTargets, *, min_shift: float = 0.0
 ) -> ExcitationFit:
@@ -171,7 +215,8 @@ def fit_wave_force(
     inside = (omega >= low) & (omega <= high)
     force = waves.at(omega, column)
     peak = np.abs(force[inside]).max(axis=0)
-    live = np.flatnonzero(_live(force[inside]))
+    scale = froude_factor(waves.hydro)
+    live = np.flatnonzero(_live(force[inside], scale))
     if not len(live):
         none = np.zeros(0)
         return ExcitationFit(
@@ -180,23 +225,23 @@ def fit_wave_force(
     outside = np.where(omega < low, _BELOW_WEIGHT, 0.1 * _FORCE_WEIGHT)
     force_weight = np.where(inside, _FORCE_WEIGHT, outside)[:, None] / peak[live]
     poles, coefficients, shift, worst = fit_excitation(
-        omega,
+        omega / scale,
         force[:, live],
         inside,
-        targets,
+        replace(targets, omega=targets.omega / scale),
         force_weight,
         live,
-        shifts=[(shift, order) for shift, order in _SHIFTS if shift >= min_shift],
+        shifts=[(shift, order) for shift, order in _SHIFTS if shift >= min_shift * scale],
     )
-    a, b = realisation(poles)
-    c = np.zeros((6, len(a)))
-    c[live] = coefficients.T
+    a, b = realisation(poles * scale)
+    c, shift = np.zeros((len(peak), len(a))), shift / scale
+    c[live] = coefficients.T * scale
     data = omega[inside][targets.data]
     late = frequency_response(a, b[:, None], c, data)[..., 0]
     known, fitted = waves.at(data, column), late * np.exp(1j * data * shift)[:, None]
-    error = np.zeros(6)
+    error = np.zeros(len(peak))
     error[live] = np.abs(fitted - known)[:, live].max(axis=0) / np.abs(known).max(axis=0)[live]
-    return ExcitationFit(a=a, b=b, c=c, shift=shift, error=error, worst=worst)
+    return ExcitationFit(a=a, b=b, c=c, shift=shift, error=error, worst=worst, others=waves.others)
 
 
 def fit_live_force(
@@ -225,8 +270,9 @@ def fit_live_force(
         Its errors are those of the motions: standard deviations relative to the motions' own.
     """
     force = waves.at(omega, column)
-    live = np.flatnonzero(_live(force))
-    frequency = np.geomspace(*_LIVE_BAND, _LIVE_POLES)
+    factor = froude_factor(waves.hydro)
+    live = np.flatnonzero(_live(force, factor))
+    frequency = factor * np.geomspace(*_LIVE_BAND, _LIVE_POLES)
     poles = frequency * (-_LIVE_DAMPING + 1j * np.sqrt(1 - _LIVE_DAMPING**2))
     basis = partial_fractions(1j * omega, poles)
     energy = spectrum * integration_weights(omega)
@@ -234,7 +280,7 @@ def fit_live_force(
     size = np.sqrt(energy @ np.abs(motion) ** 2)
     rows = compliance[:, live][..., live] / np.maximum(size[live, None], 1e-300)
     # a little weight everywhere, so that slow waves do not move a moored platform far
-    weight = np.sqrt(energy + _LIVE_FLOOR * energy.sum() * integration_weights(omega))
+    weight = np.sqrt(energy + _LIVE_FLOOR / factor * energy.sum() * integration_weights(omega))
     tall = weight[:, None, None, None] * rows[..., None] * basis[:, None, None]
     matrix = tall.reshape(len(omega) * len(live), -1)
     target = (weight[:, None] * motion[:, live] / np.maximum(size[live], 1e-300)).ravel()
@@ -249,10 +295,11 @@ def fit_live_force(
     return ExcitationFit(a=a, b=b, c=c, shift=0.0, error=error, worst=float(error.max(initial=0)))
 
 
-def _live(force: NDArray) -> NDArray:
-    """Return which forces and moments (6) of (n, 6) are not rounding."""
+def _live(force: NDArray, scale: float) -> NDArray:
+    """Return which loads (l,) of (n, l) are not rounding, at a `froude_factor`."""
     peak = np.abs(force).max(axis=0)
-    return (peak > 0) & (peak > 1e-4 * _LEVER * (peak / _LEVER).max(initial=0.0))
+    platform = peak[:6] / np.repeat([1.0, _LEVER / scale**2], 3)
+    return np.append(platform > _ROUNDING * platform.max(), peak[6:] > 0)
 
 
 def fit_excitation(

@@ -22,7 +22,8 @@ from model.dynamics.dofs import of_platform, reindex
 from model.loads.channels import MOTION_CHANNELS, LinearOutputs, join_outputs, make_outputs
 from model.loads.sections import anchor_tensions
 from model.mooring.system import MooringState, MooringSystem, mooring_state
-from model.reduce.state_space import StateSpace, mechanical_dofs
+from model.reduce.equations import mechanical_dofs
+from model.reduce.state_space import StateSpace
 from model.rotor.response import ROTOR_SIGNALS
 from model.structure.frame import Frame
 from model.structure.turbine import TurbineStructure, nacelle_motion, tower_motion

@@ -25,6 +25,7 @@ from scipy.sparse.csgraph import connected_components
 from model.conventions import PLATFORM_DOFS, freeze
 from model.hydro.coefficients import HydroCoefficients, infinite_added_mass
 from model.hydro.radiation import retardation_transform
+from model.reduce.equations import froude_factor
 from model.reduce.passivity import DampingCheck, check_grid, nearest_passive, realise, symmetric
 from model.reduce.radiation_refinement import KnownRadiation, refine_radiation
 from model.reduce.rational import (
@@ -45,7 +46,7 @@ _TARGET = 0.005  # largest error, relative to the peak of a pair and to any resp
 _RESPONSE_WEIGHT = 0.58  # of a relative error of a response beside one of K relative to its peak
 _WEIGHT_BETWEEN, _WEIGHT_BEYOND = 0.1, 0.01  # of an error of K between and outside the data
 _MAX_WEIGHT = 1000.0  # of an error of K because of the responses
-_TOP = 3.3  # rad/s, up to which responses count
+_TOP = 3.3  # rad/s at full scale, up to which responses count
 _FIRST_POLES, _POLE_STEP, _MAX_POLES = 8, 2, 30
 _PATIENCE = 5  # fits without a tenth of improvement before no more poles are added
 _ROUNDS = 6  # of reweighting under the conditions of passivity
@@ -112,7 +113,8 @@ def fit_radiation(
         Frequencies at which the coefficients were computed [rad/s]. The default is all of `hydro`.
     """
     natural = np.zeros(0) if responses is None else responses.natural
-    omega, floor = _fitting_grid(np.asarray(hydro.omega if data is None else data), natural)
+    data = np.asarray(hydro.omega if data is None else data)
+    omega, floor = _fitting_grid(data, natural, _TOP * froude_factor(hydro))
     per_error = np.zeros((len(omega), 6, 6)) if responses is None else responses.to_radiation(omega)
     known = KnownRadiation(omega=omega, k=retardation_transform(hydro, omega), floor=floor)
     peak = np.abs(known.k[known.nodes]).max(axis=0)
@@ -195,7 +197,7 @@ def _added_mass_of_hats(grid, omega) -> NDArray:
     return 2 / np.pi * (rise + fall)
 
 
-def _fitting_grid(data: NDArray, natural: NDArray) -> tuple[NDArray, NDArray]:
+def _fitting_grid(data: NDArray, natural: NDArray, top: float) -> tuple[NDArray, NDArray]:
     """Return frequencies [rad/s] to fit at and the minimum weight of an error of K there.
 
     They are those of the data (weight 1), some between and some beyond them.
@@ -204,7 +206,7 @@ def _fitting_grid(data: NDArray, natural: NDArray) -> tuple[NDArray, NDArray]:
     resonances = np.outer(natural, [0.985, 1.0, 1.015]).ravel()
     inside = (resonances > low) & (resonances < high)
     between = np.concatenate([(data[1:] + data[:-1]) / 2, resonances[inside]])
-    tail = np.linspace(high, max(1.35 * high, _TOP), 16)[1:]
+    tail = np.linspace(high, max(1.35 * high, top), 16)[1:]
     beyond = np.concatenate(
         [low / np.array([4, 2]), resonances[~inside], tail, high * np.array([1.5, 2])]
     )

@@ -381,7 +381,6 @@ def _no_responses() -> ResponseSensitivity:
         gain=none,
         motion=none,
         inverse_size=none[..., 0],
-        by_waves=np.ones(1, dtype=bool),
         compliance=np.zeros((1, 6, 6)) + 0j,
         radiation=np.zeros((1, 6, 6)) + 0j,
         data=np.zeros(1, dtype=bool),

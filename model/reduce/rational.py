@@ -67,11 +67,14 @@ class RationalBasis:
     ----------
     poles : (k,) array
         One of each conjugate pair [rad/s].
+    steep : bool
+        False also admits functions that approach the constant as 1/s.
     """
 
-    def __init__(self, poles: NDArray) -> None:
+    def __init__(self, poles: NDArray, steep: bool = True) -> None:
         self.poles = poles
-        self.space = null_space(realisation(poles)[1][None])
+        drive = realisation(poles)[1]
+        self.space = null_space(drive[None]) if steep else np.eye(len(drive))
 
     def __call__(self, s: NDArray) -> NDArray:
         """Return the basis (n, f) at s (n) [rad/s]. The last function is the constant."""
@@ -206,11 +209,35 @@ def fit_rational(
     fits = []
     for _ in range(rounds):
         for _ in range(relocations):
-            poles = _relocate(omega, values, weight, poles)
-        fit = _least_squares(omega, values, weight, poles)
+            poles = _relocate(omega, values, weight, RationalBasis(poles))
+        fit = _least_squares(omega, values, weight, RationalBasis(poles))
         error = np.abs(fit(omega) - values) * error_weight
         fits.append((fit, float(error.max())))
         weight = reweighted(weight, error)
+    return min(fits, key=lambda f: f[1])
+
+
+def fit_proper(
+    omega: NDArray, values: NDArray, weight: NDArray, order: int, rounds: int = 6
+) -> tuple[RationalFit, float]:
+    """Fit values (n, c) with an even number of poles, and return the largest weighted error.
+
+    Unlike in `fit_rational`, the functions may approach their constant as 1/s. Poles beyond the
+    frequencies (n,) are well damped, because no data would reveal their resonance.
+    """
+    poles = (-0.3 + 1j) * np.quantile(omega, np.linspace(0, 1, order // 2 + 2)[1:-1])
+    fits, both = [], np.stack([weight, weight])
+    for k in range(rounds):
+        if order:
+            poles = _relocate(omega, values, both, RationalBasis(poles, steep=False))
+            decay = np.maximum(-poles.real, poles.imag * (poles.imag > omega[-1]))
+            poles = 1j * poles.imag - decay
+            poles *= np.clip(np.abs(poles), omega[0], 10 * omega[-1]) / np.abs(poles)
+        fit = _least_squares(omega, values, both, RationalBasis(poles, steep=False))
+        error = np.abs(fit(omega) - values) * weight
+        fits.append((fit, float(error.max())))
+        if k and error.any():
+            both = reweighted(both, error)
     return min(fits, key=lambda f: f[1])
 
 
@@ -296,9 +323,8 @@ def normal_equations(
     return normal, right
 
 
-def _least_squares(omega, values, weight, poles) -> RationalFit:
+def _least_squares(omega, values, weight, basis: RationalBasis) -> RationalFit:
     """Return the least-squares fit of values (n, c) with given poles."""
-    basis = RationalBasis(poles)
     columns, out = basis(1j * omega), []
     for k in range(values.shape[1]):
         left = _split(columns, weight[:, :, k])
@@ -308,14 +334,13 @@ def _least_squares(omega, values, weight, poles) -> RationalFit:
     return basis.combine(np.stack(out, axis=1))
 
 
-def _relocate(omega, values, weight, poles) -> NDArray:
+def _relocate(omega, values, weight, basis: RationalBasis) -> NDArray:
     """Return better poles: the zeros of the common denominator of relaxed vector fitting.
 
     Unstable ones are mirrored.
     """
-    basis = partial_fractions(1j * omega, poles)
-    denominator = np.concatenate([basis, np.ones((len(omega), 1))], axis=1)
-    numerator = RationalBasis(poles)(1j * omega)
+    poles, numerator = basis.poles, basis(1j * omega)
+    denominator = RationalBasis(poles, steep=False)(1j * omega)
     rows, energy = [], 0.0
     for k in range(values.shape[1]):
         left = _split(numerator, weight[:, :, k])

@@ -7,7 +7,7 @@ responses.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass
 from itertools import pairwise
 
@@ -15,15 +15,14 @@ import numpy as np
 from numpy.typing import ArrayLike, NDArray
 
 from model.conventions import freeze
-from model.dynamics.dofs import platform_matrix, unit_platform_forces
-from model.hydro.coefficients import infinite_added_mass
-from model.hydro.radiation import retardation_transform
+from model.dynamics.dofs import reindex, unit_platform_forces
 from model.loads.channels import LinearOutputs
+from model.reduce.equations import LinearEquations, froude_factor, tangent_equations
 from model.system.assemble import MeanPosition, System
 
 # A phase error of 2 degrees counts as much as a relative error of 2 % in the magnitude.
 PHASE_WEIGHT = 0.02 / np.radians(2.0)
-_FAINT = 0.02  # of its peak, below which the relative error of a response does not count
+FAINT = 0.02  # of its peak, below which the relative error of a response does not count
 # Of the largest channel of the same unit: a channel with a smaller peak is not excited, for example
 # sway in head waves.
 _UNEXCITED = 1e-3
@@ -48,8 +47,8 @@ class ForceTargets:
     ----------
     omega : (n,) array
         [rad/s]
-    gain : (n, c, 6) array
-        Complex response of each channel to unit wave forces in the state space.
+    gain : (n, c, l) array
+        Complex response of each channel to unit wave loads in the state space.
     inverse_size : (n, c) array
         One over the complex response of the frequency-domain model, zero where it does not count.
     data : (n,) array
@@ -62,7 +61,7 @@ class ForceTargets:
     data: NDArray
 
     def __post_init__(self) -> None:
-        freeze(self, omega=("n",), gain=("n", "c", 6), inverse_size=("n", "c"))
+        freeze(self, omega=("n",), gain=("n", "c", "l"), inverse_size=("n", "c"))
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -82,8 +81,6 @@ class ResponseSensitivity:
         Complex motion of the platform that goes with the response.
     inverse_size : (n, r) array
         One over the complex response, zero where it does not count.
-    by_waves : (r,) array
-        True for channels to waves.
     compliance : (n, 6, 6) array
         Complex motion of the platform under unit forces.
     radiation : (n, 6, 6) array
@@ -98,7 +95,6 @@ class ResponseSensitivity:
     gain: NDArray
     motion: NDArray
     inverse_size: NDArray
-    by_waves: NDArray
     compliance: NDArray
     radiation: NDArray
     data: NDArray
@@ -120,22 +116,6 @@ class ResponseSensitivity:
         """Return the gain (n, r, 6) with another K (n, 6, 6) in place of that of the data."""
         change = 1j * self.omega[:, None, None] * (radiation - self.radiation)
         return self.gain @ np.linalg.inv(np.eye(6) + change @ self.compliance)
-
-    def force_targets(self, radiation: NDArray) -> ForceTargets:
-        """Return the responses to waves for a state space whose radiation is K (n, 6, 6).
-
-        Those that the error of K changes much do not count: at a resonance without damping the wave
-        force would have to make up for it.
-        """
-        gain = self.gain_with(radiation)
-        change = np.linalg.norm(gain - self.gain, axis=2)
-        follows = change < _FOLLOWED * np.linalg.norm(self.gain, axis=2)
-        return ForceTargets(
-            omega=self.omega,
-            gain=gain[:, self.by_waves],
-            inverse_size=np.where(follows, self.inverse_size, 0.0)[:, self.by_waves],
-            data=self.data,
-        )
 
     def to_radiation(self, omega: NDArray) -> NDArray:
         """Return the largest relative change of a response per unit error of K.
@@ -180,7 +160,7 @@ def excited(size: NDArray, units: Sequence[str], peak: NDArray | None = None) ->
     for p, unit in zip(peak, units, strict=True):
         largest[unit] = max(p, largest.get(unit, 0.0))
     of_unit = np.array([largest[unit] for unit in units])
-    return (size > _FAINT * peak) & (peak > _UNEXCITED * of_unit) & (size > 0)
+    return (size > FAINT * peak) & (peak > _UNEXCITED * of_unit) & (size > 0)
 
 
 def force_gain(
@@ -204,128 +184,88 @@ def force_gain(
     (n, c, 6) array
         Complex.
     """
-    omega = np.asarray(omega, dtype=float)
-    motion = _motion_under(system, mean, drag_damping, omega, unit_platform_forces(system.dofs))[0]
-    return _output_rows(outputs, omega) @ motion
+    gain = tangent_equations(system, mean, outputs, drag_damping).responses(np.asarray(omega))[1]
+    return gain[..., : len(system.dofs)] @ unit_platform_forces(system.dofs)
+
+
+def fitting_frequencies(
+    equations: LinearEquations, data: NDArray, natural: NDArray, step: float
+) -> NDArray:
+    """Return the frequencies [rad/s] of the data in the band, others between, and at resonances.
+
+    The step is the largest one at full scale.
+    """
+    (low, high), scale = equations.band, froude_factor(equations.system.hydro)
+    nodes = data[(data > low) & (data < high)]
+    pieces = [
+        np.linspace(a, b, 1 + int(np.ceil((b - a) / (step * min(scale, 8 * a)))))
+        for a, b in pairwise([low, *nodes, high])
+    ]
+    ends = np.outer(nodes[[0, -1]], _AROUND_ENDS).ravel()
+    near = np.concatenate([np.outer(natural, _AROUND_RESONANCE).ravel(), ends])
+    return np.unique(np.concatenate([*pieces, near[(near > low) & (near < high)]]))
 
 
 def response_sensitivity(
-    system: System,
-    mean: MeanPosition,
-    outputs: LinearOutputs,
-    drag_damping: NDArray,
-    wave_force: Callable[[NDArray], NDArray],
-    band: tuple[float, float],
-    *,
-    data: ArrayLike | None = None,
-    natural: ArrayLike = (),
-    step: float = 0.01,
+    equations: LinearEquations, omega: NDArray, wave_loads: NDArray, data: NDArray, natural: NDArray
 ) -> ResponseSensitivity:
-    """Return the responses of the frequency-domain model and their sensitivity to the radiation.
+    """Return the responses at `fitting_frequencies` (n,) and their sensitivity to the radiation.
 
-    Parameters
-    ----------
-    system, mean, outputs, drag_damping
-        As in `force_gain`.
-    wave_force : callable
-        Takes frequencies (n) [rad/s], returns the wave force (n, 6) per metre of wave amplitude.
-    band : tuple of float
-        Lowest and highest frequency [rad/s].
-    data : (d,) array, optional
-        Frequencies of the hydrodynamic data [rad/s]. The default is those of the system.
-    natural : (k,) array
-        Frequencies of the modes [rad/s].
-    step : float
-        Largest distance between frequencies [rad/s].
-
-    Returns
-    -------
-    ResponseSensitivity
-        At the frequencies of the data, in steps between them, and about resonances.
+    The wave loads (n, q + c) are those per metre of amplitude at one heading.
     """
-    nodes = np.asarray(system.hydro.omega if data is None else data, dtype=float)
-    nodes = nodes[(nodes > band[0]) & (nodes < band[1])]
-    natural = np.asarray(natural, dtype=float)
-    omega = _frequencies(nodes, band, natural, step)
-    at_nodes, rows = np.isin(omega, nodes), _output_rows(outputs, omega)
-    unit = unit_platform_forces(system.dofs)
-    wind = system.wind_force[:, None][:, : int(np.any(system.wind_force))]
-    forces, waves = np.concatenate([unit, wind], axis=1), wave_force(omega)
-
-    def responses(motion: NDArray) -> list[NDArray]:
-        """Return the channels (n, c) to waves and to wind, and the platform to its own forces."""
-        by_force = rows @ motion
-        to_wind = np.moveaxis(by_force[..., 6:], 2, 0) + outputs.wind[:, 0]
-        own = np.einsum("nii->ni", unit.T @ motion[..., :6])
-        return [np.einsum("ncj,nj->nc", by_force[..., :6], waves), *to_wind, own]
-
-    motion, *damped = _motion_under(system, mean, drag_damping, omega, forces, _LOSS_FACTORS)
-    exact, (lossy, own_lossy) = responses(motion), map(responses, damped)
-    smooth = [
-        np.abs(y - x) < _SHARP * np.abs(x)
-        for x, y in zip(exact, [*lossy[:-1], own_lossy[-1]], strict=True)
-    ]
-    smooth[-1] &= (omega <= nodes[-1])[:, None]
-    units = [outputs.units] * (len(exact) - 1) + [_PLATFORM_UNITS]
-    counted = [_counted(*item, at_nodes) for item in zip(exact, smooth, units, strict=True)]
-
-    gain, compliance = rows @ motion[..., :6], unit.T @ motion[..., :6]
-    causes = [
-        np.einsum("nij,nj->ni", compliance, waves),
-        *np.moveaxis(unit.T @ motion[..., 6:], 2, 0),
-    ]
-    channels = [used for used, _ in counted[:-1]]
-    own = counted[-1][0]
-    gains = [gain[:, used] for used in channels]
-    driven = [np.broadcast_to(x[:, None], g.shape) for x, g in zip(causes, gains, strict=True)]
-    gains.append(compliance[:, own])
+    unit, at_nodes = unit_platform_forces(equations.dofs), np.isin(omega, data)
+    (motion, gain), (_, lossy), (own_lossy, _) = (
+        equations.responses(omega, loss) for loss in (0.0, *_LOSS_FACTORS)
+    )
+    q, gains, motions, inverses = len(unit), [], [], []
+    for loads in (wave_loads[..., None], equations.wind_loads(omega)[..., :1]):
+        exact, damped = (gain @ loads)[..., 0], (lossy @ loads)[..., 0]
+        used, inverse = _counted(exact, _smooth(exact, damped), equations.outputs.units, at_nodes)
+        gains.append(gain[:, used, :q] @ unit)
+        motions.append((unit.T @ motion @ loads).swapaxes(1, 2).repeat(used.sum(), axis=1))
+        inverses.append(inverse)
+    compliance, damped = (unit.T @ x[..., :q] @ unit for x in (motion, own_lossy))
+    exact, damped = np.einsum("knii->kni", [compliance, damped])
+    smooth = _smooth(exact, damped) & (omega <= omega[at_nodes][-1])[:, None]
+    own, inverse = _counted(exact, smooth, _PLATFORM_UNITS, at_nodes)
     return ResponseSensitivity(
         omega=omega,
-        gain=np.concatenate(gains, axis=1),
-        motion=np.concatenate([*driven, np.swapaxes(compliance, 1, 2)[:, own]], axis=1),
-        inverse_size=np.concatenate([inverse for _, inverse in counted], axis=1),
-        by_waves=np.arange(sum(g.shape[1] for g in gains)) < gains[0].shape[1],
+        gain=np.concatenate([*gains, compliance[:, own]], axis=1),
+        motion=np.concatenate([*motions, compliance.swapaxes(1, 2)[:, own]], axis=1),
+        inverse_size=np.concatenate([*inverses, inverse], axis=1),
         compliance=compliance,
-        radiation=retardation_transform(system.hydro, omega),
+        radiation=equations.radiation(omega),
         data=at_nodes,
         natural=natural,
     )
 
 
-def _frequencies(nodes, band, natural, step: float) -> NDArray:
-    """Return the nodes and band ends with steps between them, and frequencies about resonances."""
-    edges = np.concatenate([band[:1], nodes, band[1:]])
-    pieces = [
-        np.linspace(a, b, 1 + int(np.ceil((b - a) / min(step, 8 * step * a))))
-        for a, b in pairwise(edges)
-    ]
-    ends = np.outer(nodes[[0, -1]], _AROUND_ENDS).ravel()
-    near = np.concatenate([np.outer(natural, _AROUND_RESONANCE).ravel(), ends])
-    return np.unique(np.concatenate([*pieces, near[(near > band[0]) & (near < band[1])]]))
+def force_targets(
+    exact: LinearEquations,
+    fitted: LinearEquations,
+    omega: NDArray,
+    force: NDArray,
+    names: tuple[str, ...],
+    data: NDArray,
+) -> ForceTargets:
+    """Return the responses to named wave loads (n, l) that the fitted equations are to have.
 
-
-def _output_rows(outputs: LinearOutputs, omega: NDArray) -> NDArray:
-    """Return the channels (n, c, q) per unit motion of the degrees of freedom."""
-    iw = 1j * omega[:, None, None]
-    return outputs.position + iw * outputs.velocity + iw**2 * outputs.acceleration
-
-
-def _motion_under(
-    system: System, mean: MeanPosition, drag_damping, omega, forces, loss_factors=()
-) -> NDArray:
-    """Return the motions (1 + l, n, q, k) under forces (q, k), without and with hysteretic damping.
-
-    The radiation is symmetric, as that of the state space.
+    Those that the other fits change much do not count: at a resonance without damping the wave
+    force would have to make up for it.
     """
-    iw = 1j * omega[:, None, None]
-    stiffness = mean.stiffness + iw * system.damping + iw**2 * system.mass
-    water = iw * (retardation_transform(system.hydro, omega) + drag_damping)
-    water = water + iw**2 * infinite_added_mass(system.hydro)
-    stiffness += platform_matrix(system.dofs, water)
-    loss = 1j * np.array([0.0, *loss_factors])[:, None, None, None] * mean.stiffness
-    return np.linalg.solve(
-        stiffness + loss, np.broadcast_to(forces + 0j, (len(omega), *forces.shape))
+    gain, lossy, changed = (
+        reindex(equations.responses(omega, loss)[1], tuple(exact.loads), names)
+        for equations, loss in ((exact, 0.0), (exact, _LOSS_FACTORS[0]), (fitted, 0.0))
     )
+    response, damped = (np.einsum("ncl,nl->nc", g, force) for g in (gain, lossy))
+    follows = np.linalg.norm(changed - gain, axis=2) < _FOLLOWED * np.linalg.norm(gain, axis=2)
+    valid, at_nodes = follows & _smooth(response, damped), np.isin(omega, data)
+    used, inverse = _counted(response, valid, exact.outputs.units, at_nodes)
+    return ForceTargets(omega=omega, gain=changed[:, used], inverse_size=inverse, data=at_nodes)
+
+
+def _smooth(exact: NDArray, damped: NDArray) -> NDArray:
+    return np.abs(damped - exact) < _SHARP * np.abs(exact)
 
 
 def _counted(response, smooth, units, at_nodes) -> tuple[NDArray, NDArray]:

@@ -5,23 +5,16 @@ The system has a modal form and a balanced reduction.
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
-from itertools import pairwise
 
 import numpy as np
 from numpy.typing import ArrayLike, NDArray
 from scipy.linalg import cholesky, matrix_balance, solve_continuous_lyapunov, svd
 
-from model.conventions import PLATFORM_DOFS, freeze, platform_indices
-from model.dynamics.dofs import platform_matrix
-from model.hydro.coefficients import infinite_added_mass
-from model.reduce.excitation import ExcitationFit
-from model.reduce.radiation import RadiationFit
-from model.rotor.response import ROTOR_DOFS
-from model.system.assemble import MeanPosition, System
+from model.blocks import connect, state_response
+from model.conventions import freeze
+from model.reduce.reduction import Reduction
 
-_RATE = {"m": "m/s", "rad": "rad/s", "m/s": "m/s^2", "rad/s": "rad/s^2"}
 _WORST_CONDITION = 1e9  # of the eigenvectors
 
 
@@ -132,87 +125,34 @@ def transfer_functions(system: StateSpace | ModalForm, omega: ArrayLike) -> NDAr
     (n, p, m) array
         Complex.
     """
-    iw = 1j * np.asarray(omega, dtype=float)[:, None, None]
-    return system.d + system.c @ np.linalg.solve(
-        iw * np.eye(len(system.a)) - system.a, system.b + 0j
-    )
+    return system.d + state_response(system.a, system.b, system.c, omega)
 
 
-def floater_state_space(
-    system: System,
-    mean: MeanPosition,
-    drag_damping: NDArray,
-    radiation: RadiationFit,
-    excitation: Mapping[str, ExcitationFit] | None = None,
-) -> StateSpace:
+def floater_state_space(reduction: Reduction) -> StateSpace:
     """Return the motions of a floating turbine about its mean position as a state space.
 
-    The states are deviations of the degrees of freedom, their rates, and the states of radiation
-    and excitation. The inputs are generalised forces on the degrees of freedom and, with a fit of
-    the excitation, the wave elevation. The outputs are deviations, rates and accelerations.
-
-    Parameters
-    ----------
-    drag_damping : (6, 6) array
-        Of the solved response.
-    excitation : mapping of str to ExcitationFit, optional
-        Of every wave input by its name.
+    The states are deviations of the degrees of freedom, their rates, and the states of the fits.
+    The inputs are generalised forces on the degrees of freedom, and the wave elevations. The
+    outputs are deviations, rates and accelerations.
     """
-    dofs = mechanical_dofs(system.dofs)
-    q, (indices, rows) = len(dofs), platform_indices(dofs)
-    added_mass = infinite_added_mass(system.hydro) + radiation.added_mass_change
-    mass = system.mass[:q, :q] + platform_matrix(dofs, added_mass)
-    damping = system.damping[:q, :q] + platform_matrix(dofs, drag_damping)
-    live = _reachable(radiation.a, np.any(radiation.b[:, rows] != 0, axis=1))
-    waves = dict(excitation or {})
-    ends = np.cumsum([0, q, q, int(live.sum()), *(len(fit.a) for fit in waves.values())])
-    position, rate, memory, *filters = (slice(a, b) for a, b in pairwise(ends))
-    inverse, a = np.linalg.inv(mass), np.zeros((ends[-1], ends[-1]))
-    a[position, rate] = np.eye(q)
-    a[rate, position] = -inverse @ mean.stiffness[:q, :q]
-    a[rate, rate] = -inverse @ damping
-    a[rate, memory] = -inverse[:, indices] @ radiation.c[rows][:, live]
-    a[memory, q + indices] = radiation.b[live][:, rows]
-    a[memory, memory] = radiation.a[live][:, live]
-    b, d = np.zeros((ends[-1], q + len(waves))), np.zeros((3 * q, q + len(waves)))
-    b[rate, :q] = d[2 * q :, :q] = inverse
-    for k, (states, fit) in enumerate(zip(filters, waves.values(), strict=True)):
-        a[rate, states] = inverse[:, indices] @ fit.c[rows]
-        a[states, states] = fit.a
-        b[states, q + k] = fit.b
-    units = tuple("rad" if dof in PLATFORM_DOFS[3:] else "m" for dof in dofs)
-    rates = tuple(_RATE[u] for u in units)
-    names = (*dofs, *(f"{dof}_velocity" for dof in dofs))
+    blocks = reduction.blocks()
+    structure, waves = blocks[0], dict.fromkeys(reduction.excitation, "m")
+    whole = connect(blocks, {**structure.inputs, **waves}, structure.outputs)
     return StateSpace(
-        a=a,
-        b=b,
-        c=np.vstack([np.eye(ends[-1])[: 2 * q], a[rate]]),
-        d=d,
-        mean=np.zeros(3 * q),
-        inputs=(*(f"force_{dof}" for dof in dofs), *waves),
-        input_units=(*("N m" if u == "rad" else "N" for u in units), *("m" for _ in waves)),
-        outputs=(*names, *(f"{dof}_acceleration" for dof in dofs)),
-        output_units=(*units, *rates, *(_RATE[u] for u in rates)),
-        initial=np.eye(ends[-1])[:, : 2 * q],
-        initial_names=names,
-        initial_units=(*units, *rates),
-        time_shift=max((fit.shift for fit in waves.values()), default=0.0),
+        a=whole.a,
+        b=whole.b,
+        c=whole.c,
+        d=whole.d,
+        mean=np.zeros(len(whole.outputs)),
+        inputs=tuple(whole.inputs),
+        input_units=tuple(whole.inputs.values()),
+        outputs=tuple(whole.outputs),
+        output_units=tuple(whole.outputs.values()),
+        initial=np.eye(len(whole.states), len(structure.states)),
+        initial_names=tuple(structure.states),
+        initial_units=tuple(structure.states.values()),
+        time_shift=reduction.time_advance,
     )
-
-
-def mechanical_dofs(dofs: Sequence[str]) -> tuple[str, ...]:
-    """Return the degrees of freedom that have a mass; the signals of a rotor follow them."""
-    return tuple(dof for dof in dofs if dof not in ROTOR_DOFS)
-
-
-def _reachable(a: NDArray, start: NDArray) -> NDArray:
-    """Return which states (n) are driven by starting states (n), directly or through others."""
-    linked = (a != 0) | np.eye(len(a), dtype=bool)
-    while True:
-        more = linked @ start
-        if np.array_equal(more, start):
-            return start
-        start = more
 
 
 def modal_form(system: StateSpace) -> ModalForm:

@@ -21,7 +21,8 @@ from model import fourier
 from model.rotor.cycles import record_damage, transition_damage
 from model.rotor.records import Records
 from model.rotor.response import ROTOR_SIGNALS, THRUST, NacelleMotion, RotorResponse
-from model.rotor.simulation import ControlledRotor, RotorStep, linear_response
+from model.rotor.simulation import ControlledRotor, RotorStep
+from model.rotor.tangent import tangent_rotor
 
 _LEAD = 80.0  # s before each record, in which the initial transient of the controller decays
 _BAND = 0.08  # relative half width of the frequency band over which spectra are averaged
@@ -304,13 +305,15 @@ def linear_rotor(
     rotor: ControlledRotor, wind: float, omega: NDArray
 ) -> tuple[NDArray, RotorResponse]:
     """Return the signals (k) in a steady wind [m/s], and the responses at omega (n) [rad/s]."""
-    steady, changes = linear_response(rotor, wind, omega, 0.1 * rotor.time_scale)
-    to_wind, velocity, rate = _signals(rotor, changes).T
+    tangent = tangent_rotor(rotor, wind)
+    finite = np.isfinite(tangent.steady).all()  # the caller reports a divergence
+    changes = tangent.loop(closed=True)(omega) if finite else np.zeros((len(omega), _SIGNALS, 3))
+    to_wind, velocity, rate = changes.T[:3]
     response = RotorResponse(
         omega=omega,
         to_relative_wind=to_wind,
         to_wind=to_wind,
-        to_feedback=np.stack([velocity + to_wind, rate], axis=1),
+        to_feedback=np.stack([velocity, rate], axis=1),
         nacelle=_NO_NACELLE,
     )
-    return _signals(rotor, steady[None])[0], response
+    return tangent.steady, response

@@ -28,7 +28,7 @@ from model.aero.performance import (
     rotor_frame,
     spinning_inertia,
 )
-from model.structure.turbine import TurbineMatrices, TurbineStructure
+from model.structure.turbine import ControlInputs, TurbineMatrices, TurbineStructure
 
 ROTOR_AZIMUTH = "generator_azimuth"
 TORQUE_LAWS = ("optimal", "constant_power", "constant_torque")
@@ -200,8 +200,15 @@ def _close_loop(
         stiffness -= np.outer(load_pitch, controller.pitch_integral * azimuth)
     else:
         stiffness[q, q] = mass[q, q] * _SOFT_FREQUENCY**2
+    per_displacement = np.outer([controller.pitch_integral, 0.0], azimuth)
+    controls = ControlInputs(
+        point=np.array([rotor.pitch, rotor.torque]),
+        force=np.array([load_pitch, -azimuth]),
+        gain=np.array([per_displacement, [pitch_rate, controller.torque_slope * azimuth]]),
+    )
     return replace(
         extended,
+        controls=controls,
         mass=mass,
         damping=damping,
         stiffness=stiffness,

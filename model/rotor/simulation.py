@@ -40,9 +40,6 @@ _INTENSITY, _LENGTH = 0.18, 6.0  # turbulence that ROSCO's estimator assumes, le
 _SPEED_NOISE, _MODEL_NOISE, _MEAN_NOISE = 0.02, 1e-5, 2.0**2 / 600  # its noise covariances
 _LONG_STEP, _LAST_SECONDS = 0.5, 20.0  # s: a transient decays in long steps, then in the given ones
 _FULL_SCALE = 63.0  # m, radius of the NREL 5 MW rotor
-# Relative change of the states in a linearisation. It exceeds the remaining transient, so that it
-# averages the slopes at the optimal tip-speed ratio, which is a kink in the estimator's table.
-_PERTURBATION = 1e-4
 _NO_ESTIMATOR = WindEstimator(kind="filter", gain=0.0, measured=PASS, output=PASS)
 _NO_SMOOTHER = SetPointSmoother(torque_gain=0.0, pitch_gain=0.0, filter=PASS)
 
@@ -238,6 +235,7 @@ class RotorStep:
     def __init__(self, rotor: ControlledRotor, step: float, within: float = 0.0):
         self.rotor, self.step, self.control = rotor, float(step), rotor.controller
         self.size, pitch = time_step.FIRST_FILTER, self.control.pitch
+        self.filters: list[time_step.DiscreteFilter] = []
         radius, area = float(rotor.performance.radius), float(rotor.performance.pressure_area)
         self.drivetrain = time_step.Drivetrain(
             radius,
@@ -273,6 +271,7 @@ class RotorStep:
     def _filter(self, source: Filter) -> time_step.DiscreteFilter:
         out = time_step.DiscreteFilter(self.size, _bilinear(source, self.step))
         self.size += len(out.matrix) - 1
+        self.filters.append(out)
         return out
 
     def _torque_law(self) -> time_step.TorqueLaw:
@@ -448,42 +447,6 @@ def steady_state(
         constant = np.tile(inputs, (max(2, round(seconds / now)), 1, 1))
         state, outputs = RotorStep(rotor, now).integrate(state, constant)
     return state, outputs[-1]
-
-
-def linear_response(
-    rotor: ControlledRotor, wind: float, omega: ArrayLike, step: float = 0.1
-) -> tuple[NDArray, NDArray]:
-    """Return the steady operation of a controlled rotor and its response to small changes.
-
-    Parameters
-    ----------
-    wind : float
-        [m/s]
-    omega : (n,) array
-        Angular frequency [rad/s].
-    step : float
-        Time step of the simulation that is linearised [s].
-
-    Returns
-    -------
-    steady : (o,) array
-        `OUTPUTS` in the steady wind.
-    response : (n, o, 3) array
-        Complex response of `OUTPUTS` per wind [m/s], velocity of the nacelle downwind [m/s] and its
-        pitch rate [rad/s].
-    """
-    state, steady = steady_state(rotor, wind, step)
-    size = len(state)
-    scale = np.append(np.maximum(np.abs(state[:, 0]), 1e-3), [1.0, 1.0, 1.0]) * _PERTURBATION
-    scale[time_step.ESTIMATED_TURBULENCE] = scale[time_step.ESTIMATED_MEAN]
-    changes = np.hstack([np.diag(scale), -np.diag(scale)])
-    inputs = np.array([[wind], [0.0], [0.0]]) + changes[size:]
-    ends = RotorStep(rotor, step)(state + changes[:size], *inputs)
-    slopes = [(x[:, : size + 3] - x[:, size + 3 :]) / (2 * scale) for x in ends]
-    (a, b), (c, d) = ((m[:, :size], m[:, size:]) for m in slopes)
-    shift = np.exp(1j * np.asarray(omega, dtype=float) * step)[:, None, None]
-    inputs = np.broadcast_to(b, (len(shift), *b.shape))
-    return steady[:, 0], c @ np.linalg.solve(shift * np.eye(size) - a, inputs) + d
 
 
 def _steady_guess(rotor: ControlledRotor, wind: NDArray) -> tuple[NDArray, NDArray, NDArray]:

@@ -135,6 +135,34 @@ class TurbineStructure:
         return turn_about_z(self.yaw)[:3, :3]
 
 
+@dataclass(frozen=True, eq=False)
+class ControlInputs:
+    """Collective blade pitch [rad] and, if k = 2, generator torque on the low-speed shaft [N m].
+
+    Attributes
+    ----------
+    point : (k,) array
+        Their steady values.
+    force : (k, q) array
+        Per unit of each.
+    gain : (2, k, q) array
+        Their feedback per displacement and per velocity, which the turbine's matrices contain.
+    """
+
+    point: NDArray
+    force: NDArray
+    gain: NDArray
+
+    @classmethod
+    def of_pitch(cls, pitch: float, force: NDArray) -> ControlInputs:
+        """Return the blade pitch alone, without feedback."""
+        return cls(np.array([pitch]), force[None], np.zeros((2, 1, len(force))))
+
+    def transformed(self, motion: NDArray) -> ControlInputs:
+        """Return the inputs over r other degrees of freedom, which cause the motions (q, r)."""
+        return ControlInputs(self.point, self.force @ motion, self.gain @ motion)
+
+
 @dataclass(frozen=True, eq=False, kw_only=True)
 class TurbineMatrices:
     """Tower, nacelle and rotor as matrices.
@@ -163,6 +191,8 @@ class TurbineMatrices:
         The turbine's frame within that of the matrices; see `mounted`. Tower modes rotate with it.
     tower_drag : float
         Mean drag of the tower in operation, a part of `force` [N].
+    controls : ControlInputs or None
+        None if they are unknown, or are degrees of freedom.
     """
 
     dofs: tuple[str, ...]
@@ -179,6 +209,7 @@ class TurbineMatrices:
     sampling: RotorSensitivity | ParkedSensitivity | None = None
     frame: Frame = field(default_factory=Frame)
     tower_drag: float = 0.0
+    controls: ControlInputs | None = None
 
     __repr__ = brief_repr
 
@@ -199,6 +230,7 @@ class TurbineMatrices:
 
     def with_dofs(self, dofs: tuple[str, ...]) -> TurbineMatrices:
         """Return the turbine over other DOFs: new ones have no terms, omitted ones are locked."""
+        motion = reindex(np.eye(len(self.dofs)), self.dofs, dofs)
         return replace(
             self,
             dofs=dofs,
@@ -209,6 +241,7 @@ class TurbineMatrices:
             point=reindex(self.point, self.dofs, dofs),
             wind_force=reindex(self.wind_force, self.dofs, dofs),
             gradient_force=reindex(self.gradient_force, self.dofs, dofs),
+            controls=self.controls and self.controls.transformed(motion),
         )
 
     @property
@@ -229,6 +262,7 @@ def mounted(turbine: TurbineMatrices, frame: Frame) -> TurbineMatrices:
         turbine,
         wind_force=turbine.wind_force @ motion,
         gradient_force=turbine.gradient_force @ motion,
+        controls=turbine.controls and turbine.controls.transformed(motion),
         frame=frame,
         **frame.equations(turbine),
     )
@@ -457,6 +491,7 @@ def condense(turbine: TurbineMatrices, keep: Sequence[str]) -> TurbineMatrices:
         point=turbine.point[kept],
         wind_force=left @ turbine.wind_force,
         gradient_force=turbine.gradient_force @ left.T,
+        controls=turbine.controls and turbine.controls.transformed(left.T),
         source=f"{turbine.source}, {len(other)} degrees of freedom condensed",
     )
 

@@ -23,7 +23,9 @@ from model.environment.wind import WindState
 from model.hydro.qtf import QTF
 from model.hydro.slow_drift import force_in_record
 from model.mooring.system import mooring_state
+from model.reduce.equations import tangent_equations
 from model.reduce.ports import floater_ports
+from model.reduce.reduction import Reduction
 from model.reduce.sensitivity import excited, force_gain
 from model.reduce.state_space import floater_state_space, modal_form
 from model.system.assemble import natural_modes
@@ -413,7 +415,8 @@ def test_wind(parked, oc4, tmp_path):
     point = oc4.at(11.0)
     structure = oc4.model.structure
     drag, radiation = parked.linearised.response.drag_damping, parked.linearised.radiation
-    space = floater_state_space(point.system, point.mean, drag, radiation)
+    equations = tangent_equations(point.system, point.mean, point.outputs, drag)
+    space = floater_state_space(Reduction(equations, radiation))
     ports = floater_ports(
         space, point.system, point.mean, point.outputs, structure, groups=("wind",)
     )

@@ -20,7 +20,8 @@ from model.rotor.controller import (
     low_pass,
 )
 from model.rotor.records import random_records
-from model.rotor.simulation import OUTPUTS, ControlledRotor, linear_response, simulate, steady_state
+from model.rotor.simulation import OUTPUTS, ControlledRotor, simulate, steady_state
+from model.rotor.tangent import tangent_rotor
 
 RADIUS, INERTIA, SPEED, TORQUE = 63.0, 4.4e7, 1.267, 4.18e6
 NOTHING = np.zeros(0)
@@ -35,6 +36,10 @@ def performance():
     return RotorPerformance(
         pitch=pitch, tip_speed_ratio=ratio, power=power, thrust=thrust, radius=RADIUS
     )
+
+
+def closed_loop(machine, wind):
+    return tangent_rotor(machine, wind).loop(closed=True)
 
 
 def rotor(mode="wind_estimate", constant_power=False, **changes):
@@ -115,11 +120,11 @@ def test_linear_response_has_its_closed_form():
     gains = [np.interp(steady[1, 0], [0.0, 0.4], g) for g in ([-0.8, -0.4], [-0.08, -0.04])]
     control = -(gains[0] + gains[1] / s)
     speed = point.torque_wind / (INERTIA * s - point.torque_speed - point.torque_pitch * control)
-    response = linear_response(plain, 16.0, s.imag, 0.05)[1]
+    response = closed_loop(plain, 16.0)(s.imag)
     # slope of the table, which is linear within cells
     np.testing.assert_allclose(response[:, 0, 0], speed, rtol=0.015)
     np.testing.assert_allclose(response[:, 1, 0], speed * control, rtol=0.015)
-    np.testing.assert_allclose(response[:, 0, 1], -response[:, 0, 0], rtol=1e-6)
+    assert not response[:, :, 1:3].any()  # the motion acts through the relative wind alone
 
 
 @pytest.mark.parametrize("wind", [8.0, 18.0])
@@ -134,7 +139,7 @@ def test_small_gusts_give_the_linear_response(wind):
     for name in ("rotor_speed", "thrust"):
         k = OUTPUTS.index(name)
         found = (history[name][last, 0] - steady[k, 0]) @ wave
-        expected = linear_response(machine, wind, [omega], step)[1][0, k, 0]
+        expected = closed_loop(machine, wind)([omega])[0, k, 0]
         # three periods in whole steps; kinks of the bilinear table within the gust
         assert found == pytest.approx(expected, rel=0.03)
 
@@ -153,9 +158,8 @@ def test_feedback_adds_pitch_in_proportion_to_the_velocity_of_the_nacelle():
     )
     with_it, without = rotor(feedback=(feedback,)), rotor()
     omega = np.array([8.0])  # rad/s, where the speed loop hardly acts
-    change = linear_response(with_it, 18.0, omega)[1] - linear_response(without, 18.0, omega)[1]
-    # one step later than the motion
-    assert change[0, 1, 1] * np.exp(8j * 0.1) == pytest.approx(0.01, rel=0.1)
+    change = closed_loop(with_it, 18.0)(omega) - closed_loop(without, 18.0)(omega)
+    assert change[0, 1, 1] == pytest.approx(0.01, rel=0.1)
 
 
 def test_peak_shaving_holds_the_smallest_pitch():

@@ -1,0 +1,203 @@
+"""From a load case to its checked state space."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+from pathlib import Path
+
+import numpy as np
+
+from fowtio.alerts import by_severity, concerning, require_plausible
+from fowtio.analysis.analyse import solve_cases
+from fowtio.analysis.assembly import assemble_model, named_case
+from fowtio.analysis.model import Model
+from fowtio.analysis.results import LoadCaseResult
+from fowtio.checks import assembly_alerts
+from fowtio.errors import ModelError, require_type
+from fowtio.linear.alerts import check_alerts, input_alerts, omission_alerts, stability_alerts
+from fowtio.linear.check import ResponseCheck
+from fowtio.linear.loops import Loop, has_control_forces, rotor_loop
+from fowtio.linear.model import LinearModel, about_point
+from fowtio.linear.waves import response_to
+from fowtio.progress import accepts_progress, log
+from fowtio.results.study_model import build
+from fowtio.results.study_results import StudyResults
+from fowtio.study.case import Study
+from fowtio.study.load_cases import LoadCase
+from model.dynamics.settings import Settings
+from model.environment.rotor_wind import ParkedSensitivity
+from model.loads.channels import ChannelResponse, channel_response
+from model.reduce.equations import solved_equations
+from model.reduce.excitation import wave_loads
+from model.reduce.reduction import Reduction, reduce_equations
+from model.rotor.linear_controller import ROTOR_AZIMUTH
+from model.rotor.tangent import CONTROLS, SENSORS
+
+_WIND = {"wind": "m/s", "wind_lateral": "m/s", "shear_vertical": "1/s", "shear_lateral": "1/s"}
+_PARKED_WIND = {"wind": "m/s", "wind_lateral": "m/s", "wind_vertical": "m/s"}
+
+
+@accepts_progress
+def state_space(
+    model: Model | Study | str | Path,
+    case: LoadCase | str | None = None,
+    settings: Settings | None = None,
+    *,
+    loop: str = "closed",
+    steady_wind: bool = False,
+    headings: Sequence[float] | None = None,
+) -> LinearModel:
+    """Return the linear model of one load case as a state space, checked against `analyse`.
+
+    Drag, moorings and added forces are linearised for the response in this load case.
+
+    Parameters
+    ----------
+    model : Model, Study, str or Path
+        A model, a study, or its file (.fowt, .fst).
+    case : LoadCase or str, optional
+        A load case or its name; by default the first of the study.
+    settings : Settings, optional
+        By default those of the study.
+    loop : {"closed", "open"}
+        "open" removes the controller, if there is one, and then implies `steady_wind`.
+    steady_wind : bool
+        Remove the turbulence from the load case. The controller is then linearised exactly, and
+        blade pitch and generator torque are inputs also in closed loop.
+    headings : sequence of float, optional
+        Of the wave inputs [rad]; by default those of the seas. An empty list omits the waves.
+
+    Raises
+    ------
+    ModelError
+        The load case, loop or heading is unknown, or the load case has no solution.
+    CheckError
+        The model is physically implausible.
+
+    Examples
+    --------
+    >>> plant = fowtio.state_space("my_study/oc4_operating.fowt", "op18", loop="open")
+    >>> control.bode_plot(plant.to_control()["RotSpeed", "blade_pitch"])
+    """
+    if loop not in ("closed", "open"):
+        raise ModelError(f"loop is {loop!r}, expected 'closed' or 'open'")
+    require_type("model", model, Model | Study | str | Path, "a Model, a study or its file")
+    require_type("settings", settings, Settings | None, "fowtio.Settings")
+    if headings is not None and (np.ndim(headings) != 1 or not np.isfinite(headings).all()):
+        raise ModelError(f"headings is {headings!r}, expected a list of finite angles")
+    model = model if isinstance(model, Model) else build(model)
+    case = _load_case(model, case)
+    if steady_wind or (loop == "open" and model.controller is not None and case.parked is None):
+        case = replace(case, turbulence=None)
+    settings = settings or (model.source.study.settings if model.source else Settings())
+    assembly = assemble_model(model, [case], settings)
+    require_plausible(assembly_alerts(assembly), case.name)
+    results = StudyResults.of(assembly, solve_cases(assembly))
+    found = _of_result(results.loads[0], headings, closed=loop == "closed")
+    alerts = by_severity([*found.alerts, *concerning(results.alerts, [case.name])])
+    return replace(found, alerts=tuple(alerts))
+
+
+def _load_case(model: Model, case: LoadCase | str | None) -> LoadCase:
+    require_type("case", case, LoadCase | str | None, "a fowtio.LoadCase or its name")
+    if isinstance(case, LoadCase):
+        return case
+    if model.source is None or not (cases := model.source.load_cases):
+        raise ModelError("the model has no load cases; pass a fowtio.LoadCase")
+    return cases[0] if case is None else named_case(cases, case)
+
+
+def _of_result(
+    result: LoadCaseResult, headings: Sequence[float] | None, closed: bool
+) -> LinearModel:
+    point, own = result.point, tuple(dict.fromkeys(sea.heading for sea in result.case.seas))
+    headings = own if headings is None else tuple(map(float, headings))
+    if not (headings or point.wind_speed):
+        raise ModelError(f"load case {result.case.name!r} has no wind, so it needs a wave input")
+    response, columns = response_to(result, headings or own)
+    system = replace(point.system, rotor=result.rotor.response) if result.rotor else point.system
+    # The direct effect of a control force on the blade root moment is unknown.
+    outputs = point.outputs if has_control_forces(result) else point.all_outputs
+    channels = channel_response(outputs, response)
+    equations = solved_equations(system, outputs, response)
+    waves = wave_loads(equations, response, channels.to_wave)
+    log.info("fitting the state space")
+    data, natural, indices = result.model.hydro.omega, point.modes.frequency, [*columns.values()]
+    reduction = reduce_equations(
+        equations, waves, columns, data=data, natural=natural, elevations=bool(headings)
+    )
+    loads = waves.loads(equations, result.omega, indices)
+    loop = rotor_loop(result, equations, loads, closed=closed)
+    model = replace(_assembled(result, reduction, loop), headings=headings)
+    reference = _reference(result, loop, loads[..., : len(headings)], channels, indices)
+    inside = (result.omega >= equations.band[0]) & (result.omega <= equations.band[1])
+    check = ResponseCheck(
+        omega=result.omega[inside],
+        channels=dict(zip(outputs.names, outputs.units, strict=True)),
+        inputs=dict(zip(model.inputs, model.input_units, strict=True)),
+        exported=model.frequency_response(result.omega[inside])[:, : len(outputs.names)],
+        reference=reference[inside],
+    )
+    alerts = (
+        *check_alerts(check, result),
+        *stability_alerts(model),
+        *omission_alerts(model, result, waves=set(own) <= set(headings)),
+        *input_alerts(model, result),
+    )
+    return replace(model, check=check, alerts=alerts)
+
+
+def _wind_inputs(result: LoadCaseResult) -> dict[str, str]:
+    if not result.point.wind_speed:
+        return {}
+    return _PARKED_WIND if isinstance(result.point.rotor, ParkedSensitivity) else _WIND
+
+
+def _assembled(result: LoadCaseResult, reduction: Reduction, loop: Loop) -> LinearModel:
+    equations, winds, point = loop.equations, _wind_inputs(result), result.point
+    inputs = winds | {name: CONTROLS[name] for name in loop.controls}
+    direct = [loop.loads.get(name, np.zeros(len(equations.loads))) for name in loop.controls]
+    loads = np.column_stack([equations.steady_wind_loads[:, : len(winds)], *direct])
+    outputs = dict(zip(equations.outputs.names, equations.outputs.units, strict=True))
+    block = replace(reduction, equations=equations).connected(
+        inputs, loads, loop.rotor, {**outputs, **loop.sensors}
+    )
+    means = {
+        **dict(zip(equations.dofs, point.mean.offset + result.response.offset, strict=True)),
+        **dict(zip(result.statistics.names, result.statistics.mean, strict=True)),
+        **dict.fromkeys(("wind", "relative_wind"), point.wind_speed),
+        f"{ROTOR_AZIMUTH}_velocity": point.turbine.rotor_speed,
+        **loop.controls,
+    }
+    forces = [*point.system.linear_forces, *point.system.user_forces]
+    names = dict.fromkeys([*(force.name for force in forces), *result.response.forces])
+    where = f"load case {result.case.name!r} at {point.wind_speed:g} m/s"
+    text = f"Model of {where}: {loop.description}. Linearised forces: {'; '.join(names)}."
+    controller = loop.controller and about_point(loop.controller, means, f"Controller of {where}.")
+    model = about_point(block, means, text)
+    return replace(model, time_advance=reduction.time_advance, controller=controller)
+
+
+def _reference(
+    result: LoadCaseResult,
+    loop: Loop,
+    wave_loads: np.ndarray,
+    channels: ChannelResponse,
+    columns: Sequence[int],
+) -> np.ndarray:
+    """Return the transfer functions (n, c, m) of `analyse`, or else of its unfitted equations."""
+    equations, omega, m = loop.equations, result.omega, wave_loads.shape[2]
+    winds = len(_wind_inputs(result))
+    loads = [wave_loads, equations.wind_loads(omega)[..., :winds]]
+    loads += [np.tile(load[:, None], (len(omega), 1, 1)) for load in loop.loads.values()]
+    if loop.rotor is not None:
+        loads.append(equations.rotor_loads(omega)[..., len(SENSORS) :])
+    reference = equations.responses(omega)[1] @ np.concatenate(loads, axis=2)
+    if loop.controller is None:
+        solved = np.moveaxis(channels.transfer, -1, 0)
+        reference[..., :m] = solved[..., columns[:m]]
+        first = int(result.rotor is not None)  # see RotorResponse.to_wind, which is not linear
+        for k in range(first, min(winds, solved.shape[2] - channels.headings)):
+            reference[..., m + k] = solved[..., channels.headings + k]
+    return reference

@@ -1,0 +1,126 @@
+"""Blade pitch, generator torque and the controller of each turbine model."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field, replace
+
+import numpy as np
+
+from fowtio.analysis.operating_point import turbine_model
+from fowtio.analysis.results import LoadCaseResult
+from fowtio.analysis.turbine.controlled import ControlledTurbine
+from model.blocks import Block, Signals, connect
+from model.dynamics.dofs import reindex
+from model.loads.channels import linear_outputs
+from model.loads.sections import with_extras
+from model.reduce.equations import LinearEquations, motion_signals
+from model.reduce.remainder import RemainderFitter
+from model.rotor.tangent import CONTROLS, SENSORS, tangent_rotor
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class Loop:
+    """The rotor of a state space, in open or closed loop.
+
+    Attributes
+    ----------
+    equations : LinearEquations
+        With this rotor.
+    controls : dict of str to float
+        The `CONTROLS` that are inputs, with their steady values.
+    loads : dict of str to (q + c,) array
+        Per unit of the controls that act directly, not through `rotor`.
+    controller : Block or None
+        What closes an open loop.
+    sensors : Signals
+        Outputs beside the channels, which a controller needs.
+    """
+
+    equations: LinearEquations
+    description: str
+    controls: dict[str, float] = field(default_factory=dict)
+    loads: dict[str, np.ndarray] = field(default_factory=dict)
+    rotor: Block | None = None
+    controller: Block | None = None
+    sensors: Signals = field(default_factory=dict)
+
+
+def rotor_loop(
+    result: LoadCaseResult, equations: LinearEquations, wave_loads: np.ndarray, *, closed: bool
+) -> Loop:
+    """Return the rotor of a load case. Wave loads (n, q + c, m) weight its fit in turbulence."""
+    point = result.point
+    if point.controlled is None:
+        if has_control_forces(result):
+            return _in_matrices(result, equations, closed)
+        text = "constant rotor speed and blade pitch" if operates(result) else "parked rotor"
+        return Loop(equations=equations, description=text)
+    if result.rotor is not None:
+        rotor = RemainderFitter(equations, result.omega, wave_loads).rotor()
+        text = "closed loop, best linear approximation in the turbulence"
+        return Loop(equations=equations, description=text, rotor=rotor, sensors=SENSORS)
+    tangent = tangent_rotor(point.controlled.rotor, point.wind_speed)
+    rotor = tangent.loop(closed=closed)
+    controller = replace(tangent.controller, inputs={"RotSpeed": "rad/s", **SENSORS})
+    return Loop(
+        equations=replace(equations, rotor=rotor),
+        description=f"{'closed' if closed else 'open'} loop in steady wind",
+        controls={name: point.mean_offset[name] for name in CONTROLS},
+        rotor=rotor,
+        controller=None if closed else controller,
+        sensors=SENSORS,
+    )
+
+
+def operates(result: LoadCaseResult) -> bool:
+    """Return whether the rotor is neither parked nor in calm air."""
+    return result.case.wind_speed > 0 and result.case.parked is None
+
+
+def has_control_forces(result: LoadCaseResult) -> bool:
+    """Return whether the matrices of an operating turbine come with `ControlInputs`."""
+    return operates(result) and result.point.turbine.controls is not None
+
+
+def _in_matrices(result: LoadCaseResult, equations: LinearEquations, closed: bool) -> Loop:
+    """Return a turbine whose matrices contain its feedback; opening the loop subtracts that."""
+    turbine, model = result.point.turbine, turbine_model(result.model, result.case)
+    assert turbine.controls is not None
+    ratio = np.array([1.0, model.gear_ratio if isinstance(model, ControlledTurbine) else 1.0])
+    steady = zip(CONTROLS, turbine.controls.point, ratio, strict=False)
+    forces = zip(CONTROLS, turbine.controls.force, ratio, strict=False)
+    loop = Loop(
+        equations=equations,
+        description="no controller",
+        controls={name: value / n for name, value, n in steady},
+        loads={name: _turbine_load(result, force * n) for name, force, n in forces},
+    )
+    if not turbine.controls.gain.any():
+        return loop
+    gain = reindex(turbine.controls.gain, turbine.dofs, equations.dofs) / ratio[:, None]
+    law = Block.of(np.hstack(list(gain)), {}, motion_signals(equations.dofs, 0, 1), CONTROLS)
+    sensors = {n: unit for k, (n, unit) in enumerate(law.inputs.items()) if law.d[:, k].any()}
+    if closed:
+        return replace(loop, description="closed linear speed loop", sensors=sensors)
+    q, outputs = len(equations.dofs), equations.outputs
+    position, velocity = np.transpose(list(loop.loads.values())) @ gain
+    outputs = replace(
+        outputs, position=outputs.position - position[q:], velocity=outputs.velocity - velocity[q:]
+    )
+    stiffness, damping = equations.stiffness + position[:q], equations.damping + velocity[:q]
+    return replace(
+        loop,
+        equations=replace(equations, stiffness=stiffness, damping=damping, outputs=outputs),
+        description="open loop",
+        controller=connect([law], sensors, CONTROLS),
+        sensors=sensors,
+    )
+
+
+def _turbine_load(result: LoadCaseResult, force: np.ndarray) -> np.ndarray:
+    """Return the load (q + c,) of a force on the turbine, which enters sections as wind does."""
+    point, structure = result.point, result.model.structure
+    system = replace(point.system, turbine=replace(point.turbine, wind_force=force))
+    outputs = linear_outputs(system, point.mean, structure)
+    outputs = with_extras(outputs, system, point.mean, structure, result.model.options.extras)
+    return np.append(reindex(force, point.turbine.dofs, system.dofs), outputs.wind[:, 0])

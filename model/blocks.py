@@ -1,0 +1,92 @@
+"""Linear time-invariant blocks with named signals, and their interconnection."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+
+import numpy as np
+from numpy.typing import ArrayLike, NDArray
+from scipy.linalg import block_diag, matrix_balance, schur, solve_triangular
+
+from model.conventions import freeze
+from model.describe import brief_repr
+
+Signals = Mapping[str, str]
+"""SI units by the name of the signal, in the order of the rows or columns."""
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class Block:
+    """The system x' = a x + b u, y = c x + d u with n states, m inputs and p outputs."""
+
+    a: NDArray
+    b: NDArray
+    c: NDArray
+    d: NDArray
+    states: Signals
+    inputs: Signals
+    outputs: Signals
+
+    __repr__ = brief_repr
+
+    def __post_init__(self) -> None:
+        n, m, p = len(self.states), len(self.inputs), len(self.outputs)
+        freeze(self, a=(n, n), b=(n, m), c=(p, n), d=(p, m))
+
+    @classmethod
+    def of(cls, matrix: ArrayLike, states: Signals, inputs: Signals, outputs: Signals) -> Block:
+        """Return the block of a system matrix [[a, b], [c, d]]."""
+        n = len(states)
+        (a, b), (c, d) = (np.hsplit(rows, [n]) for rows in np.vsplit(np.asarray(matrix), [n]))
+        return cls(a=a, b=b, c=c, d=d, states=states, inputs=inputs, outputs=outputs)
+
+    def __call__(self, omega: ArrayLike) -> NDArray:
+        """Return the frequency response (k, p, m) at frequencies (k,) [rad/s]."""
+        return self.d + state_response(self.a, self.b, self.c, omega)
+
+
+def state_response(a: NDArray, b: NDArray, c: NDArray, omega: ArrayLike) -> NDArray:
+    """Return c (iω - a)⁻¹ b (k, p, m), by the Schur form, which also exists for repeated poles."""
+    omega = np.atleast_1d(omega)
+    out = np.zeros((len(omega), len(c), b.shape[1]), dtype=complex)
+    if len(a):
+        balanced, (scale, _) = matrix_balance(a, permute=False, separate=True)
+        upper, basis = schur(-balanced, output="complex")
+        left, right = (c * scale) @ basis, basis.conj().T @ (b / scale[:, None])
+        for k, diagonal in enumerate(np.diag(upper) + 1j * omega[:, None]):
+            np.fill_diagonal(upper, diagonal)
+            out[k] = left @ solve_triangular(upper, right, check_finite=False)
+    return out
+
+
+def numbered(prefix: str, count: int) -> dict[str, str]:
+    """Return the names of states that have no physical meaning."""
+    return {f"{prefix}_{k + 1}": "-" for k in range(count)}
+
+
+def reachable(a: NDArray, start: NDArray) -> NDArray:
+    """Return which variables (n, ...) depend on the starting ones through a matrix (n, n)."""
+    linked = (a != 0) + np.eye(len(a))
+    while not np.array_equal(more := linked @ start > 0, start):
+        start = more
+    return start
+
+
+def connect(blocks: Sequence[Block], inputs: Signals, outputs: Signals) -> Block:
+    """Connect blocks by the names of their signals, and keep all their states.
+
+    A signal is the sum of all block outputs and of the external input of that name, or else zero.
+    """
+    a, b, c, d = (block_diag(*(getattr(block, key) for block in blocks)) for key in "abcd")
+    sinks = [name for block in blocks for name in block.inputs]
+    sources = [*(name for block in blocks for name in block.outputs), *inputs]
+    to_blocks, to_outputs = (np.equal.outer(names, sources) for names in (sinks, list(outputs)))
+    loop = np.pad(d @ to_blocks, ((0, len(inputs)), (0, 0)))
+    direct = block_diag(c, np.eye(len(inputs)))  # sources per state and external input
+    balanced, (scale, _) = matrix_balance(np.eye(len(loop)) - loop, permute=False, separate=True)
+    signals = scale[:, None] * np.linalg.solve(balanced, direct / scale[:, None])
+    signals *= reachable(loop, direct != 0)  # keeps structural zeros free of rounding errors
+    rates = np.pad(a, ((0, 0), (0, len(inputs)))) + b @ to_blocks @ signals
+    states = {name: unit for block in blocks for name, unit in block.states.items()}
+    return Block.of(np.vstack([rates, to_outputs @ signals]), states, inputs, outputs)

@@ -1,0 +1,158 @@
+"""The reduction of linear equations to a state space, for `fowtio.state_space` and the FMU."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass, field, replace
+
+import numpy as np
+from numpy.typing import NDArray
+
+from model.blocks import Block, Signals, connect, numbered, reachable
+from model.conventions import PLATFORM_DOFS
+from model.dynamics.dofs import platform_matrix, reindex
+from model.reduce.equations import LinearEquations, force_signals, motion_signals
+from model.reduce.excitation import ExcitationFit, WaveForce, fit_wave_force
+from model.reduce.radiation import RadiationFit, fit_radiation
+from model.reduce.remainder import RemainderFitter
+from model.reduce.sensitivity import fitting_frequencies, force_targets, response_sensitivity
+from model.rotor.tangent import SENSORS
+
+# Largest steps [rad/s at full scale]. The wave force needs more, because its delay turns its phase.
+RADIATION_STEP, WAVE_STEP = 0.01, 0.003
+
+
+@dataclass(frozen=True, eq=False)
+class Reduction:
+    """Rational approximations of the frequency-dependent terms of linear equations.
+
+    Attributes
+    ----------
+    excitation : mapping of str to ExcitationFit
+        By the name of the wave elevation input.
+    remainder : Block or None
+        Of `LinearEquations.remainder`.
+    """
+
+    equations: LinearEquations
+    radiation: RadiationFit
+    excitation: Mapping[str, ExcitationFit] = field(default_factory=dict)
+    remainder: Block | None = None
+
+    @property
+    def time_advance(self) -> float:
+        """Time [s] by which the elevation inputs must lead the waves at the origin."""
+        return max((fit.shift for fit in self.excitation.values()), default=0.0)
+
+    def blocks(self) -> list[Block]:
+        """Return the floater, from generalised forces and wave elevations to its motions."""
+        loads, out = self.equations.loads, [self._structure(), self._radiation()]
+        for name, fit in self.excitation.items():
+            matrix = np.block([[fit.a, fit.b[:, None]], [fit.c, np.zeros((len(fit.c), 1))]])
+            outputs = force_signals(PLATFORM_DOFS) | {load: loads[load] for load in fit.others}
+            out.append(
+                Block.of(matrix, numbered(f"{name}_filter", len(fit.a)), {name: "m"}, outputs)
+            )
+        return out if self.remainder is None else [*out, self.remainder]
+
+    def connected(
+        self, inputs: Signals, loads: NDArray, rotor: Block | None, outputs: Signals
+    ) -> Block:
+        """Return the complete model.
+
+        Parameters
+        ----------
+        inputs : Signals
+            The u inputs that follow the wave elevations. The rotor responds to "wind".
+        loads : (q + c, u) array
+            Per unit of these inputs, with constant rotor signals.
+        rotor : Block or None
+            From the `SENSORS`, and from some of the inputs, to the rotor signals.
+        """
+        equations, (structure, *fits) = self.equations, self.blocks()
+        dofs, channels = equations.dofs, equations.outputs
+        # Rotor signals get a prefix, because the controls have the same names.
+        held = np.isin(dofs, equations.moving, invert=True)
+        names = [f"signal_{dof}" if signal else dof for dof, signal in zip(dofs, held, strict=True)]
+        forces = np.pad(-equations.stiffness * held, ((0, 0), (0, 2 * len(dofs))))
+        rows = np.hstack([channels.position, channels.velocity, channels.acceleration])
+        matrix = np.hstack([np.vstack([forces, rows]), loads])
+        parts = [
+            Block.of(matrix, {}, {**motion_signals(names, 0, 1, 2), **inputs}, equations.loads)
+        ]
+        if rotor is not None:
+            matrix = np.hstack([equations.sensors, np.eye(len(SENSORS), 1)])
+            parts.append(Block.of(matrix, {}, motion_signals(dofs, 1) | {"wind": "m/s"}, SENSORS))
+            parts.append(
+                replace(rotor, outputs={f"signal_{n}": u for n, u in rotor.outputs.items()})
+            )
+        waves = dict.fromkeys(self.excitation, "m")
+        return connect([structure, *parts, *fits], {**waves, **inputs}, outputs)
+
+    def _structure(self) -> Block:
+        equations, dofs = self.equations, self.equations.moving
+        mass = equations.mass + platform_matrix(equations.dofs, self.radiation.added_mass_change)
+        matrices = np.stack([mass, equations.damping, equations.stiffness])
+        mass, damping, stiffness = reindex(matrices, equations.dofs, dofs, 1, 2)
+        q = len(dofs)
+        acceleration = np.linalg.inv(mass) @ np.hstack([-stiffness, -damping, np.eye(q)])
+        motions = np.vstack([np.eye(2 * q, 3 * q), acceleration])
+        states, outputs = motion_signals(dofs, 0, 1), motion_signals(dofs, 0, 1, 2)
+        return Block.of(np.vstack([motions[q:], motions]), states, force_signals(dofs), outputs)
+
+    def _radiation(self) -> Block:
+        fit, free = self.radiation, np.isin(PLATFORM_DOFS, self.equations.moving)
+        live = reachable(fit.a, fit.b[:, free].any(axis=1))
+        return Block(
+            a=fit.a[live][:, live],
+            b=fit.b[live],
+            c=-fit.c[:, live],
+            d=np.zeros((6, 6)),
+            states=numbered("radiation", live.sum()),
+            inputs=motion_signals(PLATFORM_DOFS, 1),
+            outputs=force_signals(PLATFORM_DOFS),
+        )
+
+
+def reduce_equations(
+    equations: LinearEquations,
+    waves: WaveForce,
+    columns: Mapping[str, int],
+    *,
+    data: NDArray,
+    natural: NDArray,
+    elevations: bool = True,
+) -> Reduction:
+    """Fit radiation, the remaining forces and the wave loads, each by its effect on the channels.
+
+    Parameters
+    ----------
+    columns : mapping of str to int
+        Index among the headings of `waves`, by the name of each elevation input; at least one.
+    data, natural : array
+        Frequencies of the hydrodynamic coefficients and of the modes [rad/s].
+    elevations : bool
+        False omits the elevation inputs. Their waves still weight the other fits.
+    """
+    indices = list(columns.values())
+    omega = fitting_frequencies(equations, data, natural, RADIATION_STEP)
+    loads = waves.loads(equations, omega, indices)[..., 0]
+    sensitivity = response_sensitivity(equations, omega, loads, data, natural)
+    radiation, remainder = fit_radiation(equations.system.hydro, sensitivity, data=data), None
+    if equations.remainder is not None:
+        loads = waves.loads(equations, waves.omega, indices)
+        remainder = RemainderFitter(equations, waves.omega, loads).remainder()
+    if not elevations:
+        return Reduction(equations, radiation, {}, remainder)
+    fitted = replace(equations, radiation=radiation, remainder=remainder)
+    omega = fitting_frequencies(equations, data, natural, WAVE_STEP)
+    targets = {
+        name: force_targets(equations, fitted, omega, waves.at(omega, k), waves.names, data)
+        for name, k in columns.items()
+    }
+    fits: dict[str, ExcitationFit] = {}
+    shift = 0.0  # all elevations get the longest time shift that one of them needs
+    while name := next((n for n in columns if n not in fits or 0 < fits[n].shift < shift), ""):
+        fits[name] = fit_wave_force(waves, columns[name], targets[name], min_shift=shift)
+        shift = max(shift, fits[name].shift)
+    return Reduction(equations, radiation, fits, remainder)
