@@ -62,6 +62,7 @@ nav:
       - Hulls and coefficients: hulls.md
       - Tower modes: tower.md
       - Linearisation, MBC and Campbell diagram: linearise.md
+      - State space for control design: state_space.md
       - Explore sea and wind: explore.md
       - Load cases and lifetime: load_cases.md
       - Site, fatigue and cost: site_and_fatigue.md

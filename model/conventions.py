@@ -20,6 +20,7 @@ DOF_UNITS = (
     | dict.fromkeys(PLATFORM_DOFS[3:], "rad")
     | {TOWER_FORE_AFT: "m", "rotor_speed": "rad/s", "blade_pitch": "rad", "rotor_thrust": "N"}
     | {"generator_torque": "N m", "generator_power": "W"}
+    | dict.fromkeys(("generator_azimuth", "drivetrain", "nacelle_yaw", "teeter"), "rad")
 )
 MIRROR_XZ = np.diag([1.0, -1, 1, -1, 1, -1])
 """Reflection of platform motions and forces in the vertical plane through the x axis."""

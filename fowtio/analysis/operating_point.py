@@ -23,6 +23,7 @@ from fowtio.report.quantities import point_label
 from fowtio.study.case import ALL_DOFS
 from fowtio.study.load_cases import SAME_SPEED, LoadCase, Operation
 from model.aero.parked import yawed
+from model.aero.performance import rotor_derivatives
 from model.conventions import PLATFORM_DOFS
 from model.describe import brief_repr
 from model.drag.elements import steady_drag
@@ -64,6 +65,7 @@ from model.system.assemble import (
 )
 from model.system.closed_loop import RotorSimulation
 from model.system.designs import equilibria
+from model.system.matrices import SystemMatrices, system_matrices
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -143,6 +145,15 @@ class OperatingPoint:
     def modes(self) -> Modes:
         """Natural modes about the mean position; ValueError if that is statically unstable."""
         return natural_modes(self.system, self.mean)
+
+    @cached_property
+    def matrices(self) -> SystemMatrices:
+        """Mass, damping and stiffness of the mechanical degrees of freedom."""
+        if self.controlled is None:
+            return system_matrices(self.system, self.mean)
+        speed, pitch = (self.mean_offset[name] for name in ("rotor_speed", "blade_pitch"))
+        rotor = rotor_derivatives(self.controlled.rotor.performance, self.wind_speed, speed, pitch)
+        return system_matrices(self.system, self.mean, rotor.thrust_wind)
 
     @cached_property
     def all_outputs(self) -> LinearOutputs:

@@ -1,4 +1,4 @@
-"""Commands that make and evaluate OpenFAST linearisations."""
+"""Commands that make and evaluate OpenFAST linearisations, and export the linear model."""
 
 from math import pi, radians
 from pathlib import Path
@@ -112,3 +112,41 @@ def mbc(
 
     document = mbc_document(mbc(files), axis, max_frequency)
     return write_document(document, output_folder(out, "mbc"), figures=figures)
+
+
+@app.command(
+    epilog=examples(
+        "statespace my_study/oc4.fowt --state storm",
+        "statespace my_study/oc4_operating.fowt --state op18 --loop open",
+    )
+)
+@presented
+def statespace(
+    case: CASE,
+    out: Annotated[Path | None, folder_option("results/NAME_state_space")] = None,
+    state: Annotated[str | None, option("load case to linearise about; default: the first")] = None,
+    loop: Annotated[Literal["closed", "open"], option("with or without the controller")] = "closed",
+    steady_wind: Annotated[
+        bool, typer.Option("--steady-wind", help="remove the turbulence from the load case")
+    ] = False,
+    heading: Annotated[
+        list[float] | None, option("of a wave input [deg]; repeatable; default: of the seas")
+    ] = None,
+    waves: Annotated[bool, option("wave elevation inputs")] = True,
+    figures: Annotated[bool, option("draw figures")] = True,
+) -> Document:
+    """Export the linear model of a load case as a state space (.mat).
+
+    Also writes a report with Bode plots and the error of each channel. Exit status 3: a frequency
+    response differs from the frequency-domain model by more than 2 %.
+    """
+    from fowtio.linear.export import state_space
+    from fowtio.linear.report import state_space_document
+    from fowtio.report.folder import write_document
+
+    if heading and not waves:
+        raise typer.BadParameter("cannot be combined with --no-waves", param_hint="--heading")
+    folder = output_folder(out, f"{case.stem}_state_space")
+    headings = ([radians(angle) for angle in heading or ()] or None) if waves else []
+    model = state_space(case, state, loop=loop, steady_wind=steady_wind, headings=headings)
+    return write_document(state_space_document(model, case), folder, figures=figures)

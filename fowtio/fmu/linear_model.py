@@ -18,7 +18,7 @@ from fowtio.errors import ModelError
 from fowtio.fmu.description import GROUPS, SEAS
 from fowtio.fmu.omissions import exportable_model, jonswap_sea
 from fowtio.fmu.tables import DragTable
-from fowtio.linear.waves import check_headings, with_headings
+from fowtio.linear.waves import check_headings, separation, with_headings
 from fowtio.progress import log
 from fowtio.study.load_cases import SAME_SPEED, LoadCase
 from model.conventions import PLATFORM_DOFS
@@ -333,7 +333,7 @@ def _respond(
     elevation. The drag in lower and higher waves of the same spectrum comes with it.
     """
     case, point, drive = result.case, result.point, result.response.excitation
-    added = np.concatenate([headings[:1], _sea_headings(point.system.hydro), headings[1:]])
+    added = np.concatenate([headings[:1], _sea_headings(point.system.hydro, case), headings[1:]])
     wide = with_headings(drive, added)
 
     def solve_in(spectra: Excitation) -> Response:
@@ -365,11 +365,13 @@ def _height(case: LoadCase) -> float:
     return float(np.hypot.reduce(heights))
 
 
-def _sea_headings(hydro: HydroCoefficients) -> np.ndarray:
-    """Headings of the data [rad], closed to a full turn if they cover it."""
+def _sea_headings(hydro: HydroCoefficients, case: LoadCase) -> np.ndarray:
+    """Headings [rad] of the data and of the seas, closed to a full turn if they cover it."""
     heading = hydro.heading
     assert heading is not None  # a Model always has wave excitation
     closed = len(heading) > 2 and np.all(headings_cover(hydro, np.linspace(-np.pi, np.pi, 73)))
     if closed and heading[-1] - heading[0] < 2 * np.pi - 1e-6:
         heading = np.append(heading, heading[0] + 2 * np.pi)
-    return heading
+    own = heading[0] + (np.array([sea.heading for sea in case.seas]) - heading[0]) % (2 * np.pi)
+    between = (separation(own, heading).min(axis=1) > 1e-6) & (own < heading[-1])
+    return np.union1d(heading, own[between])

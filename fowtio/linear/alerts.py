@@ -35,8 +35,8 @@ def check_alerts(check: ResponseCheck, result: LoadCaseResult) -> Iterator[Alert
     yield Alert(
         severity=WARNING,
         code="state_space_error",
-        message=f"{len(failed)} of {len(errors)} frequency responses of the state space differ from "
-        f"the frequency-domain model by more than {100 * TOLERANCE:g} %: {listed}.",
+        message=f"{len(failed)} of {len(errors)} frequency responses of the state space differ "
+        f"from the frequency-domain model by more than {100 * TOLERANCE:g} %: {listed}.",
         remedy=f"The simulated rotor response has a sampling error. {_STEADY}"
         if result.rotor
         else "Check the damping of the modes and the hydrodynamic coefficients there.",

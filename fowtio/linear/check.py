@@ -10,13 +10,12 @@ import numpy as np
 
 from model.blocks import Signals
 from model.describe import brief_repr
-from model.reduce.sensitivity import excited
+from model.reduce.sensitivity import SMALL, excited
 
 if TYPE_CHECKING:
     import pandas as pd
 
 TOLERANCE = 0.02
-SMALL = 0.1  # of its peak; the error of a smaller response is relative to this value
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)

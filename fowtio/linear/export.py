@@ -125,10 +125,16 @@ def _of_result(
     log.info("fitting the state space")
     data, natural, indices = result.model.hydro.omega, point.modes.frequency, [*columns.values()]
     reduction = reduce_equations(
-        equations, waves, columns, data=data, natural=natural, elevations=bool(headings)
+        equations,
+        waves,
+        columns,
+        data=data,
+        natural=natural,
+        elevations=bool(headings),
+        fit_rotor=result.rotor is not None,
     )
     loads = waves.loads(equations, result.omega, indices)
-    loop = rotor_loop(result, equations, loads, closed=closed)
+    loop = rotor_loop(result, reduction, closed=closed)
     model = replace(_assembled(result, reduction, loop), headings=headings)
     reference = _reference(result, loop, loads[..., : len(headings)], channels, indices)
     inside = (result.omega >= equations.band[0]) & (result.omega <= equations.band[1])

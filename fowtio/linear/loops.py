@@ -14,7 +14,7 @@ from model.dynamics.dofs import reindex
 from model.loads.channels import linear_outputs
 from model.loads.sections import with_extras
 from model.reduce.equations import LinearEquations, motion_signals
-from model.reduce.remainder import RemainderFitter
+from model.reduce.reduction import Reduction
 from model.rotor.tangent import CONTROLS, SENSORS, tangent_rotor
 
 
@@ -45,18 +45,15 @@ class Loop:
     sensors: Signals = field(default_factory=dict)
 
 
-def rotor_loop(
-    result: LoadCaseResult, equations: LinearEquations, wave_loads: np.ndarray, *, closed: bool
-) -> Loop:
-    """Return the rotor of a load case. Wave loads (n, q + c, m) weight its fit in turbulence."""
-    point = result.point
+def rotor_loop(result: LoadCaseResult, reduction: Reduction, *, closed: bool) -> Loop:
+    """Return the rotor of a load case, whose reduction is that of the closed loop."""
+    point, equations = result.point, reduction.equations
     if point.controlled is None:
         if has_control_forces(result):
             return _in_matrices(result, equations, closed)
         text = "constant rotor speed and blade pitch" if operates(result) else "parked rotor"
         return Loop(equations=equations, description=text)
-    if result.rotor is not None:
-        rotor = RemainderFitter(equations, result.omega, wave_loads).rotor()
+    if rotor := reduction.rotor:
         text = "closed loop, best linear approximation in the turbulence"
         return Loop(equations=equations, description=text, rotor=rotor, sensors=SENSORS)
     tangent = tangent_rotor(point.controlled.rotor, point.wind_speed)

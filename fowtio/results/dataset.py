@@ -25,7 +25,8 @@ from model.loads.channels import ChannelResponse
 from model.loads.line_tension import tension_along
 from model.loads.statistics import ESTIMATES, Statistics, stack
 from model.mooring.system import force_offset_curve, line_profiles, mooring_state
-from model.system.assemble import all_parts, to_platform
+from model.system.assemble import to_platform
+from model.system.matrices import SystemMatrices
 from model.system.response import Response
 
 CONVENTIONS = (
@@ -267,9 +268,15 @@ def _points(assembly: Assembly) -> dict[str, Variable]:
     speed = [p.turbine.rotor_speed for p in points]
     undamped = "undamped natural frequency"
     at_infinity = f"{undamped} with the added mass at infinite frequency"
-    mass = [_on_dofs(p.system.mass, p.system.dofs, dofs) for p in points]
-    losses = [_on_dofs(p.system.damping, p.system.dofs, dofs) for p in points]
-    stiffness = [_on_dofs(p.mean.stiffness, p.system.dofs, dofs) for p in points]
+    matrices = {
+        name: Variable(
+            square,
+            [_on_dofs(getattr(p.matrices, name), p.matrices.dofs, dofs) for p in points],
+            SystemMatrices.contents[name],
+            _MATRIX,
+        )
+        for name in ("mass", "damping", "stiffness")
+    }
     speeds = [p.wind_speed for p in points]
     return {
         "operating_point": Variable("operating_point", speeds, "mean wind", "m/s"),
@@ -278,9 +285,7 @@ def _points(assembly: Assembly) -> dict[str, Variable]:
         "rotor_speed": Variable(
             "operating_point", speed, "rotor speed of the linearisation", "rad/s"
         ),
-        "mass": Variable(square, mass, "mass without added mass", _MATRIX),
-        "damping": Variable(square, losses, "damping without radiation and drag", _MATRIX),
-        "stiffness": Variable(square, stiffness, "total stiffness about the mean offset", _MATRIX),
+        **matrices,
         "natural_frequency": Variable(by_mode, frequency, undamped, "rad/s"),
         "natural_frequency_infinite": Variable(by_mode, infinite, at_infinity, "rad/s"),
         "damping_ratio": Variable(by_mode, damping, "damping ratio without drag", "1"),
@@ -290,7 +295,7 @@ def _points(assembly: Assembly) -> dict[str, Variable]:
 
 def _contributions(assembly: Assembly) -> dict[str, Variable]:
     """Return the parts of the equation of motion, zero where an operating point lacks one."""
-    parts = [{p.name: p for p in all_parts(point.system, point.mean)} for point in assembly.points]
+    parts = [{p.name: p for p in point.matrices.parts} for point in assembly.points]
     names = list(dict.fromkeys(n for of_point in parts for n in of_point))
     sources = [[p[n].source if n in p else "" for n in names] for p in parts]
     line, dofs = "operating_point contribution dof", _dofs(assembly.points)
@@ -410,9 +415,10 @@ def _padded(arrays: Sequence[np.ndarray]) -> np.ndarray:
 
 
 def _aligned(values: np.ndarray, own: Sequence[str], names: Sequence[str]) -> np.ndarray:
-    """Extend the last axis from its own names to all names, with NaN for the added ones."""
+    """Change the last axis from its own names to others, with NaN for the added ones."""
     out = np.full((*values.shape[:-1], len(names)), np.nan, dtype=values.dtype)
-    out[..., [names.index(name) for name in own]] = values
+    kept = [k for k, name in enumerate(own) if name in names]
+    out[..., [names.index(own[k]) for k in kept]] = values[..., kept]
     return out
 
 
@@ -424,7 +430,7 @@ def _on_dofs(values: np.ndarray, own: Sequence[str], dofs: Sequence[str]) -> np.
 
 
 def _dofs(points: Sequence[OperatingPoint]) -> list[str]:
-    return list(dict.fromkeys(dof for point in points for dof in point.system.dofs))
+    return list(dict.fromkeys(dof for point in points for dof in point.matrices.dofs))
 
 
 def _modes(assembly: Assembly) -> list[str]:

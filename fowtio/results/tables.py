@@ -478,15 +478,18 @@ def _std_by_cause(item: LoadCaseResult) -> list[np.ndarray]:
 
 def matrices(point: OperatingPoint) -> list[Table]:
     """Return the matrices of the equation of motion, and the stiffness of every part."""
-    parts = all_parts(point.system, point.mean)
-    added = [p.mass for p in parts if "added mass" in p.name]
-    values = {"Mass without added mass": point.system.mass}
-    if added:
-        values["Added mass at infinite frequency"] = np.sum(added, axis=0)
-    values |= {f"Stiffness of {p.name}": p.stiffness for p in parts if np.any(p.stiffness)}
-    values["Total stiffness"] = point.mean.stiffness
-    values["Damping without radiation and drag"] = point.system.damping
-    return [_matrix(title, matrix, point) for title, matrix in values.items()]
+    found = point.matrices
+    titles = {
+        "mass": "Mass without added mass",
+        "added_mass": "Added mass at infinite frequency",
+        "damping": "Damping without radiation and drag",
+        "stiffness": "Total stiffness",
+    }
+    totals = [
+        (t, getattr(found, key), f"Contents: {found.contents[key]}.") for key, t in titles.items()
+    ]
+    parts = [(f"Stiffness of {p.name}", p.stiffness, "") for p in found.parts if p.stiffness.any()]
+    return [_matrix(*item, point) for item in (*totals, *parts)]
 
 
 def contributions(point: OperatingPoint) -> Table:
@@ -564,9 +567,9 @@ def _peak(period: float, omega: np.ndarray) -> float | None:
     return float(period) if 2 * np.pi / period > 1.0001 * omega[0] else None
 
 
-def _matrix(title: str, values: np.ndarray, point: OperatingPoint) -> Table:
+def _matrix(title: str, values: np.ndarray, note: str, point: OperatingPoint) -> Table:
     """Return a matrix, with values below 1e-12 of the largest in their row and column as zero."""
-    labels, where = [dof_label(d) for d in point.system.dofs], point.label
+    labels, where = [dof_label(d) for d in point.matrices.dofs], point.label
     size = np.sqrt(np.abs(values).max(axis=1))
     values = np.where(np.abs(values) > 1e-12 * size[:, None] * size, values, 0.0)
     return Table(
@@ -574,7 +577,7 @@ def _matrix(title: str, values: np.ndarray, point: OperatingPoint) -> Table:
         title=f"{title}, {where}",
         columns=(Column(name=""), *(Column(name=label, scientific=4) for label in labels)),
         rows=tuple((label, *row) for label, row in zip(labels, values.tolist(), strict=True)),
-        note="SI units: kg, m, rad, N.",
+        note=f"{note} SI units: kg, m, rad, N.".strip(),
     )
 
 

@@ -102,7 +102,7 @@ class LinearEquations:
         return loads
 
     def motion_loads(self, omega: NDArray) -> NDArray:
-        """Return the loads (n, q + c, q) per unit motion: minus the impedance, then the channels."""
+        """Return loads (n, q + c, q) per unit motion: minus the impedance, then the channels."""
         s = 1j * omega[:, None, None]
         damping = self.damping + platform_matrix(self.dofs, self.radiation(omega))
         impedance = self.stiffness + s * damping + s**2 * self.mass

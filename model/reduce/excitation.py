@@ -38,11 +38,11 @@ from model.reduce.rational import (
     pole_at,
     realisation,
 )
-from model.reduce.sensitivity import PHASE_WEIGHT, ForceTargets
+from model.reduce.sensitivity import ForceTargets
 from model.system.response import Response
 
 # Times, frequencies and lengths are those at full scale; see `froude_factor`.
-_TARGET = 0.0135  # largest relative error of any response, phases weighted by PHASE_WEIGHT
+_TARGET = 0.0135  # largest relative error of magnitude and phase; together they stay below 2 %
 _SHIFTS = ((20.0, 48), (40.0, 72), (60.0, 108))  # s, and orders of the memory, tried in turn
 _MEMORY = 140.0  # s that the memory lasts beyond the shift
 _SAMPLE = 0.9  # s between samples of the memory, for frequencies up to 3.5 rad/s
@@ -59,12 +59,13 @@ _PATIENCE = 6  # poles added without a tenth of improvement before a shift is gi
 _HOPELESS_POLES, _HOPELESS = 1, 2.2
 # Decays [rad/s] of added poles up to 2 rad/s, above in proportion to the frequency
 _DECAYS = 0.015 * np.array([1.0, 2.0, 0.7])
-_ROUNDS_ADDED, _ROUNDS = 3, 12  # of reweighting, while poles are added and at the end
+_ROUNDS_ADDED, _ROUNDS = 2, 8  # of reweighting, while poles are added and at the end
 # Weight of an error of a force relative to its own peak beside one of a response; above the band a
 # tenth of it
 _FORCE_WEIGHT = 0.3
 # The same below the band, where slow waves would move a moored platform far
 _BELOW_WEIGHT = 3.0
+_FADE = 0.12  # relative width of the range above the band in which the force fades to zero
 _LIVE_FLOOR = 1e-3  # s, of the waves' energy at every frequency
 _LIVE_BAND, _LIVE_POLES, _LIVE_DAMPING = (0.1, 3.0), 16, 0.25  # rad/s; of the live estimate
 _LEVER = 30.0  # m, to compare forces with moments
@@ -145,6 +146,13 @@ class WaveForce:
         forces = np.stack([self.at(omega, column) for column in columns], axis=2)
         return reindex(forces, self.names, tuple(equations.loads), 1)
 
+    def plus(self, column: int, names: tuple[str, ...], loads: NDArray) -> WaveForce:
+        """Return a copy with further named loads (n, l) at one heading."""
+        every = tuple(dict.fromkeys((*self.names, *names)))
+        drag = np.array(reindex(self.drag, self.names, every))
+        drag[column][:, [every.index(name) for name in names]] += loads
+        return replace(self, drag=drag, others=every[6:])
+
     def at(self, omega: ArrayLike, column: int) -> NDArray:
         """Return the loads (k, 6 + e) at frequencies omega (k) [rad/s] from one of the headings."""
         omega = np.asarray(omega, dtype=float)
@@ -209,21 +217,29 @@ def fit_wave_force(
         Shortest time shift [s].
     """
     low, high = targets.omega[[0, -1]]
-    above = high * np.array([1.05, 1.15, 1.3, 1.5, 1.8])
+    above = high * np.append(np.linspace(1.0, 1.2, 61)[1:], [1.25, 1.3, 1.5, 1.8])
     below = low * np.array([0.01, 0.03, 0.1, 0.2, 0.4, 0.7])
     omega = np.concatenate([below, targets.omega, above])
     inside = (omega >= low) & (omega <= high)
-    force = waves.at(omega, column)
+    fade = np.cos(np.pi / 2 * np.clip((omega / high - 1) / _FADE, 0, 1)) ** 2
+    force = waves.at(omega, column) * fade[:, None]
     peak = np.abs(force[inside]).max(axis=0)
     scale = froude_factor(waves.hydro)
-    live = np.flatnonzero(_live(force[inside], scale))
+    effect = np.abs(
+        (targets.weight * targets.inverse_size)[..., None] * targets.gain * force[inside, None]
+    )
+    effect = effect.max(axis=(0, 1), initial=0.0)
+    # A load with little effect on the responses needs little relative accuracy.
+    importance = np.minimum(effect, 1.0) * (effect > _TARGET / 5)
+    importance[:6][_live(force[inside, :6], scale)] = 1.0
+    live = np.flatnonzero(importance)
     if not len(live):
         none = np.zeros(0)
         return ExcitationFit(
             a=np.zeros((0, 0)), b=none, c=np.zeros((6, 0)), shift=0.0, error=np.zeros(6), worst=0.0
         )
     outside = np.where(omega < low, _BELOW_WEIGHT, 0.1 * _FORCE_WEIGHT)
-    force_weight = np.where(inside, _FORCE_WEIGHT, outside)[:, None] / peak[live]
+    force_weight = np.where(inside, _FORCE_WEIGHT, outside)[:, None] * importance[live] / peak[live]
     poles, coefficients, shift, worst = fit_excitation(
         omega / scale,
         force[:, live],
@@ -296,10 +312,9 @@ def fit_live_force(
 
 
 def _live(force: NDArray, scale: float) -> NDArray:
-    """Return which loads (l,) of (n, l) are not rounding, at a `froude_factor`."""
-    peak = np.abs(force).max(axis=0)
-    platform = peak[:6] / np.repeat([1.0, _LEVER / scale**2], 3)
-    return np.append(platform > _ROUNDING * platform.max(), peak[6:] > 0)
+    """Return which forces and moments of (n, 6) are not rounding, at a `froude_factor`."""
+    peak = np.abs(force).max(axis=0) / np.repeat([1.0, _LEVER / scale**2], 3)
+    return peak > _ROUNDING * peak.max()
 
 
 def fit_excitation(
@@ -348,8 +363,9 @@ def fit_excitation(
     first, last = targets.omega[targets.data][[0, -1]]
     kinks = np.concatenate([first * _FIRST_KINK, last * _LAST_KINK])
     fits: list[tuple[float, _ForceFit]] = []
+    weighted = force * (force_weight.max(axis=0) if force_weight.any() else 1.0)
     for shift, order in shifts:
-        poles = np.concatenate([_impulse_poles(omega, force, shift, order), kinks])
+        poles = np.concatenate([_impulse_poles(omega, weighted, shift, order), kinks])
         fit = _ForceFit(omega, force, inside, targets, force_weight, live, poles, shift)
         fits.append(
             _with_more_poles(fit, np.inf if shift == shifts[-1][0] else _HOPELESS * _TARGET)
@@ -387,7 +403,7 @@ def _impulse_poles(omega: NDArray, force: NDArray, shift: float, order: int) -> 
     """
     top, half = omega[-1] / 1.8, np.pi / _SAMPLE
     w = np.linspace(0.0, half, 4096)
-    values = CubicSpline(omega, force / np.abs(force).max(axis=0))(np.clip(w, omega[0], omega[-1]))
+    values = CubicSpline(omega, force / np.abs(force).max())(np.clip(w, omega[0], omega[-1]))
     below = w < omega[0]
     values.imag[below] *= (w[below] / omega[0])[:, None]
     values *= np.cos(np.clip((w - top) / (half - top), 0, 1) * np.pi / 2)[:, None] ** 2 * w[1]
@@ -426,27 +442,29 @@ class _ForceFit:
     ) -> None:
         self.given = omega, force, inside, targets, force_weight, live
         self.omega, self.inside = targets.omega, np.flatnonzero(inside)
-        self.poles, self.shift = poles, shift
+        self.poles, self.shift, self.weight = poles, shift, np.ones(len(self.omega))
         self.basis, self.back = orthogonal(partial_fractions(1j * omega, poles))
         self.parts = parts(self.basis)
         turn = targets.inverse_size[..., None] * np.exp(1j * targets.omega * shift)[:, None, None]
-        self.rows = _as_real(turn * targets.gain[..., live])
-        self.level = np.concatenate(
-            [targets.inverse_size != 0, np.zeros(targets.inverse_size.shape)], axis=1
-        )
+        counts = targets.inverse_size != 0
+        weight = np.hstack([counts * targets.weight, counts * targets.phase_weight])
+        self.rows = weight[..., None] * _as_real(turn * targets.gain[..., live])
+        self.level = weight * np.hstack([counts, 0 * counts])
         self.late = _parts(force * np.exp(-1j * omega * shift)[:, None])
         self.force_weight = np.concatenate([force_weight, force_weight], axis=1)
 
     def with_pole(self, pole: complex) -> _ForceFit:
         """Return the fit with one pair of poles more."""
-        return _ForceFit(*self.given, np.append(self.poles, pole), self.shift)
+        fit = _ForceFit(*self.given, np.append(self.poles, pole), self.shift)
+        fit.weight = np.sqrt(self.weight)  # retains half of the reweighting
+        return fit
 
     def solve(self, rounds: int) -> tuple[NDArray, float, float]:
         """Return the best coefficients (b, l) of some rounds of reweighting.
 
         The largest error of a response and its frequency [rad/s] follow.
         """
-        weight, solutions = np.ones(len(self.omega)), []
+        weight, solutions = self.weight, []
         for _ in range(rounds):
             normal, right = self._normal_equations(weight)
             size = np.sqrt(np.maximum(np.diag(normal), 1e-300))
@@ -456,6 +474,7 @@ class _ForceFit:
             solutions.append((float(error.max()), x, float(self.omega[error.argmax()])))
             weight = weight * (0.05 * error.max() + error) ** 0.6
             weight /= weight.mean()
+        self.weight = weight
         worst, x, where = min(solutions, key=lambda s: s[0])
         return self.back @ x.reshape(-1, self.back.shape[1]).T, worst, where
 
@@ -480,13 +499,8 @@ class _ForceFit:
 
 
 def _as_real(matrix: NDArray) -> NDArray:
-    """Return a complex matrix (n, i, j) as a real one (n, 2 i, 2 j), real parts first.
-
-    Rows of imaginary parts are phase errors and have PHASE_WEIGHT.
-    """
-    top = np.concatenate([matrix.real, -matrix.imag], axis=2)
-    bottom = np.concatenate([matrix.imag, matrix.real], axis=2)
-    return np.concatenate([top, PHASE_WEIGHT * bottom], axis=1)
+    """Return a complex matrix (n, i, j) as a real one (n, 2 i, 2 j), real parts first."""
+    return np.block([[matrix.real, -matrix.imag], [matrix.imag, matrix.real]])
 
 
 def _parts(values: NDArray) -> NDArray:

@@ -312,11 +312,13 @@ def normal_equations(
     count = len(bases)
     ends = np.cumsum([0, *(b.shape[2] for b in bases)])
     spans = [slice(a, b) for a, b in pairwise(ends)]
-    normal, right = np.empty((ends[-1], ends[-1])), np.empty(ends[-1])
+    normal, right = np.zeros((ends[-1], ends[-1])), np.empty(ends[-1])
     for j, (real, imaginary) in enumerate(bases):
         right[spans[j]] = target[:, j] @ real + target[:, count + j] @ imaginary
         for k in range(j, count):
             m, (other, turned) = square[:, [[j], [count + j]], [k, count + k], None], bases[k]
+            if not m.any():
+                continue
             block = real.T @ (m[:, 0, 0] * other + m[:, 0, 1] * turned)
             block += imaginary.T @ (m[:, 1, 0] * other + m[:, 1, 1] * turned)
             normal[spans[j], spans[k]], normal[spans[k], spans[j]] = block, block.T

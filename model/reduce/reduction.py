@@ -15,7 +15,12 @@ from model.reduce.equations import LinearEquations, force_signals, motion_signal
 from model.reduce.excitation import ExcitationFit, WaveForce, fit_wave_force
 from model.reduce.radiation import RadiationFit, fit_radiation
 from model.reduce.remainder import RemainderFitter
-from model.reduce.sensitivity import fitting_frequencies, force_targets, response_sensitivity
+from model.reduce.sensitivity import (
+    ForceTargets,
+    fitting_frequencies,
+    force_targets,
+    response_sensitivity,
+)
 from model.rotor.tangent import SENSORS
 
 # Largest steps [rad/s at full scale]. The wave force needs more, because its delay turns its phase.
@@ -30,14 +35,15 @@ class Reduction:
     ----------
     excitation : mapping of str to ExcitationFit
         By the name of the wave elevation input.
-    remainder : Block or None
-        Of `LinearEquations.remainder`.
+    remainder, rotor : Block or None
+        Fits of these terms of the equations.
     """
 
     equations: LinearEquations
     radiation: RadiationFit
     excitation: Mapping[str, ExcitationFit] = field(default_factory=dict)
     remainder: Block | None = None
+    rotor: Block | None = None
 
     @property
     def time_advance(self) -> float:
@@ -71,10 +77,10 @@ class Reduction:
         """
         equations, (structure, *fits) = self.equations, self.blocks()
         dofs, channels = equations.dofs, equations.outputs
-        # Rotor signals get a prefix, because the controls have the same names.
+        # A rotor signal has unit stiffness, so it equals its generalised force.
         held = np.isin(dofs, equations.moving, invert=True)
-        names = [f"signal_{dof}" if signal else dof for dof, signal in zip(dofs, held, strict=True)]
-        forces = np.pad(-equations.stiffness * held, ((0, 0), (0, 2 * len(dofs))))
+        names = [f"force_{dof}" if signal else dof for dof, signal in zip(dofs, held, strict=True)]
+        forces = np.pad(-equations.stiffness * np.outer(~held, held), ((0, 0), (0, 2 * len(dofs))))
         rows = np.hstack([channels.position, channels.velocity, channels.acceleration])
         matrix = np.hstack([np.vstack([forces, rows]), loads])
         parts = [
@@ -84,7 +90,7 @@ class Reduction:
             matrix = np.hstack([equations.sensors, np.eye(len(SENSORS), 1)])
             parts.append(Block.of(matrix, {}, motion_signals(dofs, 1) | {"wind": "m/s"}, SENSORS))
             parts.append(
-                replace(rotor, outputs={f"signal_{n}": u for n, u in rotor.outputs.items()})
+                replace(rotor, outputs={f"force_{n}": u for n, u in rotor.outputs.items()})
             )
         waves = dict.fromkeys(self.excitation, "m")
         return connect([structure, *parts, *fits], {**waves, **inputs}, outputs)
@@ -122,6 +128,7 @@ def reduce_equations(
     data: NDArray,
     natural: NDArray,
     elevations: bool = True,
+    fit_rotor: bool = False,
 ) -> Reduction:
     """Fit radiation, the remaining forces and the wave loads, each by its effect on the channels.
 
@@ -133,26 +140,38 @@ def reduce_equations(
         Frequencies of the hydrodynamic coefficients and of the modes [rad/s].
     elevations : bool
         False omits the elevation inputs. Their waves still weight the other fits.
+    fit_rotor : bool
+        For a rotor that is known only by its frequency response.
     """
     indices = list(columns.values())
     omega = fitting_frequencies(equations, data, natural, RADIATION_STEP)
     loads = waves.loads(equations, omega, indices)[..., 0]
     sensitivity = response_sensitivity(equations, omega, loads, data, natural)
-    radiation, remainder = fit_radiation(equations.system.hydro, sensitivity, data=data), None
+    radiation = fit_radiation(equations.system.hydro, sensitivity, data=data)
+    given, fitted, remainder, rotor = waves, equations, None, None
     if equations.remainder is not None:
-        loads = waves.loads(equations, waves.omega, indices)
-        remainder = RemainderFitter(equations, waves.omega, loads).remainder()
-    if not elevations:
-        return Reduction(equations, radiation, {}, remainder)
-    fitted = replace(equations, radiation=radiation, remainder=remainder)
-    omega = fitting_frequencies(equations, data, natural, WAVE_STEP)
-    targets = {
-        name: force_targets(equations, fitted, omega, waves.at(omega, k), waves.names, data)
-        for name, k in columns.items()
-    }
+        fitter = RemainderFitter(
+            equations, waves.omega, waves.loads(equations, waves.omega, indices)
+        )
+        remainder, rotor = fitter.remainder(), fitter.rotor() if fit_rotor else None
+        fitted = replace(equations, remainder=remainder, rotor=rotor or equations.rotor)
+        for column in set(indices):
+            waves = waves.plus(column, *fitter.misfit(fitted, indices.index(column)))
+    omega, targets = fitting_frequencies(equations, data, natural, WAVE_STEP), {}
+    fitted = replace(fitted, radiation=radiation)
+    for name, column in columns.items() if elevations else ():
+        force = reindex(given.at(omega, column), given.names, waves.names)
+        targets[name] = force_targets(equations, fitted, omega, force, waves.names, data)
+    return Reduction(equations, radiation, _wave_fits(waves, columns, targets), remainder, rotor)
+
+
+def _wave_fits(
+    waves: WaveForce, columns: Mapping[str, int], targets: Mapping[str, ForceTargets]
+) -> dict[str, ExcitationFit]:
+    """Fit all elevations with the longest time shift that one of them needs."""
     fits: dict[str, ExcitationFit] = {}
-    shift = 0.0  # all elevations get the longest time shift that one of them needs
-    while name := next((n for n in columns if n not in fits or 0 < fits[n].shift < shift), ""):
+    shift = 0.0
+    while name := next((n for n in targets if n not in fits or 0 < fits[n].shift < shift), ""):
         fits[name] = fit_wave_force(waves, columns[name], targets[name], min_shift=shift)
         shift = max(shift, fits[name].shift)
-    return Reduction(equations, radiation, fits, remainder)
+    return fits

@@ -8,6 +8,7 @@ error changes no response by more than a tolerance.
 from __future__ import annotations
 
 from collections.abc import Sequence
+from itertools import compress
 
 import numpy as np
 from numpy.typing import NDArray
@@ -15,7 +16,7 @@ from numpy.typing import NDArray
 from model.blocks import Block, Signals, connect, numbered
 from model.reduce.equations import LinearEquations, motion_signals
 from model.reduce.rational import RationalFit, fit_proper, realisation
-from model.reduce.sensitivity import FAINT, excited
+from model.reduce.sensitivity import SMALL, excited
 from model.rotor.tangent import SENSORS, SIGNALS
 
 _TOLERANCE = 0.003  # of a response, per fitted term; several terms add up within the total of 2 %
@@ -34,7 +35,7 @@ class RemainderFitter:
         inside, weights = omega <= equations.band[1], []
         for size in np.moveaxis(np.abs(gain @ loads), 2, 0):
             peak, used = size[inside].max(axis=0), excited(size[inside], equations.outputs.units)
-            size = np.where(used.any(axis=0), np.maximum(size, FAINT * peak), np.inf)
+            size = np.where(used.any(axis=0), np.maximum(size, SMALL * peak), np.inf)
             weights.append((np.abs(gain) / size[..., None]).max(axis=1))
         # The receptances count too, so that modes that waves and wind do not excite stay damped.
         moving = [equations.dofs.index(dof) for dof in equations.moving]
@@ -60,6 +61,19 @@ class RemainderFitter:
         drive[:, 0, self.wind] += 1.0
         rows = [equations.dofs.index(name) for name in SIGNALS]
         return self._fit("rotor", equations.rotor(self.omega), drive, rows, SENSORS, SIGNALS)
+
+    def misfit(self, fitted: LinearEquations, wave: int) -> tuple[tuple[str, ...], NDArray]:
+        """Return names and values (n, l) of the loads that the fits miss in one of the waves.
+
+        Interpolated or simulated frequency responses are not exactly causal, so no stable fit
+        follows them. The wave filter can supply the difference, because its input is advanced.
+        """
+        error = self.equations.motion_loads(self.omega) - fitted.motion_loads(self.omega)
+        loads = np.einsum("nlq,nq->nl", error, self.velocity[..., wave]) / (
+            1j * self.omega[:, None]
+        )
+        matters = (np.abs(loads) * self.per_load[..., wave]).max(axis=0) > 2 * _TOLERANCE
+        return tuple(compress(self.equations.loads, matters)), loads[:, matters]
 
     def _fit(
         self,

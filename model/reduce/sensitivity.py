@@ -8,7 +8,7 @@ responses.
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from itertools import pairwise
 
 import numpy as np
@@ -22,7 +22,8 @@ from model.system.assemble import MeanPosition, System
 
 # A phase error of 2 degrees counts as much as a relative error of 2 % in the magnitude.
 PHASE_WEIGHT = 0.02 / np.radians(2.0)
-FAINT = 0.02  # of its peak, below which the relative error of a response does not count
+SMALL = 0.1  # of its peak, below which a response needs less relative accuracy
+_FAINT = 0.02  # of its peak, below which the relative error of a response does not count
 # Of the largest channel of the same unit: a channel with a smaller peak is not excited, for example
 # sway in head waves.
 _UNEXCITED = 1e-3
@@ -53,12 +54,16 @@ class ForceTargets:
         One over the complex response of the frequency-domain model, zero where it does not count.
     data : (n,) array
         True at the frequencies of the hydrodynamic data.
+    weight, phase_weight : (n, c) array
+        Of the relative errors of magnitude and phase; below 1 for small responses.
     """
 
     omega: NDArray
     gain: NDArray
     inverse_size: NDArray
     data: NDArray
+    weight: NDArray | float = 1.0
+    phase_weight: NDArray | float = 1.0
 
     def __post_init__(self) -> None:
         freeze(self, omega=("n",), gain=("n", "c", "l"), inverse_size=("n", "c"))
@@ -160,7 +165,7 @@ def excited(size: NDArray, units: Sequence[str], peak: NDArray | None = None) ->
     for p, unit in zip(peak, units, strict=True):
         largest[unit] = max(p, largest.get(unit, 0.0))
     of_unit = np.array([largest[unit] for unit in units])
-    return (size > FAINT * peak) & (peak > _UNEXCITED * of_unit) & (size > 0)
+    return (size > _FAINT * peak) & (peak > _UNEXCITED * of_unit) & (size > 0)
 
 
 def force_gain(
@@ -250,18 +255,28 @@ def force_targets(
 ) -> ForceTargets:
     """Return the responses to named wave loads (n, l) that the fitted equations are to have.
 
-    Those that the other fits change much do not count: at a resonance without damping the wave
+    Those that the radiation fit changes much do not count: at a resonance without damping the wave
     force would have to make up for it.
     """
-    gain, lossy, changed = (
+    radiating = replace(exact, radiation=fitted.radiation)
+    gain, lossy, changed, final = (
         reindex(equations.responses(omega, loss)[1], tuple(exact.loads), names)
-        for equations, loss in ((exact, 0.0), (exact, _LOSS_FACTORS[0]), (fitted, 0.0))
+        for equations, loss in ((exact, 0), (exact, _LOSS_FACTORS[0]), (radiating, 0), (fitted, 0))
     )
     response, damped = (np.einsum("ncl,nl->nc", g, force) for g in (gain, lossy))
     follows = np.linalg.norm(changed - gain, axis=2) < _FOLLOWED * np.linalg.norm(gain, axis=2)
     valid, at_nodes = follows & _smooth(response, damped), np.isin(omega, data)
     used, inverse = _counted(response, valid, exact.outputs.units, at_nodes)
-    return ForceTargets(omega=omega, gain=changed[:, used], inverse_size=inverse, data=at_nodes)
+    response, valid = response[:, used], valid[:, used]
+    weight = np.minimum(np.abs(response) / (SMALL * np.abs(response[at_nodes]).max(axis=0)), 1.0)
+    return ForceTargets(
+        omega=omega,
+        gain=final[:, used],
+        inverse_size=valid / np.where(valid, response, 1.0),
+        data=at_nodes,
+        weight=np.maximum(weight, inverse != 0),
+        phase_weight=np.maximum(weight, PHASE_WEIGHT * (inverse != 0)),
+    )
 
 
 def _smooth(exact: NDArray, damped: NDArray) -> NDArray:

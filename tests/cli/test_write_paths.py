@@ -39,11 +39,12 @@ COMMANDS = {
     "bem": "bem {hull} --jobs 1 -o {out}",
     "optimise": "optimise {search} --stage ultimate --jobs 1 -o {out}",
     "simulate": "simulate {fmu} --duration 10 --no-figures -o {out}",
+    "statespace": "statespace {study} --no-figures -o {out}",
     "fmu": "fmu {study} -o {out}/a.fmu",
     "fatigue": "fatigue {oc4}/oc4.fowt --site fino1 --no-figures -o {out}",
     "validate": "validate {reference} --no-quadratic-drag --no-figures -o {out}",
 }
-SLOW = ("fmu", "fatigue", "validate")  # 5 to 15 s before they write
+SLOW = ("fmu", "statespace", "fatigue", "validate")  # 5 to 15 s before they write
 HULL = """kind = "spar"
 profile = [[4.0, 0.0], [4.0, -12.0]]
 [bem]

@@ -24,7 +24,6 @@ from model.describe import quantity
 from model.dynamics.force import ConstantMatrices
 from model.hydro.morison import added_mass_of
 from model.hydro.radiation import consistency_text
-from model.system.assemble import all_parts
 
 _MATRICES = ("mass", "damping", "stiffness")
 
@@ -218,10 +217,11 @@ def _contributions(point: OperatingPoint) -> dict[str, Any]:
     def part(item: ConstantMatrices) -> dict[str, Any]:
         return {key: getattr(item, key) for key in ("name", "source", *_MATRICES, "force")}
 
-    parts = all_parts(point.system, point.mean)
+    parts = point.matrices.parts
     return {
         "wind_speed": point.wind_speed,
-        "dofs": point.system.dofs,
+        "dofs": point.matrices.dofs,
+        "contents": point.matrices.contents | {"sum": "its mass includes added_mass"},
         "contributions": [part(p) for p in parts],
         "taken_out_of_linearisation": [part(p) for p in point.subtracted_parts],
         "sum": {key: sum(getattr(p, key) for p in parts) for key in _MATRICES},
