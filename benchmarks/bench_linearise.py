@@ -1,4 +1,4 @@
-"""Processor time of `fowtio linearise`, including OpenFAST, and of the Campbell diagrams."""
+"""Processor time of `linearise`, including OpenFAST, of Campbell diagrams and state spaces."""
 
 import os
 import subprocess
@@ -10,6 +10,7 @@ from fowtio.resources import case_folder
 JOBS = (
     "mbc linearisation/turbine",
     "modes input/operating.fst --wind-speeds 0,4:24:2",
+    "statespace oc4_operating.fowt --state op18 --loop open",
     "linearise input/operating.fst --wind-speeds 0,18",
 )
 

@@ -21,6 +21,7 @@ TUTORIALS = {
     "client_report": (),
     "without_a_deck": pytest.mark.extended,
 }
+SLOW_PAGES = ("couple", "optimisation", "state_space")
 BLOCK = re.compile(r'^```(\w+)(?: title="(.+?)")?\n(.*?)^```', re.M | re.S)
 
 
@@ -87,7 +88,7 @@ def _write(path: Path, text: str) -> None:
 @pytest.mark.parametrize(
     "name",
     [
-        pytest.param(name, marks=pytest.mark.slow if name in ("couple", "optimisation") else ())
+        pytest.param(name, marks=pytest.mark.slow if name in SLOW_PAGES else ())
         for name, path in PAGES.items()
         if "```python" in path.read_text("utf-8") and name not in ("README", *TUTORIALS)
     ],

@@ -8,7 +8,7 @@ import numpy as np
 
 from fowtio.alerts import INFO, WARNING, Alert
 from fowtio.analysis.results import LoadCaseResult
-from fowtio.linear.check import TOLERANCE, ResponseCheck
+from fowtio.linear.check import AROUND_UNDAMPED, TOLERANCE, UNDAMPED, ResponseCheck
 from fowtio.linear.loops import operates
 from fowtio.linear.model import LinearModel
 from fowtio.linear.waves import separation
@@ -23,7 +23,16 @@ _STEADY = "Use steady_wind=True (--steady-wind) for the exact linearisation of t
 
 
 def check_alerts(check: ResponseCheck, result: LoadCaseResult) -> Iterator[Alert]:
-    """Yield a warning if a frequency response is outside the tolerance."""
+    """Yield a warning if a frequency response is outside the tolerance or was not compared."""
+    if len(check.undamped):
+        hertz = ", ".join(f"{omega / 2 / np.pi:.3g}" for omega in check.undamped)
+        yield Alert(
+            severity=WARNING,
+            code="state_space_undamped",
+            message=f"The modes at {hertz} Hz have less than {100 * UNDAMPED:g} % of critical "
+            f"damping. The state space is not checked within {100 * AROUND_UNDAMPED:g} % of them.",
+            remedy="Add the damping that the structure has, for example with AddBLin.",
+        )
     if check.passed:
         return
     errors = check.to_pandas().sort_values("error", ascending=False)
@@ -37,7 +46,7 @@ def check_alerts(check: ResponseCheck, result: LoadCaseResult) -> Iterator[Alert
         code="state_space_error",
         message=f"{len(failed)} of {len(errors)} frequency responses of the state space differ "
         f"from the frequency-domain model by more than {100 * TOLERANCE:g} %: {listed}.",
-        remedy=f"The simulated rotor response has a sampling error. {_STEADY}"
+        remedy=f"The rotor response that is estimated in turbulence is not causal. {_STEADY}"
         if result.rotor
         else "Check the damping of the modes and the hydrodynamic coefficients there.",
     )
@@ -75,6 +84,8 @@ def input_alerts(model: LinearModel, result: LoadCaseResult) -> Iterator[Alert]:
 def omission_alerts(model: LinearModel, result: LoadCaseResult, waves: bool) -> Iterator[Alert]:
     """Yield what no linear model contains, with its effect where the loop is that of the result."""
     spectra, terms = result.response.excitation, ["the nonlinear part of drag and mooring forces"]
+    if waves:
+        terms.append("waves above the frequency range of its check")
     if spectra.added_force is not None:
         terms.append("slow-drift and sum-frequency wave forces")
     if result.rotor is not None:

@@ -16,6 +16,16 @@ if TYPE_CHECKING:
     import pandas as pd
 
 TOLERANCE = 0.02
+# Below this damping ratio, an error of 2e-6 in a natural frequency changes the peak by TOLERANCE.
+UNDAMPED = 1e-4
+AROUND_UNDAMPED = 0.003  # relative distance from such a resonance within which nothing is compared
+
+
+def undamped_frequencies(a: np.ndarray, band: np.ndarray) -> np.ndarray:
+    """Return the natural frequencies [rad/s] of a state matrix in a band that are `UNDAMPED`."""
+    poles = np.linalg.eigvals(a)
+    omega = np.sort(poles.imag[np.abs(poles.real) < UNDAMPED * poles.imag])
+    return omega[(omega >= band[0]) & (omega <= band[1])]
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -28,6 +38,8 @@ class ResponseCheck:
         Frequencies of the load case within the band of the fits [rad/s].
     exported, reference : (n, c, m) complex array
         Of the state space with its time advance, and of the frequency-domain model.
+    undamped : (k,) array
+        Resonances around which `omega` has a gap [rad/s].
     """
 
     omega: np.ndarray
@@ -35,6 +47,7 @@ class ResponseCheck:
     inputs: Signals
     exported: np.ndarray
     reference: np.ndarray
+    undamped: np.ndarray
 
     __repr__ = brief_repr
 

@@ -16,7 +16,7 @@ from fowtio.analysis.results import LoadCaseResult
 from fowtio.checks import assembly_alerts
 from fowtio.errors import ModelError, require_type
 from fowtio.linear.alerts import check_alerts, input_alerts, omission_alerts, stability_alerts
-from fowtio.linear.check import ResponseCheck
+from fowtio.linear.check import AROUND_UNDAMPED, ResponseCheck, undamped_frequencies
 from fowtio.linear.loops import Loop, has_control_forces, rotor_loop
 from fowtio.linear.model import LinearModel, about_point
 from fowtio.linear.waves import response_to
@@ -28,7 +28,7 @@ from fowtio.study.load_cases import LoadCase
 from model.dynamics.settings import Settings
 from model.environment.rotor_wind import ParkedSensitivity
 from model.loads.channels import ChannelResponse, channel_response
-from model.reduce.equations import solved_equations
+from model.reduce.equations import LinearEquations, solved_equations
 from model.reduce.excitation import wave_loads
 from model.reduce.reduction import Reduction, reduce_equations
 from model.rotor.linear_controller import ROTOR_AZIMUTH
@@ -59,7 +59,7 @@ def state_space(
     case : LoadCase or str, optional
         A load case or its name; by default the first of the study.
     settings : Settings, optional
-        By default those of the study.
+        By default those of the study. A coarse or restricted frequency grid is not used.
     loop : {"closed", "open"}
         "open" removes the controller, if there is one, and then implies `steady_wind`.
     steady_wind : bool
@@ -91,6 +91,11 @@ def state_space(
     if steady_wind or (loop == "open" and model.controller is not None and case.parked is None):
         case = replace(case, turbulence=None)
     settings = settings or (model.source.study.settings if model.source else Settings())
+    # The fits need the default frequency grid, which covers their band and resolves all modes.
+    count = max(settings.frequency_count, Settings().frequency_count)
+    settings = replace(
+        settings, frequencies=(), frequency_low=None, frequency_high=None, frequency_count=count
+    )
     assembly = assemble_model(model, [case], settings)
     require_plausible(assembly_alerts(assembly), case.name)
     results = StudyResults.of(assembly, solve_cases(assembly))
@@ -137,14 +142,7 @@ def _of_result(
     loop = rotor_loop(result, reduction, closed=closed)
     model = replace(_assembled(result, reduction, loop), headings=headings)
     reference = _reference(result, loop, loads[..., : len(headings)], channels, indices)
-    inside = (result.omega >= equations.band[0]) & (result.omega <= equations.band[1])
-    check = ResponseCheck(
-        omega=result.omega[inside],
-        channels=dict(zip(outputs.names, outputs.units, strict=True)),
-        inputs=dict(zip(model.inputs, model.input_units, strict=True)),
-        exported=model.frequency_response(result.omega[inside])[:, : len(outputs.names)],
-        reference=reference[inside],
-    )
+    check = _compared(model, equations, result.omega, reference)
     alerts = (
         *check_alerts(check, result),
         *stability_alerts(model),
@@ -152,6 +150,23 @@ def _of_result(
         *input_alerts(model, result),
     )
     return replace(model, check=check, alerts=alerts)
+
+
+def _compared(
+    model: LinearModel, equations: LinearEquations, omega: np.ndarray, reference: np.ndarray
+) -> ResponseCheck:
+    (low, high), outputs = equations.band, equations.outputs
+    undamped = undamped_frequencies(model.A, equations.band)
+    inside = (omega >= low) & (omega <= high)
+    inside &= (np.abs(omega[:, None] / undamped - 1) > AROUND_UNDAMPED).all(axis=1)
+    return ResponseCheck(
+        omega=omega[inside],
+        channels=dict(zip(outputs.names, outputs.units, strict=True)),
+        inputs=dict(zip(model.inputs, model.input_units, strict=True)),
+        exported=model.frequency_response(omega[inside])[:, : len(outputs.names)],
+        reference=reference[inside],
+        undamped=undamped,
+    )
 
 
 def _wind_inputs(result: LoadCaseResult) -> dict[str, str]:
@@ -165,9 +180,8 @@ def _assembled(result: LoadCaseResult, reduction: Reduction, loop: Loop) -> Line
     inputs = winds | {name: CONTROLS[name] for name in loop.controls}
     direct = [loop.loads.get(name, np.zeros(len(equations.loads))) for name in loop.controls]
     loads = np.column_stack([equations.steady_wind_loads[:, : len(winds)], *direct])
-    outputs = dict(zip(equations.outputs.names, equations.outputs.units, strict=True))
     block = replace(reduction, equations=equations).connected(
-        inputs, loads, loop.rotor, {**outputs, **loop.sensors}
+        inputs, loads, loop.rotor, loop.sensors
     )
     means = {
         **dict(zip(equations.dofs, point.mean.offset + result.response.offset, strict=True)),

@@ -74,8 +74,7 @@ class LinearEquations:
     @property
     def loads(self) -> dict[str, str]:
         """Names and units of the components of a load."""
-        channels = zip(self.outputs.names, self.outputs.units, strict=True)
-        return force_signals(self.dofs) | dict(channels)
+        return force_signals(self.dofs) | channel_signals(self.outputs)
 
     @property
     def sensors(self) -> NDArray:
@@ -92,7 +91,7 @@ class LinearEquations:
     def rotor_loads(self, omega: NDArray) -> NDArray:
         """Return the loads (n, q + c, 3 or 5) per unit of the rotor's inputs."""
         assert self.rotor is not None
-        return reindex(self.rotor(omega), ROTOR_SIGNALS, (*self.dofs, *self.outputs.names), 1)
+        return reindex(self.rotor(omega), tuple(force_signals(ROTOR_SIGNALS)), tuple(self.loads), 1)
 
     def wind_loads(self, omega: NDArray) -> NDArray:
         """Return the loads (n, q + c, 4) per unit of the wind inputs."""
@@ -127,6 +126,11 @@ class LinearEquations:
 def force_signals(dofs: Sequence[str]) -> dict[str, str]:
     """Return names and units of the generalised forces."""
     return {f"force_{dof}": "N m" if dof_unit(dof) == "rad" else "N" for dof in dofs}
+
+
+def channel_signals(outputs: LinearOutputs) -> dict[str, str]:
+    """Return names and units of channels, distinct from degrees of freedom of the same name."""
+    return {f"channel_{n}": unit for n, unit in zip(outputs.names, outputs.units, strict=True)}
 
 
 def motion_signals(dofs: Sequence[str], *orders: int) -> dict[str, str]:

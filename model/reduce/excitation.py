@@ -28,7 +28,7 @@ from model.frequencies import integration_weights
 from model.hydro.coefficients import HydroCoefficients, excitation_at
 from model.interpolation import interpolate
 from model.loads.channels import LinearOutputs, channel_elevation
-from model.reduce.equations import LinearEquations, force_signals, froude_factor
+from model.reduce.equations import LinearEquations, channel_signals, force_signals, froude_factor
 from model.reduce.rational import (
     frequency_response,
     normal_equations,
@@ -53,6 +53,7 @@ _MIN_DECAY = 2e-3  # rad/s, of any other pole
 # kinks
 _FIRST_KINK = np.array([-0.06 + 1j, -0.2 + 1j])
 _LAST_KINK = np.array([-0.005 + 1j, -0.015 + 1j, -0.04 + 1j])
+_ABOVE = -0.03 + 1j * np.array([1.01, 1.04, 1.07, 1.1])  # the same where the force fades
 _MAX_ADDED_POLES = 24
 _PATIENCE = 6  # poles added without a tenth of improvement before a shift is given up
 # A shift is also given up when the error is this many times the target after so many poles.
@@ -60,8 +61,7 @@ _HOPELESS_POLES, _HOPELESS = 1, 2.2
 # Decays [rad/s] of added poles up to 2 rad/s, above in proportion to the frequency
 _DECAYS = 0.015 * np.array([1.0, 2.0, 0.7])
 _ROUNDS_ADDED, _ROUNDS = 2, 8  # of reweighting, while poles are added and at the end
-# Weight of an error of a force relative to its own peak beside one of a response; above the band a
-# tenth of it
+# Weight of an error of a force relative to its own peak beside one of a response
 _FORCE_WEIGHT = 0.3
 # The same below the band, where slow waves would move a moored platform far
 _BELOW_WEIGHT = 3.0
@@ -163,7 +163,7 @@ class WaveForce:
         loads[:, :6] = (loads[:, :6] + potential) * self.free
         if self.outputs is not None:
             elevation = channel_elevation(self.outputs, calm(omega, [self.heading[column]]))
-            loads += reindex(elevation[:, 0].T, self.outputs.names, self.names)
+            loads += reindex(elevation[:, 0].T, tuple(channel_signals(self.outputs)), self.names)
         return loads
 
 
@@ -238,8 +238,9 @@ def fit_wave_force(
         return ExcitationFit(
             a=np.zeros((0, 0)), b=none, c=np.zeros((6, 0)), shift=0.0, error=np.zeros(6), worst=0.0
         )
-    outside = np.where(omega < low, _BELOW_WEIGHT, 0.1 * _FORCE_WEIGHT)
-    force_weight = np.where(inside, _FORCE_WEIGHT, outside)[:, None] * importance[live] / peak[live]
+    force_weight = (
+        np.where(omega < low, _BELOW_WEIGHT, _FORCE_WEIGHT)[:, None] * importance[live] / peak[live]
+    )
     poles, coefficients, shift, worst = fit_excitation(
         omega / scale,
         force[:, live],
@@ -361,7 +362,7 @@ def fit_excitation(
         Largest error of any response.
     """
     first, last = targets.omega[targets.data][[0, -1]]
-    kinks = np.concatenate([first * _FIRST_KINK, last * _LAST_KINK])
+    kinks = np.concatenate([first * _FIRST_KINK, last * _LAST_KINK, targets.omega[-1] * _ABOVE])
     fits: list[tuple[float, _ForceFit]] = []
     weighted = force * (force_weight.max(axis=0) if force_weight.any() else 1.0)
     for shift, order in shifts:

@@ -11,7 +11,7 @@ from numpy.typing import NDArray
 from model.blocks import Block, Signals, connect, numbered, reachable
 from model.conventions import PLATFORM_DOFS
 from model.dynamics.dofs import platform_matrix, reindex
-from model.reduce.equations import LinearEquations, force_signals, motion_signals
+from model.reduce.equations import LinearEquations, channel_signals, force_signals, motion_signals
 from model.reduce.excitation import ExcitationFit, WaveForce, fit_wave_force
 from model.reduce.radiation import RadiationFit, fit_radiation
 from model.reduce.remainder import RemainderFitter
@@ -62,9 +62,9 @@ class Reduction:
         return out if self.remainder is None else [*out, self.remainder]
 
     def connected(
-        self, inputs: Signals, loads: NDArray, rotor: Block | None, outputs: Signals
+        self, inputs: Signals, loads: NDArray, rotor: Block | None, sensors: Signals
     ) -> Block:
-        """Return the complete model.
+        """Return the complete model, whose outputs are the channels and then the sensors.
 
         Parameters
         ----------
@@ -93,7 +93,9 @@ class Reduction:
                 replace(rotor, outputs={f"force_{n}": u for n, u in rotor.outputs.items()})
             )
         waves = dict.fromkeys(self.excitation, "m")
-        return connect([structure, *parts, *fits], {**waves, **inputs}, outputs)
+        outputs = {**channel_signals(channels), **sensors}
+        whole = connect([structure, *parts, *fits], {**waves, **inputs}, outputs)
+        return replace(whole, outputs={n.removeprefix("channel_"): u for n, u in outputs.items()})
 
     def _structure(self) -> Block:
         equations, dofs = self.equations, self.equations.moving

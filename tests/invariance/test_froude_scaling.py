@@ -132,3 +132,14 @@ def test_validation_at_model_scale(floater, oc4_folder):
     expected = errors(1.0)
     scale_deck(deck, 0.02)
     assert errors(0.02) == pytest.approx(expected, abs=0.01)
+
+
+@pytest.mark.extended
+def test_the_state_space_of_a_basin_model(floater):
+    deck = wave_only(floater())
+    scale_deck(deck, 0.02)
+    deck.run(scaled_case(CASES["waves"], 0.02))
+    found = fowtio.state_space(deck.folder / "study.fowt")
+    assert found.check.passed, found
+    assert found.check.omega[-1] > np.pi / np.sqrt(0.02)  # 0.5 Hz at full scale
+    assert found.time_advance < 60 * np.sqrt(0.02)
