@@ -16,7 +16,7 @@ from scipy.interpolate import make_interp_spline
 from model.conventions import freeze, point_motion
 from model.dynamics.dofs import of_platform
 from model.mooring.system import mooring_state
-from model.reduce.state_space import mechanical_dofs
+from model.reduce.equations import mechanical_dofs
 from model.system.assemble import MeanPosition, System
 
 CELLS = 12  # of the table in each direction
