@@ -46,7 +46,7 @@ def check_alerts(check: ResponseCheck, result: LoadCaseResult) -> Iterator[Alert
         code="state_space_error",
         message=f"{len(failed)} of {len(errors)} frequency responses of the state space differ "
         f"from the frequency-domain model by more than {100 * TOLERANCE:g} %: {listed}.",
-        remedy=f"The rotor response that is estimated in turbulence is not causal. {_STEADY}"
+        remedy=f"No stable fit follows the rotor response in turbulence. {_STEADY}"
         if result.rotor
         else "Check the damping of the modes and the hydrodynamic coefficients there.",
     )
