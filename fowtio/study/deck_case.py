@@ -13,7 +13,7 @@ from fowtio.study.load_cases import LoadCase, Operation
 from model.aero.parked import Parked
 from model.environment.sea import SeaState
 
-_SLOW_IDLING = 75.0  # deg of blade pitch; below it, the tip-speed ratio exceeds about 0.3
+_SLOW_IDLING = 85.0  # deg of blade pitch; at 80°, the NREL 5 MW rotor has a tip-speed ratio of 0.24
 
 
 def deck_load_case(
@@ -80,7 +80,7 @@ def _differences(deck: Deck, wind: HubWind) -> Iterator[str]:
     if state == "idling" and pitch is not None and abs(degrees(pitch)) < _SLOW_IDLING:
         yield (
             f"The rotor turns freely at a fixed pitch of {degrees(pitch):g}° (GenDOF, CompServo, "
-            "TimGenOn, PCMode, BlPitch). It is taken to idle slowly, so its loads are too small."
+            "TimGenOn, PCMode, BlPitch). It is taken to idle slowly, so its speed and loads differ."
         )
 
 

@@ -543,6 +543,10 @@ def tower_base_loads(
         rows = np.stack([part.stiffness, part.damping, part.mass])[:, :6]
         stroke = -from_origin @ reindex(rows, part.dofs, dofs)
         matrices, mean = matrices + stroke, mean + offset @ stroke[0].T
+    if "yaw" in dofs:  # the section also turns under the steady horizontal loads
+        fx, fy, my, mx = up @ turbine.force[:6]
+        yawing = np.outer([fy, -fx, -mx, my], np.eye(len(dofs))[dofs.index("yaw")])
+        matrices[0], mean = matrices[0] + yawing, mean + offset @ yawing.T
     turn = np.zeros((4, len(dofs)))  # of the section, which moves the weight between its axes
     for k, (tilt, sign) in enumerate((("pitch", 1.0), ("roll", -1.0))):
         if tilt in dofs:

@@ -157,7 +157,7 @@ MAP | 835.35 | 0 | refused
 MAP | 835.35 | -835.35 | refused
 MAP | depth | -100 | anchors
 MAP | depth | 10 | anchors
-MAP | depth | -300 | refused
+MAP | depth | -300 | mooring_depth
 MAP | 418.8    725 | 318.8    725 | published_period
 MAP | repeat 240 120 | repeat 120 | asymmetric_moorings
 MAP | repeat 240 120 | repeat 180 | natural_period published_period

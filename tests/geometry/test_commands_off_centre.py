@@ -97,3 +97,10 @@ def test_modes_of_focal():
     assert modes.frequency_infinite == pytest.approx(modes.frequency, rel=0.2)  # added mass only
     pitch, yaw = (modes.frequency[modes.names.index(name)] for name in ("pitch", "yaw"))
     assert abs(pitch / yaw - 1) > 0.02  # two eigenvalues, not the same one twice
+
+
+def test_yaw_in_calm_air_does_not_change_the_tower_base_loads(tmp_path):
+    """The moment of the overhanging rotor turns with the platform, as do the axes of the loads."""
+    (point,) = check_study(write_deck(tmp_path, ed=OFF_CENTRE | {"NacYaw": 40})).points
+    loads = point.outputs.select(["TwrBsMxt", "TwrBsMyt"])
+    assert loads.position[:, point.system.dofs.index("yaw")] == pytest.approx(0, abs=1.0)  # of 1e6

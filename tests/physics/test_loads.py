@@ -122,7 +122,7 @@ def test_the_tower_base_carries_what_the_platform_needs(oc4, point):
     shear = gap[:, 0] + weight * motions[:, 4]
     moment = gap[:, 4] - BASE * shear
     side = gap[:, 1] - weight * motions[:, 3]
-    roll = gap[:, 3] + BASE * side
+    roll = gap[:, 3] + BASE * side + turbine.force[4] * motions[:, 5]  # the axes yaw too
     for name, value in (
         ("TwrBsFxt", shear),
         ("TwrBsMyt", moment),
