@@ -99,6 +99,15 @@ class RecordObservation:
         allowed = {name: self.reference.tolerance_of(name) for name in names}
         return [n for n, t in allowed.items() if {t.std, t.same_waves, t.rao} != {None}]
 
+    @cached_property
+    def _reported(self) -> list[str]:
+        """All platform motions that are not negligible: those not fitted can become worse."""
+        names = [name for name in PLATFORM if name in self.records.names]
+        model = dict(zip(self.initial.statistics.names, self.initial.statistics.std, strict=True))
+        std = {name: max(model[name], np.concatenate(self._of(name)).std()) for name in names}
+        small = negligible(std, std, self.initial.model.structure.hub_height)
+        return [name for name in names if name in self.channels or (name, "std") not in small]
+
     def residuals(self, assembly: Assembly) -> np.ndarray:
         """Return the errors of σ in all bands over their standard errors."""
         (result,) = solve_cases(assembly, [self.case])
@@ -114,7 +123,7 @@ class RecordObservation:
         unchanged = assembly.model is self.initial.model
         (result,) = [self.initial] if unchanged else solve_cases(assembly, [self.case])
         weights = integration_weights(result.omega)
-        for name in self.channels:
+        for name in self._reported:
             unit, found, series = PLATFORM[name], result.statistics.select([name]), self._of(name)
             variance = np.mean([y.var() for y in series])
             yield Statistic(name, "σ", unit, np.sqrt(variance), found.std[0])

@@ -9,7 +9,7 @@ from pathlib import Path
 from fowtio.alerts import Verdict
 from fowtio.atomic import write_file
 from fowtio.calibration.observations import MODEL_ERROR
-from fowtio.calibration.results import Calibration, Change
+from fowtio.calibration.results import UPPER_LIMIT, Calibration, Change
 from fowtio.errors import ModelError
 from fowtio.report.document import Bullets, Document, Section, Verbatim
 from fowtio.report.quantities import display_unit
@@ -115,7 +115,11 @@ def _coefficients(result: Calibration) -> Table:
         "to [:.2e]": lambda c: c.high if isfinite(c.high) else None,
         "Status": lambda c: c.status,
     }
-    return table_of("coefficients", "Fitted coefficients", result.coefficients, cells)
+    note = (
+        "With the status 'upper limit', the interval reaches the lower bound: the data do not need"
+        " this coefficient, or others can replace it."
+    ) * any(c.status == UPPER_LIMIT for c in result.coefficients)
+    return table_of("coefficients", "Fitted coefficients", result.coefficients, cells, note)
 
 
 def _correlation(result: Calibration) -> Table:

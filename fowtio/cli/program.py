@@ -35,7 +35,7 @@ def program(
         typer.Option("--version", callback=_print_version, is_eager=True, help="print the version"),
     ] = False,
 ) -> None:
-    """Frequency-domain model of a floating wind turbine, read from its OpenFAST deck."""
+    """Frequency-domain model of a floating wind turbine, from an OpenFAST deck or single files."""
 
 
 def main() -> None:

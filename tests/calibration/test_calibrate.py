@@ -196,3 +196,4 @@ def test_one_basin_sea_predicts_the_others(external, tmp_path):
     errors = {(c.case, c.channel): c.error_after for c in result.changes if c.quantity == "σ"}
     cases = [(f"sea{k}", f"Ptfm{dof}") for k in "123" for dof in ("Surge", "Heave", "Pitch")]
     assert [case for case in cases if abs(errors[case]) > 0.15] == [("sea3", "PtfmPitch")]
+    assert ("sea3", "PtfmSway") in errors  # not fitted, but the largest error of the validation

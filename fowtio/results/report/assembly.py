@@ -10,7 +10,7 @@ from typing import Any
 
 import numpy as np
 
-from fowtio.alerts import has_errors, notes_of
+from fowtio.alerts import counted, has_errors, notes_of
 from fowtio.analysis.assembly import Assembly, OperatingPoint
 from fowtio.checks import assembly_alerts, second_order_sources
 from fowtio.checks.inputs import applied_account
@@ -170,7 +170,7 @@ def model_contents(assembly: Assembly) -> Rows:
     rows = [
         ("deck", f"{deck.path.name}, {len(deck.files)} files" if deck else "none"),
         ("water", water),
-        ("hydrodynamics", f"{omega}, {np.asarray(hydro.heading).size} headings"),
+        ("hydrodynamics", f"{omega}, {counted(np.size(hydro.heading), 'heading')}"),
         ("second-order waves", "; ".join(second_order_sources(model)) or "none"),
         ("drag elements", drag),
         ("moorings", lines),
