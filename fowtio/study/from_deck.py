@@ -114,8 +114,11 @@ def write_deck_study(
 
 
 def paths_below(location: Path, pattern: str) -> list[Path]:
-    """Return what matches a pattern in a folder and up to three levels below it."""
-    return [path for depth in range(4) for path in sorted(location.glob("*/" * depth + pattern))]
+    """Return what matches a pattern in a folder and up to three levels below it.
+
+    Hidden folders are skipped: `linearise` keeps the files of an incomplete run in one.
+    """
+    return [p for depth in range(4) for p in sorted(location.glob("[!.]*/" * depth + pattern))]
 
 
 def find_linearisations(location: Path) -> tuple[tuple[LinearisationEntry, ...], list[str]]:

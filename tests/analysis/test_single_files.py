@@ -314,6 +314,11 @@ def test_drift_file_without_a_deck(study):
     assert np.allclose(found.transfer, expected.transfer)
 
 
+def test_init_skips_an_interrupted_linearisation(template, tmp_path, cli):
+    shutil.copytree(template.parent / "linearisation/turbine/U08", tmp_path / "lin/.U08")
+    assert "a folder with linearisation" in cli("init", tmp_path, "--files", tmp_path / "lin").err
+
+
 def test_init_finds_the_files_and_marks_the_rest(template, tmp_path, cli):
     assert cli("init", tmp_path, "--files", template.parent).code == 0
     path = tmp_path / "study.fowt"
