@@ -40,7 +40,7 @@ from fowtio.report.table import Table, columns
 from fowtio.resources import template_folder
 from fowtio.study.case import IMAGES, Commission
 
-_DATA = {".xlsx": "workbook", ".nc": "netCDF", ".csv": "CSV"}
+_DATA = {".xlsx": "workbook", ".nc": "netCDF", ".csv": "CSV", ".mat": "MATLAB"}
 _SIGN_OF = {ERROR: SIGNS[FAILED], WARNING: SIGNS[ATTENTION]}
 
 
