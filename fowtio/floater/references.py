@@ -294,7 +294,7 @@ def _write_reference(name: str, folder: str | Path, hydro: HydroCoefficients | N
 
 
 _EXAMPLES = {  # the files of each bundled example
-    "oc4": ("input", "linearisation", "reference", "README.md"),
+    "oc4": ("oc4_operating.fowt", "input", "linearisation", "reference", "README.md"),
     "oc4_files": (
         "linearisation/turbine/*/*.lin",
         "input/hydro",
@@ -366,8 +366,9 @@ def _copy_example(name: str, folder: Path) -> Path:
     for path in (p for pattern in (*_EXAMPLES[name], study.name) for p in source.glob(pattern)):
         copy_path(path, folder / path.relative_to(source))
     if not any(folder.glob("reference/*")):  # an installed package has no time series
-        head, rule, _ = study.read_text().partition("---------------------- REFERENCE TIME SERIES")
-        write_file(study, head + "END of study\n" if rule else head)
+        for path in list(folder.glob("*.fowt")):
+            head, rule, _ = path.read_text().partition(f"{'-' * 22} REFERENCE TIME SERIES")
+            write_file(path, head + "END of study\n" if rule else head)
     return study
 
 
