@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pandas as pd
 
-from fowtio.atomic import write_file
+from fowtio.atomic import atomic_file
 from fowtio.differential.compare import AGREES, REPORTED, TOLERANCE, VERDICTS, WRONG
 from fowtio.differential.variants import BASE, COMBINATION, Variant
 from fowtio.report.document import Document
@@ -20,7 +20,8 @@ _FEW = 20  # a selection up to this size is listed in full
 
 def write_results(results: pd.DataFrame, path: Path) -> None:
     """Write the table of `compare` as CSV."""
-    write_file(path, results.to_csv(index_label="name", float_format="%.2f", lineterminator="\n"))
+    with atomic_file(path) as temporary:
+        results.to_csv(temporary, index_label="name", float_format="%.2f", lineterminator="\n")
 
 
 def read_results(path: Path) -> pd.DataFrame:
