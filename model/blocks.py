@@ -65,12 +65,12 @@ def numbered(prefix: str, count: int) -> dict[str, str]:
     return {f"{prefix}_{k + 1}": "-" for k in range(count)}
 
 
-def reachable(a: NDArray, start: NDArray) -> NDArray:
+def reachable(a: NDArray, start: ArrayLike) -> NDArray:
     """Return which variables (n, ...) depend on the starting ones through a matrix (n, n)."""
-    linked = (a != 0) + np.eye(len(a))
-    while not np.array_equal(more := linked @ start > 0, start):
-        start = more
-    return start
+    linked, reached = (a != 0) + np.eye(len(a)), np.asarray(start)
+    while not np.array_equal(more := linked @ reached > 0, reached):
+        reached = more
+    return reached
 
 
 def connect(blocks: Sequence[Block], inputs: Signals, outputs: Signals) -> Block:

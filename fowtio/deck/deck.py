@@ -238,8 +238,8 @@ def read_deck(path: str | Path) -> Deck:
     mooring, mooring_path = errors.get(lambda: _mooring(primary, water), (None, None))
     errors.raise_all()
     if servodyn is not None and servodyn.controls:
-        controls = from_origin(servodyn.controls, elastodyn.structure.reference_point)
-        servodyn = replace(servodyn, controls=controls)
+        moved = from_origin(servodyn.controls, elastodyn.structure.reference_point)
+        servodyn = replace(servodyn, controls=moved)
         structure = with_controls(elastodyn.structure, servodyn.controls)
         elastodyn = replace(elastodyn, structure=structure)
     if substructure is not None:

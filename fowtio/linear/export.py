@@ -194,7 +194,8 @@ def _assembled(result: LoadCaseResult, reduction: Reduction, loop: Loop) -> Line
     names = dict.fromkeys([*(force.name for force in forces), *result.response.forces])
     where = f"load case {result.case.name!r} at {point.wind_speed:g} m/s"
     text = f"Model of {where}: {loop.description}. Linearised forces: {'; '.join(names)}."
-    controller = loop.controller and about_point(loop.controller, means, f"Controller of {where}.")
+    title = f"Controller of {where}."
+    controller = about_point(loop.controller, means, title) if loop.controller else None
     model = about_point(block, means, text)
     return replace(model, time_advance=reduction.time_advance, controller=controller)
 

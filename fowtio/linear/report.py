@@ -10,7 +10,7 @@ import numpy as np
 from fowtio.alerts import notes_of
 from fowtio.linear.check import TOLERANCE, ResponseCheck
 from fowtio.linear.model import LinearModel, variables
-from fowtio.report.document import Bullets, Cover, Document, Figures, Rows, Section
+from fowtio.report.document import Block, Bullets, Cover, Document, Figures, Rows, Section
 from fowtio.report.drawing import Drawing
 from fowtio.report.table import Column, Table, columns
 from fowtio.results.charts import Curves, transfer_chart
@@ -39,7 +39,11 @@ def state_space_document(model: LinearModel, study: Path) -> Document:
         ("time advance of the waves", f"{model.time_advance:g} s"),
         ("largest error", f"{100 * check.largest:.1f} % (tolerance {100 * TOLERANCE:g} %)"),
     ]
-    overview = [Rows("", facts), _error_table(check), Bullets("Notes", notes_of(model.alerts))]
+    overview: list[Block] = [
+        Rows("", facts),
+        _error_table(check),
+        Bullets("Notes", notes_of(model.alerts)),
+    ]
     signals = [
         _signal_table("Inputs", model.inputs, model.input_units, model.u0),
         _signal_table("Outputs", model.outputs, model.output_units, model.y0),

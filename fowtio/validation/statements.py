@@ -141,5 +141,5 @@ def _limits_of(comparison: Validation) -> Iterator[str]:
     for check in comparison.checks:
         if check.tolerance is None and not check.negligible:
             excluded.setdefault(check.label, {})[check.channel] = None
-    for label, names in excluded.items():
-        yield f"the study excludes the {label} of {', '.join(names)}"
+    for label, channels in excluded.items():
+        yield f"the study excludes the {label} of {', '.join(channels)}"

@@ -143,7 +143,7 @@ def _fill(tables: Tables, fault: str) -> None:
 def _zeros(tables: Tables) -> None:
     """Omit a frequency at which a failed solution has left a whole table at zero."""
     for values in (tables.added_mass, tables.excitation):
-        given = values.any(axis=(1, 2))
+        given = np.asarray(values.any(axis=(1, 2)))
         values[1:-1][given[:-2] & ~given[1:-1] & given[2:]] = np.nan
     _fill(tables, f"all values are zero ({_marked(tables)})")
 

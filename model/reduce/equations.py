@@ -172,7 +172,7 @@ def solved_equations(system: System, outputs: LinearOutputs, response: Response)
         damping=damping,
         stiffness=stiffness,
         radiation=lambda omega: retardation_transform(system.hydro, omega),
-        rotor=system.rotor and _rotor_transfer(system.rotor),
+        rotor=_rotor_transfer(system.rotor) if system.rotor else None,
     )
     solved = np.concatenate([-response.dynamic_stiffness, channel_rows(outputs, response)], axis=1)
     rest = solved - known.motion_loads(omega)

@@ -2,6 +2,7 @@
 existing results untouched.
 """
 
+import json
 import re
 import warnings
 from pathlib import Path
@@ -123,15 +124,19 @@ def test_truncated_coefficients(trial, refused, suffix, rows):
 
 
 @pytest.mark.parametrize("suffix", [".1", ".3", ".hst"])
-def test_nan_in_the_coefficients(trial, refused, suffix):
-    """A number replaced by NaN is found at its line."""
+def test_nan_in_the_coefficients(cli, trial, refused, suffix):
+    """NaN at one frequency is repaired with an alert; in the hydrostatics it is an error."""
     study = trial()
     path = study.parent / "input" / "hydro" / f"oc4{suffix}"
     lines = path.read_text().splitlines()
     k = len(lines) // 2
     lines[k] = " ".join([*lines[k].split()[:-1], "NaN"])
     path.write_text("\n".join(lines) + "\n")
-    refused(study, f"oc4{suffix}, line {k + 1}")
+    if suffix == ".hst":
+        refused(study, f"oc4{suffix}, line {k + 1}")
+    else:
+        alerts = json.loads(cli("check", study, "--json").out)["alerts"]
+        assert any("interpolated" in a["message"] for a in alerts if "repair" in a["code"]), alerts
 
 
 @pytest.mark.parametrize("value", ["-200", "0", "1e308"])

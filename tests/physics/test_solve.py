@@ -38,13 +38,14 @@ G = 9.80665
 
 
 def narrow_sea(omega, variance, width=1e-3):
-    """A sea of one frequency nearly: a box of `width` times the frequency on 21 frequencies; and
-    those frequencies.
+    """Return a grid and a narrow-band Gaussian sea, a box of the relative `width`.
+
+    A negligible tail distinguishes it from a regular wave, whose drag is linearised differently.
     """
     grid = omega * (1 + width * np.linspace(-0.5, 0.5, 21))
-    return grid, SeaState(
-        kind="table", omega=grid, spectrum=np.full(21, variance / (grid[-1] - grid[0]))
-    )
+    grid = np.append(grid, grid[-1] * np.array([1 + 1e-8, 1.5]))
+    spectrum = variance / (omega * width) * np.append(np.ones(21), [1e-12, 1e-12])
+    return grid, SeaState(kind="table", omega=grid, spectrum=spectrum)
 
 
 def std(response, dof):

@@ -10,6 +10,7 @@ from fowtio.formats.openfast.turbsim import WindField
 from fowtio.validation.reference import rotor_wind
 from fowtio.validation.reference.wind_field import start_in_field, wind_over_rotor
 from model.environment.rotor_wind import rotor_sensitivity
+from model.structure.frame import Frame
 
 
 @pytest.fixture
@@ -58,11 +59,12 @@ def test_a_record_may_outlast_its_field_in_any_direction(made, monkeypatch, degr
     rotor, nacelle = rotor_sensitivity(126.0, 1, 1.2, 10.0), SimpleNamespace(facing=lambda *_: 1.0)
     point = SimpleNamespace(
         rotor=rotor,
+        turbine=SimpleNamespace(frame=Frame()),
         operation=SimpleNamespace(wind_heading=heading),
         system=SimpleNamespace(rotor=SimpleNamespace(nacelle=nacelle), dofs=()),
         mean=SimpleNamespace(offset=None),
     )
-    records = SimpleNamespace(waves=[0 * hub], wind=[hub], step=0.25, rotor={})
+    records = SimpleNamespace(waves=[0 * hub], wind=[hub], wind_x=[hub], step=0.25, rotor={})
     (found,) = rotor_wind.recorded_rotor_wind(point, records, None, ["wind.bts"]).series
     arm = np.average(rotor.radius, weights=rotor.weight * rotor.step)
     shear = 0.01 * arm * np.cos(1.2 * 0.25 * np.arange(1, 801))

@@ -374,7 +374,7 @@ def _interpolated(path, own: np.ndarray, force: np.ndarray, omega: np.ndarray) -
     few, many = sorted((own, omega), key=len)
     part = np.all(np.isclose(few[:, None], many, rtol=1e-4).any(axis=1))
     if len(own) < 4 or (part and (few[0] > 1.01 * many[0] or few[-1] < 0.99 * many[-1])):
-        expected = f"the {len(omega)} finite periods of the added mass"
+        expected = f"the {len(omega)} finite periods of the added mass ({Path(path).stem}.1)"
         found = f"{len(own)} periods, not the same"
         raise FormatError(path, None, expected, found, "Are both files complete?")
     return CubicSpline(own, force, axis=1)(np.clip(omega, own[0], own[-1]))

@@ -167,10 +167,11 @@ def model_contents(assembly: Assembly) -> Rows:
     drag = f"{len(system.drag)} ({int(system.drag.axial.sum())} end plates)"
     if np.any(system.quadratic_damping):
         drag += " and the quadratic damping matrix (AddBQuad)"
+    headings = 0 if hydro.heading is None else len(hydro.heading)
     rows = [
         ("deck", f"{deck.path.name}, {len(deck.files)} files" if deck else "none"),
         ("water", water),
-        ("hydrodynamics", f"{omega}, {counted(np.size(hydro.heading), 'heading')}"),
+        ("hydrodynamics", f"{omega}, {counted(headings, 'heading')}"),
         ("second-order waves", "; ".join(second_order_sources(model)) or "none"),
         ("drag elements", drag),
         ("moorings", lines),

@@ -315,6 +315,7 @@ def _no_library(servodyn: ServoDyn, active: list[Path], folder: Path) -> dict[st
         name, copies = f"{part}StCfiles", []
         for k, cell in enumerate(source.values(name)[: source.integer(f"Num{part}StC")], 1):
             file = find_file(source.path.parent, unquote(cell))
+            assert file is not None  # it was read with the deck
             text = _changed(read_input(file), {"StC_CMODE": "0"} if file in active else {}, folder)
             copies.append(_write(folder, f"{part}StC{k}.dat", text))
         values |= {name: " ".join(copies)} if copies else {}
