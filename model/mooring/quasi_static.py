@@ -27,6 +27,8 @@ MAX_TRANSLATION = 0.05  # Newton step over the water depth
 MAX_ROTATION = 0.2  # Newton step [rad]
 NEGLIGIBLE_MOTION = 5e-6  # of the water depth
 MIN_RELAXATION = 0.05
+STALLED_AFTER = 30  # updates
+INITIAL_RADIUS = 0.2  # change of a principal variance over the largest one
 _NODE, _WEIGHT = np.sqrt(3.0), 1 / 6  # outer points of the Gauss-Hermite rule
 
 
@@ -145,6 +147,8 @@ class _Coefficients:
     restoring: MeanRestoring
     error: np.ndarray  # (b, 2), see _std; of the covariance before the last update
     relaxation: np.ndarray  # (b,)
+    updates: np.ndarray  # (b,)
+    radius: np.ndarray  # (b,) largest relative change of the covariance once it has stalled
 
 
 @dataclass(frozen=True, eq=False)
@@ -154,7 +158,8 @@ class _AveragedMooring(LinearisedForce):
     stage = 2
 
     def initial(self) -> _Coefficients:
-        return _Coefficients(self.rest, np.zeros((1, 2)), np.ones(1))
+        radius = np.full(1, INITIAL_RADIUS)
+        return _Coefficients(self.rest, np.zeros((1, 2)), np.ones(1), np.zeros(1), radius)
 
     def terms(self, coefficients: _Coefficients) -> LinearTerms:
         restoring = coefficients.restoring.about(self.rest.mean)
@@ -163,7 +168,12 @@ class _AveragedMooring(LinearisedForce):
         )
 
     def update(self, motion: Motion, coefficients: _Coefficients) -> _Coefficients:
-        """Stiffer moorings reduce the motion, so the covariance is relaxed by Aitken's method."""
+        """Stiffer moorings reduce the motion, so the covariance is relaxed by Aitken's method.
+
+        The variance of an unresolved resonance jumps whenever the stiffness moves it across a
+        frequency of the grid, and the secant is then misleading. A stalled iteration therefore
+        limits its step and, as in bisection, halves the limit when the error changes its sign.
+        """
         old, before = coefficients.restoring.covariance, coefficients.error
         error = self._std(motion.covariance) - self._std(old)
         change = before - error
@@ -172,8 +182,15 @@ class _AveragedMooring(LinearisedForce):
         relaxation = np.clip(coefficients.relaxation * factor, MIN_RELAXATION, 1.0)
         bound = self._std(old)[:, -1] + MAX_TRANSLATION  # for an undamped resonance
         step = relaxation * (bound / np.maximum(self._std(motion.covariance)[:, -1], bound)) ** 2
+        stalled, radius = coefficients.updates >= STALLED_AFTER, coefficients.radius
+        overshot = (before * error).sum(axis=1) < 0
+        radius = np.where(stalled, radius * np.where(overshot, 0.5, 1.2), radius)
+        variance = self._std(old) ** 2
+        distance = np.abs(self._std(motion.covariance) ** 2 - variance).max(axis=1) + 1e-30
+        step = np.where(stalled, np.minimum(step, radius * variance[:, -1] / distance), step)
         covariance = old + step[:, None, None] * (motion.covariance - old)
-        return _Coefficients(self.force.averaged(motion.mean, covariance), error, relaxation)
+        restoring = self.force.averaged(motion.mean, covariance)
+        return _Coefficients(restoring, error, relaxation, coefficients.updates + 1, radius)
 
     def residual(self, motion: Motion, coefficients: _Coefficients) -> np.ndarray:
         restoring, std = coefficients.restoring, self._std(motion.covariance)

@@ -9,12 +9,6 @@ import fowtio
 
 PAIRED = ["current", "parked", "operating", "spreading", "qtf", "dynamic_mooring"]
 PAIRS = [pair for pair in combinations(PAIRED, 2) if pair != ("parked", "operating")]
-UNDAMPED_YAW = pytest.mark.xfail(
-    strict=True,
-    raises=fowtio.ModelError,
-    reason="the undamped yaw (σ about 4°) stiffens the tendons, which moves its resonance by "
-    "hundreds of half-widths between the iterations",
-)
 
 
 def matrix():
@@ -26,8 +20,6 @@ def matrix():
             marks = [pytest.mark.extended] if expensive or name != "oc4_deepcwind" else []
             if name == "iti_barge":  # it has no members for a QTF, so it takes the file of OC4
                 features = features.replace("qtf", "qtf_file")
-            if (name, features) == ("mit_tlp", "current+spreading"):
-                marks.append(UNDAMPED_YAW)
             yield pytest.param(name, features, marks=marks)
 
 
