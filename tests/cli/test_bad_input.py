@@ -285,13 +285,18 @@ def test_mass_from_a_file_without_load_inputs(trial, refused):
     refused(study, "m.1.lin", "load inputs", "LinInputs = 2")
 
 
-def test_unknown_mass_without_load_inputs_and_without_deck(trial, refused):
-    """No deck named and none beside the files: the study's own cannot be taken for a turbine on
-    springs.
-    """
+def test_turbine_on_springs_without_its_deck(cli, trial):
+    """Springs and dampers are identified, with a warning; 2 % allows for the estimated dampers."""
     study = trial(rows=[ROW.format(wind=11.0, deck="-", mass="auto")], copy=COPY, wind=11.0)
+    command = ("run", study, "--json", "--no-figures", "-o", study.parent / "out")
+    known = json.loads(cli(*command).out)
     (study.parent / "linearisation" / "turbine" / "U11" / "turbine.fst").unlink()
-    refused(study, "m.1.lin", "LinDeck")
+    found = json.loads(cli(*command).out)
+    assert any("LinDamping" in str(a) for a in found["alerts"] if a["severity"] == "warning")
+    for name in ("PtfmSurge", "PtfmPitch", "TwrBsMyt"):
+        for key in ("mean", "std"):
+            expected = known["statistics"][name][key]
+            assert found["statistics"][name][key] == pytest.approx(expected, rel=0.02)
 
 
 def test_nan_in_a_linearisation(trial, refused):
