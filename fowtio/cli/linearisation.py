@@ -135,7 +135,7 @@ def statespace(
     waves: Annotated[bool, option("wave elevation inputs")] = True,
     figures: Annotated[bool, option("draw figures")] = True,
 ) -> Document:
-    """Export the linear model of a load case as a state space (.mat).
+    """Export a load case as a state space, with a MATLAB file.
 
     Also writes a report with Bode plots and the error of each channel. Exit status 3: a frequency
     response differs from the frequency-domain model by more than 2 %.
