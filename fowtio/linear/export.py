@@ -16,7 +16,7 @@ from fowtio.analysis.results import LoadCaseResult
 from fowtio.checks import assembly_alerts
 from fowtio.errors import ModelError, require_type
 from fowtio.linear.alerts import check_alerts, input_alerts, omission_alerts, stability_alerts
-from fowtio.linear.check import AROUND_UNDAMPED, ResponseCheck, undamped_frequencies
+from fowtio.linear.check import AROUND_UNDAMPED, TOLERANCE, ResponseCheck, undamped_frequencies
 from fowtio.linear.loops import Loop, has_control_forces, rotor_loop
 from fowtio.linear.model import LinearModel, about_point
 from fowtio.linear.waves import response_to
@@ -99,7 +99,7 @@ def state_space(
     assembly = assemble_model(model, [case], settings)
     require_plausible(assembly_alerts(assembly), case.name)
     results = StudyResults.of(assembly, solve_cases(assembly))
-    found = _of_result(results.loads[0], headings, closed=loop == "closed")
+    found = _best_fit(results.loads[0], headings, closed=loop == "closed")
     alerts = by_severity([*found.alerts, *concerning(results.alerts, [case.name])])
     return replace(found, alerts=tuple(alerts))
 
@@ -113,8 +113,27 @@ def _load_case(model: Model, case: LoadCase | str | None) -> LoadCase:
     return cases[0] if case is None else named_case(cases, case)
 
 
-def _of_result(
+def _best_fit(
     result: LoadCaseResult, headings: Sequence[float] | None, closed: bool
+) -> LinearModel:
+    """Return the first fit, or a refined one if fewer of its responses exceed the tolerance."""
+    first = _of_result(result, headings, closed)
+    failed, m = _failed(first), len(first.headings)
+    # In turbulence the fit of the rotor, which is not refined, determines the error.
+    if result.rotor is not None or not failed.any():
+        return first
+    waves, others = bool(failed[:, :m].any()), bool(failed[:, m:].any())
+    second = _of_result(result, headings, closed, long_shift=waves, near_band=others)
+    return second if _failed(second).sum() < failed.sum() else first
+
+
+def _failed(model: LinearModel) -> np.ndarray:
+    assert model.check is not None
+    return model.check.errors["error"] > TOLERANCE
+
+
+def _of_result(
+    result: LoadCaseResult, headings: Sequence[float] | None, closed: bool, **refinements: bool
 ) -> LinearModel:
     point, own = result.point, tuple(dict.fromkeys(sea.heading for sea in result.case.seas))
     headings = own if headings is None else tuple(map(float, headings))
@@ -137,6 +156,7 @@ def _of_result(
         natural=natural,
         elevations=bool(headings),
         fit_rotor=result.rotor is not None,
+        **refinements,
     )
     loads = waves.loads(equations, result.omega, indices)
     loop = rotor_loop(result, reduction, closed=closed)

@@ -44,6 +44,8 @@ from model.system.response import Response
 # Times, frequencies and lengths are those at full scale; see `froude_factor`.
 _TARGET = 0.0135  # largest relative error of magnitude and phase; together they stay below 2 %
 _SHIFTS = ((20.0, 48), (40.0, 72), (60.0, 108))  # s, and orders of the memory, tried in turn
+LONG_SHIFT = 90.0  # s, used only on request
+_LONG_ORDER = 144
 _MEMORY = 140.0  # s that the memory lasts beyond the shift
 _SAMPLE = 0.9  # s between samples of the memory, for frequencies up to 3.5 rad/s
 # Decays [rad/s] for what the memory does not resolve, below the lowest frequency of the data
@@ -214,7 +216,7 @@ def fit_wave_force(
     Parameters
     ----------
     min_shift : float
-        Shortest time shift [s].
+        Shortest time shift [s], at most `LONG_SHIFT` at full scale.
     """
     low, high = targets.omega[[0, -1]]
     above = high * np.append(np.linspace(1.0, 1.2, 61)[1:], [1.25, 1.3, 1.5, 1.8])
@@ -248,7 +250,7 @@ def fit_wave_force(
         replace(targets, omega=targets.omega / scale),
         force_weight,
         live,
-        shifts=[(shift, order) for shift, order in _SHIFTS if shift >= min_shift * scale],
+        shifts=[s for s in _SHIFTS if s[0] >= min_shift * scale] or [(LONG_SHIFT, _LONG_ORDER)],
     )
     a, b = realisation(poles * scale)
     c, shift = np.zeros((len(peak), len(a))), shift / scale

@@ -11,8 +11,14 @@ from numpy.typing import NDArray
 from model.blocks import Block, Signals, connect, numbered, reachable
 from model.conventions import PLATFORM_DOFS
 from model.dynamics.dofs import platform_matrix, reindex
-from model.reduce.equations import LinearEquations, channel_signals, force_signals, motion_signals
-from model.reduce.excitation import ExcitationFit, WaveForce, fit_wave_force
+from model.reduce.equations import (
+    LinearEquations,
+    channel_signals,
+    force_signals,
+    froude_factor,
+    motion_signals,
+)
+from model.reduce.excitation import LONG_SHIFT, ExcitationFit, WaveForce, fit_wave_force
 from model.reduce.radiation import RadiationFit, fit_radiation
 from model.reduce.remainder import RemainderFitter
 from model.reduce.sensitivity import (
@@ -25,6 +31,7 @@ from model.rotor.tangent import SENSORS
 
 # Largest steps [rad/s at full scale]. The wave force needs more, because its delay turns its phase.
 RADIATION_STEP, WAVE_STEP = 0.01, 0.003
+_NEAR_BAND = 1.2  # times the highest frequency of the band
 
 
 @dataclass(frozen=True, eq=False)
@@ -131,6 +138,8 @@ def reduce_equations(
     natural: NDArray,
     elevations: bool = True,
     fit_rotor: bool = False,
+    long_shift: bool = False,
+    near_band: bool = False,
 ) -> Reduction:
     """Fit radiation, the remaining forces and the wave loads, each by its effect on the channels.
 
@@ -144,12 +153,18 @@ def reduce_equations(
         False omits the elevation inputs. Their waves still weight the other fits.
     fit_rotor : bool
         For a rotor that is known only by its frequency response.
+    long_shift : bool
+        Fit the wave loads with `LONG_SHIFT`, which needs more states.
+    near_band : bool
+        Give little weight to radiation data far above the band, where irregular frequencies may
+        limit the accuracy of the whole fit.
     """
     indices = list(columns.values())
     omega = fitting_frequencies(equations, data, natural, RADIATION_STEP)
     loads = waves.loads(equations, omega, indices)[..., 0]
     sensitivity = response_sensitivity(equations, omega, loads, data, natural)
-    radiation = fit_radiation(equations.system.hydro, sensitivity, data=data)
+    nodes = data[data < _NEAR_BAND * equations.band[1]] if near_band else data
+    radiation = fit_radiation(equations.system.hydro, sensitivity, data=nodes)
     given, fitted, remainder, rotor = waves, equations, None, None
     if equations.remainder is not None:
         fitter = RemainderFitter(
@@ -164,15 +179,16 @@ def reduce_equations(
     for name, column in columns.items() if elevations else ():
         force = reindex(given.at(omega, column), given.names, waves.names)
         targets[name] = force_targets(equations, fitted, omega, force, waves.names, data)
-    return Reduction(equations, radiation, _wave_fits(waves, columns, targets), remainder, rotor)
+    shift = LONG_SHIFT / froude_factor(waves.hydro) if long_shift else 0.0
+    excitation = _wave_fits(waves, columns, targets, shift)
+    return Reduction(equations, radiation, excitation, remainder, rotor)
 
 
 def _wave_fits(
-    waves: WaveForce, columns: Mapping[str, int], targets: Mapping[str, ForceTargets]
+    waves: WaveForce, columns: Mapping[str, int], targets: Mapping[str, ForceTargets], shift: float
 ) -> dict[str, ExcitationFit]:
-    """Fit all elevations with the longest time shift that one of them needs."""
+    """Fit all elevations with the longest time shift that one of them needs, at least `shift`."""
     fits: dict[str, ExcitationFit] = {}
-    shift = 0.0
     while name := next((n for n in targets if n not in fits or 0 < fits[n].shift < shift), ""):
         fits[name] = fit_wave_force(waves, columns[name], targets[name], min_shift=shift)
         shift = max(shift, fits[name].shift)

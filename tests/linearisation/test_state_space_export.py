@@ -199,6 +199,14 @@ def test_the_blade_pitch_input_without_a_deck(oc4_folder, results):
 
 
 @pytest.mark.extended
+def test_a_failed_wave_fit_is_repeated_with_a_longer_advance(monkeypatch):
+    monkeypatch.setattr("model.reduce.excitation._SHIFTS", ((0.5, 8),))  # too short to be causal
+    found = fowtio.state_space(SPAR, "storm")
+    assert found.time_advance == 90.0
+    assert found.check.passed, found
+
+
+@pytest.mark.extended
 def test_dynamic_mooring_lines(oc4_folder):
     model = fowtio.build(oc4_folder / "oc4_moordyn.fowt")
     found = fowtio.state_space(model)
