@@ -67,6 +67,11 @@ rows:
   when: not PtfmYMod and x and (NMembers or NBodyMod == 2)
   text: The potential-flow loads are rotated, but those of members are not. With NBodyMod 2, the
     phases of QTFs differ from those of HydroDyn 5.0.
+- not_modelled: PtfmRefY
+  when: PotMod and not PtfmYMod and x and abs(PtfmYaw) > 5
+  part: potential flow
+  text: The potential-flow loads are rotated, but the structure is linearised at zero yaw, so the
+    response is divided differently between roll and pitch.
 - used: PtfmRefY
   when: not PtfmYMod
   part: potential flow
@@ -105,6 +110,11 @@ rows:
   part: waves
   text: The members are loaded at their undisplaced position up to still water, so some second-order
     loads are missing.
+- not_modelled: MHstLMod
+  when: x == 2 and MSecGeom != 2 and not PropPot and WaveMod
+  part: condition
+  text: The buoyancy of a cylinder is that of MHstLMod 1. With 2, upright columns have a small
+    additional side force in OpenFAST 5.0 (single precision), which changes the mean sway.
 - used: NAxCoef NJoints NPropSets NPropSetsCyl NMembers NFillGroups NMGDepths AxCoefID JointID JointAxID
     MJointID{1,2} MPropSetID{1,2} MCoefMod MHstLMod MSecGeom MSpinOrient
   when: NMembers

@@ -25,6 +25,12 @@ rows:
   part: wind
   alert: inflow
   text: It gives the wind speed at the hub, but the loads are those of a uniform wind.
+- not_modelled: PropagationDir
+  when: x and 10 < (WaveDir + PropagationDir) % 180 < 170 and WaveMod
+    and WindType and CompAero and CompServo and GenDOF
+  minor: WindType > 2  # turbulence dominates the variation of the rotor speed
+  text: The direction is used, but waves across the wind roll the nacelle, and the rotor speed lacks
+    this roll rate. In steady wind, the standard deviations of rotor speed and power differ.
 - used: PropagationDir
   optional: true
   text: With NacYaw, it gives the yaw error. That of an operating rotor is only reported.

@@ -40,7 +40,8 @@ rows:
   when: str(Attachment)[:3] not in ('fix', 'anc')
   neutral: 0
   part: line dynamics
-  text: The drag and added mass of the point are missing from the dynamic tension.
+  text: The drag and added mass of the point are missing from the dynamic tension and from the loads on
+    the platform.
 - {used: ID LineType AttachA AttachB UnstrLen, table: lines}
 - not_modelled: NumSegs
   table: lines

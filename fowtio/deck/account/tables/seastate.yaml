@@ -44,6 +44,13 @@ rows:
 - {used: WaveTp, when: WaveMod == 2 or WaveMod == 1 and WaveHs, part: condition}
 - {used: WavePkShp, when: WaveMod == 2, part: condition}
 - {used: WvLowCOff WvHiCOff, when: "WaveMod in (2, 3, 5, 7)", neutral: 0, part: condition}
+- not_modelled: WaveDir
+  when: x and 10 < (WaveDir + PropagationDir) % 180 < 170 and WaveMod
+    and WindType and CompAero and CompServo and GenDOF
+  minor: WindType > 2  # turbulence dominates the variation of the rotor speed
+  part: condition
+  text: The direction is used, but waves across the wind roll the nacelle, and the rotor speed lacks
+    this roll rate. In steady wind, the standard deviations of rotor speed and power differ.
 - {used: WaveDir, when: "WaveMod in (1, 2, 3, 5)", neutral: 0, part: condition}
 - {used: WaveDirMod, when: "WaveMod in (2, 3)", part: condition}
 - {used: WaveDirSpread WaveDirRange, when: "WaveMod in (2, 3) and WaveDirMod == 1 and WaveNDir != 1", part: condition}
