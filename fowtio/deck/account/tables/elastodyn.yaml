@@ -107,14 +107,15 @@ rows:
   text: All blades have the mean cone angle, so the 1P loads of the imbalance are missing.
 - not_modelled: TipMass({2,3})
   when: x != TipMass1
-  part: operation
-  text: All blades have the mean mass, so the 1P loads of the imbalance are missing.
+  part: structure
+  text: All blades have the mean mass, so the 1P loads of the imbalance are missing, as is its static
+    moment on a rotor at rest.
 - not_modelled: BldFile({2,3})
   when: CompElast != 2 and differs
-  part: operation
+  part: structure
   opens: elastodyn_blade
   text: All blades have the mean mass and the same modes. The 1P loads of
-    the imbalance are missing.
+    the imbalance are missing, as is its static moment on a rotor at rest.
 - no_effect: BldFile({2,3})
   when: CompElast != 2 and x != BldFile1
   text: The file is a copy of that of blade 1.
