@@ -295,8 +295,8 @@ def test_wind_and_waves_from_another_side_of_a_symmetric_floater(oc4_folder, tmp
         lines = values(table, "T[1]", "T[2]", "T[3]")
         np.testing.assert_allclose(lines[1], np.roll(lines[0], 1), rtol=0.02)
         same = values(table, "PtfmHeave", "RotSpeed", "NcIMUTAxs", "RootMyb1")
-        deflection = np.hypot(*values(table, "TTDspFA", "TTDspSS").T)  # in the platform's axes
-        assert deflection[1] == pytest.approx(deflection[0], rel=0.02)
+        deflection = abs(values(table, "TTDspFA"))  # along the platform's x axis: |cos 120°|
+        assert deflection[1] == pytest.approx(0.5 * deflection[0], rel=0.02)
         np.testing.assert_allclose(same[1], same[0], rtol=0.02, atol=0.01 * np.abs(same[0]).min())
     moments = np.trace(loads.tower[:, 0], axis1=1, axis2=2)
     assert moments[1] == pytest.approx(moments[0], rel=0.03)

@@ -54,7 +54,8 @@ def test_barge_with_every_second_heading():
     ]
     channels = ["PtfmSurge", "PtfmSway", "PtfmYaw", "TwrBsMyt", "TwrBsMxt"]
     fine, found = (run.to_pandas().loc[case.name, "std"][channels] for run in runs)
-    none, (alert,) = ([a.message for a in run.alerts if a.code == "heading"] for run in runs)
+    none, alerts = ([a.message for a in run.alerts if a.code == "heading"] for run in runs)
+    (alert,) = (text for text in alerts if "OpenFAST" not in text)  # that one is about its loss
     error = (found / fine - 1).abs()
     assert not none
     assert 100 * error.max() < float(alert.partition(" % in yaw")[0].split()[-1]) < 20
