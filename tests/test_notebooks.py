@@ -20,6 +20,7 @@ MARKS["7_parameter_sweep"] = pytest.mark.extended
         for path in sorted(FOLDER.glob("*.ipynb"))
     ],
 )
+@pytest.mark.extended
 def test_notebook_runs(path, tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
     names: dict = {}

@@ -86,6 +86,7 @@ def pitch_gain(model, inputs):
     [(s, c) for s in (TABULATED, CONTROLLED) for c in (line_length, ballast, tower_stiffness)]
     + [(CONTROLLED, pitch_gain)],
 )
+@pytest.mark.extended
 def test_a_change_in_memory_equals_the_edited_file(models, folder, study, change):
     cases = (
         (CALM, STEADY) if study == TABULATED else (TURBULENT if change is pitch_gain else STEADY,)

@@ -302,6 +302,7 @@ def test_quadratic_drag_explains_what_is_left(oc4):
     assert found["PtfmSurge"].rao_error_quadratic_drag < 0.02
 
 
+@pytest.mark.extended
 def test_a_wrong_model_does_not_pass(oc4):
     """Without the waves' part of the drag heave is 3 to 4 % low: the comparison can tell."""
     model = replace(oc4, model=oc4.model.with_value("options.drag_model", "none"))
@@ -464,6 +465,7 @@ def test_grid_converges(oc4, oc4_loads):
                 )
 
 
+@pytest.mark.extended
 def test_drag_models_of_a_study(oc4):
     """Waves along x: round columns have more drag damping along x than across.
 

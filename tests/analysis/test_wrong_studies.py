@@ -341,6 +341,7 @@ def test_the_studies_themselves_are_sound(study):
 
 
 @pytest.mark.parametrize("row", TABLE.strip().splitlines())
+@pytest.mark.extended
 def test_nothing_wrong_is_silent(study, oc4_folder, row):
     file, what, new, expected = (part.strip() for part in row.split("|"))
     path = next(study.parent.rglob(f"{file}*"))

@@ -26,6 +26,7 @@ def sample_files(tmp_path_factory):
     return every_format(tmp_path_factory.mktemp("formats"))
 
 
+@pytest.mark.extended
 def test_every_format_for_people_and_for_programs(cli, sample_files):
     for name, path in sample_files.items():
         if path.suffix == DECK:
@@ -141,6 +142,7 @@ def test_every_bad_file_of_a_deck_is_named(cli, tmp_path):
     assert "internal error" not in found.err
 
 
+@pytest.mark.extended
 def test_damaged_files_give_one_message(cli, sample_files, tmp_path):
     """Each sample cut in half, emptied, and with its middle overwritten, 3 x 28 files: status 0 or
     1, never a traceback.

@@ -203,6 +203,7 @@ def test_results_can_be_read_back(finished):
                 assert value == pytest.approx(expected["std"], rel=1e-12), (state, channel)
 
 
+@pytest.mark.extended
 def test_run_with_figures(cli, trial):
     study = trial()
     found = cli("run", study, "-o", study.parent / "out")
@@ -352,6 +353,7 @@ def test_validate_json_and_tolerance_met(cli, oc4_folder, tmp_path):
     assert all(Path(f).is_file() for f in found["files"])
 
 
+@pytest.mark.extended
 def test_validate_with_a_tolerance_not_met_exits_with_three(cli, oc4_folder, tmp_path):
     """The comparison is written all the same."""
     study = one_reference(oc4_folder, tmp_path, 0.001)

@@ -20,6 +20,7 @@ def add_column(study, name, unit, value):
 
 
 @pytest.mark.parametrize("command", ["history --duration 100", "fmu --inputs wind"])
+@pytest.mark.extended
 def test_shear_is_reported(cli, trial, tmp_path, command):
     add_column(study := trial(wind=30.0), "Turbine Shear", "(-) (-)", "parked 0.2")
     study.write_text(study.read_text().replace("oc4.fst", "operating.fst"))

@@ -135,6 +135,7 @@ def _grown(folder: Path, count: int, *flags: str) -> int:
     return int(done.stdout)
 
 
+@pytest.mark.extended
 def test_warnings_are_errors_at_every_optimisation(spring_library):
     for version in ("2.0", "3.0"):
         for level in ("-O0", "-O2", "-O3"):

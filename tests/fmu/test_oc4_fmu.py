@@ -34,6 +34,7 @@ STILL = {"Wave.ForceY": 1e-9}  # a wave from outside, however small, ends the in
 MOTIONS = [f"Platform.{d.capitalize()}" for d in PLATFORM_DOFS]
 
 
+@pytest.mark.extended
 def test_files_follow_the_rules(parked):
     """Rules of the standard, warnings of the compiler, size: of both versions."""
     findings = [f for path in parked.files.values() for f in check_file(path)]
