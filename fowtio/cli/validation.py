@@ -197,7 +197,9 @@ def openfast(
         allow_deck_libraries=allow_deck_libraries,
         as_is=as_is,
     )
+    study = load(case)
+    runs.require_whole_deck(study)
     tool = None if input_only else runs.find_program(program)
     announce = None if context.params["quiet"] or context.params["json"] else print_document
-    document = report.run_openfast(load(case), folder, plan, tool, jobs=jobs, announce=announce)
+    document = report.run_openfast(study, folder, plan, tool, jobs=jobs, announce=announce)
     return write_document(document, folder, figures=figures)

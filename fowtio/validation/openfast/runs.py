@@ -110,17 +110,7 @@ def write_runs(study: Study, folder: Path, plan: Plan) -> tuple[Study, tuple[Run
         A load case cannot be run, the deck names a library that is not allowed, or the folder has
         records of another input.
     """
-    if not isinstance(study, Study):
-        raise ModelError(
-            "OpenFAST runs the files of a study, which do not contain changes made to a Model in"
-            " Python. Make the changes in the deck and pass fowtio.load(path)."
-        )
-    study.require_deck("running OpenFAST")
-    if study.parts.names:
-        raise ModelError(
-            f"{study.path}: OpenFAST would run the deck without the study's"
-            f" {', '.join(study.parts.names)}. Move these values into the deck."
-        )
+    require_whole_deck(study)
     assembly = as_assembly(build(study))
     source = assembly.model.source
     assert source is not None
@@ -291,6 +281,21 @@ def reference_table(study: Study, folder: Path) -> str:
             rows[-1]["wind_fields"] = f"{run_folder}/{WIND_FIELD}"
     lines = form_text(STUDY_FILE, "", {"references": rows}).split("\n")
     return "\n".join([*lines[2:-2], ""])
+
+
+def require_whole_deck(study: Study) -> None:
+    """Raise an error unless the deck of a study describes its model without replaced parts."""
+    if not isinstance(study, Study):
+        raise ModelError(
+            "OpenFAST runs the files of a study, which do not contain changes made to a Model in"
+            " Python. Make the changes in the deck and pass fowtio.load(path)."
+        )
+    study.require_deck("running OpenFAST")
+    if study.parts.names:
+        raise ModelError(
+            f"{study.path}: OpenFAST would run the deck without the study's"
+            f" {', '.join(study.parts.names)}. Move these values into the deck."
+        )
 
 
 def find_program(program: str | Path | None) -> Path:
