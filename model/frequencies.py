@@ -13,13 +13,16 @@ L. N. Trefethen and J. A. C. Weideman, The exponentially convergent trapezoidal 
 
 from __future__ import annotations
 
-from collections.abc import Sequence
-from functools import lru_cache
-from typing import NamedTuple
+from collections.abc import Callable, Sequence
+from functools import lru_cache, wraps
+from typing import Any, NamedTuple, TypeVar
 
 import numpy as np
 from numpy.typing import ArrayLike, NDArray
 
+T = TypeVar("T")
+
+_CACHED_GRIDS = 1  # an operating point solves one batch at a time
 _SMOOTH = 4.0  # largest ratio of four steps that change smoothly
 _BASE_DENSITY = 12.0  # du / d ln ω far from resonances, as at one with a damping ratio of 1/12
 _MINIMUM_DAMPING = 1e-10  # keeps the frequencies distinct
@@ -137,6 +140,25 @@ def resampling_weights(omega: NDArray, uniform: NDArray) -> tuple[NDArray, NDArr
     np.add.at(weights, (*rows, below), kernel * (1 - index + below))
     np.add.at(weights, (*rows, below + 1), kernel * (index - below))
     return weights[0], weights[1]
+
+
+def cached_by_grid(method: Callable[[Any, NDArray], T]) -> Callable[[Any, NDArray], T]:
+    """Let an object keep the results of a method for the last frequency grids it was given."""
+
+    @wraps(method)
+    def cached(self: Any, omega: NDArray) -> T:
+        known, key = vars(self).setdefault(f"_{method.__name__}_results", {}), omega.tobytes()
+        known[key] = known.pop(key) if key in known else method(self, omega)
+        if len(known) > _CACHED_GRIDS:
+            del known[next(iter(known))]
+        return known[key]
+
+    return cached
+
+
+def band_edges(omega: NDArray) -> NDArray:
+    """Return the limits (n + 1,) of the bands around ascending frequencies (n,)."""
+    return np.concatenate([omega[:1], (omega[1:] + omega[:-1]) / 2, omega[-1:]])
 
 
 def integration_weights(omega: NDArray) -> NDArray:

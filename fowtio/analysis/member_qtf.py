@@ -11,7 +11,7 @@ from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.formats.hydro.wamit_qtf import write_wamit_second_order
 from model.conventions import PLATFORM_DOFS
 from model.dynamics.dofs import reindex
-from model.dynamics.excitation import Excitation, wave_headings
+from model.dynamics.excitation import WIND_INPUTS, Excitation, wave_headings
 from model.environment.sea import SeaState, moments, wave_spectrum
 from model.hydro.coefficients import HydroCoefficients
 from model.hydro.member_qtf import DriftMembers, member_drift, scattered_drift
@@ -111,8 +111,7 @@ def _motions(
         heading=headings,
         wave_spectrum=np.eye(count)[:, :, None] * wave_spectrum(sea, omega),
         wind_spectrum=calm,
-        lateral_spectrum=calm,
-        gradient_spectrum=calm,
+        turbulence_spectra=np.stack([calm] * (WIND_INPUTS - 1), axis=1),
     )
     response = solve(point.system, point.mean, spectra)
     motions = np.stack([response.motion[k, :, k].T for k in range(count)], dtype=complex)

@@ -90,5 +90,5 @@ def _export_fmu(study: Path) -> None:
     target = inside(study.parent, f"{study.stem}.fmu")
     model = build(load(study))
     if model.closed_loop:
-        model = replace(model, controller=None, flap_mode=None, turbines=model.turbines[:-1])
+        model = replace(model, controller=None, turbines=model.turbines[:-1])
     export_fmu(model, target)

@@ -17,7 +17,7 @@ from model.conventions import PLATFORM_DOFS
 from model.describe import brief_repr, internal, quantity
 from model.frequencies import integration_weights
 from model.loads.channels import ChannelResponse, channel_response, linear_outputs, response_spectra
-from model.rotor.response import ROTOR_DOFS
+from model.rotor.response import ROTOR_SIGNALS
 from model.structure.contributions import turbine_contribution
 from model.structure.tower import TOWER_MODES
 from model.structure.turbine import condense
@@ -180,7 +180,7 @@ def _whirling(point: OperatingPoint) -> Iterator[Whirl]:
 
 
 def _rotor_dofs(point: OperatingPoint) -> tuple[str, ...]:
-    flexible = set(point.turbine.dofs) - {*PLATFORM_DOFS, *TOWER_MODES, *ROTOR_DOFS}
+    flexible = set(point.turbine.dofs) - {*PLATFORM_DOFS, *TOWER_MODES, *ROTOR_SIGNALS}
     return tuple(d for d in point.system.dofs if d in flexible)
 
 

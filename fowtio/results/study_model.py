@@ -72,5 +72,5 @@ def build(
         values["source"] = replace(source, load_cases=cases_at_speeds(source.load_cases, speeds))
     if model.closed_loop and not controlled:
         open_loop = tuple(turbine for turbine in model.turbines if not turbine.uses_controller)
-        values |= {"controller": None, "flap_mode": None, "turbines": open_loop}
+        values |= {"controller": None, "turbines": open_loop}
     return StudyModel(**values)

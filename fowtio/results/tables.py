@@ -29,7 +29,7 @@ from model.dynamics.settings import Settings
 from model.environment.sea import moments
 from model.loads.channels import ROTOR_CHANNELS
 from model.loads.resultants import BASE_MOMENT, HEEL, NACELLE_ACCELERATION, OFFSET
-from model.rotor.response import ROTOR_DOFS, ROTOR_SIGNALS
+from model.rotor.response import ROTOR_SIGNALS
 from model.system.assemble import all_parts, natural_modes
 
 _SEAS = {
@@ -276,7 +276,7 @@ def mean_offsets(assembly: Assembly) -> Table:
         dof: display_unit(dof_unit(dof))
         for offset in offsets
         for dof in offset
-        if dof not in ROTOR_DOFS
+        if dof not in ROTOR_SIGNALS
     }
     return Table(
         name="mean_offsets",

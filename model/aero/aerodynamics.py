@@ -6,8 +6,8 @@ from dataclasses import dataclass, field
 from functools import cached_property
 
 from model.aero.blade_element import BladeElementRotor, BladeSections, WakeModel, blade_performance
-from model.aero.parked import TowerDrag
 from model.aero.performance import RotorPerformance
+from model.aero.tower import TowerDrag, TowerInfluence
 from model.describe import brief_repr
 from model.structure.turbine import Rotor
 
@@ -22,12 +22,15 @@ class Aerodynamics:
         For the hub loss [m].
     tower : TowerDrag or None
         None omits the aerodynamic loads on the tower.
+    tower_influence : TowerInfluence or None
+        None if the tower does not disturb the wind at the blades.
     """
 
     blade: BladeSections
     hub_radius: float = 0.0
     wake: WakeModel = field(default_factory=WakeModel)
     tower: TowerDrag | None = None
+    tower_influence: TowerInfluence | None = None
 
     __repr__ = brief_repr
 

@@ -74,6 +74,11 @@ class BladeSections:
         freeze(self, radius=(n,), chord=(n,), twist=(n,), angle=("a",), lift=(n, "a"))
         freeze(self, drag=(n, len(self.angle)), prebend=(n,), curve_angle=(n,))
 
+    @property
+    def length(self) -> NDArray:
+        """Length (n,) of the element of each section, by the trapezoidal rule [m]."""
+        return np.convolve(np.hypot(np.diff(self.radius), np.diff(self.prebend)), [0.5, 0.5])
+
 
 @dataclass(frozen=True, kw_only=True)
 class WakeModel:
@@ -90,6 +95,9 @@ class WakeModel:
     free_ends : bool
         Whether sections at the very tip and root carry no load. Otherwise the wake stops the axial
         wind there, as in AeroDyn, and the lift of the remaining wind acts on their half elements.
+    skew_factor : float
+        Of the variation of the induction over the azimuth in a skewed wake; 0 for none. Pitt and
+        Peters' value is 15 π / 32.
     """
 
     tip_loss: bool = True
@@ -98,6 +106,7 @@ class WakeModel:
     drag_axial: bool = True
     drag_tangential: bool = True
     free_ends: bool = False
+    skew_factor: float = 0.0
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -166,17 +175,11 @@ def rotor_loads(
     """
     blade = rotor.blade
     flow = _flow(rotor, *np.broadcast_arrays(wind_speed, rotor_speed, pitch))
-    wake = _Wake(rotor, flow)
+    wake = _Wake(rotor, flow.axial / flow.turning, flow.attitude, flow.away)
     slowed, turned = wake.induction()
     axial, turning = flow.axial * (1 - slowed), flow.turning * (1 + turned)
-    inflow = np.arctan2(axial, turning)
-    lift, drag = _coefficients(blade, inflow - flow.attitude)
-    sine, cosine = np.sin(inflow), np.cos(inflow)
-    pressure = air_density / 2 * blade.chord * (axial**2 + turning**2)
-    normal = np.mean(pressure * (lift * cosine + drag * sine), axis=0)
-    tangential = np.mean(pressure * (lift * sine - drag * cosine), axis=0)
-    length = np.hypot(np.diff(blade.radius), np.diff(blade.prebend))
-    span = np.convolve(length, [0.5, 0.5])  # trapezoidal weights
+    force = section_forces(blade, axial, turning, flow.attitude, air_density).mean(axis=0)
+    normal, tangential, span = force[..., 0], -force[..., 1], blade.length
     area = np.where(wake.ends, 0.0, span) * blade.chord * flow.away
     if rotor.wake.free_ends:
         span = np.where(wake.ends, 0.0, span)
@@ -187,6 +190,33 @@ def rotor_loads(
         normal=normal,
         tangential=tangential,
     )
+
+
+def section_forces(
+    blade: BladeSections, axial: NDArray, turning: NDArray, attitude: NDArray, air_density: float
+) -> NDArray:
+    """Return the forces per length (..., n, 2) of steady polars [N/m].
+
+    Forces and the flow at the sections (..., n) [m/s] are measured downwind and against the
+    rotation. The attitude is the angle from the plane of rotation to the chord [rad].
+    """
+    lift, drag = _coefficients(blade, np.arctan2(axial, turning) - attitude)
+    size = air_density / 2 * blade.chord * np.sqrt(axial**2 + turning**2)
+    lift, drag = size * lift, size * drag
+    return np.stack([lift * turning + drag * axial, drag * turning - lift * axial], axis=-1)
+
+
+def induced_velocity(rotor: BladeElementRotor, flow: NDArray, away: NDArray) -> NDArray:
+    """Return the induced velocity (..., n, 2) of an equilibrium wake [m/s].
+
+    The flow (..., n, 3) holds the axial and tangential velocity without a wake and the attitude, as
+    in `section_forces`. The sections lie at distances (..., n) from the shaft [m].
+    """
+    axial, turning, attitude = np.moveaxis(flow, -1, 0)
+    valid = (axial > 0) & (turning > 0)  # momentum theory does not apply to reversed flow
+    ratio = np.where(valid, axial, 1.0) / np.where(valid, turning, 1.0)
+    slowed, turned = _Wake(rotor, ratio, attitude, away).induction()
+    return np.stack([-slowed * axial, turned * turning], axis=-1) * valid[..., None]
 
 
 def wind_sensitivity(
@@ -300,11 +330,10 @@ def _flow(rotor: BladeElementRotor, wind: NDArray, speed: NDArray, pitch: NDArra
 class _Wake:
     """Momentum balance of all sections (..., n) over the inflow angle."""
 
-    def __init__(self, rotor: BladeElementRotor, flow: _Flow):
+    def __init__(self, rotor: BladeElementRotor, ratio: NDArray, attitude: NDArray, away: NDArray):
         blade, self.model = rotor.blade, rotor.wake
-        self.blade, self.attitude = blade, flow.attitude
-        self.ratio = flow.axial / flow.turning
-        self.solidity = rotor.blades * blade.chord / (2 * np.pi * flow.away)
+        self.blade, self.attitude, self.ratio = blade, attitude, ratio
+        self.solidity = rotor.blades * blade.chord / (2 * np.pi * away)
         tip, hub, half = blade.radius[-1], rotor.hub_radius, rotor.blades / 2
         at_tip = half * (tip - blade.radius) / blade.radius if self.model.tip_loss else None
         at_hub = half * (blade.radius - hub) / hub if self.model.hub_loss and hub else None

@@ -15,6 +15,11 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
+import numpy as np
+from numpy.typing import NDArray
+
+FEEDTHROUGH = 0.6  # of the first filter
+
 
 @dataclass(frozen=True, kw_only=True)
 class DynamicInflow:
@@ -27,3 +32,21 @@ class DynamicInflow:
     """
 
     time_constant: float | None = None
+
+    def response(
+        self, omega: NDArray, radius: NDArray, induction: float, wind_speed: float
+    ) -> NDArray:
+        """Return the induced velocity (f, n) over its equilibrium value at a blade's sections.
+
+        Parameters
+        ----------
+        omega : (f,) array
+            Frequencies in the rotating frame, of either sign [rad/s].
+        radius : (n,) array
+            Ascending to the tip [m].
+        induction, wind_speed : float
+            Axial induction [-] and axial wind speed [m/s], averaged over the disk.
+        """
+        slow = 1.1 / (1 - 1.3 * min(induction, 0.5)) * radius[-1] / wind_speed
+        s = 1j * omega[:, None] * (self.time_constant or slow)
+        return (1 + FEEDTHROUGH * s) / (1 + s) / (1 + (0.39 - 0.26 * (radius / radius[-1]) ** 2) * s)

@@ -35,11 +35,12 @@ class Excitation:
         [m²/(rad/s)]
     wind_spectrum : (..., n) array
         Wind speed averaged over the rotor [(m/s)²/(rad/s)], mean over each frequency band.
-    lateral_spectrum : (..., n) array
-        Lateral wind speed averaged over the rotor [(m/s)²/(rad/s)].
-    gradient_spectrum : (..., n) array
-        The vertical and the lateral wind gradient have this spectrum each [(1/s)²/(rad/s)]. With a
-        parked turbine it is that of vertical turbulence [(m/s)²/(rad/s)].
+    turbulence_spectra : (..., k, n) array
+        Of further wind inputs, which are uncorrelated. The first three are the lateral wind speed
+        [(m/s)²/(rad/s)], and the vertical and the lateral gradient [(1/s)²/(rad/s)].
+    wind_loads : (n, p, 1 + k) complex array, optional
+        The rows of an `AeroelasticTurbine` per unit of each wind input, in all load cases. Without
+        them, the loads of the first four inputs are constant.
     added_force : (..., n, 6, 6) complex array, optional
         One-sided cross spectra per rad/s of forces on the platform without coherence with any
         input, as slow drift.
@@ -51,8 +52,8 @@ class Excitation:
     heading: np.ndarray
     wave_spectrum: np.ndarray
     wind_spectrum: np.ndarray
-    lateral_spectrum: np.ndarray
-    gradient_spectrum: np.ndarray
+    turbulence_spectra: np.ndarray
+    wind_loads: np.ndarray | None = None
     added_force: np.ndarray | None = None
     mean_force: np.ndarray | None = None
 
@@ -66,7 +67,7 @@ class Excitation:
     def sizes(self) -> dict[str, int]:
         """Numbers of load cases b, frequencies n and inputs r of a batch."""
         b, m, n = self.wave_spectrum.shape
-        return {"b": b, "n": n, "r": m + WIND_INPUTS}
+        return {"b": b, "n": n, "r": m + 1 + self.turbulence_spectra.shape[1]}
 
     @property
     def active_inputs(self) -> int:
@@ -80,8 +81,7 @@ class Excitation:
             self,
             wave_spectrum=self.wave_spectrum[index],
             wind_spectrum=self.wind_spectrum[index],
-            lateral_spectrum=self.lateral_spectrum[index],
-            gradient_spectrum=self.gradient_spectrum[index],
+            turbulence_spectra=self.turbulence_spectra[index],
             added_force=None if self.added_force is None else self.added_force[index],
             mean_force=None if self.mean_force is None else self.mean_force[index],
         )
@@ -93,30 +93,19 @@ class Excitation:
         return len(band) > 1 and bool(band[-1] < band[0] * (1 + 3 * REGULAR_WIDTH))
 
     def stacked(self, count: int | None = None) -> np.ndarray:
-        """Return the spectra (..., r, n) of waves and of the four wind inputs.
-
-        These are the wind, the lateral wind, and the vertical and the lateral gradient.
-
-        Parameters
-        ----------
-        count : int, optional
-            Number r of inputs to return, by default all m + 4.
-        """
-        turbulence = (self.wind_spectrum, self.lateral_spectrum, *[self.gradient_spectrum] * 2)
-        wind = np.stack(turbulence, axis=-2)
-        return np.concatenate([self.wave_spectrum, wind], axis=-2)[..., :count, :]
+        """Return the spectra (..., r, n) of the waves and the wind inputs, or of the first r."""
+        spectra = self.wave_spectrum, self.wind_spectrum[..., None, :], self.turbulence_spectra
+        return np.concatenate(spectra, axis=-2)[..., :count, :]
 
 
 def calm(omega: np.ndarray, headings: Sequence[float]) -> Excitation:
     """Return spectra without energy at frequencies (n,) [rad/s] and wave headings [rad]."""
-    zero = np.zeros(len(omega))
     return Excitation(
         omega=omega,
         heading=np.array(headings, dtype=float),
         wave_spectrum=np.zeros((len(headings), len(omega))),
-        wind_spectrum=zero,
-        lateral_spectrum=zero,
-        gradient_spectrum=zero,
+        wind_spectrum=np.zeros(len(omega)),
+        turbulence_spectra=np.zeros((WIND_INPUTS - 1, len(omega))),
     )
 
 
@@ -178,6 +167,5 @@ def input_spectra(
         heading=directions,
         wave_spectrum=waves,
         wind_spectrum=turbulence[0],
-        lateral_spectrum=turbulence[1],
-        gradient_spectrum=turbulence[2],
+        turbulence_spectra=turbulence[[1, 2, 2]],
     )

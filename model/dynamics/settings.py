@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from itertools import pairwise
 from numbers import Integral, Real
 
-MINIMUM_COUNTS = {"frequency_count": 50, "max_iterations": 1, "realisations": 16, "seed": 0}
+MINIMUM_COUNTS = {"frequency_count": 50, "max_iterations": 1, "realisations": 16, "seed": 0, "wind_grid": 5}
 """Smallest value of each setting that is a whole number."""
 
 
@@ -34,6 +34,9 @@ class Settings:
         wind speed there are four times as many.
     seed : int
         Seed of the random phases of these records.
+    wind_grid : int
+        Number of points along each side of the turbulent wind field, in the model and in the TurbSim
+        runs of `fowtio openfast`.
     duration : float
         Reference period of the expected extremes [s].
 
@@ -55,6 +58,7 @@ class Settings:
     max_iterations: int = 100
     realisations: int = 256
     seed: int = 0
+    wind_grid: int = 17
     duration: float = 3600.0
 
     def __post_init__(self) -> None:

@@ -32,6 +32,7 @@ from model.environment.wind import (
     side_spectra,
     wind_spectrum,
 )
+from model.frequencies import band_edges
 
 _HARMONICS = 2  # of the blade-passing frequency
 _PARTS = 8  # of a frequency band
@@ -267,7 +268,7 @@ def band_means(spectra: Callable[[NDArray], ArrayLike], omega: ArrayLike) -> NDA
     omega = np.asarray(omega, dtype=float)
     if len(omega) < 2:
         return np.asarray(spectra(omega))
-    edges = np.concatenate([omega[:1], (omega[1:] + omega[:-1]) / 2, omega[-1:]])
+    edges = band_edges(omega)
     inside = edges[:-1, None] + np.diff(edges)[:, None] * (np.arange(_PARTS) + 0.5) / _PARTS
     values = np.asarray(spectra(inside.ravel()))
     return values.reshape(*values.shape[:-1], *inside.shape).mean(axis=-1)
@@ -296,29 +297,3 @@ def _coherence_modes(radius: tuple[float, ...], orders: int) -> NDArray:
     coherence = np.exp(-_RATES[:, None, None] * distance.reshape(-1, _ANGLES))
     cosines = np.cos(np.outer(np.arange(orders + 1), theta)) / _ANGLES
     return np.ascontiguousarray((coherence @ cosines.T).swapaxes(1, 2))
-
-
-def blade_spectrum(wind: WindState, rotor: RotorSensitivity, omega: ArrayLike) -> NDArray:
-    """Return the spectrum of the wind at one rotating blade in addition to that of the whole rotor.
-
-    Of the azimuthal modes of the turbulence it holds those that cancel over all blades.
-
-    Parameters
-    ----------
-    omega : (n,) array
-        Angular frequency [rad/s].
-
-    Returns
-    -------
-    (n,) array
-        One-sided spectrum [(m/s)²/(rad/s)].
-    """
-    omega = np.asarray(omega, dtype=float)
-    if wind.averaging == "point" or wind.spectrum == "none":
-        return np.zeros_like(omega)
-    out, highest = np.zeros_like(omega), rotor.blades * _HARMONICS
-    for k in (k for k in range(-highest, highest + 1) if k % rotor.blades):
-        shifted = np.maximum(np.abs(omega - k * rotor.rotor_speed), omega.min())
-        coherence = rotor.mode_tables[0](k, coherence_rate(wind, shifted))
-        out += wind_spectrum(wind, shifted) * coherence
-    return out / (rotor.weight @ rotor.step) ** 2

@@ -12,6 +12,8 @@ import numpy as np
 import scipy
 from numpy.typing import ArrayLike, NDArray
 
+from model.conventions import rotation
+
 SPECTRA = ("kaimal", "von_karman", "api", "none")
 # IEC 61400-1 table 1: reference intensity (A+ from ed. 4) and reference speed [m/s]
 _REFERENCE_INTENSITY = {"A+": 0.18, "A": 0.16, "B": 0.14, "C": 0.12}
@@ -22,6 +24,37 @@ _COMPONENTS = np.array([[1.0, 8.1], [0.8, 2.7], [0.5, 0.66]])
 COMPONENT_RATIOS = _COMPONENTS[:, 0]
 VERTICAL_RATIO = float(COMPONENT_RATIOS[2] / COMPONENT_RATIOS[1])
 """Standard deviation of the vertical over that of the lateral wind."""
+
+
+@dataclass(frozen=True, kw_only=True)
+class MeanWind:
+    """A steady wind with a power-law profile.
+
+    Attributes
+    ----------
+    speed, height : float
+        Wind speed [m/s] at a height above still water [m].
+    heading, upflow : float
+        Direction of propagation, counter-clockwise from +x and above the horizontal [rad].
+    shear : float
+        Exponent of the power law.
+    """
+
+    speed: float
+    height: float
+    heading: float = 0.0
+    upflow: float = 0.0
+    shear: float = 0.0
+
+    @property
+    def axes(self) -> NDArray:
+        """Longitudinal, lateral and upward directions as columns (3, 3)."""
+        return rotation([0.0, 0.0, self.heading]) @ rotation([0.0, -self.upflow, 0.0])
+
+    def velocity(self, position: NDArray) -> NDArray:
+        """Return the wind (..., 3) [m/s] at positions (..., 3) [m]."""
+        level = np.maximum(position[..., 2:] / self.height, 0.01)
+        return self.speed * level**self.shear * self.axes[:, 0]
 
 
 @dataclass(frozen=True, kw_only=True)

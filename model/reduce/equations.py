@@ -17,7 +17,7 @@ from model.hydro.coefficients import HydroCoefficients, infinite_added_mass
 from model.hydro.radiation import retardation_transform
 from model.interpolation import interpolate
 from model.loads.channels import LinearOutputs, channel_rows
-from model.rotor.response import ROTOR_DOFS, ROTOR_SIGNALS, RotorResponse
+from model.rotor.response import ROTOR_SIGNALS, RotorResponse
 from model.system.assemble import MeanPosition, System
 from model.system.response import Response
 
@@ -140,8 +140,8 @@ def motion_signals(dofs: Sequence[str], *orders: int) -> dict[str, str]:
 
 
 def mechanical_dofs(dofs: Sequence[str]) -> tuple[str, ...]:
-    """Return the degrees of freedom without the signals and blades of a controlled rotor."""
-    return tuple(dof for dof in dofs if dof not in ROTOR_DOFS)
+    """Return the degrees of freedom without the signals of a controlled rotor."""
+    return tuple(dof for dof in dofs if dof not in ROTOR_SIGNALS)
 
 
 def tangent_equations(
@@ -189,5 +189,4 @@ def solved_equations(system: System, outputs: LinearOutputs, response: Response)
 
 
 def _rotor_transfer(rotor: RotorResponse) -> Transfer:
-    values = np.concatenate([rotor.to_relative_wind[:, None], rotor.to_feedback], axis=1)
-    return lambda omega: interpolate(omega, rotor.omega, np.moveaxis(values, -1, 0))
+    return lambda omega: rotor.at(omega)[..., :3]

@@ -44,11 +44,16 @@ class RotorInWind:
         Mean rotor-effective wind speed along the shaft [m/s].
     within : float
         Standard deviation of the wind speed within the disk [m/s].
+    wind_factor, thrust_factor : float
+        On the variation of the relative wind and on the thrust. They adapt the coefficients of the
+        upright, rigid rotor to the mean state of the turbine.
     """
 
     rotor: ControlledRotor
     speed: float
     within: float
+    wind_factor: float = 1.0
+    thrust_factor: float = 1.0
 
     @cached_property
     def _steps(self) -> dict[float, RotorStep]:
@@ -60,9 +65,8 @@ class RotorInWind:
         The motion (f, 3, c) holds the Fourier amplitudes of the nacelle velocity along the shaft,
         of its pitch rate, and of the velocity of the blades along the shaft.
         """
-        lines = np.stack(
-            [records.wind + motion[:, 0] - motion[:, 2], motion[:, 0], motion[:, 1]], 1
-        )
+        relative = self.wind_factor * (records.wind - motion[:, 2])
+        lines = np.stack([relative + motion[:, 0], motion[:, 0], motion[:, 1]], 1)
         lines[0, 0] += 2 * self.speed
         return fourier.series(lines, records.count).astype(float)
 
@@ -74,7 +78,9 @@ class RotorInWind:
         state, _ = advance.integrate(
             advance.start(lead[: len(lead) // 4 + 1, 0].mean(axis=0)), lead
         )
-        return _signals(self.rotor, advance.integrate(state, inputs)[1])
+        signals = _signals(self.rotor, advance.integrate(state, inputs)[1])
+        signals[:, THRUST] *= self.thrust_factor
+        return signals
 
 
 def _signals(rotor: ControlledRotor, outputs: NDArray) -> NDArray:
@@ -217,6 +223,7 @@ def identify(
         to_wind=np.concatenate([to_wind, beyond]).T,
         to_feedback=np.moveaxis(np.concatenate([feedback, 0 * feedback[:1]]), 0, -1),
         nacelle=nacelle,
+        nyquist=float(samples[0].records.omega[-1]),
     )
 
 
@@ -301,14 +308,14 @@ def rotor_statistics(samples: Sequence[Sample], weights: NDArray | None = None) 
     )
 
 
-def linear_rotor(
-    rotor: ControlledRotor, wind: float, omega: NDArray
-) -> tuple[NDArray, RotorResponse]:
-    """Return the signals (k) in a steady wind [m/s], and the responses at omega (n) [rad/s]."""
-    tangent = tangent_rotor(rotor, wind)
+def linear_rotor(wind: RotorInWind, omega: NDArray) -> tuple[NDArray, RotorResponse]:
+    """Return the signals (k) in a steady wind, and the responses at omega (n) [rad/s]."""
+    tangent = tangent_rotor(wind.rotor, wind.speed)
     finite = np.isfinite(tangent.steady).all()  # the caller reports a divergence
     changes = tangent.loop(closed=True)(omega) if finite else np.zeros((len(omega), _SIGNALS, 3))
-    to_wind, velocity, rate = changes.T[:3]
+    scale = np.where(np.arange(_SIGNALS) == THRUST, wind.thrust_factor, 1.0)
+    to_wind, velocity, rate = (changes * scale[:, None]).T[:3]
+    to_wind = wind.wind_factor * to_wind
     response = RotorResponse(
         omega=omega,
         to_relative_wind=to_wind,
@@ -316,4 +323,4 @@ def linear_rotor(
         to_feedback=np.stack([velocity, rate], axis=1),
         nacelle=_NO_NACELLE,
     )
-    return tangent.steady, response
+    return tangent.steady * scale, response

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from dataclasses import dataclass
 
 import numpy as np
@@ -14,16 +15,30 @@ from model.rotor.response import ROTOR_SIGNALS, RotorResponse
 
 @dataclass(frozen=True, eq=False)
 class TurbulentWind(Force):
-    """Quasi-steady wind loads, given per unit of each wind input of `Excitation` (4, d)."""
+    """The wind loads of `Excitation.wind_loads`, or else constant ones per wind input (4, d)."""
 
     per_input: np.ndarray
     dofs: Dofs
     name: str = "turbulent wind"
 
     def linearise(self, position: np.ndarray, excitation: Excitation) -> LinearTerms:
-        """Return the excitation, which is the same at all frequencies."""
-        waves = np.zeros((len(self.dofs), len(excitation.heading)))
-        return LinearTerms(excitation=np.hstack([waves, self.per_input.T]))
+        """Return the excitation."""
+        loads = self.per_input.T[None] if excitation.wind_loads is None else excitation.wind_loads
+        before = len(excitation.heading), 0
+        return LinearTerms(excitation=np.pad(loads[:, : len(self.dofs)], [(0, 0), (0, 0), before]))
+
+
+@dataclass(frozen=True, eq=False)
+class AerodynamicLag(Force):
+    """Dynamic inflow and unsteady aerofoils: loads (n, d or more, d) per motion over frequency."""
+
+    loads: Callable[[np.ndarray], np.ndarray]
+    dofs: Dofs
+    name: str = "unsteady aerodynamics"
+
+    def linearise(self, position: np.ndarray, excitation: Excitation) -> LinearTerms:
+        """Return the dynamic stiffness."""
+        return LinearTerms(dynamic_stiffness=-self.loads(excitation.omega)[:, : len(self.dofs)])
 
 
 @dataclass(frozen=True, eq=False)
@@ -36,13 +51,9 @@ class RotorFeedback(Force):
 
     def linearise(self, position: np.ndarray, excitation: Excitation) -> LinearTerms:
         """Interpolate the closed-loop frequency responses."""
-        omega = excitation.omega
-        feedback = -1j * omega * self.response.to_velocity(omega, self.dofs)
-        force = np.zeros(
-            (len(omega), len(ROTOR_SIGNALS), len(excitation.heading) + 1), dtype=complex
-        )
-        force[..., -1] = self.response.to_wind_at(omega).T
+        by_motion, by_wind = self.response.equations(excitation.omega, self.dofs)
+        force = np.pad(by_wind[..., None], [(0, 0), (0, 0), (len(excitation.heading), 0)])
         return LinearTerms(
-            dynamic_stiffness=np.moveaxis(reindex(feedback, ROTOR_SIGNALS, self.dofs, 0), -1, 0),
+            dynamic_stiffness=reindex(-by_motion, ROTOR_SIGNALS, self.dofs, 1),
             excitation=reindex(force, ROTOR_SIGNALS, self.dofs, 1),
         )

@@ -1,19 +1,17 @@
 """A rotor with its controller in the frequency domain.
 
-Speed, pitch, torque, power and thrust are degrees of freedom without mass. Each follows the wind
-relative to the hub and the motion that the controller feeds back by frequency responses, and thrust
-and torque act on the nacelle. The blades flap in their first mode where the deck gives it.
+Speed, pitch, torque, power and thrust are degrees of freedom without mass. Each follows the
+rotor-effective relative wind and the motion that the controller feeds back by frequency responses.
 """
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
 
 import numpy as np
 from numpy.typing import ArrayLike, NDArray
 
-from model.aero.flap import FLAP_MOTIONS, FlapMode, with_flapping
 from model.aero.performance import (
     RotorDerivatives,
     operating_turbine,
@@ -21,7 +19,8 @@ from model.aero.performance import (
     spinning_inertia,
 )
 from model.conventions import freeze
-from model.environment.rotor_wind import RotorSensitivity, rotor_sensitivity
+from model.dynamics.dofs import reindex
+from model.environment.rotor_wind import rotor_sensitivity
 from model.interpolation import interpolate
 from model.structure.frame import Frame
 from model.structure.turbine import TurbineMatrices, TurbineStructure, padded
@@ -37,10 +36,9 @@ ROTOR_SIGNALS = (
 [W] and thrust [N].
 """
 THRUST = ROTOR_SIGNALS.index("rotor_thrust")
-# Of flapping, dynamic over static: near resonance, which the air damps, the thrust does not tell it
-_MINIMUM_STIFFNESS = 0.5
-ROTOR_DOFS = (*ROTOR_SIGNALS, *FLAP_MOTIONS)
-"""Degrees of freedom of a rotor with its controller, behind those of platform and tower."""
+_SPEED = ROTOR_SIGNALS.index("rotor_speed")
+# Over the Nyquist frequency of the simulation, where its integration of the speed errs by 10 %
+_CROSSOVER = 0.16
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -55,13 +53,20 @@ class NacelleMotion:
     pitch : (q,) array
         Rotation about the lateral axis.
     blades : (q,) array
-        Translation of the blades along the shaft, as their thrust experiences it.
+        Its rate is the loss of rotor-effective wind speed.
+    facing : (q,) array or None
+        Gain of rotor-effective wind speed as the rotor turns into the wind [m/s].
+    plant : callable or None
+        Returns the linear thrust and the unbalanced torque (n, 2, 6) per unit of that wind speed and
+        of the `ROTOR_SIGNALS`, at frequencies (n,) [rad/s].
     """
 
     dofs: tuple[str, ...]
     along: NDArray
     pitch: NDArray
     blades: NDArray
+    facing: NDArray | None = None
+    plant: Callable[[NDArray], NDArray] | None = None
 
     def __post_init__(self) -> None:
         q = len(self.dofs)
@@ -73,7 +78,14 @@ class NacelleMotion:
         known = dict(zip(self.dofs, values, strict=True))
         return np.array([known.get(dof, np.zeros(3)) for dof in dofs]).reshape(-1, 3).T
 
-    def facing(self, dofs: Sequence[str], offset: NDArray) -> float:
+    def sensors(self, omega: NDArray, dofs: Sequence[str]) -> NDArray:
+        """Return the rates (n, 3, r) of the `rows` per unit displacement, including `facing`."""
+        out = 1j * omega[:, None, None] * self.rows(dofs)
+        if self.facing is not None:
+            out[:, 2] -= reindex(self.facing, self.dofs, tuple(dofs))
+        return out
+
+    def axial_wind(self, dofs: Sequence[str], offset: NDArray) -> float:
         """Return the wind along the shaft in a mean position (r,), over that without tilt.
 
         A platform that pitches downwind adds to the tilt of the shaft.
@@ -102,6 +114,8 @@ class RotorResponse:
     to_feedback : (k, 2, n) complex array
         Per m/s and rad/s of the nacelle's velocity and pitch rate, as far as the controller feeds
         them back.
+    nyquist : float or None
+        Of the simulation from which the responses were identified [rad/s].
     """
 
     omega: NDArray
@@ -109,6 +123,7 @@ class RotorResponse:
     to_wind: NDArray
     to_feedback: NDArray
     nacelle: NacelleMotion
+    nyquist: float | None = None
 
     def __post_init__(self) -> None:
         k = len(ROTOR_SIGNALS)
@@ -116,16 +131,29 @@ class RotorResponse:
             self, omega=("n",), to_relative_wind=(k, "n"), to_wind=(k, "n"), to_feedback=(k, 2, "n")
         )
 
-    def to_wind_at(self, omega: NDArray) -> NDArray:
-        """Return `to_wind` (k, m) at other frequencies (m) [rad/s]."""
-        return interpolate(omega, self.omega, self.to_wind, axis=-1)
+    def at(self, omega: NDArray) -> NDArray:
+        """Return the signals (n, k, 4) per unit of relative wind, feedback (2) and wind.
 
-    def to_velocity(self, omega: NDArray, dofs: Sequence[str]) -> NDArray:
-        """Return the signals (k, q, m) per unit velocity of degrees of freedom (q)."""
-        along, pitch, blades = self.nacelle.rows(dofs)[..., None]
-        wind = interpolate(omega, self.omega, self.to_relative_wind, axis=-1)
-        back = interpolate(omega, self.omega, self.to_feedback, axis=-1)
-        return back[:, :1] * along + back[:, 1:] * pitch - wind[:, None] * blades
+        At frequencies that the simulation does not resolve, speed and thrust are those of the
+        linear `NacelleMotion.plant`.
+        """
+        parts = self.to_relative_wind[:, None], self.to_feedback, self.to_wind[:, None]
+        out = interpolate(omega, self.omega, np.moveaxis(np.concatenate(parts, axis=1), -1, 0))
+        if self.nacelle.plant is None or self.nyquist is None:
+            return out
+        plant, linear, wind = self.nacelle.plant(omega), out.copy(), np.array([1.0, 0.0, 0.0, 1.0])
+        thrust, torque = (plant[..., :1] * wind + plant[..., 1:] @ out).swapaxes(0, 1)
+        change = -torque / plant[:, 1, 1 + _SPEED, None]
+        linear[:, _SPEED] += change
+        linear[:, THRUST] = thrust + plant[:, 0, 1 + _SPEED, None] * change
+        weight = 1 / (1 + (omega / (_CROSSOVER * self.nyquist)) ** 4)
+        return linear + weight[:, None, None] * (out - linear)
+
+    def equations(self, omega: NDArray, dofs: Sequence[str]) -> tuple[NDArray, NDArray]:
+        """Return the signals per unit displacement (n, k, q) and per unit of wind (n, k)."""
+        gains = self.at(omega)
+        by_sensor = gains[..., [1, 2, 0]] * [1.0, 1.0, -1.0]
+        return by_sensor @ self.nacelle.sensors(omega, dofs), gains[..., 3]
 
 
 def mounted_response(response: RotorResponse, frame: Frame) -> RotorResponse:
@@ -142,10 +170,8 @@ def turbine_with_signals(
     rotor: RotorDerivatives,
     means: ArrayLike,
     torque_ratio: float = 1.0,
-    flap: FlapMode | None = None,
-    sampling: RotorSensitivity | None = None,
 ) -> tuple[TurbineMatrices, NacelleMotion]:
-    """Return a turbine whose thrust and torque are degrees of freedom.
+    """Return the turbine of a rotor table, whose thrust and torque are degrees of freedom.
 
     The rotor turns freely about its shaft: its inertia does not roll with the nacelle.
 
@@ -157,14 +183,9 @@ def turbine_with_signals(
         Of `ROTOR_SIGNALS`.
     torque_ratio : float
         Torque of the low-speed shaft over the generator torque.
-    flap : FlapMode, optional
-        Of the blades. They are rigid without it.
-    sampling : RotorSensitivity, optional
-        Sensitivity of the thrust to the wind at each radius. The default is that of
-        `rotor_sensitivity`.
     """
     blades = structure.rotor
-    sampling = sampling or rotor_sensitivity(
+    sampling = rotor_sensitivity(
         blades.diameter, blades.blades, rotor.rotor_speed, rotor.wind_speed
     )
     rigid = operating_turbine(
@@ -174,17 +195,13 @@ def turbine_with_signals(
     spinning = spinning_inertia(structure) * np.outer(frame.torque_row, frame.torque_row)
     rigid = replace(rigid, mass=rigid.mass - spinning)
     turbine = with_idle_dofs(rigid, ROTOR_SIGNALS, means)
-    participation = 0.0
-    if flap is not None:
-        turbine, participation = with_flapping(turbine, structure, flap, frame, rotor, sampling)
-    along, pitch, pushed = np.zeros((3, len(turbine.dofs)))
-    along[:q], pitch[:q], pushed[:q] = frame.thrust_row, frame.rotation[1], frame.thrust_row
-    pushed[[dof == FLAP_MOTIONS[0] for dof in turbine.dofs]] = participation
+    along, pitch = np.zeros((2, len(turbine.dofs)))
+    along[:q], pitch[:q] = frame.thrust_row, frame.rotation[1]
     stiffness = turbine.stiffness.copy()
-    stiffness[:, q + THRUST] -= pushed
+    stiffness[:, q + THRUST] -= along
     stiffness[:q, q + ROTOR_SIGNALS.index("generator_torque")] = -torque_ratio * frame.torque_row
     source = f"{turbine.source}, with its controller"
-    motion = NacelleMotion(dofs=turbine.dofs, along=along, pitch=pitch, blades=pushed)
+    motion = NacelleMotion(dofs=turbine.dofs, along=along, pitch=pitch, blades=along)
     return replace(turbine, stiffness=stiffness, source=source, sampling=sampling), motion
 
 
@@ -201,28 +218,3 @@ def with_idle_dofs(
     idle = padded(turbine, dofs, means)
     added = np.arange(len(idle.dofs)) >= len(turbine.dofs)
     return replace(idle, stiffness=idle.stiffness + np.diag(added.astype(float)))
-
-
-def flapping_translation(
-    turbine: TurbineMatrices, nacelle: NacelleMotion, omega: NDArray, known: Mapping[str, NDArray]
-) -> NDArray:
-    """Return the translation of the blades against the hub, as their thrust experiences it.
-
-    Their collective flapping follows from the thrust and the motion of the hub.
-
-    Parameters
-    ----------
-    omega : (n,) array
-        [rad/s]
-    known : mapping of str to (n,) complex array
-        Fourier amplitudes of the motions of platform and tower, and of rotor_thrust.
-    """
-    if FLAP_MOTIONS[0] not in turbine.dofs:
-        return np.zeros(len(omega), dtype=complex)
-    values, s = np.stack(list(known.values())), 1j * omega[:, None]
-    row = turbine.dofs.index(FLAP_MOTIONS[0])
-    equation = turbine.stiffness[row] + s * turbine.damping[row] + s**2 * turbine.mass[row]
-    pushed = np.sum(equation[:, [turbine.dofs.index(dof) for dof in known]] * values.T, axis=1)
-    own = equation[:, row]
-    own = own * np.maximum(1.0, _MINIMUM_STIFFNESS * turbine.stiffness[row, row] / np.abs(own))
-    return -nacelle.rows(FLAP_MOTIONS)[2, 0] * pushed / own

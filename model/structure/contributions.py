@@ -12,21 +12,26 @@ from model.mooring.system import MooringSystem, mooring_state
 from model.structure.turbine import RigidBody, TurbineMatrices, platform_matrices
 
 
-def platform_contribution(platform: RigidBody, gravity: float, source: str) -> ConstantMatrices:
+def platform_contribution(
+    platform: RigidBody, gravity: float, source: str, angles: ArrayLike = (0.0, 0.0, 0.0)
+) -> ConstantMatrices:
     """Return the platform body: its mass, and stiffness and force of its weight.
 
     Parameters
     ----------
     gravity : float
         [m/s²]
+    angles : (3,) array
+        Roll, pitch and yaw about which the body is linearised [rad].
     """
-    mass, stiffness, force = platform_matrices(platform, gravity)
+    mass, stiffness, force = platform_matrices(platform, gravity, angles)
     return ConstantMatrices(
         "platform mass and weight",
         PLATFORM_DOFS,
         mass=mass,
         stiffness=stiffness,
         force=force,
+        point=np.pad(np.asarray(angles), (3, 0)),
         source=source,
     )
 

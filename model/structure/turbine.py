@@ -14,12 +14,14 @@ from model.conventions import (
     point_motion,
     rigid_mass,
     rotation,
+    rotation_rate,
     turn_about_z,
     weight_stiffness,
 )
 from model.describe import brief_repr
 from model.dynamics.dofs import reindex
 from model.environment.rotor_wind import ParkedSensitivity, RotorSensitivity
+from model.structure.blade import Blade
 from model.structure.frame import Frame, with_platform
 from model.structure.tower import TOWER_MODES, Tower, TowerModes, polynomial, tower_modes
 
@@ -68,6 +70,8 @@ class Rotor:
         Tip mass included [kg].
     diameter : float
         [m]
+    imbalance : tuple of float
+        Relative excess of each blade's mass moment over the mean; empty for equal blades.
     """
 
     blades: int
@@ -80,9 +84,46 @@ class Rotor:
     node_radius: NDArray
     node_mass: NDArray
     diameter: float
+    imbalance: tuple[float, ...] = ()
 
     def __post_init__(self) -> None:
         freeze(self, apex=(3,), node_radius=("b",), node_mass=("b",))
+
+
+@dataclass(frozen=True, kw_only=True)
+class Drivetrain:
+    """Shaft, gearbox and generator.
+
+    Attributes
+    ----------
+    generator_inertia : float
+        About the high-speed shaft [kg m²].
+    gear_ratio : float
+        Generator speed over rotor speed.
+    efficiency : float
+        Generator shaft power over rotor shaft power.
+    stiffness, damping : float
+        In torsion, on the low-speed shaft [N m/rad], [N m s/rad].
+    """
+
+    generator_inertia: float = 0.0
+    gear_ratio: float = 1.0
+    efficiency: float = 1.0
+    stiffness: float = 0.0
+    damping: float = 0.0
+
+    @property
+    def inertia(self) -> float:
+        """Inertia of the generator about the low-speed shaft [kg m²]."""
+        return self.generator_inertia * self.gear_ratio**2
+
+
+@dataclass(frozen=True, kw_only=True)
+class YawBearing:
+    """Stiffness [N m/rad] and damping [N m s/rad] of the yaw drive."""
+
+    stiffness: float = 0.0
+    damping: float = 0.0
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -104,6 +145,8 @@ class TurbineStructure:
         the axes of the nacelle.
     reference_point : (3,) array
         Point of the tower axis at which platform motions are reported, in the platform's frame [m].
+    blade : Blade or None
+        None if the blades can only be rigid.
     """
 
     tower: Tower
@@ -114,6 +157,9 @@ class TurbineStructure:
     gravity: float
     yaw: float = 0.0
     reference_point: NDArray = field(default_factory=lambda: np.zeros(3))
+    blade: Blade | None = None
+    drivetrain: Drivetrain = field(default_factory=Drivetrain)
+    yaw_bearing: YawBearing = field(default_factory=YawBearing)
 
     __repr__ = brief_repr
 
@@ -128,6 +174,14 @@ class TurbineStructure:
     def hub_height(self) -> float:
         """Height of the hub above still water [m]."""
         return self.tower.top_height + float(self.rotor.apex[2])
+
+    @property
+    def root_radius(self) -> float:
+        """Distance of the blade root from the rotor apex [m]."""
+        if self.blade is not None:
+            return self.blade.root_radius
+        nodes = self.rotor.node_radius  # the midpoints of equal elements, and the tip
+        return float(max(nodes[0] - np.diff(nodes[-2:]).sum(), 0.0))
 
     @property
     def nacelle_axes(self) -> NDArray:
@@ -332,12 +386,16 @@ def rotor_nacelle(structure: TurbineStructure) -> RigidBody:
     return RigidBody(mass=total, centre=turn @ centre, inertia=turn @ inertia @ turn.T)
 
 
-def platform_matrices(platform: RigidBody, gravity: float) -> tuple[NDArray, NDArray, NDArray]:
-    """Return mass (6, 6), weight stiffness (6, 6) and weight force (6) of the platform body."""
-    weight = np.array([0.0, 0.0, -platform.mass * gravity])
-    force = np.concatenate([weight, np.cross(platform.centre, weight)])
-    mass = rigid_mass(platform.mass, platform.centre, platform.inertia)
-    return mass, weight_stiffness(platform.mass, platform.centre, gravity), force
+def platform_matrices(
+    platform: RigidBody, gravity: float, angles: ArrayLike = (0.0, 0.0, 0.0)
+) -> tuple[NDArray, NDArray, NDArray]:
+    """Return mass (6, 6), weight stiffness (6, 6) and weight (6,) at roll, pitch and yaw [rad]."""
+    turn, rate = rotation(angles), np.eye(6)
+    centre, weight = turn @ platform.centre, np.array([0.0, 0.0, -platform.mass * gravity])
+    rate[3:, 3:] = rotation_rate(angles)
+    mass = rigid_mass(platform.mass, centre, turn @ platform.inertia @ turn.T)
+    stiffness = weight_stiffness(platform.mass, centre, gravity)
+    return mass @ rate, stiffness @ rate, np.concatenate([weight, np.cross(centre, weight)])
 
 
 def structural_matrices(

@@ -9,6 +9,8 @@ from functools import cached_property
 import numpy as np
 from numpy.typing import ArrayLike
 
+from model.aeroelastic.kinematics import ROTOR_DOFS
+from model.aeroelastic.turbine import AeroelasticTurbine
 from model.conventions import PLATFORM_DOFS, freeze, rotation
 from model.describe import brief_repr
 from model.drag.elements import DragMembers
@@ -24,8 +26,8 @@ from model.hydro.coefficients import HydroCoefficients
 from model.hydro.forces import PotentialFlow
 from model.mooring.quasi_static import QuasiStaticMooring
 from model.mooring.system import MooringState, MooringSystem, mooring_state
-from model.rotor.forces import RotorFeedback
-from model.rotor.response import ROTOR_DOFS, ROTOR_SIGNALS, RotorResponse
+from model.rotor.forces import AerodynamicLag, RotorFeedback
+from model.rotor.response import ROTOR_SIGNALS, RotorResponse
 from model.structure.contributions import added_mass_contribution
 from model.structure.dampers import DamperTerms
 from model.structure.tower import TOWER_MODES
@@ -54,6 +56,8 @@ class System:
         Steady current at the drag members [m/s].
     rotor : RotorResponse or None
         Frequency responses of a controlled rotor.
+    aeroelastic : AeroelasticTurbine or None
+        From which `turbine` follows; None if the turbine is given by matrices.
     low_frequency : str
         See `PotentialFlow`.
     user_forces : tuple of Force
@@ -77,6 +81,7 @@ class System:
     quadratic_motion: np.ndarray
     current: np.ndarray | None = None
     rotor: RotorResponse | None = None
+    aeroelastic: AeroelasticTurbine | None = None
     surface_drag: SurfaceDrag | None = None
     doppler: tuple[float, ...] = ()  # see MorisonDrag
     low_frequency: str = "hold"
@@ -115,8 +120,10 @@ class System:
 
     @property
     def linear_forces(self) -> list[Force]:
-        """The constant parts, potential flow and the closed-loop rotor."""
-        rotor = [] if self.rotor is None else [RotorFeedback(self.rotor, self.dofs)]
+        """The constant parts, potential flow, the closed-loop rotor and the aerodynamic lags."""
+        rotor: list[Force] = [] if self.rotor is None else [RotorFeedback(self.rotor, self.dofs)]
+        if self.aeroelastic is not None and self.aeroelastic.has_lag:
+            rotor.append(AerodynamicLag(self.aeroelastic.lag, self.aeroelastic.dofs))
         return [self.constant, PotentialFlow(self.hydro, low_frequency=self.low_frequency), *rotor]
 
     @property
@@ -221,8 +228,9 @@ def assemble(
 def _user_dofs(dofs: Sequence[str], forces: Sequence[Force]) -> tuple[str, ...]:
     """Return the degrees of freedom of further bodies; raise ValueError for unknown ones."""
     known = dict.fromkeys((*PLATFORM_DOFS, *TOWER_MODES, *dofs))
+    rotor = ROTOR_DOFS + ROTOR_SIGNALS
     for force in forces:
-        if unknown := [d for d in force.dofs if "." not in d and d not in (*known, *ROTOR_DOFS)]:
+        if unknown := [d for d in force.dofs if "." not in d and d not in (*known, *rotor)]:
             raise ValueError(
                 f"force {force.name!r}: unknown degrees of freedom {unknown}; expected some of "
                 f"{', '.join(known)}, or BODY.NAME for a further body"
@@ -341,7 +349,7 @@ def natural_modes(
     ValueError
         The floater is statically unstable.
     """
-    rotor = [d for d in system.dofs if d in ROTOR_DOFS] if ROTOR_SIGNALS[0] in system.dofs else []
+    rotor = [d for d in system.dofs if d in ROTOR_SIGNALS]
     dofs = tuple(d for d in system.dofs if d not in rotor)
     order, q = (*dofs, *rotor), len(dofs)
     moorings = None if mean.mooring is None else mean.mooring.stiffness

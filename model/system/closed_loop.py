@@ -58,7 +58,7 @@ class ClosedLoopSolution:
         """Return the Fourier amplitudes (f, q, c) of all motions in the first group of records."""
         sample, rows = self.samples[0], np.eye(len(self.response.dofs))
         residual = residual_thrust(sample, self.rotor)
-        return _motion(self.response, self.rotor, sample.records, residual, rows, order=0)[0]
+        return _motion(self.response, self.rotor, sample.records, residual, rows)[0]
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -129,11 +129,12 @@ def replicates(
     samples, base, omega = solution.samples, solution.response, whole.omega
     unit = np.eye(len(base.dofs))[:, [base.dofs.index(name) for name in ROTOR_SIGNALS]]
     receptance = np.linalg.solve(base.stiffness_at(np.arange(len(omega))), unit)
-    velocity, g = np.moveaxis(1j * omega * base.motion, -1, 0).copy(), len(samples)
+    motion, g = np.moveaxis(base.motion, -1, 0).copy(), len(samples)
 
     def signals(rotor: RotorResponse) -> NDArray:  # (n, k, r), per unit of the inputs
-        out = np.moveaxis(rotor.to_velocity(omega, base.dofs), -1, 0).copy() @ velocity
-        out[..., len(base.excitation.heading)] += rotor.to_wind_at(omega).T
+        by_motion, by_wind = rotor.equations(omega, base.dofs)
+        out = by_motion @ motion
+        out[..., len(base.excitation.heading)] += by_wind
         return out
 
     unchanged = signals(whole.response)
@@ -201,8 +202,8 @@ def simulate_pass(
     wind: RotorInWind, response: Response, rotor: RotorResponse, records: Records, thrust: NDArray
 ) -> Sample:
     """Simulate the rotor on a floater driven by waves, wind and a residual thrust (f, c)."""
-    rows = rotor.nacelle.rows(response.dofs)
-    velocity, linear = _motion(response, rotor, records, thrust, rows, order=1)
+    rows = rotor.nacelle.sensors(records.omega, response.dofs)
+    velocity, linear = _motion(response, rotor, records, thrust, rows)
     return simulate_sample(wind, records, velocity, records.wind - linear[:, 2])
 
 
@@ -226,16 +227,16 @@ def _motion(
     records: Records,
     thrust: NDArray,
     rows: NDArray,
-    order: int,
 ) -> tuple[NDArray, NDArray]:
     """Return Fourier amplitudes (f, k, c) with and without the residual thrust (f, c).
 
-    They are those of a time derivative of combinations (k, q) of the degrees of freedom.
+    They are those of combinations (..., k, q) of the degrees of freedom.
     """
 
     def at_harmonics(transfer: NDArray) -> NDArray:
-        found = fourier.interpolated(records.omega, response.excitation.omega, transfer @ rows.T)
-        return (found * (1j * records.omega[:, None]) ** order).astype(np.complex64)[..., None]
+        found = fourier.interpolated(records.omega, response.excitation.omega, transfer)
+        found[0] = found[0].real
+        return (rows @ found[..., None]).astype(np.complex64)
 
     to_wind, (wind, residual) = (
         at_harmonics(response.to_wind),

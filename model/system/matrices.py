@@ -11,7 +11,7 @@ from model.describe import brief_repr
 from model.dynamics.dofs import platform_matrix, reindex
 from model.dynamics.force import ConstantMatrices, widen
 from model.hydro.coefficients import infinite_added_mass
-from model.rotor.response import ROTOR_DOFS
+from model.rotor.response import ROTOR_SIGNALS
 from model.system.assemble import MeanPosition, System, all_parts
 
 
@@ -49,7 +49,7 @@ def system_matrices(
 ) -> SystemMatrices:
     """Return the matrices, given dT/dV [N s/m] of a rotor whose thrust is a separate unknown."""
     parts, masses = all_parts(system, mean), zip(system.dofs, np.diag(system.mass), strict=True)
-    dofs = tuple(dof for dof, mass in masses if mass or dof not in ROTOR_DOFS)
+    dofs = tuple(dof for dof, mass in masses if mass or dof not in ROTOR_SIGNALS)
     if system.rotor is not None:
         blades = system.rotor.nacelle.rows(dofs)[2]
         damping = thrust_slope * np.outer(blades, blades)

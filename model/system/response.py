@@ -56,7 +56,7 @@ def system_forces(system: System, mean: MeanPosition, drag: str) -> list[Force]:
         raise ValueError(f"drag model {drag!r} is none of {', '.join(DRAG_MODELS)}")
     forces = [*system.linear_forces, SecondOrderWaves(), *system.user_forces]
     if system.wind_inputs.any():
-        forces.append(TurbulentWind(system.wind_inputs, system.dofs))
+        forces.append(TurbulentWind(system.turbine.wind_inputs, system.turbine.dofs))
     if drag != "none" and (system.drag.factor.any() or system.quadratic_damping.any()):
         forces += drag_forces(system, drag)
     if system.mooring is not None:

@@ -1,0 +1,145 @@
+"""The channels of the turbine, as rows of its equations."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
+
+import numpy as np
+from numpy.typing import NDArray
+
+from model.aeroelastic.kinematics import (
+    ACCELERATIONS,
+    COORDINATES,
+    ROOT_CHANNELS,
+    ROOT_ROWS,
+    Kinematics,
+    section_names,
+)
+from model.aeroelastic.structure import LinearLoads, MeanState, structural_loads
+from model.conventions import PLATFORM_DOFS
+from model.dynamics.dofs import reindex
+from model.structure.frame import with_platform
+from model.structure.tower import TOWER_MODES
+from model.structure.turbine import TurbineMatrices, TurbineStructure
+
+CYCLIC_ROWS = tuple(row for row in ROOT_ROWS if not row.endswith("collective"))
+"""The cosine and sine parts of the root moments of a rotor that is not locked."""
+_BASE = ("TwrBsFxt", "TwrBsFyt", "TwrBsFzt", "TwrBsMyt", "TwrBsMxt", "TwrBsMzt")
+_YAW_BEARING = ("YawBrMxp", "YawBrMyp", "YawBrMzp")
+_UNITS = {"RotSpeed": "rad/s", "GenPwr": "W", **dict.fromkeys(ACCELERATIONS, "m/s^2")}
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class TurbineChannels:
+    """c channels among the p rows of `Kinematics`.
+
+    Attributes
+    ----------
+    selection : (c, p) array
+    heights : (c,) array
+        Of the section of a channel above still water [m]; infinite for other channels.
+    transfer : (c, 6) array
+        Per unit of a load on the turbine above that section, given as a load on the platform.
+    """
+
+    names: tuple[str, ...]
+    selection: NDArray
+    heights: NDArray
+    transfer: NDArray
+
+    @property
+    def units(self) -> tuple[str, ...]:
+        """SI units."""
+        return tuple(_UNITS.get(name, "N m" if "M" in name else "N") for name in self.names)
+
+
+def turbine_channels(
+    state: MeanState, signals: Sequence[str] = (), *, blades: bool = True, tower: bool = True
+) -> TurbineChannels:
+    """Return nacelle accelerations, section loads, root moments, and empty rows for signals.
+
+    The root moments need `blades`, and the loads above the tower base need the `tower`.
+    """
+    kinematics, rotor = state.kinematics, state.kinematics.structure.rotor
+    above = (*_YAW_BEARING, *section_names(kinematics.sections)[12:])
+    names = (*ACCELERATIONS, *_BASE, *above * tower, *signals)
+    selection = reindex(np.eye(len(kinematics.rows)), kinematics.rows, names, 0)
+    if blades and rotor.blades == 3:
+        parts = np.eye(3)
+        if len(kinematics.azimuth) == rotor.blades:
+            parts = state.pose.mbc[0, :1]
+        roots = np.vstack([np.kron(np.eye(2), parts[:1]), np.kron(np.eye(2), parts[1:])])
+        names += (*ROOT_CHANNELS, *CYCLIC_ROWS)[: len(roots)]
+        selection = np.vstack([selection, reindex(roots, ROOT_ROWS, kinematics.rows)])
+    heights = dict(zip(section_names(kinematics.sections), kinematics.heights.repeat(6), strict=True))
+    twists = state.pose.nacelle_rows[0]
+    return TurbineChannels(
+        names=names,
+        selection=selection,
+        heights=np.array([heights.get(name, np.inf) for name in names]),
+        transfer=selection @ twists @ np.linalg.inv(twists[:6]),
+    )
+
+
+@dataclass(frozen=True, eq=False)
+class MatrixChannels:
+    """The channels of a turbine that is given by its matrices, like those of `AeroelasticTurbine`.
+
+    The structure with a rigid rotor gives the inertia and the weight in each section. All other
+    loads that the matrices put on the platform are taken to act on the nacelle.
+
+    Attributes
+    ----------
+    loads : LinearLoads
+        The equations of the q degrees of freedom, then the channels (q + c, q).
+    wind : (q + c, 4) array
+    """
+
+    dofs: tuple[str, ...]
+    point: NDArray
+    channels: TurbineChannels
+    loads: LinearLoads
+    wind: NDArray
+
+
+def matrix_channels(
+    turbine: TurbineMatrices, structure: TurbineStructure, sections: Sequence[float], *, tower: bool
+) -> MatrixChannels:
+    """Return the channels of mounted matrices, with sections at heights above still water [m].
+
+    `tower` tells whether the structure has the true mass distribution of the tower.
+    """
+    turbine = turbine.with_dofs(with_platform(turbine.dofs))
+    rigid = tuple(d if d in PLATFORM_DOFS + TOWER_MODES else "" for d in turbine.dofs)
+    azimuth = 2 * np.pi * np.arange(2 * structure.rotor.blades) / (2 * structure.rotor.blades)
+    kinematics = Kinematics(
+        replace(structure, blade=None), rigid, turbine.frame.heading, azimuth, tuple(sections), True
+    )
+    state = MeanState(kinematics, reindex(turbine.point, rigid, COORDINATES))
+    channels, own = turbine_channels(state, blades=False, tower=tower), structural_loads(state)
+    turned = _by_position(state, channels.selection, turbine.force[:6] - own.force[:6])
+    own = own.combined(channels.selection - channels.transfer @ np.eye(6, len(kinematics.rows)))
+    mass, damping, stiffness = (
+        np.vstack([whole, channels.transfer @ whole[:6] + reindex(part, COORDINATES, rigid)])
+        for whole, part in (
+            (turbine.mass, own.mass),
+            (turbine.damping, own.damping),
+            (turbine.stiffness, own.stiffness - turned),
+        )
+    )
+    force = np.append(turbine.force, own.force + channels.transfer @ turbine.force[:6])
+    wind = turbine.wind_inputs.T
+    return MatrixChannels(
+        turbine.dofs,
+        turbine.point,
+        channels,
+        LinearLoads(force=force, mass=mass, damping=damping, stiffness=stiffness),
+        np.vstack([wind, channels.transfer @ wind[:6]]),
+    )
+
+
+def _by_position(state: MeanState, selection: NDArray, load: NDArray) -> NDArray:
+    """Return the change (c, 23) of channels as their axes move under a platform load (6,)."""
+    twists = state.varied.nacelle_rows
+    return state.widened(state.slope(selection @ twists @ np.linalg.inv(twists[:, :6]) @ load))

@@ -1,0 +1,394 @@
+"""The linear turbine in the degrees of freedom of the solver, with its channels.
+
+The rotor speed is prescribed, or free while the rotor idles, or follows from the closed-loop
+simulation. That simulation has a rigid rotor with the nonlinear thrust and torque. It is coupled by
+the rotor-effective wind speed: the uniform wind that would cause the same torque as turbulence and
+motion together. The difference between the simulated and the linear thrust and torque is added to
+the loads of the blade elements, so that nothing is counted twice.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, replace
+from functools import cached_property
+
+import numpy as np
+from numpy.typing import NDArray
+
+from model import fourier
+from model.aeroelastic.aerodynamics import AerodynamicLoads, Airflow
+from model.aeroelastic.channels import TurbineChannels, turbine_channels
+from model.aeroelastic.kinematics import (
+    COORDINATES,
+    DRIVETRAIN,
+    GENERATOR,
+    PITCH,
+    THRUST_ROW,
+    TORQUE_ROW,
+    Kinematics,
+)
+from model.aeroelastic.lag import Lag
+from model.aeroelastic.structure import LinearLoads, MeanState, blade_weight, structural_loads
+from model.aeroelastic.turbulence import TurbulentLoads
+from model.conventions import PLATFORM_DOFS
+from model.describe import brief_repr
+from model.dynamics.dofs import reindex
+from model.dynamics.excitation import WIND_INPUTS
+from model.environment.rotor_wind import ParkedSensitivity, RotorSensitivity, loaded_radii
+from model.environment.wind import WindState
+from model.environment.wind_grid import WindGrid
+from model.frequencies import cached_by_grid
+from model.rotor.response import ROTOR_SIGNALS, NacelleMotion
+from model.structure.turbine import ControlInputs, TurbineMatrices
+
+AZIMUTHS = 24  # of a revolution; twice as many change no statistic of the scorecard by 1 %
+_HARMONICS = 6  # multiples of the blade-passing frequency among the periodic loads
+_SPEED, _PITCH, _TORQUE, _POWER, _THRUST = ROTOR_SIGNALS
+
+
+def rotor_azimuths(blades: int, azimuth: float | None) -> NDArray:
+    """Return those of the blades of a locked rotor, or for None those of a revolution [rad]."""
+    count = AZIMUTHS if azimuth is None else blades
+    return (azimuth or 0.0) + 2 * np.pi * np.arange(count) / count
+
+
+@dataclass(frozen=True, eq=False)
+class AeroelasticTurbine:
+    """The turbine, linearised about a mean state.
+
+    Attributes
+    ----------
+    air : Airflow or None
+        None in calm air.
+    idling : bool
+        Whether `rotor_speed` is a degree of freedom without generator torque.
+    signals : (5,) array or None
+        Means of the `ROTOR_SIGNALS` in closed loop, where they are degrees of freedom.
+    turbulence : WindState or None
+        None in steady wind.
+    grid_points : int
+        See `WindGrid`.
+    speed_std : float
+        Standard deviation of the rotor speed [rad/s].
+    """
+
+    state: MeanState
+    air: Airflow | None = None
+    idling: bool = False
+    signals: NDArray | None = None
+    turbulence: WindState | None = None
+    grid_points: int = 17
+    speed_std: float = 0.0
+
+    __repr__ = brief_repr
+
+    @property
+    def kinematics(self) -> Kinematics:
+        """That of the mean state."""
+        return self.state.kinematics
+
+    @cached_property
+    def dofs(self) -> tuple[str, ...]:
+        """The q degrees of freedom; they include all six platform motions."""
+        elastic = (dof for dof in COORDINATES[6:GENERATOR] if dof in self.kinematics.dofs)
+        signals = (_SPEED,) * self.idling if self.signals is None else ROTOR_SIGNALS
+        return (*PLATFORM_DOFS, *elastic, *signals)
+
+    @cached_property
+    def aerodynamic(self) -> AerodynamicLoads:
+        """The loads of the air, which must not be calm."""
+        assert self.air is not None
+        return AerodynamicLoads(self.state, self.air)
+
+    @cached_property
+    def _structure(self) -> LinearLoads:
+        return structural_loads(self.state)
+
+    @cached_property
+    def _hub(self) -> list[int]:
+        return [self.kinematics.rows.index(row) for row in (THRUST_ROW, TORQUE_ROW)]
+
+    @property
+    def hub_loads(self) -> NDArray:
+        """Aerodynamic thrust [N] and torque [N m] (2,) in the mean state."""
+        return self.aerodynamic.periodic[:, self._hub].mean(axis=0)
+
+    def _unit(self, dof: str) -> NDArray:
+        return np.array([float(dof == other) for other in self.dofs])
+
+    @cached_property
+    def _columns(self) -> NDArray:
+        """Matrices (3, 23, q) of the coordinates x = P y and their rates x' = V y + W y'.
+
+        In closed loop, `rotor_speed` is the angular momentum of rotor and generator over their
+        inertia. The generator then turns against the nacelle and against the vibration of the rotor.
+        """
+        moving = tuple(dof if dof not in ROTOR_SIGNALS else "" for dof in self.dofs)
+        rates = reindex(np.eye(len(COORDINATES)), COORDINATES, moving)
+        position, velocity = rates.copy(), 0 * rates
+        position[PITCH], velocity[GENERATOR] = self._unit(_PITCH), self._unit(_SPEED)
+        if self.signals is not None:
+            mass, damping = self._structure.mass[GENERATOR], self._structure.damping[GENERATOR]
+            velocity[GENERATOR] -= damping @ rates / mass[GENERATOR]
+            rates[GENERATOR] = -mass @ rates / mass[GENERATOR]
+        return np.stack([position, velocity, rates])
+
+    @cached_property
+    def _open_loop(self) -> LinearLoads:
+        """All rows of the kinematics per degree of freedom, with linear aerodynamics."""
+        total, (position, velocity, rates) = self._structure, self._columns
+        if self.air is not None:
+            total = total + self.aerodynamic.rotor + self.aerodynamic.tower
+        stiffness, force = total.stiffness @ position + total.damping @ velocity, total.force.copy()
+        if self.signals is not None:
+            drivetrain = self.kinematics.structure.drivetrain
+            ratio = drivetrain.gear_ratio / drivetrain.efficiency
+            stiffness[GENERATOR] += ratio * self._unit(_TORQUE)
+            force[GENERATOR] -= ratio * self.signals[ROTOR_SIGNALS.index(_TORQUE)]
+        damping = total.damping @ rates + total.mass @ velocity
+        return LinearLoads(force=force, mass=total.mass @ rates, damping=damping, stiffness=stiffness)
+
+    @cached_property
+    def _by_wind(self) -> NDArray:
+        """Thrust and torque (2,) per m/s of uniform wind."""
+        return self.aerodynamic.wind_loads[0][self._hub, 0]
+
+    @cached_property
+    def _relative_wind(self) -> NDArray:
+        """The rotor-effective wind speed (2, q) per unit displacement and velocity."""
+        loads, moving = self._open_loop, ~np.isin(self.dofs, ROTOR_SIGNALS)
+        return -np.stack([loads.stiffness, loads.damping])[:, GENERATOR] * moving / self._by_wind[1]
+
+    @cached_property
+    def _shapes(self) -> NDArray:
+        """Rows (p, 2) of a unit thrust without torque, and of a unit torque without thrust.
+
+        Both are distributed along the blades as the change of the forces with the wind is.
+        """
+        air = self.aerodynamic
+        rows = np.einsum("aepi,ei->pi", air.unit_loads, air.slopes[..., 0].mean(axis=0))
+        return rows @ np.linalg.inv(rows[self._hub])
+
+    @cached_property
+    def _rows(self) -> NDArray:
+        """The equations of the degrees of freedom, then the channels (q + c, p), per row."""
+        names, unit = self.kinematics.rows, np.eye(len(self.kinematics.rows))
+        own = (COORDINATES[GENERATOR] if d == _SPEED and self.idling else d for d in self.dofs)
+        rows = np.vstack([reindex(unit, names, tuple(own), 0), self.channels.selection])
+        if self.signals is not None:  # the simulation balances the torque
+            rows[:, GENERATOR] -= rows @ self._shapes[:, 1]
+        return rows
+
+    def _less_thrust(self, loads: NDArray, thrust: NDArray) -> NDArray:
+        """Return the final rows (..., q + c, k) of rows (..., p, k) less a thrust (..., k)."""
+        if self.signals is not None:
+            loads = loads - self._shapes[:, :1] * thrust[..., None, :]
+        return self._rows @ loads
+
+    @cached_property
+    def loads(self) -> LinearLoads:
+        """The equations of the degrees of freedom, then the `channels` (q + c, q)."""
+        loads, (_, velocity, rates), q = self._open_loop, self._columns, len(self.dofs)
+        if self.signals is not None:
+            thrust, controls = self._hub[0], self._unit(_SPEED) + self._unit(_PITCH)
+            by_position, by_velocity = -self._by_wind[0] * self._relative_wind
+            by_position = by_position + loads.stiffness[thrust] * controls + self._unit(_THRUST)
+            mean = loads.force[thrust] - self.signals[ROTOR_SIGNALS.index(_THRUST)]
+            shape = self._shapes[:, 0]
+            loads = replace(
+                loads,
+                force=loads.force - shape * mean,
+                damping=loads.damping - np.outer(shape, by_velocity),
+                stiffness=loads.stiffness - np.outer(shape, by_position),
+            )
+        loads = loads.combined(self._rows)
+        speed = velocity[GENERATOR], rates[GENERATOR] + rates[DRIVETRAIN], self.state.rotor_speed
+        own = {"RotSpeed": speed}
+        if self.signals is not None:
+            loads.stiffness[:q] += np.diag(np.isin(self.dofs, ROTOR_SIGNALS))
+            power = self.signals[ROTOR_SIGNALS.index(_POWER)]
+            torque = power / self.state.rotor_speed
+            slip = torque * (velocity[GENERATOR] - self._unit(_SPEED))
+            own["GenPwr"] = self._unit(_POWER) + slip, torque * rates[GENERATOR], power
+        for name in own.keys() & set(self.channels.names):
+            k = q + self.channels.names.index(name)
+            loads.stiffness[k], loads.damping[k], loads.force[k] = -own[name][0], -own[name][1], own[name][2]
+        return loads
+
+    @cached_property
+    def point(self) -> NDArray:
+        """The mean state (q,) in the degrees of freedom."""
+        known = dict(zip(COORDINATES, self.state.coordinates, strict=True))
+        known[_SPEED] = self.state.rotor_speed
+        if self.signals is not None:
+            known |= dict(zip(ROTOR_SIGNALS, self.signals, strict=True))
+        return np.array([known[dof] for dof in self.dofs])
+
+    @cached_property
+    def wind(self) -> NDArray:
+        """Rows (q + c, 4) per unit of the wind inputs, without lags and at constant signals."""
+        if self.air is None:
+            return np.zeros((len(self._rows), WIND_INPUTS))
+        thrust = self._by_wind[0] * np.eye(WIND_INPUTS)[0]
+        return self._less_thrust(np.add(*self.aerodynamic.wind_loads), thrust)
+
+    @cached_property
+    def channels(self) -> TurbineChannels:
+        """The channels among the rows."""
+        turning = {_SPEED, "drivetrain"} & set(self.dofs)
+        signals = ("RotSpeed",) * bool(turning) + ("GenPwr",) * (self.signals is not None)
+        return turbine_channels(self.state, signals)
+
+    @cached_property
+    def matrices(self) -> TurbineMatrices:
+        """The constant matrices of the degrees of freedom."""
+        q, loads, structure = len(self.dofs), self.loads, self.kinematics.structure
+        controls = None
+        if self.air is not None and self.air.operating and self.signals is None:
+            by_pitch = self._structure.stiffness + self.aerodynamic.rotor.stiffness
+            force = -self._rows[:q] @ by_pitch[:, PITCH]
+            controls = ControlInputs.of_pitch(self.state.coordinates[PITCH], force)
+        return TurbineMatrices(
+            dofs=self.dofs,
+            mass=loads.mass[:q],
+            damping=loads.damping[:q],
+            stiffness=loads.stiffness[:q],
+            force=loads.force[:q],
+            point=self.point,
+            wind_force=self.wind[:q, 0],
+            gradient_force=self.wind[:q, 2:].T,
+            wind_speed=self.air.wind.speed if self.air else 0.0,
+            rotor_speed=self.state.rotor_speed,
+            source="structural data of the deck" + ", blades and tower in the air" * bool(self.air),
+            sampling=self._sampling() if self.air else None,
+            frame=structure.frame(self.kinematics.heading),
+            controls=controls,
+        )
+
+    def _sampling(self) -> RotorSensitivity | ParkedSensitivity:
+        """Return the weights of the wind in the longitudinal load, for filters of the hub wind."""
+        air, rotor = self.aerodynamic, self.kinematics.structure.rotor
+        blade, axes = air.air.aerodynamics.blade, air.air.wind.axes
+        if air.air.operating:
+            radius, step = loaded_radii(rotor.diameter / 2)
+            weight = air.slopes[..., 0, 0].mean(axis=0) / blade.length
+            return RotorSensitivity(
+                radius=radius,
+                weight=np.interp(radius, blade.radius * np.cos(rotor.cone), weight),
+                step=step,
+                blades=rotor.blades,
+                rotor_speed=self.state.rotor_speed,
+                speed_std=self.speed_std,
+            )
+        one = slice(None, None, len(air.flow) // rotor.blades)
+        blades = air.sensitivity[one, :, :3, :2] @ air.elements.axes[0, one] / rotor.blades
+        forces = np.vstack([blades.reshape(-1, 3, 3), air.tower_sensitivity[:, :3]])
+        points = air.elements.points.position[0, one].reshape(-1, 3), self.state.pose.tower[0]
+        weight = np.einsum("ik,nij,jk->kn", axes, forces, axes)[:2]
+        return ParkedSensitivity(position=np.vstack(points) @ axes[:, 1:], weight=weight)
+
+    @cached_property
+    def nacelle(self) -> NacelleMotion:
+        """What the closed-loop simulation takes from the motion."""
+        state, pose, rates = self.state, self.state.pose, self._columns[2]
+        along = state.slope(state.varied.apex) @ pose.shaft[0, :, 0]
+        pitch = state.slope(state.varied.nacelle[..., 2]) @ pose.nacelle[0, :, 0]
+        return NacelleMotion(
+            dofs=self.dofs,
+            along=state.widened(along) @ rates,
+            pitch=state.widened(pitch) @ rates,
+            blades=-self._relative_wind[1],
+            facing=self._relative_wind[0],
+            plant=self._plant,
+        )
+
+    def _plant(self, omega: NDArray) -> NDArray:
+        """Return thrust and unbalanced torque (n, 2, 6) per unit of wind and `ROTOR_SIGNALS`."""
+        loads, rows = self._open_loop, [self._hub[0], GENERATOR]
+        signals = np.isin(self.dofs, ROTOR_SIGNALS)
+        by_signal = -loads.stiffness[rows] - 1j * omega[:, None, None] * loads.damping[rows]
+        by_wind = np.tile(self._by_wind + 0j, (len(omega), 1))
+        if self._lag is not None:
+            by_motion, lagged = self._lagged(omega)
+            by_signal, by_wind = by_signal + by_motion[:, rows], by_wind + lagged
+        return np.concatenate([by_wind[..., None], by_signal[..., signals]], axis=-1)
+
+    @cached_property
+    def _lag(self) -> Lag | None:
+        if self.air is None or not self.aerodynamic.has_lag:
+            return None
+        return Lag(self.aerodynamic, self._columns[:2], self._columns[2])
+
+    @property
+    def has_lag(self) -> bool:
+        """Whether `lag` is defined."""
+        return self.air is not None and self.aerodynamic.has_lag
+
+    @cached_by_grid
+    def _lagged(self, omega: NDArray) -> tuple[NDArray, NDArray]:
+        """Return the lag of the rows (n, p, q) per motion, and of the hub loads (n, 2) per wind."""
+        assert self._lag is not None
+        by_wind = self._lag.by_load(omega, self.aerodynamic.wind_loads[0][:, :1], self._hub)
+        return self._lag.by_motion(omega), by_wind[..., 0]
+
+    @cached_by_grid
+    def lag(self, omega: NDArray) -> NDArray:
+        """Return the rows (n, q + c, q) per unit motion that `loads` lacks, at omega (n,) [rad/s]."""
+        loads, by_wind = self._lagged(omega)
+        if self.signals is not None:
+            relative = self._relative_wind[0] + 1j * omega[:, None] * self._relative_wind[1]
+            simulated = loads[:, self._hub] * np.isin(self.dofs, ROTOR_SIGNALS)
+            simulated += by_wind[..., None] * relative[:, None]
+            loads = loads - self._shapes @ simulated
+            loads[:, GENERATOR] = 0.0
+        return self._rows @ loads
+
+    @cached_property
+    def _turbulent(self) -> TurbulentLoads:
+        assert self.turbulence is not None
+        structure, rows = self.kinematics.structure, np.eye(len(self.kinematics.rows))
+        grid = WindGrid.around(
+            structure.rotor.diameter,
+            structure.hub_height,
+            structure.tower.base_height,
+            self.grid_points,
+        )
+        effective, needed = rows[self._hub[1]] / self._by_wind[1], self._rows.any(axis=0)
+        needed[self._hub] = self.signals is not None
+        if not self.aerodynamic.air.operating:
+            effective = None
+        return TurbulentLoads(self.aerodynamic, self.turbulence, grid, effective, needed, self.speed_std)
+
+    @cached_by_grid
+    def wind_inputs(self, omega: NDArray) -> tuple[NDArray, NDArray]:
+        """Return the spectra (k, n) of the wind inputs, and the rows (n, q + c, k) per unit of each."""
+        patterns = [np.tile(w + 0j, (len(omega), 1, 1)) for w in self.aerodynamic.wind_loads]
+        spectra, blades, tower = np.zeros((WIND_INPUTS, len(omega))), *patterns
+        if self.turbulence is not None:
+            spectra, blades, tower = self._turbulent.inputs(omega)
+        first = np.eye(len(spectra))[0]
+        if self._lag is not None:
+            blades = blades + self._lag.by_load(omega, blades)
+            if self.signals is not None:
+                blades -= self._shapes @ self._lagged(omega)[1][..., None] * first
+                blades[:, GENERATOR] = self._by_wind[1] * first
+        return spectra, self._less_thrust(blades + tower, self._by_wind[0] * first)
+
+    @cached_property
+    def periodic(self) -> tuple[NDArray, NDArray]:
+        """Orders (k,) and complex amplitudes (k, q + c) of the loads over the azimuth of blade 1."""
+        rotor, weight = self.kinematics.structure.rotor, blade_weight(self.state, self.state.pose)[1]
+        orders = np.arange(1, _HARMONICS * rotor.blades + 1)
+        phases = np.exp(2j * np.pi / rotor.blades * np.outer(orders, range(rotor.blades)))
+        equal, amplitudes = orders % rotor.blades == 0, np.zeros((len(orders), weight.shape[2]), complex)
+        own = fourier.amplitudes(weight[0])[1:-1] * ~np.isin(range(weight.shape[2]), self._hub)
+        excess = phases @ (rotor.imbalance or np.zeros(rotor.blades)) / rotor.blades
+        amplitudes[: len(own)] = own[: len(orders)] * (equal + excess)[: len(own), None]
+        if self.air is not None:
+            amplitudes[equal] += fourier.amplitudes(self.aerodynamic.periodic)[orders[equal]]
+        loads = amplitudes @ self._rows.T
+        if self.signals is not None:  # the periodic torque accelerates the rotor
+            momentum = self._structure.mass[GENERATOR, GENERATOR] * self.state.rotor_speed
+            loads[:, self.dofs.index(_SPEED)] = amplitudes[:, GENERATOR] / (1j * orders * momentum)
+        acting = np.abs(excess) + equal > 1e-9
+        return orders[acting], loads[acting]

@@ -1,0 +1,191 @@
+"""Cross spectra of the loads due to turbulence, sampled by the rotating blades and the tower.
+
+The wind field is the one that TurbSim generates for OpenFAST: three independent components with the
+spectra and the coherence of IEC 61400-1 at the nodes of a grid, and bilinear interpolation between
+them. A load is a weighted sum over the nodes. Its weights vary with the azimuth, and their harmonic
+of order k moves the spectrum of the wind by k Ω. The sum over B blades keeps the multiples of B.
+
+The loads are represented by a few uncorrelated inputs, from a Cholesky factorisation of their cross
+spectra at each frequency. The first four are the wind inputs of `Excitation`.
+
+References
+----------
+J. R. Connell, The spectrum of wind speed fluctuations encountered by a rotating blade of a wind
+energy conversion system, Solar Energy 29 (1982).
+P. S. Veers, Three-dimensional wind simulation, SAND88-0152, 1988.
+"""
+
+from __future__ import annotations
+
+import numpy as np
+import scipy
+from numpy.typing import NDArray
+
+from model.aeroelastic.aerodynamics import AerodynamicLoads
+from model.dynamics.excitation import WIND_INPUTS
+from model.environment.rotor_wind import band_means
+from model.environment.wind import WindState, coherence_rate, side_spectra, wind_spectrum
+from model.environment.wind_grid import WindGrid
+from model.frequencies import band_edges
+
+_ORDERS = 6  # multiples of the blade-passing frequency
+_RATES = 18  # at which the coherence is tabulated
+_INCOHERENT = 6.0  # coherence rate times grid spacing at which the nodes are independent
+_RANK_TOLERANCE = 2e-3  # of the standard deviation of a load
+_NEGLECTED = 2e-3  # of the spectrum of any load, after the last input
+_CELLS = np.sinh(np.linspace(-9, 9, 181))  # of the distance from a harmonic; 10 % wide far from it
+
+
+class TurbulentLoads:
+    """Rows (p) of blades and tower in a turbulent wind.
+
+    Parameters
+    ----------
+    effective : (p,) array or None
+        The rotor-effective wind speed per unit of the rows of the blades; None for the mean over the
+        disk.
+    needed : (p,) bool array
+        The rows whose spectra the inputs must reproduce.
+    speed_std : float
+        Standard deviation of the rotor speed, which widens the harmonics [rad/s].
+    """
+
+    def __init__(
+        self,
+        loads: AerodynamicLoads,
+        wind: WindState,
+        grid: WindGrid,
+        effective: NDArray | None,
+        needed: NDArray,
+        speed_std: float = 0.0,
+    ):
+        self.wind, self.speed, self.speed_std = wind, loads.state.rotor_speed, speed_std
+        blades = loads.state.kinematics.structure.rotor.blades
+        locked = len(loads.flow) == blades
+        self.orders = blades * np.arange(1 if locked else _ORDERS + 1)
+        position, on_blades = _blade_weights(loads, effective, needed)
+        on_tower = (loads.tower_sensitivity @ loads.air.wind.axes) * needed[:, None]
+        (self.blades, on_blades), (self.tower, on_tower) = map(_principal, (on_blades, on_tower))
+        pose, rank = loads.state.pose, on_blades.shape[1]
+        azimuth = 2 * np.pi * np.arange(len(position)) / len(position)
+        plane = loads.air.wind.axes[:, 1:]
+        at_blades, at_tower = (
+            grid.weights((points - pose.apex[0]).reshape(-1, 3) @ plane)
+            for points in (position, pose.tower[0])
+        )
+        weights = np.zeros((len(self.orders), grid.size, rank + on_tower.shape[1], 3), dtype=complex)
+        for k, order in enumerate(self.orders):
+            turned = at_blades.multiply(np.exp(-1j * order * azimuth).repeat(position.shape[1]))
+            weights[k, :, :rank] = (turned @ on_blades.reshape(-1, 3 * rank)).reshape(-1, rank, 3)
+        weights[0, :, rank:] = (at_tower @ on_tower.reshape(len(on_tower), -1)).reshape(grid.size, -1, 3)
+        self.rates, self.table = _coherent_sums(wind, grid, weights)
+        self.rows = np.hstack([self.blades, np.pad(self.tower, [(WIND_INPUTS, 0), (0, 0)])])
+        self.pivots = self._pivots()
+
+    def cross_spectra(self, omega: NDArray) -> NDArray:
+        """Return the one-sided cross spectra (n, d, d) of the principal loads, as band means."""
+        weights = np.zeros((len(omega), 2, *self.table.shape[:3]))
+        weights[:, 0, 0] = np.moveaxis(band_means(self._densities, omega), -1, 0)
+        if len(self.orders) > 1:
+            cells = 0.1 * coherence_rate(self.wind, 0.0) * self.wind.mean_speed * _CELLS
+            centre, width, edges = (cells[1:] + cells[:-1]) / 2, np.diff(cells), band_edges(omega)
+            variance = np.moveaxis(self._densities(centre) * width, -1, 0)
+            for k, order in enumerate(self.orders[1:], start=1):
+                spread = np.hypot(order * self.speed_std, 0.6 * width)
+                for side, sign in enumerate((1, -1)):
+                    distance = edges[:, None] - centre - sign * order * self.speed
+                    density = np.diff(scipy.special.ndtr(distance / spread), axis=0).T / np.diff(edges)
+                    weights[:, side, k] = np.tensordot(density.T, variance, 1)
+        table = self.table.reshape(-1, self.table.shape[-1] ** 2)
+        above, below = weights.reshape(len(omega), 2, -1).swapaxes(0, 1)
+        out = (above + below) @ table.real.copy() + 1j * ((above - below) @ table.imag.copy())
+        return out.reshape(len(omega), *self.table.shape[-2:])
+
+    def _densities(self, offset: NDArray) -> NDArray:
+        """Return the spectra (3, r, n) of the components, shared between the tabulated rates."""
+        spectra = np.vstack([wind_spectrum(self.wind, offset), side_spectra(self.wind, offset)])
+        rate, known = coherence_rate(self.wind, offset), np.log(self.rates)
+        shares = np.array([np.interp(np.log(rate), known, unit) for unit in np.eye(len(known))])
+        # The sums fall with a power of the rate between 0 and 2; the first is taken out.
+        return spectra[:, None] * shares * self.rates[:, None] / np.clip(rate, *self.rates[[0, -1]])
+
+    def _pivots(self) -> list[int]:
+        """Choose the rows that define the inputs, until these explain all rows at all frequencies."""
+        omega = coherence_rate(self.wind, 0.0) * self.wind.mean_speed * np.geomspace(0.1, 300, 9)
+        spectra = self.rows @ self.cross_spectra(omega) @ self.rows.T
+        whole, pivots = np.maximum(np.einsum("nii->ni", spectra).real, 1e-300), []
+        for k in range(self.rows.shape[1]):
+            rest = (np.einsum("nii->ni", spectra).real / whole).mean(axis=0)
+            if k >= WIND_INPUTS and rest.max() < _NEGLECTED:
+                break
+            pivots.append(k if k < WIND_INPUTS else int(rest.round(6).argmax()))
+            column = spectra[:, :, pivots[-1]]
+            variance = np.maximum(column[:, pivots[-1]].real, 1e-9 * whole[:, pivots[-1]])
+            spectra = spectra - column[..., None] * (column.conj() / variance[:, None])[:, None]
+        return pivots
+
+    def inputs(self, omega: NDArray) -> tuple[NDArray, NDArray, NDArray]:
+        """Return the spectra (k, n) of uncorrelated inputs, and the rows (n, p, k) per unit of each.
+
+        The first rows are those of the blades without lags, the second those of the tower.
+        """
+        chosen = self.rows[self.pivots]
+        rest = self.cross_spectra(omega) @ chosen.T
+        whole = np.einsum("kd,ndk->kn", chosen, rest).real
+        spectra, loads = np.zeros_like(whole), np.zeros_like(rest)
+        for k, row in enumerate(chosen):
+            covariance = row @ rest[..., k:]
+            spectra[k] = covariance[:, 0].real * (covariance[:, 0].real > 1e-9 * whole[k])
+            loads[..., k] = rest[..., k] / np.where(spectra[k] > 0, spectra[k], np.inf)[:, None]
+            rest[..., k:] -= loads[..., k, None] * covariance[:, None]
+        rank = self.blades.shape[1]
+        return spectra, self.blades[WIND_INPUTS:] @ loads[:, :rank], self.tower @ loads[:, rank:]
+
+
+def _blade_weights(
+    loads: AerodynamicLoads, effective: NDArray | None, needed: NDArray
+) -> tuple[NDArray, NDArray]:
+    """Return the refined positions (a, e, 3), and the weights (a e, 4 + p, 3) of the wind there.
+
+    The wind inputs come first. All but the rotor-effective wind speed are least-squares fits of
+    their pattern to the wind over the disk.
+    """
+    elements, axes = loads.elements, loads.air.wind.axes
+    uniform = np.broadcast_to(np.eye(3)[:, None, None], (3, *elements.relative.shape[1:]))
+    by_skew = loads.loads_of(loads.flow_change(uniform) * [0.0, 0.0, 0.0, 1.0]).T
+    local = loads.sensitivity[..., :2] @ elements.axes[0] + by_skew / loads.flow.shape[1]
+    position = loads.refined(elements.points.position[0])
+    rows = loads.refined(local @ axes) / len(position)
+    blade, patterns = loads.air.aerodynamics.blade, loads.wind_patterns(position) @ axes
+    fits = patterns * (blade.radius * blade.length)[:, None]
+    fits /= (fits * patterns).sum(axis=(1, 2, 3), keepdims=True)
+    if effective is not None:
+        fits[0] = effective @ rows
+    weights = np.concatenate([np.moveaxis(fits, 0, 2), rows * needed[:, None]], axis=2)
+    return position, weights.reshape(-1, *weights.shape[2:])
+
+
+def _principal(weights: NDArray) -> tuple[NDArray, NDArray]:
+    """Return a basis (p, d) and the weights (n, d, 3) in it that approximate weights (n, p, 3)."""
+    flat = weights.swapaxes(0, 1).reshape(weights.shape[1], -1)
+    products = flat @ flat.T
+    size = np.sqrt(np.diag(products))
+    inverse = (size > 0) / np.maximum(size, 1e-300)
+    values, vectors = np.linalg.eigh(inverse[:, None] * products * inverse)
+    vectors = vectors[:, values > _RANK_TOLERANCE**2]
+    return size[:, None] * vectors, (vectors.T * inverse) @ weights
+
+
+def _coherent_sums(wind: WindState, grid: WindGrid, weights: NDArray) -> tuple[NDArray, NDArray]:
+    """Return coherence rates (r,) [1/m] and W C Wᴴ (k, 3, r, d, d) for weights W (k, n, d, 3)."""
+    used = np.flatnonzero(weights.any(axis=(0, 2, 3)))
+    distance = scipy.spatial.distance.cdist(grid.nodes[used], grid.nodes[used])
+    lowest = float(coherence_rate(wind, 0.0))
+    rates = np.geomspace(lowest, max(_INCOHERENT / min(grid.spacing), 2 * lowest), _RATES)
+    weights = np.ascontiguousarray(weights[:, used].transpose(1, 0, 3, 2))
+    adjoint = np.ascontiguousarray(weights.transpose(1, 2, 0, 3).conj())
+    flat, sums = weights.reshape(len(used), -1).view(float), []
+    for rate in rates * (wind.averaging == "rotor"):
+        smoothed = (np.exp(-rate * distance) @ flat).view(complex).reshape(weights.shape)
+        sums.append(np.ascontiguousarray(smoothed.transpose(1, 2, 3, 0)) @ adjoint)
+    return rates, np.stack(sums, axis=2)
