@@ -6,17 +6,17 @@ from pathlib import Path
 
 import numpy as np
 
+from fowtio.deck.aerofoils import polar_columns, polar_table, unsteady_aerofoils
 from fowtio.deck.deck import Deck
 from fowtio.errors import FormatError
-from fowtio.formats.openfast.input import InputFile, is_comment, read_input, tokens
-from fowtio.formats.text import number
+from fowtio.formats.openfast.input import InputFile, read_input
 from model.aero.aerodynamics import Aerodynamics
 from model.aero.blade_element import BladeSections, WakeModel
 from model.aero.dynamic_inflow import DynamicInflow
 from model.aero.parked import TowerDrag
+from model.aero.unsteady import UnsteadyAerofoils
 
 _ANGLE = np.radians(np.arange(-720, 721) / 4)  # to which all polars are brought
-_COLUMNS = ("InCol_Alfa", "InCol_Cl", "InCol_Cd")
 
 
 def read_aerodynamics(deck: Deck) -> Aerodynamics:
@@ -43,7 +43,15 @@ def read_aerodynamics(deck: Deck) -> Aerodynamics:
             drag_tangential=source.flag("TIDrag", True),
         ),
         tower=_tower(source) if source.flag("TwrAero", True) else None,
+        unsteady=read_unsteady_aerofoils(deck),
     )
+
+
+def read_unsteady_aerofoils(deck: Deck) -> UnsteadyAerofoils | None:
+    """Return the unsteady aerofoil model that a deck asks for, None for steady polars."""
+    hub_radius = read_input(deck.elastodyn.path).number("HubRad")
+    sound_speed = read_input(deck.path).number("SpdSound", 335.0)
+    return unsteady_aerofoils(_aerodyn(deck), hub_radius, sound_speed)
 
 
 def _tower(source: InputFile) -> TowerDrag:
@@ -87,7 +95,7 @@ def _blade(source: InputFile, hub: float) -> BladeSections:
             expected=f"BlAFID from 1 to {len(names)}, the number of airfoil files",
             found=f"{section.min() + 1} to {section.max() + 1}",
         )
-    columns = tuple(source.integer(c, k) - 1 for k, c in enumerate(_COLUMNS, 1))
+    columns = polar_columns(source)
     lift, drag = np.array([_polar(path, columns) for path in names]).transpose(1, 0, 2)
     return BladeSections(
         radius=hub + blade.numbers("BlSpn"),
@@ -103,20 +111,5 @@ def _blade(source: InputFile, hub: float) -> BladeSections:
 
 def _polar(path: Path, columns: tuple[int, ...]) -> np.ndarray:
     """Lift and drag coefficient (2, a) at `_ANGLE`, of the first table of an airfoil file."""
-    source = read_input(path)
-    count, first = int(source.positive("NumAlf")), source.line("NumAlf")
-    lines = [(k, t) for k, t in enumerate(source.lines[first:], first + 1) if t.strip()]
-    lines = [(k, text) for k, text in lines if not is_comment(text)]
-    if len(lines) < count:
-        raise FormatError(path, first, f"{count} rows in the polar", f"{len(lines)} rows")
-    rows = []
-    for line, text in lines[:count]:
-        try:
-            cells = tokens(text)
-            rows.append([number(cells[k]) for k in columns])
-        except (ValueError, IndexError):
-            rows.append([])
-        if len(rows[-1]) < 3:
-            raise FormatError(path, line, expected="angle, lift and drag", found=text)
-    angle, lift, drag = np.array(rows).T
-    return np.stack([np.interp(_ANGLE, np.radians(angle), c) for c in (lift, drag)])
+    angle, lift, drag = polar_table(path, columns)
+    return np.stack([np.interp(_ANGLE, angle, c) for c in (lift, drag)])

@@ -8,6 +8,7 @@ from functools import cached_property
 from model.aero.blade_element import BladeElementRotor, BladeSections, WakeModel, blade_performance
 from model.aero.parked import TowerDrag
 from model.aero.performance import RotorPerformance
+from model.aero.unsteady import UnsteadyAerofoils
 from model.describe import brief_repr
 from model.structure.turbine import Rotor
 
@@ -22,12 +23,15 @@ class Aerodynamics:
         For the hub loss [m].
     tower : TowerDrag or None
         None omits the aerodynamic loads on the tower.
+    unsteady : UnsteadyAerofoils or None
+        None stands for steady polars.
     """
 
     blade: BladeSections
     hub_radius: float = 0.0
     wake: WakeModel = field(default_factory=WakeModel)
     tower: TowerDrag | None = None
+    unsteady: UnsteadyAerofoils | None = None
 
     __repr__ = brief_repr
 

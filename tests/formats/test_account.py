@@ -62,7 +62,7 @@ def test_the_tables_are_consistent():
         ("InflowWind.dat", "VFlowAng", "8", "warning"),
         ("InflowWind.dat", "VFlowAng", "0.5", "info"),
         ("AeroDyn.dat", "Wake_Mod", "3", "warning"),
-        ("AeroDyn.dat", "UA_Mod", "4", "info"),
+        ("AeroDyn.dat", "UA_Mod", "7", "info"),
         ("ServoDyn.dat", "DLL_DT", "1.0", "warning"),
     ],
 )

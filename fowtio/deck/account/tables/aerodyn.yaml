@@ -60,16 +60,28 @@ rows:
   of: Wake_Mod WakeMod
 
 # Aerofoils and blades
-- not_modelled: UA_Mod
-  neutral: 0
+- no_effect: UAMod
+  when: AFAeroMod != 2
+  text: The polars are steady.
+- not_modelled: UA_Mod UAMod
+  when: x in (1, 7, 8)
   minor: true
-  text: The polars are steady. Dynamic stall mainly affects blade loads.
-- not_modelled: AFAeroMod
-  neutral: 1
+  part: blades
+  text: The nearest model replaces it, which is 3 for 1, 6 for 7, and 5 for 8.
+- used: UA_Mod UAMod AFAeroMod
+  part: blades
+  text: The model is linearised, without the leading-edge vortex.
+- used: UAStartRad UAEndRad SpdSound
+  when: UA_Mod or AFAeroMod == 2
+  part: blades
+- not_modelled: FLookup
+  when: UA_Mod in (2, 3) or (AFAeroMod == 2 and UAMod in (2, 3))
+  neutral: true
   minor: true
-  text: The polars are steady. Dynamic stall mainly affects blade loads.
-- not_modelled: UAMod FLookup IntegrationMethod UAStartRad UAEndRad SpdSound
-  of: UA_Mod AFAeroMod
+  part: blades
+  text: The separation point always follows from the polar.
+- no_effect: IntegrationMethod
+  text: Option of the time integration.
 - not_modelled: KinVisc
   of: AFTabMod
 - no_effect: AoA34 UseBlCm InCol_Cm

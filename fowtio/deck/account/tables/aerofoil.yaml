@@ -11,7 +11,14 @@ rows:
   text: It serves visualisation or the noise calculation.
 - not_modelled: NumTabs Re UserProp Ctrl
   of: AFTabMod
-- not_modelled: InclUAdata RelThickness alpha{0,1,2,Upper,Lower} eta_e C_nalpha C_lalpha T_f0 T_V0
-    T_p T_VL b{1,2,5} A{1,2,5} S{1,2,3,4} Cn{1,2} St_sh Cd0 Cm0 k{0,1,2,3} k1_hat x_cp_bar UACutout
+- used: InclUAdata alpha{0,Upper,Lower} C_nalpha C_lalpha T_f0 T_p b{1,2} A{1,2} Cd0 UACutout
     UACutout_delta filtCutOff
-  of: UA_Mod AFAeroMod
+  optional: true
+  part: blades
+  text: It applies if the unsteady aerofoil model (UA_Mod) needs it, and only in the first table.
+- no_effect: T_V0 T_VL Cn{1,2} St_sh
+  text: It concerns the leading-edge vortex, which the linearised model omits (see UA_Mod).
+- no_effect: b5 A5 Cm0 k{0,1,2,3} x_cp_bar
+  text: It concerns the pitching moment, which is not among the results.
+- no_effect: RelThickness alpha{1,2} eta_e S{1,2,3,4} k1_hat
+  text: It belongs to a model that is replaced (see UA_Mod and FLookup).

@@ -18,7 +18,9 @@ rows:
 - no_effect: Patm Pvap
   text: Only the cavitation check uses it.
 - {not_modelled: KinVisc, of: AFTabMod}
-- {not_modelled: SpdSound, of: UA_Mod AFAeroMod}
+- used: SpdSound
+  when: CompAero and (UA_Mod or AFAeroMod == 2)
+  part: blades
 - not_modelled: NRotors
   neutral: 1
   text: A deck with several rotors is refused.

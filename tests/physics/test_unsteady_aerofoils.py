@@ -1,0 +1,92 @@
+"""Linearised unsteady aerofoils against closed forms and OpenFAST 5.0.0's unsteady aero driver.
+
+`validation/scripts/unsteady_aerofoils.py` writes the driver's results.
+"""
+
+from dataclasses import replace
+from functools import cache
+from pathlib import Path
+
+import numpy as np
+import pandas as pd
+import pytest
+from scipy.special import hankel2
+
+from fowtio.deck.aerofoils import aerofoil_constants, polar_table
+from model.aero.blade_element import BladeSections
+from model.aero.unsteady import MODELS, UnsteadyAerofoils, unsteady_slopes
+
+VALIDATION = Path(__file__).parents[2] / "validation"
+DRIVER = pd.read_csv(Path(__file__).with_name("unsteady_aerofoils.csv"))
+CHORD, SPEED, AMPLITUDE = 3.0, 60.0, np.radians(2.0)  # of the driver's runs
+ANGLE, COLUMNS = np.radians(np.arange(-720, 721) / 4), (0, 1, 2)
+
+
+@cache
+def sections(aerofoil: str, model: int, n: int) -> tuple[BladeSections, UnsteadyAerofoils]:
+    case, name = aerofoil.split("/")
+    path = VALIDATION / case / "input" / f"Airfoil_{name}.dat"
+    angle, *polar = polar_table(path, COLUMNS)
+    lift, drag = (np.tile(np.interp(ANGLE, angle, c), (n, 1)) for c in polar)
+    ones = np.ones(n)
+    blade = BladeSections(
+        radius=ones, chord=CHORD * ones, twist=ones, angle=ANGLE, lift=lift, drag=drag
+    )
+    constants = {k: np.array([v] * n) for k, v in aerofoil_constants(path, model, COLUMNS).items()}
+    return blade, UnsteadyAerofoils(model=model, active=ones, **constants)
+
+
+def response(blade, unsteady, degrees, reduced, **options):
+    omega, speed = 2 * SPEED / CHORD * np.asarray(reduced), np.full(len(degrees), SPEED)
+    return unsteady_slopes(blade, unsteady, np.radians(degrees), speed, omega, **options)
+
+
+@pytest.mark.parametrize(("aerofoil", "model"), list(DRIVER.groupby(["aerofoil", "model"]).groups))
+def test_first_harmonics_of_the_driver(aerofoil, model):
+    """Errors are fractions of the lift slope 2π. The driver's lowest frequency is its static."""
+    rows = DRIVER[(DRIVER.aerofoil == aerofoil) & (DRIVER.model == model)]
+    means, reduced = rows["mean"].unique(), rows.reduced.unique()
+    driver = np.ascontiguousarray(rows.iloc[:, 4:]).view(complex).reshape(len(means), -1, 2)
+    driver = (driver - driver[:, :1].real).swapaxes(0, 1)
+    found = response(*sections(aerofoil, model, len(means)), means, reduced, amplitude=AMPLITUDE)
+    lift, drag = np.moveaxis(np.abs(found - driver), -1, 0) / (2 * np.pi)
+
+    attached = means <= 4
+    assert drag[:, attached].max() < 0.015  # half the aim for the lift, as it sets edgewise damping
+    assert lift[:, means == 4].max() < 0.02  # design angle; the driver's time step gives 0.009
+    # Near zero lift the separation point is a ratio of small numbers. AeroDyn's value then depends
+    # on the rows of the polar (models 4 to 6) or on its switched time constant (2 and 3).
+    assert lift[:, attached].max() < 0.12
+    if model in (2, 3):
+        assert lift[np.ix_(reduced <= 0.1, means <= 8)].max() < 0.03  # the aim
+    # Near stall the switched time constants and the omitted vortex lift are not linear.
+    stalled = (means == 12) & aerofoil.endswith("DU25")  # 2 deg above the maximum lift
+    assert lift[:, ~stalled].max() < 0.15
+    assert lift.max() < 0.3
+    assert drag.max() < 0.1
+
+
+def test_a_flat_plate_follows_theodorsen():
+    """With the constants of R. T. Jones, which are within 0.015 of Theodorsen's function."""
+    blade, unsteady = sections("iea15mw/21", 4, 1)
+    blade = replace(blade, lift=2 * np.pi * ANGLE[None], drag=0 * blade.drag)
+    unsteady = replace(unsteady, slope=[2 * np.pi], zero_lift_angle=[0], zero_lift_drag=[0])
+    unsteady = replace(unsteady, wake_gains=[[0.165, 0.335]], wake_rates=[[0.0455, 0.3]])
+    k = np.geomspace(0.01, 1, 9)
+    theodorsen = hankel2(1, k) / (hankel2(1, k) + 1j * hankel2(0, k))
+    lift = response(blade, unsteady, [3.0], k)[:, 0, 0]
+    assert np.abs(1 + lift / (2 * np.pi) - theodorsen).max() < 0.016
+
+
+@pytest.mark.parametrize("model", MODELS)
+def test_the_response_is_real_bounded_and_zero_when_steady(model):
+    """DU40 has lift of the wrong sign near the fitted zero-lift angle."""
+    degrees = np.r_[-180, -90, np.arange(-8, 2, 0.7), 20, 44, 46, 180]
+    blade, unsteady = sections("oc4_deepcwind/DU40", model, len(degrees))
+    zero, forward, backward, fast = response(blade, unsteady, degrees, [0, 0.1, -0.1, 1e6])
+    assert not zero.any()
+    assert not forward[np.abs(degrees) > 45].any()
+    np.testing.assert_allclose(backward, forward.conj(), atol=1e-12)  # rounding
+    assert np.abs([forward, fast]).max() < 4 * np.pi  # the order of the static slope
+    inactive = replace(unsteady, active=np.zeros(len(degrees)))
+    assert not response(blade, inactive, degrees, [0.1]).any()
