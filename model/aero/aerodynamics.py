@@ -8,6 +8,7 @@ from functools import cached_property
 from model.aero.blade_element import BladeElementRotor, BladeSections, WakeModel, blade_performance
 from model.aero.performance import RotorPerformance
 from model.aero.tower import TowerDrag, TowerInfluence
+from model.aero.unsteady import UnsteadyAerofoils
 from model.describe import brief_repr
 from model.structure.turbine import Rotor
 
@@ -24,6 +25,8 @@ class Aerodynamics:
         None omits the aerodynamic loads on the tower.
     tower_influence : TowerInfluence or None
         None if the tower does not disturb the wind at the blades.
+    unsteady : UnsteadyAerofoils or None
+        None stands for steady polars.
     """
 
     blade: BladeSections
@@ -31,6 +34,7 @@ class Aerodynamics:
     wake: WakeModel = field(default_factory=WakeModel)
     tower: TowerDrag | None = None
     tower_influence: TowerInfluence | None = None
+    unsteady: UnsteadyAerofoils | None = None
 
     __repr__ = brief_repr
 
