@@ -165,6 +165,8 @@ def _floater(study: Study, turbine: KnownTurbine, values: dict[str, Any]) -> Mod
         accelerometer=structure.accelerometer,
         reference_point=structure.reference_point,
         gravity=structure.gravity,
+        blade=structure.blade,
+        drivetrain=structure.drivetrain,
         equivalent_structure=turbine.elastodyn is None,
         options=ModelOptions(**_values(ModelOptions, study.options)),
         **values | own,
@@ -200,6 +202,8 @@ def _of_deck(deck: Deck) -> dict[str, Any]:
         "current": deck.sea.current if deck.sea else None,
         "doppler": bool(deck.sea and deck.sea.interaction),
         "shear": deck.shear,
+        "upflow": deck.upflow,
+        "yaw_bearing": deck.yaw_bearing,
     }
 
 

@@ -11,7 +11,7 @@ from fowtio.analysis.member_qtf import drift_of_members
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.study.load_cases import LoadCase
-from model.dynamics.excitation import Excitation, input_spectra
+from model.dynamics.excitation import Excitation
 from model.environment.sea import directional_spectrum
 from model.hydro.qtf import QTF, RELATIVE_STEP
 from model.hydro.slow_drift import waves_on_grid, with_drift_of
@@ -42,14 +42,13 @@ def batch_excitation(
     point: OperatingPoint, cases: Sequence[LoadCase], omega: np.ndarray, qtfs: Sequence[QTF | None]
 ) -> Excitation:
     """Return the spectra (s, ..., n) of load cases with the same operating point and headings."""
-    first = input_spectra(omega, cases[0].seas, point.wind, rotor=point.rotor)
+    first = point.excitation(omega, cases[0].seas)
     shape = (len(cases), len(omega))
     batch = replace(
         first,
         wave_spectrum=np.array([directional_spectrum(c.seas, omega, first.heading) for c in cases]),
         wind_spectrum=np.broadcast_to(first.wind_spectrum, shape),
-        lateral_spectrum=np.broadcast_to(first.lateral_spectrum, shape),
-        gradient_spectrum=np.broadcast_to(first.gradient_spectrum, shape),
+        turbulence_spectra=np.broadcast_to(first.turbulence_spectra, (len(cases), *first.turbulence_spectra.shape)),
     )
     for qtf in filter(None, qtfs):
         waves = np.array([waves_on_grid(qtf, case.seas, first.heading) for case in cases])

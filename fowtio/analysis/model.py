@@ -22,8 +22,6 @@ from fowtio.formats.openfast.rotor_table import RotorTable
 from fowtio.study.case import ALL_DOFS, WIND_SPECTRA, Study
 from fowtio.study.load_cases import LoadCase, Operation
 from model.aero.aerodynamics import Aerodynamics
-from model.aero.edgewise import EdgeMode
-from model.aero.flap import FlapMode
 from model.aero.parked import Parked
 from model.conventions import PLATFORM_DOFS, freeze
 from model.describe import brief_repr
@@ -41,9 +39,10 @@ from model.mooring.system import MooringSystem
 from model.rotor.controller import RotorController
 from model.rotor.linear_controller import RotorSchedule
 from model.strip.members import Members
+from model.structure.blade import Blade
 from model.structure.dampers import Damper
 from model.structure.tower import TOWER_MODES, Tower
-from model.structure.turbine import RigidBody, Rotor, TurbineStructure
+from model.structure.turbine import Drivetrain, RigidBody, Rotor, TurbineStructure, YawBearing
 from model.values import changed, differences, leaves
 
 NAME_ELASTODYN = "name ElastoDyn's input file (EDFile) or a Deck in the study"
@@ -176,8 +175,9 @@ class Model:
         and `turbines` must give the equations.
     aerodynamics : Aerodynamics or None
         Blade sections and tower drag.
-    flap_mode, edge_mode : FlapMode, EdgeMode or None
-        First blade modes, for closed-loop operation and for the edgewise stability check.
+    blade : Blade or None
+        Stiffness and mode shapes; None if the blades can only be rigid.
+    drivetrain, yaw_bearing : Drivetrain, YawBearing
     standstill : Parked
         Blade pitch and azimuth in calm air, for the blade root moment.
     controller : RotorController, RotorSchedule or None
@@ -193,6 +193,8 @@ class Model:
         [m/s²], [kg/m³]
     current, shear : Current or None, float
         Current and wind shear exponent of load cases that give none.
+    upflow : float
+        Inclination of the mean wind [rad].
     doppler : bool
         Whether the surface current shifts the wave kinematics at the members.
     options : ModelOptions
@@ -230,8 +232,9 @@ class Model:
     locked_offset: NDArray = field(default_factory=lambda: np.zeros(6))
     equivalent_structure: bool = False
     aerodynamics: Aerodynamics | None = None
-    flap_mode: FlapMode | None = None
-    edge_mode: EdgeMode | None = None
+    blade: Blade | None = None
+    drivetrain: Drivetrain = field(default_factory=Drivetrain)
+    yaw_bearing: YawBearing = field(default_factory=YawBearing)
     standstill: Parked = field(default_factory=Parked)
     controller: RotorController | RotorSchedule | None = None
     turbines: tuple[TurbineModel, ...] = ()
@@ -242,6 +245,7 @@ class Model:
     current: Current | None = None
     doppler: bool = False
     shear: float = 0.0
+    upflow: float = 0.0
     options: ModelOptions = field(default_factory=ModelOptions)
     forces: tuple[Force, ...] = ()
     source: Source | None = None
@@ -282,7 +286,8 @@ class Model:
                 "the hydrodynamic coefficients hold no hydrostatic stiffness (is the .hst file"
                 " missing?)"
             )
-        parts = ("platform", "tower", "nacelle", "rotor", "drag", "quadratic_damping", "dampers")
+        parts: tuple[str, ...] = ("platform", "tower", "nacelle", "rotor", "drag", "quadratic_damping", "dampers")
+        parts += ("blade", "drivetrain", "yaw_bearing", "shear", "upflow")
         positions = ("accelerometer", "reference_point", "locked_offset")
         for part in (*parts, *positions, "additional", "controller", "gravity", "air_density"):
             for name, value in leaves(getattr(self, part), part):
@@ -291,6 +296,11 @@ class Model:
                     valid = ~np.isnan(value) if part == "controller" else np.isfinite(value)
                     if not valid.all():
                         yield f"{name} must be a finite number"
+        if not 0 < self.drivetrain.efficiency <= 1:
+            yield (
+                f"the gearbox efficiency (GBoxEff) is {self.drivetrain.efficiency:.0%}, "
+                "expected above 0 and up to 100%"
+            )
         if self.air_density < 0:
             yield f"air_density is {self.air_density:g} kg/m³; it must not be negative"
         if not self.dofs or len(set(self.dofs)) < len(self.dofs):
@@ -387,7 +397,14 @@ class Model:
             accelerometer=self.accelerometer,
             reference_point=self.reference_point,
             gravity=self.gravity,
+            blade=self.blade,
+            drivetrain=self.drivetrain,
+            yaw_bearing=self.yaw_bearing,
         )
+
+    def yawed(self, yaw_error: float) -> TurbineStructure:
+        """Return the structure with the wind at an angle [rad] to the axis of the nacelle."""
+        return replace(self.structure, yaw=-yaw_error)
 
     @property
     def density(self) -> float:

@@ -11,7 +11,7 @@ import numpy as np
 
 from fowtio.alerts import Alert
 from fowtio.analysis.model import Model, TurbineModel
-from fowtio.analysis.turbine.blade_root import blade_root_channel
+from fowtio.analysis.turbine.controlled import ControlledTurbine
 from fowtio.analysis.turbine.parked import ParkedTurbine
 from fowtio.analysis.turbine.turbulence import in_turbulence, with_gradients
 from fowtio.analysis.turbine_point import ControlledPoint, TurbinePoint
@@ -22,29 +22,31 @@ from fowtio.progress import log
 from fowtio.report.quantities import point_label
 from fowtio.study.case import ALL_DOFS
 from fowtio.study.load_cases import SAME_SPEED, LoadCase, Operation
-from model.aero.parked import yawed
 from model.aero.performance import rotor_derivatives
-from model.conventions import PLATFORM_DOFS
+from model.aeroelastic.channels import CYCLIC_ROWS, matrix_channels
+from model.conventions import PLATFORM_DOFS, dof_unit
 from model.describe import brief_repr
 from model.drag.elements import steady_drag
+from model.dynamics.excitation import Excitation, input_spectra
 from model.dynamics.force import ConstantMatrices, widen
 from model.dynamics.settings import Settings
 from model.environment.current import Current, current_velocity
 from model.environment.rotor_wind import ParkedSensitivity, RotorSensitivity
+from model.environment.sea import SeaState
 from model.environment.wind import WindState
 from model.hydro.coefficients import headings_cover
 from model.loads.channels import (
     MOTION_CHANNELS,
     ROTOR_CHANNELS,
     LinearOutputs,
-    join_outputs,
     linear_outputs,
     motion_from_channels,
 )
+from model.loads.rotating import RotatingLoads, rotating_loads
 from model.loads.sections import with_extras
-from model.rotor.blade_root import BladeRoot
+from model.rotor.closed_loop import RotorInWind
 from model.rotor.linear_controller import ROTOR_AZIMUTH, RotorSchedule
-from model.rotor.response import ROTOR_DOFS, ROTOR_SIGNALS, mounted_response, with_idle_dofs
+from model.rotor.response import ROTOR_SIGNALS, mounted_response, with_idle_dofs
 from model.structure.contributions import (
     hydrostatic_contribution,
     platform_contribution,
@@ -66,6 +68,13 @@ from model.system.assemble import (
 from model.system.closed_loop import RotorSimulation
 from model.system.designs import equilibria
 from model.system.matrices import SystemMatrices, system_matrices
+from model.system.response import Response
+
+MAX_LINEARISATIONS = 8
+# The turbine is linearised again until its position changes less. The equilibrium follows the last
+# linearisation, so its own error is of second order.
+_ANGLE_TOLERANCE = 0.005  # rad
+_DEFLECTION_TOLERANCE = 0.005  # of the rotor radius; likewise the idling speed over the wind speed
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -82,10 +91,10 @@ class OperatingPoint:
         How the rotor samples the wind; None without wind.
     outputs : LinearOutputs
         Standard channels.
-    blade_channel : LinearOutputs or None
-        Flapwise moment at a blade's root.
-    blade_root : BladeRoot or None
-        That moment, with the gravity and turbulence loads of the single blade.
+    cyclic : LinearOutputs
+        The cosine and sine parts of the root moments, unless the rotor is locked.
+    structure : TurbineStructure
+        With the yaw error.
     subtracted_parts : tuple of ConstantMatrices
         Parts of the linearised deck beside the turbine, subtracted from it.
     controlled : ControlledPoint or None
@@ -103,8 +112,8 @@ class OperatingPoint:
     system: System
     mean: MeanPosition
     outputs: LinearOutputs
-    blade_channel: LinearOutputs | None
-    blade_root: BladeRoot | None
+    cyclic: LinearOutputs
+    structure: TurbineStructure
     subtracted_parts: tuple[ConstantMatrices, ...]
     controlled: ControlledPoint | None = None
     wind: WindState | None = None
@@ -155,14 +164,35 @@ class OperatingPoint:
         rotor = rotor_derivatives(self.controlled.rotor.performance, self.wind_speed, speed, pitch)
         return system_matrices(self.system, self.mean, rotor.thrust_wind)
 
-    @cached_property
-    def all_outputs(self) -> LinearOutputs:
-        """The standard channels, and the moment at a blade's root where it is known."""
-        if self.blade_channel is None:
-            return self.outputs
-        return join_outputs([self.blade_channel, self.outputs]).select(
-            [*self.outputs.names, *self.blade_channel.names]
-        )
+    @property
+    def rotor_in_wind(self) -> RotorInWind:
+        """The rotor of the closed-loop simulation, in the wind that the heeled turbine meets."""
+        assert self.controlled is not None
+        wind, system = self.controlled.in_wind, self.system
+        if system.aeroelastic is not None or system.rotor is None:
+            return wind
+        factor = system.rotor.nacelle.axial_wind(system.dofs, self.mean.offset)
+        return replace(wind, speed=factor * wind.speed, wind_factor=factor)
+
+    def excitation(
+        self, omega: np.ndarray, seas: Sequence[SeaState], headings: Sequence[float] | None = None
+    ) -> Excitation:
+        """Return the spectra of seas and of this wind at frequencies (n,) [rad/s]; see `input_spectra`."""
+        turbine = self.system.aeroelastic
+        if turbine is None:
+            return input_spectra(omega, seas, self.wind, headings=headings, rotor=self.rotor)
+        waves = input_spectra(omega, seas, headings=headings)
+        if turbine.air is None:
+            return waves
+        spectra, loads = turbine.wind_inputs(waves.omega)
+        return replace(waves, wind_spectrum=spectra[0], turbulence_spectra=spectra[1:], wind_loads=loads)
+
+    def rotating(self, response: Response) -> RotatingLoads | None:
+        """Return what the rotation adds to the `outputs`; None for a locked rotor and for matrices."""
+        turbine = self.system.aeroelastic
+        if turbine is None or turbine.locked:
+            return None
+        return rotating_loads(turbine, self.outputs, self.cyclic, response)
 
 
 def operating_points(
@@ -190,17 +220,17 @@ def operating_points(
     return tuple(points[case.operation] for case in cases)
 
 
-def turbine_model(model: Model, case: LoadCase) -> TurbineModel | None:
-    """Return the turbine model that applies to a load case; see `Model.turbines`."""
+def turbine_model(model: Model, operation: Operation) -> TurbineModel | None:
+    """Return the turbine model that applies to an operating condition; see `Model.turbines`."""
     candidates: tuple[TurbineModel, ...] = (ParkedTurbine(), *model.turbines)
-    speed, covering = case.wind_speed, [t for t in candidates if t.covers(case.operation)]
+    speed, covering = operation.wind_speed, [t for t in candidates if t.covers(operation)]
     exact = (t for t in covering if any(abs(s - speed) < SAME_SPEED for s in t.wind_speeds))
     return next(exact, covering[-1]) if covering else None
 
 
 def _turbine(model: Model, case: LoadCase, settings: Settings) -> TurbinePoint:
     where = f"line {case.line}, " * bool(case.line) + f"load case {case.name!r}"
-    speed, turbine = case.wind_speed, turbine_model(model, case)
+    speed, turbine = case.wind_speed, turbine_model(model, case.operation)
     if turbine is None:
         raise ModelError(
             f"{where}: no linearisation at {speed:g} m/s, nor below and above it; name its files "
@@ -258,44 +288,86 @@ def _points(
 ) -> Iterator[OperatingPoint]:
     """Yield the operating points of models that all have the turbine of the first."""
     model = models[0]
-    structure, controlled = model.structure, point.controlled
-    wind = turbulent_wind(operation, structure, model.options)
+    wind = turbulent_wind(operation, model.structure, model.options)
+    with _as_model_error(model, mooring=True):
+        if point.displaced is not None:
+            found = [_relinearised(each, operation, point) for each in models]
+        else:
+            point = _mounted(model, operation, point, wind)
+            systems = [_system(each, operation, point) for each in models]
+            means = equilibria(systems) if len(systems) > 1 else [equilibrium(systems[0])]
+            found = [(point, *each) for each in zip(systems, means, strict=True)]
+    structure, shared = _structure(model, operation, point), None
+    if point.aeroelastic is None:
+        sections, known = model.options.extras.tower_sections, not model.equivalent_structure
+        shared = matrix_channels(point.matrices, structure, sections, tower=known)
+    for model, (point, upright, mean) in zip(models, found, strict=True):
+        system, turbine = in_mean_position(upright, mean), point.aeroelastic or shared
+        outputs = linear_outputs(system, mean, turbine, model.reference_point)
+        outputs = with_extras(outputs, system, mean, structure, model.options.extras)
+        yield OperatingPoint(
+            wind_speed=operation.wind_speed,
+            operation=operation,
+            turbine=system.turbine,
+            rotor=system.turbine.sampling,
+            system=system,
+            mean=mean,
+            outputs=outputs.select([name for name in outputs.names if name not in CYCLIC_ROWS]),
+            cyclic=outputs.select([name for name in CYCLIC_ROWS if name in outputs.names]),
+            structure=structure,
+            subtracted_parts=point.subtracted_parts,
+            controlled=point.controlled,
+            wind=wind,
+            notes=point.notes,
+        )
+
+
+def _relinearised(
+    model: Model, operation: Operation, point: TurbinePoint
+) -> tuple[TurbinePoint, System, MeanPosition]:
+    """Linearise the turbine about the equilibrium, by Newton's method; ValueError if it diverges."""
+    radius = model.rotor.diameter / 2
+    for count in range(MAX_LINEARISATIONS):
+        system = _system(model, operation, point)
+        mean, turbine = equilibrium(system), point.matrices
+        position = dict(zip(system.dofs, mean.offset.tolist(), strict=True))
+        change = {dof: abs(position.get(dof, x) - x) for dof, x in zip(turbine.dofs, turbine.point, strict=True)}
+        limits = {dof: _ANGLE_TOLERANCE if dof_unit(dof) == "rad" else _DEFLECTION_TOLERANCE * radius for dof in turbine.dofs[2:] if dof not in ROTOR_SIGNALS[1:]}
+        limits["rotor_speed"] = _DEFLECTION_TOLERANCE * operation.wind_speed / radius + 1e-9
+        worst = max(limits, key=lambda dof: change.get(dof, 0.0) / limits[dof])
+        if count and change.get(worst, 0.0) < limits[worst]:
+            return point, system, mean
+        assert point.displaced is not None
+        point = point.displaced(position)
+    raise ValueError(
+        f"the mean state of the turbine does not converge: {worst} still changes by {change[worst]:.3g}"
+        f" {dof_unit(worst)} after {MAX_LINEARISATIONS} linearisations. Check its stiffness, and the"
+        " blade pitch and yaw error of an idling rotor"
+    )
+
+
+def _mounted(
+    model: Model, operation: Operation, point: TurbinePoint, wind: WindState | None
+) -> TurbinePoint:
+    """Return upright matrices in the platform's frame, with their sampling of the wind."""
+    structure, controlled = _structure(model, operation, point), point.controlled
     if operation.parked is None:
         point = in_turbulence(model, point, wind)
-    else:
-        structure = yawed(structure, operation.parked)
-    turbine, rotor = point.matrices, None
-    if model.closed_loop and controlled is None:  # the same channels as in operation
-        idle = ROTOR_SIGNALS if model.flap_mode is None else ROTOR_DOFS
-        turbine = with_idle_dofs(turbine, idle, np.zeros(len(idle)))
+    turbine, frame = point.matrices, structure.frame(operation.wind_heading)
     if operation.wind_speed > 0:
         turbine, rotor = with_gradients(turbine, structure, operation.wind_speed)
         if controlled is not None and isinstance(rotor, RotorSensitivity):
             rotor = replace(rotor, speed_std=controlled.speed_std)
-    turbine = mounted(turbine, structure.frame(operation.wind_heading))
-    with _as_model_error(model, mooring=True):
-        systems = [_system(each, operation, turbine, controlled) for each in models]
-        means = equilibria(systems) if len(systems) > 1 else [equilibrium(systems[0])]
-    for model, upright, mean in zip(models, systems, means, strict=True):
-        system = in_mean_position(upright, mean)
-        outputs = linear_outputs(system, mean, structure)
-        outputs = with_extras(outputs, system, mean, structure, model.options.extras)
-        channel, blade = blade_root_channel(system, turbine, mean, model, operation)
-        yield OperatingPoint(
-            wind_speed=operation.wind_speed,
-            operation=operation,
-            turbine=turbine,
-            rotor=rotor,
-            system=system,
-            mean=mean,
-            outputs=outputs,
-            blade_channel=channel,
-            blade_root=blade,
-            subtracted_parts=point.subtracted_parts,
-            controlled=controlled,
-            wind=wind,
-            notes=point.notes,
-        )
+        turbine = replace(turbine, sampling=rotor)
+    if controlled is not None:
+        controlled = replace(controlled, response=mounted_response(controlled.response, frame))
+    return replace(point, matrices=mounted(turbine, frame), controlled=controlled)
+
+
+def _structure(model: Model, operation: Operation, point: TurbinePoint) -> TurbineStructure:
+    if point.aeroelastic is not None:
+        return point.aeroelastic.kinematics.structure
+    return model.yawed(operation.parked.yaw_error if operation.parked else 0.0)
 
 
 @contextmanager
@@ -311,16 +383,18 @@ def _as_model_error(model: Model, *, mooring: bool = False) -> Iterator[None]:
         raise ModelError(f"{path}: {error}") from None
 
 
-def _system(
-    model: Model, operation: Operation, turbine: TurbineMatrices, controlled: ControlledPoint | None
-) -> System:
-    """Assemble the equations of motion."""
-    structure = yawed(model.structure, operation.parked or model.standstill)
+def _system(model: Model, operation: Operation, point: TurbinePoint) -> System:
+    """Assemble the equations of motion with a mounted turbine."""
+    structure, turbine = _structure(model, operation, point), point.matrices
+    angles = turbine.point[3:6] if point.aeroelastic else np.zeros(3)
+    if model.closed_loop:  # the same channels in all load cases
+        idle = [name for name in ROTOR_SIGNALS if name not in turbine.dofs]
+        turbine = with_idle_dofs(turbine, idle, np.zeros(len(idle)))
     moving = tuple(damper_contributions(model.dampers, structure, operation.wind_heading))
     dampers = [damper.matrices for damper in moving]
     parts = [
         turbine_contribution(turbine),
-        platform_contribution(model.platform, model.gravity, "PtfmMass, PtfmCM, inertias, ballast"),
+        platform_contribution(model.platform, model.gravity, "PtfmMass, PtfmCM, inertias, ballast", angles),
         hydrostatic_contribution(model.hydro, "hydrodynamic coefficients and volume"),
         *([model.additional] if model.additional else []),
         *dampers,
@@ -350,26 +424,28 @@ def _system(
         model.mooring,
         model.quadratic_damping,
         current,
-        mounted_response(controlled.response, turbine.frame) if controlled else None,
+        point.controlled.response if point.controlled else None,
         quadratic_motion=model.quadratic_motion,
         low_frequency=model.options.low_frequency_excitation,
         user_forces=model.forces,
     )
     values = {dof: model.locked_offset[PLATFORM_DOFS.index(dof)] for dof in constrained}
-    system = replace(system, surface_drag=model.surface_drag, constrained=values, dampers=moving)
+    system = replace(system, surface_drag=model.surface_drag, constrained=values, dampers=moving, aeroelastic=point.aeroelastic)
     return system if profile is None else _with_surface_current(system, profile, model.doppler)
 
 
 def _free_dofs(
     model: Model, operation: Operation, turbine: TurbineMatrices, dampers: list[ConstantMatrices]
 ) -> list[str]:
-    excluded = set(ROTOR_DOFS)
-    if isinstance(model.controller, RotorSchedule) and ParkedTurbine().covers(operation):
+    excluded = set(ROTOR_SIGNALS)
+    if ParkedTurbine().covers(operation) and isinstance(model.controller, RotorSchedule):
         excluded.add(ROTOR_AZIMUTH)
+    if isinstance(turbine_model(model, operation), ControlledTurbine):  # a rotor table is rigid
+        excluded |= set(model.structure.rotor_dofs) - set(turbine.dofs)
     return [
         *(d for d in (turbine.dofs if model.dofs == ALL_DOFS else model.dofs) if d not in excluded),
         *(d for damper in dampers for d in damper.dofs if d.startswith("damper")),
-        *(d for d in ROTOR_DOFS if d in turbine.dofs),
+        *(d for d in ROTOR_SIGNALS if d in turbine.dofs),
     ]
 
 

@@ -2,14 +2,17 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 
 import numpy as np
 
 from fowtio.alerts import Alert
 from model.aero.performance import RotorPerformance, performance_in_turbulence
+from model.aeroelastic.turbine import AeroelasticTurbine
 from model.describe import brief_repr
 from model.dynamics.force import ConstantMatrices
+from model.rotor.closed_loop import RotorInWind
 from model.rotor.response import RotorResponse
 from model.rotor.simulation import ControlledRotor
 from model.structure.turbine import TurbineMatrices
@@ -23,39 +26,51 @@ class ControlledPoint:
     ----------
     response : RotorResponse
         With the hub at rest.
-    within : float
-        Standard deviation of the wind within the disk [m/s].
     wind_std : float
-        That of the rotor-effective wind speed [m/s].
+        Standard deviation of the rotor-effective wind speed [m/s].
     speed_std : float
         Standard deviation of the rotor speed with the hub at rest [rad/s].
+    means : (k,) array
+        Of the `ROTOR_SIGNALS` with the hub at rest.
     mean_errors : (g, k) array
         Replicates of the sampling error in the mean `ROTOR_SIGNALS` of the equilibrium.
     """
 
-    turbine: TurbineMatrices
-    rotor: ControlledRotor
+    in_wind: RotorInWind
     response: RotorResponse
-    within: float
+    means: np.ndarray
     wind_std: float
     speed_std: float
     mean_errors: np.ndarray
-    note: str
 
     @property
-    def performance(self) -> RotorPerformance:
-        """Coefficients of the rotor in the turbulence within the disk."""
+    def rotor(self) -> ControlledRotor:
+        """Rotor, drivetrain and controller."""
+        return self.in_wind.rotor
+
+    @property
+    def within(self) -> float:
+        """Standard deviation of the wind within the disk [m/s]."""
+        return self.in_wind.within
+
+    def performance(self, within: float) -> RotorPerformance:
+        """Return the coefficients for a standard deviation of the wind within the disk [m/s]."""
         rotor = self.rotor.performance
-        wind = self.turbine.rotor_speed * rotor.radius / rotor.tip_speed_ratio
-        return performance_in_turbulence(rotor, self.within / wind)
+        return performance_in_turbulence(rotor, within * rotor.tip_speed_ratio / (self.means[0] * rotor.radius))
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
 class TurbinePoint:
-    """The equations of the turbine in one operating condition, with the wind along x.
+    """The equations of the turbine in one operating condition.
 
     Attributes
     ----------
+    matrices : TurbineMatrices
+        In the platform's frame if they are `aeroelastic`; otherwise upright, with the wind along x.
+    aeroelastic : AeroelasticTurbine or None
+        None for linearisation files and rotor tables.
+    displaced : callable or None
+        Returns the turbine linearised about another position, given by degree of freedom.
     notes : tuple of str or Alert
         Assumptions that were made.
     subtracted_parts : tuple of Contribution
@@ -68,5 +83,7 @@ class TurbinePoint:
     notes: tuple[str | Alert, ...] = ()
     subtracted_parts: tuple[ConstantMatrices, ...] = ()
     controlled: ControlledPoint | None = None
+    aeroelastic: AeroelasticTurbine | None = None
+    displaced: Callable[[Mapping[str, float]], TurbinePoint] | None = None
 
     __repr__ = brief_repr

@@ -162,31 +162,3 @@ def _tower_height(model: Model) -> Iterator[Finding]:
         yield f"The lowest blade tip is {tip:.3g} m above still water."
     if structure.tower.base_height < 0:
         yield f"The tower stands on {structure.tower.base_height:g} m, below still water."
-
-
-@check(
-    "point",
-    "edgewise",
-    WARNING,
-    "The loads leave this vibration out. Simulate the load case, with unsteady aerofoils.",
-)
-def _edgewise(model: Model, point: OperatingPoint) -> Iterator[Finding]:
-    """Blades at rest vibrate where the air feeds them more than the structure damps."""
-    parked = point.operation.parked
-    if parked is None or model.aerodynamics is None or model.edge_mode is None:
-        return
-    azimuth, ratio = edgewise_damping(
-        model.structure,
-        model.aerodynamics.blade,
-        parked,
-        model.edge_mode,
-        wind_speed=point.wind_speed,
-        turbulence=0.0 if point.wind is None else standard_deviation(point.wind),
-        air_density=model.air_density,
-    )
-    k = int(np.argmin(ratio))
-    if ratio[k] < 0:
-        yield (
-            f"A blade at an azimuth of {np.degrees(azimuth[k]) % 360:.0f}° vibrates edgewise in "
-            f"stalled flow: its damping is {100 * ratio[k]:.1f} % of critical ({point.label})."
-        )

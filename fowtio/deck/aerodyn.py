@@ -13,9 +13,10 @@ from fowtio.formats.openfast.input import InputFile, read_input
 from model.aero.aerodynamics import Aerodynamics
 from model.aero.blade_element import BladeSections, WakeModel
 from model.aero.dynamic_inflow import DynamicInflow
-from model.aero.parked import TowerDrag
+from model.aero.tower import TowerDrag, TowerInfluence
 from model.aero.unsteady import UnsteadyAerofoils
 
+_PITT_PETERS = 15 * np.pi / 32
 _ANGLE = np.radians(np.arange(-720, 721) / 4)  # to which all polars are brought
 
 
@@ -41,8 +42,10 @@ def read_aerodynamics(deck: Deck) -> Aerodynamics:
             rotation=source.flag("TanInd", True),
             drag_axial=source.flag("AIDrag", True),
             drag_tangential=source.flag("TIDrag", True),
+            skew_factor=_skew_factor(source),
         ),
         tower=_tower(source) if source.flag("TwrAero", True) else None,
+        tower_influence=_tower_influence(source),
         unsteady=read_unsteady_aerofoils(deck),
     )
 
@@ -52,6 +55,23 @@ def read_unsteady_aerofoils(deck: Deck) -> UnsteadyAerofoils | None:
     hub_radius = read_input(deck.elastodyn.path).number("HubRad")
     sound_speed = read_input(deck.path).number("SpdSound", 335.0)
     return unsteady_aerofoils(_aerodyn(deck), hub_radius, sound_speed)
+
+
+def _skew_factor(source: InputFile) -> float:
+    """Return Pitt and Peters' factor, or 0. Before OpenFAST 4 their model is SkewMod 2."""
+    if source.has("Skew_Mod"):
+        skewed = source.integer("Skew_Mod") == 1 and source.integer("SkewRedistr_Mod", 1) == 1
+        return skewed * source.number("SkewRedistrFactor", _PITT_PETERS)
+    return (source.integer("SkewMod", 0) == 2) * source.number("SkewModFactor", _PITT_PETERS)
+
+
+def _tower_influence(source: InputFile) -> TowerInfluence | None:
+    """Return potential flow and shadow. TwrShadow was a flag before OpenFAST 2.5."""
+    potential = source.integer("TwrPotent", 0)
+    shadow = source.has("TwrShadow") and source.text("TwrShadow").lower().lstrip(".")[0] not in "0f"
+    if not (potential or shadow):
+        return None
+    return TowerInfluence(tower=_tower(source), potential=potential, shadow=shadow)
 
 
 def _tower(source: InputFile) -> TowerDrag:

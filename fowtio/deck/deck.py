@@ -33,7 +33,7 @@ from model.mooring.system import MooringSystem
 from model.strip.drag import drag_members
 from model.strip.inertia import inertia_elements
 from model.strip.members import ballast_body, growth_body
-from model.structure.turbine import RigidBody
+from model.structure.turbine import RigidBody, YawBearing
 from model.values import changed
 
 _REFUSED = {
@@ -129,6 +129,19 @@ class Deck:
             return self.wind.shear
         except FormatError:
             return self.inflow.input.number("PLexp", 0.0) if self.inflow else 0.0
+
+    @property
+    def upflow(self) -> float:
+        """Inclination of the wind [rad]."""
+        return float(np.radians(self.inflow.input.number("VFlowAng", 0.0))) if self.inflow else 0.0
+
+    @property
+    def yaw_bearing(self) -> YawBearing:
+        """Spring and damper of ServoDyn's yaw drive; none without ServoDyn."""
+        if self.servodyn is None:
+            return YawBearing()
+        servo = read_input(self.servodyn.path)
+        return YawBearing(stiffness=servo.number("YawSpr", 0.0), damping=servo.number("YawDamp", 0.0))
 
     @property
     def can_operate(self) -> bool:

@@ -83,7 +83,8 @@ def _in_matrices(result: LoadCaseResult, equations: LinearEquations, closed: boo
     """Return a turbine whose matrices contain its feedback; opening the loop subtracts that."""
     turbine, model = result.point.turbine, turbine_model(result.model, result.case)
     assert turbine.controls is not None
-    ratio = np.array([1.0, model.gear_ratio if isinstance(model, ControlledTurbine) else 1.0])
+    geared = isinstance(model, ControlledTurbine)
+    ratio = np.array([1.0, result.model.drivetrain.gear_ratio if geared else 1.0])
     steady = zip(CONTROLS, turbine.controls.point, ratio, strict=False)
     forces = zip(CONTROLS, turbine.controls.force, ratio, strict=False)
     loop = Loop(

@@ -34,6 +34,8 @@ class Operation(NamedTuple):
     parked: Parked | None = None
     current: Current | None = None
     wind_heading: float = 0.0
+    yaw_error: float = 0.0
+    shear: float | None = None
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -102,8 +104,8 @@ class LoadCase:
     @property
     def operation(self) -> Operation:
         """The conditions other than the sea state, which determine the operating point."""
-        heading = self.wind_heading if self.wind_speed else 0.0
-        return Operation(self.wind_speed, self.turbulence, self.parked, self.current, heading)
+        inflow = (self.wind_heading, self.yaw_error, self.shear) if self.wind_speed else ()
+        return Operation(self.wind_speed, self.turbulence, self.parked, self.current, *inflow)
 
 
 def turbulence_kind(classes: Sequence[str], intensity: Kind) -> Kind:

@@ -21,7 +21,6 @@ from numpy.typing import ArrayLike, NDArray
 
 from model.aero.performance import RotorPerformance
 from model.conventions import freeze
-from model.environment.rotor_wind import RotorSensitivity, loaded_radii
 
 _HALVINGS, _SECANTS = 6, 5  # steps towards the inflow angle: less than 1e-6 rad are left
 _MINIMUM_LOSS = 1e-4  # where the loss factor vanishes
@@ -31,7 +30,6 @@ _EDGE = 1e-6  # rad, distance from inflow angles at which the balance is singula
 _INTERVALS = ((_EDGE, np.pi / 2 - _EDGE), (-np.pi / 4, -_EDGE), (np.pi / 2 + _EDGE, np.pi - _EDGE))
 _RATIOS = np.concatenate([np.arange(2, 10, 0.25), np.arange(10, 15, 0.5), np.arange(15, 23.0)])
 _PITCHES = np.radians(np.arange(-5.0, 41.0, 1.25))
-_WIND_STEP = 0.02  # change of the wind for a derivative, as a fraction
 _LARGEST = (1.5, 1.0)  # axial and tangential induction, to both sides
 
 
@@ -217,36 +215,6 @@ def induced_velocity(rotor: BladeElementRotor, flow: NDArray, away: NDArray) -> 
     ratio = np.where(valid, axial, 1.0) / np.where(valid, turning, 1.0)
     slowed, turned = _Wake(rotor, ratio, attitude, away).induction()
     return np.stack([-slowed * axial, turned * turning], axis=-1) * valid[..., None]
-
-
-def wind_sensitivity(
-    rotor: BladeElementRotor,
-    *,
-    wind_speed: float,
-    rotor_speed: float,
-    pitch: float,
-    air_density: float = 1.225,
-) -> RotorSensitivity:
-    """Return how much of the thrust's change with the wind each radius has.
-
-    Parameters
-    ----------
-    wind_speed, rotor_speed, pitch : float
-        [m/s], [rad/s], [rad]
-    air_density : float
-        [kg/m³]
-    """
-    winds = wind_speed * np.array([1 - _WIND_STEP, 1 + _WIND_STEP])
-    low, high = rotor_loads(rotor, winds, rotor_speed, pitch, air_density).normal
-    (radius, step), known = loaded_radii(rotor.radius), rotor.blade.radius * np.cos(rotor.cone)
-    return RotorSensitivity(
-        radius=radius,
-        weight=np.interp(radius, known, high - low),
-        load=np.interp(radius, known, high + low),
-        step=step,
-        blades=rotor.blades,
-        rotor_speed=rotor_speed,
-    )
 
 
 def blade_performance(

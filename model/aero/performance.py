@@ -273,6 +273,20 @@ def performance_in_turbulence(rotor: RotorPerformance, intensity: ArrayLike) -> 
     return replace(rotor, thrust=thrust, power=ratio * torque)
 
 
+def mean_loads(
+    rotor: RotorPerformance, wind: NDArray, speed: ArrayLike, pitch: ArrayLike, within: float
+) -> NDArray:
+    """Return thrust [N] and torque [N m] (2, k) in winds (k,) with a deviation within the disk [m/s].
+
+    See `performance_in_turbulence`. Rotor speed and blade pitch are in rad/s and rad.
+    """
+    nodes, weights = np.polynomial.hermite_e.hermegauss(9)
+    local = np.maximum(wind + within * nodes[:, None], 0.1 * wind)
+    ratio = np.clip(np.multiply(speed, rotor.radius) / local, *rotor.tip_speed_ratio[[0, -1]])
+    loads = rotor.thrust_spline.ev(ratio, pitch), rotor.radius * rotor.torque_spline.ev(ratio, pitch)
+    return rotor.pressure_area * weights / weights.sum() @ (np.array(loads) * local**2)
+
+
 def rotor_derivatives(
     rotor: RotorPerformance, wind_speed: float, rotor_speed: float, pitch: float
 ) -> RotorDerivatives:

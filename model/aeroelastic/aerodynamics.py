@@ -268,7 +268,7 @@ class AerodynamicLoads:
     def refined(self, values: NDArray) -> NDArray:
         """Interpolate values (a, ...) to `FINE` times as many azimuths, unless the rotor is locked."""
         count = len(values)
-        if count == self.state.kinematics.structure.rotor.blades:
+        if self.state.kinematics.locked:
             return values
         matrix = FINE * np.fft.irfft(np.fft.rfft(np.eye(count), axis=0)[:-1], FINE * count, axis=0)
         return np.tensordot(matrix, values, 1)

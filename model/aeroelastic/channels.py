@@ -67,7 +67,7 @@ def turbine_channels(
     selection = reindex(np.eye(len(kinematics.rows)), kinematics.rows, names, 0)
     if blades and rotor.blades == 3:
         parts = np.eye(3)
-        if len(kinematics.azimuth) == rotor.blades:
+        if kinematics.locked:
             parts = state.pose.mbc[0, :1]
         roots = np.vstack([np.kron(np.eye(2), parts[:1]), np.kron(np.eye(2), parts[1:])])
         names += (*ROOT_CHANNELS, *CYCLIC_ROWS)[: len(roots)]

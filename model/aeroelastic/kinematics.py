@@ -94,6 +94,11 @@ class Kinematics:
                     f" to {tower.top_height:g} m)"
                 )
 
+    @property
+    def locked(self) -> bool:
+        """Whether the azimuths are those of the blades of a rotor at rest."""
+        return len(self.azimuth) == self.structure.rotor.blades
+
     @cached_property
     def rows(self) -> tuple[str, ...]:
         """Names of the p generalised forces, loads and accelerations."""

@@ -87,6 +87,11 @@ class AeroelasticTurbine:
         """That of the mean state."""
         return self.state.kinematics
 
+    @property
+    def locked(self) -> bool:
+        """Whether the rotor rests at a known azimuth."""
+        return self.kinematics.locked
+
     @cached_property
     def dofs(self) -> tuple[str, ...]:
         """The q degrees of freedom; they include all six platform motions."""
@@ -141,8 +146,7 @@ class AeroelasticTurbine:
             total = total + self.aerodynamic.rotor + self.aerodynamic.tower
         stiffness, force = total.stiffness @ position + total.damping @ velocity, total.force.copy()
         if self.signals is not None:
-            drivetrain = self.kinematics.structure.drivetrain
-            ratio = drivetrain.gear_ratio / drivetrain.efficiency
+            ratio = self.kinematics.structure.drivetrain.torque_ratio
             stiffness[GENERATOR] += ratio * self._unit(_TORQUE)
             force[GENERATOR] -= ratio * self.signals[ROTOR_SIGNALS.index(_TORQUE)]
         damping = total.damping @ rates + total.mass @ velocity

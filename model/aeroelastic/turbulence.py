@@ -61,7 +61,7 @@ class TurbulentLoads:
     ):
         self.wind, self.speed, self.speed_std = wind, loads.state.rotor_speed, speed_std
         blades = loads.state.kinematics.structure.rotor.blades
-        locked = len(loads.flow) == blades
+        locked = loads.state.kinematics.locked
         self.orders = blades * np.arange(1 if locked else _ORDERS + 1)
         position, on_blades = _blade_weights(loads, effective, needed)
         on_tower = (loads.tower_sensitivity @ loads.air.wind.axes) * needed[:, None]

@@ -1,28 +1,30 @@
-"""Linear output channels: motions, tower-top response, tower-base loads and mooring tensions."""
+"""Linear output channels: motions, the channels of the turbine and mooring tensions."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, replace
+from functools import partial
 from itertools import combinations_with_replacement
 from typing import Any
 
 import numpy as np
 from numpy.typing import ArrayLike
 
+from model.aeroelastic.channels import MatrixChannels
+from model.aeroelastic.turbine import AeroelasticTurbine
 from model.conventions import PLATFORM_DOFS, dof_unit, platform_indices
 from model.describe import brief_repr
 from model.dynamics.dofs import of_platform, platform_matrix, reindex
-from model.dynamics.excitation import Excitation
+from model.dynamics.excitation import WIND_INPUTS, Excitation
 from model.dynamics.motion import as_real
 from model.dynamics.solve import to_input
 from model.environment.airy import wavenumber
 from model.mooring.dynamic import at_frequencies, nonlinear_variance_factor
 from model.mooring.system import MooringState, mooring_state
 from model.rotor.response import ROTOR_SIGNALS
-from model.structure.frame import Frame, displaced_point, with_platform
+from model.structure.frame import displaced_point
 from model.structure.tower import TOWER_MODES
-from model.structure.turbine import TurbineStructure, mounted, nacelle_motion
 from model.system.assemble import MeanPosition, System, to_platform
 from model.system.response import Response
 
@@ -66,6 +68,10 @@ class LinearOutputs:
         none. The rows above hold its quasi-static part.
     curvature : (..., c, q, q) array
         Q
+    turbine_rows : (c, p) array
+        The channels per unit of the rows of an `AeroelasticTurbine`; p is 0 without one.
+    lag : callable or None
+        Returns what these rows (n, p, q) add per unit motion at frequencies (n,) [rad/s].
     depth, gravity : float
         Of the water for `wave_point` [m], [m/s²].
     """
@@ -80,6 +86,8 @@ class LinearOutputs:
     wave_point: np.ndarray
     line_end: np.ndarray
     curvature: np.ndarray
+    turbine_rows: np.ndarray
+    lag: Callable[[np.ndarray], np.ndarray] | None = None
     depth: float = np.inf
     gravity: float = 9.80665
 
@@ -100,10 +108,23 @@ class LinearOutputs:
             wave_point=self.wave_point[..., index, :],
             line_end=self.line_end[index],
             curvature=self.curvature[..., index, :, :],
+            turbine_rows=self.turbine_rows[index],
         )
 
+    def of_turbine(self, rows: np.ndarray) -> np.ndarray:
+        """Return the channels (..., c, k) that rows (..., p, k) of the turbine contribute to."""
+        return self.turbine_rows @ rows[..., : self.turbine_rows.shape[1], :]
+
+    def to_wind(self, excitation: Excitation) -> np.ndarray:
+        """Return the direct part (c, k, n or 1) of the channels per unit of the k wind inputs."""
+        if excitation.wind_loads is None:
+            return self.wind[..., None]
+        out = np.moveaxis(self.of_turbine(excitation.wind_loads), 0, -1)
+        out[:, :WIND_INPUTS] += (self.wind.T * ~self.turbine_rows.any(axis=1)).T[..., None]
+        return out
+
     def rows(self, omega: np.ndarray) -> np.ndarray:
-        """Return the channels (..., n, c, q) per unit of motion at frequencies (n,) [rad/s]."""
+        """Return P + iω V - ω² A (..., n, c, q) at frequencies (n,) [rad/s]."""
         iw = 1j * np.asarray(omega)[:, None, None]
         position, velocity, acceleration = (
             a[..., None, :, :] for a in (self.position, self.velocity, self.acceleration)
@@ -129,8 +150,7 @@ class ChannelResponse:
     nonlinearity : (..., c) array
         Power of the amplitude of the inputs with which that of a channel grows, 1 for linear ones.
     turning : (..., n, c) array
-        One-sided spectra per rad/s of what turning blades experience alone: their weight and local
-        turbulence.
+        One-sided spectra per rad/s of periodic loads, and of the cyclic loads of a single blade.
     """
 
     names: tuple[str, ...]
@@ -172,20 +192,21 @@ class ChannelResponse:
 
 
 def linear_outputs(
-    system: System, mean: MeanPosition, structure: TurbineStructure | None
+    system: System,
+    mean: MeanPosition,
+    turbine: AeroelasticTurbine | MatrixChannels | None = None,
+    reference_point: ArrayLike = (0.0, 0.0, 0.0),
 ) -> LinearOutputs:
     """Return the standard channels of a model about its mean position.
 
-    Motions and tower-top deflections; with a structure the acceleration of the nacelle and the
-    tower-base shear and moment; with moorings the fairlead tension of every line.
+    They are the motions of a reference point (3,) [m], the tower-top deflections, the channels of
+    the turbine and the fairlead tensions.
     """
-    parts = [
-        _motions(system, mean, np.zeros(3) if structure is None else structure.reference_point)
-    ]
-    if structure is not None:
-        base = structure.tower.base_height
-        parts.append(_nacelle(system, structure))
-        parts.append(tower_base_loads(system, mean.offset, base, base))
+    parts = [_motions(system, mean, np.asarray(reference_point))]
+    if turbine is not None:
+        names = [*parts[0].names, *(n for n in turbine.channels.names if n not in parts[0].names)]
+        others = parts[0].select([n for n in parts[0].names if n not in turbine.channels.names])
+        parts = [join_outputs([others, _turbine_outputs(system, mean, turbine)]).select(names)]
     if mean.mooring is not None:
         parts.append(_tensions(system, mean, mean.mooring))
     outputs = join_outputs([*parts, *_user_outputs(system, mean)])
@@ -257,6 +278,7 @@ def make_outputs(
         wave_point=full(wave_point, c, 2),
         line_end=np.broadcast_to(line_end, c),
         curvature=full(curvature, c, q, q),
+        turbine_rows=np.zeros((c, 0)),
         depth=depth,
         gravity=gravity,
     )
@@ -268,8 +290,12 @@ def join_outputs(parts: Sequence[LinearOutputs]) -> LinearOutputs:
     def join(name: str, axis: int) -> np.ndarray:
         return np.concatenate([getattr(part, name) for part in parts], axis=axis)
 
+    count = max(part.turbine_rows.shape[1] for part in parts)
+    rows = (np.pad(p.turbine_rows, [(0, 0), (0, count - p.turbine_rows.shape[1])]) for p in parts)
     return replace(
         parts[-1],
+        turbine_rows=np.vstack(list(rows)),
+        lag=next((part.lag for part in parts if part.lag), None),
         names=tuple(name for part in parts for name in part.names),
         units=tuple(unit for part in parts for unit in part.units),
         position=join("position", -2),
@@ -298,7 +324,7 @@ def channel_response(outputs: LinearOutputs, response: Response) -> ChannelRespo
         transfer=channel_transfer(outputs, response),
         headings=len(response.excitation.heading),
         mean=channel_mean(outputs, response),
-        incoherent=_incoherent(outputs, response),
+        incoherent=incoherent_spectra(outputs, response),
         nonlinearity=channel_nonlinearity(outputs, response),
     )
 
@@ -339,6 +365,8 @@ def channel_rows(
     """
     omega = response.excitation.omega[at]
     rows = about_mean(outputs, response).rows(omega)
+    if outputs.lag is not None:
+        rows = rows + outputs.of_turbine(outputs.lag(response.excitation.omega)[at])
     dynamic = _line_rows(outputs, response, omega)
     if dynamic is None:
         return rows
@@ -381,6 +409,9 @@ def channel_transfer(outputs: LinearOutputs, response: Response) -> np.ndarray:
         if np.any(rows):
             more = (rows.astype(kind) @ numbers).view(motion.dtype).reshape(shape)
             out += factor * more
+    if outputs.lag is not None:
+        lag = outputs.of_turbine(outputs.lag(omega)) @ np.moveaxis(motion, -1, -3).copy()
+        out += np.moveaxis(lag, -3, -1)
     dynamic = _line_rows(outputs, response, omega)
     if dynamic is not None:
         platform = motion[..., platform_indices(response.dofs)[0], :, :]
@@ -390,13 +421,13 @@ def channel_transfer(outputs: LinearOutputs, response: Response) -> np.ndarray:
         out[..., outputs.line_end >= 0, :, :] += lines
         out *= _nonlinear_scale(outputs, response)[..., None, None]
     m = len(response.excitation.heading)
-    out[..., m:, :] += outputs.wind[:, : motion.shape[-2] - m, None]
+    out[..., m:, :] += outputs.to_wind(response.excitation)[:, : motion.shape[-2] - m]
     if np.any(np.isfinite(outputs.wave_point)):
         out[..., :m, :] += channel_elevation(outputs, response.excitation)
     return out
 
 
-def _incoherent(outputs: LinearOutputs, response: Response) -> np.ndarray:
+def incoherent_spectra(outputs: LinearOutputs, response: Response) -> np.ndarray:
     """Return the spectra (..., n, c) of the channels for the incoherent part of the motions.
 
     A channel Σ (iω)ᵏ Rₖ x has the spectrum Σ ωʲ⁺ᵏ Rⱼ Re{iʲ⁻ᵏ S} Rₖᵀ, where S is that of x.
@@ -405,6 +436,8 @@ def _incoherent(outputs: LinearOutputs, response: Response) -> np.ndarray:
     out = np.zeros((*spectra.shape[:-2], len(outputs.names)))
     if not np.any(spectra):
         return out
+    if outputs.lag is not None:
+        return _incoherent_by_rows(outputs, response)
     numbers = as_real(spectra.reshape(*spectra.shape[:-2], -1).astype(complex, order="C"))
     rows = about_mean(outputs, response).position, outputs.velocity, outputs.acceleration
     for j, k in combinations_with_replacement(range(3), 2):
@@ -421,7 +454,11 @@ def _incoherent(outputs: LinearOutputs, response: Response) -> np.ndarray:
 def incoherent_tensions(outputs: LinearOutputs, response: Response) -> np.ndarray:
     """Return the incoherent spectra (..., n, k) of the k channels that are line tensions."""
     names = [outputs.names[k] for k in np.flatnonzero(outputs.line_end >= 0)]
-    rows = channel_rows(outputs.select(names), response)
+    return _incoherent_by_rows(outputs.select(names), response)
+
+
+def _incoherent_by_rows(outputs: LinearOutputs, response: Response) -> np.ndarray:
+    rows = channel_rows(outputs, response)
     return np.einsum("...ci,...ci->...c", rows @ response.incoherent, rows.conj()).real
 
 
@@ -494,73 +531,37 @@ def motion_from_channels(
     return reindex(reindex(np.linalg.pinv(rows), own, tuple(dofs), 0), channels, tuple(names))
 
 
-def _nacelle(system: System, structure: TurbineStructure) -> LinearOutputs:
-    """Return the acceleration of the nacelle along the tilted shaft, downwind, and sideways.
-
-    At the accelerometer, in axes at rest; gravity is not sensed, as in OpenFAST 5.
-    """
-    tilt = structure.rotor.tilt
-    axes = np.array([[np.cos(tilt), 0.0, np.sin(tilt)], [0.0, 1.0, 0.0]])
-    frame = system.turbine.frame
-    motion = axes @ nacelle_motion(structure, frame, system.dofs, structure.accelerometer)[:3]
-    names = ["NcIMUTAxs", "NcIMUTAys"]
-    return make_outputs(names, ["m/s^2"] * 2, system.dofs, acceleration=motion)
-
-
-def tower_base_loads(
-    system: System, offset: np.ndarray, base_height: float, dampers_above: float
+def _turbine_outputs(
+    system: System, mean: MeanPosition, turbine: AeroelasticTurbine | MatrixChannels
 ) -> LinearOutputs:
-    """Return shear and moment on the tower base from all that stands above it.
-
-    Inertia, gravity, damping and aerodynamic load. The turbine's own equations give the force on
-    the platform in fixed directions about the tower axis. The axes of the section turn with
-    the platform, so that the weight contributes to the shear.
-
-    Parameters
-    ----------
-    offset : (..., q) array
-        Mean offset, with leading axes for designs.
-    base_height : float
-        Above still water [m].
-    dampers_above : float
-        Dampers below this height count as fixed masses [m].
-    """
-    turbine, dofs = system.turbine, system.dofs
-    axis, own = Frame(turbine.frame.position), with_platform(turbine.dofs)
-    turbine = replace(
-        mounted(turbine.with_dofs(own), axis.inverse), frame=Frame(heading=turbine.frame.heading)
-    )
-    offset, motion = np.asarray(offset, dtype=float), axis.motion(own, dofs)
-    at = np.where(motion.any(axis=1), offset @ motion.T, turbine.point)
-    load = turbine.force - (at - turbine.point) @ turbine.stiffness.T
-    weight = -load[..., 2]
-    up = np.zeros((4, 6))  # from force and moment at still water to those at the base
-    up[0, 0] = up[1, 1] = up[2, 4] = up[3, 3] = 1.0
-    up[2, 0], up[3, 1] = -base_height, base_height
-    matrices = -up @ np.stack([turbine.stiffness, turbine.damping, turbine.mass])[:, :6] @ motion
-    mean, from_origin = load[..., :6] @ up.T, up @ axis.inverse.motion(PLATFORM_DOFS).T
-    for part in (damper.matrices for damper in system.dampers if damper.height >= dampers_above):
-        rows = np.stack([part.stiffness, part.damping, part.mass])[:, :6]
-        stroke = -from_origin @ reindex(rows, part.dofs, dofs)
-        matrices, mean = matrices + stroke, mean + offset @ stroke[0].T
-    if "yaw" in dofs:  # the section also turns under the steady horizontal loads
-        fx, fy, my, mx = up @ turbine.force[:6]
-        yawing = np.outer([fy, -fx, -mx, my], np.eye(len(dofs))[dofs.index("yaw")])
-        matrices[0], mean = matrices[0] + yawing, mean + offset @ yawing.T
-    turn = np.zeros((4, len(dofs)))  # of the section, which moves the weight between its axes
-    for k, (tilt, sign) in enumerate((("pitch", 1.0), ("roll", -1.0))):
-        if tilt in dofs:
-            turn[:, dofs.index(tilt)] = sign * up[:, k]
-    return make_outputs(
-        ["TwrBsFxt", "TwrBsFyt", "TwrBsMyt", "TwrBsMxt"],
-        ["N", "N", "N m", "N m"],
-        dofs,
-        position=matrices[0] + weight[..., None, None] * turn,
+    """Return the channels of the turbine, with the loads of the dampers that move in it."""
+    channels, loads, q = turbine.channels, turbine.loads, len(turbine.dofs)
+    matrices = -np.stack([loads.stiffness, loads.damping, loads.mass])[:, q:]
+    moved = reindex(mean.offset, system.dofs, turbine.dofs) - turbine.point
+    force = loads.force[q:] + matrices[0] @ (moved * np.isin(turbine.dofs, system.dofs))
+    matrices = reindex(matrices, turbine.dofs, system.dofs)
+    for part, height in system.dampers:
+        rows = reindex(np.stack([part.stiffness, part.damping, part.mass])[:, :6], part.dofs, system.dofs)
+        stroke = -(channels.transfer.T * (channels.heights <= height) * np.isfinite(channels.heights)).T @ rows
+        matrices, force = matrices + stroke, force + stroke[0] @ mean.offset
+    outputs = make_outputs(
+        channels.names,
+        channels.units,
+        system.dofs,
+        position=matrices[0],
         velocity=matrices[1],
         acceleration=matrices[2],
-        wind=up @ turbine.wind_inputs[:, :6].T,
-        mean=mean + weight[..., None] * (offset @ turn.T),
+        wind=turbine.wind[q:],
+        mean=force,
     )
+    if not isinstance(turbine, AeroelasticTurbine):
+        return outputs
+    lag = partial(_lag, turbine, system.dofs) if turbine.has_lag else None
+    return replace(outputs, turbine_rows=np.eye(len(loads.force))[q:], lag=lag)
+
+
+def _lag(turbine: AeroelasticTurbine, dofs: tuple[str, ...], omega: np.ndarray) -> np.ndarray:
+    return reindex(turbine.lag(omega), turbine.dofs, dofs)
 
 
 def _tensions(system: System, mean: MeanPosition, mooring: MooringState) -> LinearOutputs:

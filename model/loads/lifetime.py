@@ -15,6 +15,7 @@ from model.loads.channels import (
     about_mean,
     channel_response,
     channel_transfer,
+    incoherent_spectra,
     incoherent_tensions,
     response_spectra,
 )
@@ -72,6 +73,8 @@ def _incoherent_moments(outputs: LinearOutputs, response: Response) -> np.ndarra
     not.
     """
     omega, spectra = response.excitation.omega, response.incoherent
+    if outputs.lag is not None:
+        return _orders(omega) @ incoherent_spectra(outputs, response)
     moored = np.flatnonzero(outputs.line_end >= 0)
     if response.lines is not None and len(moored):
         linear = replace(outputs, line_end=np.full_like(outputs.line_end, -1))
@@ -108,6 +111,7 @@ def combined(
         velocity=row @ selected.velocity,
         acceleration=row @ selected.acceleration,
         wind=row @ selected.wind,
+        turbine_rows=row @ selected.turbine_rows,
         mean=selected.mean @ row[0, :, None],
         wave_point=np.full((*outputs.wave_point.shape[:-2], 1, 2), np.nan),
         line_end=np.array([-1]),

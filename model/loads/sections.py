@@ -8,11 +8,9 @@ import numpy as np
 
 from model.conventions import point_motion
 from model.dynamics.dofs import of_platform
-from model.loads.channels import LinearOutputs, join_outputs, make_outputs, tower_base_loads
+from model.loads.channels import LinearOutputs, join_outputs, make_outputs
 from model.mooring.system import MooringState
-from model.structure.frame import Frame
-from model.structure.tower import TOWER_MODES, tower_modes
-from model.structure.turbine import TurbineStructure, tower_bending
+from model.structure.turbine import TurbineStructure
 from model.system.assemble import MeanPosition, System
 
 
@@ -32,7 +30,7 @@ class ExtraOutputs:
 
     tower_sections: tuple[float, ...] = ()
     modal_tower_loads: bool = False
-    anchor_tensions: bool = False
+    anchor_tensions: bool = True
     air_gap_points: tuple[tuple[float, float, float], ...] = ()
 
 
@@ -43,67 +41,15 @@ def with_extras(
     structure: TurbineStructure | None,
     extras: ExtraOutputs,
 ) -> LinearOutputs:
-    """Return the standard channels followed by extra ones.
-
-    Raises
-    ------
-    ValueError
-        For a section outside the tower.
-    """
+    """Return the standard channels followed by extra ones; the turbine gives the tower sections."""
     parts = [outputs]
-    if structure is not None:
-        for height in extras.tower_sections:
-            parts.append(_section(system, mean, structure, height))
-        if extras.modal_tower_loads and {"tower_fa1", "tower_ss1"} & set(system.dofs):
-            parts.append(_modal_loads(system, mean, structure))
+    if structure is not None and extras.modal_tower_loads and {"tower_fa1", "tower_ss1"} & set(system.dofs):
+        parts.append(_modal_loads(system, mean, structure))
     if extras.anchor_tensions and mean.mooring is not None:
         parts.append(anchor_tensions(system, mean.mooring))
     if extras.air_gap_points:
         parts.append(relative_elevation(system, mean, np.array(extras.air_gap_points)))
     return join_outputs(parts)
-
-
-def _section(
-    system: System, mean: MeanPosition, structure: TurbineStructure, height: float
-) -> LinearOutputs:
-    """Return shear along x and moment about y in a tower section.
-
-    Those of the base without inertia and weight of the tower between, in axes that turn with the
-    platform, about the displaced centre of the section.
-    """
-    tower, gravity = structure.tower, structure.gravity
-    if not tower.base_height <= height < tower.top_height:
-        raise ValueError(
-            f"tower section at {height:g} m lies outside the tower ({tower.base_height:g} to "
-            f"{tower.top_height:g} m)"
-        )
-    modes = tower_modes(tower, tuple(d for d in system.dofs if d in TOWER_MODES))
-    step = tower.length / tower.nodes
-    covered = np.clip((height - tower.base_height) / step - np.arange(tower.nodes), 0.0, 1.0)
-    mass = modes.mass * covered
-    location = tower.base_height + (np.arange(tower.nodes) + covered / 2) * step
-    frame = system.turbine.frame
-    deflection = tower_bending(tower, frame, system.dofs, location)[:, 0]
-    at_section = tower_bending(tower, frame, system.dofs, [height])[0, 0]
-    surge, tilt = Frame(frame.position).motion(("surge", "pitch"), system.dofs)
-    motion, lever = surge + location[:, None] * tilt + deflection, location - height
-    weight_above = system.turbine.mass[0, 0] * gravity
-    shear = -mass.sum() * gravity * tilt
-    moment = -weight_above * at_section - (mass @ lever) * gravity * tilt
-    moment = moment - gravity * mass @ (deflection - at_section)
-    base = tower_base_loads(system, mean.offset, tower.base_height, height)
-    added, base = np.stack([shear, moment]), base.select(["TwrBsFxt", "TwrBsMyt"])
-    down = np.array([[1.0, 0.0], [tower.base_height - height, 1.0]])
-    return make_outputs(
-        [f"TwrFx@{height:g}m", f"TwrMy@{height:g}m"],
-        base.units,
-        system.dofs,
-        position=down @ base.position + added,
-        velocity=down @ base.velocity,
-        acceleration=down @ base.acceleration + np.stack([mass @ motion, (mass * lever) @ motion]),
-        wind=down @ base.wind,
-        mean=down @ base.mean + added @ mean.offset,
-    )
 
 
 def _modal_loads(system: System, mean: MeanPosition, structure: TurbineStructure) -> LinearOutputs:

@@ -21,7 +21,7 @@ from model.conventions import (
 from model.describe import brief_repr
 from model.dynamics.dofs import reindex
 from model.environment.rotor_wind import ParkedSensitivity, RotorSensitivity
-from model.structure.blade import Blade
+from model.structure.blade import BLADE_DOFS, Blade
 from model.structure.frame import Frame, with_platform
 from model.structure.tower import TOWER_MODES, Tower, TowerModes, polynomial, tower_modes
 
@@ -113,6 +113,11 @@ class Drivetrain:
     damping: float = 0.0
 
     @property
+    def torque_ratio(self) -> float:
+        """Torque of the low-speed shaft over the generator torque."""
+        return self.gear_ratio / self.efficiency
+
+    @property
     def inertia(self) -> float:
         """Inertia of the generator about the low-speed shaft [kg m²]."""
         return self.generator_inertia * self.gear_ratio**2
@@ -174,6 +179,13 @@ class TurbineStructure:
     def hub_height(self) -> float:
         """Height of the hub above still water [m]."""
         return self.tower.top_height + float(self.rotor.apex[2])
+
+    @property
+    def rotor_dofs(self) -> tuple[str, ...]:
+        """The elastic degrees of freedom above the tower for which there are data."""
+        springs = {"nacelle_yaw": self.yaw_bearing, "drivetrain": self.drivetrain}
+        blades = BLADE_DOFS if self.blade is not None and self.rotor.blades == 3 else ()
+        return (*(dof for dof, spring in springs.items() if spring.stiffness > 0), *blades)
 
     @property
     def root_radius(self) -> float:

@@ -2,30 +2,31 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
 from dataclasses import dataclass, replace
-from functools import cached_property
+from functools import cached_property, partial
 from pathlib import Path
 
 import numpy as np
 
 from fowtio.analysis.model import Model
-from fowtio.analysis.turbine.scheduled import scheduled_turbine
+from fowtio.analysis.turbine.aeroelastic import Position, aeroelastic_turbine
+from fowtio.analysis.turbine.scheduled import scheduled_point, scheduled_turbine
 from fowtio.analysis.turbine_point import ControlledPoint, TurbinePoint
 from fowtio.analysis.wind import turbulent_wind
 from fowtio.errors import ModelError, OperatingPointError
 from fowtio.formats.openfast.rotor_table import RotorTable
 from fowtio.study.load_cases import Operation
-from model.aero.blade_element import wind_sensitivity
 from model.aero.dynamic_inflow import DynamicInflow
-from model.aero.parked import with_tower_drag
 from model.aero.performance import (
     RotorDerivatives,
     RotorPerformance,
+    mean_loads,
     rotor_derivatives,
     rotor_performance,
     spinning_inertia,
 )
+from model.aero.tower import with_tower_drag
+from model.aeroelastic.turbine import AeroelasticTurbine
 from model.describe import brief_repr
 from model.dynamics.excitation import Excitation
 from model.dynamics.settings import Settings
@@ -40,13 +41,14 @@ from model.rotor.closed_loop import (
     sample_at_rest,
 )
 from model.rotor.controller import RotorController
-from model.rotor.linear_controller import RotorSchedule
+from model.rotor.linear_controller import ROTOR_AZIMUTH, RotorSchedule
 from model.rotor.records import random_records
 from model.rotor.response import ROTOR_SIGNALS, NacelleMotion, RotorResponse, turbine_with_signals
 from model.rotor.simulation import ControlledRotor
 from model.structure.turbine import TurbineMatrices
 from model.values import fingerprint
 
+_WIND_FACTORS = np.linspace(0.4, 1.3, 46)  # the lowest is that of a yaw error of about 60°
 _OMEGA = 2 * np.pi * np.geomspace(3e-4, 2.0, 400)
 
 
@@ -64,12 +66,6 @@ class ControlledTurbine:
         Operating points to which thrust and torque are fitted.
     inflow : DynamicInflow or None
         None for an equilibrium wake.
-    gear_ratio : float
-        Generator speed over rotor speed.
-    generator_inertia : float
-        About the high-speed shaft [kg m²].
-    gearbox_efficiency : float
-        Generator shaft power over rotor shaft power, in closed loop.
     control_step : float
         Time step of the controller, on which the gain of its Kalman filter depends [s].
     """
@@ -78,9 +74,6 @@ class ControlledTurbine:
     loads: str = "blades"
     linearised: tuple[RotorDerivatives, ...] = ()
     inflow: DynamicInflow | None = None
-    gear_ratio: float = 1.0
-    generator_inertia: float = 0.0
-    gearbox_efficiency: float = 1.0
     control_step: float = ControlledRotor.control_step
 
     uses_controller = True
@@ -90,11 +83,6 @@ class ControlledTurbine:
     def __post_init__(self) -> None:
         if self.loads not in ("blades", "table"):
             raise ValueError(f"loads is {self.loads!r}, expected blades or table")
-        if not 0 < self.gearbox_efficiency <= 1:
-            raise ModelError(
-                f"the gearbox efficiency (GBoxEff) is {self.gearbox_efficiency:.0%}, "
-                "expected above 0 and up to 100%"
-            )
 
     def covers(self, operation: Operation) -> bool:
         """Return whether the turbine operates in wind."""
@@ -102,26 +90,42 @@ class ControlledTurbine:
 
     def at(self, model: Model, operation: Operation, settings: Settings) -> TurbinePoint:
         """Return the turbine in an operating condition that this model covers."""
-        if not isinstance(model.controller, RotorSchedule):
-            point = _closed_loop_point(
-                model, self.rotor(model), operation, settings, self._fixed_hub
-            )
-        elif self.inflow or model.flap_mode:
-            raise ModelError(
-                "dynamic inflow and flap_mode need a RotorController; set them to None"
-            )
-        else:
-            speed, inertia = operation.wind_speed, self.generator_inertia * self.gear_ratio**2
-            performance = self._performance(model, speed)
-            point = scheduled_turbine(model, model.controller, performance, inertia, speed)
-        tower = model.aerodynamics.tower if model.aerodynamics else None
-        if tower is None:
-            return point
-        matrices = with_tower_drag(point.matrices, model.structure, tower, model.air_density)
-        return replace(point, matrices=matrices)
+        speed, schedule = operation.wind_speed, model.controller
+        if not isinstance(schedule, RotorSchedule):
+            loop = _ClosedLoop(self, model, operation, settings)
+            return loop.of_table() if model.aerodynamics is None else loop.first_estimate()
+        performance = self._performance(model, speed)
+        by_table = self.table is not None and self.loads == "table"
+        if model.aerodynamics is None or by_table or ROTOR_AZIMUTH in model.dofs:
+            point = scheduled_turbine(model, schedule, performance, speed)
+            if model.aerodynamics is None or (tower := model.aerodynamics.tower) is None:
+                return point
+            matrices = with_tower_drag(point.matrices, model.structure, tower, model.air_density)
+            return replace(point, matrices=matrices)
+        try:
+            rotor, _ = scheduled_point(schedule, performance, speed)
+        except ValueError as error:
+            raise OperatingPointError(performance.source, speed, error) from None
+        held = {"rotor_speed": rotor.rotor_speed, "blade_pitch": rotor.pitch}
+        return self._at_fixed_speed(model, operation, settings, held, {})
+
+    def _at_fixed_speed(
+        self, model: Model, operation: Operation, settings: Settings, held: Position, at: Position
+    ) -> TurbinePoint:
+        turbine = aeroelastic_turbine(model, operation, settings, {**at, **held}, inflow=self.inflow)
+        note = (
+            f"turbine at {operation.wind_speed:g} m/s from blades and aerofoils of AeroDyn at "
+            f"{held['rotor_speed'] * 30 / np.pi:.2f} rpm, pitch {np.degrees(held['blade_pitch']):.2f}"
+            " deg, speed and pitch held"
+        )
+        displaced = partial(self._at_fixed_speed, model, operation, settings, held)
+        return TurbinePoint(
+            matrices=turbine.matrices, notes=(note,), aeroelastic=turbine, displaced=displaced
+        )
 
     @cached_property
-    def _fixed_hub(self) -> _FixedHubCache:
+    def fixed_hub(self) -> _FixedHubCache:
+        """The simulations with the hub at rest that were made with this turbine."""
         return _FixedHubCache()
 
     def rotor(self, model: Model) -> ControlledRotor:
@@ -130,10 +134,10 @@ class ControlledTurbine:
             raise ModelError("a ControlledTurbine needs a controller; set Model.controller")
         return ControlledRotor(
             performance=self._performance(model),
-            inertia=spinning_inertia(model.structure) + self.generator_inertia * self.gear_ratio**2,
+            inertia=spinning_inertia(model.structure) + model.drivetrain.inertia,
             controller=model.controller,
-            gear_ratio=self.gear_ratio,
-            gearbox_efficiency=self.gearbox_efficiency,
+            gear_ratio=model.drivetrain.gear_ratio,
+            gearbox_efficiency=model.drivetrain.efficiency,
             control_step=self.control_step,
             known=self._from_table(model),
             inflow=self.inflow,
@@ -154,7 +158,7 @@ class ControlledTurbine:
 
 
 class _FixedHubCache:
-    """Simulations with the hub at rest, which do not depend on floater, moorings or tower."""
+    """Simulations with the hub at rest, which depend on the floater through its heel only."""
 
     _SIZE = 128  # wind conditions; a table of design load cases has about 50
 
@@ -181,85 +185,113 @@ class _FixedHubCache:
         return self._known[key]
 
 
-def _closed_loop_point(
-    model: Model,
-    rotor: ControlledRotor,
-    operation: Operation,
-    settings: Settings,
-    cache: _FixedHubCache,
-) -> TurbinePoint:
-    """Return the turbine about the means of a simulation with the hub at rest."""
-    speed, wind = operation.wind_speed, turbulent_wind(operation, model.structure, model.options)
-    if wind is None or not standard_deviation(wind):
-        means, response = linear_rotor(rotor, speed, _OMEGA / rotor.time_scale)
-        within, wind_std, std, errors = 0.0, 0.0, np.zeros_like(means), np.zeros((1, len(means)))
-    else:
-        spectra = _rotor_turbulence(model, rotor, speed, wind)
-        wind_std = float(np.sqrt(np.trapezoid(spectra.wind_spectrum, spectra.omega)))
-        within = np.sqrt(max(standard_deviation(wind) ** 2 - wind_std**2, 0.0))
-        in_wind = RotorInWind(rotor=rotor, speed=speed, within=within)
-        response, means, std, errors = cache.simulate(in_wind, spectra, settings)
-    turbine, nacelle, note = _turbine_with_means(model, rotor, model.tower_modes, speed, means)
-    point = ControlledPoint(
-        turbine=turbine,
-        rotor=rotor,
-        response=replace(response, nacelle=nacelle),
-        within=within,
-        wind_std=wind_std,
-        speed_std=float(std[ROTOR_SIGNALS.index("rotor_speed")]),
-        mean_errors=errors,
-        note=note,
-    )
-    return TurbinePoint(matrices=turbine, notes=(note,), controlled=point)
+class _ClosedLoop:
+    """The turbine about the means of a closed-loop simulation with the hub at rest."""
 
-
-def _turbine_with_means(
-    model: Model, rotor: ControlledRotor, modes: Sequence[str], speed: float, means: np.ndarray
-) -> tuple[TurbineMatrices, NacelleMotion, str]:
-    """Turbine about the mean values (k) of its signals, and a note."""
-    if not np.isfinite(means).all():
-        raise ModelError(
-            f"the closed-loop simulation diverges at {speed:g} m/s. Check the controller gains; "
-            "as in ROSCO, those of the pitch loop are negative."
+    def __init__(self, turbine: ControlledTurbine, model: Model, operation: Operation, settings: Settings):
+        self.turbine, self.model, self.operation, self.settings = turbine, model, operation, settings
+        self.rotor, self.speed = turbine.rotor(model), operation.wind_speed
+        wind = turbulent_wind(operation, model.structure, model.options)
+        self.spectra, self.wind_std, self.within = None, 0.0, 0.0
+        if wind is not None and standard_deviation(wind):
+            self.spectra = _rotor_turbulence(model, self.rotor, self.speed, wind)
+            self.wind_std = float(np.sqrt(np.trapezoid(self.spectra.wind_spectrum, self.spectra.omega)))
+            self.within = float(np.sqrt(max(standard_deviation(wind) ** 2 - self.wind_std**2, 0.0)))
+        self.note = (
+            f"turbine at {self.speed:g} m/s with the deck's controller (thrust and torque from "
+            f"{Path(self.rotor.performance.source).name}{', dynamic inflow' * bool(self.rotor.inflow)})"
         )
-    mean = dict(zip(ROTOR_SIGNALS, means, strict=True))
-    try:
-        point = rotor_derivatives(
-            rotor.performance, speed, mean["rotor_speed"], mean["blade_pitch"]
+
+    def first_estimate(self) -> TurbinePoint:
+        """Return the upright turbine with the steady operating curves averaged over the wind."""
+        nodes, weights = np.polynomial.hermite_e.hermegauss(9)
+        winds = np.maximum(self.speed + self.wind_std * nodes, 0.1 * self.speed)
+        speed, pitch, torque = self.rotor.approximate_state(winds)
+        thrust = mean_loads(self.rotor.performance, winds, speed, pitch, self.within)[0]
+        signals = [speed, pitch, torque / self.rotor.gear_ratio, torque * speed, thrust]
+        turbine = self._aeroelastic({}, np.array(signals) @ weights / weights.sum())
+        return TurbinePoint(
+            matrices=turbine.matrices,
+            aeroelastic=turbine,
+            displaced=lambda position: self._displaced(self._simulate_at(position), position),
         )
-    except ValueError as error:
-        raise OperatingPointError(rotor.performance.source, speed, error) from None
-    torque = mean["generator_torque"] * rotor.torque_ratio
-    point = replace(point, thrust=mean["rotor_thrust"], torque=torque)
-    structure = model.structure
-    turbine, nacelle = turbine_with_signals(
-        structure,
-        modes,
-        point,
-        means,
-        rotor.torque_ratio,
-        flap=model.flap_mode,
-        sampling=_wind_sensitivity(model, point),
-    )
-    note = (
-        f"turbine at {speed:g} m/s with the deck's controller (thrust and torque from "
-        f"{Path(rotor.performance.source).name}"
-        f"{', dynamic inflow' if rotor.inflow else ''})"
-    )
-    return turbine, nacelle, note
 
+    def _aeroelastic(self, position: Position, signals: np.ndarray) -> AeroelasticTurbine:
+        position = {**position, **dict(zip(ROTOR_SIGNALS, signals, strict=True))}
+        turbine = aeroelastic_turbine(
+            self.model, self.operation, self.settings, position, within=self.within, inflow=self.rotor.inflow
+        )
+        return replace(turbine, signals=signals)
 
-def _wind_sensitivity(model: Model, point: RotorDerivatives) -> RotorSensitivity | None:
-    """Weight of each radius in the thrust's change with the wind, None without AeroDyn's files."""
-    if model.aerodynamics is None:
-        return None
-    return wind_sensitivity(
-        model.aerodynamics.blade_elements(model.rotor),
-        wind_speed=point.wind_speed,
-        rotor_speed=point.rotor_speed,
-        pitch=point.pitch,
-        air_density=model.air_density,
-    )
+    def _simulate_at(self, position: Position) -> ControlledPoint:
+        """Simulate the rotor with its coefficients adapted to the loads of the displaced turbine."""
+        assert self.model.aerodynamics is not None
+        signals = np.array([position[name] for name in ROTOR_SIGNALS])
+        thrust, torque = self._aeroelastic(position, signals).hub_loads
+        rigid = self.model.aerodynamics.performance(self.model.rotor, self.model.air_density)
+        loads = mean_loads(rigid, _WIND_FACTORS * self.speed, *signals[:2], self.within)
+        factor = float(np.interp(torque, np.maximum.accumulate(loads[1]), _WIND_FACTORS))
+        return self._simulate(factor, float(thrust / np.interp(factor, _WIND_FACTORS, loads[0])))
+
+    def _displaced(self, point: ControlledPoint, position: Position) -> TurbinePoint:
+        turbine = replace(self._aeroelastic(position, point.means), speed_std=point.speed_std)
+        return TurbinePoint(
+            matrices=turbine.matrices,
+            notes=(self.note,),
+            controlled=replace(point, response=replace(point.response, nacelle=turbine.nacelle)),
+            aeroelastic=turbine,
+            displaced=partial(self._displaced, point),
+        )
+
+    def of_table(self) -> TurbinePoint:
+        """Return the upright turbine with a rigid rotor, for a model without blade data."""
+        point, rotor = self._simulate(), self.rotor
+        mean = dict(zip(ROTOR_SIGNALS, point.means, strict=True))
+        loads = replace(
+            self._derivatives(point.means, self.speed),
+            thrust=mean["rotor_thrust"],
+            torque=mean["generator_torque"] * rotor.torque_ratio,
+        )
+        turbine, nacelle = turbine_with_signals(
+            self.model.structure, self.model.tower_modes, loads, point.means, rotor.torque_ratio
+        )
+        point = replace(point, response=replace(point.response, nacelle=nacelle))
+        return TurbinePoint(matrices=turbine, notes=(self.note,), controlled=point)
+
+    def _simulate(self, wind_factor: float = 1.0, thrust_factor: float = 1.0) -> ControlledPoint:
+        in_wind = RotorInWind(
+            rotor=self.rotor,
+            speed=wind_factor * self.speed,
+            within=self.within,
+            wind_factor=wind_factor,
+            thrust_factor=thrust_factor,
+        )
+        if self.spectra is None:
+            means, response = linear_rotor(in_wind, _OMEGA / self.rotor.time_scale)
+            std, errors = np.zeros_like(means), np.zeros((1, len(means)))
+        else:
+            response, means, std, errors = self.turbine.fixed_hub.simulate(in_wind, self.spectra, self.settings)
+        if not np.isfinite(means).all():
+            raise ModelError(
+                f"the closed-loop simulation diverges at {self.speed:g} m/s. Check the controller "
+                "gains; as in ROSCO, those of the pitch loop are negative."
+            )
+        self._derivatives(means, in_wind.speed)
+        return ControlledPoint(
+            in_wind=in_wind,
+            response=response,
+            means=means,
+            wind_std=self.wind_std,
+            speed_std=float(std[ROTOR_SIGNALS.index("rotor_speed")]),
+            mean_errors=errors,
+        )
+
+    def _derivatives(self, means: np.ndarray, wind: float) -> RotorDerivatives:
+        """Return those at the mean signals; raise OperatingPointError outside the rotor table."""
+        try:
+            return rotor_derivatives(self.rotor.performance, wind, *means[:2])
+        except ValueError as error:
+            raise OperatingPointError(self.rotor.performance.source, self.speed, error) from None
 
 
 def _rotor_turbulence(
@@ -277,6 +309,5 @@ def _rotor_turbulence(
         heading=np.zeros(0),
         wave_spectrum=np.zeros((0, len(omega))),
         wind_spectrum=axial,
-        lateral_spectrum=lateral,
-        gradient_spectrum=gradients,
+        turbulence_spectra=np.stack([lateral, gradients, gradients]),
     )

@@ -3,18 +3,19 @@
 from __future__ import annotations
 
 from dataclasses import dataclass, replace
+from functools import partial
+
+import numpy as np
 
 from fowtio.alerts import WARNING, Alert
 from fowtio.analysis.model import NAME_ELASTODYN, Model
+from fowtio.analysis.turbine.aeroelastic import Position, aeroelastic_turbine
 from fowtio.analysis.turbine_point import TurbinePoint
-from fowtio.analysis.wind import turbulent_wind
 from fowtio.errors import ModelError
 from fowtio.study.load_cases import Operation
-from model.aero.parked import parked_turbine, yawed
 from model.dynamics.settings import Settings
-from model.environment.wind import standard_deviation
-from model.structure.turbine import structural_matrices
 
+_HIGHEST_RATIO = 2.0  # tip-speed ratio of an idling rotor, whose induction is neglected
 _NO_WIND_LOADS = Alert(
     severity=WARNING,
     code="wind",
@@ -25,7 +26,7 @@ _NO_WIND_LOADS = Alert(
 
 @dataclass(frozen=True)
 class ParkedTurbine:
-    """The structure with rigid blades, and the aerodynamic loads on blades and tower in wind."""
+    """The flexible structure, and the aerodynamic loads on blades and tower in wind."""
 
     uses_controller = False
     wind_speeds = ()
@@ -36,29 +37,29 @@ class ParkedTurbine:
 
     def at(self, model: Model, operation: Operation, settings: Settings) -> TurbinePoint:
         """Return the turbine in an operating condition that this model covers."""
-        air, speed = model.aerodynamics, operation.wind_speed
         if model.equivalent_structure:
             return _in_calm_air(model, operation, settings)
-        if operation.parked is None or air is None or not speed:
-            note: str | Alert = "parked turbine from the structural data; blades rigid, no air"
-            if speed:
-                note = _NO_WIND_LOADS
-            structure = yawed(model.structure, operation.parked or model.standstill)
-            matrices = structural_matrices(structure, model.tower_modes)
-            return TurbinePoint(matrices=replace(matrices, wind_speed=speed), notes=(note,))
-        wind = turbulent_wind(operation, model.structure, model.options)
-        matrices = parked_turbine(
-            model.structure,
-            model.tower_modes,
-            air.blade,
-            air.tower,
-            operation.parked,
-            wind_speed=speed,
-            turbulence=0.0 if wind is None else standard_deviation(wind),
-            air_density=model.air_density,
-        )
-        note = "parked turbine in wind: loads of AeroDyn's polars on blades and tower"
-        return TurbinePoint(matrices=matrices, notes=(note,))
+        return _at_position(model, operation, settings, {})
+
+
+def _at_position(
+    model: Model, operation: Operation, settings: Settings, position: Position
+) -> TurbinePoint:
+    limit = _HIGHEST_RATIO * operation.wind_speed / (model.rotor.diameter / 2)
+    rotor = {
+        "rotor_speed": float(np.clip(position.get("rotor_speed", 0.0), -limit, limit)),
+        "blade_pitch": (operation.parked or model.standstill).blade_pitch,
+    }
+    turbine = aeroelastic_turbine(model, operation, settings, {**position, **rotor})
+    note: str | Alert = "parked turbine in wind: loads of AeroDyn's polars on blades and tower"
+    if turbine.air is None:
+        note = _NO_WIND_LOADS if operation.wind_speed else "parked turbine from the structural data, no air"
+    return TurbinePoint(
+        matrices=replace(turbine.matrices, wind_speed=operation.wind_speed),
+        notes=(note,),
+        aeroelastic=turbine,
+        displaced=partial(_at_position, model, operation, settings),
+    )
 
 
 def _in_calm_air(model: Model, operation: Operation, settings: Settings) -> TurbinePoint:

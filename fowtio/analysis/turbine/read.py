@@ -21,14 +21,12 @@ from fowtio.analysis.turbine.tabulated import TabulatedTurbine
 from fowtio.analysis.turbine_point import TurbinePoint
 from fowtio.deck.aerodyn import read_aerodynamics, read_dynamic_inflow
 from fowtio.deck.deck import Deck, read_deck
-from fowtio.deck.turbine.blade import edge_mode, flap_mode
 from fowtio.deck.turbine.controller import deck_controller
 from fowtio.errors import CaseError, FormatError, ModelError, Problem
 from fowtio.formats.openfast.input import read_input
 from fowtio.formats.openfast.rotor_table import read_rotor_table
 from fowtio.study.case import ALL_DOFS, Study
 from model.aero.dynamic_inflow import DynamicInflow
-from model.aero.edgewise import EdgeMode
 from model.linearisation.load_inputs import has_free_platform
 from model.rotor.controller import RotorController
 from model.rotor.linear_controller import ROTOR_AZIMUTH, RotorSchedule
@@ -53,37 +51,33 @@ def with_turbine(
     except FormatError as error:
         if deck.aerodynamics or any(case.parked for case in study.states):
             notes.append(f"AeroDyn's blades and tower are not used: {error}")
-    model = replace(model, aerodynamics=air, edge_mode=None if air is None else _edge_mode(deck))
+    model = replace(model, aerodynamics=air)
     controller, table = _controller(study, deck)
     closed_loop = isinstance(controller, RotorController)
     in_loop = [e for e in study.linearisations if closed_loop and e.wind_speed > 0]
     tabulated = _tabulated(
         model, study, deck, known, [each for each in files if each.entry not in in_loop]
     )
-    if model.dofs == ALL_DOFS and not (tabulated or closed_loop):
-        model = replace(model, dofs=deck.elastodyn.dofs)
+    if study.dofs in (None, ALL_DOFS) and not tabulated:
+        elastic = (dof for dof in deck.elastodyn.rotor_dofs if dof in model.structure.rotor_dofs)
+        model = replace(model, dofs=(*deck.elastodyn.dofs, *elastic))
     if controller is None:
         if deck.aerodynamics and not tabulated:
             notes.append("the turbine cannot operate in wind; see fowtio init --deck")
         elif deck.has_controller or deck.has_torque_curve:
             notes.append(f"the deck's controller is not used: {_OPEN_LOOP}")
         return replace(model, turbines=tabulated), notes
-    elastodyn = read_input(deck.elastodyn.path)
     rotors = [linearised_rotor(entry, deck) for entry in in_loop]
     notes += [note for _, more in rotors for note in more]
     controlled = ControlledTurbine(
         table=read_rotor_table(table) if table else None,
         loads=study.options.rotor_loads if closed_loop or study.rotor is None else "table",
         linearised=tuple(rotor for rotor, _ in rotors),
-        inflow=_dynamic_inflow(deck, study.options.inflow) if closed_loop else None,
-        gear_ratio=elastodyn.number("GBRatio", 1.0),
-        generator_inertia=elastodyn.number("GenIner", 0.0),
-        gearbox_efficiency=elastodyn.positive("GBoxEff", 100.0) / 100,
+        inflow=_dynamic_inflow(deck, study.options.inflow),
         control_step=_control_step(deck),
     )
-    flap = flap_mode(deck.elastodyn) if closed_loop else None
     turbines: tuple[TurbineModel, ...] = (*tabulated, controlled)
-    return replace(model, turbines=turbines, controller=controller, flap_mode=flap), notes
+    return replace(model, turbines=turbines, controller=controller), notes
 
 
 def _control_step(deck: Deck) -> float:
@@ -93,13 +87,6 @@ def _control_step(deck: Deck) -> float:
         return step
     servodyn = read_input(deck.servodyn.path)
     return servodyn.number("DLL_DT", 0.0) or servodyn.positive("DT", step)
-
-
-def _edge_mode(deck: Deck) -> EdgeMode | None:
-    try:
-        return edge_mode(deck.elastodyn)
-    except FormatError:  # BeamDyn's blade files have no mode shapes
-        return None
 
 
 def _tabulated(

@@ -28,16 +28,11 @@ from model.rotor.linear_controller import (
 
 
 def scheduled_turbine(
-    model: Model,
-    schedule: RotorSchedule,
-    performance: RotorPerformance,
-    generator_inertia: float,
-    wind_speed: float,
+    model: Model, schedule: RotorSchedule, performance: RotorPerformance, wind_speed: float
 ) -> TurbinePoint:
-    """Return the turbine at a wind speed [m/s].
+    """Return the turbine of a rotor table at a wind speed [m/s].
 
-    The speed loop is closed if `generator_azimuth` is a degree of freedom. The generator inertia
-    [kg m²] refers to the low-speed shaft.
+    The speed loop is closed if `generator_azimuth` is a degree of freedom.
 
     Raises
     ------
@@ -45,8 +40,9 @@ def scheduled_turbine(
         The operating point lies outside the rotor table.
     """
     structure, modes = model.structure, model.tower_modes
+    generator_inertia = model.drivetrain.inertia
     try:
-        point, above = _point(schedule, performance, wind_speed)
+        point, above = scheduled_point(schedule, performance, wind_speed)
         if ROTOR_AZIMUTH in model.dofs:
             inertia = spinning_inertia(structure) + generator_inertia
             controller = _controller(schedule, point, above, inertia)
@@ -67,7 +63,7 @@ def scheduled_turbine(
     return TurbinePoint(matrices=turbine, notes=(note,))
 
 
-def _point(
+def scheduled_point(
     schedule: RotorSchedule, performance: RotorPerformance, wind_speed: float
 ) -> tuple[RotorDerivatives, bool]:
     """Derivatives at the operating point of a wind speed, and whether the power is held there."""

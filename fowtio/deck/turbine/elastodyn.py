@@ -15,11 +15,15 @@ from fowtio.formats.openfast.input import InputFile, Table, gives, read_input
 from fowtio.formats.text import numbers
 from model.conventions import PLATFORM_DOFS
 from model.describe import brief_repr
+from model.structure.blade import BLADE_DOFS, Blade
 from model.structure.tower import TOWER_MODES, Tower
-from model.structure.turbine import RigidBody, Rotor, TurbineStructure
+from model.structure.turbine import Drivetrain, RigidBody, Rotor, TurbineStructure
 
 _PLATFORM_FLAGS = ("PtfmSgDOF", "PtfmSwDOF", "PtfmHvDOF", "PtfmRDOF", "PtfmPDOF", "PtfmYDOF")
 _TOWER_FLAGS = ("TwFADOF1", "TwFADOF2", "TwSSDOF1", "TwSSDOF2")
+_ROTOR_FLAGS = {"nacelle_yaw": "YawDOF", "drivetrain": "DrTrDOF"} | dict(
+    zip(BLADE_DOFS, np.repeat(["FlapDOF1", "FlapDOF2", "EdgeDOF"], 3).tolist(), strict=True)
+)
 _SHAPE_SUM = 0.0015  # OpenFAST's tolerance of the sum of a mode shape's coefficients
 _OLD_BLADE_NODES = 50  # FAST before 8.12 takes the blade nodes of AeroDyn; a fine grid is the limit
 
@@ -32,6 +36,8 @@ class ElastoDyn:
     ----------
     dofs : tuple of str
         The platform motions and tower modes that are switched on.
+    rotor_dofs : tuple of str
+        Likewise of yaw bearing, drivetrain and blades. BeamDyn's blades have all three modes.
     locked_offset : (6,) array
         Initial values of the platform motions that are switched off, otherwise zero [m, rad].
     own_structure : TurbineStructure
@@ -47,6 +53,7 @@ class ElastoDyn:
     path: Path
     structure: TurbineStructure
     dofs: tuple[str, ...]
+    rotor_dofs: tuple[str, ...]
     locked_offset: np.ndarray
     own_structure: TurbineStructure
     rotor_speed: float
@@ -88,6 +95,14 @@ def read_elastodyn(
         accelerometer=np.array([deck.number(n) for n in ("NcIMUxn", "NcIMUyn", "NcIMUzn")]),
         gravity=gravity,
         reference_point=np.array([deck.number(f"PtfmRef{c}t", 0.0) for c in "xyz"]),
+        blade=_blade(deck, bool(beams)),
+        drivetrain=Drivetrain(
+            generator_inertia=deck.number("GenIner", 0.0),
+            gear_ratio=deck.number("GBRatio", 1.0),
+            efficiency=deck.positive("GBoxEff", 100.0) / 100,
+            stiffness=deck.number("DTTorSpr", 0.0),
+            damping=deck.number("DTTorDmp", 0.0),
+        ),
     )
     flags = zip(PLATFORM_DOFS + TOWER_MODES, _PLATFORM_FLAGS + _TOWER_FLAGS, strict=True)
     dofs = tuple(dof for dof, flag in flags if deck.flag(flag))
@@ -101,6 +116,11 @@ def read_elastodyn(
         path=deck.path,
         structure=structure,
         dofs=dofs,
+        rotor_dofs=tuple(
+            dof
+            for dof, flag in _ROTOR_FLAGS.items()
+            if deck.flag(flag, False) or (beams and dof in BLADE_DOFS)
+        ),
         locked_offset=np.append(initial[:3], np.radians(initial[3:])),
         own_structure=structure,
         rotor_speed=deck.number("RotSpeed") * np.pi / 30,
@@ -210,9 +230,8 @@ def _rotor(
     if not 0 <= hub_radius < tip_radius:
         expected = f"TipRad above HubRad ({hub_radius:g})"
         raise FormatError(deck.path, deck.line("TipRad"), expected, deck.text("TipRad"))
-    nodes = _node_count(deck, "BldNodes") if deck.has("BldNodes") else _OLD_BLADE_NODES
-    x = (np.arange(nodes) + 0.5) / nodes
-    step = (tip_radius - hub_radius) / nodes
+    x = _blade_nodes(deck)
+    step = (tip_radius - hub_radius) / len(x)
     read = _beam_mass if beams else _blade_mass
     density = {path: read(path, x, notes) for path in dict.fromkeys(blade_files)}
     blades = np.arange(1, len(blade_files) + 1)
@@ -220,6 +239,8 @@ def _rotor(
     cone = np.radians([deck.number(f"PreCone({k})") for k in blades])
     mass = np.array([density[path] * step for path in blade_files])
     tilt, overhang = np.radians(deck.number("ShftTilt")), deck.number("OverHang")
+    radius = np.append(hub_radius + x * (tip_radius - hub_radius), tip_radius)
+    moments = np.column_stack([mass, tip]) @ radius
     return Rotor(
         blades=len(blade_files),
         tilt=tilt,
@@ -230,9 +251,44 @@ def _rotor(
         hub_mass=deck.number("HubMass"),
         hub_inertia=deck.number("HubIner"),
         hub_offset=deck.number("HubCM"),
-        node_radius=np.append(hub_radius + x * (tip_radius - hub_radius), tip_radius),
+        node_radius=radius,
         node_mass=np.append(mass.mean(axis=0), tip.mean()),
         diameter=2 * tip_radius * np.cos(cone.mean()),
+        imbalance=tuple((moments / moments.mean() - 1).tolist()) if np.ptp(moments) else (),
+    )
+
+
+def _blade_nodes(deck: InputFile) -> np.ndarray:
+    """Return the midpoints of the blade elements as fractions of the length."""
+    count = _node_count(deck, "BldNodes") if deck.has("BldNodes") else _OLD_BLADE_NODES
+    return (np.arange(count) + 0.5) / count
+
+
+def _blade(deck: InputFile, beams: bool) -> Blade | None:
+    """Return stiffness and modes of the first blade; None if a BeamDyn deck lacks its file."""
+    try:
+        blade = read_input(deck.file("BldFile(1)"), BLADE)
+    except FormatError:
+        if beams:
+            return None
+        raise
+    table, x = blade.table(header="BlFract", rows=blade.integer("NBlInpSt")), _blade_nodes(deck)
+
+    def column(name: str) -> np.ndarray:
+        values = table.numbers(name) if name == "StrcTwst" else _positive(table, name)
+        return np.interp(x, table.numbers("BlFract"), values)
+
+    groups = ("BldFl1Sh", "BldFl2Sh", "BldEdgSh")
+    damping = ("BldFlDmp(1)", "BldFlDmp(2)", "BldEdDmp(1)")
+    return Blade(
+        root_radius=deck.number("HubRad"),
+        length=deck.number("TipRad") - deck.number("HubRad"),
+        twist=np.radians(column("StrcTwst")),
+        stiffness_flap=column("FlpStff") * blade.positive("AdjFlSt"),
+        stiffness_edge=column("EdgStff") * blade.positive("AdjEdSt"),
+        modes=np.array([[blade.number(f"{group}({k})") for k in range(2, 7)] for group in groups]),
+        damping_ratio=np.array([blade.number(name) / 100 for name in damping]),
+        stiffness_tuner=np.array([blade.positive("FlStTunr(1)"), blade.positive("FlStTunr(2)"), 1]),
     )
 
 

@@ -281,7 +281,7 @@ def _structure(run: Run, point: OperatingPoint, pitch: float) -> dict[str, str]:
         "RotSpeed": f"{point.turbine.rotor_speed * 30 / np.pi:.2f}",
     }
     if parked is not None:
-        azimuth = parked.azimuth if point.blade_root is None else point.blade_root.azimuth
+        azimuth = parked.azimuth
         values["AzimB1Up"] = "0"
         values["Azimuth"] = f"{np.degrees(azimuth or 0.0) % 360:.2f}"
     values |= {f"BlPitch({k})": f"{np.degrees(pitch):.2f}" for k in (1, 2, 3)}

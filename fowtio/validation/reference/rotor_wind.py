@@ -19,7 +19,6 @@ from model.aero.performance import wind_from_load
 from model.environment.rotor_wind import RotorSensitivity, rotor_spectra
 from model.environment.wind import WindState, coherence_rate, wind_spectrum
 from model.loads.channels import motion_from_channels
-from model.rotor.response import flapping_translation
 
 FIELD, AERODYNAMIC, THRUST, GENERATOR, HUB = (
     "the wind field",
@@ -117,7 +116,7 @@ def _wind_of_field(
     samples = step * np.arange(max(len(field.time), np.ceil((start + time[-1]) / step) + 1))
     wind = wind_over_rotor(field, point.rotor, samples, np.interp(samples - start, time, azimuth))
     effective = np.interp(time + start, samples, wind)
-    effective *= point.system.rotor.nacelle.facing(point.system.dofs, point.mean.offset)
+    effective *= point.rotor_in_wind.wind_factor
     return effective, _within(hub_wind(field)[:, 0], wind[-len(field.time) :])
 
 
@@ -131,7 +130,7 @@ def _wind_of_load(
     """Return the rotor-effective wind (t,) for speed, pitch and load, and that within the disk."""
 
     def effective(within: float, part: slice) -> np.ndarray:
-        performance = replace(turbine, within=within).performance
+        performance = turbine.performance(within)
         wind = wind_from_load(performance, *(values[part] for values in rotor), kind=kind)
         return wind + velocity[part]
 
@@ -172,13 +171,6 @@ def _blade_velocity(point: OperatingPoint, records: Records, k: int) -> np.ndarr
         return np.zeros(len(records.waves[k]))
     nacelle = point.system.rotor.nacelle
     along = nacelle.rows(list(moved))[0] @ np.stack(list(moved.values()))
-    if records.thrust is not None:
-        moved["rotor_thrust"] = records.thrust[k]
-        # mirrored at its end, so that the series can repeat
-        lines = {dof: fourier.amplitudes(np.append(x, x[::-1])) for dof, x in moved.items()}
-        omega = fourier.harmonics(2 * len(along), records.step)
-        flapping = flapping_translation(point.turbine, nacelle, omega, lines)
-        along = along + fourier.series(flapping, 2 * len(along))[: len(along)]
     return rate(along, records.step)
 
 

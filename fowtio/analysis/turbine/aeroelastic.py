@@ -1,0 +1,73 @@
+"""The aeroelastic turbine of a model in an operating condition."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+
+import numpy as np
+
+from fowtio.analysis.model import Model
+from fowtio.analysis.wind import turbulent_wind
+from fowtio.study.case import ALL_DOFS
+from fowtio.study.load_cases import Operation
+from model.aero.dynamic_inflow import DynamicInflow
+from model.aeroelastic.aerodynamics import Airflow
+from model.aeroelastic.kinematics import COORDINATES, ROTOR_DOFS, Kinematics
+from model.aeroelastic.structure import MeanState
+from model.aeroelastic.turbine import AeroelasticTurbine, rotor_azimuths
+from model.dynamics.settings import Settings
+from model.environment.wind import MeanWind, standard_deviation
+
+Position = Mapping[str, float]
+"""Values of degrees of freedom by name; missing ones are zero."""
+
+
+def aeroelastic_turbine(
+    model: Model,
+    operation: Operation,
+    settings: Settings,
+    position: Position,
+    *,
+    within: float | None = None,
+    inflow: DynamicInflow | None = None,
+) -> AeroelasticTurbine:
+    """Linearise the turbine at a position that includes `rotor_speed` and `blade_pitch`.
+
+    For `within` and `inflow` see `Airflow`; by default the blades meet all of the turbulence.
+    """
+    in_air = operation.wind_speed > 0 and model.aerodynamics is not None
+    parked = operation.parked or (None if in_air else model.standstill)
+    idling = in_air and parked is not None and parked.idling
+    structure = model.yawed((parked or operation).yaw_error)
+    dofs = tuple(dof for dof in model.dofs if dof in ROTOR_DOFS)
+    kinematics = Kinematics(
+        structure,
+        (*model.tower_modes, *(structure.rotor_dofs if model.dofs == ALL_DOFS else dofs)),
+        operation.wind_heading,
+        rotor_azimuths(model.rotor.blades, None if parked is None or idling else parked.azimuth),
+        model.options.extras.tower_sections,
+    )
+    coordinates = np.array([position.get(name, 0.0) for name in COORDINATES])
+    state = MeanState(kinematics, coordinates, position.get("rotor_speed", 0.0))
+    if not in_air or model.aerodynamics is None:
+        return AeroelasticTurbine(state)
+    turbulence = turbulent_wind(operation, structure, model.options)
+    std = 0.0 if turbulence is None else standard_deviation(turbulence)
+    air = Airflow(
+        aerodynamics=model.aerodynamics,
+        wind=MeanWind(
+            speed=operation.wind_speed,
+            height=structure.hub_height,
+            heading=operation.wind_heading,
+            upflow=model.upflow,
+            shear=model.shear if operation.shear is None else operation.shear,
+        ),
+        density=model.air_density,
+        turbulence=std,
+        within=std if within is None else within,
+        operating=parked is None,
+        inflow=inflow,
+    )
+    return AeroelasticTurbine(
+        state, air, idling, turbulence=turbulence if std else None, grid_points=settings.wind_grid
+    )
