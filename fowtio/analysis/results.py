@@ -137,13 +137,14 @@ class Results(Assembly):
 def point_channels(point: OperatingPoint, response: Response) -> ChannelResponse:
     """Return all channels of a response about its operating point."""
     channels = channel_response(point.all_outputs, response)
-    turning = np.zeros_like(channels.incoherent)
-    for name, spectrum in rotating_spectra(point, response.excitation.omega).items():
-        turning[..., channels.index(name)] = spectrum
-    return replace(channels, turning=turning)
+    turning = rotating_spectra(point, response.excitation.omega)
+    return replace(channels, turning=np.full(channels.incoherent.shape, turning))
 
 
-def rotating_spectra(point: OperatingPoint, omega: np.ndarray) -> dict[str, np.ndarray]:
-    """Return the PSDs (n,), by channel, of gravity and turbulence on a single rotating blade."""
-    blade = point.blade_root
-    return {} if blade is None else {BLADE_ROOT: blade.turning_spectrum(omega)}
+def rotating_spectra(point: OperatingPoint, omega: np.ndarray) -> np.ndarray:
+    """Return the PSDs (n, c) of gravity and turbulence on a single rotating blade."""
+    names = point.all_outputs.names
+    spectra = np.zeros((len(omega), len(names)))
+    if point.blade_root is not None:
+        spectra[:, names.index(BLADE_ROOT)] = point.blade_root.turning_spectrum(omega)
+    return spectra

@@ -162,7 +162,12 @@ class RotorSimulator:
             shift = outputs.position @ static @ error
             shifted = replace(outputs, mean=outputs.mean + shift)
             found = statistics(
-                shifted, response, self.settings.duration, rotor=rotor, added_spectra=added
+                shifted,
+                response,
+                self.settings.duration,
+                rotor=rotor,
+                added_spectra=added,
+                counted=False,
             )
             # Mean tensions are taken from the response, not from the outputs.
             tensions = np.pad(shift * (outputs.line_end >= 0), (0, len(found.cross_moments)))

@@ -103,8 +103,9 @@ def loads(
         float | None, option("stress concentration factor; default: of a girth weld")
     ] = None,
     method: Annotated[
-        str, option("cycle distribution: dirlik, tovo_benasciutti, zhao_baker, narrow_band")
-    ] = "dirlik",
+        str,
+        option("cycle distribution: rainflow, dirlik, tovo_benasciutti, zhao_baker, narrow_band"),
+    ] = "rainflow",
     mooring: Annotated[
         str, option("lines: studless_chain, studlink_chain, six_strand_wire, spiral_strand_wire")
     ] = "studless_chain",

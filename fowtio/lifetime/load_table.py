@@ -66,7 +66,9 @@ class LoadTable:
         damage = hours * found.equivalent**found.exponent
         for name, moments in found.cross_moments.items():
             k = found.index(name)
-            around = hours * directional_dels(moments, found.exponent[k]) ** found.exponent[k]
+            factors, exponent = found.vector_factors[name], found.exponent[k]
+            dels = directional_dels(moments, exponent, factors, found.nonlinearity[:, [k]])
+            around = hours * dels**exponent
             damage[:, k] = around[:, around.sum(axis=0).argmax()]
         return damage
 

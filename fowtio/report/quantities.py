@@ -54,7 +54,7 @@ _UNITS = {
 LOAD_UNITS = ("N", "N m")
 DEL_NOTE = (
     f"Damage-equivalent ranges of loads at 1 Hz, Wöhler exponent {STEEL_EXPONENT:g}, of blades "
-    f"{BLADE_EXPONENT:g} (Dirlik)."
+    f"{BLADE_EXPONENT:g} (rainflow)."
 )
 WORST_DIRECTION = (
     "For resultants (offset, heel, and accelerations and tower-base loads without a named"

@@ -66,8 +66,8 @@ METHOD = (
         " turbulence models, so it does not state the accuracy of fowtio run."
     ),
     (
-        "DELs of time series are computed by rainflow counting, and DELs of spectra by Dirlik's"
-        " method."
+        "DELs of time series are computed by rainflow counting, and DELs of spectra by counting a"
+        " synthesised record; those of tabulated reference spectra by Dirlik's method."
     ),
     (
         "The RAO or spectrum error is √(Σ(a − a_ref)²/Σ a_ref²) of the response amplitudes a."

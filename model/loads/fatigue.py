@@ -21,6 +21,7 @@ from model.frequencies import integration_weights
 from model.loads.sn_curves import MEGAPASCAL, SNCurve
 
 RANGE_METHODS = ("dirlik", "tovo_benasciutti", "zhao_baker", "narrow_band")
+RAINFLOW = "rainflow"  # Dirlik's ranges times `model.loads.synthesis.range_factor`
 ORDERS = (0, 1, 2, 4)
 STEEL_EXPONENT, BLADE_EXPONENT = 4.0, 10.0  # Wöhler, of welded steel and of glass fibre
 SECONDS_PER_YEAR = 3600 * HOURS_PER_YEAR

@@ -165,6 +165,7 @@ def lifetime_damage(
     method: str = "dirlik",
     cycles: float = 1e7,
     nonlinearity: ArrayLike = 1.0,
+    range_factor: ArrayLike = 1.0,
 ) -> Damage:
     """Return the fatigue of p points over a life of s load cases.
 
@@ -182,8 +183,11 @@ def lifetime_damage(
         Of the DEL, whose exponent is the first slope of the curve.
     nonlinearity : float or (s, p) array
         As in `range_distribution`.
+    range_factor : float or (s, p) array
+        On all ranges of the distribution; see `model.loads.synthesis.range_factor`.
     """
     ranges = range_distribution(moments, method, nonlinearity)
+    ranges = replace(ranges, scale=ranges.scale * np.asarray(range_factor)[..., None])
     seconds = np.asarray(probability, dtype=float)[:, None] * years * SECONDS_PER_YEAR
     by_case = seconds * damage_rate(ranges, curve, factor)
     power = curve.slope

@@ -14,6 +14,7 @@ from __future__ import annotations
 from functools import cache
 
 import numpy as np
+from numpy.typing import ArrayLike
 
 from model.loads.channels import LinearOutputs, join_outputs
 from model.loads.fatigue import damage_equivalent_load, moments_around, range_distribution
@@ -28,6 +29,7 @@ COMPONENTS = {
     BASE_SHEAR: ("TwrBsFxt", "TwrBsFyt"),
     BASE_MOMENT: ("TwrBsMxt", "TwrBsMyt"),
 }
+COUNTED_DIRECTIONS = 4  # of rainflow counts, over half a turn
 _SAMPLED = (0, 90, 45, 120, 150)  # deg; the first two are the components
 _SEARCHED = range(0, 180, 2)  # deg; misses a maximum by at most 1 - cos 1° = 0.015 %
 
@@ -51,6 +53,17 @@ def with_projections(outputs: LinearOutputs) -> LinearOutputs:
     return join_outputs(parts)
 
 
+def projection_rows(outputs: LinearOutputs) -> np.ndarray:
+    """Return the channels of `with_projections` as combinations (e, c) of the given ones."""
+    names = np.array(outputs.names)
+    rows = list(np.eye(len(names)))
+    for vector in resultant_names(outputs):
+        components = np.array(COMPONENTS[vector])[:, None] == names
+        projections = zip(projection_names(vector), _monomials(_SAMPLED, 1), strict=True)
+        rows += [row @ components for name, row in projections if name not in outputs.names]
+    return np.array(rows)
+
+
 def projection_cross_moments(moments: np.ndarray) -> np.ndarray:
     """Return a vector's cross-spectral moments (..., 4, 2, 2) from its projections' (..., 5, 4)."""
     xx, yy, diagonal = (moments[..., k, :] for k in range(3))
@@ -58,12 +71,54 @@ def projection_cross_moments(moments: np.ndarray) -> np.ndarray:
     return np.stack([xx, xy, xy, yy], axis=-1).reshape(*xx.shape, 2, 2)
 
 
-def directional_dels(cross_moments: np.ndarray, exponent: float) -> np.ndarray:
-    """Return the damage-equivalent loads (..., p) at 1 Hz of a vector in p directions.
+def directional_dels(
+    cross_moments: np.ndarray, exponent: float, factors: np.ndarray, nonlinearity: ArrayLike = 1.0
+) -> np.ndarray:
+    """Return the damage-equivalent loads (..., p) at 1 Hz of a vector in the searched directions.
 
-    The cross-spectral moments (..., 4, 2, 2) are those of its components.
+    The cross-spectral moments (..., 4, 2, 2) are those of its components, the range factors
+    (..., 4) those of the `counted_directions`.
     """
-    return damage_equivalent_load(range_distribution(directional_moments(cross_moments)), exponent)
+    ranges = range_distribution(directional_moments(cross_moments), nonlinearity=nonlinearity)
+    factor = directional_factors(searched_directions(), cross_moments, factors)
+    return factor * damage_equivalent_load(ranges, exponent)
+
+
+def searched_directions() -> np.ndarray:
+    """Return the unit vectors (p, 2) among which the worst direction is found."""
+    return _monomials(_SEARCHED, 1)
+
+
+def counted_directions(cross_moments: np.ndarray) -> np.ndarray:
+    """Return the unit vectors (..., 4, 2) in which the cycles of a vector are counted.
+
+    They start at the principal axis of m1, which weights frequencies about as damage does.
+    """
+    m1 = cross_moments[..., 1, :, :]
+    principal = np.arctan2(2 * m1[..., 0, 1], m1[..., 0, 0] - m1[..., 1, 1]) / 2
+    angle = principal[..., None] + np.pi * np.arange(COUNTED_DIRECTIONS) / COUNTED_DIRECTIONS
+    return np.stack([np.cos(angle), np.sin(angle)], axis=-1)
+
+
+def directional_spectra(directions: np.ndarray, spectra: np.ndarray) -> np.ndarray:
+    """Return a vector's PSDs (..., p, n) in directions (..., p, 2) from its projections' PSDs."""
+    x, y = np.moveaxis(directions, -1, 0)
+    return np.stack([x * (x - y), y * (y - x), 2 * x * y], axis=-1) @ spectra[..., :3, :]
+
+
+def directional_factors(
+    rows: np.ndarray, cross_moments: np.ndarray, factors: np.ndarray
+) -> np.ndarray:
+    """Interpolate range factors (..., 4) from the `counted_directions` to others (..., p).
+
+    The directions `rows` (p, 2) may have any length. The weights are m1 over the squared sine of
+    the angle, so a weak direction matters only as far as its load does.
+    """
+    counted = counted_directions(cross_moments)
+    m1 = np.einsum("...ki,...ij,...kj->...k", counted, cross_moments[..., 1, :, :], counted)
+    cosine = rows / np.linalg.norm(rows, axis=-1, keepdims=True) @ counted.swapaxes(-1, -2)
+    weight = np.maximum(m1, 1e-200)[..., None, :] / np.maximum(1 - cosine**2, 1e-12)
+    return (weight * factors[..., None, :]).sum(axis=-1) / weight.sum(axis=-1)
 
 
 def directional_moments(cross_moments: np.ndarray) -> np.ndarray:

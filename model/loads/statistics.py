@@ -9,7 +9,14 @@ import numpy as np
 from numpy.typing import ArrayLike
 
 from model.describe import brief_repr
-from model.loads.channels import ROTOR_CHANNELS, LinearOutputs, channel_mean, channel_nonlinearity
+from model.loads.channels import (
+    ROTOR_CHANNELS,
+    LinearOutputs,
+    channel_mean,
+    channel_nonlinearity,
+    channel_response,
+    response_spectra,
+)
 from model.loads.extremes import expected_deviations, upcrossing_rate
 from model.loads.fatigue import (
     damage_equivalent_load,
@@ -19,14 +26,22 @@ from model.loads.fatigue import (
 )
 from model.loads.lifetime import channel_moments
 from model.loads.non_gaussian import channel_shape
+from model.loads.periodic import Harmonics, added_extremes
 from model.loads.resultants import (
+    COUNTED_DIRECTIONS,
+    counted_directions,
     directional_cumulants,
+    directional_factors,
     directional_moments,
+    directional_spectra,
     projection_cross_moments,
     projection_names,
+    projection_rows,
     resultant_names,
+    searched_directions,
     with_projections,
 )
+from model.loads.synthesis import range_factor
 from model.rotor.response import THRUST
 from model.system.closed_loop import RotorSimulation
 from model.system.response import Response
@@ -36,6 +51,7 @@ ESTIMATES = ("mean", "std", "equivalent", "maximum", "minimum")
 CONSTANT_AMPLITUDE = 1e-3
 """The `nonlinearity` of a response to a regular wave: towards 0, all amplitudes become √2 σ."""
 _ONE_FREQUENCY = 0.99  # m2² / (m0 m4), about the share of the variance at the wave frequency
+_CHUNK = 8  # load cases whose spectra are computed together
 
 _CHANNEL_AXIS = {
     "mean": -1,
@@ -47,6 +63,9 @@ _CHANNEL_AXIS = {
     "skewness": -1,
     "kurtosis": -1,
     "standard_error": -2,
+    "range_factor": -1,
+    "periodic_moments": -2,
+    "periodic_extremes": -2,
 }
 
 
@@ -63,7 +82,7 @@ class Statistics:
         Reference period of the extremes [s].
     mean : (..., c) array
     moments : (..., c, 4) array
-        Spectral moments m0, m1, m2 and m4 in Hz.
+        Spectral moments m0, m1, m2 and m4 in Hz, with those of the harmonics.
     equivalent : (..., c) array
         Damage-equivalent load (DEL), a range at 1 Hz for the Wöhler exponent `exponent`.
     extreme, extreme_below : (..., c) array
@@ -71,11 +90,18 @@ class Statistics:
     nonlinearity : (..., c) array
         Amplitude nonlinearity: the channel's amplitudes are this power of Gaussian amplitudes.
     skewness, kurtosis : (..., c) array
-        Due to slow drift, thrust and mooring stiffness. The kurtosis is the excess over 3.
+        Due to slow drift, thrust and mooring stiffness, of the random part. The kurtosis is the
+        excess over 3.
     standard_error : (..., c, 5) array
         Sampling error of the `ESTIMATES` due to the closed-loop simulation; 0 without one.
+    range_factor : (..., c) array
+        The rainflow DEL over Dirlik's for `moments` and `nonlinearity`; `equivalent` contains it.
+    periodic_moments, periodic_extremes : (..., c, 4) and (..., c, 2) arrays
+        What harmonics add to `moments`, and to `extreme` and `extreme_below`.
     cross_moments : mapping of str to (..., 4, 2, 2) array
         Real cross-spectral moments of the two components of each resultant.
+    vector_factors : mapping of str to (..., 4) array
+        Range factors of each resultant in its `model.loads.resultants.counted_directions`.
     """
 
     names: tuple[str, ...]
@@ -90,7 +116,11 @@ class Statistics:
     skewness: np.ndarray
     kurtosis: np.ndarray
     standard_error: np.ndarray
+    range_factor: np.ndarray
+    periodic_moments: np.ndarray
+    periodic_extremes: np.ndarray
     cross_moments: Mapping[str, np.ndarray] = field(default_factory=dict)
+    vector_factors: Mapping[str, np.ndarray] = field(default_factory=dict)
 
     __repr__ = brief_repr
 
@@ -140,6 +170,7 @@ class Statistics:
         return replace(
             self,
             cross_moments={name: values[rows] for name, values in self.cross_moments.items()},
+            vector_factors={name: values[rows] for name, values in self.vector_factors.items()},
             **{key: getattr(self, key)[rows] for key in _CHANNEL_AXIS},
         )
 
@@ -160,6 +191,7 @@ class Statistics:
             names=tuple(names),
             units=tuple(self.units[k] for k in index),
             cross_moments={n: values for n, values in self.cross_moments.items() if n in names},
+            vector_factors={n: values for n, values in self.vector_factors.items() if n in names},
             **{key: getattr(self, key).take(index, axis) for key, axis in _CHANNEL_AXIS.items()},
         )
 
@@ -170,7 +202,9 @@ def statistics(
     duration: float,
     *,
     rotor: RotorSimulation | None = None,
-    added_spectra: Mapping[str, np.ndarray] | None = None,
+    added_spectra: np.ndarray | None = None,
+    periodic: Harmonics | None = None,
+    counted: bool = True,
 ) -> Statistics:
     """Return the statistics of the channels of a response, followed by those of their resultants.
 
@@ -182,18 +216,25 @@ def statistics(
         Reference period of the extremes [s].
     rotor : RotorSimulation, optional
         Gives the statistics of the rotor channels, the cumulants of thrust and the standard errors.
-    added_spectra : mapping of str to (n,) array, optional
-        PSDs by channel that are independent of the response [unit²/(rad/s)].
+    added_spectra : (..., n, c) array, optional
+        PSDs that are independent of the response and of each other [unit²/(rad/s)].
+    periodic : Harmonics, optional
+        Of the c channels. The response and `added_spectra` must not contain them.
+    counted : bool
+        Whether DELs are rainflow counts (`model.loads.synthesis`). Otherwise they are Dirlik's,
+        which takes harmonics as Gaussian.
     """
-    extended = with_projections(outputs)
+    extended, rows = with_projections(outputs), projection_rows(outputs)
+    omega = response.excitation.omega
     moments = np.maximum(channel_moments(extended, response), 0.0, dtype=float)
-    for name, spectrum in (added_spectra or {}).items():
-        added = stress_moments(spectrum, response.excitation.omega)
-        moments[..., extended.names.index(name), :] += added
+    added = np.zeros((len(rows), len(omega)))
+    if added_spectra is not None:
+        added = rows**2 @ added_spectra.swapaxes(-1, -2)
+        moments += stress_moments(added, omega)
     m0, _, m2, m4 = np.moveaxis(moments, -1, 0)
     harmonic = response.excitation.regular & (m2**2 > _ONE_FREQUENCY * m0 * m4)
     skewness, kurtosis = channel_shape(extended, response, m0, rotor.cumulants if rotor else None)
-    found = moment_statistics(
+    random = moment_statistics(
         extended.names,
         extended.units,
         channel_mean(extended, response),
@@ -204,9 +245,55 @@ def statistics(
         ),
         shape=(skewness * ~harmonic, kurtosis * ~harmonic),
     )
-    resultants = [_resultant(name, found) for name in resultant_names(outputs)]
-    found = _join([found.select(outputs.names), *resultants])
+    spectra = _spectra(extended, response) + added if counted else None
+    found = _with_periodic(random.select(outputs.names), periodic)
+    if spectra is not None:
+        own = spectra[..., : len(outputs.names), :]
+        factor = range_factor(own, omega, found.exponent, periodic, found.nonlinearity)
+        if rotor is not None:  # `_with_rotor` scales Dirlik's DEL to the count of the simulation
+            factor[..., np.isin(found.names, np.delete(ROTOR_CHANNELS, THRUST))] = 1.0
+        found = with_range_factor(found, factor)
+    projected = periodic.combined(rows) if periodic else None
+    resultants = [
+        _resultant(name, random, projected, spectra, omega) for name in resultant_names(outputs)
+    ]
+    found = _join([found, *resultants])
     return found if rotor is None else _with_rotor(found, rotor)
+
+
+def _spectra(outputs: LinearOutputs, response: Response) -> np.ndarray:
+    """Return the PSDs (..., c, n) of channels, with few load cases in memory at a time."""
+    parts = [response]
+    if response.motion.ndim > 3 and outputs.mean.ndim == 1:
+        parts = [
+            response.take(slice(k, k + _CHUNK)) for k in range(0, len(response.motion), _CHUNK)
+        ]
+    spectra = [response_spectra(channel_response(outputs, part), part) for part in parts]
+    return np.concatenate(spectra).swapaxes(-1, -2)
+
+
+def _with_periodic(random: Statistics, periodic: Harmonics | None) -> Statistics:
+    """Add harmonics to the moments, the extremes and Dirlik's DEL of random channels."""
+    if periodic is None:
+        return random
+    deviations = np.stack([random.extreme, random.extreme_below], axis=-1)
+    added = added_extremes(periodic, deviations, random.rate, random.duration)
+    moments = random.moments + periodic.moments
+    ranges = range_distribution(moments, nonlinearity=random.nonlinearity)
+    return replace(
+        random,
+        moments=moments,
+        equivalent=damage_equivalent_load(ranges, random.exponent),
+        extreme=random.extreme + added[..., 0],
+        extreme_below=random.extreme_below + added[..., 1],
+        periodic_moments=np.full(moments.shape, periodic.moments),
+        periodic_extremes=added,
+    )
+
+
+def with_range_factor(dirlik: Statistics, factor: np.ndarray) -> Statistics:
+    """Return statistics whose DELs are Dirlik's times a `range_factor` (..., c)."""
+    return replace(dirlik, equivalent=dirlik.equivalent * factor, range_factor=factor)
 
 
 def moment_statistics(
@@ -243,6 +330,9 @@ def moment_statistics(
         skewness=skewness,
         kurtosis=kurtosis,
         standard_error=np.zeros((*std.shape, len(ESTIMATES))),
+        range_factor=np.ones(std.shape),
+        periodic_moments=np.zeros(moments.shape),
+        periodic_extremes=np.zeros((*std.shape, 2)),
     )
 
 
@@ -268,6 +358,10 @@ def stack(rows: Sequence[Statistics]) -> Statistics:
             name: np.array([row.cross_moments[name] for row in rows])
             for name in rows[0].cross_moments
         },
+        vector_factors={
+            name: np.array([row.vector_factors[name] for row in rows])
+            for name in rows[0].vector_factors
+        },
         **arrays,
     )
 
@@ -279,6 +373,7 @@ def _join(parts: Sequence[Statistics]) -> Statistics:
         units=tuple(unit for part in parts for unit in part.units),
         duration=parts[0].duration,
         cross_moments={n: values for part in parts for n, values in part.cross_moments.items()},
+        vector_factors={n: values for part in parts for n, values in part.vector_factors.items()},
         **{
             key: np.concatenate([getattr(part, key) for part in parts], axis=axis)
             for key, axis in _CHANNEL_AXIS.items()
@@ -319,9 +414,19 @@ def _with_rotor(linear: Statistics, rotor: RotorSimulation) -> Statistics:
     return _join([others, simulated]).select(linear.names)
 
 
-def _resultant(name: str, channels: Statistics) -> Statistics:
-    """Return the statistics (..., 1) of a resultant from those of its projections."""
+def _resultant(
+    name: str,
+    channels: Statistics,
+    periodic: Harmonics | None,
+    spectra: np.ndarray | None,
+    omega: np.ndarray,
+) -> Statistics:
+    """Return the statistics (..., 1) of a resultant from those of its random projections.
+
+    The harmonics and the PSDs (..., c, n) are those of `channels`; without PSDs nothing is counted.
+    """
     sampled = channels.select(projection_names(name))
+    index = [channels.index(projection) for projection in sampled.names]
     cross = projection_cross_moments(sampled.moments)
     moments = directional_moments(cross)
     std = np.where(moments[..., 0] > 0, np.sqrt(moments[..., 0]), np.inf)
@@ -339,12 +444,33 @@ def _resultant(name: str, channels: Statistics) -> Statistics:
             directional_cumulants(sampled.kurtosis * sampled.std**4, 4) / std**4,
         ),
     )
+    if periodic is not None:
+        projections = periodic.combined(np.eye(len(channels.names))[index])
+        cross = cross + projection_cross_moments(projections.moments)
+        periodic = projections.combined(np.eye(2, len(index)))
+        around = _with_periodic(around, periodic.combined(searched_directions()))
+    factors = np.ones((*cross.shape[:-3], COUNTED_DIRECTIONS))
+    if spectra is not None:
+        rows = counted_directions(cross)
+        factors = range_factor(
+            directional_spectra(rows, spectra[..., index, :]),
+            omega,
+            around.exponent,
+            periodic.combined(rows) if periodic else None,
+            nonlinearity,
+        )
+        around = with_range_factor(
+            around, directional_factors(searched_directions(), cross, factors)
+        )
     principal = around.std.argmax(axis=-1, keepdims=True)
     mean = np.linalg.norm(sampled.mean[..., :2], axis=-1, keepdims=True)
     return replace(
         around,
         mean=mean,
-        moments=np.take_along_axis(moments, principal[..., None], axis=-2),
+        moments=np.take_along_axis(around.moments, principal[..., None], axis=-2),
+        periodic_moments=np.take_along_axis(around.periodic_moments, principal[..., None], -2),
+        periodic_extremes=np.take_along_axis(around.periodic_extremes, principal[..., None], -2),
+        range_factor=np.take_along_axis(around.range_factor, principal, axis=-1),
         equivalent=around.equivalent.max(axis=-1, keepdims=True),
         extreme=np.abs(around.largest).max(axis=-1, keepdims=True) - mean,
         extreme_below=mean,
@@ -353,4 +479,5 @@ def _resultant(name: str, channels: Statistics) -> Statistics:
         kurtosis=np.take_along_axis(around.kurtosis, principal, axis=-1),
         standard_error=sampled.standard_error.max(axis=-2, keepdims=True),
         cross_moments={name: cross},
+        vector_factors={name: factors},
     )

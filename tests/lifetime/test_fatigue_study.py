@@ -26,6 +26,7 @@ from model.conventions import HOURS_PER_YEAR
 from model.environment.sea import SeaState, breaking_height, moments
 from model.loads.fatigue import TubeSection, moments_around, stress_rows
 from model.loads.lifetime import combined_spectra, lifetime_damage
+from model.loads.resultants import BASE_MOMENT, directional_factors
 from model.loads.sn_curves import sn_curve
 from model.metocean.bins import binned_states
 from model.metocean.joint_distribution import sample
@@ -112,10 +113,17 @@ def test_damage_adds_up_over_states_and_grows_with_the_life(study):
     assert study.tower.by_case.sum(axis=0) == pytest.approx(study.tower.total)
     m = study.tower.moments
     p = study.loads.probability
-    twice = lifetime_damage(m, p, study.curve, factor=study.factor, years=50.0)
+    counted = directional_factors(
+        stress_rows(study.section, study.angles),
+        study.loads.tower,
+        study.loads.statistics.vector_factors[BASE_MOMENT],
+    )
+    twice = lifetime_damage(
+        m, p, study.curve, factor=study.factor, years=50.0, range_factor=counted
+    )
     assert twice.total == pytest.approx(2 * study.tower.total)
     assert twice.life == pytest.approx(study.tower.life)
-    worse = lifetime_damage(m, p, sn_curve("F"), factor=study.factor)
+    worse = lifetime_damage(m, p, sn_curve("F"), factor=study.factor, range_factor=counted)
     assert (worse.total > study.tower.total).all()
 
 

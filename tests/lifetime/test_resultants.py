@@ -8,16 +8,20 @@ import pytest
 import fowtio
 from fowtio.checks import loads_alerts
 from fowtio.lifetime.fatigue.design_loads import design_loads
+from fowtio.lifetime.fatigue.results import FatigueSettings
+from fowtio.lifetime.fatigue.study import tower_fatigue
 from fowtio.lifetime.load_table import load_table
 from fowtio.results.tables import summary
 from fowtio.study.load_cases import LoadCase
 from model.environment.sea import SeaState
 from model.loads.channels import channel_mean, join_outputs
 from model.loads.extremes import expected_deviations, upcrossing_rate
+from model.loads.fatigue import SECONDS_PER_YEAR
 from model.loads.lifetime import channel_moments, combined
 from model.loads.non_gaussian import channel_shape
+from model.loads.periodic import Harmonics
 from model.loads.resultants import BASE_MOMENT, COMPONENTS, OFFSET
-from model.loads.statistics import statistics
+from model.loads.statistics import stack, statistics
 
 
 def weather(degrees):
@@ -85,7 +89,8 @@ def test_damage_accumulates_at_fixed_points_of_the_section(loads):
     angles, k = np.radians([10, 130, 250]), loads.statistics.index("TwrBsMyt")
     axes = np.stack([np.cos(angles), np.sin(angles)], axis=1)
     cross = np.einsum("si,sj,m->smij", axes, axes, loads.statistics.moments[0, k])
-    uniaxial = replace(loads.statistics, cross_moments={BASE_MOMENT: cross})
+    factors = {BASE_MOMENT: np.full((3, 4), loads.statistics.range_factor[0, k])}
+    uniaxial = replace(loads.statistics, cross_moments={BASE_MOMENT: cross}, vector_factors=factors)
     found = design_loads(replace(loads, statistics=uniaxial)).equivalent[
         loads.statistics.index(BASE_MOMENT)
     ]
@@ -98,3 +103,26 @@ def test_a_diagonal_offset_raises_the_alert(loads, results):
     depth = 4.4 * max(item.largest["PtfmSurge"], item.largest["PtfmSway"])
     shallow = model.with_value("hydro.depth", depth)
     assert "large_motion" in {alert.code for alert in loads_alerts(shallow, [item])}
+
+
+def test_harmonics_reach_resultants_and_lifetime_loads(results, loads):
+    """A 3P moment along 30 degrees that is much larger than the random one."""
+    item, size, speed = results[1], 1e12, 1.2
+    outputs = item.point.outputs
+    amplitude = np.zeros((len(outputs.names), 1), dtype=complex)
+    for name, part in (("TwrBsMxt", np.sqrt(3) / 2), ("TwrBsMyt", 0.5)):
+        amplitude[outputs.names.index(name)] = 1j * size * part
+    periodic = Harmonics(fundamental=speed, orders=np.array([3]), amplitude=amplitude)
+    found = statistics(outputs, item.response, 3600.0, periodic=periodic)
+    k = found.index(BASE_MOMENT)
+    expected = size / np.sqrt(2), 2 * size * (3 * speed / (2 * np.pi)) ** 0.25, size
+    # the random part is 1e-4 of the sine
+    assert (found.std[k], found.equivalent[k], found.maximum[k]) == pytest.approx(expected, 1e-3)
+    table = replace(loads, cases=loads.cases[:1], statistics=stack([found]))
+    assert design_loads(table).equivalent == pytest.approx(found.equivalent, rel=1e-5)  # float32
+    tower = tower_fatigue(table, FatigueSettings())
+    seconds = table.probability[0] * tower.damage.years * SECONDS_PER_YEAR
+    at_1_hz = tower.damage.equivalent.max() * (tower.damage.cycles / seconds) ** (1 / 3)
+    # Curve D has the slope 3, for which Rayleigh ranges scaled at the slope 4 are 7.5 % low.
+    exact = 2 * size * (3 * speed / (2 * np.pi)) ** (1 / 3) / tower.section.modulus
+    assert at_1_hz / exact == pytest.approx(0.925, abs=0.002)

@@ -11,7 +11,7 @@ from fowtio.lifetime.load_cases import FATIGUE, NORMAL
 from fowtio.lifetime.load_table import LoadTable
 from fowtio.report.quantities import LOAD_UNITS
 from fowtio.study.load_cases import LoadCase
-from model.loads.extremes import contributions, long_term_extreme
+from model.loads.extremes import contributions, long_term_extreme, upcrossing_rate
 from model.loads.fatigue import wohler_exponents
 from model.loads.statistics import ESTIMATES
 
@@ -142,7 +142,11 @@ def _extrapolated(loads: LoadTable, k: int, return_period: float) -> tuple[float
     """Return value of a channel, and the load case that contributes most to it."""
     mean, nonlinearity = loads.statistics.mean[:, k], loads.statistics.nonlinearity[:, k]
     sign = -1 if np.average(mean, weights=loads.probability) < 0 else 1
-    known = sign * mean, loads.statistics.std[:, k], loads.statistics.rate[:, k], loads.probability
+    # The tail is that of the random part, shifted by what harmonics add to the expected extreme.
+    shift = loads.statistics.periodic_extremes[:, k, int(sign < 0)]
+    random = loads.statistics.moments[:, k] - loads.statistics.periodic_moments[:, k]
+    m0, _, m2, _ = np.maximum(random, 0.0).T
+    known = sign * mean + shift, np.sqrt(m0), upcrossing_rate(m0, m2), loads.probability
     value = long_term_extreme(*known, return_period, loads.settings.duration, nonlinearity)
     often = contributions(value, *known, loads.settings.duration, nonlinearity).argmax()
     return sign * float(value), loads.cases[often]

@@ -11,9 +11,16 @@ from fowtio.analysis.rainflow import rainflow_del
 from fowtio.lifetime.load_table import LoadTable
 from fowtio.progress import log
 from fowtio.study.load_cases import LoadCase
-from model.loads.fatigue import damage_equivalent_load, gaussian_histories, range_distribution
+from model.loads.fatigue import (
+    STEEL_EXPONENT,
+    damage_equivalent_load,
+    gaussian_histories,
+    range_distribution,
+    stress_moments,
+)
 from model.loads.lifetime import Damage, combined_spectra
 from model.loads.resultants import BASE_MOMENT, COMPONENTS
+from model.loads.synthesis import range_factor
 
 SLOPES = (3.0, 4.0, 5.0)  # of the DELs
 MAX_CASES = 10
@@ -48,9 +55,16 @@ class RainflowCheck:
 
 
 def rainflow_check(
-    loads: LoadTable, damage: Damage, point: int, row: np.ndarray, *, hours: int = 5, seed: int = 1
+    loads: LoadTable,
+    damage: Damage,
+    point: int,
+    row: np.ndarray,
+    *,
+    hours: int = 5,
+    seed: int = 1,
+    scaled: bool = False,
 ) -> RainflowCheck:
-    """Compare the spectral method with rainflow counting.
+    """Compare the spectral method with long rainflow counts, for the random part of the stress.
 
     Parameters
     ----------
@@ -60,12 +74,14 @@ def rainflow_check(
         Stress there per tower-base moment.
     hours : int
         Hours to synthesise of each load case.
+    scaled : bool
+        Whether Dirlik's ranges are scaled by `range_factor`.
     """
     by_case = damage.by_case[:, point]
     cases = np.argsort(by_case)[::-1][:MAX_CASES]
     cases = cases[by_case[cases] > 0]
     log.info("stress histories for rainflow")
-    rng, counted = np.random.default_rng(seed), []
+    rng, counted, spectral = np.random.default_rng(seed), [], []
     results = analyse(loads.model, [loads.cases[k] for k in cases], loads.settings)
     for k, item in enumerate(results, start=1):
         spectrum = combined_spectra(item.point.outputs, item.response, COMPONENTS[BASE_MOMENT], row)
@@ -73,11 +89,13 @@ def rainflow_check(
         histories = gaussian_histories(spectrum, item.omega, 3600.0, STEP, rng, hours)
         slopes = np.array(SLOPES)[:, None]
         counted.append(rainflow_del(list(histories[..., None]), STEP, slopes)[:, 0])
-    distribution = range_distribution(damage.moments[cases, point])
+        ranges = range_distribution(stress_moments(spectrum, item.omega))
+        factor = range_factor(spectrum[None], item.omega, STEEL_EXPONENT)[0] if scaled else 1.0
+        spectral.append([factor * damage_equivalent_load(ranges, m) for m in SLOPES])
     return RainflowCheck(
         cases=tuple(loads.cases[k] for k in cases),
         slopes=SLOPES,
         hours=hours,
-        spectral=np.stack([damage_equivalent_load(distribution, m) for m in SLOPES], axis=-1),
+        spectral=np.array(spectral).reshape(-1, len(SLOPES)),
         counted=np.array(counted).reshape(-1, len(SLOPES)),
     )

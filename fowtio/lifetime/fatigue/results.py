@@ -16,7 +16,7 @@ from fowtio.lifetime.fatigue.ultimate import UltimateLoads
 from fowtio.lifetime.load_table import LoadTable
 from fowtio.study.site import Site
 from model.describe import brief_repr
-from model.loads.fatigue import TubeSection, range_distribution
+from model.loads.fatigue import RAINFLOW, RANGE_METHODS, TubeSection
 from model.loads.lifetime import Damage
 from model.loads.sn_curves import SNCurve, mooring_stress_curve, sn_curve
 
@@ -43,7 +43,8 @@ class FatigueSettings:
     points : int
         Around the tower.
     method : str
-        Of `model.loads.fatigue.range_distribution`.
+        "rainflow" scales Dirlik's ranges to the counted DEL of each load case. The methods of
+        `model.loads.fatigue.range_distribution` take harmonics as Gaussian.
     mooring : str
         Component of DNV-OS-E301.
     mooring_diameter : float, or None
@@ -63,7 +64,7 @@ class FatigueSettings:
     section: TubeSection | None = None
     concentration: float | None = None
     points: int = 36
-    method: str = "dirlik"
+    method: str = RAINFLOW
     mooring: str = "studless_chain"
     mooring_diameter: float | None = None
 
@@ -84,9 +85,10 @@ class FatigueSettings:
         try:
             sn_curve(self.detail, self.environment)
             mooring_stress_curve(self.mooring)
-            range_distribution(np.ones(4), self.method)
         except ValueError as error:
             raise ModelError(str(error)) from None
+        if self.method not in (known := (RAINFLOW, *RANGE_METHODS)):
+            raise ModelError(f"unknown method {self.method!r}; use one of {', '.join(known)}")
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)

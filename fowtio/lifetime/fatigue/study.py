@@ -37,9 +37,9 @@ from fowtio.study.case import Study
 from fowtio.study.load_cases import LoadCase
 from fowtio.study.site import Site
 from model.dynamics.settings import Settings
-from model.loads.fatigue import TubeSection, moments_around, stress_rows
+from model.loads.fatigue import RAINFLOW, TubeSection, moments_around, stress_rows
 from model.loads.lifetime import Damage, lifetime_damage
-from model.loads.resultants import BASE_MOMENT
+from model.loads.resultants import BASE_MOMENT, directional_factors
 from model.loads.sn_curves import (
     SNCurve,
     mooring_area,
@@ -148,7 +148,13 @@ def fatigue_study(
     if verify and tower.total.any():
         worst = int(np.argmax(tower.total))
         check = rainflow_check(
-            loads, tower, worst, stress_rows(section, angles)[worst], hours=verify, seed=seed
+            loads,
+            tower,
+            worst,
+            stress_rows(section, angles)[worst],
+            hours=verify,
+            seed=seed,
+            scaled=settings.method == RAINFLOW,
         )
     lines = _line_fatigue(loads, settings)
     return FatigueStudy(
@@ -235,7 +241,16 @@ def tower_fatigue(loads: LoadTable, settings: FatigueSettings) -> TowerFatigue:
     factor = concentration * thickness_factor(curve, section.thickness)
     angles = 2 * np.pi * np.arange(settings.points) / settings.points
     rows = stress_rows(section, angles)
-    damage = _damage(moments_around(rows, loads.tower), loads, curve, factor, settings)
+    found = loads.statistics
+    damage = _damage(
+        moments_around(rows, loads.tower),
+        loads,
+        curve,
+        factor,
+        settings,
+        found.nonlinearity[:, [found.index(BASE_MOMENT)]],
+        directional_factors(rows, loads.tower, found.vector_factors[BASE_MOMENT]),
+    )
     return TowerFatigue(section, curve, factor, angles, damage)
 
 
@@ -282,16 +297,19 @@ def _damage(
     curve: SNCurve,
     factor: float,
     settings: FatigueSettings,
-    nonlinearity: np.ndarray | float = 1.0,
+    nonlinearity: np.ndarray,
+    range_factor: np.ndarray,
 ) -> Damage:
+    counted = settings.method == RAINFLOW
     return lifetime_damage(
         moments,
         loads.probability,
         curve,
         factor=factor,
         years=settings.years,
-        method=settings.method,
+        method="dirlik" if counted else settings.method,
         nonlinearity=nonlinearity,
+        range_factor=range_factor if counted else 1.0,
     )
 
 
@@ -314,6 +332,12 @@ def _line_fatigue(loads: LoadTable, settings: FatigueSettings) -> LineFatigue | 
         diameter=diameter,
         curve=curve,
         damage=_damage(
-            moments, loads, curve, 1.0, settings, loads.statistics.nonlinearity[:, indices]
+            moments,
+            loads,
+            curve,
+            1.0,
+            settings,
+            loads.statistics.nonlinearity[:, indices],
+            loads.statistics.range_factor[:, indices],
         ),
     )

@@ -20,7 +20,8 @@ from model import fourier
 from model.hydro.convolution import convolved_radiation
 from model.hydro.slow_drift import force_in_record
 from model.loads.fatigue import stress_moments
-from model.loads.statistics import Statistics, moment_statistics
+from model.loads.statistics import Statistics, moment_statistics, with_range_factor
+from model.loads.synthesis import range_factor
 from model.timeseries.errors import seen_by_record
 from model.timeseries.estimation import Estimate, estimate
 from model.timeseries.harmonic_balance import record_channels, record_model, solve_record
@@ -267,6 +268,13 @@ def _statistics(
         nonlinearity=predicted.nonlinearity,
         shape=shape,
     )
+    factor = range_factor(
+        spectrum.T / (2 * np.pi),
+        2 * np.pi * model.frequency,
+        found.exponent,
+        nonlinearity=found.nonlinearity,
+    )
+    found = with_range_factor(found, factor)
     return replace(found, moments=np.column_stack([std**2, moments[:, 1:]]))
 
 

@@ -1,0 +1,221 @@
+"""Damage-equivalent load (DEL) of a Gaussian process plus harmonics, by rainflow counting.
+
+One short periodic record with fixed phases is counted. A control variate removes most of its
+sampling error: the mean of yᵐ, where y is the record filtered by f^(1/m). By the single-moment
+method this mean is nearly proportional to the damage, and its expectation is known.
+
+Frequencies that the record cannot hold are moved into it at the same amplitudeᵐ × frequency. The
+length of the record follows the upcrossing rate, so the result does not depend on the time scale.
+
+References
+----------
+Larsen and Lutes, "Predicting the fatigue life of offshore structures by the single-moment spectral
+method", Probabilistic Engineering Mechanics 6 (1991), 96-108.
+"""
+
+from __future__ import annotations
+
+import math
+from functools import cache
+
+import numpy as np
+from numba import njit
+from numpy.typing import ArrayLike
+
+from model import fourier
+from model.frequencies import integration_weights
+from model.loads.fatigue import (
+    STEEL_EXPONENT,
+    damage_equivalent_load,
+    range_distribution,
+    stress_moments,
+)
+from model.loads.periodic import Harmonics, refine_peaks
+from model.rotor.cycles import record_damage
+
+SAMPLES, SAMPLES_HIGH_EXPONENT = 2**12, 2**14  # for 1 % at m = 4 and 2 % at m = 10
+SAMPLES_PER_UPCROSSING = 24  # with 16, the DEL of gravity plus edgewise vibration is 2 % low
+SAMPLES_PER_CYCLE = 4  # of the highest frequency in a record
+MIN_REVOLUTIONS = 4  # in a record; a slower rotor is moved to this frequency
+_BLEND = 0.25  # fraction of an octave of rotor speed in which two record lengths are blended
+_CHUNK = 4  # records that are counted together, in the processor's memory
+
+
+def counted_del(
+    spectra: np.ndarray, omega: np.ndarray, exponent: ArrayLike, periodic: Harmonics | None = None
+) -> np.ndarray:
+    """Return the rainflow DELs (..., c), ranges at 1 Hz, of Gaussian processes plus harmonics.
+
+    Parameters
+    ----------
+    spectra : (..., c, n) array
+        One-sided PSDs of the random part [unit²/(rad/s)].
+    omega : (n,) array
+        [rad/s]
+    exponent : float or (c,) array
+        Wöhler exponents.
+
+    Raises
+    ------
+    ValueError
+        An exponent is not an even number.
+    """
+    shape, frequency = spectra.shape[:-1], omega / (2 * np.pi)
+    exponent = np.broadcast_to(exponent, shape).ravel()
+    if np.any(exponent % 2):
+        raise ValueError(f"the Wöhler exponents are {np.unique(exponent)}; expected even numbers")
+    variance = (np.maximum(spectra, 0.0) * integration_weights(omega)).reshape(-1, len(omega))
+    if periodic is None or periodic.fundamental == 0:
+        periodic = Harmonics(fundamental=0.0, orders=np.array([1]), amplitude=np.zeros(1))
+    amplitude = np.broadcast_to(periodic.amplitude, (*shape, len(periodic.orders)))
+    amplitude = amplitude.reshape(len(variance), -1).astype(complex)
+    lines = np.abs(amplitude) ** 2 / 2
+    m0 = variance.sum(axis=-1) + lines.sum(axis=-1)
+    m2 = variance @ frequency**2 + lines @ periodic.frequency**2
+    edges = np.r_[frequency[0], (frequency[1:] + frequency[:-1]) / 2, frequency[-1]]
+    damage = np.zeros(len(variance))  # per second, at unit variance
+    for m in np.unique(exponent):
+        index = np.flatnonzero((exponent == m) & (m2 > 0))
+        samples = SAMPLES if m <= STEEL_EXPONENT else SAMPLES_HIGH_EXPONENT
+        wanted = samples / SAMPLES_PER_UPCROSSING * np.sqrt(m0[index] / m2[index])
+        channel, weight, duration, revolutions = _records(wanted, periodic.fundamental)
+        random_filter, periodic_filter = frequency ** (2 / m), periodic.frequency ** (1 / m)
+        for start in range(0, len(channel), _CHUNK):
+            part = slice(start, start + _CHUNK)
+            rows = index[channel[part]]
+            counted = _damage_rate(
+                variance[rows] / m0[rows, None] * random_filter,
+                duration[part, None] * edges,
+                amplitude[rows] / np.sqrt(m0[rows, None]) * periodic_filter,
+                revolutions[part, None] * periodic.orders,
+                int(m),
+                samples,
+            )
+            np.add.at(damage, rows, weight[part] * counted)
+    return (np.sqrt(m0) * damage ** (1 / exponent)).reshape(shape)
+
+
+def range_factor(
+    spectra: np.ndarray,
+    omega: np.ndarray,
+    exponent: ArrayLike,
+    periodic: Harmonics | None = None,
+    nonlinearity: ArrayLike = 1.0,
+) -> np.ndarray:
+    """Return the ratios (..., c) of `counted_del` to Dirlik's DEL; 1 for a channel at rest.
+
+    Dirlik's DEL is that of the moments of spectra and harmonics together. The `nonlinearity` of
+    `range_distribution` scales the random part as it scales Dirlik's DEL of that part.
+    """
+
+    def dirlik(moments: np.ndarray, power: ArrayLike) -> np.ndarray:
+        return damage_equivalent_load(range_distribution(moments, nonlinearity=power), exponent)
+
+    def ratio(a: np.ndarray, b: np.ndarray) -> np.ndarray:
+        return np.divide(a, b, out=np.ones_like(a), where=b > 0)
+
+    spectra = np.maximum(spectra, 0.0, dtype=float)
+    moments = stress_moments(spectra, omega)
+    scale = ratio(dirlik(moments, nonlinearity), dirlik(moments, 1.0))
+    counted = counted_del(spectra * scale[..., None] ** 2, omega, exponent, periodic)
+    return ratio(counted, dirlik(moments + (periodic.moments if periodic else 0.0), nonlinearity))
+
+
+def _records(wanted: np.ndarray, rotor_speed: float) -> tuple[np.ndarray, ...]:
+    """Return channel, weight, duration [s] and revolutions of records near wanted durations (c,).
+
+    The revolutions are a power of two. Before it doubles, a channel has two records, so that its
+    DEL is continuous.
+    """
+    fundamental = abs(rotor_speed) / (2 * np.pi)
+    octave, fraction = np.divmod(np.log2(np.maximum(wanted * fundamental / MIN_REVOLUTIONS, 1)), 1)
+    longer = np.maximum(1 - (1 - fraction) / _BLEND, 0.0)
+    weight = np.stack([1 - longer, longer])
+    doubled, channel = np.nonzero(weight)
+    revolutions = MIN_REVOLUTIONS * 2 ** (octave[channel] + doubled)
+    duration = revolutions / np.maximum(fundamental, MIN_REVOLUTIONS / wanted[channel])
+    return channel, weight[doubled, channel], duration, revolutions
+
+
+def _damage_rate(
+    variance: np.ndarray,
+    edges: np.ndarray,
+    amplitude: np.ndarray,
+    cycles: np.ndarray,
+    exponent: int,
+    samples: int,
+) -> np.ndarray:
+    """Return the sums (r,) of rangeᵐ per second of r records, given their filtered signal y.
+
+    Parameters
+    ----------
+    variance, edges : (r, n) and (r, n + 1) arrays
+        Of the random part of y in n bands, and the limits of these in cycles per record.
+    amplitude, cycles : (r, k) arrays
+        Of the harmonics of y, and their cycles per record.
+    """
+    phasors, unfilter = _lines(samples, exponent)
+    top = len(phasors) - 1
+    filtered = np.zeros((len(variance), samples // 2 + 1), dtype=np.complex64)
+    rows, lines = np.arange(len(variance))[:, None], np.minimum(cycles, top).astype(int)
+    np.add.at(filtered, (rows, lines), amplitude)
+    orders = lines // np.gcd.reduce(lines, axis=-1, keepdims=True)
+    azimuths = 2 * exponent * orders.max()  # more than the highest order of the highest power
+    one_period = np.zeros((len(variance), azimuths // 2 + 1), dtype=np.complex64)
+    one_period[rows, orders] = filtered[rows, lines]
+    periodic_means = _even_power_means(fourier.series(one_period, azimuths, axis=-1), exponent)
+    filtered[:, : top + 1] += _line_amplitudes(variance, edges, top) * phasors
+    # E (p + g)ᵐ by the binomial theorem, with E gʲ = σʲ (j - 1)!!
+    expected = sum(
+        math.comb(exponent, j) * math.prod(range(1, j, 2)) * variance.sum(axis=-1) ** (j // 2) * p
+        for j, p in zip(range(exponent, -1, -2), periodic_means, strict=True)
+    )
+    sampled = _even_power_means(fourier.series(filtered, samples, axis=-1), exponent)[-1]
+    records = fourier.series(filtered * unfilter, samples, axis=-1).astype(float)  # of 1 s
+    refine_peaks(records)
+    return record_damage(records, exponent) * expected / sampled
+
+
+@cache
+def _lines(samples: int, exponent: int) -> tuple[np.ndarray, np.ndarray]:
+    """Return the fixed phasors of the lines in use, and the inverse filter of all lines."""
+    phasors = fourier.random_phasors(np.random.default_rng(0), samples // SAMPLES_PER_CYCLE)
+    unfilter = np.maximum(np.arange(samples // 2 + 1), 1) ** (-1 / exponent)
+    return np.r_[0, phasors].astype(np.complex64), unfilter.astype(np.float32)
+
+
+@njit(cache=True)
+def _line_amplitudes(variance: np.ndarray, edges: np.ndarray, top: int) -> np.ndarray:
+    """Return the amplitudes (r, top + 1) of lines with the variance of bands.
+
+    Line 1 has all that is slower, and the highest octave shares all that is faster.
+    """
+    out = np.zeros((len(variance), top + 1), dtype=np.float32)
+    for r in range(len(variance)):
+        lines, faster = np.zeros(top + 1), 0.0
+        for band in range(variance.shape[1]):
+            low, high = edges[r, band], edges[r, band + 1]
+            density, line = variance[r, band] / (high - low), max(int(low + 0.5), 1)
+            while low < high and line <= top:
+                end = min(line + 0.5, high)
+                lines[line] += density * (end - low)
+                low, line = end, line + 1
+            faster += density * (high - low)
+        lines[top // 2 + 1 :] += faster / (top - top // 2)
+        out[r] = np.sqrt(2 * np.maximum(lines, 0.0))
+    return out
+
+
+@njit(cache=True, fastmath=True)
+def _even_power_means(records: np.ndarray, highest: int) -> np.ndarray:
+    """Return the means (highest / 2 + 1, r) of the powers 0, 2, ... of records (r, t)."""
+    means, power = np.ones((highest // 2 + 1, len(records))), np.empty(records.shape[1])
+    for r in range(len(records)):
+        power[:] = 1.0
+        for k in range(1, len(means)):
+            total = 0.0
+            for t in range(len(power)):
+                power[t] *= records[r, t] * records[r, t]
+                total += power[t]
+            means[k, r] = total / len(power)
+    return means
