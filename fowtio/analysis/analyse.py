@@ -22,9 +22,11 @@ from fowtio.analysis.frequencies import (
 )
 from fowtio.analysis.member_qtf import reference_sea
 from fowtio.analysis.model import Model
-from fowtio.analysis.operating_point import OperatingPoint, design_points
-from fowtio.analysis.results import LoadCaseResult, Results, rotating_spectra
+from fowtio.analysis.operating_point import OperatingPoint, design_points, turbine_model
+from fowtio.analysis.results import LoadCaseResult, Results
 from fowtio.analysis.rotor_simulation import rotor_simulations
+from fowtio.analysis.turbine.controlled import ControlledTurbine
+from fowtio.analysis.turbine.parked import ParkedTurbine
 from fowtio.errors import ModelError
 from fowtio.progress import log
 from fowtio.study.load_cases import LoadCase
@@ -118,9 +120,8 @@ def analyse_designs(
     response = solve_designs(systems, means, excitation, settings, drag=first.options.drag_model)
     if response.failure:
         raise ModelError(f"{_label(case)}: {response.failure}")
-    outputs = stack_outputs([point.all_outputs for point in points])
-    added = rotating_spectra(points[0], omega)
-    found = statistics(outputs, response, settings.duration, added_spectra=added)
+    outputs = stack_outputs([point.outputs for point in points])
+    found = statistics(outputs, response, settings.duration)
     return [
         LoadCaseResult(
             model=model,
@@ -138,6 +139,13 @@ def can_batch(model: Model, case: LoadCase, settings: Settings) -> bool:
     """Return whether grid and excitation are independent of the floater; see `analyse_designs`."""
     second_order = model.drift or model.drift_members or model.sum_forces or model.surface_drag
     excluded = model.closed_loop or second_order or case.current or model.current
+    if isinstance(turbine_model(model, case.operation), ParkedTurbine):
+        # The wind loads and the periodic loads depend on the heel of each floater.
+        excluded = excluded or case.wind_speed or (case.parked or model.standstill).azimuth is None
+    elif model.aerodynamics is not None and isinstance(
+        turbine_model(model, case.operation), ControlledTurbine
+    ):
+        excluded = True
     damped = model.options.drag_model != "none"  # see added_damping
     return bool(settings.frequencies and model.mooring and damped and not excluded)
 
@@ -181,9 +189,9 @@ def _solve_batch(model: Model, batch: _Batch, settings: Settings) -> Iterator[Lo
             yield from _solve_batch(model, replace(batch, cases=[case]), settings)
         return
     peaks = response_peaks(point.outputs, response)
-    added = rotating_spectra(point, batch.omega)
+    rotating = point.rotating(response)
     found = statistics(
-        point.all_outputs, response, settings.duration, rotor=batch.rotor, added_spectra=added
+        point.outputs, response, settings.duration, rotor=batch.rotor, rotating=rotating
     )
     found = found.limited(*point.limits(found.names))
     for k, case in enumerate(cases):

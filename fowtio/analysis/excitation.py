@@ -48,7 +48,9 @@ def batch_excitation(
         first,
         wave_spectrum=np.array([directional_spectrum(c.seas, omega, first.heading) for c in cases]),
         wind_spectrum=np.broadcast_to(first.wind_spectrum, shape),
-        turbulence_spectra=np.broadcast_to(first.turbulence_spectra, (len(cases), *first.turbulence_spectra.shape)),
+        turbulence_spectra=np.broadcast_to(
+            first.turbulence_spectra, (len(cases), *first.turbulence_spectra.shape)
+        ),
     )
     for qtf in filter(None, qtfs):
         waves = np.array([waves_on_grid(qtf, case.seas, first.heading) for case in cases])

@@ -286,7 +286,15 @@ class Model:
                 "the hydrodynamic coefficients hold no hydrostatic stiffness (is the .hst file"
                 " missing?)"
             )
-        parts: tuple[str, ...] = ("platform", "tower", "nacelle", "rotor", "drag", "quadratic_damping", "dampers")
+        parts: tuple[str, ...] = (
+            "platform",
+            "tower",
+            "nacelle",
+            "rotor",
+            "drag",
+            "quadratic_damping",
+            "dampers",
+        )
         parts += ("blade", "drivetrain", "yaw_bearing", "shear", "upflow")
         positions = ("accelerometer", "reference_point", "locked_offset")
         for part in (*parts, *positions, "additional", "controller", "gravity", "air_density"):

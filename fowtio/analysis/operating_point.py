@@ -185,7 +185,9 @@ class OperatingPoint:
         if turbine.air is None:
             return waves
         spectra, loads = turbine.wind_inputs(waves.omega)
-        return replace(waves, wind_spectrum=spectra[0], turbulence_spectra=spectra[1:], wind_loads=loads)
+        return replace(
+            waves, wind_spectrum=spectra[0], turbulence_spectra=spectra[1:], wind_loads=loads
+        )
 
     def rotating(self, response: Response) -> RotatingLoads | None:
         """Return what the rotation adds to the `outputs`; None for a locked rotor and for matrices."""
@@ -331,8 +333,15 @@ def _relinearised(
         system = _system(model, operation, point)
         mean, turbine = equilibrium(system), point.matrices
         position = dict(zip(system.dofs, mean.offset.tolist(), strict=True))
-        change = {dof: abs(position.get(dof, x) - x) for dof, x in zip(turbine.dofs, turbine.point, strict=True)}
-        limits = {dof: _ANGLE_TOLERANCE if dof_unit(dof) == "rad" else _DEFLECTION_TOLERANCE * radius for dof in turbine.dofs[2:] if dof not in ROTOR_SIGNALS[1:]}
+        change = {
+            dof: abs(position.get(dof, x) - x)
+            for dof, x in zip(turbine.dofs, turbine.point, strict=True)
+        }
+        limits = {
+            dof: _ANGLE_TOLERANCE if dof_unit(dof) == "rad" else _DEFLECTION_TOLERANCE * radius
+            for dof in turbine.dofs[2:]
+            if dof not in ROTOR_SIGNALS[1:]
+        }
         limits["rotor_speed"] = _DEFLECTION_TOLERANCE * operation.wind_speed / radius + 1e-9
         worst = max(limits, key=lambda dof: change.get(dof, 0.0) / limits[dof])
         if count and change.get(worst, 0.0) < limits[worst]:
@@ -394,7 +403,9 @@ def _system(model: Model, operation: Operation, point: TurbinePoint) -> System:
     dampers = [damper.matrices for damper in moving]
     parts = [
         turbine_contribution(turbine),
-        platform_contribution(model.platform, model.gravity, "PtfmMass, PtfmCM, inertias, ballast", angles),
+        platform_contribution(
+            model.platform, model.gravity, "PtfmMass, PtfmCM, inertias, ballast", angles
+        ),
         hydrostatic_contribution(model.hydro, "hydrodynamic coefficients and volume"),
         *([model.additional] if model.additional else []),
         *dampers,
@@ -430,7 +441,13 @@ def _system(model: Model, operation: Operation, point: TurbinePoint) -> System:
         user_forces=model.forces,
     )
     values = {dof: model.locked_offset[PLATFORM_DOFS.index(dof)] for dof in constrained}
-    system = replace(system, surface_drag=model.surface_drag, constrained=values, dampers=moving, aeroelastic=point.aeroelastic)
+    system = replace(
+        system,
+        surface_drag=model.surface_drag,
+        constrained=values,
+        dampers=moving,
+        aeroelastic=point.aeroelastic,
+    )
     return system if profile is None else _with_surface_current(system, profile, model.doppler)
 
 

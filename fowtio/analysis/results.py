@@ -11,7 +11,6 @@ import numpy as np
 from fowtio.analysis.assembly import Assembly
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
-from fowtio.analysis.turbine.blade_root import BLADE_ROOT
 from fowtio.study.load_cases import LoadCase
 from model.describe import brief_repr
 from model.dynamics.settings import Settings
@@ -136,15 +135,7 @@ class Results(Assembly):
 
 def point_channels(point: OperatingPoint, response: Response) -> ChannelResponse:
     """Return all channels of a response about its operating point."""
-    channels = channel_response(point.all_outputs, response)
-    turning = rotating_spectra(point, response.excitation.omega)
-    return replace(channels, turning=np.full(channels.incoherent.shape, turning))
-
-
-def rotating_spectra(point: OperatingPoint, omega: np.ndarray) -> np.ndarray:
-    """Return the PSDs (n, c) of gravity and turbulence on a single rotating blade."""
-    names = point.all_outputs.names
-    spectra = np.zeros((len(omega), len(names)))
-    if point.blade_root is not None:
-        spectra[:, names.index(BLADE_ROOT)] = point.blade_root.turning_spectrum(omega)
-    return spectra
+    channels, rotating = channel_response(point.outputs, response), point.rotating(response)
+    if rotating is None:
+        return replace(channels, turning=np.zeros_like(channels.incoherent))
+    return replace(channels, turning=rotating.spectra + rotating.lines)

@@ -15,7 +15,6 @@ import numpy as np
 from fowtio.analysis.frequencies import load_case_grid
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
-from fowtio.analysis.results import rotating_spectra
 from fowtio.analysis.turbine_point import ControlledPoint
 from fowtio.errors import ModelError
 from fowtio.progress import log
@@ -26,8 +25,8 @@ from model.dynamics.settings import Settings
 from model.environment.sea import SeaState, directional_spectrum, moments
 from model.hydro.coefficients import headings_cover
 from model.loads.fatigue import STEEL_EXPONENT
+from model.loads.rotating import RotatingLoads
 from model.loads.statistics import ESTIMATES, statistics
-from model.rotor.closed_loop import RotorInWind
 from model.rotor.records import random_records
 from model.rotor.response import ROTOR_SIGNALS, RotorResponse
 from model.system.closed_loop import RotorSimulation, replicates, solve_closed_loop, summarise
@@ -126,34 +125,33 @@ class RotorSimulator:
         """Simulate the rotor on the floater in the first-order waves of given seas."""
         point, controlled, settings = self.point, self.controlled, self.settings
         log.info(f"simulating the rotor at {point.label}")
-        excitation = input_spectra(self.omega, seas, point.wind, rotor=point.rotor)
+        excitation = point.excitation(self.omega, seas)
         drag = linear_drag_model(self.model.options.drag_model)
 
         def solve_with(rotor: RotorResponse) -> Response:
             system = replace(point.system, rotor=rotor)
             return solve(system, point.mean, excitation, settings, drag=drag)
 
-        speed = point.wind_speed * self._at_rest.nacelle.facing(
-            point.system.dofs, point.mean.offset
-        )
-        wind = RotorInWind(rotor=controlled.rotor, speed=speed, within=controlled.within)
+        wind = point.rotor_in_wind
         distance = abs(point.wind_speed - controlled.rotor.rated_wind_speed) / controlled.wind_std
         count = settings.realisations * (_NEAR_RATED_FACTOR if distance < _NEAR_RATED else 1)
         groups = random_records(excitation, count, settings.seed, wind.rotor.time_scale)
         solution = solve_closed_loop(wind, groups, solve_with, self._at_rest)
         whole = summarise(solution, STEEL_EXPONENT)
-        errors = self._standard_errors(replicates(whole, solution))
+        errors = self._standard_errors(
+            replicates(whole, solution), point.rotating(solution.response)
+        )
         return replace(whole, standard_error=errors)
 
     def _standard_errors(
-        self, estimates: Iterable[tuple[Response, RotorSimulation]]
+        self, estimates: Iterable[tuple[Response, RotorSimulation]], rotating: RotatingLoads | None
     ) -> dict[str, np.ndarray]:
         """Return the scatter of the `ESTIMATES` over replicates, by channel.
 
         Each replicate also has its error of the mean thrust and torque in the equilibrium.
         """
         point, values = self.point, []
-        outputs, added = point.all_outputs, rotating_spectra(point, self.omega)
+        outputs = point.outputs
         stiffness, signals = point.mean.stiffness, np.isin(point.system.dofs, ROTOR_SIGNALS)
         static = np.zeros((len(signals), len(ROTOR_SIGNALS)))
         static[signals], others = np.eye(len(ROTOR_SIGNALS)), stiffness[~signals]
@@ -166,7 +164,7 @@ class RotorSimulator:
                 response,
                 self.settings.duration,
                 rotor=rotor,
-                added_spectra=added,
+                rotating=rotating,
                 counted=False,
             )
             # Mean tensions are taken from the response, not from the outputs.

@@ -56,7 +56,9 @@ class ControlledPoint:
     def performance(self, within: float) -> RotorPerformance:
         """Return the coefficients for a standard deviation of the wind within the disk [m/s]."""
         rotor = self.rotor.performance
-        return performance_in_turbulence(rotor, within * rotor.tip_speed_ratio / (self.means[0] * rotor.radius))
+        return performance_in_turbulence(
+            rotor, within * rotor.tip_speed_ratio / (self.means[0] * rotor.radius)
+        )
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)

@@ -145,5 +145,5 @@ def _thrust_drives(point: OperatingPoint, omega: float) -> bool:
     """Whether the closed-loop thrust grows as the hub moves downwind, at omega [rad/s]."""
     if point.system.rotor is None:
         return False
-    thrust = point.system.rotor.equations(np.array([omega]), ("surge",))[0][:, THRUST] / (1j * omega)
-    return bool(thrust[0, 0].real > 0)
+    thrust = point.system.rotor.equations(np.array([omega]), ("surge",))[0]
+    return bool(thrust[0, THRUST, 0].imag > 0)

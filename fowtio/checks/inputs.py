@@ -92,7 +92,7 @@ def _listed(entries: Sequence[Entry]) -> str:
 
 def _parts(model: Model, source: Source, case: LoadCase) -> set[str]:
     """Return the keys of `PARTS` that a load case uses."""
-    study, turbine = source.study, turbine_model(model, case)
+    study, turbine = source.study, turbine_model(model, case.operation)
     own = case.name == "deck" and any(case.name == known.name for known in source.load_cases)
     waves = any(sea.kind != "still" for sea in case.seas)
     structure = not isinstance(turbine, TabulatedTurbine)

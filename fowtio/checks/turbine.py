@@ -8,11 +8,8 @@ import numpy as np
 
 from fowtio.alerts import WARNING
 from fowtio.analysis.model import Model
-from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.checks.hull import basin_scale, cube_side, draft
 from fowtio.checks.registry import Finding, check
-from model.aero.edgewise import edgewise_damping
-from model.environment.wind import standard_deviation
 from model.structure.turbine import Rotor, TurbineStructure
 
 

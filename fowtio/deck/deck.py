@@ -141,7 +141,9 @@ class Deck:
         if self.servodyn is None:
             return YawBearing()
         servo = read_input(self.servodyn.path)
-        return YawBearing(stiffness=servo.number("YawSpr", 0.0), damping=servo.number("YawDamp", 0.0))
+        return YawBearing(
+            stiffness=servo.number("YawSpr", 0.0), damping=servo.number("YawDamp", 0.0)
+        )
 
     @property
     def can_operate(self) -> bool:

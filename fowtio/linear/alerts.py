@@ -90,7 +90,7 @@ def omission_alerts(model: LinearModel, result: LoadCaseResult, waves: bool) -> 
         terms.append("slow-drift and sum-frequency wave forces")
     if result.rotor is not None:
         terms.append("the nonlinear part of the rotor response, which analyse adds to wind RAOs")
-    if result.point.blade_root is not None:
+    if result.point.cyclic.names:
         terms.append("the periodic loads on a single blade")
     if any(sea.spreading for sea in result.case.seas):
         terms.append("directional spreading")

@@ -17,7 +17,7 @@ from fowtio.checks import assembly_alerts
 from fowtio.errors import ModelError, require_type
 from fowtio.linear.alerts import check_alerts, input_alerts, omission_alerts, stability_alerts
 from fowtio.linear.check import AROUND_UNDAMPED, TOLERANCE, ResponseCheck, undamped_frequencies
-from fowtio.linear.loops import Loop, has_control_forces, rotor_loop
+from fowtio.linear.loops import Loop, rotor_loop
 from fowtio.linear.model import LinearModel, about_point
 from fowtio.linear.waves import response_to
 from fowtio.progress import accepts_progress, log
@@ -142,7 +142,7 @@ def _of_result(
     response, columns = response_to(result, headings or own)
     system = replace(point.system, rotor=result.rotor.response) if result.rotor else point.system
     # The direct effect of a control force on the blade root moment is unknown.
-    outputs = point.outputs if has_control_forces(result) else point.all_outputs
+    outputs = point.outputs
     channels = channel_response(outputs, response)
     equations = solved_equations(system, outputs, response)
     waves = wave_loads(equations, response, channels.to_wave)

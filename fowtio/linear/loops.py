@@ -81,7 +81,7 @@ def has_control_forces(result: LoadCaseResult) -> bool:
 
 def _in_matrices(result: LoadCaseResult, equations: LinearEquations, closed: bool) -> Loop:
     """Return a turbine whose matrices contain its feedback; opening the loop subtracts that."""
-    turbine, model = result.point.turbine, turbine_model(result.model, result.case)
+    turbine, model = result.point.turbine, turbine_model(result.model, result.case.operation)
     assert turbine.controls is not None
     geared = isinstance(model, ControlledTurbine)
     ratio = np.array([1.0, result.model.drivetrain.gear_ratio if geared else 1.0])

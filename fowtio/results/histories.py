@@ -113,7 +113,7 @@ def synthesised_series(
     ModelError
         Duration and step do not fit the spectra.
     """
-    step, outputs = resolving_step(item) if step is None else step, item.point.all_outputs
+    step, outputs = resolving_step(item) if step is None else step, item.point.outputs
     try:
         found = synthesise(outputs, item.channels, item.response, duration, step, seed, item.rotor)
     except ValueError as error:

@@ -336,7 +336,9 @@ SETTINGS = defaults_of(
         _COUNTS["realisations"],
         "wind records of the rotor simulation",
     ),
-    Value("WindGrid", "wind_grid", _COUNTS["wind_grid"], "points along each side of the wind field"),
+    Value(
+        "WindGrid", "wind_grid", _COUNTS["wind_grid"], "points along each side of the wind field"
+    ),
     Value("Seed", "seed", _COUNTS["seed"], "random seed of the closed-loop simulations"),
     Value("Duration", "duration", number("s", above=0), "time that expected extremes refer to"),
 )

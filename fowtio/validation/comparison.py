@@ -342,7 +342,7 @@ def _compare_means(
 ) -> Validation:
     """Compare records without waves and turbulence with the static equilibrium."""
     found = of_all(_counted(records), records.names)
-    static = prediction.point.all_outputs.select(records.names).mean
+    static = prediction.point.outputs.select(records.names).mean
     errors = list(map(_mean_errors, static - records.datum, found.mean - records.datum, found.std))
     figures = {"prediction": errors, "mean_error_rest": [own.mean_error for own in errors]}
     return Validation(**_evaluated(MEAN, prediction, reference, records, errors, figures))
@@ -373,7 +373,7 @@ def _evaluated(
         for k, name in enumerate(records.names)
     }
     for name, mean, std, datum in records.at_rest:
-        source = prediction.point.all_outputs if kind == MEAN else predicted
+        source = prediction.point.outputs if kind == MEAN else predicted
         model_std = NAN if kind == MEAN else predicted.std[predicted.index(name)]
         own = _mean_errors(source.select([name]).mean[0] - datum, mean - datum, std, model_std)
         fields[name] = asdict(own) | {"prediction": own}

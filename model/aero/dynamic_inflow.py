@@ -15,7 +15,6 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-import numpy as np
 from numpy.typing import NDArray
 
 FEEDTHROUGH = 0.6  # of the first filter
@@ -49,4 +48,6 @@ class DynamicInflow:
         """
         slow = 1.1 / (1 - 1.3 * min(induction, 0.5)) * radius[-1] / wind_speed
         s = 1j * omega[:, None] * (self.time_constant or slow)
-        return (1 + FEEDTHROUGH * s) / (1 + s) / (1 + (0.39 - 0.26 * (radius / radius[-1]) ** 2) * s)
+        return (
+            (1 + FEEDTHROUGH * s) / (1 + s) / (1 + (0.39 - 0.26 * (radius / radius[-1]) ** 2) * s)
+        )

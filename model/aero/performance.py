@@ -283,7 +283,10 @@ def mean_loads(
     nodes, weights = np.polynomial.hermite_e.hermegauss(9)
     local = np.maximum(wind + within * nodes[:, None], 0.1 * wind)
     ratio = np.clip(np.multiply(speed, rotor.radius) / local, *rotor.tip_speed_ratio[[0, -1]])
-    loads = rotor.thrust_spline.ev(ratio, pitch), rotor.radius * rotor.torque_spline.ev(ratio, pitch)
+    loads = (
+        rotor.thrust_spline.ev(ratio, pitch),
+        rotor.radius * rotor.torque_spline.ev(ratio, pitch),
+    )
     return rotor.pressure_area * weights / weights.sum() @ (np.array(loads) * local**2)
 
 

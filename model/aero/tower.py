@@ -79,7 +79,9 @@ class TowerInfluence:
             v += -2 * shifted * y / square**2 + source * y
         if self.shadow:
             width = np.maximum(x**2 + y**2, 1.0) ** 0.25
-            deficit = np.minimum(drag / width * np.cos(np.pi / 2 * y / width) ** 2, _LARGEST_DEFICIT)
+            deficit = np.minimum(
+                drag / width * np.cos(np.pi / 2 * y / width) ** 2, _LARGEST_DEFICIT
+            )
             u -= deficit * ((x > 0) & (np.abs(y) < width))
         return u, v
 

@@ -136,7 +136,9 @@ class AerodynamicLoads:
         elements, air = self.elements, self.air
         spread = elements.axes[0] @ (air.wind.axes * air.within * COMPONENT_RATIOS)
         floor = _MINIMUM_ANGLE**2 * (elements.relative[0] ** 2).sum(axis=-1) + 1e-12
-        return np.linalg.cholesky(spread @ spread.swapaxes(2, 3) + floor[..., None, None] * np.eye(2))
+        return np.linalg.cholesky(
+            spread @ spread.swapaxes(2, 3) + floor[..., None, None] * np.eye(2)
+        )
 
     @cached_property
     def _wake(self) -> tuple[NDArray, NDArray]:
@@ -213,7 +215,9 @@ class AerodynamicLoads:
         wake, out = np.pad(wake, [(0, 0), (0, 2), (0, 0)]), np.zeros((len(omega), *frozen.shape))
         if air.inflow is not None:
             axial, induction = self.flow[..., 0].mean(), self._induction.mean()
-            wake = air.inflow.response(omega, blade.radius, induction, axial)[..., None, None] * wake
+            wake = (
+                air.inflow.response(omega, blade.radius, induction, axial)[..., None, None] * wake
+            )
             out = frozen @ wake
         if air.aerodynamics.unsteady is None:
             return out
@@ -298,7 +302,9 @@ class AerodynamicLoads:
         arm = local - np.stack([np.interp(height, axis[:, 2], x) for x in axis.T], axis=-1)
         wind = self.air.wind.velocity(position) @ level * [1.0, 1.0, 0.0]
         aside, speed = np.cross([0.0, 0.0, 1.0], wind), np.linalg.norm(wind, axis=-1)
-        u, v = influence.velocity((arm * wind).sum(-1) / speed, (arm * aside).sum(-1) / speed, height)
+        u, v = influence.velocity(
+            (arm * wind).sum(-1) / speed, (arm * aside).sum(-1) / speed, height
+        )
         change = (u[..., None] * wind + v[..., None] * aside) @ level.T
         out[..., :2] = (self.refined(self.elements.axes[0]) @ change[..., None])[..., 0]
         return out

@@ -72,7 +72,9 @@ def turbine_channels(
         roots = np.vstack([np.kron(np.eye(2), parts[:1]), np.kron(np.eye(2), parts[1:])])
         names += (*ROOT_CHANNELS, *CYCLIC_ROWS)[: len(roots)]
         selection = np.vstack([selection, reindex(roots, ROOT_ROWS, kinematics.rows)])
-    heights = dict(zip(section_names(kinematics.sections), kinematics.heights.repeat(6), strict=True))
+    heights = dict(
+        zip(section_names(kinematics.sections), kinematics.heights.repeat(6), strict=True)
+    )
     twists = state.pose.nacelle_rows[0]
     return TurbineChannels(
         names=names,

@@ -45,7 +45,9 @@ class Lag:
             phase = np.exp(1j * order * state.kinematics.azimuth) / len(flow)
             forces = element @ np.tensordot(phase.conj(), flow, 1)
             rows = np.tensordot(phase, loads.unit_loads, 1).transpose(1, 0, 2)
-            tables.append(rows.reshape(len(rows), -1) @ forces.reshape(len(forces), -1, flow.shape[-1]))
+            tables.append(
+                rows.reshape(len(rows), -1) @ forces.reshape(len(forces), -1, flow.shape[-1])
+            )
         self.collective, self.cyclic = tables
 
     def _at(self, omega: NDArray, rows: Sequence[int] | slice, columns: slice) -> NDArray:

@@ -150,7 +150,9 @@ class AeroelasticTurbine:
             stiffness[GENERATOR] += ratio * self._unit(_TORQUE)
             force[GENERATOR] -= ratio * self.signals[ROTOR_SIGNALS.index(_TORQUE)]
         damping = total.damping @ rates + total.mass @ velocity
-        return LinearLoads(force=force, mass=total.mass @ rates, damping=damping, stiffness=stiffness)
+        return LinearLoads(
+            force=force, mass=total.mass @ rates, damping=damping, stiffness=stiffness
+        )
 
     @cached_property
     def _by_wind(self) -> NDArray:
@@ -216,7 +218,11 @@ class AeroelasticTurbine:
             own["GenPwr"] = self._unit(_POWER) + slip, torque * rates[GENERATOR], power
         for name in own.keys() & set(self.channels.names):
             k = q + self.channels.names.index(name)
-            loads.stiffness[k], loads.damping[k], loads.force[k] = -own[name][0], -own[name][1], own[name][2]
+            loads.stiffness[k], loads.damping[k], loads.force[k] = (
+                -own[name][0],
+                -own[name][1],
+                own[name][2],
+            )
         return loads
 
     @cached_property
@@ -361,7 +367,9 @@ class AeroelasticTurbine:
         needed[self._hub] = self.signals is not None
         if not self.aerodynamic.air.operating:
             effective = None
-        return TurbulentLoads(self.aerodynamic, self.turbulence, grid, effective, needed, self.speed_std)
+        return TurbulentLoads(
+            self.aerodynamic, self.turbulence, grid, effective, needed, self.speed_std
+        )
 
     @cached_by_grid
     def wind_inputs(self, omega: NDArray) -> tuple[NDArray, NDArray]:
@@ -381,10 +389,16 @@ class AeroelasticTurbine:
     @cached_property
     def periodic(self) -> tuple[NDArray, NDArray]:
         """Orders (k,) and complex amplitudes (k, q + c) of the loads over the azimuth of blade 1."""
-        rotor, weight = self.kinematics.structure.rotor, blade_weight(self.state, self.state.pose)[1]
+        rotor, weight = (
+            self.kinematics.structure.rotor,
+            blade_weight(self.state, self.state.pose)[1],
+        )
         orders = np.arange(1, _HARMONICS * rotor.blades + 1)
         phases = np.exp(2j * np.pi / rotor.blades * np.outer(orders, range(rotor.blades)))
-        equal, amplitudes = orders % rotor.blades == 0, np.zeros((len(orders), weight.shape[2]), complex)
+        equal, amplitudes = (
+            orders % rotor.blades == 0,
+            np.zeros((len(orders), weight.shape[2]), complex),
+        )
         own = fourier.amplitudes(weight[0])[1:-1] * ~np.isin(range(weight.shape[2]), self._hub)
         excess = phases @ (rotor.imbalance or np.zeros(rotor.blades)) / rotor.blades
         amplitudes[: len(own)] = own[: len(orders)] * (equal + excess)[: len(own), None]

@@ -73,11 +73,15 @@ class TurbulentLoads:
             grid.weights((points - pose.apex[0]).reshape(-1, 3) @ plane)
             for points in (position, pose.tower[0])
         )
-        weights = np.zeros((len(self.orders), grid.size, rank + on_tower.shape[1], 3), dtype=complex)
+        weights = np.zeros(
+            (len(self.orders), grid.size, rank + on_tower.shape[1], 3), dtype=complex
+        )
         for k, order in enumerate(self.orders):
             turned = at_blades.multiply(np.exp(-1j * order * azimuth).repeat(position.shape[1]))
             weights[k, :, :rank] = (turned @ on_blades.reshape(-1, 3 * rank)).reshape(-1, rank, 3)
-        weights[0, :, rank:] = (at_tower @ on_tower.reshape(len(on_tower), -1)).reshape(grid.size, -1, 3)
+        weights[0, :, rank:] = (at_tower @ on_tower.reshape(len(on_tower), -1)).reshape(
+            grid.size, -1, 3
+        )
         self.rates, self.table = _coherent_sums(wind, grid, weights)
         self.rows = np.hstack([self.blades, np.pad(self.tower, [(WIND_INPUTS, 0), (0, 0)])])
         self.pivots = self._pivots()
@@ -94,7 +98,9 @@ class TurbulentLoads:
                 spread = np.hypot(order * self.speed_std, 0.6 * width)
                 for side, sign in enumerate((1, -1)):
                     distance = edges[:, None] - centre - sign * order * self.speed
-                    density = np.diff(scipy.special.ndtr(distance / spread), axis=0).T / np.diff(edges)
+                    density = np.diff(scipy.special.ndtr(distance / spread), axis=0).T / np.diff(
+                        edges
+                    )
                     weights[:, side, k] = np.tensordot(density.T, variance, 1)
         table = self.table.reshape(-1, self.table.shape[-1] ** 2)
         above, below = weights.reshape(len(omega), 2, -1).swapaxes(0, 1)

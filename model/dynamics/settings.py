@@ -8,7 +8,13 @@ from dataclasses import dataclass
 from itertools import pairwise
 from numbers import Integral, Real
 
-MINIMUM_COUNTS = {"frequency_count": 50, "max_iterations": 1, "realisations": 16, "seed": 0, "wind_grid": 5}
+MINIMUM_COUNTS = {
+    "frequency_count": 50,
+    "max_iterations": 1,
+    "realisations": 16,
+    "seed": 0,
+    "wind_grid": 5,
+}
 """Smallest value of each setting that is a whole number."""
 
 

@@ -541,8 +541,13 @@ def _turbine_outputs(
     force = loads.force[q:] + matrices[0] @ (moved * np.isin(turbine.dofs, system.dofs))
     matrices = reindex(matrices, turbine.dofs, system.dofs)
     for part, height in system.dampers:
-        rows = reindex(np.stack([part.stiffness, part.damping, part.mass])[:, :6], part.dofs, system.dofs)
-        stroke = -(channels.transfer.T * (channels.heights <= height) * np.isfinite(channels.heights)).T @ rows
+        rows = reindex(
+            np.stack([part.stiffness, part.damping, part.mass])[:, :6], part.dofs, system.dofs
+        )
+        stroke = (
+            -(channels.transfer.T * (channels.heights <= height) * np.isfinite(channels.heights)).T
+            @ rows
+        )
         matrices, force = matrices + stroke, force + stroke[0] @ mean.offset
     outputs = make_outputs(
         channels.names,

@@ -16,12 +16,7 @@ from model.aeroelastic.kinematics import ROOT_CHANNELS
 from model.aeroelastic.turbine import AeroelasticTurbine
 from model.dynamics.dofs import reindex
 from model.frequencies import band_edges, integration_weights
-from model.loads.channels import (
-    LinearOutputs,
-    channel_response,
-    channel_rows,
-    response_spectra,
-)
+from model.loads.channels import LinearOutputs, channel_response, channel_rows, response_spectra
 from model.loads.periodic import Harmonics
 from model.system.response import Response
 
@@ -50,7 +45,7 @@ def rotating_loads(
     turbine: AeroelasticTurbine, outputs: LinearOutputs, cyclic: LinearOutputs, response: Response
 ) -> RotatingLoads:
     """Return the rotating parts of channels, given the `CYCLIC_ROWS` as channels."""
-    omega, speed, (orders, loads) = response.excitation.omega, turbine.state.rotor_speed, turbine.periodic
+    omega, speed, orders = response.excitation.omega, turbine.state.rotor_speed, turbine.periodic[0]
     every = np.arange(1, orders[-1] + 2)
     weights = _line_weights(omega, every * abs(speed), every * turbine.speed_std)
     fixed, parts = _periodic_response(turbine, (outputs, cyclic), response, weights[orders - 1])
@@ -69,11 +64,20 @@ def rotating_loads(
         both = response_spectra(channels, response)
         cross = channels.transfer[..., ::2, :, :].conj() * channels.transfer[..., 1::2, :, :]
         cross = cross.imag * response.excitation.stacked(cross.shape[-2])[..., None, :, :]
-        half, cross = (both[..., ::2] + both[..., 1::2]) / 4, cross.sum(axis=-2).swapaxes(-1, -2) / 2
-        spectra[..., roots] = _shift(omega, speed) @ (half + cross) + _shift(omega, -speed) @ (half - cross)
+        half, cross = (
+            (both[..., ::2] + both[..., 1::2]) / 4,
+            cross.sum(axis=-2).swapaxes(-1, -2) / 2,
+        )
+        spectra[..., roots] = _shift(omega, speed) @ (half + cross) + _shift(omega, -speed) @ (
+            half - cross
+        )
     variance = np.abs(amplitude) ** 2 / 2 * (speed != 0)
     lines = (variance @ (weights / integration_weights(omega))).swapaxes(-1, -2)
-    return RotatingLoads(np.maximum(spectra, 0.0), Harmonics(speed, every, amplitude), lines)
+    return RotatingLoads(
+        np.maximum(spectra, 0.0),
+        Harmonics(fundamental=speed, orders=every, amplitude=amplitude),
+        lines,
+    )
 
 
 def _line_weights(omega: NDArray, centre: NDArray, std: NDArray) -> NDArray:
@@ -84,12 +88,17 @@ def _line_weights(omega: NDArray, centre: NDArray, std: NDArray) -> NDArray:
     width = np.diff(band_edges(omega))
     spread = np.hypot(std, 0.5 * np.interp(centre, omega, width))[:, None]
     weights = np.exp(-0.5 * ((omega - np.maximum(centre, omega[0])[:, None]) / spread) ** 2) * width
-    weights *= (weights > _NEGLIGIBLE * weights.max(axis=1, keepdims=True)) & (centre < omega[-1])[:, None]
+    weights *= (weights > _NEGLIGIBLE * weights.max(axis=1, keepdims=True)) & (centre < omega[-1])[
+        :, None
+    ]
     return weights / np.maximum(weights.sum(axis=1, keepdims=True), 1e-300)
 
 
 def _periodic_response(
-    turbine: AeroelasticTurbine, groups: tuple[LinearOutputs, ...], response: Response, weights: NDArray
+    turbine: AeroelasticTurbine,
+    groups: tuple[LinearOutputs, ...],
+    response: Response,
+    weights: NDArray,
 ) -> list[NDArray]:
     """Return the amplitudes (..., c, k) of each group of channels due to the periodic loads.
 
@@ -98,7 +107,11 @@ def _periodic_response(
     index, backward = np.flatnonzero(weights.any(axis=0)), turbine.state.rotor_speed < 0
     loads = turbine.periodic[1].T.conj() if backward else turbine.periodic[1].T
     forces = reindex(loads[: len(turbine.dofs)], turbine.dofs, response.dofs, 0)
-    motion, weights, out = np.linalg.solve(response.stiffness_at(index), forces), weights.T[index, None], []
+    motion, weights, out = (
+        np.linalg.solve(response.stiffness_at(index), forces),
+        weights.T[index, None],
+        [],
+    )
     for outputs in groups:
         values = channel_rows(outputs, response, index) @ motion + outputs.of_turbine(loads)
         phase = np.angle((values * weights).sum(axis=-3)) * (-1 if backward else 1)

@@ -43,7 +43,11 @@ def with_extras(
 ) -> LinearOutputs:
     """Return the standard channels followed by extra ones; the turbine gives the tower sections."""
     parts = [outputs]
-    if structure is not None and extras.modal_tower_loads and {"tower_fa1", "tower_ss1"} & set(system.dofs):
+    if (
+        structure is not None
+        and extras.modal_tower_loads
+        and {"tower_fa1", "tower_ss1"} & set(system.dofs)
+    ):
         parts.append(_modal_loads(system, mean, structure))
     if extras.anchor_tensions and mean.mooring is not None:
         parts.append(anchor_tensions(system, mean.mooring))

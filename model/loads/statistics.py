@@ -41,6 +41,7 @@ from model.loads.resultants import (
     searched_directions,
     with_projections,
 )
+from model.loads.rotating import RotatingLoads
 from model.loads.synthesis import range_factor
 from model.rotor.response import THRUST
 from model.system.closed_loop import RotorSimulation
@@ -202,8 +203,7 @@ def statistics(
     duration: float,
     *,
     rotor: RotorSimulation | None = None,
-    added_spectra: np.ndarray | None = None,
-    periodic: Harmonics | None = None,
+    rotating: RotatingLoads | None = None,
     counted: bool = True,
 ) -> Statistics:
     """Return the statistics of the channels of a response, followed by those of their resultants.
@@ -216,10 +216,8 @@ def statistics(
         Reference period of the extremes [s].
     rotor : RotorSimulation, optional
         Gives the statistics of the rotor channels, the cumulants of thrust and the standard errors.
-    added_spectra : (..., n, c) array, optional
-        PSDs that are independent of the response and of each other [unit²/(rad/s)].
-    periodic : Harmonics, optional
-        Of the c channels. The response and `added_spectra` must not contain them.
+    rotating : RotatingLoads, optional
+        Periodic loads, and the cyclic loads of a single blade.
     counted : bool
         Whether DELs are rainflow counts (`model.loads.synthesis`). Otherwise they are Dirlik's,
         which takes harmonics as Gaussian.
@@ -228,8 +226,9 @@ def statistics(
     omega = response.excitation.omega
     moments = np.maximum(channel_moments(extended, response), 0.0, dtype=float)
     added = np.zeros((len(rows), len(omega)))
-    if added_spectra is not None:
-        added = rows**2 @ added_spectra.swapaxes(-1, -2)
+    periodic = None if rotating is None else rotating.periodic
+    if rotating is not None:
+        added = rows**2 @ rotating.spectra.swapaxes(-1, -2)
         moments += stress_moments(added, omega)
     m0, _, m2, m4 = np.moveaxis(moments, -1, 0)
     harmonic = response.excitation.regular & (m2**2 > _ONE_FREQUENCY * m0 * m4)

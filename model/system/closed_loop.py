@@ -222,11 +222,7 @@ def equivalent_winds(
 
 
 def _motion(
-    response: Response,
-    rotor: RotorResponse,
-    records: Records,
-    thrust: NDArray,
-    rows: NDArray,
+    response: Response, rotor: RotorResponse, records: Records, thrust: NDArray, rows: NDArray
 ) -> tuple[NDArray, NDArray]:
     """Return Fourier amplitudes (f, k, c) with and without the residual thrust (f, c).
 

@@ -330,7 +330,7 @@ class TestLabelled:
         units = dict(zip(series.names, series.units, strict=True))
         expected = {"PtfmSurge": "m", "PtfmPitch": "deg", "TwrBsMyt": "kN-m", "T[2]": "N"}
         assert {name: units[name] for name in expected} == expected
-        found = synthesise(item.point.all_outputs, item.channels, item.response, 200.0, 0.5, 1)
+        found = synthesise(item.point.outputs, item.channels, item.response, 200.0, 0.5, 1)
         pitch = found.data[:, found.names.index("PtfmPitch")]
         np.testing.assert_allclose(np.radians(series.to_pandas()["PtfmPitch"]), pitch, rtol=1e-12)
 

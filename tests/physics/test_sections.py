@@ -137,7 +137,7 @@ def test_synthesised_histories_have_the_spectra(oc4, oc4_loads):
     """
     item = oc4_loads["operating"]
     history = synthesise(
-        item.point.all_outputs, item.channels, item.response, 4 * 3600.0, 0.5, seed=4
+        item.point.outputs, item.channels, item.response, 4 * 3600.0, 0.5, seed=4
     )
     moving = item.statistics.std > 1e-3 * item.statistics.std.max()
     np.testing.assert_allclose(
@@ -148,7 +148,7 @@ def test_synthesised_histories_have_the_spectra(oc4, oc4_loads):
     )
     assert history.elevation.std() == pytest.approx(0.5, rel=0.01)  # Hs 2 m
     again = synthesise(
-        item.point.all_outputs, item.channels, item.response, 4 * 3600.0, 0.5, seed=4
+        item.point.outputs, item.channels, item.response, 4 * 3600.0, 0.5, seed=4
     )
     np.testing.assert_array_equal(again.data, history.data)
 

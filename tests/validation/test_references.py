@@ -62,7 +62,7 @@ def results(study):
 def frame(results, study):
     """A realisation of the model, also written at 1:64 with sensor offsets after 100 s at rest."""
     table = results[0].time_series(2500.0, 0.5).to_pandas()[["Wave1Elev", "PtfmHeave", "T[2]"]]
-    rest = [0, *results[0].point.all_outputs.select(["PtfmHeave", "T[2]"]).mean]
+    rest = [0, *results[0].point.outputs.select(["PtfmHeave", "T[2]"]).mean]
     values = np.vstack([np.zeros((200, 3)), table - rest]) / [0.064, -0.064, 1.025 * 64**3]
     time = pd.Index(np.arange(len(values)) * 62.5, name="Zeit [ms]")
     raw = pd.DataFrame(values + 7, time, ["Pegel", "Z unten", "Seil2 [N]"])

@@ -30,7 +30,7 @@ from model.aeroelastic.turbine import AeroelasticTurbine
 from model.describe import brief_repr
 from model.dynamics.excitation import Excitation
 from model.dynamics.settings import Settings
-from model.environment.rotor_wind import RotorSensitivity, rotor_sensitivity, rotor_spectra
+from model.environment.rotor_wind import rotor_sensitivity, rotor_spectra
 from model.environment.wind import WindState, standard_deviation
 from model.linearisation.rotor import performance_through
 from model.rotor.closed_loop import (
@@ -43,9 +43,8 @@ from model.rotor.closed_loop import (
 from model.rotor.controller import RotorController
 from model.rotor.linear_controller import ROTOR_AZIMUTH, RotorSchedule
 from model.rotor.records import random_records
-from model.rotor.response import ROTOR_SIGNALS, NacelleMotion, RotorResponse, turbine_with_signals
+from model.rotor.response import ROTOR_SIGNALS, RotorResponse, turbine_with_signals
 from model.rotor.simulation import ControlledRotor
-from model.structure.turbine import TurbineMatrices
 from model.values import fingerprint
 
 _WIND_FACTORS = np.linspace(0.4, 1.3, 46)  # the lowest is that of a yaw error of about 60°
@@ -112,7 +111,9 @@ class ControlledTurbine:
     def _at_fixed_speed(
         self, model: Model, operation: Operation, settings: Settings, held: Position, at: Position
     ) -> TurbinePoint:
-        turbine = aeroelastic_turbine(model, operation, settings, {**at, **held}, inflow=self.inflow)
+        turbine = aeroelastic_turbine(
+            model, operation, settings, {**at, **held}, inflow=self.inflow
+        )
         note = (
             f"turbine at {operation.wind_speed:g} m/s from blades and aerofoils of AeroDyn at "
             f"{held['rotor_speed'] * 30 / np.pi:.2f} rpm, pitch {np.degrees(held['blade_pitch']):.2f}"
@@ -188,14 +189,23 @@ class _FixedHubCache:
 class _ClosedLoop:
     """The turbine about the means of a closed-loop simulation with the hub at rest."""
 
-    def __init__(self, turbine: ControlledTurbine, model: Model, operation: Operation, settings: Settings):
-        self.turbine, self.model, self.operation, self.settings = turbine, model, operation, settings
+    def __init__(
+        self, turbine: ControlledTurbine, model: Model, operation: Operation, settings: Settings
+    ):
+        self.turbine, self.model, self.operation, self.settings = (
+            turbine,
+            model,
+            operation,
+            settings,
+        )
         self.rotor, self.speed = turbine.rotor(model), operation.wind_speed
         wind = turbulent_wind(operation, model.structure, model.options)
         self.spectra, self.wind_std, self.within = None, 0.0, 0.0
         if wind is not None and standard_deviation(wind):
             self.spectra = _rotor_turbulence(model, self.rotor, self.speed, wind)
-            self.wind_std = float(np.sqrt(np.trapezoid(self.spectra.wind_spectrum, self.spectra.omega)))
+            self.wind_std = float(
+                np.sqrt(np.trapezoid(self.spectra.wind_spectrum, self.spectra.omega))
+            )
             self.within = float(np.sqrt(max(standard_deviation(wind) ** 2 - self.wind_std**2, 0.0)))
         self.note = (
             f"turbine at {self.speed:g} m/s with the deck's controller (thrust and torque from "
@@ -219,7 +229,12 @@ class _ClosedLoop:
     def _aeroelastic(self, position: Position, signals: np.ndarray) -> AeroelasticTurbine:
         position = {**position, **dict(zip(ROTOR_SIGNALS, signals, strict=True))}
         turbine = aeroelastic_turbine(
-            self.model, self.operation, self.settings, position, within=self.within, inflow=self.rotor.inflow
+            self.model,
+            self.operation,
+            self.settings,
+            position,
+            within=self.within,
+            inflow=self.rotor.inflow,
         )
         return replace(turbine, signals=signals)
 
@@ -270,7 +285,9 @@ class _ClosedLoop:
             means, response = linear_rotor(in_wind, _OMEGA / self.rotor.time_scale)
             std, errors = np.zeros_like(means), np.zeros((1, len(means)))
         else:
-            response, means, std, errors = self.turbine.fixed_hub.simulate(in_wind, self.spectra, self.settings)
+            response, means, std, errors = self.turbine.fixed_hub.simulate(
+                in_wind, self.spectra, self.settings
+            )
         if not np.isfinite(means).all():
             raise ModelError(
                 f"the closed-loop simulation diverges at {self.speed:g} m/s. Check the controller "

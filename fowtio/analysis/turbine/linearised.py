@@ -28,8 +28,8 @@ from fowtio.deck.turbine.elastodyn import ElastoDyn
 from fowtio.errors import FormatError, ModelError
 from fowtio.formats.openfast.input import read_input
 from fowtio.study.case import LinearisationEntry
-from model.aero.tower import with_tower_drag
 from model.aero.performance import RotorDerivatives, rotor_frame
+from model.aero.tower import with_tower_drag
 from model.conventions import PLATFORM_DOFS, platform_indices
 from model.dynamics.force import ConstantMatrices, widen
 from model.linearisation.blade_inputs import sensitivity, wind_from_blade_inputs

@@ -53,7 +53,11 @@ def _at_position(
     turbine = aeroelastic_turbine(model, operation, settings, {**position, **rotor})
     note: str | Alert = "parked turbine in wind: loads of AeroDyn's polars on blades and tower"
     if turbine.air is None:
-        note = _NO_WIND_LOADS if operation.wind_speed else "parked turbine from the structural data, no air"
+        note = (
+            _NO_WIND_LOADS
+            if operation.wind_speed
+            else "parked turbine from the structural data, no air"
+        )
     return TurbinePoint(
         matrices=replace(turbine.matrices, wind_speed=operation.wind_speed),
         notes=(note,),

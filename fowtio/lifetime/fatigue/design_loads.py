@@ -6,7 +6,6 @@ from dataclasses import dataclass, replace
 
 import numpy as np
 
-from fowtio.analysis.turbine.blade_root import BLADE_ROOT
 from fowtio.lifetime.load_cases import FATIGUE, NORMAL
 from fowtio.lifetime.load_table import LoadTable
 from fowtio.report.quantities import LOAD_UNITS
@@ -15,6 +14,7 @@ from model.loads.extremes import contributions, long_term_extreme, upcrossing_ra
 from model.loads.fatigue import wohler_exponents
 from model.loads.statistics import ESTIMATES
 
+BLADE_ROOT = "RootMyb1"
 EXTRAPOLATED, EXTRAPOLATION_FACTOR = "1.1", 1.25  # IEC 61400-1, 7.6.2
 MOORING_FACTORS = (1.3, 1.75)  # on mean and dynamic tension, DNV-ST-0119, consequence class 1
 

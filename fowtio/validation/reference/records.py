@@ -12,7 +12,6 @@ from scipy.integrate import cumulative_trapezoid
 from fowtio.analysis.assembly import assemble_model
 from fowtio.analysis.model import Model
 from fowtio.analysis.results import LoadCaseResult
-from fowtio.analysis.turbine.blade_root import BLADE_ROOT
 from fowtio.errors import ModelError
 from fowtio.formats.series.channels import NOTE, THRUST, WAVE, WIND, WIND_Y, FileChannel, Finding
 from fowtio.formats.series.read import SeriesSource
@@ -26,6 +25,7 @@ from fowtio.formats.series.record import (
 )
 from fowtio.study.load_cases import LoadCase
 from fowtio.study.references import Reference
+from model.aeroelastic.kinematics import ROOT_CHANNELS
 from model.environment.sea import SeaState
 from model.loads.channels import ROTOR_CHANNELS
 from model.timeseries.measurement import Propagation, median_frequency
@@ -194,7 +194,7 @@ def comparable_channels(result: LoadCaseResult) -> dict[str, str]:
     """Return SI units by channel, without a fixed rotor and the root moment of an idling blade."""
     parked, found = result.case.parked, result.statistics
     omitted = [*ROTOR_CHANNELS] if result.point.controlled is None else []
-    omitted += [BLADE_ROOT] if parked is not None and parked.idling else []
+    omitted += ROOT_CHANNELS if parked is not None and parked.idling else []
     return {n: unit for n, unit in zip(found.names, found.units, strict=True) if n not in omitted}
 
 
@@ -276,7 +276,7 @@ def _datum(reference: Reference, result: LoadCaseResult) -> dict[str, float]:
         return {}
     if reference.zero != MEAN_REMOVED:
         calm = LoadCase(name="at rest", wind_speed=0.0, turbulence=None, sea=SeaState(kind="still"))
-        rest = assemble_model(result.model, [calm], result.settings).point_of(calm).all_outputs
+        rest = assemble_model(result.model, [calm], result.settings).point_of(calm).outputs
         means = zip(rest.names, rest.mean, strict=True)
     else:
         means = zip(result.statistics.names, result.statistics.mean, strict=True)

@@ -13,7 +13,6 @@ from fowtio.analysis.assembly import Assembly, OperatingPoint
 from fowtio.analysis.results import LoadCaseResult, point_channels
 from fowtio.validation.reference.records import time_scale
 from model.dynamics.dofs import unit_platform_forces
-from model.dynamics.excitation import input_spectra
 from model.environment.wind import wind_spectrum
 from model.interpolation import interpolate
 from model.loads.channels import MOTION_CHANNELS, LinearOutputs, about_mean, channel_rows
@@ -162,7 +161,7 @@ class TransferModel:
     @property
     def outputs_at_rest(self) -> LinearOutputs:
         """The channels about the mean position of the operating point."""
-        return self.point.all_outputs.select(self.names)
+        return self.point.outputs.select(self.names)
 
     @property
     def per_motion(self) -> np.ndarray:
@@ -228,7 +227,7 @@ def transfer_model(
     spacing = 1 / (PER_WINDOW * segment)
     frequency = np.arange(1, round(nyquist / spacing) + 1) * spacing
     omega = 2 * np.pi * frequency
-    uniform = input_spectra(omega, case.seas, point.wind, rotor=point.rotor)
+    uniform = point.excitation(omega, case.seas)
     hub = np.zeros_like(omega) if point.wind is None else wind_spectrum(point.wind, omega)
     return TransferModel(
         prediction=prediction,
