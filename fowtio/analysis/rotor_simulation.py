@@ -7,7 +7,7 @@ The rule uses the operating point and the sea of one load case only.
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field, replace
 
 import numpy as np
@@ -15,6 +15,7 @@ import numpy as np
 from fowtio.analysis.frequencies import load_case_grid
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
+from fowtio.analysis.results import point_channels
 from fowtio.analysis.turbine_point import ControlledPoint
 from fowtio.errors import ModelError
 from fowtio.progress import log
@@ -24,12 +25,19 @@ from model.dynamics.excitation import input_spectra, wave_headings
 from model.dynamics.settings import Settings
 from model.environment.sea import SeaState, directional_spectrum, moments
 from model.hydro.coefficients import headings_cover
+from model.loads.channels import channel_response, response_spectra
 from model.loads.fatigue import STEEL_EXPONENT
 from model.loads.rotating import RotatingLoads
 from model.loads.statistics import ESTIMATES, statistics
 from model.rotor.records import random_records
 from model.rotor.response import ROTOR_SIGNALS, RotorResponse
-from model.system.closed_loop import RotorSimulation, replicates, solve_closed_loop, summarise
+from model.system.closed_loop import (
+    ClosedLoopSolution,
+    RotorSimulation,
+    replicates,
+    solve_closed_loop,
+    summarise,
+)
 from model.system.response import Response, solve
 
 # Width of a level: the smaller of two fractions. validation/scripts/rotor_sampling.py --seas
@@ -138,20 +146,22 @@ class RotorSimulator:
         groups = random_records(excitation, count, settings.seed, wind.rotor.time_scale)
         solution = solve_closed_loop(wind, groups, solve_with, self._at_rest)
         whole = summarise(solution, STEEL_EXPONENT)
-        errors = self._standard_errors(
-            replicates(whole, solution), point.rotating(solution.response)
-        )
-        return replace(whole, standard_error=errors)
+        return replace(whole, standard_error=self._standard_errors(whole, solution))
 
     def _standard_errors(
-        self, estimates: Iterable[tuple[Response, RotorSimulation]], rotating: RotatingLoads | None
+        self, whole: RotorSimulation, solution: ClosedLoopSolution
     ) -> dict[str, np.ndarray]:
         """Return the scatter of the `ESTIMATES` over replicates, by channel.
 
-        Each replicate also has its error of the mean thrust and torque in the equilibrium.
+        Each replicate also has its error of the mean thrust and torque in the equilibrium. Only the
+        response to the inputs of the simulation varies; the remaining spectra are constant.
         """
         point, values = self.point, []
-        outputs = point.outputs
+        outputs, simulated = replace(point.outputs, lag=None), solution.response.to_rotor_inputs()
+        rest = response_spectra(point_channels(point, solution.response), solution.response)
+        rest -= response_spectra(channel_response(point.outputs, simulated), simulated)
+        rotating = RotatingLoads(np.maximum(rest, 0.0), None, 0 * rest)
+        estimates = replicates(whole, replace(solution, response=simulated))
         stiffness, signals = point.mean.stiffness, np.isin(point.system.dofs, ROTOR_SIGNALS)
         static = np.zeros((len(signals), len(ROTOR_SIGNALS)))
         static[signals], others = np.eye(len(ROTOR_SIGNALS)), stiffness[~signals]

@@ -10,11 +10,12 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 import numpy as np
+import scipy
 from numpy.typing import NDArray
 
 from model.aeroelastic.aerodynamics import AerodynamicLoads
 from model.aeroelastic.kinematics import DRIVETRAIN, GENERATOR
-from model.interpolation import interpolate
+from model.dynamics.motion import as_real
 
 # Frequencies of the table over the rotor speed. Linear interpolation errs by 0.5 % of a lag term.
 _RATIOS = 0.01 * np.sinh(np.linspace(-10, 10, 101))
@@ -48,24 +49,35 @@ class Lag:
             tables.append(
                 rows.reshape(len(rows), -1) @ forces.reshape(len(forces), -1, flow.shape[-1])
             )
-        self.collective, self.cyclic = tables
+        # The conjugate of the cyclic part at Ω - ω is the part of order -1 at ω - Ω.
+        table = np.concatenate([*tables, tables[1].conj()], dtype=np.complex64)
+        self._by_motion = table[..., : 2 * self.count].copy()
+        self._by_load = table[..., 2 * self.count :].copy()
 
-    def _at(self, omega: NDArray, rows: Sequence[int] | slice, columns: slice) -> NDArray:
-        ratio, cyclic = omega / self.speed, self.cyclic[:, rows, columns]
-        out = interpolate(ratio, _RATIOS, self.collective[:, rows, columns])
-        out += interpolate(1 + ratio, _RATIOS, cyclic)
-        return out + interpolate(1 - ratio, _RATIOS, cyclic).conj()
+    def _at(self, omega: NDArray, table: NDArray) -> NDArray:
+        ratios = omega / self.speed * np.array([[1], [1], [-1]]) + [[0], [1], [1]]
+        position = np.interp(ratios, _RATIOS, np.arange(len(_RATIOS))).clip(0, len(_RATIOS) - 1.001)
+        left = position.astype(int) + len(_RATIOS) * np.arange(3)[:, None]
+        values = np.vstack([1 - position % 1, position % 1]).T.astype(np.float32)
+        entries = (
+            values.ravel(),
+            np.vstack([left, left + 1]).T.ravel(),
+            6 * np.arange(len(omega) + 1),
+        )
+        weights = scipy.sparse.csr_array(entries, shape=(len(omega), len(table)))
+        out = (weights @ as_real(table.reshape(len(table), -1))).view(table.dtype)
+        return out.reshape(len(omega), *table.shape[1:]).astype(complex)
 
     def by_motion(self, omega: NDArray) -> NDArray:
         """Return the rows (n, p, q) per unit motion at frequencies (n,) [rad/s]."""
-        position, velocity = np.split(self._at(omega, slice(None), slice(2 * self.count)), 2, -1)
+        position, velocity = np.split(self._at(omega, self._by_motion), 2, axis=-1)
         return position + 1j * omega[:, None, None] * velocity
 
     def by_load(
         self, omega: NDArray, loads: NDArray, rows: Sequence[int] | slice = slice(None)
     ) -> NDArray:
         """Return some rows (n, r, k) for k winds that cause rows (..., p, k) without lags."""
-        return self._at(omega, rows, slice(2 * self.count, None)) @ loads
+        return self._at(omega, np.ascontiguousarray(self._by_load[:, rows])) @ loads
 
 
 def _equivalent_flow(loads: AerodynamicLoads) -> NDArray:

@@ -34,6 +34,7 @@ from model.conventions import PLATFORM_DOFS
 from model.describe import brief_repr
 from model.dynamics.dofs import reindex
 from model.dynamics.excitation import WIND_INPUTS
+from model.dynamics.motion import real_product
 from model.environment.rotor_wind import ParkedSensitivity, RotorSensitivity, loaded_radii
 from model.environment.wind import WindState
 from model.environment.wind_grid import WindGrid
@@ -312,6 +313,7 @@ class AeroelasticTurbine:
             plant=self._plant,
         )
 
+    @cached_by_grid
     def _plant(self, omega: NDArray) -> NDArray:
         """Return thrust and unbalanced torque (n, 2, 6) per unit of wind and `ROTOR_SIGNALS`."""
         loads, rows = self._open_loop, [self._hub[0], GENERATOR]
@@ -351,7 +353,7 @@ class AeroelasticTurbine:
             simulated += by_wind[..., None] * relative[:, None]
             loads = loads - self._shapes @ simulated
             loads[:, GENERATOR] = 0.0
-        return self._rows @ loads
+        return real_product(self._rows, loads)
 
     @cached_property
     def _turbulent(self) -> TurbulentLoads:

@@ -81,6 +81,11 @@ def as_real(numbers: np.ndarray) -> np.ndarray:
     return numbers.view(numbers.real.dtype)
 
 
+def real_product(matrix: np.ndarray, numbers: np.ndarray) -> np.ndarray:
+    """Return the product of a real matrix and complex ones at half the cost of a complex product."""
+    return (matrix @ as_real(np.ascontiguousarray(numbers, dtype=complex))).view(complex)
+
+
 def _covariance(amplitudes: np.ndarray) -> np.ndarray:
     numbers = as_real(amplitudes.reshape(*amplitudes.shape[:2], -1))
     return numbers @ numbers.swapaxes(1, 2)

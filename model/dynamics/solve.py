@@ -64,6 +64,11 @@ class Solution:
         excitation = own.pop("excitation").take(index)
         return replace(self, excitation=excitation, **batch.take(own, index))
 
+    def to_rotor_inputs(self) -> Self:
+        """Return the response to the waves and the first wind input alone."""
+        motion = self.motion[..., : len(self.excitation.heading) + 1, :]
+        return replace(self, motion=motion, incoherent=np.zeros_like(self.incoherent))
+
     @property
     def converged(self) -> np.ndarray:
         """Whether all forces have converged (...)."""

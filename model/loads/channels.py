@@ -17,7 +17,7 @@ from model.conventions import PLATFORM_DOFS, dof_unit, platform_indices
 from model.describe import brief_repr
 from model.dynamics.dofs import of_platform, platform_matrix, reindex
 from model.dynamics.excitation import WIND_INPUTS, Excitation
-from model.dynamics.motion import as_real
+from model.dynamics.motion import as_real, real_product
 from model.dynamics.solve import to_input
 from model.environment.airy import wavenumber
 from model.mooring.dynamic import at_frequencies, nonlinear_variance_factor
@@ -113,7 +113,7 @@ class LinearOutputs:
 
     def of_turbine(self, rows: np.ndarray) -> np.ndarray:
         """Return the channels (..., c, k) that rows (..., p, k) of the turbine contribute to."""
-        return self.turbine_rows @ rows[..., : self.turbine_rows.shape[1], :]
+        return real_product(self.turbine_rows, rows[..., : self.turbine_rows.shape[1], :])
 
     def to_wind(self, excitation: Excitation) -> np.ndarray:
         """Return the direct part (c, k, n or 1) of the channels per unit of the k wind inputs."""
@@ -401,17 +401,7 @@ def channel_transfer(outputs: LinearOutputs, response: Response) -> np.ndarray:
     """Return the transfer functions (..., c, r, n) of channels to the inputs of a response."""
     outputs = about_mean(outputs, response)
     motion, omega = response.motion, response.excitation.omega
-    numbers, kind = as_real(motion.reshape(*motion.shape[:-2], -1)), motion.real.dtype
-    shape = (*motion.shape[:-3], len(outputs.names), *motion.shape[-2:])
-    out = (outputs.position.astype(kind) @ numbers).view(motion.dtype).reshape(shape)
-    rates = (1j * omega).astype(motion.dtype), (-(omega**2)).astype(kind)
-    for rows, factor in zip((outputs.velocity, outputs.acceleration), rates, strict=True):
-        if np.any(rows):
-            more = (rows.astype(kind) @ numbers).view(motion.dtype).reshape(shape)
-            out += factor * more
-    if outputs.lag is not None:
-        lag = outputs.of_turbine(outputs.lag(omega)) @ np.moveaxis(motion, -1, -3).copy()
-        out += np.moveaxis(lag, -3, -1)
+    out = _by_motion(outputs, motion, omega)
     dynamic = _line_rows(outputs, response, omega)
     if dynamic is not None:
         platform = motion[..., platform_indices(response.dofs)[0], :, :]
@@ -424,6 +414,20 @@ def channel_transfer(outputs: LinearOutputs, response: Response) -> np.ndarray:
     out[..., m:, :] += outputs.to_wind(response.excitation)[:, : motion.shape[-2] - m]
     if np.any(np.isfinite(outputs.wave_point)):
         out[..., :m, :] += channel_elevation(outputs, response.excitation)
+    return out
+
+
+def _by_motion(outputs: LinearOutputs, motion: np.ndarray, omega: np.ndarray) -> np.ndarray:
+    """Return the channels (..., c, r, n) of motions (..., q, r, n), without the line dynamics."""
+    if outputs.lag is not None:
+        rows = outputs.rows(omega) + outputs.of_turbine(outputs.lag(omega))
+        return np.moveaxis(rows @ np.moveaxis(motion, -1, -3).copy(), -3, -1)
+    shape = (*motion.shape[:-3], len(outputs.names), *motion.shape[-2:])
+    flat = motion.reshape(*motion.shape[:-2], -1)
+    out = real_product(outputs.position, flat).reshape(shape)
+    for rows, factor in ((outputs.velocity, 1j * omega), (outputs.acceleration, -(omega**2))):
+        if np.any(rows):
+            out += factor * real_product(rows, flat).reshape(shape)
     return out
 
 

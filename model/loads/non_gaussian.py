@@ -55,7 +55,7 @@ def channel_shape(
         excitation if isinstance(excitation, DriftingSea) and len(excitation.heading) == 1 else None
     )
     if sea is not None or thrust is not None:
-        transfer = channel_transfer(outputs, response)
+        transfer = channel_transfer(outputs, response.to_rotor_inputs())
     if sea is not None:
         parts.append(_drift_cumulants(outputs, response, sea, transfer[..., 0, :]))
     if thrust is not None:

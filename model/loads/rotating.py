@@ -31,13 +31,14 @@ class RotatingLoads:
     ----------
     spectra : (..., n, c) array
         One-sided PSDs per rad/s of the random cyclic parts of the root moments.
-    periodic : Harmonics
+    periodic : Harmonics or None
+        None if `spectra` contains them.
     lines : (..., n, c) array
         The variances of the harmonics as PSDs, which the variation of the rotor speed widens.
     """
 
     spectra: NDArray
-    periodic: Harmonics
+    periodic: Harmonics | None
     lines: NDArray
 
 

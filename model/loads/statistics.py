@@ -224,12 +224,16 @@ def statistics(
     """
     extended, rows = with_projections(outputs), projection_rows(outputs)
     omega = response.excitation.omega
-    moments = np.maximum(channel_moments(extended, response), 0.0, dtype=float)
-    added = np.zeros((len(rows), len(omega)))
-    periodic = None if rotating is None else rotating.periodic
+    added, periodic, spectra = np.zeros((len(rows), len(omega))), None, None
     if rotating is not None:
-        added = rows**2 @ rotating.spectra.swapaxes(-1, -2)
-        moments += stress_moments(added, omega)
+        added, periodic = rows**2 @ rotating.spectra.swapaxes(-1, -2), rotating.periodic
+    if counted:
+        spectra = np.maximum(_spectra(extended, response), 0.0) + added
+        moments = stress_moments(spectra, omega)
+    else:
+        moments = np.maximum(channel_moments(extended, response), 0.0) + stress_moments(
+            added, omega
+        )
     m0, _, m2, m4 = np.moveaxis(moments, -1, 0)
     harmonic = response.excitation.regular & (m2**2 > _ONE_FREQUENCY * m0 * m4)
     skewness, kurtosis = channel_shape(extended, response, m0, rotor.cumulants if rotor else None)
@@ -244,7 +248,6 @@ def statistics(
         ),
         shape=(skewness * ~harmonic, kurtosis * ~harmonic),
     )
-    spectra = _spectra(extended, response) + added if counted else None
     found = _with_periodic(random.select(outputs.names), periodic)
     if spectra is not None:
         own = spectra[..., : len(outputs.names), :]
