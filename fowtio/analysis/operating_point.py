@@ -23,7 +23,7 @@ from fowtio.report.quantities import point_label
 from fowtio.study.case import ALL_DOFS
 from fowtio.study.load_cases import SAME_SPEED, LoadCase, Operation
 from model.aero.performance import rotor_derivatives
-from model.aeroelastic.channels import CYCLIC_ROWS, matrix_channels
+from model.aeroelastic.channels import CYCLIC_ROWS, TurbineChannels, matrix_channels
 from model.conventions import PLATFORM_DOFS, dof_unit
 from model.describe import brief_repr
 from model.drag.elements import steady_drag
@@ -93,6 +93,8 @@ class OperatingPoint:
         Standard channels.
     cyclic : LinearOutputs
         The cosine and sine parts of the root moments, unless the rotor is locked.
+    turbine_channels : TurbineChannels
+        How loads on the turbine enter the section loads.
     structure : TurbineStructure
         With the yaw error.
     subtracted_parts : tuple of ConstantMatrices
@@ -113,6 +115,7 @@ class OperatingPoint:
     mean: MeanPosition
     outputs: LinearOutputs
     cyclic: LinearOutputs
+    turbine_channels: TurbineChannels
     structure: TurbineStructure
     subtracted_parts: tuple[ConstantMatrices, ...]
     controlled: ControlledPoint | None = None
@@ -305,6 +308,7 @@ def _points(
         shared = matrix_channels(point.matrices, structure, sections, tower=known)
     for model, (point, upright, mean) in zip(models, found, strict=True):
         system, turbine = in_mean_position(upright, mean), point.aeroelastic or shared
+        assert turbine is not None
         outputs = linear_outputs(system, mean, turbine, model.reference_point)
         outputs = with_extras(outputs, system, mean, structure, model.options.extras)
         yield OperatingPoint(
@@ -316,6 +320,7 @@ def _points(
             mean=mean,
             outputs=outputs.select([name for name in outputs.names if name not in CYCLIC_ROWS]),
             cyclic=outputs.select([name for name in CYCLIC_ROWS if name in outputs.names]),
+            turbine_channels=turbine.channels,
             structure=structure,
             subtracted_parts=point.subtracted_parts,
             controlled=point.controlled,

@@ -243,6 +243,12 @@ class AeroelasticTurbine:
         thrust = self._by_wind[0] * np.eye(WIND_INPUTS)[0]
         return self._less_thrust(np.add(*self.aerodynamic.wind_loads), thrust)
 
+    @property
+    def by_pitch(self) -> NDArray:
+        """Rows (q + c,) per radian of a blade pitch that is no degree of freedom, without lags."""
+        stiffness = self._structure.stiffness + self.aerodynamic.rotor.stiffness
+        return -self._rows @ stiffness[:, PITCH]
+
     @cached_property
     def channels(self) -> TurbineChannels:
         """The channels among the rows."""
@@ -256,9 +262,7 @@ class AeroelasticTurbine:
         q, loads, structure = len(self.dofs), self.loads, self.kinematics.structure
         controls = None
         if self.air is not None and self.air.operating and self.signals is None:
-            by_pitch = self._structure.stiffness + self.aerodynamic.rotor.stiffness
-            force = -self._rows[:q] @ by_pitch[:, PITCH]
-            controls = ControlInputs.of_pitch(self.state.coordinates[PITCH], force)
+            controls = ControlInputs.of_pitch(self.state.coordinates[PITCH], self.by_pitch[:q])
         return TurbineMatrices(
             dofs=self.dofs,
             mass=loads.mass[:q],
