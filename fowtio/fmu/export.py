@@ -17,7 +17,7 @@ from pathlib import Path
 import numpy as np
 
 from fowtio.alerts import Alert, by_severity, concerning
-from fowtio.analysis.assembly import Assembly, OperatingPoint, as_assembly
+from fowtio.analysis.assembly import Assembly, as_assembly
 from fowtio.analysis.build import build
 from fowtio.analysis.model import Model
 from fowtio.analysis.wind import turbulence_intensity
@@ -45,7 +45,7 @@ from fowtio.study.case import load
 from model.describe import brief_repr
 from model.environment.sea import SeaState
 from model.environment.wind import WindState
-from model.reduce.equations import mechanical_dofs
+from model.reduce.equations import mechanical_dofs, sensor_rows
 from model.reduce.state_space import modal_form
 from model.reduce.wind_filter import averaging_filter, rotor_gain
 
@@ -428,12 +428,16 @@ def _rotor(linearised: Linearised, controller: bool) -> RotorTable | None:
     point = linearised.point
     if point.controlled is None or point.system.rotor is None:
         return None
-    dofs = mechanical_dofs(point.system.dofs)
+    dofs, rows = mechanical_dofs(point.system), []
+    for each in linearised.points:
+        position, velocity = sensor_rows(each.system)[:, 0, : len(dofs)]
+        offset = (each.mean.offset - point.mean.offset)[: len(dofs)]
+        rows.append(np.r_[position, velocity, -position @ offset])
     return rotor_table(
-        point.controlled.rotor,
-        point.controlled.performance,
-        [p.wind_speed for p in linearised.points],
+        [each.rotor_in_wind for each in linearised.points],
+        point.controlled.performance(point.controlled.within),
         point.system.rotor.nacelle.rows(dofs),
+        np.array(rows),
         controller=controller,
     )
 
@@ -444,7 +448,7 @@ def _notes(model: Model, linearised: Linearised) -> dict:
     excitation = linearised.excitation.get("elevation")
     live = linearised.excitation.get("live_elevation")
     names = linearised.point.outputs.names
-    hub = linearised.point.hub_displacement(model.structure, names).round(9)
+    hub = linearised.point.hub_displacement(linearised.point.structure, names).round(9)
     return {
         "study": _study_title(model),
         "state": case.name,
@@ -462,7 +466,7 @@ def _notes(model: Model, linearised: Linearised) -> dict:
         "hub_height_m": model.structure.hub_height,
         "hub_displacement": {n: float(arm) for n, arm in zip(names, hub, strict=True) if arm},
         **_rotor_gain(model, linearised),
-        **_coefficients(linearised.point),
+        **_coefficients(linearised),
     }
 
 
@@ -510,13 +514,17 @@ def _wind(model: Model, speed: float) -> WindState:
     )
 
 
-def _coefficients(point: OperatingPoint) -> dict:
-    """Coefficients of a controlled rotor."""
-    if point.controlled is None:
+def _coefficients(linearised: Linearised) -> dict:
+    """Coefficients of a controlled rotor, and the factor on their wind over the wind speed."""
+    if (controlled := linearised.point.controlled) is None:
         return {}
-    values = {k: np.asarray(v) for k, v in vars(point.controlled.performance).items()}
+    values = {k: np.asarray(v) for k, v in vars(controlled.performance(controlled.within)).items()}
     kept = ("pitch", "tip_speed_ratio", "power", "thrust", "radius", "air_density")
-    return {"rotor": {name: values[name].round(6).tolist() for name in kept}}
+    factors = [(p.wind_speed, round(p.rotor_in_wind.wind_factor, 6)) for p in linearised.points]
+    return {
+        "rotor": {name: values[name].round(6).tolist() for name in kept},
+        "wind_factor": np.transpose(factors).tolist(),
+    }
 
 
 def _rotor_gain(model: Model, linearised: Linearised) -> dict:

@@ -16,7 +16,7 @@ from fowtio.analysis.results import LoadCaseResult
 from fowtio.checks import assembly_alerts, require_stable
 from fowtio.errors import ModelError
 from fowtio.fmu.description import GROUPS, SEAS
-from fowtio.fmu.omissions import exportable_model, jonswap_sea
+from fowtio.fmu.omissions import exportable_model, exported_channels, jonswap_sea
 from fowtio.fmu.tables import DragTable
 from fowtio.linear.waves import check_headings, separation, with_headings
 from fowtio.progress import log
@@ -176,10 +176,10 @@ def linearise(
     fits = _fits(model, case, point, response, waves, columns, inputs)
     space = floater_state_space(fits)
     every = _operating_points(results, assembly.cases)
-    ports = _ports(model, every, point, space, inputs, own, moorings)
+    ports = _ports(every, point, space, inputs, own, moorings)
     space, bound = _reduced(space, order)
     held = point.system.mooring if moorings else None
-    reach = linear_range(held, point.mean, mechanical_dofs(point.system.dofs))
+    reach = linear_range(held, point.mean, mechanical_dofs(point.system))
     return Linearised(
         complete=complete,
         exported=results[0],
@@ -225,7 +225,7 @@ def _fits(
 ) -> Reduction:
     """Reduce the equations, with an input for each elevation from outside (columns)."""
     log.info("fitting radiation and excitation")
-    channels = point.outputs.select([n for n in point.outputs.names if n not in _SIGNALS])
+    channels = point.outputs.select([n for n in exported_channels(point) if n not in _SIGNALS])
     equations = tangent_equations(point.system, point.mean, channels, response.drag_damping)
     named = {"elevation" + f"_{k + 1}" * bool(k): column for k, column in enumerate(columns)}
     data, natural = model.hydro.omega, point.modes.frequency
@@ -271,7 +271,6 @@ def _operating_points(exported: Assembly, cases: Sequence[LoadCase]) -> tuple[Op
 
 
 def _ports(
-    model: Model,
     every: Sequence[OperatingPoint],
     reference: OperatingPoint,
     space: StateSpace,
@@ -284,7 +283,7 @@ def _ports(
     if reference.wind_speed == 0:
         groups -= {"wind"}
     groups = groups - {"rotor"} if reference.controlled is None else groups | {"rotor", "wind"}
-    q, out = len(mechanical_dofs(reference.system.dofs)), []
+    q, out = len(mechanical_dofs(reference.system)), []
 
     def matrices(point: OperatingPoint) -> np.ndarray:
         return np.stack([point.mean.stiffness, point.system.damping])[:, :q, :q]
@@ -295,8 +294,15 @@ def _ports(
             held = own + fairlead_points(system.mooring, mean.mooring)
             here[0] -= platform_matrix(system.dofs, mean.mooring.stiffness)[:q, :q]
             system = replace(system, mooring=None)
+        turbine = point.outputs.select(exported_channels(point)), point.structure
         ports = floater_ports(
-            space, system, mean, point.outputs, model.structure, groups=sorted(groups), points=held
+            space,
+            system,
+            mean,
+            *turbine,
+            point.turbine_channels,
+            groups=sorted(groups),
+            points=held,
         )
         offset = (mean.offset - reference.mean.offset)[:q]
         out.append(about_reference(ports, offset, here, matrices(reference)))
@@ -309,7 +315,7 @@ def _tensions(
     """Line tensions about all operating points, half as far again as the FMU is in its range."""
     if point.system.mooring is None:
         return None
-    dofs = mechanical_dofs(point.system.dofs)
+    dofs = mechanical_dofs(point.system)
     beyond = [reach[dofs.index(d)] if d in dofs else 1.0 for d in ("surge", "sway")]
     means = [(p.mean.offset - point.mean.offset)[: len(dofs)] for p in every]
     return tension_table(point.system, point.mean, means, np.minimum(1.5 * np.array(beyond), 60.0))
@@ -353,7 +359,7 @@ def _respond(
         else np.zeros((6, 6))
         for f in factors
     ]
-    dofs = mechanical_dofs(point.system.dofs)
+    dofs = mechanical_dofs(point.system)
     damping = np.stack([platform_matrix(dofs, change) for change in changes])
     table = DragTable(height=factors * height, damping=damping, reference=height)
     return response, len(drive.heading), table

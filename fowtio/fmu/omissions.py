@@ -9,9 +9,14 @@ import numpy as np
 
 from fowtio.alerts import INFO, WARNING, Alert
 from fowtio.analysis.model import Model
+from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.analysis.results import LoadCaseResult
+from fowtio.analysis.turbine.controlled import ControlledTurbine
 from fowtio.fmu.description import SEAS
 from fowtio.report.quantities import worth_drawing
+from fowtio.study.case import ALL_DOFS
+from model.aeroelastic.kinematics import ROOT_CHANNELS, ROTOR_DOFS
+from model.conventions import PLATFORM_DOFS
 from model.drag.drift_damping import damped
 from model.drag.linearisation import linear_drag_model
 from model.environment.sea import SeaState
@@ -38,7 +43,7 @@ def exportable_model(result: LoadCaseResult) -> Model:
 
     The QTF includes the contribution of drag in this load case.
     """
-    model, drift, drag = result.model, result.drift, result.response.drift_drag
+    model, drift, drag = _exportable_turbine(result), result.drift, result.response.drift_drag
     if drift is not None and drag is not None:
         drift = damped(drift, result.case.sea.heading, drag)
     return replace(
@@ -51,6 +56,36 @@ def exportable_model(result: LoadCaseResult) -> Model:
         forces=(),
         options=replace(model.options, drag_model=linear_drag_model(model.options.drag_model)),
     )
+
+
+def _exportable_turbine(result: LoadCaseResult) -> Model:
+    """Return the model with an operating rotor that is rigid and has no aerodynamic lags.
+
+    The FMU has one mass matrix for all wind speeds, and takes the changes of stiffness and damping
+    as forces in steps of 0.1 s. Neither suits the modes of a blade that pitches.
+    """
+    model, turbine = result.model, result.point.system.aeroelastic
+    if turbine is None or turbine.air is None or not turbine.air.operating:
+        return model
+    dofs = (*PLATFORM_DOFS, *model.tower_modes) if model.dofs == ALL_DOFS else model.dofs
+    air = turbine.air.aerodynamics
+    return replace(
+        model,
+        dofs=tuple(dof for dof in dofs if dof not in ROTOR_DOFS),
+        aerodynamics=air if air.unsteady is None else replace(air, unsteady=None),
+        turbines=tuple(
+            replace(each, inflow=None)
+            if isinstance(each, ControlledTurbine) and each.inflow is not None
+            else each
+            for each in model.turbines
+        ),
+    )
+
+
+def exported_channels(point: OperatingPoint) -> list[str]:
+    """Return the channels of an FMU. The root moments of a turning blade are not among them."""
+    omitted = ROOT_CHANNELS if point.cyclic.names else ()
+    return [name for name in point.outputs.names if name not in omitted]
 
 
 def jonswap_sea(sea: SeaState) -> SeaState:
@@ -68,7 +103,8 @@ def jonswap_sea(sea: SeaState) -> SeaState:
 
 def differences(complete: LoadCaseResult, exported: LoadCaseResult) -> dict[str, Difference]:
     """Return the effect of `exportable_model` on the channels that respond in a load case."""
-    new = exported.statistics
+    omitted = set(exported.point.outputs.names) - set(exported_channels(exported.point))
+    new = exported.statistics.select([n for n in exported.statistics.names if n not in omitted])
     old = complete.statistics.select(new.names)
     names = [old.names[k] for k in worth_drawing(old.names, old.units, old.std) if old.std[k] > 0]
     old, new = old.select(names), new.select(names)
@@ -93,6 +129,11 @@ def omission_alerts(
         forces.append("mooring line dynamics (its lines are quasi-static)")
     if model.sum_forces is not None:
         forces.append("sum-frequency wave forces")
+    if (turbine := complete.point.system.aeroelastic) is not None:
+        if set(complete.point.system.dofs) - set(exported.point.system.dofs):
+            forces.append("the elasticity of blades, drivetrain and yaw bearing")
+        if turbine.has_lag:
+            forces.append("unsteady aerodynamics (dynamic inflow, unsteady aerofoils)")
     drag = ["third-order drag"] if model.options != exported.model.options else []
     if model.drag.cutoff.any():
         forces.append("the high-pass filter of the drag")
@@ -117,8 +158,13 @@ def _largest_effect(found: dict[str, Difference]) -> tuple[float, str]:
 def _unquantified(result: LoadCaseResult, internal_sea: bool) -> Iterator[tuple[str, str]]:
     """Yield severity and description of the simplifications that no `Model` represents."""
     seas = [sea for sea in result.case.seas if sea.kind != "still"]
-    if result.point.controlled is not None:
-        yield WARNING, "has rigid blades and no dynamic inflow"
+    if (turbine := result.point.system.aeroelastic) is None:
+        if result.point.controlled is not None:
+            yield WARNING, "has rigid blades and no dynamic inflow"
+    elif turbine.air is not None:
+        omitted = "turbulence other than uniform wind and linear shear"
+        periodic = "periodic loads, blade root moments, and " * (not turbine.locked)
+        yield WARNING, f"omits {periodic}{omitted}"
     if result.drift is not None:
         severity = INFO if internal_sea else WARNING
         yield severity, "applies no mean or slow drift forces to waves from its inputs"

@@ -46,6 +46,8 @@ def rotor_tables(d: Description) -> tuple[dict, list]:
         *scaled_arrays("rotor_table", coefficients, "N_RATIO", "N_PITCH", 3),
         c_array("double", "hub_motion", r.hub_motion, "N_DOF"),
         c_array("double", "nacelle_pitch", r.nacelle_pitch, "N_DOF"),
+        c_array("double", "relative_wind", r.relative_wind, "N_POINT", r.relative_wind.shape[1]),
+        c_array("double", "rotor_factor", r.factors, "N_POINT", 2),
         c_array("double", "point_rotor_speed", r.control_start[:, 0], "N_POINT"),
         c_array("double", "input_at_point", starts, "N_INPUT", "N_POINT"),
         *control,

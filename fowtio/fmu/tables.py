@@ -15,7 +15,8 @@ from model.environment.wind import WindState
 from model.hydro.qtf import QTF
 from model.reduce.excitation import WaveForce
 from model.reduce.tension_table import TensionTable
-from model.rotor.simulation import ControlledRotor, RotorStep, steady_state
+from model.rotor.closed_loop import RotorInWind
+from model.rotor.simulation import RotorStep, steady_state
 
 DRIFT_STEP, DRIFT_TOP = 0.05, 2.5  # rad/s, of the table of slow drift
 REPEAT_PERIOD = 3600.0  # s, after which internal sea and wind repeat
@@ -96,6 +97,11 @@ class RotorTable:
         Translation of the hub along the shaft per unit of each degree of freedom.
     nacelle_pitch : (q,) array
         Rotation of the nacelle in pitch.
+    relative_wind : (k, 2 q + 1) array
+        What displacements, velocities and 1 add to the rotor-effective wind speed at each operating
+        point.
+    factors : (k, 2) array
+        On that wind speed and on the thrust; see `RotorInWind`.
     control : RotorStep or None
         Controller in steps of CONTROL_STEP; None: pitch and torque are inputs.
     control_start : (k, s) array
@@ -115,6 +121,8 @@ class RotorTable:
     efficiency: float
     hub_motion: np.ndarray
     nacelle_pitch: np.ndarray
+    relative_wind: np.ndarray
+    factors: np.ndarray
     control: RotorStep | None
     control_start: np.ndarray
 
@@ -203,10 +211,10 @@ def _drift_table(drift: QTF | None, heading: float) -> np.ndarray:
 
 
 def rotor_table(
-    rotor: ControlledRotor,
+    winds: Sequence[RotorInWind],
     performance: RotorPerformance,
-    wind_speed: Sequence[float],
     nacelle: np.ndarray,
+    relative_wind: np.ndarray,
     *,
     controller: bool,
 ) -> RotorTable:
@@ -214,13 +222,15 @@ def rotor_table(
 
     Parameters
     ----------
+    winds : (k,) sequence of RotorInWind
+        At the operating points.
     performance : RotorPerformance
         Coefficients, those in turbulence if there is some.
-    wind_speed : (k,) sequence of float
-        Of the operating points [m/s].
     nacelle : (2, q) array
         Translation of the hub along the shaft and rotation of the nacelle in pitch, per unit of
         each degree of freedom.
+    relative_wind : (k, 2 q + 1) array
+        See `RotorTable`.
     controller : bool
         Whether the controller acts inside.
     """
@@ -228,6 +238,7 @@ def rotor_table(
         performance.tip_speed_ratio[0], performance.tip_speed_ratio[-1], ROTOR_CELLS
     )
     pitch = np.linspace(performance.pitch[0], performance.pitch[-1], ROTOR_CELLS)
+    rotor, wind_speed = winds[0].rotor, [wind.speed for wind in winds]
     states, known = steady_state(rotor, wind_speed, CONTROL_STEP)[0].T, rotor.known or performance
     return RotorTable(
         tip_speed_ratio=ratio,
@@ -245,6 +256,8 @@ def rotor_table(
         efficiency=rotor.controller.torque.efficiency,
         hub_motion=nacelle[0],
         nacelle_pitch=nacelle[1],
+        relative_wind=relative_wind,
+        factors=np.array([(wind.wind_factor, wind.thrust_factor) for wind in winds]),
         control=RotorStep(rotor, CONTROL_STEP) if controller else None,
         control_start=states,
     )

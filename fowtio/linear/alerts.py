@@ -90,8 +90,13 @@ def omission_alerts(model: LinearModel, result: LoadCaseResult, waves: bool) -> 
         terms.append("slow-drift and sum-frequency wave forces")
     if result.rotor is not None:
         terms.append("the nonlinear part of the rotor response, which analyse adds to wind RAOs")
-    if result.point.cyclic.names:
-        terms.append("the periodic loads on a single blade")
+    if (turbine := result.point.system.aeroelastic) is not None:
+        if not turbine.locked:
+            terms.append("periodic loads and the root moments of a single blade")
+        if turbine.turbulence is not None:
+            terms.append("turbulence other than uniform wind and linear shear")
+        if turbine.has_lag and turbine.signals is None:
+            terms.append("unsteady aerodynamics in the response to blade pitch")
     if any(sea.spreading for sea in result.case.seas):
         terms.append("directional spreading")
     text = f"The state space omits {'; '.join(terms)}."
@@ -116,4 +121,5 @@ def _std_changes(model: LinearModel, result: LoadCaseResult) -> dict[str, float]
     std = np.sqrt(moments(np.einsum("ncm,mn->cn", gain, psd), result.omega, 0))
     known = result.statistics.select(result.point.outputs.names)
     moving = (k for k in worth_drawing(known.names, known.units, known.std) if known.std[k] > 0)
-    return {known.names[k]: std[k] / known.std[k] - 1 for k in moving}
+    same = (k for k in moving if known.names[k] == model.outputs[k])
+    return {known.names[k]: std[k] / known.std[k] - 1 for k in same}

@@ -17,7 +17,7 @@ from fowtio.checks import assembly_alerts
 from fowtio.errors import ModelError, require_type
 from fowtio.linear.alerts import check_alerts, input_alerts, omission_alerts, stability_alerts
 from fowtio.linear.check import AROUND_UNDAMPED, TOLERANCE, ResponseCheck, undamped_frequencies
-from fowtio.linear.loops import Loop, rotor_loop
+from fowtio.linear.loops import Loop, rotor_loop, with_closed_loop
 from fowtio.linear.model import LinearModel, about_point
 from fowtio.linear.waves import response_to
 from fowtio.progress import accepts_progress, log
@@ -25,17 +25,14 @@ from fowtio.results.study_model import build
 from fowtio.results.study_results import StudyResults
 from fowtio.study.case import Study
 from fowtio.study.load_cases import LoadCase
+from model.aeroelastic.kinematics import ROOT_CHANNELS
 from model.dynamics.settings import Settings
-from model.environment.rotor_wind import ParkedSensitivity
-from model.loads.channels import ChannelResponse, channel_response
-from model.reduce.equations import LinearEquations, solved_equations
+from model.loads.channels import ChannelResponse, LinearOutputs, channel_response
+from model.reduce.equations import WINDS, LinearEquations, solved_equations
 from model.reduce.excitation import wave_loads
 from model.reduce.reduction import Reduction, reduce_equations
 from model.rotor.linear_controller import ROTOR_AZIMUTH
 from model.rotor.tangent import CONTROLS, SENSORS
-
-_WIND = {"wind": "m/s", "wind_lateral": "m/s", "shear_vertical": "1/s", "shear_lateral": "1/s"}
-_PARKED_WIND = {"wind": "m/s", "wind_lateral": "m/s", "wind_vertical": "m/s"}
 
 
 @accepts_progress
@@ -141,15 +138,14 @@ def _of_result(
         raise ModelError(f"load case {result.case.name!r} has no wind, so it needs a wave input")
     response, columns = response_to(result, headings or own)
     system = replace(point.system, rotor=result.rotor.response) if result.rotor else point.system
-    # The direct effect of a control force on the blade root moment is unknown.
-    outputs = point.outputs
+    outputs = _outputs(result)
     channels = channel_response(outputs, response)
     equations = solved_equations(system, outputs, response)
     waves = wave_loads(equations, response, channels.to_wave)
     log.info("fitting the state space")
     data, natural, indices = result.model.hydro.omega, point.modes.frequency, [*columns.values()]
     reduction = reduce_equations(
-        equations,
+        with_closed_loop(result, equations),
         waves,
         columns,
         data=data,
@@ -189,10 +185,17 @@ def _compared(
     )
 
 
+def _outputs(result: LoadCaseResult) -> LinearOutputs:
+    """Return the channels. Of a turning rotor they have the mean root moments of all blades."""
+    outputs = result.point.outputs
+    if not result.point.cyclic.names:
+        return outputs
+    names = (name + "_collective" * (name in ROOT_CHANNELS) for name in outputs.names)
+    return replace(outputs, names=tuple(names))
+
+
 def _wind_inputs(result: LoadCaseResult) -> dict[str, str]:
-    if not result.point.wind_speed:
-        return {}
-    return _PARKED_WIND if isinstance(result.point.rotor, ParkedSensitivity) else _WIND
+    return WINDS if result.point.wind_speed else {}
 
 
 def _assembled(result: LoadCaseResult, reduction: Reduction, loop: Loop) -> LinearModel:
@@ -203,9 +206,10 @@ def _assembled(result: LoadCaseResult, reduction: Reduction, loop: Loop) -> Line
     block = replace(reduction, equations=equations).connected(
         inputs, loads, loop.rotor, loop.sensors
     )
+    channel_means = result.statistics.select(point.outputs.names).mean
     means = {
         **dict(zip(equations.dofs, point.mean.offset + result.response.offset, strict=True)),
-        **dict(zip(result.statistics.names, result.statistics.mean, strict=True)),
+        **dict(zip(equations.outputs.names, channel_means, strict=True)),
         **dict.fromkeys(("wind", "relative_wind"), point.wind_speed),
         f"{ROTOR_AZIMUTH}_velocity": point.turbine.rotor_speed,
         **loop.controls,
@@ -239,6 +243,9 @@ def _reference(
         solved = np.moveaxis(channels.transfer, -1, 0)
         reference[..., :m] = solved[..., columns[:m]]
         first = int(result.rotor is not None)  # see RotorResponse.to_wind, which is not linear
+        turbine = result.point.system.aeroelastic
+        if turbine is not None and turbine.turbulence is not None:
+            winds = 0  # the inputs of `analyse` include the turbulence that is correlated with them
         for k in range(first, min(winds, solved.shape[2] - channels.headings)):
             reference[..., m + k] = solved[..., channels.headings + k]
     return reference

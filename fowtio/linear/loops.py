@@ -10,12 +10,13 @@ from fowtio.analysis.operating_point import turbine_model
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.analysis.turbine.controlled import ControlledTurbine
 from model.blocks import Block, Signals, connect
+from model.conventions import PLATFORM_DOFS
 from model.dynamics.dofs import reindex
-from model.loads.channels import linear_outputs
-from model.loads.sections import with_extras
 from model.reduce.equations import LinearEquations, motion_signals
 from model.reduce.reduction import Reduction
-from model.rotor.tangent import CONTROLS, SENSORS, tangent_rotor
+from model.rotor.tangent import CONTROLS, SENSORS, SIGNALS
+
+_MEASURED = {"rotor_speed": SIGNALS["rotor_speed"], **SENSORS}
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -45,6 +46,13 @@ class Loop:
     sensors: Signals = field(default_factory=dict)
 
 
+def with_closed_loop(result: LoadCaseResult, equations: LinearEquations) -> LinearEquations:
+    """Return the equations for the fits: in steady wind, their rotor has the `CONTROLS` too."""
+    if result.point.controlled is None or result.rotor is not None:
+        return equations
+    return replace(equations, rotor=result.point.controlled.in_wind.tangent.loop(closed=True))
+
+
 def rotor_loop(result: LoadCaseResult, reduction: Reduction, *, closed: bool) -> Loop:
     """Return the rotor of a load case, whose reduction is that of the closed loop."""
     point, equations = result.point, reduction.equations
@@ -55,17 +63,16 @@ def rotor_loop(result: LoadCaseResult, reduction: Reduction, *, closed: bool) ->
         return Loop(equations=equations, description=text)
     if rotor := reduction.rotor:
         text = "closed loop, best linear approximation in the turbulence"
-        return Loop(equations=equations, description=text, rotor=rotor, sensors=SENSORS)
-    tangent = tangent_rotor(point.controlled.rotor, point.wind_speed)
+        return Loop(equations=equations, description=text, rotor=rotor, sensors=_MEASURED)
+    tangent = point.controlled.in_wind.tangent
     rotor = tangent.loop(closed=closed)
-    controller = replace(tangent.controller, inputs={"RotSpeed": "rad/s", **SENSORS})
     return Loop(
         equations=replace(equations, rotor=rotor),
         description=f"{'closed' if closed else 'open'} loop in steady wind",
         controls={name: point.mean_offset[name] for name in CONTROLS},
         rotor=rotor,
-        controller=None if closed else controller,
-        sensors=SENSORS,
+        controller=None if closed else tangent.controller,
+        sensors=_MEASURED,
     )
 
 
@@ -116,9 +123,11 @@ def _in_matrices(result: LoadCaseResult, equations: LinearEquations, closed: boo
 
 
 def _turbine_load(result: LoadCaseResult, force: np.ndarray) -> np.ndarray:
-    """Return the load (q + c,) of a force on the turbine, which enters sections as wind does."""
-    point, structure = result.point, result.model.structure
-    system = replace(point.system, turbine=replace(point.turbine, wind_force=force))
-    outputs = linear_outputs(system, point.mean, structure)
-    outputs = with_extras(outputs, system, point.mean, structure, result.model.options.extras)
-    return np.append(reindex(force, point.turbine.dofs, system.dofs), outputs.wind[:, 0])
+    """Return the load (q + c,) of a control force on the degrees of freedom of the turbine."""
+    point, dofs = result.point, result.point.turbine.dofs
+    if (turbine := point.system.aeroelastic) is not None:  # its only control is the blade pitch
+        direct = point.outputs.of_turbine(turbine.by_pitch[:, None])[:, 0]
+    else:
+        sections = point.turbine_channels.transfer @ reindex(force, dofs, PLATFORM_DOFS)
+        direct = reindex(sections, point.turbine_channels.names, point.outputs.names)
+    return np.append(reindex(force, dofs, point.system.dofs), direct)

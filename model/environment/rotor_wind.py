@@ -25,13 +25,7 @@ import scipy
 from numpy.typing import ArrayLike, NDArray
 
 from model.conventions import freeze
-from model.environment.wind import (
-    VERTICAL_RATIO,
-    WindState,
-    coherence_rate,
-    side_spectra,
-    wind_spectrum,
-)
+from model.environment.wind import WindState, coherence_rate, side_spectra, wind_spectrum
 from model.frequencies import band_edges
 
 _HARMONICS = 2  # of the blade-passing frequency
@@ -190,7 +184,7 @@ def rotor_spectra(
     tilt and yaw moments. The lateral wind is the mean over the rotor; the standard gives it no
     coherence, here it has that of the longitudinal wind. All are uncorrelated. With
     `wind.averaging` "point" the winds are those at the hub and the gradients are zero. A structure
-    at rest has vertical turbulence instead of the gradients.
+    at rest has no gradients.
 
     Parameters
     ----------
@@ -205,12 +199,12 @@ def rotor_spectra(
         [(m/s)²/(rad/s)]
     gradient : (n,) array
         One-sided spectrum of the vertical gradient, which is that of the lateral one too
-        [(m/s/m)²/(rad/s)]. At rest that of the vertical wind [(m/s)²/(rad/s)].
+        [(m/s/m)²/(rad/s)].
     """
     omega = np.asarray(omega, dtype=float)
     if isinstance(rotor, ParkedSensitivity):
         along, lateral = rotor.spectra(wind, omega)
-        return along, lateral, VERTICAL_RATIO**2 * lateral
+        return along, lateral, np.zeros_like(omega)
     aside = side_spectra(wind, omega)[0]
     if wind.averaging == "point" or wind.spectrum == "none":
         return wind_spectrum(wind, omega), aside, np.zeros_like(omega)

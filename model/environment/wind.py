@@ -22,8 +22,6 @@ REFERENCE_SPEED = {"I": 50.0, "II": 42.5, "III": 37.5}
 # longitudinal, the lateral and the vertical component: IEC 61400-1 ed. 3, table B.1 (Kaimal)
 _COMPONENTS = np.array([[1.0, 8.1], [0.8, 2.7], [0.5, 0.66]])
 COMPONENT_RATIOS = _COMPONENTS[:, 0]
-VERTICAL_RATIO = float(COMPONENT_RATIOS[2] / COMPONENT_RATIOS[1])
-"""Standard deviation of the vertical over that of the lateral wind."""
 
 
 @dataclass(frozen=True, kw_only=True)

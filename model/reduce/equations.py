@@ -24,6 +24,9 @@ from model.system.response import Response
 Transfer = Callable[[NDArray], NDArray]
 """Returns complex matrices (n, ...) at frequencies (n,) [rad/s]."""
 
+WINDS = {"wind": "m/s", "wind_lateral": "m/s", "shear_vertical": "1/s", "shear_lateral": "1/s"}
+"""Uniform wind along and across its mean direction, and linear gradients of the former."""
+
 _FULL_SCALE = 0.64  # rad/s, frequency scale of OC4, for which the constants of the fits are given
 _BAND = 2 * np.pi * np.array([0.005, 0.5])  # rad/s at full scale
 
@@ -40,13 +43,16 @@ class LinearEquations:
     Attributes
     ----------
     moving : tuple of str
-        The degrees of freedom of the system that become states.
+        The degrees of freedom of the system that become states. The others are rotor signals.
     mass, damping, stiffness : (q, q) array
         The mass includes the added mass at infinite frequency.
     radiation : Transfer
         B + iω (A - A∞), (n, 6, 6).
     remainder : Transfer or None
-        Loads (n, q + c, q) per unit velocity, such as those of dynamic mooring lines.
+        Loads (n, q + c, q) per unit of the `drive`, such as those of dynamic mooring lines and of
+        unsteady aerodynamics.
+    wind_lag : Transfer or None
+        What unsteady aerodynamics adds to the loads (n, q + c, 4) per unit of the `WINDS`.
     rotor : Transfer or None
         Rotor signals (n, 5, 3 or 5) as in `TangentRotor.loop`. None holds them constant.
     """
@@ -59,6 +65,7 @@ class LinearEquations:
     stiffness: NDArray
     radiation: Transfer
     remainder: Transfer | None = None
+    wind_lag: Transfer | None = None
     rotor: Transfer | None = None
 
     @property
@@ -76,17 +83,19 @@ class LinearEquations:
         """Names and units of the components of a load."""
         return force_signals(self.dofs) | channel_signals(self.outputs)
 
-    @property
-    def sensors(self) -> NDArray:
-        """The rotor's `SENSORS` (3, q) per unit velocity."""
-        assert self.system.rotor is not None
-        along, pitch, blades = self.system.rotor.nacelle.rows(self.dofs)
-        return np.stack([-blades, along, pitch])
+    def sensed(self, omega: NDArray) -> NDArray:
+        """Return the rotor's `SENSORS` (n, 3, q) per unit motion."""
+        position, velocity = sensor_rows(self.system)
+        return position + 1j * omega[:, None, None] * velocity
+
+    def drive(self, omega: NDArray) -> NDArray:
+        """Return the factors (n, 1, q) that give the velocities and keep the rotor signals."""
+        return np.where(np.isin(self.dofs, self.moving), 1j * omega[:, None, None], 1.0)
 
     @property
     def steady_wind_loads(self) -> NDArray:
         """Loads (q + c, 4) per unit of the wind inputs, with constant rotor signals."""
-        return np.vstack([self.system.wind_inputs.T, self.outputs.wind])
+        return np.vstack([wind_forces(self.system), self.outputs.wind])
 
     def rotor_loads(self, omega: NDArray) -> NDArray:
         """Return the loads (n, q + c, 3 or 5) per unit of the rotor's inputs."""
@@ -96,6 +105,8 @@ class LinearEquations:
     def wind_loads(self, omega: NDArray) -> NDArray:
         """Return the loads (n, q + c, 4) per unit of the wind inputs."""
         loads = np.tile(self.steady_wind_loads + 0j, (len(omega), 1, 1))
+        if self.wind_lag is not None:
+            loads += self.wind_lag(omega)
         if self.rotor is not None:
             loads[..., 0] += self.rotor_loads(omega)[..., 0]
         return loads
@@ -107,9 +118,9 @@ class LinearEquations:
         impedance = self.stiffness + s * damping + s**2 * self.mass
         loads = np.concatenate([-impedance, self.outputs.rows(omega)], axis=1)
         if self.remainder is not None:
-            loads += s * self.remainder(omega)
+            loads += self.remainder(omega) * self.drive(omega)
         if self.rotor is not None:
-            loads += s * self.rotor_loads(omega)[..., :3] @ self.sensors
+            loads += self.rotor_loads(omega)[..., :3] @ self.sensed(omega)
         return loads
 
     def responses(self, omega: NDArray, loss_factor: float = 0.0) -> tuple[NDArray, NDArray]:
@@ -139,9 +150,28 @@ def motion_signals(dofs: Sequence[str], *orders: int) -> dict[str, str]:
     return {dof + names[k]: dof_unit(dof) + units[k] for k in orders for dof in dofs}
 
 
-def mechanical_dofs(dofs: Sequence[str]) -> tuple[str, ...]:
-    """Return the degrees of freedom without the signals of a controlled rotor."""
-    return tuple(dof for dof in dofs if dof not in ROTOR_SIGNALS)
+def mechanical_dofs(system: System) -> tuple[str, ...]:
+    """Return the degrees of freedom without the rotor signals. An idling speed is no signal."""
+    idling = system.aeroelastic is not None and system.aeroelastic.idling
+    return tuple(dof for dof in system.dofs if dof not in ROTOR_SIGNALS[idling:])
+
+
+def sensor_rows(system: System) -> NDArray:
+    """Return the rotor's `SENSORS` (2, 3, q) per unit displacement and per unit velocity."""
+    assert system.rotor is not None
+    nacelle, out = system.rotor.nacelle, np.zeros((2, 3, len(system.dofs)))
+    along, pitch, blades = nacelle.rows(system.dofs)
+    out[1] = -blades, along, pitch
+    if nacelle.facing is not None:
+        out[0, 0] = reindex(nacelle.facing, nacelle.dofs, system.dofs)
+    return out
+
+
+def wind_forces(system: System) -> NDArray:
+    """Return the forces (q, 4) per unit of the `WINDS`, without lags and at constant signals."""
+    if (turbine := system.aeroelastic) is None:
+        return system.wind_inputs.T
+    return reindex(turbine.wind[: len(turbine.dofs)], turbine.dofs, system.dofs, 0)
 
 
 def tangent_equations(
@@ -151,7 +181,7 @@ def tangent_equations(
     return LinearEquations(
         system=system,
         outputs=outputs,
-        moving=mechanical_dofs(system.dofs),
+        moving=mechanical_dofs(system),
         mass=system.mass + platform_matrix(system.dofs, infinite_added_mass(system.hydro)),
         damping=system.damping + platform_matrix(system.dofs, drag_damping),
         stiffness=mean.stiffness,
@@ -172,6 +202,7 @@ def solved_equations(system: System, outputs: LinearOutputs, response: Response)
         damping=damping,
         stiffness=stiffness,
         radiation=lambda omega: retardation_transform(system.hydro, omega),
+        wind_lag=_wind_lag(system, outputs),
         rotor=_rotor_transfer(system.rotor) if system.rotor else None,
     )
     solved = np.concatenate([-response.dynamic_stiffness, channel_rows(outputs, response)], axis=1)
@@ -179,13 +210,27 @@ def solved_equations(system: System, outputs: LinearOutputs, response: Response)
     # A real part that is nearly constant over the lowest octave is a stiffness.
     octave = rest[np.abs(omega - 2 * omega[0]).argmin()].real
     static = rest[0].real * np.isclose(rest[0].real, octave, rtol=0.1, atol=0.0)
-    per_velocity = (rest - static) / (1j * omega[:, None, None])
+    per_drive = (rest - static) / known.drive(omega)
     return replace(
         known,
         stiffness=stiffness - static[:q],
         outputs=replace(outputs, position=outputs.position + static[q:]),
-        remainder=lambda at: interpolate(at, omega, per_velocity),
+        remainder=lambda at: interpolate(at, omega, per_drive),
     )
+
+
+def _wind_lag(system: System, outputs: LinearOutputs) -> Transfer | None:
+    if system.aeroelastic is None or not system.aeroelastic.has_lag:
+        return None
+    # In turbulence, the loads of an input include those of all that is correlated with it.
+    turbine = replace(system.aeroelastic, turbulence=None)
+
+    def lag(omega: NDArray) -> NDArray:
+        rows = turbine.wind_inputs(omega)[1] - turbine.wind
+        forces = reindex(rows[:, : len(turbine.dofs)], turbine.dofs, system.dofs, 1)
+        return np.concatenate([forces, outputs.of_turbine(rows)], axis=1)
+
+    return lag
 
 
 def _rotor_transfer(rotor: RotorResponse) -> Transfer:

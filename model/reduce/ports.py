@@ -17,16 +17,19 @@ from dataclasses import dataclass, replace
 import numpy as np
 from numpy.typing import NDArray
 
-from model.conventions import PLATFORM_DOFS, freeze, point_motion
+from model.aero.performance import spinning_inertia
+from model.aeroelastic.channels import TurbineChannels
+from model.conventions import PLATFORM_DOFS, freeze, point_motion, rotation
 from model.dynamics.dofs import of_platform, reindex
 from model.loads.channels import MOTION_CHANNELS, LinearOutputs, join_outputs, make_outputs
 from model.loads.sections import anchor_tensions
 from model.mooring.system import MooringState, MooringSystem, mooring_state
-from model.reduce.equations import mechanical_dofs
+from model.reduce.equations import mechanical_dofs, wind_forces
 from model.reduce.state_space import StateSpace
 from model.rotor.response import ROTOR_SIGNALS
+from model.rotor.tangent import SIGNALS
 from model.structure.frame import Frame
-from model.structure.turbine import TurbineStructure, nacelle_motion, tower_motion
+from model.structure.turbine import TurbineStructure, nacelle_motion, tower_bending, tower_motion
 from model.system.assemble import MeanPosition, System
 
 GROUPS = ("wave_force", "wind", "rotor", "platform_force", "tower_force", "points")
@@ -129,6 +132,7 @@ def floater_ports(
     mean: MeanPosition,
     outputs: LinearOutputs,
     structure: TurbineStructure,
+    sections: TurbineChannels,
     *,
     groups: Sequence[str] = GROUPS,
     points: Sequence[ConnectionPoint] = (),
@@ -139,14 +143,16 @@ def floater_ports(
     ----------
     outputs : LinearOutputs
         Standard channels.
+    sections : TurbineChannels
+        Those of the turbine, for the direct terms of forces on the tower.
     groups : sequence of str
         Of GROUPS.
     """
-    dofs = mechanical_dofs(system.dofs)
+    dofs = mechanical_dofs(system)
     more = _channels(system, mean, structure, points, outputs)
     q, channels = len(dofs), join_outputs([outputs, *more])
     waves = space.inputs[len(dofs) :]
-    columns = _inputs(system, mean, channels, structure, (*waves, *groups), points)
+    columns = _inputs(system, mean, channels, structure, sections, (*waves, *groups), points)
     force = np.zeros((len(space.inputs), len(columns)))
     for k, column in enumerate(columns):
         if column.name in space.inputs:  # waves
@@ -223,11 +229,12 @@ def _inputs(
     mean: MeanPosition,
     channels: LinearOutputs,
     structure: TurbineStructure,
+    sections: TurbineChannels,
     groups: Sequence[str],
     points: Sequence[ConnectionPoint],
 ) -> list[_Input]:
     """Return the inputs of all groups, in the order of GROUPS."""
-    dofs, out = mechanical_dofs(system.dofs), []
+    dofs, out = mechanical_dofs(system), []
     q, none = len(dofs), np.zeros(len(channels.names))
     at_platform = of_platform(dofs, np.eye(6))
     waves = dict.fromkeys(name for name in groups if "elevation" in name)
@@ -235,25 +242,26 @@ def _inputs(
     if "wave_force" in groups:
         out += _forces("wave_force", at_platform, np.zeros((6, len(none))))
     if "wind" in groups:
-        forces = system.wind_inputs[:, :q]
+        forces = wind_forces(system)[:q].T
         names = ("wind", "wind_sideways", "wind_vertical", "wind_lateral")
         units, speeds = ("m/s", "m/s", "1/s", "1/s"), (system.turbine.wind_speed, 0.0, 0.0, 0.0)
         out += [
             _Input(*row) for row in zip(names, units, forces, channels.wind.T, speeds, strict=True)
         ]
     if "rotor" in groups:
-        out += _rotor_signals(system, mean, channels)
+        out += _rotor_signals(system, mean, channels, structure)
     if "platform_force" in groups:
         motion = Frame(tuple(structure.reference_point)).motion(PLATFORM_DOFS, dofs)
         out += _forces("platform_force", motion, np.zeros((6, len(none))))
     if "tower_force" in groups:
-        motion = _tower_top(system, structure)[:, :q]
-        out += _forces("tower_force", motion, _tower_base_load(channels, structure))
+        loads = _section_loads(system, structure, sections, channels, _tower_top(structure))
+        out += _forces("tower_force", _top_motion(system, structure)[:, :q], loads)
     if "points" in groups:
         for point in points:
             motion = _translation(system, structure, point.position)[:, :q]
-            section_load = _tower_base_load(channels, structure, point.position)[:3]
-            out += _forces(f"point_{point.name}", motion, section_load, point.force)
+            loads = _section_loads(system, structure, sections, channels, point.position)
+            loads *= _on_tower(structure, point.position)
+            out += _forces(f"point_{point.name}", motion, loads, point.force)
     return out
 
 
@@ -265,36 +273,41 @@ def _forces(name: str, force: NDArray, direct: NDArray, start=None) -> list[_Inp
     return [_Input(f"{name}_{axis}", unit, f, d, s) for axis, unit, f, d, s in rows]
 
 
-def _rotor_signals(system: System, mean: MeanPosition, channels: LinearOutputs) -> list[_Input]:
-    """Return the signals of a controlled rotor, which act on the nacelle."""
-    units = ("rad/s", "rad", "N m", "W", "N")
-    indices, q = [system.dofs.index(s) for s in ROTOR_SIGNALS], len(mechanical_dofs(system.dofs))
-    return [
-        _Input(name, unit, -system.stiffness[:q, k], channels.position[:, k], mean.offset[k])
-        for name, unit, k in zip(ROTOR_SIGNALS, units, indices, strict=True)
-    ]
+def _rotor_signals(
+    system: System, mean: MeanPosition, channels: LinearOutputs, structure: TurbineStructure
+) -> list[_Input]:
+    """Return the signals of a controlled rotor, and its aerodynamic torque.
 
-
-def _tower_base_load(
-    channels: LinearOutputs, structure: TurbineStructure, position: NDArray | None = None
-) -> NDArray:
-    """Return the direct part (6, c) of forces and moments on the tower in the channels.
-
-    Only the loads at the tower base have one. Without a position they act at the tower top.
+    The difference of the two torques gives the acceleration of the rotor, and so its inertial loads.
     """
-    tower, force, moment = structure.tower, np.eye(6)[:3], np.eye(6)[3:]
-    x, y, height = 0.0, 0.0, tower.top_height - tower.base_height
-    if position is not None:
-        if not _on_tower(structure, position):
-            return np.zeros((6, len(channels.names)))
-        x, y, height = structure.frame().local(position) - [0.0, 0.0, tower.base_height]
-    section_load = {
-        "TwrBsFxt": force[0],
-        "TwrBsFyt": force[1],
-        "TwrBsMyt": moment[1] + height * force[0] - x * force[2],
-        "TwrBsMxt": moment[0] - height * force[1] + y * force[2],
-    }
-    return np.stack([section_load.get(n, np.zeros(6)) for n in channels.names], axis=1)
+    indices, q = [system.dofs.index(s) for s in ROTOR_SIGNALS], len(mechanical_dofs(system))
+    speed, torque, ratio = indices[0], indices[2], structure.drivetrain.torque_ratio
+    inertia = spinning_inertia(structure) + structure.drivetrain.inertia
+    by_torque = np.append(-system.damping[:q, speed], channels.velocity[:, speed]) / inertia
+    loads = np.vstack([-system.stiffness[:q], channels.position]).T
+    loads[torque] -= ratio * by_torque
+    signals = (
+        _Input(name, unit, loads[k, :q], loads[k, q:], mean.offset[k])
+        for (name, unit), k in zip(SIGNALS.items(), indices, strict=True)
+    )
+    start = ratio * mean.offset[torque]
+    return [*signals, _Input("RtAeroMxh", "N m", by_torque[:q], by_torque[q:], start)]
+
+
+def _section_loads(
+    system: System,
+    structure: TurbineStructure,
+    sections: TurbineChannels,
+    channels: LinearOutputs,
+    position: NDArray,
+) -> NDArray:
+    """Return the direct part (6, c) of a load, in the axes of the platform, on a tower point (3,)."""
+    turbine = system.turbine
+    bending = tower_bending(structure.tower, turbine.frame, turbine.dofs, position[2:])[0, :3]
+    heel = rotation(reindex(turbine.point, turbine.dofs, PLATFORM_DOFS[3:]))
+    on_platform = Frame(tuple(position + bending @ turbine.point)).motion(PLATFORM_DOFS)
+    loads = on_platform @ np.kron(np.eye(2), heel.T) @ sections.transfer.T
+    return reindex(loads * (sections.heights < position[2]), sections.names, channels.names)
 
 
 def _on_tower(structure: TurbineStructure, position: NDArray) -> bool:
@@ -309,10 +322,13 @@ def _translation(system: System, structure: TurbineStructure, position: NDArray)
     return of_platform(system.dofs, point_motion(position))
 
 
-def _tower_top(system: System, structure: TurbineStructure) -> NDArray:
+def _tower_top(structure: TurbineStructure) -> NDArray:
+    return np.append(structure.reference_point[:2], structure.tower.top_height)
+
+
+def _top_motion(system: System, structure: TurbineStructure) -> NDArray:
     """Return the motion (6, q) of the tower top in the axes of the platform."""
-    top = np.append(structure.reference_point[:2], structure.tower.top_height)
-    return tower_motion(structure.tower, system.turbine.frame, system.dofs, top)
+    return tower_motion(structure.tower, system.turbine.frame, system.dofs, _tower_top(structure))
 
 
 def _channels(
@@ -343,7 +359,7 @@ def _channels(
             {"acceleration": motion},
         ),
     ]
-    top = _tower_top(system, structure)[:3]
+    top = _top_motion(system, structure)[:3]
     out.append(channels([f"tower_top_velocity_{a}" for a in "xyz"], "m/s", {"velocity": top}))
     if system.turbine.wind_speed > 0:
         hub = nacelle_motion(structure, system.turbine.frame, system.dofs, structure.rotor.apex)[:1]

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
+from itertools import compress
 
 import numpy as np
 from numpy.typing import NDArray
@@ -17,6 +18,7 @@ from model.reduce.equations import (
     force_signals,
     froude_factor,
     motion_signals,
+    sensor_rows,
 )
 from model.reduce.excitation import LONG_SHIFT, ExcitationFit, WaveForce, fit_wave_force
 from model.reduce.radiation import RadiationFit, fit_radiation
@@ -42,7 +44,7 @@ class Reduction:
     ----------
     excitation : mapping of str to ExcitationFit
         By the name of the wave elevation input.
-    remainder, rotor : Block or None
+    remainder, wind_lag, rotor : Block or None
         Fits of these terms of the equations.
     """
 
@@ -50,6 +52,7 @@ class Reduction:
     radiation: RadiationFit
     excitation: Mapping[str, ExcitationFit] = field(default_factory=dict)
     remainder: Block | None = None
+    wind_lag: Block | None = None
     rotor: Block | None = None
 
     @property
@@ -66,7 +69,7 @@ class Reduction:
             out.append(
                 Block.of(matrix, numbered(f"{name}_filter", len(fit.a)), {name: "m"}, outputs)
             )
-        return out if self.remainder is None else [*out, self.remainder]
+        return [*out, *(fit for fit in (self.remainder, self.wind_lag) if fit is not None)]
 
     def connected(
         self, inputs: Signals, loads: NDArray, rotor: Block | None, sensors: Signals
@@ -87,33 +90,38 @@ class Reduction:
         # A rotor signal has unit stiffness, so it equals its generalised force.
         held = np.isin(dofs, equations.moving, invert=True)
         names = [f"force_{dof}" if signal else dof for dof, signal in zip(dofs, held, strict=True)]
-        forces = np.pad(-equations.stiffness * np.outer(~held, held), ((0, 0), (0, 2 * len(dofs))))
+        matrices = np.stack([equations.stiffness, equations.damping, equations.mass])
+        forces = np.hstack(list(-matrices * np.outer(~held, held)))
         rows = np.hstack([channels.position, channels.velocity, channels.acceleration])
         matrix = np.hstack([np.vstack([forces, rows]), loads])
         parts = [
             Block.of(matrix, {}, {**motion_signals(names, 0, 1, 2), **inputs}, equations.loads)
         ]
         if rotor is not None:
-            matrix = np.hstack([equations.sensors, np.eye(len(SENSORS), 1)])
-            parts.append(Block.of(matrix, {}, motion_signals(dofs, 1) | {"wind": "m/s"}, SENSORS))
-            parts.append(
-                replace(rotor, outputs={f"force_{n}": u for n, u in rotor.outputs.items()})
-            )
-        waves = dict.fromkeys(self.excitation, "m")
-        outputs = {**channel_signals(channels), **sensors}
+            matrix = np.hstack([*sensor_rows(equations.system), np.eye(len(SENSORS), 1)])
+            motions = motion_signals(dofs, 0, 1) | {"wind": "m/s"}
+            parts += [Block.of(matrix, {}, motions, SENSORS), _as_forces(rotor)]
+        waves, signals = dict.fromkeys(self.excitation, "m"), dict(zip(dofs, names, strict=True))
+        outputs = channel_signals(channels) | {signals.get(n, n): u for n, u in sensors.items()}
         whole = connect([structure, *parts, *fits], {**waves, **inputs}, outputs)
-        return replace(whole, outputs={n.removeprefix("channel_"): u for n, u in outputs.items()})
+        own = dict(zip(channels.names, channels.units, strict=True))
+        return replace(whole, outputs={**own, **sensors})
 
     def _structure(self) -> Block:
         equations, dofs = self.equations, self.equations.moving
         mass = equations.mass + platform_matrix(equations.dofs, self.radiation.added_mass_change)
         matrices = np.stack([mass, equations.damping, equations.stiffness])
         mass, damping, stiffness = reindex(matrices, equations.dofs, dofs, 1, 2)
-        q = len(dofs)
-        acceleration = np.linalg.inv(mass) @ np.hstack([-stiffness, -damping, np.eye(q)])
-        motions = np.vstack([np.eye(2 * q, 3 * q), acceleration])
-        states, outputs = motion_signals(dofs, 0, 1), motion_signals(dofs, 0, 1, 2)
-        return Block.of(np.vstack([motions[q:], motions]), states, force_signals(dofs), outputs)
+        # The speed of an idling rotor has no mass: its inertia is in the damping matrix.
+        q, inert = len(dofs), mass.any(axis=0)
+        n = q + inert.sum()
+        loads = np.hstack([-stiffness, -damping[:, inert], np.eye(q)])
+        highest = np.linalg.inv(np.where(inert, mass, damping)) @ loads
+        velocity = highest.copy()
+        velocity[inert] = np.eye(n, n + q)[q:]
+        rows = [velocity, highest[inert], np.eye(q, n + q), velocity, highest * inert[:, None]]
+        states = motion_signals(dofs, 0) | motion_signals(list(compress(dofs, inert)), 1)
+        return Block.of(np.vstack(rows), states, force_signals(dofs), motion_signals(dofs, 0, 1, 2))
 
     def _radiation(self) -> Block:
         fit, free = self.radiation, np.isin(PLATFORM_DOFS, self.equations.moving)
@@ -127,6 +135,17 @@ class Reduction:
             inputs=motion_signals(PLATFORM_DOFS, 1),
             outputs=force_signals(PLATFORM_DOFS),
         )
+
+
+def _as_forces(rotor: Block) -> Block:
+    """Return the rotor signals as generalised forces, and the rate of the speed, which is first."""
+    outputs = {f"force_{name}": unit for name, unit in rotor.outputs.items()}
+    return replace(
+        rotor,
+        c=np.vstack([rotor.c, rotor.c[0] @ rotor.a]),
+        d=np.vstack([rotor.d, rotor.c[0] @ rotor.b]),
+        outputs=outputs | {"force_rotor_speed_velocity": "rad/s^2"},
+    )
 
 
 def reduce_equations(
@@ -165,12 +184,13 @@ def reduce_equations(
     sensitivity = response_sensitivity(equations, omega, loads, data, natural)
     nodes = data[data < _NEAR_BAND * equations.band[1]] if near_band else data
     radiation = fit_radiation(equations.system.hydro, sensitivity, data=nodes)
-    given, fitted, remainder, rotor = waves, equations, None, None
+    given, fitted, remainder, wind_lag, rotor = waves, equations, None, None, None
     if equations.remainder is not None:
         fitter = RemainderFitter(
             equations, waves.omega, waves.loads(equations, waves.omega, indices)
         )
         remainder, rotor = fitter.remainder(), fitter.rotor() if fit_rotor else None
+        wind_lag = equations.wind_lag and fitter.wind_lag()
         fitted = replace(equations, remainder=remainder, rotor=rotor or equations.rotor)
         for column in set(indices):
             waves = waves.plus(column, *fitter.misfit(fitted, indices.index(column)))
@@ -181,7 +201,7 @@ def reduce_equations(
         targets[name] = force_targets(equations, fitted, omega, force, waves.names, data)
     shift = LONG_SHIFT / froude_factor(waves.hydro) if long_shift else 0.0
     excitation = _wave_fits(waves, columns, targets, shift)
-    return Reduction(equations, radiation, excitation, remainder, rotor)
+    return Reduction(equations, radiation, excitation, remainder, wind_lag, rotor)
 
 
 def _wave_fits(

@@ -1,20 +1,21 @@
 """Rational fits of forces that are known only by their frequency response.
 
-These are dynamic mooring lines, third-order and filtered drag, forces added by the user, and the
-best linear approximation of a rotor in turbulence. Each input gets the fewest poles with which the
-error changes no response by more than a tolerance.
+These are dynamic mooring lines, third-order and filtered drag, forces added by the user, unsteady
+aerodynamics, and the best linear approximation of a rotor in turbulence. Each input gets the fewest
+poles with which the error changes no response by more than a tolerance.
 """
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from dataclasses import replace
 from itertools import compress
 
 import numpy as np
 from numpy.typing import NDArray
 
 from model.blocks import Block, Signals, connect, numbered
-from model.reduce.equations import LinearEquations, motion_signals
+from model.conventions import dof_unit
+from model.reduce.equations import WINDS, LinearEquations, force_signals
 from model.reduce.rational import RationalFit, fit_proper, realisation
 from model.reduce.sensitivity import SMALL, excited
 from model.rotor.tangent import SENSORS, SIGNALS
@@ -22,15 +23,18 @@ from model.rotor.tangent import SENSORS, SIGNALS
 _TOLERANCE = 0.003  # of a response, per fitted term; several terms add up within the total of 2 %
 _ORDERS = (0, 2, 4, 6, 8, 12, 16, 24)
 _IMPROVEMENT = 1.2  # a higher order must reduce the error by this factor
+_SPEED_DECAY = 0.1  # of the highest frequency of the band; the fit can cancel any such pole
 _ABOVE_BAND = 0.03  # weight that suffices to preserve the damping of higher modes
 
 
 class RemainderFitter:
-    """Fits weighted by the responses to wind and to wave loads (n, q + c, m) at omega (n,)."""
+    """Fits weighted by the responses to wave loads (n, q + c, m), wind and controls at omega (n,)."""
 
     def __init__(self, equations: LinearEquations, omega: NDArray, wave_loads: NDArray) -> None:
         self.equations, self.omega, self.wind = equations, omega, wave_loads.shape[2]
         loads = np.concatenate([wave_loads, equations.wind_loads(omega)], axis=2)
+        if equations.rotor is not None:
+            loads = np.dstack([loads, equations.rotor_loads(omega)[..., len(SENSORS) :]])
         motion, gain = equations.responses(omega)
         inside, weights = omega <= equations.band[1], []
         for size in np.moveaxis(np.abs(gain @ loads), 2, 0):
@@ -41,26 +45,47 @@ class RemainderFitter:
         moving = [equations.dofs.index(dof) for dof in equations.moving]
         weights += [np.abs(motion[:, k] / motion[:, k, k, None]) for k in moving]
         self.per_load = np.stack(weights, axis=2) * np.where(inside, 1, _ABOVE_BAND)[:, None, None]
-        causes = np.concatenate([motion @ loads, motion[..., moving]], axis=2)
-        self.velocity = 1j * omega[:, None, None] * causes
+        self.motion = np.concatenate([motion @ loads, motion[..., moving]], axis=2)
 
     def remainder(self) -> Block:
-        """Return the remaining loads per velocity of all degrees of freedom."""
-        equations = self.equations
+        """Return the remaining loads per velocity and per rotor signal, which equals its force."""
+        equations, omega = self.equations, self.omega
         assert equations.remainder is not None
-        values = equations.remainder(self.omega) * np.isin(equations.dofs, equations.moving)
-        inputs = motion_signals(equations.dofs, 1)
-        rows = range(len(equations.loads))
-        return self._fit("memory", values, self.velocity, rows, inputs, equations.loads)
+        inputs = {
+            dof + "_velocity" * moves: dof_unit(dof) + "/s" * moves
+            for dof in equations.dofs
+            for moves in [dof in equations.moving]
+        }
+        drive = equations.drive(omega).swapaxes(1, 2) * self.motion
+        fit = self._fit("memory", equations.remainder(omega), drive, inputs, equations.loads)
+        forces = dict(zip(equations.dofs, force_signals(equations.dofs), strict=True))
+        return replace(fit, inputs={forces.get(name, name): u for name, u in inputs.items()})
+
+    def wind_lag(self) -> Block:
+        """Return what unsteady aerodynamics adds to the loads per unit of the `WINDS`."""
+        equations = self.equations
+        assert equations.wind_lag is not None
+        drive = np.eye(len(WINDS), self.motion.shape[2], self.wind)[None]
+        return self._fit("lag", equations.wind_lag(self.omega), drive, WINDS, equations.loads)
 
     def rotor(self) -> Block:
-        """Return the rotor signals per unit of the `SENSORS`."""
-        equations = self.equations
+        """Return the rotor signals per unit of the `SENSORS`.
+
+        The speed passes a first-order lag, so that its rate exists for the inertial loads.
+        """
+        equations, decay = self.equations, _SPEED_DECAY * self.equations.band[1]
         assert equations.rotor is not None
-        drive = equations.sensors @ self.velocity
+        drive = equations.sensed(self.omega) @ self.motion
         drive[:, 0, self.wind] += 1.0
-        rows = [equations.dofs.index(name) for name in SIGNALS]
-        return self._fit("rotor", equations.rotor(self.omega), drive, rows, SENSORS, SIGNALS)
+        rows, (speed, *others) = [equations.dofs.index(name) for name in SIGNALS], SIGNALS
+        lead = np.ones((len(self.omega), len(SIGNALS), 1), dtype=complex)
+        lead[:, 0, 0] += 1j * self.omega / decay
+        outputs = {"leading_speed": SIGNALS[speed], **{name: SIGNALS[name] for name in others}}
+        values, per_load = equations.rotor(self.omega) * lead, self.per_load[:, rows] / np.abs(lead)
+        fit = self._fit("rotor", values, drive, SENSORS, outputs, per_load)
+        state = {speed: SIGNALS[speed]}
+        lag = Block.of([[-decay, decay], [1, 0]], state, {"leading_speed": SIGNALS[speed]}, state)
+        return connect([lag, fit], SENSORS, SIGNALS)
 
     def misfit(self, fitted: LinearEquations, wave: int) -> tuple[tuple[str, ...], NDArray]:
         """Return names and values (n, l) of the loads that the fits miss in one of the waves.
@@ -69,9 +94,7 @@ class RemainderFitter:
         follows them. The wave filter can supply the difference, because its input is advanced.
         """
         error = self.equations.motion_loads(self.omega) - fitted.motion_loads(self.omega)
-        loads = np.einsum("nlq,nq->nl", error, self.velocity[..., wave]) / (
-            1j * self.omega[:, None]
-        )
+        loads = np.einsum("nlq,nq->nl", error, self.motion[..., wave])
         matters = (np.abs(loads) * self.per_load[..., wave]).max(axis=0) > 2 * _TOLERANCE
         return tuple(compress(self.equations.loads, matters)), loads[:, matters]
 
@@ -80,14 +103,14 @@ class RemainderFitter:
         prefix: str,
         values: NDArray,
         drive: NDArray,
-        rows: Sequence[int],
         inputs: Signals,
         outputs: Signals,
+        per_load: NDArray | None = None,
     ) -> Block:
-        """Fit some rows (n, r, i) of the loads, whose inputs have an amplitude (n, i, causes)."""
-        blocks = []
+        """Fit loads (n, r, i), by default all, whose inputs have an amplitude (n, i, causes)."""
+        blocks, per_load = [], self.per_load if per_load is None else per_load
         for k, (name, unit) in enumerate(inputs.items()):
-            weight = (self.per_load[:, rows] * np.abs(drive[:, k, None])).max(axis=2)
+            weight = (per_load * np.abs(drive[:, k, None])).max(axis=2)
             used = (weight * np.abs(values[..., k])).max(axis=0) > _TOLERANCE / 3
             fit = _fewest_poles(self.omega, values[:, used, k], weight[:, used])
             a, b = realisation(fit.poles)

@@ -89,7 +89,7 @@ def tension_table(
     reach : (2,) array
         How far it goes beyond them in surge and sway [m].
     """
-    mooring, dofs = system.mooring, mechanical_dofs(system.dofs)
+    mooring, dofs = system.mooring, mechanical_dofs(system)
     assert mooring is not None
     fairlead = mooring.position[np.array(mooring.point_kind) == "vessel"].mean(axis=0)
     motion = of_platform(dofs, point_motion(fairlead)[:2])

@@ -22,7 +22,7 @@ from model.rotor.cycles import record_damage, transition_damage
 from model.rotor.records import Records
 from model.rotor.response import ROTOR_SIGNALS, THRUST, NacelleMotion, RotorResponse
 from model.rotor.simulation import ControlledRotor, RotorStep
-from model.rotor.tangent import tangent_rotor
+from model.rotor.tangent import TangentRotor, tangent_rotor
 
 _LEAD = 80.0  # s before each record, in which the initial transient of the controller decays
 _BAND = 0.08  # relative half width of the frequency band over which spectra are averaged
@@ -54,6 +54,11 @@ class RotorInWind:
     within: float
     wind_factor: float = 1.0
     thrust_factor: float = 1.0
+
+    @cached_property
+    def tangent(self) -> TangentRotor:
+        """The linearisation in a steady wind."""
+        return tangent_rotor(self.rotor, self.speed).scaled(self.wind_factor, self.thrust_factor)
 
     @cached_property
     def _steps(self) -> dict[float, RotorStep]:
@@ -310,12 +315,10 @@ def rotor_statistics(samples: Sequence[Sample], weights: NDArray | None = None) 
 
 def linear_rotor(wind: RotorInWind, omega: NDArray) -> tuple[NDArray, RotorResponse]:
     """Return the signals (k) in a steady wind, and the responses at omega (n) [rad/s]."""
-    tangent = tangent_rotor(wind.rotor, wind.speed)
+    tangent = wind.tangent
     finite = np.isfinite(tangent.steady).all()  # the caller reports a divergence
     changes = tangent.loop(closed=True)(omega) if finite else np.zeros((len(omega), _SIGNALS, 3))
-    scale = np.where(np.arange(_SIGNALS) == THRUST, wind.thrust_factor, 1.0)
-    to_wind, velocity, rate = (changes * scale[:, None]).T[:3]
-    to_wind = wind.wind_factor * to_wind
+    to_wind, velocity, rate = changes.T[:3]
     response = RotorResponse(
         omega=omega,
         to_relative_wind=to_wind,
@@ -323,4 +326,4 @@ def linear_rotor(wind: RotorInWind, omega: NDArray) -> tuple[NDArray, RotorRespo
         to_feedback=np.stack([velocity, rate], axis=1),
         nacelle=_NO_NACELLE,
     )
-    return tangent.steady * scale, response
+    return tangent.steady, response

@@ -6,7 +6,7 @@ Both are finite differences of the time step that the simulation uses.
 from __future__ import annotations
 
 from collections.abc import Callable
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 import numpy as np
 from numpy.typing import NDArray
@@ -53,6 +53,19 @@ class TangentRotor:
     steady: NDArray
     plant: Block
     controller: Block
+
+    def scaled(self, wind: float, thrust: float) -> TangentRotor:
+        """Return the rotor with factors on the relative wind and on the thrust."""
+
+        def with_factors(block: Block) -> Block:
+            inputs = np.array([wind if name == "relative_wind" else 1.0 for name in block.inputs])
+            outputs = np.array([[thrust if n == "rotor_thrust" else 1.0] for n in block.outputs])
+            return replace(
+                block, b=block.b * inputs, c=outputs * block.c, d=outputs * block.d * inputs
+            )
+
+        steady = self.steady * [thrust if name == "rotor_thrust" else 1.0 for name in SIGNALS]
+        return TangentRotor(steady, with_factors(self.plant), with_factors(self.controller))
 
     def loop(self, *, closed: bool) -> Block:
         """Return the `SIGNALS` per `SENSORS` and `CONTROLS`, which add to the controller's."""

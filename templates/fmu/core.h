@@ -528,20 +528,37 @@ static inline void fw_coefficients(double ratio, double pitch, double *coefficie
     }
 }
 
+/* The factor on the wind (0) or on the thrust (1) that adapts the coefficients to the heeled turbine. */
+static inline double fw_rotor_factor(const fw_model *m, int which)
+{
+    double share;
+    int k = fw_between(point_wind, N_POINT, FW_WIND(m), &share);
+    (void)m;
+    return fw_blend(rotor_factor[k][which], rotor_factor[k + 1][which], share);
+}
+
+/* The rotor-effective wind speed, for positions and velocities of the floater. */
+static inline double fw_relative_wind(const fw_model *m, double wind, const double *motion)
+{
+    double share;
+    int k = fw_between(point_wind, N_POINT, FW_WIND(m), &share), i;
+    for (i = 0; i <= 2 * N_DOF; i++)
+        wind += fw_blend(relative_wind[k][i], relative_wind[k + 1][i], share) * (i < 2 * N_DOF ? motion[i] : 1.0);
+    return fw_rotor_factor(m, 0) * wind;
+}
+
 /* Thrust, torque and power for the wind that the moving hub meets; the rate of the rotor's states. */
 static inline void fw_turn_rotor(const fw_model *m, fw_moment *p)
 {
-    const double *state = m->v.state + N_MODAL + EXTRA_ROTOR, *velocity = p->at + N_DOF;
+    const double *state = m->v.state + N_MODAL + EXTRA_ROTOR;
     double *column = p->at + AT_COLUMN, wind = column[COLUMN_WIND], speed = state[0], c[3];
 #if HAS_CONTROLLER
     column[COLUMN_PITCH] = m->v.controller.state[C_PITCH];
     column[COLUMN_TORQUE] = m->v.controller.state[C_TORQUE] / GEAR_RATIO;
 #endif
-    int k;
-    for (k = 0; k < N_DOF; k++) wind -= hub_motion[k] * velocity[k];
-    wind = fmax(wind, 0.5);
+    wind = fmax(fw_relative_wind(m, wind, p->at), 0.5);
     fw_coefficients(speed * ROTOR_RADIUS / wind, column[COLUMN_PITCH], c);
-    column[COLUMN_THRUST] = c[0] * ROTOR_PRESSURE * wind * wind;
+    column[COLUMN_THRUST] = fw_rotor_factor(m, 1) * c[0] * ROTOR_PRESSURE * wind * wind;
     column[COLUMN_MOMENT] = c[1] * ROTOR_PRESSURE * wind * wind * ROTOR_RADIUS;
     column[COLUMN_SPEED] = speed;
     column[COLUMN_GENERATOR] = speed * GEAR_RATIO;
@@ -782,8 +799,8 @@ static inline void fw_part(fw_model *m, double t, double h, const double *from, 
 /* Call the controller when its time has come. */
 static inline void fw_call_controller(fw_model *m, double t, const double *input)
 {
-    const double *velocity = fw_motion(&m->v) + N_DOF;
-    double column[N_COLUMN + 1], rate[N_EXTRA + 1], moved = 0.0, turned = 0.0;
+    const double *motion = fw_motion(&m->v), *velocity = motion + N_DOF;
+    double column[N_COLUMN + 1], rate[N_EXTRA + 1], wind, moved = 0.0, turned = 0.0;
     int k;
     if (t < m->v.controller.next - 1e-9) return;
     fw_gather(m, t, input, column, rate);
@@ -791,7 +808,8 @@ static inline void fw_call_controller(fw_model *m, double t, const double *input
         moved += hub_motion[k] * velocity[k];
         turned += nacelle_pitch[k] * velocity[k];
     }
-    fw_control(m->v.controller.state, m->v.state[N_MODAL + EXTRA_ROTOR], column[COLUMN_WIND], moved, turned);
+    wind = fw_relative_wind(m, column[COLUMN_WIND], motion) + moved;
+    fw_control(m->v.controller.state, m->v.state[N_MODAL + EXTRA_ROTOR], wind, moved, turned);
     m->v.controller.next = fmax(m->v.controller.next, t - CONTROL_STEP) + CONTROL_STEP;
 }
 #endif

@@ -283,6 +283,7 @@ def _wind(record: TimeSeries, notes: dict) -> tuple[str, np.ndarray] | None:
         )
         torque, speed, pitch = (reference_series(record, n)[1] for n in ROTOR)
         relative = wind_from_load(performance, speed, pitch, torque)
+        relative /= np.interp(relative.mean(), *notes.get("wind_factor", ([0.0], [1.0])))
         centred = {"PtfmSurge": 1.0, "PtfmPitch": notes["hub_height_m"], "TTDspFA": 1.0}
         arms = notes.get("hub_displacement", centred)  # FMUs of version 0.3 lack this note
         hub = sum(reference_series(record, n)[1] * a for n, a in arms.items() if n in record.names)
