@@ -137,6 +137,25 @@ def rotation_rate(vector: ArrayLike) -> NDArray:
     return np.eye(3) + first * s + second * (s @ s)
 
 
+def attitude(angles: ArrayLike) -> NDArray:
+    """Return the axes (..., 3, 3) of the platform at roll, pitch and yaw (..., 3) [rad].
+
+    Roll and pitch are a rotation vector, and the yaw about the vertical follows. The heel then
+    depends on neither the yaw nor the choice of the x axis. OpenFAST's Euler angles have the same
+    roll and pitch to second order, and their yaw is larger by half the product of both.
+    """
+    angles = np.asarray(angles, dtype=float)
+    return rotation(angles * [0.0, 0.0, 1.0]) @ rotation(angles * [1.0, 1.0, 0.0])
+
+
+def attitude_rate(angles: ArrayLike) -> NDArray:
+    """Return the angular velocity (..., 3, 3) per unit rate of the angles (..., 3) of `attitude`."""
+    angles = np.asarray(angles, dtype=float)
+    rate = rotation(angles * [0.0, 0.0, 1.0]) @ rotation_rate(angles * [1.0, 1.0, 0.0])
+    rate[..., 2] = [0.0, 0.0, 1.0]
+    return rate
+
+
 def turn_about_z(angle: float) -> NDArray:
     """Return the matrix (6, 6) that turns forces and moments about the z axis by an angle [rad]."""
     c, s = np.cos(angle), np.sin(angle)

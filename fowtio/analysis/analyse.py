@@ -272,7 +272,9 @@ def point_response(
     """
     system = point.system
     if rotor is not None:
-        system = replace(system, rotor=rotor.response)
+        assert point.controlled is not None
+        change = rotor.signals.mean - point.controlled.means
+        system = replace(system, rotor=replace(rotor.response, mean_change=change))
     if damping := added_damping(model, point):
         system = replace(system, parts=(*system.parts, widen(damping, system.dofs)))
     return solve(system, point.mean, excitation, settings, drag=model.options.drag_model)

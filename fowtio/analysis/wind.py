@@ -4,7 +4,9 @@ from __future__ import annotations
 
 from fowtio.analysis.model import ModelOptions
 from fowtio.study.load_cases import EXTREME, LoadCase, Operation
+from model.dynamics.settings import Settings
 from model.environment.wind import WindState, turbulence_sigma
+from model.environment.wind_grid import WindGrid
 from model.structure.turbine import TurbineStructure
 
 
@@ -26,6 +28,14 @@ def turbulent_wind(
         spectrum=options.wind_spectrum,
         averaging=options.wind_averaging,
         turbulence_intensity=turbulence_intensity(case, options),
+    )
+
+
+def wind_grid(structure: TurbineStructure, settings: Settings) -> WindGrid:
+    """Return the grid of the turbulent wind field of a turbine."""
+    rotor, tower = structure.rotor, structure.tower
+    return WindGrid.around(
+        rotor.diameter, structure.hub_height, tower.base_height, settings.wind_grid
     )
 
 

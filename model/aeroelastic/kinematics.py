@@ -28,7 +28,7 @@ from functools import cached_property
 import numpy as np
 from numpy.typing import ArrayLike, NDArray
 
-from model.conventions import PLATFORM_DOFS, rotation
+from model.conventions import PLATFORM_DOFS, attitude, rotation
 from model.interpolation import interpolate
 from model.structure.blade import BLADE_DOFS, MBC_COMPONENTS, BladeModes
 from model.structure.tower import TOWER_MODES, TowerModes, polynomial, tower_modes
@@ -188,7 +188,7 @@ class Pose:
     def __init__(self, kinematics: Kinematics, coordinates: NDArray):
         self.kinematics, self.coordinates = kinematics, coordinates
         structure, rotor = kinematics.structure, kinematics.structure.rotor
-        self.origin, self.platform = coordinates[:, :3], rotation(coordinates[:, 3:6])
+        self.origin, self.platform = coordinates[:, :3], attitude(coordinates[:, 3:6])
         points, axes, translation, turn = self._bent_tower()
         count = structure.tower.nodes
         self.tower, self.top = points[:, :count], points[:, count + 1]

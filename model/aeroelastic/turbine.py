@@ -65,10 +65,8 @@ class AeroelasticTurbine:
         Whether `rotor_speed` is a degree of freedom without generator torque.
     signals : (5,) array or None
         Means of the `ROTOR_SIGNALS` in closed loop, where they are degrees of freedom.
-    turbulence : WindState or None
+    turbulence, grid : WindState, WindGrid or None
         None in steady wind.
-    grid_points : int
-        See `WindGrid`.
     speed_std : float
         Standard deviation of the rotor speed [rad/s].
     """
@@ -78,7 +76,7 @@ class AeroelasticTurbine:
     idling: bool = False
     signals: NDArray | None = None
     turbulence: WindState | None = None
-    grid_points: int = 17
+    grid: WindGrid | None = None
     speed_std: float = 0.0
 
     __repr__ = brief_repr
@@ -310,12 +308,13 @@ class AeroelasticTurbine:
             pitch=state.widened(pitch) @ rates,
             blades=-self._relative_wind[1],
             facing=self._relative_wind[0],
+            slip=np.stack([self._columns[1, GENERATOR] - self._unit(_SPEED), rates[GENERATOR]]),
             plant=self._plant,
         )
 
     @cached_by_grid
     def _plant(self, omega: NDArray) -> NDArray:
-        """Return thrust and unbalanced torque (n, 2, 6) per unit of wind and `ROTOR_SIGNALS`."""
+        """Return thrust, unbalanced torque and power (n, 3, 6) per wind and `ROTOR_SIGNALS`."""
         loads, rows = self._open_loop, [self._hub[0], GENERATOR]
         signals = np.isin(self.dofs, ROTOR_SIGNALS)
         by_signal = -loads.stiffness[rows] - 1j * omega[:, None, None] * loads.damping[rows]
@@ -323,7 +322,12 @@ class AeroelasticTurbine:
         if self._lag is not None:
             by_motion, lagged = self._lagged(omega)
             by_signal, by_wind = by_signal + by_motion[:, rows], by_wind + lagged
-        return np.concatenate([by_wind[..., None], by_signal[..., signals]], axis=-1)
+        hub = np.concatenate([by_wind[..., None], by_signal[..., signals]], axis=-1)
+        assert self.signals is not None
+        speed, _, torque, power, _ = self.signals
+        by_torque = power / torque if torque else 0.0
+        electrical = np.tile([0.0, power / speed, 0.0, by_torque, 0.0, 0.0], (len(omega), 1, 1))
+        return np.concatenate([hub, electrical], axis=1)
 
     @cached_property
     def _lag(self) -> Lag | None:
@@ -358,19 +362,14 @@ class AeroelasticTurbine:
     @cached_property
     def _turbulent(self) -> TurbulentLoads:
         assert self.turbulence is not None
-        structure, rows = self.kinematics.structure, np.eye(len(self.kinematics.rows))
-        grid = WindGrid.around(
-            structure.rotor.diameter,
-            structure.hub_height,
-            structure.tower.base_height,
-            self.grid_points,
-        )
+        assert self.grid is not None
+        rows = np.eye(len(self.kinematics.rows))
         effective, needed = rows[self._hub[1]] / self._by_wind[1], self._rows.any(axis=0)
         needed[self._hub] = self.signals is not None
         if not self.aerodynamic.air.operating:
             effective = None
         return TurbulentLoads(
-            self.aerodynamic, self.turbulence, grid, effective, needed, self.speed_std
+            self.aerodynamic, self.turbulence, self.grid, effective, needed, self.speed_std
         )
 
     @cached_by_grid

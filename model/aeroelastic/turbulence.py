@@ -60,7 +60,7 @@ class TurbulentLoads:
         speed_std: float = 0.0,
     ):
         self.wind, self.speed, self.speed_std = wind, loads.state.rotor_speed, speed_std
-        blades = loads.state.kinematics.structure.rotor.blades
+        self.grid, blades = grid, loads.state.kinematics.structure.rotor.blades
         locked = loads.state.kinematics.locked
         self.orders = blades * np.arange(1 if locked else _ORDERS + 1)
         position, on_blades = _blade_weights(loads, effective, needed)
@@ -110,6 +110,7 @@ class TurbulentLoads:
     def _densities(self, offset: NDArray) -> NDArray:
         """Return the spectra (3, r, n) of the components, shared between the tabulated rates."""
         spectra = np.vstack([wind_spectrum(self.wind, offset), side_spectra(self.wind, offset)])
+        spectra *= self.grid.attenuation(offset)
         rate, known = coherence_rate(self.wind, offset), np.log(self.rates)
         shares = np.array([np.interp(np.log(rate), known, unit) for unit in np.eye(len(known))])
         # The sums fall with a power of the rate between 0 and 2; the first is taken out.

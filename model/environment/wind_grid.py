@@ -9,7 +9,11 @@ import numpy as np
 import scipy
 from numpy.typing import NDArray
 
+from model.environment.wind import WindState, coherence_rate, wind_spectrum
+
 CLEARANCE = 30.0  # m; width of the field on each side of the rotor, for sway and roll
+STEP = 0.1  # s at full scale
+_FULL_SCALE = 100.0  # m; smaller rotors have a Froude-scaled time step
 _MARGIN = 1.15  # height of the field over the rotor diameter
 _HEAVE = 7.0  # m; downward motion of the tower base that the field must allow
 
@@ -26,12 +30,15 @@ class WindGrid:
         [m]
     below : int
         Further rows of nodes below the field, for the tower.
+    step : float
+        Time step, over which the wind is interpolated linearly [s].
     """
 
     points: int
     width: float
     height: float
     below: int = 0
+    step: float = STEP
 
     @classmethod
     def around(cls, diameter: float, hub_height: float, tower_base: float, points: int) -> WindGrid:
@@ -46,7 +53,8 @@ class WindGrid:
             height = maximum
         height = min(height, maximum)
         below = int((hub_height - height / 2) * (points - 1) / height)
-        return cls(points, diameter + 2 * min(CLEARANCE, diameter), height, below)
+        step = STEP * min(np.sqrt(diameter / _FULL_SCALE), 1.0)
+        return cls(points, diameter + 2 * min(CLEARANCE, diameter), height, below, step)
 
     @property
     def spacing(self) -> tuple[float, float]:
@@ -63,6 +71,19 @@ class WindGrid:
         """Lateral and vertical positions (size, 2) from the hub [m]."""
         index = np.indices((self.points, self.points + self.below)).reshape(2, -1).T
         return (index - [0, self.below] - (self.points - 1) / 2) * self.spacing
+
+    def attenuation(self, omega: NDArray) -> NDArray:
+        """Return the factor of the interpolation in time on a spectrum at frequencies [rad/s]."""
+        return np.sinc(omega * self.step / (2 * np.pi)) ** 4
+
+    def variance(self, wind: WindState, omega: NDArray) -> float:
+        """Return the mean variance of the interpolated wind speed over frequencies (n,) [m²/s²]."""
+        distance = np.array([0.0, *self.spacing, np.hypot(*self.spacing)])
+        rate = coherence_rate(wind, omega) * (wind.averaging == "rotor")
+        retained = np.exp(-np.outer(rate, distance)) @ [4, 2, 2, 1] / 9
+        return float(
+            np.trapezoid(wind_spectrum(wind, omega) * retained * self.attenuation(omega), omega)
+        )
 
     def weights(self, position: NDArray) -> scipy.sparse.csr_array:
         """Return the weights (size, n) of the nodes in bilinear interpolation at points (n, 2)."""

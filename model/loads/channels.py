@@ -508,6 +508,8 @@ def _motions(system: System, mean: MeanPosition, reference_point: np.ndarray) ->
     rows |= {dof: row for dof, row in zip(TOWER_MODES[::2], top, strict=True) if dof in dofs}
     means = {dof: row @ mean.offset for dof, row in rows.items()}
     offset, jacobian = displaced_point(reference_point, to_platform(system, mean.offset))
+    offset[5] += offset[3] * offset[4] / 2  # OpenFAST's Euler angle; see `attitude`
+    jacobian[5, 3:5] = offset[4] / 2, offset[3] / 2
     for dof, value, row in zip(PLATFORM_DOFS, offset, of_platform(dofs, jacobian), strict=True):
         if dof in system.constrained:
             means[dof], rows[dof] = system.constrained[dof], 0 * row

@@ -21,7 +21,7 @@ from typing import Any
 import numpy as np
 from numpy.typing import ArrayLike, NDArray
 
-from model.conventions import frozen, rotation, rotation_rate, skew
+from model.conventions import attitude, attitude_rate, frozen, skew
 from model.describe import brief_repr
 from model.mooring.catenary import EndForces, LineState, line_profile, solve_lines
 
@@ -520,11 +520,11 @@ def _refuse_lines(system: MooringSystem, bad: NDArray, problem: str) -> None:
 def _vessel_points(system, offset):
     """Return arms (..., v, 3) from the displaced reference point, and Jacobians (..., v, 3, 6)."""
     body = system.position[..., system._index["vessel"], :]
-    turn = rotation(offset[..., 3:])
+    turn = attitude(offset[..., 3:])
     arm = (turn[..., None, :, :] @ body[..., None])[..., 0]
     motion = np.zeros(arm.shape + (6,))
     motion[..., :3] = np.eye(3)
-    motion[..., 3:] = -skew(arm) @ rotation_rate(offset[..., 3:])[..., None, :, :]
+    motion[..., 3:] = -skew(arm) @ attitude_rate(offset[..., 3:])[..., None, :, :]
     return arm, motion
 
 

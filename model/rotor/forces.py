@@ -53,7 +53,9 @@ class RotorFeedback(Force):
         """Interpolate the closed-loop frequency responses."""
         by_motion, by_wind = self.response.equations(excitation.omega, self.dofs)
         force = np.pad(by_wind[..., None], [(0, 0), (0, 0), (len(excitation.heading), 0)])
+        change = self.response.mean_change
         return LinearTerms(
+            mean_force=None if change is None else reindex(change, ROTOR_SIGNALS, self.dofs),
             dynamic_stiffness=reindex(-by_motion, ROTOR_SIGNALS, self.dofs, 1),
             excitation=reindex(force, ROTOR_SIGNALS, self.dofs, 1),
         )

@@ -36,7 +36,7 @@ ROTOR_SIGNALS = (
 [W] and thrust [N].
 """
 THRUST = ROTOR_SIGNALS.index("rotor_thrust")
-_SPEED = ROTOR_SIGNALS.index("rotor_speed")
+_SPEED, _CONTROLS, _POWER = 0, slice(1, 3), 3  # among the signals
 # Over the Nyquist frequency of the simulation, where its integration of the speed errs by 10 %
 _CROSSOVER = 0.16
 
@@ -56,9 +56,14 @@ class NacelleMotion:
         Its rate is the loss of rotor-effective wind speed.
     facing : (q,) array or None
         Gain of rotor-effective wind speed as the rotor turns into the wind [m/s].
+    slip : (2, q) array or None
+        Generator speed less `rotor_speed`, per unit displacement and velocity [rad/s].
     plant : callable or None
-        Returns the linear thrust and the unbalanced torque (n, 2, 6) per unit of that wind speed and
+        Returns the linear thrust, unbalanced torque and power (n, 3, 6) per unit of that wind speed and
         of the `ROTOR_SIGNALS`, at frequencies (n,) [rad/s].
+    controller : callable or None
+        Likewise blade pitch and generator torque (n, 2, 4) per unit of generator speed, that wind
+        speed and the feedback (2).
     """
 
     dofs: tuple[str, ...]
@@ -66,7 +71,9 @@ class NacelleMotion:
     pitch: NDArray
     blades: NDArray
     facing: NDArray | None = None
+    slip: NDArray | None = None
     plant: Callable[[NDArray], NDArray] | None = None
+    controller: Callable[[NDArray], NDArray] | None = None
 
     def __post_init__(self) -> None:
         q = len(self.dofs)
@@ -116,6 +123,8 @@ class RotorResponse:
         them back.
     nyquist : float or None
         Of the simulation from which the responses were identified [rad/s].
+    mean_change : (k,) array or None
+        Mean signals on the moving floater less those of the operating point.
     """
 
     omega: NDArray
@@ -124,6 +133,7 @@ class RotorResponse:
     to_feedback: NDArray
     nacelle: NacelleMotion
     nyquist: float | None = None
+    mean_change: NDArray | None = None
 
     def __post_init__(self) -> None:
         k = len(ROTOR_SIGNALS)
@@ -132,28 +142,42 @@ class RotorResponse:
         )
 
     def at(self, omega: NDArray) -> NDArray:
-        """Return the signals (n, k, 4) per unit of relative wind, feedback (2) and wind.
+        """Return the signals (n, k, 5) per unit of relative wind, feedback (2), wind and slip.
 
-        At frequencies that the simulation does not resolve, speed and thrust are those of the
-        linear `NacelleMotion.plant`.
+        At frequencies that the simulation does not resolve they are those of the linear loop, which
+        also gives the response to the slip.
         """
         parts = self.to_relative_wind[:, None], self.to_feedback, self.to_wind[:, None]
         out = interpolate(omega, self.omega, np.moveaxis(np.concatenate(parts, axis=1), -1, 0))
-        if self.nacelle.plant is None or self.nyquist is None:
-            return out
-        plant, linear, wind = self.nacelle.plant(omega), out.copy(), np.array([1.0, 0.0, 0.0, 1.0])
-        thrust, torque = (plant[..., :1] * wind + plant[..., 1:] @ out).swapaxes(0, 1)
-        change = -torque / plant[:, 1, 1 + _SPEED, None]
-        linear[:, _SPEED] += change
-        linear[:, THRUST] = thrust + plant[:, 0, 1 + _SPEED, None] * change
-        weight = 1 / (1 + (omega / (_CROSSOVER * self.nyquist)) ** 4)
-        return linear + weight[:, None, None] * (out - linear)
+        if self.nacelle.plant is None or self.nacelle.controller is None:
+            return np.pad(out, [(0, 0), (0, 0), (0, 1)])
+        linear = _linear_loop(self.nacelle.plant(omega), self.nacelle.controller(omega))
+        weight = 1 / (1 + (omega / (_CROSSOVER * (self.nyquist or np.inf))) ** 4)
+        linear[..., :4] += weight[:, None, None] * (out - linear[..., :4])
+        return linear
 
     def equations(self, omega: NDArray, dofs: Sequence[str]) -> tuple[NDArray, NDArray]:
         """Return the signals per unit displacement (n, k, q) and per unit of wind (n, k)."""
-        gains = self.at(omega)
-        by_sensor = gains[..., [1, 2, 0]] * [1.0, 1.0, -1.0]
-        return by_sensor @ self.nacelle.sensors(omega, dofs), gains[..., 3]
+        gains, nacelle = self.at(omega), self.nacelle
+        by_motion = (gains[..., [1, 2, 0]] * [1.0, 1.0, -1.0]) @ nacelle.sensors(omega, dofs)
+        if nacelle.slip is not None:
+            position, velocity = reindex(nacelle.slip, nacelle.dofs, tuple(dofs))
+            by_motion += gains[..., 4:] * (position + 1j * omega[:, None, None] * velocity)
+        return by_motion, gains[..., 3]
+
+
+def _linear_loop(plant: NDArray, controller: NDArray) -> NDArray:
+    """Return the signals (n, k, 5) of `RotorResponse.at` with a linear plant and controller."""
+    rows = np.zeros((len(plant), len(ROTOR_SIGNALS), len(ROTOR_SIGNALS) + 5), dtype=complex)
+    signals, inputs = np.split(rows, [len(ROTOR_SIGNALS)], axis=2)
+    signals[:, [THRUST, _SPEED, _POWER]], inputs[:, [THRUST, _SPEED, _POWER], 0] = (
+        plant[..., 1:],
+        plant[..., 0],
+    )
+    signals[:, _CONTROLS, _SPEED] = inputs[:, _CONTROLS, 4] = controller[..., 0]
+    inputs[:, _CONTROLS, :3] = controller[..., 1:]
+    inputs[..., 3] = inputs[..., 0]
+    return np.linalg.solve(np.diag(np.arange(len(ROTOR_SIGNALS)) != _SPEED) - signals, inputs)
 
 
 def mounted_response(response: RotorResponse, frame: Frame) -> RotorResponse:

@@ -12,6 +12,7 @@ import numpy as np
 from numpy.typing import NDArray
 
 from model.blocks import Block, connect, numbered, reachable
+from model.frequencies import cached_by_grid
 from model.rotor import time_step as ts
 from model.rotor.response import ROTOR_SIGNALS
 from model.rotor.simulation import OUTPUTS, ControlledRotor, RotorStep, steady_state
@@ -24,6 +25,7 @@ _SETTLING_STEP = 0.1  # s at full scale, of the simulation that finds the steady
 # Relative change of the states in a linearisation. It exceeds the remaining transient, so that it
 # averages the slopes at the optimal tip-speed ratio, which is a kink in the estimator's table.
 _PERTURBATION = 1e-4
+_QUANTILES = np.array([-1.28, -0.52, 0.0, 0.52, 1.28])  # of five equally probable Gaussian classes
 _WAKE = {"wake_intermediate": "m/s", "wake_induced_velocity": "m/s"}
 _STORED = [ts.PITCH, ts.TORQUE, ts.POWER, ts.SHIFT]  # results of the last step, without dynamics
 _NAMED = {
@@ -65,6 +67,39 @@ def tangent_rotor(rotor: ControlledRotor, wind: float) -> TangentRotor:
     step = RotorStep(rotor, rotor.control_step * rotor.time_scale)
     steady = outputs[: len(SIGNALS), 0] / [1, 1, rotor.gear_ratio, 1, 1]
     return TangentRotor(steady, _plant(step, state, wind), _controller(step, state, wind))
+
+
+@dataclass(frozen=True, eq=False)
+class MeanController:
+    """The frequency response of the linearised controller, averaged over the wind speed.
+
+    Attributes
+    ----------
+    wind_factor : float
+        On the relative wind; see `RotorInWind`.
+    """
+
+    controllers: tuple[Block, ...]
+    weights: NDArray
+    wind_factor: float = 1.0
+
+    @classmethod
+    def about(
+        cls, rotor: ControlledRotor, wind: float, std: float, factor: float
+    ) -> MeanController:
+        """Return that for a Gaussian wind speed with a mean and a standard deviation [m/s]."""
+        nodes = _QUANTILES if std else np.zeros(1)
+        winds = np.maximum(wind + std * nodes, 0.5 * wind)
+        states = steady_state(rotor, winds, _SETTLING_STEP * rotor.time_scale)[0]
+        step = RotorStep(rotor, rotor.control_step * rotor.time_scale)
+        blocks = (_controller(step, x[:, None], u) for x, u in zip(states.T, winds, strict=True))
+        return cls(tuple(blocks), np.full(len(winds), 1 / len(winds)), factor)
+
+    @cached_by_grid
+    def __call__(self, omega: NDArray) -> NDArray:
+        """Return the `CONTROLS` (n, 2, 4) per unit of rotor speed and `SENSORS`."""
+        gains = np.tensordot(self.weights, [block(omega) for block in self.controllers], 1)
+        return gains * [1.0, self.wind_factor, 1.0, 1.0]
 
 
 def _jacobian(function: Callable[[NDArray], NDArray], point: NDArray, size: NDArray) -> NDArray:

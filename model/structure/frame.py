@@ -15,9 +15,9 @@ from numpy.typing import ArrayLike, NDArray
 
 from model.conventions import (
     PLATFORM_DOFS,
+    attitude,
+    attitude_rate,
     point_motion,
-    rotation,
-    rotation_rate,
     skew,
     turn_about_z,
 )
@@ -89,6 +89,6 @@ def with_platform(dofs: Sequence[str]) -> Dofs:
 
 def displaced_point(position: NDArray, offset: NDArray) -> tuple[NDArray, NDArray]:
     """Return the six motions of a point (3,) at a finite offset (6,), and their Jacobian (6, 6)."""
-    arm, jacobian = rotation(offset[3:]) @ position, np.eye(6)
-    jacobian[:3, 3:] = -skew(arm) @ rotation_rate(offset[3:])
+    arm, jacobian = attitude(offset[3:]) @ position, np.eye(6)
+    jacobian[:3, 3:] = -skew(arm) @ attitude_rate(offset[3:])
     return offset + np.pad(arm - position, (0, 3)), jacobian

@@ -10,11 +10,12 @@ from numpy.typing import ArrayLike, NDArray
 
 from model.conventions import (
     PLATFORM_DOFS,
+    attitude,
+    attitude_rate,
     freeze,
     point_motion,
     rigid_mass,
     rotation,
-    rotation_rate,
     turn_about_z,
     weight_stiffness,
 )
@@ -402,9 +403,9 @@ def platform_matrices(
     platform: RigidBody, gravity: float, angles: ArrayLike = (0.0, 0.0, 0.0)
 ) -> tuple[NDArray, NDArray, NDArray]:
     """Return mass (6, 6), weight stiffness (6, 6) and weight (6,) at roll, pitch and yaw [rad]."""
-    turn, rate = rotation(angles), np.eye(6)
+    turn, rate = attitude(angles), np.eye(6)
     centre, weight = turn @ platform.centre, np.array([0.0, 0.0, -platform.mass * gravity])
-    rate[3:, 3:] = rotation_rate(angles)
+    rate[3:, 3:] = attitude_rate(angles)
     mass = rigid_mass(platform.mass, centre, turn @ platform.inertia @ turn.T)
     stiffness = weight_stiffness(platform.mass, centre, gravity)
     return mass @ rate, stiffness @ rate, np.concatenate([weight, np.cross(centre, weight)])

@@ -11,7 +11,7 @@ from numpy.typing import ArrayLike
 
 from model.aeroelastic.kinematics import ROTOR_DOFS
 from model.aeroelastic.turbine import AeroelasticTurbine
-from model.conventions import PLATFORM_DOFS, freeze, rotation
+from model.conventions import PLATFORM_DOFS, attitude, freeze
 from model.describe import brief_repr
 from model.drag.elements import DragMembers
 from model.drag.linearisation import QuadraticDamping
@@ -287,10 +287,10 @@ def in_mean_position(system: System, mean: MeanPosition) -> System:
     The centre of mass of a spar that tilts by 3 degrees lies metres aside, which couples heave with
     pitch. HydroDyn's forces do not turn.
     """
-    heel = rotation(to_platform(system, mean.offset)[3:])
+    heel = attitude(to_platform(system, mean.offset)[3:])
     parts = []
     for part in system.parts:
-        from_part = rotation(to_platform(system, part.point)[3:])
+        from_part = attitude(to_platform(system, part.point)[3:])
         turn = platform_rotation(system.dofs, heel @ from_part.T)
         parts.append(replace(part, mass=turn @ part.mass @ turn.T))
     return replace(system, parts=tuple(parts))

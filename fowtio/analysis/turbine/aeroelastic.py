@@ -7,7 +7,7 @@ from collections.abc import Mapping
 import numpy as np
 
 from fowtio.analysis.model import Model
-from fowtio.analysis.wind import turbulent_wind
+from fowtio.analysis.wind import turbulent_wind, wind_grid
 from fowtio.study.case import ALL_DOFS
 from fowtio.study.load_cases import Operation
 from model.aero.dynamic_inflow import DynamicInflow
@@ -16,8 +16,10 @@ from model.aeroelastic.kinematics import COORDINATES, ROTOR_DOFS, Kinematics
 from model.aeroelastic.structure import MeanState
 from model.aeroelastic.turbine import AeroelasticTurbine, rotor_azimuths
 from model.dynamics.settings import Settings
-from model.environment.wind import MeanWind, standard_deviation
+from model.environment.wind import MeanWind
 
+WIND_FREQUENCIES = 2 * np.pi * np.geomspace(3e-4, 2.0, 400)
+"""Of the turbulence [rad/s]; slower changes belong to the hourly mean wind speed."""
 Position = Mapping[str, float]
 """Values of degrees of freedom by name; missing ones are zero."""
 
@@ -52,7 +54,8 @@ def aeroelastic_turbine(
     if not in_air or model.aerodynamics is None:
         return AeroelasticTurbine(state)
     turbulence = turbulent_wind(operation, structure, model.options)
-    std = 0.0 if turbulence is None else standard_deviation(turbulence)
+    grid = wind_grid(structure, settings)
+    std = 0.0 if turbulence is None else np.sqrt(grid.variance(turbulence, WIND_FREQUENCIES))
     air = Airflow(
         aerodynamics=model.aerodynamics,
         wind=MeanWind(
@@ -68,6 +71,4 @@ def aeroelastic_turbine(
         operating=parked is None,
         inflow=inflow,
     )
-    return AeroelasticTurbine(
-        state, air, idling, turbulence=turbulence if std else None, grid_points=settings.wind_grid
-    )
+    return AeroelasticTurbine(state, air, idling, turbulence=turbulence if std else None, grid=grid)

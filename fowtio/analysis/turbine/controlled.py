@@ -9,10 +9,10 @@ from pathlib import Path
 import numpy as np
 
 from fowtio.analysis.model import Model
-from fowtio.analysis.turbine.aeroelastic import Position, aeroelastic_turbine
+from fowtio.analysis.turbine.aeroelastic import WIND_FREQUENCIES, Position, aeroelastic_turbine
 from fowtio.analysis.turbine.scheduled import scheduled_point, scheduled_turbine
 from fowtio.analysis.turbine_point import ControlledPoint, TurbinePoint
-from fowtio.analysis.wind import turbulent_wind
+from fowtio.analysis.wind import turbulent_wind, wind_grid
 from fowtio.errors import ModelError, OperatingPointError
 from fowtio.formats.openfast.rotor_table import RotorTable
 from fowtio.study.load_cases import Operation
@@ -45,10 +45,10 @@ from model.rotor.linear_controller import ROTOR_AZIMUTH, RotorSchedule
 from model.rotor.records import random_records
 from model.rotor.response import ROTOR_SIGNALS, RotorResponse, turbine_with_signals
 from model.rotor.simulation import ControlledRotor
+from model.rotor.tangent import MeanController
 from model.values import fingerprint
 
 _WIND_FACTORS = np.linspace(0.4, 1.3, 46)  # the lowest is that of a yaw error of about 60°
-_OMEGA = 2 * np.pi * np.geomspace(3e-4, 2.0, 400)
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -206,7 +206,8 @@ class _ClosedLoop:
             self.wind_std = float(
                 np.sqrt(np.trapezoid(self.spectra.wind_spectrum, self.spectra.omega))
             )
-            self.within = float(np.sqrt(max(standard_deviation(wind) ** 2 - self.wind_std**2, 0.0)))
+            whole = wind_grid(model.structure, settings).variance(wind, self.spectra.omega)
+            self.within = float(np.sqrt(max(whole - self.wind_std**2, 0.0)))
         self.note = (
             f"turbine at {self.speed:g} m/s with the deck's controller (thrust and torque from "
             f"{Path(self.rotor.performance.source).name}{', dynamic inflow' * bool(self.rotor.inflow)})"
@@ -246,14 +247,18 @@ class _ClosedLoop:
         rigid = self.model.aerodynamics.performance(self.model.rotor, self.model.air_density)
         loads = mean_loads(rigid, _WIND_FACTORS * self.speed, *signals[:2], self.within)
         factor = float(np.interp(torque, np.maximum.accumulate(loads[1]), _WIND_FACTORS))
-        return self._simulate(factor, float(thrust / np.interp(factor, _WIND_FACTORS, loads[0])))
+        point = self._simulate(factor, float(thrust / np.interp(factor, _WIND_FACTORS, loads[0])))
+        controller = MeanController.about(self.rotor, point.in_wind.speed, self.wind_std, factor)
+        nacelle = replace(point.response.nacelle, controller=controller)
+        return replace(point, response=replace(point.response, nacelle=nacelle))
 
     def _displaced(self, point: ControlledPoint, position: Position) -> TurbinePoint:
         turbine = replace(self._aeroelastic(position, point.means), speed_std=point.speed_std)
+        nacelle = replace(turbine.nacelle, controller=point.response.nacelle.controller)
         return TurbinePoint(
             matrices=turbine.matrices,
             notes=(self.note,),
-            controlled=replace(point, response=replace(point.response, nacelle=turbine.nacelle)),
+            controlled=replace(point, response=replace(point.response, nacelle=nacelle)),
             aeroelastic=turbine,
             displaced=partial(self._displaced, point),
         )
@@ -282,7 +287,7 @@ class _ClosedLoop:
             thrust_factor=thrust_factor,
         )
         if self.spectra is None:
-            means, response = linear_rotor(in_wind, _OMEGA / self.rotor.time_scale)
+            means, response = linear_rotor(in_wind, WIND_FREQUENCIES / self.rotor.time_scale)
             std, errors = np.zeros_like(means), np.zeros((1, len(means)))
         else:
             response, means, std, errors = self.turbine.fixed_hub.simulate(
@@ -319,7 +324,7 @@ def _rotor_turbulence(
     turning = torque.tip_speed_ratio * speed / rotor.performance.radius or torque.rated_speed
     turning = float(np.clip(turning, torque.minimum_speed, torque.rated_speed))
     sampling = rotor_sensitivity(blades.diameter, blades.blades, turning, speed)
-    omega = _OMEGA / rotor.time_scale
+    omega = WIND_FREQUENCIES / rotor.time_scale
     axial, lateral, gradients = rotor_spectra(wind, sampling, omega)
     return Excitation(
         omega=omega,
