@@ -92,6 +92,16 @@ def skew(vector: ArrayLike) -> NDArray:
     return out
 
 
+def about_axis(angle: ArrayLike, axis: int) -> NDArray:
+    """Return the rotation matrices (..., 3, 3) of angles (...) [rad] about a coordinate axis."""
+    angle, i, j = np.asarray(angle), (axis + 1) % 3, (axis + 2) % 3
+    out = np.zeros((*angle.shape, 3, 3))
+    out[..., axis, axis] = 1.0
+    out[..., i, i] = out[..., j, j] = np.cos(angle)
+    out[..., j, i], out[..., i, j] = np.sin(angle), -np.sin(angle)
+    return out
+
+
 def rotation(vector: ArrayLike) -> NDArray:
     """Return the rotation matrix of a rotation vector.
 

@@ -28,7 +28,7 @@ from functools import cached_property
 import numpy as np
 from numpy.typing import ArrayLike, NDArray
 
-from model.conventions import PLATFORM_DOFS, attitude, rotation
+from model.conventions import PLATFORM_DOFS, about_axis, attitude, rotation
 from model.interpolation import interpolate
 from model.structure.blade import BLADE_DOFS, MBC_COMPONENTS, BladeModes
 from model.structure.tower import TOWER_MODES, TowerModes, polynomial, tower_modes
@@ -301,16 +301,6 @@ class BladePoints:
         bending = ((moment - np.cross(root, total))[..., None, :] @ pose.pitched)[..., 0, :2]
         rows[..., _ROOTS] = _outer(bending, pose.mbc * [1.0, 2.0, 2.0])
         return rows
-
-
-def about_axis(angle: ArrayLike, axis: int) -> NDArray:
-    """Return the rotation matrices (..., 3, 3) of angles (...) [rad] about a coordinate axis."""
-    angle, i, j = np.asarray(angle), (axis + 1) % 3, (axis + 2) % 3
-    out = np.zeros((*angle.shape, 3, 3))
-    out[..., axis, axis] = 1.0
-    out[..., i, i] = out[..., j, j] = np.cos(angle)
-    out[..., j, i], out[..., i, j] = np.sin(angle), -np.sin(angle)
-    return out
 
 
 def _twists(axes: NDArray, centre: NDArray) -> NDArray:

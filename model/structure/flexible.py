@@ -19,96 +19,23 @@ from functools import partial
 import numpy as np
 from numpy.typing import ArrayLike, NDArray
 
-from model.conventions import PLATFORM_DOFS, freeze, rotation
-from model.structure.tower import TOWER_MODES, polynomial, tower_modes
+from model.conventions import PLATFORM_DOFS, about_axis, rotation
+from model.structure.blade import BLADE_MODES, BladeModes
+from model.structure.tower import TOWER_MODES, tower_modes
 from model.structure.turbine import RigidBody, Rotor, TurbineStructure
 
-BLADE_MODES = ("flap1", "flap2", "edge1")
 ROTATION_STEP = np.radians(2.0)  # ElastoDyn's perturbation of rotations in a linearisation
 SMALL_STEP = 1e-4  # m or rad, for derivatives; ElastoDyn's other steps are as good as small
 # m, distance of the point masses that stand for a rigid body's inertia; any length is exact
 _ARM = 5.0
 
 
-@dataclass(frozen=True, eq=False, kw_only=True)
-class BladeModes:
-    """Deflection of a blade's nodes in its modes.
-
-    Attributes
-    ----------
-    shape : (n, 2, 3) array
-        Deflection out of the plane of rotation and in it at zero pitch, per unit of `BLADE_MODES`
-        [-].
-    shortening : (n, 3, 3) array
-        Integral of the product of slopes up to the node, by which the axis shortens [1/m].
-    """
-
-    shape: NDArray
-    shortening: NDArray
-
-    def __post_init__(self):
-        freeze(self, shape=("n", 2, 3), shortening=("n", 3, 3))
-
-
-@dataclass(frozen=True, eq=False, kw_only=True)
-class FlexibleStructure:
-    """Structure of a turbine with its flexible blades and its drivetrain.
-
-    Attributes
-    ----------
-    structure : TurbineStructure
-        Platform, tower, nacelle, rotor.
-    blade : BladeModes
-        At the nodes of `structure.rotor`.
-    generator_inertia : float
-        About the low-speed shaft [kg m²].
-    pitch : float
-        Blade pitch [rad].
-    """
-
-    structure: TurbineStructure
-    blade: BladeModes
-    generator_inertia: float = 0.0
-    pitch: float = 0.0
-
-
-def blade_modes(coefficients: ArrayLike, twist: ArrayLike, length: float) -> BladeModes:
-    """Return the modes of a twisted blade at the midpoints of equal elements and at its tip.
-
-    Parameters
-    ----------
-    coefficients : (3, 5) array
-        Polynomial coefficients of x² ... x⁶ in the order of `BLADE_MODES`.
-    twist : (n,) array
-        Structural twist at the elements' midpoints [rad].
-    length : float
-        Flexible length [m].
-
-    Returns
-    -------
-    BladeModes
-        At n + 1 nodes.
-    """
-    twist = np.asarray(twist, dtype=float)
-    step = length / len(twist)
-    curvature = polynomial(coefficients, (np.arange(len(twist)) + 0.5) / len(twist), 2) / length**2
-    along, across = np.cos(twist)[:, None], np.sin(twist)[:, None]
-    flapwise = np.stack([along, -across], axis=1) * curvature[:, None, :2]
-    edgewise = np.stack([across, along], axis=1) * curvature[:, None, 2:]
-
-    def integral(values):
-        total = np.cumsum(values * step, axis=0)
-        return np.concatenate([total - values * step / 2, total[-1:]])
-
-    slope = integral(np.concatenate([flapwise, edgewise], axis=2))
-    return BladeModes(
-        shape=integral(slope[:-1]),
-        shortening=integral(np.einsum("nij,nik->njk", slope[:-1], slope[:-1])),
-    )
-
-
 def mass_and_weight(
-    turbine: FlexibleStructure, dofs: Sequence[str], point: ArrayLike, azimuth: ArrayLike
+    structure: TurbineStructure,
+    dofs: Sequence[str],
+    point: ArrayLike,
+    azimuth: ArrayLike,
+    pitch: float = 0.0,
 ) -> tuple[NDArray, NDArray]:
     """Return the mass matrix and the generalised weight at operating points.
 
@@ -121,6 +48,8 @@ def mass_and_weight(
         Their values [m, rad]; that of generator_azimuth is not used.
     azimuth : (...) array
         Of blade 1, zero when it points up [rad].
+    pitch : float
+        Blade pitch [rad].
 
     Returns
     -------
@@ -131,26 +60,27 @@ def mass_and_weight(
     ValueError
         If a degree of freedom has no model (teeter, furl).
     """
-    mass, velocity = _partial_velocities(turbine, dofs, np.asarray(point, dtype=float), azimuth)
+    mass, velocity = _partial_velocities(structure, dofs, np.asarray(point, float), azimuth, pitch)
     unknown = [d for d in dofs if d not in velocity]
     if unknown:
         raise ValueError(f"the deck gives no mass for {unknown[0]}; linearise with LinInputs = 2")
     jacobian = np.stack([velocity[d]() for d in dofs], axis=-1)
-    weight = -turbine.structure.gravity * np.einsum("n,...nq->...q", mass, jacobian[..., 2, :])
+    weight = -structure.gravity * np.einsum("n,...nq->...q", mass, jacobian[..., 2, :])
     columns = jacobian.reshape(*jacobian.shape[:-3], -1, len(dofs))
     matrix = np.swapaxes(columns * np.repeat(mass, 3)[:, None], -1, -2) @ columns
     if "generator_azimuth" in dofs:
         index = list(dofs).index("generator_azimuth")
-        matrix[..., index, index] += turbine.generator_inertia
+        matrix[..., index, index] += structure.drivetrain.inertia
     return matrix, weight
 
 
 def finite_step_stiffness(
-    turbine: FlexibleStructure,
+    structure: TurbineStructure,
     dofs: Sequence[str],
     point: ArrayLike,
     azimuth: ArrayLike,
     acceleration: ArrayLike,
+    pitch: float = 0.0,
 ) -> NDArray:
     """Return the error of a linearised stiffness by ElastoDyn's finite steps.
 
@@ -161,7 +91,7 @@ def finite_step_stiffness(
 
     Parameters
     ----------
-    turbine, dofs, azimuth
+    structure, dofs, azimuth, pitch
         As in `mass_and_weight`; the platform without ballast that another module carries.
     point : (..., q) array
     acceleration : (..., q) array
@@ -173,7 +103,7 @@ def finite_step_stiffness(
         To be subtracted from -M A.
     """
     point, azimuth = np.asarray(point, dtype=float), np.asarray(azimuth, dtype=float)
-    mass, weight = mass_and_weight(turbine, dofs, point, azimuth)
+    mass, weight = mass_and_weight(structure, dofs, point, azimuth, pitch)
     constant = np.einsum("...ij,...j->...i", mass, np.asarray(acceleration, dtype=float)) - weight
     azimuth_motion = np.array([float(d == "generator_azimuth") for d in dofs])
 
@@ -182,10 +112,11 @@ def finite_step_stiffness(
     moves = steps[:, None] * np.eye(len(dofs))[[*range(len(dofs)), *rotations]]
     moves = np.stack([moves, -moves])
     there, force = mass_and_weight(
-        turbine,
+        structure,
         dofs,
         point[..., None, None, :] + moves,
         azimuth[..., None, None] + moves @ azimuth_motion,
+        pitch,
     )
     total = force + constant[..., None, None, :]
     accelerations, force = (
@@ -234,13 +165,17 @@ class _Bodies:
 
 
 def _partial_velocities(
-    turbine: FlexibleStructure, dofs: Sequence[str], point: NDArray, azimuth: ArrayLike
+    structure: TurbineStructure,
+    dofs: Sequence[str],
+    point: NDArray,
+    azimuth: ArrayLike,
+    pitch: float,
 ) -> tuple[NDArray, dict[str, Callable[[], NDArray]]]:
     """Return point masses (n) and functions of their partial velocities (..., n, 3).
 
     The masses are in the order platform, tower, nacelle, hub, blades.
     """
-    structure, rotor = turbine.structure, turbine.structure.rotor
+    rotor, blade = structure.rotor, structure.blade
     known = dict(zip(dofs, np.moveaxis(point, -1, 0), strict=True))
 
     def values(names: Sequence[str]) -> NDArray:
@@ -250,12 +185,20 @@ def _partial_velocities(
     origin, level = values(PLATFORM_DOFS[:3]), rotation(values(PLATFORM_DOFS[3:]))
     top = origin + _turned(level, tower.top)
     nacelle = level @ rotation(values(TOWER_MODES) @ tower.turn.T)
-    yawed = nacelle @ _about_axis(values(["nacelle_yaw"])[..., 0], 2)
-    shaft = yawed @ _about_axis(-rotor.tilt, 1)
+    yawed = nacelle @ about_axis(values(["nacelle_yaw"])[..., 0], 2)
+    shaft = yawed @ about_axis(-rotor.tilt, 1)
     apex = top + _turned(yawed, rotor.apex)
     stiff = rotor.blades >= 3 and not any(d.startswith("blade") for d in dofs)
+    radius = rotor.node_radius
+    modes = BladeModes.rigid(len(radius)) if blade is None or stiff else blade.modes_at(radius)
+    root = about_axis(rotor.cone, 1) @ about_axis(-pitch, 2)
     blades = [
-        _bent_blade(turbine, shaft, azimuth, b, values([f"blade{b + 1}_{m}" for m in BLADE_MODES]))
+        _bent_blade(
+            modes,
+            radius,
+            shaft @ about_axis(np.asarray(azimuth) + 2 * np.pi * b / rotor.blades, 0) @ root,
+            values([f"blade{b + 1}_{mode}" for mode in BLADE_MODES]),
+        )
         for b in range(0 if stiff else rotor.blades)
     ]
     bodies = _Bodies.of(
@@ -289,15 +232,10 @@ def _partial_velocities(
     velocity["drivetrain"] = velocity["generator_azimuth"]
     velocity |= {
         f"blade{b + 1}_{mode}": partial(flexing, b, k)
-        for b in range(len(blades))
+        for b in range(0 if blade is None else len(blades))
         for k, mode in enumerate(BLADE_MODES)
     }
     return bodies.mass, velocity
-
-
-def _about_axis(angle: ArrayLike, axis: int) -> NDArray:
-    """Return the rotation matrices (..., 3, 3) of angles (...) [rad] about a coordinate axis."""
-    return rotation(np.asarray(angle)[..., None] * np.eye(3)[axis])
 
 
 def _turned(frame: NDArray, vector) -> NDArray:
@@ -389,19 +327,16 @@ def _bent_tower(structure: TurbineStructure, bent: NDArray) -> _BentTower:
 
 
 def _bent_blade(
-    turbine: FlexibleStructure, shaft: NDArray, azimuth: ArrayLike, blade: int, bent: NDArray
+    modes: BladeModes, radius: NDArray, frame: NDArray, bent: NDArray
 ) -> tuple[NDArray, NDArray, NDArray]:
     """Return blade nodes (..., n, 3) from the apex, the blade frame and their motion in it.
 
     The motion (..., n, 3, 3) is per unit of `BLADE_MODES`.
     """
-    rotor = turbine.structure.rotor
-    frame = shaft @ _about_axis(np.asarray(azimuth) + 2 * np.pi * blade / rotor.blades, 0)
-    frame = frame @ _about_axis(rotor.cone, 1) @ _about_axis(-turbine.pitch, 2)
-    shortened = np.einsum("nij,...j->...ni", turbine.blade.shortening, bent)
-    shape = np.broadcast_to(turbine.blade.shape, shortened.shape[:-1] + (2, 3))
+    shortened = np.einsum("nij,...j->...ni", modes.shortening, bent)
+    shape = np.broadcast_to(modes.shape, shortened.shape[:-1] + (2, 3))
     position = np.einsum("...nik,...k->...ni", shape, bent)
-    length = rotor.node_radius - np.einsum("...ni,...i->...n", shortened, bent) / 2
+    length = radius - np.einsum("...ni,...i->...n", shortened, bent) / 2
     position = np.concatenate([position, length[..., None]], axis=-1)
     motion = np.concatenate([shape, -shortened[..., None, :]], axis=-2)
     return position @ np.swapaxes(frame, -1, -2), frame, motion

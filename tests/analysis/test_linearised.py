@@ -14,7 +14,6 @@ from fowtio.analysis.assembly import assemble_study
 from fowtio.analysis.turbine.linearised import linearised_turbine
 from fowtio.analysis.turbine.tabulated import with_locked_dofs
 from fowtio.deck.deck import read_deck
-from fowtio.deck.turbine.blade import flexible_structure
 from fowtio.errors import FormatError
 from fowtio.formats.openfast.linearisation import read_linearisation
 from fowtio.study.case import LinearisationEntry, load
@@ -196,7 +195,7 @@ def test_fast7_gives_the_matrices_that_were_written(weightless, tmp_path, order)
     """
     rng = np.random.default_rng(5)
     structure = weightless.elastodyn.structure
-    mass, _ = mass_and_weight(flexible_structure(weightless.elastodyn, 0.0), DOFS, np.zeros(7), 0.0)
+    mass, _ = mass_and_weight(weightless.elastodyn.own_structure, DOFS, np.zeros(7), 0.0)
     size = np.sqrt(np.diag(mass))
     damping, stiffness, ripple = (size[:, None] * rng.normal(size=(7, 7)) * size for _ in range(3))
     wind = size * rng.normal(size=7)
@@ -240,7 +239,7 @@ def test_fast7_and_openfast_files_give_the_same_turbine(oc4, tmp_path, order):
     expected, _, _ = condensed(given, oc4.model.source.deck, DOFS)
     records = [read_linearisation(f) for f in given.files]
     dofs, places, rates = mechanical_dofs(records[0])
-    flexible = flexible_structure(read_deck(given.deck).elastodyn, 0.0)
+    flexible = read_deck(given.deck).elastodyn.own_structure
     models = []
     for r in records:
         mass, _ = mass_and_weight(flexible, dofs, r.state_point[places], r.azimuth)

@@ -6,15 +6,11 @@ import numpy as np
 import pytest
 
 from model.conventions import PLATFORM_DOFS
-from model.structure.flexible import (
-    ROTATION_STEP,
-    FlexibleStructure,
-    blade_modes,
-    finite_step_stiffness,
-    mass_and_weight,
-)
+from model.structure.blade import Blade
+from model.structure.flexible import ROTATION_STEP, finite_step_stiffness, mass_and_weight
 from model.structure.tower import TOWER_MODES, Tower
 from model.structure.turbine import (
+    Drivetrain,
     RigidBody,
     Rotor,
     TurbineStructure,
@@ -34,7 +30,7 @@ ALL = (
 )
 
 
-def turbine(tilt=0.0, cone=0.0, generator=0.0, pitch=0.0) -> FlexibleStructure:
+def turbine(tilt=0.0, cone=0.0, generator=0.0) -> TurbineStructure:
     """Three uniform untwisted blades on a hub without radius; tower, nacelle and platform with
     round numbers.
     """
@@ -62,7 +58,18 @@ def turbine(tilt=0.0, cone=0.0, generator=0.0, pitch=0.0) -> FlexibleStructure:
         node_mass=np.append(np.full(ELEMENTS, DENSITY * step), 0.0),
         diameter=2 * LENGTH,
     )
-    structure = TurbineStructure(
+    blade = Blade(
+        root_radius=0.0,
+        length=LENGTH,
+        twist=np.zeros(ELEMENTS),
+        stiffness_flap=np.full(ELEMENTS, 1e9),
+        stiffness_edge=np.full(ELEMENTS, 1e9),
+        modes=[SQUARE] * 3,
+        damping_ratio=np.zeros(3),
+    )
+    return TurbineStructure(
+        blade=blade,
+        drivetrain=Drivetrain(generator_inertia=generator / 100, gear_ratio=10.0),
         tower=tower,
         nacelle=RigidBody(mass=2e5, centre=[1.0, 0.0, 1.5], inertia=np.diag([1e5, 2e5, 2e6])),
         rotor=rotor,
@@ -70,16 +77,10 @@ def turbine(tilt=0.0, cone=0.0, generator=0.0, pitch=0.0) -> FlexibleStructure:
         accelerometer=[0, 0, 0],
         gravity=G,
     )
-    blade = blade_modes([SQUARE, SQUARE, SQUARE], np.zeros(ELEMENTS), LENGTH)
-    return FlexibleStructure(
-        structure=structure, blade=blade, generator_inertia=generator, pitch=pitch
-    )
 
 
-def mass_of(structure, dofs=ALL, point=None, azimuth=0.0):
-    return mass_and_weight(
-        structure, dofs, np.zeros(len(dofs)) if point is None else point, azimuth
-    )[0]
+def mass_of(structure, dofs=ALL, pitch=0.0):
+    return mass_and_weight(structure, dofs, np.zeros(len(dofs)), 0.0, pitch)[0]
 
 
 @pytest.mark.parametrize("bent", [0.0, 0.4])
@@ -93,8 +94,8 @@ def test_rigid_part_is_that_of_the_deck_alone(bent, azimuth):
     point = np.zeros(10)
     point[6] = bent
     found, weight = mass_and_weight(flexible, dofs, point, azimuth)
-    rigid = structural_matrices(flexible.structure, TOWER_MODES, point[6:])
-    mass, _, force = platform_matrices(flexible.structure.platform, G)
+    rigid = structural_matrices(flexible, TOWER_MODES, point[6:])
+    mass, _, force = platform_matrices(flexible.platform, G)
     expected = np.array(rigid.mass)
     expected[:6, :6] += mass
     scale = np.sqrt(np.outer(np.diag(expected), np.diag(expected)))
@@ -128,7 +129,7 @@ def test_uniform_blades():
 
 def test_a_pitched_blade_flaps_across():
     """Pitched by 90 degrees to feather, a blade that points up flaps along -y."""
-    found = mass_of(turbine(pitch=np.pi / 2), ("surge", "sway", "blade1_flap1"))
+    found = mass_of(turbine(), ("surge", "sway", "blade1_flap1"), pitch=np.pi / 2)
     assert found[0, 2] == pytest.approx(0.0, abs=1e-6)
     assert found[1, 2] == pytest.approx(-DENSITY * LENGTH / 3, rel=1e-4)
 

@@ -23,7 +23,6 @@ from fowtio.analysis.turbine.tabulated import with_structure
 from fowtio.analysis.turbine_point import TurbinePoint
 from fowtio.deck.aerodyn import read_aerodynamics
 from fowtio.deck.deck import Deck, read_deck
-from fowtio.deck.turbine.blade import flexible_structure
 from fowtio.deck.turbine.elastodyn import ElastoDyn
 from fowtio.errors import FormatError, ModelError
 from fowtio.formats.openfast.input import read_input
@@ -439,11 +438,9 @@ def _with_deck_mass(
     records: Sequence[Linearisation], lin_deck: Deck, subtracted_parts: Sequence[ConstantMatrices]
 ) -> list[Linearisation]:
     """Records with generalised forces of the deck's structure, free of ElastoDyn's finite steps."""
-    alone = flexible_structure(
-        lin_deck.elastodyn, blade_pitch(records[0], lin_deck.elastodyn.blade_pitch)
-    )
-    loaded = replace(alone, structure=lin_deck.elastodyn.structure)
-    own = loaded if FAST7 in records[0].modules else alone
+    elastodyn = lin_deck.elastodyn
+    pitch, loaded = blade_pitch(records[0], elastodyn.blade_pitch), elastodyn.structure
+    own = loaded if FAST7 in records[0].modules else elastodyn.own_structure
     dofs, indices, rates = mechanical_dofs(records[0])
     point = np.stack([record.state_point[indices] for record in records])
     azimuth = np.array([record.azimuth for record in records])
@@ -454,8 +451,8 @@ def _with_deck_mass(
         ]
     )
     added = sum(widen(p, dofs).mass for p in subtracted_parts if "added mass" in p.name)
-    masses = mass_and_weight(loaded, dofs, point, azimuth)[0]
-    errors = finite_step_stiffness(own, dofs, point, azimuth, acceleration)
+    masses = mass_and_weight(loaded, dofs, point, azimuth, pitch)[0]
+    errors = finite_step_stiffness(own, dofs, point, azimuth, acceleration, pitch)
     return [
         with_mass(record, _mass_of_file(record, dofs, mass) + added, error)
         for record, mass, error in zip(records, masses, errors, strict=True)

@@ -10,7 +10,6 @@ import numpy as np
 
 from fowtio.alerts import WARNING, Alert
 from fowtio.analysis.turbine.lin_files import FAST7, LinFiles
-from fowtio.deck.turbine.blade import flexible_structure
 from fowtio.deck.turbine.elastodyn import ElastoDyn
 from fowtio.errors import CaseError, Problem
 from fowtio.study.case import Study
@@ -77,8 +76,7 @@ class KnownTurbine:
     ) -> np.ndarray:
         """Return the mass matrix (q, q) about the reference point at an operating point (q,)."""
         if self.elastodyn is not None:
-            flexible = replace(flexible_structure(self.elastodyn, pitch), structure=self.local)
-            return mass_and_weight(flexible, dofs, point, azimuth)[0]
+            return mass_and_weight(self.local, dofs, point, azimuth, pitch)[0]
         upright = structural_matrices(self.local, dofs[6:], point[6:]).mass
         upright = upright + reindex(np.asarray(self.residual), self.dofs, tuple(dofs), 0, 1)
         turn = platform_rotation(dofs, rotation(point[3:6]))
