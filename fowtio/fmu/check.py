@@ -79,11 +79,14 @@ def check_fmu(exported: Exported) -> list[Finding]:
     drives.pop("live_elevation", None)
     if "Wave.ForceX" in {v.name for v in exported.description.of_kind("input")}:
         drives = {"wave_force": "wave forces", **drives}
+    reason = "there is no wave input"
+    if exported.description.inside.rotor is not None:
+        drives, reason = {}, "the rotor inside is nonlinear"
     for version, path in exported.files.items():
         log.info(f"validating FMI {version}")
         out += check_file(path)
         if not drives:
-            text = "not compared, there is no wave input"
+            text = f"not compared, {reason}"
             out.append(Finding(name=f"{path.name}: responses", passed=True, text=text))
         for drive, name in drives.items():
             label = f"responses to {name}"

@@ -59,24 +59,24 @@ def exportable_model(result: LoadCaseResult) -> Model:
 
 
 def _exportable_turbine(result: LoadCaseResult) -> Model:
-    """Return the model with an operating rotor that is rigid and has no aerodynamic lags.
+    """Return the model with a rigid rotor and without aerodynamic lags.
 
     The FMU has one mass matrix for all wind speeds, and takes the changes of stiffness and damping
     as forces in steps of 0.1 s. Neither suits the modes of a blade that pitches.
     """
     model, turbine = result.model, result.point.system.aeroelastic
-    if turbine is None or turbine.air is None or not turbine.air.operating:
+    if turbine is None:
         return model
     dofs = (*PLATFORM_DOFS, *model.tower_modes) if model.dofs == ALL_DOFS else model.dofs
+    model = replace(model, dofs=tuple(dof for dof in dofs if dof not in ROTOR_DOFS))
+    if turbine.air is None or not turbine.has_lag:
+        return model
     air = turbine.air.aerodynamics
     return replace(
         model,
-        dofs=tuple(dof for dof in dofs if dof not in ROTOR_DOFS),
         aerodynamics=air if air.unsteady is None else replace(air, unsteady=None),
         turbines=tuple(
-            replace(each, inflow=None)
-            if isinstance(each, ControlledTurbine) and each.inflow is not None
-            else each
+            replace(each, inflow=None) if isinstance(each, ControlledTurbine) else each
             for each in model.turbines
         ),
     )
@@ -140,7 +140,7 @@ def omission_alerts(
     if forces or drag:
         size, effect = _largest_effect(differences(complete, exported))
         severity = WARNING if forces or size > SIGNIFICANT else INFO
-        yield _alert(severity, f"The FMU omits {' and '.join(forces + drag)}.{effect}")
+        yield _alert(severity, f"The FMU omits {'; '.join(forces + drag)}.{effect}")
     for severity, text in _unquantified(complete, internal_sea):
         yield _alert(severity, f"The FMU {text}. The effect is not quantified.")
 

@@ -92,7 +92,7 @@ def _reference_table(found: Statistics, effects: dict[str, Difference]) -> Table
         *(f"Δ {label} [%:.1f]" for label in labels),
     )
     note = (
-        "The statistics are those of fowtio run. Δ is their change without the forces that the FMU"
+        "The statistics are those of fowtio run. Δ is their change without the parts that the FMU"
         " omits, computed in the frequency domain; the FMU is not simulated for this table."
     )
     table = Table(

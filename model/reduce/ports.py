@@ -278,7 +278,7 @@ def _rotor_signals(
 ) -> list[_Input]:
     """Return the signals of a controlled rotor, and its aerodynamic torque.
 
-    The difference of the two torques gives the acceleration of the rotor, and so its inertial loads.
+    The difference of the two torques accelerates the rotor, which causes inertial loads.
     """
     indices, q = [system.dofs.index(s) for s in ROTOR_SIGNALS], len(mechanical_dofs(system))
     speed, torque, ratio = indices[0], indices[2], structure.drivetrain.torque_ratio
@@ -301,7 +301,7 @@ def _section_loads(
     channels: LinearOutputs,
     position: NDArray,
 ) -> NDArray:
-    """Return the direct part (6, c) of a load, in the axes of the platform, on a tower point (3,)."""
+    """Return the direct part (6, c) of a load in platform axes on a point (3,) of the tower."""
     turbine = system.turbine
     bending = tower_bending(structure.tower, turbine.frame, turbine.dofs, position[2:])[0, :3]
     heel = rotation(reindex(turbine.point, turbine.dofs, PLATFORM_DOFS[3:]))

@@ -28,7 +28,7 @@ _ABOVE_BAND = 0.03  # weight that suffices to preserve the damping of higher mod
 
 
 class RemainderFitter:
-    """Fits weighted by the responses to wave loads (n, q + c, m), wind and controls at omega (n,)."""
+    """Fits at omega (n,), weighted by the responses to waves (n, q + c, m), wind and controls."""
 
     def __init__(self, equations: LinearEquations, omega: NDArray, wave_loads: NDArray) -> None:
         self.equations, self.omega, self.wind = equations, omega, wave_loads.shape[2]

@@ -268,6 +268,7 @@ def test_a_force_at_the_tower_top(parked):
     system, mean = found.point.system, found.point.mean
     force = 1e5
     outputs = [*MOTIONS, "Tower.TopDeflectionFA", "Tower.BaseShearFA", "Tower.BaseMomentFA"]
+    outputs += ["YawBearing.MomentY"]
     with Runner(parked.files["2.0"]) as runner:
         # one step of a million seconds: exact discretisation has no limit, and all has died out
         rest, loaded = (
@@ -290,6 +291,8 @@ def test_a_force_at_the_tower_top(parked):
     assert change[7] == pytest.approx(force + weight, rel=1e-6)
     moment = rows.position[rows.names.index("TwrBsMyt")] @ offset
     assert change[8] == pytest.approx(force * (top - base) + moment, rel=1e-6)
+    above = rows.position[rows.names.index("YawBrMyp")] @ offset  # the force acts below the bearing
+    assert change[9] == pytest.approx(above, rel=1e-6)
 
 
 def test_a_force_at_the_platform_and_a_wave_force_are_alike(parked):
@@ -329,12 +332,13 @@ def test_a_force_at_a_connection_point(parked):
 def test_a_point_on_the_tower_moves_with_it(parked):
     """Ten metres above the tower's base: part of the deflection, and a load on the base."""
     names = ["Point.gangway.PositionX", "Tower.BaseShearFA"]
-    names += [f"Platform.{motion}" for motion in ("Surge", "Pitch", "Yaw")]
+    names += [f"Platform.{motion}" for motion in ("Surge", "Pitch", "Yaw")] + ["Tower.BaseTorsion"]
     with Runner(parked.files["2.0"]) as runner:
         rest, pushed = (
             runner.run(1, 1e6, STILL | {"Point.gangway.ForceX": f}, names)[1] for f in (0.0, 1e5)
         )
-    place, shear, surge, pitch, yaw = pushed - rest
+    place, shear, surge, pitch, yaw, torsion = pushed - rest
+    assert torsion == pytest.approx(3 * 1e5, rel=0.01)  # the weight has a small arm as it rolls
     assert 0 < place - surge - 20 * pitch - 3 * yaw < 1e-3  # a tenth of the height deflects little
     # of turbine and tower (NREL/TP-5000-60601), with the platform's tilt
     weight = 589.7e3 * 9.80665 * pitch
@@ -419,7 +423,13 @@ def test_wind(parked, oc4, tmp_path):
     equations = tangent_equations(point.system, point.mean, point.outputs, drag)
     space = floater_state_space(Reduction(equations, radiation))
     ports = floater_ports(
-        space, point.system, point.mean, point.outputs, structure, groups=("wind",)
+        space,
+        point.system,
+        point.mean,
+        point.outputs,
+        structure,
+        point.turbine_channels,
+        groups=("wind",),
     )
     wind = WindState(
         mean_speed=11.0,

@@ -23,6 +23,7 @@ from fowtio.study.case import load
 from model.reduce.ports import plain_ports
 from model.reduce.state_space import StateSpace
 from model.reduce.wind_filter import filter_response
+from model.rotor.closed_loop import RotorInWind
 from model.rotor.response import ROTOR_SIGNALS
 from model.rotor.simulation import simulate, steady_state
 
@@ -78,8 +79,9 @@ def _rotor_fmu(rotor, path, controller: bool):
         mean=np.zeros(8),
         start=start,
     )
-    nacelle = np.array([[1.0], [0.0]])
-    table = rotor_table(rotor, rotor.performance, [WIND], nacelle, controller=controller)
+    nacelle, relative = np.array([[1.0], [0.0]]), np.array([[0.0, -1.0, 0.0]])
+    winds = [RotorInWind(rotor=rotor, speed=WIND, within=0.0)]
+    table = rotor_table(winds, rotor.performance, nacelle, relative, controller=controller)
     outside = ["wind"] if controller else ["wind", "blade_pitch", "generator_torque"]
     description = make(
         space,
@@ -151,6 +153,30 @@ def test_a_missing_controller_is_said(tmp_path):
     (tmp_path / "DISCON.IN").write_text("")
     with pytest.raises(ModelError, match="no controller with a Bladed interface"):
         Discon(tmp_path / "DISCON.IN", tmp_path / "none.so")
+
+
+@pytest.mark.extended
+def test_the_rotor_inside_is_that_of_the_heeled_turbine(oc4_folder, tmp_path):
+    """In steady wind the FMU stays at the operating point, and a slow gust gives its RAOs."""
+    model = fowtio.build(oc4_folder.parent / "scorecard/spar_5mw/study.fowt")
+    case = replace(model.source.load_cases[1], turbulence=None)  # with shear and a yaw error
+    exported = export_fmu(fowtio.analyse(model, [case]), tmp_path / "op.fmu", inputs=["wind"])
+    result, alerts = exported.linearised.exported, " ".join(a.message for a in exported.alerts)
+    assert all(text in alerts for text in ("elasticity of blades", "unsteady aero", "root moments"))
+    outputs = {v.channel: v.name for v in exported.description.of_kind("output")}
+    assert "RootMyb1" not in outputs
+    names = ["PtfmPitch", "BldPitch1", "RtAeroFxh", "TwrBsMyt", "YawBrMxp"]
+    k, time = np.searchsorted(result.omega, 0.1), np.arange(20001) * 0.1
+    gust = 0.05 * np.exp(1j * result.omega[k] * time)
+    with Runner(exported.files["2.0"]) as runner:
+        wind = {"Wind.Speed": case.wind_speed + gust.real}
+        found = runner.run(len(time) - 1, 0.1, wind, [outputs[name] for name in names])
+    basis = np.stack([time**0, gust.real, -gust.imag], axis=1)
+    mean, real, imaginary = np.linalg.lstsq(basis[10000:], found[10000:])[0]
+    index = [result.channels.index(name) for name in names]
+    assert mean == pytest.approx(result.point.outputs.mean[index], rel=0.005)
+    # The coefficients are bilinear in cells of the table, whose slopes err by a few per cent.
+    assert real + 1j * imaginary == pytest.approx(result.channels.to_wind[k, index], rel=0.06)
 
 
 @pytest.mark.slow

@@ -28,7 +28,7 @@ OMEGA = np.geomspace(0.02, 3.0, 25)
 def controlled(oc4_folder):
     """The spar with the rotor and ROSCO controller of the OC4 study."""
     other = fowtio.build(oc4_folder / "oc4_operating.fowt")
-    names = ("turbines", "controller", "flap_mode", "aerodynamics")
+    names = ("turbines", "controller", "drivetrain", "aerodynamics")
     return replace(fowtio.build(SPAR), **{name: getattr(other, name) for name in names})
 
 
@@ -96,7 +96,7 @@ def test_the_gains_of_the_input_file_close_the_open_loop(controlled, plant, clos
     slope = -torque / law.pitch.speed * law.torque.constant_power
     gains = control.append(control.ss(-(kp + ki / s) * actuator), control.ss([], [], [], slope))
     whole = gains * np.ones((2, 1)) * control.ss(measured)
-    pi = control.ss(whole, inputs="RotSpeed", outputs=["blade_pitch", "generator_torque"])
+    pi = control.ss(whole, inputs="rotor_speed", outputs=["blade_pitch", "generator_torque"])
     # The export differentiates a time step numerically.
     assert_closes(plant, pi, closed, ["PtfmPitch", "RotSpeed"], 2e-3)
 
@@ -165,9 +165,29 @@ def test_exported_matrices_have_mass_and_aerodynamic_damping(results, oc4):
     data, linearised = results.to_xarray().isel(operating_point=0), oc4.point_of(STEADY).matrices
     np.linalg.cholesky(data.mass.values)
     assert "aerodynamic" in data.damping.long_name
-    added = results.model.additional.damping[0, 0] + 2 * results.points[0].turbine.tower_drag / 18
+    added = results.model.additional.damping[0, 0]
+    added += results.points[0].system.aeroelastic.aerodynamic.tower.damping[0, 0]
     # OpenFAST's linearisation of the same rotor, without tower drag; the BEM models differ.
     assert data.damping.values[0, 0] - added == pytest.approx(linearised.damping[0, 0], rel=0.1)
+
+
+@pytest.mark.extended
+@pytest.mark.parametrize("idling", [False, True])
+def test_the_elastic_turbine(idling):
+    """All degrees of freedom of a deck, with its lags in operation, in shear and a yaw error."""
+    model = fowtio.build(SPAR.parents[1] / "scorecard/spar_5mw/study.fowt")
+    case = replace(model.source.load_cases[1 + idling], turbulence=None)
+    case = replace(case, parked=replace(case.parked, idling=True)) if idling else case
+    found, result = fowtio.state_space(model, case, headings=[]), fowtio.analyse(model, [case])[0]
+    assert {"edge1_sine", "drivetrain", "rotor_speed"} <= set(found.states)
+    assert "RootMyb1" not in found.outputs  # of a single blade, which has the cyclic part too
+    assert not list(stability_alerts(found))
+    inside, channels = (result.omega > 0.032) & (result.omega < 3.14), result.channels
+    gain = found.frequency_response(result.omega[inside])[..., 0]
+    for name in ("PtfmPitch", "RotSpeed", "TwrBsMyt", "TwrBsMxt", "RootMyb1_collective"):
+        expected = channels.to_wind[inside, channels.index(name.removesuffix("_collective"))]
+        size = np.maximum(np.abs(expected), 0.1 * np.abs(expected).max())
+        assert (np.abs(gain[:, found.outputs.index(name)] - expected) / size).max() < 0.02, name
 
 
 @pytest.mark.extended
@@ -176,7 +196,6 @@ def test_the_linear_speed_loop_opens(controlled):
     model = replace(
         controlled,
         controller=schedule,
-        flap_mode=None,
         turbines=(replace(controlled.turbines[-1], inflow=None),),
         dofs=(*controlled.dofs, "generator_azimuth"),
     )
