@@ -281,9 +281,11 @@ class BladePoints:
             np.tensordot(pose.deflection, values, (2, 2))
             for values in (self.modes.shape, self.modes.slope, self.modes.shortening)
         )
-        shape[..., 0] += prebend
         along = radius[:, None] - self._sinking @ pose.deflection[..., None] / 2
-        local = np.concatenate([shape, along], axis=-1)
+        local, self._prebend = np.concatenate([shape, along], axis=-1), np.reshape(prebend, (-1, 1))
+        if self._prebend.any():  # the offset turns with the section, to second order
+            out = self.slope[..., :1]
+            local += self._prebend * np.concatenate([[1.0, 0.0] - out * self.slope / 2, -out], -1)
         self.position = pose.apex[:, None, None] + local @ pose.pitched.swapaxes(2, 3)
 
     def loads(self, force: NDArray) -> NDArray:
@@ -296,6 +298,11 @@ class BladePoints:
         local = force @ pose.pitched
         modal = np.tensordot(local[..., :2], self.modes.shape, 2)
         modal -= (local[..., None, :, 2] @ self._sinking)[..., 0, :]
+        if self._prebend.any():
+            lever = self._prebend * local
+            couple = lever[..., :2] * self.slope[..., :1] / 2
+            couple[..., 0] += (lever[..., :2] * self.slope).sum(axis=-1) / 2 + lever[..., 2]
+            modal -= np.tensordot(couple, self.modes.slope, 2)
         rows[..., BLADES] = blades * _outer(modal, pose.mbc)
         root = pose.apex[:, None] + structure.root_radius * pose.pitched[..., 2]
         bending = ((moment - np.cross(root, total))[..., None, :] @ pose.pitched)[..., 0, :2]
