@@ -140,20 +140,31 @@ def rotation_rate(vector: ArrayLike) -> NDArray:
 def attitude(angles: ArrayLike) -> NDArray:
     """Return the axes (..., 3, 3) of the platform at roll, pitch and yaw (..., 3) [rad].
 
-    Roll and pitch are a rotation vector, and the yaw about the vertical follows. The heel then
-    depends on neither the yaw nor the choice of the x axis. OpenFAST's Euler angles have the same
-    roll and pitch to second order, and their yaw is larger by half the product of both.
+    The platform yaws about its own axis, and is then tilted by the rotation vector (roll, pitch, 0).
+    The direction of its heel is thus measured in fixed axes, as the hydrostatic stiffness needs it.
     """
     angles = np.asarray(angles, dtype=float)
-    return rotation(angles * [0.0, 0.0, 1.0]) @ rotation(angles * [1.0, 1.0, 0.0])
+    return rotation(angles * [1.0, 1.0, 0.0]) @ rotation(angles * [0.0, 0.0, 1.0])
 
 
 def attitude_rate(angles: ArrayLike) -> NDArray:
     """Return the angular velocity (..., 3, 3) per unit rate of the angles (..., 3) of `attitude`."""
-    angles = np.asarray(angles, dtype=float)
-    rate = rotation(angles * [0.0, 0.0, 1.0]) @ rotation_rate(angles * [1.0, 1.0, 0.0])
-    rate[..., 2] = [0.0, 0.0, 1.0]
+    tilt = np.asarray(angles, dtype=float) * [1.0, 1.0, 0.0]
+    rate = rotation_rate(tilt)
+    rate[..., 2] = rotation(tilt)[..., 2]
     return rate
+
+
+def euler_angles(angles: NDArray) -> tuple[NDArray, NDArray]:
+    """Return OpenFAST's roll, pitch and yaw (3,) at an `attitude` (3,), and their Jacobian (3, 3).
+
+    These angles define the rotation Rz(yaw) Ry(pitch) Rx(roll).
+    """
+    axes = attitude(angles)
+    roll, pitch = np.arctan2(axes[2, 1], axes[2, 2]), -np.arcsin(axes[2, 0])
+    yaw = angles[2] + np.angle((axes[0, 0] + 1j * axes[1, 0]) * np.exp(-1j * angles[2]))
+    about = np.column_stack([axes[:, 0], [-np.sin(yaw), np.cos(yaw), 0.0], [0.0, 0.0, 1.0]])
+    return np.array([roll, pitch, yaw]), np.linalg.solve(about, attitude_rate(angles))
 
 
 def turn_about_z(angle: float) -> NDArray:

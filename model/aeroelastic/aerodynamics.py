@@ -31,6 +31,7 @@ from model.aero.unsteady import unsteady_slopes
 from model.aeroelastic.kinematics import PITCH, BladePoints, Pose
 from model.aeroelastic.structure import LinearLoads, MeanState
 from model.environment.wind import COMPONENT_RATIOS, MeanWind
+from model.interpolation import interpolate
 
 FINE = 5  # azimuths per one of the kinematics, for the tower influence and the turbulence
 _STEP = 1e-3  # m/s, for the derivatives of the flow, which is almost linear in the wind
@@ -309,29 +310,57 @@ class AerodynamicLoads:
         out[..., :2] = (self.refined(self.elements.axes[0]) @ change[..., None])[..., 0]
         return out
 
+    @cached_property
+    def _tower_nodes(self) -> tuple[NDArray, NDArray, NDArray]:
+        """How the k nodes of the tower's drag relate to the n structural ones.
+
+        As in AeroDyn, the drag is evaluated at its own nodes and is linear between them. Returns the
+        drag factors (k,), the weights (k, n + 2) of base, nodes and top in their positions, and the
+        lengths (n, k) over which each loads each structural node.
+        """
+        tower, height = self.state.kinematics.structure.tower, self.state.kinematics.modes.height
+        drag, known = (
+            self.air.aerodynamics.tower,
+            np.r_[tower.base_height, height, tower.top_height],
+        )
+        own = known[[0, -1]] if drag is None else drag.height
+        factor = (
+            0 * own if drag is None else self.air.density / 2 * drag.diameter * drag.coefficient
+        )
+        lengths = interpolate(height, own, np.eye(len(own))) * tower.length / tower.nodes
+        return factor, interpolate(own, known, np.eye(len(known))), lengths
+
+    def tower_points(self, pose: Pose) -> NDArray:
+        """Return the positions (b, k, 3) of the nodes of the tower's drag [m]."""
+        axis = np.concatenate([pose.base[:, None], pose.tower, pose.top[:, None]], axis=1)
+        return self._tower_nodes[1] @ axis
+
     def _tower_drag(self, pose: Pose) -> tuple[NDArray, NDArray]:
-        air, tower = self.air, self.state.kinematics.structure.tower
-        drag = air.aerodynamics.tower
-        areas = np.zeros(tower.nodes) if drag is None else drag.areas(tower)
-        variance = air.turbulence**2 * (2 + COMPONENT_RATIOS[1] ** 2)
-        wind = air.wind.velocity(pose.tower)
-        return cross_flow_drag(air.density / 2 * areas, wind, pose.platform[..., 2], variance)
+        """Return the rows (b, p) of the drag, and its slopes (b, k, 3, 3) per length."""
+        (factor, _, lengths), wind = (
+            self._tower_nodes,
+            self.air.wind.velocity(self.tower_points(pose)),
+        )
+        variance = self.air.turbulence**2 * (2 + COMPONENT_RATIOS[1] ** 2)
+        force, slope = cross_flow_drag(factor, wind, pose.platform[..., 2], variance)
+        return pose.tower_loads(lengths @ force), slope
 
     @cached_property
     def tower_sensitivity(self) -> NDArray:
-        """Rows (n, p, 3) per unit of the wind at each node of the tower."""
-        return self.state.pose.tower_rows[0] @ self._tower_drag(self.state.pose)[1][0]
+        """Rows (k, p, 3) per unit of the wind at each of the `tower_points`."""
+        rows = np.tensordot(self._tower_nodes[2], self.state.pose.tower_rows[0], (0, 0))
+        return rows @ self._tower_drag(self.state.pose)[1][0]
 
     @cached_property
     def tower(self) -> LinearLoads:
         """The drag of the tower."""
-        state, varied = self.state, self.state.varied
-        damping = np.einsum("npi,cni->cp", self.tower_sensitivity, state.slope(varied.tower))
+        state, motion = self.state, self.state.slope(self.tower_points(self.state.varied))
+        damping = np.einsum("npi,cni->cp", self.tower_sensitivity, motion)
         return LinearLoads(
-            force=state.pose.tower_loads(self._tower_drag(state.pose)[0])[0],
+            force=self._tower_drag(state.pose)[0][0],
             mass=state.widened(0 * damping),
             damping=state.widened(damping),
-            stiffness=-state.widened(state.slope(varied.tower_loads(self._tower_drag(varied)[0]))),
+            stiffness=-state.widened(state.slope(self._tower_drag(state.varied)[0])),
         )
 
     def wind_patterns(self, position: NDArray) -> NDArray:
@@ -349,7 +378,7 @@ class AerodynamicLoads:
     def wind_loads(self) -> tuple[NDArray, NDArray]:
         """Rows (p, 4) per unit of the `wind_patterns`, of the blades and of the tower."""
         blades = self.flow_change(self.wind_patterns(self.elements.points.position[0]))
-        tower = self.wind_patterns(self.state.pose.tower[0])
+        tower = self.wind_patterns(self.tower_points(self.state.pose)[0])
         return self.loads_of(blades).T, np.einsum("npi,kni->pk", self.tower_sensitivity, tower)
 
 

@@ -171,8 +171,8 @@ class Pose:
 
     Attributes
     ----------
-    origin, top, apex : (b, 3) array
-        Positions of the platform's origin, the tower top and the rotor apex [m].
+    origin, base, top, apex : (b, 3) array
+        Positions of the platform's origin, tower base, tower top and the rotor apex [m].
     platform, nacelle, shaft : (b, 3, 3) array
         Their axes as columns.
     tower : (b, n, 3) array
@@ -191,7 +191,7 @@ class Pose:
         self.origin, self.platform = coordinates[:, :3], attitude(coordinates[:, 3:6])
         points, axes, translation, turn = self._bent_tower()
         count = structure.tower.nodes
-        self.tower, self.top = points[:, :count], points[:, count + 1]
+        self.tower, self.base, self.top = points[:, :count], points[:, count], points[:, count + 1]
         yaw = kinematics.heading + structure.yaw + coordinates[:, YAW]
         self.nacelle = axes[:, 1] @ about_axis(yaw, 2)
         self.shaft = self.nacelle @ about_axis(-rotor.tilt, 1)

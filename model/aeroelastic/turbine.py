@@ -292,7 +292,10 @@ class AeroelasticTurbine:
         one = slice(None, None, len(air.flow) // rotor.blades)
         blades = air.sensitivity[one, :, :3, :2] @ air.elements.axes[0, one] / rotor.blades
         forces = np.vstack([blades.reshape(-1, 3, 3), air.tower_sensitivity[:, :3]])
-        points = air.elements.points.position[0, one].reshape(-1, 3), self.state.pose.tower[0]
+        points = (
+            air.elements.points.position[0, one].reshape(-1, 3),
+            air.tower_points(self.state.pose)[0],
+        )
         weight = np.einsum("ik,nij,jk->kn", axes, forces, axes)[:2]
         return ParkedSensitivity(position=np.vstack(points) @ axes[:, 1:], weight=weight)
 

@@ -71,7 +71,7 @@ class TurbulentLoads:
         plane = loads.air.wind.axes[:, 1:]
         at_blades, at_tower = (
             grid.weights((points - pose.apex[0]).reshape(-1, 3) @ plane)
-            for points in (position, pose.tower[0])
+            for points in (position, loads.tower_points(pose)[0])
         )
         weights = np.zeros(
             (len(self.orders), grid.size, rank + on_tower.shape[1], 3), dtype=complex

@@ -13,7 +13,7 @@ from numpy.typing import ArrayLike
 
 from model.aeroelastic.channels import MatrixChannels
 from model.aeroelastic.turbine import AeroelasticTurbine
-from model.conventions import PLATFORM_DOFS, dof_unit, platform_indices
+from model.conventions import PLATFORM_DOFS, dof_unit, euler_angles, platform_indices
 from model.describe import brief_repr
 from model.dynamics.dofs import of_platform, platform_matrix, reindex
 from model.dynamics.excitation import WIND_INPUTS, Excitation
@@ -508,8 +508,7 @@ def _motions(system: System, mean: MeanPosition, reference_point: np.ndarray) ->
     rows |= {dof: row for dof, row in zip(TOWER_MODES[::2], top, strict=True) if dof in dofs}
     means = {dof: row @ mean.offset for dof, row in rows.items()}
     offset, jacobian = displaced_point(reference_point, to_platform(system, mean.offset))
-    offset[5] += offset[3] * offset[4] / 2  # OpenFAST's Euler angle; see `attitude`
-    jacobian[5, 3:5] = offset[4] / 2, offset[3] / 2
+    offset[3:], jacobian[3:, 3:] = euler_angles(offset[3:])
     for dof, value, row in zip(PLATFORM_DOFS, offset, of_platform(dofs, jacobian), strict=True):
         if dof in system.constrained:
             means[dof], rows[dof] = system.constrained[dof], 0 * row
