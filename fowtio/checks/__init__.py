@@ -22,6 +22,7 @@ from fowtio.checks import (
     hull,
     moorings,
     results,
+    rotor,
     site,
     turbine,
 )

@@ -70,6 +70,7 @@ def references(
     out: OUT = None,
     seeds: Annotated[int, typer.Option(min=1, max=99, help="seeds of each load case")] = 2,
     jobs: Annotated[int, typer.Option(min=1, help="simultaneous runs")] = 2,
+    duration: Annotated[float | None, typer.Option(min=600, help="of new records [s]")] = None,
 ) -> None:
     """Run OpenFAST for the seeds that are not stored yet, and store their statistics."""
     out, program, failures = output_folder(out, "references"), find_program(None), []
@@ -78,7 +79,9 @@ def references(
             print(f"{name}/{case.name}", flush=True)
             try:
                 with progress_line():
-                    complete_reference(study, case, out, program, seeds=seeds, jobs=jobs)
+                    complete_reference(
+                        study, case, out, program, seeds=seeds, jobs=jobs, duration=duration
+                    )
             except ModelError as error:
                 failures.append(f"{name}: {error}")
     if failures:

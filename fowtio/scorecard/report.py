@@ -22,7 +22,11 @@ _PAGE = "docs/validation.md"
 def scorecard_document(cases: Sequence[CaseScore]) -> Document:
     """Return the scores of all load cases, with scorecard.csv attached."""
     scores = all_scores(cases)
-    summaries = [tables.channel_summary(scores), tables.case_summary(scores)]
+    summaries = [
+        tables.channel_summary(scores),
+        tables.case_summary(scores),
+        tables.gross_summary(scores),
+    ]
     return Document(
         name="scorecard",
         title="Scorecard against OpenFAST",
@@ -64,6 +68,7 @@ def generated_pages(root: Path) -> dict[str, str]:
         (_PAGE, "statement", statement),
         (_PAGE, "channels", markdown(tables.channel_summary(scores))),
         (_PAGE, "cases", markdown(tables.case_summary(scores))),
+        (_PAGE, "gross", markdown(tables.gross_summary(scores))),
         (_PAGE, "public", f"{tables.headline(public)}\n\n{markdown(tables.case_summary(public))}"),
     ]
     pages = {name: (root / name).read_text(encoding="utf-8") for name in ("README.md", _PAGE)}

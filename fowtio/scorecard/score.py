@@ -20,6 +20,7 @@ from fowtio.study.case import Study, load
 from fowtio.study.load_cases import LoadCase
 
 TOLERANCES = {"mean": 3.0, "std": 5.0, "del": 5.0}  # per cent
+GROSS_ERROR = 15.0  # per cent; a larger error should come with a warning
 STATISTICS = (*TOLERANCES, "maximum", "minimum")
 HOLDS, FAILS, MISSING = "holds", "fails", "missing"
 STUDY = "study.fowt"
@@ -35,8 +36,8 @@ class CaseScore:
     ----------
     loads : LoadCaseResult or None
         None when `run` gives no result; all channels are then missing.
-    alerts : tuple of str
-        Warnings and errors of `run`.
+    alerts, codes : tuple of str
+        Warnings and errors of `run`, and their codes.
     channels : DataFrame
         From `score_channels`.
     """
@@ -46,6 +47,7 @@ class CaseScore:
     reference: xr.Dataset
     loads: LoadCaseResult | None
     alerts: tuple[str, ...]
+    codes: tuple[str, ...]
     channels: pd.DataFrame
 
 
@@ -64,16 +66,17 @@ def score_study(name: str, study: Study) -> list[CaseScore]:
     try:
         results = run_study(study)
         solved = {item.case.name: item for item in results.loads}
-        alerts = [(a.states, a.message) for a in results.alerts if a.severity != INFO]
+        alerts = [(a.states, a.message, a.code) for a in results.alerts if a.severity != INFO]
     except (ModelError, CheckError) as error:
-        solved, alerts = {}, [((), str(error))]
+        solved, alerts = {}, [((), str(error), "error")]
     return [
         CaseScore(
             name=f"{name}/{case.name}",
             state=case,
             reference=reference,
             loads=solved.get(case.name),
-            alerts=tuple(text for cases, text in alerts if not cases or case.name in cases),
+            alerts=tuple(text for cases, text, _ in alerts if not cases or case.name in cases),
+            codes=tuple(code for cases, _, code in alerts if not cases or case.name in cases),
             channels=score_channels(
                 _predicted(solved.get(case.name)),
                 pooled_statistics(reference, study.settings.duration),
@@ -119,9 +122,18 @@ def exceedance(scores: pd.DataFrame, *, interval: bool = True) -> pd.DataFrame:
     )
 
 
+def gross_errors(scores: pd.DataFrame) -> pd.DataFrame:
+    """Return the rows with an error beyond `GROSS_ERROR` plus the sampling interval."""
+    beyond = (
+        scores[f"{k}_error"].abs() > GROSS_ERROR + scores[f"{k}_interval"] for k in TOLERANCES
+    )
+    return scores[np.any(list(beyond), axis=0)]
+
+
 def all_scores(cases: Sequence[CaseScore]) -> pd.DataFrame:
     """Return one table indexed by load case and channel, with percentages to two decimals."""
-    scores = pd.concat({case.name: case.channels for case in cases}, names=["case"])
+    tables = {c.name: c.channels.assign(alerts=" ".join(sorted(set(c.codes)))) for c in cases}
+    scores = pd.concat(tables, names=["case"])
     return scores.round(dict.fromkeys(scores.filter(regex="_error|_interval"), 2))
 
 
@@ -134,7 +146,7 @@ def write_scores(scores: pd.DataFrame, path: Path) -> None:
 def read_scores(path: Path) -> pd.DataFrame:
     """Read a file of `write_scores`; raise ModelError if it is another table."""
     try:
-        return pd.read_csv(path, index_col=["case", "channel"])
+        return pd.read_csv(path, index_col=["case", "channel"], converters={"alerts": str})
     except ValueError as error:
         raise ModelError(f"{path}: expected a table of scores ({error})") from None
 

@@ -46,9 +46,18 @@ def reference_plan(floater: str, case: LoadCase, stored: int, seeds: int) -> Pla
 
 
 def complete_reference(
-    study: Study, case: LoadCase, folder: Path, program: Path, *, seeds: int, jobs: int
+    study: Study,
+    case: LoadCase,
+    folder: Path,
+    program: Path,
+    *,
+    seeds: int,
+    jobs: int,
+    duration: float | None = None,
 ) -> None:
     """Run the seeds that the reference of a load case lacks, below `folder`, and store them.
+
+    Records have the duration [s] of the stored ones, or else that given or that of `reference_plan`.
 
     Raises
     ------
@@ -56,11 +65,15 @@ def complete_reference(
         A run fails, or the stored seeds belong to another input.
     """
     floater = study.path.resolve().parent.name
-    stored = read_reference(study, case).seed.size if reference_path(study, case).exists() else 0
+    stored = 0
+    if reference_path(study, case).exists():
+        reference = read_reference(study, case)
+        stored, duration = reference.seed.size, float(reference.attrs["duration_s"])
     if stored >= seeds:
         return
     folder = work_folder(folder, floater)
     plan = reference_plan(floater, case, stored, seeds)
+    plan = replace(plan, duration=duration or plan.duration)
     _, runs = write_runs(replace(study, states=(case,)), folder, plan)
     for library in runs[0].libraries:
         log.warning(f"OpenFAST loads {library.path}")

@@ -10,7 +10,7 @@ import pandas as pd
 from fowtio.report.quantities import display_unit
 from fowtio.report.table import ROW, Table, columns
 from fowtio.scorecard.references import CHANNELS
-from fowtio.scorecard.score import HOLDS, MISSING, CaseScore, exceedance
+from fowtio.scorecard.score import GROSS_ERROR, HOLDS, MISSING, CaseScore, exceedance, gross_errors
 
 CRITERION = (
     "A channel holds when its standard deviation σ and its damage-equivalent load (DEL) are within"
@@ -29,6 +29,24 @@ def headline(scores: pd.DataFrame) -> str:
         f"({100 * held / len(scores):.0f} %) hold against OpenFAST, {len(scores) - held - missing} "
         f"fail and {missing} are missing. The median sampling interval of σ is "
         f"±{scores['std_interval'].median():.1f} %; without the intervals, {strict} channels hold."
+    )
+
+
+def gross_summary(scores: pd.DataFrame) -> Table:
+    """List the channels of each load case with a gross error, and the warnings of that load case."""
+    rows = tuple(
+        (
+            case,
+            ", ".join(found.index.get_level_values("channel")),
+            found["alerts"].iloc[0] or "none",
+        )
+        for case, found in gross_errors(scores).groupby("case", sort=False)
+    )
+    return Table(
+        name="gross",
+        title=f"Errors beyond {GROSS_ERROR:g} % plus the sampling interval",
+        columns=columns("Load case | Channels | Warnings"),
+        rows=rows,
     )
 
 

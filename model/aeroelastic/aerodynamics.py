@@ -163,6 +163,21 @@ class AerodynamicLoads:
         axial = self.elements.flow(self.elements.relative, np.zeros(2))[0, ..., 0].mean(axis=0)
         return -self._wake[0][..., 0].mean(axis=0) / np.maximum(axial, 1e-6)
 
+    @property
+    def lull_induction(self) -> float:
+        """Axial induction at a wind speed two standard deviations lower, averaged over the disk."""
+        flow, away = (
+            self.flow[..., :3].mean(axis=0),
+            np.linalg.norm(self.elements.radial[0], axis=-1),
+        )
+        flow[:, 0] = np.maximum(flow[:, 0] - 2 * self.air.within, 0.1 * flow[:, 0])
+        aerodynamics, radius = self.air.aerodynamics, np.maximum(away.mean(axis=0), 1e-6)
+        rotor = aerodynamics.blade_elements(self.state.kinematics.structure.rotor)
+        induction = -induced_velocity(rotor, flow, radius)[:, 0] / flow[:, 0]
+        return float(
+            np.average(induction[1:-1], weights=(radius * aerodynamics.blade.length)[1:-1])
+        )
+
     @cached_property
     def _skew(self) -> NDArray:
         tip = np.linalg.norm(self.elements.radial[0, :, -1], axis=-1).mean()

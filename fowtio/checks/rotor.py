@@ -1,0 +1,46 @@
+"""Checks of the conditions in which the linear aerodynamics of the rotor apply."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+import numpy as np
+
+from fowtio.alerts import WARNING
+from fowtio.analysis.model import Model
+from fowtio.analysis.operating_point import OperatingPoint
+from fowtio.checks.registry import Finding, check
+
+_SIMULATE = "Simulate the load case in the time domain (fowtio openfast)."
+TURBULENT_WAKE = 0.5  # axial induction at which the far wake of momentum theory comes to rest
+
+
+@check("point", "turbulent_wake", WARNING, _SIMULATE)
+def _turbulent_wake(model: Model, point: OperatingPoint) -> Iterator[Finding]:
+    """Beyond this induction the thrust follows an empirical relation, on which codes differ."""
+    turbine = point.system.aeroelastic
+    if turbine is None or turbine.air is None or not turbine.air.operating:
+        return
+    if (induction := turbine.aerodynamic.lull_induction) > TURBULENT_WAKE:
+        yield (
+            f"The axial induction reaches {induction:.2f} in the lulls of the wind "
+            f"({point.label.lower()}), so the rotor enters the turbulent wake state. The mean power "
+            "and the damping of the blade modes are less certain than in other load cases."
+        )
+
+
+@check("point", "idling_at_rest", WARNING, "Also analyse the rotor as parked, with Azimuth as -.")
+def _idling_at_rest(model: Model, point: OperatingPoint) -> Iterator[Finding]:
+    """A rotor stops where its torque changes sign; the model averages over a revolution."""
+    turbine = point.system.aeroelastic
+    if turbine is None or not turbine.idling:
+        return
+    loads = turbine.periodic[1]
+    row, speed = turbine.dofs.index("rotor_speed"), abs(turbine.state.rotor_speed)
+    variation = np.abs(loads[:, row]).sum() / turbine.loads.stiffness[row, row]
+    if abs(variation) > speed:
+        yield (
+            f"The torque of the idling rotor changes sign over a revolution ({point.label.lower()}),"
+            " so the rotor can come to rest at one azimuth. The results are averaged over all "
+            "azimuths; the mean loads and the fatigue of a single blade differ at rest."
+        )

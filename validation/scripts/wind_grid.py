@@ -1,0 +1,30 @@
+"""Change of the DELs of the scorecard's load cases with a finer grid of the wind field, in per cent.
+
+python validation/scripts/wind_grid.py [FLOATER/CASE ...]
+"""
+
+import sys
+from dataclasses import replace
+from pathlib import Path
+
+import pandas as pd
+
+import fowtio
+from fowtio.analysis.assembly import named_case
+from fowtio.study.case import load
+
+FOLDER = Path(__file__).parents[1] / "scorecard"
+CHANNELS = ["TwrBsMyt", "TwrBsMxt", "YawBrMyp", "RootMyb1", "RootMxb1", "NcIMUTAxs", "NcIMUTAys"]
+FINE = 49
+
+rows = {}
+for name in sys.argv[1:] or ["semi_5mw/high", "semi_15mw/low", "semi_15mw/high", "semi_15mw/storm"]:
+    floater, case = name.split("/")
+    study = load(FOLDER / floater / "study.fowt")
+    model, cases = fowtio.build(study), [named_case(study.states, case)]
+    default, fine = (
+        fowtio.analyse(model, cases, settings)[0].statistics.select(CHANNELS).equivalent
+        for settings in (study.settings, replace(study.settings, wind_grid=FINE))
+    )
+    rows[name] = 100 * (fine / default - 1)
+print(pd.DataFrame(rows, index=CHANNELS).T.to_string(float_format="{:+.0f}".format))
