@@ -41,7 +41,18 @@ __all__ = [
     "require_stable",
     "site_alerts",
 ]
-SUBJECTS = (turbine, hull, moorings, forces, equilibrium, conditions, frequencies, results, site)
+SUBJECTS = (
+    turbine,
+    rotor,
+    hull,
+    moorings,
+    forces,
+    equilibrium,
+    conditions,
+    frequencies,
+    results,
+    site,
+)
 """Modules whose import registers their checks."""
 
 
