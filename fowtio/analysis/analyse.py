@@ -121,7 +121,7 @@ def analyse_designs(
     if response.failure:
         raise ModelError(f"{_label(case)}: {response.failure}")
     outputs = stack_outputs([point.outputs for point in points])
-    found = statistics(outputs, response, settings.duration)
+    found = statistics(outputs, response, settings.duration, counted=settings.counted)
     return [
         LoadCaseResult(
             model=model,
@@ -191,7 +191,12 @@ def _solve_batch(model: Model, batch: _Batch, settings: Settings) -> Iterator[Lo
     peaks = response_peaks(point.outputs, response)
     rotating = point.rotating(response)
     found = statistics(
-        point.outputs, response, settings.duration, rotor=batch.rotor, rotating=rotating
+        point.outputs,
+        response,
+        settings.duration,
+        rotor=batch.rotor,
+        rotating=rotating,
+        counted=settings.counted,
     )
     found = found.limited(*point.limits(found.names))
     for k, case in enumerate(cases):

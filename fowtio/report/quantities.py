@@ -10,6 +10,7 @@ import numpy as np
 from numpy.typing import ArrayLike
 
 from model.aero.parked import Parked
+from model.dynamics.settings import Settings
 from model.loads.fatigue import BLADE_EXPONENT, STEEL_EXPONENT
 
 CHANNEL_DOFS = {
@@ -27,22 +28,31 @@ _CHANNELS = {  # label, short label
     "TTDspSS": ("Tower-top side-side", "Tower top y"),
     "NcIMUTAxs": ("Nacelle acceleration fore-aft", "Nacelle acc. x"),
     "NcIMUTAys": ("Nacelle acceleration side-side", "Nacelle acc. y"),
+    "NcIMUTAzs": ("Nacelle acceleration vertical", "Nacelle acc. z"),
     "RotSpeed": ("Rotor speed", "Rotor speed"),
     "BldPitch1": ("Blade pitch", "Blade pitch"),
     "GenTq": ("Generator torque", "Torque"),
     "GenPwr": ("Generator power", "Power"),
     "RtAeroFxh": ("Rotor thrust", "Thrust"),
+    "RootMxb1": ("Blade-root moment edgewise", "Blade root x"),
     "RootMyb1": ("Blade-root moment flapwise", "Blade root y"),
     "TwrBsFxt": ("Tower-base shear fore-aft", "Base shear x"),
     "TwrBsFyt": ("Tower-base shear side-side", "Base shear y"),
+    "TwrBsFzt": ("Tower-base axial force", "Base force z"),
     "TwrBsMyt": ("Tower-base moment fore-aft", "Base moment y"),
     "TwrBsMxt": ("Tower-base moment side-side", "Base moment x"),
+    "TwrBsMzt": ("Tower-base torsion", "Base moment z"),
+    "YawBrMxp": ("Yaw-bearing roll moment", "Yaw bearing x"),
+    "YawBrMyp": ("Yaw-bearing tilt moment", "Yaw bearing y"),
+    "YawBrMzp": ("Yaw-bearing yaw moment", "Yaw bearing z"),
     "NcIMUTAxys": ("Nacelle acceleration", "Nacelle acc."),
     "TwrBsFxyt": ("Tower-base shear", "Base shear"),
     "TwrBsMxyt": ("Tower-base moment", "Base moment"),
 }
 MOTIONS = tuple(CHANNEL_DOFS)
 TOWER_BASE = ("TwrBsFxt", "TwrBsFyt", "TwrBsMyt", "TwrBsMxt")
+ROTOR_LOADS = ("TwrBsMzt", "YawBrMyp", "RootMyb1", "RootMxb1")
+"""The loads that the rotor governs, for figures."""
 _UNITS = {
     "rad": ("deg", 180 / np.pi),
     "N": ("kN", 1e-3),
@@ -54,7 +64,7 @@ _UNITS = {
 LOAD_UNITS = ("N", "N m")
 DEL_NOTE = (
     f"Damage-equivalent ranges of loads at 1 Hz, Wöhler exponent {STEEL_EXPONENT:g}, of blades "
-    f"{BLADE_EXPONENT:g} (rainflow)."
+    f"{BLADE_EXPONENT:g}."
 )
 WORST_DIRECTION = (
     "For resultants (offset, heel, and accelerations and tower-base loads without a named"
@@ -64,11 +74,18 @@ WORST_DIRECTION = (
 _AT_REST = {"m": 5e-4, "deg": 5e-4, "kN": 5e-2, "MN m": 5e-4, "m/s²": 5e-5}
 _NEGLIGIBLE = 0.02  # of the largest channel of its kind
 _TENSION = re.compile(r"T\[(\d+)\]")
+_ANCHOR_TENSION = re.compile(r"T_a\[(\d+)\]")
+_SECTION = re.compile(r"Twr([FM][xyz])@(.+)m")
 
 
 def display_unit(unit: str) -> tuple[str, float]:
     """Return the engineering unit of an SI unit, and the factor that converts to it."""
     return _UNITS.get(unit, (unit, 1.0))
+
+
+def del_note(settings: Settings) -> str:
+    """Return the definition of the DELs with their method."""
+    return f"{DEL_NOTE[:-1]} ({'rainflow' if settings.counted else 'Dirlik'})."
 
 
 def dof_label(dof: str) -> str:
@@ -82,9 +99,13 @@ def dof_label(dof: str) -> str:
 
 def channel_label(name: str) -> str:
     """Return the label of an OpenFAST channel, such as "PtfmSurge" or "T[1]"."""
-    line = _TENSION.fullmatch(name)
-    if line:
+    if line := _TENSION.fullmatch(name):
         return f"Line tension {line[1]}"
+    if line := _ANCHOR_TENSION.fullmatch(name):
+        return f"Anchor tension {line[1]}"
+    if section := _SECTION.fullmatch(name):
+        load = channel_label(f"TwrBs{section[1]}t").replace("-base", "")
+        return f"{load} at {section[2]} m"
     return _CHANNELS[name][0] if name in _CHANNELS else name.removeprefix("Ptfm")
 
 

@@ -19,6 +19,7 @@ from fowtio.report.quantities import channel_label, display_unit
 from fowtio.report.serialise import plain
 from fowtio.results.inputs import origin, repeat_command
 from model.conventions import PLATFORM_DOFS, dof_unit
+from model.dynamics.excitation import WIND_INPUTS
 from model.frequencies import integration_weights
 from model.hydro.coefficients import infinite_added_mass, tabulated
 from model.loads.channels import ChannelResponse
@@ -36,7 +37,8 @@ CONVENTIONS = (
     "propagation, "
     "counter-clockwise from +x. Spectra are one-sided, per rad/s. Channel names are those of "
     "OpenFAST; in SI units, "
-    "so rotations in rad."
+    "so rotations in rad. The wind inputs are uncorrelated: each lacks the part that is coherent "
+    "with those before it. Response spectra also contain finer turbulence and periodic loads."
 )
 _MATRIX = "SI (N, m, rad) of row and column"
 _DOF, _CHANNEL = "unit of the dof", "unit of the channel"
@@ -158,8 +160,8 @@ def _load_cases(loads: Sequence[LoadCaseResult]) -> dict[str, Variable]:
     headings = _padded([d.heading for d in drives])
     waves = _padded([d.wave_spectrum for d in drives])
     wind = _padded([d.wind_spectrum for d in drives])
-    gradients = _padded([d.gradient_spectrum for d in drives])
-    lateral = _padded([d.lateral_spectrum for d in drives])
+    lateral = _padded([d.turbulence_spectra[0] for d in drives])
+    gradients = _padded([d.turbulence_spectra[1 : WIND_INPUTS - 1] for d in drives])
     drag = [r.drag_damping for r in responses]
     return {
         "state_wind_speed": Variable("state", [s.wind_speed for s in cases], "mean wind", "m/s"),
@@ -173,19 +175,18 @@ def _load_cases(loads: Sequence[LoadCaseResult]) -> dict[str, Variable]:
             "state heading frequency", waves, "wave spectrum of each heading", "m2/(rad/s)"
         ),
         "wind_spectrum": Variable(
-            "state frequency", wind, "wind speed spectrum of the whole rotor", "(m/s)2/(rad/s)"
+            "state frequency", wind, "spectrum of the rotor-effective wind speed", "(m/s)2/(rad/s)"
         ),
         "lateral_spectrum": Variable(
             "state frequency",
             lateral,
-            "lateral wind speed spectrum of the whole rotor",
+            "spectrum of the lateral wind speed over the rotor, without its coherent part",
             "(m/s)2/(rad/s)",
         ),
         "gradient_spectrum": Variable(
-            "state frequency",
+            "state gradient frequency",
             gradients,
-            "spectrum of the wind's vertical and lateral gradients, each; with a parked turbine of "
-            "vertical gusts, in (m/s)2/(rad/s)",
+            "spectra of the gradients of the wind, without their coherent parts",
             "(1/s)2/(rad/s)",
         ),
         "drag_damping": Variable("state motion motion_column", drag, "linearised drag", _MATRIX),

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 
 import numpy as np
@@ -19,7 +19,8 @@ from fowtio.formats.timeseries import TimeSeries
 from fowtio.formats.units import openfast_unit
 from fowtio.report.document import Document, Verbatim
 from fowtio.study.case import Study
-from model.timeseries.synthesis import synthesise
+from model.loads.channels import channel_response, join_outputs
+from model.timeseries.synthesis import synthesise, with_rotation
 
 _SAMPLES_PER_PEAK = 12  # sampling then reduces the load ranges by (π / 12)² / 6 = 1.1 %
 
@@ -106,18 +107,23 @@ def synthesised_series(
     Returns
     -------
     TimeSeries
-        Wave elevation, wind averaged over the rotor about its mean, and every channel.
+        Wave elevation, rotor-effective wind speed about its mean, and every channel.
 
     Raises
     ------
     ModelError
         Duration and step do not fit the spectra.
     """
-    step, outputs = resolving_step(item) if step is None else step, item.point.outputs
+    step, point = resolving_step(item) if step is None else step, item.point
+    outputs = join_outputs([point.outputs, point.cyclic])
+    channels = channel_response(outputs, item.response)
+    channels = replace(channels, mean=channels.mean * ~np.isin(outputs.names, point.cyclic.names))
     try:
-        found = synthesise(outputs, item.channels, item.response, duration, step, seed, item.rotor)
+        found = synthesise(outputs, channels, item.response, duration, step, seed, item.rotor)
     except ValueError as error:
         raise ModelError(str(error)) from None
+    if rotating := point.rotating(item.response):
+        found = with_rotation(found, rotating.periodic, simulated=item.rotor is not None)
     data = np.clip(found.data, *item.point.limits(found.names))
     units, factors = zip(*map(openfast_unit, found.names, found.units), strict=True)
     return TimeSeries(

@@ -9,11 +9,11 @@ import numpy as np
 from fowtio.analysis.assembly import Assembly, OperatingPoint
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.report.quantities import (
-    DEL_NOTE,
     LOAD_UNITS,
     WORST_DIRECTION,
     at_rest,
     channel_label,
+    del_note,
     display_unit,
     dof_label,
     point_label,
@@ -78,6 +78,11 @@ _CONTRIBUTIONS = (  # entries of matrices and forces that the table shows, with 
 def has_wind(item: LoadCaseResult) -> bool:
     """Tell whether turbulence drives a load case."""
     return bool(np.any(item.response.excitation.wind_spectrum))
+
+
+def has_rotation(item: LoadCaseResult) -> bool:
+    """Tell whether a turning rotor causes periodic loads."""
+    return bool(np.any(item.channels.turning))
 
 
 def main_headings(item: LoadCaseResult) -> list[int]:
@@ -435,7 +440,8 @@ def mooring_lines(assembly: Assembly) -> Table | None:
 def statistics_table(item: LoadCaseResult) -> Table:
     """Return the statistics of every channel, in turbulence also by cause."""
     found, peak_period = item.statistics, item.peak_period
-    parts = _std_by_cause(item) if has_wind(item) else []
+    turning = has_rotation(item)
+    parts = _std_by_cause(item) if has_wind(item) or turning else []
     values = np.transpose([found.mean, found.std, found.maximum, found.minimum, *parts])
     rows = []
     for k, name in enumerate(found.names):
@@ -446,10 +452,11 @@ def statistics_table(item: LoadCaseResult) -> Table:
         equivalent = float(found.equivalent[k]) * factor if found.units[k] in LOAD_UNITS else None
         rows.append((name, channel_label(name), unit, *row, equivalent))
     headings = [f"{name} [{ROW}]" for name in ("Mean", "Std", "Expected max", "Expected min")]
-    turning = np.any(item.channels.turning)
     causes = ("waves", "wind and rotation" if turning else "wind") if parts else ()
     by_cause = [f"Std, {cause} [{ROW}]" for cause in causes]
-    rotation = " Rotation: weight of the turning blade, at the blade root." if turning else ""
+    rotation = (
+        " Rotation: periodic loads due to gravity, wind shear, inflow angle and tower." * turning
+    )
     return Table(
         name=f"statistics_{slug(item.case.name)}",
         title=f"Statistics, {item.case.name}",
@@ -464,7 +471,7 @@ def statistics_table(item: LoadCaseResult) -> Table:
             f"Equivalent range [{ROW}]",
         ),
         rows=tuple(rows),
-        note=f"{_extremes(item)} {DEL_NOTE} No peak period is given for a channel at rest "
+        note=f"{_extremes(item)} {del_note(item.settings)} No peak period is given for a channel at rest "
         f"or a spectrum that still rises at the lowest frequency.{rotation}",
     )
 

@@ -54,10 +54,11 @@ from fowtio.study.rotor import ROTOR, RotorEntry, rotor_entry
 from model.conventions import PLATFORM_DOFS
 from model.describe import brief_repr
 from model.drag.linearisation import DRAG_MODELS
-from model.dynamics.settings import MINIMUM_COUNTS, Settings
+from model.dynamics.settings import DEL_METHODS, MINIMUM_COUNTS, Settings
 from model.hydro.coefficients import LOW_FREQUENCY
 from model.linearisation.table import TurbineTable
 from model.loads.sections import ExtraOutputs
+from model.structure.blade import BLADE_DOFS
 from model.structure.tower import TOWER_MODES
 
 MASS_SOURCES = ("auto", "lin", "deck")
@@ -65,9 +66,14 @@ WIND_SPECTRA = ("kaimal", "von_karman", "api")
 ALL_DOFS = ("all",)
 IMAGES = {".png": "png", ".jpg": "jpeg", ".jpeg": "jpeg", ".svg": "svg+xml"}
 """Types of images by suffix."""
-_FLAPS = [f"{m}_{p}" for m in ("flap1", "flap2", "edge1") for p in ("collective", "cosine", "sine")]
-_ROTOR_DOFS = (*_FLAPS, "drivetrain", "generator_azimuth", "nacelle_yaw")
-_DOFS = (*PLATFORM_DOFS, *TOWER_MODES, *_ROTOR_DOFS)
+_DOFS = (
+    *PLATFORM_DOFS,
+    *TOWER_MODES,
+    *BLADE_DOFS,
+    "drivetrain",
+    "generator_azimuth",
+    "nacelle_yaw",
+)
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -341,6 +347,7 @@ SETTINGS = defaults_of(
     ),
     Value("Seed", "seed", _COUNTS["seed"], "random seed of the closed-loop simulations"),
     Value("Duration", "duration", number("s", above=0), "time that expected extremes refer to"),
+    Value("DELMethod", "del_method", choice(DEL_METHODS), "method of damage-equivalent loads"),
 )
 _EXTRAS = defaults_of(
     ExtraOutputs,

@@ -24,7 +24,7 @@ from model.describe import brief_repr
 from model.design.quantities import LIFE, check_name, level_of
 from model.design.space import DIMENSIONS, DesignVariable
 from model.drag.linearisation import DRAG_MODELS
-from model.dynamics.settings import Settings
+from model.dynamics.settings import DEL_METHODS, Settings
 from model.environment.sea import SeaState, shortest_period
 from model.loads.sn_curves import ENVIRONMENTS
 from model.metocean.bins import binned_states
@@ -241,7 +241,14 @@ _OPTIONS = tuple(v for v in entries(Options) if v.key in ("wave_drift", "surface
 SEARCH_SETTINGS = tuple(value for value in SETTINGS if not value.key.startswith("frequenc"))
 _FURTHER = (
     *_OPTIONS,
-    *SEARCH_SETTINGS,
+    *(value for value in SEARCH_SETTINGS if value.key != "del_method"),
+    Value(
+        "DELMethod",
+        "del_method",
+        choice(DEL_METHODS),
+        "method of damage-equivalent loads; DEFAULT: rainflow with a HullFile, else dirlik",
+        None,
+    ),
     Value(
         "RefAnchorRadius",
         "anchor_radius",
@@ -341,13 +348,18 @@ def load_optimisation(name: str | Path) -> OptimisationStudy:
         _check_stages(contents, stages)
         _check_constraints(contents, [s.name for s in stages])
     contents.raise_problems()
+    settings = {value.key: contents[value.key] for value in SEARCH_SETTINGS}
+    # Counting takes longer than the whole batched analysis of a parametric semisubmersible.
+    settings["del_method"] = settings["del_method"] or (
+        "rainflow" if contents["hull"] else "dirlik"
+    )
     return contents.make(
         OptimisationStudy,
         path=contents.path,
         title=contents.title,
         cost_case=contents["cost_case"] or names[0],
         dimensions=dimensions,
-        settings=Settings(**{value.key: contents[value.key] for value in SEARCH_SETTINGS}),
+        settings=Settings(**settings),
         options={option.key: contents[option.key] for option in _OPTIONS},
         reference=(contents["anchor_radius"], contents["line_length"]),
         states=cases,
@@ -416,13 +428,13 @@ def site_cases(site: Site) -> list[tuple[LoadCase, float]]:
 
 
 def _load_cases(contents: Contents) -> tuple[LoadCase, ...]:
-    """Read the load cases and refuse inflow that would have no effect on the designs."""
+    """Read the load cases, and refuse inflow that has no effect on the turbine's matrices."""
     cases = parse_load_cases(contents)
     if not cases and contents.sound("states"):
         contents.problem("states", "the file names no load cases (NStates)")
-    for case in cases:
-        if case.yaw_error or (case.shear and case.wind_speed):
-            text = "an optimisation models neither Shear nor the YawError of an operating turbine"
+    for case in () if contents["hull"] else cases:
+        if case.parked is None and (case.yaw_error or (case.shear and case.wind_speed)):
+            text = "without a HullFile, an operating turbine has neither Shear nor a YawError"
             contents.problem("states", f"{text}; set them to 0", case.line)
     return cases
 

@@ -16,6 +16,7 @@ MINIMUM_COUNTS = {
     "wind_grid": 5,
 }
 """Smallest value of each setting that is a whole number."""
+DEL_METHODS = ("rainflow", "dirlik")
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -45,6 +46,9 @@ class Settings:
         runs of `fowtio openfast`.
     duration : float
         Reference period of the expected extremes [s].
+    del_method : str
+        Damage-equivalent loads (DELs) by "rainflow" counting of a synthesised record, or by the
+        faster formula of "dirlik", which takes the periodic loads of the rotor as Gaussian.
 
     Raises
     ------
@@ -66,13 +70,21 @@ class Settings:
     seed: int = 0
     wind_grid: int = 17
     duration: float = 3600.0
+    del_method: str = "rainflow"
 
     def __post_init__(self) -> None:
         object.__setattr__(self, "frequencies", tuple(map(float, self.frequencies)))
         if problems := list(self._problems()):
             raise ValueError("invalid settings: " + "; ".join(problems))
 
+    @property
+    def counted(self) -> bool:
+        """Whether DELs are rainflow counts."""
+        return self.del_method == "rainflow"
+
     def _problems(self) -> Iterator[str]:
+        if self.del_method not in DEL_METHODS:
+            yield f"del_method is {self.del_method!r}, expected {' or '.join(DEL_METHODS)}"
         for name, minimum in MINIMUM_COUNTS.items():
             value = getattr(self, name)
             if not isinstance(value, Integral) or value < minimum:

@@ -4,11 +4,14 @@ from __future__ import annotations
 
 import math
 from collections.abc import Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 import numpy as np
+from scipy.integrate import cumulative_trapezoid
 
 from model import fourier
+from model.aeroelastic.channels import CYCLIC_ROWS
+from model.aeroelastic.kinematics import ROOT_CHANNELS
 from model.describe import brief_repr
 from model.environment.sea import moments
 from model.loads.channels import (
@@ -20,6 +23,7 @@ from model.loads.channels import (
 )
 from model.loads.extremes import hermite_ratio, nonlinear_amplitude
 from model.loads.non_gaussian import channel_shape
+from model.loads.periodic import Harmonics
 from model.rotor.closed_loop import residual_thrust
 from model.rotor.records import STEP, Records
 from model.rotor.response import THRUST
@@ -44,7 +48,7 @@ class Histories:
     elevation : (t,) array
         Wave elevation at the origin [m].
     wind : (t,) array
-        Rotor-averaged wind about its mean [m/s].
+        Rotor-effective wind speed about its mean [m/s].
     data : (t, c) array
         Channels with their mean.
     """
@@ -73,6 +77,7 @@ def synthesise(
     Phases are random and amplitudes are those of the spectra, as in OpenFAST with WaveNDAmp False.
     A closed-loop rotor is simulated in this realisation, and its thrust drives the floater. The
     histories contain all frequencies of the response and are then sampled with the time step [s].
+    `with_rotation` adds the periodic loads.
 
     Raises
     ------
@@ -103,7 +108,7 @@ def synthesise(
     total = np.zeros((len(lines), len(channels.names)), dtype=complex)
     for k, transfer in enumerate(channels.transfer.swapaxes(0, 1)):
         total += _amplitudes(lines, omega, (transfer * np.sqrt(spectra[k])).T) * phasors[k, :, None]
-    for factor in _incoherent_factors(outputs, channels, response):
+    for factor in _incoherent_factors(outputs, response):
         total += _amplitudes(lines, omega, factor) * fourier.random_phasors(rng, (len(lines), 1))
 
     def sampled(amplitudes: np.ndarray) -> np.ndarray:
@@ -128,6 +133,28 @@ def synthesise(
     )
 
 
+def with_rotation(histories: Histories, periodic: Harmonics, *, simulated: bool) -> Histories:
+    """Add the periodic loads, and transform the `CYCLIC_ROWS` to the rotating frame of blade 1.
+
+    The cyclic rows have no mean, which is the first of the harmonics.
+    The blade starts at the top. It turns at the `simulated` rotor speed, or else at the mean one.
+    A rotor at rest has the mean loads of all azimuths.
+    """
+    columns, count = dict(zip(histories.names, histories.data.T, strict=True)), len(histories.time)
+    speed = columns["RotSpeed"] if simulated else np.full(count, periodic.fundamental)
+    azimuth = cumulative_trapezoid(speed, histories.time, initial=0.0)
+    cyclic = [columns.pop(name) for name in CYCLIC_ROWS if name in columns]
+    for name, cosine, sine in zip(ROOT_CHANNELS, cyclic[::2], cyclic[1::2], strict=False):
+        columns[name] = columns[name] + cosine * np.cos(azimuth) + sine * np.sin(azimuth)
+    data = np.column_stack(list(columns.values()))
+    if periodic.fundamental:
+        data += (np.exp(1j * np.outer(azimuth, periodic.orders)) @ periodic.amplitude.T).real
+    units = dict(zip(histories.names, histories.units, strict=True))
+    return replace(
+        histories, data=data, names=tuple(columns), units=tuple(map(units.__getitem__, columns))
+    )
+
+
 def _amplitudes(lines: np.ndarray, omega: np.ndarray, factor: np.ndarray) -> np.ndarray:
     """Return amplitudes (f, c) with the phases of a factor (n, c) and the PSD |factor|²."""
     phase = np.sign(fourier.interpolated(lines, omega, factor.astype(complex)))
@@ -135,15 +162,11 @@ def _amplitudes(lines: np.ndarray, omega: np.ndarray, factor: np.ndarray) -> np.
     return size * np.where(phase == 0, 1, phase)
 
 
-def _incoherent_factors(
-    outputs: LinearOutputs, channels: ChannelResponse, response: Response
-) -> Iterator[np.ndarray]:
+def _incoherent_factors(outputs: LinearOutputs, response: Response) -> Iterator[np.ndarray]:
     """Yield the spectral factors (n, c) of uncorrelated causes besides waves and wind.
 
-    These are second-order wave forces, the residual of drag, and the loads of a single blade.
+    These are second-order wave forces and the residual of drag.
     """
-    if np.any(channels.turning):
-        yield np.sqrt(channels.turning)
     if np.any(response.incoherent):
         scale = np.sqrt(np.abs(np.einsum("nqq->nq", response.incoherent))).astype(float) + 1e-100
         values, vectors = np.linalg.eigh(response.incoherent / scale[:, None] / scale[..., None])

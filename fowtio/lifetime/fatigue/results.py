@@ -43,7 +43,8 @@ class FatigueSettings:
     points : int
         Around the tower.
     method : str
-        "rainflow" scales Dirlik's ranges to the counted DEL of each load case. The methods of
+        "rainflow" scales Dirlik's ranges to the counted DEL of each load case; with the
+        `Settings.del_method` "dirlik" it is Dirlik's method. The methods of
         `model.loads.fatigue.range_distribution` take harmonics as Gaussian.
     mooring : str
         Component of DNV-OS-E301.

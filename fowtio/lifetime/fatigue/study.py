@@ -132,6 +132,8 @@ def fatigue_study(
     on_site = site_alerts(model, site) if site else ()
     site = site and replace(site, hub_height=model.structure.hub_height)
     loads, found = _analyse(model, numerical, site, states, return_period)
+    if settings.method == RAINFLOW and not numerical.counted:
+        settings = replace(settings, method=numerical.del_method)
     if BASE_MOMENT not in loads.statistics.names or not loads.tower.any():
         raise ModelError("no tower-base moments; the model has no turbine")
     log.info("damage")

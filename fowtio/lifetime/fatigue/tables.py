@@ -20,6 +20,7 @@ from fowtio.report.quantities import (
     LOAD_UNITS,
     WORST_DIRECTION,
     channel_label,
+    del_note,
     display_unit,
 )
 from fowtio.report.table import ROW, Table, columns, table_of
@@ -189,7 +190,7 @@ def case_table(study: LifetimeLoads) -> Table:
     }
     if study.has_verdict:
         cells["Damage [:.3e]"] = lambda i: float(damage[i])
-    note = f"Tower-base moment. {WORST_DIRECTION} {DEL_NOTE}"
+    note = f"Tower-base moment. {WORST_DIRECTION} {del_note(loads.settings)}"
     return table_of("states", "Load cases", range(len(cases)), cells, note)
 
 
