@@ -56,7 +56,8 @@ def system_forces(system: System, mean: MeanPosition, drag: str) -> list[Force]:
         raise ValueError(f"drag model {drag!r} is none of {', '.join(DRAG_MODELS)}")
     forces = [*system.linear_forces, SecondOrderWaves(), *system.user_forces]
     if system.wind_inputs.any():
-        forces.append(TurbulentWind(system.turbine.wind_inputs, system.turbine.dofs))
+        dofs = (system.aeroelastic or system.turbine).dofs  # idle rotor signals have no wind loads
+        forces.append(TurbulentWind(system.turbine.wind_inputs, dofs))
     if drag != "none" and (system.drag.factor.any() or system.quadratic_damping.any()):
         forces += drag_forces(system, drag)
     if system.mooring is not None:
