@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from pathlib import Path
 
 import numpy as np
@@ -75,6 +75,7 @@ _AT_REST = {"m": 5e-4, "deg": 5e-4, "kN": 5e-2, "MN m": 5e-4, "m/s²": 5e-5}
 _NEGLIGIBLE = 0.02  # of the largest channel of its kind
 _TENSION = re.compile(r"T\[(\d+)\]")
 _ANCHOR_TENSION = re.compile(r"T_a\[(\d+)\]")
+_BLADE_DOF = re.compile(r"^(flap|edge)(\d)_.+")
 _SECTION = re.compile(r"Twr([FM][xyz])@(.+)m")
 
 
@@ -95,6 +96,12 @@ def dof_label(dof: str) -> str:
         return tower[dof[:-1]] + dof[-1]
     dof = re.sub(r"^([a-z]+)(\d+)_", r"\1 \2, ", dof)  # flap1_sine: Flap 1, sine
     return dof.replace("_", " ").capitalize()
+
+
+def dof_list(dofs: Iterable[str]) -> str:
+    """Return degrees of freedom as a text, with the three coordinates of a blade mode as one."""
+    names = (_BLADE_DOF.sub(r"blade \1 \2", dof) for dof in dofs)
+    return ", ".join(dict.fromkeys(dof_label(name).lower() for name in names))
 
 
 def channel_label(name: str) -> str:

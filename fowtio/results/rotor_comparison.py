@@ -1,4 +1,4 @@
-"""Influence of flexible blades and drivetrain on the responses, and whirling modes."""
+"""Influence of the flexible rotor of linearisation files on the responses, and whirling modes."""
 
 from __future__ import annotations
 
@@ -13,6 +13,7 @@ from fowtio.report.chart import DASHED, ORANGE, Chart, Curve, frequency_axis, lo
 from fowtio.report.drawing import Drawing
 from fowtio.report.quantities import display_unit, panel_label, point_label, worth_drawing
 from fowtio.report.table import Table, columns
+from model.aeroelastic.channels import matrix_channels
 from model.conventions import PLATFORM_DOFS
 from model.describe import brief_repr, internal, quantity
 from model.frequencies import integration_weights
@@ -120,9 +121,9 @@ def compare_flexible_rotor(
     Returns
     -------
     RotorComparison or None
-        None when no operating point keeps blades or drivetrain.
+        None when no turbine from linearisation files keeps blades or drivetrain.
     """
-    item = next((i for i in loads if _rotor_dofs(i.point)), None)
+    item = next((i for i in loads if not i.point.system.aeroelastic and _rotor_dofs(i.point)), None)
     if item is None:
         return None
     full, drive = item.channels, item.response.excitation
@@ -209,7 +210,9 @@ def _condensed(assembly: Assembly, item: LoadCaseResult) -> tuple[ChannelRespons
     mean = equilibrium(smaller)
     drive, options = item.response.excitation, assembly.model.options
     response = solve(smaller, mean, drive, item.settings, drag=options.drag_model)
-    channels = channel_response(linear_outputs(smaller, mean, assembly.model.structure), response)
+    rows = matrix_channels(turbine, point.structure, (), tower=False)
+    outputs = linear_outputs(smaller, mean, rows, assembly.model.reference_point)
+    channels = channel_response(outputs, response)
     return channels, response_spectra(channels, response)
 
 

@@ -98,7 +98,7 @@ class StudyResults(Results, Labelled):
 
     @cached_property
     def flexible_rotor(self) -> RotorComparison | None:
-        """Comparison with a rigid rotor, for a study that keeps blades or drivetrain."""
+        """Comparison with a condensed rotor, for linearisation files with blades or drivetrain."""
         return compare_flexible_rotor(self, self.loads) if self.loads else None
 
     @cached_property
@@ -121,7 +121,7 @@ class StudyResults(Results, Labelled):
 
     def _repr_html_(self) -> str:
         summary = [tables.summary(self.loads)] if self.loads else []
-        shown = [tables.natural_periods(self), *summary]
+        shown = [tables.natural_periods(self, brief=True), *summary]
         return "\n".join([alerts_html(self.alerts), *(table._repr_html_() for table in shown)])
 
 

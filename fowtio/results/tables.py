@@ -23,10 +23,12 @@ from fowtio.report.quantities import (
 from fowtio.report.table import ROW, Column, Table, columns
 from fowtio.study.case import SETTINGS
 from fowtio.study.load_cases import LoadCase
+from model.aeroelastic.kinematics import ROTOR_DOFS
 from model.conventions import dof_unit
 from model.dynamics.force import ConstantMatrices
 from model.dynamics.settings import Settings
 from model.environment.sea import moments
+from model.linearisation.modes import named_modes
 from model.loads.channels import ROTOR_CHANNELS
 from model.loads.resultants import BASE_MOMENT, HEEL, NACELLE_ACCELERATION, OFFSET
 from model.rotor.response import ROTOR_SIGNALS
@@ -41,6 +43,7 @@ _SEAS = {
     "table": "given spectrum",
     "still": "still water",
 }
+_HIGHER_DOFS = (*ROTOR_DOFS, "tower_fa2", "tower_ss2")
 _ENDS = {"fixed": "anchor", "connect": "junction", "vessel": "fairlead"}
 _WINDS = {"kaimal": "Kaimal", "von_karman": "von Kármán", "api": "API"}
 _GAUSSIAN_DRAG = (
@@ -188,25 +191,34 @@ def _key_figures(item: LoadCaseResult) -> dict[str, float]:
     return out
 
 
-def natural_periods(assembly: Assembly) -> Table:
-    """Return the natural modes of every operating point about its mean offset."""
+def mode_labels(point: OperatingPoint) -> list[str]:
+    """Return the labels of the natural modes, as in the Campbell diagram."""
+    modes = named_modes(point.modes, point.system.dofs, point.turbine.rotor_speed)
+    return [dof_label(name) for name in modes.names]
+
+
+def natural_periods(assembly: Assembly, *, brief: bool = False) -> Table:
+    """Return the natural modes of every operating point; `brief` omits those of the rotor."""
+    omitted = brief and any(name in ROTOR_DOFS for p in assembly.points for name in p.modes.names)
     rows = [
         (
             assembly.label(point),
-            dof_label(name),
+            label,
             _period(frequency),
             float(frequency) / (2 * np.pi),
             100 * float(damping),
             _period(infinite),
         )
         for point in assembly.points
-        for name, frequency, damping, infinite in zip(
+        for name, label, frequency, damping, infinite in zip(
             point.modes.names,
+            mode_labels(point),
             point.modes.frequency,
             point.modes.damping_ratio,
             point.modes.frequency_infinite,
             strict=True,
         )
+        if not (omitted and name in _HIGHER_DOFS)
     ]
     return Table(
         name="natural_periods",
@@ -217,7 +229,9 @@ def natural_periods(assembly: Assembly) -> Table:
         ),
         rows=tuple(rows),
         note="Undamped natural periods, with the added mass at the frequency of each mode. "
-        "Damping of radiation, structure and aerodynamics, per cent of critical.",
+        "Damping of radiation, structure and aerodynamics, per cent of critical."
+        + " The report and fowtio modes also list the rotor and second tower modes."
+        * omitted,
     )
 
 
@@ -259,7 +273,8 @@ def published_periods(assembly: Assembly) -> Table | None:
 
 def damping_with_drag(loads: Sequence[LoadCaseResult]) -> Table:
     """Return the modal damping ratios with the drag linearised for each load case."""
-    names = tuple(dict.fromkeys(n for item in loads for n in item.point.modes.names))
+    every = dict.fromkeys(n for item in loads for n in item.point.modes.names)
+    names = [name for name in every if name not in ROTOR_DOFS]
     rows = []
     for item in loads:
         modes = natural_modes(item.point.system, item.point.mean, item.response.drag_damping)
@@ -274,14 +289,14 @@ def damping_with_drag(loads: Sequence[LoadCaseResult]) -> Table:
     )
 
 
-def mean_offsets(assembly: Assembly) -> Table:
-    """Return the equilibrium position of every operating point."""
+def mean_offsets(assembly: Assembly, *, rotor: bool = False) -> Table:
+    """Return the equilibrium of every operating point, optionally with the `ROTOR_DOFS`."""
     offsets = [p.mean_offset for p in assembly.points]
     units = {
         dof: display_unit(dof_unit(dof))
         for offset in offsets
         for dof in offset
-        if dof not in ROTOR_SIGNALS
+        if dof not in ROTOR_SIGNALS and (rotor or dof not in ROTOR_DOFS)
     }
     return Table(
         name="mean_offsets",
@@ -539,7 +554,7 @@ def assumptions(assembly: Assembly) -> list[str]:
     turbulent = any(s.turbulence is not None for s in assembly.cases)
     wind = [f"Turbulence: {_WINDS[options.wind_spectrum]} spectrum, {seen}."] if turbulent else []
     return [
-        "The equations are linearised about the mean offset; waves and wind are uncorrelated.",
+        "The equations are linearised about the mean state; waves and wind are uncorrelated.",
         _DRAG[options.drag_model],
         _LOW_FREQUENCY[options.low_frequency_excitation],
         *wind,

@@ -10,11 +10,11 @@ from fowtio.lifetime.load_cases import FATIGUE, NORMAL
 from fowtio.lifetime.load_table import LoadTable
 from fowtio.report.quantities import LOAD_UNITS
 from fowtio.study.load_cases import LoadCase
+from model.aeroelastic.kinematics import ROOT_CHANNELS
 from model.loads.extremes import contributions, long_term_extreme, upcrossing_rate
 from model.loads.fatigue import wohler_exponents
 from model.loads.statistics import ESTIMATES
 
-BLADE_ROOT = "RootMyb1"
 EXTRAPOLATED, EXTRAPOLATION_FACTOR = "1.1", 1.25  # IEC 61400-1, 7.6.2
 MOORING_FACTORS = (1.3, 1.75)  # on mean and dynamic tension, DNV-ST-0119, consequence class 1
 
@@ -66,7 +66,7 @@ def design_loads(
 ) -> DesignLoads:
     """Design loads of the load cases of a table.
 
-    DLC 1.1 has the blade-root moment that is exceeded once in the return period. Responses of the
+    DLC 1.1 has the blade-root moments that are exceeded once in the return period. Responses of the
     platform are not extrapolated: they follow from a thrust that the controller limits, and have
     no Gaussian tail.
 
@@ -85,14 +85,15 @@ def design_loads(
     names = dict.fromkeys(s.design_case for s in loads.cases if s.safety > 0)
     rows = {name: _extremes(loads, name) for name in names}
     running = loads.take(lambda s: _is_extrapolated(s, from_site))
-    if BLADE_ROOT in loads.statistics.names and _covers(running, return_period):
+    roots = [k for k, name in enumerate(loads.statistics.names) if name in ROOT_CHANNELS]
+    if roots and _covers(running, return_period):
         none = np.zeros(len(exponent)), np.ones(len(exponent)), [running.cases[0]] * len(exponent)
         rows = {EXTRAPOLATED: none, **rows}
-        k = loads.statistics.index(BLADE_ROOT)
         factor = EXTRAPOLATION_FACTOR if from_site else max(s.safety for s in running.cases)
-        value, case = _extrapolated(running, k, return_period)
         extremes, factors, cases = rows[EXTRAPOLATED]
-        extremes[k], factors[k], cases[k] = factor * value, factor, case
+        for k in roots:
+            value, case = _extrapolated(running, k, return_period)
+            extremes[k], factors[k], cases[k] = factor * value, factor, case
     values = list(zip(*rows.values(), strict=True)) or [np.zeros((0, len(exponent)))] * 3
     equivalent = (total / max(hours.sum(), 1e-300)) ** (1 / exponent)
     fraction = damage / np.maximum(total, 1e-300)
@@ -118,7 +119,7 @@ def _extreme_errors(loads: LoadTable, design: DesignLoads) -> np.ndarray:
     """Return the standard errors (c,) of the governing extremes, with their safety factors."""
     out = np.full(len(design.channels), np.nan)
     for k, row in enumerate(design.governing):
-        if (design.design_cases[row], design.channels[k]) != (EXTRAPOLATED, BLADE_ROOT):
+        if design.design_cases[row] != EXTRAPOLATED or design.channels[k] not in ROOT_CHANNELS:
             side = ESTIMATES.index("maximum" if design.extreme[row, k] > 0 else "minimum")
             case = loads.cases.index(design.cases[row][k])
             out[k] = design.safety[row, k] * loads.statistics.standard_error[case, k, side]
@@ -139,9 +140,13 @@ def _covers(running: LoadTable, return_period: float) -> bool:
 
 
 def _extrapolated(loads: LoadTable, k: int, return_period: float) -> tuple[float, LoadCase]:
-    """Return value of a channel, and the load case that contributes most to it."""
+    """Return the value of a channel farthest from zero, and the load case that contributes most."""
+    tails = (_tail(loads, k, return_period, sign) for sign in (1, -1))
+    return max(tails, key=lambda tail: abs(tail[0]))
+
+
+def _tail(loads: LoadTable, k: int, return_period: float, sign: int) -> tuple[float, LoadCase]:
     mean, nonlinearity = loads.statistics.mean[:, k], loads.statistics.nonlinearity[:, k]
-    sign = -1 if np.average(mean, weights=loads.probability) < 0 else 1
     # The tail is that of the random part, shifted by what harmonics add to the expected extreme.
     shift = loads.statistics.periodic_extremes[:, k, int(sign < 0)]
     random = loads.statistics.moments[:, k] - loads.statistics.periodic_moments[:, k]
@@ -175,7 +180,7 @@ def _factored(loads: LoadTable) -> np.ndarray:
     tension = on_mean * loads.statistics.mean + on_rest * (
         loads.statistics.largest - loads.statistics.mean
     )
-    moored = np.array([name.startswith("T[") for name in loads.statistics.names])
+    moored = np.array([name.startswith(("T[", "T_a[")) for name in loads.statistics.names])
     return np.where(moored & (safety == NORMAL), tension, factored)
 
 

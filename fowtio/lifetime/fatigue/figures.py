@@ -38,12 +38,12 @@ from fowtio.report.chart import (
 )
 from fowtio.report.drawing import Drawing
 from fowtio.report.plot import grid
-from fowtio.report.quantities import panel_label
+from fowtio.report.quantities import ROTOR_LOADS, panel_label
 from model.conventions import HOURS_PER_YEAR
 from model.loads.resultants import BASE_MOMENT, COMPONENTS, HEEL, NACELLE_ACCELERATION, OFFSET
 
 _WIDTH = 440.0  # of two panels in a row [px]
-_DESIGN = (OFFSET, HEEL, NACELLE_ACCELERATION, BASE_MOMENT, "RotSpeed", "RootMyb1")
+_DESIGN = (OFFSET, HEEL, NACELLE_ACCELERATION, BASE_MOMENT, "RotSpeed", *ROTOR_LOADS)
 
 
 def drawings(study: LifetimeLoads) -> Iterator[Drawing]:
@@ -108,10 +108,10 @@ def _damage_by_wind(study: LifetimeLoads, shown: list[int], height: float) -> Pa
 
 
 def _fatigue_channels(design: DesignLoads, shown: list[int]) -> list[int]:
-    """Return the indices of tower-base moment, most loaded line and blade root, with fatigue."""
+    """Return the indices of the turbine's loads and of the most loaded line, with fatigue."""
     lines = [k for k in shown if design.channels[k].startswith("T[")]
     worst = [max(lines, key=lambda k: design.equivalent[k])] if lines else []
-    others = [k for k in shown if design.channels[k] in (BASE_MOMENT, "RootMyb1")]
+    others = [k for k in shown if design.channels[k] in (BASE_MOMENT, *ROTOR_LOADS)]
     return [k for k in (*others, *worst) if design.equivalent[k] > 0]
 
 

@@ -17,7 +17,7 @@ from fowtio.lifetime.fatigue.verdicts import LifeCheck
 from fowtio.lifetime.load_cases import conditions_label
 from fowtio.report.document import Block, Bullets, Card, Cover, Document, Figures, Rows, Section
 from fowtio.report.drawing import Drawing
-from fowtio.report.quantities import display_unit
+from fowtio.report.quantities import ROTOR_LOADS, channel_label, display_unit
 from fowtio.report.table import Table
 from fowtio.results.tables import settings_table
 from model.loads.resultants import BASE_MOMENT, COMPONENTS, HEEL, NACELLE_ACCELERATION, OFFSET
@@ -247,7 +247,7 @@ def _extreme_cards(design: DesignLoads) -> list[Card]:
     cards = []
     for name, label in (
         (BASE_MOMENT, "Tower-base moment"),
-        ("RootMyb1", "Blade-root moment"),
+        *((name, channel_label(name)) for name in ROTOR_LOADS),
         (highest, f"Tension of line {highest}"),
         (OFFSET, "Offset"),
         (HEEL, "Heel"),

@@ -33,6 +33,7 @@ class NaturalMode:
     """A natural mode in the JSON documents; its shape is the magnitude by degree of freedom."""
 
     name: str
+    label: str
     frequency_hz: float = quantity("Hz")
     period_s: float = quantity("s")
     damping_ratio: float = quantity("-")
@@ -175,7 +176,10 @@ def model_contents(assembly: Assembly) -> Rows:
         ("second-order waves", "; ".join(second_order_sources(model)) or "none"),
         ("drag elements", drag),
         ("moorings", lines),
-        ("degrees of freedom", ", ".join(system.dofs)),
+        (
+            "degrees of freedom",
+            ", ".join(dict.fromkeys(d for p in assembly.points for d in p.system.dofs)),
+        ),
         ("load cases", ", ".join(s.name for s in assembly.cases)),
     ]
     if consistency := consistency_text(hydro):
@@ -202,13 +206,14 @@ def mode_data(point: OperatingPoint) -> list[NaturalMode]:
     return [
         NaturalMode(
             name=name,
+            label=label,
             frequency_hz=modes.frequency[k] / (2 * np.pi),
             period_s=2 * np.pi / modes.frequency[k],
             damping_ratio=modes.damping_ratio[k],
             period_infinite_added_mass_s=2 * np.pi / modes.frequency_infinite[k],
             shape=dict(zip(point.system.dofs, np.abs(modes.shape[:, k]), strict=True)),
         )
-        for k, name in enumerate(modes.names)
+        for k, (name, label) in enumerate(zip(modes.names, tables.mode_labels(point), strict=True))
     ]
 
 

@@ -32,6 +32,7 @@ from fowtio.report.chart import (
 from fowtio.report.drawing import Drawing
 from fowtio.report.quantities import (
     MOTIONS,
+    ROTOR_LOADS,
     TOWER_BASE,
     channel_label,
     display_unit,
@@ -44,7 +45,7 @@ from fowtio.report.quantities import (
 from fowtio.results.charts import SPECTRUM_DECADES, Curves, transfer_chart
 from fowtio.results.inputs import model_scene
 from fowtio.results.labelled import wave_transfers, wind_transfers
-from fowtio.results.tables import conditions_label, has_wind
+from fowtio.results.tables import conditions_label, has_rotation, has_wind
 from model.hydro.coefficients import excitation_at, infinite_added_mass, radiation_at
 from model.loads.channels import ChannelResponse
 from model.mooring.system import MooringSystem, force_offset_curve, line_profiles
@@ -138,7 +139,7 @@ def _rao_wind(loads: Sequence[LoadCaseResult]) -> Drawing:
         name="rao_wind",
         group="rao",
         title="Motions and loads from wind",
-        caption=f"Per m/s of the wind over the whole rotor, without its gradients.{omitted}",
+        caption=f"Per m/s of the rotor-effective wind speed, with the loads coherent with it.{omitted}",
         figure=chart,
     )
 
@@ -192,8 +193,10 @@ def _spectra(item: LoadCaseResult) -> Drawing:
     if windy:
         shown.append(("Wind at the rotor", "m/s", None, drive.wind_spectrum * per_hertz, None))
     names = item.channels.names
-    wanted = (*MOTIONS, *_NACELLE, *TOWER_BASE, *_tensions(names))
-    for k in map(names.index, _shown(item.channels, wanted, std)):
+    wanted = _shown(item.channels, (*MOTIONS, *_NACELLE, *TOWER_BASE, *_tensions(names)), std)
+    if windy := windy or has_rotation(item):
+        wanted += _shown(item.channels, ROTOR_LOADS, std)
+    for k in map(names.index, wanted):
         unit, factor = display_unit(item.channels.units[k])
         scale = factor**2 * per_hertz
         from_wind = wind[:, k] * scale if windy else None
@@ -229,7 +232,7 @@ def _spectrum(
     std: float | None,
 ) -> Panel:
     """Return one spectrum with its two parts."""
-    causes = [(waves, BLUE, "from waves"), (wind, ORANGE, "from wind")]
+    causes = [(waves, BLUE, "from waves"), (wind, ORANGE, "from wind and rotation")]
     parts = [(psd, colour, name) for psd, colour, name in causes if psd is not None and psd.any()]
     total = np.sum([values for values, _, _ in parts], axis=0)
     curves = [

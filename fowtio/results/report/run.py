@@ -20,7 +20,7 @@ from fowtio.progress import accepts_progress
 from fowtio.report.document import Bullets, Card, Cover, Document, Figures, Rows, Section
 from fowtio.report.drawing import Drawing
 from fowtio.report.folder import write_document
-from fowtio.report.quantities import display_unit, dof_label, tension_channels
+from fowtio.report.quantities import display_unit, dof_label, dof_list, tension_channels
 from fowtio.report.table import Table, number
 from fowtio.results import tables
 from fowtio.results.dataset import attributes, variables
@@ -46,8 +46,8 @@ _CONVENTIONS = (
     "Spectra are one-sided; their integral over frequency is the variance.",
     "Expected extremes of a Gaussian process: σ (u + 0.5772/u), u = √(2 ln N), N upcrossings "
     "(Davenport 1964).",
-    "Channel names are those of OpenFAST. Shear and moment of the tower base in axes that turn "
-    "with the platform.",
+    "Channel names are those of OpenFAST. Tower-base loads are in the axes of the platform, yaw-"
+    "bearing moments in those of the tower top, and root moments in those of the pitched blade 1.",
     "Rotations in deg, forces in kN, moments in MN m; matrices and the netCDF file in SI units "
     "and radians.",
 )
@@ -96,7 +96,7 @@ def run_document(results: StudyResults) -> Document:
         title=names["title"],
         alerts=results.alerts,
         summary=[
-            tables.natural_periods(results),
+            tables.natural_periods(results, brief=True),
             tables.published_periods(results),
             tables.mean_offsets(results),
             *([tables.summary(loads), tables.rotor_operation(loads)] if loads else []),
@@ -157,7 +157,7 @@ def _lead(results: StudyResults) -> str:
     return (
         f"A turbine with a rotor of {model.rotor.diameter:.4g} m on a floater that displaces"
         f" {number(model.hydro.volume, 'm³')} m³ in {model.depth:g} m of water{lines}. Natural"
-        f" periods, motions, tower-base loads and line tensions in {cases}, from the linearised"
+        f" periods, motions, turbine loads and line tensions in {cases}, from the linearised"
         " equation of motion in the frequency domain."
     )
 
@@ -253,7 +253,6 @@ def _description(assembly: Assembly) -> Rows:
     """Return the main data of turbine, floater and site."""
     model = assembly.model
     structure, tower, hydro = model.structure, model.tower, model.hydro
-    dofs = ", ".join(dof_label(d).lower() for d in assembly.points[0].system.dofs)
     values = (
         ("Rotor diameter", structure.rotor.diameter, "m"),
         ("Hub height above still water", structure.hub_height, "m"),
@@ -267,7 +266,7 @@ def _description(assembly: Assembly) -> Rows:
     rows = [(name, f"{number(value)} {unit}") for name, value, unit in values]
     if model.mooring is not None:
         rows.append(("Mooring lines", str(len(model.mooring.line_names))))
-    rows.append(("Degrees of freedom", dofs))
+    rows.append(("Degrees of freedom", dof_list(d for p in assembly.points for d in p.system.dofs)))
     return Rows("Main data", rows)
 
 

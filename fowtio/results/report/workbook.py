@@ -16,7 +16,7 @@ from fowtio.report.workbook import Numbers
 from fowtio.results import tables
 from fowtio.results.dataset import CONVENTIONS
 from fowtio.results.inputs import origin, repeat_command
-from fowtio.results.tables import conditions_label, has_wind, main_headings
+from fowtio.results.tables import conditions_label, has_rotation, has_wind, main_headings
 
 
 def sheets(
@@ -47,7 +47,7 @@ def _first_sheets(
         "States": tables.conditions(assembly),
         "Natural periods": tables.natural_periods(assembly),
         "Damping with drag": tables.damping_with_drag(loads),
-        "Mean offsets": tables.mean_offsets(assembly),
+        "Mean offsets": tables.mean_offsets(assembly, rotor=True),
         "Rotor": tables.rotor_operation(loads),
         "Mooring tensions": tables.mooring_tensions(assembly, loads),
         "Mooring lines": tables.mooring_lines(assembly),
@@ -98,7 +98,7 @@ def _spectra(item: LoadCaseResult) -> Numbers:
     per_hertz = 2 * np.pi
     headings = ["Frequency [Hz]", "Waves [m²/Hz]"]
     values = [drive.omega / per_hertz, drive.wave_spectrum.sum(axis=0) * per_hertz]
-    wind = item.spectra_by_cause[1] if has_wind(item) else None
+    wind = item.spectra_by_cause[1] if has_wind(item) or has_rotation(item) else None
     if wind is not None:
         headings.append("Wind [(m/s)²/Hz]")
         values.append(drive.wind_spectrum * per_hertz)
