@@ -106,10 +106,16 @@ def synthesise(
         simulated = np.flatnonzero(sizes[m, : len(equivalent)])
         phasors[m, simulated] = equivalent[simulated] / sizes[m, simulated]
     total = np.zeros((len(lines), len(channels.names)), dtype=complex)
+
+    def add(factor: np.ndarray, phasor: np.ndarray) -> None:
+        if len(band := np.flatnonzero(factor.any(axis=1))):  # most lines lie above it
+            used = np.searchsorted(lines, omega[min(band[-1] + 1, len(omega) - 1)]) + 2
+            total[:used] += _amplitudes(lines[:used], omega, factor) * phasor[:used, None]
+
     for k, transfer in enumerate(channels.transfer.swapaxes(0, 1)):
-        total += _amplitudes(lines, omega, (transfer * np.sqrt(spectra[k])).T) * phasors[k, :, None]
+        add((transfer * np.sqrt(spectra[k])).T, phasors[k])
     for factor in _incoherent_factors(outputs, response):
-        total += _amplitudes(lines, omega, factor) * fourier.random_phasors(rng, (len(lines), 1))
+        add(factor, fourier.random_phasors(rng, len(lines)))
 
     def sampled(amplitudes: np.ndarray) -> np.ndarray:
         return fourier.series(amplitudes, count)[::substeps][:kept]
