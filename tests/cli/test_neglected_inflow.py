@@ -1,4 +1,4 @@
-"""No command neglects wind shear or the yaw error of an operating turbine without saying so."""
+"""Where the turbine's matrices have no wind shear or yaw error, every command says so."""
 
 import json
 from dataclasses import replace
@@ -22,8 +22,8 @@ def add_column(study, name, unit, value):
 @pytest.mark.parametrize("command", ["history --duration 100", "fmu --inputs wind"])
 @pytest.mark.extended
 def test_shear_is_reported(cli, trial, tmp_path, command):
-    add_column(study := trial(wind=30.0), "Turbine Shear", "(-) (-)", "parked 0.2")
-    study.write_text(study.read_text().replace("oc4.fst", "operating.fst"))
+    row = '11.0 "linearisation/turbine/U11/*.lin" "linearisation/turbine/U11/turbine.fst"'
+    add_column(study := trial(rows=[row], copy=["turbine/U11"], wind=11.0), "Shear", "(-)", 0.2)
     result = cli(*command.split(), study, "-o", tmp_path / "out", "--json")
     assert result.code == 0, result.err
     assert "inflow" in [alert["code"] for alert in json.loads(result.out)["alerts"]]
@@ -44,4 +44,4 @@ def test_optimise_refuses_it(cli, small_study, tmp_path, column):
     add_column(small_study, *column)
     result = cli("optimise", small_study, "-o", tmp_path / "out")
     assert result.code == 1
-    assert "neither Shear" in result.err
+    assert "neither Shear nor" in result.err

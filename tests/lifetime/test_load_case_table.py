@@ -8,11 +8,13 @@ from dataclasses import replace
 import numpy as np
 import openpyxl
 import pytest
+from scipy.stats import kurtosis
 from typer.testing import CliRunner
 
 import fowtio
 from fowtio.alerts import Alert
 from fowtio.analysis.assembly import assemble_study
+from fowtio.analysis.rainflow import rainflow_del
 from fowtio.cli import app
 from fowtio.errors import CaseError, ModelError
 from fowtio.lifetime.fatigue.design_loads import design_loads
@@ -25,6 +27,7 @@ from fowtio.lifetime.load_table import load_table
 from fowtio.report.folder import write_document
 from fowtio.report.serialise import plain
 from fowtio.report.terminal import print_document
+from fowtio.results.histories import synthesised_series
 from fowtio.study.load_case_table import read_load_cases
 
 TABLE = """Name,DLC,WindSpeed,Turbulence,Hs,Tp,Gamma,Hours,Safety,Turbine
@@ -49,6 +52,12 @@ def study(oc4_folder, table):
     return fatigue_study(case, states=read_load_cases(table))
 
 
+@pytest.fixture(scope="module")
+def linear(oc4_folder):
+    """The turbine from linearisation files, which needs no simulation."""
+    return fowtio.load(oc4_folder / "oc4.fowt")
+
+
 def test_equivalent_loads_of_the_life_weigh_the_hours(study):
     k = study.loads.statistics.index("TwrBsMyt")
     hours, ranges = np.array([6570, 2190]), study.loads.statistics.equivalent[:2, k]
@@ -65,11 +74,9 @@ def test_extremes_carry_their_safety_factor_and_case(study):
     assert design.extreme[0, k] == pytest.approx(1.35 * loads.statistics.largest[2, k])
     # no load: no factor
     assert design.extreme[0, surge] == pytest.approx(loads.statistics.largest[2, surge])
-    line = loads.statistics.index("T[1]")  # factors on the mean and on the rest of the tension
-    tension = 1.3 * loads.statistics.mean[2, line] + 1.75 * (
-        loads.statistics.maximum[2, line] - loads.statistics.mean[2, line]
-    )
-    assert design.extreme[0, line] == pytest.approx(tension)
+    for line in map(loads.statistics.index, ("T[1]", "T_a[1]")):
+        mean, rest = loads.statistics.mean[2, line], loads.statistics.extreme[2, line]
+        assert design.extreme[0, line] == pytest.approx(1.3 * mean + 1.75 * rest)
     assert design.cases[0][k].name == "gusts"
     governing = design.governing[k]
     assert abs(design.extreme[governing, k]) == np.abs(design.extreme[:, k]).max()
@@ -79,12 +86,45 @@ def test_only_the_blade_root_is_extrapolated(study):
     """Once in 50 years is more than in an hour; everything else has the extremes of an hour."""
     marked = [replace(s, design_case="1.1", safety=1.25) for s in study.loads.cases[:2]]
     loads = replace(study.loads.take(lambda s: s.hours > 0), cases=tuple(marked))
-    design, root = design_loads(loads), loads.statistics.index("RootMyb1")
+    design, root = design_loads(loads), np.isin(loads.statistics.names, ["RootMxb1", "RootMyb1"])
     assert design.design_cases == ("1.1",)
     hour = np.abs(loads.statistics.largest).max(axis=0) * design.safety[0]
-    assert abs(design.extreme[0, root]) > 1.1 * hour[root]
-    others = np.arange(len(hour)) != root
-    assert np.abs(design.extreme[0, others]) == pytest.approx(hour[others])
+    assert (abs(design.extreme[0, root]) > 1.1 * hour[root]).tolist() == [True, True]
+    assert np.abs(design.extreme[0, ~root]) == pytest.approx(hour[~root])
+
+
+def test_the_headlines_have_the_rotor_loads_and_each_line_once(study):
+    cards = {card.label for card in fatigue_document(study).cover.cards}
+    assert {"Blade-root moment edgewise", "Tower-base torsion", "Yaw-bearing tilt moment"} <= cards
+    assert study.lines.names == ("T[1]", "T[2]", "T[3]")
+    assert "T_a[1]" in study.design.channels
+
+
+def test_dirlik_in_the_settings_applies_to_dels_and_damage(linear, study):
+    states = [replace(study.loads.cases[0], hours=8760)]
+    dirlik = replace(linear, settings=replace(linear.settings, del_method="dirlik"))
+    found = fatigue_study(dirlik, states=states)
+    counted = fatigue_study(linear, states=states, settings=FatigueSettings(method="dirlik"))
+    assert found.settings.method == "dirlik"
+    assert found.tower.total == pytest.approx(counted.tower.total)
+    k, other = found.design.channels.index("TwrBsMyt"), counted.loads.statistics
+    assert found.design.equivalent[k] != pytest.approx(counted.design.equivalent[k], rel=1e-3)
+    assert found.design.equivalent[k] == pytest.approx(
+        other.equivalent[0, k] / other.range_factor[0, k]
+    )
+
+
+def test_histories_have_the_periodic_loads_and_the_dels_of_the_analysis(study):
+    """Gravity gives the edgewise moment the kurtosis of a sine, 1.5, not that of noise, 3."""
+    (item,) = fowtio.analyse(study.loads.model, study.loads.cases[1:2], study.loads.settings)
+    series = synthesised_series(item, duration=1200.0, step=0.04)
+    found = item.statistics.select(["RootMxb1", "RootMyb1", "YawBrMyp", "TwrBsMzt", "TwrBsMyt"])
+    data = 1e3 * np.column_stack([series.channel(name) for name in found.names])
+    assert series.names[2:] == item.statistics.names
+    assert kurtosis(data[:, 0], fisher=False) < 2
+    # the sampling errors of 20 minutes: about 0.1 σ for the mean and 4 % for a DEL
+    assert (abs(data.mean(axis=0) - found.mean) < 0.2 * found.std).all()
+    assert rainflow_del([data], 0.04, found.exponent) == pytest.approx(found.equivalent, rel=0.08)
 
 
 def test_states_for_fatigue_only_have_no_extremes(study):
@@ -128,9 +168,9 @@ def test_alike_warnings_are_one(study):
     assert "no governing load case" in other.message
 
 
-def test_a_life_below_the_design_life_fails(study):
+def test_a_life_below_the_design_life_fails(linear, study):
     """The factor that makes the damage of the worst point exactly one, a little less and more."""
-    case, states = study.source, [replace(study.loads.cases[0], hours=8760)]
+    case, states = linear, [replace(study.loads.cases[0], hours=8760)]
     worst = fatigue_study(case, states=states).tower.total.max()
     for factor, verdict in ((0.99 / worst, "reached"), (1.01 / worst, "not reached")):
         found = fatigue_study(case, states=states, settings=FatigueSettings(design_factor=factor))
@@ -142,13 +182,13 @@ def test_a_life_below_the_design_life_fails(study):
         assert tower_table(found).column("Design life")[found.worst] == verdict
 
 
-def test_the_verdict_of_a_line_says_that_its_strength_is_assumed(study):
+def test_the_verdict_of_a_line_says_that_its_strength_is_assumed(linear, study):
     """With the diameter that the mass gives, the life is the same and nothing is assumed."""
     assert "strength assumed" in study.checks[1].verdict.title
     assert "--mooring-diameter" in study.checks[1].reason
     assert "assumed" not in study.checks[0].verdict.title
     diameter = study.lines.diameter[0]
-    case, states = study.source, [replace(study.loads.cases[0], hours=8760)]
+    case, states = linear, [replace(study.loads.cases[0], hours=8760)]
     lives = []
     for size in (diameter, 2 * diameter):
         found = fatigue_study(case, states=states, settings=FatigueSettings(mooring_diameter=size))
@@ -208,7 +248,7 @@ def test_unconservative_settings_are_named(oc4_folder, study):
 
 
 def test_the_command_names_the_governing_case(oc4_folder, table, tmp_path):
-    case = str(oc4_folder / "oc4_operating.fowt")
+    case = str(oc4_folder / "oc4.fowt")
     arguments = [
         "loads",
         case,
@@ -275,6 +315,7 @@ def test_a_current_pushes_the_floater(oc4_folder, tmp_path):
     assert back.mean.offset[0] < still.mean.offset[0]
 
 
+@pytest.mark.extended
 def test_wind_and_waves_from_another_side_of_a_symmetric_floater(oc4_folder, tmp_path):
     """OC4 has three equal columns and lines: turned by 120 degrees, the lines change places."""
     path = tmp_path / "cases.csv"
@@ -282,7 +323,7 @@ def test_wind_and_waves_from_another_side_of_a_symmetric_floater(oc4_folder, tmp
         "WindSpeed,Turbulence,Hs,Tp,WaveDir,WindDir\n12,B,2,9,0,0\n12,B,2,9,120,120\n12,B,2,9,0,120\n"
     )
     case = fowtio.load(oc4_folder / "oc4_operating.fowt")
-    loads = load_table(fowtio.build(case), read_load_cases(path), case.settings)
+    loads = load_table(fowtio.build(case), read_load_cases(path), fowtio.Settings(realisations=16))
 
     def values(table, *names):
         return table[:, [loads.statistics.index(name) for name in names]]
@@ -295,8 +336,8 @@ def test_wind_and_waves_from_another_side_of_a_symmetric_floater(oc4_folder, tmp
         lines = values(table, "T[1]", "T[2]", "T[3]")
         np.testing.assert_allclose(lines[1], np.roll(lines[0], 1), rtol=0.02)
         same = values(table, "PtfmHeave", "RotSpeed", "NcIMUTAxs", "RootMyb1")
-        deflection = abs(values(table, "TTDspFA"))  # along the platform's x axis: |cos 120°|
-        assert deflection[1] == pytest.approx(0.5 * deflection[0], rel=0.02)
+        deflection = np.hypot(*values(table, "TTDspFA", "TTDspSS").T)  # in the platform's axes
+        assert deflection[1] == pytest.approx(deflection[0], rel=0.02)
         np.testing.assert_allclose(same[1], same[0], rtol=0.02, atol=0.01 * np.abs(same[0]).min())
     moments = np.trace(loads.tower[:, 0], axis1=1, axis2=2)
     assert moments[1] == pytest.approx(moments[0], rel=0.03)

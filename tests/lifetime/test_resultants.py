@@ -10,7 +10,7 @@ from fowtio.checks import loads_alerts
 from fowtio.lifetime.fatigue.design_loads import design_loads
 from fowtio.lifetime.fatigue.results import FatigueSettings
 from fowtio.lifetime.fatigue.study import tower_fatigue
-from fowtio.lifetime.load_table import load_table
+from fowtio.lifetime.load_table import LoadTable
 from fowtio.results.tables import summary
 from fowtio.study.load_cases import LoadCase
 from model.environment.sea import SeaState
@@ -21,6 +21,7 @@ from model.loads.lifetime import channel_moments, combined
 from model.loads.non_gaussian import channel_shape
 from model.loads.periodic import Harmonics
 from model.loads.resultants import BASE_MOMENT, COMPONENTS, OFFSET
+from model.loads.rotating import RotatingLoads
 from model.loads.statistics import stack, statistics
 
 
@@ -38,18 +39,19 @@ def weather(degrees):
 
 
 @pytest.fixture(scope="module")
-def loads(oc4_folder):
-    case = fowtio.load(oc4_folder / "oc4_operating.fowt")
-    return load_table(
-        fowtio.build(case),
-        [weather(angle) for angle in (10, 130, -110)],
-        fowtio.Settings(realisations=16),
-    )
+def results(oc4_folder):
+    model, cases = fowtio.build(oc4_folder / "oc4_operating.fowt"), map(weather, (10, 130, -110))
+    return fowtio.analyse(model, list(cases), fowtio.Settings(realisations=16))
 
 
 @pytest.fixture(scope="module")
-def results(loads):
-    return fowtio.analyse(loads.model, loads.cases, loads.settings).loads
+def loads(results):
+    return LoadTable(
+        model=results.model,
+        settings=results.settings,
+        cases=results.cases,
+        statistics=results.statistics,
+    )
 
 
 def test_headlines_have_the_symmetry_of_the_floater(loads, results):
@@ -59,22 +61,23 @@ def test_headlines_have_the_symmetry_of_the_floater(loads, results):
     for values in (
         [design.extreme[0, vectors] for design in designs],
         [design.equivalent[vectors] for design in designs],
-        [row[1:] for row in summary(results).rows],
+        [row[1:] for row in summary(results.loads).rows],
     ):
         np.testing.assert_allclose(values[1:], [values[0]] * 2, rtol=0.02)
 
 
 def test_five_directions_give_the_maximum_of_all(results):
-    """Against 360 projections, each with its own skewness and kurtosis."""
+    """Against 360 projections, each with its own skewness and kurtosis; without harmonics."""
     item, angles = results[1], np.radians(np.arange(360))
     rows = np.stack([np.cos(angles), np.sin(angles)], axis=1)
+    found = statistics(item.point.outputs, item.response, 3600.0, rotor=item.rotor, counted=False)
     for name, pair in COMPONENTS.items():
         outputs = join_outputs([combined(item.point.outputs, pair, row) for row in rows])
         m0, _, m2, _ = channel_moments(outputs, item.response).T
         shape = channel_shape(outputs, item.response, m0, item.rotor.cumulants)
         above, _ = expected_deviations(np.sqrt(m0), upcrossing_rate(m0, m2), 3600.0, shape=shape)
         expected = (channel_mean(outputs, item.response) + above).max()
-        assert item.largest[name] == pytest.approx(expected, rel=2e-4)  # 1 - cos 1°
+        assert found.maximum[found.index(name)] == pytest.approx(expected, rel=2e-4)  # 1 - cos 1°
 
 
 def test_a_vector_with_one_component_is_that_component(results):
@@ -113,7 +116,9 @@ def test_harmonics_reach_resultants_and_lifetime_loads(results, loads):
     for name, part in (("TwrBsMxt", np.sqrt(3) / 2), ("TwrBsMyt", 0.5)):
         amplitude[outputs.names.index(name)] = 1j * size * part
     periodic = Harmonics(fundamental=speed, orders=np.array([3]), amplitude=amplitude)
-    found = statistics(outputs, item.response, 3600.0, periodic=periodic)
+    none = np.zeros_like(item.spectra)
+    rotating = RotatingLoads(spectra=none, periodic=periodic, lines=none)
+    found = statistics(outputs, item.response, 3600.0, rotating=rotating)
     k = found.index(BASE_MOMENT)
     expected = size / np.sqrt(2), 2 * size * (3 * speed / (2 * np.pi)) ** 0.25, size
     # the random part is 1e-4 of the sine
