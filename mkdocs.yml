@@ -76,6 +76,7 @@ nav:
   - Reference:
       - Commands: commands.md
       - Input files: study_file.md
+      - Channels: channels.md
       - File formats: formats.md
       - Inputs of a deck: deck_inputs.md
       - Coefficient files: coefficient_files.md

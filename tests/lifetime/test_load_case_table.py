@@ -4,6 +4,7 @@ import csv
 import json
 import re
 from dataclasses import replace
+from pathlib import Path
 
 import numpy as np
 import openpyxl
@@ -25,6 +26,7 @@ from fowtio.lifetime.fatigue.study import fatigue_study
 from fowtio.lifetime.fatigue.tables import design_table, tower_table, verdict_table
 from fowtio.lifetime.load_table import load_table
 from fowtio.report.folder import write_document
+from fowtio.report.quantities import channel_label
 from fowtio.report.serialise import plain
 from fowtio.report.terminal import print_document
 from fowtio.results.histories import synthesised_series
@@ -98,6 +100,15 @@ def test_the_headlines_have_the_rotor_loads_and_each_line_once(study):
     assert {"Blade-root moment edgewise", "Tower-base torsion", "Yaw-bearing tilt moment"} <= cards
     assert study.lines.names == ("T[1]", "T[2]", "T[3]")
     assert "T_a[1]" in study.design.channels
+
+
+def test_every_channel_has_a_label_and_is_in_the_manual(study):
+    pages = Path(__file__).parents[2] / "docs"
+    text = "".join((pages / name).read_text("utf-8") for name in ("channels.md", "load_cases.md"))
+    for name in study.design.channels:
+        assert f"`{name.replace('[3]', '[1]')}`" in text
+        assert channel_label(name) != name
+    assert channel_label("TwrMz@42.5m") == "Tower torsion at 42.5 m"
 
 
 def test_dirlik_in_the_settings_applies_to_dels_and_damage(linear, study):
