@@ -9,11 +9,11 @@ import numpy as np
 from fowtio.analysis.assembly import Assembly, OperatingPoint
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.report.quantities import (
-    DEL_NOTE,
     LOAD_UNITS,
     WORST_DIRECTION,
     at_rest,
     channel_label,
+    del_note,
     display_unit,
     dof_label,
     point_label,
@@ -23,10 +23,12 @@ from fowtio.report.quantities import (
 from fowtio.report.table import ROW, Column, Table, columns
 from fowtio.study.case import SETTINGS
 from fowtio.study.load_cases import LoadCase
+from model.aeroelastic.kinematics import ROTOR_DOFS
 from model.conventions import dof_unit
 from model.dynamics.force import ConstantMatrices
 from model.dynamics.settings import Settings
 from model.environment.sea import moments
+from model.linearisation.modes import named_modes
 from model.loads.channels import ROTOR_CHANNELS
 from model.loads.resultants import BASE_MOMENT, HEEL, NACELLE_ACCELERATION, OFFSET
 from model.rotor.response import ROTOR_SIGNALS
@@ -41,6 +43,7 @@ _SEAS = {
     "table": "given spectrum",
     "still": "still water",
 }
+_HIGHER_DOFS = (*ROTOR_DOFS, "tower_fa2", "tower_ss2")
 _ENDS = {"fixed": "anchor", "connect": "junction", "vessel": "fairlead"}
 _WINDS = {"kaimal": "Kaimal", "von_karman": "von Kármán", "api": "API"}
 _GAUSSIAN_DRAG = (
@@ -78,6 +81,11 @@ _CONTRIBUTIONS = (  # entries of matrices and forces that the table shows, with 
 def has_wind(item: LoadCaseResult) -> bool:
     """Tell whether turbulence drives a load case."""
     return bool(np.any(item.response.excitation.wind_spectrum))
+
+
+def has_rotation(item: LoadCaseResult) -> bool:
+    """Tell whether a turning rotor causes periodic loads."""
+    return bool(np.any(item.channels.turning))
 
 
 def main_headings(item: LoadCaseResult) -> list[int]:
@@ -183,25 +191,34 @@ def _key_figures(item: LoadCaseResult) -> dict[str, float]:
     return out
 
 
-def natural_periods(assembly: Assembly) -> Table:
-    """Return the natural modes of every operating point about its mean offset."""
+def mode_labels(point: OperatingPoint) -> list[str]:
+    """Return the labels of the natural modes, as in the Campbell diagram."""
+    modes = named_modes(point.modes, point.system.dofs, point.turbine.rotor_speed)
+    return [dof_label(name) for name in modes.names]
+
+
+def natural_periods(assembly: Assembly, *, brief: bool = False) -> Table:
+    """Return the natural modes of every operating point; `brief` omits those of the rotor."""
+    omitted = brief and any(name in ROTOR_DOFS for p in assembly.points for name in p.modes.names)
     rows = [
         (
             assembly.label(point),
-            dof_label(name),
+            label,
             _period(frequency),
             float(frequency) / (2 * np.pi),
             100 * float(damping),
             _period(infinite),
         )
         for point in assembly.points
-        for name, frequency, damping, infinite in zip(
+        for name, label, frequency, damping, infinite in zip(
             point.modes.names,
+            mode_labels(point),
             point.modes.frequency,
             point.modes.damping_ratio,
             point.modes.frequency_infinite,
             strict=True,
         )
+        if not (omitted and name in _HIGHER_DOFS)
     ]
     return Table(
         name="natural_periods",
@@ -212,7 +229,9 @@ def natural_periods(assembly: Assembly) -> Table:
         ),
         rows=tuple(rows),
         note="Undamped natural periods, with the added mass at the frequency of each mode. "
-        "Damping of radiation, structure and aerodynamics, per cent of critical.",
+        "Damping of radiation, structure and aerodynamics, per cent of critical."
+        + " The report and fowtio modes also list the rotor and second tower modes."
+        * omitted,
     )
 
 
@@ -254,7 +273,8 @@ def published_periods(assembly: Assembly) -> Table | None:
 
 def damping_with_drag(loads: Sequence[LoadCaseResult]) -> Table:
     """Return the modal damping ratios with the drag linearised for each load case."""
-    names = tuple(dict.fromkeys(n for item in loads for n in item.point.modes.names))
+    every = dict.fromkeys(n for item in loads for n in item.point.modes.names)
+    names = [name for name in every if name not in ROTOR_DOFS]
     rows = []
     for item in loads:
         modes = natural_modes(item.point.system, item.point.mean, item.response.drag_damping)
@@ -269,14 +289,14 @@ def damping_with_drag(loads: Sequence[LoadCaseResult]) -> Table:
     )
 
 
-def mean_offsets(assembly: Assembly) -> Table:
-    """Return the equilibrium position of every operating point."""
+def mean_offsets(assembly: Assembly, *, rotor: bool = False) -> Table:
+    """Return the equilibrium of every operating point, optionally with the `ROTOR_DOFS`."""
     offsets = [p.mean_offset for p in assembly.points]
     units = {
         dof: display_unit(dof_unit(dof))
         for offset in offsets
         for dof in offset
-        if dof not in ROTOR_SIGNALS
+        if dof not in ROTOR_SIGNALS and (rotor or dof not in ROTOR_DOFS)
     }
     return Table(
         name="mean_offsets",
@@ -435,7 +455,8 @@ def mooring_lines(assembly: Assembly) -> Table | None:
 def statistics_table(item: LoadCaseResult) -> Table:
     """Return the statistics of every channel, in turbulence also by cause."""
     found, peak_period = item.statistics, item.peak_period
-    parts = _std_by_cause(item) if has_wind(item) else []
+    turning = has_rotation(item)
+    parts = _std_by_cause(item) if has_wind(item) or turning else []
     values = np.transpose([found.mean, found.std, found.maximum, found.minimum, *parts])
     rows = []
     for k, name in enumerate(found.names):
@@ -446,10 +467,11 @@ def statistics_table(item: LoadCaseResult) -> Table:
         equivalent = float(found.equivalent[k]) * factor if found.units[k] in LOAD_UNITS else None
         rows.append((name, channel_label(name), unit, *row, equivalent))
     headings = [f"{name} [{ROW}]" for name in ("Mean", "Std", "Expected max", "Expected min")]
-    turning = np.any(item.channels.turning)
     causes = ("waves", "wind and rotation" if turning else "wind") if parts else ()
     by_cause = [f"Std, {cause} [{ROW}]" for cause in causes]
-    rotation = " Rotation: weight of the turning blade, at the blade root." if turning else ""
+    rotation = (
+        " Rotation: periodic loads due to gravity, wind shear, inflow angle and tower." * turning
+    )
     return Table(
         name=f"statistics_{slug(item.case.name)}",
         title=f"Statistics, {item.case.name}",
@@ -464,7 +486,7 @@ def statistics_table(item: LoadCaseResult) -> Table:
             f"Equivalent range [{ROW}]",
         ),
         rows=tuple(rows),
-        note=f"{_extremes(item)} {DEL_NOTE} No peak period is given for a channel at rest "
+        note=f"{_extremes(item)} {del_note(item.settings)} No peak period is given for a channel at rest "
         f"or a spectrum that still rises at the lowest frequency.{rotation}",
     )
 
@@ -532,7 +554,7 @@ def assumptions(assembly: Assembly) -> list[str]:
     turbulent = any(s.turbulence is not None for s in assembly.cases)
     wind = [f"Turbulence: {_WINDS[options.wind_spectrum]} spectrum, {seen}."] if turbulent else []
     return [
-        "The equations are linearised about the mean offset; waves and wind are uncorrelated.",
+        "The equations are linearised about the mean state; waves and wind are uncorrelated.",
         _DRAG[options.drag_model],
         _LOW_FREQUENCY[options.low_frequency_excitation],
         *wind,
