@@ -230,6 +230,14 @@ def turbine_model(model: Model, operation: Operation) -> TurbineModel | None:
     return next(exact, covering[-1]) if covering else None
 
 
+def is_aeroelastic(model: Model, operation: Operation) -> bool:
+    """Return whether the turbine has blade elements, unlike linearisations and rotor tables."""
+    turbine = turbine_model(model, operation)
+    if isinstance(turbine, ControlledTurbine):
+        return turbine.uses_blades(model)
+    return isinstance(turbine, ParkedTurbine) and not model.equivalent_structure
+
+
 def _turbine(model: Model, case: LoadCase, settings: Settings) -> TurbinePoint:
     where = f"line {case.line}, " * bool(case.line) + f"load case {case.name!r}"
     speed, turbine = case.wind_speed, turbine_model(model, case.operation)

@@ -11,7 +11,7 @@ import numpy as np
 
 from fowtio.alerts import ERROR, INFO, WARNING
 from fowtio.analysis.model import Model
-from fowtio.analysis.operating_point import OperatingPoint
+from fowtio.analysis.operating_point import OperatingPoint, is_aeroelastic
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.analysis.turbine.controlled import ControlledTurbine
 from fowtio.analysis.wind import shear_exponent
@@ -77,16 +77,19 @@ def _options(model: Model) -> Iterator[Finding]:
 
 @check("case", "inflow", WARNING, "Verify blade and tower loads with fowtio openfast.")
 def _inflow(model: Model, case: LoadCase) -> Iterator[Finding]:
-    """Wind shear and the yaw error of an operating rotor are not modelled."""
+    """Rotor tables and linearisations have neither the wind shear nor the yaw error of a case."""
+    if is_aeroelastic(model, case.operation):
+        return
+    reason = "is not modelled with a rotor table or linearisations"
     if shear := shear_exponent(case, model.shear):
         yield (
-            f"Wind shear (exponent {shear:g}, from Shear or PLexp) is not modelled. The mean tower "
-            "moments and the 1P blade loads are those of a uniform wind."
+            f"Wind shear (exponent {shear:g}, from Shear or PLexp) {reason}. The mean tower "
+            "moments are those of a uniform wind, or of the wind in the linearisations."
         )
     if abs(case.yaw_error) > 1e-9:
         yield (
             f"The yaw error of {np.degrees(case.yaw_error):g}° (YawError, or PropagationDir "
-            "and NacYaw or YawNeut of a deck) is not modelled in operation. "
+            f"and NacYaw or YawNeut of a deck) {reason}. "
             "The results are those of a rotor that is aligned with the wind."
         )
 
@@ -106,8 +109,14 @@ def _current(model: Model, case: LoadCase) -> Iterator[Finding]:
 
 @check("case", "tower_direction", WARNING, "Use both the fore-aft and the side-side tower modes.")
 def _tower_direction(model: Model, case: LoadCase) -> Iterator[Finding]:
-    """The tower modes rotate with the wind, which is exact for an axisymmetric tower only."""
+    """Tower modes that rotate with the wind are exact for an axisymmetric tower only.
+
+    They rotate in matrices of the turbine, and if a mode is free in one direction only.
+    """
     tower, modes = model.tower, model.tower_modes
+    in_pairs = all((f"tower_fa{k}" in modes) == (f"tower_ss{k}" in modes) for k in (1, 2))
+    if in_pairs and is_aeroelastic(model, case.operation):
+        return
     stiffness = tower.stiffness_tuner[::2] * [tower.stiffness_fa.mean(), tower.stiffness_ss.mean()]
     paired = ("tower_fa1" in modes) == ("tower_ss1" in modes)
     difference = np.ptp(stiffness) / stiffness.max() if paired else 1.0

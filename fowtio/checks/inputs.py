@@ -6,12 +6,14 @@ from collections.abc import Iterator, Mapping, Sequence
 
 from fowtio.alerts import INFO, WARNING, Alert
 from fowtio.analysis.model import Model, Source
-from fowtio.analysis.operating_point import turbine_model
+from fowtio.analysis.operating_point import is_aeroelastic, turbine_model
 from fowtio.analysis.turbine.controlled import ControlledTurbine
 from fowtio.analysis.turbine.tabulated import TabulatedTurbine
 from fowtio.deck.account.entries import UNKNOWN, UNREAD, Entry
-from fowtio.deck.account.rules import NO_EFFECT, NOT_MODELLED, PARTS, USED
+from fowtio.deck.account.rules import NO_EFFECT, NOT_MODELLED, PARTS, ROTOR_MODES, USED
+from fowtio.study.case import ALL_DOFS
 from fowtio.study.load_cases import LoadCase
+from model.structure.blade import BLADE_MODES
 
 _WARNINGS = {  # by state: code, start of the message, remedy
     NOT_MODELLED: ("not_modelled", "Not modelled", ""),
@@ -100,13 +102,19 @@ def _parts(model: Model, source: Source, case: LoadCase) -> set[str]:
     operation = isinstance(turbine, ControlledTurbine)
     rotor = operation and source.original.closed_loop
     second_order = waves and study.drift_file is None and study.options.wave_drift == "full"
+    elastic = is_aeroelastic(model, case.operation)
+    dofs = [d for d in model.structure.rotor_dofs if model.dofs == ALL_DOFS or d in model.dofs]
+    free = {m: elastic and any(dof.startswith(m) for dof in dofs) for m in ROTOR_MODES}
+    operating = case.wind_speed > 0 and case.parked is None
+    turning = case.wind_speed > 0 and (case.parked is None or case.parked.idling)
     used = {
         "always": True,
         "dofs": not study.dofs,
         "condition": own,
         "platform": study.parts.platform_mass is None,
         "structure": structure,
-        "rigid rotor": structure and not rotor,
+        "elastic blades": any(free[mode] for mode in BLADE_MODES),
+        "no rotation": not (elastic and turning),
         "potential flow": study.hydro is None,
         "excitation": waves and study.hydro is None,
         "waves": waves,
@@ -118,7 +126,13 @@ def _parts(model: Model, source: Source, case: LoadCase) -> set[str]:
         "wind": wind,
         "operation": operation,
         "closed loop": rotor,
-        "blades": rotor and study.options.rotor_loads == "blades",
-        "inflow": rotor and study.options.inflow == "deck",
+        "elements": wind and elastic,
+        "blades": operation and elastic,
+        "inflow": (rotor or (operation and elastic)) and study.options.inflow == "deck",
+        "matrices in wind": case.wind_speed > 0 and not elastic,
+        "matrices in operation": operating and not elastic,
+        "table in closed loop": rotor and not elastic,
+        **{f"free {mode}": free[mode] for mode in ROTOR_MODES},
+        **{f"locked {mode}": structure and not free[mode] for mode in ROTOR_MODES},
     }
     return {part for part in PARTS if used[part]}

@@ -248,7 +248,7 @@ def statistics(
         ),
         shape=(skewness * ~harmonic, kurtosis * ~harmonic),
     )
-    found = _with_periodic(random.select(outputs.names), periodic)
+    found = with_periodic(random.select(outputs.names), periodic)
     if spectra is not None:
         own = spectra[..., : len(outputs.names), :]
         factor = range_factor(own, omega, found.exponent, periodic, found.nonlinearity)
@@ -274,7 +274,7 @@ def _spectra(outputs: LinearOutputs, response: Response) -> np.ndarray:
     return np.concatenate(spectra).swapaxes(-1, -2)
 
 
-def _with_periodic(random: Statistics, periodic: Harmonics | None) -> Statistics:
+def with_periodic(random: Statistics, periodic: Harmonics | None) -> Statistics:
     """Add harmonics to the moments, the extremes and Dirlik's DEL of random channels."""
     if periodic is None:
         return random
@@ -450,7 +450,7 @@ def _resultant(
         projections = periodic.combined(np.eye(len(channels.names))[index])
         cross = cross + projection_cross_moments(projections.moments)
         periodic = projections.combined(np.eye(2, len(index)))
-        around = _with_periodic(around, periodic.combined(searched_directions()))
+        around = with_periodic(around, periodic.combined(searched_directions()))
     factors = np.ones((*cross.shape[:-3], COUNTED_DIRECTIONS))
     if spectra is not None:
         rows = counted_directions(cross)

@@ -63,6 +63,8 @@ class Blade:
         Coefficients of x² ... x⁶ in the order of `BLADE_MODES`.
     damping_ratio, stiffness_tuner : (3,) array
         Of the modes of the blade at rest without its tip mass [-].
+    known : tuple of str
+        The `BLADE_MODES` that have data. The others cannot be free, and their values are arbitrary.
     """
 
     root_radius: float
@@ -73,6 +75,7 @@ class Blade:
     modes: NDArray
     damping_ratio: NDArray
     stiffness_tuner: NDArray = field(default_factory=lambda: np.ones(3))
+    known: tuple[str, ...] = BLADE_MODES
 
     def __post_init__(self) -> None:
         freeze(self, twist=("n",), stiffness_flap=("n",), stiffness_edge=("n",), modes=(3, 5))

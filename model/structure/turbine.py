@@ -184,7 +184,8 @@ class TurbineStructure:
     def rotor_dofs(self) -> tuple[str, ...]:
         """The elastic degrees of freedom above the tower for which there are data."""
         springs = {"nacelle_yaw": self.yaw_bearing, "drivetrain": self.drivetrain}
-        blades = BLADE_DOFS if self.blade is not None and self.rotor.blades == 3 else ()
+        modes = self.blade.known if self.blade is not None and self.rotor.blades == 3 else ()
+        blades = (dof for dof in BLADE_DOFS if dof.startswith(modes))
         return (*(dof for dof, spring in springs.items() if spring.stiffness > 0), *blades)
 
     @property

@@ -15,7 +15,6 @@ from test_deck import filled, same_deck
 from fowtio.deck.deck import read_deck
 from fowtio.deck.hydro import deck_hydro
 from fowtio.deck.seastate import read_seastate
-from fowtio.deck.turbine.blade import flap_mode
 from fowtio.errors import FormatError
 from fowtio.formats.hydro.wamit import write_wamit
 from fowtio.formats.openfast.input import read_input
@@ -155,7 +154,8 @@ def test_blades_of_beamdyn_have_its_mass(fst):
     elastodyn = read_deck(fst).elastodyn
     # 63 m less the hub's 1.5
     assert elastodyn.structure.rotor.node_mass.sum() == pytest.approx(300 * 61.5, rel=1e-12)
-    assert flap_mode(elastodyn) is None  # ElastoDyn's modes are not those of these blades
+    assert elastodyn.structure.blade is None
+    assert any("BeamDyn's blades are rigid" in str(note) for note in elastodyn.notes)
 
 
 # --- potential-flow bodies ------------------------------------------------------------------------

@@ -12,7 +12,7 @@ from fowtio.study.case import ALL_DOFS
 from fowtio.study.load_cases import Operation
 from model.aero.dynamic_inflow import DynamicInflow
 from model.aeroelastic.aerodynamics import Airflow
-from model.aeroelastic.kinematics import COORDINATES, ROTOR_DOFS, Kinematics
+from model.aeroelastic.kinematics import COORDINATES, Kinematics
 from model.aeroelastic.structure import MeanState
 from model.aeroelastic.turbine import AeroelasticTurbine, rotor_azimuths
 from model.dynamics.settings import Settings
@@ -39,10 +39,10 @@ def aeroelastic_turbine(
     parked = operation.parked or (None if in_air else model.standstill)
     idling = in_air and parked is not None and parked.idling
     structure = model.yawed((parked or operation).yaw_error)
-    dofs = tuple(dof for dof in model.dofs if dof in ROTOR_DOFS)
+    dofs = (dof for dof in structure.rotor_dofs if model.dofs == ALL_DOFS or dof in model.dofs)
     kinematics = Kinematics(
         structure,
-        (*model.tower_modes, *(structure.rotor_dofs if model.dofs == ALL_DOFS else dofs)),
+        (*model.tower_modes, *dofs),
         operation.wind_heading,
         rotor_azimuths(model.rotor.blades, None if parked is None or idling else parked.azimuth),
         model.options.extras.tower_sections,

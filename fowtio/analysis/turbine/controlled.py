@@ -87,6 +87,12 @@ class ControlledTurbine:
         """Return whether the turbine operates in wind."""
         return operation.wind_speed > 0 and operation.parked is None
 
+    def uses_blades(self, model: Model) -> bool:
+        """Return whether the turbine is aeroelastic; otherwise it is that of a rotor table."""
+        by_table = (self.table is not None and self.loads == "table") or ROTOR_AZIMUTH in model.dofs
+        scheduled = isinstance(model.controller, RotorSchedule)
+        return model.aerodynamics is not None and not (scheduled and by_table)
+
     def at(self, model: Model, operation: Operation, settings: Settings) -> TurbinePoint:
         """Return the turbine in an operating condition that this model covers."""
         speed, schedule = operation.wind_speed, model.controller
@@ -94,8 +100,7 @@ class ControlledTurbine:
             loop = _ClosedLoop(self, model, operation, settings)
             return loop.of_table() if model.aerodynamics is None else loop.first_estimate()
         performance = self._performance(model, speed)
-        by_table = self.table is not None and self.loads == "table"
-        if model.aerodynamics is None or by_table or ROTOR_AZIMUTH in model.dofs:
+        if not self.uses_blades(model):
             point = scheduled_turbine(model, schedule, performance, speed)
             if model.aerodynamics is None or (tower := model.aerodynamics.tower) is None:
                 return point

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Hashable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 from functools import cache, cached_property
@@ -12,7 +12,15 @@ from types import CodeType
 from typing import Any, NamedTuple
 
 from fowtio.deck.account.items import Item, file_items
-from fowtio.deck.account.rules import NO_EFFECT, NOT_MODELLED, USED, Rule, input_table, key
+from fowtio.deck.account.rules import (
+    NO_EFFECT,
+    NOT_MODELLED,
+    SIMPLIFIED,
+    USED,
+    Rule,
+    input_table,
+    key,
+)
 from fowtio.errors import FormatError
 from fowtio.formats.format import Format
 from fowtio.formats.mooring.feamooring import FEAMOORING
@@ -116,8 +124,12 @@ def file_account(
 
 
 def omissions(entries: Sequence[Entry]) -> tuple[Entry, ...]:
-    """Return the entries that are not modelled or unknown, without parameters of switches."""
-    return tuple(e for e in entries if e.state in (NOT_MODELLED, UNKNOWN) and not e.of)
+    """Return the entries that are not modelled or unknown, without parameters of switches.
+
+    What only a `SIMPLIFIED` model lacks is left out.
+    """
+    lacking = (e for e in entries if e.state in (NOT_MODELLED, UNKNOWN))
+    return tuple(e for e in lacking if not e.of and e.part not in SIMPLIFIED)
 
 
 @dataclass
@@ -264,19 +276,25 @@ class _Scope(dict[str, object]):
         return next((other.values[name] for other in files if name in other.values), 0.0)
 
 
-def _differs(file: _File, item: Item) -> bool:
+def _differs(file: _File, item: Item, contents: Callable[[Path], Hashable] = read_bytes) -> bool:
     """Tell whether the file of a blade has other contents than that of blade 1."""
     names = key(item.name), key(item.name)[:-1] + "1"
     paths = (
         path for other in file.items if key(other.name) in names for path in file.linked(other)
     )
-    return len(set(map(read_bytes, paths))) > 1
+    return len(set(map(contents, paths))) > 1
+
+
+def _elastic_values(blade: Path) -> Hashable:
+    items = file_items("elastodyn_blade", blade, {})
+    return tuple(_value(i.values) for i in items if key(i.name) not in ("adjblms", "bmassden"))
 
 
 SPECIAL_NAMES: Mapping[str, Callable[[_File, Item], object]] = {
     "x": lambda file, item: _value(item.values),
     "exists": lambda file, item: bool(file.linked(item)),
     "differs": _differs,
+    "other_stiffness": lambda file, item: _differs(file, item, _elastic_values),
     "repeated": lambda file, item: any(
         key(other.name) == key(item.name) and other.line < item.line for other in file.items
     ),

@@ -30,7 +30,8 @@ opens
     The table for the file that the input names.
 
 A condition is a Python expression. `x` is the value, `exists` says whether it names a file,
-`differs` whether that file has other contents than the one of blade 1,
+`differs` and `other_stiffness` whether that file has other contents than the one of blade 1, and
+other values apart from the mass,
 `repeated` whether an earlier line has the same name, and `has_controller` whether fowtio has the
 deck's controller. Other names are inputs, without their parentheses, of the same table row, the
 same file, or else the deck; absent ones are 0. Flags are 0 or 1, text is in lower case, and a list
@@ -49,12 +50,33 @@ from typing import Any
 import yaml
 
 USED, NO_EFFECT, NOT_MODELLED = STATES = ("used", "no effect", "not modelled")
+ROTOR_MODES = {
+    "flap1": "first flap mode",
+    "flap2": "second flap mode",
+    "edge1": "edge mode",
+    "drivetrain": "drivetrain",
+    "nacelle_yaw": "yaw bearing",
+}
+"""The elastic degrees of freedom above the tower, by the start of their names."""
+SIMPLIFIED = {
+    "matrices in wind": "in wind, if a rotor table or linearisations replace the turbine",
+    "matrices in operation": "in operation, if a rotor table or linearisations replace the turbine",
+    "table in closed loop": "in closed-loop operation without AeroDyn's blades",
+    **{
+        f"locked {mode}": f"if the {label} is locked by the study, a rotor table or a lack of data"
+        for mode, label in ROTOR_MODES.items()
+    },
+}
+"""The parts of a simpler model than the deck allows."""
 PARTS = {
     "always": "in every analysis",
     "dofs": "unless the study lists the degrees of freedom",
     "condition": "if the load case is the deck's own",
     "platform": "unless the study gives the platform mass",
-    "rigid rotor": "unless the rotor is in closed-loop operation or linearised",
+    "elastic blades": "if the blades are elastic",
+    "free drivetrain": "if the drivetrain is elastic",
+    "free nacelle_yaw": "if the yaw bearing is elastic",
+    "no rotation": "at rest, or if a rotor table or linearisations replace the turbine",
     "potential flow": "unless the study names a coefficient file",
     "excitation": "in waves, unless the study names a coefficient file",
     "structure": "unless linearisations replace the turbine",
@@ -67,8 +89,10 @@ PARTS = {
     "wind": "in wind, unless linearisations replace the turbine",
     "operation": "in operation, unless linearisations replace the turbine",
     "closed loop": "in closed-loop operation",
-    "blades": "in closed-loop operation with the loads of AeroDyn's blades",
-    "inflow": "in closed-loop operation, unless the study sets the inflow model",
+    "elements": "in wind, with the loads of AeroDyn's blades",
+    "blades": "in operation, with the loads of AeroDyn's blades",
+    "inflow": "in operation, unless the study sets the inflow model",
+    **SIMPLIFIED,
 }
 _FOLDER = Path(__file__).with_name("tables")
 MODULES = tuple(sorted(path.stem for path in _FOLDER.glob("*.yaml")))

@@ -15,14 +15,19 @@ from fowtio.formats.openfast.input import InputFile, Table, gives, read_input
 from fowtio.formats.text import numbers
 from model.conventions import PLATFORM_DOFS
 from model.describe import brief_repr
-from model.structure.blade import BLADE_DOFS, Blade
+from model.structure.blade import BLADE_DOFS, BLADE_MODES, Blade
 from model.structure.tower import TOWER_MODES, Tower
 from model.structure.turbine import Drivetrain, RigidBody, Rotor, TurbineStructure
 
 _PLATFORM_FLAGS = ("PtfmSgDOF", "PtfmSwDOF", "PtfmHvDOF", "PtfmRDOF", "PtfmPDOF", "PtfmYDOF")
 _TOWER_FLAGS = ("TwFADOF1", "TwFADOF2", "TwSSDOF1", "TwSSDOF2")
-_ROTOR_FLAGS = {"nacelle_yaw": "YawDOF", "drivetrain": "DrTrDOF"} | dict(
+ROTOR_FLAGS = {"nacelle_yaw": "YawDOF", "drivetrain": "DrTrDOF"} | dict(
     zip(BLADE_DOFS, np.repeat(["FlapDOF1", "FlapDOF2", "EdgeDOF"], 3).tolist(), strict=True)
+)
+_BLADE_INPUTS = (  # of each mode: switch, stiffness, its factor, shape, damping, tuner
+    ("FlapDOF1", "FlpStff", "AdjFlSt", "BldFl1Sh", "BldFlDmp(1)", "FlStTunr(1)"),
+    ("FlapDOF2", "FlpStff", "AdjFlSt", "BldFl2Sh", "BldFlDmp(2)", "FlStTunr(2)"),
+    ("EdgeDOF", "EdgStff", "AdjEdSt", "BldEdgSh", "BldEdDmp(1)", ""),
 )
 _SHAPE_SUM = 0.0015  # OpenFAST's tolerance of the sum of a mode shape's coefficients
 _OLD_BLADE_NODES = 50  # FAST before 8.12 takes the blade nodes of AeroDyn; a fine grid is the limit
@@ -74,7 +79,8 @@ def read_elastodyn(
     gravity : float
         [m/s²]
     beams : sequence of Path
-        BeamDyn files of the blades, which then have the masses given there.
+        BeamDyn files of the blades, which then have the masses given there, and the stiffness and
+        the modes of ElastoDyn's blade file.
 
     Raises
     ------
@@ -95,7 +101,7 @@ def read_elastodyn(
         accelerometer=np.array([deck.number(n) for n in ("NcIMUxn", "NcIMUyn", "NcIMUzn")]),
         gravity=gravity,
         reference_point=np.array([deck.number(f"PtfmRef{c}t", 0.0) for c in "xyz"]),
-        blade=_blade(deck, bool(beams)),
+        blade=_blade(deck, bool(beams), notes),
         drivetrain=Drivetrain(
             generator_inertia=deck.number("GenIner", 0.0),
             gear_ratio=deck.number("GBRatio", 1.0),
@@ -118,7 +124,7 @@ def read_elastodyn(
         dofs=dofs,
         rotor_dofs=tuple(
             dof
-            for dof, flag in _ROTOR_FLAGS.items()
+            for dof, flag in ROTOR_FLAGS.items()
             if deck.flag(flag, False) or (beams and dof in BLADE_DOFS)
         ),
         locked_offset=np.append(initial[:3], np.radians(initial[3:])),
@@ -159,15 +165,15 @@ def _tower(deck: InputFile, tower: InputFile, notes: list[Problem]) -> Tower:
     )
 
 
-def _mode_shape(tower: InputFile, group: str, notes: list[Problem]) -> np.ndarray:
+def _mode_shape(file: InputFile, group: str, notes: list[Problem]) -> np.ndarray:
     """Return the coefficients of a mode shape, whose sum is 1 within OpenFAST's tolerance."""
-    shape = np.array([tower.number(f"{group}({k})") for k in range(2, 7)])
-    line, total = tower.line(f"{group}(2)"), shape.sum()
+    shape = np.array([file.number(f"{group}({k})") for k in range(2, 7)])
+    line, total = file.line(f"{group}(2)"), shape.sum()
     if abs(total - 1) > _SHAPE_SUM:
         expected = f"coefficients of {group} that sum to 1"
-        raise FormatError(tower.path, line, expected, f"{total:g}")
+        raise FormatError(file.path, line, expected, f"{total:g}")
     if abs(total - 1) > 5e-4:
-        notes.append(Problem(f"{group} sums to {total:.6g}, not 1", tower.path, line))
+        notes.append(Problem(f"{group} sums to {total:.6g}, not 1", file.path, line))
     return shape
 
 
@@ -264,31 +270,51 @@ def _blade_nodes(deck: InputFile) -> np.ndarray:
     return (np.arange(count) + 0.5) / count
 
 
-def _blade(deck: InputFile, beams: bool) -> Blade | None:
-    """Return stiffness and modes of the first blade; None if a BeamDyn deck lacks its file."""
-    try:
-        blade = read_input(deck.file("BldFile(1)"), BLADE)
-    except FormatError:
-        if beams:
-            return None
-        raise
-    table, x = blade.table(header="BlFract", rows=blade.integer("NBlInpSt")), _blade_nodes(deck)
+def _blade(deck: InputFile, beams: bool, notes: list[Problem]) -> Blade | None:
+    """Return stiffness and modes of the first blade; None if no mode has usable data.
 
-    def column(name: str) -> np.ndarray:
-        values = table.numbers(name) if name == "StrcTwst" else _positive(table, name)
-        return np.interp(x, table.numbers("BlFract"), values)
-
-    groups = ("BldFl1Sh", "BldFl2Sh", "BldEdgSh")
-    damping = ("BldFlDmp(1)", "BldFlDmp(2)", "BldEdDmp(1)")
+    Faulty data are an error only if ElastoDyn's switch makes their mode free.
+    """
+    x, three = _blade_nodes(deck), deck.integer("NumBl") == 3
+    found = {}
+    for mode, (switch, column, factor, shape, damping, tuner) in zip(
+        BLADE_MODES, _BLADE_INPUTS, strict=True
+    ):
+        needed = three and not beams and deck.flag(switch, False)
+        try:
+            blade = read_input(deck.file("BldFile(1)"), BLADE)
+            table = blade.table(header="BlFract", rows=blade.integer("NBlInpSt"))
+            _check_stations(table, "BlFract")
+            station = table.numbers("BlFract")
+            twist = np.interp(x, station, np.radians(table.numbers("StrcTwst")))
+            found[mode] = (
+                np.interp(x, station, _positive(table, column)) * blade.positive(factor),
+                _mode_shape(blade, shape, notes if needed or beams else []),
+                blade.number(damping) / 100,
+                blade.positive(tuner) if tuner else 1.0,
+            )
+        except FormatError as error:
+            if needed:
+                raise
+            if beams:
+                text = f"BeamDyn's blades are rigid where ElastoDyn's data are unusable: {error}"
+                notes.append(Problem(text, deck.path))
+    if not found:
+        return None
+    stand_in = next(iter(found.values()))
+    stiffness, modes, ratios, tuners = zip(
+        *(found.get(mode, stand_in) for mode in BLADE_MODES), strict=True
+    )
     return Blade(
         root_radius=deck.number("HubRad"),
         length=deck.number("TipRad") - deck.number("HubRad"),
-        twist=np.radians(column("StrcTwst")),
-        stiffness_flap=column("FlpStff") * blade.positive("AdjFlSt"),
-        stiffness_edge=column("EdgStff") * blade.positive("AdjEdSt"),
-        modes=np.array([[blade.number(f"{group}({k})") for k in range(2, 7)] for group in groups]),
-        damping_ratio=np.array([blade.number(name) / 100 for name in damping]),
-        stiffness_tuner=np.array([blade.positive("FlStTunr(1)"), blade.positive("FlStTunr(2)"), 1]),
+        twist=twist,
+        stiffness_flap=stiffness[0],
+        stiffness_edge=stiffness[2],
+        modes=np.array(modes),
+        damping_ratio=np.array(ratios),
+        stiffness_tuner=np.array(tuners),
+        known=tuple(found),
     )
 
 

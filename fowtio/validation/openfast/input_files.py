@@ -35,9 +35,11 @@ from fowtio.study.load_cases import LoadCase
 from fowtio.validation.openfast.controller import Controller
 from fowtio.validation.openfast.forms import FORMS
 from fowtio.validation.openfast.missing import LIBRARY_MODE, active_controls, missing_hydrodynamics
-from fowtio.validation.openfast.turbsim import CLEARANCE, turbsim_input
+from fowtio.validation.openfast.turbsim import turbsim_input
 from model.conventions import PLATFORM_DOFS
+from model.dynamics.settings import Settings
 from model.environment.sea import SeaState
+from model.environment.wind_grid import CLEARANCE
 
 MAIN, WIND, WIND_FIELD, WIND_LOG = "main.fst", "wind.inp", "wind.bts", "turbsim.log"
 STEP = 0.25  # s, default output step
@@ -101,6 +103,8 @@ class Run:
         Discarded initial part and output step [s].
     clearance : float
         Width of the wind field on each side of the rotor [m].
+    grid_points : int
+        Along each side of the wind field; see `WindGrid`.
     shear : float
         Power-law exponent of the wind profile.
     intensity : float
@@ -109,6 +113,8 @@ class Run:
         Main file from which the input is made: the study's, or its conversion to OpenFAST 5.
     keeps_waves, keeps_turbine : bool
         Whether the waves, or the wind and the operation of the turbine, stay as the deck has them.
+    switches : tuple of (str, bool)
+        The degrees of freedom of ElastoDyn above the tower that differ from those of the deck.
     libraries : tuple of NativeLibrary
         Native code that OpenFAST loads.
     """
@@ -119,11 +125,13 @@ class Run:
     transient: float = 0.0
     step: float = STEP
     clearance: float = CLEARANCE
+    grid_points: int = Settings.wind_grid
     shear: float = 0.0
     intensity: float = 0.0
     deck: Path | None = None
     keeps_waves: bool = False
     keeps_turbine: bool = False
+    switches: tuple[tuple[str, bool], ...] = ()
     libraries: tuple[NativeLibrary, ...] = ()
 
     @property
@@ -171,6 +179,7 @@ def write_input(
         modules: dict[str, dict[str, str]] = {"EDFile": {}, "AeroFile": {}, "InflowFile": {}}
     else:
         modules = _turbine(run, deck, point, pitch)
+    modules["EDFile"] |= {name: str(free) for name, free in run.switches}
     if deck.servodyn is not None:
         library = (
             controller.servodyn_values(folder)
@@ -236,6 +245,7 @@ def _write_wind(run: Run, deck: Deck, folder: Path) -> None:
         period=run.period,
         step=run.step,
         clearance=run.clearance,
+        grid_points=run.grid_points,
     )
     path = inside(folder, WIND)
     if not path.exists() or path.read_text(encoding="utf-8") != text:
@@ -281,9 +291,8 @@ def _structure(run: Run, point: OperatingPoint, pitch: float) -> dict[str, str]:
         "RotSpeed": f"{point.turbine.rotor_speed * 30 / np.pi:.2f}",
     }
     if parked is not None:
-        azimuth = parked.azimuth
         values["AzimB1Up"] = "0"
-        values["Azimuth"] = f"{np.degrees(azimuth or 0.0) % 360:.2f}"
+        values["Azimuth"] = f"{np.degrees(parked.azimuth or 0.0) % 360:.2f}"
     values |= {f"BlPitch({k})": f"{np.degrees(pitch):.2f}" for k in (1, 2, 3)}
     values |= {"NacYaw": _yaw(run.case), "TTDspFA": "0", "TTDspSS": "0"}
     for name in MOTIONS:

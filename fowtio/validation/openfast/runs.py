@@ -20,6 +20,7 @@ from fowtio.analysis.model import Source
 from fowtio.analysis.wind import shear_exponent, turbulence_intensity
 from fowtio.atomic import inside, move_file, program_log, work_folder, write_file
 from fowtio.deck.deck import Deck, read_deck
+from fowtio.deck.turbine.elastodyn import ROTOR_FLAGS
 from fowtio.errors import ModelError
 from fowtio.formats.openfast.discon import external_controllers
 from fowtio.formats.openfast.native import (
@@ -30,7 +31,7 @@ from fowtio.formats.openfast.native import (
 )
 from fowtio.parallel import claim_folder, workers
 from fowtio.progress import log
-from fowtio.study.case import STUDY_FILE, Study
+from fowtio.study.case import ALL_DOFS, STUDY_FILE, Study
 from fowtio.study.load_cases import SAME_SPEED, LoadCase
 from fowtio.study.references import Reference
 from fowtio.study.writing import form_text
@@ -46,10 +47,11 @@ from fowtio.validation.openfast.input_files import (
     write_input,
 )
 from fowtio.validation.openfast.missing import active_controls, missing_files, require_coefficients
-from fowtio.validation.openfast.turbsim import CLEARANCE
 from fowtio.validation.openfast.version5 import is_version_5, write_version_5
 from fowtio.validation.replay.record_checks import MIN_PERIODS
 from fowtio.validation.replay.transfer import slowest_period
+from model.dynamics.settings import Settings
+from model.environment.wind_grid import CLEARANCE
 from model.values import differences
 
 TEST_RUN = 60.0  # s; a shorter record only shows that the deck runs
@@ -159,6 +161,8 @@ def _planned(assembly: Assembly, source: Source, case: LoadCase, seed: int, plan
         transient=plan.transient,
         step=plan.step,
         clearance=plan.clearance,
+        grid_points=assembly.settings.wind_grid,
+        switches=_rotor_switches(source.study, deck, assembly.point_of(case)),
         shear=shear_exponent(case, deck.shear),
         intensity=turbulence_intensity(case, assembly.model.options) if case.wind_speed else 0.0,
         keeps_waves=deck.sea is not None
@@ -167,6 +171,22 @@ def _planned(assembly: Assembly, source: Source, case: LoadCase, seed: int, plan
         and not any(map(differences, case.seas, (deck.sea.sea, *deck.sea.more_seas))),
         keeps_turbine=own and has_wind and not case.wind_speed,
     )
+
+
+def _rotor_switches(
+    study: Study, deck: Deck, point: OperatingPoint
+) -> tuple[tuple[str, bool], ...]:
+    """Return the switches of ElastoDyn in which the DOFs of a study differ from the deck.
+
+    Linearisations can hold the flexibility of modes that are no degrees of freedom, so that only an
+    aeroelastic turbine switches any off.
+    """
+    if study.dofs in (None, ALL_DOFS):
+        return ()
+    given = {ROTOR_FLAGS[dof] for dof in deck.elastodyn.rotor_dofs}
+    free = {ROTOR_FLAGS[dof] for dof in point.system.dofs if dof in ROTOR_FLAGS}
+    changed = free - given if point.system.aeroelastic is None else free ^ given
+    return tuple((name, name in free) for name in sorted(changed))
 
 
 def _write_run(
@@ -434,10 +454,13 @@ def _description(run: Run, deck: Deck) -> str:
     case = run.case
     wind = (case.wind_speed, run.intensity, case.parked, case.current, case.wind_heading)
     seas = "; ".join(repr(sea) for sea in case.seas)
+    options = "".join(f"{name} {free}\n" for name, free in run.switches)
+    if run.intensity and run.grid_points != Settings.wind_grid:
+        options += f"wind grid {run.grid_points}\n"
     return (
         f"sea {seas}\nwind {wind}\nseed {run.seed}\nduration {run.duration:g} s\n"
         f"period {run.period:g} s\nstep {run.step:g} s\n"
-        f"shear {run.shear:g}\nyaw error {case.yaw_error:g}\ndeck {deck_checksum(deck)}\n"
+        f"shear {run.shear:g}\nyaw error {case.yaw_error:g}\ndeck {deck_checksum(deck)}\n{options}"
     )
 
 

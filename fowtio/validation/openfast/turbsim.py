@@ -3,12 +3,9 @@
 from __future__ import annotations
 
 from fowtio.study.load_cases import LoadCase
+from model.environment.wind_grid import CLEARANCE, WindGrid
 from model.structure.turbine import TurbineStructure
 
-_POINTS = 17  # along each side of the field
-_MARGIN = 1.15  # height of the field over the rotor's diameter
-CLEARANCE = 30.0  # m; default width of the field on each side of the rotor, for sway and roll
-_HEAVE = 7.0  # m; downward motion of the tower base that the field must allow
 _STEP = 0.25  # s
 
 
@@ -22,47 +19,38 @@ def turbsim_input(
     period: float,
     step: float,
     clearance: float,
+    grid_points: int,
 ) -> str:
     """Return the input of TurbSim for the wind of a load case.
 
     Kaimal's spectrum and the coherence of IEC 61400-1. The standard has no coherence
     of lateral and vertical turbulence, which would then cancel over a rotor; that of the
-    longitudinal component is used. The keywords are the attributes of `Run`.
+    longitudinal component is used. The grid is the model's `WindGrid`; a wider field has more
+    columns. The keywords are the attributes of `Run`.
     """
-    hub = structure.hub_height
-    height = _field_height(structure)
+    hub, diameter = structure.hub_height, structure.rotor.diameter
+    grid = WindGrid.around(diameter, hub, structure.tower.base_height, grid_points)
     lateral = abs(structure.frame(case.wind_heading).inverse.position[1])  # of the tower axis
-    width = structure.rotor.diameter + 2 * (clearance + lateral)
-    widening = width / (structure.rotor.diameter + 2 * CLEARANCE)
+    if diameter < CLEARANCE:  # a basin model
+        clearance = min(clearance, diameter)
+    width = diameter + 2 * (clearance + lateral)
+    more_columns = 2 * round((width - grid.width) / 2 / grid.spacing[0])
     scale = 8.1 * 0.7 * min(hub, 60.0)  # m, IEC 61400-1, equation 5 and annex B
     return _FORM.format(
         title=f"{case.name}: {case.wind_speed:g} m/s, turbulence {intensity:.2%}",
         seed=seed,
-        points=_POINTS,
-        lateral_points=2 * round(_POINTS // 2 * widening) + 1,
+        points=grid.points,
+        lateral_points=grid.points + more_columns,
         step=min(_STEP, 2 * step),
         duration=f"{period:g}",
         shear=f"{shear:g}",
         hub=f"{hub:.2f}",
-        height=f"{height:.1f}",
+        height=f"{grid.height:.1f}",
         width=f"{width:.1f}",
         intensity=f"{100 * intensity:.3f}",
         speed=f"{case.wind_speed:g}",
         decay=f'"12 {0.12 / scale:.3g}"',
     )
-
-
-def _field_height(structure: TurbineStructure) -> float:
-    """Return the height [m] of a field that is centred on the hub.
-
-    TurbSim adds tower points below the field only if a whole grid step fits there. Without them,
-    OpenFAST aborts when the tower base leaves the field, so the field is extended downwards.
-    """
-    height, maximum = _MARGIN * structure.rotor.diameter, 1.98 * structure.hub_height
-    bottom = structure.hub_height - height / 2
-    if structure.tower.base_height - _HEAVE < bottom <= height / (_POINTS - 1):
-        return maximum
-    return min(height, maximum)
 
 
 _FORM = """---------TurbSim input (version 2)-----------------------------------------------

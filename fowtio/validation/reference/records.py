@@ -191,10 +191,14 @@ def reference_records(
 
 
 def comparable_channels(result: LoadCaseResult) -> dict[str, str]:
-    """Return SI units by channel, without a fixed rotor and the root moment of an idling blade."""
-    parked, found = result.case.parked, result.statistics
-    omitted = [*ROTOR_CHANNELS] if result.point.controlled is None else []
-    omitted += ROOT_CHANNELS if parked is not None and parked.idling else []
+    """Return SI units by channel, without a fixed rotor and root moments at an unknown azimuth.
+
+    The prediction covers all azimuths then, whereas a record has one or a few revolutions.
+    """
+    point, found = result.point, result.statistics
+    omitted = [*ROTOR_CHANNELS] if point.controlled is None else []
+    if point.cyclic.names and (point.operation.parked is not None or not point.wind_speed):
+        omitted += ROOT_CHANNELS
     return {n: unit for n, unit in zip(found.names, found.units, strict=True) if n not in omitted}
 
 

@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path
 
 import numpy as np
+from scipy.integrate import cumulative_trapezoid
 from scipy.interpolate import CubicSpline
 
 from fowtio.analysis.assembly import OperatingPoint
@@ -16,9 +17,11 @@ from fowtio.validation.reference.records import Records
 from fowtio.validation.reference.wind_field import start_in_field, wind_over_rotor
 from model import fourier
 from model.aero.performance import wind_from_load
+from model.dynamics.dofs import reindex
 from model.environment.rotor_wind import RotorSensitivity, rotor_spectra
 from model.environment.wind import WindState, coherence_rate, wind_spectrum
-from model.loads.channels import motion_from_channels
+from model.loads.channels import MOTION_CHANNELS, motion_from_channels
+from model.rotor.response import ROTOR_SIGNALS
 
 FIELD, AERODYNAMIC, THRUST, GENERATOR, HUB = (
     "the wind field",
@@ -28,6 +31,11 @@ FIELD, AERODYNAMIC, THRUST, GENERATOR, HUB = (
     "the wind at the hub",
 )
 _TWIST = 0.3  # Hz
+_FLAP = "flap1_collective"
+_MINIMUM_STIFFNESS = (
+    0.5  # dynamic over static; near its resonance, thrust does not tell the flapping
+)
+_PASSAGES = 4  # multiples of the blade-passing frequency among the periodic loads of a record
 _SUBSAMPLE = slice(None, None, 8)  # samples that tell a standard deviation
 
 
@@ -38,7 +46,8 @@ class RotorWind:
     Attributes
     ----------
     series : list of (t,) arrays
-        Mean over the rotor with the hub at rest, in whole records [m/s].
+        Rotor-effective wind speed with the turbine at rest, in whole records [m/s]. Its mean is
+        that at the hub; `RotorInWind.wind_factor` accounts for shear, tilt and yaw error.
     within : list of float
         Standard deviation of the wind within the disk in each record [m/s].
     source : str
@@ -88,8 +97,12 @@ def recorded_rotor_wind(
     kind = "thrust" if source == THRUST else "torque"
     found = [
         _wind_of_load(
-            turbine,
-            (records.rotor["RotSpeed"][k], records.rotor["BldPitch1"][k], values),
+            point,
+            (
+                records.rotor["RotSpeed"][k],
+                records.rotor["BldPitch1"][k],
+                _without_harmonics(point, records, k, values),
+            ),
             kind,
             _blade_velocity(point, records, k),
             None if records.wind is None else records.wind[k],
@@ -115,24 +128,42 @@ def _wind_of_field(
     step = field.time[1]  # the samples cover the whole field, and a record that outlasts it
     samples = step * np.arange(max(len(field.time), np.ceil((start + time[-1]) / step) + 1))
     wind = wind_over_rotor(field, point.rotor, samples, np.interp(samples - start, time, azimuth))
-    effective = np.interp(time + start, samples, wind)
-    effective *= point.rotor_in_wind.wind_factor
-    return effective, _within(hub_wind(field)[:, 0], wind[-len(field.time) :])
+    effective, at_hub = np.interp(time + start, samples, wind), hub_wind(field)[:, 0]
+    whole = wind[-len(field.time) :]
+    if point.system.aeroelastic is not None:  # it has the loads of the shear
+        effective += at_hub.mean() - whole.mean()
+    return effective, _within(at_hub, whole)
+
+
+def _without_harmonics(
+    point: OperatingPoint, records: Records, k: int, load: np.ndarray
+) -> np.ndarray:
+    """Return a load (t,) without its periodic part, which an aeroelastic turbine has itself."""
+    if point.system.aeroelastic is None:
+        return load
+    azimuth = cumulative_trapezoid(records.rotor["RotSpeed"][k], dx=records.step, initial=0)
+    angle = np.outer(azimuth, point.structure.rotor.blades * np.arange(1, _PASSAGES + 1))
+    harmonics = np.hstack([np.cos(angle), np.sin(angle)])
+    return load - harmonics @ np.linalg.lstsq(harmonics, load - load.mean())[0]
 
 
 def _wind_of_load(
-    turbine: ControlledPoint,
+    point: OperatingPoint,
     rotor: tuple[np.ndarray, np.ndarray, np.ndarray],
     kind: str,
     velocity: np.ndarray,
     hub: np.ndarray | None,
 ) -> tuple[np.ndarray, float]:
     """Return the rotor-effective wind (t,) for speed, pitch and load, and that within the disk."""
+    turbine, in_wind = point.controlled, point.rotor_in_wind
+    assert turbine is not None
+    if kind == "thrust":
+        rotor = (rotor[0], rotor[1], rotor[2] / in_wind.thrust_factor)
 
     def effective(within: float, part: slice) -> np.ndarray:
         performance = turbine.performance(within)
         wind = wind_from_load(performance, *(values[part] for values in rotor), kind=kind)
-        return wind + velocity[part]
+        return wind / in_wind.wind_factor + velocity[part]
 
     within = turbine.within
     if hub is not None:
@@ -160,18 +191,39 @@ def _load(turbine: ControlledPoint, records: Records) -> tuple[str, Sequence[np.
 
 
 def _blade_velocity(point: OperatingPoint, records: Records, k: int) -> np.ndarray:
-    """Return the velocity (t,) of the blades along the shaft in a record [m/s].
+    """Return the loss of rotor-effective wind speed (t,) by the motion in a record [m/s].
 
-    It is that of the hub, and that of their flapping where the record has the thrust.
+    It is that of the hub, and that of the flapping blades where the record has the thrust.
     """
     dofs = point.system.dofs
     rows = zip(dofs, motion_from_channels(point.outputs, dofs, records.names), strict=True)
     moved = {dof: records.channels[k] @ row for dof, row in rows if row.any()}
     if not moved or point.system.rotor is None:
         return np.zeros(len(records.waves[k]))
-    nacelle = point.system.rotor.nacelle
-    along = nacelle.rows(list(moved))[0] @ np.stack(list(moved.values()))
-    return rate(along, records.step)
+    if records.thrust is not None and _FLAP in dofs:
+        recorded = ((dof, MOTION_CHANNELS[dof][0]) for dof in ROTOR_SIGNALS)
+        signals = {dof: records.rotor[name][k] for dof, name in recorded if name in records.rotor}
+        known = moved | signals | {"rotor_thrust": records.thrust[k]}
+        moved[_FLAP] = _flapping(point, known, records.step)
+    nacelle, motion = point.system.rotor.nacelle, np.stack(list(moved.values()))
+    loss = rate(nacelle.rows(list(moved))[2] @ motion, records.step)
+    if nacelle.facing is not None:
+        turned = reindex(nacelle.facing, nacelle.dofs, tuple(moved)) @ motion
+        loss -= turned - turned.mean()
+    return loss
+
+
+def _flapping(point: OperatingPoint, known: Mapping[str, np.ndarray], step: float) -> np.ndarray:
+    """Return the collective flapping (t,) from its equation, given other degrees of freedom (t,)."""
+    turbine, values = point.turbine, np.stack(list(known.values()), axis=1)
+    count, row = len(values), turbine.dofs.index(_FLAP)
+    lines = fourier.amplitudes(np.vstack([values, values[::-1]]))  # without a step at the ends
+    s = 1j * fourier.harmonics(2 * count, step)[:, None]
+    equation = turbine.stiffness[row] + s * turbine.damping[row] + s**2 * turbine.mass[row]
+    force = -(reindex(equation, turbine.dofs, tuple(known)) * lines).sum(axis=1)
+    own = equation[:, row]
+    own = own * np.maximum(1.0, _MINIMUM_STIFFNESS * turbine.stiffness[row, row] / np.abs(own))
+    return fourier.series(force / own, 2 * count)[:count]
 
 
 def rate(series: np.ndarray, step: float) -> np.ndarray:

@@ -19,8 +19,6 @@ from fowtio.validation.replay.drift import recorded_drift
 from fowtio.validation.replay.transfer import TransferModel, interpolated, with_response
 from model import fourier
 from model.dynamics.excitation import Excitation
-from model.environment.rotor_wind import RotorSensitivity, rotor_spectra
-from model.environment.wind import WindState
 from model.loads.channels import ROTOR_CHANNELS
 from model.rotor.closed_loop import RotorInWind
 from model.rotor.records import Records as RotorRecords
@@ -34,7 +32,6 @@ _BRIDGE = 60.0  # s from the end of a record to its beginning, at least a period
 _STEP = 0.25  # s, of the simulation
 _SMOOTH = 13  # lines of a record's spectrum that are averaged for the linearisation of drag
 _DRAWS = 6  # of random phases: one changes DELs by 2 to 3 %
-_SPEEDS = 7  # of the rotor, at which the blade-passing spectra are computed
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -47,7 +44,7 @@ class OperationInRecord:
         Linear model of the floater with the rotor's response in this record.
     series : (d, t, c) array
         Channels after the transient. What follows neither waves nor wind has random phases, others
-        in each of d draws.
+        in each of d draws; so has the initial azimuth of the periodic loads.
     by_waves : (t, c) array
         The part that follows the waves.
     random_fraction : (c,) array
@@ -66,8 +63,6 @@ def respond_in_operation(
     """Simulate a turbine in operation in the waves and wind of each record of a load case."""
     harmonics, recorded = _harmonics(model, records), inputs_of_records(model, records, wind)
     found = [_solve(model, rotor, inputs) for rotor, inputs in recorded]
-    assert isinstance(model.point.rotor, RotorSensitivity)  # the rotor operates
-    cross_wind = _CrossWind(wind=model.point.wind, rotor=model.point.rotor)
     return [
         _in_record(
             with_response(model, one.response),
@@ -75,7 +70,6 @@ def respond_in_operation(
             one.samples[0].records,
             records.only(k),
             harmonics,
-            cross_wind,
         )
         for k, one in enumerate(found)
     ]
@@ -86,11 +80,10 @@ def inputs_of_records(
 ) -> list[tuple[RotorInWind, RotorRecords]]:
     """Return waves and wind of records as a simulation of the rotor takes them."""
     harmonics = _harmonics(model, records)
-    assert model.point.controlled is not None
-    rotor = model.point.controlled.rotor
+    rotor = model.point.rotor_in_wind
     return [
         (
-            RotorInWind(rotor=rotor, speed=float(effective.mean()), within=within),
+            replace(rotor, speed=rotor.wind_factor * float(effective.mean()), within=within),
             harmonics.inputs(waves, effective, model),
         )
         for waves, effective, within in zip(records.waves, wind.series, wind.within, strict=True)
@@ -209,46 +202,32 @@ def _spectra_of(record: RotorRecords, expected: Excitation) -> Excitation:
     return replace(expected, wave_spectrum=waves, wind_spectrum=smooth(record.wind))
 
 
-@dataclass(frozen=True, eq=False, kw_only=True)
-class _CrossWind:
-    """Rotationally sampled lateral wind and wind gradients."""
-
-    wind: WindState | None
-    rotor: RotorSensitivity | None
-
-    def spectra(self, speed: float, hertz: np.ndarray) -> np.ndarray:
-        """Return the spectra (3, f) per Hz at a constant speed of the rotor [rad/s]."""
-        if self.wind is None or self.rotor is None:
-            return np.zeros((3, len(hertz)))
-        rotor = replace(self.rotor, rotor_speed=speed, speed_std=0.0)
-        _, lateral, gradient = rotor_spectra(self.wind, rotor, 2 * np.pi * hertz)
-        return np.stack([lateral, gradient, gradient]) * 2 * np.pi
-
-
 def _in_record(
     model: TransferModel,
     found: ClosedLoopSolution,
     inputs: RotorRecords,
     record: Records,
     harmonics: _Harmonics,
-    cross_wind: _CrossWind,
 ) -> OperationInRecord:
     """Return the channels of the model in one record."""
-    by_waves, by_wind = _driven_parts(model, found, inputs, harmonics.hertz)
+    motion = found.motion()[..., 0]
+    by_waves, by_wind = _driven_parts(model, motion, inputs, harmonics.hertz)
     expected, (drift,) = recorded_drift(model, record)
-    model = replace(model, incoherent=np.maximum(model.incoherent - expected, 0.0))
+    random = np.maximum(model.incoherent - model.lines - expected, 0.0) + model.of_cross_wind
     driven = harmonics.series(by_waves + by_wind)
     driven += _from_start(model, driven + _mean(model, found), record, harmonics)
     after = slice(record.start, len(record.waves[0]))
-    rest = _apart(
-        _random_part(model, found.samples[0].signals[:, 0, 0], harmonics, cross_wind), driven, after
-    )
+    rest = _apart(_random_part(model, random, harmonics), driven, after)
     series = _mean(model, found) + driven[after] + drift + rest
+    signals = [harmonics.resampled(values) for values in found.samples[0].signals[..., 0].T]
+    for channel, dof, signal in zip(ROTOR_CHANNELS, ROTOR_SIGNALS, signals, strict=True):
+        if channel in model.names:  # the channel also has the vibration of nacelle and drivetrain
+            c, q = model.names.index(channel), model.response.dofs.index(dof)
+            vibration = harmonics.series((by_waves + by_wind)[:, c] - motion[:, q])
+            series[..., c] = (signal + vibration)[after] + rest[..., c]
+    speed = signals[ROTOR_SIGNALS.index("rotor_speed")][after]
+    series += _periodic_part(model, np.cumsum(speed) * harmonics.step)
     random_fraction = (rest.var(axis=1) / np.maximum(series.var(axis=1), 1e-300)).mean(axis=0)
-    for channel, values in zip(ROTOR_CHANNELS, found.samples[0].signals[..., 0].T, strict=True):
-        if channel in model.names:
-            series[..., model.names.index(channel)] = harmonics.resampled(values)[after]
-            random_fraction[model.names.index(channel)] = 0.0
     return OperationInRecord(
         model=model,
         series=series,
@@ -266,19 +245,24 @@ def _mean(model: TransferModel, found: ClosedLoopSolution) -> np.ndarray:
 
 
 def _driven_parts(
-    model: TransferModel, found: ClosedLoopSolution, inputs: RotorRecords, hertz: np.ndarray
+    model: TransferModel, motion: np.ndarray, inputs: RotorRecords, hertz: np.ndarray
 ) -> tuple[np.ndarray, np.ndarray]:
-    """Return Fourier amplitudes (f, c) of the channels that follow the waves, and the wind."""
-    response, solved = found.response, 2 * np.pi * model.frequency
+    """Return Fourier amplitudes (f, c) of the channels that follow the waves, and the wind.
+
+    The motion (f, q) is that due to both.
+    """
+    response, solved = model.response, 2 * np.pi * model.frequency
     omega, waves = response.excitation.omega, inputs.waves
     by_waves = (interpolated(model.to_wave, solved, hertz) * waves).sum(axis=0)
     moved_by_waves = (interpolated(response.to_wave, omega, hertz) * waves).sum(axis=0)
-    moved_by_wind = found.motion()[..., 0] - moved_by_waves
+    moved_by_wind = motion - moved_by_waves
     moved_by_wind[(hertz == 0) | (2 * np.pi * hertz > omega[-1])] = 0.0
     rows = interpolated(model.per_motion.reshape(len(omega), -1), omega, hertz)
     rows = rows.reshape(len(hertz), len(model.names), -1)
     by_wind = (rows @ moved_by_wind[..., None])[..., 0]
-    return by_waves, by_wind + model.outputs.wind[:, 0] * inputs.wind
+    direct = model.outputs.to_wind(response.excitation)[:, 0].T
+    direct = interpolated(np.broadcast_to(direct, (len(omega), len(model.names))), omega, hertz)
+    return by_waves, by_wind + direct * inputs.wind
 
 
 def _from_start(
@@ -317,29 +301,18 @@ def _apart(rest: np.ndarray, driven: np.ndarray, part: slice) -> np.ndarray:
     return rest * size / np.maximum(rest.std(axis=1, keepdims=True), 1e-300)
 
 
-def _random_part(
-    model: TransferModel, speed: np.ndarray, harmonics: _Harmonics, cross_wind: _CrossWind
-) -> np.ndarray:
-    """Return time series (d, total, c) of what follows neither waves nor wind over the rotor.
+def _random_part(model: TransferModel, spectra: np.ndarray, harmonics: _Harmonics) -> np.ndarray:
+    """Return time series (d, total, c) with spectra (k, c) per Hz and random phases."""
+    hertz = harmonics.hertz
+    density = interpolated(spectra, 2 * np.pi * model.frequency, hertz)
+    phases = _random_phases(model, (len(hertz), _DRAWS, 1)) * (hertz > 0)[:, None, None]
+    return harmonics.series(np.sqrt(2 * density * hertz[1])[:, None] * phases).swapaxes(0, 1)
 
-    The speed (count,) of the rotor changes the frequencies at which its blades meet the wind.
-    """
-    hertz, solved = harmonics.hertz, 2 * np.pi * model.frequency
-    alone = interpolated(model.incoherent, solved, hertz)
-    follow = interpolated(np.abs(model.to_cross_wind) ** 2, solved, hertz)
-    speeds = np.linspace(np.percentile(speed, 1), np.percentile(speed, 99), _SPEEDS)
-    passing = np.stack([cross_wind.spectra(constant, hertz) for constant in speeds])
-    common, turning = passing.min(axis=0), harmonics.resampled(speed)
 
-    def caused(spectra: np.ndarray) -> np.ndarray:
-        return np.einsum("gfc,gf->fc", follow, spectra)
-
-    def draw(density: np.ndarray, seed: int) -> np.ndarray:
-        phases = _random_phases(model, (len(hertz), _DRAWS, 1), seed) * (hertz > 0)[:, None, None]
-        return harmonics.series(np.sqrt(2 * density * hertz[1])[:, None] * phases)
-
-    out = draw(alone + caused(common), 0)
-    for k, spectra in enumerate(passing):
-        fraction = np.interp(turning, speeds, np.eye(_SPEEDS)[k])  # of the variance
-        out += np.sqrt(fraction)[:, None, None] * draw(caused(spectra - common), k + 1)
-    return out.swapaxes(0, 1)
+def _periodic_part(model: TransferModel, azimuth: np.ndarray) -> np.ndarray | float:
+    """Return the periodic loads (d, t, c) at azimuths (t,), from another start in each draw."""
+    if model.periodic is None:
+        return 0.0
+    start = np.angle(_random_phases(model, (_DRAWS, 1), 1))
+    turns = np.exp(1j * (start + azimuth)[..., None] * model.periodic.orders)
+    return (turns @ model.periodic.amplitude.T).real

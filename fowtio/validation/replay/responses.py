@@ -20,7 +20,7 @@ from model import fourier
 from model.hydro.convolution import convolved_radiation
 from model.hydro.slow_drift import force_in_record
 from model.loads.fatigue import stress_moments
-from model.loads.statistics import Statistics, moment_statistics, with_range_factor
+from model.loads.statistics import Statistics, moment_statistics, with_periodic, with_range_factor
 from model.loads.synthesis import range_factor
 from model.timeseries.errors import seen_by_record
 from model.timeseries.estimation import Estimate, estimate
@@ -165,13 +165,17 @@ def replay_spectra(model: TransferModel, records: Records, reference: Estimate) 
     rotor_wind = effective_wind(model, records)
     waves, wind = _recorded_waves(model, reference), _recorded_wind(model, records, rotor_wind)
     ratio = _hub_wind_ratio(model, records)
-    of_waves, of_wind = model.response_spectra(waves, wind, model.cross_wind)
+    of_waves, of_wind = model.response_spectra(waves, wind)
     spectrum = of_waves + of_wind
     seen = seen_by_record(model.frequency, records.duration)[:, None]
 
-    def std(*inputs: np.ndarray) -> np.ndarray:
-        return model.std(np.add(*model.response_spectra(*inputs)) * seen)
+    def std(spectra: np.ndarray) -> np.ndarray:
+        return model.std(spectra * seen)
 
+    std_hub_wind = None
+    if ratio is not None:
+        expected = model.response_spectra(waves, model.wind)[1]
+        std_hub_wind = std(of_waves + expected * ratio[:, None])
     series, responses = None, {}
     if rotor_wind is not None and len(model.waves) == 1:
         series = [
@@ -179,10 +183,10 @@ def replay_spectra(model: TransferModel, records: Records, reference: Estimate) 
             for w, u in zip(records.waves, rotor_wind, strict=True)
         ]
         variance = np.mean([s.var(axis=0) for s in series], axis=0)
-        total = np.sqrt(variance + model.std(model.incoherent) ** 2)
+        total = np.sqrt(variance + model.std(model.incoherent + model.of_cross_wind) ** 2)
         responses["same_waves"] = RecordsResponse(std=total)
         series = [a + b for a, b in zip(series, drift, strict=True)]
-    mean, deviation = _mean_with_recorded_thrust(model, records), std(waves, wind, model.cross_wind)
+    mean, deviation = _mean_with_recorded_thrust(model, records), std(spectrum)
     return Replay(
         statistics=_statistics(model, spectrum, mean, deviation, records.duration),
         from_reference=(
@@ -195,9 +199,7 @@ def replay_spectra(model: TransferModel, records: Records, reference: Estimate) 
         spectrum_unsmoothed=model.at_estimate(spectrum),
         wave_spectrum=model.through_window(of_waves),
         fine_spectrum=spectrum,
-        std_hub_wind=None
-        if ratio is None
-        else std(waves, model.wind * ratio, model.cross_wind * ratio),
+        std_hub_wind=std_hub_wind,
         series=series,
         responses=responses,
         waves=waves,
@@ -257,25 +259,22 @@ def _statistics(
     resolves.
     """
     predicted = model.prediction.statistics.select(model.names)
-    moments = stress_moments(spectrum.T / (2 * np.pi), 2 * np.pi * model.frequency)
+    random = np.maximum(spectrum - model.lines, 0.0).T / (2 * np.pi)
+    omega = 2 * np.pi * model.frequency
     shape = predicted.skewness, predicted.kurtosis
     found = moment_statistics(
         model.names,
         predicted.units,
         mean,
-        moments,
+        stress_moments(random, omega),
         duration,
         nonlinearity=predicted.nonlinearity,
         shape=shape,
     )
-    factor = range_factor(
-        spectrum.T / (2 * np.pi),
-        2 * np.pi * model.frequency,
-        found.exponent,
-        nonlinearity=found.nonlinearity,
-    )
+    found = with_periodic(found, model.periodic)
+    factor = range_factor(random, omega, found.exponent, model.periodic, found.nonlinearity)
     found = with_range_factor(found, factor)
-    return replace(found, moments=np.column_stack([std**2, moments[:, 1:]]))
+    return replace(found, moments=np.column_stack([std**2, found.moments[:, 1:]]))
 
 
 def _drift_source(drift: Sequence[np.ndarray]) -> list[str]:

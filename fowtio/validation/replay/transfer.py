@@ -10,12 +10,20 @@ import numpy as np
 
 from fowtio.analysis.analyse import solve_cases
 from fowtio.analysis.assembly import Assembly, OperatingPoint
-from fowtio.analysis.results import LoadCaseResult, point_channels
+from fowtio.analysis.results import LoadCaseResult
 from fowtio.validation.reference.records import time_scale
 from model.dynamics.dofs import unit_platform_forces
+from model.dynamics.excitation import input_spectra
 from model.environment.wind import wind_spectrum
 from model.interpolation import interpolate
-from model.loads.channels import MOTION_CHANNELS, LinearOutputs, about_mean, channel_rows
+from model.loads.channels import (
+    MOTION_CHANNELS,
+    LinearOutputs,
+    about_mean,
+    channel_response,
+    channel_rows,
+)
+from model.loads.periodic import Harmonics
 from model.system.assemble import Modes, natural_modes
 from model.system.response import Response
 from model.timeseries.errors import WHOLE_BAND
@@ -46,16 +54,21 @@ class TransferModel:
         Uniform frequencies [Hz], from their spacing on.
     to_wave : (m, k, c) array
         Channels per metre of wave amplitude, for each wave heading.
-    to_wind, to_cross_wind : (k, c) and (3, k, c) arrays
-        Channels per m/s of wind, and per unit of `cross_wind`.
+    to_wind : (k, c) array
+        Channels per m/s of rotor-effective wind.
+    of_cross_wind : (k, c) array
+        Spectra per Hz due to all other wind inputs, with the cyclic loads of a single blade.
     incoherent : (k, c) array
-        Spectra per Hz that follow neither waves nor wind: of quadratic drag, of slow drift, and of
-        the loads on a single rotating blade.
+        Spectra per Hz that follow neither waves nor wind: of quadratic drag, of slow drift, and
+        the `lines`.
+    periodic : Harmonics or None
+        None unless an aeroelastic rotor turns.
+    lines : (k, c) array
+        Their variances as spectra per Hz.
     mean : (c,) array
         Channels at the mean position.
-    waves, wind, cross_wind, hub_wind : (m, k), (k,), (3, k) and (k,) arrays
-        Spectra of the load case per Hz: waves, wind over the rotor, then the lateral wind and the
-        vertical and lateral gradient over the rotor, and the wind at the hub.
+    waves, wind, hub_wind : (m, k), (k,) and (k,) arrays
+        Spectra of the load case per Hz: waves, rotor-effective wind, and the wind at the hub.
     """
 
     prediction: LoadCaseResult
@@ -67,12 +80,13 @@ class TransferModel:
     frequency: np.ndarray
     to_wave: np.ndarray
     to_wind: np.ndarray
-    to_cross_wind: np.ndarray
+    of_cross_wind: np.ndarray
     incoherent: np.ndarray
+    periodic: Harmonics | None
+    lines: np.ndarray
     mean: np.ndarray
     waves: np.ndarray
     wind: np.ndarray
-    cross_wind: np.ndarray
     hub_wind: np.ndarray
 
     @property
@@ -139,19 +153,18 @@ class TransferModel:
         out[inside] = values[index[inside]]
         return out
 
-    def response_spectra(self, waves, wind, cross_wind) -> tuple[np.ndarray, np.ndarray]:
+    def response_spectra(self, waves, wind) -> tuple[np.ndarray, np.ndarray]:
         """Response spectra (k, c) per Hz that waves and drag cause, and that the wind causes.
 
         Parameters
         ----------
         waves : (m, k) array
             Wave spectra per Hz.
-        wind, cross_wind : (k,) and (3, k) arrays
-            Spectra of the wind over the rotor and of its other inputs per Hz.
+        wind : (k,) array
+            Spectrum of the rotor-effective wind per Hz.
         """
         of_waves = np.einsum("mkc,mk->kc", np.abs(self.to_wave) ** 2, waves) + self.incoherent
-        of_cross_wind = np.einsum("gkc,gk->kc", np.abs(self.to_cross_wind) ** 2, cross_wind)
-        return of_waves, np.abs(self.to_wind) ** 2 * wind[:, None] + of_cross_wind
+        return of_waves, np.abs(self.to_wind) ** 2 * wind[:, None] + self.of_cross_wind
 
     @property
     def outputs(self) -> LinearOutputs:
@@ -227,7 +240,7 @@ def transfer_model(
     spacing = 1 / (PER_WINDOW * segment)
     frequency = np.arange(1, round(nyquist / spacing) + 1) * spacing
     omega = 2 * np.pi * frequency
-    uniform = point.excitation(omega, case.seas)
+    wind = result.response.excitation.wind_spectrum[:, None] * 2 * np.pi
     hub = np.zeros_like(omega) if point.wind is None else wind_spectrum(point.wind, omega)
     return TransferModel(
         prediction=prediction,
@@ -235,9 +248,8 @@ def transfer_model(
         segment=segment,
         step=step,
         frequency=frequency,
-        waves=uniform.wave_spectrum * 2 * np.pi,
-        wind=uniform.wind_spectrum * 2 * np.pi,
-        cross_wind=uniform.stacked()[-3:] * 2 * np.pi,
+        waves=input_spectra(omega, case.seas).wave_spectrum * 2 * np.pi,
+        wind=_in_bands(wind, result.omega, frequency)[:, 0],
         hub_wind=hub * 2 * np.pi,
         **_solution(point, result.response, names, frequency),
     )
@@ -265,19 +277,32 @@ def _solution(
     point: OperatingPoint, response: Response, names: Sequence[str], frequency: np.ndarray
 ) -> dict[str, Any]:
     """Return the fields of a `TransferModel` that depend on its response."""
-    channels, omega = point_channels(point, response), response.excitation.omega
-    index = [channels.index(n) for n in names]
+    excitation, rotating = response.excitation, point.rotating(response)
+    channels, omega = channel_response(point.outputs.select(names), response), excitation.omega
     solved = (2 * np.pi * frequency <= omega[-1] * (1 + 1e-9))[:, None]
-    alone = (channels.incoherent + channels.turning)[:, index]
-    cross_wind = np.stack([channels.to_lateral, *channels.to_gradients])
+    first = channels.headings + 1
+    inputs = excitation.stacked(channels.transfer.shape[1])[first:]
+    cross_wind = np.einsum("cgn,gn->nc", np.abs(channels.transfer[:, first:]) ** 2, inputs)
+    lines, periodic = np.zeros_like(cross_wind), None
+    if rotating is not None:
+        index = [point.outputs.names.index(name) for name in names]
+        cross_wind, lines = cross_wind + rotating.spectra[:, index], rotating.lines[:, index]
+        if rotating.periodic.fundamental:
+            periodic = replace(rotating.periodic, amplitude=rotating.periodic.amplitude[index])
+
+    def uniform(spectra: np.ndarray) -> np.ndarray:
+        return solved * _in_bands(spectra * 2 * np.pi, omega, frequency)
+
     return {
         "response": response,
         "modes": natural_modes(point.system, point.mean, response.drag_damping),
-        "to_wave": solved * interpolated(channels.to_wave[..., index], omega, frequency),
-        "to_wind": solved * interpolated(channels.to_wind[:, index], omega, frequency),
-        "to_cross_wind": solved * interpolated(cross_wind[..., index], omega, frequency),
-        "incoherent": solved * _in_bands(alone * 2 * np.pi, omega, frequency),
-        "mean": channels.mean[index],
+        "to_wave": solved * interpolated(channels.to_wave, omega, frequency),
+        "to_wind": solved * interpolated(channels.to_wind, omega, frequency),
+        "of_cross_wind": uniform(cross_wind),
+        "incoherent": uniform(channels.incoherent + lines),
+        "periodic": periodic,
+        "lines": uniform(lines),
+        "mean": channels.mean,
     }
 
 

@@ -231,10 +231,13 @@ def _inputs(
     """Motions (n, q, r) per unit of each independent input, and the input spectra (n, r)."""
     response, hertz = model.response, model.frequency[inside]
     motions, spectra = list(response.to_wave), [w[inside] for w in waves]
-    if wind is not None:
-        motions += [response.to_wind, response.to_lateral, *response.to_gradients]
-        spectra += [wind[inside], *model.cross_wind[:, inside]]
     omega = response.excitation.omega
+    if wind is not None:
+        first = len(response.excitation.heading) + 1
+        others = response.excitation.stacked(response.motion.shape[1])[first:]
+        white = response.motion[:, first:] * np.sqrt(2 * np.pi * others)
+        motions += [response.to_wind, *np.moveaxis(white, 0, -1)]
+        spectra += [wind[inside], *np.ones((len(others), len(hertz)))]
     transfer = np.stack([interpolated(x, omega, hertz) for x in motions], axis=-1)
     if np.any(response.incoherent):
         drag = _incoherent_motions(response, hertz)

@@ -22,7 +22,7 @@ rows:
 - not_modelled: WakeMod
   when: x > 10
   minor: true
-  part: closed loop
+  part: blades
   text: The polar form of the momentum balance is not used. With 12, the inflow is dynamic.
 - not_modelled: DBEMT_Mod
   when: x == -1
@@ -39,20 +39,30 @@ rows:
 - not_modelled: BEM_Mod
   neutral: 1
   minor: true
-  part: closed loop
+  part: blades
   text: The polar form of the momentum balance is not used, which matters for strongly coned blades.
-- not_modelled: Skew_Mod SkewMomCorr SectAvg
+- not_modelled: Skew_Mod SkewMod
+  when: Skew_Mod == 1 or SkewMod > 1
+  minor: true
+  part: matrices in operation
+  also: true
+  text: The skewed wake is missing, unless the linearisations have it.
+- not_modelled: Skew_Mod SkewMod
+  when: x in (-1, 3)
+  minor: true
+  part: blades
+  text: The induction is that without a skew model, which changes the 1P blade loads.
+- used: Skew_Mod SkewMod
+  part: blades
+- used: SkewRedistr_Mod SkewRedistrFactor SkewModFactor
+  when: Skew_Mod == 1 or SkewMod == 2
+  part: blades
+- not_modelled: SkewMomCorr SectAvg
   neutral: 0
   minor: true
-  part: closed loop
-  text: The induction is not corrected for skewed or sheared inflow, which changes 1P blade loads.
-- not_modelled: SkewMod
-  neutral: [0, 1]
-  minor: true
-  part: closed loop
-  text: The induction is not corrected for skewed inflow, which changes 1P blade loads.
-- not_modelled: SkewRedistr_Mod SkewRedistrFactor SkewModFactor
-  of: Skew_Mod SkewMod
+  part: blades
+  text: The momentum balance is not corrected for skewed or sheared inflow, which changes the 1P
+    blade loads.
 - not_modelled: SectAvg{Weighting,NPoints,PsiBwd,PsiFwd}
   of: SectAvg
 - not_modelled: OLAFInputFileName
@@ -84,8 +94,16 @@ rows:
   text: Option of the time integration.
 - not_modelled: KinVisc
   of: AFTabMod
-- no_effect: AoA34 UseBlCm InCol_Cm
-  text: It concerns blade torsion and the pitching moment, which are not among the results.
+- no_effect: AoA34
+  text: It concerns the torsional motion of the blades, which ElastoDyn does not have.
+- not_modelled: UseBlCm
+  when: InCol_Cm
+  neutral: false
+  minor: true
+  part: elements
+  text: The pitching moments of the blade sections are missing from the loads on hub and tower.
+- not_modelled: InCol_Cm
+  of: UseBlCm
 - not_modelled: AFTabMod
   neutral: 1
   text: Only the first polar of each aerofoil is used. If there are several, thrust and torque differ.
@@ -104,18 +122,21 @@ rows:
 # Tower, nacelle and tail fin
 - used: TwrAero
 - used: NumTwrNds TwrElev TwrDiam TwrCd
-  when: TwrAero
+  when: TwrAero or TwrPotent or TwrShadow
 - not_modelled: TwrPotent TwrShadow
-  when: x and OverHang <= 0 and CompAero and RotSpeed and WindType in (1, 2)
-  part: condition
-  also: true
-  text: The 3P loads due to the tower are missing. Without turbulence they dominate the side-side
-    tower loads.
-- not_modelled: TwrPotent TwrShadow
-  neutral: 0
+  when: x
   minor: OverHang <= 0
-  part: operation
-  text: The tower does not disturb the inflow. The missing 3P loads are large for a downwind rotor.
+  part: matrices in operation
+  also: true
+  text: The 3P loads due to the tower are missing. They are large for a downwind rotor.
+- not_modelled: TwrShadow
+  when: x == 2
+  minor: OverHang <= 0
+  part: elements
+  text: The tower shadow of Eames is replaced by that of Powles, which changes the 3P loads of a
+    downwind rotor.
+- used: TwrPotent TwrShadow
+  part: elements
 - not_modelled: NacelleDrag TFinAero
   neutral: false
   text: The aerodynamic load on this part is missing, which matters most for a parked turbine.

@@ -19,6 +19,6 @@ rows:
 - no_effect: T_V0 T_VL Cn{1,2} St_sh
   text: It concerns the leading-edge vortex, which the linearised model omits (see UA_Mod).
 - no_effect: b5 A5 Cm0 k{0,1,2,3} x_cp_bar
-  text: It concerns the pitching moment, which is not among the results.
+  text: It concerns the pitching moment, which is omitted (see UseBlCm).
 - no_effect: RelThickness alpha{1,2} eta_e S{1,2,3,4} k1_hat
   text: It belongs to a model that is replaced (see UA_Mod and FLookup).

@@ -27,29 +27,54 @@ rows:
 # Degrees of freedom
 - used: Tw{FA,SS}DOF{1,2} Ptfm{Sg,Sw,Hv,R,P,Y}DOF
   part: dofs
-- not_modelled: FlapDOF1
-  when: x and CompElast != 2 and NumBl == 3
-  minor: true
-  part: rigid rotor
-  also: true
-  text: The blades are rigid, which shifts the tower frequencies slightly.
-- used: FlapDOF1
-  when: CompElast != 2 and NumBl == 3
-  part: closed loop
-- not_modelled: DrTrDOF
-  when: x and DTTorSpr < 10 * GenIner * GBRatio ** 2  # torsional frequency below 0.5 Hz
-  part: operation
-  text: The shaft is rigid. One that is so soft interacts with the controller.
-- not_modelled: FlapDOF1 FlapDOF2 EdgeDOF DrTrDOF
-  neutral: false
-  minor: true
+- no_effect: FlapDOF1 FlapDOF2 EdgeDOF
+  when: CompElast == 2
+  text: It does not apply to the blades of BeamDyn.
+- not_modelled: FlapDOF1 FlapDOF2 EdgeDOF
+  when: x and NumBl < 3
   part: structure
-  text: The mode is rigid. Its resonance is missing from blade and shaft loads.
+  text: The blades are rigid unless there are three. The tower frequencies and the nacelle
+    accelerations differ.
 - not_modelled: YawDOF
-  neutral: false
-  minor: YawSpr > 40 * NacYIner  # the nacelle alone has a yaw frequency above 1 Hz
+  when: x and YawSpr <= 0
   part: structure
+  text: Without a yaw spring in ServoDyn (YawSpr), the nacelle is locked to the tower top. In OpenFAST
+    it turns freely.
+- not_modelled: DrTrDOF
+  when: x and DTTorSpr <= 0
+  part: structure
+  text: Without a torsional spring (DTTorSpr), the shaft is rigid.
+- &locked
+  not_modelled: FlapDOF1
+  when: x
+  minor: true
+  part: locked flap1
+  also: true
+  text: The mode is rigid. This shifts the tower frequencies, and changes blade loads and nacelle
+    accelerations.
+- {<<: *locked, not_modelled: FlapDOF2, part: locked flap2}
+- {<<: *locked, not_modelled: EdgeDOF, part: locked edge1}
+- not_modelled: DrTrDOF
+  when: x
+  minor: DTTorSpr > 10 * GenIner * GBRatio ** 2  # torsional frequency above 0.5 Hz
+  part: locked drivetrain
+  also: true
+  text: The shaft is rigid. A soft one interacts with the controller.
+- not_modelled: YawDOF
+  when: x
+  minor: YawSpr > 40 * NacYIner  # the nacelle alone has a yaw frequency above 1 Hz
+  part: locked nacelle_yaw
+  also: true
   text: The nacelle is fixed to the tower top, which is accurate only for a stiff yaw spring.
+- {used: FlapDOF1 FlapDOF2 EdgeDOF, part: elastic blades}
+- {used: DrTrDOF DTTorSpr DTTorDmp, part: free drivetrain}
+- {used: YawDOF, part: free nacelle_yaw}
+- not_modelled: YawFrctMod
+  when: YawDOF
+  neutral: 0
+  minor: YawSpr > 40 * NacYIner
+  part: structure
+  text: The yaw bearing has no friction, which matters for a soft yaw spring.
 - not_modelled: PitchDOF
   neutral: false
   part: closed loop
@@ -69,10 +94,8 @@ rows:
   text: The geometry, masses and motions of the furling file are missing.
 - not_modelled: TeetMod TeetDmpP TeetDmp TeetCDmp Teet{S,H}StP Teet{S,H}SSp Delta3
   of: TeetDOF
-- not_modelled: DTTorSpr DTTorDmp
-  of: DrTrDOF
-- not_modelled: YawFrctMod M_{,F,M}CSmax M_{,F,M}CD sig_v sig_v2 OmgCut
-  of: YawDOF
+- not_modelled: M_{,F,M}CSmax M_{,F,M}CD sig_v sig_v2 OmgCut
+  of: YawFrctMod
 - not_modelled: PBrIner({1,2,3}) BlPIner({1,2,3})
   of: PitchDOF
 - not_modelled: FurlFile
@@ -101,27 +124,36 @@ rows:
 # Geometry and masses
 - not_modelled: NumBl
   when: x < 3
-  text: The rotor is averaged over a revolution, so its periodic inertia is missing.
+  text: The rotor is averaged over a revolution, so its periodic inertia is missing. Its blades are
+    rigid, and their root moments are not among the results.
 - not_modelled: PreCone({2,3})
   when: x != PreCone1
-  text: All blades have the mean cone angle, so the 1P loads of the imbalance are missing.
-- not_modelled: TipMass({2,3})
+  text: All blades have the mean cone angle, so the 1P loads of this imbalance are missing.
+- &imbalance
+  not_modelled: TipMass({2,3})
   when: x != TipMass1
-  part: structure
-  text: All blades have the mean mass, so the 1P loads of the imbalance are missing, as is its static
-    moment on a rotor at rest.
+  part: no rotation
+  also: true
+  text: All blades have the mean mass. The static moment of the imbalance on a rotor at rest is missing,
+    and so are its 1P loads with a rotor table or linearisations.
+- {<<: *imbalance, not_modelled: "BldFile({2,3})", when: CompElast != 2 and differs, opens: elastodyn_blade}
 - not_modelled: BldFile({2,3})
-  when: CompElast != 2 and differs
-  part: structure
-  opens: elastodyn_blade
-  text: All blades have the mean mass and the same modes. The 1P loads of
-    the imbalance are missing, as is its static moment on a rotor at rest.
+  when: CompElast != 2 and other_stiffness
+  part: elastic blades
+  also: true
+  text: All blades have the stiffness, damping and mode shapes of blade 1, so the loads of this
+    imbalance are missing.
 - no_effect: BldFile({2,3})
-  when: CompElast != 2 and x != BldFile1
+  when: CompElast != 2 and x != BldFile1 and not differs
   text: The file is a copy of that of blade 1.
 - used: BldFile({1,2,3})
   when: CompElast != 2
   opens: elastodyn_blade
+- used: BldFile(1)
+  when: exists
+  part: elastic blades
+  opens: elastodyn_blade
+  text: It gives the stiffness and the modes of BeamDyn's blades.
 - used: TwrFile
   opens: elastodyn_tower
 - used: Gravity
@@ -138,6 +170,6 @@ rows:
   minor: true
   text: The position and inertia of the hub differ slightly.
 - used: GenIner GBRatio
-  part: operation
+  part: structure
 - used: GBoxEff
   part: closed loop

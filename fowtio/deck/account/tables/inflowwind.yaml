@@ -20,25 +20,32 @@ rows:
 - used: HWindSpeed RefHt
   when: WindType == 1
 - not_modelled: PLexp
-  when: WindType == 1
-  neutral: 0
-  part: wind
+  when: x and WindType == 1
+  part: matrices in wind
+  also: true
   alert: inflow
   text: It gives the wind speed at the hub, but the loads are those of a uniform wind.
+- used: PLexp
+  when: WindType == 1
+  part: elements
 - not_modelled: PropagationDir
-  when: x and 10 < (WaveDir + PropagationDir) % 180 < 170 and WaveMod
-    and WindType and CompAero and CompServo and GenDOF
+  when: x and 10 < (WaveDir + PropagationDir) % 180 < 170 and WaveMod and WindType
   minor: WindType > 2  # turbulence dominates the variation of the rotor speed
+  part: table in closed loop
+  also: true
   text: The direction is used, but waves across the wind roll the nacelle, and the rotor speed lacks
     this roll rate. In steady wind, the standard deviations of rotor speed and power differ.
 - used: PropagationDir
   optional: true
-  text: With NacYaw, it gives the yaw error. That of an operating rotor is only reported.
+  text: With NacYaw, it gives the yaw error.
 - not_modelled: VFlowAng
-  neutral: 0
+  when: x
   minor: abs(x) <= 2
-  part: wind
-  text: The wind is horizontal, which changes thrust, yaw moment and 1P blade loads.
+  part: matrices in wind
+  also: true
+  text: The wind is horizontal, or that of the linearisations, which changes thrust and yaw moment.
+- used: VFlowAng
+  part: elements
 - used: Filename FileName_{Uni,BTS,u} RefHt_Uni RefLength FileNameRoot n{x,y,z} RefHt_Hawc ScaleMethod
     SFx SigmaFx URef WindProfile PLExp_Hawc Z0
   optional: true

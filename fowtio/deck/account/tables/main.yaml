@@ -29,8 +29,8 @@ rows:
   text: A marine turbine is refused.
 - not_modelled: CompElast
   when: x == 2
-  text: Only the blade mass is taken from BeamDyn. The blades neither bend nor twist, which changes
-    the thrust, the blade loads and the tower frequencies.
+  text: Only the blade mass is taken from BeamDyn. The blades bend in the modes of ElastoDyn's blade
+    file, and are rigid without it. They do not twist, which changes the thrust and the blade loads.
 - not_modelled: CompElast
   when: x == 3
   text: Simplified ElastoDyn is refused.

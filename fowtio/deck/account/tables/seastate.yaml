@@ -46,9 +46,10 @@ rows:
 - {used: WvLowCOff WvHiCOff, when: "WaveMod in (2, 3, 5, 7)", neutral: 0, part: condition}
 - not_modelled: WaveDir
   when: x and 10 < (WaveDir + PropagationDir) % 180 < 170 and WaveMod
-    and WindType and CompAero and CompServo and GenDOF
+    and WindType
   minor: WindType > 2  # turbulence dominates the variation of the rotor speed
-  part: condition
+  part: table in closed loop
+  also: true
   text: The direction is used, but waves across the wind roll the nacelle, and the rotor speed lacks
     this roll rate. In steady wind, the standard deviations of rotor speed and power differ.
 - {used: WaveDir, when: "WaveMod in (1, 2, 3, 5)", neutral: 0, part: condition}

@@ -111,8 +111,8 @@ rows:
   text: The lengths of lines and cables are constant.
 - not_modelled: TYCOn
   of: YCMode
-- not_modelled: YawSpr YawDamp
-  of: YawDOF
+- used: YawSpr YawDamp
+  part: free nacelle_yaw
 - not_modelled: AfC_{Mean,Amp,Phase}
   of: AfCmode
 
