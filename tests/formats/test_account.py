@@ -2,6 +2,7 @@
 
 import json
 import os
+import shutil
 from dataclasses import fields, replace
 from pathlib import Path
 
@@ -17,6 +18,7 @@ from fowtio.formats.openfast.input import TOKEN
 from fowtio.formats.text import is_number, number
 from fowtio.resources import case_folder
 from model.mooring.system import mooring_state
+from model.structure.blade import BLADE_DOFS
 from model.values import fingerprint
 
 RODS = """--- ROD TYPES ---
@@ -59,8 +61,7 @@ def test_the_tables_are_consistent():
 @pytest.mark.parametrize(
     ("file", "name", "value", "severity"),
     [
-        ("InflowWind.dat", "VFlowAng", "8", "warning"),
-        ("InflowWind.dat", "VFlowAng", "0.5", "info"),
+        ("AeroDyn.dat", "TwrShadow", "2", "info"),
         ("AeroDyn.dat", "Wake_Mod", "3", "warning"),
         ("AeroDyn.dat", "UA_Mod", "7", "info"),
         ("ServoDyn.dat", "DLL_DT", "1.0", "warning"),
@@ -72,6 +73,63 @@ def test_severity_follows_the_effect_and_needs_wind(deck, file, name, value, sev
     (alert,) = (a for a in reported(deck / "operating.fst", severity).split("\n") if where in a)
     assert file in alert
     assert name not in reported(deck / "operating.fst", severity, wind_speed=0.0)
+
+
+def in_study(fst: Path, **changes):
+    return replace(fowtio.load(fst), **changes)
+
+
+@pytest.mark.parametrize(
+    ("file", "name", "value", "severity"),
+    [
+        ("InflowWind.dat", "VFlowAng", "8", "warning"),
+        ("InflowWind.dat", "VFlowAng", "0.5", "info"),
+        ("AeroDyn.dat", "TwrPotent", "1", "info"),
+        ("AeroDyn.dat", "Skew_Mod", "1", "info"),
+        ("ElastoDyn_Operation.dat", "TipMass(2)", "500", "warning"),
+        ("ElastoDyn_Operation.dat", "EdgeDOF", "True", "info"),
+    ],
+)
+def test_blade_elements_use_what_a_rotor_table_lacks(deck, file, name, value, severity):
+    samples.set_value(deck / file, name, value)
+    model = fowtio.build(deck / "operating.fst")
+    states = [e.state for e in applied_account(model, model.states) if e.name == name]
+    assert states == [USED]
+    alerts = input_alerts(replace(model, aerodynamics=None), model.states)
+    assert [a.severity for a in alerts if f"{name} = {value} " in a.message] == [severity]
+
+
+def test_modes_that_the_study_locks_are_reported(deck):
+    fst, switches = deck / "operating.fst", ("FlapDOF1", "FlapDOF2", "EdgeDOF", "DrTrDOF")
+    assert not [name for name in switches if name in reported(fst, "info")]
+    assert not [entry for entry in fowtio.read_deck(fst).not_modelled if entry.name in switches]
+    notes = reported(in_study(fst, dofs=("surge", "pitch", *BLADE_DOFS[:3])), "info")
+    assert [name for name in switches if name in notes] == ["FlapDOF2", "EdgeDOF", "DrTrDOF"]
+
+
+@pytest.mark.parametrize(
+    ("name", "value", "text"),
+    [("YawDOF", "True", "nacelle is locked"), ("NumBl", "2", "root moments are not among")],
+)
+def test_what_the_structure_cannot_have_gives_a_warning(deck, name, value, text):
+    samples.set_value(deck / "ElastoDyn.dat", name, value)
+    assert text in reported(deck / "oc4.fst")
+
+
+def test_a_yaw_spring_frees_the_nacelle(deck):
+    samples.set_value(deck / "ElastoDyn_Operation.dat", "YawDOF", "True")
+    assert "nacelle_yaw" in fowtio.build(deck / "operating.fst").dofs
+    assert "Yaw" not in reported(deck / "operating.fst") + reported(deck / "operating.fst", "info")
+
+
+@pytest.mark.parametrize(("name", "in_operation"), [("AdjBlMs", False), ("AdjEdSt", True)])
+def test_a_second_blade_may_differ_in_mass_while_the_rotor_turns(deck, name, in_operation):
+    shutil.copy(deck / "ElastoDyn_Blade.dat", deck / "Other.dat")
+    samples.set_value(deck / "Other.dat", name, "1.1")
+    samples.set_value(deck / "ElastoDyn_Operation.dat", "BldFile(2)", '"Other.dat"')
+    text = reported(deck / "operating.fst")
+    assert ("stiffness, damping and mode shapes of blade 1" in text) == bool(text) == in_operation
+    assert "static moment" in reported(deck / "operating.fst", wind_speed=0.0)
 
 
 def test_parameters_are_reported_only_with_their_switch(deck):

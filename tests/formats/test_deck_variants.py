@@ -12,6 +12,8 @@ import openfast_samples as samples
 import pytest
 from test_deck import filled, same_deck
 
+import fowtio
+from fowtio.checks.inputs import input_alerts
 from fowtio.deck.deck import read_deck
 from fowtio.deck.hydro import deck_hydro
 from fowtio.deck.seastate import read_seastate
@@ -20,10 +22,12 @@ from fowtio.formats.hydro.wamit import write_wamit
 from fowtio.formats.openfast.input import read_input
 from fowtio.validation.openfast.version5 import is_version_5, write_version_5
 from model.conventions import rigid_mass, weight_stiffness
+from model.dynamics.settings import Settings
 from model.environment.airy import wavenumber
 from model.environment.sea import wave_spectrum
 from model.hydro.coefficients import move_coefficients
 from model.mooring.system import mooring_state
+from model.structure.blade import BLADE_DOFS
 from model.structure.tower import tower_modes
 
 
@@ -156,6 +160,31 @@ def test_blades_of_beamdyn_have_its_mass(fst):
     assert elastodyn.structure.rotor.node_mass.sum() == pytest.approx(300 * 61.5, rel=1e-12)
     assert elastodyn.structure.blade is None
     assert any("BeamDyn's blades are rigid" in str(note) for note in elastodyn.notes)
+    samples.set_value(fst.parent / "ElastoDyn.dat", "BldFile(1)", '"ElastoDyn_Blade.dat"')
+    model = fowtio.build(fst)
+    assert set(BLADE_DOFS) <= set(model.dofs)
+    alerts = [a for a in input_alerts(model, model.states) if a.severity == "warning"]
+    assert ["modes of ElastoDyn's blade file" in a.message for a in alerts] == [True]
+
+
+@pytest.mark.parametrize(
+    ("name", "value", "switch", "mode"),
+    [
+        ("BldEdgSh(2)", "5", "EdgeDOF", "edge1"),
+        ("BldFl2Sh(6)", "0", "FlapDOF2", "flap2"),
+        ("AdjEdSt", "0", "EdgeDOF", "edge1"),
+    ],
+)
+def test_faulty_blade_data_matter_only_for_free_modes(fst, name, value, switch, mode):
+    samples.set_value(fst.parent / "ElastoDyn_Blade.dat", name, value)
+    samples.set_value(fst.parent / "ElastoDyn.dat", "FlapDOF1", "True")
+    model = fowtio.build(fst)
+    assert "flap1_collective" in model.dofs
+    with pytest.raises(fowtio.FowtioError, match=f"{mode}_sine"):
+        fowtio.analyse(replace(model, dofs=("heave", f"{mode}_sine")), model.states, Settings())
+    samples.set_value(fst.parent / "ElastoDyn.dat", switch, "True")
+    with pytest.raises(FormatError, match=name.partition("(")[0]):
+        read_deck(fst)
 
 
 # --- potential-flow bodies ------------------------------------------------------------------------

@@ -19,6 +19,7 @@ from fowtio.study.case import load
 from fowtio.validation.openfast.runs import Plan, find_program, reference_table, run_all, write_runs
 from model.aero.parked import Parked
 from model.mooring.system import mooring_state
+from model.structure.blade import BLADE_DOFS
 
 # What OpenFAST 5.0 reads in this order: registry of AeroDyn (AeroDyn_IO) and ServoDyn (ServoDyn_IO)
 AERODYN = """
@@ -116,6 +117,22 @@ def test_the_input_is_the_deck_in_the_sea_and_wind_of_the_state(written):
     # 11.89 rpm and pitch 0: the linearisation at 11 m/s (validation/oc4_deepcwind/README.md)
     assert deck.elastodyn.rotor_speed == pytest.approx(11.89 * np.pi / 30, rel=1e-3)
     assert not read_input(deck.elastodyn.path).flag("GenDOF")
+
+
+def test_a_run_has_the_rotor_modes_and_the_wind_grid_of_the_study(tmp_path):
+    """The deck has FlapDOF1, FlapDOF2, EdgeDOF and DrTrDOF, but not YawDOF."""
+    study = load(case_folder("oc4_deepcwind") / "oc4_operating.fowt")
+    study = replace(
+        study,
+        dofs=(*study.dofs, *BLADE_DOFS[:3], "nacelle_yaw"),
+        states=(replace(study.states[0], parked=Parked(azimuth=0.0)),),
+        settings=replace(study.settings, wind_grid=9),
+    )
+    (run,) = write_runs(study, tmp_path, Plan(duration=10.0))[1]
+    free = read_deck(tmp_path / run.name / "main.fst").elastodyn.rotor_dofs
+    assert set(free) == {*BLADE_DOFS[:3], "nacelle_yaw"}
+    wind = read_input(tmp_path / run.name / "wind.inp")
+    assert [wind.integer("NumGrid_Y"), wind.integer("NumGrid_Z")] == [9, 9]
 
 
 def test_a_rotor_at_rest_is_turned_feathered_and_locked_or_free(tmp_path):

@@ -8,6 +8,7 @@ wind, and the errors of the model with both, and draws docs/figures/flexible_bla
 
 from __future__ import annotations
 
+import re
 import shutil
 import tempfile
 from collections.abc import Sequence
@@ -63,14 +64,13 @@ def statistics(series: TimeSeries, name: str) -> np.ndarray:
 
 
 def rigid_study(folder: Path) -> Path:
-    """Copy the study with FlapDOF1 off and the record of rigid blades."""
+    """Copy the study with the blade modes off and the record of rigid blades."""
     shutil.copytree(STUDY, folder)
     shutil.copytree(STUDY.parent / "iea15mw", folder.parent / "iea15mw")  # the deck's turbine
     flexible, rigid = (folder / "reference" / f"{name}.outb" for name in RECORDS)
     rigid.replace(flexible)
     path = folder / "input" / "ElastoDyn.dat"
-    lines = path.read_text().splitlines(keepends=True)
-    path.write_text("".join(x.replace("True", "False") if "FlapDOF1" in x else x for x in lines))
+    path.write_text(re.sub(r"True(?= +(Flap|Edge)DOF)", "False", path.read_text()))
     return folder
 
 

@@ -32,9 +32,7 @@ FIELD, AERODYNAMIC, THRUST, GENERATOR, HUB = (
 )
 _TWIST = 0.3  # Hz
 _FLAP = "flap1_collective"
-_MINIMUM_STIFFNESS = (
-    0.5  # dynamic over static; near its resonance, thrust does not tell the flapping
-)
+_MINIMUM_STIFFNESS = 0.5  # dynamic over static; at resonance, thrust does not give the flapping
 _PASSAGES = 4  # multiples of the blade-passing frequency among the periodic loads of a record
 _SUBSAMPLE = slice(None, None, 8)  # samples that tell a standard deviation
 
@@ -214,7 +212,7 @@ def _blade_velocity(point: OperatingPoint, records: Records, k: int) -> np.ndarr
 
 
 def _flapping(point: OperatingPoint, known: Mapping[str, np.ndarray], step: float) -> np.ndarray:
-    """Return the collective flapping (t,) from its equation, given other degrees of freedom (t,)."""
+    """Return the collective flapping (t,) from its equation, given other motions (t,)."""
     turbine, values = point.turbine, np.stack(list(known.values()), axis=1)
     count, row = len(values), turbine.dofs.index(_FLAP)
     lines = fourier.amplitudes(np.vstack([values, values[::-1]]))  # without a step at the ends
