@@ -228,6 +228,8 @@ def transfer_model(
 ) -> TransferModel:
     """Analyse a load case again on a fine grid up to the Nyquist frequency of its records.
 
+    A simulated rotor keeps the grid of the prediction, on which its replay is solved too.
+
     Parameters
     ----------
     names : sequence of str
@@ -236,7 +238,9 @@ def transfer_model(
         Segment length and time step of the spectral estimate [s].
     """
     point, case, nyquist = prediction.point, prediction.case, 0.5 / step
-    result = solve_again(prediction, frequencies=(), frequency_high=nyquist, frequency_count=POINTS)
+    result = prediction
+    if prediction.rotor is None:
+        result = solve_again(result, frequencies=(), frequency_high=nyquist, frequency_count=POINTS)
     spacing = 1 / (PER_WINDOW * segment)
     frequency = np.arange(1, round(nyquist / spacing) + 1) * spacing
     omega = 2 * np.pi * frequency
