@@ -20,7 +20,7 @@ from model.dynamics.motion import as_real
 # Frequencies of the table over the rotor speed. Linear interpolation errs by 0.5 % of a lag term.
 _RATIOS = 0.01 * np.sinh(np.linspace(-10, 10, 101))
 _CORRELATION = 0.3  # length of the wind along a blade over the radius; it only weights a projection
-_RANK_TOLERANCE = 1e-6  # of the variance of loads that this projection resolves
+_RANK_TOLERANCE = 1e-4  # of the variance of loads that this projection resolves
 
 
 class Lag:
@@ -83,19 +83,19 @@ class Lag:
 def _equivalent_flow(loads: AerodynamicLoads) -> NDArray:
     """Return the most probable flow (a, e, 4, p) that causes given rows.
 
-    It is an axial wind with collective and cyclic parts. The axial wind determines the angle of
-    attack, on which both lags act.
+    It is an isotropic wind with collective and cyclic parts.
     """
     azimuth, radius = loads.state.kinematics.azimuth, loads.air.aerodynamics.blade.radius
     parts = np.stack([azimuth**0, np.cos(azimuth), np.sin(azimuth)], axis=1) * [1, 2**0.5, 2**0.5]
     correlation = np.exp(-np.abs(radius[:, None] - radius) / (_CORRELATION * radius[-1]))
     factor = np.linalg.cholesky(correlation + 1e-9 * np.eye(len(radius)))
-    rows = np.tensordot(loads.sensitivity[..., 0], parts / len(azimuth), (0, 0)).transpose(1, 2, 0)
-    rows = (rows @ factor).reshape(len(rows), -1)
+    rows = np.tensordot(loads.sensitivity[..., :2], parts / len(azimuth), (0, 0))
+    rows = np.tensordot(rows, factor, (0, 0)).reshape(rows.shape[1], -1)
     size = np.linalg.norm(rows, axis=1)
     size[size == 0] = 1.0
     rows = rows / size[:, None]
     inverse = np.linalg.solve(rows @ rows.T + _RANK_TOLERANCE * np.eye(len(rows)), rows).T / size
     out = np.zeros((*loads.flow.shape, len(rows)))
-    out[:, :, 0] = np.tensordot(parts, factor @ inverse.reshape(3, len(radius), -1), 1)
+    wind = factor @ inverse.reshape(2, 3, len(radius), -1)
+    out[:, :, :2] = np.einsum("am,cmep->aecp", parts, wind)
     return out

@@ -362,9 +362,13 @@ class AeroelasticTurbine:
             relative = self._relative_wind[0] + 1j * omega[:, None] * self._relative_wind[1]
             simulated = loads[:, self._hub] * np.isin(self.dofs, ROTOR_SIGNALS)
             simulated += by_wind[..., None] * relative[:, None]
-            loads = loads - self._shapes @ simulated
-            loads[:, GENERATOR] = 0.0
+            loads = self._balanced(loads - self._shapes @ simulated, 0.0)
         return real_product(self._rows, loads)
+
+    def _balanced(self, loads: NDArray, simulated: NDArray | float) -> NDArray:
+        """Return rows (n, p, k) whose torque beyond the simulated one (k,) accelerates the rotor."""
+        inertia = self._structure.mass[:, GENERATOR, None]
+        return loads - inertia / inertia[GENERATOR] * (loads[:, GENERATOR] - simulated)[:, None]
 
     @cached_property
     def _turbulent(self) -> TurbulentLoads:
@@ -391,7 +395,7 @@ class AeroelasticTurbine:
             blades = blades + self._lag.by_load(omega, blades)
             if self.signals is not None:
                 blades -= self._shapes @ self._lagged(omega)[1][..., None] * first
-                blades[:, GENERATOR] = self._by_wind[1] * first
+                blades = self._balanced(blades, self._by_wind[1] * first)
         return spectra, self._less_thrust(blades + tower, self._by_wind[0] * first)
 
     @cached_property
