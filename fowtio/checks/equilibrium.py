@@ -12,7 +12,10 @@ from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.checks.hull import basin_scale, draft
 from fowtio.checks.registry import Finding, check
 from fowtio.report.quantities import dof_label
+from model.aeroelastic.kinematics import ROTOR_DOFS
+from model.aeroelastic.stability import blade_damping
 from model.conventions import PLATFORM_DOFS
+from model.dynamics.modes import leading_dof
 from model.rotor.response import THRUST
 
 
@@ -124,7 +127,7 @@ def _damping(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     where = point.label.lower()
     modes = point.modes
     for name, omega, ratio in zip(modes.names, modes.frequency, modes.damping_ratio, strict=True):
-        if ratio < -0.001:
+        if ratio < -0.001 and not is_rotor_mode(name):
             severity = ERROR if ratio < -0.1 else WARNING if ratio < -0.03 else INFO
             text = f"{dof_label(name)} has a damping of {100 * ratio:.1f} % without drag"
             cause = "it gains energy"
@@ -139,6 +142,36 @@ def _damping(model: Model, point: OperatingPoint) -> Iterator[Finding]:
             # a large rotor in wind damps the yaw of a slender hull as much
             text = f"{dof_label(name)} has a damping of {100 * ratio:.0f} % without drag ({where})."
             yield WARNING, text, "Check AddBLin in HydroDyn's file, linearisation and rotor table."
+
+
+def is_rotor_mode(name: str) -> bool:
+    """Return whether a mode belongs to blades, drivetrain or yaw bearing, which no drag damps."""
+    return leading_dof(name) in ROTOR_DOFS
+
+
+@check(
+    "point",
+    "edgewise",
+    WARNING,
+    "The loads leave this growth out. Simulate the load case, with unsteady aerofoils.",
+)
+def _rotor_damping(model: Model, point: OperatingPoint) -> Iterator[Finding]:
+    """The modes of a rotor that is not locked are averages, so each azimuth is checked as well."""
+    modes, turbine, where = point.modes, point.system.aeroelastic, point.label.lower()
+    ratios = np.where([is_rotor_mode(name) for name in modes.names], modes.damping_ratio, 0.0)
+    if ratios.min(initial=0.0) < -1e-4:
+        yield (
+            f"The mode '{dof_label(modes.names[ratios.argmin()])}' is unstable: its damping is "
+            f"{100 * ratios.min():.2g} % of critical ({where})."
+        )
+    elif turbine and turbine.air and not (turbine.air.operating or turbine.locked):
+        ratios = blade_damping(turbine.aerodynamic)
+        if ratios.min() < 0:
+            azimuth = np.degrees(turbine.kinematics.azimuth[ratios.argmin()])
+            yield (
+                f"A blade at an azimuth of {azimuth:.0f}° vibrates in stalled flow: its damping is "
+                f"{100 * ratios.min():.2g} % of critical ({where})."
+            )
 
 
 def _thrust_drives(point: OperatingPoint, omega: float) -> bool:

@@ -10,6 +10,7 @@ from fowtio.alerts import ERROR, INFO, WARNING, Alert, require_plausible
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.analysis.results import LoadCaseResult
+from fowtio.checks.equilibrium import is_rotor_mode
 from fowtio.checks.hull import basin_scale, cube_side, draft
 from fowtio.checks.registry import Finding, check
 from fowtio.report.quantities import dof_label, tension_channels
@@ -38,6 +39,8 @@ def _unstable(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     """Drag ends the growth of a motion; a small one matters little beside that in waves."""
     system, modes = item.point.system, item.point.modes
     for name, ratio, text in _unstable_modes(item.point, item.response, item.case.name):
+        if is_rotor_mode(name):  # reported for the operating point
+            continue
         remedy = _more_damping(item.point, name)
         amplitude = limit_amplitude(system, modes, modes.names.index(name))
         turns = dof_unit(name) == "rad"

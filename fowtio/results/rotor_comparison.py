@@ -15,6 +15,7 @@ from fowtio.report.quantities import display_unit, panel_label, point_label, wor
 from fowtio.report.table import Table, columns
 from model.conventions import PLATFORM_DOFS
 from model.describe import brief_repr, internal, quantity
+from model.dynamics.modes import WHIRLS
 from model.frequencies import integration_weights
 from model.loads.channels import ChannelResponse, channel_response, linear_outputs, response_spectra
 from model.rotor.response import ROTOR_SIGNALS
@@ -159,12 +160,12 @@ def compare_flexible_rotor(
 
 
 def _whirling(point: OperatingPoint) -> Iterator[Whirl]:
-    """Give the whirling modes of an operating point: pairs of a cosine and a sine coordinate."""
+    """Give the whirling modes of an operating point."""
     modes = point.modes
-    for name in (n.removesuffix("_cosine") for n in modes.names if n.endswith("_cosine")):
-        if f"{name}_sine" not in modes.names:
+    for name in (d.removesuffix("_cosine") for d in point.system.dofs if d.endswith("_cosine")):
+        parts = [f"{name}_{part}" for part in ("cosine", "sine", *WHIRLS)]
+        if len(pair := [k for k, mode in enumerate(modes.names) if mode in parts]) != 2:
             continue
-        pair = [modes.names.index(f"{name}_{part}") for part in ("cosine", "sine")]
         ratio = modes.damping_ratio[pair]
         damped = modes.frequency[pair] * np.sqrt(np.maximum(1 - ratio**2, 0)) / (2 * np.pi)
         low, high = np.argsort(damped)

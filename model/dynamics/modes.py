@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from dataclasses import dataclass
+from functools import partial
 
 import numpy as np
 from scipy.linalg import eig, eigh
@@ -13,8 +14,16 @@ from model.describe import brief_repr
 from model.dynamics.dofs import Dofs
 
 DRIFT = 2 * np.pi / 3600  # rad/s; a slower motion is unrestrained
-FREQUENCY_RTOL = 1e-8  # last change of an eigenvalue; the next is a tenth of it
-_REAL = 1e-9  # rad/s; an eigenvalue with a smaller imaginary part does not oscillate
+FREQUENCY_RTOL = 1e-8  # between a mode and the frequency of its matrices
+STANDSTILL = 0.01  # rad/s; a slower rotor has no whirling modes
+WHIRLS = ("backward_whirl", "forward_whirl")
+_MAX_ITERATIONS = 20
+# With lags, the p-k method errs by about the square of the damping ratio. This part of it is added
+# to the tolerance.
+_SLACK = 0.1
+
+Matrices = tuple[np.ndarray, np.ndarray, np.ndarray]
+"""Mass, damping and stiffness."""
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -24,7 +33,7 @@ class Modes:
     Attributes
     ----------
     names : tuple of str
-        Leading degree of freedom of each of the k modes.
+        Leading degree of freedom of each of the k modes, or a whirl such as `edge1_forward_whirl`.
     frequency, damping_ratio : (k,) array
         [rad/s], [-]
     shape : (q, k) complex array
@@ -45,18 +54,20 @@ class Modes:
 
 def damped_modes(
     dofs: Dofs,
-    constant: tuple[np.ndarray, np.ndarray, np.ndarray],
+    constant: Matrices,
     impedance: Callable[[np.ndarray], np.ndarray],
     scale: np.ndarray,
     *,
     gyroscopic: bool = False,
+    lagged: Dofs = (),
+    rotor_speed: float = 0.0,
     feedback: Callable[[np.ndarray], np.ndarray] | None = None,
     constrained: Dofs = (),
 ) -> Modes:
     """Return the modes, each with the mass and damping of its own frequency (p-k method).
 
     The modes of the constant matrices are tracked by the modal assurance criterion. An overdamped
-    mode keeps its undamped frequency and its modal damping. Unrestrained motions are left out.
+    mode has a damping ratio above 1. Unrestrained motions are left out.
 
     Parameters
     ----------
@@ -68,6 +79,10 @@ def damped_modes(
         Weights of the components when the shapes are normalised.
     gyroscopic : bool
         Whether the matrices are far from symmetric, as in multi-blade coordinates.
+    lagged : tuple of str
+        DOFs with lagging aerodynamic loads, whose real part counts as stiffness and not as mass.
+    rotor_speed : float
+        Gives the direction of whirl [rad/s].
     feedback : callable, optional
         The part of `impedance` that also acts in `Modes.frequency_infinite`, such as a controller.
     constrained : tuple of str
@@ -79,78 +94,131 @@ def damped_modes(
         The system is statically unstable, or a degree of freedom has no mass.
     """
     mass, damping, stiffness = constant
+    elastic = np.logical_or.outer(*2 * [np.isin(dofs, lagged)])
 
-    def matrices(omega: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
-        z, each = impedance(omega), omega[:, None, None]
-        return (stiffness - z.real) / each**2, z.imag / each
+    def split(z: np.ndarray, omega: np.ndarray) -> Matrices:
+        each = omega[:, None, None]
+        inertia = np.where(elastic, mass, (stiffness - z.real) / each**2)
+        return inertia, z.imag / each, np.where(elastic, z.real + each**2 * mass, stiffness)
 
-    def without_memory(omega: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
+    def without_memory(omega: np.ndarray) -> Matrices:
         assert feedback is not None
-        z, each = feedback(omega), omega[:, None, None]
-        return mass - z.real / each**2, damping + z.imag / each
+        s = 1j * omega[:, None, None]
+        return split(stiffness + s * damping + s**2 * mass + feedback(omega), omega)
 
     if massless := [dof for dof, m in zip(dofs, np.diag(mass), strict=True) if not m > 0]:
         raise ValueError(f"no force gives {', '.join(massless)} a positive mass")
+    weight = np.diag(np.diag(mass)) if gyroscopic else mass
     if gyroscopic:
-        values, first = (x[0] for x in _complex_modes(mass[None], damping[None], stiffness))
-        start, first = np.abs(values[values.imag > _REAL]), first[:, values.imag > _REAL]
+        _require_restoring(dofs, mass, stiffness, *eig(stiffness, mass))
+        start, first = _one_per_mode(*_complex_modes(*constant), weight)
     else:
         start, first = _undamped_modes(dofs, mass, stiffness)
-    kept = np.argsort(start)[: len(start) - len(constrained)]
+        start = 1j * start
+    kept = np.argsort(np.abs(start))[: len(start) - len(constrained)]
     start, first = start[kept], first[:, kept]
-    weight = np.diag(np.diag(mass)) if gyroscopic else mass
-    values, ratios, shapes = _tracked_modes(matrices, stiffness, start, first, weight)
+    track = partial(_tracked_modes, weight=weight, slack=_SLACK * bool(lagged))
+    values, shapes = track(lambda w: split(impedance(w), w), start, first)
     if feedback is not None:
-        start = _tracked_modes(without_memory, stiffness, start, first, weight)[0]
-    order = np.argsort(values)
+        start = track(without_memory, values, shapes)[0]
+    frequency = _frequency(values)
+    order = np.argsort(frequency)
     scaled = shapes * scale[:, None]
-    shapes = shapes / scaled[np.abs(scaled).argmax(axis=0), np.arange(len(values))]
+    shapes = (shapes / scaled[np.abs(scaled).argmax(axis=0), np.arange(len(values))])[:, order]
     return Modes(
-        names=_names(dofs, mass, stiffness, values[order], shapes[:, order], constrained),
-        frequency=values[order],
-        damping_ratio=ratios[order],
-        shape=shapes[:, order],
-        frequency_infinite=start[order],
+        names=_names(dofs, mass, stiffness, frequency[order], shapes, constrained, rotor_speed),
+        frequency=frequency[order],
+        damping_ratio=(-values.real / frequency)[order],
+        shape=shapes,
+        frequency_infinite=_frequency(start)[order],
     )
+
+
+def leading_dof(mode: str) -> str:
+    """Return the degree of freedom after which a mode is named; the cosine part for a whirl."""
+    return mode.replace(WHIRLS[0], "cosine").replace(WHIRLS[1], "cosine")
+
+
+def _frequency(values: np.ndarray) -> np.ndarray:
+    """Return the natural frequencies of values -ζ ω + i ω √(1 - ζ²) of `_one_per_mode`."""
+    return np.sqrt(np.abs(values.real**2 + values.imag * np.abs(values.imag)))
 
 
 def _tracked_modes(
-    matrices: Callable[[np.ndarray], tuple[np.ndarray, np.ndarray]],
-    stiffness: np.ndarray,
+    matrices: Callable[[np.ndarray], Matrices],
     start: np.ndarray,
     first: np.ndarray,
     weight: np.ndarray,
-) -> tuple[np.ndarray, np.ndarray, np.ndarray]:
-    """Return frequencies (m), damping ratios (m) and shapes (q, m) of the damped modes.
+    slack: float,
+) -> tuple[np.ndarray, np.ndarray]:
+    """Return values (m,) and shapes (q, m) as `_one_per_mode` does, from estimates of both.
 
-    start (m) and first (q, m) are frequencies and shapes without damping.
+    A mode that changes little follows by inverse iteration, any other from a whole eigenproblem.
     """
-    mass, damping = (
-        np.einsum("qm,mqr,rm->m", first.conj(), matrix, first).real for matrix in matrices(start)
-    )
-    plain = damping / (2 * start * mass)
-    value, ratio, shape = start.astype(complex), plain.copy(), first.astype(complex)
-    left = np.flatnonzero((plain < 1) | np.iscomplexobj(first))
-    for _ in range(30):
+    value, shape = start.copy(), first.astype(complex)
+    omega, left = _frequency(start), np.arange(len(start))
+    tried, error = np.full((2, len(start)), np.nan)
+    for _ in range(_MAX_ITERATIONS):
         if not len(left):
             break
-        values, vectors = _complex_modes(*matrices(np.abs(value[left])), stiffness)
-        kept = []
-        for k, found, shapes in zip(left, values, vectors, strict=True):
-            found, shapes = found[found.imag > _REAL], shapes[:, found.imag > _REAL]
-            nearest = _assignment(
-                _mac(shape, shapes, weight)  # the latest shapes, so that close modes stay apart
-                - 0.01 * np.log(np.abs(found) / start[:, None]) ** 2  # decides between equals
-            )[k]
-            if nearest < 0:
-                value[k], ratio[k], shape[:, k] = start[k], plain[k], first[:, k]
-                continue
-            if abs(found[nearest] - value[k]) >= FREQUENCY_RTOL * abs(value[k]):
-                kept.append(k)
-            value[k], shape[:, k] = found[nearest], shapes[:, nearest]
-            ratio[k] = -value[k].real / abs(value[k])
-        left = np.array(kept, dtype=int)
-    return np.abs(value), ratio, shape
+        current = matrices(omega[left])
+        found, vectors, close = _inverse_iteration(current, value[left], shape[:, left], weight)
+        value[left[close]], shape[:, left[close]] = found[close], vectors[:, close]
+        solutions = _complex_modes(*(matrix[~close] for matrix in current))
+        for k, *solution in zip(left[~close], *solutions, strict=True):
+            found, vectors = _one_per_mode(*solution, weight)
+            score = _mac(shape, vectors, weight)  # the latest shapes: close modes stay apart
+            score -= 0.01 * np.log(_frequency(found) / omega[:, None]) ** 2  # between equals
+            if (nearest := _assignment(score)[k]) >= 0:
+                value[k], shape[:, k] = found[nearest], vectors[:, nearest]
+        change = _frequency(value) - omega
+        with np.errstate(divide="ignore", invalid="ignore"):  # the secant method
+            step = np.nan_to_num((tried - omega) / (change - error), nan=1.0).clip(0.2, 2.0)
+        tried, error, omega = omega, change, np.maximum(omega + step * change, omega / 3)
+        tolerance = FREQUENCY_RTOL + slack * (value.real / np.abs(value)) ** 2
+        left = left[((np.abs(change) > tolerance * omega) & (value.imag > 0))[left]]
+    return value, shape
+
+
+def _inverse_iteration(
+    matrices: Matrices, start: np.ndarray, first: np.ndarray, weight: np.ndarray
+) -> tuple[np.ndarray, np.ndarray, np.ndarray]:
+    """Return eigenvalues (m,) and shapes (q, m) by Newton's method, and which are near the start."""
+    mass, damping, stiffness = matrices
+    value, shape, dual = start, first.T[..., None], (weight @ first).conj().T[:, None]
+    for _ in range(3):
+        s = (value * (1 + 1e-7))[:, None, None]  # the shift keeps the matrix regular
+        new = np.linalg.solve(
+            stiffness + s * (damping + s * mass), (damping + 2 * s * mass) @ shape
+        )
+        step = (dual @ shape) / (dual @ new + 1e-300)
+        change, value = np.abs((s - step)[:, 0, 0] - value), (s - step)[:, 0, 0]
+        shape = new / np.abs(new).max(axis=1, keepdims=True)
+    vectors, size = shape[..., 0].T, np.abs(start)
+    close = (np.abs(value - start) < 0.2 * size) & (change < 1e-4 * size)
+    close &= np.minimum(value.imag, start.imag) > 1e-3 * size
+    return value, vectors, close & (np.diag(_mac(first, vectors, weight)) > 0.95)
+
+
+def _one_per_mode(
+    values: np.ndarray, shapes: np.ndarray, weight: np.ndarray
+) -> tuple[np.ndarray, np.ndarray]:
+    """Return one value (m,) and shape (q, m) for each pair of 2 q eigenvalues; none for a drift.
+
+    Real eigenvalues -ζ ω ± ω √(ζ² - 1) are paired by their shapes, and stored as
+    -ζ ω - i ω √(ζ² - 1) with the shape of the slower one.
+    """
+    real, kept = np.flatnonzero(values.imag == 0), list(np.flatnonzero(values.imag > 0))
+    values, real = values.astype(complex), real[np.argsort(np.abs(values[real]))]
+    likeness = np.triu(_mac(shapes[:, real], shapes[:, real], weight) + 1, 1)
+    for _ in range(len(real) // 2):
+        pair = list(np.unravel_index(likeness.argmax(), likeness.shape))
+        likeness[pair], likeness[:, pair] = 0.0, 0.0
+        slow, fast = values[real[pair]].real
+        values[real[pair[0]]] = (slow + fast - 1j * abs(slow - fast)) / 2
+        kept.append(real[pair[0]])
+    kept = [k for k in kept if _frequency(values[k]) > DRIFT]
+    return values[kept], shapes[:, kept]
 
 
 def _mac(one: np.ndarray, other: np.ndarray, weight: np.ndarray) -> np.ndarray:
@@ -160,13 +228,13 @@ def _mac(one: np.ndarray, other: np.ndarray, weight: np.ndarray) -> np.ndarray:
 
 
 def _complex_modes(mass, damping, stiffness) -> tuple[np.ndarray, np.ndarray]:
-    """Return eigenvalues (m, 2q) and shapes (m, q, 2q) for mass and damping (m, q, q)."""
-    q = len(stiffness)
-    state = np.zeros((len(mass), 2 * q, 2 * q))
-    state[:, :q, q:] = np.eye(q)
-    state[:, q:] = -np.linalg.solve(mass, np.concatenate([stiffness + 0 * mass, damping], axis=2))
+    """Return eigenvalues (..., 2 q) and shapes (..., q, 2 q) for matrices (..., q, q)."""
+    q = mass.shape[-1]
+    state = np.zeros((*mass.shape[:-2], 2 * q, 2 * q))
+    state[..., :q, q:] = np.eye(q)
+    state[..., q:, :] = -np.linalg.solve(mass, np.concatenate([stiffness, damping], axis=-1))
     values, vectors = np.linalg.eig(state)
-    return values, vectors[:, :q]
+    return values, vectors[..., :q, :]
 
 
 def _assignment(score: np.ndarray) -> np.ndarray:
@@ -191,15 +259,22 @@ def _undamped_modes(
     if exact.real.min() > max(2 * values[0], DRIFT**2):
         order = np.argsort(exact.real)
         values, shapes = exact.real[order], (vectors.real + vectors.imag)[:, order]
-    if values[0] < -(DRIFT**2):
-        leads = np.argmax(np.abs(shapes[:, 0]) * np.sqrt(np.diag(mass)))
+    _require_restoring(dofs, mass, stiffness, values, shapes)
+    kept = values > DRIFT**2
+    return np.sqrt(values[kept]), shapes[:, kept]
+
+
+def _require_restoring(
+    dofs: Dofs, mass: np.ndarray, stiffness: np.ndarray, values: np.ndarray, shapes: np.ndarray
+) -> None:
+    """Raise ValueError if an eigenvalue of stiffness over mass is negative."""
+    if values[k := values.real.argmin()].real < -(DRIFT**2):
+        leads = np.argmax(np.abs(shapes[:, k]) * np.sqrt(np.diag(mass)))
         raise ValueError(
             f"the floater is statically unstable in {dofs[leads]} about its mean offset "
             f"(stiffness {stiffness[leads, leads]:.4g}); check the centre of mass, the "
             "hydrostatic stiffness and the moorings"
         )
-    kept = values > DRIFT**2
-    return np.sqrt(values[kept]), shapes[:, kept]
 
 
 def _names(
@@ -209,11 +284,23 @@ def _names(
     omega: np.ndarray,
     shapes: np.ndarray,
     constrained: Dofs,
+    rotor_speed: float,
 ) -> Dofs:
-    """Name each mode after another DOF, by its kinetic energy and its uncoupled frequency."""
+    """Name each mode after another DOF, by its kinetic energy and its uncoupled frequency.
+
+    The cosine and sine coordinates of a turning rotor are replaced by the two directions of whirl.
+    """
     uncoupled = np.sqrt(np.diag(stiffness).clip(1e-12) / np.diag(mass))
-    distance = np.abs(np.log(omega / uncoupled[:, None]))
-    energy = np.diag(mass)[:, None] * np.abs(shapes) ** 2
+    names, parts = list(dofs), np.sqrt(np.diag(mass))[:, None] * shapes
+    for c, dof in enumerate(dofs if abs(rotor_speed) > STANDSTILL else ()):
+        if dof.endswith("_cosine") and (sine := dof.replace("cosine", "sine")) in dofs:
+            pair, sign = [c, dofs.index(sine)], np.array([-1.0, 1.0])
+            turned = 1j * np.sign(rotor_speed) * sign[:, None] * parts[pair[1]]
+            parts[pair] = (parts[c] + turned) / np.sqrt(2)  # cos(ωt - ψ) travels with the rotor
+            uncoupled[pair] = np.hypot(uncoupled[c], rotor_speed) + sign * abs(rotor_speed)
+            names[c], names[pair[1]] = (dof.replace("cosine", whirl) for whirl in WHIRLS)
+    distance = np.abs(np.log(omega / uncoupled.clip(1e-12)[:, None]))
+    energy = np.abs(parts) ** 2
     score = np.log(energy / energy.sum(axis=0) + 1e-6) - distance
     score[np.isin(dofs, constrained)] = -np.inf
-    return tuple(dofs[k] for k in _assignment(score.T))
+    return tuple(names[k] for k in _assignment(score.T))

@@ -25,11 +25,10 @@ from scipy.linalg import eig
 from scipy.optimize import linear_sum_assignment
 
 from model.describe import brief_repr
-from model.dynamics.modes import DRIFT, Modes
+from model.dynamics.modes import DRIFT, STANDSTILL, Modes
 from model.linearisation.mbc import state_keys, state_pairs
 from model.linearisation.state_space import Linearisation
 
-STANDSTILL = 0.01  # rad/s; a slower rotor has no whirling modes
 _MIN_STRUCTURAL = 0.3  # participation below which a mode belongs to first-order states
 _OVERDAMPED = 0.2  # damped over undamped frequency; rotation adds ±iΩ to real blade eigenvalues
 _MIN_SCORE, _SAME_NAME = 0.2, 0.25  # on the scale of the MAC
@@ -89,18 +88,15 @@ def state_space_modes(record: Linearisation, periodic: NDArray) -> tuple[NamedMo
     return modes, np.abs(change / values).max(axis=0)
 
 
-def named_modes(modes: Modes, dofs: tuple[str, ...], rotor_speed: float) -> NamedModes:
-    """Return the modes of a second-order system; cyclic blade modes are named by their whirl."""
-    left = np.linalg.pinv(modes.shape).T
-    cyclic = any(name.endswith("_cosine") for name in modes.names)
-    names = _names(dofs, modes.shape, left, modes.frequency, rotor_speed) if cyclic else modes.names
+def named_modes(modes: Modes, dofs: tuple[str, ...]) -> NamedModes:
+    """Return the modes of a second-order system with their left eigenvectors."""
     return NamedModes(
-        names=names,
+        names=modes.names,
         frequency=modes.frequency,
         damping_ratio=modes.damping_ratio,
         dofs=dofs,
         shape=modes.shape,
-        left=left,
+        left=np.linalg.pinv(modes.shape).T,
     )
 
 

@@ -356,31 +356,38 @@ def natural_modes(
     tangent = ConstantMatrices("tangent", PLATFORM_DOFS, damping=drag_damping, stiffness=moorings)
     position = reindex(mean.offset, system.dofs, order)
 
+    lags = [force for force in system.linear_forces if isinstance(force, AerodynamicLag)]
+    others = [force for force in system.linear_forces if not isinstance(force, AerodynamicLag)]
+
     def terms(omega: np.ndarray) -> LinearTerms:
-        own = linear_terms([*system.linear_forces, tangent], order, position, calm(omega, []))
+        own = linear_terms([*others, tangent], order, position, calm(omega, []))
         return own + linear_terms(system.user_forces, order, position, calm(omega, [0.0]))
 
     def blocks(omega: np.ndarray) -> np.ndarray:
-        """Return the dynamic stiffness (2, m, q, q) of the floater and of the condensed rotor."""
+        """Return the dynamic stiffness (2, m, q, q) of the floater, and of lags and rotor."""
         grid = np.union1d(omega, [DRIFT, 2 * DRIFT])  # forces expect ascending frequencies
-        z = terms(grid).impedance(grid, np.searchsorted(grid, omega))
-        return np.stack([z[:, :q, :q], -z[:, :q, q:] @ np.linalg.solve(z[:, q:, q:], z[:, q:, :q])])
+        index = np.searchsorted(grid, omega)
+        own = terms(grid).impedance(grid, index)
+        z = own + linear_terms(lags, order, position, calm(grid, [])).impedance(grid, index)
+        whole = z[:, :q, :q] - z[:, :q, q:] @ np.linalg.solve(z[:, q:, q:], z[:, q:, :q])
+        return np.stack([own[:, :q, :q], whole - own[:, :q, :q]])
 
     total = terms(np.array([DRIFT, 2 * DRIFT]))
     mass, damping, stiffness = (
         np.asarray(m)[:q, :q] for m in (total.mass, total.damping, total.stiffness)
     )
     scale = np.array([SHAPE_LEVER if d in PLATFORM_DOFS[3:] else 1.0 for d in dofs])
-    gyroscopic = not all(
-        d in PLATFORM_DOFS + TOWER_MODES or "." in d or d.startswith("damper") for d in dofs
-    )
+    bodies = PLATFORM_DOFS + TOWER_MODES
+    elastic = tuple(d for d in dofs if not (d in bodies or "." in d or d.startswith("damper")))
     modes = damped_modes(
         dofs,
         (mass, damping, stiffness),
         lambda w: blocks(w).sum(axis=0),
         scale,
-        gyroscopic=gyroscopic,
-        feedback=(lambda w: blocks(w)[1]) if rotor else None,
+        gyroscopic=bool(elastic),
+        lagged=elastic if lags else (),
+        rotor_speed=system.turbine.rotor_speed,
+        feedback=(lambda w: blocks(w)[1]) if rotor or lags else None,
         constrained=tuple(system.constrained),
     )
     return replace(modes, shape=reindex(modes.shape, dofs, system.dofs, 0))

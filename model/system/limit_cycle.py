@@ -6,6 +6,7 @@ import numpy as np
 
 from model.drag.elements import element_motion, resisted_directions
 from model.dynamics.dofs import platform_matrix
+from model.dynamics.modes import leading_dof
 from model.hydro.coefficients import radiation_at
 from model.system.assemble import Modes, System, to_platform
 
@@ -41,4 +42,4 @@ def limit_amplitude(system: System, modes: Modes, mode: int) -> float:
     gained = -ratio * omega**3 * float((shape.conj() @ mass @ shape).real)
     if not lost > 0:
         return np.inf
-    return gained / (_POWER * lost) * abs(shape[system.dofs.index(modes.names[mode])])
+    return gained / (_POWER * lost) * abs(shape[system.dofs.index(leading_dof(modes.names[mode]))])

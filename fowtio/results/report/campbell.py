@@ -156,7 +156,7 @@ def assembly_campbell(assembly: Assembly) -> Campbell:
         "fowtio",
         assembly.model.structure.rotor.blades,
         [(p.wind_speed, p.turbine.rotor_speed) for p in points],
-        [named_modes(p.modes, p.system.dofs, p.turbine.rotor_speed) for p in points],
+        [named_modes(p.modes, p.system.dofs) for p in points],
     )
 
 
