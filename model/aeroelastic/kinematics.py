@@ -28,7 +28,7 @@ from functools import cached_property
 import numpy as np
 from numpy.typing import ArrayLike, NDArray
 
-from model.conventions import PLATFORM_DOFS, attitude, rotation
+from model.conventions import PLATFORM_DOFS, about_axis, attitude, rotation
 from model.interpolation import interpolate
 from model.structure.blade import BLADE_DOFS, MBC_COMPONENTS, BladeModes
 from model.structure.tower import TOWER_MODES, TowerModes, polynomial, tower_modes
@@ -171,8 +171,8 @@ class Pose:
 
     Attributes
     ----------
-    origin, top, apex : (b, 3) array
-        Positions of the platform's origin, the tower top and the rotor apex [m].
+    origin, base, top, apex : (b, 3) array
+        Positions of the platform's origin, tower base, tower top and the rotor apex [m].
     platform, nacelle, shaft : (b, 3, 3) array
         Their axes as columns.
     tower : (b, n, 3) array
@@ -191,7 +191,7 @@ class Pose:
         self.origin, self.platform = coordinates[:, :3], attitude(coordinates[:, 3:6])
         points, axes, translation, turn = self._bent_tower()
         count = structure.tower.nodes
-        self.tower, self.top = points[:, :count], points[:, count + 1]
+        self.tower, self.base, self.top = points[:, :count], points[:, count], points[:, count + 1]
         yaw = kinematics.heading + structure.yaw + coordinates[:, YAW]
         self.nacelle = axes[:, 1] @ about_axis(yaw, 2)
         self.shaft = self.nacelle @ about_axis(-rotor.tilt, 1)
@@ -308,16 +308,6 @@ class BladePoints:
         bending = ((moment - np.cross(root, total))[..., None, :] @ pose.pitched)[..., 0, :2]
         rows[..., _ROOTS] = _outer(bending, pose.mbc * [1.0, 2.0, 2.0])
         return rows
-
-
-def about_axis(angle: ArrayLike, axis: int) -> NDArray:
-    """Return the rotation matrices (..., 3, 3) of angles (...) [rad] about a coordinate axis."""
-    angle, i, j = np.asarray(angle), (axis + 1) % 3, (axis + 2) % 3
-    out = np.zeros((*angle.shape, 3, 3))
-    out[..., axis, axis] = 1.0
-    out[..., i, i] = out[..., j, j] = np.cos(angle)
-    out[..., j, i], out[..., i, j] = np.sin(angle), -np.sin(angle)
-    return out
 
 
 def _twists(axes: NDArray, centre: NDArray) -> NDArray:
