@@ -11,7 +11,6 @@ from fowtio.analysis.analyse import solve_cases
 from fowtio.analysis.assembly import assemble_study
 from fowtio.deck.aerodyn import read_aerodynamics
 from fowtio.deck.deck import read_deck
-from fowtio.deck.turbine.blade import flap_mode
 from fowtio.results.rotor_comparison import (
     compare_flexible_rotor,
     comparison_table,
@@ -19,7 +18,6 @@ from fowtio.results.rotor_comparison import (
     whirl_table,
 )
 from model.aero.blade_element import blade_performance, wind_sensitivity
-from model.aero.flap import with_flapping
 from model.aero.performance import operating_turbine, rotor_derivatives, rotor_frame
 from model.conventions import PLATFORM_DOFS
 
@@ -81,42 +79,3 @@ def test_tables_and_figure(comparison):
     assert "PtfmSurge" in comparison_table(comparison).column("Channel")
     assert len(whirl_table(comparison.whirling).rows) == 3
     assert len(rotor_drawing(comparison).figure.panels) == 8  # four channels, waves and wind
-
-
-def test_flapping_blades_have_the_equations_of_openfast(flexible, oc4_folder):
-    """The disk that leans, coupled to pitch, yaw and tower, against the linearisation at 11 m/s."""
-    theirs = next(p.turbine for p in flexible.points if p.wind_speed > 0)
-    deck = read_deck(oc4_folder / "input" / "operating.fst")
-    blades, structure = (
-        read_aerodynamics(deck).blade_elements(deck.elastodyn.structure.rotor),
-        deck.elastodyn.structure,
-    )
-    point = {"wind_speed": theirs.wind_speed, "rotor_speed": theirs.rotor_speed, "pitch": 0.0}
-    rotor = rotor_derivatives(blade_performance(blades, rotor_speed=1.0), **point)
-    rigid = operating_turbine(structure, ("tower_fa1",), rotor, collective=False)
-    frame = rotor_frame(structure, ("tower_fa1",), rigid.point[6:])
-    mode, sampling = flap_mode(deck.elastodyn), wind_sensitivity(blades, **point)
-    ours, _ = with_flapping(rigid, structure, mode, frame, rotor, sampling)
-
-    def terms(turbine, cosine, sine, matrix):
-        """Those of both equations per unit of their mass, which the linearisation does not hold."""
-        dofs = [turbine.dofs.index(d) for d in (cosine, sine, "pitch", "yaw", "tower_fa1")]
-        rows = getattr(turbine, matrix)[dofs[:2]][:, dofs]
-        return rows / turbine.mass[dofs[0], dofs[0]]
-
-    ours, theirs = (
-        {name: terms(t, *dofs, name) for name in ("mass", "damping", "stiffness")}
-        for t, dofs in (
-            (ours, ("flap_cosine", "flap_sine")),
-            (theirs, ("flap1_cosine", "flap1_sine")),
-        )
-    )
-    # the linearisation has the second flap mode and the edge mode too, and the bent blades
-    lever = ours["mass"][0, 2], ours["mass"][1, 3], ours["mass"][0, 4]
-    assert lever == pytest.approx(
-        (theirs["mass"][0, 2], theirs["mass"][1, 3], theirs["mass"][0, 4]), rel=0.01
-    )
-    assert ours["damping"][:, :2] == pytest.approx(theirs["damping"][:, :2], rel=0.06)
-    assert ours["stiffness"][:, :2] == pytest.approx(theirs["stiffness"][:, :2], rel=0.06)
-    # yaw and pitch rates: gyroscopic moments and air
-    assert ours["damping"][:, 3] == pytest.approx(theirs["damping"][:, 3], rel=0.01)

@@ -1,4 +1,4 @@
-"""The moment at a blade's root: closed forms, and OpenFAST."""
+"""The moment at a blade's root: OpenFAST's statistics."""
 
 from dataclasses import replace
 
@@ -9,13 +9,11 @@ import fowtio
 from fowtio.analysis.analyse import solve_cases
 from fowtio.analysis.assembly import assemble_study
 from fowtio.results.tables import statistics_table
-from model.environment.rotor_wind import blade_spectrum, rotor_sensitivity, rotor_spectra
 from model.environment.sea import SeaState
 from model.environment.wind import WindState, coherence_rate, wind_spectrum
 from model.loads.fatigue import damage_equivalent_load, range_distribution, stress_moments
 from model.rotor.response import ROTOR_SIGNALS
 
-OMEGA = np.linspace(2e-4, 25.0, 60_000)
 # OpenFAST 5.0.0 with ROSCO 2.10.6, flexible blades, an hour of each state: mean, standard deviation
 # and damage-equivalent range (Wöhler exponent 4, 1 Hz) of RootMyb1 [MN m], and the standard
 # deviation of the thrust (RtAeroFxh) [kN], which says how strong the turbulence of that hour was
@@ -26,21 +24,7 @@ _OPENFAST = {
 }
 
 
-def test_one_blade_has_the_variance_of_its_line_of_sections():
-    """Modes that cancel and modes that do not: together the coherence along one blade."""
-    wind = WindState(mean_speed=12.0, hub_height=90.0, turbulence_class="B")
-    rotor = rotor_sensitivity(126.0, 3, 1.2, 12.0)
-    own = np.trapezoid(blade_spectrum(wind, rotor, OMEGA), OMEGA)
-    common = np.trapezoid(rotor_spectra(wind, rotor, OMEGA)[0], OMEGA)
-    share = rotor.weight * rotor.step / (rotor.weight @ rotor.step)
-    apart = np.abs(rotor.radius[:, None] - rotor.radius)
-    omega = np.geomspace(1e-4, 25.0, 800)
-    coherence = np.exp(-coherence_rate(wind, omega)[:, None, None] * apart) @ share @ share
-    line = np.trapezoid(wind_spectrum(wind, omega) * coherence, omega)
-    # seven modes of the azimuth on each side hold all but the smallest eddies
-    assert own + common == pytest.approx(line, rel=0.05)
-
-
+@pytest.mark.extended
 def test_turbulence_over_blades_is_that_of_openfast(oc4_folder):
     """Nothing is fitted."""
     model = assemble_study(fowtio.load(oc4_folder / "oc4_operating.fowt"))

@@ -235,6 +235,5 @@ def _waves(oc4):
         heading=[0.0],
         wave_spectrum=np.ones((1, 3)),
         wind_spectrum=np.zeros(3),
-        lateral_spectrum=np.zeros(3),
-        gradient_spectrum=np.zeros(3),
+        turbulence_spectra=np.zeros((3, 3)),
     )

@@ -21,7 +21,7 @@ SLOW = 0.35  # rad/s, above which there is no slow motion to speak of
 SEA = SeaState(kind="white_noise", significant_height=4.0, band=tuple(np.array(BAND) / (2 * np.pi)))
 DATA = np.linspace(0.2, 1.8, 17)
 STIFF = 1e9  # N/m
-SPECTRA = ("wave_spectrum", "wind_spectrum", "lateral_spectrum", "gradient_spectrum")
+SPECTRA = ("wave_spectrum", "wind_spectrum", "turbulence_spectra")
 
 
 @pytest.fixture

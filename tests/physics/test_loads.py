@@ -5,6 +5,8 @@ from dataclasses import replace
 import numpy as np
 import pytest
 
+from model.aeroelastic.channels import matrix_channels
+from model.conventions import rotation, rotation_rate
 from model.dynamics.excitation import input_spectra
 from model.dynamics.force import ConstantMatrices
 from model.environment.sea import SeaState
@@ -118,33 +120,34 @@ def test_the_tower_base_carries_what_the_platform_needs(oc4, point):
     from model.hydro.coefficients import excitation_at
 
     gap = rest[:, :6] - excitation_at(point.system.hydro, omega, np.array([0.6]))[0]
-    weight = MASS * G
-    shear = gap[:, 0] + weight * motions[:, 4]
-    moment = gap[:, 4] - BASE * shear
-    side = gap[:, 1] - weight * motions[:, 3]
-    roll = gap[:, 3] + BASE * side + turbine.force[4] * motions[:, 5]  # the axes yaw too
-    for name, value in (
-        ("TwrBsFxt", shear),
-        ("TwrBsMyt", moment),
-        ("TwrBsFyt", side),
-        ("TwrBsMxt", roll),
-    ):
+    axes = rotation(turbine.point[3:6])  # of the base in the mean position
+    turn, arm = motions[:, 3:6] @ rotation_rate(turbine.point[3:6]).T, BASE * axes[:, 2]
+    steady, force = turbine.force[:3], gap[:, :3]
+    moment = gap[:, 3:] - np.cross(arm, force) - np.cross(np.cross(turn, arm), steady)
+    force = (force - np.cross(turn, steady)) @ axes  # the axes turn under the mean load
+    moment = (moment - np.cross(turn, turbine.force[3:6] - np.cross(arm, steady))) @ axes
+    names = (f"TwrBs{kind}{axis}t" for kind in "FM" for axis in "xyz")
+    for name, value in zip(names, np.hstack([force, moment]).T, strict=True):
         found = channels.to_wave[0, :, channels.index(name)]
-        # the weight is that of the reference; the rest is rounding
+        # central differences and rounding
         assert np.abs(found - value).max() < 1e-4 * np.abs(value).max(), name
 
 
-def test_nacelle_acceleration(point):
+def test_nacelle_acceleration(oc4, point):
     """OpenFAST's xs is along the shaft, downwind and 5 degrees down; the accelerometer is at
     (-3.09528, 0, 87.6 + 2.23336) m.
     """
-    rate = row(point, "NcIMUTAxs", "acceleration")
+    structure = oc4.model.structure
+    upright = matrix_channels(
+        replace(point.turbine, point=np.zeros(7)), structure, (), tower=True
+    )
+    along, across = -upright.loads.mass[7:9]
     c, s, x, z = np.cos(np.radians(5)), np.sin(np.radians(5)), -3.09528, 87.6 + 2.23336
-    assert np.allclose(rate[:6], [c, 0, -s, 0, c * z + s * x, 0])
+    assert np.allclose(along[:6], [c, 0, -s, 0, c * z + s * x, 0], atol=1e-6)  # differences
     # the tower mode's unit is the top's; the accelerometer is above it
-    assert 1.0 < rate[6] / c < 1.1
+    assert 1.0 < along[6] / c < 1.1
     assert not row(point, "NcIMUTAxs").any()  # gravity is not sensed
-    assert np.allclose(row(point, "NcIMUTAys", "acceleration")[:6], [0, 1, 0, -z, 0, x])
+    assert np.allclose(across[:6], [0, 1, 0, -z, 0, x], atol=1e-6)
 
 
 def test_tension_gradients_by_differences(oc4, point):
@@ -187,9 +190,7 @@ def test_wind_acts_on_the_section_directly(oc4):
     wind = WindState(mean_speed=11.0, hub_height=90.0, turbulence_class="B")
     spectra = input_spectra(omega, SeaState(kind="still"), wind, rotor=point.rotor)
     response = solve(replace(point.system, user_forces=(spring,)), point.mean, spectra, drag="none")
-    channels = channel_response(
-        linear_outputs(point.system, point.mean, oc4.model.structure), response
-    )
+    channels = channel_response(point.outputs, response)
     aside = point.turbine.lateral_force
     assert aside[1] > 0
     assert channels.to_lateral[0, channels.index("TwrBsFyt")] == pytest.approx(aside[1], rel=1e-3)
@@ -210,7 +211,7 @@ def test_spectra_of_waves_and_wind_add(oc4, oc4_loads):
     item = oc4_loads["operating"]
     drive = item.response.excitation
     zero = np.zeros_like(drive.omega)
-    calm = replace(drive, wind_spectrum=zero, lateral_spectrum=zero, gradient_spectrum=zero)
+    calm = replace(drive, wind_spectrum=zero, turbulence_spectra=0 * drive.turbulence_spectra)
     still = replace(drive, wave_spectrum=np.zeros_like(drive.wave_spectrum))
     parts = [
         response_spectra(item.channels, replace(item.response, excitation=d)) for d in (calm, still)

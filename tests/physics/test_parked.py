@@ -5,20 +5,27 @@ from dataclasses import replace
 import numpy as np
 import pytest
 
+import fowtio
+from fowtio.analysis.operating_point import operating_points
+from fowtio.checks.equilibrium import _rotor_damping
+from fowtio.study.load_cases import LoadCase
+from model.aero.parked import Parked
+from model.dynamics.settings import Settings
+from model.environment.sea import SeaState
 from fowtio.deck.aerodyn import read_aerodynamics
 from fowtio.deck.deck import read_deck
-from fowtio.deck.turbine.blade import edge_mode
+from model.aero.aerodynamics import Aerodynamics
 from model.aero.blade_element import BladeSections
-from model.aero.edgewise import EdgeMode, edgewise_damping
-from model.aero.parked import Parked, TowerDrag, _with_slope, parked_turbine, with_tower_drag
-from model.conventions import PLATFORM_DOFS
-from model.environment.rotor_wind import rotor_spectra
-from model.environment.wind import WindState
-from model.rotor.blade_root import parked_blade_root
+from model.aero.tower import TowerDrag, with_tower_drag
+from model.aeroelastic.aerodynamics import Airflow
+from model.aeroelastic.kinematics import COORDINATES, PITCH, Kinematics
+from model.aeroelastic.stability import blade_damping
+from model.aeroelastic.structure import MeanState
+from model.aeroelastic.turbine import AeroelasticTurbine, rotor_azimuths
+from model.environment.wind import MeanWind, WindState
 from model.structure.turbine import structural_matrices
 
 MODES = ("tower_fa1",)
-_BLADES = (0, 120, 240)
 ANGLE = np.radians(np.arange(-180.0, 181.0, 1.0))
 PLATE = BladeSections(  # a flat plate: the force is normal to it, 2 sin(angle of attack)
     radius=np.linspace(2.0, 60.0, 59),
@@ -39,8 +46,30 @@ def structure(oc4):
     return replace(oc4.model.structure, rotor=rotor)
 
 
-def parked(structure, blade=PLATE, tower=None, speed=40.0, **rotor):
-    return parked_turbine(structure, MODES, blade, tower, Parked(**rotor), wind_speed=speed)
+@pytest.fixture(scope="module")
+def nrel(oc4_folder):
+    """Structure, blade sections and tower drag of the NREL 5 MW turbine."""
+    deck = read_deck(oc4_folder / "input" / "operating.fst")
+    air = read_aerodynamics(deck)
+    return deck.elastodyn.structure, air.blade, air.tower
+
+
+def at_rest(structure, blade=PLATE, tower=None, speed=40.0, *, std=0.0, dofs=(), **rotor):
+    """Return the upright turbine. The nacelle is turned against a wind along x."""
+    azimuths = rotor_azimuths(3, rotor.get("azimuth"))
+    kinematics = Kinematics(replace(structure, yaw=-rotor.get("yaw_error", 0.0)), dofs, 0.0, azimuths)
+    air = Airflow(
+        aerodynamics=Aerodynamics(blade=blade, tower=tower),
+        wind=MeanWind(speed=speed, height=90.0),
+        turbulence=std,
+        within=std,
+    )
+    pitch = rotor.get("blade_pitch", np.pi / 2) * np.eye(len(COORDINATES))[PITCH]
+    return AeroelasticTurbine(MeanState(kinematics, pitch), air)
+
+
+def parked(*arguments, **rotor):
+    return at_rest(*arguments, **rotor).matrices
 
 
 def test_rotor_across_the_wind_has_the_drag_of_its_area(structure):
@@ -49,7 +78,7 @@ def test_rotor_across_the_wind_has_the_drag_of_its_area(structure):
     found = parked(structure, blade_pitch=0.0)
     area = 3 * 3.0 * np.ptp(PLATE.radius)
     drag = 1.225 / 2 * 2.0 * area * 40.0**2
-    assert found.force[0] - still.force[0] == pytest.approx(drag, rel=1e-3)  # the tower bends
+    assert found.force[0] - still.force[0] == pytest.approx(drag, rel=1e-3)
     assert found.wind_force[0] == pytest.approx(2 * drag / 40, rel=1e-3)
     assert found.damping[0, 0] == pytest.approx(2 * drag / 40, rel=1e-3)
 
@@ -79,7 +108,7 @@ def test_tower_drag_is_that_of_a_cylinder(structure):
     assert found.force[0] == pytest.approx(drag, rel=1e-3)
     middle = (structure.tower.top_height + structure.tower.base_height) / 2
     moment = found.force[4] - parked(structure, bare).force[4]
-    assert moment == pytest.approx(drag * middle, rel=0.02)  # the weight of the bent tower
+    assert moment == pytest.approx(drag * middle, rel=1e-3)
     # across the wind a gust changes the drag half as much as along it
     assert found.lateral_force[1] == pytest.approx(found.wind_force[0] / 2, rel=1e-3)
 
@@ -123,19 +152,14 @@ _OPENFAST = {
 
 
 @pytest.mark.parametrize(("error", "azimuth"), _OPENFAST)
-def test_loads_in_steady_wind_are_those_of_openfast(oc4_folder, error, azimuth):
-    deck = read_deck(oc4_folder / "input" / "operating.fst")
-    air = read_aerodynamics(deck)
-    structure, blade, tower = deck.elastodyn.structure, air.blade, air.tower
-    rotor = [Parked(yaw_error=np.radians(error), azimuth=np.radians(azimuth + k)) for k in _BLADES]
-    force = parked_turbine(structure, (), blade, tower, rotor[0], wind_speed=42.0).force
-    height = structure.tower.base_height
-    moment = force[3:] - np.cross([0, 0, height], force[:3])
-    roots = [
-        parked_blade_root(structure, blade, r, PLATFORM_DOFS, (), wind_speed=42.0).mean
-        for r in rotor
+def test_loads_in_steady_wind_are_those_of_openfast(nrel, error, azimuth):
+    turbines = [
+        at_rest(*nrel, 42.0, yaw_error=np.radians(error), azimuth=np.radians(azimuth + k))
+        for k in (0, 120, 240)
     ]
-    found = np.array([*force[:2], *moment, *roots]) / 1e3
+    rows = [dict(zip(t.channels.names, t.loads.force[6:], strict=True)) for t in turbines]
+    base = [rows[0][f"TwrBs{load}t"] for load in ("Fx", "Fy", "Mx", "My", "Mz")]
+    found = np.array([*base, *(row["RootMyb1"] for row in rows)]) / 1e3
     # values are rounded to 1, and their weights to 0.1 %: 13 kN m at the tower base
     np.testing.assert_allclose(found, _OPENFAST[error, azimuth], rtol=1e-3, atol=13)
 
@@ -151,73 +175,55 @@ _IN_GUSTS = {
 
 
 @pytest.mark.parametrize("error", _IN_GUSTS)
-def test_loads_in_turbulence_are_those_of_openfast(oc4_folder, error):
-    deck = read_deck(oc4_folder / "input" / "operating.fst")
-    air = read_aerodynamics(deck)
-    structure, blade, tower = deck.elastodyn.structure, air.blade, air.tower
-    rotor = Parked(yaw_error=np.radians(error), azimuth=0.0)
+def test_loads_in_turbulence_are_those_of_openfast(nrel, error):
     wind = WindState(mean_speed=42.0, hub_height=90.0, turbulence_intensity=0.11)
-    turbine = parked_turbine(structure, (), blade, tower, rotor, wind_speed=42.0, turbulence=4.62)
-    root = parked_blade_root(
-        structure,
-        blade,
-        rotor,
-        PLATFORM_DOFS,
-        (),
-        wind_speed=42.0,
-        wind=wind,
-        common=turbine.sampling,
-    )
-    omega = 2 * np.pi * np.arange(1, 1200) / 600  # what 600 s hold
-    variance = np.trapezoid(rotor_spectra(wind, turbine.sampling, omega), omega)
-    force = turbine.wind_inputs[:3]
-    height = structure.tower.base_height
-    fore_aft = force[:, 4] - height * force[:, 0]
-    side_side = force[:, 3] + height * force[:, 1]
-    own = np.trapezoid(root.turning_spectrum(omega), omega)
-    found = np.sqrt(
-        [variance @ fore_aft**2, variance @ side_side**2, variance @ root.wind[:3] ** 2 + own]
-    )
+    turbine = at_rest(*nrel, 42.0, std=4.62, yaw_error=np.radians(error), azimuth=0.0)
+    omega = 2 * np.pi * np.geomspace(1 / 600, 2.0, 100)  # what 600 s hold
+    spectra, loads = replace(turbine, turbulence=wind).wind_inputs(omega)
+    rows = [6 + turbine.channels.names.index(n) for n in ("TwrBsMyt", "TwrBsMxt", "RootMyb1")]
+    found = np.sqrt(np.trapezoid(np.einsum("kn,nck->cn", spectra, abs(loads[:, rows]) ** 2), omega))
     # standard deviations of slow gusts in 600 s scatter by 6 %
     np.testing.assert_allclose(found / 1e3, _IN_GUSTS[error], rtol=0.12)
 
 
-def test_gusts_load_a_plate_by_their_mean_square():
-    """Drag U|U| in a gust of standard deviation s: the mean is U^2 + s^2, the slope 2 U."""
-
-    def drag(wind):
-        return wind * np.abs(wind)
-
-    mean, slope = _with_slope(drag, 40.0, 5.0)
-    assert mean[0] == pytest.approx(40.0**2 + 5.0**2)
-    assert slope[0, 0] == pytest.approx(2 * 40.0)
+def test_turbulence_loads_a_plate_by_its_mean_square(structure):
+    """The normal force is u |(u, w)|, about u² + w² / 2, with w across the blade."""
+    steady, turbulent = (parked(structure, std=std, blade_pitch=0.0) for std in (0.0, 4.0))
+    across = (0.8**2 + 0.5**2) / 2  # IEC 61400-1's lateral and vertical variance, over the azimuth
+    excess = turbulent.force[0] / steady.force[0] - 1
+    assert excess == pytest.approx(0.1**2 * (1 + across / 2), rel=0.02)  # terms of fourth order
 
 
-def test_drag_across_the_wind_damps_edgewise_motion(structure):
+def test_drag_across_the_wind_damps_edgewise_motion(nrel):
     """rho/2 Cd c U per length: half of what it does along the wind."""
+    blade, rotor = replace(nrel[0].blade, twist=0 * nrel[0].blade.twist), nrel[0].rotor
+    structure = replace(nrel[0], blade=blade, rotor=replace(rotor, tilt=0.0, cone=0.0))
     round_blade = replace(PLATE, lift=0 * PLATE.lift, drag=0 * PLATE.drag + 1.2)
-    nodes = structure.rotor.node_radius
-    shape = np.column_stack([0 * nodes, (nodes / nodes[-1]) ** 2])
-    mode = EdgeMode(shape=shape, frequency=6.0, damping_ratio=0.005)
-    found = edgewise_damping(
-        structure, round_blade, Parked(blade_pitch=0.0), mode, wind_speed=40.0
-    )[1]
-    moved = np.interp(PLATE.radius, nodes, shape[:, 1])
+    turbine = at_rest(structure, round_blade, dofs=("edge1_collective",), blade_pitch=0.0)
+    moved = blade.modes_at(PLATE.radius).shape[:, 1, 2]
     air = 1.225 / 2 * 1.2 * 3.0 * 40.0 * np.trapezoid(moved**2, PLATE.radius)
-    mass = structure.rotor.node_mass @ shape[:, 1] ** 2
-    # the shape is interpolated between nodes
-    np.testing.assert_allclose(found, 0.005 + air / (2 * mass * 6.0), rtol=0.01)
+    mass = rotor.node_mass @ blade.modes_at(rotor.node_radius).shape[:, 1, 2] ** 2
+    stiffness = blade.elastic_matrices(rotor.node_radius, rotor.node_mass)[0][2, 2]
+    expected = blade.damping_ratio[2] + air / (2 * np.sqrt(mass * stiffness))
+    # The structural damping belongs to the polynomial, and the mass to its integrated curvature.
+    np.testing.assert_allclose(blade_damping(turbine.aerodynamic), expected, rtol=0.01)
 
 
+@pytest.mark.parametrize("azimuth", [0.0, None])
 @pytest.mark.parametrize(("error", "vibrates"), [(0.0, False), (30.0, True)])
-def test_blades_vibrate_edgewise_where_openfast_has_them_vibrate(oc4_folder, error, vibrates):
+def test_blades_vibrate_edgewise_where_openfast_has_them_vibrate(
+    oc4_folder, error, vibrates, azimuth
+):
     """In 42 m/s with 11 % turbulence its blade-root moment has a standard deviation of 2.3 MN m at
     0 deg and of 9.6 MN m at 30 deg of yaw error.
     """
-    deck = read_deck(oc4_folder / "input" / "operating.fst")
-    rotor = Parked(yaw_error=np.radians(error), azimuth=0.0)
-    blade, mode = read_aerodynamics(deck).blade, edge_mode(deck.elastodyn)
-    known = deck.elastodyn.structure, blade, rotor, mode
-    damping = edgewise_damping(*known, wind_speed=42.0, turbulence=0.11 * 42)[1]
-    assert (damping.min() < 0) == vibrates
-    assert mode.frequency / (2 * np.pi) == pytest.approx(1.08, rel=0.01)  # NREL/TP-500-38060
+    model = fowtio.build(fowtio.load(oc4_folder.parent / "scorecard" / "semi_5mw" / "study.fowt"))
+    case = LoadCase(
+        name="storm",
+        sea=SeaState(kind="still"),
+        wind_speed=42.0,
+        turbulence=0.11,
+        parked=Parked(yaw_error=np.radians(error), azimuth=azimuth),
+    )
+    point = operating_points(model, [case], Settings())[0]
+    assert bool(list(_rotor_damping(model, point))) == vibrates

@@ -33,8 +33,7 @@ def test_weights_undo_the_preference_for_large_excursions():
         heading=np.zeros(0),
         wave_spectrum=np.zeros((0, 400)),
         wind_spectrum=wind,
-        lateral_spectrum=wind,
-        gradient_spectrum=wind,
+        turbulence_spectra=np.stack([wind] * 3),
     )
     groups = random_records(spectra, 1024, seed=0)
     series = fourier.series(np.hstack([g.wind for g in groups]), STEPS)

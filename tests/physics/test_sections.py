@@ -7,6 +7,7 @@ from dataclasses import replace
 import numpy as np
 import pytest
 
+from model.aeroelastic.channels import matrix_channels
 from model.loads.channels import channel_response, linear_outputs
 from model.loads.sections import ExtraOutputs, with_extras
 from model.loads.statistics import statistics
@@ -16,9 +17,10 @@ from model.timeseries.synthesis import synthesise
 
 
 def extended(model, point, **wanted):
-    return with_extras(
-        point.outputs, point.system, point.mean, model.model.structure, ExtraOutputs(**wanted)
-    )
+    structure, extras = model.model.structure, ExtraOutputs(**wanted)
+    turbine = matrix_channels(point.system.turbine, structure, extras.tower_sections, tower=True)
+    outputs = linear_outputs(point.system, point.mean, turbine)
+    return with_extras(outputs, point.system, point.mean, structure, extras)
 
 
 def test_the_section_at_the_base_is_the_base(oc4):
@@ -77,10 +79,7 @@ def test_wind_from_behind_is_the_turbine_turned(oc4, state):
     ahead, turn = extended(oc4, point, **wanted), Frame(heading=np.pi).motion(point.system.dofs)
     system = replace(point.system, turbine=mounted(point.system.turbine, Frame(heading=np.pi)))
     mean = replace(point.mean, offset=point.mean.offset @ turn)
-    structure = oc4.model.structure
-    behind = with_extras(
-        linear_outputs(system, mean, structure), system, mean, structure, ExtraOutputs(**wanted)
-    )
+    behind = extended(oc4, replace(point, system=system, mean=mean), **wanted)
     for name in ("TwrFx@40m", "TwrMy@40m", "TwrBsFxt modal", "TwrBsMyt modal"):
         k = ahead.names.index(name)
         assert behind.mean[k] == pytest.approx(-ahead.mean[k], rel=1e-9, abs=1e-3)
@@ -164,4 +163,5 @@ def test_spectra_of_extras_are_those_of_the_channels(oc4, oc4_loads):
         anchor_tensions=True,
     )
     std = statistics(outputs, item.response, 3600.0).std
-    np.testing.assert_allclose(std[: len(item.statistics.std)], item.statistics.std, rtol=1e-12)
+    standard = [outputs.names.index(name) for name in item.statistics.names]
+    np.testing.assert_allclose(std[standard], item.statistics.std, rtol=1e-12)

@@ -137,5 +137,5 @@ def test_a_rotor_that_leans_back_feels_less_wind():
         pitch=np.array([0.0, 0.0, 1.0]),
         blades=still,
     )
-    found = nacelle.facing(("surge", "heave", "pitch"), np.array([20.0, 0.0, pitch]))
+    found = nacelle.axial_wind(("surge", "heave", "pitch"), np.array([20.0, 0.0, pitch]))
     assert found == pytest.approx(np.cos(tilt + pitch) / np.cos(tilt))

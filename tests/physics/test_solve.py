@@ -137,8 +137,7 @@ def test_added_force_acts_as_the_wind_does(oc4, oc4_omega, drag):
     sea = SeaState(kind="jonswap", significant_height=3.0, peak_period=9.0)
     wind = WindState(mean_speed=11.0, hub_height=90.0, turbulence_class="B")
     spectra = input_spectra(oc4_omega, sea, wind, rotor=point.rotor)
-    calm = np.zeros(len(oc4_omega))
-    spectra = replace(spectra, lateral_spectrum=calm, gradient_spectrum=calm)
+    spectra = replace(spectra, turbulence_spectra=0 * spectra.turbulence_spectra)
     force = np.array([1.0, 0.0, 0.1, 0.0, 60.0, 0.0]) * 5e4
     system = replace(point.system, wind_force=np.append(force, 0.0))
     by_wind = solve(system, point.mean, spectra, drag=drag)
@@ -369,7 +368,7 @@ def test_small_waves_are_linear(oc4, oc4_omega):
 
 
 def many_spectra(singles):
-    arrays = ("wave_spectrum", "wind_spectrum", "lateral_spectrum", "gradient_spectrum")
+    arrays = ("wave_spectrum", "wind_spectrum", "turbulence_spectra")
     return replace(singles[0], **{n: np.stack([getattr(d, n) for d in singles]) for n in arrays})
 
 
