@@ -351,7 +351,7 @@ class AeroelasticTurbine:
     def _lagged(self, omega: NDArray) -> tuple[NDArray, NDArray]:
         """Return the lag of the rows (n, p, q) per motion, and of the hub loads (n, 2) per wind."""
         assert self._lag is not None
-        by_wind = self._lag.by_load(omega, self.aerodynamic.wind_loads[0][:, :1], self._hub)
+        by_wind = self._lag.by_wind(omega, self._lag.patterns[:, :1], self._hub)
         return self._lag.by_motion(omega), by_wind[..., 0]
 
     @cached_by_grid
@@ -379,8 +379,9 @@ class AeroelasticTurbine:
         needed[self._hub] = self.signals is not None
         if not self.aerodynamic.air.operating:
             effective = None
+        sums = None if self._lag is None else self._lag.weights
         return TurbulentLoads(
-            self.aerodynamic, self.turbulence, self.grid, effective, needed, self.speed_std
+            self.aerodynamic, self.turbulence, self.grid, effective, needed, self.speed_std, sums
         )
 
     @cached_by_grid
@@ -388,11 +389,13 @@ class AeroelasticTurbine:
         """Return the spectra (k, n) of the wind inputs, and the rows (n, q + c, k) per unit of each."""
         patterns = [np.tile(w + 0j, (len(omega), 1, 1)) for w in self.aerodynamic.wind_loads]
         spectra, blades, tower = np.zeros((WIND_INPUTS, len(omega))), *patterns
+        sums = None
         if self.turbulence is not None:
             spectra, blades, tower = self._turbulent.inputs(omega)
+            blades, sums = np.split(blades, [tower.shape[1]], axis=1)
         first = np.eye(len(spectra))[0]
         if self._lag is not None:
-            blades = blades + self._lag.by_load(omega, blades)
+            blades = blades + self._lag.by_wind(omega, self._lag.patterns if sums is None else sums)
             if self.signals is not None:
                 blades -= self._shapes @ self._lagged(omega)[1][..., None] * first
                 blades = self._balanced(blades, self._by_wind[1] * first)

@@ -33,6 +33,7 @@ _RATES = 18  # at which the coherence is tabulated
 _INCOHERENT = 6.0  # coherence rate times grid spacing at which the nodes are independent
 _RANK_TOLERANCE = 2e-3  # of the standard deviation of a load
 _NEGLECTED = 2e-3  # of the spectrum of any load, after the last input
+_LAG_SHARE = 0.02  # of the spectrum of a load that one sum of `Lag` causes at most
 _CELLS = np.sinh(np.linspace(-9, 9, 181))  # of the distance from a harmonic; 10 % wide far from it
 
 
@@ -48,6 +49,8 @@ class TurbulentLoads:
         The rows whose spectra the inputs must reproduce.
     speed_std : float
         Standard deviation of the rotor speed, which widens the harmonics [rad/s].
+    sums : (a, e, w, 2) array or None
+        `Lag.weights`. Their sums of the flow follow the rows of the blades.
     """
 
     def __init__(
@@ -58,12 +61,13 @@ class TurbulentLoads:
         effective: NDArray | None,
         needed: NDArray,
         speed_std: float = 0.0,
+        sums: NDArray | None = None,
     ):
         self.wind, self.speed, self.speed_std = wind, loads.state.rotor_speed, speed_std
         self.grid, blades = grid, loads.state.kinematics.structure.rotor.blades
         locked = loads.state.kinematics.locked
         self.orders = blades * np.arange(1 if locked else _ORDERS + 1)
-        position, on_blades = _blade_weights(loads, effective, needed)
+        position, on_blades = _blade_weights(loads, effective, needed, sums)
         on_tower = (loads.tower_sensitivity @ loads.air.wind.axes) * needed[:, None]
         (self.blades, on_blades), (self.tower, on_tower) = map(_principal, (on_blades, on_tower))
         pose, rank = loads.state.pose, on_blades.shape[1]
@@ -83,8 +87,11 @@ class TurbulentLoads:
             grid.size, -1, 3
         )
         self.rates, self.table = _coherent_sums(wind, grid, weights)
-        self.rows = np.hstack([self.blades, np.pad(self.tower, [(WIND_INPUTS, 0), (0, 0)])])
-        self.pivots = self._pivots()
+        others = WIND_INPUTS, len(self.blades) - len(self.tower) - WIND_INPUTS
+        self.rows = np.hstack([self.blades, np.pad(self.tower, [others, (0, 0)])])
+        self.pivots = self._pivots(
+            np.pad(np.ones(WIND_INPUTS + len(needed)), (0, others[1]), constant_values=_LAG_SHARE)
+        )
 
     def cross_spectra(self, omega: NDArray) -> NDArray:
         """Return the one-sided cross spectra (n, d, d) of the principal loads, as band means."""
@@ -116,13 +123,13 @@ class TurbulentLoads:
         # The sums fall with a power of the rate between 0 and 2; the first is taken out.
         return spectra[:, None] * shares * self.rates[:, None] / np.clip(rate, *self.rates[[0, -1]])
 
-    def _pivots(self) -> list[int]:
+    def _pivots(self, importance: NDArray) -> list[int]:
         """Choose the rows that define the inputs, until these explain all rows at all frequencies."""
         omega = coherence_rate(self.wind, 0.0) * self.wind.mean_speed * np.geomspace(0.1, 300, 9)
         spectra = self.rows @ self.cross_spectra(omega) @ self.rows.T
         whole, pivots = np.maximum(np.einsum("nii->ni", spectra).real, 1e-300), []
         for k in range(self.rows.shape[1]):
-            rest = (np.einsum("nii->ni", spectra).real / whole).mean(axis=0)
+            rest = importance * (np.einsum("nii->ni", spectra).real / whole).mean(axis=0)
             if k >= WIND_INPUTS and rest.max() < _NEGLECTED:
                 break
             pivots.append(k if k < WIND_INPUTS else int(rest.round(6).argmax()))
@@ -134,7 +141,8 @@ class TurbulentLoads:
     def inputs(self, omega: NDArray) -> tuple[NDArray, NDArray, NDArray]:
         """Return the spectra (k, n) of uncorrelated inputs, and the rows (n, p, k) per unit of each.
 
-        The first rows are those of the blades without lags, the second those of the tower.
+        The first rows (n, p + w, k) are those of the blades without lags and the sums of the flow.
+        The second rows are those of the tower.
         """
         chosen = self.rows[self.pivots]
         rest = self.cross_spectra(omega) @ chosen.T
@@ -150,9 +158,9 @@ class TurbulentLoads:
 
 
 def _blade_weights(
-    loads: AerodynamicLoads, effective: NDArray | None, needed: NDArray
+    loads: AerodynamicLoads, effective: NDArray | None, needed: NDArray, sums: NDArray | None
 ) -> tuple[NDArray, NDArray]:
-    """Return the refined positions (a, e, 3), and the weights (a e, 4 + p, 3) of the wind there.
+    """Return the refined positions (a, e, 3), and the weights (a e, 4 + p + w, 3) of the wind there.
 
     The wind inputs come first. All but the rotor-effective wind speed are least-squares fits of
     their pattern to the wind over the disk.
@@ -168,7 +176,10 @@ def _blade_weights(
     fits /= (fits * patterns).sum(axis=(1, 2, 3), keepdims=True)
     if effective is not None:
         fits[0] = effective @ rows
-    weights = np.concatenate([np.moveaxis(fits, 0, 2), rows * needed[:, None]], axis=2)
+    parts = [np.moveaxis(fits, 0, 2), rows * needed[:, None]]
+    if sums is not None:
+        parts.append(loads.refined(sums @ elements.axes[0] @ axes) / len(position))
+    weights = np.concatenate(parts, axis=2)
     return position, weights.reshape(-1, *weights.shape[2:])
 
 
