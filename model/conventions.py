@@ -150,7 +150,7 @@ def rotation_rate(vector: ArrayLike) -> NDArray:
 def attitude(angles: ArrayLike) -> NDArray:
     """Return the axes (..., 3, 3) of the platform at roll, pitch and yaw (..., 3) [rad].
 
-    The platform yaws about its own axis, and is then tilted by the rotation vector (roll, pitch, 0).
+    The platform yaws about its own axis and is then tilted by the rotation vector (roll, pitch, 0).
     The direction of its heel is thus measured in fixed axes, as the hydrostatic stiffness needs it.
     """
     angles = np.asarray(angles, dtype=float)
@@ -158,7 +158,7 @@ def attitude(angles: ArrayLike) -> NDArray:
 
 
 def attitude_rate(angles: ArrayLike) -> NDArray:
-    """Return the angular velocity (..., 3, 3) per unit rate of the angles (..., 3) of `attitude`."""
+    """Return the angular velocity (..., 3, 3) per unit rate of the angles of `attitude`."""
     tilt = np.asarray(angles, dtype=float) * [1.0, 1.0, 0.0]
     rate = rotation_rate(tilt)
     rate[..., 2] = rotation(tilt)[..., 2]

@@ -180,7 +180,7 @@ class OperatingPoint:
     def excitation(
         self, omega: np.ndarray, seas: Sequence[SeaState], headings: Sequence[float] | None = None
     ) -> Excitation:
-        """Return the spectra of seas and of this wind at frequencies (n,) [rad/s]; see `input_spectra`."""
+        """Return the `input_spectra` of seas and of this wind at frequencies (n,) [rad/s]."""
         turbine = self.system.aeroelastic
         if turbine is None:
             return input_spectra(omega, seas, self.wind, headings=headings, rotor=self.rotor)
@@ -193,7 +193,7 @@ class OperatingPoint:
         )
 
     def rotating(self, response: Response) -> RotatingLoads | None:
-        """Return what the rotation adds to the `outputs`; None for a locked rotor and for matrices."""
+        """Return what the rotation adds to the `outputs`; None for a locked rotor or matrices."""
         turbine = self.system.aeroelastic
         if turbine is None or turbine.locked:
             return None
@@ -340,7 +340,7 @@ def _points(
 def _relinearised(
     model: Model, operation: Operation, point: TurbinePoint
 ) -> tuple[TurbinePoint, System, MeanPosition]:
-    """Linearise the turbine about the equilibrium, by Newton's method; ValueError if it diverges."""
+    """Linearise the turbine about the equilibrium by Newton's method; ValueError if it diverges."""
     radius = model.rotor.diameter / 2
     for count in range(MAX_LINEARISATIONS):
         system = _system(model, operation, point)
@@ -362,9 +362,9 @@ def _relinearised(
         assert point.displaced is not None
         point = point.displaced(position)
     raise ValueError(
-        f"the mean state of the turbine does not converge: {worst} still changes by {change[worst]:.3g}"
-        f" {dof_unit(worst)} after {MAX_LINEARISATIONS} linearisations. Check its stiffness, and the"
-        " blade pitch and yaw error of an idling rotor"
+        f"the mean state of the turbine does not converge: {worst} still changes by "
+        f"{change[worst]:.3g} {dof_unit(worst)} after {MAX_LINEARISATIONS} linearisations. Check "
+        "its stiffness, and the blade pitch and yaw error of an idling rotor"
     )
 
 

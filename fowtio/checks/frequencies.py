@@ -24,6 +24,8 @@ from model.system.undamped import SEA_STATE
 
 _WAVE_FREQUENCIES = np.geomspace(0.01, 30, 250)  # rad/s, of any sea at full scale
 _SEA_STATE = 10_800.0  # s, duration at full scale
+_DAMPING_ERROR = 0.003  # of critical; the tolerance of the comparison with linearisations
+_SENSITIVE = 0.075  # change of σ; half of the error that must not occur without a warning
 _EXTEND = "Set FreqMin and FreqMax to DEFAULT, or extend FreqFile."
 
 
@@ -123,6 +125,31 @@ def _finite_duration(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
                 f"The {dof} resonance is undamped in {item.case.name!r}, so its variance grows with"
                 f" time. The result is the mean over the first {duration / 3600:.2g} h."
             )
+
+
+@check("loads", "light_damping", WARNING, "Simulate the load case with several seeds.")
+def _damping_sensitivity(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
+    """The variance of a resonance is inversely proportional to its damping, which includes drag."""
+    modes, omega, outputs = item.point.modes, item.omega, item.point.outputs
+    spectra = excited_spectra(outputs, item.response)
+    variance, found = np.maximum(moments(spectra, omega, 0), 1e-300), []
+    for natural, ratio in zip(modes.frequency, modes.damping_ratio, strict=True):
+        resonant = spectra * (np.abs(omega - natural) < 0.1 * natural)
+        if not resonant.any():
+            continue
+        part = moments(resonant, omega, 0)
+        ratios = np.maximum(
+            part / np.maximum(np.pi * natural * resonant.max(axis=1), 1e-300), ratio
+        )
+        change = 1 - np.sqrt(1 - part / variance * _DAMPING_ERROR / (ratios + _DAMPING_ERROR))
+        found.append((change[k := change.argmax()], outputs.names[k], natural, ratios[k]))
+    change, name, natural, ratio = max(found, default=(0.0, "", 0.0, 0.0))
+    if change > _SENSITIVE:
+        yield (
+            f"The resonance at {natural / 2 / np.pi:.3g} Hz has a damping of {100 * ratio:.2g} % "
+            f"of critical in {item.case.name!r}. Another {100 * _DAMPING_ERROR:g} % would reduce σ "
+            f"of {name} by {100 * change:.0f} %, and the damping is not known more accurately."
+        )
 
 
 @check("loads", "sampling_error", INFO, "Four times NRealisations halves it.")

@@ -24,8 +24,8 @@ def _turbulent_wake(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     if (induction := turbine.aerodynamic.lull_induction) > TURBULENT_WAKE:
         yield (
             f"The axial induction reaches {induction:.2f} in the lulls of the wind "
-            f"({point.label.lower()}), so the rotor enters the turbulent wake state. The mean power "
-            "and the damping of the blade modes are less certain than in other load cases."
+            f"({point.label.lower()}), so the rotor enters the turbulent wake state. The mean "
+            "power and the damping of the blade modes are less certain than in other load cases."
         )
 
 
@@ -40,7 +40,7 @@ def _idling_at_rest(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     variation = np.abs(loads[:, row]).sum() / turbine.loads.stiffness[row, row]
     if abs(variation) > speed:
         yield (
-            f"The torque of the idling rotor changes sign over a revolution ({point.label.lower()}),"
+            f"The torque of the idling rotor changes sign with the azimuth ({point.label.lower()}),"
             " so the rotor can come to rest at one azimuth. The results are averaged over all "
             "azimuths; the mean loads and the fatigue of a single blade differ at rest."
         )

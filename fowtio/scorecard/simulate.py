@@ -57,7 +57,7 @@ def complete_reference(
 ) -> None:
     """Run the seeds that the reference of a load case lacks, below `folder`, and store them.
 
-    Records have the duration [s] of the stored ones, or else that given or that of `reference_plan`.
+    Records have the duration [s] of the stored ones, else the given one, else that of the plan.
 
     Raises
     ------

@@ -33,7 +33,7 @@ def headline(scores: pd.DataFrame) -> str:
 
 
 def gross_summary(scores: pd.DataFrame) -> Table:
-    """List the channels of each load case with a gross error, and the warnings of that load case."""
+    """List the channels of each load case with a gross error, and the warnings of that case."""
     rows = tuple(
         (
             case,

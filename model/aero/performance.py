@@ -276,7 +276,7 @@ def performance_in_turbulence(rotor: RotorPerformance, intensity: ArrayLike) -> 
 def mean_loads(
     rotor: RotorPerformance, wind: NDArray, speed: ArrayLike, pitch: ArrayLike, within: float
 ) -> NDArray:
-    """Return thrust [N] and torque [N m] (2, k) in winds (k,) with a deviation within the disk [m/s].
+    """Return thrust [N] and torque [N m] (2, k) in winds (k,) that vary within the disk [m/s].
 
     See `performance_in_turbulence`. Rotor speed and blade pitch are in rad/s and rad.
     """

@@ -108,7 +108,7 @@ class _Elements:
 def _cone_and_attitude(slope: NDArray, pose: Pose, curve: NDArray) -> tuple[NDArray, NDArray]:
     """Return the sine of the local cone angle, and the rotation of the chord [rad] (b, a, e).
 
-    They are the second and third Euler angle of the pitched, bent and curved element, as in AeroDyn.
+    As in AeroDyn, they are the second and third Euler angle of the pitched and bent element.
     """
     pitch = pose.coordinates[:, PITCH, None, None]
     c, s, (out, inside) = np.cos(pitch), np.sin(pitch), np.moveaxis(slope, -1, 0)
@@ -286,7 +286,7 @@ class AerodynamicLoads:
         )
 
     def refined(self, values: NDArray) -> NDArray:
-        """Interpolate values (a, ...) to `FINE` times as many azimuths, unless the rotor is locked."""
+        """Interpolate values (a, ...) to `FINE` times as many azimuths, unless they are locked."""
         count = len(values)
         if self.state.kinematics.locked:
             return values
@@ -329,7 +329,7 @@ class AerodynamicLoads:
     def _tower_nodes(self) -> tuple[NDArray, NDArray, NDArray]:
         """How the k nodes of the tower's drag relate to the n structural ones.
 
-        As in AeroDyn, the drag is evaluated at its own nodes and is linear between them. Returns the
+        As in AeroDyn, the drag is evaluated at its own nodes and interpolated. Returns the
         drag factors (k,), the weights (k, n + 2) of base, nodes and top in their positions, and the
         lengths (n, k) over which each loads each structural node.
         """

@@ -265,7 +265,7 @@ class BladePoints:
     Parameters
     ----------
     radius, prebend : (n,) array
-        Distance from the apex along the pitch axis, and offset from it towards the suction side [m].
+        Distance from the apex along the pitch axis, and offset towards the suction side [m].
 
     Attributes
     ----------

@@ -125,7 +125,7 @@ class AeroelasticTurbine:
         """Matrices (3, 23, q) of the coordinates x = P y and their rates x' = V y + W y'.
 
         In closed loop, `rotor_speed` is the angular momentum of rotor and generator over their
-        inertia. The generator then turns against the nacelle and against the vibration of the rotor.
+        inertia. The generator then turns against the nacelle and the vibration of the rotor.
         """
         moving = tuple(dof if dof not in ROTOR_SIGNALS else "" for dof in self.dofs)
         rates = reindex(np.eye(len(COORDINATES)), COORDINATES, moving)
@@ -356,7 +356,7 @@ class AeroelasticTurbine:
 
     @cached_by_grid
     def lag(self, omega: NDArray) -> NDArray:
-        """Return the rows (n, q + c, q) per unit motion that `loads` lacks, at omega (n,) [rad/s]."""
+        """Return the rows (n, q + c, q) per unit motion that `loads` lacks, at omega [rad/s]."""
         loads, by_wind = self._lagged(omega)
         if self.signals is not None:
             relative = self._relative_wind[0] + 1j * omega[:, None] * self._relative_wind[1]
@@ -366,7 +366,7 @@ class AeroelasticTurbine:
         return real_product(self._rows, loads)
 
     def _balanced(self, loads: NDArray, simulated: NDArray | float) -> NDArray:
-        """Return rows (n, p, k) whose torque beyond the simulated one (k,) accelerates the rotor."""
+        """Return rows (n, p, k) whose torque beyond the simulated (k,) accelerates the rotor."""
         inertia = self._structure.mass[:, GENERATOR, None]
         return loads - inertia / inertia[GENERATOR] * (loads[:, GENERATOR] - simulated)[:, None]
 
@@ -386,7 +386,7 @@ class AeroelasticTurbine:
 
     @cached_by_grid
     def wind_inputs(self, omega: NDArray) -> tuple[NDArray, NDArray]:
-        """Return the spectra (k, n) of the wind inputs, and the rows (n, q + c, k) per unit of each."""
+        """Return the spectra (k, n) of the wind inputs, and the rows (n, q + c, k) per unit."""
         patterns = [np.tile(w + 0j, (len(omega), 1, 1)) for w in self.aerodynamic.wind_loads]
         spectra, blades, tower = np.zeros((WIND_INPUTS, len(omega))), *patterns
         sums = None
@@ -403,7 +403,7 @@ class AeroelasticTurbine:
 
     @cached_property
     def periodic(self) -> tuple[NDArray, NDArray]:
-        """Orders (k,) and complex amplitudes (k, q + c) of the loads over the azimuth of blade 1."""
+        """Orders (k,) and complex amplitudes (k, q + c) of the loads, by the azimuth of blade 1."""
         rotor, weight = (
             self.kinematics.structure.rotor,
             blade_weight(self.state, self.state.pose)[1],

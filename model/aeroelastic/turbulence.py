@@ -43,8 +43,8 @@ class TurbulentLoads:
     Parameters
     ----------
     effective : (p,) array or None
-        The rotor-effective wind speed per unit of the rows of the blades; None for the mean over the
-        disk.
+        The rotor-effective wind speed per unit of the rows of the blades; None for the mean over
+        the disk.
     needed : (p,) bool array
         The rows whose spectra the inputs must reproduce.
     speed_std : float
@@ -124,7 +124,7 @@ class TurbulentLoads:
         return spectra[:, None] * shares * self.rates[:, None] / np.clip(rate, *self.rates[[0, -1]])
 
     def _pivots(self, importance: NDArray) -> list[int]:
-        """Choose the rows that define the inputs, until these explain all rows at all frequencies."""
+        """Choose the rows that define the inputs, until these explain the spectra of all rows."""
         omega = coherence_rate(self.wind, 0.0) * self.wind.mean_speed * np.geomspace(0.1, 300, 9)
         spectra = self.rows @ self.cross_spectra(omega) @ self.rows.T
         whole, pivots = np.maximum(np.einsum("nii->ni", spectra).real, 1e-300), []
@@ -139,10 +139,10 @@ class TurbulentLoads:
         return pivots
 
     def inputs(self, omega: NDArray) -> tuple[NDArray, NDArray, NDArray]:
-        """Return the spectra (k, n) of uncorrelated inputs, and the rows (n, p, k) per unit of each.
+        """Return the spectra (k, n) of uncorrelated inputs, and two sets of rows per unit of each.
 
         The first rows (n, p + w, k) are those of the blades without lags and the sums of the flow.
-        The second rows are those of the tower.
+        The second rows (n, p, k) are those of the tower.
         """
         chosen = self.rows[self.pivots]
         rest = self.cross_spectra(omega) @ chosen.T
@@ -160,7 +160,7 @@ class TurbulentLoads:
 def _blade_weights(
     loads: AerodynamicLoads, effective: NDArray | None, needed: NDArray, sums: NDArray | None
 ) -> tuple[NDArray, NDArray]:
-    """Return the refined positions (a, e, 3), and the weights (a e, 4 + p + w, 3) of the wind there.
+    """Return the refined positions (a, e, 3), and the weights (a e, 4 + p + w, 3) of the wind.
 
     The wind inputs come first. All but the rotor-effective wind speed are least-squares fits of
     their pattern to the wind over the disk.

@@ -183,7 +183,7 @@ def _tracked_modes(
 def _inverse_iteration(
     matrices: Matrices, start: np.ndarray, first: np.ndarray, weight: np.ndarray
 ) -> tuple[np.ndarray, np.ndarray, np.ndarray]:
-    """Return eigenvalues (m,) and shapes (q, m) by Newton's method, and which are near the start."""
+    """Return eigenvalues (m,) and shapes (q, m) by Newton's method, and which stay near."""
     mass, damping, stiffness = matrices
     value, shape, dual = start, first.T[..., None], (weight @ first).conj().T[:, None]
     for _ in range(3):

@@ -82,7 +82,7 @@ def as_real(numbers: np.ndarray) -> np.ndarray:
 
 
 def real_product(matrix: np.ndarray, numbers: np.ndarray) -> np.ndarray:
-    """Return the product of a real matrix and complex ones at half the cost of a complex product."""
+    """Return the product of a real matrix and complex ones, at half the usual cost."""
     return (matrix @ as_real(np.ascontiguousarray(numbers, dtype=complex))).view(complex)
 
 

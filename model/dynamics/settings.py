@@ -42,8 +42,8 @@ class Settings:
     seed : int
         Seed of the random phases of these records.
     wind_grid : int
-        Number of points along each side of the turbulent wind field, in the model and in the TurbSim
-        runs of `fowtio openfast`.
+        Number of points along each side of the turbulent wind field, in the model and in the
+        TurbSim runs of `fowtio openfast`.
     duration : float
         Reference period of the expected extremes [s].
     del_method : str

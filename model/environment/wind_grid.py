@@ -44,8 +44,8 @@ class WindGrid:
     def around(cls, diameter: float, hub_height: float, tower_base: float, points: int) -> WindGrid:
         """Return the grid for a rotor and a tower; all lengths are in m.
 
-        TurbSim adds tower points below the field only if a whole grid step fits there. Without them,
-        OpenFAST aborts when the tower base leaves the field, so the field is extended downwards.
+        TurbSim adds tower points below the field only if a whole grid step fits there. Without
+        them, OpenFAST aborts when the tower base leaves the field, so it is extended downwards.
         """
         height, maximum = _MARGIN * diameter, 1.98 * hub_height
         bottom = hub_height - height / 2

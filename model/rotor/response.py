@@ -59,8 +59,8 @@ class NacelleMotion:
     slip : (2, q) array or None
         Generator speed less `rotor_speed`, per unit displacement and velocity [rad/s].
     plant : callable or None
-        Returns the linear thrust, unbalanced torque and power (n, 3, 6) per unit of that wind speed and
-        of the `ROTOR_SIGNALS`, at frequencies (n,) [rad/s].
+        Returns the linear thrust, unbalanced torque and power (n, 3, 6) per unit of that wind
+        speed and of the `ROTOR_SIGNALS`, at frequencies (n,) [rad/s].
     controller : callable or None
         Likewise blade pitch and generator torque (n, 2, 4) per unit of generator speed, that wind
         speed and the feedback (2).

@@ -139,6 +139,13 @@ def test_alert_of_a_resonance_that_does_not_become_stationary(tlp):
     assert not messages(damped, cases[1:], "undamped")
 
 
+def test_alert_of_a_response_that_depends_on_a_small_damping(tlp):
+    model, cases = tlp
+    assert "0.44 Hz" in messages(model, cases, "light_damping")  # heave
+    damped = replace(model, quadratic_damping=np.diag([0, 0, 1e9, 0, 0, 0]))
+    assert "0.44 Hz" not in messages(damped, cases[1:], "light_damping")
+
+
 def test_slow_drift_extremes_do_not_depend_on_the_step_of_the_qtf():
     """With the longer step, a difference frequency coincides with the surge resonance."""
     model, (storm,) = bundled("oc4_deepcwind/oc4_drift", "storm")

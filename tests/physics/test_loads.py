@@ -138,9 +138,7 @@ def test_nacelle_acceleration(oc4, point):
     (-3.09528, 0, 87.6 + 2.23336) m.
     """
     structure = oc4.model.structure
-    upright = matrix_channels(
-        replace(point.turbine, point=np.zeros(7)), structure, (), tower=True
-    )
+    upright = matrix_channels(replace(point.turbine, point=np.zeros(7)), structure, (), tower=True)
     along, across = -upright.loads.mass[7:9]
     c, s, x, z = np.cos(np.radians(5)), np.sin(np.radians(5)), -3.09528, 87.6 + 2.23336
     assert np.allclose(along[:6], [c, 0, -s, 0, c * z + s * x, 0], atol=1e-6)  # differences

@@ -57,7 +57,9 @@ def nrel(oc4_folder):
 def at_rest(structure, blade=PLATE, tower=None, speed=40.0, *, std=0.0, dofs=(), **rotor):
     """Return the upright turbine. The nacelle is turned against a wind along x."""
     azimuths = rotor_azimuths(3, rotor.get("azimuth"))
-    kinematics = Kinematics(replace(structure, yaw=-rotor.get("yaw_error", 0.0)), dofs, 0.0, azimuths)
+    kinematics = Kinematics(
+        replace(structure, yaw=-rotor.get("yaw_error", 0.0)), dofs, 0.0, azimuths
+    )
     air = Airflow(
         aerodynamics=Aerodynamics(blade=blade, tower=tower),
         wind=MeanWind(speed=speed, height=90.0),

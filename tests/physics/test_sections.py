@@ -135,9 +135,7 @@ def test_synthesised_histories_have_the_spectra(oc4, oc4_loads):
     scatters by 0.5 / sqrt(30) = 9 %; three quarters of that are allowed.
     """
     item = oc4_loads["operating"]
-    history = synthesise(
-        item.point.outputs, item.channels, item.response, 4 * 3600.0, 0.5, seed=4
-    )
+    history = synthesise(item.point.outputs, item.channels, item.response, 4 * 3600.0, 0.5, seed=4)
     moving = item.statistics.std > 1e-3 * item.statistics.std.max()
     np.testing.assert_allclose(
         history.data.std(axis=0)[moving], item.statistics.std[moving], rtol=0.07
@@ -146,9 +144,7 @@ def test_synthesised_histories_have_the_spectra(oc4, oc4_loads):
         history.data.mean(axis=0)[moving], item.channels.mean[moving], rtol=1e-6, atol=1e-6
     )
     assert history.elevation.std() == pytest.approx(0.5, rel=0.01)  # Hs 2 m
-    again = synthesise(
-        item.point.outputs, item.channels, item.response, 4 * 3600.0, 0.5, seed=4
-    )
+    again = synthesise(item.point.outputs, item.channels, item.response, 4 * 3600.0, 0.5, seed=4)
     np.testing.assert_array_equal(again.data, history.data)
 
 

@@ -10,6 +10,8 @@ import numpy as np
 import pandas as pd
 import pytest
 
+import fowtio
+from fowtio.analysis.assembly import named_case
 from fowtio.errors import ModelError
 from fowtio.formats.openfast.edit import set_values
 from fowtio.formats.openfast.input import read_input
@@ -190,3 +192,23 @@ def test_a_reference_is_made_with_openfast(tmp_path, monkeypatch):
         )
     (found,) = score.score_study("barge", case)
     assert abs(found.channels.loc["PtfmHeave", "std_error"]) < score.TOLERANCES["std"]
+
+
+def alert_codes(floater, name):
+    study = load(FOLDER / floater / "study.fowt")
+    case = named_case(study.states, name)
+    alerts = fowtio.analyse(fowtio.build(study), [case]).alerts
+    return {alert.code for alert in alerts}, references.read_reference(study, case)
+
+
+@pytest.mark.parametrize("floater", ["semi_5mw", "semi_15mw"])
+def test_the_alert_of_an_idling_rotor_at_rest_agrees_with_openfast(floater):
+    """The rotor rests if it turns by less than the spacing of its blades in a batch of 300 s."""
+    codes, reference = alert_codes(floater, "storm")
+    revolutions = abs(reference.batch_mean.sel(channel="RotSpeed")) * 300 / (2 * np.pi)
+    assert ("idling_at_rest" in codes) == bool(revolutions.min() < 1 / 3)
+
+
+@pytest.mark.parametrize(("name", "expected"), [("low", True), ("high", False)])
+def test_the_turbulent_wake_state_is_reported_at_low_wind_speed(name, expected):
+    assert ("turbulent_wake" in alert_codes("semi_22mw", name)[0]) == expected

@@ -275,7 +275,9 @@ def campbell_chart(modes: pd.DataFrame) -> Chart:
             table = modes[(modes.deck == deck) & modes.condition.str.startswith("heeled")]
             x = table.wind_speed.to_numpy()
             curves = [
-                Curve(x=x, y=factor * table[f"{quantity}_{key}"].to_numpy(), marker="circle", **style)
+                Curve(
+                    x=x, y=factor * table[f"{quantity}_{key}"].to_numpy(), marker="circle", **style
+                )
                 for key, style in styles.items()
             ]
             title = f"{name}: {quantity} [{unit}]"
@@ -305,7 +307,12 @@ def main() -> None:
     for unsteady in (False, True):
         print(f"Harmonics {'with' if unsteady else 'without'} unsteady aerofoils")
         table = harmonics(unsteady=unsteady)
-        print(table.abs().assign(phase=np.angle(table.fowtio / table.openfast, deg=True)).round(3).to_string())
+        print(
+            table.abs()
+            .assign(phase=np.angle(table.fowtio / table.openfast, deg=True))
+            .round(3)
+            .to_string()
+        )
     save_figure(campbell_chart(modes), ROOT / "docs" / "figures" / "campbell.png")
 
 

@@ -1,4 +1,4 @@
-"""Change of the DELs of the scorecard's load cases with a finer grid of the wind field, in per cent.
+"""Change of the DELs of scorecard load cases with a finer grid of the wind field, in per cent.
 
 python validation/scripts/wind_grid.py [FLOATER/CASE ...]
 """

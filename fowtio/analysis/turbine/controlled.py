@@ -121,8 +121,8 @@ class ControlledTurbine:
         )
         note = (
             f"turbine at {operation.wind_speed:g} m/s from blades and aerofoils of AeroDyn at "
-            f"{held['rotor_speed'] * 30 / np.pi:.2f} rpm, pitch {np.degrees(held['blade_pitch']):.2f}"
-            " deg, speed and pitch held"
+            f"{held['rotor_speed'] * 30 / np.pi:.2f} rpm, pitch "
+            f"{np.degrees(held['blade_pitch']):.2f} deg, speed and pitch held"
         )
         displaced = partial(self._at_fixed_speed, model, operation, settings, held)
         return TurbinePoint(
@@ -215,7 +215,8 @@ class _ClosedLoop:
             self.within = float(np.sqrt(max(whole - self.wind_std**2, 0.0)))
         self.note = (
             f"turbine at {self.speed:g} m/s with the deck's controller (thrust and torque from "
-            f"{Path(self.rotor.performance.source).name}{', dynamic inflow' * bool(self.rotor.inflow)})"
+            f"{Path(self.rotor.performance.source).name}"
+            f"{', dynamic inflow' * bool(self.rotor.inflow)})"
         )
 
     def first_estimate(self) -> TurbinePoint:
@@ -245,7 +246,7 @@ class _ClosedLoop:
         return replace(turbine, signals=signals)
 
     def _simulate_at(self, position: Position) -> ControlledPoint:
-        """Simulate the rotor with its coefficients adapted to the loads of the displaced turbine."""
+        """Simulate the rotor with coefficients adapted to the loads of the displaced turbine."""
         assert self.model.aerodynamics is not None
         signals = np.array([position[name] for name in ROTOR_SIGNALS])
         thrust, torque = self._aeroelastic(position, signals).hub_loads
