@@ -28,11 +28,11 @@ from fowtio.study.load_cases import LoadCase
 from model.aeroelastic.kinematics import ROOT_CHANNELS
 from model.dynamics.settings import Settings
 from model.loads.channels import ChannelResponse, LinearOutputs, channel_response
-from model.reduce.equations import WINDS, LinearEquations, solved_equations
+from model.reduce.equations import SENSED, WINDS, LinearEquations, solved_equations
 from model.reduce.excitation import wave_loads
 from model.reduce.reduction import Reduction, reduce_equations
 from model.rotor.linear_controller import ROTOR_AZIMUTH
-from model.rotor.tangent import CONTROLS, SENSORS
+from model.rotor.tangent import CONTROLS
 
 
 @accepts_progress
@@ -237,7 +237,7 @@ def _reference(
     loads = [wave_loads, equations.wind_loads(omega)[..., :winds]]
     loads += [np.tile(load[:, None], (len(omega), 1, 1)) for load in loop.loads.values()]
     if loop.rotor is not None:
-        loads.append(equations.rotor_loads(omega)[..., len(SENSORS) :])
+        loads.append(equations.rotor_loads(omega)[..., len(SENSED) :])
     reference = equations.responses(omega)[1] @ np.concatenate(loads, axis=2)
     if loop.controller is None:
         solved = np.moveaxis(channels.transfer, -1, 0)

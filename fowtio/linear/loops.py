@@ -12,11 +12,11 @@ from fowtio.analysis.turbine.controlled import ControlledTurbine
 from model.blocks import Block, Signals, connect
 from model.conventions import PLATFORM_DOFS
 from model.dynamics.dofs import reindex
-from model.reduce.equations import LinearEquations, motion_signals
-from model.reduce.reduction import Reduction
-from model.rotor.tangent import CONTROLS, SENSORS, SIGNALS
+from model.reduce.equations import SENSED, LinearEquations, motion_signals
+from model.reduce.reduction import Reduction, generator_speed
+from model.rotor.tangent import CONTROLS, SENSORS, SIGNALS, TangentRotor
 
-_MEASURED = {"rotor_speed": SIGNALS["rotor_speed"], **SENSORS}
+_MEASURED = {"generator_speed": "rad/s", **SENSORS}
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -50,7 +50,17 @@ def with_closed_loop(result: LoadCaseResult, equations: LinearEquations) -> Line
     """Return the equations for the fits: in steady wind, their rotor has the `CONTROLS` too."""
     if result.point.controlled is None or result.rotor is not None:
         return equations
-    return replace(equations, rotor=result.point.controlled.in_wind.tangent.loop(closed=True))
+    return replace(equations, rotor=_loop(result.point.controlled.in_wind.tangent, closed=True))
+
+
+def _controller(tangent: TangentRotor) -> Block:
+    return replace(tangent.controller, inputs=_MEASURED)
+
+
+def _loop(tangent: TangentRotor, *, closed: bool) -> Block:
+    """Return the `SIGNALS` per `SENSED` and `CONTROLS`, which add to those of the controller."""
+    feedback = [generator_speed("rotor_speed"), _controller(tangent)] * closed
+    return connect([tangent.plant, *feedback], SENSED | CONTROLS, SIGNALS)
 
 
 def rotor_loop(result: LoadCaseResult, reduction: Reduction, *, closed: bool) -> Loop:
@@ -65,13 +75,13 @@ def rotor_loop(result: LoadCaseResult, reduction: Reduction, *, closed: bool) ->
         text = "closed loop, best linear approximation in the turbulence"
         return Loop(equations=equations, description=text, rotor=rotor, sensors=_MEASURED)
     tangent = point.controlled.in_wind.tangent
-    rotor = tangent.loop(closed=closed)
+    rotor = _loop(tangent, closed=closed)
     return Loop(
         equations=replace(equations, rotor=rotor),
         description=f"{'closed' if closed else 'open'} loop in steady wind",
         controls={name: point.mean_offset[name] for name in CONTROLS},
         rotor=rotor,
-        controller=None if closed else tangent.controller,
+        controller=None if closed else _controller(tangent),
         sensors=_MEASURED,
     )
 

@@ -18,6 +18,7 @@ from model.hydro.radiation import retardation_transform
 from model.interpolation import interpolate
 from model.loads.channels import LinearOutputs, channel_rows
 from model.rotor.response import ROTOR_SIGNALS, RotorResponse
+from model.rotor.tangent import SENSORS
 from model.system.assemble import MeanPosition, System
 from model.system.response import Response
 
@@ -26,6 +27,8 @@ Transfer = Callable[[NDArray], NDArray]
 
 WINDS = {"wind": "m/s", "wind_lateral": "m/s", "shear_vertical": "1/s", "shear_lateral": "1/s"}
 """Uniform wind along and across its mean direction, and linear gradients of the former."""
+SENSED = SENSORS | {"generator_slip": "rad/s"}
+"""What the rotor takes from the motion. The slip is the generator speed less `rotor_speed`."""
 
 _FULL_SCALE = 0.64  # rad/s, frequency scale of OC4, for which the constants of the fits are given
 _BAND = 2 * np.pi * np.array([0.005, 0.5])  # rad/s at full scale
@@ -54,7 +57,7 @@ class LinearEquations:
     wind_lag : Transfer or None
         What unsteady aerodynamics adds to the loads (n, q + c, 4) per unit of the `WINDS`.
     rotor : Transfer or None
-        Rotor signals (n, 5, 3 or 5) as in `TangentRotor.loop`. None holds them constant.
+        Rotor signals (n, 5, 4 or 6) per `SENSED` and the controls. None holds them constant.
     """
 
     system: System
@@ -84,7 +87,7 @@ class LinearEquations:
         return force_signals(self.dofs) | channel_signals(self.outputs)
 
     def sensed(self, omega: NDArray) -> NDArray:
-        """Return the rotor's `SENSORS` (n, 3, q) per unit motion."""
+        """Return the `SENSED` (n, 4, q) per unit motion."""
         position, velocity = sensor_rows(self.system)
         return position + 1j * omega[:, None, None] * velocity
 
@@ -98,7 +101,7 @@ class LinearEquations:
         return np.vstack([wind_forces(self.system), self.outputs.wind])
 
     def rotor_loads(self, omega: NDArray) -> NDArray:
-        """Return the loads (n, q + c, 3 or 5) per unit of the rotor's inputs."""
+        """Return the loads (n, q + c, 4 or 6) per unit of the rotor's inputs."""
         assert self.rotor is not None
         return reindex(self.rotor(omega), tuple(force_signals(ROTOR_SIGNALS)), tuple(self.loads), 1)
 
@@ -120,7 +123,7 @@ class LinearEquations:
         if self.remainder is not None:
             loads += self.remainder(omega) * self.drive(omega)
         if self.rotor is not None:
-            loads += self.rotor_loads(omega)[..., :3] @ self.sensed(omega)
+            loads += self.rotor_loads(omega)[..., : len(SENSED)] @ self.sensed(omega)
         return loads
 
     def responses(self, omega: NDArray, loss_factor: float = 0.0) -> tuple[NDArray, NDArray]:
@@ -157,13 +160,15 @@ def mechanical_dofs(system: System) -> tuple[str, ...]:
 
 
 def sensor_rows(system: System) -> NDArray:
-    """Return the rotor's `SENSORS` (2, 3, q) per unit displacement and per unit velocity."""
+    """Return the `SENSED` (2, 4, q) per unit displacement and per unit velocity."""
     assert system.rotor is not None
-    nacelle, out = system.rotor.nacelle, np.zeros((2, 3, len(system.dofs)))
+    nacelle, out = system.rotor.nacelle, np.zeros((2, len(SENSED), len(system.dofs)))
     along, pitch, blades = nacelle.rows(system.dofs)
-    out[1] = -blades, along, pitch
+    out[1, :3] = -blades, along, pitch
     if nacelle.facing is not None:
         out[0, 0] = reindex(nacelle.facing, nacelle.dofs, system.dofs)
+    if nacelle.slip is not None:
+        out[:, 3] = reindex(nacelle.slip, nacelle.dofs, system.dofs)
     return out
 
 
@@ -234,4 +239,4 @@ def _wind_lag(system: System, outputs: LinearOutputs) -> Transfer | None:
 
 
 def _rotor_transfer(rotor: RotorResponse) -> Transfer:
-    return lambda omega: rotor.at(omega)[..., :3]
+    return lambda omega: rotor.at(omega)[..., [0, 1, 2, 4]]

@@ -19,7 +19,7 @@ from numpy.typing import NDArray
 
 from model.aero.performance import spinning_inertia
 from model.aeroelastic.channels import TurbineChannels
-from model.conventions import PLATFORM_DOFS, freeze, point_motion, rotation
+from model.conventions import PLATFORM_DOFS, attitude, freeze, point_motion
 from model.dynamics.dofs import of_platform, reindex
 from model.loads.channels import MOTION_CHANNELS, LinearOutputs, join_outputs, make_outputs
 from model.loads.sections import anchor_tensions
@@ -304,7 +304,7 @@ def _section_loads(
     """Return the direct part (6, c) of a load in platform axes on a point (3,) of the tower."""
     turbine = system.turbine
     bending = tower_bending(structure.tower, turbine.frame, turbine.dofs, position[2:])[0, :3]
-    heel = rotation(reindex(turbine.point, turbine.dofs, PLATFORM_DOFS[3:]))
+    heel = attitude(reindex(turbine.point, turbine.dofs, PLATFORM_DOFS[3:]))
     on_platform = Frame(tuple(position + bending @ turbine.point)).motion(PLATFORM_DOFS)
     loads = on_platform @ np.kron(np.eye(2), heel.T) @ sections.transfer.T
     return reindex(loads * (sections.heights < position[2]), sections.names, channels.names)

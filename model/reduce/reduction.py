@@ -13,6 +13,7 @@ from model.blocks import Block, Signals, connect, numbered, reachable
 from model.conventions import PLATFORM_DOFS
 from model.dynamics.dofs import platform_matrix, reindex
 from model.reduce.equations import (
+    SENSED,
     LinearEquations,
     channel_signals,
     force_signals,
@@ -29,7 +30,6 @@ from model.reduce.sensitivity import (
     force_targets,
     response_sensitivity,
 )
-from model.rotor.tangent import SENSORS
 
 # Largest steps [rad/s at full scale]. The wave force needs more, because its delay turns its phase.
 RADIATION_STEP, WAVE_STEP = 0.01, 0.003
@@ -83,7 +83,7 @@ class Reduction:
         loads : (q + c, u) array
             Per unit of these inputs, with constant rotor signals.
         rotor : Block or None
-            From the `SENSORS`, and from some of the inputs, to the rotor signals.
+            From the `SENSED`, and from some of the inputs, to the rotor signals.
         """
         equations, (structure, *fits) = self.equations, self.blocks()
         dofs, channels = equations.dofs, equations.outputs
@@ -98,11 +98,12 @@ class Reduction:
             Block.of(matrix, {}, {**motion_signals(names, 0, 1, 2), **inputs}, equations.loads)
         ]
         if rotor is not None:
-            matrix = np.hstack([*sensor_rows(equations.system), np.eye(len(SENSORS), 1)])
+            matrix = np.hstack([*sensor_rows(equations.system), np.eye(len(SENSED), 1)])
             motions = motion_signals(dofs, 0, 1) | {"wind": "m/s"}
-            parts += [Block.of(matrix, {}, motions, SENSORS), _as_forces(rotor)]
-        waves, signals = dict.fromkeys(self.excitation, "m"), dict(zip(dofs, names, strict=True))
-        outputs = channel_signals(channels) | {signals.get(n, n): u for n, u in sensors.items()}
+            parts += [Block.of(matrix, {}, motions, SENSED), _as_forces(rotor)]
+            parts.append(generator_speed("force_rotor_speed"))
+        waves = dict.fromkeys(self.excitation, "m")
+        outputs = {**channel_signals(channels), **sensors}
         whole = connect([structure, *parts, *fits], {**waves, **inputs}, outputs)
         own = dict(zip(channels.names, channels.units, strict=True))
         return replace(whole, outputs={**own, **sensors})
@@ -135,6 +136,12 @@ class Reduction:
             inputs=motion_signals(PLATFORM_DOFS, 1),
             outputs=force_signals(PLATFORM_DOFS),
         )
+
+
+def generator_speed(rotor_speed: str) -> Block:
+    """Return what the controller measures, on the low-speed shaft, from a named speed signal."""
+    inputs = dict.fromkeys((rotor_speed, "generator_slip"), "rad/s")
+    return Block.of([[1.0, 1.0]], {}, inputs, {"generator_speed": "rad/s"})
 
 
 def _as_forces(rotor: Block) -> Block:

@@ -15,10 +15,10 @@ from numpy.typing import NDArray
 
 from model.blocks import Block, Signals, connect, numbered
 from model.conventions import dof_unit
-from model.reduce.equations import WINDS, LinearEquations, force_signals
+from model.reduce.equations import SENSED, WINDS, LinearEquations, force_signals
 from model.reduce.rational import RationalFit, fit_proper, realisation
 from model.reduce.sensitivity import SMALL, excited
-from model.rotor.tangent import SENSORS, SIGNALS
+from model.rotor.tangent import SIGNALS
 
 _TOLERANCE = 0.003  # of a response, per fitted term; several terms add up within the total of 2 %
 _ORDERS = (0, 2, 4, 6, 8, 12, 16, 24)
@@ -34,7 +34,7 @@ class RemainderFitter:
         self.equations, self.omega, self.wind = equations, omega, wave_loads.shape[2]
         loads = np.concatenate([wave_loads, equations.wind_loads(omega)], axis=2)
         if equations.rotor is not None:
-            loads = np.dstack([loads, equations.rotor_loads(omega)[..., len(SENSORS) :]])
+            loads = np.dstack([loads, equations.rotor_loads(omega)[..., len(SENSED) :]])
         motion, gain = equations.responses(omega)
         inside, weights = omega <= equations.band[1], []
         for size in np.moveaxis(np.abs(gain @ loads), 2, 0):
@@ -69,7 +69,7 @@ class RemainderFitter:
         return self._fit("lag", equations.wind_lag(self.omega), drive, WINDS, equations.loads)
 
     def rotor(self) -> Block:
-        """Return the rotor signals per unit of the `SENSORS`.
+        """Return the rotor signals per unit of the `SENSED`.
 
         The speed passes a first-order lag, so that its rate exists for the inertial loads.
         """
@@ -82,10 +82,10 @@ class RemainderFitter:
         lead[:, 0, 0] += 1j * self.omega / decay
         outputs = {"leading_speed": SIGNALS[speed], **{name: SIGNALS[name] for name in others}}
         values, per_load = equations.rotor(self.omega) * lead, self.per_load[:, rows] / np.abs(lead)
-        fit = self._fit("rotor", values, drive, SENSORS, outputs, per_load)
+        fit = self._fit("rotor", values, drive, SENSED, outputs, per_load)
         state = {speed: SIGNALS[speed]}
         lag = Block.of([[-decay, decay], [1, 0]], state, {"leading_speed": SIGNALS[speed]}, state)
-        return connect([lag, fit], SENSORS, SIGNALS)
+        return connect([lag, fit], SENSED, SIGNALS)
 
     def misfit(self, fitted: LinearEquations, wave: int) -> tuple[tuple[str, ...], NDArray]:
         """Return names and values (n, l) of the loads that the fits miss in one of the waves.

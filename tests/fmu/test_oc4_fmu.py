@@ -325,7 +325,9 @@ def test_a_force_at_a_connection_point(parked):
     moved = np.stack(
         [surge + z * pitch - y * yaw, sway + x * yaw - z * roll, heave + y * roll - x * pitch]
     )
-    assert np.allclose(a[:, 6:9], moved.T + [x, y, z], atol=1e-9)
+    # The channels are Euler angles, which the mean pitch couples with each other.
+    coupling = abs(pitch[0]) * np.abs(a[:, 3:6]).max() * np.linalg.norm([x, y, z])
+    assert np.abs(a[:, 6:9] - moved.T - [x, y, z]).max() < coupling < 0.01 * np.abs(moved).max()
     assert np.allclose(np.diff(a[:, 6], axis=0) / 0.1, (a[1:, 9] + a[:-1, 9]) / 2, atol=1e-3)
 
 

@@ -96,7 +96,7 @@ def test_the_gains_of_the_input_file_close_the_open_loop(controlled, plant, clos
     slope = -torque / law.pitch.speed * law.torque.constant_power
     gains = control.append(control.ss(-(kp + ki / s) * actuator), control.ss([], [], [], slope))
     whole = gains * np.ones((2, 1)) * control.ss(measured)
-    pi = control.ss(whole, inputs="rotor_speed", outputs=["blade_pitch", "generator_torque"])
+    pi = control.ss(whole, inputs="generator_speed", outputs=["blade_pitch", "generator_torque"])
     # The export differentiates a time step numerically.
     assert_closes(plant, pi, closed, ["PtfmPitch", "RotSpeed"], 2e-3)
 
