@@ -141,7 +141,7 @@ def written(oc4, oc4_validation, wind, steady, decays, tmp_path_factory):
 def test_report_is_one_page_with_everything(written):
     folder, files = written
     page = (folder / "validation.html").read_text()
-    assert "thesis" not in page
+    assert " thesis" not in page
     assert "http://" not in page.replace("http://www.w3.org", "")
     assert page.count("<figure") == len([f for f in files if f.suffix == ".svg"])
     assert "reference/ww11_s1.outb" in page

@@ -56,13 +56,12 @@ def test_a_record_may_outlast_its_field_in_any_direction(made, monkeypatch, degr
     monkeypatch.setattr(rotor_wind, "read_turbsim", lambda path: field)
     heading, samples = np.radians(degrees), (60 + np.arange(800)) % 480
     hub = ((10 + u + 1j * v) * np.exp(1j * heading)).real[samples]
-    rotor, nacelle = rotor_sensitivity(126.0, 1, 1.2, 10.0), SimpleNamespace(facing=lambda *_: 1.0)
+    rotor = rotor_sensitivity(126.0, 1, 1.2, 10.0)
     point = SimpleNamespace(
         rotor=rotor,
         turbine=SimpleNamespace(frame=Frame()),
         operation=SimpleNamespace(wind_heading=heading),
-        system=SimpleNamespace(rotor=SimpleNamespace(nacelle=nacelle), dofs=()),
-        mean=SimpleNamespace(offset=None),
+        system=SimpleNamespace(aeroelastic=None),
     )
     records = SimpleNamespace(waves=[0 * hub], wind=[hub], wind_x=[hub], step=0.25, rotor={})
     (found,) = rotor_wind.recorded_rotor_wind(point, records, None, ["wind.bts"]).series

@@ -116,7 +116,6 @@ def _wind_of_field(
 ) -> tuple[np.ndarray, float]:
     """Return the mean wind over the turning blades (t,) in a record, and that within the disk."""
     assert isinstance(point.rotor, RotorSensitivity)
-    assert point.system.rotor is not None
     field, time = read_turbsim(path), np.arange(len(records.waves[k])) * records.step
     field = replace(field, y=field.y + point.turbine.frame.inverse.position[1])  # from the tower
     hub = None if records.wind_x is None else records.wind_x[k]
