@@ -28,7 +28,6 @@ from model.conventions import dof_unit
 from model.dynamics.force import ConstantMatrices
 from model.dynamics.settings import Settings
 from model.environment.sea import moments
-from model.linearisation.modes import named_modes
 from model.loads.channels import ROTOR_CHANNELS
 from model.loads.resultants import BASE_MOMENT, HEEL, NACELLE_ACCELERATION, OFFSET
 from model.rotor.response import ROTOR_SIGNALS
@@ -193,8 +192,7 @@ def _key_figures(item: LoadCaseResult) -> dict[str, float]:
 
 def mode_labels(point: OperatingPoint) -> list[str]:
     """Return the labels of the natural modes, as in the Campbell diagram."""
-    modes = named_modes(point.modes, point.system.dofs, point.turbine.rotor_speed)
-    return [dof_label(name) for name in modes.names]
+    return [dof_label(name) for name in point.modes.names]
 
 
 def natural_periods(assembly: Assembly, *, brief: bool = False) -> Table:

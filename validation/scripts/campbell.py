@@ -241,6 +241,7 @@ def harmonics(*, unsteady: bool) -> pd.DataFrame:
         name="periodic",
         sea=SeaState(kind="still"),
         wind_speed=float(given.wind_speed),
+        turbulence=None,
         shear=float(given.shear),
         wind_heading=heading,
         yaw_error=heading,
