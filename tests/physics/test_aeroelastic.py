@@ -10,16 +10,10 @@ import fowtio
 from model.aeroelastic import turbine as module
 from model.aeroelastic.aerodynamics import Airflow
 from model.aeroelastic.channels import matrix_channels
-from model.aeroelastic.kinematics import BLADES, COORDINATES, PITCH, BladePoints, Kinematics
+from model.aeroelastic.kinematics import BLADES, COORDINATES, BladePoints, Kinematics
 from model.aeroelastic.structure import MeanState
 from model.aeroelastic.turbine import AeroelasticTurbine, rotor_azimuths
-from model.environment.wind import (
-    MeanWind,
-    WindState,
-    coherence_rate,
-    side_spectra,
-    wind_spectrum,
-)
+from model.environment.wind import MeanWind, WindState, coherence_rate, side_spectra, wind_spectrum
 from model.environment.wind_grid import WindGrid
 from model.structure.blade import BLADE_DOFS
 
@@ -117,16 +111,19 @@ def test_rotational_sampling_gives_the_covariance_of_the_blade_forces(model):
     wind, air = WindState(mean_speed=12.0, hub_height=90.0, turbulence_class="B"), airflow(model)
     unskewed = replace(air.aerodynamics, wake=replace(air.aerodynamics.wake, skew_factor=0.0))
     turbine = turning(model.structure, air=replace(air, aerodynamics=unskewed), blade_pitch=0.1)
-    turbine, loads = replace(turbine, turbulence=wind, grid_points=7), turbine.aerodynamic
+    grid = WindGrid.around(model.rotor.diameter, 90.0, model.tower.base_height, 7)
+    turbine, loads = replace(turbine, turbulence=wind, grid=grid), turbine.aerodynamic
     omega, names = np.r_[np.geomspace(1e-4, 0.3, 60), np.arange(0.33, 15, 0.03)], ("surge", "yaw")
     spectra, rows = turbine.wind_inputs(omega)
     ours = np.einsum("kn,nck->cn", spectra, abs(rows[:, [row(turbine, n) for n in names]]) ** 2)
 
-    grid = WindGrid.around(model.rotor.diameter, 90.0, model.tower.base_height, 7)
     position = (loads.elements.points.position[0] - turbine.state.pose.apex[0])[..., 1:]
     local = loads.sensitivity[:, :, [0, 5], :2] @ loads.elements.axes[0] / 3
     blade = np.array(
-        [np.tensordot(grid.weights(p).toarray(), w, 1) for p, w in zip(position, local, strict=True)]
+        [
+            np.tensordot(grid.weights(p).toarray(), w, 1)
+            for p, w in zip(position, local, strict=True)
+        ]
     )
     rotor = sum(np.roll(blade, k * len(blade) // 3, axis=0) for k in range(3))
     density = np.vstack([wind_spectrum(wind, omega), side_spectra(wind, omega)])
@@ -164,7 +161,8 @@ def test_matrices_give_the_section_loads_of_the_turbine_they_come_from(model):
     turbine = turning(model.structure, dofs, air=airflow(model), blade_pitch=0.1, **position)
     other = matrix_channels(turbine.matrices, model.structure, (40.0,), tower=True)
     same = [row(turbine, name) for name in other.channels.names]
-    np.testing.assert_allclose(other.wind[8:], turbine.wind[same], rtol=1e-6, atol=1e-3)
+    # Lateral wind comes from the damping in sway: a one-sided difference in the other direction.
+    np.testing.assert_allclose(other.wind[8:], turbine.wind[same], rtol=1e-3, atol=1e-3)
     for name, expected in vars(turbine.loads).items():
         found, size = getattr(other.loads, name)[8:], np.abs(expected[same]).max(axis=0)
         assert (np.abs(found - expected[same]) <= 1e-5 * size + 1e-2).all(), name

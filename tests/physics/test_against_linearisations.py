@@ -38,3 +38,13 @@ def test_modes_and_mean_loads(deck, condition):
 @pytest.mark.parametrize("deck", ["semi_15mw", "semi_22mw"])
 def test_frequency_responses_of_the_channels(deck):
     assert script.Comparison(deck, "heeled_16").response_errors.max(axis=None) < 0.05
+
+
+@pytest.mark.parametrize("unsteady", [False, True])
+def test_periodic_loads_in_shear_and_yaw_error(unsteady):
+    """Means and 1P are within the 5 % required of every channel. The small 3P and 6P loads, which
+    are mostly near resonances, are within the 15 % beyond which an error needs an alert.
+    """
+    error = script.harmonics(unsteady=unsteady).error
+    assert error.loc[:, [0, 1]].max() < 0.05
+    assert error.max() < 0.15

@@ -110,7 +110,7 @@ def test_masses_lean_with_the_floater(simple_body):
         stiffness=np.eye(6),
         force=np.array([0.0, 0.0, 0.0, *lean]),
     )
-    turn = rotation(lean)
+    turn = rotation([*lean[:2], 0.0]) @ rotation([0.0, 0.0, lean[2]])  # yawed, then tilted
     expected = rigid_mass(2.0, turn @ centre, turn @ inertia @ turn.T)
     found = in_mean_position(system, equilibrium(system)).mass
     np.testing.assert_allclose(found, expected, atol=1e-9)
@@ -342,3 +342,37 @@ def test_a_one_way_coupling_is_no_static_instability():
     assert modes.names == ("sway", "yaw")
     assert modes.frequency == pytest.approx([1.0, 2.0])
     assert modes.damping_ratio == pytest.approx([0.05, 0.025])
+
+
+def blade_modes(damping: float, speed: float, stiffness: float = 25.0):
+    """Three blades q'' + c q' + k q = 0 in multi-blade coordinates."""
+    dofs = tuple(f"edge1_{part}" for part in ("collective", "cosine", "sine"))
+    mass, rate = np.eye(3), speed * np.array([[0, 0, 0], [0, 0, 1.0], [0, -1, 0]])
+    b, k = damping * mass + 2 * rate, stiffness * mass + damping * rate + rate @ rate
+
+    def impedance(omega):
+        s = 1j * omega[:, None, None]
+        return k + s * b + s**2 * mass
+
+    return damped_modes(
+        dofs, (mass, b, k), impedance, np.ones(3), gyroscopic=True, rotor_speed=speed
+    )
+
+
+@pytest.mark.parametrize("speed", [1.0, -1.0])
+def test_whirling_modes_lie_a_rotor_speed_below_and_above_the_blade_mode(speed):
+    modes = blade_modes(0.2, speed)
+    values = -0.1 + 1j * (np.sqrt(25 - 0.01) + np.array([-1.0, 0.0, 1.0]))
+    assert modes.names == ("edge1_backward_whirl", "edge1_collective", "edge1_forward_whirl")
+    assert modes.frequency == pytest.approx(np.abs(values))
+    assert modes.damping_ratio == pytest.approx(0.1 / np.abs(values))
+
+
+def test_a_rotor_keeps_its_overdamped_mode_and_reports_divergence():
+    modes = blade_modes(20.0, 1.0)
+    k = modes.names.index("edge1_collective")
+    assert (len(modes.names), modes.frequency[k], modes.damping_ratio[k]) == pytest.approx(
+        (3, 5, 2)
+    )
+    with pytest.raises(ValueError, match="statically unstable in edge1"):
+        blade_modes(0.2, 1.0, stiffness=-1.0)

@@ -6,7 +6,7 @@ import numpy as np
 import pytest
 
 from model.aeroelastic.channels import matrix_channels
-from model.conventions import rotation, rotation_rate
+from model.conventions import attitude, attitude_rate
 from model.dynamics.excitation import input_spectra
 from model.dynamics.force import ConstantMatrices
 from model.environment.sea import SeaState
@@ -106,10 +106,11 @@ def test_the_tower_base_carries_what_the_platform_needs(oc4, point):
     """
     sea = SeaState(kind="jonswap", significant_height=4.0, peak_period=9.0, heading=0.6)
     omega = np.linspace(0.1, 2.0, 25)
-    response = solve(point.system, point.mean, input_spectra(omega, sea, None), drag="none")
+    turbine = replace(point.system.parts[0], mass=point.turbine.mass)  # at its own attitude
+    system = replace(point.system, parts=(turbine, *point.system.parts[1:]))
+    response = solve(system, point.mean, input_spectra(omega, sea, None), drag="none")
     channels = channel_response(point.outputs, response)
     motions = response.to_wave[0]
-    turbine = point.system.parts[0]
     assert "turbine" in turbine.name
     own = (
         turbine.stiffness
@@ -120,8 +121,8 @@ def test_the_tower_base_carries_what_the_platform_needs(oc4, point):
     from model.hydro.coefficients import excitation_at
 
     gap = rest[:, :6] - excitation_at(point.system.hydro, omega, np.array([0.6]))[0]
-    axes = rotation(turbine.point[3:6])  # of the base in the mean position
-    turn, arm = motions[:, 3:6] @ rotation_rate(turbine.point[3:6]).T, BASE * axes[:, 2]
+    axes = attitude(turbine.point[3:6])  # of the base in the mean position
+    turn, arm = motions[:, 3:6] @ attitude_rate(turbine.point[3:6]).T, BASE * axes[:, 2]
     steady, force = turbine.force[:3], gap[:, :3]
     moment = gap[:, 3:] - np.cross(arm, force) - np.cross(np.cross(turn, arm), steady)
     force = (force - np.cross(turn, steady)) @ axes  # the axes turn under the mean load
@@ -138,9 +139,7 @@ def test_nacelle_acceleration(oc4, point):
     (-3.09528, 0, 87.6 + 2.23336) m.
     """
     structure = oc4.model.structure
-    upright = matrix_channels(
-        replace(point.turbine, point=np.zeros(7)), structure, (), tower=True
-    )
+    upright = matrix_channels(replace(point.turbine, point=np.zeros(7)), structure, (), tower=True)
     along, across = -upright.loads.mass[7:9]
     c, s, x, z = np.cos(np.radians(5)), np.sin(np.radians(5)), -3.09528, 87.6 + 2.23336
     assert np.allclose(along[:6], [c, 0, -s, 0, c * z + s * x, 0], atol=1e-6)  # differences

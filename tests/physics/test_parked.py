@@ -8,21 +8,22 @@ import pytest
 import fowtio
 from fowtio.analysis.operating_point import operating_points
 from fowtio.checks.equilibrium import _rotor_damping
-from fowtio.study.load_cases import LoadCase
-from model.aero.parked import Parked
-from model.dynamics.settings import Settings
-from model.environment.sea import SeaState
 from fowtio.deck.aerodyn import read_aerodynamics
 from fowtio.deck.deck import read_deck
+from fowtio.study.load_cases import LoadCase
 from model.aero.aerodynamics import Aerodynamics
 from model.aero.blade_element import BladeSections
+from model.aero.parked import Parked
 from model.aero.tower import TowerDrag, with_tower_drag
 from model.aeroelastic.aerodynamics import Airflow
 from model.aeroelastic.kinematics import COORDINATES, PITCH, Kinematics
 from model.aeroelastic.stability import blade_damping
 from model.aeroelastic.structure import MeanState
 from model.aeroelastic.turbine import AeroelasticTurbine, rotor_azimuths
+from model.dynamics.settings import Settings
+from model.environment.sea import SeaState
 from model.environment.wind import MeanWind, WindState
+from model.environment.wind_grid import WindGrid
 from model.structure.turbine import structural_matrices
 
 MODES = ("tower_fa1",)
@@ -57,7 +58,9 @@ def nrel(oc4_folder):
 def at_rest(structure, blade=PLATE, tower=None, speed=40.0, *, std=0.0, dofs=(), **rotor):
     """Return the upright turbine. The nacelle is turned against a wind along x."""
     azimuths = rotor_azimuths(3, rotor.get("azimuth"))
-    kinematics = Kinematics(replace(structure, yaw=-rotor.get("yaw_error", 0.0)), dofs, 0.0, azimuths)
+    kinematics = Kinematics(
+        replace(structure, yaw=-rotor.get("yaw_error", 0.0)), dofs, 0.0, azimuths
+    )
     air = Airflow(
         aerodynamics=Aerodynamics(blade=blade, tower=tower),
         wind=MeanWind(speed=speed, height=90.0),
@@ -118,9 +121,9 @@ def test_tower_drag_in_operation_is_that_of_a_cylinder(structure):
     U.
     """
     bare = replace(structural_matrices(structure, MODES), wind_speed=12.0)
-    found = with_tower_drag(bare, structure, POLE)
+    found = with_tower_drag(bare, structure, POLE, 1.225)
     planar = tuple(dof for dof in bare.dofs if dof not in ("sway", "roll", "yaw"))
-    locked = with_tower_drag(bare.with_dofs(planar), structure, POLE)
+    locked = with_tower_drag(bare.with_dofs(planar), structure, POLE, 1.225)
     assert locked.damping == pytest.approx(found.with_dofs(planar).damping)
     low, high = structure.tower.base_height, structure.tower.top_height
     drag = 1.225 / 2 * 0.8 * 5.0 * (high - low) * 12.0**2
@@ -179,7 +182,8 @@ def test_loads_in_turbulence_are_those_of_openfast(nrel, error):
     wind = WindState(mean_speed=42.0, hub_height=90.0, turbulence_intensity=0.11)
     turbine = at_rest(*nrel, 42.0, std=4.62, yaw_error=np.radians(error), azimuth=0.0)
     omega = 2 * np.pi * np.geomspace(1 / 600, 2.0, 100)  # what 600 s hold
-    spectra, loads = replace(turbine, turbulence=wind).wind_inputs(omega)
+    grid = WindGrid.around(126.0, 90.0, 10.0, 17)
+    spectra, loads = replace(turbine, turbulence=wind, grid=grid).wind_inputs(omega)
     rows = [6 + turbine.channels.names.index(n) for n in ("TwrBsMyt", "TwrBsMxt", "RootMyb1")]
     found = np.sqrt(np.trapezoid(np.einsum("kn,nck->cn", spectra, abs(loads[:, rows]) ** 2), omega))
     # standard deviations of slow gusts in 600 s scatter by 6 %

@@ -57,16 +57,16 @@ def test_sections_join_up_with_equilibrium(oc4):
     """dM/dz = -S + weight terms: between close sections the moment falls by shear times distance in
     the static limit.
 
-    For a unit surge acceleration the moment's slope is the shear: M(z) - M(z + dz) = S dz + inertia
-    of the slice (second order).
+    For a unit surge acceleration, the moment falls over one element by its length times the mean of
+    the shear at both ends, because its mass lies at the middle.
     """
-    dz = 0.1
-    outputs = extended(oc4, oc4.at(0.0), tower_sections=(40.0, 40.0 + dz))
-    m0, m1, s0 = (
-        outputs.acceleration[outputs.names.index(n), 0]
-        for n in ("TwrMy@40m", f"TwrMy@{40 + dz:g}m", "TwrFx@40m")
+    heights = (41.04, 44.92)  # ends of the ninth of 20 elements
+    outputs = extended(oc4, oc4.at(0.0), tower_sections=heights)
+    moment, shear = (
+        outputs.select([f"Twr{load}@{z:g}m" for z in heights]).acceleration[:, 0]
+        for load in ("My", "Fx")
     )
-    assert m0 - m1 == pytest.approx(s0 * dz, rel=1e-3)
+    assert -np.diff(moment) == pytest.approx(shear.mean() * np.diff(heights), rel=1e-3)
 
 
 @pytest.mark.parametrize("state", ["U11", "parked"])
@@ -135,9 +135,7 @@ def test_synthesised_histories_have_the_spectra(oc4, oc4_loads):
     scatters by 0.5 / sqrt(30) = 9 %; three quarters of that are allowed.
     """
     item = oc4_loads["operating"]
-    history = synthesise(
-        item.point.outputs, item.channels, item.response, 4 * 3600.0, 0.5, seed=4
-    )
+    history = synthesise(item.point.outputs, item.channels, item.response, 4 * 3600.0, 0.5, seed=4)
     moving = item.statistics.std > 1e-3 * item.statistics.std.max()
     np.testing.assert_allclose(
         history.data.std(axis=0)[moving], item.statistics.std[moving], rtol=0.07
@@ -146,9 +144,7 @@ def test_synthesised_histories_have_the_spectra(oc4, oc4_loads):
         history.data.mean(axis=0)[moving], item.channels.mean[moving], rtol=1e-6, atol=1e-6
     )
     assert history.elevation.std() == pytest.approx(0.5, rel=0.01)  # Hs 2 m
-    again = synthesise(
-        item.point.outputs, item.channels, item.response, 4 * 3600.0, 0.5, seed=4
-    )
+    again = synthesise(item.point.outputs, item.channels, item.response, 4 * 3600.0, 0.5, seed=4)
     np.testing.assert_array_equal(again.data, history.data)
 
 

@@ -20,22 +20,22 @@ from numpy.typing import NDArray
 from scipy.optimize import linear_sum_assignment
 
 import fowtio
-from fowtio.analysis.turbine.aeroelastic import aeroelastic_turbine
 from fowtio.analysis.operating_point import operating_points
+from fowtio.analysis.turbine.aeroelastic import aeroelastic_turbine
 from fowtio.analysis.turbine.controlled import ControlledTurbine
 from fowtio.analysis.turbine_point import TurbinePoint
 from fowtio.report.chart import BLUE, INK, SMALL, Axis, Chart, Curve, single_panel
 from fowtio.report.plot import save_figure
 from fowtio.study.load_cases import LoadCase, Operation
-from model.environment.sea import SeaState
-from model.system.response import solve
 from model.aeroelastic.aerodynamics import AerodynamicLoads
 from model.aeroelastic.kinematics import COORDINATES, DRIVETRAIN, GENERATOR, PITCH, YAW
 from model.aeroelastic.structure import LinearLoads, structural_loads
 from model.aeroelastic.turbine import AeroelasticTurbine
-from model.conventions import rotation_rate
+from model.conventions import attitude_rate, euler_angles
 from model.dynamics.settings import Settings
+from model.environment.sea import SeaState
 from model.structure.turbine import platform_matrices
+from model.system.response import solve
 
 ROOT = Path(__file__).parents[2]
 DECKS = {"semi_5mw": "NREL 5 MW", "semi_15mw": "IEA 15 MW", "semi_22mw": "IEA 22 MW"}
@@ -99,12 +99,14 @@ class Comparison:
         if turbine.air is not None:
             loads = loads + FrozenWake(turbine.state, turbine.air).rotor
         mass, stiffness, weight = platform_matrices(model.platform, model.gravity, position[3:6])
-        spring, rate = given.support_stiffness.values, np.eye(6)
-        rate[3:, 3:] = rotation_rate(position[3:6])
+        spring, offset = given.support_stiffness.values, position[:6].copy()
+        rate, by_angle = np.eye(6), np.eye(6)
+        rate[3:, 3:] = attitude_rate(position[3:6])
+        offset[3:], by_angle[3:, 3:] = euler_angles(position[3:6])
         loads.mass[:6, :6] += mass
         loads.damping[:6, :6] += given.support_damping.values[:, None] * rate
-        loads.stiffness[:6, :6] += stiffness + np.diag(spring)
-        loads.force[:6] += weight + given.support_preload.values - spring * position[:6]
+        loads.stiffness[:6, :6] += stiffness + spring[:, None] * by_angle
+        loads.force[:6] += weight + given.support_preload.values - spring * offset
         return turbine, loads
 
     @cached_property
@@ -276,7 +278,9 @@ def campbell_chart(modes: pd.DataFrame) -> Chart:
             table = modes[(modes.deck == deck) & modes.condition.str.startswith("heeled")]
             x = table.wind_speed.to_numpy()
             curves = [
-                Curve(x=x, y=factor * table[f"{quantity}_{key}"].to_numpy(), marker="circle", **style)
+                Curve(
+                    x=x, y=factor * table[f"{quantity}_{key}"].to_numpy(), marker="circle", **style
+                )
                 for key, style in styles.items()
             ]
             title = f"{name}: {quantity} [{unit}]"
@@ -304,9 +308,8 @@ def main() -> None:
         print("RMS errors of frequency responses [%]")
         print((100 * responses.max(axis=1).groupby(_kind).agg(["median", "max"])).round(1).T)
     for unsteady in (False, True):
-        print(f"Harmonics {'with' if unsteady else 'without'} unsteady aerofoils")
-        table = harmonics(unsteady=unsteady)
-        print(table.abs().assign(phase=np.angle(table.fowtio / table.openfast, deg=True)).round(3).to_string())
+        print(f"Largest errors of harmonics [%] with UA_Mod {3 * unsteady}")
+        print((100 * harmonics(unsteady=unsteady).error.groupby("order").max()).round(1).to_dict())
     save_figure(campbell_chart(modes), ROOT / "docs" / "figures" / "campbell.png")
 
 
