@@ -57,16 +57,16 @@ def test_sections_join_up_with_equilibrium(oc4):
     """dM/dz = -S + weight terms: between close sections the moment falls by shear times distance in
     the static limit.
 
-    For a unit surge acceleration the moment's slope is the shear: M(z) - M(z + dz) = S dz + inertia
-    of the slice (second order).
+    For a unit surge acceleration, the moment falls over one element by its length times the mean of
+    the shear at both ends, because its mass lies at the middle.
     """
-    dz = 0.1
-    outputs = extended(oc4, oc4.at(0.0), tower_sections=(40.0, 40.0 + dz))
-    m0, m1, s0 = (
-        outputs.acceleration[outputs.names.index(n), 0]
-        for n in ("TwrMy@40m", f"TwrMy@{40 + dz:g}m", "TwrFx@40m")
+    heights = (41.04, 44.92)  # ends of the ninth of 20 elements
+    outputs = extended(oc4, oc4.at(0.0), tower_sections=heights)
+    moment, shear = (
+        outputs.select([f"Twr{load}@{z:g}m" for z in heights]).acceleration[:, 0]
+        for load in ("My", "Fx")
     )
-    assert m0 - m1 == pytest.approx(s0 * dz, rel=1e-3)
+    assert -np.diff(moment) == pytest.approx(shear.mean() * np.diff(heights), rel=1e-3)
 
 
 @pytest.mark.parametrize("state", ["U11", "parked"])
