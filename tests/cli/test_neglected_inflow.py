@@ -21,9 +21,10 @@ def add_column(study, name, unit, value):
 
 @pytest.mark.parametrize("command", ["history --duration 100", "fmu --inputs wind"])
 @pytest.mark.extended
-def test_shear_is_reported(cli, trial, tmp_path, command):
-    row = '11.0 "linearisation/turbine/U11/*.lin" "linearisation/turbine/U11/turbine.fst"'
-    add_column(study := trial(rows=[row], copy=["turbine/U11"], wind=11.0), "Shear", "(-)", 0.2)
+def test_shear_is_reported(cli, trial, oc4_folder, tmp_path, command):
+    files = oc4_folder / "linearisation/turbine/U11"
+    row = f'11.0 "{files}/m.*.lin" "{files}/turbine.fst" auto'
+    add_column(study := trial(rows=[row], wind=11.0), "Shear", "(-)", 0.2)
     result = cli(*command.split(), study, "-o", tmp_path / "out", "--json")
     assert result.code == 0, result.err
     assert "inflow" in [alert["code"] for alert in json.loads(result.out)["alerts"]]
