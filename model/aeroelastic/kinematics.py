@@ -28,7 +28,7 @@ from functools import cached_property
 import numpy as np
 from numpy.typing import ArrayLike, NDArray
 
-from model.conventions import PLATFORM_DOFS, rotation
+from model.conventions import PLATFORM_DOFS, attitude, rotation
 from model.interpolation import interpolate
 from model.structure.blade import BLADE_DOFS, MBC_COMPONENTS, BladeModes
 from model.structure.tower import TOWER_MODES, TowerModes, polynomial, tower_modes
@@ -171,8 +171,8 @@ class Pose:
 
     Attributes
     ----------
-    origin, top, apex : (b, 3) array
-        Positions of the platform's origin, the tower top and the rotor apex [m].
+    origin, base, top, apex : (b, 3) array
+        Positions of the platform's origin, tower base, tower top and the rotor apex [m].
     platform, nacelle, shaft : (b, 3, 3) array
         Their axes as columns.
     tower : (b, n, 3) array
@@ -188,10 +188,10 @@ class Pose:
     def __init__(self, kinematics: Kinematics, coordinates: NDArray):
         self.kinematics, self.coordinates = kinematics, coordinates
         structure, rotor = kinematics.structure, kinematics.structure.rotor
-        self.origin, self.platform = coordinates[:, :3], rotation(coordinates[:, 3:6])
+        self.origin, self.platform = coordinates[:, :3], attitude(coordinates[:, 3:6])
         points, axes, translation, turn = self._bent_tower()
         count = structure.tower.nodes
-        self.tower, self.top = points[:, :count], points[:, count + 1]
+        self.tower, self.base, self.top = points[:, :count], points[:, count], points[:, count + 1]
         yaw = kinematics.heading + structure.yaw + coordinates[:, YAW]
         self.nacelle = axes[:, 1] @ about_axis(yaw, 2)
         self.shaft = self.nacelle @ about_axis(-rotor.tilt, 1)
@@ -281,9 +281,11 @@ class BladePoints:
             np.tensordot(pose.deflection, values, (2, 2))
             for values in (self.modes.shape, self.modes.slope, self.modes.shortening)
         )
-        shape[..., 0] += prebend
         along = radius[:, None] - self._sinking @ pose.deflection[..., None] / 2
-        local = np.concatenate([shape, along], axis=-1)
+        local, self._prebend = np.concatenate([shape, along], axis=-1), np.reshape(prebend, (-1, 1))
+        if self._prebend.any():  # the offset turns with the section, to second order
+            out = self.slope[..., :1]
+            local += self._prebend * np.concatenate([[1.0, 0.0] - out * self.slope / 2, -out], -1)
         self.position = pose.apex[:, None, None] + local @ pose.pitched.swapaxes(2, 3)
 
     def loads(self, force: NDArray) -> NDArray:
@@ -296,6 +298,11 @@ class BladePoints:
         local = force @ pose.pitched
         modal = np.tensordot(local[..., :2], self.modes.shape, 2)
         modal -= (local[..., None, :, 2] @ self._sinking)[..., 0, :]
+        if self._prebend.any():
+            lever = self._prebend * local
+            couple = lever[..., :2] * self.slope[..., :1] / 2
+            couple[..., 0] += (lever[..., :2] * self.slope).sum(axis=-1) / 2 + lever[..., 2]
+            modal -= np.tensordot(couple, self.modes.slope, 2)
         rows[..., BLADES] = blades * _outer(modal, pose.mbc)
         root = pose.apex[:, None] + structure.root_radius * pose.pitched[..., 2]
         bending = ((moment - np.cross(root, total))[..., None, :] @ pose.pitched)[..., 0, :2]
