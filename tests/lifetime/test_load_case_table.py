@@ -168,7 +168,7 @@ def test_alike_warnings_are_one(study):
 
     def alert(angle, *states):
         text = f"A blade vibrates at {angle}° in {states[0]!r}."
-        return Alert(severity="warning", code="edgewise", message=text, states=states)
+        return Alert(severity="warning", code="unstable", message=text, states=states)
 
     found = [alert(10, "a", "b"), alert(30, "storm"), alert(20, "gusts")]
     (one,) = merged_alerts(found, {s.name: s for s in (gusts, storm)})
