@@ -241,21 +241,6 @@ def is_aeroelastic(model: Model, operation: Operation) -> bool:
     return isinstance(turbine, ParkedTurbine) and not model.equivalent_structure
 
 
-def _turbine(model: Model, case: LoadCase, settings: Settings) -> TurbinePoint:
-    where = f"line {case.line}, " * bool(case.line) + f"load case {case.name!r}"
-    speed, turbine = case.wind_speed, turbine_model(model, case.operation)
-    if turbine is None:
-        raise ModelError(
-            f"{where}: no linearisation at {speed:g} m/s, nor below and above it; name its files "
-            "in the study's table, or use a controller or a RotorTable"
-        )
-    try:
-        return turbine.at(model, case.operation, settings)
-    except OperatingPointError as error:
-        remedy = "Below cut-in and above cut-out, set Turbine to parked."
-        raise ModelError(f"{where}: {error}. {remedy}") from None
-
-
 def _check_headings(model: Model, cases: Sequence[LoadCase]) -> None:
     """Report every load case whose wave heading lies outside the excitation data."""
     hydro, path = model.hydro, model.source.study.path if model.source else None
@@ -284,8 +269,19 @@ def design_points(
     models: Sequence[Model], case: LoadCase, settings: Settings
 ) -> list[OperatingPoint]:
     """Return the operating points of moored floaters under one turbine, without their modes."""
-    turbine = _turbine(models[0], case, settings)
-    return list(_points(models, case.operation, turbine))
+    where = f"line {case.line}, " * bool(case.line) + f"load case {case.name!r}"
+    speed, turbine = case.wind_speed, turbine_model(models[0], case.operation)
+    if turbine is None:
+        raise ModelError(
+            f"{where}: no linearisation at {speed:g} m/s, nor below and above it; name its files "
+            "in the study's table, or use a controller or a RotorTable"
+        )
+    try:
+        point = turbine.at(models[0], case.operation, settings)
+        return list(_points(models, case.operation, point))
+    except OperatingPointError as error:
+        remedy = "Below cut-in and above cut-out, set Turbine to parked."
+        raise ModelError(f"{where}: {error}. {remedy}") from None
 
 
 def _operating_point(model: Model, case: LoadCase, settings: Settings) -> OperatingPoint:
