@@ -28,10 +28,11 @@ from model.conventions import dof_unit
 from model.dynamics.force import ConstantMatrices
 from model.dynamics.settings import Settings
 from model.environment.sea import moments
-from model.linearisation.modes import named_modes
 from model.loads.channels import ROTOR_CHANNELS
 from model.loads.resultants import BASE_MOMENT, HEEL, NACELLE_ACCELERATION, OFFSET
 from model.rotor.response import ROTOR_SIGNALS
+from model.structure.blade import BLADE_MODES
+from model.structure.tower import TOWER_MODES
 from model.system.assemble import all_parts, natural_modes
 
 _SEAS = {
@@ -43,7 +44,6 @@ _SEAS = {
     "table": "given spectrum",
     "still": "still water",
 }
-_HIGHER_DOFS = (*ROTOR_DOFS, "tower_fa2", "tower_ss2")
 _ENDS = {"fixed": "anchor", "connect": "junction", "vessel": "fairlead"}
 _WINDS = {"kaimal": "Kaimal", "von_karman": "von Kármán", "api": "API"}
 _GAUSSIAN_DRAG = (
@@ -191,34 +191,31 @@ def _key_figures(item: LoadCaseResult) -> dict[str, float]:
     return out
 
 
-def mode_labels(point: OperatingPoint) -> list[str]:
-    """Return the labels of the natural modes, as in the Campbell diagram."""
-    modes = named_modes(point.modes, point.system.dofs, point.turbine.rotor_speed)
-    return [dof_label(name) for name in modes.names]
+def _of_rotor(mode: str) -> bool:
+    return mode in ROTOR_DOFS or mode.startswith(BLADE_MODES)
 
 
 def natural_periods(assembly: Assembly, *, brief: bool = False) -> Table:
     """Return the natural modes of every operating point; `brief` omits those of the rotor."""
-    omitted = brief and any(name in ROTOR_DOFS for p in assembly.points for name in p.modes.names)
+    omitted = brief and any(_of_rotor(name) for p in assembly.points for name in p.modes.names)
     rows = [
         (
             assembly.label(point),
-            label,
+            dof_label(name),
             _period(frequency),
             float(frequency) / (2 * np.pi),
             100 * float(damping),
             _period(infinite),
         )
         for point in assembly.points
-        for name, label, frequency, damping, infinite in zip(
+        for name, frequency, damping, infinite in zip(
             point.modes.names,
-            mode_labels(point),
             point.modes.frequency,
             point.modes.damping_ratio,
             point.modes.frequency_infinite,
             strict=True,
         )
-        if not (omitted and name in _HIGHER_DOFS)
+        if not (omitted and (_of_rotor(name) or name in TOWER_MODES[1::2]))
     ]
     return Table(
         name="natural_periods",
@@ -274,7 +271,7 @@ def published_periods(assembly: Assembly) -> Table | None:
 def damping_with_drag(loads: Sequence[LoadCaseResult]) -> Table:
     """Return the modal damping ratios with the drag linearised for each load case."""
     every = dict.fromkeys(n for item in loads for n in item.point.modes.names)
-    names = [name for name in every if name not in ROTOR_DOFS]
+    names = [name for name in every if not _of_rotor(name)]
     rows = []
     for item in loads:
         modes = natural_modes(item.point.system, item.point.mean, item.response.drag_damping)

@@ -17,9 +17,10 @@ from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.checks import all_alerts
 from fowtio.errors import CaseError, CheckError, ModelError
+from fowtio.report.quantities import dof_label
 from fowtio.results.explorer.variations import Variations, slider_labels
 from fowtio.results.inputs import model_scene, origin
-from fowtio.results.tables import conditions_label, mode_labels
+from fowtio.results.tables import conditions_label
 from fowtio.study.load_cases import LoadCase
 from model.conventions import PLATFORM_DOFS
 from model.loads.channels import MOTION_CHANNELS, spectra_by_cause
@@ -155,13 +156,13 @@ def _modes(point: OperatingPoint) -> list[dict[str, Any]]:
     shown = [dofs.index(d) if d in dofs else None for d in PLATFORM_DOFS]
     return [
         {
-            "label": label,
+            "label": dof_label(name),
             "period": 2 * np.pi / frequency,
             "damping": damping,
             "shape": [[0.0, 0.0] if k is None else [s[k].real, s[k].imag] for k in shown],
         }
-        for label, frequency, damping, s in zip(
-            mode_labels(point), modes.frequency, modes.damping_ratio, modes.shape.T, strict=True
+        for name, frequency, damping, s in zip(
+            modes.names, modes.frequency, modes.damping_ratio, modes.shape.T, strict=True
         )
     ]
 

@@ -33,7 +33,6 @@ class NaturalMode:
     """A natural mode in the JSON documents; its shape is the magnitude by degree of freedom."""
 
     name: str
-    label: str
     frequency_hz: float = quantity("Hz")
     period_s: float = quantity("s")
     damping_ratio: float = quantity("-")
@@ -206,14 +205,13 @@ def mode_data(point: OperatingPoint) -> list[NaturalMode]:
     return [
         NaturalMode(
             name=name,
-            label=label,
             frequency_hz=modes.frequency[k] / (2 * np.pi),
             period_s=2 * np.pi / modes.frequency[k],
             damping_ratio=modes.damping_ratio[k],
             period_infinite_added_mass_s=2 * np.pi / modes.frequency_infinite[k],
             shape=dict(zip(point.system.dofs, np.abs(modes.shape[:, k]), strict=True)),
         )
-        for k, (name, label) in enumerate(zip(modes.names, tables.mode_labels(point), strict=True))
+        for k, name in enumerate(modes.names)
     ]
 
 
