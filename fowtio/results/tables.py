@@ -483,8 +483,8 @@ def statistics_table(item: LoadCaseResult) -> Table:
             f"Equivalent range [{ROW}]",
         ),
         rows=tuple(rows),
-        note=f"{_extremes(item)} {del_note(item.settings)} No peak period is given for a channel at rest "
-        f"or a spectrum that still rises at the lowest frequency.{rotation}",
+        note=f"{_extremes(item)} {del_note(item.settings)} No peak period is given for a channel "
+        f"at rest or a spectrum that still rises at the lowest frequency.{rotation}",
     )
 
 

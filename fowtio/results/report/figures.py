@@ -139,7 +139,7 @@ def _rao_wind(loads: Sequence[LoadCaseResult]) -> Drawing:
         name="rao_wind",
         group="rao",
         title="Motions and loads from wind",
-        caption=f"Per m/s of the rotor-effective wind speed, with the loads coherent with it.{omitted}",
+        caption=f"Per m/s of the rotor-effective wind speed.{omitted}",
         figure=chart,
     )
 
