@@ -122,7 +122,7 @@ def synthesised_series(
         found = synthesise(outputs, channels, item.response, duration, step, seed, item.rotor)
     except ValueError as error:
         raise ModelError(str(error)) from None
-    if rotating := point.rotating(item.response):
+    if (rotating := point.rotating(item.response)) and rotating.periodic:
         found = with_rotation(found, rotating.periodic, simulated=item.rotor is not None)
     data = np.clip(found.data, *item.point.limits(found.names))
     units, factors = zip(*map(openfast_unit, found.names, found.units), strict=True)

@@ -375,7 +375,10 @@ class AeroelasticTurbine:
         assert self.turbulence is not None
         assert self.grid is not None
         rows = np.eye(len(self.kinematics.rows))
-        effective, needed = rows[self._hub[1]] / self._by_wind[1], self._rows.any(axis=0)
+        effective, needed = (
+            rows[self._hub[1]] / self._by_wind[1],
+            np.abs(self._rows).max(axis=0) > 0,
+        )
         needed[self._hub] = self.signals is not None
         if not self.aerodynamic.air.operating:
             effective = None

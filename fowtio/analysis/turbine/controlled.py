@@ -251,7 +251,7 @@ class _ClosedLoop:
         signals = np.array([position[name] for name in ROTOR_SIGNALS])
         thrust, torque = self._aeroelastic(position, signals).hub_loads
         rigid = self.model.aerodynamics.performance(self.model.rotor, self.model.air_density)
-        loads = mean_loads(rigid, _WIND_FACTORS * self.speed, *signals[:2], self.within)
+        loads = mean_loads(rigid, _WIND_FACTORS * self.speed, signals[0], signals[1], self.within)
         factor = float(np.interp(torque, np.maximum.accumulate(loads[1]), _WIND_FACTORS))
         point = self._simulate(factor, float(thrust / np.interp(factor, _WIND_FACTORS, loads[0])))
         controller = MeanController.about(self.rotor, point.in_wind.speed, self.wind_std, factor)
