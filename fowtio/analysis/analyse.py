@@ -138,7 +138,7 @@ def analyse_designs(
 def can_batch(model: Model, case: LoadCase, settings: Settings) -> bool:
     """Return whether grid and excitation are independent of the floater; see `analyse_designs`."""
     second_order = model.drift or model.drift_members or model.sum_forces or model.surface_drag
-    excluded = model.closed_loop or second_order or case.current or model.current
+    excluded: object = model.closed_loop or second_order or case.current or model.current
     if isinstance(turbine_model(model, case.operation), ParkedTurbine):
         # The wind loads and the periodic loads depend on the heel of each floater.
         excluded = excluded or case.wind_speed or (case.parked or model.standstill).azimuth is None

@@ -165,8 +165,8 @@ def _tracked_modes(
         found, vectors, close = _inverse_iteration(current, value[left], shape[:, left], weight)
         value[left[close]], shape[:, left[close]] = found[close], vectors[:, close]
         solutions = _complex_modes(*(matrix[~close] for matrix in current))
-        for k, *solution in zip(left[~close], *solutions, strict=True):
-            found, vectors = _one_per_mode(*solution, weight)
+        for k, roots, shapes in zip(left[~close], *solutions, strict=True):
+            found, vectors = _one_per_mode(roots, shapes, weight)
             score = _mac(shape, vectors, weight)  # the latest shapes: close modes stay apart
             score -= 0.01 * np.log(_frequency(found) / omega[:, None]) ** 2  # between equals
             if (nearest := _assignment(score)[k]) >= 0:
