@@ -251,7 +251,7 @@ def test_rosco_beside_openfast(rosco_errors):
 
 
 @pytest.mark.extended
-@pytest.mark.xfail(strict=True, raises=AssertionError, reason="the DEL of the FMU is 12 % too low")
+@pytest.mark.xfail(strict=True, raises=AssertionError, reason="the DEL of the FMU is 10 % too low")
 def test_tower_fatigue_with_rosco_below_rated(rosco_errors):
     assert abs(rosco_errors["op08", "TwrBsMyt", "DEL"]) <= 0.1
 
