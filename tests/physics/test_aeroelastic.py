@@ -165,4 +165,5 @@ def test_matrices_give_the_section_loads_of_the_turbine_they_come_from(model):
     np.testing.assert_allclose(other.wind[8:], turbine.wind[same], rtol=1e-3, atol=1e-3)
     for name, expected in vars(turbine.loads).items():
         found, size = getattr(other.loads, name)[8:], np.abs(expected[same]).max(axis=0)
-        assert (np.abs(found - expected[same]) <= 1e-5 * size + 1e-2).all(), name
+        # Central differences leave rounding errors in the columns that vanish.
+        assert (np.abs(found - expected[same]) <= 1e-5 * size + 1e-8 * size.max()).all(), name
