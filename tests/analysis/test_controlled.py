@@ -46,18 +46,16 @@ def test_rotor_that_follows_the_wind_at_once_is_a_damper(operating):
         to_relative_wind=constant,
         to_wind=constant,
         to_feedback=np.zeros((len(ROTOR_SIGNALS), 2, 2)),
-        nacelle=nacelle,
+        nacelle=replace(nacelle, plant=None),
     )
-    spectra = solve_cases(operating, operating.cases[:1])[0].response.excitation
+    spectra = point.excitation(np.geomspace(0.01, 10.0, 30), operating.cases[0].seas)
     response = solve(replace(system, rotor=rotor), point.mean, spectra, drag="none")
     kept = [k for k, d in enumerate(system.dofs) if d not in ROTOR_SIGNALS]
-    row = nacelle.rows([system.dofs[k] for k in kept])[2]
-    stiffness = response.dynamic_stiffness[:, kept][:, :, kept]
-    stiffness = stiffness + 1j * spectra.omega[:, None, None] * slope * np.outer(row, row)
-    force = slope * row + system.wind_force[kept]
-    expected = np.linalg.solve(
-        stiffness, np.broadcast_to(force, (len(stiffness), len(row)))[..., None]
-    )
+    loss = nacelle.sensors(spectra.omega, system.dofs)[:, 2:, kept]
+    stiffness = response.dynamic_stiffness[:, kept]
+    thrust = -slope * stiffness[..., [system.dofs.index("rotor_thrust")]]
+    wind = spectra.wind_loads[:, [system.aeroelastic.dofs.index(system.dofs[k]) for k in kept], :1]
+    expected = np.linalg.solve(stiffness[..., kept] + thrust @ loss, thrust + wind)
     found = response.to_wind[:, kept]
     # rounding, after two ways of elimination
     np.testing.assert_allclose(found, expected[..., 0], atol=1e-9 * np.abs(found).max())
