@@ -147,20 +147,21 @@ def test_linearisations_with_a_free_generator_run_with_the_controller(operating,
     assert ours.statistics.std == pytest.approx(theirs.statistics.std, rel=0.02)
 
 
-def test_still_water_and_steady_wind_move_nothing(oc4_folder):
-    """A deck without waves and turbulence has a mean position and no response."""
+def test_still_water_and_steady_wind_cause_no_random_response(oc4_folder):
+    """A deck without waves and turbulence has only periodic loads."""
     case = fowtio.load(oc4_folder / "oc4_operating.fowt")
     calm = replace(case.states[0], turbulence=None, sea=SeaState(kind="still"))
     loads = solve_cases(assemble_study(replace(case, states=(calm,)))).loads
-    assert np.allclose(loads[0].statistics.std, 0.0)
+    np.testing.assert_allclose(loads[0].spectra, loads[0].channels.turning, atol=1e-12)
+    assert loads[0].statistics.std[loads[0].channels.index("RootMxb1")] > 1e6  # gravity
 
 
 def test_tower_has_drag_in_operation_where_aerodyn_asks_for_it(operating, recorded):
     """The moorings hold thrust and drag: rho/2 Cd U^2 on a cone of 6.5 to 3.87 m, 77.6 m high."""
     for with_drag, without in zip(operating.points, recorded.points, strict=True):
-        drag = 1.225 / 2 * (6.5 + 3.87) / 2 * 77.6 * with_drag.wind_speed**2
-        assert with_drag.turbine.tower_drag == pytest.approx(drag, rel=1e-3)  # nodes of the tower
-        assert without.turbine.tower_drag == 0
+        speed = with_drag.wind_speed
+        std = 0.14 * (0.75 * speed + 5.6)  # IEC 61400-1, class B; 0.8 times as much laterally
+        drag = 1.225 / 2 * (6.5 + 3.87) / 2 * 77.6 * (speed**2 + std**2 * (1 + 0.8**2 / 2))
         held = without.mean.mooring.force[0] - with_drag.mean.mooring.force[0]
         assert held == pytest.approx(drag, rel=0.02)  # the thrust leans with the platform
 

@@ -9,16 +9,12 @@ import pytest
 import fowtio
 from fowtio.analysis.analyse import solve_cases
 from fowtio.analysis.assembly import assemble_study
-from fowtio.deck.aerodyn import read_aerodynamics
-from fowtio.deck.deck import read_deck
 from fowtio.results.rotor_comparison import (
     compare_flexible_rotor,
     comparison_table,
     rotor_drawing,
     whirl_table,
 )
-from model.aero.blade_element import blade_performance, wind_sensitivity
-from model.aero.performance import operating_turbine, rotor_derivatives, rotor_frame
 from model.conventions import PLATFORM_DOFS
 
 

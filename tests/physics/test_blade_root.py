@@ -2,7 +2,6 @@
 
 from dataclasses import replace
 
-import numpy as np
 import pytest
 
 import fowtio
@@ -10,7 +9,6 @@ from fowtio.analysis.analyse import solve_cases
 from fowtio.analysis.assembly import assemble_study
 from fowtio.results.tables import statistics_table
 from model.environment.sea import SeaState
-from model.environment.wind import WindState, coherence_rate, wind_spectrum
 from model.loads.fatigue import damage_equivalent_load, range_distribution, stress_moments
 from model.rotor.response import ROTOR_SIGNALS
 
