@@ -36,6 +36,6 @@ def blade_damping(loads: AerodynamicLoads) -> NDArray:
         for own, flow in zip(elastic, loads.flow_by_motion, strict=True)
     ]
     lower = -np.linalg.solve(mass, np.concatenate(matrices, axis=2))
-    upper = np.broadcast_to(np.eye(*lower.shape[1:], len(free)), lower.shape)
+    upper = np.broadcast_to(np.eye(len(free), 2 * len(free), len(free)), lower.shape)
     values = np.linalg.eigvals(np.concatenate([upper, lower], axis=1))
     return (-values.real / np.abs(values)).min(axis=1)

@@ -158,7 +158,9 @@ def test_twice_as_many_azimuths_change_little(model, monkeypatch):
 def test_matrices_give_the_section_loads_of_the_turbine_they_come_from(model):
     """With a rigid rotor and no tower drag, all other loads do act on the nacelle."""
     dofs, position = ("tower_fa1", "tower_ss1"), {"roll": 0.03, "pitch": 0.08, "tower_fa1": 0.3}
-    turbine = turning(model.structure, dofs, air=airflow(model), blade_pitch=0.1, **position)
+    air = airflow(model)  # the mean of the tower's influence has no geometric stiffness
+    air = replace(air, aerodynamics=replace(air.aerodynamics, tower_influence=None))
+    turbine = turning(model.structure, dofs, air=air, blade_pitch=0.1, **position)
     other = matrix_channels(turbine.matrices, model.structure, (40.0,), tower=True)
     same = [row(turbine, name) for name in other.channels.names]
     # Lateral wind comes from the damping in sway: a one-sided difference in the other direction.

@@ -291,7 +291,7 @@ def _solution(
     if rotating is not None:
         index = [point.outputs.names.index(name) for name in names]
         cross_wind, lines = cross_wind + rotating.spectra[:, index], rotating.lines[:, index]
-        if rotating.periodic.fundamental:
+        if rotating.periodic and rotating.periodic.fundamental:
             periodic = replace(rotating.periodic, amplitude=rotating.periodic.amplitude[index])
 
     def uniform(spectra: np.ndarray) -> np.ndarray:
