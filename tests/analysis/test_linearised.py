@@ -20,6 +20,7 @@ from fowtio.study.case import LinearisationEntry, load
 from model.conventions import PLATFORM_DOFS
 from model.linearisation.turbine import mechanical_dofs
 from model.structure.flexible import mass_and_weight
+from model.structure.tower import TOWER_MODES
 from model.structure.turbine import condense, structural_matrices
 
 OC4 = Path(__file__).resolve().parents[2] / "validation" / "oc4_deepcwind"
@@ -144,17 +145,17 @@ def test_motions_that_were_locked_come_from_the_structure(flexible):
 @pytest.mark.parametrize("name", ["5MW_OC3Spar_Linear", "5MW_OC4Semi_Linear"])
 def test_regression_tests_of_openfast(name):
     """LinInputs 1, all 22 degrees of freedom: natural periods of the file and of its deck alone,
-    whose blades are rigid.
+    with a rigid rotor.
     """
     fst = Path(os.environ["FOWTIO_DECKS"]) / "rtest5" / name / f"{name}.fst"
     case = load(fst)
     files = (fst.with_suffix(".1.lin"),)
-    deck = assemble_study(case).points[0].modes
     file = (
         assemble_study(replace(case, linearisations=(entry(files, None, speed=0.0),)))
         .points[0]
         .modes
     )
+    deck = assemble_study(replace(case, dofs=PLATFORM_DOFS + TOWER_MODES)).points[0].modes
     assert sorted(deck.names) == sorted(file.names)
     for mode, frequency in zip(deck.names, deck.frequency, strict=True):
         assert file.frequency[file.names.index(mode)] == pytest.approx(frequency, rel=0.01), mode

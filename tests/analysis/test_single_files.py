@@ -17,6 +17,8 @@ import fowtio
 from fowtio.analysis.turbine.linearised import linearised_turbine
 from fowtio.errors import CaseError, ModelError
 from fowtio.formats.openfast.linearisation import read_linearisation
+from model.conventions import PLATFORM_DOFS
+from model.structure.tower import TOWER_MODES
 from model.structure.turbine import condense, structural_matrices
 
 OC4 = Path(__file__).resolve().parents[2] / "validation" / "oc4_deepcwind"
@@ -91,12 +93,16 @@ def test_template_equals_the_deck_within_one_per_cent(template, hydro, of_deck):
     results = fowtio.analyse(fowtio.build(own))
     for name in ("white_noise", "operating", "storm"):
         found, expected = results[name], of_deck[name]
-        assert found.statistics.names == expected.statistics.names
+        known = [n for n in expected.statistics.names if not n.startswith("YawBr")]
+        assert list(found.statistics.names) == known  # the yaw bearing needs ElastoDyn's masses
         assert found.point.modes.frequency == pytest.approx(
             expected.point.modes.frequency, rel=0.01
         )
         for channel, ours, theirs in zip(
-            found.statistics.names, found.statistics.std, expected.statistics.std, strict=True
+            found.statistics.names,
+            found.statistics.std,
+            expected.statistics.select(known).std,
+            strict=True,
         ):
             # lateral responses vanish in head seas without wind
             if name != "white_noise" or not re.search("Sway|Roll|Yaw|Ays|Fyt|Mxt", channel):
@@ -384,5 +390,6 @@ def test_regression_files_of_openfast_without_their_deck(study, tmp_path, name):
     deck = Path(os.environ["FOWTIO_DECKS"]) / "rtest5" / name / f"{name}.fst"
     (tmp_path / "copy.lin").write_bytes(deck.with_suffix(".1.lin").read_bytes())
     found = fowtio.build(study({"Deck": deck}, row(0, tmp_path / "copy.lin"))).points[0].modes
-    assert found.frequency == pytest.approx(fowtio.build(deck).points[0].modes.frequency, rel=0.01)
+    rigid = fowtio.build(replace(fowtio.load(deck), dofs=PLATFORM_DOFS + TOWER_MODES))
+    assert found.frequency == pytest.approx(rigid.points[0].modes.frequency, rel=0.01)
     assert found.damping_ratio.min() > -1e-4

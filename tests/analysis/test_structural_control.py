@@ -3,6 +3,7 @@ damper.
 """
 
 import sys
+from dataclasses import replace
 from pathlib import Path
 
 import numpy as np
@@ -17,7 +18,7 @@ from fowtio.analysis.assembly import assemble_study
 from fowtio.deck.deck import read_deck
 from fowtio.results.study_results import run_study
 from model.conventions import PLATFORM_DOFS, point_motion
-from model.loads.sections import ExtraOutputs, with_extras
+from model.loads.sections import ExtraOutputs
 from model.structure.dampers import damper_contributions
 from model.structure.tower import TOWER_MODES
 
@@ -82,14 +83,16 @@ def test_the_stroke_of_a_tower_damper_loads_only_the_sections_below_it(tmp_path)
     fst, mass = samples.copy_deck(tmp_path / "deck"), 2e4
     text = builder.damper_text(free="x", place=(0.0, 0.0, 40.0), masses=(mass, 0.0, 0.0))
     builder.add_control(fst, tower={"tmd.dat": text})
-    assembly = assemble_study(fowtio.load(fst))
-    point, structure = assembly.points[0], assembly.model.structure
-    extras = ExtraOutputs(tower_sections=(30.0, 60.0))
-    outputs = with_extras(point.outputs, point.system, point.mean, structure, extras)
-    moments = outputs.select(["TwrBsMyt", "TwrMy@30m", "TwrMy@60m"])
+    model = fowtio.build(fowtio.load(fst))
+    options = replace(model.options, extras=ExtraOutputs(tower_sections=(30.0, 60.0)))
+    point, structure = replace(model, options=options).points[0], model.structure
+    moments = point.outputs.select(["TwrBsMyt", "TwrMy@30m", "TwrMy@60m"])
     stroke = point.system.dofs.index("damper1_x")
-    assert moments.acceleration[:, stroke] / mass == pytest.approx([-40, -20, 0])
-    assert moments.position[:, stroke] / (mass * structure.gravity) == pytest.approx([1, 1, 0])
+    # The sections move with the mean deflection of the tower.
+    assert moments.acceleration[:, stroke] / mass == pytest.approx([-40, -20, 0], rel=2e-3)
+    assert moments.position[:, stroke] / (mass * structure.gravity) == pytest.approx(
+        [1, 1, 0], rel=2e-3
+    )
 
 
 def test_a_damper_is_no_part_of_a_flexible_rotor(deck):

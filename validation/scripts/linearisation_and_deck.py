@@ -13,12 +13,15 @@ import numpy as np
 
 from fowtio.analysis.assembly import OperatingPoint, assemble_study
 from fowtio.study.case import LinearisationEntry, load
+from model.conventions import PLATFORM_DOFS
+from model.structure.tower import TOWER_MODES
 
 
 def both(fst: Path) -> tuple[OperatingPoint, OperatingPoint]:
     """The parked operating point from the deck alone, and from its linearisation."""
     case = load(fst)
     entry = LinearisationEntry(wind_speed=0.0, files=(fst.with_suffix(".1.lin"),))
+    case = replace(case, dofs=PLATFORM_DOFS + TOWER_MODES)
     models = (
         assemble_study(c, speeds=[0.0]) for c in (case, replace(case, linearisations=(entry,)))
     )
