@@ -185,7 +185,7 @@ def test_study_without_linearisations_gives_the_same_motions(oc4, oc4_loads):
     """
     model = assemble_study(replace(oc4.model.source.study, linearisations=(), states=oc4.cases[:1]))
     item = solve_cases(model)[0]
-    a, b = item.statistics.std, oc4_loads["white_noise"].statistics.std
+    a, b = item.statistics, oc4_loads["white_noise"].statistics
     for name in (
         "PtfmSurge",
         "PtfmHeave",
@@ -198,8 +198,7 @@ def test_study_without_linearisations_gives_the_same_motions(oc4, oc4_loads):
         "T[2]",
         "T[3]",
     ):
-        k = item.channels.index(name)
-        assert a[k] == pytest.approx(b[k], rel=3e-3), name
+        assert a.std[a.index(name)] == pytest.approx(b.std[b.index(name)], rel=3e-3), name
 
 
 # --- white noise ----------------------------------------------------------------------------------
@@ -514,7 +513,7 @@ def test_mirrored_headings(at_headings):
     asymmetry is 1e-4 of it.
     """
     a, b = at_headings[45.0], at_headings[-45.0]
-    other = {"T[1]": "T[3]", "T[3]": "T[1]"}
+    other = {f"{end}[{k}]": f"{end}[{4 - k}]" for end in ("T", "T_a") for k in (1, 3)}
     for k, name in enumerate(a.channels.names):
         if name == "PtfmYaw":
             continue  # yaw of a symmetric hull comes from the turbine alone

@@ -3,8 +3,8 @@
     python validation/scripts/campbell.py
 
 Prints the largest errors of modes, mean loads, frequency responses and periodic loads, and draws
-docs/figures/campbell.png. For the linearisations, both models have a frozen wake and steady polars, and stand on the same
-springs. fowtio finds its own equilibrium.
+docs/figures/campbell.png. In the linearisations, both models have a frozen wake and steady polars,
+and stand on the same springs. fowtio finds its own equilibrium.
 """
 
 from __future__ import annotations
