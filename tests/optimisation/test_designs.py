@@ -6,7 +6,7 @@ import numpy as np
 import pytest
 
 import fowtio
-from fowtio.analysis.analyse import analyse_designs
+from fowtio.analysis.analyse import analyse_designs, can_batch
 from fowtio.optimisation.design_model import DesignModel
 from fowtio.optimisation.evaluate import evaluate
 from fowtio.study.load_cases import LoadCase
@@ -33,6 +33,7 @@ STORM = LoadCase(
     wind_heading=np.radians(20.0),
     sea=SeaState(significant_height=10.0, peak_period=13.5, heading=np.radians(-70.0)),
 )
+CALM = LoadCase(name="calm", wind_speed=0.0, sea=STORM.sea)
 SWELL = SeaState(kind="table", omega=np.array([0.3, 0.4, 0.5]), spectrum=np.array([0.0, 3.0, 0.0]))
 CROSSING = replace(RATED, sea=replace(SEA, spreading=4.0), more_seas=(SWELL,))
 SETTINGS = fowtio.Settings(duration=10800.0, realisations=16, seed=3)
@@ -112,7 +113,7 @@ def test_the_search_equals_run_and_loads_on_the_exported_study(tmp_path, name, c
     assert reported == pytest.approx(expected, rel=1e-3)
 
 
-@pytest.mark.parametrize(("case", "line_dynamics"), [(RATED, True), (STORM, False)])
+@pytest.mark.parametrize(("case", "line_dynamics"), [(RATED, True), (CALM, False)])
 def test_a_design_in_a_batch_equals_the_design_alone(case, line_dynamics):
     model = design_model(line_dynamics=line_dynamics)
     models = [model.design(design).model for design in DESIGNS]
@@ -122,6 +123,17 @@ def test_a_design_in_a_batch_equals_the_design_alone(case, line_dynamics):
             # The tolerance of the iteration is 1e-4.
             expected = pytest.approx(getattr(alone, kind), rel=1e-4, abs=1e-9)
             assert getattr(result.all_statistics, kind) == expected
+
+
+def test_a_parked_rotor_in_wind_is_not_batched(model):
+    """Its wind loads depend on the heel of each design."""
+    assert can_batch(model.template, RATED, model.settings)
+    assert not can_batch(model.template, STORM, model.settings)
+
+
+def test_the_studies_of_the_source_use_dirlik():
+    assert fowtio.load_optimisation("tuscany").settings.del_method == "dirlik"
+    assert fowtio.load_optimisation("spar").settings.del_method == "rainflow"
 
 
 def test_every_quantity_has_a_value(model):
