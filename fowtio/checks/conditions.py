@@ -94,6 +94,18 @@ def _inflow(model: Model, case: LoadCase) -> Iterator[Finding]:
         )
 
 
+@check("point", "inflow", WARNING, "Verify rotor speed and power with fowtio openfast.")
+def _large_yaw_error(model: Model, point: OperatingPoint) -> Iterator[Finding]:
+    """At 25°, σ of the power is 5 % above that of OpenFAST (docs/differential.md)."""
+    error = np.degrees(point.operation.yaw_error)
+    if point.controlled is not None and point.system.aeroelastic is not None and abs(error) > 20.01:
+        yield (
+            f"The yaw error is {error:g}° (YawError, or PropagationDir and NacYaw or YawNeut of a "
+            "deck). The controller is simulated with an aligned rotor in a wind that gives the "
+            "same mean torque, so the variation of the power can be wrong by more than 5 %."
+        )
+
+
 @check("case", "current", WARNING, "Add members with drag coefficients to the hull.")
 def _current(model: Model, case: LoadCase) -> Iterator[Finding]:
     profile, drag = case.current or model.current, model.drag

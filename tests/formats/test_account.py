@@ -118,6 +118,7 @@ def test_what_the_structure_cannot_have_gives_a_warning(deck, name, value, text)
 
 def test_a_yaw_spring_frees_the_nacelle(deck):
     samples.set_value(deck / "ElastoDyn_Operation.dat", "YawDOF", "True")
+    samples.set_value(deck / "ServoDyn.dat", "YawSpr", "9e9")
     assert "nacelle_yaw" in fowtio.build(deck / "operating.fst").dofs
     assert "Yaw" not in reported(deck / "operating.fst") + reported(deck / "operating.fst", "info")
 

@@ -146,12 +146,12 @@ def test_init_writes_the_load_case_of_the_deck(tmp_path, variant):
     assert not found.parked or asdict(found.parked) == pytest.approx(asdict(expected.parked))
 
 
-def test_a_one_sided_tower_is_reported_and_the_yaw_error_is_modelled(tmp_path):
+def test_a_large_yaw_error_and_a_one_sided_tower_are_reported(tmp_path):
     path = write_deck(
         tmp_path, "operating.fst", ed={"TwSSDOF1": False}, wind={"PropagationDir": 30}
     )
     alerts = {a.code: a.message for a in fowtio.run_study(path).alerts if a.severity == "warning"}
-    assert "inflow" not in alerts
+    assert "yaw error is -30°" in alerts["inflow"]
     assert "PropagationDir" in alerts["tower_direction"]
 
 

@@ -18,6 +18,7 @@ from fowtio.resources import case_folder
 from fowtio.study.case import load
 from fowtio.validation.openfast.runs import Plan, find_program, reference_table, run_all, write_runs
 from model.aero.parked import Parked
+from model.conventions import PLATFORM_DOFS
 from model.mooring.system import mooring_state
 from model.structure.blade import BLADE_DOFS
 
@@ -120,17 +121,17 @@ def test_the_input_is_the_deck_in_the_sea_and_wind_of_the_state(written):
 
 
 def test_a_run_has_the_rotor_modes_and_the_wind_grid_of_the_study(tmp_path):
-    """The deck has FlapDOF1, FlapDOF2, EdgeDOF and DrTrDOF, but not YawDOF."""
+    """The deck has FlapDOF1, FlapDOF2, EdgeDOF and DrTrDOF."""
     study = load(case_folder("oc4_deepcwind") / "oc4_operating.fowt")
     study = replace(
         study,
-        dofs=(*study.dofs, *BLADE_DOFS[:3], "nacelle_yaw"),
+        dofs=(*PLATFORM_DOFS, *BLADE_DOFS[:3]),
         states=(replace(study.states[0], parked=Parked(azimuth=0.0)),),
         settings=replace(study.settings, wind_grid=9),
     )
     (run,) = write_runs(study, tmp_path, Plan(duration=10.0))[1]
     free = read_deck(tmp_path / run.name / "main.fst").elastodyn.rotor_dofs
-    assert set(free) == {*BLADE_DOFS[:3], "nacelle_yaw"}
+    assert set(free) == set(BLADE_DOFS[:3])
     wind = read_input(tmp_path / run.name / "wind.inp")
     assert [wind.integer("NumGrid_Y"), wind.integer("NumGrid_Z")] == [9, 9]
 
