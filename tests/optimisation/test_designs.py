@@ -33,7 +33,7 @@ STORM = LoadCase(
     wind_heading=np.radians(20.0),
     sea=SeaState(significant_height=10.0, peak_period=13.5, heading=np.radians(-70.0)),
 )
-CALM = LoadCase(name="calm", wind_speed=0.0, sea=STORM.sea)
+CALM = LoadCase(name="calm", wind_speed=0.0, turbulence=None, sea=STORM.sea)
 SWELL = SeaState(kind="table", omega=np.array([0.3, 0.4, 0.5]), spectrum=np.array([0.0, 3.0, 0.0]))
 CROSSING = replace(RATED, sea=replace(SEA, spreading=4.0), more_seas=(SWELL,))
 SETTINGS = fowtio.Settings(duration=10800.0, realisations=16, seed=3)
