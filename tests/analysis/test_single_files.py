@@ -105,7 +105,7 @@ def test_template_equals_the_deck_within_one_per_cent(template, hydro, of_deck):
             strict=True,
         ):
             # lateral responses vanish in head seas without wind
-            if name != "white_noise" or not re.search("Sway|Roll|Yaw|Ays|Fyt|Mxt", channel):
+            if name != "white_noise" or not re.search("Sway|Roll|Yaw|Ays|Fyt|M[xz]t", channel):
                 assert ours == pytest.approx(theirs, rel=0.01), (name, channel)
 
 
