@@ -120,9 +120,9 @@ def test_a_design_in_a_batch_equals_the_design_alone(case, line_dynamics):
     for result in analyse_designs(models, case, model.settings):
         alone = fowtio.analyse(result.model, [case], model.settings)[0].all_statistics
         for kind in ("mean", "std", "equivalent", "maximum", "minimum"):
-            # The tolerance of the iteration is 1e-4.
-            expected = pytest.approx(getattr(alone, kind), rel=1e-4, abs=1e-9)
-            assert getattr(result.all_statistics, kind) == expected
+            # The tolerance of the iteration is 1e-4 of the response, also where a mean vanishes.
+            found, expected = getattr(result.all_statistics, kind), getattr(alone, kind)
+            assert (abs(found - expected) <= 1e-4 * np.fmax(abs(expected), alone.std) + 1e-9).all()
 
 
 def test_a_parked_rotor_in_wind_is_not_batched(model):
