@@ -25,7 +25,7 @@ from model.system.undamped import SEA_STATE
 _WAVE_FREQUENCIES = np.geomspace(0.01, 30, 250)  # rad/s, of any sea at full scale
 _SEA_STATE = 10_800.0  # s, duration at full scale
 _DAMPING_ERROR = 0.003  # of critical; the tolerance of the comparison with linearisations
-_SENSITIVE = 0.075  # change of σ; half of the error that must not occur without a warning
+_SENSITIVE = 0.15  # change of σ; half of it for parked and idling rotors, whose blades can stall
 _EXTEND = "Set FreqMin and FreqMax to DEFAULT, or extend FreqFile."
 
 
@@ -144,7 +144,9 @@ def _damping_sensitivity(model: Model, item: LoadCaseResult) -> Iterator[Finding
         change = 1 - np.sqrt(1 - part / variance * _DAMPING_ERROR / (ratios + _DAMPING_ERROR))
         found.append((change[k := change.argmax()], outputs.names[k], natural, ratios[k]))
     change, name, natural, ratio = max(found, default=(0.0, "", 0.0, 0.0))
-    if change > _SENSITIVE:
+    turbine = item.point.system.aeroelastic
+    stalls = turbine is not None and turbine.air is not None and not turbine.air.operating
+    if change > _SENSITIVE / (1 + stalls):
         yield (
             f"The resonance at {natural / 2 / np.pi:.3g} Hz has a damping of {100 * ratio:.2g} % "
             f"of critical in {item.case.name!r}. Another {100 * _DAMPING_ERROR:g} % would reduce σ "

@@ -141,10 +141,11 @@ def test_linearisations_with_a_free_generator_run_with_the_controller(operating,
     """
     state = operating.cases[1]
     model = assemble_study(linearised, cases=[state])
-    assert "3 linearisations" in model.points[0].controlled.note
+    assert "3 linearisations" in model.points[0].controlled.rotor.performance.source
     ours, theirs = (solve_cases(m, [state])[0] for m in (model, operating))
     # the blade-element model is within 1.3 % of OpenFAST
-    assert ours.statistics.std == pytest.approx(theirs.statistics.std, rel=0.02)
+    common = theirs.statistics.select(ours.statistics.names)
+    assert ours.statistics.std == pytest.approx(common.std, rel=0.02)
 
 
 def test_still_water_and_steady_wind_cause_no_random_response(oc4_folder):
@@ -171,7 +172,7 @@ def test_surge_that_the_controller_drives_is_no_fault_of_the_study(oc4_folder):
     floater.
     """
     model = assemble_study(fowtio.load(oc4_folder / "oc4_operating.fowt"), speeds=[11.5])
-    (alert,) = [a for a in assembly_alerts(model) if a.code == "damping"]
+    (alert,) = [a for a in assembly_alerts(model) if a.code == "damping" and "11.5" in a.message]
     assert alert.severity == "info"
     assert "the controller drives it" in alert.message
 

@@ -74,12 +74,7 @@ def test_regular_waves(tmp_path, variant):
 @pytest.mark.parametrize(
     ("variant", "channels"),
     [
-        pytest.param(
-            "wind_direction",
-            ["PtfmYaw"],
-            marks=pytest.mark.xfail(strict=True, reason="-1.21° against -1.15°"),
-        ),
-        ("wind_direction", [*MOTIONS[:5], *TOWER, "GenPwr", "T[1]", "T[2]", "T[3]"]),
+        ("wind_direction", [*MOTIONS, *TOWER, "GenPwr", "T[1]", "T[2]", "T[3]"]),
         ("efficiencies", ["GenPwr", "RotSpeed", "BldPitch1", "TwrBsFxt", "TwrBsMxt"]),
         ("held_pitch", ["GenPwr", "BldPitch1", "TwrBsFxt"]),  # RotSpeed has a warning
         ("fixed_speed", ["TwrBsFxt", "TwrBsMyt", "TwrBsMxt"]),

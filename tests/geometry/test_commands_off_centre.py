@@ -103,4 +103,5 @@ def test_yaw_in_calm_air_does_not_change_the_tower_base_loads(tmp_path):
     """The moment of the overhanging rotor turns with the platform, as do the axes of the loads."""
     (point,) = check_study(write_deck(tmp_path, ed=OFF_CENTRE | {"NacYaw": 40})).points
     loads = point.outputs.select(["TwrBsMxt", "TwrBsMyt"])
-    assert loads.position[:, point.system.dofs.index("yaw")] == pytest.approx(0, abs=1.0)  # of 1e6
+    roll, pitch = point.mean.offset[3:5]  # about fixed axes; the heel turns with the platform
+    assert loads.position[:, 3:6] @ [-pitch, roll, 1.0] == pytest.approx(0, abs=1.0)  # of 1e6
