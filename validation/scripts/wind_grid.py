@@ -18,7 +18,7 @@ CHANNELS = ["TwrBsMyt", "TwrBsMxt", "YawBrMyp", "RootMyb1", "RootMxb1", "NcIMUTA
 FINE = 49
 
 rows = {}
-for name in sys.argv[1:] or ["semi_5mw/high", "semi_15mw/low", "semi_15mw/high", "semi_15mw/storm"]:
+for name in sys.argv[1:] or ["semi_5mw/high", "semi_15mw/high"]:
     floater, case = name.split("/")
     study = load(FOLDER / floater / "study.fowt")
     model, cases = fowtio.build(study), [named_case(study.states, case)]
