@@ -10,6 +10,7 @@ from fowtio.analysis.operating_point import operating_points
 from fowtio.checks.equilibrium import _rotor_damping
 from fowtio.deck.aerodyn import read_aerodynamics
 from fowtio.deck.deck import read_deck
+from fowtio.errors import ModelError
 from fowtio.study.load_cases import LoadCase
 from model.aero.aerodynamics import Aerodynamics
 from model.aero.blade_element import BladeSections
@@ -231,3 +232,14 @@ def test_blades_vibrate_edgewise_where_openfast_has_them_vibrate(
     )
     point = operating_points(model, [case], Settings())[0]
     assert bool(list(_rotor_damping(model, point))) == vibrates
+
+
+@pytest.mark.parametrize("error", [-70.0, 180.0])
+def test_a_rotor_that_faces_away_from_the_wind_does_not_operate(oc4_folder, error):
+    model = fowtio.build(fowtio.load(oc4_folder.parent / "scorecard" / "spar_5mw" / "study.fowt"))
+    calm = SeaState(kind="still")
+    case = LoadCase(
+        name="a", sea=calm, wind_speed=6.0, turbulence=None, yaw_error=np.radians(error)
+    )
+    with pytest.raises(ModelError, match="set Turbine to parked or idling"):
+        operating_points(model, [case], Settings())

@@ -49,6 +49,7 @@ from model.rotor.tangent import MeanController
 from model.values import fingerprint
 
 _WIND_FACTORS = np.linspace(0.4, 1.3, 46)  # the lowest is that of a yaw error of about 60°
+_LARGEST_YAW_ERROR = np.radians(60.001)
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -221,6 +222,12 @@ class _ClosedLoop:
 
     def first_estimate(self) -> TurbinePoint:
         """Return the upright turbine with the steady operating curves averaged over the wind."""
+        if np.cos(error := self.operation.yaw_error) < np.cos(_LARGEST_YAW_ERROR):
+            raise ModelError(
+                f"the yaw error at {self.speed:g} m/s is {np.degrees(error):g}°, but an operating "
+                f"rotor is modelled up to {np.degrees(_LARGEST_YAW_ERROR):.0f}°. Check YawError "
+                "(PropagationDir and NacYaw of a deck), or set Turbine to parked or idling."
+            )
         nodes, weights = np.polynomial.hermite_e.hermegauss(9)
         winds = np.maximum(self.speed + self.wind_std * nodes, 0.1 * self.speed)
         speed, pitch, torque = self.rotor.approximate_state(winds)
