@@ -382,7 +382,9 @@ def parse_load_cases(contents: Contents, deck: Path | None = None) -> tuple[Load
     def state(name, wind_speed, turbulence, line, **more):
         seas = _deck_sea(deck, more) if more["spectrum"] == FROM_DECK else [_row_sea(more, band)]
         turbine = more.get("turbine", "operating")
-        parked = turbine != "operating" and (wind_speed > 0 or more["yaw_error"] != 0)
+        parked = turbine != "operating" and (
+            wind_speed > 0 or any(more[key] != getattr(Parked, key) for key in _PARKED)
+        )
         return LoadCase(
             name=name or f"line {line}",
             wind_speed=wind_speed,

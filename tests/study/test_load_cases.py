@@ -95,3 +95,10 @@ def test_a_repeated_name_does_not_lose_its_safety_factor(tmp_path):
     path.write_text("Name,WindSpeed,Hs,Tp,Hours,Safety\nu11,11,3,8,8760,0\nu11,11,9,13,0,1.35\n")
     with pytest.raises(CaseError, match="Safety"):
         read_load_cases(path)
+
+
+def test_the_position_of_a_parked_rotor_applies_in_calm_air(tmp_path):
+    rows = "WindSpeed,Hs,Tp,Turbine,BladePitch,Azimuth\n0,2,9,parked,0,90\n0,2,9,parked,90,\n"
+    given, default = read(tmp_path, rows)
+    assert given.parked == Parked(blade_pitch=0.0, azimuth=pytest.approx(np.pi / 2))
+    assert default.parked is None
