@@ -336,7 +336,7 @@ def _points(
 def _relinearised(
     model: Model, operation: Operation, point: TurbinePoint
 ) -> tuple[TurbinePoint, System, MeanPosition]:
-    """Linearise the turbine about the equilibrium by Newton's method; ValueError if it diverges."""
+    """Linearise the turbine about the equilibrium by Newton's method; ModelError if it diverges."""
     radius = model.rotor.diameter / 2
     for count in range(MAX_LINEARISATIONS):
         system = _system(model, operation, point)
@@ -357,7 +357,8 @@ def _relinearised(
             return point, system, mean
         assert point.displaced is not None
         point = point.displaced(position)
-    raise ValueError(
+    raise ModelError(
+        f"{point_label(operation.wind_speed, operation.parked)}: "
         f"the mean state of the turbine does not converge: {worst} still changes by "
         f"{change[worst]:.3g} {dof_unit(worst)} after {MAX_LINEARISATIONS} linearisations. Check "
         "its stiffness, and the blade pitch and yaw error of an idling rotor"

@@ -243,3 +243,11 @@ def test_a_rotor_that_faces_away_from_the_wind_does_not_operate(oc4_folder, erro
     )
     with pytest.raises(ModelError, match="set Turbine to parked or idling"):
         operating_points(model, [case], Settings())
+
+
+def test_a_runaway_rotor_is_not_blamed_on_the_moorings(oc4_folder):
+    model = fowtio.build(fowtio.load(oc4_folder.parent / "scorecard" / "spar_5mw" / "study.fowt"))
+    free, calm = Parked(blade_pitch=0.0, idling=True), SeaState(kind="still")
+    case = LoadCase(name="a", sea=calm, wind_speed=25.0, turbulence=0.11, parked=free)
+    with pytest.raises(ModelError, match=r"^25 m/s, idling.*does not converge"):
+        operating_points(model, [case], Settings())
