@@ -11,10 +11,18 @@ VECTORS = [
     ("TTDspFA", "TTDspSS"),
     ("TwrBsFxt", "TwrBsFyt"),
     ("TwrBsMxt", "TwrBsMyt"),
+    ("YawBrMxp", "YawBrMyp"),
 ]
 ANTISYMMETRIC = ["PtfmSway", "PtfmRoll", "PtfmYaw", "TTDspSS", "NcIMUTAys", "TwrBsFyt", "TwrBsMxt"]
+ANTISYMMETRIC += ["TwrBsMzt", "YawBrMxp", "YawBrMzp"]
 WITHOUT_WIND = ["waves", "current", "spreading", "qtf", "qtf_file", "dynamic_mooring"]
 BREEZE = {"WindSpeed": 1.0, "Turbine": "parked"}  # without wind, WindDir does not yaw the nacelle
+
+
+@pytest.fixture(autouse=True)
+def own_angles(monkeypatch):
+    """Report the angles of `attitude`, because Euler's yaw angle depends on the choice of x."""
+    monkeypatch.setattr("model.loads.channels.euler_angles", lambda angles: (angles, np.eye(3)))
 
 
 def rotated_weather(case, degrees):
