@@ -247,7 +247,7 @@ class TestNetcdf:
 
     def test_model_round_trip(self, data, oc4):
         for k, point in enumerate(oc4.points):
-            np.testing.assert_array_equal(data.mean_offset.values[k], point.mean.offset)
+            np.testing.assert_array_equal(data.mean_offset.values[k], [*point.mean_offset.values()])
             np.testing.assert_array_equal(data.stiffness.values[k], point.mean.stiffness)
             mass = data.contribution_mass.values[k].sum(axis=0)
             mass[:6, :6] -= infinite_added_mass(oc4.model.hydro)
