@@ -361,7 +361,8 @@ def _relinearised(
         f"{point_label(operation.wind_speed, operation.parked)}: "
         f"the mean state of the turbine does not converge: {worst} still changes by "
         f"{change[worst]:.3g} {dof_unit(worst)} after {MAX_LINEARISATIONS} linearisations. Check "
-        "its stiffness, and the blade pitch and yaw error of an idling rotor"
+        "the centres of mass and buoyancy, the stiffness of the turbine, and the blade pitch and "
+        "yaw error of an idling rotor"
     )
 
 

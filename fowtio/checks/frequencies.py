@@ -26,6 +26,7 @@ _WAVE_FREQUENCIES = np.geomspace(0.01, 30, 250)  # rad/s, of any sea at full sca
 _SEA_STATE = 10_800.0  # s, duration at full scale
 _DAMPING_ERROR = 0.003  # of critical; the tolerance of the comparison with linearisations
 _SENSITIVE = 0.15  # change of σ; half of it for parked and idling rotors, whose blades can stall
+_HIGHEST = 1000.0  # Hz, above the modes of any basin model
 _EXTEND = "Set FreqMin and FreqMax to DEFAULT, or extend FreqFile."
 
 
@@ -39,6 +40,8 @@ def _frequency_range(settings: Settings) -> tuple[float, float]:
 @check("settings", "frequency_grid", WARNING, _EXTEND)
 def _resonances_in_range(settings: Settings, points: Sequence[OperatingPoint]) -> Iterator[Finding]:
     low, high = _frequency_range(settings)
+    if _HIGHEST < high < np.inf:
+        yield f"The frequency grid extends to {high:.3g} Hz, far beyond any response."
     outside = {
         name: f"{name} ({omega / 2 / np.pi:.3g} Hz)"
         for point in points

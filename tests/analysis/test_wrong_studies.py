@@ -115,7 +115,7 @@ HydroDyn | PtfmVol0 | 1391.7 | balance
 HydroDyn | PtfmVol0 | 14200 | balance
 HydroDyn | PtfmVol0 | 0 | another_hull
 HydroDyn | PtfmVol0 | -13917 | another_hull
-HydroDyn | PtfmCOBxt | 10 | offset
+HydroDyn | PtfmCOBxt | 10 | offset refused
 HydroDyn | WAMITULEN | 0 | refused
 HydroDyn | WAMITULEN | 50 | refused
 HydroDyn | WAMITULEN | -1 | refused
@@ -235,7 +235,7 @@ ElastoDyn_Blade | AdjBlMs | 0.001 | blade_masses
 ElastoDyn_Blade | AdjBlMs | 3 | blade_masses
 HydroDyn | WAMITULEN | 24 | refused
 HydroDyn | WAMITULEN | 0.5 | another_hull haskind
-HydroDyn | PtfmCOByt | 14 | balance mooring_lines offset
+HydroDyn | PtfmCOByt | 14 | balance mooring_lines offset refused
 HydroDyn | 0.56 0.56 | 0.0056 0.0056 | drag_coefficient
 HydroDyn | 2   12.00000 | 2   6.00000 | another_hull
 HydroDyn | 3   24.00000 | 3   12.0000 | another_hull
@@ -264,7 +264,7 @@ study | 4.0  10.0 | 4.0  0.1 | sea sea_spectrum
 study | 4.0  10.0 | 4.0  1.59 | sea sea_spectrum
 study | heave    17.5 | heave    0.057 | published_period
 study | Duration | 3 | options
-study | FreqMax | 1e9 | unresolved_resonance
+study | FreqMax | 1e9 | frequency_grid
 oc4.hst | 3 3 | 2 x 0.001 | another_hull data_range natural_period
 oc4.hst | 4 4 | 2 x 2 | another_hull
 oc4.hst | 4 4 | 2 x 0.5 | another_hull

@@ -14,7 +14,7 @@ VECTORS = [
     ("YawBrMxp", "YawBrMyp"),
 ]
 ANTISYMMETRIC = ["PtfmSway", "PtfmRoll", "PtfmYaw", "TTDspSS", "NcIMUTAys", "TwrBsFyt", "TwrBsMxt"]
-ANTISYMMETRIC += ["TwrBsMzt", "YawBrMxp", "YawBrMzp"]
+ANTISYMMETRIC += ["TwrBsMzt", "YawBrMxp", "YawBrMzp", "RootMxb1"]
 WITHOUT_WIND = ["waves", "current", "spreading", "qtf", "qtf_file", "dynamic_mooring"]
 BREEZE = {"WindSpeed": 1.0, "Turbine": "parked"}  # without wind, WindDir does not yaw the nacelle
 
