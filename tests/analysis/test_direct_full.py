@@ -16,6 +16,7 @@ from model.linearisation.transfer import direct_transfer, wave_input
 from model.loads.channels import channel_response
 
 WAVE = "HD Extended input: wave elevation at platform ref point, m"
+COMPARED = ("PtfmSurge", "PtfmHeave", "PtfmPitch", "TTDspFA")
 
 
 @pytest.fixture(scope="module")
@@ -32,7 +33,9 @@ def full(still, oc4_folder):
     input, and the fits' error.
     """
     base = read_linearisation(oc4_folder / "linearisation" / "parked" / "main.1.lin")
-    fits = linearise(still, "white_noise")
+    with pytest.MonkeyPatch.context() as patch:  # fit the channels that are compared
+        patch.setattr("fowtio.fmu.linear_model.exported_channels", lambda _: COMPARED)
+        fits = linearise(still, "white_noise")
     radiation, waves = fits.radiation, fits.excitation["elevation"]
     names = [f"ED Platform {axis} {kind}, node 1" for kind in ("force", "moment") for axis in "XYZ"]
     push = base.B[
@@ -97,12 +100,7 @@ def test_direct_route_is_the_assembled_model(still, full):
     # the fits say their own error, the largest of any response; the finite rotation step of the
     # linearisation's own stiffness adds 0.5 % (of C55); within 8 % of a resonance, which nothing
     # but radiation damps here, both count many times over and are left out
-    for name, unit in (
-        ("PtfmSurge", 1.0),
-        ("PtfmHeave", 1.0),
-        ("PtfmPitch", np.pi / 180),
-        ("TTDspFA", 1.0),
-    ):
+    for name, unit in zip(COMPARED, (1.0, 1.0, np.pi / 180, 1.0), strict=True):
         row = next(k for k, n in enumerate(record.output_names) if n.split()[1].rstrip(",") == name)
         direct = (
             direct_transfer(record, omega, wave_input(record), [row])[:, 0]
