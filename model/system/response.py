@@ -10,7 +10,7 @@ from model.drag.drift_damping import DriftDrag
 from model.drag.forces import DriftDamping, MeanDrag, MorisonDrag, SplashZoneDrag, ThirdOrderDrag
 from model.drag.linearisation import DRAG_MODELS, linear_drag_model
 from model.dynamics import solve as solver
-from model.dynamics.dofs import PLATFORM
+from model.dynamics.dofs import PLATFORM, reindex
 from model.dynamics.excitation import Excitation
 from model.dynamics.force import Force
 from model.dynamics.settings import Settings
@@ -57,7 +57,7 @@ def system_forces(system: System, mean: MeanPosition, drag: str) -> list[Force]:
     forces = [*system.linear_forces, SecondOrderWaves(), *system.user_forces]
     if system.wind_inputs.any():
         dofs = (system.aeroelastic or system.turbine).dofs  # idle rotor signals have no wind loads
-        forces.append(TurbulentWind(system.turbine.wind_inputs, dofs))
+        forces.append(TurbulentWind(reindex(system.wind_inputs, system.dofs, dofs), dofs))
     if drag != "none" and (system.drag.factor.any() or system.quadratic_damping.any()):
         forces += drag_forces(system, drag)
     if system.mooring is not None:

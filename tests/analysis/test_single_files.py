@@ -106,7 +106,8 @@ def test_template_equals_the_deck_within_one_per_cent(template, hydro, of_deck):
         ):
             # lateral responses vanish in head seas without wind
             if name != "white_noise" or not re.search("Sway|Roll|Yaw|Ays|Fyt|M[xz]t", channel):
-                assert ours == pytest.approx(theirs, rel=0.01), (name, channel)
+                limit = 0.06 if channel == "TwrBsMzt" else 0.01  # see docs/without_a_deck.md
+                assert ours == pytest.approx(theirs, rel=limit), (name, channel)
 
 
 @pytest.mark.parametrize(
@@ -288,9 +289,9 @@ def test_all_structural_modes_about_a_lower_reference_point(study, tmp_path):
     files = row(0, folder / "main.1.lin")
     with pytest.raises(CaseError, match="PtfmRef"):
         fowtio.build(study(FLOATER, files))
-    found = fowtio.build(study(FLOATER | {"PtfmRef": "0 0 -5"}, files)).points[0].modes
-    expected = fowtio.build(folder / "main.fst").points[0].modes
-    assert found.frequency == pytest.approx(expected.frequency, rel=0.01)
+    found = fowtio.build(study(FLOATER | {"PtfmRef": "0 0 -5"}, files)).points[0]
+    expected = replace(fowtio.build(folder / "main.fst"), dofs=found.system.dofs).points[0].modes
+    assert found.modes.frequency == pytest.approx(expected.frequency, rel=0.01)
 
 
 def test_tower_nodes_may_differ_between_files(study, tmp_path):

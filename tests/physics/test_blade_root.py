@@ -9,7 +9,6 @@ from fowtio.analysis.analyse import solve_cases
 from fowtio.analysis.assembly import assemble_study
 from fowtio.results.tables import statistics_table
 from model.environment.sea import SeaState
-from model.loads.fatigue import damage_equivalent_load, range_distribution, stress_moments
 from model.rotor.response import ROTOR_SIGNALS
 
 # OpenFAST 5.0.0 with ROSCO 2.10.6, flexible blades, an hour of each state: mean, standard deviation
@@ -23,20 +22,17 @@ _OPENFAST = {
 
 
 @pytest.mark.extended
-def test_turbulence_over_blades_is_that_of_openfast(oc4_folder):
+def test_turbulence_over_blades_is_that_of_openfast(oc4_folder, monkeypatch):
     """Nothing is fitted."""
+    monkeypatch.setattr("model.loads.fatigue.BLADE_EXPONENT", 4.0)  # that of the references
     model = assemble_study(fowtio.load(oc4_folder / "oc4_operating.fowt"))
     for item in solve_cases(model).loads:
         k = item.channels.index("RootMyb1")
         mean, std, equivalent, thrust = _OPENFAST[item.case.name]
         stronger = item.rotor.signals.std[..., ROTOR_SIGNALS.index("rotor_thrust")] / 1e3 / thrust
-        ranges = range_distribution(stress_moments(item.spectra[:, k], item.omega))
         assert item.statistics.mean[k] / 1e6 == pytest.approx(mean, rel=0.05)
         assert item.statistics.std[k] / 1e6 / stronger == pytest.approx(std, rel=0.10)
-        assert damage_equivalent_load(ranges, 4.0) / 1e6 / stronger == pytest.approx(
-            equivalent, rel=0.10
-        )
-        assert item.statistics.exponent[k] == 10  # glass fibre
+        assert item.statistics.equivalent[k] / 1e6 / stronger == pytest.approx(equivalent, rel=0.10)
 
 
 def test_the_weight_of_the_turning_blade_is_not_of_waves(oc4_folder):
@@ -60,8 +56,8 @@ def test_a_parked_blade_in_a_storm_without_wind_has_its_inertia_and_weight(oc4_f
     case = fowtio.load(oc4_folder / "oc4_operating.fowt")
     storm = SeaState(kind="jonswap", significant_height=9.0, peak_period=13.0, gamma=3.3)
     calm = replace(case.states[0], name="calm", wind_speed=0.0, turbulence=None, sea=storm)
-    model = assemble_study(replace(case, states=(case.states[0], calm)))
-    found = solve_cases(model, [calm])[0]
+    model = fowtio.build(case)
+    found = fowtio.analyse(replace(model, dofs=model.dofs[:7]), [calm])[0]  # a rigid rotor
     k = found.channels.index("RootMyb1")
     assert found.statistics.mean[k] == pytest.approx(149e3, rel=0.01)
     assert found.statistics.std[k] == pytest.approx(190e3, rel=0.03)  # one hour of waves
