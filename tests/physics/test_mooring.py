@@ -10,7 +10,7 @@ from hypothesis import assume, given, settings
 from hypothesis import strategies as st
 from line_samples import catenary
 
-from model.conventions import rotation, rotation_rate
+from model.conventions import attitude, rotation, rotation_rate
 from model.mooring.system import MooringSystem, force_offset_curve, line_profiles, mooring_state
 
 REST = np.zeros(6)
@@ -259,7 +259,7 @@ def test_displaced_moment_is_about_the_displaced_reference_point():
     """Each fairlead's force crossed with its rotated arm, summed by hand."""
     s = mooring_state(OC4, OPERATING)
     body = OC4.position[3:]
-    arms = body @ rotation(OPERATING[3:]).T
+    arms = body @ attitude(OPERATING[3:]).T
     way = OC4.position[:3] - (OPERATING[:3] + arms)
     horizontal = (
         way[:, :2] / np.hypot(way[:, 0], way[:, 1])[:, None] * s.fairlead_horizontal[:, None]
