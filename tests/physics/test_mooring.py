@@ -10,7 +10,7 @@ from hypothesis import assume, given, settings
 from hypothesis import strategies as st
 from line_samples import catenary
 
-from model.conventions import attitude, rotation, rotation_rate
+from model.conventions import attitude, attitude_rate, rotation
 from model.mooring.system import MooringSystem, force_offset_curve, line_profiles, mooring_state
 
 REST = np.zeros(6)
@@ -495,7 +495,7 @@ def test_work_around_a_closed_path_vanishes_without_friction():
     """
     s = mooring_state(spread(seabed_friction=0.0), OPERATING)
     left = s.stiffness.copy()
-    left[:, 3:] = left[:, 3:] @ np.linalg.inv(rotation_rate(OPERATING[3:]))
+    left[:, 3:] = left[:, 3:] @ np.linalg.inv(attitude_rate(OPERATING[3:]))
     moment = s.force[3:]
     skew = np.array(
         [[0, -moment[2], moment[1]], [moment[2], 0, -moment[0]], [-moment[1], moment[0], 0]]
