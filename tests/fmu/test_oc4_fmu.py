@@ -283,10 +283,9 @@ def test_a_force_at_the_tower_top(parked):
     ) = force, force * top, force
     offset = np.linalg.solve(mean.stiffness, generalised)
     change = loaded - rest
-    for k, dof in enumerate(PLATFORM_DOFS):
-        assert change[k] == pytest.approx(offset[system.dofs.index(dof)], rel=1e-6, abs=1e-9)
+    rows = found.point.outputs  # the first six are the platform motions, with Euler angles
+    assert change[:6] == pytest.approx(rows.position[:6] @ offset, rel=1e-6, abs=1e-9)
     assert change[6] == pytest.approx(offset[system.dofs.index("tower_fa1")], rel=1e-6)
-    rows = found.point.outputs
     weight = rows.position[rows.names.index("TwrBsFxt")] @ offset
     assert change[7] == pytest.approx(force + weight, rel=1e-6)
     moment = rows.position[rows.names.index("TwrBsMyt")] @ offset
@@ -468,8 +467,9 @@ def test_wind(parked, oc4, tmp_path):
             3000, 0.1, {}, ["Wind.HubSpeed", "Platform.Pitch"], {"Wind.GradientIntensity": 0.2}
         )
     static = np.linalg.solve(point.mean.stiffness, point.system.wind_force)
-    level = point.mean.offset[point.system.dofs.index("pitch")]
-    assert one[1, 0] - level == pytest.approx(static[point.system.dofs.index("pitch")], rel=1e-6)
+    pitch = point.outputs.select(["PtfmPitch"])  # an Euler angle
+    level = pitch.mean[0]
+    assert one[1, 0] - level == pytest.approx(pitch.position[0] @ static, rel=1e-6)
     assert one[1, 1] == pytest.approx(12.0)
     assert one[1, 2] == pytest.approx(12.0)  # at rest, the hub does not move
     assert gusty[:, 0].mean() == pytest.approx(11.5, abs=0.01)  # a whole period of the record
