@@ -232,7 +232,9 @@ def test_dynamic_mooring_lines(oc4_folder):
     assert_raos(found, fowtio.analyse(model)[0], ["PtfmSurge", "T[1]", "T[2]", "T_a[2]"])
     assert not list(stability_alerts(found))
     # The wave filter once had a resonance above its band, 15 times as high as the peak of the RAO.
-    gain = np.abs(found.frequency_response(np.arange(0.1, 6, 0.02)))
+    # The waves are head seas, so the side-side channels have no RAO to compare with.
+    excited = ~np.isin(found.outputs, ["NcIMUTAys", "TwrBsFyt", "TwrBsMxt"])
+    gain = np.abs(found.frequency_response(np.arange(0.1, 6, 0.02)))[:, excited]
     assert np.all(gain[152:].max(axis=0) <= gain[:152].max(axis=0))
 
 
