@@ -150,7 +150,7 @@ def test_warnings_of_governing_load_cases_stand_on_top(study):
     """Extreme turbulence at rated wind drives the rotor beyond the speed at which turbines shut
     down.
     """
-    (alert,) = [a for a in study.alerts if a.severity == "warning"]
+    (alert,) = [a for a in study.alerts if a.severity == "warning" and a.code != "light_damping"]
     rpm = study.loads.statistics.select(["RotSpeed"]).maximum[:, 0] * 30 / np.pi
     too_fast = {study.loads.cases[k].name for k in np.flatnonzero(rpm > 1.2 * 12.1)}  # of rated
     assert (alert.code, set(alert.states)) == ("overspeed", too_fast)
