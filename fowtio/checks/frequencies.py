@@ -14,6 +14,7 @@ from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.checks.hull import basin_scale
 from fowtio.checks.registry import Finding, check
+from fowtio.checks.results import DAMPING_MARGIN
 from fowtio.study.load_cases import LoadCase
 from model.dynamics.settings import Settings
 from model.environment.sea import SeaState, moments, wave_spectrum
@@ -24,7 +25,6 @@ from model.system.undamped import SEA_STATE
 
 _WAVE_FREQUENCIES = np.geomspace(0.01, 30, 250)  # rad/s, of any sea at full scale
 _SEA_STATE = 10_800.0  # s, duration at full scale
-_DAMPING_ERROR = 0.003  # of critical; the tolerance of the comparison with linearisations
 _SENSITIVE = 0.15  # change of σ; half of it for parked and idling rotors, whose blades can stall
 _HIGHEST = 1000.0  # Hz, above the modes of any basin model
 _EXTEND = "Set FreqMin and FreqMax to DEFAULT, or extend FreqFile."
@@ -144,7 +144,7 @@ def _damping_sensitivity(model: Model, item: LoadCaseResult) -> Iterator[Finding
         ratios = np.maximum(
             part / np.maximum(np.pi * natural * resonant.max(axis=1), 1e-300), ratio
         )
-        change = 1 - np.sqrt(1 - part / variance * _DAMPING_ERROR / (ratios + _DAMPING_ERROR))
+        change = 1 - np.sqrt(1 - part / variance * DAMPING_MARGIN / (ratios + DAMPING_MARGIN))
         found.append((change[k := change.argmax()], outputs.names[k], natural, ratios[k]))
     change, name, natural, ratio = max(found, default=(0.0, "", 0.0, 0.0))
     turbine = item.point.system.aeroelastic
@@ -152,7 +152,7 @@ def _damping_sensitivity(model: Model, item: LoadCaseResult) -> Iterator[Finding
     if change > _SENSITIVE / (1 + stalls):
         yield (
             f"The resonance at {natural / 2 / np.pi:.3g} Hz has a damping of {100 * ratio:.2g} % "
-            f"of critical in {item.case.name!r}. Another {100 * _DAMPING_ERROR:g} % would reduce σ "
+            f"of critical in {item.case.name!r}. Another {100 * DAMPING_MARGIN:g} % would reduce σ "
             f"of {name} by {100 * change:.0f} %, and the damping is not known more accurately."
         )
 
