@@ -1,5 +1,7 @@
 """The program: its commands, error messages and exit statuses."""
 
+import atexit
+import gc
 import signal
 import sys
 import threading
@@ -72,6 +74,7 @@ def main() -> None:
     The exit status is 3 for a failed check and 1 for other errors.
     """
     accept_any_encoding()
+    _defer_garbage_collection()
     try:
         with _cleaning_up_on_termination():
             app()
@@ -101,6 +104,16 @@ def main() -> None:
         return
     print(message, file=sys.stderr)
     sys.exit(EXIT_INPUT)
+
+
+def _defer_garbage_collection() -> None:
+    """Search for reference cycles less often, and not at exit.
+
+    Imports and workbooks create many objects that are not garbage. At Python's default threshold,
+    the searches take a quarter of the time of `fowtio check` and `fowtio run`.
+    """
+    gc.set_threshold(50_000, 2, 5)
+    atexit.register(gc.freeze)
 
 
 def _after_interruption(arguments: list[str]) -> str:

@@ -131,7 +131,7 @@ class TurbulentLoads:
     def _pivots(self, importance: NDArray) -> list[int]:
         """Choose the rows that define the inputs, until these explain the spectra of all rows."""
         omega = coherence_rate(self.wind, 0.0) * self.wind.mean_speed * np.geomspace(0.1, 300, 9)
-        spectra = self.cross_spectra(omega, self.rows)
+        spectra = real_product(self.rows, self.cross_spectra(omega))
         left = np.einsum("nid,id->ni", spectra.real, self.rows)
         whole, pivots = np.maximum(left, 1e-300), []
         factor = np.zeros((*left.shape, self.rows.shape[1]), dtype=complex)

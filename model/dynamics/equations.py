@@ -171,10 +171,15 @@ class Equations:
     def expand(self, motion: Motion) -> tuple[np.ndarray, np.ndarray]:
         """Return the motion of all DOFs per input (b, q, r, n) and per incoherent force."""
         p, r = len(self.retained), self.amplitude.shape[1]
-        retained = motion.transfer.transpose(1, 2, 0, 3)
-        others = -multiply_elementwise(self.recovery[:, :p], retained)
-        others[:, :r] += self.recovery[:, p:]
-        whole = reindex(np.concatenate([retained, others]), self.order, self.dofs, 0).transpose(
-            2, 0, 1, 3
-        )
-        return np.ascontiguousarray(whole[:, :, :r]), whole[:, :, r:]
+        retained, (b, _, k, n) = motion.transfer.transpose(1, 2, 0, 3), motion.transfer.shape
+        driven = multiply_elementwise(self.recovery[:, :p], retained)
+        transfer, incoherent = (np.empty((b, len(self.dofs), c, n), complex) for c in (r, k - r))
+        by_dof = transfer.transpose(1, 2, 0, 3), incoherent.transpose(1, 2, 0, 3)
+        for row, dof in enumerate(self.order):  # one at a time stays in the processor's cache
+            inputs, others = (array[self.dofs.index(dof)] for array in by_dof)
+            if row < p:
+                inputs[:], others[:] = retained[row, :r], retained[row, r:]
+            else:
+                np.subtract(self.recovery[row - p, p:], driven[row - p, :r], out=inputs)
+                np.negative(driven[row - p, r:], out=others)
+        return transfer, incoherent

@@ -123,7 +123,9 @@ class LinearOutputs:
         """
         if excitation.wind_loads is None:
             return self.wind[:, :count, None]
-        out = np.moveaxis(self.of_turbine(excitation.wind_loads[..., :count]), 0, -1)
+        loads = np.moveaxis(excitation.wind_loads[:, : self.turbine_rows.shape[1], :count], 0, -1)
+        p, k, n = loads.shape
+        out = self.of_turbine(loads.reshape(p, k * n)).reshape(-1, k, n)
         out[:, :WIND_INPUTS] += (self.wind.T * ~self.turbine_rows.any(axis=1)).T[:, :count, None]
         return out
 
@@ -454,14 +456,16 @@ def incoherent_spectra(outputs: LinearOutputs, response: Response) -> np.ndarray
         return out
     if outputs.lag is not None:
         return _incoherent_by_rows(outputs, response)
-    numbers = as_real(spectra.reshape(*spectra.shape[:-2], -1).astype(complex, order="C"))
+    i, m = np.triu_indices(spectra.shape[-1])  # S is Hermitian
+    upper = spectra[..., i, m]
+    parts = upper.real.astype(float), upper.imag.astype(float)
     rows = about_mean(outputs, response).position, outputs.velocity, outputs.acceleration
     for j, k in combinations_with_replacement(range(3), 2):
-        pairs = 1j ** (k - j) * rows[j][..., :, None] * rows[k][..., None, :]
-        pairs = as_real(np.ascontiguousarray(pairs.reshape(*pairs.shape[:-2], -1)))
+        mirrored = (-1) ** (k - j) * (i != m) * rows[j][..., m] * rows[k][..., i]
+        pairs = rows[j][..., i] * rows[k][..., m] + mirrored
         used = np.atleast_2d(pairs.any(axis=-1)).any(axis=0)
-        factor = (1 if j == k else 2) * omega ** (j + k)
-        out[..., used] += factor * (numbers @ pairs[..., used, :].swapaxes(-1, -2))
+        factor = (1, 2, -2)[k - j] * omega ** (j + k)
+        out[..., used] += factor * (parts[(k - j) % 2] @ pairs[..., used, :].swapaxes(-1, -2))
     if response.lines is not None and np.any(outputs.line_end >= 0):
         out[..., outputs.line_end >= 0] = incoherent_tensions(outputs, response)
     return out

@@ -38,7 +38,7 @@ SAMPLES_PER_UPCROSSING = 24  # with 16, the DEL of gravity plus edgewise vibrati
 SAMPLES_PER_CYCLE = 4  # of the highest frequency in a record
 MIN_REVOLUTIONS = 4  # in a record; a slower rotor is moved to this frequency
 _BLEND = 0.25  # fraction of an octave of rotor speed in which two record lengths are blended
-_CHUNK = 4  # records that are counted together, in the processor's memory
+_CHUNK = 2**16  # samples that are counted together, in the processor's cache
 
 
 def counted_del(
@@ -80,8 +80,8 @@ def counted_del(
         wanted = samples / SAMPLES_PER_UPCROSSING * np.sqrt(m0[index] / m2[index])
         channel, weight, duration, revolutions = _records(wanted, periodic.fundamental)
         random_filter, periodic_filter = frequency ** (2 / m), periodic.frequency ** (1 / m)
-        for start in range(0, len(channel), _CHUNK):
-            part = slice(start, start + _CHUNK)
+        for start in range(0, len(channel), size := _CHUNK // samples):
+            part = slice(start, start + size)
             rows = index[channel[part]]
             counted = _damage_rate(
                 variance[rows] / m0[rows, None] * random_filter,

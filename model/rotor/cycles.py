@@ -21,20 +21,33 @@ _LEVELS = 64  # at which upcrossings between records are counted
 @njit(cache=True)
 def record_damage(records: NDArray, exponent: float) -> NDArray:
     """Return the sums (c,) of rangeᵐ over the rainflow cycles of periodic records (c, t)."""
-    count = records.shape[1]
-    out, stack = np.zeros(len(records)), np.empty(count + 1)
+    out, stack = np.zeros(len(records)), np.empty(records.shape[1] + 2)
     for c, record in enumerate(records):
-        start, top = record.argmax(), 0  # all cycles close between two highest peaks
-        stack[0] = record[start]
-        for t in range(start + 1 - count, start + 1):
-            value = record[t]
-            if top == 0 or (value - stack[top]) * (stack[top] - stack[top - 1]) < 0.0:
-                top += 1
+        count, top = _turning_points(record, stack), 0
+        for k in range(1, count):  # the stack overwrites the points that have been read
+            value, top = stack[k], top + 1
             while top >= 2 and abs(value - stack[top - 1]) >= abs(stack[top - 1] - stack[top - 2]):
                 out[c] += abs(stack[top - 1] - stack[top - 2]) ** exponent
                 top -= 2
             stack[top] = value
     return out
+
+
+@njit(cache=True)
+def _turning_points(record: NDArray, points: NDArray) -> int:
+    """Write the peaks and troughs of a periodic record into `points`, and return their number.
+
+    They begin and end with the highest peak, because all cycles close between two of these.
+    """
+    start = record.argmax()
+    before, count, rising = record[start], 0, True
+    for part in (record[start + 1 :], record[: start + 1]):
+        for value in part:  # without branches, which the processor cannot predict here
+            points[count] = before
+            now = (value > before) | (rising & (value == before))
+            count, before, rising = count + (now != rising), value, now
+    points[count] = before
+    return count + 1
 
 
 def transition_damage(
