@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
+from functools import cached_property
 
 import numpy as np
 from numpy.typing import ArrayLike, NDArray
@@ -45,21 +46,34 @@ class Block:
 
     def __call__(self, omega: ArrayLike) -> NDArray:
         """Return the frequency response (k, p, m) at frequencies (k,) [rad/s]."""
-        return self.d + state_response(self.a, self.b, self.c, omega)
+        return self.d + _triangular_response(*self._triangular, omega)
+
+    @cached_property
+    def _triangular(self) -> tuple[NDArray, NDArray, NDArray]:
+        return _schur_form(self.a, self.b, self.c)
 
 
 def state_response(a: NDArray, b: NDArray, c: NDArray, omega: ArrayLike) -> NDArray:
     """Return c (iω - a)⁻¹ b (k, p, m), by the Schur form, which also exists for repeated poles."""
+    return _triangular_response(*_schur_form(a, b, c), omega)
+
+
+def _schur_form(a: NDArray, b: NDArray, c: NDArray) -> tuple[NDArray, NDArray, NDArray]:
+    """Return -a, b and c in states in which a is upper triangular."""
+    if not len(a):
+        return a, b, c
+    balanced, (scale, _) = matrix_balance(a, permute=False, separate=True)
+    upper, basis = schur(-balanced, output="complex")
+    return upper, basis.conj().T @ (b / scale[:, None]), (c * scale) @ basis
+
+
+def _triangular_response(upper: NDArray, b: NDArray, c: NDArray, omega: ArrayLike) -> NDArray:
     omega = np.atleast_1d(omega)
     out = np.zeros((len(omega), len(c), b.shape[1]), dtype=complex)
-    if len(a):
-        balanced, (scale, _) = matrix_balance(a, permute=False, separate=True)
-        upper, basis = schur(-balanced, output="complex")
-        left, right = (c * scale) @ basis, basis.conj().T @ (b / scale[:, None])
-        size = max(_CHUNK // max(right.size, 1), 1)
-        for k in range(0, len(omega), size):
-            states = _back_substitution(upper, right, 1j * omega[k : k + size])
-            out[k : k + size] = np.tensordot(left, states, 1).swapaxes(0, 1)
+    size = max(_CHUNK // max(b.size, 1), 1)
+    for k in range(0, len(omega) if len(upper) else 0, size):
+        states = _back_substitution(upper, b, 1j * omega[k : k + size])
+        out[k : k + size] = np.tensordot(c, states, 1).swapaxes(0, 1)
     return out
 
 

@@ -82,8 +82,14 @@ class StudyResults(Results, Labelled):
     __repr__ = brief_repr
 
     @classmethod
-    def of(cls, assembly: Assembly, loads: Iterable[LoadCaseResult]) -> StudyResults:
-        """Check and wrap the results of an assembly's load cases."""
+    def of(
+        cls,
+        assembly: Assembly,
+        loads: Iterable[LoadCaseResult],
+        alerts: Sequence[Alert] | None = None,
+    ) -> StudyResults:
+        """Check and wrap the results of an assembly, whose `assembly_alerts` may be known."""
+        alerts = assembly_alerts(assembly) if alerts is None else alerts
         wrapped = tuple(map(LabelledResult.of, loads))
         return cls(
             model=assembly.model,
@@ -91,9 +97,7 @@ class StudyResults(Results, Labelled):
             cases=assembly.cases,
             points=assembly.points,
             loads=wrapped,
-            alerts=tuple(
-                by_severity([*assembly_alerts(assembly), *loads_alerts(assembly.model, wrapped)])
-            ),
+            alerts=tuple(by_severity([*alerts, *loads_alerts(assembly.model, wrapped)])),
         )
 
     @cached_property
@@ -240,6 +244,6 @@ def run_study(case: Study | str | Path, states: Sequence[LoadCase] | None = None
     assembly = as_assembly(build(case, states=states))
     alerts = assembly_alerts(assembly)
     plausible = [c for c in assembly.cases if not has_errors(alerts, c.name)]
-    results = StudyResults.of(assembly, solve_cases(assembly, plausible))
+    results = StudyResults.of(assembly, solve_cases(assembly, plausible), alerts)
     valid = (item for item in results.loads if not has_errors(results.alerts, item.case.name))
     return replace(results, loads=tuple(valid))

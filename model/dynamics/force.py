@@ -18,7 +18,7 @@ from model.describe import brief_repr
 from model.dynamics import batch
 from model.dynamics.dofs import Dofs, reindex
 from model.dynamics.excitation import Excitation
-from model.dynamics.motion import Motion
+from model.dynamics.motion import Motion, polynomial
 
 _AXES = {
     "mass": "bdd",
@@ -108,11 +108,8 @@ class LinearTerms:
 
     def impedance(self, omega: np.ndarray, index: np.ndarray | slice = slice(None)) -> np.ndarray:
         """Return K + iω B - ω² M + Z (..., k, d, d) at the frequencies `omega[index]` [rad/s]."""
-        s = 1j * omega[index, None, None]
-        total = np.zeros_like(s)
-        for power, matrix in enumerate((self.stiffness, self.damping, self.mass)):
-            if matrix is not None:
-                total = total + s**power * matrix[..., None, :, :]
+        given = self.stiffness, self.damping, self.mass
+        total = polynomial([np.zeros((1, 1)) if m is None else m for m in given], omega[index])
         if (dynamic := self.dynamic_stiffness) is not None:
             total = total + (dynamic if dynamic.shape[-3] == 1 else dynamic[..., index, :, :])
         return total

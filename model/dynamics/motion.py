@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from functools import cached_property
 
 import numpy as np
+from numpy.typing import ArrayLike
 
 from model.describe import brief_repr
 from model.dynamics.dofs import Dofs, reindex
@@ -85,6 +86,15 @@ def as_real(numbers: np.ndarray) -> np.ndarray:
 def real_product(matrix: np.ndarray, numbers: np.ndarray) -> np.ndarray:
     """Return the product of a real matrix and complex ones, at half the usual cost."""
     return (matrix @ as_real(np.ascontiguousarray(numbers, dtype=complex))).view(complex)
+
+
+def polynomial(matrices: Sequence[np.ndarray], omega: ArrayLike) -> np.ndarray:
+    """Return Σ (iω)ᵏ Aₖ (..., n, p, q) of matrices A₀, A₁, ... (..., p, q) at frequencies (n,)."""
+    terms = np.stack(np.broadcast_arrays(*(1j**k * a for k, a in enumerate(matrices))), axis=-3)
+    *batch, count, p, q = terms.shape
+    powers = np.vander(np.asarray(omega, dtype=float), count, increasing=True)
+    out = real_product(powers, terms.reshape(*batch, count, p * q))
+    return out.reshape(*batch, len(powers), p, q)
 
 
 def _covariance(amplitudes: np.ndarray) -> np.ndarray:

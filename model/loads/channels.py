@@ -17,7 +17,7 @@ from model.conventions import PLATFORM_DOFS, dof_unit, euler_angles, platform_in
 from model.describe import brief_repr
 from model.dynamics.dofs import of_platform, platform_matrix, reindex
 from model.dynamics.excitation import WIND_INPUTS, Excitation
-from model.dynamics.motion import as_real, real_product
+from model.dynamics.motion import as_real, polynomial, real_product
 from model.dynamics.solve import to_input
 from model.environment.airy import wavenumber
 from model.mooring.dynamic import at_frequencies, nonlinear_variance_factor
@@ -131,14 +131,7 @@ class LinearOutputs:
 
     def rows(self, omega: np.ndarray) -> np.ndarray:
         """Return P + iω V - ω² A (..., n, c, q) at frequencies (n,) [rad/s]."""
-        each = np.asarray(omega)[:, None, None]
-        position, velocity, acceleration = (
-            a[..., None, :, :] for a in (self.position, self.velocity, self.acceleration)
-        )
-        shape = np.broadcast_shapes(position.shape, velocity.shape, acceleration.shape, each.shape)
-        out = np.empty(shape, dtype=complex)
-        out.real, out.imag = position - each**2 * acceleration, each * velocity
-        return out
+        return polynomial((self.position, self.velocity, self.acceleration), omega)
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)

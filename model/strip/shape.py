@@ -190,13 +190,13 @@ def buoyancy(
     """
     panels = np.concatenate([np.zeros((0, 4, 3)), *(m.panels() for m in members)])
     corners = submerged(np.concatenate([panels[:, :3], panels[:, [0, 2, 3]]]))
-    tetrahedra = np.linalg.det(corners) / 6
+    tetrahedra = np.vecdot(corners[:, 0], np.cross(corners[:, 1], corners[:, 2])) / 6
     volume = float(tetrahedra.sum())
     centre = tetrahedra @ corners.sum(axis=1) / (4 * volume) if volume > 0 else np.zeros(3)
     flat = np.dstack([corners * [1.0, 1.0, 0.0], np.ones(corners.shape[:2])])
-    area = -np.linalg.det(flat[..., [0, 1, 3]]) / 2
+    area = np.cross(corners[:, 2] - corners[:, 0], corners[:, 1] - corners[:, 0])[:, 2] / 2
     middles = (flat + np.roll(flat, 1, axis=1)) / 2  # of the edges; exact for degree 2
-    waterplane = np.einsum("t,tki,tkj->ij", area / 3, middles, middles)
+    waterplane = np.tensordot(area[:, None, None] / 3 * middles, middles, [(0, 1), (0, 1)])
     return volume, centre, density * gravity * unit_stiffness(volume, centre, waterplane)
 
 
