@@ -4,6 +4,7 @@ answers, the command line.
 
 from __future__ import annotations
 
+import gc
 import os
 import shutil
 import sys
@@ -33,6 +34,13 @@ settings.register_profile("fowtio", deadline=None, suppress_health_check=[Health
 settings.load_profile("fowtio")
 
 OC4 = Path(__file__).resolve().parent.parent / "validation" / "oc4_deepcwind"
+
+
+def pytest_collection_finish():
+    """Keep the modules and the collected tests out of every search for reference cycles."""
+    gc.collect()
+    gc.freeze()
+    gc.set_threshold(50_000, 2, 5)
 
 
 @pytest.fixture(scope="session", autouse=True)
