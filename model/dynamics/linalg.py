@@ -6,7 +6,7 @@ import numpy as np
 from numba import njit
 
 _SINGULAR = 1e-9  # pivot over the diagonal element, below which it is rounding
-_LANES = 32  # equations that are solved side by side, in the processor's cache
+_LANES = 128  # equations that are solved side by side, in the processor's cache
 
 _compiled = njit(cache=True, error_model="numpy")
 # Without reference counts
