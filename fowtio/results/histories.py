@@ -123,7 +123,7 @@ def synthesised_series(
     except ValueError as error:
         raise ModelError(str(error)) from None
     if (rotating := point.rotating(item.response)) and rotating.periodic:
-        found = with_rotation(found, rotating.periodic, simulated=item.rotor is not None)
+        found = with_rotation(found, rotating.periodic, seed, simulated=item.rotor is not None)
     data = np.clip(found.data, *item.point.limits(found.names))
     units, factors = zip(*map(openfast_unit, found.names, found.units), strict=True)
     return TimeSeries(

@@ -139,16 +139,20 @@ def synthesise(
     )
 
 
-def with_rotation(histories: Histories, periodic: Harmonics, *, simulated: bool) -> Histories:
+def with_rotation(
+    histories: Histories, periodic: Harmonics, seed: int, *, simulated: bool
+) -> Histories:
     """Add the periodic loads, and transform the `CYCLIC_ROWS` to the rotating frame of blade 1.
 
-    The cyclic rows have no mean, which is the first of the harmonics.
-    The blade starts at the top. It turns at the `simulated` rotor speed, or else at the mean one.
-    A rotor at rest has the mean loads of all azimuths.
+    The cyclic rows have no mean, which is the first of the harmonics. The blade starts at a random
+    azimuth, so that the few revolutions of an idling rotor do not bias the mean over seeds. It
+    turns at the `simulated` rotor speed, or else at the mean one. A rotor at rest has the mean
+    loads of all azimuths.
     """
     columns, count = dict(zip(histories.names, histories.data.T, strict=True)), len(histories.time)
     speed = columns["RotSpeed"] if simulated else np.full(count, periodic.fundamental)
-    azimuth = cumulative_trapezoid(speed, histories.time, initial=0.0)
+    start = np.random.default_rng([seed, 1]).uniform(0, 2 * np.pi)  # independent of the waves
+    azimuth = start + cumulative_trapezoid(speed, histories.time, initial=0.0)
     cyclic = [columns.pop(name) for name in CYCLIC_ROWS if name in columns]
     for name, cosine, sine in zip(ROOT_CHANNELS, cyclic[::2], cyclic[1::2], strict=False):
         columns[name] = columns[name] + cosine * np.cos(azimuth) + sine * np.sin(azimuth)

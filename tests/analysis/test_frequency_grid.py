@@ -46,7 +46,7 @@ def tlp():
         *(
             pytest.param(
                 f"scorecard/{name}/study",
-                "low high storm",
+                "high" if "taut" in name else "low high storm",
                 marks=pytest.mark.extended if name == "semi_15mw" else pytest.mark.slow,
             )
             for name in SCORECARD

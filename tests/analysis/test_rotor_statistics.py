@@ -126,7 +126,7 @@ def assert_histories_agree(result, seeds=16):
 @pytest.mark.xfail(
     strict=True,
     raises=AssertionError,
-    reason="the DEL of YawBrMxp and the maximum of RootMyb1 differ by 1.14 and 1.01 tolerances",
+    reason="the DEL of YawBrMxp is 8 % lower in the histories, which is 1.15 tolerances",
 )
 def test_histories_in_operation_have_the_statistics(rated):
     assert_histories_agree(rated)

@@ -115,8 +115,9 @@ def test_full_disk(cli, places, tmp_path, name):
         found = cli(*command)
     assert found.code == 1
     message = found.err.splitlines()[-1]
-    folder = tempfile.gettempdir() if name in ("simulate", "optimise") else tmp_path / "new" / "out"
-    assert message.startswith(f"error: {folder}")  # these write temporary files first
+    temporary_first = name in ("simulate", "optimise", "fmu")
+    folder = tempfile.gettempdir() if temporary_first else tmp_path / "new" / "out"
+    assert message.startswith(f"error: {folder}")
     assert "File too large" in message
     assert ".fowtio-" not in message
     assert not (tmp_path / "new").exists()

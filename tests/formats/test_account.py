@@ -273,4 +273,6 @@ def test_every_used_number_changes_the_model(deck):
             entry.path.write_text(text)
     dropped -= {"TMax", "TPCOn", "TimGenOn", "TimGenOf", "TPitManS(1)"}  # thresholds
     dropped -= {"RefHt"}  # PLexp is zero
+    dropped -= {"WaveDT"}  # its Nyquist frequency lies above WvHiCOff
+    dropped -= {"TwrShadow"}  # a switch
     assert dropped <= {"NumAFfiles", "NumAlf", "WaveMod"}  # whole numbers, which are truncated
