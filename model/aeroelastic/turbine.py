@@ -303,7 +303,7 @@ class AeroelasticTurbine:
         weight = np.einsum("ik,nij,jk->kn", axes, forces, axes)[:2]
         return ParkedSensitivity(position=np.vstack(points) @ axes[:, 1:], weight=weight)
 
-    @cached_property
+    @property  # if it were cached, `plant` would keep the turbine's arrays in a reference cycle
     def nacelle(self) -> NacelleMotion:
         """What the closed-loop simulation takes from the motion."""
         state, pose, rates = self.state, self.state.pose, self._columns[2]

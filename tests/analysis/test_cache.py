@@ -1,5 +1,7 @@
 """A reused value is the one that would be computed, and a changed input is never missed."""
 
+import gc
+import weakref
 from dataclasses import dataclass, replace
 from unittest.mock import Mock
 
@@ -48,6 +50,20 @@ def test_results_are_the_same_computed_kept_and_stored(oc4_folder, folder):
     (longer,) = operating_points(model.with_value("mooring.length", 840.0), [case], SETTINGS)
     assert longer.key != point.key
     assert longer.mean_offset["surge"] > point.mean_offset["surge"]
+
+
+def test_an_operating_point_is_released_without_the_garbage_collector(oc4_folder):
+    """The commands search for reference cycles rarely, and a turbine holds tens of megabytes."""
+    model = fowtio.build(oc4_folder / "oc4_operating.fowt")
+    gc.disable()
+    try:
+        (point,) = analyse(model, model.source.load_cases[-1:], SETTINGS).points
+        turbine = weakref.ref(point.system.aeroelastic)
+        del point
+        cache.forget()
+        assert turbine() is None
+    finally:
+        gc.enable()
 
 
 def test_keys_tell_shapes_types_and_every_element_apart():
