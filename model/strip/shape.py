@@ -196,7 +196,7 @@ def buoyancy(
     flat = np.dstack([corners * [1.0, 1.0, 0.0], np.ones(corners.shape[:2])])
     area = np.cross(corners[:, 2] - corners[:, 0], corners[:, 1] - corners[:, 0])[:, 2] / 2
     middles = (flat + np.roll(flat, 1, axis=1)) / 2  # of the edges; exact for degree 2
-    waterplane = np.tensordot(area[:, None, None] / 3 * middles, middles, [(0, 1), (0, 1)])
+    waterplane = np.tensordot(area[:, None, None] / 3 * middles, middles, ((0, 1), (0, 1)))
     return volume, centre, density * gravity * unit_stiffness(volume, centre, waterplane)
 
 

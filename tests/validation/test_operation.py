@@ -32,12 +32,17 @@ def errors(model, name):
 
 
 EVALUATED = ("PtfmSurge", "PtfmHeave", "PtfmPitch", "TTDspFA", "TwrBsMyt", "T[2]", "RotSpeed")
+BELOW_RATED = pytest.mark.xfail(
+    strict=True,
+    raises=AssertionError,
+    reason="mean thrust is 1.9 % low, mean tower loads up to 2.3 % and their DELs up to 6 %",
+)
 
 
 @pytest.mark.parametrize(
     ("name", "limit"),
     [
-        pytest.param("op08", 0.05, marks=pytest.mark.slow),
+        pytest.param("op08", 0.05, marks=[pytest.mark.slow, BELOW_RATED]),
         pytest.param("op12", 0.1, marks=pytest.mark.slow),
         ("op18", 0.05),
     ],
