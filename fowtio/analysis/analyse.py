@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Hashable, Iterator, Sequence
 from dataclasses import dataclass, replace
-from itertools import chain
+from functools import partial
+from itertools import chain, compress
 
 import numpy as np
 
@@ -61,6 +62,7 @@ class _Batch:
     drift: QTF | None
     rotor: RotorSimulation | None
     peaks: tuple[list[Peak], ...] = ()  # that the grid was refined at, step by step
+    resolved_lines: bool = False  # because their interpolation was too coarse
 
 
 def analyse(model: Model, cases: Sequence[LoadCase], settings: Settings) -> Results:
@@ -163,7 +165,9 @@ def analyse_designs(
     systems, means = [point.system for point in points], [point.mean for point in points]
     np.linalg.cholesky([mean.stiffness + mean.stiffness.T for mean in means])  # static stability
     excitation = case_excitation(first, points[0], case, omega)
-    response = solve_designs(systems, means, excitation, settings, drag=first.options.drag_model)
+    solved = partial(solve_designs, systems, means, excitation, drag=first.options.drag_model)
+    if (response := solved(settings)).unresolved_lines.any():
+        response = solved(settings.with_resolved_lines())
     if response.failure:
         raise ModelError(f"{case_label(case)}: {response.failure}")
     outputs = stack_outputs([point.outputs for point in points])
@@ -226,14 +230,29 @@ def _sea_type(case: LoadCase) -> Hashable:
 def _solve_batch(model: Model, batch: _Batch, settings: Settings) -> Iterator[LoadCaseResult]:
     point, cases = batch.point, batch.cases
     excitation = batch_excitation(point, cases, batch.omega, (batch.drift, model.sum_forces))
+    solver = settings.with_resolved_lines(batch.resolved_lines)
     try:
-        response = point_response(model, point, excitation, settings, batch.rotor)
+        response = point_response(model, point, excitation, solver, batch.rotor)
     except ValueError as error:
         if len(cases) == 1:
             raise ModelError(f"{case_label(cases[0])} has no solution: {error}") from None
         for case in cases:  # one by one, so that the error names its load case
             yield from _solve_batch(model, replace(batch, cases=[case]), settings)
         return
+    if (coarse := response.unresolved_lines).any():
+        again = replace(batch, cases=list(compress(cases, coarse)), resolved_lines=True)
+        yield from _solve_batch(model, again, settings)
+        batch = replace(batch, cases=list(compress(cases, ~coarse)))
+        response = response.take(np.flatnonzero(~coarse))
+    if batch.cases:
+        yield from _batch_results(model, batch, settings, response)
+
+
+def _batch_results(
+    model: Model, batch: _Batch, settings: Settings, response: Response
+) -> Iterator[LoadCaseResult]:
+    """Yield the results of a response, or of a finer grid where it has unresolved peaks."""
+    point, cases = batch.point, batch.cases
     spectra = channel_spectra(with_projections(point.outputs), response)
     found = point_statistics(point, response, settings, batch.rotor, spectra)
     spectra = spectra[:, : len(point.outputs.names)]

@@ -73,6 +73,12 @@ class LoadCaseResult:
         """Frequency grid (n,) of this load case [rad/s]."""
         return self.response.excitation.omega
 
+    @property
+    def solver_settings(self) -> Settings:
+        """The settings with which the solver alone reproduces `response`."""
+        lines = self.response.lines
+        return self.settings.with_resolved_lines(lines is not None and lines.resolved)
+
     @cached_property
     def channels(self) -> ChannelResponse:
         """Transfer functions of the c channels."""

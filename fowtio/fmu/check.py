@@ -35,11 +35,16 @@ _STEADY = {"Wind.TurbulenceIntensity": 0.0, "Rotor.PeriodicLoads": 0.0}
 
 @dataclass(frozen=True, kw_only=True)
 class Finding:
-    """Result of one check."""
+    """Result of one check; `passed` is None if it could not be made."""
 
     name: str
-    passed: bool
+    passed: bool | None
     text: str
+
+    @property
+    def verdict(self) -> str:
+        """The result in words."""
+        return {True: "ok", False: "NOT MET", None: "not checked"}[self.passed]
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -132,7 +137,7 @@ def _simulations(exported: Exported, path: Path) -> Iterator[Finding]:
             yield _evaluated(name, compare_responses(exported, path, drive))
     name = f"{path.name}: load case"
     if reason := _not_simulated(exported):
-        yield Finding(name=name, passed=True, text=f"not simulated, because {reason}")
+        yield Finding(name=name, passed=None, text=f"it is not simulated, because {reason}")
     elif found := simulate_load_case(exported, path):
         worst = max(found, key=lambda s: s.excess)
         text = f"largest error beyond sampling: {worst}"

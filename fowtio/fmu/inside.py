@@ -49,10 +49,11 @@ from model.hydro.coefficients import HydroCoefficients, headings_cover
 from model.hydro.qtf import QTF
 from model.loads.channels import response_spectra
 from model.reduce.equations import LinearEquations, force_signals, froude_factor
+from model.reduce.line_drag import HIGH_PASS, LineDrag, line_drag
 from model.reduce.ports import WAVE_FORCES, load_port
 from model.reduce.reduction import Reduction
 from model.reduce.remainder import line_loads, missed_line_loads
-from model.reduce.tension_table import HIGH_PASS, LineDrag, TensionTable, line_drag, tension_table
+from model.reduce.tension_table import TensionTable, tension_table
 from model.reduce.wind_filter import averaging_filter
 from model.system.assemble import System, to_platform
 from model.system.response import Response, solve
@@ -159,7 +160,7 @@ def _first_order(spectra: Excitation) -> Excitation:
 
 def _with_linear_drag(result: LoadCaseResult, system: System, spectra: Excitation) -> Response:
     drag = linear_drag_model(result.model.options.drag_model)
-    response = solve(system, result.point.mean, spectra, result.settings, drag=drag)
+    response = solve(system, result.point.mean, spectra, result.solver_settings, drag=drag)
     if response.failure and not result.unresolved_peaks:  # these have their own alert
         raise ModelError(f"load case {result.case.name!r}, FMU drag: {response.failure}")
     return response

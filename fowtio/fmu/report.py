@@ -60,7 +60,7 @@ def export_document(exported: Exported, findings: Sequence[Finding] = ()) -> Doc
         "checks": findings,
         "units": {"time_shift": "s", "errors": "fraction; wind_speed in m/s"},
     }
-    checks = [(f.name, ("ok: " if f.passed else "NOT MET: ") + f.text) for f in findings]
+    checks = [(f.name, f"{f.verdict}: {f.text}") for f in findings]
     return Document(
         title=description.title,
         alerts=exported.alerts,
@@ -70,7 +70,8 @@ def export_document(exported: Exported, findings: Sequence[Finding] = ()) -> Doc
             Rows("checks", checks),
         ],
         data=data,
-        passed=all(f.passed for f in findings) and all(e.excess <= 1 for e in exported.errors),
+        passed=all(f.passed is not False for f in findings)
+        and all(e.excess <= 1 for e in exported.errors),
     )
 
 

@@ -11,7 +11,8 @@ from model.aero.performance import RotorPerformance
 from model.conventions import frozen, turn_about_z
 from model.environment.sea import SeaState
 from model.hydro.qtf import QTF
-from model.reduce.tension_table import LineDrag, TensionTable
+from model.reduce.line_drag import LineDrag
+from model.reduce.tension_table import TensionTable
 from model.rotor.closed_loop import RotorInWind
 from model.rotor.simulation import RotorStep, steady_state
 from model.rotor.time_step import Wake

@@ -50,6 +50,8 @@ def response_to(
     known = (separation(headings, response.excitation.heading) < 1e-9).any(axis=1)
     if not known.all():
         wide = with_headings(response.excitation, np.array(headings)[~known])
-        response = point_response(result.model, result.point, wide, result.settings, result.rotor)
+        response = point_response(
+            result.model, result.point, wide, result.solver_settings, result.rotor
+        )
     columns = separation(headings, response.excitation.heading).argmin(axis=1).tolist()
     return response, {"wave" + f"_{k + 1}" * bool(k): column for k, column in enumerate(columns)}

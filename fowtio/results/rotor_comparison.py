@@ -210,7 +210,7 @@ def _condensed(assembly: Assembly, item: LoadCaseResult) -> tuple[ChannelRespons
     )
     mean = equilibrium(smaller)
     drive, options = item.response.excitation, assembly.model.options
-    response = solve(smaller, mean, drive, item.settings, drag=options.drag_model)
+    response = solve(smaller, mean, drive, item.solver_settings, drag=options.drag_model)
     rows = matrix_channels(turbine, point.structure, (), tower=False)
     outputs = linear_outputs(smaller, mean, rows, assembly.model.reference_point)
     channels = channel_response(outputs, response)

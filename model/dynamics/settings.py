@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import math
 from collections.abc import Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from itertools import pairwise
 from numbers import Integral, Real
 
@@ -17,6 +17,7 @@ MINIMUM_COUNTS = {
 }
 """Smallest value of each setting that is a whole number."""
 DEL_METHODS = ("rainflow", "dirlik")
+LINE_FREQUENCIES = ("auto", "all")
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -49,6 +50,9 @@ class Settings:
     del_method : str
         Damage-equivalent loads (DELs) by "rainflow" counting of a synthesised record, or by the
         faster formula of "dirlik", which takes the periodic loads of the rotor as Gaussian.
+    line_frequencies : str
+        Dynamic mooring lines are solved at "all" frequencies of the grid. With "auto", they are
+        interpolated from fewer, unless the estimated error of a tension is too large.
 
     Raises
     ------
@@ -71,6 +75,7 @@ class Settings:
     wind_grid: int = 17
     duration: float = 3600.0
     del_method: str = "rainflow"
+    line_frequencies: str = "auto"
 
     def __post_init__(self) -> None:
         object.__setattr__(self, "frequencies", tuple(map(float, self.frequencies)))
@@ -82,9 +87,19 @@ class Settings:
         """Whether DELs are rainflow counts."""
         return self.del_method == "rainflow"
 
+    @property
+    def resolved_lines(self) -> bool:
+        """Whether dynamic mooring lines are solved at all frequencies."""
+        return self.line_frequencies == "all"
+
+    def with_resolved_lines(self, wanted: bool = True) -> Settings:
+        """Return settings that solve the lines at all frequencies, or else these settings."""
+        return replace(self, line_frequencies="all") if wanted else self
+
     def _problems(self) -> Iterator[str]:
-        if self.del_method not in DEL_METHODS:
-            yield f"del_method is {self.del_method!r}, expected {' or '.join(DEL_METHODS)}"
+        for name, known in (("del_method", DEL_METHODS), ("line_frequencies", LINE_FREQUENCIES)):
+            if (value := getattr(self, name)) not in known:
+                yield f"{name} is {value!r}, expected {' or '.join(known)}"
         for name, minimum in MINIMUM_COUNTS.items():
             value = getattr(self, name)
             if not isinstance(value, Integral) or value < minimum:

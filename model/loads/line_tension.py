@@ -145,7 +145,9 @@ def _legs(
 ) -> Iterator[tuple[Mesh, np.ndarray, np.ndarray]]:
     """Yield each leg with a wanted line, its `mesh_response` and its c frequencies."""
     assert response.lines is not None
-    lines, shapes = lines_and_shapes(system, state, response.excitation.heading)
+    lines, shapes = lines_and_shapes(
+        system, state, response.excitation.heading, response.lines.omega
+    )
     for key, legs in lines.legs.items():
         for k in np.flatnonzero(wanted[legs.lines].any(axis=1)):
             leg, waves = shapes[key][k], legs.waves[0, k]

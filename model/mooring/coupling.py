@@ -13,7 +13,7 @@ from model.dynamics import batch
 from model.environment.airy import wave_kinematics, wavenumber
 from model.environment.current import current_velocity
 from model.mooring.line_model import LegShapes, leg_matrices, leg_shapes, rope_stiffening
-from model.mooring.mesh import leg_meshes, node_properties
+from model.mooring.mesh import Mesh, leg_meshes, node_properties
 from model.mooring.network import MooringSystem
 from model.mooring.spans import solve_spans
 from model.mooring.system import MooringState, vessel_points
@@ -22,7 +22,10 @@ from model.mooring.system import MooringState, vessel_points
 # apart up to 0.9 rad/s, then 9 % up to 14 rad/s.
 FREQUENCIES = np.concatenate([[0.005], np.arange(1, 11) * 4 / 11, np.geomspace(4, 64, 33)])
 
+_DRAG_FREQUENCIES = FREQUENCIES[np.r_[0, 2:10, 11:22:2, 25:44:6]]  # that drag is iterated at
+_PROBES = (FREQUENCIES[2:28] + FREQUENCIES[3:29]) / 2  # at which their interpolation is tested
 _CREEP_FREQUENCIES = np.r_[np.geomspace(0.01, 0.25, 7), 0.54]  # further ones for viscoelastic ropes
+_SAME = 1e-8  # relative difference of the two frequencies at the cut-off of a spectrum
 _WATER_SHAPES = 8  # of each line, that the motion of the water along a leg is combined of
 _LONGEST = 1  # index of the frequency below which the displacement of the water is held constant
 
@@ -93,6 +96,11 @@ class PlatformLines:
     ----------
     omega : (c,) array
         Frequencies that the lines are solved at [rad/s].
+    bands : int array
+        Indices of those that their drag is iterated at.
+    probes : (e,) array
+        Frequencies between them, which follow them in the arrays of the legs [rad/s]. Lines that
+        are not interpolated have none.
     motions : int
         Number p of platform motions.
     legs : dict of Legs
@@ -102,6 +110,8 @@ class PlatformLines:
     """
 
     omega: np.ndarray = field(metadata=batch.UNBATCHED)
+    bands: np.ndarray = field(metadata=batch.UNBATCHED)
+    probes: np.ndarray = field(metadata=batch.UNBATCHED)
     motions: int
     legs: dict[int, Legs]
     gradient: np.ndarray
@@ -110,7 +120,10 @@ class PlatformLines:
 
 
 def platform_lines(
-    system: MooringSystem, state: MooringState, heading: Sequence[float] | np.ndarray = ()
+    system: MooringSystem,
+    state: MooringState,
+    heading: Sequence[float] | np.ndarray = (),
+    omega: np.ndarray | None = None,
 ) -> PlatformLines:
     """Return the lines of a mooring system with `dynamics` at one offset.
 
@@ -118,24 +131,49 @@ def platform_lines(
     ----------
     heading : (m,) array
         Directions of wave propagation [rad].
+    omega : (c,) array, optional
+        Frequencies for the lines and for their drag [rad/s], by default the coarse `FREQUENCIES`.
     """
-    return lines_and_shapes(system, state, heading)[0]
+    return lines_and_shapes(system, state, heading, omega)[0]
+
+
+def resolving_frequencies(system: MooringSystem, omega: np.ndarray) -> np.ndarray:
+    """Return frequencies for the lines that include those of a load case (n,) [rad/s].
+
+    Below and above the resonances of the lines, the coarse frequencies are kept.
+    """
+    coarse = _coarse_frequencies(system)
+    low, high = FREQUENCIES[[_LONGEST, -1]] * system.frequency_scale
+    grid = np.r_[coarse[coarse <= low], omega[(omega > low) & (omega < high)], high]
+    return grid[np.diff(grid, prepend=0.0) > _SAME * grid]
+
+
+def _coarse_frequencies(system: MooringSystem) -> np.ndarray:
+    assert system.dynamics is not None
+    further = _CREEP_FREQUENCIES if system.dynamics.viscoelastic.any() else []
+    return np.union1d(FREQUENCIES, further) * system.frequency_scale
 
 
 def lines_and_shapes(
-    system: MooringSystem, state: MooringState, heading: Sequence[float] | np.ndarray = ()
+    system: MooringSystem,
+    state: MooringState,
+    heading: Sequence[float] | np.ndarray = (),
+    omega: np.ndarray | None = None,
 ) -> tuple[PlatformLines, dict[int, list[LegShapes]]]:
     """Return `platform_lines`, and the shapes and meshes of its legs."""
     dynamics, spans = system.dynamics, solve_spans(system, state.point_position)
     assert dynamics is not None
     heading = np.asarray(heading if dynamics.in_waves else (), dtype=float)
-    further = _CREEP_FREQUENCIES if dynamics.viscoelastic.any() else []
-    omega = np.union1d(FREQUENCIES, further) * system.frequency_scale
+    if omega is None:
+        omega, probes = _coarse_frequencies(system), _PROBES * system.frequency_scale
+        bands = np.searchsorted(omega, _DRAG_FREQUENCIES * system.frequency_scale)
+    else:
+        bands, probes = np.arange(len(omega)), np.zeros(0)
     rates = _fairlead_rates(system, state.offset)
     alike: dict[tuple, list[tuple[Legs, LegShapes]]] = {}
     for mesh, coordinates in leg_meshes(system, state, spans):
         shapes = leg_shapes(system, spans, mesh, coordinates)
-        leg = _leg(system, shapes, rates, omega, heading)
+        leg = _leg(system, shapes, rates, np.r_[omega, probes], heading)
         layout = leg.blocks, leg.lines.shape, leg.matrices.shape, leg.motion.shape
         alike.setdefault(layout, []).append((leg, shapes))
     legs, meshes = {}, {}
@@ -146,7 +184,15 @@ def lines_and_shapes(
         legs[key], meshes[key] = replace(first, lines=lines, **arrays), [s for _, s in group]
     gradient = np.stack([state.tension_gradient, state.anchor_tension_gradient])[None, :, :, None]
     gradient = np.pad(gradient, [(0, 0)] * 4 + [(0, len(heading))])
-    return PlatformLines(omega=omega, motions=system.motions, legs=legs, gradient=gradient), meshes
+    found = PlatformLines(
+        omega=omega,
+        bands=bands,
+        probes=probes,
+        motions=system.motions,
+        legs=legs,
+        gradient=gradient,
+    )
+    return found, meshes
 
 
 def _fairlead_rates(system: MooringSystem, offset: np.ndarray) -> np.ndarray:
@@ -196,19 +242,28 @@ def _water_shapes(
 ) -> tuple[np.ndarray, np.ndarray]:
     """Return shapes (3, n, j) of the water at the nodes, and their amplitudes (c, j, m) in waves.
 
-    The shapes are the principal components of its displacement. Its phase refers to the wave at the
-    first floater.
+    The shapes are the principal components of its displacement at the coarse frequencies.
     """
-    mesh, depth = leg.mesh, system.depth
+    mesh, coarse = leg.mesh, _coarse_frequencies(system)
     if not len(heading):
         return np.zeros((3, len(mesh.position), 0)), np.zeros((len(omega), 0, 0))
+    water = _water_displacement(system, mesh, np.r_[omega, coarse], heading)
+    sampled = water[:, len(omega) * len(heading) :]
+    found = np.linalg.svd(np.hstack([sampled.real, sampled.imag]), full_matrices=False)[0]
+    found = found[:, : _WATER_SHAPES * len(mesh.lines)]
+    amplitude = found.T @ water[:, : len(omega) * len(heading)]
+    amplitude = amplitude.reshape(-1, len(omega), len(heading)).swapaxes(0, 1)
+    return found.reshape(3, len(mesh.position), -1), amplitude
+
+
+def _water_displacement(
+    system: MooringSystem, mesh: Mesh, omega: np.ndarray, heading: np.ndarray
+) -> np.ndarray:
+    """Return the displacement (3 n, c m) in the node axes, per wave at the first floater."""
+    depth = system.depth
     omega = np.maximum(omega, FREQUENCIES[_LONGEST] * system.frequency_scale)
     position = np.maximum(mesh.position - system.floater_origin[0], [-np.inf, -np.inf, -depth])
     number = wavenumber(omega, depth, system.gravity)
     velocity = wave_kinematics(omega, number, depth, position[None], heading[:, None]).velocity
     water = np.einsum("kei,meci->kecm", mesh.node_axes, velocity) / (1j * omega[:, None])
-    flat = water.reshape(-1, len(omega) * len(heading))
-    found = np.linalg.svd(np.hstack([flat.real, flat.imag]), full_matrices=False)[0]
-    found = found[:, : _WATER_SHAPES * len(mesh.lines)]
-    amplitude = (found.T @ flat).reshape(-1, *water.shape[2:]).swapaxes(0, 1)
-    return found.reshape(*water.shape[:2], -1), amplitude
+    return water.reshape(-1, len(omega) * len(heading))

@@ -1,7 +1,8 @@
 """Response of dynamic mooring lines to a platform in waves, with their drag linearised.
 
-Lines are solved on a coarse grid of frequencies, on which their impedance is smooth. What they add
-to the quasi-static moorings is zero at zero frequency.
+Lines are solved on a coarse grid of frequencies, on which their impedance is smooth if drag damps
+their resonances; `interpolation_error` tells whether it does. What they add to the quasi-static
+moorings is zero at zero frequency.
 
 Where drag governs the tension, its amplitude grows faster than that of the sea. It is taken as a
 power of it, from a second solution in a higher sea; see `nonlinear_variance_factor`.
@@ -22,8 +23,6 @@ from model.dynamics.linalg import solve_elementwise
 from model.dynamics.motion import as_real
 from model.mooring.coupling import FREQUENCIES, Legs, PlatformLines
 
-_DRAG_GRID = np.r_[0, 2:10, 11:22:2, 25:44:6]  # indices of the frequencies that drag is iterated at
-_EVERY = slice(None)
 _ELEMENTWISE = 8  # shapes up to which the equations are solved without pivoting
 _TOLERANCE = 0.05  # last change of a drag coefficient over the largest one of the leg
 _RELAXATION = (
@@ -34,6 +33,8 @@ _FIRST_SPEED = 0.0226  # initial drag coefficient over sqrt(g h); 1 m/s in a dep
 _STILL = 1e-9  # m²/s², minimum variance of a velocity
 _HIGHER = 1.6  # amplitude over that of the sea state, of the second solution
 _RATIOS = 1 / _HIGHER, _HIGHER**2  # of variances; quadratic drag alone has the latter
+_MOMENTS = np.array([0, 2 / 3])  # of a spectrum, whose roots scale as σ and a DEL of exponent 3
+_MINOR = 0.01  # of the largest σ: the errors of smaller tensions are relative to this part
 # Linear coefficient of |u| u over a cycle of amplitude 1, over that of a Gaussian velocity of
 # standard deviation 1.
 _SINE = 8 / (3 * np.pi) / np.sqrt(8 / np.pi)
@@ -58,6 +59,10 @@ class LineResponse:
     nonlinearity : (..., 2, l) array
         Power of the amplitude of the sea with which that of the tension grows.
     coefficients : Drag
+    error : (...) array
+        See `interpolation_error`.
+    resolved : bool
+        Whether `omega` includes the frequencies of the load case.
     """
 
     omega: np.ndarray = field(metadata=batch.UNBATCHED)
@@ -65,22 +70,27 @@ class LineResponse:
     tension: np.ndarray
     nonlinearity: np.ndarray
     coefficients: Drag
+    error: np.ndarray
+    resolved: bool
 
     __repr__ = brief_repr
 
 
-def in_bands(grid: np.ndarray, omega: np.ndarray) -> np.ndarray:
-    """Return the weights (c, n) that distribute values at omega over the frequencies of drag.
-
-    The grid is `PlatformLines.omega`.
-    """
-    bands = grid[_drag_grid(grid)]
-    return np.stack([np.interp(omega, bands, unit) for unit in np.eye(len(bands))])
+def in_bands(lines: PlatformLines, omega: np.ndarray) -> np.ndarray:
+    """Return the weights (c, n) that distribute values at omega over the frequencies of drag."""
+    return _hats(lines.omega[lines.bands], omega)
 
 
-def _drag_grid(grid: np.ndarray) -> np.ndarray:
-    """Return the indices of the frequencies that drag is iterated at."""
-    return np.searchsorted(grid, 0.999 * FREQUENCIES[_DRAG_GRID] * grid[-1] / FREQUENCIES[-1])
+def in_probes(lines: PlatformLines, omega: np.ndarray) -> np.ndarray:
+    """Return the weights (e, n) that distribute values at omega over the probes."""
+    if not len(lines.probes):
+        return np.zeros((0, len(omega)))
+    below, above = lines.omega[np.searchsorted(lines.omega, lines.probes[[0, -1]]) - [1, 0]]
+    return _hats(np.r_[below, lines.probes, above], omega)[1:-1]
+
+
+def _hats(nodes: np.ndarray, omega: np.ndarray) -> np.ndarray:
+    return np.stack([np.interp(omega, nodes, unit) for unit in np.eye(len(nodes))])
 
 
 def at_frequencies(grid: np.ndarray, omega: np.ndarray) -> np.ndarray:
@@ -106,10 +116,7 @@ def line_response(
     """
     coefficients = converged_drag(lines, spectra, start, _TOLERANCE)
     force, tension = _end_loads(lines, coefficients)
-    start, at = (
-        {key: _HIGHER * value for key, value in coefficients.items()},
-        _drag_grid(lines.omega),
-    )
+    start, at = {key: _HIGHER * value for key, value in coefficients.items()}, lines.bands
     higher = converged_drag(lines, _HIGHER**2 * spectra, start, _TOLERANCE)
     both = tension[..., at, :], _end_loads(lines, higher, at)[1]
     return LineResponse(
@@ -118,7 +125,34 @@ def line_response(
         tension=tension.swapaxes(-1, -2),
         nonlinearity=_nonlinearity(lines, *both, spectra[0]),
         coefficients=coefficients,
+        error=np.zeros(len(force)),
+        resolved=not len(lines.probes),
     )
+
+
+def interpolation_error(
+    lines: PlatformLines, response: LineResponse, spectra: np.ndarray, probed: np.ndarray
+) -> np.ndarray:
+    """Return an estimate (s,) of the largest relative error of σ or the DEL of a tension.
+
+    The lines are solved halfway between their frequencies, where the interpolation errs most. The
+    errors of the spectrum there are added without their signs, since they cancel only by chance.
+
+    Parameters
+    ----------
+    spectra, probed : (s, c, g, g) and (s, e, g, g) complex array
+        Covariance of what drives the lines, in the bands of `in_bands` and of `in_probes`.
+    """
+    tension, at = response.tension, slice(len(lines.omega), None)
+    exact = _variances(lines, _end_loads(lines, response.coefficients, at)[1], probed)
+    between = (tension @ at_frequencies(lines.omega, lines.probes)).swapaxes(-1, -2)
+    difference = np.abs(_variances(lines, between, probed) - exact)
+    whole = _variances(lines, tension[..., lines.bands].swapaxes(-1, -2), spectra)
+    difference = difference @ lines.probes[:, None] ** _MOMENTS
+    whole = whole @ lines.omega[lines.bands, None] ** _MOMENTS
+    whole = np.maximum(whole, _MINOR**2 * whole.max(axis=(1, 2), keepdims=True))
+    # Half of the frequencies have this error, and σ is the root of the variance.
+    return (difference / np.maximum(whole, 1e-300)).max(axis=(1, 2, 3)) / 4
 
 
 def force_on_platform(lines: PlatformLines, coefficients: Drag) -> np.ndarray:
@@ -127,18 +161,20 @@ def force_on_platform(lines: PlatformLines, coefficients: Drag) -> np.ndarray:
 
 
 def _end_loads(
-    lines: PlatformLines, coefficients: Drag, at: np.ndarray | slice = _EVERY
+    lines: PlatformLines, coefficients: Drag, at: np.ndarray | slice | None = None
 ) -> tuple[np.ndarray, np.ndarray]:
     """Return forces from the platform (s, p, g, c) and end tensions (s, 2, l, c, g).
 
-    They are evaluated at some frequencies of the grid, and exclude the static part.
+    They are evaluated at some of the frequencies and probes, by default at all frequencies, and
+    exclude the static part.
     """
-    s, c = len(next(iter(coefficients.values()))), len(lines.omega[at])
+    grid, at = np.r_[lines.omega, lines.probes], slice(len(lines.omega)) if at is None else at
+    s, c = len(next(iter(coefficients.values()))), len(grid[at])
     _, _, count, _, g = lines.gradient.shape
     force = np.zeros((s, lines.motions, c * g), dtype=complex)
     tension = np.zeros((s, 2, count, c, g), dtype=complex)
     for key, legs in lines.legs.items():
-        loads = legs.per_drive(_transfer(legs, coefficients[key], lines.omega, at)[1], at)
+        loads = legs.per_drive(_transfer(legs, coefficients[key], grid, at)[1], at)
         (a, k, f, p), loads = legs.fairleads.shape, loads.swapaxes(2, 3)
         arms = legs.fairleads.reshape(a, k * f, p).swapaxes(1, 2)
         force += arms @ loads[:, :, :f].reshape(s, k * f, c * g)
@@ -168,7 +204,7 @@ def converged_drag(
     The error that is left is a fifth of the last change.
     """
     speed = _FIRST_SPEED * STANDARD_GRAVITY * FREQUENCIES[0] / lines.omega[0]
-    out, at = {}, _drag_grid(lines.omega)
+    out, at = {}, lines.bands
     for key, legs in lines.legs.items():
         imposed = legs.per_drive(
             np.tile(np.eye(legs.motion.shape[-1] - sum(legs.blocks)), (len(at), 1, 1)), at
@@ -297,11 +333,13 @@ def _nonlinearity(
 
     From their dynamic parts (s, 2, l, c, g) in the sea state and in a higher sea.
     """
-
-    def variance(dynamic: np.ndarray) -> np.ndarray:
-        tension = lines.gradient + dynamic
-        rows = (tension[..., None, :] @ spectra[:, None, None])[..., 0, :]
-        return (rows * tension.conj()).sum(axis=(-1, -2)).real
-
-    ratio = variance(higher) / np.maximum(variance(now), 1e-300)
+    low, high = (_variances(lines, tension, spectra).sum(axis=-1) for tension in (now, higher))
+    ratio = high / np.maximum(low, 1e-300)
     return 1 + np.log(np.clip(ratio, *_RATIOS)) / (2 * np.log(_HIGHER))
+
+
+def _variances(lines: PlatformLines, dynamic: np.ndarray, spectra: np.ndarray) -> np.ndarray:
+    """Return the variances (s, 2, l, c) of tensions with dynamic parts (s, 2, l, c, g) by band."""
+    tension = lines.gradient + dynamic
+    rows = (tension[..., None, :] @ spectra[:, None, None])[..., 0, :]
+    return (rows * tension.conj()).sum(axis=-1).real

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Self
 
 import numpy as np
@@ -14,7 +14,7 @@ from model.dynamics.excitation import Excitation
 from model.dynamics.force import Force, LinearisedForce, LinearTerms, relative_change
 from model.dynamics.linalg import multiply_elementwise
 from model.dynamics.motion import Motion
-from model.mooring.coupling import PlatformLines, platform_lines
+from model.mooring.coupling import PlatformLines, platform_lines, resolving_frequencies
 from model.mooring.dynamic import (
     Drag,
     LineResponse,
@@ -22,6 +22,8 @@ from model.mooring.dynamic import (
     converged_drag,
     force_on_platform,
     in_bands,
+    in_probes,
+    interpolation_error,
     line_response,
 )
 from model.mooring.system import MooringSystem, mooring_state
@@ -42,12 +44,15 @@ class DynamicMooring(Force):
         With `dynamics`.
     rest : (6 m,) array
         Equilibrium position of the floaters in still water.
+    resolved : bool
+        Solve the lines at the frequencies of the load case, instead of interpolating them.
     """
 
     system: MooringSystem
     rest: np.ndarray
     dofs: Dofs = PLATFORM.dofs
     name: str = "mooring line dynamics"
+    resolved: bool = False
 
     @classmethod
     def stack(cls, designs: Sequence[Self]) -> Force:
@@ -73,18 +78,20 @@ class DynamicMooring(Force):
         distance = np.hypot((mean - before)[:, x], (mean - before)[:, x + 1])
         return np.where(distance.max(axis=1, keepdims=True) < step, before, new)
 
-    def lines(self, offsets: np.ndarray, heading: np.ndarray) -> PlatformLines:
+    def lines(self, offsets: np.ndarray, heading: np.ndarray, omega: np.ndarray) -> PlatformLines:
         """Return the line models at offsets (b, d); a single one if these are all the same."""
         offsets = offsets[:1] if np.all(offsets == offsets[0]) else offsets
-        parts = [self._lines(offset, heading) for offset in offsets]
+        parts = [self._lines(offset, heading, omega) for offset in offsets]
         return batch.concatenate(parts, [1] * len(parts))
 
-    def _lines(self, offset: np.ndarray, heading: np.ndarray) -> PlatformLines:
-        known, key = self.system.line_models, (*offset, *heading)
+    def _lines(self, offset: np.ndarray, heading: np.ndarray, omega: np.ndarray) -> PlatformLines:
+        grid = resolving_frequencies(self.system, omega) if self.resolved else None
+        known, key = self.system.line_models, (*offset, *heading, grid is None or grid.tobytes())
         if key not in known:
             if len(known) >= MAX_LINE_MODELS:
                 del known[next(iter(known))]
-            known[key] = platform_lines(self.system, mooring_state(self.system, offset), heading)
+            state = mooring_state(self.system, offset)
+            known[key] = platform_lines(self.system, state, heading, grid)
         return known[key]
 
 
@@ -105,8 +112,11 @@ class _StackedLines(Force):
             ]
         )
 
-    def lines(self, offsets: np.ndarray, heading: np.ndarray) -> PlatformLines:
-        parts = [d._lines(offset, heading) for d, offset in zip(self.designs, offsets, strict=True)]
+    def lines(self, offsets: np.ndarray, heading: np.ndarray, omega: np.ndarray) -> PlatformLines:
+        parts = [
+            d._lines(offset, heading, omega)
+            for d, offset in zip(self.designs, offsets, strict=True)
+        ]
         return batch.concatenate(parts, [1] * len(parts))
 
 
@@ -129,9 +139,10 @@ class _LinearLines(LinearisedForce):
         offsets = self.force.offsets(mean, self.offsets)
         if self.offsets is not None and np.array_equal(offsets, self.offsets):
             return
-        self.offsets, omega, lines = offsets, self.omega, self.force.lines(offsets, self.heading)
+        self.offsets, omega = offsets, self.omega
+        lines = self.force.lines(offsets, self.heading, omega)
         self.lines, self.interpolation = lines, at_frequencies(lines.omega, omega)
-        bands = in_bands(lines.omega, omega)
+        bands = in_bands(lines, omega)
         self.bands = np.concatenate([bands, bands * omega**2]).T
         self.fairleads = [legs.fairleads for legs in lines.legs.values()]
 
@@ -143,7 +154,7 @@ class _LinearLines(LinearisedForce):
     def update(self, motion: Motion, coefficients: _Coefficients | None) -> _Coefficients:
         self._follow(motion.mean)
         start = coefficients.drag if coefficients else None
-        drag = converged_drag(self.lines, self._spectra(motion), start, DRAG_RTOL)
+        drag = converged_drag(self.lines, self._spectra(self._drive(motion)), start, DRAG_RTOL)
         return _Coefficients(drag, self._speed(motion))
 
     def residual(self, motion: Motion, coefficients: _Coefficients) -> np.ndarray:
@@ -151,15 +162,21 @@ class _LinearLines(LinearisedForce):
         return np.maximum(relative_change(coefficients.speed, self._speed(motion)), moved)
 
     def result(self, motion: Motion, coefficients: _Coefficients) -> LineResponse:
-        return line_response(self.lines, self._spectra(motion), coefficients.drag)
+        lines, drive = self.lines, self._drive(motion)
+        spectra = self._spectra(drive)
+        found = line_response(lines, spectra, coefficients.drag)
+        if found.resolved:
+            return found
+        probed = np.moveaxis(drive @ in_probes(lines, self.omega).T, -1, 1)
+        return replace(found, error=interpolation_error(lines, found, spectra[0], probed))
 
     def _speed(self, motion: Motion) -> np.ndarray:
         covariance = motion.velocity_covariance[:, None]
         variance = [(ends @ covariance * ends).sum(axis=(2, 3)) for ends in self.fairleads]
         return np.sqrt(np.abs(np.concatenate(variance, axis=1)))
 
-    def _spectra(self, motion: Motion) -> np.ndarray:
-        """Return the band covariances (2, b, c, g, g) of motions and waves, and of their rates."""
+    def _drive(self, motion: Motion) -> np.ndarray:
+        """Return the covariances (b, g, g, n) of motions and waves at each frequency."""
         waves = np.eye(
             self.lines.gradient.shape[-1] - self.lines.motions, motion.amplitude.shape[1]
         )
@@ -167,6 +184,9 @@ class _LinearLines(LinearisedForce):
             [motion.displacement, waves[..., None] * motion.amplitude[:, None]], axis=1
         )
         drive = np.ascontiguousarray(drive.transpose(1, 2, 0, 3))
-        both = multiply_elementwise(drive, drive.conj().swapaxes(0, 1)).transpose(2, 0, 1, 3)
-        both = both @ self.bands
+        return multiply_elementwise(drive, drive.conj().swapaxes(0, 1)).transpose(2, 0, 1, 3)
+
+    def _spectra(self, drive: np.ndarray) -> np.ndarray:
+        """Return the band covariances (2, b, c, g, g) of a `_drive` and of its rates."""
+        both = drive @ self.bands
         return np.moveaxis(both.reshape(*both.shape[:3], 2, -1), (3, 0, 4), (0, 1, 2)).copy()

@@ -255,8 +255,8 @@ class MooringSystem:
         return float(np.sqrt(self.gravity / self.length_scale))
 
     @cached_property
-    def line_models(self) -> dict[tuple[float, ...], Any]:
-        """Cache of `DynamicMooring`: reduced line models by platform offset and wave headings."""
+    def line_models(self) -> dict[tuple, Any]:
+        """Cache of `DynamicMooring`: line models by platform offset, headings and frequencies."""
         return {}
 
     @cached_property

@@ -59,7 +59,10 @@ def solve_designs(
     if excitation.mean_force is not None or any(system.current is not None for system in systems):
         raise ValueError("designs in a current or with a QTF must be solved one at a time")
     forces = _stacked(
-        [system_forces(s, mean, drag) for s, mean in zip(systems, means, strict=True)]
+        [
+            system_forces(s, mean, drag, resolved_lines=settings.resolved_lines)
+            for s, mean in zip(systems, means, strict=True)
+        ]
     )
     cases = excitation.batched().take(np.zeros(len(systems), dtype=int))
     position = np.array([mean.offset for mean in means])

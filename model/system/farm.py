@@ -282,13 +282,19 @@ def farm_response(
     for name, (system, mean, excitation, drag), phase in zip(
         position.names, floaters, phases, strict=True
     ):
-        forces = [OnBody(name, f) for f in system_forces(system, mean, drag) if f.name != TANGENT]
+        own = system_forces(system, mean, drag, resolved_lines=settings.resolved_lines)
+        forces = [OnBody(name, force) for force in own if force.name != TANGENT]
         dofs = of_body(name, system.dofs)
         bodies.append(Part(forces=forces, dofs=dofs, excitation=excitation, phase=phase))
     first = bodies[0].excitation
     waves = replace(calm(first.omega, heading.tolist()), wave_spectrum=first.wave_spectrum)
     links = [
-        Part(forces=_forces(g, state), dofs=g.dofs, excitation=waves, phase=phases[g.floaters[0]])
+        Part(
+            forces=_forces(g, state, settings),
+            dofs=g.dofs,
+            excitation=waves,
+            phase=phases[g.floaters[0]],
+        )
         for g, state in zip(position.groups, position.states, strict=True)
     ]
     found = solve_coupled(bodies, links, position.offset, settings)
@@ -305,12 +311,13 @@ class _LinesWithoutWaves(DynamicMooring):
         return super().linearise(position, calm(excitation.omega, []))
 
 
-def _forces(group: LineGroup, state: MooringState) -> list[Force]:
+def _forces(group: LineGroup, state: MooringState, settings: Settings) -> list[Force]:
     if group.system.dynamics is None:
         return [group.restoring]
     kind = _LinesWithoutWaves if len(group.floaters) > 1 else DynamicMooring
     name = f"{group.name}: {DynamicMooring.name}"
-    return [group.restoring, kind(group.system, state.offset, group.dofs, name)]
+    lines = kind(group.system, state.offset, group.dofs, name, settings.resolved_lines)
+    return [group.restoring, lines]
 
 
 def _unprefixed(solution: Solution, *, dofs: bool = False) -> dict:

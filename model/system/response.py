@@ -21,6 +21,7 @@ from model.mooring.quasi_static import MeanRestoring, QuasiStaticMooring
 from model.rotor.forces import TurbulentWind
 from model.system.assemble import MeanPosition, System, check_restrained, to_platform
 
+LINE_TOLERANCE = 0.02  # of σ or the DEL of a tension; see validation/scripts/line_frequencies.py
 _ABOVE = " above "  # in the name of a force, before the cut-off frequency of its filter
 
 
@@ -50,12 +51,20 @@ class Response(solver.Solution):
         return self.forces.get(DynamicMooring.name)
 
     @property
+    def unresolved_lines(self) -> np.ndarray:
+        """Whether (...) the interpolation of dynamic lines errs by more than `LINE_TOLERANCE`."""
+        error = np.zeros(self.offset.shape[:-1]) if self.lines is None else self.lines.error
+        return error > LINE_TOLERANCE
+
+    @property
     def drift_drag(self) -> DriftDrag | None:
         """Contribution of drag to the difference-frequency QTF; None without slow drift."""
         return self.forces.get(DriftDamping.name)
 
 
-def system_forces(system: System, mean: MeanPosition, drag: str) -> list[Force]:
+def system_forces(
+    system: System, mean: MeanPosition, drag: str, *, resolved_lines: bool = False
+) -> list[Force]:
     """Return all forces on a floating turbine, for a drag model of `DRAG_MODELS`."""
     if drag not in DRAG_MODELS:
         raise ValueError(f"drag model {drag!r} is none of {', '.join(DRAG_MODELS)}")
@@ -68,7 +77,8 @@ def system_forces(system: System, mean: MeanPosition, drag: str) -> list[Force]:
     if system.mooring is not None:
         forces.append(QuasiStaticMooring(system.mooring))
         if system.mooring.dynamics:
-            forces.append(DynamicMooring(system.mooring, to_platform(system, mean.offset)))
+            rest = to_platform(system, mean.offset)
+            forces.append(DynamicMooring(system.mooring, rest, resolved=resolved_lines))
     return forces
 
 
@@ -127,6 +137,6 @@ def solve(
     """
     if excitation.mean_force is not None:
         check_restrained(system, mean.stiffness, excitation.mean_force)
-    forces = system_forces(system, mean, drag)
+    forces = system_forces(system, mean, drag, resolved_lines=settings.resolved_lines)
     found = solver.solve(forces, excitation, settings, dofs=system.dofs, position=mean.offset)
     return Response(**vars(found))

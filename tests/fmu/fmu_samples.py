@@ -18,9 +18,10 @@ from fowtio.fmu.tables import (
     TurbulenceTable,
 )
 from model.environment.sea import SeaState
+from model.reduce.line_drag import LineDrag
 from model.reduce.ports import DEVIATIONS, DRAG_VELOCITIES, SENSED_BLEND, SENSED_ROWS, WAVE_FORCES
 from model.reduce.state_space import StateSpace
-from model.reduce.tension_table import OFFSETS, LineDrag, TensionTable
+from model.reduce.tension_table import OFFSETS, TensionTable
 from model.rotor.response import ROTOR_SIGNALS
 
 OMEGA, ZETA, MASS = 0.8, 0.05, 250.0

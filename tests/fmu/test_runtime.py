@@ -36,7 +36,7 @@ from fowtio.fmu.runtime.data_file import DATA_FILE, pack_arrays
 from fowtio.fmu.simulation.runner import Runner
 from fowtio.fmu.tables import REPEAT_PERIOD, Inside
 from model.mooring.dynamic import nonlinear_variance_factor
-from model.reduce.tension_table import LineDrag
+from model.reduce.line_drag import LineDrag
 
 STEADY = {"Wind.TurbulenceIntensity": 0.0}
 

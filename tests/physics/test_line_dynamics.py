@@ -51,7 +51,7 @@ def moorings(points, lines, *, depth=200.0, in_waves=False, drag=1.6, added=1.0,
 
 def narrow_sea(lines, motion, omega=0.5, size=1.0):
     """Return spectra in which platform and waves move together around one frequency."""
-    weights = in_bands(lines.omega, np.array([omega]))[:, 0]
+    weights = in_bands(lines, np.array([omega]))[:, 0]
     drive = np.asarray(motion, dtype=complex)
     assert len(drive) == lines.gradient.shape[-1]
     spectra = size**2 * weights[None, :, None, None] * np.outer(drive, drive.conj())

@@ -293,7 +293,11 @@ def _solve(
         system = with_rotor(own.model, own.point, own.rotor)
         parts.append((system, own.point.mean, excitation, own.model.options.drag_model))
     try:
-        return phases, *farm_response(point.position, parts, heading, phases, settings)
+        found = farm_response(point.position, parts, heading, phases, settings)
+        if any(response.unresolved_lines for responses in found for response in responses):
+            resolved = settings.with_resolved_lines()
+            found = farm_response(point.position, parts, heading, phases, resolved)
+        return phases, *found
     except ValueError as error:
         raise ModelError(f"{case_label(case)} has no solution: {error}") from None
 

@@ -17,9 +17,10 @@ from fowtio.fmu.tables import (
     PeriodicTable,
     SeaTable,
 )
+from model.reduce.line_drag import LineDrag
 from model.reduce.ports import DEVIATIONS, DRAG_VELOCITIES, SENSED_ROWS, WAVE_FORCES
 from model.reduce.state_space import ModalForm
-from model.reduce.tension_table import OFFSETS, LineDrag, TensionTable
+from model.reduce.tension_table import OFFSETS, TensionTable
 
 # The order of these names is that of the enumerations in model.h.
 KINDS = ("time", "input", "parameter", "integer", "constant", "output", "state", "derivative")

@@ -179,7 +179,7 @@ def _solve(model: TransferModel, wind: RotorInWind, inputs: RotorRecords) -> Clo
 
     def solve_with(rotor: RotorResponse) -> Response:
         changed = replace(point, system=replace(point.system, rotor=rotor))
-        return point_response(result.model, changed, spectra, result.settings)
+        return point_response(result.model, changed, spectra, result.solver_settings)
 
     found = solve_closed_loop(wind, [inputs], solve_with, start)
     if not found.residual < PASS_TOLERANCE:
