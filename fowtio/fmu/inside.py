@@ -64,7 +64,6 @@ SEA_STEP = (
     0.025  # rad/s; the phase of the force on a column 50 m aside turns by 0.25 rad at 1 rad/s
 )
 HEADING_STEP = np.radians(10.01)  # largest interval between the headings of the sea table
-LINE_STEP = 0.01  # rad/s, for SEA_STEP with dynamic lines, whose resonances can be 0.03 rad/s wide
 ELASTIC_PART = 0.025  # s; forces that are straight within it lose 2 % at 3 Hz, a second tower mode
 SERIES_STEP = 0.05  # s between the samples of the series that the FMU synthesises
 NOISE_TOP = 8.0  # Hz, below the Nyquist frequency of the series that the FMU synthesises
@@ -192,8 +191,9 @@ def _sea(solved: SolvedCase) -> SeaTable:
     first, *others = result.case.seas
     none = SeaState(significant_height=0.0, peak_period=15.0, heading=first.heading)
     nodes = np.union1d(data[data < 2 * np.pi * SEA_TOP], [0.0, 2 * np.pi * SEA_TOP])
-    step = SEA_STEP if result.response.lines is None else LINE_STEP
-    omega = np.unique(np.clip(_subdivided(nodes, step), *waves.omega[[0, -1]]))
+    if result.response.lines is not None:  # the grid of the load case resolves their resonances
+        nodes = np.union1d(nodes, waves.omega[waves.omega < nodes[-1]])
+    omega = np.unique(np.clip(_subdivided(nodes, SEA_STEP), *waves.omega[[0, -1]]))
     heading, drift = _sea_headings(result.model.hydro, result.case), _damped_drift(result)
     columns = separation(heading, waves.heading).argmin(axis=1)
     return SeaTable(

@@ -58,6 +58,8 @@ class LinearEquations:
         What unsteady aerodynamics adds to the loads (n, q + c, 4) per unit of the `WINDS`.
     rotor : Transfer or None
         Rotor signals (n, 5, 4 or 6) per `SENSED` and the controls. None holds them constant.
+    resonant : bool
+        Whether the remainder resolves weakly damped resonances of mooring lines.
     """
 
     system: System
@@ -70,6 +72,7 @@ class LinearEquations:
     remainder: Transfer | None = None
     wind_lag: Transfer | None = None
     rotor: Transfer | None = None
+    resonant: bool = False
 
     @property
     def dofs(self) -> tuple[str, ...]:
@@ -200,6 +203,7 @@ def solved_equations(system: System, outputs: LinearOutputs, response: Response)
         stiffness=stiffness - static[:q],
         outputs=replace(outputs, position=outputs.position + static[q:]),
         remainder=lambda at: interpolate(at, omega, per_drive),
+        resonant=response.lines is not None and response.lines.resolved,
     )
 
 

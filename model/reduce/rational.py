@@ -25,7 +25,7 @@ from scipy.linalg import null_space
 
 from model.conventions import freeze
 
-_MIN_DAMPING_RATIO = 0.01  # of the poles; a response that rings longer fits noise
+MIN_DAMPING = 0.01  # ratio of the poles; a response that rings longer fits noise
 _LEADING = 6  # functions with the largest errors, which alone move the poles in `fit_proper`
 
 # The following constants steer the searches. They change the effort and the order that is found,
@@ -230,7 +230,13 @@ def fit_rational(
 
 
 def fit_proper(
-    omega: NDArray, values: NDArray, weight: NDArray, order: int, rounds: int = 6
+    omega: NDArray,
+    values: NDArray,
+    weight: NDArray,
+    order: int,
+    rounds: int = 6,
+    *,
+    min_damping: float = MIN_DAMPING,
 ) -> tuple[RationalFit, float]:
     """Fit values (n, c) with an even number of poles, and return the largest weighted error.
 
@@ -247,7 +253,7 @@ def fit_proper(
             worst = np.argsort(-error.max(axis=0))[: _LEADING if k < 2 else 1]
             leading = np.union1d(leading, worst)
             basis = RationalBasis(poles, steep=False)
-            poles = _relocate(omega, values[:, leading], both[..., leading], basis)
+            poles = _relocate(omega, values[:, leading], both[..., leading], basis, min_damping)
             decay = np.maximum(-poles.real, poles.imag * (poles.imag > omega[-1]))
             poles = 1j * poles.imag - decay
             poles *= np.clip(np.abs(poles), omega[0], 10 * omega[-1]) / np.abs(poles)
@@ -367,7 +373,7 @@ def _least_squares(omega, values, weight, basis: RationalBasis) -> RationalFit:
     return basis.combine(np.stack(out, axis=1))
 
 
-def _relocate(omega, values, weight, basis: RationalBasis) -> NDArray:
+def _relocate(omega, values, weight, basis: RationalBasis, min_damping=MIN_DAMPING) -> NDArray:
     """Return better poles: the zeros of the common denominator of relaxed vector fitting.
 
     Unstable ones are mirrored.
@@ -390,13 +396,13 @@ def _relocate(omega, values, weight, basis: RationalBasis) -> NDArray:
     solution = np.linalg.lstsq(matrix / size, target, rcond=None)[0] / size
     a, b = realisation(poles)
     constant = solution[-1] if abs(solution[-1]) > 1e-8 else 1e-8
-    return _stable(np.linalg.eigvals(a - np.outer(b, solution[:-1]) / constant))
+    return _stable(np.linalg.eigvals(a - np.outer(b, solution[:-1]) / constant), min_damping)
 
 
-def _stable(values) -> NDArray:
+def _stable(values, min_damping: float) -> NDArray:
     """Return poles, one of each pair, mirrored to the left and with a minimum damping ratio."""
     values = np.asarray(values, dtype=complex)
-    decay = np.maximum(np.abs(values.real), _MIN_DAMPING_RATIO * np.abs(values))
+    decay = np.maximum(np.abs(values.real), min_damping * np.abs(values))
     real = np.abs(values.imag) < 1e-9 * np.abs(values)
     pairs = ~real & (values.imag > 0)
     return np.concatenate([-decay[real] + 0j, -decay[pairs] + 1j * values.imag[pairs]])

@@ -22,11 +22,15 @@ from model.rotor.tangent import SIGNALS
 
 _TOLERANCE = 0.003  # of a response, per fitted term; several terms add up within the total of 2 %
 _ORDERS = (0, 2, 4, 6, 8, 12, 16, 24)  # tried in turn, each about a third above the last
+# The same for lines whose resonances are resolved; each needs a pair, and has little damping.
+_LINE_ORDERS, _LINE_DAMPING = (0, 4, 8, 16, 24, 32, 48, 64), 0.001
 _IMPROVEMENT = 1.2  # a higher order must reduce the error by this factor
 _PATIENCE = 3  # higher orders without that improvement, after which no more are tried
 _NODES = 200  # frequencies of a fit: more than eight for each pole of the highest order
 _SPEED_DECAY = 0.1  # of the highest frequency of the band; the fit can cancel any such pole
-_ABOVE_BAND = 0.03  # weight that suffices to preserve the damping of higher modes
+# Weights above the band. Turbulence excites the modes of blades and tower there, whose responses
+# then err by 1 % per term. Lines have too many resonances to follow, and only keep their damping.
+_ABOVE_BAND, _LINES_ABOVE_BAND = 0.3, 0.03
 
 
 class RemainderFitter:
@@ -46,7 +50,8 @@ class RemainderFitter:
         # The receptances count too, so that modes that waves and wind do not excite stay damped.
         moving = [equations.dofs.index(dof) for dof in equations.moving]
         weights += [np.abs(motion[:, k] / motion[:, k, k, None]) for k in moving]
-        self.per_load = np.stack(weights, axis=2) * np.where(inside, 1, _ABOVE_BAND)[:, None, None]
+        above = np.where(line_loads(equations), _LINES_ABOVE_BAND, _ABOVE_BAND)
+        self.per_load = np.stack(weights, axis=2) * np.where(inside[:, None], 1, above)[..., None]
         self.motion = np.concatenate([motion @ loads, motion[..., moving]], axis=2)
 
     def remainder(self) -> Block:
@@ -114,7 +119,9 @@ class RemainderFitter:
         for k, (name, unit) in enumerate(inputs.items()):
             weight = (per_load * np.abs(drive[:, k, None])).max(axis=2)
             used = (weight * np.abs(values[..., k])).max(axis=0) > _TOLERANCE / 3
-            fit = _fewest_poles(self.omega, values[:, used, k], weight[:, used])
+            resonant = self.equations.resonant and name.removesuffix("_velocity") in PLATFORM_DOFS
+            search = _resonant_poles if resonant and used.any() else _fewest_poles
+            fit = search(self.omega, values[:, used, k], weight[:, used])
             a, b = realisation(fit.poles)
             matrix = np.block([[a, b[:, None]], [fit.coefficients.T, fit.constant[:, None]]])
             own = dict(item for item, kept in zip(outputs.items(), used, strict=True) if kept)
@@ -164,5 +171,19 @@ def _fewest_poles(omega: NDArray, values: NDArray, weight: NDArray) -> RationalF
         before = min(errors[:-_PATIENCE], default=np.inf)
         if errors[-1] < _TOLERANCE or _IMPROVEMENT * min(errors) > before:
             break
+    return _first_sufficient(fits)
+
+
+def _resonant_poles(omega: NDArray, values: NDArray, weight: NDArray) -> RationalFit:
+    """The error falls only when all resonances have their poles, so the search does not give up."""
+    fits = []
+    for order in _LINE_ORDERS:
+        fits.append(fit_proper(omega, values, weight, order, min_damping=_LINE_DAMPING))
+        if fits[-1][1] < _TOLERANCE:
+            break
+    return _first_sufficient(fits)
+
+
+def _first_sufficient(fits: list[tuple[RationalFit, float]]) -> RationalFit:
     enough = _IMPROVEMENT * min(error for _, error in fits)
     return next(fit for fit, error in fits if error <= enough)
