@@ -169,6 +169,9 @@ def _at_point(linearised: Linearised, k: int, ways: list[str]) -> Iterator[Chann
         return np.sqrt((weights * (np.abs(amplitudes) ** 2).sum(axis=2))[:, at].sum(axis=1))
 
     whole, stationary, real = size(every), size(every, slice(None)), has_waves(solved.result.case)
+    checked, listed = (
+        compared_channels(channels.names, channels.units, s[0]) for s in (whole, stationary)
+    )
     for way in ways:
         known, (waves, counted) = every.copy(), _wave_columns(linearised, k, way)
         if way == "elevation":
@@ -176,17 +179,19 @@ def _at_point(linearised: Linearised, k: int, ways: list[str]) -> Iterator[Chann
         found = gain @ np.dstack([waves * sea, others])
         found[..., :h][..., ~counted] = known[..., :h][..., ~counted]
         own, compared, difference = size(found), size(known), size(found - known)
-        for c in compared_channels(channels.names, channels.units, whole[0]):
-            error, fatigue_error = (difference[:, c] / whole[:, c]).tolist()
+        for c in sorted({*checked, *listed}):
+            # A channel that has nothing but an undamped resonance is relative to that.
+            scale = (whole if c in checked else stationary)[:, c]
+            error, fatigue_error = (difference[:, c] / scale).tolist()
             yield ChannelError(
                 wind_speed=solved.result.case.wind_speed,
                 waves=way,
                 channel=channels.names[c],
-                std=float((own[0, c] - compared[0, c]) / whole[0, c]),
+                std=float((own[0, c] - compared[0, c]) / scale[0]),
                 error=error,
                 fatigue_error=fatigue_error,
                 undamped=real * float(1 - np.min(whole[:, c] / stationary[:, c])),
-                above_band=float(1 - np.min(compared[:, c] / whole[:, c])),
+                above_band=float(np.max((whole - compared)[:, c] / scale)),
             )
 
 

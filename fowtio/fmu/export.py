@@ -25,6 +25,7 @@ from fowtio.fmu.linear_model import Linearised, linearise
 from fowtio.fmu.omissions import omission_alerts
 from fowtio.fmu.runtime.binary import runtime_binary, target_platforms
 from fowtio.formats.text import is_number, number
+from fowtio.linear.alerts import stability_alerts
 from fowtio.progress import accepts_progress, log
 from fowtio.study.case import load
 from model.aeroelastic.channels import CYCLIC_ROWS
@@ -151,6 +152,7 @@ def export_fmu(
     result, errors = linearised.result, channel_errors(linearised)
     omitted = [
         *accuracy_alerts(errors),
+        *stability_alerts(*(space.a for space in linearised.linear)),
         *omission_alerts(assembly.model, result, linearised.groups),
     ]
     doubts = concerning(all_alerts(assembly.model, [result]), [result.case.name])

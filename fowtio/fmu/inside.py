@@ -68,6 +68,9 @@ ELASTIC_PART = 0.025  # s; forces that are straight within it lose 2 % at 3 Hz, 
 SERIES_STEP = 0.05  # s between the samples of the series that the FMU synthesises
 NOISE_TOP = 8.0  # Hz, below the Nyquist frequency of the series that the FMU synthesises
 WIND_BANDS = 200  # in geometric progression: they are 5 % wide
+# A mode with less damping is narrower than these bands. It gets four of its own, because the
+# spectrum can be steep there, on the flank of a rotor harmonic.
+_SHARP, _AROUND_SHARP = 0.02, 1 + 0.0125 * np.array([-1.5, -0.5, 0.5, 1.5])
 _NOMINAL_INTENSITY = 0.1  # of the table of a steady load case; the FMU scales it
 _FRACTIONS = (1.0, 0.5, 0.25, 0.05)  # of the following extent, tried in turn
 _BEYOND_REACH, _WIDEST = 1.5, 60.0  # extent of the table of tensions over the linear range; m
@@ -297,7 +300,10 @@ def _turbulence(
     """Table of the turbulence, whose bands hold whole lines and the variances of the analysis."""
     omega = solved[own].result.omega
     top = min(NOISE_TOP, omega[-1] / (2 * np.pi)) * REPEAT_PERIOD
-    lines = np.unique(np.round(np.geomspace(1, top, WIND_BANDS)))
+    modes = solved[own].result.point.modes
+    sharp = modes.frequency[modes.damping_ratio < _SHARP] / (2 * np.pi) * REPEAT_PERIOD
+    lines = np.r_[np.geomspace(1, top, WIND_BANDS), np.outer(sharp, _AROUND_SHARP).ravel()]
+    lines = np.unique(np.round(np.clip(lines, 1, top)))
     grid = np.r_[omega[0], 2 * np.pi * lines[1:] / REPEAT_PERIOD]
     edges = np.r_[0.0, np.floor((lines[1:] + lines[:-1]) / 2), lines[-1]] + 0.5
     density = np.diff(band_edges(grid)) / np.diff(edges / REPEAT_PERIOD)

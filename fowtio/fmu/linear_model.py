@@ -322,8 +322,8 @@ def _with_moorings(
         return space.fed_back(WAVE_FORCES, DEVIATIONS, averaged.stiffness - kept)
     space = inside.line_drag[k].filtered(space) if inside.line_drag else space
     here, origin = (to_platform(p.system, p.mean.offset) for p in (point, reference))
-    gradient = np.vstack([static.tension_gradient, static.anchor_tension_gradient])
-    return inside.tension.complement(space, here - origin, averaged.gradient - gradient)
+    drift = averaged.mean - here
+    return inside.tension.complement(space, here - origin, drift, averaged.covariance)
 
 
 def _connection(name: str, position: Sequence[float]) -> ConnectionPoint:

@@ -52,9 +52,9 @@ def check_alerts(check: ResponseCheck, result: LoadCaseResult) -> Iterator[Alert
     )
 
 
-def stability_alerts(model: LinearModel) -> Iterator[Alert]:
-    """Yield a warning if a pole lies in the right half-plane."""
-    pole = max(np.linalg.eigvals(model.A), key=np.real)
+def stability_alerts(*matrices: np.ndarray) -> Iterator[Alert]:
+    """Yield a warning if a pole of some state matrices lies in the right half-plane."""
+    pole = max(np.concatenate([np.linalg.eigvals(a) for a in matrices]), key=np.real)
     if pole.real > _NEUTRAL:
         yield Alert(
             severity=WARNING,

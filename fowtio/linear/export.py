@@ -145,7 +145,7 @@ def _of_result(
     check = _compared(model, equations, result.omega, reference)
     alerts = (
         *check_alerts(check, result),
-        *stability_alerts(model),
+        *stability_alerts(model.A),
         *omission_alerts(model, result, waves=set(own) <= set(headings)),
         *input_alerts(model, result),
     )

@@ -120,7 +120,7 @@ def fit_radiation(
         Frequencies at which the coefficients were computed [rad/s]. The default is all of `hydro`.
     """
     natural = np.zeros(0) if responses is None else responses.natural
-    data = np.asarray(hydro.omega if data is None else data)
+    data = _beside_singularities(hydro, np.asarray(hydro.omega if data is None else data))
     omega, floor = _fitting_grid(data, natural, _TOP * froude_factor(hydro))
     per_error = np.zeros((len(omega), 6, 6)) if responses is None else responses.to_radiation(omega)
     k = retardation_transform(hydro, omega)
@@ -228,6 +228,18 @@ def _fitting_grid(data: NDArray, natural: NDArray, top: float) -> tuple[NDArray,
     )
     omega, first = np.unique(np.concatenate([data, between, beyond]), return_index=True)
     return omega, floor[first]
+
+
+def _beside_singularities(hydro: HydroCoefficients, data: NDArray) -> NDArray:
+    """Return the frequencies (d,) at which the scatter is below the peak of the damping.
+
+    An undamped resonance, as of a moonpool, makes the added mass singular. Its values would set the
+    peak of K, to which all tolerances refer.
+    """
+    peak = np.abs(retardation_transform(hydro, data).real).max(axis=0)
+    radiates = np.diag(_significant(peak, data[-1] * np.abs(np.diag(infinite_added_mass(hydro)))))
+    singular = (np.einsum("nii->ni", _noise(hydro, data)) > np.diag(peak))[:, radiates].any(axis=1)
+    return data if singular.mean() > 0.5 else data[~singular]
 
 
 def _noise(hydro: HydroCoefficients, omega: NDArray) -> NDArray:

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
+from itertools import product
 
 import numpy as np
 from numpy.typing import NDArray
@@ -22,6 +23,7 @@ from model.system.assemble import MeanPosition, System
 OFFSETS = ("fairlead_offset_x", "fairlead_offset_y")
 """Outputs of a state space: the arguments of the table."""
 CELLS = 12  # of the table in each direction
+_NODES = 9  # of the Gauss-Hermite rule in each direction
 _STEPS = 5  # Newton steps to the heave that follows
 
 
@@ -54,21 +56,27 @@ class TensionTable:
             self, motion=(2, 6), first=(2,), step=(2,), coefficients=("n", "n", len(self.outputs))
         )
 
-    def complement(self, space: StateSpace, offset: NDArray, averaging: NDArray) -> StateSpace:
+    def complement(
+        self, space: StateSpace, offset: NDArray, drift: NDArray, covariance: NDArray
+    ) -> StateSpace:
         """Return a state space with the `OFFSETS`, whose tensions lack what the table adds.
+
+        Together they have the same mean slope over the motion of the load case as the given
+        tensions. The slope at one offset would depend on a kink nearby, as where a line lifts off.
 
         Parameters
         ----------
         offset : (6,) array
             Of its mean position in the table.
-        averaging : (k, 6) array
-            What the average over the motion has added to the gradients of its tensions.
+        drift, covariance : (6,), (6, 6) array
+            Of the motion about this position in the load case.
         """
-        value, slope = self._tangent(offset)
+        value = self._tangent(self.motion @ offset)[0]
+        slope = self._mean_slope(offset + drift, covariance)
         rows = [space.outputs.index(name) for name in self.outputs]
         moved = space.c[[space.outputs.index(name) for name in DEVIATIONS]]
         c, mean = np.vstack([space.c, self.motion @ moved]), np.r_[space.mean, self.motion @ offset]
-        c[rows] -= (slope + averaging) @ moved
+        c[rows] -= slope @ moved
         mean[rows] -= value
         return replace(
             space,
@@ -79,9 +87,18 @@ class TensionTable:
             output_units=(*space.output_units, "m", "m"),
         )
 
-    def _tangent(self, offset: NDArray) -> tuple[NDArray, NDArray]:
-        """Return the tensions (k,) and their slopes (k, 6) at an offset (6,)."""
-        position = (self.motion @ offset - self.first) / self.step
+    def _mean_slope(self, mean: NDArray, covariance: NDArray) -> NDArray:
+        """Return the slopes (k, 6) averaged over a Gaussian motion, (6,) and (6, 6)."""
+        variance, axes = np.linalg.eigh(self.motion @ covariance @ self.motion.T)
+        nodes, weights = np.polynomial.hermite_e.hermegauss(_NODES)
+        spread = axes * np.sqrt(np.maximum(variance, 0.0))
+        points = self.motion @ mean + np.array(list(product(nodes, nodes))) @ spread.T
+        slopes = [self._tangent(point)[1] for point in points]
+        return np.average(slopes, axis=0, weights=np.outer(weights, weights).ravel())
+
+    def _tangent(self, at: NDArray) -> tuple[NDArray, NDArray]:
+        """Return the tensions (k,) and their slopes (k, 6) at a horizontal offset (2,)."""
+        position = np.clip((at - self.first) / self.step, 0, len(self.coefficients) - 3)
         cell = np.clip(position.astype(int), 0, len(self.coefficients) - 4)
         (x, y), (dx, dy) = _weights(position - cell)
         near = self.coefficients[cell[0] : cell[0] + 4, cell[1] : cell[1] + 4]

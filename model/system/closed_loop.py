@@ -70,7 +70,8 @@ class RotorSimulation:
     damage : (k, c) array
         See `Sample.damage`; for the Wöhler exponent `exponent`.
     omega, linear_spectra : (n,) and (k, n) arrays
-        PSDs of the `ROTOR_SIGNALS` in the linear response to the reference sea, per rad/s.
+        PSDs of the `ROTOR_SIGNALS` in the linear response to the inputs of the simulation, per
+        rad/s. These are the reference sea and the rotor-effective wind speed.
     passes, residual
         See `ClosedLoopSolution`.
     standard_error : mapping of str to (5,) array
@@ -110,7 +111,7 @@ def summarise(solution: ClosedLoopSolution, exponent: float) -> RotorSimulation:
         damage=np.hstack([sample.damage(float(exponent)) for sample in solution.samples]),
         exponent=exponent,
         omega=response.excitation.omega,
-        linear_spectra=_signal_spectra(response),
+        linear_spectra=_signal_spectra(response.to_rotor_inputs()),
         cumulants=thrust_cumulants(slow, response.excitation.omega, to_wind, groups),
         passes=solution.passes,
         residual=solution.residual,

@@ -37,7 +37,7 @@ typedef struct {
     const double *first, *step, *table; /* table: (cells + 3, cells + 3, count) coefficients of cubic B-splines */
 } fw_tension;
 
-/* See LineDrag in model/reduce/tension_table.py. */
+/* See LineDrag in model/reduce/line_drag.py. */
 typedef struct {
     int count;
     const int *row;                           /* (3, count): tensions, their fast parts, and the quadratures of these */

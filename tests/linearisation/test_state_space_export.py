@@ -143,8 +143,8 @@ def test_the_matlab_file(plant, tmp_path):
 def test_a_wrong_phase_and_an_unstable_pole_are_reported(closed, results):
     wrong = replace(closed.check, exported=closed.check.reference * np.exp(0.03j))
     assert "by 3.0 %" in list(check_alerts(wrong, results[0]))[-1].message
-    assert not list(stability_alerts(closed))
-    assert list(stability_alerts(replace(closed, A=closed.A + 0.01 * np.eye(len(closed.A)))))
+    assert not list(stability_alerts(closed.A))
+    assert list(stability_alerts(closed.A + 0.01 * np.eye(len(closed.A))))
 
 
 def test_wrong_requests(controlled, plant, monkeypatch):
@@ -181,7 +181,7 @@ def test_the_elastic_turbine(idling):
     found, result = fowtio.state_space(model, case, headings=[]), fowtio.analyse(model, [case])[0]
     assert {"edge1_sine", "drivetrain", "rotor_speed"} <= set(found.states)
     assert "RootMyb1" not in found.outputs  # of a single blade, which has the cyclic part too
-    assert not list(stability_alerts(found))
+    assert not list(stability_alerts(found.A))
     inside, channels = (result.omega > 0.032) & (result.omega < 3.14), result.channels
     gain = found.frequency_response(result.omega[inside])[..., 0]
     for name in ("PtfmPitch", "RotSpeed", "TwrBsMyt", "TwrBsMxt", "RootMyb1_collective"):
@@ -230,7 +230,7 @@ def test_dynamic_mooring_lines(oc4_folder):
     model = fowtio.build(oc4_folder / "oc4_moordyn.fowt")
     found = fowtio.state_space(model)
     assert_raos(found, fowtio.analyse(model)[0], ["PtfmSurge", "T[1]", "T[2]", "T_a[2]"])
-    assert not list(stability_alerts(found))
+    assert not list(stability_alerts(found.A))
     # The wave filter once had a resonance above its band, 15 times as high as the peak of the RAO.
     # The waves are head seas, so the side-side channels have no RAO to compare with.
     excited = ~np.isin(found.outputs, ["NcIMUTAys", "TwrBsFyt", "TwrBsMxt"])

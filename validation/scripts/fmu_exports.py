@@ -44,6 +44,8 @@ def rows(study: Path, folder: str) -> Iterator[tuple]:
         worst = max(exported.errors, key=lambda e: e.excess)
         errors = f"{100 * worst.error:.1f} %, {100 * worst.fatigue_error:.1f} %"
         verdict, order = "fail" if worst.excess > 1 else "pass", exported.linearised.spaces[0].order
+        if any(alert.code == "state_space_unstable" for alert in exported.alerts):
+            verdict = "unstable"
         yield state, case.name, order, verdict, f"{worst.channel}, {worst.waves}: {errors}"
 
 
