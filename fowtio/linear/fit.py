@@ -44,6 +44,7 @@ class SolvedCase:
             columns,
             data=result.model.hydro.omega,
             natural=result.point.modes.frequency,
+            sea=result.response.excitation.wave_spectrum.sum(axis=0),
             **options,
         )
 

@@ -73,9 +73,6 @@ _OUTSIDE_WEIGHT = 3.0
 _ABOVE_WEIGHT = 30.0  # the same where the force has faded: an error there excites elastic modes
 _HIGHEST = 1.8  # times the end of the band, up to which the force is held at zero
 _FADE = 0.12  # relative width of the range above the band in which the force fades to zero
-_OTHERS_TOP = np.pi  # rad/s, the end of the band of the fits
-_SHORT_SEA = 0.4  # of that frequency: a peak period of 5 s
-_OTHERS_NODES = 3200  # up to twice that frequency; their step is `_MIN_DECAY`
 _LIVE_FLOOR = 1e-3  # s, of the waves' energy at every frequency
 _LIVE_BAND, _LIVE_POLES, _LIVE_DAMPING = (0.1, 3.0), 16, 0.25  # rad/s; of the live estimate
 _LEVER = 30.0  # m, to compare forces with moments
@@ -283,28 +280,6 @@ def fit_wave_force(
     error = np.zeros(len(peak))
     error[live] = np.abs(fitted - known)[:, live].max(axis=0) / np.abs(known).max(axis=0)[live]
     return ExcitationFit(a=a, b=b, c=c, shift=shift, error=error, worst=worst, others=waves.others)
-
-
-def with_other_loads(fit: ExcitationFit, waves: WaveForce, column: int) -> ExcitationFit:
-    """Extend a fit of the platform loads to the others, by least squares with the same states.
-
-    The weights are the amplitudes of a short sea, which fall as ω^-2.5 up to the end of the band.
-    """
-    if not (waves.others and len(fit.a)):
-        return fit
-    high = _OTHERS_TOP * froude_factor(waves.hydro)
-    omega = np.linspace(0.0, 2 * high, _OTHERS_NODES)[1:]
-    loads = waves.at(omega, column)[:, 6:] * fading(omega, high)[:, None]
-    weight = np.clip(_SHORT_SEA * high / omega, _SHORT_SEA, 1.0)[:, None] ** 2.5
-    loads *= np.exp(-1j * omega * fit.shift)[:, None] * weight
-    basis, back = orthogonal(
-        frequency_response(fit.a, fit.b[:, None], np.eye(len(fit.a)), omega)[..., 0] * weight
-    )
-    coefficients = (basis.conj().T @ loads).real
-    peak = np.maximum(np.abs(loads).max(axis=0), 1e-300)
-    error = np.abs(basis @ coefficients - loads).max(axis=0) / peak
-    c = np.vstack([fit.c, (back @ coefficients).T])
-    return replace(fit, c=c, error=np.append(fit.error, error), others=waves.others)
 
 
 def fading(omega: NDArray, high: float) -> NDArray:

@@ -12,6 +12,7 @@ from numpy.typing import NDArray
 from model.blocks import Block, Signals, connect, numbered, reachable
 from model.conventions import PLATFORM_DOFS
 from model.dynamics.dofs import platform_matrix, reindex
+from model.reduce.direct_loads import with_direct_loads
 from model.reduce.equations import (
     SENSED,
     LinearEquations,
@@ -21,13 +22,7 @@ from model.reduce.equations import (
     motion_signals,
     sensor_rows,
 )
-from model.reduce.excitation import (
-    LONG_SHIFT,
-    ExcitationFit,
-    WaveForce,
-    fit_wave_force,
-    with_other_loads,
-)
+from model.reduce.excitation import LONG_SHIFT, ExcitationFit, WaveForce, fit_wave_force
 from model.reduce.radiation import RadiationFit, fit_radiation
 from model.reduce.remainder import (
     RemainderFitter,
@@ -198,6 +193,7 @@ def reduce_equations(
     *,
     data: NDArray,
     natural: NDArray,
+    sea: NDArray,
     elevations: bool = True,
     fit_rotor: bool = False,
     long_shift: bool = False,
@@ -212,6 +208,8 @@ def reduce_equations(
         Index among the headings of `waves`, by the name of each elevation input; at least one.
     data, natural : array
         Frequencies of the hydrodynamic coefficients and of the modes [rad/s].
+    sea : (n,) array
+        Wave spectrum of the load case at `waves.omega`.
     elevations : bool
         False omits the elevation inputs. Their waves still weight the other fits.
     fit_rotor : bool
@@ -248,8 +246,12 @@ def reduce_equations(
         targets[name] = force_targets(equations, fitted, omega, force, shared.names, data)
     shift = LONG_SHIFT / froude_factor(waves.hydro) if long_shift else 0.0
     excitation = _wave_fits(shared, columns, targets, shift, robust=not jointly)
-    if not jointly:
-        excitation = {n: with_other_loads(fit, waves, columns[n]) for n, fit in excitation.items()}
+    fitted = replace(fitted, remainder=remainder)
+    for name, fit in () if jointly else excitation.items():
+        raos = equations.responses(given.omega)[1] @ given.loads(
+            equations, given.omega, [columns[name]]
+        )
+        excitation[name] = with_direct_loads(fit, fitted, waves, columns[name], raos[..., 0], sea)
     return Reduction(equations, radiation, waves, excitation, remainder, wind_lag, rotor)
 
 

@@ -7,7 +7,7 @@ import numpy as np
 import pytest
 
 import fowtio
-from fowtio.analysis.analyse import solve_cases
+from fowtio.analysis.analyse import point_response, point_statistics, solve_cases
 from fowtio.analysis.assembly import assemble_study
 from fowtio.resources import case_folder
 from fowtio.results import tables
@@ -17,7 +17,7 @@ from model.frequencies import integration_weights
 from model.loads.line_tension import tension_along
 from model.mooring.dynamic import nonlinear_variance_factor
 from model.system.assemble import equilibrium
-from model.system.response import solve
+from model.system.response import LINE_TOLERANCE, solve
 
 STUDY = case_folder("oc4_deepcwind") / "oc4_moordyn.fowt"
 NAMES = {f"T[{k}]": f"FAIRTEN{k}" for k in (1, 2)} | {f"T_a[{k}]": f"ANCHTEN{k}" for k in (1, 2)}
@@ -116,3 +116,22 @@ def test_ends_of_bridles(storm):
     ends, uplift = names.index("End A"), names.index("Anchor uplift")
     assert [row[ends] for row in table.rows] == ["anchor", "junction", "anchor"]
     assert [row[uplift] is None for row in table.rows] == [False, True, False]
+
+
+def test_resonances_in_a_mild_sea_are_resolved(storm):
+    """Little drag damps the lines there. The storm in the same batch keeps its interpolation."""
+    model, loads, _ = storm
+    sea = replace(loads.case.sea, significant_height=1.0, peak_period=6.0)
+    cases = [replace(loads.case, name="mild", sea=sea), loads.case]
+    mild, high = solve_cases(model, cases).loads
+    assert mild.response.lines.resolved
+    assert not high.response.lines.resolved
+    assert high.statistics.std == pytest.approx(loads.statistics.std, rel=1e-3, abs=1e-3)
+    coarse = point_response(model.model, mild.point, mild.response.excitation, mild.settings)
+    interpolated = point_statistics(mild.point, coarse, mild.settings, None).select(list(NAMES))
+    error = np.abs(interpolated.std / mild.statistics.select(list(NAMES)).std - 1).max()
+    assert LINE_TOLERANCE < error < coarse.lines.error
+    # The whole mesh, without the reduction to a few shapes; half an element leaves 3 %.
+    _, spectra = tension_along(model.model.mooring, mild.point.mean.mooring, mild.response)
+    std = np.sqrt(spectra[1, -1] @ integration_weights(mild.omega))
+    assert mild.statistics.select(["T[2]"]).std == pytest.approx([std], rel=0.03)

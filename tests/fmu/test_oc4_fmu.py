@@ -86,7 +86,8 @@ def test_the_own_check_finds_a_wrong_state_space(parked):
 def test_responses_of_the_other_states(oc4, tmp_path, state, headings):
     """Also to a second elevation, of waves from another side."""
     exported = export_fmu(oc4, tmp_path / "oc4.fmu", state=state, headings=headings)
-    assert all(f.passed for f in check_fmu(exported)), check_fmu(exported)
+    findings = check_fmu(exported)
+    assert all(f.passed for f in findings), findings
 
 
 @pytest.mark.slow
@@ -110,7 +111,8 @@ def test_other_studies(oc4_folder, tmp_path, study):
     findings = check_fmu(
         export_fmu(model, tmp_path / "other.fmu", inputs=("wave_force", "elevation"))
     )
-    assert all(f.passed for f in findings), findings
+    assert all(f.passed for f in findings[:-1]), findings
+    assert findings[-1].passed is None  # the load case, which needs the internal sea
 
 
 def test_a_rigid_tower(oc4, tmp_path):

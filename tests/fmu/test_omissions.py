@@ -1,5 +1,6 @@
 """An FMU is exported from the model as it is in memory, with all its forces."""
 
+import os
 import zipfile
 from dataclasses import replace
 
@@ -7,9 +8,14 @@ import numpy as np
 import pytest
 
 import fowtio
-from fowtio.fmu.check import simulate_load_case
+from fowtio.analysis.assembly import assemble_model
+from fowtio.fmu.check import Finding, _not_simulated, simulate_load_case
+from fowtio.fmu.inside import _tensions
+from fowtio.fmu.report import export_document
 from fowtio.fmu.simulation.runner import Runner
+from model.conventions import PLATFORM_DOFS
 from model.dynamics.force import ConstantMatrices
+from model.reduce.ports import linear_range
 from model.reduce.state_space import transfer_functions
 
 
@@ -27,6 +33,10 @@ def test_a_changed_model_is_exported_as_changed(oc4, oc4_loads, tmp_path):
     )
     assert tension == pytest.approx(changed, rel=1e-3)  # the FMU interpolates in a table
     assert tension < 0.8 * original
+    unchecked = Finding(name="load case", passed=None, text=_not_simulated(exported))
+    document = export_document(exported, [unchecked])
+    assert document.passed
+    assert document.summary[-1].rows[0][1] == "not checked: its sea or its turbulence is not inside"
     (alert,) = (a for a in exported.alerts if "winch" in a.message)
     assert (alert.severity, alert.code) == ("info", "fmu_omission")
     with zipfile.ZipFile(path) as archive:
@@ -55,6 +65,7 @@ def test_an_undamped_resonance_is_reported(oc4_folder, tmp_path):
     assert alert.severity == "warning"
     assert max(e.undamped for e in exported.errors if e.channel == "T[3]") > 0.1  # a side tendon
     assert max(e.undamped for e in exported.errors if e.channel == "PtfmSurge") < 0.01
+    assert max(e.undamped for e in exported.errors if e.channel == "TwrBsFzt") > 0.5
 
 
 @pytest.mark.extended
@@ -104,6 +115,20 @@ def test_still_water_is_reported(oc4_folder, tmp_path):
     assert max(error.excess for error in exported.errors) < 1
     text = "lacks the viscous damping of a sea and the line dynamics"
     assert [a.severity for a in exported.alerts if text in a.message] == ["warning"]
+
+
+@pytest.mark.reference
+@pytest.mark.skipif("FOWTIO_DECKS" not in os.environ, reason="FOWTIO_DECKS is not set")
+def test_the_tension_table_shrinks_for_short_springs():
+    """The springs of FOCAL have no solution at the corners of the usual table."""
+    model = fowtio.build(f"{os.environ['FOWTIO_DECKS']}/focal_c4/FOCAL_C4.fst")
+    case = model.source.load_cases[0]
+    point = assemble_model(model, [case], fowtio.Settings()).point_of(case)
+    reach = linear_range(point.system.mooring, point.mean, PLATFORM_DOFS)
+    table = _tensions([point], 0, reach)
+    assert np.all(-table.first < reach[:2])
+    tension = table._tangent(np.zeros(2))[0][: len(point.mean.mooring.fairlead_tension)]
+    assert tension == pytest.approx(point.mean.mooring.fairlead_tension, rel=1e-3)
 
 
 @pytest.mark.parametrize(

@@ -13,6 +13,7 @@ from model.hydro.coefficients import HydroCoefficients
 from model.hydro.radiation import retardation_transform
 from model.reduce.excitation import fit_excitation
 from model.reduce.passivity import min_damping
+from model.reduce.ports import DEVIATIONS
 from model.reduce.radiation import error_bound, fit_radiation
 from model.reduce.rational import (
     RationalBasis,
@@ -22,8 +23,10 @@ from model.reduce.rational import (
     realisation,
     starting_poles,
 )
+from model.reduce.remainder import _resonant_poles
 from model.reduce.sensitivity import ForceTargets
 from model.reduce.state_space import StateSpace, modal_form, reduce_balanced, transfer_functions
+from model.reduce.tension_table import TensionTable
 from model.reduce.wind_filter import averaging_filter, filter_response, rotor_gain
 
 POLES = np.array([-0.3 + 0j, -0.1 + 0.7j, -0.2 + 1.6j])
@@ -338,3 +341,43 @@ def test_the_wind_over_the_rotor_by_a_filter(speed):
     slow = averaging_filter(wind, rotor)
     error = np.abs(filter_response(slow, omega)) / rotor_gain(wind, rotor, omega) - 1
     assert np.abs(error).max() < 0.1  # two states for a slope that is no whole power
+
+
+def test_many_weakly_damped_resonances_are_all_fitted():
+    """Sixteen modes with 0.3 % of damping, as in a mooring line; compared between the data."""
+    natural = np.linspace(0.4, 3.0, 16)
+
+    def impedance(omega):
+        s = 1j * omega[:, None]
+        return (s / (s**2 + 0.006 * natural * s + natural**2)).sum(axis=1, keepdims=True)
+
+    omega, between = np.linspace(0.05, 3.5, 400), np.linspace(0.1, 3.4, 3001)
+    fit = _resonant_poles(omega, impedance(omega), 1 / np.abs(impedance(omega)))
+    assert fit(between) == pytest.approx(impedance(between), rel=0.01)
+
+
+def test_a_singular_added_mass_does_not_spoil_the_waves():
+    """An undamped resonance at 2.9 rad/s, which one frequency nearly hits, as in a moonpool."""
+    hydro = _made_up_hydro()
+    added_mass = hydro.added_mass.copy()
+    added_mass[:, 2, 2] += 2e5 / (2.90001**2 - hydro.omega**2)
+    hydro, omega = replace(hydro, added_mass=added_mass), np.arange(0.3, 1.5, 0.1)
+    known = retardation_transform(hydro, omega)[:, 2, 2]
+    error = np.abs(fit_radiation(hydro)(omega)[:, 2, 2] - known)
+    assert error.max() < 0.02 * np.abs(known).max()  # the tolerance of a response
+
+
+def test_a_tension_table_keeps_the_mean_slope():
+    """T = x³ has no slope at x = 0, and the mean slope 3 σ² in a Gaussian motion."""
+    x = np.arange(-7.0, 8.0)
+    table = TensionTable(
+        outputs=("T[1]",),
+        motion=np.eye(2, 6),
+        first=np.full(2, -6.0),
+        step=np.ones(2),
+        coefficients=np.tile((x**3 - x)[:, None, None], (1, len(x), 1)),  # B-splines of x³
+    )
+    space = _space(-np.eye(6), np.eye(6), np.vstack([5 * np.eye(1, 6), np.eye(6)]))
+    space = replace(space, outputs=("T[1]", *DEVIATIONS))
+    found = table.complement(space, np.zeros(6), np.zeros(6), np.diag([0.49, 1, 0, 0, 0, 0]))
+    assert found.c[0] == pytest.approx((5 - 3 * 0.49) * np.eye(6)[0], abs=1e-9)

@@ -181,6 +181,11 @@ def test_the_fmu_alone_reproduces_a_load_case(oc4_folder, tmp_path):
     results = fowtio.analyse(model, model.source.load_cases[2:])
     exported = export_fmu(results, tmp_path, inputs=["sea", "turbulence"])
     assert max(error.excess for error in exported.errors) < 1
+    # The simulated rotor lacks the rotational sampling, which must not reduce σ of the thrust.
+    result = exported.linearised.result
+    spectrum = result.spectra[:, result.channels.index("RtAeroFxh")]
+    std = np.sqrt(np.trapezoid(spectrum, result.omega))
+    assert result.statistics.select(["RtAeroFxh"]).std == pytest.approx([std], rel=0.007)
     found = simulate_load_case(exported, exported.files["2.0"])
     assert {"PtfmYaw", "RootMxb1", "YawBrMzp", "BldPitch1"} <= {each.channel for each in found}
     assert not [str(each) for each in found if each.excess > 1]
@@ -259,7 +264,11 @@ def test_rosco_beside_openfast(rosco_errors):
 
 
 @pytest.mark.extended
-@pytest.mark.xfail(strict=True, raises=AssertionError, reason="σ of the FMU is 10.3 % too low")
+@pytest.mark.xfail(
+    strict=True,
+    raises=AssertionError,
+    reason="σ is 10.3 % too low; see validation/scripts/fmu_surge.py",
+)
 def test_surge_with_rosco_near_rated(rosco_errors):
     assert abs(rosco_errors["op12", "PtfmSurge", "std"]) <= 0.1
 
