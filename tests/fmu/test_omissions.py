@@ -1,6 +1,5 @@
 """An FMU is exported from the model as it is in memory, with all its forces."""
 
-import os
 import zipfile
 from dataclasses import replace
 
@@ -8,14 +7,12 @@ import numpy as np
 import pytest
 
 import fowtio
-from fowtio.analysis.assembly import assemble_model
 from fowtio.fmu.check import Finding, _not_simulated, simulate_load_case
 from fowtio.fmu.inside import _tensions
 from fowtio.fmu.report import export_document
 from fowtio.fmu.simulation.runner import Runner
-from model.conventions import PLATFORM_DOFS
 from model.dynamics.force import ConstantMatrices
-from model.reduce.ports import linear_range
+from model.mooring.system import mooring_state
 from model.reduce.state_space import transfer_functions
 
 
@@ -117,18 +114,20 @@ def test_still_water_is_reported(oc4_folder, tmp_path):
     assert [a.severity for a in exported.alerts if text in a.message] == ["warning"]
 
 
-@pytest.mark.reference
-@pytest.mark.skipif("FOWTIO_DECKS" not in os.environ, reason="FOWTIO_DECKS is not set")
-def test_the_tension_table_shrinks_for_short_springs():
-    """The springs of FOCAL have no solution at the corners of the usual table."""
-    model = fowtio.build(f"{os.environ['FOWTIO_DECKS']}/focal_c4/FOCAL_C4.fst")
-    case = model.source.load_cases[0]
-    point = assemble_model(model, [case], fowtio.Settings()).point_of(case)
-    reach = linear_range(point.system.mooring, point.mean, PLATFORM_DOFS)
-    table = _tensions([point], 0, reach)
-    assert np.all(-table.first < reach[:2])
-    tension = table._tangent(np.zeros(2))[0][: len(point.mean.mooring.fairlead_tension)]
-    assert tension == pytest.approx(point.mean.mooring.fairlead_tension, rel=1e-3)
+def test_the_tension_table_shrinks_for_short_lines(oc4_loads, monkeypatch):
+    """Lines that have no solution beyond 16 m get the largest table of the series within that."""
+    point = oc4_loads["storm"].point
+
+    def short_lines(system, offset, **options):
+        if np.abs(offset - point.mean.mooring.offset)[..., :2].max() > 16.0:
+            raise ValueError("no solution")
+        return mooring_state(system, offset, **options)
+
+    monkeypatch.setattr("model.reduce.tension_table.mooring_state", short_lines)
+    table = _tensions([point], 0, np.full(6, 40.0))
+    assert table.first == pytest.approx([-15.0, -15.0])
+    tension = table._tangent(np.zeros(2))[0][:3]
+    assert tension == pytest.approx(point.mean.mooring.fairlead_tension, rel=1e-5)  # whole newtons
 
 
 @pytest.mark.parametrize(

@@ -1,5 +1,5 @@
 """Error of interpolated line dynamics: `line_frequencies.py [STUDY ...]`; see
-docs/theory/moorings.md.
+docs/theory/theory.md.
 
 STUDY is a study or a deck with dynamic lines. Its parked floater is solved in several seas with the
 lines interpolated from their coarse frequencies, and with the lines at all frequencies. The table
@@ -38,6 +38,8 @@ def compare(study: Path) -> None:
         for k, sea in enumerate(seas)
     ]
     model = fowtio.build(study)
+    if model.mooring is None or model.mooring.dynamics is None:
+        sys.exit(f"{study} has no dynamic lines")
     both = (fowtio.analyse(model, cases, s) for s in (SETTINGS, SETTINGS.with_resolved_lines()))
     for (hs, tp), default, exact in zip(SEAS, *both, strict=True):
         coarse = point_response(model, exact.point, exact.response.excitation, SETTINGS)
