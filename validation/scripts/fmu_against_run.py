@@ -1,4 +1,4 @@
-"""The FMU against `fowtio run`: `fmu_against_run.py [STUDY:CASE ...]`; see
+"""The FMU against `fowtio run`: `fmu_against_run.py [--hours N] [STUDY:CASE ...]`; see
 docs/theory/fmu_model.md.
 
 Each load case is exported with its sea and turbulence inside, and simulated for several hours.
@@ -7,20 +7,21 @@ DEL in the simulation beyond sampling. STUDY is a study or a deck. CASE is the n
 or a wind speed of `SEAS`. Channels outside their tolerance are listed on standard error.
 """
 
+import argparse
 import sys
 import tempfile
 from pathlib import Path
 
 import fowtio
 from fowtio.analysis.assembly import assemble_model, named_case
-from fowtio.fmu.check import simulate_load_case
+from fowtio.fmu.check import SEEDS, simulate_load_case
 
 SEAS = {"8": (2.0, 8.0), "12": (3.0, 9.0), "18": (5.0, 11.0)}  # wind [m/s]: Hs [m], Tp [s]
 FLOATERS = ("semi_5mw", "spar_5mw", "semi_15mw")
 SCORECARD = Path(__file__).parents[1] / "scorecard"
 
 
-def compare(study: Path, name: str, folder: str) -> None:
+def compare(study: Path, name: str, folder: str, hours: int) -> None:
     """Print one row of the table."""
     model = fowtio.build(study)
     if name in SEAS:
@@ -31,7 +32,7 @@ def compare(study: Path, name: str, folder: str) -> None:
     assembly = assemble_model(model, [case], model.source.study.settings)
     inputs = ["sea", "turbulence"][: 1 + (case.wind_speed > 0)]
     exported = fowtio.export_fmu(assembly, folder, inputs=inputs, wind_speeds=[])
-    found = simulate_load_case(exported, exported.files["2.0"])
+    found = simulate_load_case(exported, exported.files["2.0"], hours)
     own = max(exported.errors, key=lambda e: e.excess)
     worst = (
         max((s for s in found if s.statistic == k), key=lambda s: s.excess) for k in ("σ", "DEL")
@@ -46,7 +47,11 @@ def compare(study: Path, name: str, folder: str) -> None:
 
 if __name__ == "__main__":
     default = [f"{SCORECARD / f / 'study.fowt'}:{c}" for f in FLOATERS for c in (*SEAS, "storm")]
-    for argument in sys.argv[1:] or default:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("cases", nargs="*", default=default, metavar="STUDY:CASE")
+    parser.add_argument("--hours", type=int, default=SEEDS, help="each with its own seed")
+    arguments = parser.parse_args()
+    for argument in arguments.cases:
         study, _, name = argument.rpartition(":")
         with tempfile.TemporaryDirectory() as scratch:
-            compare(Path(study), name, scratch)
+            compare(Path(study), name, scratch, arguments.hours)
