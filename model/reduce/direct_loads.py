@@ -30,7 +30,6 @@ from model.reduce.rational import (
     realisation,
     stalled,
 )
-from model.reduce.remainder import line_loads
 
 _TOLERANCE = 0.015  # root mean square error of a direct term, over σ of its channel
 _MINOR = 0.01  # of the largest σ of the same unit: smaller channels are compared with this part
@@ -63,18 +62,19 @@ def with_direct_loads(
     """
     if not (waves.others and len(fit.a)):
         return fit
-    waves = _with_missed_tensions(fit, fitted, waves, column, raos)
+    sea = sea * waves.omega ** (2 / 3)  # leads from σ to a DEL with the Wöhler exponent 3
+    amplitude = _amplitudes(waves.omega, sea)[:, None]
+    inverse = _inverse_std(amplitude * raos, fitted.outputs.units)
+    if fitted.resonant:
+        waves = _with_missed_responses(fit, fitted, waves, column, raos, amplitude * inverse)
     high = fitted.band[1]
     omega = np.union1d(np.linspace(0.0, 2 * high, _NODES)[1:], waves.omega[waves.omega < high])
     late = fading(omega, high) * np.exp(-1j * omega * fit.shift)
-    # The factor ω^(2/3) leads from σ to a DEL with the Wöhler exponent 3.
-    sea = sea * waves.omega ** (2 / 3)
     own = _amplitudes(omega, interpolate(omega, waves.omega, sea))
     short = _amplitudes(omega, np.clip(_SHORT_SEA * high / omega, _SHORT_SEA, 1.0) ** 5)
     weight = np.hypot(own, short)[:, None]
     loads = waves.at(omega, column)[:, 6:] * late[:, None] * weight
     basis = frequency_response(fit.a, fit.b[:, None], np.eye(len(fit.a)), omega)[..., 0] * weight
-    inverse = _inverse_std(_amplitudes(waves.omega, sea)[:, None] * raos, fitted.outputs.units)
     in_sea = (
         own[:, None]
         / weight
@@ -100,22 +100,28 @@ def _amplitudes(omega: NDArray, spectrum: NDArray) -> NDArray:
     return np.sqrt(variance / max(variance.sum(), 1e-300))
 
 
-def _with_missed_tensions(
-    fit: ExcitationFit, fitted: LinearEquations, waves: WaveForce, column: int, raos: NDArray
+def _with_missed_responses(
+    fit: ExcitationFit,
+    fitted: LinearEquations,
+    waves: WaveForce,
+    column: int,
+    raos: NDArray,
+    weight: NDArray,
 ) -> WaveForce:
-    """Add the error that the fit of the platform loads leaves in dynamic tensions.
+    """Add the error that the fit of the platform loads leaves in channels, as direct terms.
 
-    A line resonance amplifies it where the coefficients are not causal.
+    A line resonance amplifies it where the coefficients are not causal. It is added where it
+    exceeds the tolerance with the weights (n, c).
     """
-    omega, rows = waves.omega, line_loads(fitted)[len(fitted.dofs) :]
-    if not rows.any():
-        return waves
+    omega = waves.omega
     loads, inside = waves.at(omega, column), omega[:, None] < fitted.band[1]
     late = frequency_response(fit.a, fit.b[:, None], fit.c, omega)[..., 0]
     loads[:, :6] = late * np.exp(1j * omega * fit.shift)[:, None]
     found = fitted.responses(omega)[1] @ reindex(loads, waves.names, tuple(fitted.loads))[..., None]
+    missed = (raos - found[..., 0]) * inside
+    rows = np.linalg.norm(missed * weight, axis=0) > _TOLERANCE
     names = tuple(compress(channel_signals(fitted.outputs), rows))
-    return waves.plus(column, names, (raos - found[..., 0])[:, rows] * inside)
+    return waves.plus(column, names, missed[:, rows])
 
 
 def _inverse_std(amplitudes: NDArray, units: Sequence[str]) -> NDArray:
