@@ -85,8 +85,8 @@ def in_probes(lines: PlatformLines, omega: np.ndarray) -> np.ndarray:
     """Return the weights (e, n) that distribute values at omega over the probes."""
     if not len(lines.probes):
         return np.zeros((0, len(omega)))
-    below, above = lines.omega[np.searchsorted(lines.omega, lines.probes[[0, -1]]) - [1, 0]]
-    return _hats(np.r_[below, lines.probes, above], omega)[1:-1]
+    grid, probes = lines.omega, lines.probes
+    return _hats(np.r_[grid[grid < probes[0]][-1], probes, grid[grid > probes[-1]][0]], omega)[1:-1]
 
 
 def _hats(nodes: np.ndarray, omega: np.ndarray) -> np.ndarray:
