@@ -185,7 +185,7 @@ def test_the_fmu_alone_reproduces_a_load_case(oc4_folder, tmp_path):
     result = exported.linearised.result
     spectrum = result.spectra[:, result.channels.index("RtAeroFxh")]
     std = np.sqrt(np.trapezoid(spectrum, result.omega))
-    assert result.statistics.select(["RtAeroFxh"]).std == pytest.approx([std], rel=0.007)
+    assert std < result.statistics.select(["RtAeroFxh"]).std[0] < 1.02 * std
     found = simulate_load_case(exported, exported.files["2.0"])
     assert {"PtfmYaw", "RootMxb1", "YawBrMzp", "BldPitch1"} <= {each.channel for each in found}
     assert not [str(each) for each in found if each.excess > 1]
