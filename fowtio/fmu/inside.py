@@ -49,10 +49,11 @@ from model.hydro.coefficients import HydroCoefficients, headings_cover
 from model.hydro.qtf import QTF
 from model.loads.channels import response_spectra
 from model.reduce.equations import LinearEquations, force_signals, froude_factor
+from model.reduce.line_drag import HIGH_PASS, LineDrag, line_drag
 from model.reduce.ports import WAVE_FORCES, load_port
 from model.reduce.reduction import Reduction
 from model.reduce.remainder import line_loads, missed_line_loads
-from model.reduce.tension_table import HIGH_PASS, LineDrag, TensionTable, line_drag, tension_table
+from model.reduce.tension_table import TensionTable, tension_table
 from model.reduce.wind_filter import averaging_filter
 from model.system.assemble import System, to_platform
 from model.system.response import Response, solve
@@ -63,11 +64,13 @@ SEA_STEP = (
     0.025  # rad/s; the phase of the force on a column 50 m aside turns by 0.25 rad at 1 rad/s
 )
 HEADING_STEP = np.radians(10.01)  # largest interval between the headings of the sea table
-LINE_STEP = 0.01  # rad/s, for SEA_STEP with dynamic lines, whose resonances can be 0.03 rad/s wide
 ELASTIC_PART = 0.025  # s; forces that are straight within it lose 2 % at 3 Hz, a second tower mode
 SERIES_STEP = 0.05  # s between the samples of the series that the FMU synthesises
 NOISE_TOP = 8.0  # Hz, below the Nyquist frequency of the series that the FMU synthesises
 WIND_BANDS = 200  # in geometric progression: they are 5 % wide
+# A mode with less damping is narrower than these bands. It gets four of its own, because the
+# spectrum can be steep there, on the flank of a rotor harmonic.
+_SHARP, _AROUND_SHARP = 0.02, 1 + 0.0125 * np.array([-1.5, -0.5, 0.5, 1.5])
 _NOMINAL_INTENSITY = 0.1  # of the table of a steady load case; the FMU scales it
 _FRACTIONS = (1.0, 0.5, 0.25, 0.05)  # of the following extent, tried in turn
 _BEYOND_REACH, _WIDEST = 1.5, 60.0  # extent of the table of tensions over the linear range; m
@@ -159,7 +162,7 @@ def _first_order(spectra: Excitation) -> Excitation:
 
 def _with_linear_drag(result: LoadCaseResult, system: System, spectra: Excitation) -> Response:
     drag = linear_drag_model(result.model.options.drag_model)
-    response = solve(system, result.point.mean, spectra, result.settings, drag=drag)
+    response = solve(system, result.point.mean, spectra, result.solver_settings, drag=drag)
     if response.failure and not result.unresolved_peaks:  # these have their own alert
         raise ModelError(f"load case {result.case.name!r}, FMU drag: {response.failure}")
     return response
@@ -191,8 +194,9 @@ def _sea(solved: SolvedCase) -> SeaTable:
     first, *others = result.case.seas
     none = SeaState(significant_height=0.0, peak_period=15.0, heading=first.heading)
     nodes = np.union1d(data[data < 2 * np.pi * SEA_TOP], [0.0, 2 * np.pi * SEA_TOP])
-    step = SEA_STEP if result.response.lines is None else LINE_STEP
-    omega = np.unique(np.clip(_subdivided(nodes, step), *waves.omega[[0, -1]]))
+    if result.response.lines is not None:  # the grid of the load case resolves their resonances
+        nodes = np.union1d(nodes, waves.omega[waves.omega < nodes[-1]])
+    omega = np.unique(np.clip(_subdivided(nodes, SEA_STEP), *waves.omega[[0, -1]]))
     heading, drift = _sea_headings(result.model.hydro, result.case), _damped_drift(result)
     columns = separation(heading, waves.heading).argmin(axis=1)
     return SeaTable(
@@ -296,7 +300,10 @@ def _turbulence(
     """Table of the turbulence, whose bands hold whole lines and the variances of the analysis."""
     omega = solved[own].result.omega
     top = min(NOISE_TOP, omega[-1] / (2 * np.pi)) * REPEAT_PERIOD
-    lines = np.unique(np.round(np.geomspace(1, top, WIND_BANDS)))
+    modes = solved[own].result.point.modes
+    sharp = modes.frequency[modes.damping_ratio < _SHARP] / (2 * np.pi) * REPEAT_PERIOD
+    lines = np.r_[np.geomspace(1, top, WIND_BANDS), np.outer(sharp, _AROUND_SHARP).ravel()]
+    lines = np.unique(np.round(np.clip(lines, 1, top)))
     grid = np.r_[omega[0], 2 * np.pi * lines[1:] / REPEAT_PERIOD]
     edges = np.r_[0.0, np.floor((lines[1:] + lines[:-1]) / 2), lines[-1]] + 0.5
     density = np.diff(band_edges(grid)) / np.diff(edges / REPEAT_PERIOD)

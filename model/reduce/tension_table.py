@@ -1,22 +1,20 @@
-"""The nonlinear parts of line tensions: a cubic spline over the offset, and the drag of the lines.
+"""The static nonlinearity of line tensions: a cubic spline over the offset.
 
 The tension of a catenary grows faster than the horizontal offset of the fairleads. The table has
-this nonlinearity; a linear model has what the other motions and the dynamics of the lines add. With
-quadratic drag, the amplitude of the dynamic tension also grows faster than that of the motion.
+this nonlinearity; a linear model has what the other motions and the dynamics of the lines add.
 """
 
 from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
+from itertools import product
 
 import numpy as np
 from numpy.typing import NDArray
 from scipy.interpolate import make_interp_spline
 
 from model.conventions import freeze, point_motion
-from model.frequencies import integration_weights
-from model.mooring.dynamic import nonlinear_variance_factor
 from model.mooring.system import mooring_state
 from model.reduce.ports import DEVIATIONS
 from model.reduce.state_space import StateSpace
@@ -25,9 +23,8 @@ from model.system.assemble import MeanPosition, System
 OFFSETS = ("fairlead_offset_x", "fairlead_offset_y")
 """Outputs of a state space: the arguments of the table."""
 CELLS = 12  # of the table in each direction
+_NODES = 9  # of the Gauss-Hermite rule in each direction
 _STEPS = 5  # Newton steps to the heave that follows
-HIGH_PASS = 0.1  # rad/s at full scale, between the surge mode of a catenary mooring and the waves
-_REFERENCE = 1.5 * np.sqrt(np.pi / 2)  # E[A³] / E[A²] of Rayleigh amplitudes, over σ
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -59,21 +56,27 @@ class TensionTable:
             self, motion=(2, 6), first=(2,), step=(2,), coefficients=("n", "n", len(self.outputs))
         )
 
-    def complement(self, space: StateSpace, offset: NDArray, averaging: NDArray) -> StateSpace:
+    def complement(
+        self, space: StateSpace, offset: NDArray, drift: NDArray, covariance: NDArray
+    ) -> StateSpace:
         """Return a state space with the `OFFSETS`, whose tensions lack what the table adds.
+
+        Together they have the same mean slope over the motion of the load case as the given
+        tensions. The slope at one offset would depend on a kink nearby, as where a line lifts off.
 
         Parameters
         ----------
         offset : (6,) array
             Of its mean position in the table.
-        averaging : (k, 6) array
-            What the average over the motion has added to the gradients of its tensions.
+        drift, covariance : (6,), (6, 6) array
+            Of the motion about this position in the load case.
         """
-        value, slope = self._tangent(offset)
+        value = self._tangent(self.motion @ offset)[0]
+        slope = self._mean_slope(offset + drift, covariance)
         rows = [space.outputs.index(name) for name in self.outputs]
         moved = space.c[[space.outputs.index(name) for name in DEVIATIONS]]
         c, mean = np.vstack([space.c, self.motion @ moved]), np.r_[space.mean, self.motion @ offset]
-        c[rows] -= (slope + averaging) @ moved
+        c[rows] -= slope @ moved
         mean[rows] -= value
         return replace(
             space,
@@ -84,9 +87,18 @@ class TensionTable:
             output_units=(*space.output_units, "m", "m"),
         )
 
-    def _tangent(self, offset: NDArray) -> tuple[NDArray, NDArray]:
-        """Return the tensions (k,) and their slopes (k, 6) at an offset (6,)."""
-        position = (self.motion @ offset - self.first) / self.step
+    def _mean_slope(self, mean: NDArray, covariance: NDArray) -> NDArray:
+        """Return the slopes (k, 6) averaged over a Gaussian motion, (6,) and (6, 6)."""
+        variance, axes = np.linalg.eigh(self.motion @ covariance @ self.motion.T)
+        nodes, weights = np.polynomial.hermite_e.hermegauss(_NODES)
+        spread = axes * np.sqrt(np.maximum(variance, 0.0))
+        points = self.motion @ mean + np.array(list(product(nodes, nodes))) @ spread.T
+        slopes = [self._tangent(point)[1] for point in points]
+        return np.average(slopes, axis=0, weights=np.outer(weights, weights).ravel())
+
+    def _tangent(self, at: NDArray) -> tuple[NDArray, NDArray]:
+        """Return the tensions (k,) and their slopes (k, 6) at a horizontal offset (2,)."""
+        position = np.clip((at - self.first) / self.step, 0, len(self.coefficients) - 3)
         cell = np.clip(position.astype(int), 0, len(self.coefficients) - 4)
         (x, y), (dx, dy) = _weights(position - cell)
         near = self.coefficients[cell[0] : cell[0] + 4, cell[1] : cell[1] + 4]
@@ -95,81 +107,6 @@ class TensionTable:
         )
         slope = np.stack([along, across], axis=1) / self.step @ self.motion
         return value, slope
-
-
-@dataclass(frozen=True, eq=False, kw_only=True)
-class LineDrag:
-    """The amplitude nonlinearity of k tensions at one operating point.
-
-    A high-pass filter gives the fast part x of a linear tension, and an all-pass filter its
-    quadrature. With their envelope A, the tension gains growth (A / amplitude - 1) x. This is the
-    tangent of the power law of `model.loads.extremes.nonlinear_amplitude`, and it leaves the best
-    linear approximation in the load case unchanged.
-
-    Attributes
-    ----------
-    outputs : (k,) tuple of str
-    growth : (k,) array
-        The power of the amplitude, less 1.
-    amplitude : (k,) array
-        At which the tension is linear [N].
-    centre : (k,) array
-        Median frequency of x, at which the all-pass filter turns the phase by 90° [rad/s].
-    corner : float
-        Of the high-pass filter [rad/s].
-    """
-
-    outputs: tuple[str, ...]
-    growth: NDArray
-    amplitude: NDArray
-    centre: NDArray
-    corner: float
-
-    @property
-    def rows(self) -> tuple[str, ...]:
-        """Names (2 k,) of the fast parts, then of their quadratures."""
-        return tuple(f"{name}_{part}" for part in ("fast", "quadrature") for name in self.outputs)
-
-    def filtered(self, space: StateSpace) -> StateSpace:
-        """Return a state space with the `rows`, whose tensions lack the variance that they add."""
-        k, n = len(self.outputs), space.order
-        rows = [space.outputs.index(name) for name in self.outputs]
-        whole = np.hstack([space.c, np.zeros((len(space.c), 2 * k)), space.d])
-        whole[rows] /= np.sqrt(nonlinear_variance_factor(1 + self.growth))[:, None]
-        slow, lagging = np.split(np.eye(2 * k, whole.shape[1], n), 2)
-        fast = whole[rows] - slow
-        own = np.hstack([space.a, np.zeros((n, 2 * k)), space.b])
-        rates = np.vstack([own, self.corner * fast, self.centre[:, None] * (fast - lagging)])
-        a, b = np.hsplit(rates, [n + 2 * k])
-        c, d = np.hsplit(np.vstack([whole, fast, fast - 2 * lagging]), [n + 2 * k])
-        return replace(
-            space,
-            a=a,
-            b=b,
-            c=c,
-            d=d,
-            mean=np.pad(space.mean, (0, 2 * k)),
-            outputs=(*space.outputs, *self.rows),
-            output_units=(*space.output_units, *["N"] * (2 * k)),
-            initial=np.pad(space.initial, ((0, 2 * k), (0, 0))),
-            shared=np.pad(space.shared, ((0, 0), (0, 2 * k))),
-        )
-
-
-def line_drag(
-    outputs: tuple[str, ...], nonlinearity: NDArray, omega: NDArray, spectra: NDArray, corner: float
-) -> LineDrag:
-    """Return the drag of tensions (k,) with spectra (n, k), as `analyse` gives them, at omega."""
-    passed = integration_weights(omega) * omega**2 / (omega**2 + corner**2)
-    below = np.cumsum(passed[:, None] * spectra / nonlinear_variance_factor(nonlinearity), axis=0)
-    varies = below[-1] > 0
-    return LineDrag(
-        outputs=outputs,
-        growth=(nonlinearity - 1) * varies,
-        amplitude=np.where(varies, _REFERENCE * np.sqrt(below[-1]), 1.0),
-        centre=np.maximum(omega[np.argmax(below >= below[-1] / 2, axis=0)], 2 * corner),
-        corner=corner,
-    )
 
 
 def _weights(fraction: NDArray) -> tuple[NDArray, NDArray]:

@@ -7,9 +7,12 @@ import numpy as np
 import pytest
 
 import fowtio
-from fowtio.fmu.check import simulate_load_case
+from fowtio.fmu.check import Finding, _not_simulated, simulate_load_case
+from fowtio.fmu.inside import _tensions
+from fowtio.fmu.report import export_document
 from fowtio.fmu.simulation.runner import Runner
 from model.dynamics.force import ConstantMatrices
+from model.mooring.system import mooring_state
 from model.reduce.state_space import transfer_functions
 
 
@@ -27,6 +30,10 @@ def test_a_changed_model_is_exported_as_changed(oc4, oc4_loads, tmp_path):
     )
     assert tension == pytest.approx(changed, rel=1e-3)  # the FMU interpolates in a table
     assert tension < 0.8 * original
+    unchecked = Finding(name="load case", passed=None, text=_not_simulated(exported))
+    document = export_document(exported, [unchecked])
+    assert document.passed
+    assert document.summary[-1].rows[0][1] == "not checked: its sea or its turbulence is not inside"
     (alert,) = (a for a in exported.alerts if "winch" in a.message)
     assert (alert.severity, alert.code) == ("info", "fmu_omission")
     with zipfile.ZipFile(path) as archive:
@@ -55,6 +62,7 @@ def test_an_undamped_resonance_is_reported(oc4_folder, tmp_path):
     assert alert.severity == "warning"
     assert max(e.undamped for e in exported.errors if e.channel == "T[3]") > 0.1  # a side tendon
     assert max(e.undamped for e in exported.errors if e.channel == "PtfmSurge") < 0.01
+    assert max(e.undamped for e in exported.errors if e.channel == "TwrBsFzt") > 0.5
 
 
 @pytest.mark.extended
@@ -104,6 +112,22 @@ def test_still_water_is_reported(oc4_folder, tmp_path):
     assert max(error.excess for error in exported.errors) < 1
     text = "lacks the viscous damping of a sea and the line dynamics"
     assert [a.severity for a in exported.alerts if text in a.message] == ["warning"]
+
+
+def test_the_tension_table_shrinks_for_short_lines(oc4_loads, monkeypatch):
+    """Lines that have no solution beyond 16 m get the largest table of the series within that."""
+    point = oc4_loads["storm"].point
+
+    def short_lines(system, offset, **options):
+        if np.abs(offset - point.mean.mooring.offset)[..., :2].max() > 16.0:
+            raise ValueError("no solution")
+        return mooring_state(system, offset, **options)
+
+    monkeypatch.setattr("model.reduce.tension_table.mooring_state", short_lines)
+    table = _tensions([point], 0, np.full(6, 40.0))
+    assert table.first == pytest.approx([-15.0, -15.0])
+    tension = table._tangent(np.zeros(2))[0][:3]
+    assert tension == pytest.approx(point.mean.mooring.fairlead_tension, rel=1e-5)  # whole newtons
 
 
 @pytest.mark.parametrize(
