@@ -12,7 +12,9 @@ from fowtio.errors import CheckError
 
 ERROR, WARNING, INFO = "error", "warning", "info"
 SEVERITIES = (ERROR, WARNING, INFO)
-PASSED, ATTENTION, FAILED = "passed", "attention", "failed"
+PASSED, ATTENTION, FAILED = "passed", "attention", "failed"  # results in JSON, and styles in HTML
+PASS, INCONCLUSIVE, FAIL = "pass", "inconclusive", "fail"
+VERDICTS = {PASSED: PASS, ATTENTION: INCONCLUSIVE, FAILED: FAIL}
 SIGNS = {PASSED: "✓", ATTENTION: "▲", FAILED: "✕"}
 
 
@@ -59,7 +61,7 @@ class Verdict:
     reason: str = ""
 
     def __str__(self) -> str:
-        return f"{SIGNS[self.result]} {self.result}"
+        return f"{SIGNS[self.result]} {VERDICTS[self.result]}"
 
     def _repr_html_(self) -> str:
         """The verdict with a sign and a colour."""
@@ -80,7 +82,7 @@ def plausibility(alerts: Iterable[Alert]) -> Verdict:
             result=FAILED, title=f"Plausibility: {counted(errors, 'error')}", reason=reason
         )
     if warnings:
-        reason = "The results depend on what they say."
+        reason = "They limit the validity of the results."
         title = f"Plausibility: {counted(warnings, 'warning')}"
         return Verdict(result=ATTENTION, title=title, reason=reason)
     return Verdict(result=PASSED, title="Plausibility: no errors, no warnings")
@@ -136,8 +138,17 @@ def by_severity(alerts: Iterable[Alert]) -> list[Alert]:
 
 
 def without_values(message: str) -> str:
-    """Return a message without names in quotes and numbers, by which alike ones are found."""
+    """Return a message without names in quotes and numbers, by which similar ones are found."""
     return re.sub(r"'[^']*'|[-+−]?\d[\d.]*", "", message)
+
+
+def similar(alerts: Iterable[Alert]) -> list[list[Alert]]:
+    """Return the groups of alerts that differ only in quoted names and numbers."""
+    groups: dict[tuple, list[Alert]] = {}
+    for alert in alerts:
+        key = alert.severity, alert.code, without_values(alert.message)
+        groups.setdefault(key, []).append(alert)
+    return list(groups.values())
 
 
 def notes_of(alerts: Iterable[Alert]) -> list[str]:

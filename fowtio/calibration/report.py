@@ -6,7 +6,7 @@ from dataclasses import replace
 from math import isfinite
 from pathlib import Path
 
-from fowtio.alerts import Verdict
+from fowtio.alerts import PASS, Verdict
 from fowtio.atomic import write_file
 from fowtio.calibration.observations import MODEL_ERROR
 from fowtio.calibration.results import UPPER_LIMIT, Calibration, Change
@@ -15,7 +15,6 @@ from fowtio.report.document import Bullets, Document, Section, Verbatim
 from fowtio.report.quantities import display_unit
 from fowtio.report.table import Column, Table, table_of
 from fowtio.study.references import CALIBRATION, VALIDATION
-from fowtio.validation.criteria import PASS
 from fowtio.validation.report import validation_document
 from fowtio.validation.results import as_flag
 from fowtio.validation.statements import COLOURS, headline

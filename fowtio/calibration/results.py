@@ -9,14 +9,14 @@ from pathlib import Path
 
 import numpy as np
 
-from fowtio.alerts import WARNING, Alert
+from fowtio.alerts import FAIL, INCONCLUSIVE, PASS, WARNING, Alert
 from fowtio.analysis.model import Model
 from fowtio.atomic import write_file
 from fowtio.calibration.estimation import Estimate
 from fowtio.study.case import STUDY_FILE, Study
 from fowtio.study.parts import COEFFICIENTS, Coefficient
 from fowtio.study.writing import EditedFile
-from fowtio.validation.criteria import FAIL, INCONCLUSIVE, PASS, REPLAY, worst
+from fowtio.validation.criteria import REPLAY, worst
 from fowtio.validation.results import Case
 from fowtio.validation.study import StudyValidation, validate_study
 from model.describe import brief_repr, reported

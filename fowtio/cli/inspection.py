@@ -31,7 +31,7 @@ def inspection_document(path: Path, **options) -> Document:
     return Document(
         summary=[
             Rows(str(path), [("format", found.format), *found.rows]),
-            problems if found.problems else "no problems",
+            problems if found.problems else None if "warning" in texts else "no problems",
         ],
         data={
             **values,

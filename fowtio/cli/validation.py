@@ -46,7 +46,9 @@ def compare(
 
     folder = output_folder(out, "comparison")
     comparison = compare(sources, state=state, discard=discard)
-    return write_document(comparison_document(comparison), folder, figures=figures)
+    given = {"state": state, "discard": discard}
+    options = [f"--{name}={value}" for name, value in given.items() if value is not None]
+    return write_document(comparison_document(comparison, options), folder, figures=figures)
 
 
 @app.command(epilog=examples("validate my_study/oc4.fowt"))

@@ -36,7 +36,7 @@ def draw_scene(scene: Scene) -> Drawing:
         figure.text(x, y, title, fontsize=9.5)
     caption = (
         f"To scale and at rest, in water {scene.depth:g} m deep. {scene.shape.source}"
-        f" Schematic: {scene.schematic}."
+        f" Drawn schematically: {scene.schematic}."
     )
     title = "Hull, turbine and mooring lines"
     return Drawing(name="system", group="system", title=title, caption=caption, figure=figure)

@@ -24,6 +24,7 @@ from fowtio.alerts import (
     by_severity,
     counted,
     notes_of,
+    similar,
 )
 from fowtio.report.document import (
     EXPLORER,
@@ -40,7 +41,7 @@ from fowtio.report.document import (
 from fowtio.report.drawing import Picture
 from fowtio.report.provenance import input_table, versions
 from fowtio.report.table import Table, columns
-from fowtio.report.wording import typeset_numbers, without_options
+from fowtio.report.wording import typeset_numbers, with_options, without_options
 from fowtio.resources import template_folder
 from fowtio.study.case import IMAGES, Commission
 
@@ -66,17 +67,14 @@ def to_html(document: Document, pictures: Mapping[str, Picture], files: Mapping[
     cover, first = document.cover or Cover(kind="", origin=""), _FirstPage()
     page, assumptions = _Page(environment, pictures), _notes(document.alerts)
     verdicts = [replace(v, reason=first.worded(v.reason, v.title)) for v in cover.verdicts]
-    alerts = [
-        replace(a, message=first.worded(str(a), a.severity.capitalize()), remedy="")
-        for a in by_severity(document.alerts)
-        if a.severity != INFO
-    ]
+    alerts = first.alerts(document.alerts)
     tables = page.blocks(
         replace(t, note=first.worded(t.note, t.title)) if isinstance(t, Table) else t
         for t in cover.tables
     )
     notes = [
         Bullets("Assumptions and limits of the model", assumptions),
+        Bullets("Similar alerts in other load cases", first.repeated),
         Bullets("Program options that concern the summary", first.shortened),
     ]
     own = (_without(assumptions, section) for section in document.sections)
@@ -113,14 +111,30 @@ def _without(notes: Sequence[str], section: Section) -> Section:
 
 
 class _FirstPage:
-    """Words the texts of the first page, and keeps those that it shortens."""
+    """Words the texts of the first page, and keeps what it omits."""
 
     def __init__(self) -> None:
         self.shortened: list[str] = []
+        self.repeated: list[str] = []
+
+    def alerts(self, alerts: Iterable[Alert]) -> list[Alert]:
+        """Return errors and warnings; the first one of several load cases stands for the others."""
+        out = []
+        for first, *more in similar(a for a in by_severity(alerts) if a.severity != INFO):
+            cases = dict.fromkeys(name for a in more for name in a.states)
+            if len(more) > 1 and all(a.states and a.states != first.states for a in more):
+                self.repeated += map(str, more)
+                also = f"The section Notes has similar alerts for {', '.join(map(repr, cases))}."
+                first, more = replace(first, remedy=f"{first.remedy} {also}".strip()), []
+            out += [
+                replace(a, message=self.worded(str(a), a.severity.capitalize()), remedy="")
+                for a in (first, *more)
+            ]
+        return out
 
     def worded(self, text: str, subject: str) -> str:
         if (short := without_options(text)) != text:
-            self.shortened.append(f"{subject}. {text}")
+            self.shortened.append(f"{subject}. {with_options(text)}")
             short = short or "See the section Notes."
         return typeset_numbers(short)
 
@@ -135,14 +149,15 @@ class _Page:
     def sections(self, sections: Iterable[Section]) -> list[dict]:
         """Return title, markup and supplementary tables of the sections that have content."""
         return [
-            {
-                "title": section.title,
-                "html": html,
-                "fold": [self._table(t, "Table S") for t in section.fold if t is not None],
-            }
+            {"title": section.title, "html": html, **self._fold(section)}
             for section in sections
             if (html := self.blocks(section.content))
         ]
+
+    def _fold(self, section: Section) -> dict:
+        """Return the supplementary tables of a section, and the number of the first one."""
+        first = self._counts["Table S"] + 1
+        return {"first": first, "fold": [self._table(t, "Table S") for t in section.fold if t]}
 
     def blocks(self, blocks: Iterable[Block]) -> str:
         """Return the markup of blocks."""
@@ -176,12 +191,8 @@ class _Page:
         return f"{kind}{self._counts[kind]}. {title}".strip()
 
     def _table(self, table: Table, kind: str = "Table ") -> Table:
-        rows = tuple(
-            tuple(typeset_numbers(cell) if isinstance(cell, str) else cell for cell in row)
-            for row in table.rows
-        )
         title, note = self._numbered(kind, table.title), typeset_numbers(table.note)
-        return replace(table, title=title, rows=rows, note=note)
+        return replace(table, title=title, note=note)
 
     def _figure(self, picture: Picture) -> str:
         title, caption = self._numbered("Figure ", picture.title), typeset_numbers(picture.caption)

@@ -63,8 +63,8 @@ _UNITS = {
 }
 LOAD_UNITS = ("N", "N m")
 DEL_NOTE = (
-    f"Damage-equivalent loads (DEL) are ranges at 1 Hz, Wöhler exponent {STEEL_EXPONENT:g}, "
-    f"of blades {BLADE_EXPONENT:g}."
+    f"Damage-equivalent loads (DEL) are ranges at 1 Hz, with a Wöhler exponent of "
+    f"{BLADE_EXPONENT:g} for blades and {STEEL_EXPONENT:g} otherwise."
 )
 WORST_DIRECTION = (
     "For resultants (offset, heel, and accelerations and tower-base loads without a named"

@@ -11,6 +11,8 @@ from html import escape
 from itertools import zip_longest
 from typing import Any
 
+from fowtio.report.wording import typeset_numbers
+
 ROW = "unit of the row"  # of a column whose units are in the column "Unit"
 
 _NARROW = 9  # characters: headings are not broken into narrower lines
@@ -206,7 +208,8 @@ class Table:
 
     def _repr_html_(self) -> str:
         """The table as HTML, for reports and notebooks."""
-        numeric, text, size = [self.numeric(k) for k in range(len(self.columns))], self.text(), ""
+        numeric, size = [self.numeric(k) for k in range(len(self.columns))], ""
+        text = [[typeset_numbers(cell) for cell in row] for row in self.text()]
         if len(self.columns) > 2 and self.name != "input_files":
             width = _html_width(self.columns, text)
             size = " over-medium" if width > _MEDIUM else " over-small" if width > _SMALL else ""

@@ -9,6 +9,7 @@ _EXPONENTIAL = re.compile(r"(?<![\w./\\])(?<!\w-)\d(?:\.\d+)?e[-+−]\d\d+(?![\w
 _SUPERSCRIPT = str.maketrans("-0123456789", "⁻⁰¹²³⁴⁵⁶⁷⁸⁹")
 _SPACE = "\N{NARROW NO-BREAK SPACE}"
 _OPTION = r"(?<![\w-])--[a-z]"
+_SENTENCE_END = re.compile(r"(?<=\.) (?=[A-Z-])")
 
 
 def typeset_numbers(text: str) -> str:
@@ -23,13 +24,18 @@ def typeset_numbers(text: str) -> str:
     return _EXPONENTIAL.sub(typeset, text)
 
 
+def with_options(text: str) -> str:
+    """Return the sentences of a text that name a command-line option."""
+    return " ".join(s for s in _SENTENCE_END.split(text) if re.search(_OPTION, s))
+
+
 def without_options(text: str) -> str:
     """Return a text without the parentheses and clauses that name a command-line option."""
     if not re.search(_OPTION, text):
         return text
     text = re.sub(rf" ?\([^()]*{_OPTION}[^()]*\)", "", text)
     sentences = []
-    for sentence in re.split(r"(?<=\.) (?=[A-Z-])", text):
+    for sentence in _SENTENCE_END.split(text):
         if clauses := [c for c in sentence.split("; ") if not re.search(_OPTION, c)]:
             sentences.append("; ".join(clauses).removesuffix(".") + ".")
     return " ".join(sentences)

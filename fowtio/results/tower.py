@@ -214,7 +214,8 @@ def _floating(
         structure.tower, head, structure.gravity, platform_mass=mass, platform_stiffness=stiffness
     )
     return _modes(structure, shapes), [
-        "floating: platform with infinite-frequency added mass, hydrostatics and moorings at rest"
+        "The floating base includes infinite-frequency added mass, hydrostatics and the mooring"
+        " stiffness at rest."
     ]
 
 

@@ -10,7 +10,7 @@ from typing import Any
 import numpy as np
 from scipy.stats import kurtosis
 
-from fowtio.alerts import concerning, has_errors
+from fowtio.alerts import FAIL, concerning, has_errors
 from fowtio.analysis.analyse import solve_cases
 from fowtio.analysis.assembly import Assembly, as_assembly
 from fowtio.analysis.model import Model
@@ -26,7 +26,7 @@ from fowtio.formats.series.spectra import is_frequency_table
 from fowtio.formats.timeseries import TimeSeries
 from fowtio.progress import accepts_progress, log
 from fowtio.study.references import Reference
-from fowtio.validation.criteria import FAIL, mean_error
+from fowtio.validation.criteria import mean_error
 from fowtio.validation.evaluation import (
     channel_errors,
     negligible_quantities,

@@ -8,10 +8,11 @@ from dataclasses import dataclass
 import numpy as np
 from numpy.typing import ArrayLike
 
+from fowtio.alerts import FAIL, INCONCLUSIVE, PASS
 from model.describe import reported
 from model.timeseries.errors import relative_mean_error
 
-PASS, INCONCLUSIVE, FAIL, NOT_EVALUATED = "pass", "inconclusive", "fail", "not evaluated"
+NOT_EVALUATED = "not evaluated"
 PREDICTION, REPLAY, DECAY = "prediction", "replay", "decay"
 SECONDARY = 0.1  # of the main component; a component that small adds 0.5 % to the resultant
 SMALL_MEAN = 0.25  # of σ; such a mean is 7 % of the expected one-hour extreme

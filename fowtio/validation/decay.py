@@ -7,6 +7,7 @@ from textwrap import shorten
 
 import numpy as np
 
+from fowtio.alerts import PASS
 from fowtio.analysis.assembly import Assembly, steady_case
 from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.errors import ModelError
@@ -14,7 +15,7 @@ from fowtio.formats.series.channels import NOTE, Finding
 from fowtio.formats.series.record import read_record
 from fowtio.progress import log
 from fowtio.study.references import DecayReference
-from fowtio.validation.criteria import DECAY, PASS, Check
+from fowtio.validation.criteria import DECAY, Check
 from fowtio.validation.results import Case, as_flag, verdict_of
 from model.describe import internal, quantity, reported
 from model.loads.channels import MOTION_CHANNELS

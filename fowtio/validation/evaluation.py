@@ -7,18 +7,11 @@ from dataclasses import replace
 
 import numpy as np
 
+from fowtio.alerts import FAIL
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.formats.series.record import MEAN_REMOVED, NEVER_ZEROED
 from fowtio.study.references import Reference
-from fowtio.validation.criteria import (
-    FAIL,
-    PREDICTION,
-    REPLAY,
-    SMALL_MEAN,
-    Check,
-    mean_error,
-    negligible,
-)
+from fowtio.validation.criteria import PREDICTION, REPLAY, SMALL_MEAN, Check, mean_error, negligible
 from fowtio.validation.reference.counting import SampleStatistics
 from fowtio.validation.reference.records import Records
 from fowtio.validation.replay.transfer import uniform_spectra

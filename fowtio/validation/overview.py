@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Sequence
 from math import isfinite
 
-from fowtio.alerts import ATTENTION, FAILED
+from fowtio.alerts import ATTENTION, FAIL, FAILED, INCONCLUSIVE, PASS
 from fowtio.report.document import HeatMap, Shade
 from fowtio.report.table import Table, columns
 from fowtio.study.references import CALIBRATION
-from fowtio.validation.criteria import DECAY, FAIL, INCONCLUSIVE, PASS, Check
+from fowtio.validation.criteria import DECAY, Check
 from fowtio.validation.figures import signed_percent
 from fowtio.validation.results import Case
 

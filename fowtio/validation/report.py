@@ -10,7 +10,7 @@ from textwrap import shorten
 
 import numpy as np
 
-from fowtio.alerts import counted, notes_of
+from fowtio.alerts import FAIL, counted, notes_of
 from fowtio.atomic import atomic_file
 from fowtio.checks import assembly_alerts
 from fowtio.report.document import (
@@ -33,7 +33,7 @@ from fowtio.results.report.assembly import model_contents
 from fowtio.results.tables import assumptions, conditions_label
 from fowtio.study.references import CALIBRATION, VALIDATION
 from fowtio.validation import tables
-from fowtio.validation.criteria import DECAY, FAIL, PREDICTION, REPLAY, Check, largest
+from fowtio.validation.criteria import DECAY, PREDICTION, REPLAY, Check, largest
 from fowtio.validation.figures import drawings, signed_percent
 from fowtio.validation.overview import heat_map, tolerances
 from fowtio.validation.results import Case, SpectralValidation, Validation, as_flag

@@ -9,12 +9,12 @@ from typing import NamedTuple
 
 import numpy as np
 
-from fowtio.alerts import Alert
+from fowtio.alerts import FAIL, INCONCLUSIVE, PASS, Alert
 from fowtio.formats.series.channels import ERROR, FileChannel, Finding
 from fowtio.formats.series.spectra import FrequencyTable
 from fowtio.report.table import Table
 from fowtio.study.references import Reference, Tolerance
-from fowtio.validation.criteria import FAIL, INCONCLUSIVE, PASS, PREDICTION, REPLAY, Check, worst
+from fowtio.validation.criteria import PREDICTION, REPLAY, Check, worst
 from fowtio.validation.replay.responses import Replay
 from fowtio.validation.replay.unmodelled import UnmodelledTerms
 from model.describe import brief_repr, internal, quantity, reported

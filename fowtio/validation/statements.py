@@ -6,25 +6,16 @@ from collections import Counter
 from collections.abc import Iterator, Sequence
 from textwrap import shorten
 
-from fowtio.alerts import ATTENTION, FAILED, PASSED, Verdict, counted
+from fowtio.alerts import INCONCLUSIVE, VERDICTS, Verdict, counted
 from fowtio.study.references import CALIBRATION, DEL_ALLOWANCE, VALIDATION
-from fowtio.validation.criteria import (
-    FAIL,
-    INCONCLUSIVE,
-    NOT_EVALUATED,
-    PASS,
-    REPLAY,
-    RESOLUTION,
-    SECONDARY,
-    largest,
-)
+from fowtio.validation.criteria import NOT_EVALUATED, REPLAY, RESOLUTION, SECONDARY, largest
 from fowtio.validation.figures import signed_percent
 from fowtio.validation.reference.records import LIMIT
 from fowtio.validation.replay.record_checks import MIN_PERIODS
 from fowtio.validation.results import MEAN, TABLE, Case, Validation, verdict_of
 from fowtio.validation.study import StudyValidation
 
-COLOURS = {PASS: PASSED, INCONCLUSIVE: ATTENTION, FAIL: FAILED}
+COLOURS = {verdict: result for result, verdict in VERDICTS.items()}
 CRITERIA = (
     (
         "Each check compares one quantity of one channel: the mean, the standard deviation (σ)"

@@ -7,7 +7,7 @@ from dataclasses import dataclass, replace
 from math import inf
 from typing import TypeVar
 
-from fowtio.alerts import Alert, by_severity, concerning, require_plausible
+from fowtio.alerts import PASS, Alert, by_severity, concerning, require_plausible
 from fowtio.analysis.assembly import Assembly, assemble_study
 from fowtio.checks import assembly_alerts
 from fowtio.errors import CaseError, Problem
@@ -22,7 +22,6 @@ from fowtio.validation.choices import (
     compare_tower_loads,
 )
 from fowtio.validation.comparison import validate
-from fowtio.validation.criteria import PASS
 from fowtio.validation.decay import DecayComparison, compare_decay
 from fowtio.validation.reference.records import check_recorded_sea
 from fowtio.validation.results import WAVES, Case, Validation, verdict_of

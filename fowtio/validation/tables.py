@@ -11,11 +11,12 @@ from typing import Any
 
 import numpy as np
 
+from fowtio.alerts import FAIL, INCONCLUSIVE, PASS
 from fowtio.formats.series.record import file_name
 from fowtio.report.quantities import channel_label, display_unit, dof_label
 from fowtio.report.table import Table, columns, table_of
 from fowtio.report.workbook import Numbers
-from fowtio.validation.criteria import FAIL, INCONCLUSIVE, PASS, PREDICTION, REPLAY, largest, worst
+from fowtio.validation.criteria import PREDICTION, REPLAY, largest, worst
 from fowtio.validation.decay import DecayComparison
 from fowtio.validation.figures import signed_percent
 from fowtio.validation.results import (

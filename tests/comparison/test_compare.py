@@ -8,6 +8,7 @@ import numpy as np
 import pytest
 
 import fowtio
+from fowtio.alerts import WARNING, Alert
 from fowtio.formats.raft import read_raft_spectra
 from fowtio.formats.results import write_netcdf
 from fowtio.formats.series.table import write_series_csv
@@ -108,3 +109,14 @@ def test_other_files_are_refused(cli, folder, oc4_folder):
     found = cli("compare", folder / "old.nc", oc4_folder / "input" / "MAP.dat")
     assert found.code == 1
     assert "expected a study, a deck, results of fowtio" in found.err
+
+
+def test_the_report_has_the_alerts_of_a_model_and_the_options(folder, oc4, oc4_loads, cli):
+    loads = [oc4_loads["storm"]]
+    alert = Alert(severity=WARNING, code="not_modelled", message="Not modelled: TeetMod.")
+    write_netcdf(folder / "teeter.nc", variables(oc4, loads), attributes(oc4, loads, [alert]))
+    files = folder / "old.nc", folder / "teeter.nc"
+    assert cli("compare", *files, "--state", "storm", "-o", folder / "out").code == 0
+    page = (folder / "out" / "comparison.html").read_text(encoding="utf-8")
+    assert "<h3>teeter</h3><ul><li>warning: Not modelled: TeetMod.</li>" in page
+    assert "fowtio compare old.nc teeter.nc --state=storm<" in page

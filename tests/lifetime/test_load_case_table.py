@@ -186,14 +186,14 @@ def test_a_life_below_the_design_life_fails(linear, study):
     """The factor that makes the damage of the worst point exactly one, a little less and more."""
     case, states = linear, [replace(study.loads.cases[0], hours=8760)]
     worst = fatigue_study(case, states=states).tower.total.max()
-    for factor, verdict in ((0.99 / worst, "reached"), (1.01 / worst, "not reached")):
+    for factor, verdict in ((0.99 / worst, "pass"), (1.01 / worst, "fail")):
         found = fatigue_study(case, states=states, settings=FatigueSettings(design_factor=factor))
         tower, *lines = found.checks
-        assert tower.passed == (verdict == "reached")
-        assert tower.verdict.result in str(verdict_table(found.checks))
+        assert tower.passed == (verdict == "pass")
+        assert verdict_table(found.checks).column("Verdict")[0].split()[1] == verdict
         assert "Load case op12 (12.0 m/s, Hs 2.10 m, Tp 9.0 s) does 100 %" in tower.reason
         assert [line.factor for line in lines] == [found.settings.mooring_factor] * 3
-        assert tower_table(found).column("Design life")[found.worst] == verdict
+        assert tower_table(found).column("Verdict")[found.worst] == verdict
 
 
 def test_the_verdict_of_a_line_says_that_its_strength_is_assumed(linear, study):
@@ -229,7 +229,7 @@ def test_no_output_has_a_life_without_a_verdict(study, changes, stated, tmp_path
     for text in (capsys.readouterr().out, (tmp_path / "loads.html").read_text("utf-8"), book):
         assert "No fatigue verdict" in text
         assert stated in text
-        assert not re.search(r"[Ff]atigue life|(✓|(?<!intact):) passed|reached", text)
+        assert not re.search(r"[Ff]atigue life|(✓|(?<!intact):) pass\b|'pass'|>pass<", text)
     document = plain(fatigue_document(wrong))
     assert document["verdicts"] == []
     assert document["tower"]["fatigue_life_years"] is None
@@ -246,18 +246,18 @@ def test_no_verdict_ignores_a_failed_load_case(study):
     """A pass becomes inconclusive; a failure remains, because more damage cannot undo it."""
     lost = replace(study.loads.cases[0], name="lost", hours=6.0)
     wrong = replace(study, loads=replace(study.loads, failed=(Failure(lost, "Diverged."),)))
-    for utilisation, word in ((0.5, "inconclusive"), (1.01, "failed")):
+    for utilisation, word in ((0.5, "inconclusive"), (1.01, "fail")):
         settings = FatigueSettings(design_factor=utilisation / study.tower.total.max())
         found = replace(wrong, settings=settings)
         assert found.checks[0].verdict.title == f"Tower base: {word}"
         assert "1 load case, with a probability of 0.0684 %" in found.checks[0].reason
-        assert "reached" not in tower_table(found).column("Design life")
+        assert "pass" not in tower_table(found).column("Verdict")
 
 
 def test_a_pass_must_not_depend_on_missing_hours(study):
     """The hours cover 85 % of the year."""
     short = with_states(study, hours=0.85 * 8760 / 2)
-    for utilisation, word in ((0.84, "passed"), (0.86, "inconclusive"), (1.01, "failed")):
+    for utilisation, word in ((0.84, "pass"), (0.86, "inconclusive"), (1.01, "fail")):
         settings = FatigueSettings(design_factor=utilisation / study.tower.total.max())
         assert replace(short, settings=settings).checks[0].verdict.title == f"Tower base: {word}"
 

@@ -3,6 +3,7 @@
 import json
 import re
 from dataclasses import replace
+from html import unescape
 
 import openpyxl
 import pytest
@@ -98,9 +99,27 @@ def test_the_first_page_is_for_a_client_and_nothing_is_lost():
         assert text in first
     assert "--" not in first
     notes = rest.split('<section id="part-2">')[1].split("</section>")[0]
-    assert all(text in notes for text in (str(note), str(warning), "--strength gives"))
+    assert all(text in notes for text in (str(note), warning.remedy, "--strength gives"))
     assert page.count(str(note)) == 1
     assert "<details" not in page  # which a browser does not print
+
+
+def test_the_first_page_has_one_of_several_similar_warnings():
+    alerts = [
+        Alert(severity=WARNING, code="a", message=f"The {dof} is {k} deg in {n!r}.", states=(n,))
+        for k, (dof, n) in enumerate(zip(("yaw", "roll", "yaw", "yaw"), "abcd", strict=True))
+    ]
+    page = to_html(replace(DOCUMENT, alerts=alerts), {}, {})
+    first, rest = unescape(page).split('<section id="summary">')[1].split("</section>", 1)
+    assert [a.message in first for a in alerts] == [True, True, False, False]
+    assert "similar alerts for 'c', 'd'" in first
+    assert [a.message in rest for a in alerts] == [False, False, True, True]
+
+
+def test_numbers_in_tables_are_typeset():
+    table = Table(name="a", title="", columns=columns("Cd [:.3e]"), rows=((0.6,), (-2.5e7,)))
+    cells = re.findall(r"<td[^>]*>([^<]*)", table._repr_html_())
+    assert [" ".join(cell.split()) for cell in cells] == ["0.6000", "−2.500 × 10⁷"]
 
 
 @pytest.mark.parametrize(

@@ -535,4 +535,4 @@ def without_free_dofs(turbine: TurbineMatrices) -> tuple[TurbineMatrices, list[s
     if not free:
         return turbine, []
     kept = tuple(d for d in turbine.dofs if d not in free)
-    return turbine.with_dofs(kept), [f"{', '.join(free)} held, nothing restores it"]
+    return turbine.with_dofs(kept), [f"locked for lack of stiffness: {', '.join(free)}"]

@@ -90,8 +90,7 @@ def _isolines(study: ContourStudy) -> Drawing:
     figure = Chart(panels=[panel], columns=1)
     caption = (
         f"Isolines of the {study.return_period:g}-year contour surface at constant wind speed, "
-        "with the states of "
-        "largest significant height."
+        "with the sea states of largest Hs."
     )
     return _drawing("isolines_plan", "Isolines", caption, figure)
 
@@ -156,9 +155,7 @@ def _panels(study: ContourStudy) -> Drawing:
         )
         plot = Plot(curves=curves, y=y, height=110)
         panels.append(Panel(title=f"Hs [m] at {item.hub_wind_speed:g} m/s", x=x, plots=[plot]))
-    caption = (
-        "Isolines at every wind speed at hub height, with the states of largest significant height."
-    )
+    caption = "Isolines at every wind speed at hub height, with the sea states of largest Hs."
     return _drawing("isolines_panels", "Isolines by wind speed", caption, Chart(panels=panels))
 
 
@@ -239,8 +236,8 @@ def _quantiles(fitted: RecordFit) -> Drawing:
         plots = [Plot(curves=curves, y=linear_axis(ends, zero=False), height=170)]
         panels.append(Panel(title=name, x=x, plots=plots))
     caption = (
-        "Quantiles of the record (upwards) over those of the fit, in the same unit; conditional"
-        " ones by the Rosenblatt transformation."
+        "Quantiles of the record (vertical axis) against those of the fit. Conditional variables"
+        " are mapped to standard normal ones by the Rosenblatt transformation."
     )
     return _drawing("fit_qq", "Quantiles", caption, Chart(panels=panels))
 
@@ -259,7 +256,7 @@ def _pair(study: PairStudy) -> Drawing:
     ax.set_ylim(bottom=0)
     ax.legend(loc="upper left")
     caption = (
-        f"Contours of {study.return_period:g} years over the states of the record (shade: number)."
+        f"The {study.return_period:g}-year contours. The shading is the density of the record."
     )
     return _drawing("contours", "Contours", caption, figure)
 

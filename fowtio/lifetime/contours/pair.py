@@ -82,14 +82,14 @@ def pair_study(
             distribution, probability, np.random.default_rng(seed)
         ),
     }
-    notes = [f"beta = {beta:.4g} for {return_period:g} years of states of {hours:g} h"]
+    notes = [f"β = {beta:.4g} for {return_period:g} years of {hours:g}-hour sea states."]
     contours = {}
     for name, contour in methods.items():
         log.info(f"contour: {name.replace('_', ' ')}")
         try:
             contours[name] = contour()
         except ValueError as error:
-            notes.append(f"no {name.replace('_', ' ')} contour: {error}")
+            notes.append(f"There is no {name.replace('_', ' ')} contour: {error}")
     return PairStudy(
         names=names,
         return_period=return_period,

@@ -109,13 +109,7 @@ def site_of_record(
 
 
 def describe_report(report: MetoceanReport) -> str:
-    """Doubtful values of a record, counted in one line.
-
-    Returns
-    -------
-    str
-        "nothing wrong" for a clean record.
-    """
+    """Doubtful values of a record, counted in one line."""
     by_quantity = {
         "missing": report.missing,
         "sentinels": report.sentinel,
@@ -132,10 +126,14 @@ def describe_report(report: MetoceanReport) -> str:
     for words, counts in by_quantity.items():
         rows |= {f"{name.replace('_', ' ')} {words}": count for name, count in counts.items()}
     return (
-        "; ".join(f"{count} {words}" for words, count in rows.items() if count) or "nothing wrong"
+        "; ".join(f"{count} {words}" for words, count in rows.items() if count)
+        or "no invalid values"
     )
 
 
 def record_notes(record: Metocean) -> list[str]:
     """Sentences on what was found and assumed in a record."""
-    return [f"{record.report.rows} rows: {describe_report(record.report)}", *record.report.notes]
+    return [
+        f"The record has {record.report.rows} rows: {describe_report(record.report)}.",
+        *record.report.notes,
+    ]

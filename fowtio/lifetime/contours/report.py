@@ -14,6 +14,7 @@ from fowtio.report.document import Bullets, Card, Cover, Document, Figures, Rows
 from fowtio.report.serialise import plain
 from fowtio.report.table import number
 from fowtio.study.site import SITE_FILE, write_site
+from model.conventions import HOURS_PER_YEAR
 from model.metocean.joint_distribution import UNITS, JointDistribution
 
 
@@ -49,12 +50,12 @@ def _site_document(study: ContourStudy) -> Document:
                 [isolines, marginals, Figures(["isolines_plan", "contour_surface"])],
             ),
             Section("Isolines by wind speed", [Figures(["isolines_panels"])]),
-            Section("Worst state of a load", [worst]),
+            Section("Governing sea state", [worst]),
             Section(
                 "Joint distribution", [distribution, Figures(["fit_marginals", "fit_conditionals"])]
             ),
             Section("Goodness of fit", [fit, Figures(["fit_qq"])]),
-            Section("Record and notes", [Bullets("", notes)]),
+            Section("Assumptions and limits", [Bullets("", [*notes, *_limits(study)])]),
         ],
         sheets=[
             ("Design points", [isolines, marginals]),
@@ -125,8 +126,8 @@ def _pair_document(study: PairStudy) -> Document:
         summary=[fit, extremes, Bullets("Notes", study.notes)],
         sections=[
             Section("Contours", [Figures(["contours"]), extremes]),
-            Section("Fit", [fit, Figures(["fit_qq"])]),
-            Section("Record and notes", [Bullets("", study.notes)]),
+            Section("Goodness of fit", [fit, Figures(["fit_qq"])]),
+            Section("Assumptions and limits", [Bullets("", [*study.notes, *_limits(study)])]),
         ],
         sheets=[
             ("Extremes", [extremes]),
@@ -176,7 +177,7 @@ def _pair_cards(study: PairStudy) -> list[Card]:
             Card(
                 label=f"Extremes, {tables.METHODS[name]}",
                 value=", ".join(f"{v:.2f} {UNITS[n]}" for v, n in largest),
-                note="not in the same state",
+                note="not simultaneous",
             )
         )
     return out
@@ -187,6 +188,23 @@ def _period_card(study: ContourStudy | PairStudy) -> Card:
     return Card(label="Return period", value=years, note=f"β = {study.beta:.3f}")
 
 
+def _limits(study: ContourStudy | PairStudy) -> list[str]:
+    """Return the limits of the method, and how far a fitted record is extrapolated."""
+    limits = [
+        "Sea states are taken as independent and identically distributed. Seasons, directions and"
+        " trends are not resolved by the contour.",
+        "A contour does not include the short-term variability of a response within a sea state.",
+    ]
+    if study.fitted is not None:
+        hours = study.fitted.fit.count * (study.fitted.record.report.step / 3600 or 1.0)
+        limits.append(
+            f"The fitted data cover {hours / HOURS_PER_YEAR:.1f} years, against a return period"
+            f" of {study.return_period:g} years. The extremes depend on the tails of the"
+            " fitted distributions; check them in the quantile plot."
+        )
+    return limits
+
+
 def _record_notes(study: ContourStudy) -> list[str]:
     return [] if study.fitted is None else record_notes(study.fitted.record)
 
@@ -195,11 +213,11 @@ def _site_notes(study: ContourStudy) -> list[str]:
     """Assumptions of the contour, and remarks on the record."""
     site = study.site
     return [
-        f"wind speed of the distribution at {site.wind_height:g} m; {site.to_hub:.4g} times that "
-        "at the hub "
-        f"({site.hub_height:g} m; power law, exponent {site.shear:g})",
-        f"IFORM, beta = {study.beta:.4g} for {study.return_period:g} years of "
-        f"{site.state_duration:g}-hour states",
+        f"The distribution gives the wind speed at {site.wind_height:g} m. At the hub"
+        f" ({site.hub_height:g} m) it is {site.to_hub:.4g} times as high, by a power law with the"
+        f" exponent {site.shear:g}.",
+        f"The inverse first-order reliability method (IFORM) uses β = {study.beta:.4g}, for"
+        f" {study.return_period:g} years of {site.state_duration:g}-hour sea states.",
         *study.notes,
         *_record_notes(study),
     ]

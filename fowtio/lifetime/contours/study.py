@@ -136,9 +136,8 @@ def contour_study(
             "speeds lies on it"
         )
     if len(isolines) < len(speeds):
-        notes.insert(
-            0, f"{len(speeds) - len(isolines)} of {len(speeds)} wind speeds lie beyond the contour"
-        )
+        beyond = len(speeds) - len(isolines)
+        notes.insert(0, f"{beyond} of {len(speeds)} wind speeds lie beyond the contour.")
     worst = None
     if case is not None:
         worst = find_worst_state(case, site, return_period, channel)

@@ -46,9 +46,9 @@ def isoline_table(study: ContourSurface) -> Table:
     cells = {
         "Hub wind speed [m/s]": lambda i: i.hub_wind_speed,
         "Largest Hs [m:.2f]": lambda i: i.max_hs,
-        "Tp there [s]": lambda i: i.tp_at_max_hs,
+        "Associated Tp [s]": lambda i: i.tp_at_max_hs,
         "Largest Tp [s]": lambda i: i.max_tp,
-        "Hs there [m:.2f]": lambda i: i.hs_at_max_tp,
+        "Associated Hs [m:.2f]": lambda i: i.hs_at_max_tp,
     }
     if study.reference:
         cells["Hs, 1 year [m:.2f]"] = in_one_year("max_hs")
@@ -56,7 +56,7 @@ def isoline_table(study: ContourSurface) -> Table:
     if any(i.max_hs_interval is not None for i in study.isolines):
         cells |= {"Hs from [m:.2f]": interval(0), "Hs to [m:.2f]": interval(1)}
     title = f"Design points of the {study.return_period:g}-year contour"
-    note = "Tp beside the largest Hs is the median given that Hs."
+    note = "The Tp associated with the largest Hs is the conditional median."
     return table_of("isolines", title, study.isolines, cells, note)
 
 
@@ -71,8 +71,8 @@ def marginal_table(study: ContourSurface) -> Table:
     if study.return_period != 1.0:
         cells[f"{study.return_period:g} years [:.2f]"] = lambda m: m.return_value
     height = f"{study.site.wind_height:g} m"
-    note = f"Exceeded once, whatever the other quantities are; wind speed at {height}."
-    return table_of("marginals", "Each quantity alone", study.marginals, cells, note)
+    note = f"Return values of each quantity alone. The wind speed is at {height}."
+    return table_of("marginals", "Marginal distributions", study.marginals, cells, note)
 
 
 def line_table(study: ContourSurface) -> Table:
@@ -115,16 +115,16 @@ def fit_table(fitted: RecordFit) -> Table:
     cells = {
         "Variable": lambda v: label(v.variable.name),
         "Method": lambda v: v.method.replace("_", " "),
-        "States [:.0f]": lambda v: float(fitted.fit.count),
+        "Sea states [:.0f]": lambda v: float(fitted.fit.count),
         "Coefficients [:.0f]": lambda v: float(v.goodness.free),
         "Log-likelihood [:.0f]": lambda v: v.goodness.log_likelihood,
         "AIC [:.0f]": lambda v: v.goodness.aic,
         "KS distance [:.4f]": lambda v: v.goodness.ks_distance,
-        "p of KS [:.3f]": lambda v: v.goodness.ks_probability,
+        "KS p-value [:.3f]": lambda v: v.goodness.ks_probability,
     }
     note = (
-        "The Kolmogorov–Smirnov probability assumes independent states. Hourly states are not "
-        "independent, so that it is small for long records."
+        "AIC: Akaike information criterion. The Kolmogorov–Smirnov (KS) p-value assumes "
+        "independent samples. Hourly data are correlated, so it is small for long records."
     )
     return table_of("goodness", "Goodness of fit", fitted.fit.variables, cells, note)
 
@@ -136,25 +136,25 @@ def worst_table(worst: WorstState) -> Table:
         (*state, float(value * factor))
         for state, value in zip(worst.by_speed.tolist(), worst.values, strict=True)
     )
-    load = f"{worst.channel}, expected largest [{unit}]"
+    load = f"{worst.channel}, expected maximum [{unit}]"
     return Table(
         name="search",
-        title=f"States of the contour that make {worst.channel} largest",
+        title=f"Sea states on the contour that maximise {worst.channel}",
         columns=columns("Hub wind speed [m/s] | Hs [m:.2f] | Tp [s]", load),
         rows=rows,
     )
 
 
 def extreme_table(study: PairStudy) -> Table:
-    """Return the largest of both quantities on every contour, with the other one there."""
+    """Return the largest of both quantities on every contour, with the associated other one."""
     (first, second), (unit, other) = map(label, study.names), (UNITS[n] for n in study.names)
     rows = []
     for name, line in study.contours.items():
         a, b = line[np.argmax(line, axis=0)].tolist()
         rows.append((METHODS[name], *a, *reversed(b)))
     headings = columns(
-        f"Method | Largest {first} [{unit}:.2f] | {second} there [{other}:.2f]",
-        f"Largest {second} [{other}:.2f] | {first} there [{unit}:.2f]",
+        f"Method | Largest {first} [{unit}:.2f] | Associated {second} [{other}:.2f]",
+        f"Largest {second} [{other}:.2f] | Associated {first} [{unit}:.2f]",
     )
     title = f"Extremes of the {study.return_period:g}-year contours"
     return Table(name="extremes", title=title, columns=headings, rows=tuple(rows))

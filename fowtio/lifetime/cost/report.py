@@ -4,11 +4,20 @@ from __future__ import annotations
 
 from fowtio.lifetime.cost.figures import cost_bars
 from fowtio.lifetime.cost.study import CostStudy, DesignCost
-from fowtio.report.document import Card, Cover, Document, Figures, Section
+from fowtio.report.document import Bullets, Card, Cover, Document, Figures, Section
 from fowtio.report.drawing import Drawing
 from fowtio.report.table import Table, table_of
 
 MILLION = 1e-6
+_LIMITS = (
+    "The cost is that of manufacturing hull, ballast, mooring lines and anchors, at the prices of"
+    " the cost file. Turbine, power cable, towing, installation and operation are not included.",
+    "Plate thicknesses are inputs. Strength, fatigue and stability of the hull are not checked.",
+    "Concrete ballast brings each hull to its draft.",
+    "All anchors are sized for the static load of the upwind line under the steady thrust, with"
+    " the safety factor of the cost file and without seabed friction. Waves and current are not"
+    " included.",
+)
 
 
 def cost_document(study: CostStudy) -> Document:
@@ -42,6 +51,7 @@ def cost_document(study: CostStudy) -> Document:
         sections=[
             Section("Cost of the designs", [designs, Figures(["cost"])]),
             Section("Items", [items], fold=[plates]),
+            Section("Assumptions and limits", [Bullets("", _LIMITS)]),
         ],
         drawings=lambda: [_bars(study)],
         sheets=[("Designs", [designs]), ("Items", [items]), ("Plating", [plates])],
@@ -74,8 +84,10 @@ def _cards(study: CostStudy) -> list[Card]:
     low, high = study.ranked[0], study.ranked[-1]
     thrust = f"{study.thrust / 1e3:.0f} kN"
     return [
-        Card(label="Lowest cost", value=f"{low.total * MILLION:.3f} M€", note=low.name),
-        Card(label="Highest cost", value=f"{high.total * MILLION:.3f} M€", note=high.name),
+        Card(label="Lowest cost", value=f"{low.total * MILLION:.3f} M€", note=f"design {low.name}"),
+        Card(
+            label="Highest cost", value=f"{high.total * MILLION:.3f} M€", note=f"design {high.name}"
+        ),
         Card(label="Thrust", value=thrust, note="for offsets and anchor loads"),
     ]
 
@@ -84,18 +96,21 @@ def _design_table(study: CostStudy) -> Table:
     """All designs with dimensions, anchors and cost."""
     cells = {
         "Design": lambda d: d.name,
-        "d [m:.1f]": lambda d: d.hull.dimensions["diameter"],
-        "r [m:.1f]": lambda d: d.hull.dimensions["radius"],
-        "draft [m:.1f]": lambda d: d.hull.dimensions["draft"],
+        "Column diameter [m:.1f]": lambda d: d.hull.dimensions["diameter"],
+        "Column radius [m:.1f]": lambda d: d.hull.dimensions["radius"],
+        "Draft [m:.1f]": lambda d: d.hull.dimensions["draft"],
         "Steel [t]": lambda d: d.hull.steel_mass / 1e3,
         "Ballast [t]": lambda d: d.ballast / 1e3,
         "Offset [m:.2f]": lambda d: float(d.spread.offset[0]),
         "Anchor load [kN:.0f]": lambda d: float(d.spread.anchor_horizontal[0]) / 1e3,
         "Uplift [kN:.0f]": lambda d: max(float(d.spread.anchor_vertical[0]), 0.0) / 1e3,
-        "Anchor [t:.2f]": lambda d: d.anchor.mass / 1e3,
+        "Anchor mass [t:.2f]": lambda d: d.anchor.mass / 1e3,
         "Cost [M€:.3f]": lambda d: float(d.total) * MILLION,
     }
-    note = "Upwind line under the steady thrust; anchors with their safety factor."
+    note = (
+        "The column radius is the distance from the tower axis. Anchor loads are those of the"
+        " upwind line under the steady thrust; the anchor mass includes the safety factor."
+    )
     return table_of("designs", "Designs", study.designs, cells, note)
 
 
@@ -108,7 +123,7 @@ def _item_table(study: CostStudy) -> Table:
         "Unit of quantity": lambda pair: pair[1].unit,
         "Price [€:.3f]": lambda pair: pair[1].price,
         "Cost [€:.0f]": lambda pair: float(pair[1].cost),
-        "Share [%:.1f]": lambda pair: float(100 * pair[1].cost / pair[0].total),
+        "Fraction [%:.1f]": lambda pair: float(100 * pair[1].cost / pair[0].total),
     }
     pairs = [(d, i) for d in study.designs for i in d.items]
     return table_of("accounts", "Cost by item", pairs, cells)

@@ -117,11 +117,10 @@ def _extremes(design: DesignLoads, shown: list[int], height: float) -> Panel:
     """Extremes of some channels in every design load case, divided by the largest."""
     size = np.abs(np.where(design.extreme == 0, np.nan, design.extreme)[:, shown])
     ratio, rows = size / np.nanmax(size, axis=0, initial=0.0), np.arange(len(shown))
+    labels = [f"DLC {name}" if name else "no DLC named" for name in design.design_cases]
     curves = [
-        Curve(x=x, y=rows, label=f"DLC {name}", colour=colour, marker=marker, width=6)
-        for name, x, colour, marker in zip(
-            design.design_cases, ratio, cycle(COLOURS), cycle(get_args(Marker))
-        )
+        Curve(x=x, y=rows, label=label, colour=colour, marker=marker, width=6)
+        for label, x, colour, marker in zip(labels, ratio, cycle(COLOURS), cycle(get_args(Marker)))
     ]
     x = Axis(low=0.0, high=1.05, label="Fraction of the governing extreme")
     y = category_axis([panel_label(design.channels[k]) for k in shown])

@@ -9,7 +9,16 @@ from dataclasses import replace
 
 import numpy as np
 
-from fowtio.alerts import INFO, WARNING, Alert, by_severity, counted, notes_of, without_values
+from fowtio.alerts import (
+    INFO,
+    WARNING,
+    Alert,
+    by_severity,
+    counted,
+    notes_of,
+    similar,
+    without_values,
+)
 from fowtio.analysis.operating_point import operating_points
 from fowtio.lifetime.fatigue.basis import listed_cases
 from fowtio.lifetime.fatigue.results import LifetimeLoads
@@ -44,10 +53,7 @@ def lifetime_alerts(study: LifetimeLoads) -> tuple[Alert, ...]:
 
 def _first_of_similar(alerts: Iterable[Alert]) -> Iterator[Alert]:
     """Yield one of the alerts that differ in names and numbers only, with their count."""
-    groups = defaultdict(list)
-    for alert in alerts:
-        groups[alert.severity, alert.code, without_values(alert.message)].append(alert)
-    for first, *more in groups.values():
+    for first, *more in similar(alerts):
         text = f" ({len(more)} more like this one)" * bool(more)
         yield replace(first, message=first.message + text)
 
@@ -107,10 +113,7 @@ def merged_alerts(alerts: Iterable[Alert], governing: dict[str, LoadCase]) -> It
 
     The message says how many of the governing load cases, given by name, it concerns.
     """
-    groups = defaultdict(list)
-    for alert in alerts:
-        groups[alert.severity, alert.code, without_values(alert.message)].append(alert)
-    for group in groups.values():
+    for group in similar(alerts):
         names = tuple(dict.fromkeys(name for alert in group for name in alert.states))
         concerned = [name for name in names if name in governing]
         shown = [a for a in group if set(a.states) & governing.keys()] or group

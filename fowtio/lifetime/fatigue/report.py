@@ -376,7 +376,7 @@ def _cards(study: FatigueStudy) -> list[Card]:
             note=f"in {tower.years:g} years, without the design factor of {factor:g}",
         ),
         Card(
-            label="Fatigue life",
+            label="Tower base, fatigue life",
             value=f"{tower.life[worst] / factor:.3g} years",
             note=f"with the design factor of {factor:g}",
         ),

@@ -6,7 +6,7 @@ from collections.abc import Callable, Sequence
 
 import numpy as np
 
-from fowtio.alerts import ATTENTION, FAILED, PASSED, Alert
+from fowtio.alerts import VERDICTS, Alert
 from fowtio.analysis.wind import turbulence_intensity
 from fowtio.lifetime.fatigue.basis import total_hours, turbulence_summary
 from fowtio.lifetime.fatigue.design_loads import DesignLoads
@@ -31,8 +31,8 @@ from model.loads.resultants import BASE_MOMENT
 
 MEGA = 1e-6
 MAX_SPEEDS = 30  # more wind speeds are listed in classes of 2 m/s
-_DAMAGE = "Damage [:.3e] | Life [years:.1f] | Equivalent stress range [MPa:.2f] | Design life"
-_VERDICT = "the design life is checked with the design factor of"
+_DAMAGE = "Damage [:.3e] | Life [years:.1f] | Equivalent stress range [MPa:.2f] | Verdict"
+_VERDICT = "the verdict includes the design factor of"
 
 
 def basis_table(study: LifetimeLoads) -> Table:
@@ -43,14 +43,14 @@ def basis_table(study: LifetimeLoads) -> Table:
         slopes += f", {curve.second_slope:g} below {curve.knee * MEGA:.1f} MPa"
     rows: tuple[tuple[str, str], ...] = (
         ("S–N curve", curve.name),
-        ("Slopes", slopes),
+        ("Wöhler exponents", slopes),
         (
             "Section",
             f"{section.diameter:.3f} m by {1e3 * section.thickness:.1f} mm, modulus "
             f"{section.modulus:.3f} m³",
         ),
-        ("Factor on stress", f"{study.factor:.3f}: concentration and thickness"),
-        ("Cycles", study.settings.method.replace("_", " ")),
+        ("Stress factor", f"{study.factor:.3f}, for stress concentration and thickness"),
+        ("Cycle distribution", study.settings.method.replace("_", " ")),
         ("Load cases", str(len(cases))),
     )
     if hours := total_hours(cases):
@@ -101,7 +101,7 @@ def line_table(lines: Sequence[LineFatigue], coverage: float) -> Table:
         "Damage [:.3e]": lambda f: float(f.damage.total[f.worst]),
         "Life [years:.1f]": lambda f: min(float(f.damage.life[f.worst]), 1e6),
         "Design fatigue factor [:.1f]": lambda f: f.line.fatigue_factor,
-        "Design life": lambda f: _verdicts(f.damage, f.line.fatigue_factor, coverage)[f.worst],
+        "Verdict": lambda f: _verdicts(f.damage, f.line.fatigue_factor, coverage)[f.worst],
     }
     note = (
         "Tension-tension fatigue at the worst point of each line. Damage and life are without the "
@@ -117,7 +117,7 @@ def verdict_table(checks: Sequence[LifeCheck]) -> Table:
         "Verdict": lambda c: str(c.verdict),
         "Fatigue life [years:.1f]": lambda c: min(c.life, 1e6),
         "Design fatigue factor [:.1f]": lambda c: c.factor,
-        "Life with factor [years:.1f]": lambda c: min(c.life, 1e6) / c.factor,
+        "Factored life [years:.1f]": lambda c: min(c.life, 1e6) / c.factor,
         "Design life [years:.0f]": lambda c: c.years,
     }
     note = (
@@ -130,9 +130,8 @@ def verdict_table(checks: Sequence[LifeCheck]) -> Table:
 
 
 def _verdicts(damage: Damage, factor: float, coverage: float) -> list[str]:
-    """Return whether each point reaches the design life."""
-    words = {PASSED: "reached", ATTENTION: "inconclusive", FAILED: "not reached"}
-    return [words[fatigue_result(total * factor, coverage)] for total in damage.total]
+    """Return the verdict of each point."""
+    return [VERDICTS[fatigue_result(total * factor, coverage)] for total in damage.total]
 
 
 def speed_table(study: LifetimeLoads) -> Table:

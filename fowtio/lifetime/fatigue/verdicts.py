@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import dataclass
 
-from fowtio.alerts import ATTENTION, FAILED, PASSED, Verdict
+from fowtio.alerts import ATTENTION, FAILED, PASSED, VERDICTS, Verdict
 from fowtio.lifetime.fatigue.results import LifetimeLoads
 from fowtio.lifetime.load_cases import load_case_label
 from fowtio.lifetime.moorings.strength import LineStrength
@@ -88,8 +88,8 @@ class LifeCheck:
     @property
     def verdict(self) -> Verdict:
         """The verdict for a report."""
-        result = "inconclusive" if self.result == ATTENTION else self.result
-        title = f"{self.part}: {result}" + ", strength assumed" * bool(self.assumption)
+        assumed = ", strength assumed" * bool(self.assumption)
+        title = f"{self.part}: {VERDICTS[self.result]}{assumed}"
         return Verdict(result=self.result, title=title, reason=self.reason)
 
 
@@ -127,6 +127,6 @@ def _assumed(line: LineStrength) -> str:
     if not line.fatigue_assumed:
         return ""
     return (
-        f"A new {line.label} is assumed; --strength, or --mooring with --mooring-diameter, gives "
-        "the true line."
+        f"A new {line.label} is assumed; specify the actual line with --strength, or with "
+        "--mooring and --mooring-diameter."
     )

@@ -8,7 +8,7 @@ from functools import cached_property
 
 import numpy as np
 
-from fowtio.alerts import ATTENTION, ERROR, FAILED, PASSED, Alert, Verdict, counted
+from fowtio.alerts import ATTENTION, ERROR, FAILED, PASSED, VERDICTS, Alert, Verdict, counted
 from fowtio.lifetime.load_cases import NORMAL, load_case_label
 from fowtio.lifetime.moorings.broken import BrokenLine
 from fowtio.lifetime.moorings.line_loads import MooringExtremes
@@ -192,7 +192,7 @@ class MooringChecks:
     def _broken_verdict(self) -> Verdict:
         title, alerts = "Mooring strength, one line broken", self.broken_alerts
         if free := next((a for a in alerts if a.severity == ERROR), None):
-            return Verdict(result=FAILED, title=f"{title}: {FAILED}", reason=free.message)
+            return Verdict(result=FAILED, title=f"{title}: {VERDICTS[FAILED]}", reason=free.message)
         missing = sum(alert.code == "broken_line" for alert in alerts)
         doubt = f"There is no result in {counted(missing, 'case')}." if missing else self.doubt
         return _strength_verdict(title, self.damaged, doubt, TRANSIENT)
@@ -248,9 +248,8 @@ def _anchor_load(anchor: str, loads: Sequence[LineLoad], end: int) -> AnchorLoad
 
 def _verdict(title: str, failed: bool, doubt: str, reasons: Iterable[str], note: str) -> Verdict:
     result = FAILED if failed else ATTENTION if doubt else PASSED
-    word = "inconclusive" if result == ATTENTION else result
     reason = " ".join(filter(None, (*reasons, doubt)))
-    return Verdict(result=result, title=f"{title}: {word}{note}", reason=reason)
+    return Verdict(result=result, title=f"{title}: {VERDICTS[result]}{note}", reason=reason)
 
 
 def _strength_verdict(title: str, loads: Sequence[LineLoad], doubt: str, note: str = "") -> Verdict:
@@ -268,7 +267,7 @@ def _strength_verdict(title: str, loads: Sequence[LineLoad], doubt: str, note: s
         names = ", ".join(dict.fromkeys(load.line.name for load in worst_by_line(assumed)))
         assumption = (
             f"The MBL is assumed for line {names}, such as {line.breaking_load / 1e3:.0f} kN for a "
-            f"new {line.label}; --strength gives the true values."
+            f"new {line.label}; specify the actual values with --strength."
         )
     suffix = ", strength assumed" * bool(assumed)
     return _verdict(title, worst.utilisation > 1, doubt, (text, note, assumption), suffix)

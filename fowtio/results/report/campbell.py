@@ -192,7 +192,10 @@ def campbell_chart(
         raise ModelError(f"the axis is {axis!r}; expected rotor, or wind if all files state it")
     label = "Wind speed [m/s]" if axis == "wind" else "Rotor speed [rpm]"
     xs = {d: d.wind_speed if axis == "wind" else d.rotor_speed * 30 / np.pi for d in diagrams}
-    span = chart.linear_axis(np.hstack([*xs.values()]), zero=False, label=label, margin=0.03)
+    speeds = np.hstack([*xs.values()])
+    if not np.ptp(speeds):  # a single operating point
+        speeds = np.array([max(speeds[0] - 2, 0.0), speeds[0] + 2])
+    span = chart.linear_axis(speeds, zero=False, label=label, margin=0.03)
     x = replace(span, high=span.high + 0.06 * (span.high - span.low))  # room for 1P, 3P and 6P
     names = list(dict.fromkeys(name for d in diagrams for name in _below(d, max_frequency)))
     slow = {name for d in diagrams for name in _below(d, _PLATFORM_BAND)}

@@ -10,7 +10,7 @@ from typing import Any
 
 import numpy as np
 
-from fowtio.alerts import has_errors, notes_of, plausibility
+from fowtio.alerts import counted, has_errors, notes_of, plausibility
 from fowtio.analysis.assembly import Assembly
 from fowtio.analysis.member_qtf import write_member_drift
 from fowtio.analysis.model import Model
@@ -120,8 +120,7 @@ def run_document(results: StudyResults) -> Document:
         document,
         cover=Cover(
             kind="Frequency-domain analysis of a floating wind turbine",
-            origin=f"Study {names['study']}"
-            + f", OpenFAST deck {names['deck']}" * (names["deck"] != "none"),
+            origin=_source(names["study"], names["deck"]),
             commission=source.study.commission if source else None,
             lead=_lead(results),
             verdicts=[plausibility(results.alerts)],
@@ -143,6 +142,12 @@ def run_document(results: StudyResults) -> Document:
     )
 
 
+def _source(study: str, deck: str) -> str:
+    if study == deck != "none":
+        return f"OpenFAST deck {deck}"
+    return f"Study {study}" + f", OpenFAST deck {deck}" * (deck != "none")
+
+
 def _rotor_tables(results: StudyResults) -> list[Table | None]:
     rotor = results.flexible_rotor
     return [comparison_table(rotor), whirl_table(rotor.whirling)] if rotor else []
@@ -159,14 +164,15 @@ def _second_order_file(results: StudyResults) -> dict[str, Callable[[Path], None
 def _lead(results: StudyResults) -> str:
     """Return in two sentences what was analysed."""
     model = results.model
-    lines = f", {len(model.mooring.line_names)} mooring lines" if model.mooring else ""
+    count = len(model.mooring.line_names) if model.mooring else 0
+    lines = f", with {counted(count, 'mooring line')}" * bool(count)
     names = [item.case.name for item in results.loads]
-    cases = names[0] if len(names) == 1 else f"{len(names)} load cases"
+    cases = f"the load case {names[0]!r}" if len(names) == 1 else f"{len(names)} load cases"
     return (
-        f"A turbine with a rotor of {model.rotor.diameter:.4g} m on a floater that displaces"
-        f" {number(model.hydro.volume, 'm³')} m³ in {model.depth:g} m of water{lines}. Natural"
-        f" periods, motions, turbine loads and line tensions in {cases}, from the linearised"
-        " equation of motion in the frequency domain."
+        f"The turbine has a rotor diameter of {model.rotor.diameter:.4g} m. Its floater displaces"
+        f" {number(model.hydro.volume, 'm³')} m³ in {model.depth:g} m of water{lines}. This report"
+        f" gives natural periods, motions and loads in {cases}, from the linearised equations of"
+        " motion in the frequency domain."
     )
 
 
@@ -222,8 +228,8 @@ def _sections(results: StudyResults) -> list[Section]:
 
 
 def _load_case_section(item: LoadCaseResult) -> Section:
-    name, iterations = item.case.name, item.response.iterations
-    text = f"{tables.conditions_label(item.case)}. Drag converged in {iterations} iterations."
+    name, iterations = item.case.name, counted(item.response.iterations, "iteration")
+    text = f"{tables.conditions_label(item.case)}. Drag converged in {iterations}."
     hertz = item.omega / (2 * np.pi)
     text += f" The grid has {len(hertz)} frequencies from {hertz[0]:.3g} to {hertz[-1]:.3g} Hz."
     return Section(

@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+import os
+import shlex
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
-from fowtio.report.document import Cover, Document, Figures, Section
+from fowtio.report.document import Bullets, Cover, Document, Figures, Section
 from fowtio.report.drawing import Drawing
 from fowtio.report.quantities import (
     DEL_NOTE,
@@ -22,10 +24,10 @@ from fowtio.validation.compare.results import CaseComparison, Comparison
 from fowtio.validation.compare.sources import FIGURES
 
 _HEADINGS = {
-    "mean": "Mean",
-    "std": "Std",
-    "maximum": "Maximum",
-    "minimum": "Minimum",
+    "mean": "mean",
+    "std": "std",
+    "maximum": "maximum",
+    "minimum": "minimum",
     "equivalent": "DEL",
 }
 _AVERAGED = (
@@ -47,7 +49,7 @@ def source_table(comparison: Comparison) -> Table:
     quantities = (("Wind", "m/s"), ("Hs", "m"), ("Te", "s"))
     return Table(
         name="sources",
-        title="Compared",
+        title="Sources and their conditions",
         columns=(
             *(Column(name=n) for n in names),
             *(Column(name=n, unit=u, decimals=2) for n, u in quantities),
@@ -101,7 +103,7 @@ def case_table(
             std = (case.sides[0].value(name, "std") or 0.0) * factor
             moving = [v for v in shown if v is not None and not at_rest(v, unit)]
             if moving and (figure != "equivalent" or units[name] in LOAD_UNITS):
-                label = f"{channel_label(name)}, {_HEADINGS[figure].lower()}"
+                label = f"{channel_label(name)}, {_HEADINGS[figure]}"
                 rows.append((label, unit, *_with_differences(shown, std)))
     times = ", ".join(
         f"{label} {side.duration:.0f} s"
@@ -113,9 +115,9 @@ def case_table(
         columns=_columns("Quantity", comparison.labels, ROW, Column(name="Unit")),
         rows=tuple(rows),
         note=(
-            f"Largest and smallest values in {times}: expected ones of models, those found in time"
-            f" series. {DEL_NOTE} Differences from the first source, per cent of its value"
-            " or of its standard deviation where that is larger."
+            "Extremes are expected values for models and observed values for time series, in these"
+            f" durations: {times}. {DEL_NOTE} Differences are from the first source, in per cent"
+            " of its value, or of its standard deviation where that is larger."
         ),
     )
 
@@ -155,8 +157,8 @@ def drawings(comparison: Comparison) -> Iterator[Drawing]:
                 name=f"rao_{slug(case.name)}",
                 group=case.name,
                 title=f"Motions and loads in waves: {case.name}",
-                caption="Per metre of wave amplitude, in the main heading. Of time series where "
-                f"half of the response or more is coherent with the waves.{_AVERAGED}",
+                caption="Per metre of wave amplitude, in the main heading. Time series are shown "
+                f"where their coherence with the waves is at least 0.5.{_AVERAGED}",
                 figure=transfer_chart(transfers),
             )
         yield Drawing(
@@ -168,11 +170,16 @@ def drawings(comparison: Comparison) -> Iterator[Drawing]:
         )
 
 
-def comparison_document(comparison: Comparison) -> Document:
-    """Return a comparison; the terminal shows the natural periods and the main channels."""
+def comparison_document(comparison: Comparison, options: Sequence[str] = ()) -> Document:
+    """Return a comparison made with some command-line options.
+
+    The terminal shows the natural periods and the main channels.
+    """
     sources = [source_table(comparison), period_table(comparison)]
     tables = {case.name: case_table(comparison, case) for case in comparison.states}
     paths = [source.path for source in comparison.sources]
+    relative = [os.path.relpath(path, paths[0].parent) for path in paths]
+    notes = [Bullets(source.label, source.notes) for source in comparison.sources]
     *first, last = all_tables(comparison)
     return Document(
         name="comparison",
@@ -182,10 +189,13 @@ def comparison_document(comparison: Comparison) -> Document:
             origin=", ".join(map(str, paths)),
             tables=sources,
             inputs=[p for p in paths if p.is_file()],
-            command=f"fowtio compare {' '.join(map(str, paths))}",
+            command=shlex.join(["fowtio", "compare", *relative, *options]),
         ),
         summary=[*(replace(table, note="") for table in first), last],
-        sections=[Section(name, [table, Figures(group=name)]) for name, table in tables.items()],
+        sections=[
+            *(Section(f"Load case {n}", [table, Figures(group=n)]) for n, table in tables.items()),
+            Section("Alerts and assumptions of the models", notes),
+        ],
         alerts=comparison.alerts,
         drawings=lambda: drawings(comparison),
         sheets=[("Sources", sources), *((name, [table]) for name, table in tables.items())],

@@ -102,6 +102,8 @@ class Source:
         Natural periods [s] by mode, empty when unknown.
     named_cases : bool
         Whether its load cases have names that others can share.
+    notes : tuple of str
+        The alerts of a model with their severity, including its assumptions.
     """
 
     label: str
@@ -111,6 +113,7 @@ class Source:
     periods: Mapping[str, float] = field(default_factory=dict)
     named_cases: bool = False
     findings: tuple[Finding, ...] = ()
+    notes: tuple[str, ...] = ()
 
     __repr__ = brief_repr
 
@@ -147,7 +150,7 @@ def read_source(
             results = run_study(path)
         if not results.loads:
             raise ModelError(f"{path}: no load case can be solved; fowtio check {path} says why")
-        return _of_results(results.to_xarray(), label, path, "analysed now")
+        return _of_results(results.to_xarray(), label, path, "model")
     log.info(f"reading {path}")
     file = path / "results.nc" if (path / "results.nc").is_file() else path
     recording, units = reference or Recording(), _UNITS | {WAVE: "m", WIND: "m/s"}
@@ -180,7 +183,15 @@ def _of_results(data: xr.Dataset, label: str, path: Path, kind: str) -> Source:
         if omega > 1e-6
     }
     sides = tuple(_of_case(data.sel(state=name), label) for name in data.state.values)
-    return Source(label=label, path=path, kind=kind, sides=sides, periods=periods, named_cases=True)
+    return Source(
+        label=label,
+        path=path,
+        kind=kind,
+        sides=sides,
+        periods=periods,
+        named_cases=True,
+        notes=tuple(data.attrs.get("notes", "").splitlines()),
+    )
 
 
 def _of_case(data: xr.Dataset, label: str) -> Side:
