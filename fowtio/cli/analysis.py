@@ -124,7 +124,8 @@ def tower(
 ) -> Document:
     """Natural frequencies and mode shapes of a tower.
 
-    By finite elements, with the polynomials for ElastoDyn's tower file.
+    The modes are computed by finite elements, and fitted with the polynomials for ElastoDyn's tower
+    file.
     """
     from fowtio.report.folder import write_document
     from fowtio.results.tower import tower_document, tower_report

@@ -26,8 +26,8 @@ def bem(
 ) -> Document:
     """Compute the hydrodynamic coefficients of a hull.
 
-    By the boundary-element method of Capytaine (extra "bem"). The same command continues an
-    interrupted run.
+    The command uses the boundary-element method of Capytaine (extra "bem"). The same command
+    continues an interrupted run.
     """
     from fowtio.floater.bem.report import bem_document, solve_hull_file
 
@@ -37,7 +37,7 @@ def bem(
 @app.command(epilog=examples("cost tuscany", "cost designs.cost -o results/cost"))
 @presented
 def cost(
-    designs: Annotated[str, typer.Argument(help="cost file (.cost) or name of one of fowtio")],
+    designs: Annotated[str, typer.Argument(help="cost file (.cost) or name of a bundled one")],
     figures: Annotated[bool, option("draw figures")] = True,
     out: OUT = None,
 ) -> Document:
@@ -54,7 +54,7 @@ def cost(
 )
 @presented
 def optimise_command(
-    study: Annotated[str, typer.Argument(help="optimisation file (.opt) or name of one of fowtio")],
+    study: Annotated[str, typer.Argument(help=".opt file or name of a bundled optimisation")],
     out: Annotated[Path | None, folder_option("results/NAME")] = None,
     stage: Annotated[
         list[str] | None, option("only this stage and those it depends on; repeatable")
@@ -90,7 +90,7 @@ database_app = typer.Typer(
     help="Coefficient database of semisubmersibles, and their hulls.", no_args_is_help=True
 )
 app.add_typer(database_app, name="database")
-DATABASE = Annotated[Path | None, typer.Argument(help="database file; default: the one of fowtio")]
+DATABASE = Annotated[Path | None, typer.Argument(help="database file; default: the bundled one")]
 
 
 @database_app.command("build", epilog=examples("database build -o hulls.nc --plan plan.toml"))
@@ -174,8 +174,8 @@ def database_hull(
 ) -> Document:
     """Mass and stability of a hull of the coefficient database.
 
-    The parametric semisubmersible of fowtio optimise, with the DTU 10 MW turbine. With -o, an
-    OpenFAST deck and a study are written. For other hulls and turbines, use fowtio new.
+    The hull is the parametric semisubmersible of fowtio optimise, with the DTU 10 MW turbine. With
+    -o, an OpenFAST deck and a study are written. For other hulls and turbines, use fowtio new.
     """
     from fowtio.floater.summary import describe_semi, semi_document
 

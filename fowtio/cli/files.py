@@ -84,8 +84,8 @@ def init(
 ) -> Document:
     """Write a study for a deck, single files or a bundled example.
 
-    It is the study of your own deck (--deck), of single files without a deck (--files), of the OC4
-    semisubmersible, or of another reference platform (--study).
+    The study is that of your own deck (--deck), of single files without a deck (--files), of the
+    OC4 semisubmersible, or of another reference platform (--study).
     """
     from fowtio.analysis.from_files import write_files_study
     from fowtio.floater.references import start_study
@@ -123,16 +123,14 @@ def new(
     depth: Annotated[
         float | None, option("water depth [m]; default: of the site, else the hull file")
     ] = None,
-    site: Annotated[
-        str | None, option("site (.site, or a name) whose seas and winds are taken")
-    ] = None,
+    site: Annotated[str | None, option("site (.site, or a name) that gives the load cases")] = None,
     coefficients: Annotated[
         str, option('quick: approximate, in seconds; bem: by Capytaine (extra "bem")')
     ] = "quick",
     current: Annotated[
         float, option("current for sizing the mooring, with the maximum thrust [m/s]")
     ] = 0.5,
-    jobs: Annotated[int, option("number of processes, with bem")] = 2,
+    jobs: Annotated[int, option("processes for --coefficients bem")] = 2,
     out: Annotated[
         Path | None,
         typer.Option("-o", "--out", help="new folder; default: named after the hull file"),
@@ -187,8 +185,8 @@ def check(
 ) -> Document:
     """Read a study or any single file and report what it contains.
 
-    For a study or deck: the contributions to the equation of motion and the assumptions. For other
-    files: format, contents and problems.
+    For a study or deck, it lists the contributions to the equation of motion and the assumptions.
+    For other files, it lists format, contents and problems.
     """
     from fowtio.analysis.assembly import check_study
     from fowtio.results.report.assembly import check_document
@@ -242,7 +240,8 @@ def convert(
 ) -> Document:
     """Convert a file to an equivalent format.
 
-    Hydrodynamic coefficients, moorings, time series, metocean records, results of fowtio.
+    It converts hydrodynamic coefficients, moorings, time series, metocean records and results of
+    fowtio.
     """
     from fowtio.files.convert import convert as change
 

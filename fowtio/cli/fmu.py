@@ -67,7 +67,7 @@ def fmu(
 ) -> Document:
     """Export the model as an FMU.
 
-    For co-simulation and model exchange, over the wind speeds of the study.
+    The FMU supports co-simulation and model exchange, and covers the wind speeds of the study.
     """
     from fowtio.fmu.check import check_fmu
     from fowtio.fmu.export import export_study, parse_options

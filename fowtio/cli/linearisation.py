@@ -34,7 +34,11 @@ def linearise(
     out: Annotated[Path | None, folder_option("results/NAME_lin")] = None,
     wind_speeds: WIND_SPEEDS = None,
     azimuths: Annotated[
-        int, typer.Option(min=2, help="per revolution; for three equal blades, 4 equal 12")
+        int,
+        typer.Option(
+            min=2,
+            help="linearisations per revolution; with three equal blades, 4 are as good as 12",
+        ),
     ] = 4,
     system: Annotated[
         Literal["whole", "turbine", "clamped"],
@@ -51,7 +55,7 @@ def linearise(
         list[str] | None,
         typer.Option("--set", help="NAME=VALUE of an OpenFAST input, also several times"),
     ] = None,
-    jobs: Annotated[int, typer.Option(min=1, help="wind speeds at a time")] = 2,
+    jobs: Annotated[int, typer.Option(min=1, help="parallel OpenFAST runs")] = 2,
     program: Annotated[
         Path | None, option("OpenFAST 5; default: on PATH, or of make openfast")
     ] = None,

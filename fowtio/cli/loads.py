@@ -19,7 +19,7 @@ app = typer.Typer()
 @presented
 def contour(
     site: Annotated[
-        str, typer.Argument(help="site file (.site), name of a site of fowtio, or metocean record")
+        str, typer.Argument(help="site file (.site), name of a bundled site, or metocean record")
     ],
     return_period: Annotated[
         float, typer.Option("--return-period", help="return period [years]")
@@ -38,15 +38,15 @@ def contour(
         option("Weibull distribution of the wind: two_parameter, three_parameter, exponentiated"),
     ] = "exponentiated",
     method: Annotated[str, option("fit: likelihood or least_squares")] = "likelihood",
-    case: Annotated[Path | None, option("study whose governing sea state is sought")] = None,
+    case: Annotated[Path | None, option("study for which to find the governing sea state")] = None,
     channel: Annotated[str, option("channel to maximise, with --case")] = "TwrBsMxyt",
     figures: Annotated[bool, option("draw figures")] = True,
     out: OUT = None,
 ) -> Document:
     """Environmental contours of a site or of a metocean record.
 
-    A joint distribution is fitted to a record. With --case the governing sea state on the contour
-    is sought.
+    A joint distribution is fitted to a record. --case finds the sea state on the contour that
+    governs a response.
     """
     from fowtio.lifetime.contours.report import contours_document
     from fowtio.lifetime.contours.study import open_contours
@@ -92,10 +92,13 @@ def loads(
     ] = None,
     wind_speed: Annotated[float | None, option("hub wind speed of rows without one [m/s]")] = None,
     turbulence: Annotated[
-        str | None, option("IEC class or intensity [%] of rows without one; a record: B")
+        str | None,
+        option("IEC class or intensity [%] of rows without one; default for a hindcast: B"),
     ] = None,
-    cut_in: Annotated[float | None, option("rows below it idle [m/s]; default: 4")] = None,
-    cut_out: Annotated[float | None, option("rows above it idle [m/s]; default: 25")] = None,
+    cut_in: Annotated[float | None, option("the turbine idles below it [m/s]; default: 4")] = None,
+    cut_out: Annotated[
+        float | None, option("the turbine idles above it [m/s]; default: 25")
+    ] = None,
     wind_height: Annotated[
         float | None, option("height of a record's wind [m]; default: as in its heading")
     ] = None,
@@ -127,7 +130,7 @@ def loads(
         float | None, option("diameter of the tower base [m]; default: of the deck")
     ] = None,
     wall: Annotated[
-        float | None, option("wall of the tower base [m]; default: of the deck")
+        float | None, option("wall thickness of the tower base [m]; default: of the deck")
     ] = None,
     concentration: Annotated[
         float | None, option("stress concentration factor; default: of a girth weld")
@@ -163,9 +166,12 @@ def loads(
         float, typer.Option("--return-period", help="return period of the ultimate loads [years]")
     ] = 50.0,
     verify: Annotated[
-        bool, typer.Option("--verify", help="check the ten worst load cases by rainflow counting")
+        bool,
+        typer.Option(
+            "--verify", help="check the ten most damaging load cases by rainflow counting"
+        ),
     ] = False,
-    hours: Annotated[int, option("hours synthesised of each, with --verify")] = 5,
+    hours: Annotated[int, option("hours per load case, with --verify")] = 5,
     jobs: Annotated[int, typer.Option(min=1, help="number of processes")] = 1,
     dask: Annotated[str | None, option("address of a Dask scheduler (host:port)")] = None,
     figures: Annotated[bool, option("draw figures")] = True,
@@ -173,8 +179,8 @@ def loads(
 ) -> Document:
     """Fatigue, extremes and mooring checks of many load cases.
 
-    Load cases of IEC 61400-3-2 for a site, or those of a table or a hindcast. An interrupted run
-    continues when the command is repeated.
+    The load cases are those of IEC 61400-3-2 for a site, or those of a table or a hindcast. An
+    interrupted run continues when the command is repeated.
     """
     from fowtio.analysis.build import build
     from fowtio.lifetime.fatigue.report import fatigue_document

@@ -34,8 +34,7 @@ def compare(
         str | None, option("load case to compare; default: all that the studies share")
     ] = None,
     discard: Annotated[
-        float | None,
-        option("start of time series to leave out [s]; default: 600, at most a quarter"),
+        float | None, option("initial transient to discard [s]; default: 600, at most a quarter")
     ] = None,
     figures: Annotated[bool, option("draw figures")] = True,
 ) -> Document:
@@ -158,7 +157,7 @@ def openfast(
     clearance: Annotated[
         float, typer.Option(min=10, help="width of the wind field on each side of the rotor [m]")
     ] = 30.0,
-    jobs: Annotated[int, typer.Option(min=1, help="runs at a time")] = 2,
+    jobs: Annotated[int, typer.Option(min=1, help="parallel OpenFAST runs")] = 2,
     program: Annotated[
         Path | None,
         option("OpenFAST, with TurbSim beside it; default: on PATH, or of make openfast"),

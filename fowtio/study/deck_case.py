@@ -33,8 +33,8 @@ def deck_load_case(
     case = _case(deck, sea, wind)
     if case.wind_speed and case.parked is None and not can_operate(case.operation):
         text = (
-            f"The deck's wind of {wind.speed:.3g} m/s (WindType, HWindSpeed) is omitted. An operating "
-            "turbine needs a supported controller, or a study with a RotorTable or linearisations."
+            f"The deck's wind of {wind.speed:.3g} m/s (WindType, HWindSpeed) is omitted. "
+            "Operation needs a supported controller, a RotorTable in the study, or linearisations."
         )
         return _case(deck, sea, HubWind()), [_alert(text)]
     return case, [_alert(text) for text in _differences(deck, wind)]
