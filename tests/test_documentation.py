@@ -4,17 +4,23 @@ from __future__ import annotations
 
 import doctest
 import inspect
+import io
 import re
 import shlex
 import shutil
 import textwrap
 from pathlib import Path
 
+import numpy as np
+import pandas as pd
 import pytest
+from formats.series_samples import hawc2
 from typer.main import get_command
 
 import fowtio
 from fowtio.cli import app
+from fowtio.formats.openfast.output import read_output
+from model.metocean.joint_distribution import sample
 
 ROOT = Path(__file__).resolve().parent.parent
 PAGES = {path.stem: path for path in [*sorted((ROOT / "docs").rglob("*.md")), ROOT / "README.md"]}
@@ -25,17 +31,17 @@ TUTORIALS = {
     "without_a_deck": pytest.mark.extended,
 }
 SLOW_PAGES = ("couple", "optimisation", "state_space")
-GUIDES = {  # pages whose commands need only the bundled files
-    **dict.fromkeys(("coefficient_files", "deck_inputs", "farms", "tower"), pytest.mark.extended),
-    **dict.fromkeys(
-        ("controller", "couple", "fmu", "fmu_import", "power_production"), pytest.mark.slow
-    ),
-    **dict.fromkeys(("turbine_validation", "validate"), pytest.mark.slow),
-    "state_space": (
-        pytest.mark.slow,
-        pytest.mark.xfail(strict=True, raises=AssertionError, reason="the check has exit status 3"),
-    ),
+# Every other command of a page runs in continuous integration. The keys are regular expressions.
+NOT_RUN = {
+    r"FILE|SOURCE": "the arguments are placeholders",
+    r"--dask": "it needs a cluster",
+    r"^(bem|database (build|check|info))|^optimise": "it takes many minutes or hours",
+    r"^linearise|\blin\b|^openfast (?!main)": "OpenFAST takes many minutes",
+    r"published\.fowt|members\.fowt|basin\.fowt|c4\.fowt": "the measurements are not bundled",
+    r"hindcast\.csv|table\.csv": "a long table takes many minutes",
 }
+SLOW_COMMANDS = (r"XXXX",)
+NOT_MET = "statespace my_study/oc4_operating.fowt --state op18 --loop open -o plant"
 FUNCTIONS = [name for name in fowtio.__all__ if inspect.isfunction(getattr(fowtio, name))]
 SLOW_EXAMPLES = (
     *("analyse_farm", "calibrate", "check_fmu", "compare", "export_fmu", "fatigue_study"),
@@ -154,19 +160,79 @@ def _run(cli, arguments: list[str]) -> str:
     return result.out
 
 
-@pytest.mark.parametrize("name", [pytest.param(n, marks=m) for n, m in GUIDES.items()])
-def test_commands_run(name, examples, cli, oc4_folder):
-    """The bundled example stands for the reader's own files."""
-    for folder in ("my_study", "my_study/input", "my_study/reference"):
-        shutil.copytree(folder, ".", dirs_exist_ok=True)
-    shutil.copy("operating.fst", "main.fst")
-    shutil.copy(oc4_folder / "aqwa" / "oc4.AH1", "hull.AH1")
-    fowtio.convert("hull.AH1", "hull.nc")
-    commands = _commands(name)
-    assert commands
+def _matching(patterns, commands: list[list[str]]) -> list[list[str]]:
+    return [c for c in commands if any(re.search(p, shlex.join(c)) for p in patterns)]
+
+
+def _guides():
+    """Yield the quick commands of each page, and all that can run if some of them are slow."""
+    for name in sorted(set(PAGES) - {"README", *TUTORIALS}):
+        commands = [c for c in _commands(name) if not _matching(NOT_RUN, [c])]
+        slow = _matching(SLOW_COMMANDS, commands)
+        if quick := [c for c in commands if c not in slow]:
+            yield pytest.param(quick, id=name, marks=pytest.mark.extended)
+        if slow:
+            marks = [pytest.mark.slow]
+            if NOT_MET.split() in slow:
+                reason = "the check has exit status 3"
+                marks.append(pytest.mark.xfail(strict=True, raises=AssertionError, reason=reason))
+            yield pytest.param(commands, id=f"{name}-all", marks=marks)
+
+
+@pytest.mark.parametrize("pattern", [*NOT_RUN, *SLOW_COMMANDS])
+def test_every_exception_concerns_a_command(pattern):
+    assert any(_matching([pattern], _commands(name)) for name in PAGES)
+
+
+@pytest.fixture(scope="module")
+def own_files(my_study, oc4_folder, tmp_path_factory):
+    """The files of the reader that the guides name, made from the bundled example."""
+    own = tmp_path_factory.mktemp("own")
+    for folder in (my_study, my_study / "input", my_study / "reference"):
+        shutil.copytree(folder, own, dirs_exist_ok=True)
+    shutil.copy(own / "operating.fst", own / "main.fst")
+    shutil.copy(oc4_folder / "load_cases.csv", own)
+    fowtio.convert(shutil.copy(oc4_folder / "aqwa" / "oc4.AH1", own / "hull.AH1"), own / "hull.nc")
+    hawc2(own)
+    (own / "lines.csv").write_text("Lines,Component,Diameter [m]\n1 2 3,studless_chain,0.084\n")
+    (own / "tests.fowt").write_text(_block("calibrate", "NDecay"), encoding="utf-8")
+    for name in ("heave1", "pitch1", "pitch2"):
+        decay = _at_model_scale(own / f"decay_{name[:-1]}.outb", 50)
+        decay.to_csv(own / f"{name}.csv", index=False)
+    decay.to_excel(own / "test12.xlsx", index=False)
+    scatter = pd.read_csv(io.StringIO(_block("load_cases", r"Hs \ Tp,")))
+    scatter.to_excel(own / "scatter.xlsx", index=False)
+    hours = sample(fowtio.load_site("sardinia").model, 8766, np.random.default_rng(3))
+    index = pd.date_range("2001-01-01", periods=len(hours), freq="h", name="time")
+    headings = ["wind speed (m/s)", "Hs (m)", "Tp (s)"]
+    pd.DataFrame(hours, index, headings).clip(0.001).round(3).to_csv(own / "hours.csv")
+    return own
+
+
+def _block(name: str, text: str) -> str:
+    """Return the first code block of a page that contains a text."""
+    blocks = BLOCK.findall(PAGES[name].read_text(encoding="utf-8"))
+    return next(block for _, _, block in blocks if text in block)
+
+
+def _at_model_scale(path: Path, scale: float) -> pd.DataFrame:
+    record = read_output(path)
+    return pd.DataFrame(
+        {
+            "Time (s)": record.time / np.sqrt(scale),
+            "Z": 1e3 * record.channel("PtfmHeave") / scale,
+            "RY": record.channel("PtfmPitch"),
+        }
+    )
+
+
+@pytest.mark.parametrize("commands", _guides())
+def test_commands_run(commands, examples, own_files, cli):
+    shutil.copytree(own_files, ".", dirs_exist_ok=True)
     for arguments in commands:
-        if arguments != ["init", "my_study"]:
-            _run(cli, arguments)
+        if arguments[:2] == ["init", "my_study"]:
+            shutil.rmtree("my_study")
+        _run(cli, arguments)
 
 
 @pytest.mark.slow
