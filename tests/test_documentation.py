@@ -30,17 +30,19 @@ TUTORIALS = {
     "client_report": (),
     "without_a_deck": pytest.mark.extended,
 }
-SLOW_PAGES = ("couple", "optimisation", "state_space")
-# Every other command of a page runs in continuous integration. The keys are regular expressions.
-NOT_RUN = {
-    r"FILE|SOURCE": "the arguments are placeholders",
-    r"--dask": "it needs a cluster",
-    r"^(bem|database (build|check|info))|^optimise": "it takes many minutes or hours",
-    r"^linearise|\blin\b|^openfast (?!main)": "OpenFAST takes many minutes",
-    r"published\.fowt|members\.fowt|basin\.fowt|c4\.fowt": "the measurements are not bundled",
-    r"hindcast\.csv|table\.csv": "a long table takes many minutes",
-}
-SLOW_COMMANDS = (r"XXXX",)
+LONG_PAGES = ("couple", "optimisation", "state_space")
+# Regular expressions for commands. All other commands of the pages run in continuous integration.
+NOT_RUN = (
+    r"FILE|SOURCE|HOST:PORT",  # placeholders
+    r"\b(published|members|basin|c4)\.fowt",  # measurements that are not bundled
+    r"^linearise|\blin\b|^openfast (?!main)",  # minutes or hours of OpenFAST, or their results
+    r"^(bem|optimise|database (build|check|info))",  # minutes or hours, or their results
+    r"--site|--case |hindcast\.csv|table\.csv",  # hundreds of load cases
+)
+SLOW_COMMANDS = (
+    r"^(loads|statespace|modes main|validate validation)",
+    r"^(run (study|spar)/|history|fmu my_study/oc4_operating)",
+)
 NOT_MET = "statespace my_study/oc4_operating.fowt --state op18 --loop open -o plant"
 FUNCTIONS = [name for name in fowtio.__all__ if inspect.isfunction(getattr(fowtio, name))]
 SLOW_EXAMPLES = (
@@ -111,7 +113,7 @@ def _write(path: Path, text: str) -> None:
 @pytest.mark.parametrize(
     "name",
     [
-        pytest.param(name, marks=pytest.mark.slow if name in SLOW_PAGES else ())
+        pytest.param(name, marks=pytest.mark.extended if name in LONG_PAGES else ())
         for name, path in PAGES.items()
         if "```python" in path.read_text("utf-8") and name not in ("README", *TUTORIALS)
     ],
@@ -194,7 +196,6 @@ def own_files(my_study, oc4_folder, tmp_path_factory):
     shutil.copy(oc4_folder / "load_cases.csv", own)
     fowtio.convert(shutil.copy(oc4_folder / "aqwa" / "oc4.AH1", own / "hull.AH1"), own / "hull.nc")
     hawc2(own)
-    (own / "lines.csv").write_text("Lines,Component,Diameter [m]\n1 2 3,studless_chain,0.084\n")
     (own / "tests.fowt").write_text(_block("calibrate", "NDecay"), encoding="utf-8")
     for name in ("heave1", "pitch1", "pitch2"):
         decay = _at_model_scale(own / f"decay_{name[:-1]}.outb", 50)
@@ -226,7 +227,7 @@ def _at_model_scale(path: Path, scale: float) -> pd.DataFrame:
     )
 
 
-@pytest.mark.parametrize("commands", _guides())
+@pytest.mark.parametrize("commands", list(_guides()))
 def test_commands_run(commands, examples, own_files, cli):
     shutil.copytree(own_files, ".", dirs_exist_ok=True)
     for arguments in commands:
