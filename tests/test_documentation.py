@@ -41,7 +41,7 @@ NOT_RUN = (
 )
 SLOW_COMMANDS = (
     r"^(loads|statespace|modes main|validate validation)",
-    r"^(run (study|spar)/|history|fmu my_study/oc4_operating)",
+    r"^(run (study|spar)/|history|fmu (my_study/oc4_operating|.*--check))",
 )
 NOT_MET = "statespace my_study/oc4_operating.fowt --state op18 --loop open -o plant"
 FUNCTIONS = [name for name in fowtio.__all__ if inspect.isfunction(getattr(fowtio, name))]
