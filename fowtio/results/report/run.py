@@ -228,7 +228,7 @@ def _sections(results: StudyResults) -> list[Section]:
 
 
 def _load_case_section(item: LoadCaseResult) -> Section:
-    name, iterations = item.case.name, counted(item.response.iterations, "iteration")
+    name, iterations = item.case.name, counted(int(item.response.iterations), "iteration")
     text = f"{tables.conditions_label(item.case)}. Drag converged in {iterations}."
     hertz = item.omega / (2 * np.pi)
     text += f" The grid has {len(hertz)} frequencies from {hertz[0]:.3g} to {hertz[-1]:.3g} Hz."
