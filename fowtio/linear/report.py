@@ -40,7 +40,7 @@ def state_space_document(model: LinearModel, study: Path) -> Document:
         ("largest error", f"{100 * check.largest:.1f} % (tolerance {100 * TOLERANCE:g} %)"),
     ]
     overview: list[Block] = [
-        Rows("", facts),
+        Rows("Size and accuracy", facts),
         _error_table(check),
         Bullets("Notes", notes_of(model.alerts)),
     ]

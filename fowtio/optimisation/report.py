@@ -96,7 +96,7 @@ def _alerts(result: OptimisationResult, findings: Findings) -> list[Alert]:
             if alert.severity in (ERROR, WARNING):
                 kinds[alert.severity, alert.code].append(alert)
         for first, *others in kinds.values():
-            more = f" `fowtio run` lists {len(others)} more of this kind." * bool(others)
+            more = f" Further alerts of this kind: {len(others)}." * bool(others)
             remedy = first.remedy
             if "FreqFile" in remedy and design.settings.frequencies:
                 remedy = "If these channels matter, extend or refine the bands of NFrequencies."

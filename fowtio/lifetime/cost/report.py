@@ -97,7 +97,7 @@ def _design_table(study: CostStudy) -> Table:
     cells = {
         "Design": lambda d: d.name,
         "Column diameter [m:.1f]": lambda d: d.hull.dimensions["diameter"],
-        "Column radius [m:.1f]": lambda d: d.hull.dimensions["radius"],
+        "Platform radius [m:.1f]": lambda d: d.hull.dimensions["radius"],
         "Draft [m:.1f]": lambda d: d.hull.dimensions["draft"],
         "Steel [t]": lambda d: d.hull.steel_mass / 1e3,
         "Ballast [t]": lambda d: d.ballast / 1e3,
@@ -108,7 +108,7 @@ def _design_table(study: CostStudy) -> Table:
         "Cost [M€:.3f]": lambda d: float(d.total) * MILLION,
     }
     note = (
-        "The column radius is the distance from the tower axis. Anchor loads are those of the"
+        "The platform radius is that of the column centres. Anchor loads are those of the"
         " upwind line under the steady thrust; the anchor mass includes the safety factor."
     )
     return table_of("designs", "Designs", study.designs, cells, note)
