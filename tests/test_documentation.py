@@ -43,12 +43,11 @@ SLOW_COMMANDS = (
     r"^(loads|statespace|modes main|validate validation)",
     r"^(run (study|spar)/|history|fmu (my_study/oc4_operating|.*--check))",
 )
-NOT_MET = "statespace my_study/oc4_operating.fowt --state op18 --loop open -o plant"
+NOT_MET = (r"^statespace", r"^validate .*oc4_parked")  # their pages state the exit status 3
 FUNCTIONS = [name for name in fowtio.__all__ if inspect.isfunction(getattr(fowtio, name))]
 SLOW_EXAMPLES = (
-    *("analyse_farm", "calibrate", "check_fmu", "compare", "export_fmu", "fatigue_study"),
-    *("new_study", "simulate_fmu", "state_space", "validate", "write_explorer"),
-    *("all_alerts", "channel_loads", "run_study", "solve", "write_results"),
+    *("calibrate", "check_fmu", "export_fmu", "simulate_fmu"),
+    *("state_space", "validate", "write_explorer"),
 )
 BLOCK = re.compile(r'^```(\w*)(?: title="(.+?)")?\n(.*?)^```', re.M | re.S)
 
@@ -175,7 +174,7 @@ def _guides():
             yield pytest.param(quick, id=name, marks=pytest.mark.extended)
         if slow:
             marks = [pytest.mark.slow]
-            if NOT_MET.split() in slow:
+            if _matching(NOT_MET, slow):
                 reason = "the check has exit status 3"
                 marks.append(pytest.mark.xfail(strict=True, raises=AssertionError, reason=reason))
             yield pytest.param(commands, id=f"{name}-all", marks=marks)

@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 FOLDER = Path(__file__).resolve().parent.parent / "docs" / "tutorials" / "notebooks"
-MARKS = dict.fromkeys(("3_validation", "4_fmu_with_controller", "5_design_study"), pytest.mark.slow)
+MARKS = dict.fromkeys(("4_fmu_with_controller", "5_design_study"), pytest.mark.slow)
 MARKS["7_parameter_sweep"] = pytest.mark.extended
 
 
