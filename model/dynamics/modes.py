@@ -191,7 +191,10 @@ def _tracked_modes(
         for k, roots, shapes in zip(left[~close], *solutions, strict=True):
             found, vectors = _one_per_mode(roots, shapes, weight)
             score = _mac(shape, vectors, weight)  # the latest shapes: close modes stay apart
-            score -= 0.01 * np.log(_frequency(found) / omega[:, None]) ** 2  # between equals
+            # The frequency decides between equal shapes. It also excludes distant modes, whose
+            # shapes are distorted by matrices that are not those of their own frequency.
+            distance = np.log(_frequency(found) / omega[:, None])
+            score -= 0.01 * distance**2 + (distance / 2) ** 4
             if (nearest := _assignment(score)[k]) >= 0:
                 value[k], shape[:, k] = found[nearest], vectors[:, nearest]
         change = _frequency(value) - omega

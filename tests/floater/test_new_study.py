@@ -7,6 +7,7 @@ import pytest
 
 import fowtio
 from fowtio.analysis.assembly import assemble_study, check_study
+from fowtio.analysis.operating_point import operating_points
 from fowtio.checks import assembly_alerts
 from fowtio.deck.deck import read_deck
 from fowtio.deck.hydro import deck_hydro
@@ -174,6 +175,19 @@ SLIM = (
     'kind = "spar"\nprofile = [[5.0, 0.0], [5.0, -4.0], [9.0, -12.0], [9.0, -100.0]]\n'
     "[mooring]\nfairlead_depth = 50.0\n"
 )
+
+
+def test_close_modes_of_a_spar_in_operation_are_all_found(made):
+    """Heave, roll and pitch lie within 6 %. The pitch mode was once lost to a distant root."""
+    model = fowtio.build(made["spar"].study)
+    case = next(case for case in model.source.load_cases if case.name == "below_rated")
+    (point,) = operating_points(model, [case], fowtio.Settings())
+    index = [point.modes.names.index(name) for name in ("heave", "roll", "pitch")]
+    # The added mass of a slender spar hardly depends on the frequency.
+    assert point.modes.frequency[index] == pytest.approx(
+        point.modes.frequency_infinite[index], rel=0.02
+    )
+    assert (point.modes.damping_ratio[index] > 0).all()
 
 
 def test_legs_of_a_spar_keep_roll_stable_in_wind(tmp_path):

@@ -35,9 +35,7 @@ def errors(model, name):
 
 EVALUATED = ("PtfmSurge", "PtfmHeave", "PtfmPitch", "TTDspFA", "TwrBsMyt", "T[2]", "RotSpeed")
 BELOW_RATED = pytest.mark.xfail(
-    strict=True,
-    raises=AssertionError,
-    reason="mean thrust is 1.9 % low, mean tower loads up to 2.3 % and their DELs up to 6 %",
+    strict=True, raises=AssertionError, reason="the DEL of TTDspFA is 6 % low"
 )
 
 
