@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import gc
 import json
 import math
 from collections import defaultdict
@@ -146,8 +145,6 @@ def _solve_piece(
     for group in groups:
         found = _solve_point(model, group, settings, kept, lowest and group is groups[0])
         rows += [found[case] for case in group]
-    if len(groups) > 1:  # a long table; each operating point leaves megabytes in reference cycles
-        gc.collect()
     return _pack(rows)
 
 
