@@ -92,9 +92,11 @@ docs: $(VENV)/.tested
 	$(BIN)/mkdocs build --quiet
 	@echo build/site/index.html
 
-# Processor times beside version 0.3.0, RAFT and OpenFAST
+# Processor times beside version 0.3.0, RAFT and OpenFAST; long load tables; two processes on two idle cores
 bench: $(VENV)/.tested openfast
 	$(BIN)/python benchmarks/bench_versions.py --repeat $(REPEAT)
+	$(BIN)/python benchmarks/bench_loads.py scale
+	$(BIN)/python benchmarks/bench_loads.py jobs
 
 clean:
 	rm -rf $(VENV) $(OUT)

@@ -1,11 +1,11 @@
 """Time, memory and accuracy of `fowtio loads` on long tables and hindcasts.
 
     python benchmarks/bench_loads.py scale [--rows 100 1000 10000 175320] [--table]
-    python benchmarks/bench_loads.py jobs [--rows 180]
-    python benchmarks/bench_loads.py accuracy [--step 8] [--record FILE] [--keep FOLDER]
+    python benchmarks/bench_loads.py jobs [--rows 480]
+    python benchmarks/bench_loads.py accuracy [--step 1] [--record FILE] [--keep FOLDER]
 
 `scale` runs the command on synthetic records, or tables, in which every row has its own wind, wind
-sea, swell, current and directions. Version 0.3.0 solves every row, so 40 give its time per row.
+sea, swell, current and directions. Version 0.3.0 solves every row, so 70 give its time per row.
 `jobs` solves every row of a table in one and in two processes; it needs two idle cores.
 `accuracy` solves every row of one year, and compares the interpolation, with several seeds, and the
 hand-over to OpenFAST with that. The default study is OC4 with linearisation files.
@@ -20,6 +20,7 @@ import os
 import subprocess
 import sys
 import time
+from collections.abc import Callable
 from dataclasses import replace
 from pathlib import Path
 from tempfile import TemporaryDirectory, mkdtemp
@@ -30,8 +31,11 @@ from bench_versions import ONE_THREAD, ROOT, VERSION_030, extract
 from hindcast_record import write_record, write_table
 
 import fowtio
+from fowtio.analysis.model import Model
+from fowtio.lifetime.fatigue.study import FatigueStudy
 from fowtio.lifetime.handover import hand_over
 from fowtio.lifetime.hindcast import results as hindcast
+from fowtio.lifetime.hindcast.record import Hindcast
 from fowtio.lifetime.interpolation import results as interpolation
 from fowtio.lifetime.streaming import Work, solve_rows
 from fowtio.parallel import workers
@@ -40,115 +44,120 @@ from fowtio.report.quantities import LOAD_UNITS
 
 def command(folder: Path, *words: object, tree: Path = ROOT) -> tuple[float, float, float, dict]:
     """Run `fowtio loads`; return elapsed and processor time [s], peak memory [MB] and its JSON."""
-    arguments = [
-        sys.executable,
-        "-m",
-        "fowtio",
-        "loads",
-        *map(str, words),
-        "--no-figures",
-        "--json",
-    ]
+    arguments = [*map(str, (sys.executable, "-m", "fowtio", "loads", *words)), "--no-figures"]
     own = {"PYTHONPATH": str(tree), "FOWTIO_CACHE": mkdtemp(dir=folder)}  # no earlier results
     environment, start = os.environ | ONE_THREAD | own, time.monotonic()
     with subprocess.Popen(
-        arguments, cwd=folder, env=environment, stdout=subprocess.PIPE
+        [*arguments, "--json"], cwd=folder, env=environment, stdout=subprocess.PIPE
     ) as process:
         output = process.stdout.read()
-        usage = os.wait4(process.pid, 0)[2]
+        _, status, usage = os.wait4(process.pid, 0)
+    if os.waitstatus_to_exitcode(status) not in (0, 3):
+        raise SystemExit(f"'{' '.join(arguments)}' failed with the code in {tree}")
     processor = usage.ru_utime + usage.ru_stime
     return time.monotonic() - start, processor, usage.ru_maxrss / 1024, json.loads(output)
 
 
+def table_time(folder: Path, study: Path, rows: int, tree: Path = ROOT) -> float:
+    """Return the processor time [s] of a table; a first call also compiles modules and kernels."""
+    return command(folder, study, "--cases", write_table(folder / "table.csv", rows), tree=tree)[1]
+
+
+def largest_error(errors: dict[str, float]) -> float:
+    """Return the largest error of a DEL of the tower base and the lines [%]."""
+    return 100 * max(abs(x) for name, x in errors.items() if name.startswith(("TwrBsM", "T[")))
+
+
 def scale(options: argparse.Namespace, folder: Path) -> None:
     """Print time and memory for several lengths, and the speed per row over that of 0.3.0."""
-    old, used = extract(VERSION_030, folder / "before"), []
-    for rows in (10, 40):  # the difference excludes the start of the program
-        path = write_table(folder / "table.csv", rows)
-        used.append(command(folder, options.study, "--cases", path, tree=old)[1])
-    before = (used[1] - used[0]) / 30
-    print(f"Version 0.3.0: {1e3 * before:.0f} ms for each further row")
-    print("    rows  solved  failed  processor [s]  per row [ms]  speed-up  memory [MB]  bound [%]")
+    old = extract(VERSION_030, folder / "before")
+    table_time(folder, options.study, 10)
+    _, few, many = (table_time(folder, options.study, rows, old) for rows in (10, 10, 70))
+    before = (many - few) / 60
+    print(f"Rows with their own directions. Version 0.3.0: {1e3 * before:.0f} ms for each row")
+    print("    rows  solved  processor [s]  speed-up  memory [MB]  bound [%]  hand-over  error [%]")
     for rows in options.rows or (100, 1000, 10_000, 175_320):
         path = (write_table if options.table else write_record)(folder / "rows.csv", rows)
         _, seconds, memory, data = command(folder, options.study, "--cases", path)
         bounds, design = data.get("interpolation", {}).get("error_bounds", {}), data["design"]
         loads = [x for n, x in bounds.items() if n not in design or design[n]["unit"] in LOAD_UNITS]
         print(
-            f"{rows:8}{data['states']:8}{len(data['failed']):8}{seconds:15.0f}"
-            f"{1e3 * seconds / rows:14.1f}{before * rows / seconds:10.1f}{memory:13.0f}"
-            f"{100 * max(loads, default=0):11.2f}",
-            flush=True,
+            f"{rows:8}{data['states']:8}{seconds:15.0f}{(few + before * (rows - 10)) / seconds:10.1f}"
+            f"{memory:13.0f}{100 * max(loads, default=0):11.2f}{len(data['handover']['hours']):11}"
+            f"{largest_error(data['handover']['del_errors']):11.2f}"
+            + f"  {len(data['failed'])} rows failed"
+            * bool(data["failed"])
         )
 
 
 def jobs(options: argparse.Namespace, folder: Path) -> None:
     """Print the elapsed time of the whole command in one and in two processes."""
-    for rows in options.rows or (180,):
+    table_time(folder, options.study, 10)
+    for rows in options.rows or (480,):
         words = options.study, "--cases", write_table(folder / "table.csv", rows), "--tolerance", 0
-        one, two = (command(folder, *words, "--jobs", count)[0] for count in (1, 2))
-        print(f"{rows} rows: {one:.1f} s in one process, {two:.1f} s in two, ratio {one / two:.2f}")
-
-
-def accuracy(options: argparse.Namespace, folder: Path) -> None:
-    """Print the errors of interpolation and hand-over against solving every row."""
-    study = fowtio.load(options.study)
-    model = fowtio.build(study)
-    path = options.record or write_record(folder / "year.csv", 8766 // options.step, options.step)
-    record = fowtio.read_hindcast(path, model.structure.hub_height)
-    cases = record.cases()
-    with workers(options.jobs) as run:
-        rows = solve_rows(
-            model, cases, study.settings, (), Work(run, options.keep), with_gains=True
+        (one, *_, first), (two, *_, second) = (command(folder, *words, "--jobs", n) for n in (1, 2))
+        print(
+            f"{rows} rows: {one:.1f} s in one process, {two:.1f} s in two, ratio {one / two:.2f};"
+            f" the design loads {'are equal' if first['design'] == second['design'] else 'differ'}"
         )
+
+
+def solved_once(model: Model, record: Hindcast, work: Work) -> Callable[..., FatigueStudy]:
+    """Solve all rows; return a function of tolerance and seed that evaluates them."""
+    study, cases = model.source.study, record.cases()
+    rows = solve_rows(model, cases, study.settings, (), work, with_gains=True)
     known = {case.name: row for case, row in zip(cases, rows, strict=True)}
 
-    def evaluate(tolerance: float, seed: int = 0):
+    def evaluate(tolerance: float, seed: int = 0) -> FatigueStudy:
         settings = fowtio.HindcastSettings(tolerance=tolerance, heel_limit=np.radians(4.0))
-        source = replace(
-            model.source, study=replace(study, settings=replace(study.settings, seed=seed))
-        )
+        seeded = replace(study, settings=replace(study.settings, seed=seed))
         with (
             patch.object(
                 interpolation, "solve_rows", lambda _, some, *a, **k: [known[c.name] for c in some]
             ),
             patch.object(hindcast, "contour_cases", side_effect=ValueError("not compared")),
         ):
-            return fowtio.fatigue_study(
-                replace(model, source=source), states=record, hindcast=settings
-            )
+            own = replace(model, source=replace(model.source, study=seeded))
+            return fowtio.fatigue_study(own, states=record, hindcast=settings)
 
+    return evaluate
+
+
+def accuracy(options: argparse.Namespace, folder: Path) -> None:
+    """Print the errors of interpolation and hand-over against solving every row."""
+    model = fowtio.build(options.study)
+    path = options.record or write_record(folder / "year.csv", 8766 // options.step, options.step)
+    conditions = fowtio.Conditions(wind_speed=options.wind_speed)
+    record = fowtio.read_hindcast(path, model.structure.hub_height, conditions)
+    with workers(options.jobs) as run:
+        evaluate = solved_once(model, record, Work(run, options.keep))
     exact = evaluate(0.0)
-    loads = np.isin(exact.design.units, LOAD_UNITS) & (exact.design.equivalent > 0)
-    print(f"{len(cases)} rows, {len(exact.loads.failed)} failed. Largest errors [%]:")
-    print(
-        "seed  solved        bound    load DELs tower damage  line damage     extremes    time > 4°"
-    )
+    dels, units = exact.design.equivalent, np.array(exact.design.units)
+    # The tolerance applies to the same loads; smaller ones are rounding errors.
+    largest = np.array([dels[units == unit].max() for unit in units])
+    loads = np.isin(units, LOAD_UNITS) & (dels > 1e-3 * largest)
+    names = np.array(exact.design.channels)[loads]
+    compared = {
+        "load DELs": lambda x: x.design.equivalent[loads],
+        "tower damage": lambda x: x.tower.total.max(),
+        "line damage": lambda x: [line.damage.total.max() for line in x.lines],
+        "extremes": lambda x: [extreme.long_term for extreme in x.hindcast.extremes],
+        "time > 4°": lambda x: x.hindcast.limits[0].time + 1e-12,
+    }
+    print(f"{len(record)} rows, {len(exact.loads.failed)} failed. Largest errors [%]:")
+    headings = "bound", *compared, "hand-over", "DELs beyond"
+    print("seed  solved" + "".join(f"{heading:>14}" for heading in headings))
     for seed in range(options.seeds):
         found = evaluate(0.01, seed)
-        pairs = (
-            (found.design.equivalent[loads], exact.design.equivalent[loads]),
-            (found.tower.total.max(), exact.tower.total.max()),
-            *(
-                (value(found), value(exact))
-                for value in (
-                    lambda x: [line.damage.total.max() for line in x.lines],
-                    lambda x: [extreme.long_term for extreme in x.hindcast.extremes],
-                    lambda x: x.hindcast.limits[0].time,
-                )
-            ),
+        errors = [np.abs(np.divide(of(found), of(exact)) - 1) for of in compared.values()]
+        bounds = np.array([found.interpolation.errors[name] for name in names])
+        ratio = dict(zip(names, found.design.equivalent[loads] / dels[loads], strict=True))
+        handover = {n: (1 + x) * ratio[n] - 1 for n, x in hand_over(found).errors.items()}
+        print(
+            f"{seed:4}{found.interpolation.solved:8}"
+            + "".join(f"{100 * np.max(x):14.2f}" for x in (bounds, *errors))
+            + f"{largest_error(handover):14.2f}{(errors[0] > bounds).sum():>8} of {len(names)}"
         )
-        errors = "".join(f"{100 * np.abs(np.divide(*pair) - 1).max():13.2f}" for pair in pairs)
-        bound = max(found.interpolation.errors[n] for n in np.array(exact.design.channels)[loads])
-        print(f"{seed:4}{found.interpolation.solved:8}{100 * bound:13.2f}{errors}", flush=True)
-    handover = hand_over(found)  # of the interpolated year, against all rows
-    dels = dict(zip(exact.design.channels, found.design.equivalent, strict=True))
-    errors = ", ".join(
-        f"{name} {100 * ((1 + handover.errors[name]) * dels[name] / value - 1):+.2f} %"
-        for name, value in zip(exact.design.channels, exact.design.equivalent, strict=True)
-        if name in handover.errors
-    )
-    print(f"Hand-over with {len(handover.cases)} load cases: {errors}")
 
 
 if __name__ == "__main__":
@@ -158,11 +167,13 @@ if __name__ == "__main__":
     parser.add_argument("--study", type=lambda text: Path(text).resolve(), default=study)
     parser.add_argument("--rows", type=int, nargs="+")
     parser.add_argument("--record", type=Path, help="in place of the synthetic year")
-    parser.add_argument("--step", type=int, default=8, help="hours; a row needs 0.3 MB")
+    parser.add_argument("--step", type=int, default=1, help="hours; a row needs 0.3 MB")
+    parser.add_argument("--wind-speed", type=float, help="for a record without one [m/s]")
     parser.add_argument("--table", action="store_true", help="load tables in place of records")
     parser.add_argument("--seeds", type=int, default=3)
     parser.add_argument("--jobs", type=int, default=1, help="processes that solve every row")
     parser.add_argument("--keep", type=Path, help="folder from which that continues")
     given = parser.parse_args()
+    sys.stdout.reconfigure(line_buffering=True)
     with TemporaryDirectory() as temporary:
         globals()[given.job](given, Path(temporary))

@@ -41,7 +41,7 @@ from model.values import fingerprint
 # The pieces do not depend on the number of workers, so any number can resume a run.
 MAX_CASES = 256  # of one operating point in a piece; each piece repeats the closed-loop simulation
 MAX_POINTS = 16  # in a piece; the model is sent to a worker with every piece
-MIN_PIECES = 32  # if there are as many operating points, so that the workers finish together
+MIN_PIECES = 64  # if there are as many operating points, so that the workers finish together
 _FAILURES = (FowtioError, ValueError, ArithmeticError)
 
 

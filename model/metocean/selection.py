@@ -4,6 +4,8 @@ References
 ----------
 Särndal, Swensson and Wretman, "Model Assisted Survey Sampling", 1992, chapters 3 and 6.
 Deville and Särndal, "Calibration estimators in survey sampling", JASA 87, 1992.
+Chromy, "Design optimization with multiple objectives", Proceedings of the Survey Research Methods
+Section of the American Statistical Association, 1987.
 """
 
 from __future__ import annotations
@@ -11,7 +13,7 @@ from __future__ import annotations
 import numpy as np
 import scipy
 
-_ITERATIONS = 20  # of Lloyd's algorithm
+_ITERATIONS = 20  # of the algorithms of Lloyd and of Chromy
 
 
 def most_dissimilar(points: np.ndarray, count: int, weight: np.ndarray | float = 1.0) -> np.ndarray:
@@ -48,6 +50,20 @@ def representatives(
         centres = members @ points / members.sum(axis=1, keepdims=True)
     chosen = np.unique(nearest(centres, points))
     return chosen, np.bincount(nearest(points, points[chosen]), weight, len(chosen))
+
+
+def minimax_sizes(errors: np.ndarray) -> np.ndarray:
+    """Return the sizes (n,) of a `proportional_sample` that estimates r sums equally well.
+
+    They add up to 1, and minimise the largest variance if the items have these typical errors
+    (n, r). Sums that are similar therefore count once.
+    """
+    squares, multipliers = errors**2 + 1e-200, np.ones(errors.shape[1])
+    for _ in range(_ITERATIONS):
+        size = np.sqrt(squares @ multipliers)
+        multipliers *= (1 / size) @ squares
+        multipliers /= multipliers.max()
+    return size / size.sum()
 
 
 def proportional_sample(

@@ -9,6 +9,7 @@ import pytest
 import fowtio
 from fowtio.analysis.model import ModelOptions
 from fowtio.lifetime.fatigue.report import fatigue_document
+from fowtio.lifetime.fatigue.verdicts import LifeCheck
 from fowtio.lifetime.gains import EDGES, HEADINGS, Gains, gains
 from fowtio.lifetime.interpolation import results, sampling
 from fowtio.lifetime.interpolation.population import table_population
@@ -97,6 +98,55 @@ def test_the_sample_estimates_the_time_of_the_rows_that_fail():
     sample = sampled(table(1500), lambda case: int(case.name) % 8 == 0)
     sample.converge(0.5, seed=0)
     assert 1 / 16 < sample.unsolvable < 1 / 4
+
+
+@pytest.mark.parametrize(
+    "change",
+    [
+        {"turbulence": 0.005},
+        {"more_seas": (sea(1.9, 3.0),)},
+        {"current": fowtio.Current(sub_surface=0.01)},
+    ],
+)
+def test_the_only_row_beyond_a_limit_is_solved_although_it_does_no_damage(change):
+    """Such a row withholds the verdict or gives an alert if all rows are solved."""
+    cases = table(600)
+    cases[7] = replace(cases[7], wind_speed=5.0, hours=1e-3, **change)
+    assert 7 in table_population(cases, ModelOptions()).limiting
+
+
+def test_rows_that_are_too_few_for_a_further_sample_are_all_solved():
+    sample = sampled(cases := table(260))
+    sample.converge(1e-4, seed=0)
+    weighted, errors = sample.weighted()
+    assert (len(weighted), errors) == (260, {"load": 0.0})
+    assert lifetime_del(weighted) == pytest.approx(lifetime_del(cases))
+
+
+@pytest.mark.parametrize("distinct", [1, 3])
+def test_repeated_rows_have_the_del_of_the_distinct_ones(distinct):
+    cases = table(distinct)
+    sample = sampled([replace(case, name=str(k)) for k, case in enumerate(cases * 400)])
+    sample.converge(0.01, seed=0)
+    weighted, _ = sample.weighted()
+    assert len(weighted) < 200
+    assert lifetime_del(weighted) == pytest.approx(lifetime_del(cases), rel=1e-3)
+
+
+def test_a_table_is_long_if_its_rows_cannot_be_solved_in_batches():
+    (base,) = table(1)
+    seas = [replace(base, sea=sea(1 + k / 2000, 8.0)) for k in range(5001)]
+    headings = [replace(base, sea=sea(1.0, 8.0, k / 200)) for k in range(501)]
+    tables = seas[1:], seas, headings[1:], headings
+    assert list(map(results.is_long, tables)) == [False, True, False, True]
+
+
+def test_a_part_does_not_pass_by_less_than_the_error_of_the_interpolation():
+    known = {"part": "Tower", "channel": "", "factor": 1, "years": 25, "coverage": 1, "worst": ""}
+    checks = [LifeCheck(life=life, error=0.04, **known) for life in (24.9, 25.9, 26.1)]
+    titles = [check.verdict.title for check in checks]
+    assert titles == ["Tower: failed", "Tower: inconclusive", "Tower: passed"]
+    assert "error of up to 4 %" in checks[1].reason
 
 
 def test_the_spectra_of_many_seas_are_those_of_each():

@@ -10,6 +10,7 @@ from model.metocean.kriging import fit_kriging
 from model.metocean.selection import (
     calibrated_weights,
     estimated_sum,
+    minimax_sizes,
     proportional_sample,
     representatives,
 )
@@ -39,6 +40,13 @@ def test_a_sample_estimates_a_sum_without_bias_and_knows_its_error():
     sums, errors = np.transpose(found)
     assert sums.mean() == pytest.approx(values.sum(), abs=0.1 * sums.std())
     assert np.sqrt(np.mean(errors**2)) == pytest.approx(sums.std(), rel=0.07)
+
+
+def test_a_sample_is_divided_so_that_all_sums_have_the_same_variance():
+    """For disjoint sums this is the squared error over the share, so the shares are 1 to 4."""
+    first, second = [0.25, 0.75, 0, 0], [0, 0, 1, 1]
+    sizes = minimax_sizes(np.transpose([first, first, first, second]))
+    assert sizes == pytest.approx([0.05, 0.15, 0.4, 0.4], rel=1e-4)
 
 
 def test_calibrated_weights_of_a_die():

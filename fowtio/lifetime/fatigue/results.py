@@ -209,6 +209,11 @@ class LifetimeLoads:
         return self.loads.doubt(lambda case: case.hours)
 
     @property
+    def damage_error(self) -> float:
+        """Bound of the relative error of a damage that is due to interpolated rows."""
+        return self.interpolation.damage_error if self.interpolation else 0.0
+
+    @property
     def pass_limit(self) -> float:
         """Largest damage times design fatigue factor that passes."""
-        return -np.inf if self.doubt else self.coverage
+        return -np.inf if self.doubt else self.coverage / (1 + self.damage_error)

@@ -45,6 +45,8 @@ class LifeCheck:
         What the strength rests on where it is not given.
     doubt : str
         Which load cases have failed, so that the part cannot pass.
+    error : float
+        Bound of the relative error of the damage that is due to interpolated rows.
     """
 
     part: str
@@ -56,11 +58,17 @@ class LifeCheck:
     worst: str
     assumption: str = ""
     doubt: str = ""
+    error: float = 0.0
+
+    @property
+    def utilisation(self) -> float:
+        """Damage in the design life times the design fatigue factor."""
+        return self.years * self.factor / self.life
 
     @property
     def result(self) -> str:
-        """See `fatigue_result`."""
-        result = fatigue_result(self.years * self.factor / self.life, self.coverage)
+        """See `fatigue_result`; a part must also pass with the largest error."""
+        result = fatigue_result(self.utilisation, self.coverage / (1 + self.error))
         return ATTENTION if self.doubt and result == PASSED else result
 
     @property
@@ -77,6 +85,9 @@ class LifeCheck:
             condition = (
                 f", but not if the {100 * (1 - self.coverage):.2g} % of the year without load "
                 "cases does damage at the same rate. Add these hours"
+                if self.utilisation > self.coverage
+                else f", but the damage has an error of up to {100 * self.error:.2g} % from "
+                "interpolated rows. Reduce --tolerance"
             )
         text = (
             f"The fatigue life of {self.life / self.factor:.3g} years, with the design factor of "
@@ -119,6 +130,7 @@ def life_checks(study: LifetimeLoads) -> Iterator[LifeCheck]:
             worst="" if study.interpolation else worst,
             assumption=assumption,
             doubt=study.doubt,
+            error=study.damage_error,
         )
 
 

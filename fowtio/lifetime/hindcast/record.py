@@ -123,12 +123,12 @@ class Hindcast:
 
     def population(self) -> Population:
         """Return the rows for an interpolation."""
-        speed, own = self.wind_speed, isinstance(self.turbulence, np.ndarray)
-        sigma = speed * (np.asarray(self.turbulence) if own else 0.0)
-        wind = speed, sigma, self.wind_heading, self.conditions.idles(speed)
-        others = [self.current * f(self.current_heading) for f in (np.cos, np.sin)]
+        speed = np.where(self.wind_speed >= CALM, self.wind_speed, 0.0)
+        sigma = speed * (self.turbulence if isinstance(self.turbulence, np.ndarray) else 0.0)
+        wind = speed, sigma, self.wind_heading, self.conditions.idles(speed) | (speed == 0)
         seas = self.height, self.period, self.heading
-        return population(self.case, self.hours, seas, wind, others)
+        current = self.current * np.exp(1j * self.current_heading)
+        return population(self.case, self.hours, seas, wind, current)
 
     def cases(self) -> list[LoadCase]:
         """Return all rows as load cases."""

@@ -9,6 +9,7 @@ import numpy as np
 
 from fowtio.analysis.model import ModelOptions
 from fowtio.analysis.wind import turbulence_intensity
+from fowtio.lifetime.fatigue.basis import CUT_IN
 from fowtio.study.load_cases import LoadCase
 from model.aero.parked import Parked
 from model.describe import brief_repr
@@ -35,6 +36,9 @@ class Population:
     points : (n, d) array
         Coordinates of unit variance in which the loads are smooth. The first `wind_axes` describe
         the strength of the wind, and the first `operation_axes` all but the wave headings.
+    limiting : (e,) array
+        The rows in which a condition is largest or smallest. If any row exceeds a limit of the
+        input checks, one of these does.
     """
 
     case: Callable[[int], LoadCase]
@@ -46,6 +50,7 @@ class Population:
     points: np.ndarray
     wind_axes: int
     operation_axes: int
+    limiting: np.ndarray
 
     __repr__ = brief_repr
 
@@ -63,7 +68,8 @@ def population(
     hours: np.ndarray,
     seas: Sequence[np.ndarray],
     wind: Sequence[np.ndarray],
-    others: Iterable[np.ndarray],
+    current: np.ndarray,
+    others: Iterable[np.ndarray] = (),
 ) -> Population:
     """Return a population from arrays of n rows.
 
@@ -73,13 +79,19 @@ def population(
         Hs, Tp and heading.
     wind : four (n,) arrays
         Speed, its standard deviation, heading, and whether the turbine is at rest.
+    current : (n,) complex array
+        Velocity at the surface. Its magnitude damps the slow motions in all directions.
     others : (n,) arrays
-        Whatever else the loads depend on, such as the components of the current.
+        Whatever else the loads depend on.
     """
     (height, period, heading), (speed, sigma, turn, at_rest) = seas, wind
     period = np.where(height > 0, period, np.median(period[height > 0]) if height.any() else 1.0)
-    operation = [speed, sigma, np.cos(turn), np.sin(turn), *others]
-    operation += [*np.sqrt(height.T), *np.log(period.T)]
+    heights = [*np.sqrt(height.T), np.sqrt(np.linalg.norm(height, axis=1))]
+    scalars = [speed, sigma, np.abs(current), *others, *heights, *np.log(period.T)]
+    operation = [*scalars, np.cos(turn), np.sin(turn), current.real, current.imag]
+    windy = (speed > CUT_IN) | (at_rest == 0)  # the others need no turbulence for a verdict
+    intensity = np.where(windy, sigma / np.maximum(speed, 1e-9), 1.0)
+    limited = _coordinates([*scalars, intensity, *(height / period**2).T])
     waves = [*np.cos(heading.T), *np.sin(heading.T), *np.cos(2 * (heading.T - turn))]
     return Population(
         case=case,
@@ -91,6 +103,7 @@ def population(
         points=np.column_stack([_APART * at_rest, *_coordinates(operation + waves)]),
         wind_axes=1 + len(_coordinates([speed, sigma])),
         operation_axes=1 + len(_coordinates(operation)),
+        limiting=np.unique([[x.argmin(), x.argmax()] for x in limited]).astype(int),
     )
 
 
@@ -107,9 +120,12 @@ def table_population(cases: Sequence[LoadCase], options: ModelOptions) -> Popula
         for k, sea in enumerate(case.seas):
             seas[:, row, k] = _jonswap(sea)
     wind = np.transpose([_wind(case, options) for case in cases])
+    current = [current_velocity(case.current or Current(), 0.0) for case in cases]
     others = np.transpose([_others(case) for case in cases])
     hours = np.array([case.hours for case in cases])
-    return population(cases.__getitem__, hours, list(seas), list(wind), others)
+    return population(
+        cases.__getitem__, hours, list(seas), list(wind), np.dot(current, [1, 1j, 0]), others
+    )
 
 
 def _jonswap(sea: SeaState) -> tuple[float, float, float]:
@@ -120,13 +136,12 @@ def _jonswap(sea: SeaState) -> tuple[float, float, float]:
 
 def _wind(case: LoadCase, options: ModelOptions) -> tuple[float, ...]:
     sigma = case.wind_speed and case.wind_speed * turbulence_intensity(case, options)
-    return case.wind_speed, sigma, case.wind_heading, case.parked is not None
+    return case.wind_speed, sigma, case.wind_heading, bool(case.parked or not case.wind_speed)
 
 
 def _others(case: LoadCase) -> list[float]:
     parked = case.parked or Parked()
     return [
-        *current_velocity(case.current or Current(), 0.0)[:2],
         case.yaw_error,
         case.shear or 0.0,
         *(float(value or 0.0) for value in astuple(parked)[:3]),

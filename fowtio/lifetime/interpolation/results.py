@@ -22,8 +22,9 @@ from fowtio.report.table import Table, table_of
 from fowtio.study.load_cases import LoadCase
 from model.dynamics.settings import Settings
 
-MAX_SOLVED_POINTS = 500  # a table with more operating points is interpolated
+MAX_SOLVED_POINTS, MAX_SOLVED_ROWS = 500, 5000  # a table with more of either is interpolated
 _NEGLIGIBLE = 1e-3  # of the largest DEL of the same unit; such a channel is rounding error
+_SLOPE = 4.0  # S-N curves have slopes of 3 to 5; this root of a damage resembles a DEL
 _PASSES = 5  # of the search for the extremes of a table; each solves one row for every channel
 
 
@@ -35,11 +36,14 @@ class Interpolation:
     ----------
     errors : mapping of str to float
         Bounds of the relative errors of the lifetime DELs of channels and parts.
+    damage_error : float
+        The largest bound of the relative error of the damage of a part.
     """
 
     rows: int
     solved: int
     errors: Mapping[str, float]
+    damage_error: float
     alerts: tuple[Alert, ...]
 
     @property
@@ -104,8 +108,8 @@ class Sampler:
         for k, (name, unit) in enumerate(zip(found.names, found.units, strict=True)):
             checked = unit in LOAD_UNITS and size[k] > _NEGLIGIBLE * size[units == unit].max()
             yield name, Measure(table.dels(name, step=10), found.exponent[k], bool(checked))
-        for name, values in self.damage(table).items():  # S-N curves have slopes of 3 to 5
-            yield name, Measure(values**0.25, 4.0, checked=True)
+        for name, values in self.damage(table).items():
+            yield name, Measure(values ** (1 / _SLOPE), _SLOPE, checked=True)
 
     def weighted(
         self, sample: Sample, others: Sequence[LoadCase] = (), *alerts: Alert
@@ -123,7 +127,10 @@ class Sampler:
         checked = {name: error for name, error in errors.items() if sample.values[name].checked}
         text = f"{solved} of {size} rows are solved, and the others are interpolated."
         alerts = (*self._alerts(text, checked, sample.unsolvable), *alerts)
-        return table, Interpolation(rows=size, solved=solved, errors=errors, alerts=alerts)
+        of_parts = (1 + max(errors.get(part, 0.0) for part in self.damage(table))) ** _SLOPE - 1
+        return table, Interpolation(
+            rows=size, solved=solved, errors=errors, damage_error=of_parts, alerts=alerts
+        )
 
     def _alerts(self, text: str, errors: dict[str, float], unsolvable: float) -> Iterator[Alert]:
         worst = max(errors, key=errors.__getitem__, default="")
@@ -152,8 +159,10 @@ def _is_interpolated(case: LoadCase) -> bool:
 
 
 def is_long(cases: Sequence[LoadCase]) -> bool:
-    """Return whether a table has so many operating points that `table_loads` saves time."""
-    return len({case.operation for case in cases if _is_interpolated(case)}) > MAX_SOLVED_POINTS
+    """Return whether `table_loads` saves time; a new wave heading needs a batch of its own."""
+    rows = list(filter(_is_interpolated, cases))
+    batches = {(case.operation, *(sea.heading for sea in case.seas)) for case in rows}
+    return len(batches) > MAX_SOLVED_POINTS or len(rows) > MAX_SOLVED_ROWS
 
 
 def table_loads(

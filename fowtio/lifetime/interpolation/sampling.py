@@ -4,7 +4,7 @@ The `surrogate` estimates the rows that are not solved. A new random sample, dra
 the estimated damage, is then solved. Its residuals remove the bias of the lifetime damage and give
 the standard error, however good the surrogate is. While that error is too large, the sample joins
 the solved rows and another one is drawn. Each sample gives an unbiased estimate, and their errors
-are uncorrelated, so later ones are averaged.
+are uncorrelated, so they are averaged.
 """
 
 from __future__ import annotations
@@ -25,6 +25,7 @@ from fowtio.study.load_cases import LoadCase
 from model.metocean.selection import (
     calibrated_weights,
     estimated_sum,
+    minimax_sizes,
     most_dissimilar,
     nearest,
     proportional_sample,
@@ -34,9 +35,8 @@ FIRST_ROWS = 100  # of the first interpolation, and of the first sample that che
 MAX_ROWS = 1000  # no further sample is drawn beyond this; each row keeps 0.3 MB of gains
 COVERAGE = 3.0  # standard errors in an error bound, which then holds for dozens of channels at once
 _GROWTH = 1.3  # from one sample to the next
-_AVERAGED = 3  # of the latest samples
 _MARGIN = 0.95  # of the tolerance; the rest is left for the misfit of the hours
-_MIN_WEIGHT = 0.3  # of a channel in a sample, because its error bound is itself uncertain
+_MIN_SCATTER = 0.3  # of the largest; that of a channel is itself uncertain
 _UNIFORM = 0.1  # of a sample is independent of the damage, which bounds the weight of a residual
 _WEAK = 0.1  # of the damage at the worst point of a part; other points do not affect the weights
 _SLACK = 1e-4  # see `calibrated_weights`; leaves misfits of about 0.1 % in damage
@@ -58,9 +58,9 @@ Measures = dict[str, Measure]
 
 
 class _Estimate(NamedTuple):
-    """The size of one sample, and the damage and standard error that follow from it."""
+    """The weight of one sample, and the damage and standard error that follow from it."""
 
-    size: int
+    weight: float
     damage: dict[str, np.ndarray]
     error: dict[str, np.ndarray]
 
@@ -139,35 +139,36 @@ class Sample:
 
     def converge(self, tolerance: float, seed: int) -> None:
         """Solve rows until the error bounds are within a tolerance; all rows if that is 0."""
-        rng, size, count = np.random.default_rng(seed), len(self.population), FIRST_ROWS
-        if not tolerance:
-            self.add(range(size))
-            self._estimate({}, np.zeros(0, dtype=int), np.zeros(0))
-            return
-        with prefixed("first rows"):
-            spread = most_dissimilar(self.population.operation, count // 2)
-            self.add([*spread, *proportional_sample(self.population.hours, count // 2, rng)[0]])
-        label, earlier = "first check", list[_Estimate]()
-        while True:
+        rng, rows, count = np.random.default_rng(seed), self.population, FIRST_ROWS
+        if tolerance:
+            with prefixed("first rows"):
+                spread = {*rows.limiting, *most_dissimilar(rows.operation, count // 3)}
+                self.add([*sorted(spread), *proportional_sample(rows.hours, count // 2, rng)[0]])
+        label, estimates = "first check", list[_Estimate]()
+        while self.rows and len(self.rest) > count:
+            # The variance of the residuals falls at least with the square of the solved rows.
+            weight = count * len(self.solved) ** 2
             with prefixed(label):
                 self.interpolate()
                 self._check(count, rng)
-            earlier.append(_Estimate(count, self.damage, self.error))
-            self._average(earlier[1:][-_AVERAGED:])  # the first surrogate is much less accurate
+            estimates.append(_Estimate(weight, self.damage, self.error))
+            self._average(estimates)
             bound = max((x for n, x in self.bounds().items() if self.values[n].checked), default=0)
             if bound <= _MARGIN * tolerance or len(self.rows) >= MAX_ROWS:
                 return
-            count = min(int(_GROWTH * count), MAX_ROWS - len(self.rows))
-            count, label = max(count, FIRST_ROWS), f"error bound {100 * bound:.1f} %"
+            count = max(min(int(_GROWTH * count), MAX_ROWS - len(self.rows)), FIRST_ROWS)
+            label = f"error bound {100 * bound:.1f} %"
+        self.add(self.rest)
+        self._estimate({}, np.zeros(0, dtype=int), np.zeros(0))
 
     def _average(self, estimates: list[_Estimate]) -> None:
-        """Average the damage over samples. Their sizes are the weights, which adds no bias."""
-        total = sum(each.size for each in estimates)
-        self.damage, self.error = dict(self.damage), dict(self.error)
-        for name in self.damage if estimates else ():
-            self.damage[name] = np.sum([e.size * e.damage[name] for e in estimates], 0) / total
-            errors = [e.size * e.error[name] for e in estimates]
-            self.error[name] = np.linalg.norm(errors, axis=0) / total
+        """Average the damage over samples. Their results do not affect their weights."""
+        weights, names = np.array([each.weight for each in estimates]), list(self.damage)
+        weights = weights / weights.sum()
+        self.damage = {n: weights @ [each.damage[n] for each in estimates] for n in names}
+        self.error = {
+            n: np.sqrt(weights**2 @ [each.error[n] ** 2 for each in estimates]) for n in names
+        }
 
     def interpolate(self) -> None:
         """Estimate the measures of the rows that have not been tried."""
@@ -181,25 +182,27 @@ class Sample:
                 measure.values[part] = own
 
     def _check(self, count: int, rng: np.random.Generator) -> None:
-        """Solve a sample in which each row has a probability that grows with its damage.
-
-        The damage of a channel counts in proportion to its last error bound.
-        """
-        rest, squares, bounds = self.rest, np.zeros(len(self.population)), self.bounds()
-        checked = {name: measure for name, measure in self.values.items() if measure.checked}
-        largest = max((bounds.get(name, 0.0) for name in checked), default=0.0) or 1.0
-        for name, measure in checked.items():
-            weight = max(bounds.get(name, 0.0) / largest, _MIN_WEIGHT)
-            damage = self.population.hours[:, None] * measure.values**measure.exponent
-            worst = damage[:, damage.sum(axis=0).argmax()]
-            squares += (weight * worst / max(worst.sum(), 1e-300)) ** 2
-        size, hours = np.sqrt(squares[rest]), self.population.hours[rest]
-        chosen, probability = proportional_sample(
-            size + _UNIFORM * size.sum() * hours / hours.sum() + 1e-300, count, rng
-        )
+        """Solve a sample in which each row has a probability that grows with its damage."""
+        rest = self.rest
+        chosen, probability = proportional_sample(self._sizes(rest), count, rng)
         before = {name: measure.values[rest[chosen]] for name, measure in self.values.items()}
         self.add(rest[chosen])
         self._estimate(before, rest[chosen], probability)
+
+    def _sizes(self, rest: np.ndarray) -> np.ndarray:
+        """Return the sizes of untried rows in a sample; each channel counts with its `scatter`."""
+        hours, fractions, scatter = self.population.hours, [], []
+        for name, (values, exponent, checked) in self.values.items():
+            if checked and values.any():
+                damage = hours[:, None] * values**exponent
+                worst = damage.sum(axis=0).argmax()
+                fractions.append(damage[rest, worst] / damage[:, worst].sum())
+                scatter.append(self.scatter[name][worst] if self.scatter else 1.0)
+        uniform = hours[rest] / hours[rest].sum()
+        if not fractions:
+            return uniform
+        errors = np.transpose(fractions) * np.maximum(scatter, _MIN_SCATTER * max(scatter))
+        return minimax_sizes(errors) + _UNIFORM * uniform
 
     def _estimate(
         self, before: dict[str, np.ndarray], sample: np.ndarray, probability: np.ndarray
