@@ -40,6 +40,7 @@ from fowtio.lifetime.interpolation import results as interpolation
 from fowtio.lifetime.streaming import Work, solve_rows
 from fowtio.parallel import workers
 from fowtio.report.quantities import LOAD_UNITS
+from fowtio.study.load_case_table import Conditions
 
 
 def command(folder: Path, *words: object, tree: Path = ROOT) -> tuple[float, float, float, dict]:
@@ -81,8 +82,9 @@ def scale(options: argparse.Namespace, folder: Path) -> None:
         _, seconds, memory, data = command(folder, options.study, "--cases", path)
         bounds, design = data.get("interpolation", {}).get("error_bounds", {}), data["design"]
         loads = [x for n, x in bounds.items() if n not in design or design[n]["unit"] in LOAD_UNITS]
+        speed_up = (few + before * (rows - 10)) / seconds
         print(
-            f"{rows:8}{data['states']:8}{seconds:15.0f}{(few + before * (rows - 10)) / seconds:10.1f}"
+            f"{rows:8}{data['states']:8}{seconds:15.0f}{speed_up:10.1f}"
             f"{memory:13.0f}{100 * max(loads, default=0):11.2f}{len(data['handover']['hours']):11}"
             f"{largest_error(data['handover']['del_errors']):11.2f}"
             + f"  {len(data['failed'])} rows failed"
@@ -127,7 +129,7 @@ def accuracy(options: argparse.Namespace, folder: Path) -> None:
     """Print the errors of interpolation and hand-over against solving every row."""
     model = fowtio.build(options.study)
     path = options.record or write_record(folder / "year.csv", 8766 // options.step, options.step)
-    conditions = fowtio.Conditions(wind_speed=options.wind_speed)
+    conditions = Conditions(wind_speed=options.wind_speed)
     record = fowtio.read_hindcast(path, model.structure.hub_height, conditions)
     with workers(options.jobs) as run:
         evaluate = solved_once(model, record, Work(run, options.keep))
