@@ -14,6 +14,7 @@ import numpy as np
 import scipy
 
 _ITERATIONS = 20  # of the algorithms of Lloyd and of Chromy
+_MAX_DISTANCES = 2**20  # at a time; all those of 20 years to 1,000 solved rows would take 1.4 GB
 
 
 def most_dissimilar(points: np.ndarray, count: int, weight: np.ndarray | float = 1.0) -> np.ndarray:
@@ -33,7 +34,8 @@ def most_dissimilar(points: np.ndarray, count: int, weight: np.ndarray | float =
 
 def nearest(points: np.ndarray, centres: np.ndarray) -> np.ndarray:
     """Return the index (n,) of the centre (k, d) that is closest to each point (n, d)."""
-    return scipy.cluster.vq.vq(points, centres)[0]
+    parts = np.array_split(points, 1 + len(points) * len(centres) // _MAX_DISTANCES)
+    return np.concatenate([scipy.cluster.vq.vq(part, centres)[0] for part in parts])
 
 
 def representatives(

@@ -1,5 +1,7 @@
 """Kriging, sampling and weighting of conditions, and the time above a limit."""
 
+import tracemalloc
+
 import numpy as np
 import pytest
 from scipy import stats
@@ -11,6 +13,7 @@ from model.metocean.selection import (
     calibrated_weights,
     estimated_sum,
     minimax_sizes,
+    nearest,
     proportional_sample,
     representatives,
 )
@@ -54,6 +57,17 @@ def test_calibrated_weights_of_a_die():
     columns = np.column_stack([np.ones(6), np.arange(1, 7) / 4.5])
     expected = [0.05435, 0.07877, 0.11416, 0.16545, 0.23977, 0.34749]
     assert calibrated_weights(np.full(6, 1 / 6), columns, 1e-9) == pytest.approx(expected, abs=1e-5)
+
+
+def test_the_nearest_centres_are_found_without_all_distances_in_memory():
+    """These would take 80 MB."""
+    centres, labels = np.arange(500.0)[:, None] * np.ones(8), np.arange(20_000) % 500
+    tracemalloc.start()
+    found = nearest(centres[labels] + 0.4, centres)
+    peak = tracemalloc.get_traced_memory()[1]
+    tracemalloc.stop()
+    assert (found == labels).all()
+    assert peak < 40e6
 
 
 def test_representatives_are_central_and_carry_their_clusters():
