@@ -33,7 +33,7 @@ from model.metocean.selection import (
 
 FIRST_ROWS = 100  # of the first interpolation, and of the first sample that checks it
 MAX_ROWS = 1000  # no further sample is drawn beyond this; each row keeps 0.3 MB of gains
-COVERAGE = 3.0  # standard errors in an error bound, which then holds for dozens of channels at once
+COVERAGE = 3.0  # standard errors in an error bound, because dozens of channels have one
 _GROWTH = 1.3  # from one sample to the next
 _MARGIN = 0.95  # of the tolerance; the rest is left for the misfit of the hours
 _MIN_SCATTER = 0.3  # of the largest; that of a channel is itself uncertain
