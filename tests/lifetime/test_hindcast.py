@@ -101,6 +101,7 @@ def test_the_damage_and_the_extremes_belong_to_the_rows_that_cause_them(evaluate
     book = openpyxl.load_workbook(Path(evaluated["handover"]["study"]).with_name("loads.xlsx"))
     damage = np.array([row[-1] for row in book["Load cases"].values if str(row[0])[:4] == "2021"])
     assert by_month["classes"][-1] == [2021, 11]
+    assert ("2021", 11) in [row[:2] for row in book["Damage by time"].values]
     assert by_month["damage"]["Tower base"] == pytest.approx(damage / damage.sum())
     acceleration = found["extremes"]["NcIMUTAxys"]
     assert acceleration["load_case"] in ("2021-05-16T0000", "2021-11-12T0000")  # the highest seas

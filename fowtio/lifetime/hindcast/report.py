@@ -92,11 +92,14 @@ def hindcast_tables(loads: HindcastLoads) -> dict[str, Table]:
 
 def _breakdown_table(name: str, found: Breakdown) -> Table:
     percent = 100 * np.transpose([found.time, *found.damage.values()])
+    rows = np.hstack([found.classes, percent]).tolist()
+    if name == "time":  # as text, a year has no separator of thousands
+        rows = [[f"{year:.0f}", *rest] for year, *rest in rows]
     return Table(
         name=f"damage_by_{name.replace(' ', '_')}",
         title=f"Damage by {name}",
         columns=columns(*found.headings, *(f"{part} [%:.1f]" for part in ("Time", *found.damage))),
-        rows=tuple(map(tuple, np.hstack([found.classes, percent]).tolist())),
+        rows=tuple(map(tuple, rows)),
         note="Fractions of the damage at the worst point of each part, by class middle. "
         "Directions are compass bearings. Tp and wave direction are those of the highest sea.",
     )
