@@ -9,8 +9,8 @@ import numpy as np
 
 from fowtio.analysis.model import ModelOptions
 from fowtio.analysis.wind import turbulence_intensity
-from fowtio.lifetime.fatigue.basis import CUT_IN
 from fowtio.study.load_cases import LoadCase
+from fowtio.study.site import Site
 from model.aero.parked import Parked
 from model.describe import brief_repr
 from model.environment.current import Current, current_velocity
@@ -89,7 +89,7 @@ def population(
     heights = [*np.sqrt(height.T), np.sqrt(np.linalg.norm(height, axis=1))]
     scalars = [speed, sigma, np.abs(current), *others, *heights, *np.log(period.T)]
     operation = [*scalars, np.cos(turn), np.sin(turn), current.real, current.imag]
-    windy = (speed > CUT_IN) | (at_rest == 0)  # the others need no turbulence for a verdict
+    windy = (speed > Site.cut_in) | (at_rest == 0)  # the others need no turbulence for a verdict
     intensity = np.where(windy, sigma / np.maximum(speed, 1e-9), 1.0)
     limited = _coordinates([*scalars, intensity, *(height / period**2).T])
     waves = [*np.cos(heading.T), *np.sin(heading.T), *np.cos(2 * (heading.T - turn))]
