@@ -4,6 +4,8 @@ References
 ----------
 Särndal, Swensson and Wretman, "Model Assisted Survey Sampling", 1992, chapters 3 and 6.
 Deville and Särndal, "Calibration estimators in survey sampling", JASA 87, 1992.
+Chromy, "Design optimization with multiple objectives", Proceedings of the Survey Research Methods
+Section of the American Statistical Association, 1987.
 """
 
 from __future__ import annotations
@@ -11,7 +13,8 @@ from __future__ import annotations
 import numpy as np
 import scipy
 
-_ITERATIONS = 20  # of Lloyd's algorithm
+_ITERATIONS = 20  # of the algorithms of Lloyd and of Chromy
+_MAX_DISTANCES = 2**20  # at a time; all those of 20 years to 1,000 solved rows would take 1.4 GB
 
 
 def most_dissimilar(points: np.ndarray, count: int, weight: np.ndarray | float = 1.0) -> np.ndarray:
@@ -31,7 +34,8 @@ def most_dissimilar(points: np.ndarray, count: int, weight: np.ndarray | float =
 
 def nearest(points: np.ndarray, centres: np.ndarray) -> np.ndarray:
     """Return the index (n,) of the centre (k, d) that is closest to each point (n, d)."""
-    return scipy.cluster.vq.vq(points, centres)[0]
+    parts = np.array_split(points, 1 + len(points) * len(centres) // _MAX_DISTANCES)
+    return np.concatenate([scipy.cluster.vq.vq(part, centres)[0] for part in parts])
 
 
 def representatives(
@@ -48,6 +52,20 @@ def representatives(
         centres = members @ points / members.sum(axis=1, keepdims=True)
     chosen = np.unique(nearest(centres, points))
     return chosen, np.bincount(nearest(points, points[chosen]), weight, len(chosen))
+
+
+def minimax_sizes(errors: np.ndarray) -> np.ndarray:
+    """Return the sizes (n,) of a `proportional_sample` that estimates r sums equally well.
+
+    They add up to 1, and minimise the largest variance if the items have these typical errors
+    (n, r). Sums that are similar therefore count once.
+    """
+    squares, multipliers = errors**2 + 1e-200, np.ones(errors.shape[1])
+    for _ in range(_ITERATIONS):
+        size = np.sqrt(squares @ multipliers)
+        multipliers *= (1 / size) @ squares
+        multipliers /= multipliers.max()
+    return size / size.sum()
 
 
 def proportional_sample(
