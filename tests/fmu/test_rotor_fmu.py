@@ -258,19 +258,7 @@ def test_rosco_beside_openfast(rosco_errors):
     """The target is 10 %. This prints the table of docs/how-to/controller.md."""
     for key, error in rosco_errors.items():
         print(*key, f"{error:+.1%}")
-    missed = {key for key, error in rosco_errors.items() if not abs(error) <= 0.1}
-    # the expected failure below, and the tension that follows this surge, which is at the limit
-    assert missed <= {("op12", "PtfmSurge", "std"), ("op12", "T[2]", "std")}
-
-
-@pytest.mark.extended
-@pytest.mark.xfail(
-    strict=True,
-    raises=AssertionError,
-    reason="σ is 10.3 % too low; see validation/scripts/fmu_surge.py",
-)
-def test_surge_with_rosco_near_rated(rosco_errors):
-    assert abs(rosco_errors["op12", "PtfmSurge", "std"]) <= 0.1
+    assert not {key for key, error in rosco_errors.items() if not abs(error) <= 0.1}
 
 
 def _equivalent(series) -> float:
