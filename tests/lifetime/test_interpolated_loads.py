@@ -145,7 +145,7 @@ def test_a_part_does_not_pass_by_less_than_the_error_of_the_interpolation():
     known = {"part": "Tower", "channel": "", "factor": 1, "years": 25, "coverage": 1, "worst": ""}
     checks = [LifeCheck(life=life, error=0.04, **known) for life in (24.9, 25.9, 26.1)]
     titles = [check.verdict.title for check in checks]
-    assert titles == ["Tower: failed", "Tower: inconclusive", "Tower: passed"]
+    assert titles == ["Tower: fail", "Tower: inconclusive", "Tower: pass"]
     assert "error of up to 4 %" in checks[1].reason
 
 
