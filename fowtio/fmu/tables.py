@@ -17,7 +17,8 @@ from model.rotor.closed_loop import RotorInWind
 from model.rotor.simulation import RotorStep, steady_state
 from model.rotor.time_step import Wake
 
-DRIFT_STEP, DRIFT_TOP = 0.05, 2.5  # rad/s, of the table of slow drift
+DRIFT_STEP = 0.05  # rad/s, of the table of slow drift
+DRIFT_TOP = 2.5  # rad/s, the highest difference frequency
 REPEAT_PERIOD = 3600.0  # s, after which internal sea and wind repeat
 SEA_TOP = 1.0  # Hz
 ROTOR_CELLS = 101  # values of the coefficients in each direction
@@ -211,7 +212,8 @@ def drift_table(drift: QTF | None, heading: float) -> np.ndarray:
     """Second-order transfer functions (k, k, 6) of waves from one side, turned to waves along x."""
     if drift is None or drift.band[1] <= 0:
         return np.zeros((0, 0, 6), dtype=complex)
-    frequencies = np.arange(1, int(DRIFT_TOP / DRIFT_STEP) + 1) * DRIFT_STEP
+    top = min(drift.omega[-1], 2 * np.pi * SEA_TOP)
+    frequencies = np.arange(1, int(top / DRIFT_STEP) + 2) * DRIFT_STEP
     inside = [int(np.argmin(np.abs(drift.grid - w))) for w in frequencies]
     known = (frequencies >= drift.omega[0] - 1e-9) & (frequencies <= drift.omega[-1] + 1e-9)
     table = drift.on_grid(heading)[np.ix_(inside, inside)] * np.outer(known, known)[..., None]
