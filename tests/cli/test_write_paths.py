@@ -18,6 +18,7 @@ import pytest
 from test_commands import one_reference
 
 from fowtio import atomic
+from fowtio.fmu.runtime.binary import runtime_binary, this_platform
 
 COMMANDS = {
     "run": "run {study} --no-figures -o {out}",
@@ -111,6 +112,8 @@ def file_size_limit(size: int):
 def test_full_disk(cli, places, tmp_path, name):
     """One message with the name of the file that was being written; nothing of it stays."""
     command = words(COMMANDS[name], places)
+    if name == "fmu":  # otherwise the message is the compiler's
+        runtime_binary(this_platform(), "2.0")
     with file_size_limit(100):
         found = cli(*command)
     assert found.code == 1
