@@ -12,6 +12,7 @@ from scipy.optimize import linear_sum_assignment
 
 from model.describe import brief_repr
 from model.dynamics.dofs import Dofs
+from model.dynamics.motion import polynomial
 
 DRIFT = 2 * np.pi / 3600  # rad/s; a slower motion is unrestrained
 FREQUENCY_RTOL = 1e-8  # between a mode and the frequency of its matrices
@@ -103,8 +104,7 @@ def damped_modes(
 
     def without_memory(omega: np.ndarray) -> Matrices:
         assert feedback is not None
-        s = 1j * omega[:, None, None]
-        return split(stiffness + s * damping + s**2 * mass + feedback(omega), omega)
+        return split(polynomial((stiffness, damping, mass), omega) + feedback(omega), omega)
 
     if massless := [dof for dof, m in zip(dofs, np.diag(mass), strict=True) if not m > 0]:
         raise ValueError(f"no force gives {', '.join(massless)} a positive mass")

@@ -441,7 +441,9 @@ def _by_motion(outputs: LinearOutputs, motion: np.ndarray, omega: np.ndarray) ->
 def incoherent_spectra(outputs: LinearOutputs, response: Response) -> np.ndarray:
     """Return the spectra (..., n, c) of the channels for the incoherent part of the motions.
 
-    A channel Σ (iω)ᵏ Rₖ x has the spectrum Σ ωʲ⁺ᵏ Rⱼ Re{iʲ⁻ᵏ S} Rₖᵀ, where S is that of x.
+    A channel Σ (iω)ᵏ Rₖ x has the spectrum Σ ωʲ⁺ᵏ Rⱼ Re{iʲ⁻ᵏ S} Rₖᵀ, where S is that of x. Terms
+    with an even k - j need only the real part of S, which is symmetric, and the others only the
+    imaginary part, which is antisymmetric. The upper triangle therefore suffices.
     """
     spectra, omega = response.incoherent, response.excitation.omega[:, None]
     out = np.zeros((*spectra.shape[:-2], len(outputs.names)))
@@ -449,7 +451,7 @@ def incoherent_spectra(outputs: LinearOutputs, response: Response) -> np.ndarray
         return out
     if outputs.lag is not None:
         return _incoherent_by_rows(outputs, response)
-    i, m = np.triu_indices(spectra.shape[-1])  # S is Hermitian
+    i, m = np.triu_indices(spectra.shape[-1])
     upper = spectra[..., i, m]
     parts = upper.real.astype(float), upper.imag.astype(float)
     rows = about_mean(outputs, response).position, outputs.velocity, outputs.acceleration
