@@ -5,7 +5,7 @@ from typing import Annotated
 
 import typer
 
-from fowtio.atomic import inside
+from fowtio.atomic import inside, output_folder
 from fowtio.cli.options import OUT, examples, folder_option, option, presented
 from fowtio.report.document import Document, Rows
 
@@ -22,16 +22,19 @@ def bem(
         Path | None,
         typer.Option("--compare", help="coefficients to compare with: file, folder or stem"),
     ] = None,
-    figures: Annotated[bool, option("draw the mesh and the comparison")] = True,
+    figures: Annotated[bool, option("draw figures")] = True,
 ) -> Document:
     """Compute the hydrodynamic coefficients of a hull.
 
     The command uses the boundary-element method of Capytaine (extra "bem"). The same command
     continues an interrupted run.
     """
-    from fowtio.floater.bem.report import bem_document, solve_hull_file
+    from fowtio.floater.bem.report import solve_hull_file
+    from fowtio.report.folder import write_document
 
-    return bem_document(*solve_hull_file(hull, out, jobs=jobs, reference=against, figures=figures))
+    folder = output_folder(out, f"{hull.stem}_bem")
+    document = solve_hull_file(hull, folder, jobs=jobs, reference=against)
+    return write_document(document, folder, figures=figures)
 
 
 @app.command(epilog=examples("cost tuscany", "cost designs.cost -o results/cost"))

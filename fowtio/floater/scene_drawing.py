@@ -44,7 +44,7 @@ def draw_scene(scene: Scene) -> Drawing:
 
 def draw_turbine(axes: Axes, scene: Scene) -> None:
     """Draw the whole floating turbine obliquely from upwind."""
-    view = _view(-28.0, 12.0)
+    view = view_axes(-28.0, 12.0)
     _draw_oblique(
         axes, scene, view, [scene.tower, scene.rotor], 0.45 * scene.structure.rotor.diameter
     )
@@ -57,10 +57,10 @@ def _draw_hull(axes: Axes, scene: Scene) -> None:
     rim = stub[..., 2].max()
     centre = np.append(scene.structure.reference_point[:2], rim)
     cut = np.where(stub[..., 2:] < rim - 1e-6, centre, stub)
-    _draw_oblique(axes, scene, _view(-28.0, 22.0), [stub, cut[:, ::-1]], 0.0)
+    _draw_oblique(axes, scene, view_axes(-28.0, 22.0), [stub, cut[:, ::-1]], 0.0)
 
 
-def _view(turn: float, elevation: float) -> np.ndarray:
+def view_axes(turn: float, elevation: float) -> np.ndarray:
     """Return as columns the directions right, up and to a viewer, who looks downwind at 0°."""
     a, b = np.radians([turn, elevation])
     to_viewer = np.array([-np.cos(a) * np.cos(b), np.sin(a) * np.cos(b), np.sin(b)])
@@ -100,7 +100,7 @@ def _within(line: np.ndarray, reach: float, lowest: float) -> np.ndarray:
 
 
 def _draw_side(axes: Axes, scene: Scene) -> None:
-    _draw_bodies(axes, scene, _view(-90.0, 0.0), [scene.tower, scene.rotor], scene.lines)
+    _draw_bodies(axes, scene, view_axes(-90.0, 0.0), [scene.tower, scene.rotor], scene.lines)
     top = 1.05 * scene.rotor[..., 2].max()
     bottom = -scene.depth if np.isfinite(scene.depth) else -top
     reach = 1.04 * max([top - bottom, *(np.abs(line[:, 0]).max() for line in scene.lines)])

@@ -76,7 +76,7 @@ def _text_files(d: Description, version: str) -> dict[str, bytes]:
     """Return all members of the archive but the data file, the binaries and their result."""
     templates, connections = template_folder("fmu"), _connections(d)
     environment = jinja2.Environment(
-        loader=jinja2.FileSystemLoader(templates),
+        loader=jinja2.FileSystemLoader([templates, template_folder("report")]),
         keep_trailing_newline=True,
         undefined=jinja2.StrictUndefined,
     )

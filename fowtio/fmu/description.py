@@ -357,7 +357,7 @@ def _inputs(space: StateSpace, outside: Sequence[str]) -> list[Variable]:
 def _constants(space: StateSpace) -> list[Variable]:
     if not space.time_shift:
         return []
-    text = "the response to Wave.Elevation is this late: give the elevation this much earlier"
+    text = "delay of the response to Wave.Elevation; advance the elevation by this time"
     return [
         Variable(
             name="Wave.TimeShift",

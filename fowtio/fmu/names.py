@@ -72,12 +72,9 @@ _AXES = {
     "zz": "MomentZ",
 }
 _FORCES = {
-    "wave_force": ("Wave.", "wave force or moment about the origin"),
-    "platform_force": (
-        "Platform.External",
-        "external force or moment at the platform reference point",
-    ),
-    "tower_force": ("Tower.Top", "external force or moment at the tower top"),
+    "wave_force": ("Wave.", "wave {} at the origin"),
+    "platform_force": ("Platform.External", "external {} at the platform reference point"),
+    "tower_force": ("Tower.Top", "external {} at the tower top"),
 }
 _INITIAL = {"fa1": "FA1", "fa2": "FA2", "ss1": "SS1", "ss2": "SS2"}
 _INPUTS = {
@@ -94,7 +91,7 @@ _INPUTS = {
     ),
     "measured_wind": (
         "Wind.PointSpeed",
-        "wind speed measured at the hub, averaged over the rotor inside; 0: Wind.Speed counts",
+        "wind speed at the hub, which the FMU averages over the rotor; 0: Wind.Speed is used",
     ),
     "shear_lateral": (
         "Wind.LateralGradient",
@@ -114,19 +111,20 @@ def si_unit(unit: str) -> str:
 def input_name(name: str) -> tuple[str, str]:
     """Name and description of an input of the system in the FMU."""
     if name == "elevation":
-        return "Wave.Elevation", "wave elevation at the origin, earlier by Wave.TimeShift"
+        return "Wave.Elevation", "wave elevation at the origin, advanced by Wave.TimeShift"
     if name == "live_elevation":
-        text = "wave elevation at the origin now; the force is estimated from its past"
+        text = "present wave elevation at the origin; the force is estimated from its history"
         return "Wave.LiveElevation", text
     if name.startswith("elevation_"):
-        text = "wave elevation of another heading, earlier by Wave.TimeShift"
+        text = "wave elevation of another heading, advanced by Wave.TimeShift"
         return f"Wave.Elevation{name.removeprefix('elevation_')}", text
     if name in _INPUTS:
         return _INPUTS[name]
     stem, _, axis = name.rpartition("_")
     if stem in _FORCES:
         prefix, text = _FORCES[stem]
-        return prefix + _AXES[axis], text
+        load = f"force along {axis}" if len(axis) == 1 else f"moment about {axis[0]}"
+        return prefix + _AXES[axis], text.format(load)
     if name.startswith("point_"):
         return f"Point.{stem[6:]}.{_AXES[axis]}", f"external force at the point {stem[6:]}"
     return name, name

@@ -214,19 +214,30 @@ def load_case_label(case: LoadCase) -> str:
 
 def conditions_label(case: LoadCase) -> str:
     """Return wind, sea and operation of a load case in a few words."""
-    sea, parts = case.sea, [f"{case.wind_speed:.1f} m/s"]
-    if sea.significant_height is not None:
-        parts.append(f"Hs {sea.significant_height:.2f} m")
-    if sea.peak_period is not None:
-        parts.append(f"Tp {sea.peak_period:.1f} s")
+    seas, parts = case.seas, [f"{case.wind_speed:.1f} m/s"]
+    if heights := [f"{s.significant_height:.2f}" for s in seas if s.significant_height is not None]:
+        parts.append(f"Hs {' and '.join(heights)} m")
+    if periods := [f"{s.peak_period:.1f}" for s in seas if s.peak_period is not None]:
+        parts.append(f"Tp {' and '.join(periods)} s")
     if case.wind_heading:
-        parts.append(f"wind {np.degrees(case.wind_heading):.0f}°")
-    if sea.heading:
-        parts.append(f"waves {np.degrees(sea.heading):.0f}°")
+        parts.append(f"wind {np.degrees(case.wind_heading):z.0f}°")
+    if any(sea.heading for sea in seas):
+        parts.append(f"waves {' and '.join(f'{np.degrees(s.heading):z.0f}°' for s in seas)}")
     if case.current is not None:
         parts.append(f"current {case.current.sub_surface:.2g} m/s")
     operation = operation_label(case)
     return ", ".join(parts if operation == "operating" else [*parts, operation])
+
+
+def total_height(case: LoadCase) -> float | None:
+    """Return Hs of all seas together [m]; None if no sea states one."""
+    heights = [s.significant_height for s in case.seas if s.significant_height is not None]
+    return float(np.linalg.norm(heights)) if heights else None
+
+
+def dominant_sea(case: LoadCase) -> SeaState:
+    """Return the sea with the largest Hs."""
+    return max(case.seas, key=lambda sea: sea.significant_height or 0.0)
 
 
 def operation_label(case: LoadCase) -> str:

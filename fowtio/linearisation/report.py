@@ -8,7 +8,7 @@ from typing import Any
 
 import numpy as np
 
-from fowtio.alerts import notes_of
+from fowtio.alerts import counted, notes_of
 from fowtio.formats.matlab import write_mat
 from fowtio.linearisation.linearise import Linearisations, LinearisedPoint
 from fowtio.linearisation.mbc import AveragedPoint, MbcResult
@@ -23,7 +23,22 @@ _MAX_SHEET_ENTRIES = 20_000  # larger matrices are only in the .mat file
 _MBC_LEAD = (
     "These are the modes of the system that was linearised, after the multi-blade coordinate (MBC)"
     " transformation and the average over azimuth. If the files hold the turbine alone, they are"
-    " not the modes of the floater, which fowtio modes gives."
+    " not the modes of the floater."
+)
+_MBC_LIMITS = (
+    "The modes are the eigenvalues of the azimuth-averaged state matrix. Periodic terms that remain"
+    " after the transformation are neglected; there is no Floquet analysis.",
+    "The results contain only what the files contain. A linearisation by OpenFAST usually has no"
+    " controller and no frequency-dependent added mass or radiation damping.",
+    "Modes with more than 98 % damping and those of aerodynamic, radiation and mooring states are"
+    " not shown.",
+)
+_LINEARISE_LIMITS = (
+    "Each operating point is a trim in steady wind and still water, at constant blade pitch and"
+    " generator torque. The linearisation files contain no controller.",
+    "By default, they contain no quadratic drag, radiation memory, dynamic inflow or unsteady"
+    " aerofoils. The changes to the deck show which models were active.",
+    "At a wind speed of 0, aerodynamics is switched off.",
 )
 
 
@@ -35,10 +50,11 @@ def linearise_document(made: Linearisations, source: Path) -> Document:
     steps += [f"Study with these files: fowtio run {made.study}"] if made.study else []
     document = Document(
         name="linearise",
-        title=source.stem,
+        title=f"Linearisations of {source.name}",
         cover=Cover(kind="OpenFAST linearisation", origin=source.name, tables=[table]),
         summary=[Rows("Changes in all runs (the report lists every change)", shared), table],
         closing=[Verbatim("\n".join(steps))],
+        sections=[Section("Assumptions and limits", [Bullets("", _LINEARISE_LIMITS)])],
         data={"operating_points": made.points, "study": made.study},
         passed=all(point.trim.converged for point in made.points),
     )
@@ -69,11 +85,7 @@ def mbc_document(result: MbcResult, axis: str | None, max_frequency: float) -> D
     diagram, points = result.campbell, result.points
     table, drawing = _point_table(points), campbell_drawing(diagram, axis, max_frequency)
     files = [file for point in points for file in point.files]
-    labels: dict[str, list[str]] = {}
-    for point in points:
-        labels.setdefault(point.mass_source, []).append(point.label)
-    masses = [f"Source of the mass matrix at {'; '.join(at)}: {s}." for s, at in labels.items()]
-    notes = Bullets("Notes", [*masses, *notes_of(result.alerts)])
+    notes = [*_mass_sources(points), *notes_of(result.alerts)]
     modes = [_mode_table(point) for point in points]
     sheets = [(f"Point {k + 1}", [modes[k], *_matrix_tables(p)]) for k, p in enumerate(points)]
     return Document(
@@ -81,12 +93,16 @@ def mbc_document(result: MbcResult, axis: str | None, max_frequency: float) -> D
         title="Modes in multi-blade coordinates",
         alerts=result.alerts,
         cover=Cover(
-            kind="MBC", origin=f"{len(files)} linearisation files", lead=_MBC_LEAD, inputs=files
+            kind="Modal analysis of linearisation files",
+            origin=counted(len(files), "linearisation file"),
+            lead=_MBC_LEAD,
+            inputs=files,
         ),
-        summary=[table, *diagram.tables(max_frequency)[:2], notes],
+        summary=[table, *diagram.tables(max_frequency)[:2], Bullets("Notes", notes)],
         sections=[
             campbell_section(diagram, max_frequency),
-            Section("Operating points", [table, notes], fold=modes),
+            Section("Operating points", [table], fold=modes),
+            Section("Assumptions and limits", [Bullets("", [*_MBC_LIMITS, *notes])]),
         ],
         sheets=[("Campbell", [table, *diagram.tables()]), *sheets],
         drawings=lambda: [drawing],
@@ -97,6 +113,17 @@ def mbc_document(result: MbcResult, axis: str | None, max_frequency: float) -> D
             "units": {"azimuths": "rad", "eigenvalues": "1/s, real and imaginary part"},
         },
     )
+
+
+def _mass_sources(points: Sequence[AveragedPoint]) -> list[str]:
+    """Return where the mass matrices come from; the most frequent source lists no points."""
+    labels: dict[str, list[str]] = {}
+    for point in points:
+        labels.setdefault(point.mass_source, []).append(point.label)
+    usual = max(labels, key=lambda source: len(labels[source]))
+    places = {source: "; ".join(at) for source, at in labels.items() if source != usual}
+    places[usual] = "the other operating points" if places else "all operating points"
+    return [f"Source of the mass matrix at {at}: {source}." for source, at in places.items()]
 
 
 def _percent(fraction: float) -> float | None:

@@ -167,6 +167,8 @@ class _Page:
         match block:
             case str() if block:
                 yield f"<p>{_text(block)}</p>"
+            case Table(rows=()):
+                yield f"<p>{_text(block.title)}: none.</p>"
             case Table():
                 yield self._table(block)._repr_html_()
             case Rows(title, rows):

@@ -63,8 +63,8 @@ def input_table(files: Sequence[Path]) -> Table:
         title="Input files",
         columns=(Column(name="File"), Column(name="Size", unit="bytes"), Column(name="SHA-256")),
         rows=tuple(rows),
-        note="Paths relative to the folder of the study file. The SHA-256 of several files is that "
-        "of their contents one after the other (cat FILES | sha256sum).",
+        note="Paths are relative to the folder of the first file. The SHA-256 of several files is "
+        "that of their concatenated contents.",
     )
 
 

@@ -48,9 +48,10 @@ def chart_html(chart: Chart) -> str:
     )
     legend = f'<div class="legend">{entries}</div>' if entries else ""
     panels = "\n".join(_panel(panel, labels) for panel in chart.panels)
-    width = chart.panels[0].width
+    width, count = chart.panels[0].width, len(chart.panels)
+    printed = min(chart.columns, 2 if count == 4 else 3, count)  # panels in a row on paper
     fit = (
-        f"--columns: {chart.columns}; --printed: {min(chart.columns, len(chart.panels), 3)}; "
+        f"--columns: {chart.columns}; --printed: {printed}; "
         f"--narrowest: {0.86 * width:.0f}px; --widest: {max(560, 1.3 * width):.0f}px"
     )
     static = any(p.x.categories or q.y.categories or q.texts for p in chart.panels for q in p.plots)

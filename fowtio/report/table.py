@@ -214,7 +214,7 @@ class Table:
             width = _html_width(self.columns, text)
             size = " over-medium" if width > _MEDIUM else " over-small" if width > _SMALL else ""
         head = "".join(
-            f"<th{_html_class('n' if right else '')}>{escape(c.name)}{_html_unit(c.unit)}</th>"
+            f"<th{_html_class('n' if right else '')}>{_html_heading(c)}</th>"
             for c, right in zip(self.columns, numeric, strict=True)
         )
         names = [f' data-name="{escape(c.heading)}"' if size else "" for c in self.columns]
@@ -310,8 +310,11 @@ def _html_class(name: str) -> str:
     return f' class="{name}"' if name else ""
 
 
-def _html_unit(unit: str) -> str:
-    return f' <span class="unit">{escape(unit)}</span>' if unit not in ("", ROW) else ""
+def _html_heading(column: Column) -> str:
+    """Return a heading that is not broken between a speed and its unit."""
+    name = re.sub(r"(?<=\d) (?=rpm\b|m/s)", "&nbsp;", escape(column.name))
+    unit = f' <span class="unit">{escape(column.unit)}</span>'
+    return name + unit * (column.unit not in ("", ROW))
 
 
 def table_of(

@@ -32,7 +32,7 @@ from fowtio.report.chart import (
     linear_axis,
     single_panel,
 )
-from fowtio.report.document import Block, Bullets, Cover, Document, Figures, Section, Verbatim
+from fowtio.report.document import Block, Bullets, Card, Cover, Document, Figures, Section, Verbatim
 from fowtio.report.drawing import Drawing
 from fowtio.report.serialise import to_json
 from fowtio.report.table import ROW, Table, columns
@@ -59,6 +59,14 @@ _MODES = {  # label, and name of the polynomial in ElastoDyn's tower file
     "tower_ss1": ("side-side 1", "TwSSM1Sh"),
     "tower_ss2": ("side-side 2", "TwSSM2Sh"),
 }
+_LIMITS = (
+    "The tower is a beam of Euler–Bernoulli finite elements, without torsion and rotary inertia. "
+    "The weight above each section reduces its stiffness.",
+    "The rotor-nacelle assembly is a rigid body. Blade flexibility, rotation of the rotor and "
+    "aerodynamics are not included, so the modes of the coupled turbine differ, most of all the "
+    "second ones.",
+    "The fore-aft and the side-side plane are not coupled.",
+)
 _UNITS = {
     "frequency_hz": "Hz",
     "mass": "kg",
@@ -102,6 +110,8 @@ class TowerReport:
     ----------
     path : Path
         File of the deck.
+    files : tuple of Path
+        This file and those that it names.
     head : RigidBody
         Rotor-nacelle assembly about the tower top.
     floating : TowerModes or None
@@ -113,6 +123,7 @@ class TowerReport:
     """
 
     path: Path
+    files: tuple[Path, ...]
     structure: TurbineStructure
     head: RigidBody
     clamped: TowerModes
@@ -148,7 +159,7 @@ def tower_report(path: str | Path) -> TowerReport:
     deck, structure, notes = _read(path)
     head = rotor_nacelle(structure)
     if np.any(structure.tower.stiffness_tuner != 1):
-        notes.append("the stiffness tuners of the file apply to its polynomials only")
+        notes.append("The stiffness tuners of the tower file apply to its polynomials only.")
     try:
         clamped = _modes(structure, bending_modes(structure.tower, head, structure.gravity))
         floating, floating_notes = _floating(structure, head, deck)
@@ -161,6 +172,7 @@ def tower_report(path: str | Path) -> TowerReport:
     alerts = tuple(entry_alerts(structural, dict.fromkeys(_PARTS, ())))
     return TowerReport(
         path=path,
+        files=(path, *(deck.files if deck else ())),
         structure=structure,
         head=head,
         clamped=clamped,
@@ -185,7 +197,7 @@ def _read(path: Path) -> tuple[Deck | None, TurbineStructure, list[str]]:
             found="neither",
         )
     structure = read_elastodyn(path, source.number("Gravity", STANDARD_GRAVITY)).structure
-    assumed = f"gravity of {STANDARD_GRAVITY} m/s² assumed; the primary file (.fst) names it"
+    assumed = f"A gravity of {STANDARD_GRAVITY} m/s² is assumed; the primary file (.fst) names it."
     return None, structure, [] if source.has("Gravity") else [assumed]
 
 
@@ -204,7 +216,7 @@ def _floating(
         return None, []
     hydro = deck_hydro(deck)
     if hydro.hydrostatic_stiffness is None:
-        return None, ["no modes on the floating platform: the coefficients have no hydrostatics"]
+        return None, ["There are no modes on the platform: the coefficients have no hydrostatics."]
     mass, stiffness, _ = platform_matrices(structure.platform, structure.gravity)
     mass = mass + infinite_added_mass(hydro)
     stiffness = stiffness + hydro.hydrostatic_stiffness + deck.hydrodyn.stiffness
@@ -256,7 +268,7 @@ def _head_table(report: TowerReport) -> Table:
     rows.append(("Centre of mass above still water", "m", float(top + centre[2])))
     rows.append(("Hub height", "m", report.structure.hub_height))
     rows += [
-        (f"Inertia about {point}, {axis}", "10⁶ t m²", float(inertia[k, k]) / 1e9)
+        (f"Inertia about {point}, {axis}", "t m²", round(float(inertia[k, k]) / 1e3))
         for point, inertia in (("its centre", body.inertia), ("the tower top", about_top))
         for k, axis in enumerate(("roll", "pitch", "yaw"))
     ]
@@ -287,13 +299,21 @@ def _modal_table(modes: TowerModes, title: str) -> Table:
         name="modal",
         title=title,
         columns=columns(
-            "Mode | Mass [t:.1f] | Elastic stiffness [kN/m] | Stiffness of the weight [kN/m] | "
-            "With surge or sway [t:.1f] | With heave [t:.1f] | With pitch or −roll [t m:.0f] | "
-            "Weight, with pitch or −roll [kN/rad:.0f]"
+            "Mode | Modal mass [t:.1f] | Elastic stiffness [kN/m] | Gravity stiffness [kN/m]",
+            "Mass coupling, translation [t:.1f] | Mass coupling, heave [t:.1f]",
+            "Mass coupling, rotation [t m:.0f] | Gravity coupling, rotation [kN/rad:.0f]",
         ),
         rows=tuple(rows),
-        note="Shapes are 1 at the tower top. Coupling about the platform reference point.",
+        note="The mode shapes are 1 at the tower top. The couplings refer to the platform "
+        "reference point: to surge and pitch for fore-aft modes, to sway and negative roll for "
+        "side-side modes.",
     )
+
+
+def _rounded(coefficients: np.ndarray) -> list[float]:
+    """Return coefficients with six decimals whose sum is 1, as ElastoDyn requires."""
+    first = np.round(coefficients[:-1], 6)
+    return [*first.tolist(), float(np.round(1 - first.sum(), 6))]
 
 
 def _polynomial_text(fit: PolynomialFit) -> str:
@@ -303,11 +323,9 @@ def _polynomial_text(fit: PolynomialFit) -> str:
         if name.endswith("1"):
             direction = "FORE-AFT" if "_fa" in name else "SIDE-SIDE"
             lines.append(f"---------------------- MODE SHAPES, {direction} ".ljust(80, "-"))
-        rounded = np.round(row, 6)
-        rounded[-1] = np.round(1 - rounded[:-1].sum(), 6)
         lines += [
             f"{c:14.6f}   {_MODES[name][1]}({p})    - mode {name[-1]}, x^{p}"
-            for p, c in enumerate(rounded, start=2)
+            for p, c in enumerate(_rounded(row), start=2)
         ]
     return "\n".join(lines)
 
@@ -334,7 +352,7 @@ def _shapes_drawing(report: TowerReport) -> Drawing:
         ]
         x = linear_axis([c.x for c in curves], zero=False, label="Deflection [-]")
         title = f"{_MODES[name][0]}, {shapes.frequency[k] / (2 * np.pi):.3f} Hz"
-        panels.append(single_panel(title, curves, x, y, height=300))
+        panels.append(single_panel(title, curves, x, y, height=150))
     return Drawing(
         name="tower_modes",
         group="tower",
@@ -393,6 +411,7 @@ def tower_document(report: TowerReport) -> Document:
     """Return the modes of a tower, with the polynomials and the JSON data as attachments."""
     frequencies, head, data = _frequency_table(report), _head_table(report), _data(report)
     modal = _modal_table(report.clamped, "Modal quantities of the clamped modes")
+    polynomials = _polynomial_table(report)
     texts = {"tower.json": to_json(Document(data=data))}
     for base, modes in (("clamped", report.clamped), ("floating", report.floating)):
         if modes is not None:
@@ -404,14 +423,16 @@ def tower_document(report: TowerReport) -> Document:
         cover=Cover(
             kind="Natural modes of a tower",
             origin=f"Deck {report.path.name}",
-            inputs=[report.path],
+            inputs=[file for file in report.files if file.is_file()],
+            cards=_cards(report),
+            tables=[frequencies],
             command=f"fowtio tower {report.path.name} -o results",
         ),
         summary=[frequencies, head, modal, *_polynomials(report), Bullets("Notes", report.notes)],
         sections=[
-            Section("Natural modes", [frequencies, Figures(["tower_modes"])]),
-            Section("Masses", [head, modal]),
-            Section("Notes", [Bullets("", report.notes)]),
+            Section("Mode shapes", [Figures(["tower_modes"]), polynomials]),
+            Section("Mass and stiffness", [head, modal]),
+            Section("Assumptions and limits", [Bullets("", [*_LIMITS, *report.notes])]),
         ],
         drawings=lambda: [_shapes_drawing(report)],
         attachments={
@@ -421,13 +442,39 @@ def tower_document(report: TowerReport) -> Document:
     )
 
 
-def _polynomials(report: TowerReport) -> list[Block]:
+def _cards(report: TowerReport) -> list[Card]:
+    shapes = (report.floating or report.clamped).shapes
+    return [
+        Card(label=_MODES[name][0].capitalize(), value=f"{hertz:.3f} Hz", note=_base(report))
+        for name, hertz in zip(shapes.names, shapes.frequency / (2 * np.pi), strict=True)
+    ]
+
+
+def _base(report: TowerReport) -> str:
+    return "on the floating platform" if report.floating else "clamped base"
+
+
+def _polynomial_table(report: TowerReport) -> Table:
     fit = (report.floating or report.clamped).fit
-    base = "on the floating platform" if report.floating else "clamped base"
+    return Table(
+        name="polynomials",
+        title=f"Mode-shape polynomials for ElastoDyn ({_base(report)})",
+        columns=columns("Mode | Input", *(f"x{p} [:.6f]" for p in "²³⁴⁵⁶"), "Error [%:.3f]"),
+        rows=tuple(
+            (*_MODES[name], *_rounded(row), 100 * float(residual))
+            for name, row, residual in zip(fit.names, fit.coefficients, fit.residual, strict=True)
+        ),
+        note="x is the fraction of the tower length. The error is the largest deviation from the "
+        "finite-element mode shape, relative to the largest deflection.",
+    )
+
+
+def _polynomials(report: TowerReport) -> list[Block]:
+    fit, base = (report.floating or report.clamped).fit, _base(report)
     errors = ", ".join(
         f"{_MODES[n][0]} {100 * r:.3f} %" for n, r in zip(fit.names, fit.residual, strict=True)
     )
     return [
         Verbatim(f"Polynomials for ElastoDyn's tower file ({base})\n{_polynomial_text(fit)}"),
-        f"largest error of the polynomials, of the largest deflection: {errors}",
+        f"Largest error of the polynomials, relative to the largest deflection: {errors}",
     ]

@@ -9,7 +9,7 @@ from pathlib import Path
 
 from fowtio.atomic import copy_path, inside, write_file
 from fowtio.errors import ModelError
-from fowtio.report.document import Bullets, Cover, Document, Figures, Section
+from fowtio.report.document import Block, Bullets, Cover, Document, Figures, Section
 from fowtio.report.table import Table
 from fowtio.scorecard import figures, tables
 from fowtio.scorecard.score import CaseScore, all_scores, read_scores, write_scores
@@ -17,6 +17,14 @@ from fowtio.scorecard.score import CaseScore, all_scores, read_scores, write_sco
 FOLDER = Path("validation/scorecard")
 BASELINE, PUBLIC_BASELINE = FOLDER / "baseline.csv", FOLDER / "public_decks.csv"
 _PAGE = "docs/validation/validation.md"
+_LIMITS = (
+    "The model predicts each load case from the deck, at default settings. It takes nothing from "
+    "the OpenFAST records.",
+    "The reference is another numerical model with the same input, not a measurement.",
+    "The records are of finite length. A channel with a wide sampling interval can hold although "
+    "its error is large.",
+    "The errors of the extremes are listed, but do not enter the verdicts.",
+)
 
 
 def scorecard_document(cases: Sequence[CaseScore]) -> Document:
@@ -32,12 +40,13 @@ def scorecard_document(cases: Sequence[CaseScore]) -> Document:
         title="Scorecard against OpenFAST",
         cover=Cover(
             kind="Validation",
-            origin="fowtio run",
+            origin="Stored statistics of OpenFAST runs",
             lead=f"{tables.CRITERION} {tables.headline(scores)}",
         ),
         summary=[f"{tables.headline(scores)} {tables.best_and_worst(scores)}", *summaries],
         sections=[
             Section("Overview", [Figures(["scorecard"]), *summaries]),
+            Section("Assumptions and limits", [Bullets("", _LIMITS)]),
             Section("Load cases", [tables.conditions(cases)]),
             *map(_case_section, cases),
         ],
@@ -79,7 +88,8 @@ def generated_pages(root: Path) -> dict[str, str]:
 
 def _case_section(case: CaseScore) -> Section:
     spectra = Figures(group=case.name)
-    return Section(case.name, [Bullets("", case.alerts), tables.case_details(case), spectra])
+    content: list[Block] = [Bullets("Warnings", case.alerts), tables.case_details(case), spectra]
+    return Section(f"Load case {case.name}", content)
 
 
 def replace_block(page: str, name: str, content: str, command: str = "scorecard") -> str:

@@ -7,6 +7,7 @@ from collections.abc import Iterable, Sequence
 import numpy as np
 import pandas as pd
 
+from fowtio.alerts import counted
 from fowtio.report.quantities import display_unit
 from fowtio.report.table import ROW, Table, columns
 from fowtio.scorecard.references import CHANNELS
@@ -24,8 +25,9 @@ def headline(scores: pd.DataFrame) -> str:
     """Return the totals of the table of `all_scores` as sentences."""
     held, missing = ((scores["verdict"] == v).sum() for v in (HOLDS, MISSING))
     strict = (exceedance(scores, interval=False) <= 0).all(axis=1).sum()
+    cases = counted(len(scores.index.unique("case")), "load case")
     return (
-        f"In {len(scores.index.unique('case'))} load cases, {held} of {len(scores)} channels "
+        f"In {cases}, {held} of {len(scores)} channels "
         f"({100 * held / len(scores):.0f} %) hold against OpenFAST, {len(scores) - held - missing} "
         f"fail and {missing} are missing. The median sampling interval of σ is "
         f"±{scores['std_interval'].median():.1f} %; without the intervals, {strict} channels hold."
@@ -98,7 +100,8 @@ def case_details(case: CaseScore) -> Table:
         cells = [name, row["verdict"], unit]
         for key in ("mean", "std", "del", "maximum", "minimum"):
             error, interval = row[f"{key}_error"], row.get(f"{key}_interval")
-            text = f"{error:+.1f}" + ("" if interval is None else f" ± {interval:.1f}")
+            text = f"{error:+z.1f}".replace("-", "−")
+            text += "" if interval is None else f" ± {interval:.1f}"
             cells += [row[f"{key}_openfast"] * factor, "" if np.isnan(error) else text]
         rows.append(tuple(cells))
     labels = ("Mean", "σ", "DEL", "Maximum", "Minimum")
@@ -107,6 +110,8 @@ def case_details(case: CaseScore) -> Table:
         title=f"{case.name}: statistics of OpenFAST and errors of fowtio",
         columns=columns("Channel | Verdict | Unit", *(f"{n} [{ROW}] | Error [%]" for n in labels)),
         rows=tuple(rows),
+        note="Each error is fowtio's value minus that of OpenFAST; ± gives the 95 % sampling "
+        "interval of the reference.",
     )
 
 

@@ -362,7 +362,8 @@ def test_bem_command_reports_as_json(tmp_path):
     assert result.exit_code == 0, result.output
     document = json.loads(result.stdout)
     assert document["volume"] == pytest.approx(np.pi * 16 * 20, rel=1e-9)
-    assert {f.rsplit(".", 1)[1] for f in document["files"]} == {"nc", "1", "3", "hst", "8", "png"}
+    suffixes = {f.rsplit(".", 1)[1] for f in document["files"]}
+    assert suffixes == {"nc", "1", "3", "hst", "8", "html", "png", "svg"}
 
 
 @pytest.mark.slow

@@ -136,4 +136,8 @@ def test_comparing_with_itself_finds_nothing_and_draws(tmp_path):
     # a body of revolution makes no waves in yaw: nothing to compare
     assert not {"A66", "B66", "X6"} & {row["name"] for row in found}
     assert max(abs(row["largest"]) for row in found) < 1e-6  # netCDF keeps all digits
-    assert {p.name for p in out.glob("*.png")} == {"mesh.png", "comparison.png"}
+    assert {p.name for p in out.glob("figures/*.png")} == {"mesh.png", "coefficients.png"}
+    page = (out / "bem.html").read_text(encoding="utf-8")
+    assert "Table 4. Differences from the reference" in page
+    assert "Viscous drag and current are not included." in page
+    assert f">{np.pi * 4.0**2 * 12.0:.1f}<" in page  # the displaced volume

@@ -35,12 +35,6 @@ class Difference:
     frequency: float = quantity("rad/s")
     share_of: str
 
-    def __str__(self) -> str:
-        mean = "" if self.share_of == "the peak" else f", mean {100 * self.mean:+.2f} %"
-        return (
-            f"{100 * self.largest:+6.2f} % at {self.frequency:.2f} rad/s{mean} (of {self.share_of})"
-        )
-
 
 def compare(hydro: HydroCoefficients, reference: HydroCoefficients) -> list[Difference]:
     """Return the differences from a reference, at the frequencies within its range.

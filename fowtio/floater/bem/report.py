@@ -1,4 +1,4 @@
-"""What the commands `bem`, `database build` and `database info` write and print."""
+"""The documents of the commands `bem` and `database build`."""
 
 from __future__ import annotations
 
@@ -6,85 +6,66 @@ from collections.abc import Sequence
 from pathlib import Path
 
 import numpy as np
+from matplotlib.collections import PolyCollection
 from matplotlib.figure import Figure
-from mpl_toolkits.mplot3d.art3d import Poly3DCollection
+from matplotlib.ticker import MaxNLocator
 
-from fowtio.atomic import atomic_folder, output_folder, safe_name
+from fowtio.atomic import safe_name
 from fowtio.floater.bem.compare import Difference, compare
 from fowtio.floater.bem.database import read_plan, write_database
 from fowtio.floater.bem.family import DatabasePlan, solve_plan
 from fowtio.floater.bem.mesh import whole
 from fowtio.floater.bem.shapes import closed_form, hull_meshes
 from fowtio.floater.bem.solution import BemSolution, solve_hull
+from fowtio.floater.scene_drawing import STEEL, view_axes
 from fowtio.formats.hydro.capytaine import write_capytaine
 from fowtio.formats.hydro.read import hydro_options, read_hydro
 from fowtio.formats.hydro.wamit import write_wamit
 from fowtio.formats.hydro.wamit_qtf import write_wamit_drift
 from fowtio.progress import log
-from fowtio.report.chart import HALF, INK, Chart, Curve, linear_axis, single_panel
-from fowtio.report.document import Document, Rows, Verbatim
-from fowtio.report.plot import save_figure
+from fowtio.report.chart import INK, Chart, Curve, linear_axis, single_panel
+from fowtio.report.document import Bullets, Card, Cover, Document, Figures, Rows, Section, Verbatim
+from fowtio.report.drawing import Drawing
+from fowtio.report.table import ROW, Table, columns, number, table_of
 from fowtio.study.hull import HullFile, read_hull
-from model.hydro.coefficients import HydroCoefficients
+from model.hydro.coefficients import HydroCoefficients, excitation_at
 
 COEFFICIENT_TITLES = {  # of surge, heave and pitch, in 10⁶ SI units
     "added_mass": ("A11 [10³ t]", "A33 [10³ t]", "A55 [10³ t m²]"),
     "damping": ("B11 [MN s/m]", "B33 [MN s/m]", "B55 [MN m s]"),
     "excitation": ("|X1| [MN/m]", "|X3| [MN/m]", "|X5| [MN m/m]"),
 }
+_MESH_CHANGE = {  # quantity, and unit of 10³ SI units
+    "A11": ("Surge added mass", "t"),
+    "A33": ("Heave added mass", "t"),
+    "A55": ("Pitch added mass", "t m²"),
+    "B11": ("Surge damping", "kN s/m"),
+    "B33": ("Heave damping", "kN s/m"),
+    "B55": ("Pitch damping", "kN m s"),
+}
 
 
 def solve_hull_file(
-    path: Path,
-    folder: Path | None = None,
-    *,
-    jobs: int = 2,
-    reference: Path | None = None,
-    figures: bool = True,
-) -> tuple[BemSolution, list[Difference], list[Path]]:
-    """Solve a hull and write netCDF, WAMIT files (.1, .3, .hst) and figures.
+    path: Path, folder: Path, *, jobs: int = 2, reference: Path | None = None
+) -> Document:
+    """Solve a hull file or a mesh file, and return its coefficients with their accuracy.
 
-    Parameters
-    ----------
-    path : Path
-        Hull file or mesh file.
-    folder : Path, optional
-        By default results/NAME_bem.
-    reference : Path, optional
-        Coefficients of the same hull to compare with: file, folder or stem.
-    figures : bool
-        Draw the mesh, and the comparison.
-
-    Returns
-    -------
-    BemSolution
-    list of Difference
-        From the reference.
-    list of Path
-        Files written.
+    `folder` keeps the solution of every frequency. `reference` names coefficients of the same hull
+    to compare with: a file, a folder or a stem.
     """
-    hull, folder = read_hull(path), output_folder(folder, f"{path.stem}_bem")
+    hull = read_hull(path)
     other = None if reference is None else _reference_hydro(hull, reference)
-    solution = solve_hull(hull, folder, jobs=jobs)
-    pictures = [folder / "mesh.png", folder / "comparison.png"]
-    with atomic_folder(folder, lambda: pictures) as temporary:
-        files = write_hull_hydro(solution, temporary)
-        if figures:
-            files.append(_draw_mesh(hull, temporary / "mesh.png"))
-            if other is not None:
-                files.append(_draw_comparison(solution, other, temporary / "comparison.png"))
-    written = [folder / file.name for file in files]
-    return solution, [] if other is None else compare(solution.hydro, other), written
+    return _document(solve_hull(hull, folder, jobs=jobs), other)
 
 
 def write_hull_hydro(solution: BemSolution, folder: Path) -> list[Path]:
     """Write the coefficients of a hull as netCDF and WAMIT files."""
     stem, name = folder / safe_name(solution.hull.path.stem), solution.hull.path.stem
     return [
-        write_capytaine(solution.hydro, stem.with_suffix(".nc"), body_name=name),
+        write_capytaine(solution.hydro, Path(f"{stem}.nc"), body_name=name),
         *write_wamit(solution.hydro, stem),
         write_wamit_drift(
-            stem.with_suffix(".8"),
+            Path(f"{stem}.8"),
             solution.hydro.omega,
             np.asarray(solution.hydro.heading),
             solution.drift / (solution.hydro.density * solution.hydro.gravity),
@@ -99,126 +80,219 @@ def _reference_hydro(hull: HullFile, path: Path) -> HydroCoefficients:
     return read_hydro(path, **water)
 
 
-def bem_document(
-    solution: BemSolution, differences: Sequence[Difference], files: Sequence[Path]
-) -> Document:
-    """Return meshes, hydrostatics and convergence of a solution, and its differences."""
-    hydro = solution.hydro
-    entries = {"comparison": differences} if differences else {}
-    assert hydro.hydrostatic_stiffness is not None  # `solve_hull` computes it
-    data = {
+def _document(solution: BemSolution, reference: HydroCoefficients | None) -> Document:
+    hull, hydro = solution.hull, solution.hydro
+    differences = [] if reference is None else compare(hydro, reference)
+    hydrostatics, convergence = _hydrostatic_table(solution), _convergence_table(solution)
+    compared, checks = _difference_table(differences), Rows("Numerical checks", _checks(solution))
+    return Document(
+        name="bem",
+        title=hull.title,
+        cover=Cover(
+            kind="Hydrodynamic coefficients by the boundary-element method",
+            origin=f"Hull {hull.path.name}",
+            cards=_cards(solution),
+            tables=[hydrostatics],
+            inputs=[hull.path],
+        ),
+        summary=[hydrostatics, convergence, checks, compared],
+        sections=[
+            Section("Panel mesh", [Figures(["mesh"]), convergence, checks]),
+            Section("Coefficients", [Figures(["coefficients"]), compared]),
+            Section("Assumptions and limits", [Bullets("", _limits(solution))]),
+        ],
+        drawings=lambda: [_mesh_drawing(hull), _coefficient_drawing(hydro, reference)],
+        attachments={"coefficients": lambda path: write_hull_hydro(solution, path.parent)},
+        data=_data(solution) | ({"comparison": differences} if differences else {}),
+    )
+
+
+def _data(solution: BemSolution) -> dict:
+    stiffness = solution.hydro.hydrostatic_stiffness
+    assert stiffness is not None  # `solve_hull` computes it
+    return {
         "title": solution.hull.title,
-        "volume": hydro.volume,
-        "heave_stiffness": hydro.hydrostatic_stiffness[2, 2],
-        "pitch_stiffness": hydro.hydrostatic_stiffness[4, 4],
+        "volume": solution.hydro.volume,
+        "heave_stiffness": stiffness[2, 2],
+        "pitch_stiffness": stiffness[4, 4],
         "closed_form": closed_form(solution.hull),
         "quality": solution.quality,
-        "files": files,
         "units": {"volume": "m3", "heave_stiffness": "N/m", "pitch_stiffness": "N m/rad"},
-        **entries,
     }
-    return Document(
-        title=solution.hull.title,
-        summary=[
-            Rows("", [*_summary(solution), ("files", ", ".join(map(str, files)))]),
-            Rows("Differences from the reference", [(d.name, str(d)) for d in differences]),
-        ],
-        data=data,
-    )
 
 
-def _summary(solution: BemSolution) -> list[tuple[str, str]]:
-    hydro, quality, exact = solution.hydro, solution.quality, closed_form(solution.hull)
-    stiffness, gap = hydro.hydrostatic_stiffness, quality["zero_frequency_gap"]
-    bottom = quality["bottom_at_infinite_frequency"]
-
-    def with_exact(text: str, name: str, digits: str) -> str:
-        return f"{text} (closed form {exact[name]:{digits}})" if exact else text
-
-    pressure = ", ".join(
-        f"{100 * quality['pressure_damping_gap'][k]:.1f} % in B{k + 1}{k + 1}" for k in (0, 2, 4)
-    )
-    assert stiffness is not None
-    rows = [
-        ("panels", " and ".join(map(str, quality["panels"]))),
-        ("volume", with_exact(f"{hydro.volume:.2f} m³", "volume", ".2f")),
-        ("heave stiffness", with_exact(f"{stiffness[2, 2]:.5g} N/m", "C33", ".5g")),
-        (
-            "pitch stiffness",
-            with_exact(f"{stiffness[4, 4]:.5g} N m/rad, buoyancy alone", "C55", ".5g"),
+def _cards(solution: BemSolution) -> list[Card]:
+    hydro, (*coarse, fine) = solution.hydro, solution.quality["panels"]
+    depth = float(solution.hull.bem["depth"])
+    return [
+        Card(
+            label="Panels",
+            value=number(fine, decimals=0),
+            note=f"coarse mesh: {number(coarse[0], decimals=0)}" if coarse else "from the file",
         ),
-        (
-            "asymmetry of A",
-            f"{100 * quality['asymmetry']:.2f} % of its largest element, coarse mesh",
+        Card(
+            label="Frequencies",
+            value=str(len(hydro.omega)),
+            note=f"{hydro.omega[0]:g} to {hydro.omega[-1]:g} rad/s",
         ),
-        (
-            "zero frequency",
-            "deep water; the added mass of the lowest frequency differs by "
-            f"{100 * gap[0]:.2f} % in surge, {100 * gap[2]:.2f} % in heave",
-        ),
-        (
-            "infinite frequency",
-            f"deep water; the bottom would change heave by about {100 * bottom:.2g} %",
-        ),
-        (
-            "damping",
-            "from the excitation (Haskind); that from the pressure on the hull differs by "
-            f"{pressure} of the peak",
+        Card(label="Water depth", value=f"{depth:g} m" if np.isfinite(depth) else "infinite"),
+        Card(
+            label="Mean drift force",
+            value=f"{np.abs(solution.drift).max() / 1e3:.3g} kN/m²",
+            note="maximum, per wave amplitude squared",
         ),
     ]
-    largest, held = np.abs(solution.drift).max(), solution.hull.bem["gyration"] is None
-    rows.append(
+
+
+def _hydrostatic_table(solution: BemSolution) -> Table:
+    data, exact = _data(solution), closed_form(solution.hull)
+    rows = (
+        ("Displaced volume", "m³", "volume", "volume", 1.0),
+        ("Heave stiffness", "kN/m", "heave_stiffness", "C33", 1e-3),
+        ("Pitch stiffness", "MN m/rad", "pitch_stiffness", "C55", 1e-6),
+    )
+    cells = {
+        "Quantity": lambda row: row[0],
+        "Unit": lambda row: row[1],
+        f"Mesh [{ROW}:.1f]": lambda row: data[row[2]] * row[4],
+    }
+    if exact:
+        cells[f"Closed form [{ROW}:.1f]"] = lambda row: exact[row[3]] * row[4]
+    note = "The stiffness is that of the buoyancy alone, about the origin; it excludes the weight."
+    return table_of("hydrostatics", "Hydrostatics", rows, cells, note)
+
+
+def _convergence_table(solution: BemSolution) -> Table | None:
+    if not (change := solution.quality.get("mesh_change")):
+        return None
+    rows = []
+    for name, (label, unit) in _MESH_CHANGE.items():
+        coarse, fine, limit = (value / 1e3 for value in change[name])
+        correction = 100 * (limit / fine - 1) if fine else None
+        rows.append((f"{label} {name}", unit, coarse, fine, limit, correction))
+    meshes = (f"{name} [{ROW}:.1f]" for name in ("Coarse mesh", "Fine mesh", "Extrapolated"))
+    return Table(
+        name="mesh_convergence",
+        title="Mesh convergence",
+        columns=columns("Coefficient | Unit", *meshes, "Correction [%:.1f]"),
+        rows=tuple(rows),
+        note="Added mass at infinite frequency, and the peak of the radiation damping. The "
+        "correction is the change from the fine mesh to the extrapolated value.",
+    )
+
+
+def _checks(solution: BemSolution) -> list[tuple[str, str]]:
+    quality = solution.quality
+    zero, pressure = quality["zero_frequency_gap"], quality["pressure_damping_gap"]
+    damping = ", ".join(f"{100 * pressure[k]:.1f} % in B{k + 1}{k + 1}" for k in (0, 2, 4))
+    return [
+        ("Asymmetry of the added mass", f"{100 * quality['asymmetry']:.2f} % of its largest entry"),
         (
-            "mean drift",
-            f"up to {largest / 1e3:.3g} kN/m² of the hull {'held in' if held else 'floating in'} "
-            "waves; HydroDyn's NewmanApp 8 uses it",
-        )
+            "Added mass, zero against lowest frequency",
+            f"{100 * zero[0]:.2f} % in surge, {100 * zero[2]:.2f} % in heave",
+        ),
+        (
+            "Seabed effect at infinite frequency, estimated",
+            f"{100 * quality['bottom_at_infinite_frequency']:.2g} % in heave",
+        ),
+        ("Damping, hull pressure against Haskind", f"{damping}, of the peak"),
+    ]
+
+
+def _difference_table(differences: Sequence[Difference]) -> Table | None:
+    cells = {
+        "Coefficient": lambda d: d.name,
+        "Largest difference [%]": lambda d: 100 * d.largest,
+        "At frequency [rad/s:.2f]": lambda d: d.frequency,
+        "Mean difference [%]": lambda d: 100 * d.mean,
+        "Relative to": lambda d: d.share_of,
+    }
+    note = "A is the added mass, B the radiation damping at its peaks, and X the wave excitation."
+    table = table_of("differences", "Differences from the reference", differences, cells, note)
+    return table if differences else None
+
+
+def _limits(solution: BemSolution) -> list[str]:
+    bem, extrapolated = solution.hull.bem, "mesh_change" in solution.quality
+    return [
+        "The coefficients are those of linear potential flow about a rigid hull, solved with "
+        "Capytaine. Viscous drag and current are not included.",
+        "The results of two meshes are extrapolated. A sharp resonance, such as that of a "
+        "moonpool, shifts with the mesh and needs a finer one."
+        if extrapolated
+        else "The mesh file is solved as it is. Its discretisation error is not estimated.",
+        "A lid removes irregular frequencies."
+        if bem["lid"]
+        else "The mesh has no lid, so irregular frequencies can occur.",
+        "The radiation damping follows from the excitation by Haskind's relation. The added mass "
+        "at zero and infinite frequency is that of deep water.",
+        "The mean drift forces in surge and sway are those of the "
+        f"{'fixed' if bem['gyration'] is None else 'freely floating'} hull, by the far-field "
+        "method; HydroDyn uses them with NewmanApp 8. No quadratic transfer function is computed.",
+    ]
+
+
+def _coefficient_drawing(hydro: HydroCoefficients, reference: HydroCoefficients | None) -> Drawing:
+    """Draw the coefficients of surge, heave and pitch, and those of a reference."""
+    assert hydro.heading is not None  # `solve_hull` computes the excitation
+    heading = hydro.heading[np.abs(hydro.heading).argmin()]
+    solved = _coefficients(hydro, heading)
+    given = {} if reference is None else _coefficients(reference, heading)
+    panels = []
+    for title, values in solved.items():
+        curves = [Curve(x=hydro.omega, y=values, label="fowtio", marker="circle", width=3)]
+        if reference is not None and title in given:
+            shown = reference.omega <= hydro.omega[-1]
+            x, y = reference.omega[shown], given[title][shown]
+            curves.insert(0, Curve(x=x, y=y, label="reference", colour=INK, width=1.2))
+        axis = linear_axis(np.concatenate([curve.y for curve in curves]), zero=False)
+        panels.append(single_panel(title, curves, "Frequency [rad/s]", axis))
+    return Drawing(
+        name="coefficients",
+        group="bem",
+        title="Coefficients of surge, heave and pitch",
+        caption="Added mass A, radiation damping B, and excitation X per wave amplitude at the "
+        f"heading {np.degrees(heading):g}°.",
+        figure=Chart(panels=panels, columns=3),
     )
-    for name, (coarse, fine, limit) in quality.get("mesh_change", {}).items():
-        if name in ("A11", "A33", "A55", "B11", "B33", "B55"):
-            where = "infinite frequency" if name[0] == "A" else "peak"
-            rows.append(
-                (name, f"{where}: coarse {coarse:.5g}, fine {fine:.5g}, extrapolated {limit:.5g}")
-            )
-    return rows
 
 
-def _draw_comparison(solution: BemSolution, reference: HydroCoefficients, path: Path) -> Path:
-    """Draw added mass and damping of a solution and of its reference; return the path."""
-    hydro, panels = solution.hydro, []
-    shown = reference.omega <= hydro.omega[-1]
-    for part, expected, solved in (
-        ("added_mass", reference.added_mass, hydro.added_mass),
-        ("damping", reference.radiation_damping, hydro.radiation_damping),
-    ):
-        for k, title in zip((0, 2, 4), COEFFICIENT_TITLES[part], strict=True):
-            line, dots = 1e-6 * expected[shown, k, k], 1e-6 * solved[:, k, k]
-            curves = [
-                Curve(x=reference.omega[shown], y=line, label="reference", colour=INK, width=1.2),
-                Curve(x=hydro.omega, y=dots, label="fowtio", marker="circle", width=3),
-            ]
-            y = linear_axis([*line, *dots], zero=False)
-            panels.append(
-                single_panel(title, curves, "Frequency [rad/s]", y, width=HALF, height=190)
-            )
-    return save_figure(Chart(panels=panels, columns=3), path)
+def _coefficients(hydro: HydroCoefficients, heading: float) -> dict[str, np.ndarray]:
+    """Return the curves of `COEFFICIENT_TITLES`; the excitation only if the data have a heading."""
+    parts = {
+        "added_mass": np.diagonal(hydro.added_mass, axis1=1, axis2=2),
+        "damping": np.diagonal(hydro.radiation_damping, axis1=1, axis2=2),
+    }
+    if hydro.heading is not None and hydro.heading[0] <= heading <= hydro.heading[-1]:
+        parts["excitation"] = np.abs(excitation_at(hydro, hydro.omega, heading))
+    return {
+        title: 1e-6 * values[:, k]
+        for part, values in parts.items()
+        for k, title in zip((0, 2, 4), COEFFICIENT_TITLES[part], strict=True)
+    }
 
 
-def _draw_mesh(hull: HullFile, path: Path) -> Path:
-    """Draw the fine mesh of a hull; return the path."""
-    panels = whole(hull_meshes(hull)[-1])
-    figure = Figure(figsize=(6, 5))
-    axes = figure.add_subplot(projection="3d", proj_type="ortho")
-    axes.add_collection3d(
-        Poly3DCollection(panels, facecolors="#d8c46a", edgecolors="#6b6130", linewidths=0.2)
+def _mesh_drawing(hull: HullFile) -> Drawing:
+    """Draw the finest mesh of a hull in three parallel projections."""
+    panels, figure = whole(hull_meshes(hull)[-1]), Figure(figsize=(9.0, 3.4), layout="constrained")
+    views = (
+        ("Oblique view from below", view_axes(-28.0, -20.0), ""),
+        ("Side view", view_axes(-90.0, 0.0), "z [m]"),
+        ("Plan view", np.eye(3), "y [m]"),
     )
-    low, high = panels.reshape(-1, 3).min(axis=0), panels.reshape(-1, 3).max(axis=0)
-    axes.set(xlim=(low[0], high[0]), ylim=(low[1], high[1]), zlim=(low[2], high[2]))
-    axes.set_title(hull.title, fontsize=9)
-    axes.tick_params(labelsize=7)
-    axes.locator_params(axis="z", nbins=4)
-    axes.set_box_aspect(high - low)
-    return save_figure(figure, path)
+    for axes, (title, view, label) in zip(figure.subplots(1, 3), views, strict=True):
+        seen = panels @ view
+        from_back = seen[np.argsort(seen[..., 2].mean(axis=1)), :, :2]
+        style = {"facecolors": STEEL, "edgecolors": "#6B6130", "linewidths": 0.25}
+        axes.add_collection(PolyCollection(from_back, rasterized=True, **style))
+        axes.autoscale_view()
+        axes.set_aspect("equal", adjustable="datalim")
+        axes.set(title=title, xlabel="x [m]", ylabel=label)
+        axes.xaxis.set_major_locator(MaxNLocator(5, steps=[1, 2, 5, 10]))
+        axes.grid(False)
+        axes.axis("on" if label else "off")
+    caption = f"The wetted hull with {number(len(panels), decimals=0)} panels, to scale."
+    return Drawing(name="mesh", group="bem", title="Panel mesh", caption=caption, figure=figure)
 
 
 def build_database(

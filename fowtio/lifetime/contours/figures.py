@@ -81,7 +81,7 @@ def _isolines(study: ContourStudy) -> Drawing:
             curves += [replace(line, marker="circle", width=4), line]
     if study.worst is not None:
         _, height, period = np.reshape(study.worst.state, (3, 1))
-        text = f"worst of {study.worst.channel}"
+        text = f"governing sea state of {study.worst.channel}"
         curves.append(
             Curve(x=period, y=height, label=text, colour=ORANGE, marker="diamond", width=8)
         )
@@ -126,7 +126,7 @@ def _surface(study: ContourStudy) -> Drawing:
     ax.set_ylabel("Hs [m]")
     ax.set_zlabel("Wind speed at the hub [m/s]")
     ax.view_init(22, -125)
-    caption = "The contour surface; lines: isolines of the lowest and the highest wind speed."
+    caption = "The black lines are the isolines of the lowest and the highest wind speed."
     return _drawing("contour_surface", "Contour surface", caption, figure)
 
 

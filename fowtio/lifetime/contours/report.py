@@ -40,7 +40,11 @@ def _site_document(study: ContourStudy) -> Document:
         cover=Cover(
             kind="Environmental contour of a site",
             origin=f"Site {site.path.name}",
+            lead=f"The {study.return_period:g}-year contour of wind speed, significant "
+            "wave height Hs and peak period Tp follows from their joint distribution by the "
+            "inverse first-order reliability method (IFORM).",
             cards=_site_cards(study),
+            inputs=[] if fit else [site.path],
         ),
         alerts=study.worst.alerts if study.worst else (),
         summary=[Rows("", rows), fit, isolines, marginals, worst, Bullets("Notes", notes)],
@@ -185,7 +189,7 @@ def _pair_cards(study: PairStudy) -> list[Card]:
 
 def _period_card(study: ContourStudy | PairStudy) -> Card:
     years = f"{study.return_period:g} years"
-    return Card(label="Return period", value=years, note=f"β = {study.beta:.3f}")
+    return Card(label="Return period", value=years, note=f"reliability index β = {study.beta:.3f}")
 
 
 def _limits(study: ContourStudy | PairStudy) -> list[str]:

@@ -87,12 +87,12 @@ def distribution_table(distribution: JointDistribution) -> Table:
     rows = []
     for v in distribution.variables:
         for name, parameter in v.parameters.items():
-            given = f" in {label(parameter.given)}" if parameter.given else ""
+            given = f", x = {label(parameter.given)}" if parameter.given else ""
             values = [f"{c:.6g}".replace("-", "−") for c in parameter.coefficients]
             rows.append(
                 (
                     label(v.name),
-                    v.family.replace("_variance", ""),
+                    v.family.replace("_variance", "").capitalize(),
                     PARAMETERS.get(name, name),
                     parameter.form + given,
                     *(values + ["", ""])[:3],
@@ -103,10 +103,8 @@ def distribution_table(distribution: JointDistribution) -> Table:
         title="Joint distribution",
         columns=columns("Variable | Distribution | Parameter | Form | c1 | c2 | c3"),
         rows=tuple(rows),
-        note=(
-            "constant c1; power c1 + c2 x^c3; exponential c1 + c2 exp(c3 x); hyperbolic c1 + c2/(1 "
-            "+ c3 x)"
-        ),
+        note="The forms are constant: c1; power: c1 + c2 x^c3; exponential: c1 + c2 exp(c3 x); "
+        "hyperbolic: c1 + c2/(1 + c3 x).",
     )
 
 

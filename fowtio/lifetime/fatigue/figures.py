@@ -17,6 +17,7 @@ from fowtio.lifetime.fatigue.results import LifetimeLoads, LineFatigue
 from fowtio.lifetime.fatigue.tables import MEGA, speed_table
 from fowtio.lifetime.fatigue.ultimate import UltimateLoads
 from fowtio.lifetime.hindcast.report import hindcast_drawings
+from fowtio.lifetime.load_cases import dominant_sea, total_height
 from fowtio.lifetime.load_table import LoadTable
 from fowtio.lifetime.moorings.report import watch_circle
 from fowtio.report.chart import (
@@ -232,7 +233,9 @@ def _load_cases(loads: LoadTable) -> Drawing:
     norm = Normalize(0, max(float(speed.max()), 1.0))
     size = 3 + 160 * loads.probability / max(loads.probability.max(), 1e-300)
     _scatter(axes[0], loads, slice(None), s=size, c=speed, norm=norm, alpha=0.8)
-    caption = "Load cases: area proportional to probability, colour by wind speed."
+    caption = (
+        "The area of a marker is proportional to the probability; its colour is the wind speed."
+    )
     return Drawing(
         name="states", group="states", title="Load cases", caption=caption, figure=figure
     )
@@ -241,7 +244,7 @@ def _load_cases(loads: LoadTable) -> Drawing:
 def _scatter(axes: np.ndarray, loads: LoadTable, shown, **style) -> None:
     """Load cases over Tp and Hs, and over wind speed and Hs."""
     rows = [
-        (s.sea.peak_period or np.nan, s.wind_speed, s.sea.significant_height or 0.0)
+        (dominant_sea(s).peak_period or np.nan, s.wind_speed, total_height(s) or 0.0)
         for s in loads.cases
     ]
     period, speed, height = np.array(rows).T

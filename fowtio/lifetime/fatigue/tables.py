@@ -14,7 +14,7 @@ from fowtio.lifetime.fatigue.rainflow import RainflowCheck
 from fowtio.lifetime.fatigue.results import LifetimeLoads, LineFatigue
 from fowtio.lifetime.fatigue.ultimate import UltimateLoads
 from fowtio.lifetime.fatigue.verdicts import LifeCheck, fatigue_result
-from fowtio.lifetime.load_cases import conditions_label, operation_label
+from fowtio.lifetime.load_cases import conditions_label, dominant_sea, operation_label, total_height
 from fowtio.lifetime.load_table import LoadTable
 from fowtio.report.quantities import (
     DEL_NOTE,
@@ -180,9 +180,9 @@ def case_table(study: LifetimeLoads) -> Table:
         "Turbulence [%:.1f]": lambda i: (
             100 * float(turbulence_intensity(cases[i], options)) if cases[i].wind_speed else None
         ),
-        "Hs [m:.2f]": lambda i: cases[i].sea.significant_height,
-        "Tp [s]": lambda i: cases[i].sea.peak_period,
-        "Wave heading [deg:.0f]": lambda i: float(np.degrees(cases[i].sea.heading)),
+        "Hs [m:.2f]": lambda i: total_height(cases[i]),
+        "Tp [s]": lambda i: dominant_sea(cases[i]).peak_period,
+        "Wave heading [deg:.0f]": lambda i: float(np.degrees(dominant_sea(cases[i]).heading)),
         "Wind heading [deg:.0f]": lambda i: float(np.degrees(cases[i].wind_heading)),
         "Turbine": lambda i: operation_label(cases[i]),
         "Hours per year [:.2f]": lambda i: float(cases[i].hours),
@@ -194,6 +194,8 @@ def case_table(study: LifetimeLoads) -> Table:
     if study.has_verdict:
         cells["Damage [:.3e]"] = lambda i: float(damage[i])
     note = f"Tower-base moment. {WORST_DIRECTION} {del_note(loads.settings)}"
+    if any(case.more_seas for case in cases):
+        note += " Hs is that of all seas together; Tp and heading are those of the highest sea."
     if study.interpolation is not None:
         note += " These are the solved rows; their hours are weights that stand for all rows."
     return table_of("states", "Load cases", range(len(cases)), cells, note)
@@ -262,7 +264,8 @@ def design_table(design: DesignLoads) -> Table:
             " partial safety factor; the blade root in DLC 1.1 has the value exceeded once in the"
             " return period."
         )
-    return table_of("design", "Design loads", range(len(design.channels)), cells, note)
+    rows = [k for k, unit in enumerate(design.units) if design.design_cases or unit in LOAD_UNITS]
+    return table_of("design", "Design loads", rows, cells, note)
 
 
 def extremes_table(design: DesignLoads) -> Table:

@@ -118,17 +118,22 @@ def _extreme_table(loads: HindcastLoads) -> Table:
         f"Largest expected maximum [{ROW}]": load("largest"),
         f"Once in a year [{ROW}]": load("annual"),
         f"Once in {years} [{ROW}]": load("long_term"),
-        f"Contour [{ROW}]": load("contour"),
-        f"Contour, 90 % [{ROW}]": load("contour_fractile"),
-        "From solved rows [%:.0f]": lambda e: 100 * e.solved_fraction,
-        "Governing row": lambda e: load_case_label(e.case),
     }
     note = (
         "From the short-term distributions of all rows, without safety factors. Their tails are "
-        "too high where the controller limits the thrust that causes a response. The contour of "
-        f"{years} has the directions of the row with the largest Hs."
+        "too high where the controller limits the thrust that causes a response."
     )
+    if _has_contour(loads):
+        cells[f"Contour [{ROW}]"] = load("contour")
+        cells[f"Contour, 90 % [{ROW}]"] = load("contour_fractile")
+        note += f" The contour of {years} has the directions of the row with the largest Hs."
+    cells["From solved rows [%:.0f]"] = lambda e: 100 * e.solved_fraction
+    cells["Governing row"] = lambda e: load_case_label(e.case)
     return table_of("long_term", "Long-term extremes", loads.extremes, cells, note)
+
+
+def _has_contour(loads: HindcastLoads) -> bool:
+    return any(np.isfinite(extreme.contour) for extreme in loads.extremes)
 
 
 def _limit_table(loads: HindcastLoads) -> Table:
@@ -188,7 +193,8 @@ def hindcast_drawings(loads: HindcastLoads) -> Iterator[Drawing]:
         name="long_term",
         group="hindcast",
         title="Long-term extremes",
-        caption="Return levels from the distributions of all rows, and by the contour method.",
+        caption="Return levels from the short-term distributions of all rows."
+        + " The markers are those of the contour method." * _has_contour(loads),
         figure=Chart(panels=[_return_levels(e, loads.return_period) for e in loads.extremes]),
     )
 
@@ -226,5 +232,6 @@ def _return_levels(extreme: LongTermExtreme, return_period: float) -> Panel:
             point = {"x": np.array([return_period]), "y": np.array([factor * value])}
             style = {"colour": ORANGE, "marker": "circle", "width": 6, "hollow": "%" in label}
             curves.append(Curve(label=label, **point, **style))  # type: ignore[arg-type]
-    y = linear_axis(np.concatenate([curve.y for curve in curves]), zero=False)
+    shown = [curve.y[(x.low <= curve.x) & (curve.x <= x.high)] for curve in curves]
+    y = linear_axis(np.concatenate(shown), zero=False)
     return single_panel(f"{panel_label(extreme.channel)} [{unit}]", curves, x, y)

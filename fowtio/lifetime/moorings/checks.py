@@ -23,7 +23,7 @@ from model.mooring.system import MooringSystem
 INTACT = "intact"
 TRANSIENT = (
     "The transient after the failure is left out: these are the loads about the new equilibrium, "
-    "and the overshoot on the way there can be larger."
+    "and the transient overshoot can be larger."
 )
 
 
@@ -195,7 +195,9 @@ class MooringChecks:
             return Verdict(result=FAILED, title=f"{title}: {VERDICTS[FAILED]}", reason=free.message)
         missing = sum(alert.code == "broken_line" for alert in alerts)
         doubt = f"There is no result in {counted(missing, 'case')}." if missing else self.doubt
-        return _strength_verdict(title, self.damaged, doubt, TRANSIENT)
+        radii = [found.radius for broken in self.broken for found in broken.extremes.values()]
+        offset = f"The offset reaches {max(radii, default=0):.0f} m; no limit is applied to it."
+        return _strength_verdict(title, self.damaged, doubt, f"{offset} {TRANSIENT}")
 
     @property
     def broken_alerts(self) -> list[Alert]:
@@ -264,10 +266,11 @@ def _strength_verdict(title: str, loads: Sequence[LineLoad], doubt: str, note: s
     assumption = ""
     if assumed := [load for load in loads if load.line.strength_assumed]:
         line = max(assumed, key=lambda load: load.utilisation).line
-        names = ", ".join(dict.fromkeys(load.line.name for load in worst_by_line(assumed)))
+        names = dict.fromkeys(load.line.name for load in worst_by_line(assumed))
         assumption = (
-            f"The MBL is assumed for line {names}, such as {line.breaking_load / 1e3:.0f} kN for a "
-            f"new {line.label}; specify the actual values with --strength."
+            f"The MBL is assumed for line{'s' * (len(names) > 1)} {', '.join(names)}, such as "
+            f"{line.breaking_load / 1e3:.0f} kN for a new {line.label}; specify the actual values "
+            "with --strength."
         )
     suffix = ", strength assumed" * bool(assumed)
     return _verdict(title, worst.utilisation > 1, doubt, (text, note, assumption), suffix)

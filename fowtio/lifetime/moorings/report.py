@@ -142,7 +142,7 @@ def _broken_table(checks: MooringChecks) -> Table:
         name="broken_line",
         title="Equilibrium with one line broken",
         columns=columns(
-            "Broken | Mean x [m:.1f] | Mean y [m:.1f] | Mean yaw [deg:.1f]",
+            "Broken line | Mean x [m:.1f] | Mean y [m:.1f] | Mean yaw [deg:.1f]",
             "Maximum offset [m:.1f] | Most utilised line",
             "Design tension [kN:.0f] | Utilisation [:.2f] | Load case",
         ),
@@ -169,6 +169,8 @@ def _anchor_table(anchors: Sequence[AnchorLoad]) -> Table:
         "The angle is that of the static line at the extreme offset. Drag-embedment anchors do not "
         "resist uplift. The holding capacity is not checked."
     )
+    if any("." in anchor.anchor for anchor in anchors):
+        note += " Anchor n.k is the k-th instance of node n, which the MAP++ file repeats."
     return table_of("anchors", "Anchor loads", anchors, cells, note)
 
 

@@ -78,6 +78,7 @@ class Campbell:
         """Return tables of frequency, damping and MAC, with one column per operating point."""
         labels = map(condition_label, self.wind_speed, self.rotor_speed)
         points, shown = list(labels), _below(self, max_frequency)
+        has_gaps = bool(np.isnan(self.frequency_hz[list(shown.values())]).any())
         return [
             Table(
                 name="campbell",
@@ -87,6 +88,7 @@ class Campbell:
                     (dof_label(name), *(None if np.isnan(v) else float(v) for v in values[k]))
                     for name, k in shown.items()
                 ),
+                note="A dash marks a mode that does not oscillate or was not found." * has_gaps,
             )
             for title, unit, values in (
                 ("Natural frequency", "Hz", self.frequency_hz),
