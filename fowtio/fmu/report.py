@@ -32,7 +32,7 @@ from fowtio.report.table import ROW, Table, columns, table_of
 from fowtio.results.labelled import channel_statistics
 from model.conventions import PLATFORM_DOFS
 from model.loads.statistics import Statistics
-from model.reduce.radiation import error_bound
+from model.reduce.radiation.fit import error_bound
 from model.reduce.reduction import NEAR_BAND
 
 SHOWN, PANELS = 600.0, 8  # s and outputs in the figure

@@ -140,9 +140,8 @@ class RotorLoads:
     ----------
     thrust, torque : (...) array
         Along and about the shaft [N], [N m].
-    normal, tangential : (..., n) array
-        Force per length of one blade, downwind normal to its axis and in the direction of rotation
-        [N/m].
+    normal : (..., n) array
+        Force per length of one blade, downwind and normal to its axis [N/m].
     induction : (...) array
         Axial induction, averaged over the blade by its chord times the radius, which the lift's
         slope is proportional to [-].
@@ -152,7 +151,6 @@ class RotorLoads:
     torque: NDArray
     induction: NDArray
     normal: NDArray
-    tangential: NDArray
 
 
 def rotor_loads(
@@ -186,7 +184,6 @@ def rotor_loads(
         torque=rotor.blades * tangential @ (span * flow.away),
         induction=slowed.mean(axis=0) @ area / area.sum(),
         normal=normal,
-        tangential=tangential,
     )
 
 

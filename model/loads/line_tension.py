@@ -30,8 +30,7 @@ class CableLoads:
     """Tension [N] and curvature [1/m] at the n nodes of one line with bending stiffness.
 
     Maxima and minima are expected values of Gaussian responses. The curvature is the magnitude of a
-    vector. Its standard deviation is that in the mean plane of bending, and its maximum that in the
-    worst plane.
+    vector. Its maximum is that in the worst plane of bending.
 
     Attributes
     ----------
@@ -53,7 +52,6 @@ class CableLoads:
     tension_max: np.ndarray
     tension_min: np.ndarray
     curvature: np.ndarray
-    curvature_std: np.ndarray
     curvature_max: np.ndarray
     converged: bool
 
@@ -132,8 +130,7 @@ def cable_loads(
                 tension_max=mean + extreme,
                 tension_min=mean - extreme,
                 curvature=curvature[0, own],
-                curvature_std=curvature[1, own],
-                curvature_max=curvature[2, own],
+                curvature_max=curvature[1, own],
                 converged=mesh.converged,
             )
             out.append(loads)
@@ -171,7 +168,7 @@ def _tension(system: MooringSystem, mesh: Mesh, motion: np.ndarray, grid: np.nda
 
 
 def _curvature(mesh, motion, grid, response, weights, duration) -> np.ndarray:
-    """Return mean, standard deviation and maximum (3, n) of the curvature at the nodes of a leg."""
+    """Return mean and maximum (2, n) of the curvature at the nodes of a leg."""
     nodes = mesh.hinges[0]
     axes = mesh.node_axes[:2, nodes].swapaxes(0, 1)
     mean = (axes @ mesh.curvature[..., None])[..., 0]
@@ -182,8 +179,8 @@ def _curvature(mesh, motion, grid, response, weights, duration) -> np.ndarray:
     unit = np.stack([np.cos(angle), np.sin(angle)], axis=-1)
     moments = np.maximum(np.einsum("hdi,hijm,hdj->mhd", unit, moments, unit), 0.0)
     largest = (unit @ mean[..., None])[..., 0] + _extreme(moments, duration)
-    out = np.zeros((3, len(mesh.line)))
-    out[:, nodes] = np.linalg.norm(mean, axis=1), np.sqrt(moments[0, :, 0]), largest.max(axis=1)
+    out = np.zeros((2, len(mesh.line)))
+    out[:, nodes] = np.linalg.norm(mean, axis=1), largest.max(axis=1)
     return out
 
 

@@ -23,7 +23,7 @@ from model.reduce.equations import (
     sensor_rows,
 )
 from model.reduce.excitation import LONG_SHIFT, ExcitationFit, WaveForce, fit_wave_force
-from model.reduce.radiation import RadiationFit, fit_radiation
+from model.reduce.radiation.fit import RadiationFit, fit_radiation
 from model.reduce.remainder import (
     RemainderFitter,
     line_loads,

@@ -12,9 +12,9 @@ from model.environment.wind import WindState
 from model.hydro.coefficients import HydroCoefficients
 from model.hydro.radiation import retardation_transform
 from model.reduce.excitation import fit_excitation
-from model.reduce.passivity import min_damping
 from model.reduce.ports import DEVIATIONS
-from model.reduce.radiation import error_bound, fit_radiation
+from model.reduce.radiation.fit import error_bound, fit_radiation
+from model.reduce.radiation.passivity import min_damping
 from model.reduce.rational import (
     RationalBasis,
     fit_rational,

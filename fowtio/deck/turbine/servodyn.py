@@ -41,8 +41,6 @@ class StructuralControl:
         Directions in which a mass is free; none for a fixed mass.
     free_mass, stiffness, damping : (k,) array
         Mass [kg], spring [N/m] and damper [N s/m] along each axis.
-    liquid : bool
-        Whether it is a tuned liquid column damper, whose liquid is fixed here.
     """
 
     name: str
@@ -55,7 +53,6 @@ class StructuralControl:
     free_mass: np.ndarray
     stiffness: np.ndarray
     damping: np.ndarray
-    liquid: bool = False
 
     def __post_init__(self) -> None:
         freeze(
@@ -249,7 +246,6 @@ def read_structural_control(path: str | Path, part: str = "platform") -> Structu
         free_mass=np.array([free[k] for k in axes]),
         stiffness=np.array([value(f"{'XYZ'[k]}_K") for k in axes]),
         damping=np.array([value(f"{'XYZ'[k]}_C") for k in axes]),
-        liquid=mode == _LIQUID,
     )
 
 

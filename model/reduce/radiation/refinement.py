@@ -15,7 +15,7 @@ from dataclasses import dataclass, replace
 import numpy as np
 from numpy.typing import NDArray
 
-from model.reduce.passivity import (
+from model.reduce.radiation.passivity import (
     ROUNDING,
     DampingCheck,
     check_grid,

@@ -26,8 +26,14 @@ from model.conventions import PLATFORM_DOFS, freeze
 from model.hydro.coefficients import HydroCoefficients, infinite_added_mass
 from model.hydro.radiation import added_mass_of_damping, retardation_transform
 from model.reduce.equations import froude_factor
-from model.reduce.passivity import DampingCheck, check_grid, nearest_passive, realise, symmetric
-from model.reduce.radiation_refinement import KnownRadiation, damping_weight, refine_radiation
+from model.reduce.radiation.passivity import (
+    DampingCheck,
+    check_grid,
+    nearest_passive,
+    realise,
+    symmetric,
+)
+from model.reduce.radiation.refinement import KnownRadiation, damping_weight, refine_radiation
 from model.reduce.rational import (
     START_DAMPING,
     RationalBasis,

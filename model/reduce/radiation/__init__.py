@@ -1,0 +1,1 @@
+"""Radiation memory as a passive state space: fit, passivity and refinement."""
