@@ -10,6 +10,7 @@ import shlex
 import shutil
 import textwrap
 from pathlib import Path
+from typing import NamedTuple
 
 import numpy as np
 import pandas as pd
@@ -34,22 +35,49 @@ LONG_PAGES = ("couple", "optimisation", "state_space")
 # Regular expressions for commands. All other commands of the pages run in continuous integration.
 NOT_RUN = (
     r"FILE|SOURCE|HOST:PORT",  # placeholders
-    r"\b(published|members|basin|c4)\.fowt",  # measurements that are not bundled
-    r"^linearise|\blin\b|^openfast (?!main)",  # minutes or hours of OpenFAST, or their results
-    r"^(bem|optimise|database (build|check|info))",  # minutes or hours, or their results
-    r"--site|--case |hindcast\.csv|table\.csv",  # hundreds of load cases
+    r"\b(published|members|basin|c4)\.fowt|IEA-22",  # measurements and a deck that are not bundled
+    r"^(optimise|database check)",  # many minutes
+    r"operating\.fowt --site|results/site/",  # hundreds of closed-loop load cases, or their results
 )
 SLOW_COMMANDS = (
-    r"^(loads|statespace|modes main|validate validation)",
-    r"^(run (study|spar)/|history|fmu (my_study/oc4_operating|.*--check))",
+    r"^(loads|statespace|modes main|validate validation|contour .*--case)",
+    r"^(run (study|spar|lin)/|history|fmu (my_study/oc4_operating|.*--check))",
+    r"^(bem|database (build|info)|linearise|mbc|openfast (?!main))",
 )
-NOT_MET = (r"^statespace", r"^validate .*oc4_parked")  # their pages state the exit status 3
+SHORTER = {  # options that are appended to a command; they override those of the page
+    r"^(run|validate|simulate) ": "--no-figures",
+    r"--jobs": "--jobs 1",
+    r"^linearise": "--wind-speeds 0,18 --azimuths 2",
+    r"^openfast (?!main)": "--input-only",
+    r"^database build": "--plan plan.toml",
+}
+# Small versions of the reader's files.
+SMALL_FILES = {
+    "hull.toml": 'kind = "spar"\ndiameter = 9.4\ndraft = 120\n'
+    "[bem]\nfrequency_count = 4\nheadings = [0]\npanel_size = 12\naround = 8\n",
+    "plan.toml": "diameter = [14.0, 20.0, 2]\nradius = [40.0, 40.0, 1]\ndraft = [26.0, 26.0, 1]\n"
+    "depths = [inf]\nscaled_frequency = [0.5, 1.5, 2.0, 2.5]\npanels = [1, 1, 1, 1]\naround = 6\n",
+    "table.csv": "WindSpeed,Turbulence,Hs,Tp,Hours\n8,B,1.3,8,6000\n18,B,3.6,10.5,2766\n",
+    "hindcast.csv": "time,wind speed at 90 m,wind direction,Hs,Tp\n2001-01-01 00:00,8,250,1.3,8\n"
+    "2001-01-01 01:00,8,250,1.5,8\n2001-01-01 02:00,18,280,3.6,10.5\n",
+    "lines.csv": "Lines,Component,Diameter [m],MBL [kN]\n1 2 3,studless_chain,0.0766,6100\n",
+}
 FUNCTIONS = [name for name in fowtio.__all__ if inspect.isfunction(getattr(fowtio, name))]
 SLOW_EXAMPLES = (
     *("calibrate", "check_fmu", "export_fmu", "simulate_fmu"),
     *("state_space", "validate", "write_explorer"),
 )
 BLOCK = re.compile(r'^```(\w*)(?: title="(.+?)")?\n(.*?)^```', re.M | re.S)
+
+
+class Command(NamedTuple):
+    """The arguments of a command, and the status of its comment "# exit status 3", else 0."""
+
+    line: str
+    status: int = 0
+
+    def matches(self, *patterns: str) -> bool:
+        return any(re.search(pattern, self.line) for pattern in patterns)
 
 
 @pytest.mark.parametrize("name", [pytest.param(n, marks=m) for n, m in TUTORIALS.items()])
@@ -66,8 +94,7 @@ def test_tutorial_runs(name, cli, tmp_path, monkeypatch, capsys):
         elif kind == "text":
             assert set(text.splitlines()) <= set(printed.splitlines())
         for line in text.splitlines() if kind == "console" else ():
-            _, *arguments = line.split()
-            printed += _run(cli, arguments)
+            printed += _run(cli, Command(line.removeprefix("fowtio ")))
     assert list(Path("results").glob("*/results.xlsx"))
 
 
@@ -127,18 +154,24 @@ def test_python_examples_run(name, examples):
 @pytest.mark.parametrize("name", sorted(set(PAGES) - set(TUTORIALS)))
 def test_commands_are_valid(name):
     """Every command exists and knows its options; nothing runs."""
-    for words in _commands(name):
+    for line, _ in _commands(name):
+        words = shlex.split(line)
         command = get_command(app)
         while hasattr(command, "commands"):
             command = command.commands[words.pop(0)]
         command.make_context(command.name, words)
 
 
-def _commands(name: str) -> list[list[str]]:
-    """Return the arguments of the commands in the code blocks of a page, in their order."""
+def _commands(name: str) -> list[Command]:
+    """Return the commands in the code blocks of a page, in their order."""
     text = PAGES[name].read_text(encoding="utf-8").replace("\\\n", " ")
     text = BLOCK.sub(lambda block: textwrap.indent(block[3], "    "), text)
-    return [shlex.split(x, comments=True) for x in re.findall(r"^ {4,}fowtio (.+)$", text, re.M)]
+    commands = []
+    for line in re.findall(r"^ {4,}fowtio (.+)$", text, re.M):
+        status = re.search(r"# exit status (\d)", line)
+        arguments = shlex.join(shlex.split(line, comments=True))
+        commands.append(Command(arguments, int(status[1]) if status else 0))
+    return commands
 
 
 @pytest.fixture(scope="module")
@@ -154,35 +187,26 @@ def examples(my_study, tmp_path, monkeypatch):
     Path("validation").symlink_to(ROOT / "validation")
 
 
-def _run(cli, arguments: list[str]) -> str:
-    plain = ["--no-figures"] if arguments[0] in ("run", "validate", "simulate") else []  # for speed
-    result = cli(*arguments, *plain)
-    assert result.code == 0, f"{arguments}: {result.err or result.out}"
+def _run(cli, command: Command) -> str:
+    shorter = (options for pattern, options in SHORTER.items() if command.matches(pattern))
+    result = cli(*shlex.split(" ".join([command.line, *shorter])))
+    assert result.code == command.status, f"{command.line}: {result.err or result.out}"
     return result.out
-
-
-def _matching(patterns, commands: list[list[str]]) -> list[list[str]]:
-    return [c for c in commands if any(re.search(p, shlex.join(c)) for p in patterns)]
 
 
 def _guides():
     """Yield the quick commands of each page, and all that can run if some of them are slow."""
     for name in sorted(set(PAGES) - {"README", *TUTORIALS}):
-        commands = [c for c in _commands(name) if not _matching(NOT_RUN, [c])]
-        slow = _matching(SLOW_COMMANDS, commands)
-        if quick := [c for c in commands if c not in slow]:
+        commands = [c for c in _commands(name) if not c.matches(*NOT_RUN)]
+        if quick := [c for c in commands if not c.matches(*SLOW_COMMANDS)]:
             yield pytest.param(quick, id=name, marks=pytest.mark.extended)
-        if slow:
-            marks = [pytest.mark.slow]
-            if _matching(NOT_MET, slow):
-                reason = "the check has exit status 3"
-                marks.append(pytest.mark.xfail(strict=True, raises=AssertionError, reason=reason))
-            yield pytest.param(commands, id=f"{name}-all", marks=marks)
+        if quick != commands:
+            yield pytest.param(commands, id=f"{name}-all", marks=pytest.mark.slow)
 
 
-@pytest.mark.parametrize("pattern", [*NOT_RUN, *SLOW_COMMANDS])
+@pytest.mark.parametrize("pattern", [*NOT_RUN, *SLOW_COMMANDS, *SHORTER])
 def test_every_exception_concerns_a_command(pattern):
-    assert any(_matching([pattern], _commands(name)) for name in PAGES)
+    assert any(command.matches(pattern) for name in PAGES for command in _commands(name))
 
 
 @pytest.fixture(scope="module")
@@ -195,6 +219,11 @@ def own_files(my_study, oc4_folder, tmp_path_factory):
     shutil.copy(oc4_folder / "load_cases.csv", own)
     fowtio.convert(shutil.copy(oc4_folder / "aqwa" / "oc4.AH1", own / "hull.AH1"), own / "hull.nc")
     hawc2(own)
+    for name, text in SMALL_FILES.items():
+        (own / name).write_text(text, encoding="utf-8")
+    (own / "wamit").mkdir()
+    for file in (ROOT / "validation/oc3_spar/input/hydro").iterdir():
+        shutil.copy(file, own / "wamit" / f"hull{file.suffix}")
     (own / "tests.fowt").write_text(_block("calibrate", "NDecay"), encoding="utf-8")
     for name in ("heave1", "pitch1", "pitch2"):
         decay = _at_model_scale(own / f"decay_{name[:-1]}.outb", 50)
@@ -229,10 +258,10 @@ def _at_model_scale(path: Path, scale: float) -> pd.DataFrame:
 @pytest.mark.parametrize("commands", list(_guides()))
 def test_commands_run(commands, examples, own_files, cli):
     shutil.copytree(own_files, ".", dirs_exist_ok=True)
-    for arguments in commands:
-        if arguments[:2] == ["init", "my_study"]:
+    for command in commands:
+        if command.matches("^init my_study"):
             shutil.rmtree("my_study")
-        _run(cli, arguments)
+        _run(cli, command)
 
 
 @pytest.mark.slow
