@@ -21,6 +21,7 @@ import subprocess
 import sys
 import time
 from collections.abc import Callable
+from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
 from pathlib import Path
 from tempfile import TemporaryDirectory, mkdtemp
@@ -93,7 +94,10 @@ def scale(options: argparse.Namespace, folder: Path) -> None:
 
 
 def jobs(options: argparse.Namespace, folder: Path) -> None:
-    """Print the elapsed time of the whole command in one and in two processes."""
+    """Print the elapsed time of the whole command in one and in two processes.
+
+    Cores can share caches or execution units. Two separate commands at once show what they allow.
+    """
     table_time(folder, options.study, 10)
     for rows in options.rows or (480,):
         words = options.study, "--cases", write_table(folder / "table.csv", rows), "--tolerance", 0
@@ -102,6 +106,11 @@ def jobs(options: argparse.Namespace, folder: Path) -> None:
             f"{rows} rows: {one:.1f} s in one process, {two:.1f} s in two, ratio {one / two:.2f};"
             f" the design loads {'are equal' if first['design'] == second['design'] else 'differ'}"
         )
+    words = options.study, "--cases", write_table(folder / "table.csv", 60)
+    alone = command(folder, *words, "-o", "alone")[0]
+    with ThreadPoolExecutor(2) as pool:
+        together = max(pool.map(lambda out: command(folder, *words, "-o", out)[0], "ab"))
+    print(f"Two separate commands at once have {2 * alone / together:.2f} times the rate of one")
 
 
 def solved_once(model: Model, record: Hindcast, work: Work) -> Callable[..., FatigueStudy]:

@@ -6,7 +6,8 @@ Both versions run the same input files in the same environment, on one thread. E
 version directly after the other, in alternating order; the speed-up is the median over these pairs.
 Each version uses its own default settings. Times of commands include the start of the program,
 times of Python jobs do not. Every job starts with an empty cache of values unless its name says
-otherwise. The script needs a Git clone and a Unix system, and installs RAFT into build/peers.
+otherwise. A bound compares one part of a job in this version with the whole job in the other.
+The script needs a Git clone and a Unix system, and installs RAFT into build/peers.
 """
 
 from __future__ import annotations
@@ -64,7 +65,10 @@ JOBS = {
     "Python: parked in a storm, 200 seas": "python_jobs.py solve",
     "Python: 10 line lengths, edited files": "python_jobs.py sweep_files",
     "Python: the same in memory (before: files)": "python_jobs.py sweep_memory",
+    "bound: run, only importing the libraries": OPERATING,
+    "bound: 15 MW, only the compiled time loop": "python_jobs.py time_loop",
 }
+LIBRARIES = "import h5netcdf, numba, scipy.interpolate, typer, xarray, xlsxwriter"
 
 
 def extract(commit: str, folder: Path) -> Path:
@@ -101,10 +105,11 @@ def processor_times(tree: Path, job: str, name: str = "") -> list[float]:
         environment |= {"FOWTIO_CACHE": f"{folder}/cache", "FOWTIO_REUSE": "1"}
         if "first after installation" in name:
             environment["NUMBA_CACHE_DIR"] = f"{folder}/numba"
+        libraries = "libraries" in name and tree == ROOT
         for _ in range(2 if "repeated" in name and tree == ROOT else 1):
             start = os.times()
             done = subprocess.run(
-                [sys.executable, *job.split()],
+                [sys.executable, *(("-c", LIBRARIES) if libraries else job.split())],
                 cwd=folder,
                 env=environment,
                 capture_output=True,

@@ -3,6 +3,8 @@
 They use only the public interface of version 0.3.0, except for changes in memory.
 """
 
+import cProfile
+import pstats
 import sys
 from dataclasses import replace
 from pathlib import Path
@@ -13,6 +15,7 @@ import fowtio
 STUDY, MOORING = "oc4_parked.fowt", Path("input/MAP.dat")
 LINE_LENGTH = "835.35"  # m, as the mooring file gives it
 LARGE, LARGE_LINE_LENGTH = "validation/scorecard/semi_15mw/main.fst", "900.0133786158191"
+TIME_LOOP = "time_step", "integrate"
 LENGTHS = [830.0 + k for k in range(10)]
 
 
@@ -58,21 +61,32 @@ def parked_job(job) -> float:
     return seconds(job, study)
 
 
-def operating_jobs() -> list[float]:
-    """Time one operating case of the 15 MW deck after different changes, reading included."""
+def operate(wind_speed: float, height: float) -> None:
+    """Read the 15 MW deck and analyse one operating case."""
+    study = fowtio.load("large.fowt")
+    sea = replace(study.states[0].sea, significant_height=height)
+    fowtio.run_study(study, [replace(study.states[0], wind_speed=wind_speed, sea=sea)])
 
-    def run(wind_speed: float, height: float) -> None:
-        study = fowtio.load("large.fowt")
-        sea = replace(study.states[0].sea, significant_height=height)
-        fowtio.run_study(study, [replace(study.states[0], wind_speed=wind_speed, sea=sea)])
 
-    run(20.0, 4.5)  # imports the modules
-    new_wind, new_sea = seconds(run, 18.0, 4.5), seconds(run, 18.0, 4.6)
+def operating() -> list[float]:
+    """Time the 15 MW case after different changes."""
+    operate(20.0, 4.5)  # imports the modules
+    new_wind, new_sea = seconds(operate, 18.0, 4.5), seconds(operate, 18.0, 4.6)
     mooring = Path(LARGE).with_name("MoorDyn.dat")
     text = mooring.read_text()
     assert LARGE_LINE_LENGTH in text
     mooring.write_text(text.replace(LARGE_LINE_LENGTH, "895.0"))
-    return [new_wind, new_sea, seconds(run, 18.0, 4.6)]
+    return [new_wind, new_sea, seconds(operate, 18.0, 4.6)]
+
+
+def time_loop() -> list[float]:
+    """Time the compiled loop of the rotor in the 15 MW case; in versions without one, the case."""
+    operate(20.0, 4.5)
+    with cProfile.Profile(process_time) as profile:
+        operate(18.0, 4.5)
+    calls = pstats.Stats(profile).stats
+    loop = [calls[key][3] for key in calls if (Path(key[0]).stem, key[2]) == TIME_LOOP]
+    return loop or [seconds(operate, 18.1, 4.5)]
 
 
 def seconds(job, *arguments) -> float:
@@ -83,5 +97,6 @@ def seconds(job, *arguments) -> float:
 
 
 if __name__ == "__main__":
-    jobs = {job.__name__: job for job in (solve, calm, sweep_files, sweep_memory)}
-    print(*operating_jobs() if sys.argv[1] == "operating" else [parked_job(jobs[sys.argv[1]])])
+    parked = {job.__name__: job for job in (solve, calm, sweep_files, sweep_memory)}
+    name = sys.argv[1]
+    print(*[parked_job(parked[name])] if name in parked else globals()[name]())

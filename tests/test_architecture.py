@@ -269,3 +269,16 @@ def test_a_foreign_module_named_model_is_reported(tmp_path):
     )
     assert done.returncode != 0
     assert "foreign module named 'model'" in done.stderr
+
+
+def test_check_and_the_workers_of_loads_import_no_library_for_tables_or_figures(oc4_folder):
+    """These imports take about as long as the check itself."""
+    script = (
+        "import sys, fowtio.lifetime.streaming; from fowtio.cli import app;"
+        "app(['check', 'oc4_parked.fowt'], standalone_mode=False);"
+        "print('imported', *{'pandas', 'xarray', 'h5py', 'matplotlib'} & set(sys.modules))"
+    )
+    done = subprocess.run(
+        [sys.executable, "-c", script], capture_output=True, text=True, cwd=oc4_folder, check=True
+    )
+    assert done.stdout.splitlines()[-1] == "imported"

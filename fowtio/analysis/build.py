@@ -14,6 +14,7 @@ from fowtio.analysis.model import Model, ModelOptions, Source
 from fowtio.analysis.parts import (
     given,
     missing_inputs,
+    mooring_format,
     study_additional,
     study_hydro,
     study_members,
@@ -34,7 +35,6 @@ from fowtio.deck.qtf import (
     stretches_waves,
 )
 from fowtio.errors import CaseError, CheckError, Problem
-from fowtio.files.registry import recognise
 from fowtio.formats.recording import Recording, recording
 from fowtio.progress import log
 from fowtio.study.case import Study
@@ -100,7 +100,7 @@ def _inputs(source: Source, record: Recording) -> tuple[Entry, ...]:
     kept = (entry for entry in entries if entry.module not in ("map", "moordyn", "feamooring"))
     return (
         *(entry for entry in kept if entry.part != "mooring"),
-        *file_account(mooring, recognise(mooring), record),
+        *file_account(mooring, mooring_format(mooring), record),
     )
 
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 from math import isfinite
+from pathlib import Path
 from typing import Any
 
 from fowtio.analysis.turbine.lin_files import LinFiles
@@ -17,7 +18,6 @@ from fowtio.deck.deck import Deck, read_deck
 from fowtio.deck.hydro import deck_hydro, file_hydro
 from fowtio.deck.turbine.elastodyn import read_elastodyn
 from fowtio.errors import FormatError, Problem
-from fowtio.files.registry import recognise
 from fowtio.formats.format import Format
 from fowtio.formats.hydro.read import hydro_options, read_hydro
 from fowtio.formats.mooring.feamooring import FEAMOORING, feamooring_mooring
@@ -89,11 +89,18 @@ def study_mooring(
         path = deck.mooring_path
     if path is None:
         return deck.mooring if deck else None
-    kind = recognise(path)
-    if kind not in MOORINGS:
-        raise FormatError(path, None, "a MAP++, MoorDyn or FEAMooring file", kind.name)
+    kind = mooring_format(path)
     water = {name: getattr(deck or hydro, name) for name in ("depth", "density", "gravity")}
     return MOORINGS[kind](kind.read(path), **water | study_water(study))
+
+
+def mooring_format(path: Path) -> Format:
+    """Return the format of a mooring file; FormatError names that of any other file."""
+    from fowtio.files.registry import recognise  # whose readers import pandas and xarray
+
+    if (kind := recognise(path)) not in MOORINGS:
+        raise FormatError(path, None, "a MAP++, MoorDyn or FEAMooring file", kind.name)
+    return kind
 
 
 def study_members(study: Study, deck: Deck | None) -> Members:

@@ -190,7 +190,6 @@ def check(
     """
     from fowtio.analysis.assembly import check_study
     from fowtio.results.report.assembly import check_document
-    from fowtio.results.report.farm import farm_model_document
     from fowtio.study.case import load
 
     options = _reader_options(locals())
@@ -198,6 +197,8 @@ def check(
         if options:
             raise typer.BadParameter("these options are for single files; a study has its own")
         if (study := load(path)).farm is not None and not inputs:
+            from fowtio.results.report.farm import farm_model_document
+
             return farm_model_document(study)
         return check_document(check_study(study), inputs)
     if inputs:

@@ -5,14 +5,16 @@ from __future__ import annotations
 from collections.abc import Callable
 from dataclasses import dataclass
 from pathlib import Path
-from typing import NamedTuple
+from typing import TYPE_CHECKING, NamedTuple
 
 import numpy as np
-import pandas as pd
 
 from fowtio.errors import FormatError
 from fowtio.formats.format import Format
 from model.describe import brief_repr
+
+if TYPE_CHECKING:
+    import pandas as pd
 
 _LISTED = 60  # channels in a summary
 
@@ -62,6 +64,8 @@ class TimeSeries:
         pandas.DataFrame
             `attrs["units"]` holds the unit of every column.
         """
+        import pandas as pd
+
         table = pd.DataFrame(
             self.data, index=pd.Index(self.time, name="Time"), columns=list(self.names)
         )

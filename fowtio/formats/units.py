@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from math import degrees, radians, tau
 
+_HEADING = re.compile(r"(.*?)\s*(?:\(((?:[^()]|\([^()]*\))*)\)|\[([^\[\]]*)\])")
 _UNITS = {
     "": ("", 1.0),
     **dict.fromkeys(("s", "sec", "secs", "second", "seconds"), ("time", 1.0)),
@@ -117,3 +118,11 @@ def froude_factor(unit: str, scale: float, density_ratio: float = 1.0) -> float:
 
 def _plain(unit: str) -> str:
     return re.sub(r"[\s·.*^()-]", "", re.sub("[°º]", "deg", unit.replace("²", "2")))
+
+
+def split_unit(heading: str) -> tuple[str, str]:
+    """Split `Surge (m)`, `Surge [m]` or `Surge_[m]` into name and unit; `T[1]` has no unit."""
+    found = _HEADING.fullmatch(heading.strip())
+    if found is None or (unit := found[2] or found[3] or "").isdigit():
+        return heading.strip(), ""
+    return found[1].rstrip("_"), unit.strip()

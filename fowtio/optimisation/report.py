@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from dataclasses import replace
 
 import numpy as np
@@ -14,7 +14,6 @@ from fowtio.lifetime.fatigue.basis import basis_alerts
 from fowtio.optimisation import tables
 from fowtio.optimisation.archive import failed_constraints
 from fowtio.optimisation.evaluate import needed_cases
-from fowtio.optimisation.figures import drawings
 from fowtio.optimisation.run import OptimisationResult, StageResult, relative_values
 from fowtio.optimisation.sensitivity import (
     Findings,
@@ -26,6 +25,7 @@ from fowtio.optimisation.sensitivity import (
 from fowtio.optimisation.statements import assumptions, differences, sensitivity_statement, signed
 from fowtio.optimisation.tables import label, percent, unit
 from fowtio.report.document import Bullets, Card, Cover, Document, Figures, Section
+from fowtio.report.drawing import Drawing
 from fowtio.report.table import Table, number
 from model.design.quantities import LIFE, QUANTITIES, Constraint, level_of, split_name
 
@@ -70,7 +70,7 @@ def optimisation_document(result: OptimisationResult, findings: Findings) -> Doc
         summary=[searches, optima, *load_cases, shown["Cost"][0], *published],
         sections=_sections(result, findings, shown),
         sheets=list(shown.items()),
-        drawings=lambda: drawings(result, findings),
+        drawings=lambda: _drawings(result, findings),
         data=_data(result, findings),
     )
 
@@ -138,6 +138,12 @@ def _stage_tables(result: OptimisationResult, findings: Findings, name: str) -> 
         return [tables.optimum_table(result, findings, name), *limits, failures]
     picks, front = (tables.front_table(result, name, picked=p) for p in (True, False))
     return [picks, *limits, front, failures]
+
+
+def _drawings(result: OptimisationResult, findings: Findings) -> Iterable[Drawing]:
+    from fowtio.optimisation.figures import drawings  # loads matplotlib
+
+    return drawings(result, findings)
 
 
 def _sections(

@@ -13,10 +13,10 @@ from typing import TYPE_CHECKING, Any
 from fowtio.alerts import Alert, Verdict
 from fowtio.errors import FowtioError
 from fowtio.report.table import Table
-from fowtio.report.workbook import Numbers
 
 if TYPE_CHECKING:
     from fowtio.report.drawing import Drawing
+    from fowtio.report.workbook import Numbers
     from fowtio.study.case import Commission
 
 EXPLORER = "explorer.html"
@@ -96,7 +96,7 @@ class HeatMap:
 Block = str | Table | Rows | Bullets | Verbatim | Figures | HeatMap | None
 """A string is a paragraph of plain text. None is omitted."""
 
-Sheet = tuple[str, Sequence[Table | None] | Numbers]
+Sheet = tuple[str, "Sequence[Table | None] | Numbers"]
 """Name and content of a sheet of a workbook. A sheet without a table is omitted."""
 
 

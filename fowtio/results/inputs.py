@@ -8,7 +8,7 @@ from pathlib import Path
 from fowtio.analysis.assembly import Assembly
 from fowtio.analysis.model import Model
 from fowtio.deck.deck import Deck, read_deck
-from fowtio.formats.series.read import series_files
+from fowtio.formats.series.record import series_files
 
 
 def input_files(model: Model) -> list[Path]:

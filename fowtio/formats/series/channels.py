@@ -9,9 +9,8 @@ from math import isclose
 from typing import NamedTuple
 
 from fowtio.errors import FormatError
-from fowtio.formats.series.columns import split_unit
 from fowtio.formats.timeseries import TimeSeries
-from fowtio.formats.units import channel_unit
+from fowtio.formats.units import channel_unit, split_unit
 
 WAVE, WIND, THRUST = "Wave1Elev", "Wind1VelX", "RtAeroFxh"
 WIND_Y = "Wind1VelY"

@@ -18,7 +18,7 @@ import pandas as pd
 from fowtio.errors import FormatError
 from fowtio.formats.format import head_lines
 from fowtio.formats.text import number, read_lines
-from fowtio.formats.units import channel_unit, frequency_unit
+from fowtio.formats.units import channel_unit, frequency_unit, split_unit
 
 _WORKBOOKS = (".xlsx", ".xlsm")
 _SEPARATORS = (";", "\t", ",", "|", " ")
@@ -31,7 +31,6 @@ _TIME_STAMP = re.compile(
     r"((\d{4}[-/]\d\d[-/]\d\d[T ])?\d\d?:\d\d:\d\d([.,]\d+)?(Z|[-+]\d\d:?\d\d)?)"
 )
 _REMARK = re.compile(r"[#%!]|\W*$|\W*[^\W\d]{2}")  # a comment, a rule, or a line of words
-_UNIT = re.compile(r"(.*?)\s*(?:\(((?:[^()]|\([^()]*\))*)\)|\[([^\[\]]*)\])")
 _SUFFIX = re.compile(r"_(ms|sec|[cm]m|deg|rad|[kM]Nm?|Nm|rpm|[kM]W)$")  # one letter is ambiguous
 _PREAMBLE = 6  # rows of numbers, such as channel numbers and gains
 _SAMPLE = 200  # lines from which the layout is found
@@ -111,14 +110,6 @@ def first_rows(path: Path, head: bytes, sheet: str = "") -> Columns | None:
         layout = _layout(path, lines)
         return _of_lines(path, lines[: _first_row(lines, layout) + 2], layout)
     return None
-
-
-def split_unit(heading: str) -> tuple[str, str]:
-    """Split `Surge (m)`, `Surge [m]` or `Surge_[m]` into name and unit; `T[1]` has no unit."""
-    found = _UNIT.fullmatch(heading.strip())
-    if found is None or (unit := found[2] or found[3] or "").isdigit():
-        return heading.strip(), ""
-    return found[1].rstrip("_"), unit.strip()
 
 
 def _with_unit(heading: str) -> tuple[str, str]:

@@ -9,9 +9,9 @@ import pandas as pd
 
 from fowtio.formats.format import read_head
 from fowtio.formats.openfast.output import OPENFAST_OUT, read_output
-from fowtio.formats.series.bladed import BLADED, bladed_files
+from fowtio.formats.series.bladed import BLADED
 from fowtio.formats.series.columns import read_columns
-from fowtio.formats.series.hawc2 import HAWC2, hawc2_files
+from fowtio.formats.series.hawc2 import HAWC2
 from fowtio.formats.series.netcdf import SERIES_NETCDF
 from fowtio.formats.series.table import SERIES_CSV, table_series
 from fowtio.formats.timeseries import TimeSeries
@@ -57,13 +57,3 @@ def read_timeseries(
         if path.suffix.lower() == ".outb":
             return read_output(path)
     return table_series(read_columns(path, sheet), time, seconds)
-
-
-def series_files(path: Path) -> list[Path]:
-    """Return all files that `read_timeseries` reads for a path."""
-    head = read_head(path)
-    if HAWC2.recognises(path, head):
-        return hawc2_files(path)
-    return (
-        [f for f in bladed_files(path) if f.is_file()] if BLADED.recognises(path, head) else [path]
-    )

@@ -4,11 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from dataclasses import dataclass, replace
-from pathlib import PureWindowsPath
+from pathlib import Path, PureWindowsPath
+from typing import TYPE_CHECKING
 
 import numpy as np
 
 from fowtio.errors import FormatError
+from fowtio.formats.format import read_head
+from fowtio.formats.series.bladed import BLADED, bladed_files
 from fowtio.formats.series.channels import (
     ERROR,
     NOTE,
@@ -20,12 +23,15 @@ from fowtio.formats.series.channels import (
     Finding,
     file_channels,
 )
-from fowtio.formats.series.read import SeriesSource, read_timeseries
+from fowtio.formats.series.hawc2 import HAWC2, hawc2_files
 from fowtio.formats.timeseries import Gap, TimeSeries
 from fowtio.formats.units import channel_unit, froude_factor
 from model.conventions import PLATFORM_DOFS
 from model.loads.channels import MOTION_CHANNELS, ROTOR_CHANNELS
 from model.timeseries.measurement import GAP, Propagation, at_origin, displacement_by, resample
+
+if TYPE_CHECKING:
+    from fowtio.formats.series.read import SeriesSource
 
 PLATFORM = dict(MOTION_CHANNELS[dof] for dof in PLATFORM_DOFS)
 NEVER_ZEROED = (*ROTOR_CHANNELS, "RtAeroMxh", WIND, WIND_Y)
@@ -165,7 +171,19 @@ def file_name(path: str) -> str:
     return PureWindowsPath(path).name
 
 
+def series_files(path: Path) -> list[Path]:
+    """Return all files that `read_timeseries` reads for a path."""
+    head = read_head(path)
+    if HAWC2.recognises(path, head):
+        return hawc2_files(path)
+    return (
+        [f for f in bladed_files(path) if f.is_file()] if BLADED.recognises(path, head) else [path]
+    )
+
+
 def _read(source: SeriesSource, recording: Recording) -> TimeSeries:
+    from fowtio.formats.series.read import read_timeseries  # studies load without pandas and xarray
+
     row = next((c for c in recording.channels if c.channel.lower() == "time"), ChannelName("", ""))
     unit = channel_unit(row.unit) if row.unit else None
     seconds = (row.factor or 1.0) * unit[1] if unit else row.factor
