@@ -6,7 +6,7 @@ from dataclasses import replace
 from math import isfinite
 from pathlib import Path
 
-from fowtio.alerts import PASS, Verdict
+from fowtio.alerts import FAIL, PASS, Verdict
 from fowtio.atomic import write_file
 from fowtio.calibration.observations import MODEL_ERROR
 from fowtio.calibration.results import UPPER_LIMIT, Calibration, Change
@@ -47,7 +47,7 @@ def calibration_document(result: Calibration, path: Path) -> Document:
     coefficients, correlation = _coefficients(result), _correlation(result)
     changes = [_changes(result, use) for use in (CALIBRATION, VALIDATION)]
     cases = "; ".join(case.title for case in result.fitted_cases)
-    lead = f"The coefficients were fitted to {cases}."
+    lead, advice = f"The coefficients were fitted to {cases}.", _advice(result)
     return replace(
         validation,
         name="calibration",
@@ -66,11 +66,14 @@ def calibration_document(result: Calibration, path: Path) -> Document:
             *changes,
             findings(result.fitted_cases),
             *(f"{v.title}. {v.reason}" for v in verdicts),
+            *advice,
         ],
         closing=[Verbatim(f"Calibrated study: {path}")],
         sections=[
             Section(
-                "Calibration", [*changes, Bullets("Method of the fit", METHOD)], fold=[correlation]
+                "Calibration",
+                [*advice, *changes, Bullets("Method of the fit", METHOD)],
+                fold=[correlation],
             ),
             *validation.sections,
         ],
@@ -102,6 +105,25 @@ def _fit_verdict(result: Calibration) -> Verdict:
         text = "There are no more data than coefficients, so only other cases can test the fit."
     title, reason = f"Fit: {result.verdict}", " ".join([text, *result.reasons])
     return Verdict(result=COLOURS[result.verdict], title=title, reason=reason)
+
+
+def _advice(result: Calibration) -> list[str]:
+    """Return what to conclude if the fit passes but checks of the validation fail."""
+    checks = [check for case in result.validation.cases() for check in case.checks]
+    failed = dict.fromkeys(check.channel for check in checks if check.verdict == FAIL)
+    if result.verdict != PASS or not failed:
+        return []
+    fitted = {name for names in result.fitted_channels.values() for name in names}
+    groups = {
+        "Fitted channels that fail": [name for name in failed if name in fitted],
+        "Channels that fail and were not fitted": [name for name in failed if name not in fitted],
+    }
+    lists = " ".join(f"{label}: {', '.join(names)}." for label, names in groups.items() if names)
+    return [
+        "The fit covers only the fitted channels of the calibration cases, without their means, so"
+        f" it does not validate the model. {lists} For the next steps, see 'If the fit passes and"
+        " the validation fails' in the guide to calibration."
+    ]
 
 
 def _coefficients(result: Calibration) -> Table:

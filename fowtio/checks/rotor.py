@@ -42,7 +42,7 @@ def _turbulent_wake(model: Model, point: OperatingPoint) -> Iterator[Finding]:
         )
 
 
-@check("point", "idling_at_rest", WARNING, "Also analyse the rotor as parked, with Azimuth as -.")
+@check("point", "idling_at_rest", WARNING, "Add a load case with Turbine parked and no Azimuth.")
 def _idling_at_rest(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     """A rotor stops where its torque changes sign; the model averages over a revolution."""
     turbine = point.system.aeroelastic

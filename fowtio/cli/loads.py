@@ -180,7 +180,8 @@ def loads(
     """Fatigue, extremes and mooring checks of many load cases.
 
     The load cases are those of IEC 61400-3-2 for a site, or those of a table or a hindcast. An
-    interrupted run continues when the command is repeated.
+    interrupted run continues when the command is repeated. The exit status is 3 if a load case has
+    an error; a verdict that fails does not change it.
     """
     from fowtio.analysis.build import build
     from fowtio.lifetime.fatigue.report import fatigue_document

@@ -69,6 +69,21 @@ def test_the_command_recovers_the_deck_and_predicts_another_decay(study, tmp_pat
     assert "would replace" in str(again.exception)
 
 
+def test_a_fit_that_passes_names_the_channels_that_fail_the_validation(study, tmp_path):
+    """The heave plates do not change the pitch period, which cannot be within 0.001 %."""
+    text = """1 NCoef\nCoefficient\nAxCd\n2 NDecay\nChannel DecayFile Tolerance
+PtfmHeave "{0}/reference/decay_heave.outb" 5
+PtfmPitch "{0}/reference/decay_pitch.outb" 0.001
+"""
+    options = ["--on", "*heave*", "--no-figures", "-o", str(tmp_path / "out")]
+    done = CliRunner().invoke(app, ["calibrate", str(study(text)), *options])
+    printed = " ".join(done.stdout.split())
+    assert done.exit_code == 3
+    assert "Fit: pass" in printed
+    assert "Channels that fail and were not fitted: PtfmPitch." in printed
+    assert "Fitted channels that fail" not in printed
+
+
 @pytest.mark.extended
 def test_quadratic_damping_replaces_the_heave_plates(study):
     """ρ AxCd A / 4 of three plates of 24 m; the braces add a little."""

@@ -123,6 +123,13 @@ def test_a_storm_that_is_sampled_more_often_has_no_more_weight(tmp_path):
     assert record.hours.sum() == pytest.approx(8760)
 
 
+@pytest.mark.parametrize(("step", "warns"), [(24, False), (365, True)])
+def test_a_thinned_out_year_gives_a_warning(tmp_path, step, warns):
+    year = pd.date_range("2021-01-01", periods=8760 // step, freq=f"{step}h")
+    alerts = read(tmp_path, hourly("", "10,2,8", year)).alerts
+    assert any("misses most storms" in alert.message for alert in alerts) == warns
+
+
 def test_gaps_do_not_shorten_a_year_but_a_short_record_is_not_extrapolated(tmp_path):
     year = pd.date_range("2021-01-01", periods=730, freq="12h")
     with_gap, ends = (read(tmp_path, hourly("", "10,2,8", year.delete(gap))) for gap in GAPS)

@@ -492,7 +492,7 @@ def _describe(record: Metocean) -> list[tuple[str, str]]:
     first, last = (_day(t) for t in record.time[[0, -1]])
     rows = [
         ("time", f"{first} to {last} UTC"),
-        ("rows", f"{r.rows} read, {len(record.time)} kept, one every {r.step:g} s"),
+        ("rows", f"{r.rows} read, {len(record.time)} kept, one every {r.step:.10g} s"),
     ]
     for quantity, heading, unit, factor in r.columns:
         unit_si, scale = (

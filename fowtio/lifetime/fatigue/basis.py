@@ -90,6 +90,8 @@ def _hours(cases: Sequence[LoadCase]) -> Iterator[Alert]:
             "Give hours per year and add the missing load cases, idling included, until they cover "
             f"at least {100 * MIN_COVERAGE:g} % of the year."
         )
+    if hours < year:
+        remedy += " If the load cases come from a hindcast, use a record of at least one year."
     yield no_verdict("fatigue_hours", f"Hours add up to {hours:g}, but a year has {year:g}", remedy)
 
 

@@ -30,6 +30,7 @@ from model.metocean.contours import wind_factor
 CALM = 1.0  # m/s; slower wind has 1 % of the dynamic pressure at rated wind speed, and is left out
 MAX_INCOMPLETE = 0.05  # of the time; more can bias the statistics, since buoys fail in storms
 MAX_SEASONAL = 0.25  # deviation of a month's fraction; a further half year gives 0.33
+MAX_STEP = 24.0  # h, about the duration of a storm
 MAX_CURRENT = 2.0  # m/s, as a mean; only tidal races are faster
 _NEIGHBOURS = 11  # intervals whose median is the time step of a row; up to five may be gaps
 _PARTITIONS = ("wind_sea", "swell")
@@ -344,8 +345,17 @@ def _completeness(record: Metocean, steps: np.ndarray, complete: np.ndarray) -> 
 
 
 def _seasons(record: Metocean, hours: np.ndarray) -> Iterator[Alert]:
-    """Warn if a record that allows a verdict weights the seasons unevenly."""
-    if hours.sum() < MIN_COVERAGE * HOURS_PER_YEAR or hours.max() > 24:
+    """Warn if a record that allows a verdict is sparse or weights the seasons unevenly."""
+    if hours.sum() < MIN_COVERAGE * HOURS_PER_YEAR:
+        return
+    if hours.max() > MAX_STEP:
+        yield _alert(
+            f"Each of the {np.count_nonzero(hours)} rows stands for up to {hours.max():.0f} h. Such"
+            " a record misses most storms, so its fatigue lives and long-term extremes are not"
+            " those of the site.",
+            "Use the record with all its rows; a long one is interpolated.",
+            WARNING,
+        )
         return
     months = record.time.astype("datetime64[M]").astype(int) % 12
     ratio = 12 * np.bincount(months, hours, 12) / hours.sum()

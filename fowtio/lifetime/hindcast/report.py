@@ -95,13 +95,18 @@ def _breakdown_table(name: str, found: Breakdown) -> Table:
     rows = np.hstack([found.classes, percent]).tolist()
     if name == "time":  # as text, a year has no separator of thousands
         rows = [[f"{year:.0f}", *rest] for year, *rest in rows]
+    note = "Fractions of the damage at the worst point of each part"
+    note += "." if name == "time" else ", by class middle."
+    if "direction" in name:
+        note += " Directions are compass bearings."
+    if name in ("wave direction", "sea state"):
+        note += " In a row with wind sea and swell, the higher one gives Tp and the direction."
     return Table(
         name=f"damage_by_{name.replace(' ', '_')}",
         title=f"Damage by {name}",
         columns=columns(*found.headings, *(f"{part} [%:.1f]" for part in ("Time", *found.damage))),
         rows=tuple(map(tuple, rows)),
-        note="Fractions of the damage at the worst point of each part, by class middle. "
-        "Directions are compass bearings. Tp and wave direction are those of the highest sea.",
+        note=note,
     )
 
 
@@ -125,9 +130,10 @@ def _extreme_table(loads: HindcastLoads) -> Table:
     }
     note = (
         "From the short-term distributions of all rows, without safety factors. Their tails are "
-        "too high where the controller limits the thrust that causes a response. The contour of "
-        f"{years} has the directions of the row with the largest Hs."
+        "too high where the controller limits the thrust that causes a response."
     )
+    if any(np.isfinite(e.contour) for e in loads.extremes):
+        note += f" The contour of {years} has the directions of the row with the largest Hs."
     return table_of("long_term", "Long-term extremes", loads.extremes, cells, note)
 
 

@@ -15,7 +15,7 @@ from fowtio.report.document import Block, Bullets, Cover, Document, Rows, Sectio
 from fowtio.report.table import Table, table_of
 from fowtio.study.case import Study
 from fowtio.validation.openfast.changes import Change, compare_decks
-from fowtio.validation.openfast.input_files import MAIN, Run
+from fowtio.validation.openfast.input_files import MAIN, WIND, Run
 from fowtio.validation.openfast.missing import missing_files
 from fowtio.validation.openfast.runs import (
     Plan,
@@ -120,7 +120,10 @@ def run_openfast(
     if announce is not None:
         announce(Document(alerts=summary.alerts if program else (), summary=_listing(summary)))
     if program is None:
-        return with_changes(_input_document(study, runs, folder, "OpenFAST was not run."), summary)
+        lead = "OpenFAST was not run."
+        if any(run.intensity for run in runs):
+            lead += f" Run TurbSim first in each folder that has {WIND}."
+        return with_changes(_input_document(study, runs, folder, lead), summary)
     if announce is None:
         for library in summary.libraries:
             log.warning(f"OpenFAST will load the native library {library}")
