@@ -4,9 +4,11 @@ import functools
 import logging
 import time
 from collections.abc import Callable, Iterator
-from contextlib import AbstractContextManager, contextmanager
+from contextlib import AbstractContextManager, contextmanager, nullcontext
 from contextvars import ContextVar
 from typing import ParamSpec, TypeVar
+
+from fowtio.threads import one_thread
 
 P = ParamSpec("P")
 R = TypeVar("R")
@@ -79,17 +81,18 @@ def sent_to(
     return handled_by(Callback(level))
 
 
-def accepts_progress(function: Callable[P, R]) -> Callable[P, R]:
-    """Add the keyword `progress`, a function that receives the messages of the call."""
+def entry_point(function: Callable[P, R]) -> Callable[P, R]:
+    """Run a public computation with `one_thread`, and add the keyword `progress` to it.
+
+    That is a function which receives the messages of the call.
+    """
 
     @functools.wraps(function)
     def wrapper(*args: P.args, **kwargs: P.kwargs) -> R:
         receive = kwargs.pop("progress", None)
-        if receive is None:
-            return function(*args, **kwargs)
-        if not callable(receive):
+        if receive is not None and not callable(receive):
             raise TypeError(f"progress must be a function such as print, not {receive!r}")
-        with sent_to(receive):
+        with one_thread(), nullcontext() if receive is None else sent_to(receive):
             return function(*args, **kwargs)
 
     return wrapper

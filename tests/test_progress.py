@@ -3,9 +3,10 @@
 import logging
 
 import pytest
+from threadpoolctl import threadpool_info, threadpool_limits
 
 import fowtio
-from fowtio.progress import accepts_progress, log, prefixed
+from fowtio.progress import entry_point, log, prefixed
 
 WITH_PROGRESS = (  # in version 0.3.0
     "build solve run_study new_study compare validate write_explorer write_results "
@@ -20,7 +21,7 @@ def test_public_functions_take_progress(name):
 
 
 def test_progress_receives_the_messages_of_its_call_only():
-    @accepts_progress
+    @entry_point
     def work():
         with prefixed("50 % ballast"):
             log.info("case %d", 1)
@@ -33,3 +34,17 @@ def test_progress_receives_the_messages_of_its_call_only():
     log.warning("later")
     assert received == ["50 % ballast: case 1", "done"]
     assert log.level == logging.NOTSET
+
+
+def test_public_functions_use_one_thread_unless_the_environment_gives_a_number(monkeypatch):
+    def threads():
+        return {info["num_threads"] for info in threadpool_info() if info["user_api"] == "blas"}
+
+    for name in ("OPENBLAS_NUM_THREADS", "MKL_NUM_THREADS"):
+        monkeypatch.delenv(name, raising=False)
+    entry_point(threads)()  # loads the libraries
+    with threadpool_limits(2):
+        assert entry_point(threads)() == {1}
+        assert threads() == {2}
+        monkeypatch.setenv("OPENBLAS_NUM_THREADS", "2")
+        assert entry_point(threads)() == {2}

@@ -22,7 +22,7 @@ from fowtio.checks import assembly_alerts
 from fowtio.errors import CaseError, ModelError, Problem, require_type
 from fowtio.formats.series.channels import WAVE
 from fowtio.formats.series.spectra import is_frequency_table
-from fowtio.progress import accepts_progress, log
+from fowtio.progress import entry_point, log
 from fowtio.study.case import Study, load
 from fowtio.study.parts import DAMPING, Coefficient
 from fowtio.study.references import CALIBRATION, DecayReference, Reference, matches
@@ -37,7 +37,7 @@ TYPICAL_DAMPING = 0.05  # of critical; it only scales the unknowns
 TYPICAL_AMPLITUDE = 0.05  # rad, or length scales of the hull
 
 
-@accepts_progress
+@entry_point
 def calibrate(
     study: Study | str | Path, *, on: Sequence[str] = (), fit: Sequence[Coefficient | str] = ()
 ) -> Calibration:

@@ -1,10 +1,8 @@
 """The command line. Each command has its arguments, one call and one presentation."""
 
-import os
+from fowtio.threads import start_with_one_thread
 
-# Threads slow down the linear algebra of many small matrices. Set before numpy is imported.
-for _name in ("OPENBLAS_NUM_THREADS", "MKL_NUM_THREADS"):
-    os.environ.setdefault(_name, "1")
+start_with_one_thread()
 from fowtio.cli.program import app, main  # noqa: E402
 
 __all__ = ["app", "main"]

@@ -27,6 +27,7 @@ JOBS = {
     "Design a hull": ("bem", "database", "cost", "optimise"),
     "Export for co-simulation and control design": ("fmu", "simulate", "statespace"),
 }
+_RESUMABLE = ("bem", "database build", "linearise", "loads", "openfast", "optimise")
 
 
 class _CommandsByJob(TyperGroup):
@@ -118,10 +119,7 @@ def _defer_garbage_collection() -> None:
 
 def _after_interruption(arguments: list[str]) -> str:
     """Return what an interrupted command leaves behind."""
-    if arguments[:1] in (["bem"], ["optimise"], ["linearise"]) or arguments[:2] == [
-        "database",
-        "build",
-    ]:
+    if any(arguments[: len(words)] == words for words in map(str.split, _RESUMABLE)):
         return "the same command continues from what is finished"
     return "no incomplete files are left"
 

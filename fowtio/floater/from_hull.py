@@ -17,7 +17,7 @@ from fowtio.floater.deck_writer import DeckPlan, floater_plan, write_deck
 from fowtio.floater.hull_moorings import leg_length, leg_stiffness, propose_moorings, water_load
 from fowtio.floater.load_cases import initial_cases
 from fowtio.floater.turbine import Turbine, read_turbine
-from fowtio.progress import accepts_progress, log
+from fowtio.progress import entry_point, log
 from fowtio.study.hull import HullFile, read_hull
 from fowtio.study.site import load_site
 from model.conventions import weight_stiffness
@@ -131,7 +131,7 @@ class NewStudy:
             raise ModelError(f"{self.hull.path}: {error}") from None
 
 
-@accepts_progress
+@entry_point
 def new_study(
     path: str | Path,
     folder: str | Path | None = None,

@@ -14,7 +14,7 @@ from fowtio.fmu.names import input_name
 from fowtio.fmu.omissions import fits_internal_sea
 from fowtio.fmu.simulation.runner import Runner, need_fmpy
 from fowtio.fmu.tables import REPEAT_PERIOD
-from fowtio.progress import accepts_progress, log
+from fowtio.progress import entry_point, log
 from model import fourier
 from model.loads.periodic import refine_peaks
 from model.reduce.ports import WAVE_FORCES
@@ -102,7 +102,7 @@ class SimulatedStatistic:
         return f"{self.statistic} of {self.channel} {error}"
 
 
-@accepts_progress
+@entry_point
 def check_fmu(exported: Exported) -> list[Finding]:
     """Validate all files of an export, and simulate their binaries.
 

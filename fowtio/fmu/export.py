@@ -26,7 +26,7 @@ from fowtio.fmu.omissions import omission_alerts
 from fowtio.fmu.runtime.binary import runtime_binary, target_platforms
 from fowtio.formats.text import is_number, number
 from fowtio.linear.alerts import stability_alerts
-from fowtio.progress import accepts_progress, log
+from fowtio.progress import entry_point, log
 from fowtio.study.case import load
 from model.aeroelastic.channels import CYCLIC_ROWS
 from model.describe import brief_repr
@@ -64,7 +64,7 @@ class Exported:
     __repr__ = brief_repr
 
 
-@accepts_progress
+@entry_point
 def export_fmu(
     model: Model | Assembly,
     path: str | Path,

@@ -21,7 +21,7 @@ from fowtio.linear.fit import fitting_settings, solved_case
 from fowtio.linear.loops import Loop, rotor_loop
 from fowtio.linear.model import LinearModel, about_point
 from fowtio.linear.waves import response_to
-from fowtio.progress import accepts_progress
+from fowtio.progress import entry_point
 from fowtio.results.study_model import build
 from fowtio.results.study_results import StudyResults
 from fowtio.study.case import Study
@@ -35,7 +35,7 @@ from model.rotor.linear_controller import ROTOR_AZIMUTH
 from model.rotor.tangent import CONTROLS
 
 
-@accepts_progress
+@entry_point
 def state_space(
     model: Model | Study | str | Path,
     case: LoadCase | str | None = None,

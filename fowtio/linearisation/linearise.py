@@ -25,7 +25,7 @@ from fowtio.formats.openfast.native import named_libraries, require_permission
 from fowtio.linearisation import inputs
 from fowtio.linearisation.trim import Job, Trim, springs, trim_and_linearise
 from fowtio.parallel import workers
-from fowtio.progress import accepts_progress
+from fowtio.progress import entry_point
 from fowtio.study.case import STUDY_FILE, Study, load
 from fowtio.study.load_cases import LoadCase, load_case_row
 from fowtio.study.writing import form_text
@@ -95,7 +95,7 @@ class _Request:
         return f"U{whole:0>2}" + (f"p{fraction}" if fraction else "")
 
 
-@accepts_progress
+@entry_point
 def linearise(
     case: Study | str | Path,
     folder: str | Path,

@@ -16,7 +16,7 @@ from fowtio.analysis.turbine.linearised import deck_second_order
 from fowtio.errors import FowtioError, ModelError
 from fowtio.formats.openfast.fast7 import read_records
 from fowtio.formats.text import find_paths
-from fowtio.progress import accepts_progress, log
+from fowtio.progress import entry_point, log
 from fowtio.report.quantities import dof_label
 from fowtio.results.report.campbell import Campbell, condition_label, tracked
 from model.conventions import PLATFORM_DOFS
@@ -84,7 +84,7 @@ class MbcResult:
     alerts: tuple[Alert, ...]
 
 
-@accepts_progress
+@entry_point
 def mbc(files: str | Path | Sequence[str | Path]) -> MbcResult:
     """Transform linearisations to multi-blade coordinates, average them and find their modes.
 

@@ -18,7 +18,7 @@ from fowtio.optimisation.design import Design
 from fowtio.optimisation.design_model import DesignModel
 from fowtio.optimisation.evaluate import evaluate
 from fowtio.optimisation.search import pareto_front, polish, polish_front, search
-from fowtio.progress import accepts_progress, log, prefixed
+from fowtio.progress import entry_point, log, prefixed
 from fowtio.study.optimisation import OptimisationStudy, Stage
 from model.describe import brief_repr
 from model.design.quantities import LIFE, QUANTITIES, Constraint, level_of
@@ -87,7 +87,7 @@ class OptimisationResult:
         return {name: self.study.dimensions[name][1] for name in self.model.names}
 
 
-@accepts_progress
+@entry_point
 def optimise_study(
     study: OptimisationStudy,
     folder: Path | None = None,

@@ -11,7 +11,7 @@ from fowtio.analysis.farm.analyse import FarmCaseResult, FarmPoint, farm_points,
 from fowtio.analysis.farm.model import Farm
 from fowtio.checks.farm import farm_alerts, farm_loads_alerts
 from fowtio.errors import ModelError, require_type
-from fowtio.progress import accepts_progress
+from fowtio.progress import entry_point
 from fowtio.results.labelled import channel_statistics
 from fowtio.study.load_cases import LoadCase
 from model.describe import brief_repr
@@ -81,7 +81,7 @@ def assemble_farm(
     return FarmResults(farm=farm, settings=settings, cases=cases, points=points, alerts=alerts)
 
 
-@accepts_progress
+@entry_point
 def analyse_farm(
     farm: Farm, cases: Iterable[LoadCase] | None = None, settings: Settings | None = None
 ) -> FarmResults:

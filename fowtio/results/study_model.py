@@ -13,7 +13,7 @@ from fowtio.analysis.build import build as read_model
 from fowtio.analysis.model import Model
 from fowtio.checks import assembly_alerts
 from fowtio.errors import require_type
-from fowtio.progress import accepts_progress
+from fowtio.progress import entry_point
 from fowtio.study.case import Study, load
 from fowtio.study.load_cases import LoadCase
 
@@ -34,7 +34,7 @@ class StudyModel(Model):
     alerts = property(lambda self: assembly_alerts(self._assembly))
 
 
-@accepts_progress
+@entry_point
 def build(
     case: Study | str | Path,
     *,

@@ -18,7 +18,7 @@ from fowtio.checks import assembly_alerts, loads_alerts
 from fowtio.errors import ModelError, require_type
 from fowtio.formats.results import to_dataset
 from fowtio.formats.timeseries import TimeSeries
-from fowtio.progress import accepts_progress
+from fowtio.progress import entry_point
 from fowtio.report.html import alerts_html
 from fowtio.results import tables
 from fowtio.results.dataset import attributes, variables
@@ -129,7 +129,7 @@ class StudyResults(Results, Labelled):
         return "\n".join([alerts_html(self.alerts), *(table._repr_html_() for table in shown)])
 
 
-@accepts_progress
+@entry_point
 def analyse(
     model: Model, cases: Iterable[LoadCase] | None = None, settings: Settings | None = None
 ) -> StudyResults:
@@ -171,7 +171,7 @@ def analyse(
     return StudyResults.of(assembly, solve_cases(assembly))
 
 
-@accepts_progress
+@entry_point
 def solve(model: Model, states: Sequence[LoadCase] | None = None) -> tuple[LabelledResult, ...]:
     """Return the result of each load case: `analyse(model, states).loads`.
 
@@ -220,7 +220,7 @@ def collect_results(model: Model, loads: Iterable[LoadCaseResult]) -> StudyResul
     return StudyResults.of(known.with_cases([item.case for item in loads]), loads)
 
 
-@accepts_progress
+@entry_point
 def run_study(case: Study | str | Path, states: Sequence[LoadCase] | None = None) -> StudyResults:
     """Analyse a study as `fowtio run` does, which omits the load cases with an error alert.
 

@@ -24,7 +24,7 @@ from fowtio.formats.series.channels import NOTE, WAVE, Finding
 from fowtio.formats.series.read import SeriesSource
 from fowtio.formats.series.spectra import is_frequency_table
 from fowtio.formats.timeseries import TimeSeries
-from fowtio.progress import accepts_progress, log
+from fowtio.progress import entry_point, log
 from fowtio.study.references import Reference
 from fowtio.validation.criteria import mean_error
 from fowtio.validation.evaluation import (
@@ -83,7 +83,7 @@ STILL_WATER = 0.05  # m, σ of the noise of a wave probe: 1 mm at 1:50
 MIN_DAMPING = 0.02  # damping ratio that drag gives a resonance at least
 
 
-@accepts_progress
+@entry_point
 def validate(
     model: Model | Assembly,
     reference: Reference,

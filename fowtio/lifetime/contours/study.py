@@ -16,7 +16,7 @@ from fowtio.lifetime.contours.surface import ContourSurface, Marginal
 from fowtio.lifetime.contours.tables import isoline_table, marginal_table
 from fowtio.lifetime.contours.worst_state import find_worst_state
 from fowtio.lifetime.isolines import hub_wind_range, site_isolines, site_reliability_index
-from fowtio.progress import accepts_progress, log
+from fowtio.progress import entry_point, log
 from fowtio.study.case import Study, load
 from fowtio.study.site import Site
 from model.loads.resultants import BASE_MOMENT
@@ -81,7 +81,7 @@ def open_contours(
     )
 
 
-@accepts_progress
+@entry_point
 def contour_study(
     site: Site,
     return_period: float = 50.0,

@@ -38,7 +38,7 @@ from fowtio.lifetime.moorings.broken import broken_lines
 from fowtio.lifetime.moorings.checks import MooringChecks
 from fowtio.lifetime.moorings.strength import LineStrength, line_strengths
 from fowtio.lifetime.streaming import Work
-from fowtio.progress import accepts_progress, log
+from fowtio.progress import entry_point, log
 from fowtio.report.html import alerts_html
 from fowtio.study.case import Study
 from fowtio.study.load_case_table import LoadCases
@@ -81,7 +81,7 @@ class FatigueStudy(LifetimeLoads):
         return alerts_html(self.alerts) + "".join(table._repr_html_() for table in tables)
 
 
-@accepts_progress
+@entry_point
 def fatigue_study(
     case: Study | Model | Assembly,
     site: Site | None = None,

@@ -18,7 +18,7 @@ from fowtio.analysis.model import Model
 from fowtio.atomic import write_file
 from fowtio.checks import assembly_alerts
 from fowtio.errors import ModelError
-from fowtio.progress import accepts_progress
+from fowtio.progress import entry_point
 from fowtio.report.quantities import display_unit, panel_label
 from fowtio.report.serialise import plain
 from fowtio.resources import template_folder
@@ -29,7 +29,7 @@ from model.values import fingerprint
 _REPORT = "report.html"  # beside which a brief page stands
 
 
-@accepts_progress
+@entry_point
 def write_explorer(
     models: Model | Assembly | Sequence[Model | Assembly], path: str | Path, *, brief: bool = False
 ) -> Path:

@@ -16,7 +16,7 @@ from fowtio.analysis.member_qtf import write_member_drift
 from fowtio.analysis.model import Model
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.formats.results import write_netcdf
-from fowtio.progress import accepts_progress
+from fowtio.progress import entry_point
 from fowtio.report.document import Bullets, Card, Cover, Document, Figures, Rows, Section
 from fowtio.report.drawing import Drawing
 from fowtio.report.folder import write_document
@@ -54,7 +54,7 @@ _CONVENTIONS = (
 )
 
 
-@accepts_progress
+@entry_point
 def write_results(
     model: Model,
     loads: Iterable[LoadCaseResult],

@@ -10,7 +10,7 @@ import numpy as np
 
 from fowtio.alerts import WARNING, Alert
 from fowtio.errors import ModelError, require_type
-from fowtio.progress import accepts_progress
+from fowtio.progress import entry_point
 from fowtio.report.quantities import unique_labels
 from fowtio.results.study_results import StudyResults
 from fowtio.study.case import load
@@ -26,7 +26,7 @@ _CONDITIONS = (  # name, unit, largest relative and absolute difference without 
 )
 
 
-@accepts_progress
+@entry_point
 def compare(
     paths: Sequence[str | Path] | Mapping[str, str | Path | StudyResults],
     *,

@@ -14,7 +14,7 @@ from pathlib import Path
 
 import numpy as np
 
-from fowtio.analysis.assembly import Assembly, OperatingPoint, as_assembly
+from fowtio.analysis.assembly import Assembly, OperatingPoint, assemble_model, named_case
 from fowtio.analysis.build import build
 from fowtio.analysis.model import Source
 from fowtio.analysis.wind import shear_exponent, turbulence_intensity
@@ -103,7 +103,7 @@ def write_runs(study: Study, folder: Path, plan: Plan) -> tuple[Study, tuple[Run
     Returns
     -------
     study : Study
-        With the records of the runs as its only references.
+        With the load cases of the runs, and their records as its only references.
     runs : tuple of Run
 
     Raises
@@ -113,11 +113,12 @@ def write_runs(study: Study, folder: Path, plan: Plan) -> tuple[Study, tuple[Run
         records of another input.
     """
     require_whole_deck(study)
-    assembly = as_assembly(build(study))
-    source = assembly.model.source
+    model = build(study)
+    source = model.source
     assert source is not None
     assert source.deck is not None
-    cases = [assembly.named_case(name) for name in plan.states] or assembly.cases
+    cases = [named_case(source.load_cases, name) for name in plan.states] or source.load_cases
+    assembly = assemble_model(model, cases, source.study.settings)
     if plan.duration >= TEST_RUN:
         _note_short_records(assembly, cases, plan.seeds * plan.duration)
     deck = source.deck
