@@ -24,6 +24,7 @@ from fowtio.lifetime.fatigue.report import fatigue_document
 from fowtio.lifetime.fatigue.results import FatigueSettings
 from fowtio.lifetime.fatigue.study import fatigue_study
 from fowtio.lifetime.fatigue.tables import design_table, tower_table, verdict_table
+from fowtio.lifetime.load_cases import conditions_label, dominant_sea, total_height
 from fowtio.lifetime.load_table import Failure, load_table
 from fowtio.report.folder import write_document
 from fowtio.report.quantities import channel_label
@@ -375,3 +376,14 @@ def test_sources_of_load_cases_exclude_each_other(oc4_folder, table):
     both = CliRunner().invoke(app, ["loads", case, "--site", "fino1", "--cases", str(table)])
     assert both.exit_code == 2
     assert "not both" in both.output
+
+
+def test_a_load_case_with_wind_sea_and_swell_is_described_by_both():
+    wind_sea = fowtio.SeaState(significant_height=3.0, peak_period=7.0)
+    swell = fowtio.SeaState(significant_height=4.0, peak_period=13.0, heading=np.pi / 6)
+    case = fowtio.LoadCase(
+        name="both", wind_speed=12.0, turbulence="B", sea=wind_sea, more_seas=(swell,)
+    )
+    label = "12.0 m/s, Hs 3.00 and 4.00 m, Tp 7.0 and 13.0 s, waves 0° and 30°"
+    assert conditions_label(case) == label
+    assert (total_height(case), dominant_sea(case)) == (pytest.approx(5.0), swell)

@@ -203,6 +203,8 @@ def test_the_command_checks_broken_lines(cli, oc4_folder, tmp_path):
     assert "transient after the failure is left out" in found["verdicts"]["broken_line"]["reason"]
     first, upwind, _ = found["broken_line"]
     assert (upwind["broken"], upwind["position"][0] > 700) == ("line 2", True)
+    offset = f"The offset reaches {upwind['maximum_offset']:.0f} m"
+    assert offset in found["verdicts"]["broken_line"]["reason"]
     dynamic = first["maximum_tension"] - first["mean_tension"]
     assert first["utilisation"] == pytest.approx(
         (first["mean_tension"] + 1.25 * dynamic) / 0.95 / 6.001e6

@@ -53,6 +53,12 @@ def test_terminal_and_report_show_the_same_blocks():
     assert "Nothing" not in text + page
 
 
+def test_a_table_without_rows_becomes_a_sentence():
+    page = to_html(replace(DOCUMENT, sections=[Section("A", [replace(TABLE, rows=())])]), {}, {})
+    assert "<p>Periods: none.</p>" in page
+    assert re.findall(r"<caption>([^<]*)", page) == ["Table 1. Versions"]
+
+
 def test_figures_are_placed_by_name_and_group():
     pictures = {
         name: Picture(name=name, group=group, title="", caption="", html=f"[picture {name}]")
