@@ -230,15 +230,15 @@ def with_line_dynamics(
     if dynamics is None:
         cables = np.array(mooring.line_names)[power_cables(mooring)]
         chosen = replace(chosen, cable_names=tuple(cables.tolist()))
-        return chosen, ["mooring lines follow the platform quasi-statically", *_lost_ropes(mooring)]
+        return chosen, ["mooring lines are quasi-static", *_lost_ropes(mooring)]
     names = {"drag": "Cd", "axial_drag": "CdAx", "added_mass": "Ca", "axial_added_mass": "CaAx"}
     values = ", ".join(
         f"{symbol} {' and '.join(f'{v:.3g}' for v in np.unique(getattr(dynamics, name)))}"
         for name, symbol in names.items()
     )
-    water = "waves move the water around them" if dynamics.in_waves else "in still water (WaterKin)"
+    water = "with wave kinematics" if dynamics.in_waves else "in still water (WaterKin)"
     notes: list[str | Alert] = [
-        f"mooring lines move with inertia and drag: {values} ({source}); {water}"
+        f"mooring lines are dynamic, with inertia and drag: {values} ({source}); {water}"
     ]
     if dynamics.viscoelastic.any():
         notes.append("natural periods use the static stiffness of the viscoelastic ropes")
@@ -264,7 +264,7 @@ def _with_second_order(
     """Add the second-order wave forces, with notes. Published decks often omit their files."""
     wanted, members = study.options.wave_drift, None
     if wanted == "none":
-        return model, ["second-order wave forces are left out (WaveDrift none)"]
+        return model, ["second-order wave forces are omitted (WaveDrift none)"]
     use = "full" if wanted == "members" else wanted
     notes: list[str | Alert] = []
     drift, sum_forces, missing, no_sums = None, None, "", ""

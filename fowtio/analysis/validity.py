@@ -22,7 +22,7 @@ REMEDIES = {
     "added_mass": "Check the radiation data (.1) and their length scale.",
     "another_hull": "Check HydroFile, PotFile, WAMITULEN and PtfmVol0.",
     "drag_coefficient": "Check Cd and AxCd of the members, and AddBQuad.",
-    "draft_and_depth": "Check the depth of the water and the members.",
+    "draft_and_depth": "Check the water depth and the members.",
     "anchors": "Check the depth and the coordinates of the anchors.",
     "line_properties": "Check mass and diameter of the lines.",
 }
@@ -94,7 +94,7 @@ def drag_errors(drag: DragMembers, quadratic: np.ndarray, depth: float) -> Itera
         if minimum < 0:
             yield _error("drag_coefficient", f"{name} is {minimum:.4g}, which adds energy.")
     if (draft := -drag.position[:, 2].min(initial=0)) >= depth:
-        text = f"The hull reaches {draft:.4g} m down in {depth:g} m of water."
+        text = f"The draft is {draft:.4g} m in {depth:g} m of water."
         yield _error("draft_and_depth", text)
 
 

@@ -35,11 +35,11 @@ def _constants(model: Model) -> Iterator[Finding]:
     """Fresh water has 1000 kg/m³, the Dead Sea 1240; gravity at sea is 9.78 to 9.83 m/s²."""
     if not 990 <= model.density <= 1050:
         severity = WARNING if 500 <= model.density <= 2000 else ERROR  # another unit
-        yield severity, f"The density of the water is {model.density:g} kg/m³."
+        yield severity, f"The water density is {model.density:g} kg/m³."
     if not 9.7 <= model.gravity <= 9.9:
         yield f"Gravity is {model.gravity:g} m/s²."
     if (model.turbines or model.air_density) and not 1 <= model.air_density <= 1.4:
-        yield f"The density of the air is {model.air_density:g} kg/m³."
+        yield f"The air density is {model.air_density:g} kg/m³."
 
 
 @check("settings", "options", WARNING, "Check the options of the study.")
@@ -73,7 +73,7 @@ def _shared_names(cases: Sequence[LoadCase]) -> Iterator[Finding]:
 @check("input", "options", WARNING, "Check the options of the study.")
 def _options(model: Model) -> Iterator[Finding]:
     if model.options.drag_model == "none" and (len(model.drag) or model.quadratic_damping.any()):
-        yield "The drag of the deck is left out (DragModel none)."
+        yield "The drag of the deck is omitted (DragModel none)."
 
 
 @check("case", "inflow", WARNING, "Verify blade and tower loads with fowtio openfast.")
@@ -189,8 +189,8 @@ def _seas(model: Model, case: LoadCase) -> Iterator[Finding]:
             continue
         if height > (limit := scale * breaking_height(period / scale**0.5, model.gravity)):
             yield (
-                f"The sea of {case.name!r}, Hs {height:g} m with Tp {period:g} s, is steeper than "
-                f"waves can be: {limit:.3g} m."
+                f"The sea of {case.name!r}, Hs {height:g} m with Tp {period:g} s, is too steep:"
+                f" the limit is {limit:.3g} m."
             )
         if not 2 <= period / scale**0.5 <= 25:  # wind sea and swell, DNV-RP-C205
             yield f"The sea of {case.name!r} has a peak period of {period:g} s."
@@ -265,8 +265,8 @@ def _drift_heading(model: Model, case: LoadCase) -> Iterator[Finding]:
         if sea.kind == "still" or model.drift.covers(sea.heading):
             continue
         yield (
-            f"There are no second-order wave forces for {np.degrees(sea.heading):g}° in "
-            f"{case.name!r}: those of the nearest heading are turned."
+            f"There are no second-order wave forces for {np.degrees(sea.heading):g}° in"
+            f" {case.name!r}: those of the nearest heading are rotated."
         )
 
 
@@ -277,7 +277,7 @@ def _wind(model: Model, case: LoadCase) -> Iterator[Finding]:
     The extreme turbulence model of IEC 61400-1 has up to 4 m/s at any wind below the rated one.
     """
     if case.wind_speed > 27 and case.parked is None:
-        yield f"The turbine of {case.name!r} runs in a wind of {case.wind_speed:g} m/s."
+        yield f"The turbine of {case.name!r} operates at a wind speed of {case.wind_speed:g} m/s."
     fraction = case.turbulence if isinstance(case.turbulence, float) else 0.0
     if 0 < fraction < 0.02 or (fraction > 0.35 and fraction * case.wind_speed > 4):
         unit = "; the value is read in per cent" if fraction < 0.02 else ""
@@ -301,13 +301,13 @@ def _operation(model: Model) -> Iterator[Finding]:
     speed = np.sqrt(basin_scale(model))
     if not 100 < (density := rating.rated_power / (np.pi * radius**2)) / speed**3 < 900:
         yield (
-            f"The rated power is {rating.rated_power / 1e6:.4g} MW, {density:.3g} W per square "
-            "metre of the disk."
+            f"The rated power is {rating.rated_power / 1000000.0:.4g} MW, {density:.3g} W per"
+            " square metre of swept area."
         )
     if not 40 < rating.rated_speed * radius / speed < 130:
-        yield f"At rated speed the blade tips move at {rating.rated_speed * radius:.3g} m/s."
+        yield f"The rated tip speed is {rating.rated_speed * radius:.3g} m/s."
     if rating.minimum_speed > rating.rated_speed:
-        yield "The lowest speed of the rotor is above its rated speed."
+        yield "The minimum rotor speed is above the rated speed."
     for turbine in model.turbines:
         if isinstance(turbine, ControlledTurbine) and turbine.table is not None:
             yield from _rotor_table(turbine.table)

@@ -100,7 +100,10 @@ def _natural_periods(model: Model, point: OperatingPoint) -> Iterator[Finding]:
 
 
 @check(
-    "lowest_wind", "published_period", WARNING, "Check what the mode depends on, or its row (NPub)."
+    "lowest_wind",
+    "published_period",
+    WARNING,
+    "Check mass and stiffness of this mode, and its row in table NPub.",
 )
 def _published(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     """The reference studies are within 8 % of what is published, which holds without wind."""
@@ -109,7 +112,7 @@ def _published(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     modes = point.modes
     for name, period in model.source.study.published:
         if name not in modes.names:
-            yield f"The study's published natural period in {name} belongs to no mode of the model."
+            yield f"The published natural period in {name} matches no mode of the model."
             continue
         k = modes.names.index(name)
         ours = 2 * np.pi / np.array([modes.frequency[k], modes.frequency_infinite[k]])
@@ -130,13 +133,13 @@ def _damping(model: Model, point: OperatingPoint) -> Iterator[Finding]:
         if ratio < -0.001 and not is_rotor_mode(name):
             severity = ERROR if ratio < -0.1 else WARNING if ratio < -0.03 else INFO
             text = f"{dof_label(name)} has a damping of {100 * ratio:.1f} % without drag"
-            cause = "it gains energy"
+            cause = "the mode is unstable"
             if name == "roll" and point.wind_speed > 0:
-                cause = "thrust that turns with the platform drives it"
+                cause = "the thrust, which rotates with the platform, destabilises it"
             elif _thrust_drives(
                 point, omega
             ):  # usual near rated wind, where drag holds the floater
-                severity, cause = INFO, "the controller drives it"
+                severity, cause = INFO, "the controller destabilises it"
             yield severity, f"{text}: {cause} ({where})."
         elif ratio > 0.6 and name in PLATFORM_DOFS and (name != "yaw" or point.wind_speed == 0):
             # a large rotor in wind damps the yaw of a slender hull as much

@@ -22,10 +22,10 @@ from model.strip.shape import buoyancy
 SHORT_WAVES = 4.7  # of the frequency scale (3 rad/s for OC4); shorter waves do not load a floater
 
 
-@check("input", "draft_and_depth", ERROR, "Check the depth of the water and the members.")
+@check("input", "draft_and_depth", ERROR, "Check the water depth and the members.")
 def _depth(model: Model) -> Iterator[Finding]:
     if draft(model) >= model.depth:
-        yield f"The hull reaches {draft(model):.4g} m down in {model.depth:g} m of water."
+        yield f"The draft is {draft(model):.4g} m in {model.depth:g} m of water."
 
 
 @check("hydrodyn", "drag_coefficient", WARNING, "Check Cd and AxCd of the members, and AddBQuad.")
@@ -125,7 +125,7 @@ def _added_mass(model: Model) -> Iterator[Finding]:
     if (minimum := minimum_eigenvalue(_in_waves(hydro).added_mass)) < -0.05:
         yield (
             f"The added mass is negative at some frequencies, by up to {-100 * minimum:.0f} % of"
-            " its largest value; irregular frequencies and moonpools do that."
+            " its largest value; usual causes are irregular frequencies and moonpools."
         )
     if (difference := asymmetry(hydro.added_mass)) > 0.05:
         yield f"The added mass is not symmetric: values differ by {100 * difference:.0f} %."
@@ -155,7 +155,12 @@ def _radiation_damping(model: Model) -> Iterator[Finding]:
         yield f"The radiation damping is not symmetric: values differ by {100 * difference:.0f} %."
 
 
-@check("input", "haskind", WARNING, "Check that .1 and .3 are of one hull, with one length scale.")
+@check(
+    "input",
+    "haskind",
+    WARNING,
+    "Check that the .1 and .3 files have the same hull and length scale.",
+)
 def _haskind(model: Model) -> Iterator[Finding]:
     """Published data meet the relation within 20 %."""
     hydro = model.hydro
@@ -171,7 +176,9 @@ def _haskind(model: Model) -> Iterator[Finding]:
         )
 
 
-@check("input", "kramers_kronig", WARNING, "Check that added mass and damping are of one run.")
+@check(
+    "input", "kramers_kronig", WARNING, "Check that added mass and damping come from the same run."
+)
 def _causality(model: Model) -> Iterator[Finding]:
     """Published data agree within 30 %, also where they end early."""
     hydro = model.hydro
@@ -186,8 +193,8 @@ def _causality(model: Model) -> Iterator[Finding]:
     if bad:
         worst = max(bad, key=lambda k: fraction[k])
         yield (
-            f"Added mass and radiation damping in {PLATFORM_DOFS[worst]} do not belong together:"
-            f" {100 * fraction[worst]:.0f} % of the added mass's variation disagrees with the"
+            f"Added mass and radiation damping in {PLATFORM_DOFS[worst]} are inconsistent:"
+            f" {100 * fraction[worst]:.0f} % of the variation of the added mass disagrees with the"
             " damping (Kramers-Kronig relation)."
         )
 

@@ -91,8 +91,8 @@ def _asymmetric(model: Model) -> Iterator[Finding]:
     pull = float(np.hypot(*state.force[:2]))
     if pull > 0.03 * total:
         yield (
-            f"The moorings pull the platform at rest aside with {pull / 1e3:.4g} kN, "
-            f"{100 * pull / total:.0f} % of the lines' horizontal tensions."
+            f"The moorings exert a net horizontal force of {pull / 1000.0:.4g} kN on the"
+            f" undisplaced platform, {100 * pull / total:.0f} % of the horizontal line tensions."
         )
     cables = power_cables(mooring)
     units = {"length": "m", "mass_per_length": "kg/m", "diameter": "m", "axial_stiffness": "N"}
@@ -156,7 +156,7 @@ def _lines(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     for bad, text in (
         (stretched, f"stretched by {100 * (strain * stretched).max():.1f} %"),
         (beyond, "beyond the tension-strain table, whose last slope is continued"),
-        (slack & hangs, "slack: nothing but its weight"),
+        (slack & hangs, "slack, with almost no horizontal tension"),
         (hangs & (uplift > 10), f"lifted off the seabed, {uplift.max():.0f}° at the anchor"),
     ):
         if np.any(bad):
@@ -187,7 +187,9 @@ def _emerged(model: Model, point: OperatingPoint) -> Iterator[Finding]:
         )
 
 
-@check("point", "line_current", WARNING, "Simulate the load case in time (fowtio openfast).")
+@check(
+    "point", "line_current", WARNING, "Simulate the load case in the time domain (fowtio openfast)."
+)
 def _light_lines(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     """The drag of a current on a slack fibre rope can exceed its weight."""
     state, mooring = point.mean.mooring, point.system.mooring

@@ -31,7 +31,7 @@ DAMPING_MARGIN = 0.003
 """Damping ratio within which the sign is uncertain: a hundredth of the damping that the wind gives
 pitch and yaw (up to 0.36 for a 15 MW spar). The slopes of rotor tables are not known better.
 """
-SLACK_REMEDY = "Simulate the load case in time: slack lines snap."
+SLACK_REMEDY = "Slack lines cause snap loads. Simulate the load case in the time domain."
 _STIFFENING = 2.5  # ratio of stiffnesses; 1.5 at most in studies that agree with OpenFAST
 
 
@@ -47,9 +47,9 @@ def _unstable(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
         turns = dof_unit(name) == "rad"
         if amplitude < (np.radians(2) if turns else 0.1 * cube_side(model.hydro)):
             size = f"{np.degrees(amplitude):.2g}°" if turns else f"{amplitude:.2g} m"
-            text = f"{text} It grows until drag balances it, at an amplitude of {size}."
+            text = f"{text} Drag limits its amplitude to {size}."
             if ratio > -DAMPING_MARGIN:
-                yield INFO, text, "This is within the accuracy of the damping by the wind."
+                yield INFO, text, "This is within the accuracy of the aerodynamic damping."
             else:
                 yield WARNING, text, remedy
         else:
@@ -57,15 +57,16 @@ def _unstable(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
 
 
 def _more_damping(point: OperatingPoint, mode: str) -> str:
-    """What a person can do about a mode whose damping is negative.
+    """Return the remedy for a mode with negative damping.
 
     Thrust turns with the platform's yaw and then pushes sideways, which drives roll where yaw is
     soft.
     """
     if mode == "roll" and point.wind_speed > 0:
         return (
-            "Thrust that turns with the platform drives roll: stiffen the moorings in yaw (delta of"
-            " a hull file, AddCLin in HydroDyn's file), or add damping (AddBLin)."
+            "The thrust rotates with the platform and destabilises roll. Increase the yaw"
+            " stiffness of the moorings (delta of a hull file, AddCLin in HydroDyn's file), or"
+            " add damping (AddBLin)."
         )
     if point.controlled is not None:
         cause = "gains and floating feedback of the controller"
@@ -135,9 +136,9 @@ def _overspeed(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     if highest > limit:
         rpm = 30 / np.pi
         yield (
-            f"The rotor is expected to reach {highest * rpm:.3g} rpm in {item.case.name!r}, "
-            f"{highest / rated:.2f} times its rated speed. Turbines shut down at about "
-            f"{limit * rpm:.3g} rpm; the model runs on."
+            f"The rotor is expected to reach {highest * rpm:.3g} rpm in {item.case.name!r},"
+            f" {highest / rated:.2f} times its rated speed. Turbines shut down at about"
+            f" {limit * rpm:.3g} rpm, but a shutdown is not modelled."
         )
 
 
@@ -162,8 +163,8 @@ def _undamped(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
             ringing.append(f"{name} ({100 * ratio:.2g} %)")
     if ringing:
         yield (
-            f"There is no drag, and resonance with next to no damping makes most of "
-            f"{', '.join(ringing)} in {item.case.name!r}."
+            f"There is no drag, and an almost undamped resonance dominates {', '.join(ringing)} in"
+            f" {item.case.name!r}."
         )
 
 
@@ -177,7 +178,12 @@ _MOTIONS = {
 }
 
 
-@check("loads", "large_motion", WARNING, "The model is linear: reduce the sea, or simulate it.")
+@check(
+    "loads",
+    "large_motion",
+    WARNING,
+    "The model is linear. Simulate this load case in the time domain.",
+)
 def _large_motions(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     """Beyond 15° the restoring moment of usual hulls is nonlinear; beyond 60° they capsize."""
     largest, case_name = item.largest, item.case.name
@@ -242,7 +248,9 @@ def slack_lines(s: Statistics, line_names: Sequence[str], case_name: str) -> Ite
         )
 
 
-@check("loads", "stiffening", WARNING, "Simulate the load case in time (fowtio openfast).")
+@check(
+    "loads", "stiffening", WARNING, "Simulate the load case in the time domain (fowtio openfast)."
+)
 def _stiffening_moorings(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     """A linear model gives the floater one natural period, whatever its offset.
 

@@ -17,15 +17,12 @@ _DEEPER = 0.1  # fraction of the depth that changes the length and pretension of
     "site",
     "site_depth",
     WARNING,
-    "Take a deck with moorings for this depth, or correct WaterDepth in the site file.",
+    "Use a deck with moorings for this depth, or correct WaterDepth in the site file.",
 )
 def _site_depth(model: Model, site: Site) -> Iterator[Finding]:
     keel = draft(model)
     if keel >= site.depth:
-        yield (
-            ERROR,
-            f"The hull reaches {keel:.4g} m down; {site.path.name} has {site.depth:g} m of water.",
-        )
+        yield (ERROR, f"The draft is {keel:.4g} m; {site.path.name} has {site.depth:g} m of water.")
     elif abs(site.depth / model.depth - 1) > _DEEPER:
         yield (
             f"{site.path.name} has {site.depth:g} m of water, the deck {model.depth:g} m. Moorings"

@@ -23,8 +23,8 @@ def _gyration(model: Model) -> Iterator[Finding]:
     values = np.linalg.eigvalsh(platform.inertia)
     if values[2] > 1.05 * (values[0] + values[1]):
         yield (
-            f"The platform's largest moment of inertia, {values[2]:.4g} kg m², is above the sum of "
-            "the other two, which no body has."
+            f"The platform's largest moment of inertia, {values[2]:.4g} kg m², exceeds the sum of"
+            " the other two, which is physically impossible."
         )
     if not volume:
         return
@@ -60,8 +60,8 @@ def _rotor_mass(model: Model) -> Iterator[Finding]:
     area = np.pi / 4 * rotor.diameter**2
     if not model.equivalent_structure and not 10 < mass / area / basin_scale(model) < 60:
         yield (
-            f"Nacelle and rotor weigh {mass / 1e3:.4g} t, {mass / area:.3g} kg per square metre of "
-            "the rotor's disk; turbines have 15 to 30."
+            f"Nacelle and rotor weigh {mass / 1000.0:.4g} t, {mass / area:.3g} kg per square metre"
+            " of swept area; 15 to 30 is usual."
         )
 
 
@@ -79,12 +79,12 @@ def _rotor_geometry(model: Model) -> Iterator[Finding]:
             "The rotor tilts towards the tower: OverHang and ShftTilt have different signs, but"
             " both are negative for upwind rotors."
         )
-    for name, angle in (("shaft's tilt", rotor.tilt), ("cone", rotor.cone)):
+    for name, angle in (("shaft tilt", rotor.tilt), ("cone", rotor.cone)):
         if abs(np.degrees(angle)) > 15:
             yield f"The {name} is {np.degrees(angle):.3g}°."
     for name, value, maximum in (
-        ("rotor's centre lies {} m before the tower's axis", abs(forward), 0.2),
-        ("rotor's centre lies {} m above the tower top", above, 0.15),
+        ("rotor centre is {} m from the tower axis", abs(forward), 0.2),
+        ("rotor centre is {} m above the tower top", above, 0.15),
         (
             "nacelle's centre of mass is {} m from the tower top",
             _length(structure.nacelle.centre),
@@ -158,4 +158,4 @@ def _tower_height(model: Model) -> Iterator[Finding]:
     if not 10 < tip / basin_scale(model) < 80:
         yield f"The lowest blade tip is {tip:.3g} m above still water."
     if structure.tower.base_height < 0:
-        yield f"The tower stands on {structure.tower.base_height:g} m, below still water."
+        yield f"The tower base is at {structure.tower.base_height:g} m, below still water."

@@ -49,7 +49,7 @@ def deck_hydro(deck: Deck, path: Path | None = None, **options) -> HydroCoeffici
                 " in it"
             ),
             found="none",
-            hint="Without water forces nothing carries the floater",
+            hint="Without hydrostatic forces the floater has no equilibrium",
         )
     water = {"density": deck.density, "gravity": deck.gravity, "depth": deck.depth}
     members = inertia_elements(deck.hydrodyn.members, deck.density, deck.gravity)

@@ -144,13 +144,13 @@ def _convert_hydro(source: Path, target: Path, to: str, options: dict[str, Any])
     hydro = read_hydro(source, **options)
     assumed = [name for name in hydro_options(source) if name not in options]
     notes = [
-        f"{n} taken as {getattr(hydro, n):g} {_WATER[n][1]}, which the file does not say"
+        f"{n} taken as {getattr(hydro, n):g} {_WATER[n][1]}, because the file does not give it"
         for n in assumed
         if n in _WATER
     ]
     notes += [note.text for note in hydro.notes]
     if "length" in assumed:
-        notes.append("length scale (ULEN) taken as 1 m, which the file does not say")
+        notes.append("length scale (ULEN) taken as 1 m, because the file does not give it")
     if to == "capytaine":
         return [write_capytaine(hydro, target)], notes
     length, stem = length or 1.0, wamit_stem(target)
@@ -183,7 +183,7 @@ def _convert_mooring(source: Path, target: Path, to: str, options: dict[str, Any
             raise FormatError(source, None, expected, "none", "Give --depth")
         system = map_mooring(read_map(source), depth=options["depth"], **water)
         notes = [
-            f"{n} taken as {water[n]:g} {_WATER[n][1]}, which the file does not say"
+            f"{n} taken as {water[n]:g} {_WATER[n][1]}, because the file does not give it"
             for n in water
             if n not in options
         ]
@@ -198,8 +198,8 @@ def _convert_mooring(source: Path, target: Path, to: str, options: dict[str, Any
         )
         return [write_map(system, target)], notes
     notes.append(
-        "drag, added mass and damping of the lines are a chain's usual ones: "
-        "set them before a dynamic run"
+        "drag, added mass and damping of the lines are typical values of a chain; check them"
+        " before a dynamic simulation"
     )
     if to == "moordyn1" and np.any(system.seabed_friction):
         system = replace(system, seabed_friction=np.zeros_like(system.seabed_friction))

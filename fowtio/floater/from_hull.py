@@ -81,7 +81,9 @@ class NewStudy:
                 f"usually stay below {np.degrees(_MAX_HEEL):.0f}"
             )
         if file.kind == "barge" and self.source is None:
-            notes.append("quick coefficients err by up to 26 % on a barge; use --coefficients bem")
+            notes.append(
+                "quick coefficients have errors of up to 26 % for a barge; use --coefficients bem"
+            )
         given = file.mooring["delta"]
         if given and leg_stiffness(self.moorings, given)[5, 5] * YAW_MARGIN < needed:
             free = replace(file, mooring=file.mooring | {"delta": None})

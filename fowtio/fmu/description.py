@@ -357,7 +357,7 @@ def _inputs(space: StateSpace, outside: Sequence[str]) -> list[Variable]:
 def _constants(space: StateSpace) -> list[Variable]:
     if not space.time_shift:
         return []
-    text = "the response to Wave.Elevation is this late: give the elevation this much earlier"
+    text = "delay of the response to Wave.Elevation; advance the elevation by this time"
     return [
         Variable(
             name="Wave.TimeShift",
@@ -481,8 +481,8 @@ def _sea_parameters(table: SeaTable) -> list[Variable]:
         top, band = 2 * np.pi * SEA_TOP, f"frequency of the {text}"
         heading = float(np.clip(sea.heading, low, high))
         spreading = min(sea.equivalent_spreading or 0.0, narrowest)
-        side = f"direction the {text} goes to, 0 downwind, counter-clockwise"
-        directions = f"exponent s of the directions cos^2s of the {text}, 0: long-crested"
+        side = f"propagation direction of the {text}, counter-clockwise from downwind"
+        directions = f"exponent s of the cos^2s spreading of the {text}, 0: long-crested"
         out += [
             _real(f"{name}.Hs", "m", height, f"significant wave height of the {text}", 0.0, 30.0),
             _real(f"{name}.Tp", "s", period, f"peak period of the {text}", 1.0, 60.0),

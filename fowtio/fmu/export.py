@@ -216,9 +216,9 @@ def parse_options(
     """
     versions = {"2": VERSIONS[:1], "3": VERSIONS[1:], "both": VERSIONS}
     if fmi.removesuffix(".0") not in versions:
-        raise ModelError(f"FMI version is {fmi!r}; there are 2, 3 and both")
+        raise ModelError(f"FMI version is {fmi!r}; expected 2, 3 or both")
     if interface not in ("cs", "both"):
-        raise ModelError(f"interface is {interface!r}; there are cs and both")
+        raise ModelError(f"interface is {interface!r}; expected cs or both")
     groups = tuple(part.strip() for part in inputs.split(",") if part.strip())
     return {
         "versions": versions[fmi.removesuffix(".0")],
@@ -234,7 +234,9 @@ def _named_point(text: str) -> tuple[str, tuple[float, ...]]:
     name, _, position = text.partition("=")
     parts = [part.strip() for part in position.split(",")]
     if len(parts) != 3 or not all(map(is_number, parts)):
-        raise ModelError(f"--point is {text!r}; expected a name and a place, such as crane=20,0,15")
+        raise ModelError(
+            f"--point is {text!r}; expected a name and a position, such as crane=20,0,15"
+        )
     return name.strip(), tuple(map(number, parts))
 
 

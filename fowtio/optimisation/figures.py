@@ -288,7 +288,7 @@ def parallel(result: OptimisationResult, name: str) -> Drawing:
     return Drawing(
         name=f"parallel_{name}",
         group=name,
-        title=f"Stage {name}: the front in parallel coordinates",
+        title=f"Stage {name}: Pareto front in parallel coordinates",
         caption=caption,
         figure=figure,
     )
@@ -302,8 +302,8 @@ def sensitivity(result: OptimisationResult, findings: Findings, name: str) -> Dr
     figure = Chart(panels=[_change(s, 100 * s.change(objective), y) for s in moved])
     blocked = {why((b,)) for item in moved for broken in item.broken for b in broken}
     caption = (
-        f"Change of {said(objective)} from the optimum, one variable moved by steps of its grid, up"
-        " to its bounds."
+        f"Change of {said(objective)} when one variable is varied about the optimum in grid steps,"
+        " within its bounds."
     )
     caption += f" Infeasible designs violate: {'; '.join(sorted(blocked))}." if blocked else ""
     title = f"Stage {name}: one-at-a-time sensitivity"
@@ -372,13 +372,11 @@ def hulls(findings: Findings) -> Drawing:
             for n, v in list(d.analysed.dimensions.items())[:3]
         )
         plan.set_title(f"{d.label}\n{sizes}", fontsize=8.5 if across < 5 else 7.5)
-    caption = (
-        "From above and from the side, all to one scale; waves and wind along x. Lines at rest."
-    )
+    caption = "Plan and side views at the same scale, without loads. Waves and wind are along x."
     return Drawing(
         name="hulls",
         group="designs",
-        title="Hulls of the optima beside the reference",
+        title="Hulls of the optima and of the reference design",
         caption=caption,
         figure=figure,
     )
@@ -474,7 +472,7 @@ def lines(result: OptimisationResult, findings: Findings) -> Drawing:
     return Drawing(
         name="lines",
         group="designs",
-        title="Lines of the optima beside the reference",
+        title="Mooring lines of the optima and of the reference design",
         caption=caption,
         figure=figure,
     )

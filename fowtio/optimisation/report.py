@@ -151,7 +151,7 @@ def _sections(
 ) -> list[Section]:
     """Return the sections of the report."""
     optima, searches, *checked = shown["Optima"]
-    title = "Optima beside the reference"
+    title = "Optima and reference design"
     out = [Section(title, (optima, *checked, Figures(["hulls", "lines"]), searches))]
     for name, stage in result.stages.items():
         group = shown[f"Stage {name}"]
@@ -167,13 +167,13 @@ def _sections(
     return [
         *out,
         Section(
-            "Around the optima",
+            "Sensitivity of the optima",
             (Bullets("", words), around) if words else (),
             fold=tuple(shown["Sensitivities"]),
         ),
         Section("Cost", (shown["Cost"][0], Figures(["cost"])), fold=(shown["Cost"][1],)),
         Section(
-            "Ours and the published",
+            "Comparison with the publication",
             (Bullets("", differences(result, findings)), *compared) if compared else (),
         ),
         Section("Assumptions", (Bullets("", assumptions(result)),)),
@@ -208,8 +208,8 @@ def _cards(result: OptimisationResult) -> list[Card]:
             label="Designs evaluated",
             value=number(float(total), "", 0),
             note=(
-                f"in {sum(s.seconds for s in result.stages.values()):.0f} s, designs known before"
-                " included"
+                f"in {sum(s.seconds for s in result.stages.values()):.0f} s, including designs"
+                " of earlier runs"
             ),
         )
     )
@@ -246,7 +246,7 @@ def _data(result: OptimisationResult, findings: Findings) -> dict:
 
 
 def _si(name: str, value: float | None) -> float | None:
-    """Return a quantity in SI from the unit that people see."""
+    """Return a quantity in SI from the unit of the reports."""
     return None if value is None else value / QUANTITIES[split_name(name)[0]].factor
 
 

@@ -70,7 +70,7 @@ class OptimisationResult:
     reference : Design
         The design that others are compared with.
     reference_values : dict of str to float
-        By quantity, in the units that people see.
+        By quantity, in the units of the reports.
     """
 
     study: OptimisationStudy

@@ -63,7 +63,7 @@ class Sensitivity:
     names : tuple of str
         Quantities (q).
     values : (k, q) array
-        In the units that people see.
+        In the units of the reports.
     broken : tuple of tuple
         For each design the constraints that it breaks, or the reasons why it is not allowed; empty
         for a design that the stage allows.
@@ -99,7 +99,7 @@ class PublishedFinding:
     design : (5,) array
         Dimensions; those not published are the ones of the stage's space [m].
     values : dict of str to float
-        By quantity, in the units that people see; NaN where a check before failed.
+        By quantity, in the units of the reports; NaN where a check before failed.
     broken : tuple
         Constraints of its stage that it breaks here, or the reason why it cannot be evaluated.
     """
@@ -152,7 +152,7 @@ def findings_of(result: OptimisationResult) -> Findings:
         )
         shown[name] = show(label, name, result.model.design(design))
         if stage.best is not None:
-            log.info(f"moving every variable around the optimum of stage {name}")
+            log.info(f"varying each variable about the optimum of stage {name}")
             moved[name] = sensitivities(result, name)
     log.info("evaluating the published designs")
     return Findings(

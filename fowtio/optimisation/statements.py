@@ -40,7 +40,7 @@ def sensitivity_statement(result: OptimisationResult, findings: Findings, name: 
     return (
         f"Stage {name}, up to {max(int(np.abs(s.step).max()) for s in moved)} steps to either side:"
         f" {said(objective)} changes {', and '.join(parts)}. "
-        + (f"Binding or close by: {near}." if near else "No constraint binds.")
+        + (f"Active or nearly active constraints: {near}." if near else "No constraint is active.")
     )
 
 
@@ -49,11 +49,11 @@ def _slack_span(result: OptimisationResult, moved: Sensitivity) -> str:
     if moved.variable.name != "line_length":
         return ""
     slack = result.model.line_slack(moved.designs)
-    return f" (to lines of {slack.min():.3f} to {slack.max():.3f} straight distances)"
+    return f" (line length ratios of {slack.min():.3f} to {slack.max():.3f})"
 
 
 def differences(result: OptimisationResult, findings: Findings) -> list[str]:
-    """Return how our results differ from the published, in sentences made from the numbers."""
+    """Return the differences from the published results, as sentences."""
     out = []
     for name, stage in result.stages.items():
         group = [f for f in findings.published if f.published.stage == name]
@@ -88,12 +88,12 @@ def _value_difference(name: str, quantity: str, group) -> list[str]:
     if not pairs:
         return []
     f, here, printed = pairs[0]
-    one = f"design {f.published.name}: {number(here)} here, {number(printed)} printed"
+    one = f"design {f.published.name}: {number(here)} recomputed, {number(printed)} published"
     span = _span([percent(h, p) for _, h, p in pairs])
     of = f"of {len(pairs)} published designs " if len(pairs) > 1 else ""
     return [
-        f"Stage {name}: {said(quantity)} [{unit(quantity) or '-'}] {of}{span} against the source"
-        f" ({one})."
+        f"Stage {name}: {said(quantity)} [{unit(quantity) or '-'}] {of}differs from the source by"
+        f" {span} ({one})."
     ]
 
 
@@ -108,14 +108,14 @@ def _relative_difference(result, findings, name: str, quantity: str, of: str, gr
     f, ours, same, printed = found[0]
     span = _span([percent(x[2], x[3]) for x in found])
     return [
-        f"Stage {name}: {said(quantity)} relative to the published optimum of stage {of}, {span}"
-        f" against the source (design {f.published.name}: {same:.3f} here, {printed:.3f} printed;"
-        f" {ours:.3f} relative to our optimum)."
+        f"Stage {name}: {said(quantity)} relative to the published optimum of stage {of} differs"
+        f" from the source by {span} (design {f.published.name}: {same:.3f} recomputed,"
+        f" {printed:.3f} published; {ours:.3f} relative to the computed optimum)."
     ]
 
 
 def _optimum_difference(result, findings, name: str, group) -> list[str]:
-    """Say how our optimum differs from the published one."""
+    """Describe the differences between the computed and the published optimum."""
     stage, shown, out = result.stages[name], findings.shown[name], []
     for f in group:
         p = f.published
@@ -130,17 +130,17 @@ def _optimum_difference(result, findings, name: str, group) -> list[str]:
         change = percent(shown.value(objective), f.values.get(objective))
         if change is not None:
             out.append(
-                f"Stage {name}: {said(objective)} of our optimum {signed(change)} from that of"
-                f" published design {p.name}, both evaluated here."
+                f"Stage {name}: {said(objective)} of the computed optimum differs by"
+                f" {signed(change)} from that of the recomputed published design {p.name}."
             )
         if not {"anchor_radius", "line_length"} & {v.name for v in stage.space.variables}:
             continue
         ours, theirs = shown.value("line_slack"), float(result.model.line_slack(f.design[None])[0])
         word = "slacker" if ours > theirs else "tauter"
         out.append(
-            f"Stage {name}: line over straight distance {ours:.4f} here, {theirs:.4f} in published"
-            f" design {p.name}: lines {word}"
-            f" here.{_slack_before(result, findings, name)}{_slack_effect(result, findings, name)}"
+            f"Stage {name}: the ratio of line length to fairlead-anchor distance is {ours:.4f},"
+            f" against {theirs:.4f} in published design {p.name}, so the lines are {word}."
+            f"{_slack_before(result, findings, name)}{_slack_effect(result, findings, name)}"
         )
     return out
 
@@ -153,27 +153,29 @@ def _slack_before(result: OptimisationResult, findings: Findings, name: str) -> 
     slack = result.model.line_slack(result.stages[of].archive.designs[result.stages[of].picks])
     listed = np.array([f.design for f in findings.published if f.published.stage == of])
     theirs = result.model.line_slack(listed) if len(listed) else None
-    text = f" Picks of stage {of}: {slack.min():.4f} to {slack.max():.4f} here"
+    text = f" The selected designs of stage {of} have {slack.min():.4f} to {slack.max():.4f}"
     return text + (
-        f", {theirs.min():.4f} to {theirs.max():.4f} published." if theirs is not None else "."
+        f", the published ones {theirs.min():.4f} to {theirs.max():.4f}."
+        if theirs is not None
+        else "."
     )
 
 
 def _slack_effect(result: OptimisationResult, findings: Findings, name: str) -> str:
-    """Return what the line length alone does to the objective around our optimum."""
+    """Return what the line length alone does to the objective about the optimum."""
     objective = result.stages[name].stage.objectives[0]
     moved = [s for s in findings.sensitivities[name] if s.variable.name == "line_length"]
     changes = [100 * c for s in moved for c in s.change(objective) if np.isfinite(c)]
     return (
-        f" The length of our lines alone, moved{_slack_span(result, moved[0])}, changes"
-        f" {said(objective)} by {_span(changes, 2)}."
+        f" Varying the line length alone{_slack_span(result, moved[0])} changes {said(objective)}"
+        f" by {_span(changes, 2)}."
         if changes
         else ""
     )
 
 
 def _front_difference(result, name: str, group) -> list[str]:
-    """Say how our picks and front stand to the published designs evaluated here."""
+    """Compare the selected designs and the Pareto front with the published designs."""
     stage = result.stages[name]
     s, a = stage.stage, stage.archive
     relative = relative_values(s, a, stage.picks, result.stages)
@@ -184,8 +186,8 @@ def _front_difference(result, name: str, group) -> list[str]:
             for k, n in enumerate(s.objectives)
         )
         out.append(
-            f"Stage {name}: our {len(stage.picks)} picks relative to the optimum of stage"
-            f" {s.relative_to}: {spans}."
+            f"Stage {name}: the {len(stage.picks)} selected designs relative to the optimum of"
+            f" stage {s.relative_to}: {spans}."
         )
     theirs = np.array([[f.values.get(n, np.nan) for n in s.objectives] for f in group])
     front = np.stack([a.value(n, stage.front) for n in s.objectives], axis=1)
@@ -193,9 +195,9 @@ def _front_difference(result, name: str, group) -> list[str]:
     beats = np.all(theirs <= front[:, None], axis=2) & np.any(theirs < front[:, None], axis=2)
     allowed = np.array([not f.broken for f in group])
     out.append(
-        f"Stage {name}: of {len(group)} published designs evaluated here,"
-        f" {int((beats.any(axis=0) & allowed).sum())} are feasible and dominate a design of"
-        f" our front; our front dominates {int(beaten.any(axis=0).sum())}."
+        f"Stage {name}: of {len(group)} recomputed published designs,"
+        f" {int((beats.any(axis=0) & allowed).sum())} are feasible and dominate a design of the"
+        f" computed Pareto front; that front dominates {int(beaten.any(axis=0).sum())}."
     )
     return out
 
@@ -218,8 +220,7 @@ def assumptions(result: OptimisationResult) -> list[str]:
     return [
         f"Every design is made from {study.hull.name} as by `fowtio new`, and solved in closed "
         "loop. Ballast, moorings and legs follow from its dimensions unless the file gives them.",
-        f"Load cases over the life: {len(study.fatigue_cases)} winds and seas with their "
-        "probabilities.",
+        f"Fatigue is evaluated in {len(study.fatigue_cases)} load cases with their probabilities.",
         *common,
         *result.model.proposal({}).notes,
     ]
@@ -235,11 +236,11 @@ def _of_parametric(result: OptimisationResult) -> list[str]:
     out = []
 
     def theirs(text: str) -> str:
-        return f"; the publication: {text}" if study.published else ""
+        return f"; the publication uses {text}" if study.published else ""
 
     if any(case.wind_speed and case.turbulence for case in study.states):
         out.append(
-            "Wind acts over the whole turning rotor, with the harmonics of its three"
+            "Turbulence is rotationally sampled by the three"
             f" blades{theirs('the spectrum of one point at the hub')}."
         )
         kinds = sorted({str(s.turbulence) for s in study.states if s.turbulence is not None})
@@ -247,21 +248,21 @@ def _of_parametric(result: OptimisationResult) -> list[str]:
     if any("tower_moment" in n for n in names):
         out.append(
             "The tower-base moment sums the loads above the tower"
-            f" base{theirs('from the modal stiffness of the tower')}."
+            f" base{theirs('the modal stiffness of the tower')}."
         )
     if any(split_name(n)[0].endswith("_peak") for n in names):
         out.append(
-            "Drag is linearised strip by strip for the velocity of the water over the hull, with"
-            " the waves' drag"
-            f" force{theirs('for the velocity of the hull, with coefficients of the whole hull')}."
+            "Drag is linearised for the relative velocity of each strip, and includes the wave"
+            " drag"
+            f" force{theirs('the hull velocity and global drag coefficients')}."
         )
     out.append(
         "Walls and ballast of the hull are those of the cost file"
         + (", inferred where the publication does not print them." if study.published else ".")
     )
     out.append(
-        f"Friction of the lines on the seabed: coefficient {study.cost.line.seabed_friction:g}, of"
-        " the source model."
+        f"The seabed friction coefficient is {study.cost.line.seabed_friction:g}, as in the source"
+        " model."
     )
     if any(level_of(n) == LIFE for n in names):
         seas = (

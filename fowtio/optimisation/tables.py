@@ -64,7 +64,7 @@ Cells = dict[str, Callable[[Any], Any]]
 
 
 def label(name: str, case: bool = True) -> str:
-    """Return a quantity's name for people, with its load case unless told not to."""
+    """Return a quantity's name for reports, with its load case unless told not to."""
     quantity, of = split_name(name)
     text = _LABELS.get(quantity, quantity.replace("_", " ").capitalize())
     return f"{text}, {of}" if of and case else text
@@ -81,7 +81,7 @@ def said(name: str) -> str:
 
 
 def labels(names: Sequence[str]) -> dict[str, str]:
-    """Return the names of quantities for people, without the load case when all have the same."""
+    """Return the names of quantities for reports, without the load case when all have the same."""
     several = len({split_name(n)[1] for n in names} - {""}) > 1
     return {n: label(n, several) for n in names}
 
@@ -97,7 +97,7 @@ def case_note(names: Sequence[str]) -> str:
 
 
 def unit(name: str) -> str:
-    """Return the unit of a quantity that people see."""
+    """Return the unit of a quantity in reports."""
     text = QUANTITIES[split_name(name)[0]].unit
     return _UNITS.get(text, text)
 
@@ -123,7 +123,7 @@ def percent(value, base) -> float | None:
 
 
 def dimension_label(name: str) -> str:
-    """Return the name of a dimension for people."""
+    """Return the name of a dimension for reports."""
     return DIMENSION_LABELS.get(name) or name.split(".")[-1].replace("_", " ").capitalize()
 
 
@@ -153,19 +153,19 @@ def optima_table(result: OptimisationResult, findings: Findings) -> Table:
     cells = {
         "Design": lambda d: d.label,
         **dimension_cells(lambda d: d.design, result.dimensions),
-        "Line over straight [:.3f]": lambda d: d.value("line_slack"),
+        "Line length ratio [:.3f]": lambda d: d.value("line_slack"),
         **quantity_cells(names, lambda d, n: d.value(n)),
     }
     several = ", ".join(n for n, s in result.stages.items() if s.best is None)
-    note = f"Of stage {several} the pick nearest to the best of each objective. " if several else ""
-    title = "Optima beside the reference"
+    note = f"Stage {several} has one selected design for each objective. " if several else ""
+    title = "Optima and reference design"
     return table_of("optima", title, findings.designs, cells, note + case_note(names))
 
 
 def optimum_table(result: OptimisationResult, findings: Findings, name: str) -> Table:
     """Return what a stage with one objective found.
 
-    The search's best, the best after going downhill, the reference, and the change from it.
+    The search's best, the best after the local search, the reference, and the change from it.
     """
     stage, base = result.stages[name], findings.reference
     a, grid = stage.archive, stage.stage.method == "grid"
@@ -403,7 +403,7 @@ def sensitivity_table(result: OptimisationResult, findings: Findings, name: str)
         **quantity_cells(near, value),
         "Not allowed because": lambda item: why(item[0].broken[item[1]]),
     }
-    note = "One variable moved by steps of its grid, the others held."
+    note = "One variable is varied in grid steps; the others are constant."
     return table_of(
         f"sensitivity_{name}",
         f"Stage {name}: one-at-a-time sensitivity",
@@ -414,7 +414,7 @@ def sensitivity_table(result: OptimisationResult, findings: Findings, name: str)
 
 
 def variable_label(variable) -> str:
-    """Return a design variable for people; one that is relative to another as a difference."""
+    """Return a design variable for reports; one that is relative to another as a difference."""
     text = dimension_label(variable.name)
     return (
         text
@@ -439,14 +439,14 @@ def published_table(findings: Findings) -> Table | None:
         "Difference [%:.1f]": lambda item: percent(item[0].values[item[1]], item[2]),
     }
     items = [(f, n, printed) for f in findings.published for n, printed in f.printed.items()]
-    title = "Published designs evaluated here"
+    title = "Published designs, recomputed"
     return table_of("published", title, items, cells, case_note(names))
 
 
 def relative_table(result: OptimisationResult, findings: Findings) -> Table | None:
     """Return the published designs with their objectives relative to a stage's optimum.
 
-    To ours, to the published one, and as printed.
+    That is the computed optimum or the published one; the printed ratio follows.
     """
     pairs = relative_objectives(result)
     if not findings.published:
@@ -467,8 +467,8 @@ def relative_table(result: OptimisationResult, findings: Findings) -> Table | No
         for k, (n, base) in enumerate(pairs.items())
     )
     note = (
-        f"{what}. Here: over our optimum; same base: over the published optimum evaluated here; "
-        "printed: both as printed."
+        f"{what}. Here: relative to the computed optimum. Same base: relative to the recomputed"
+        " published optimum. Printed: the published ratio."
     )
     title = "Published designs, relative objectives and constraints"
     return table_of("relative", title, findings.published, cells, note if pairs else "")
@@ -477,7 +477,7 @@ def relative_table(result: OptimisationResult, findings: Findings) -> Table | No
 def relative_of(
     result: OptimisationResult, findings: Findings, item, name: str
 ) -> tuple[float | None, float | None, float | None]:
-    """Return a published design's quantity over our optimum, over theirs, and as printed."""
+    """Return a quantity relative to the computed and the published optimum, and as printed."""
     of = relative_objectives(result)[name]
     base = result.stages[of]
     ours = float(base.archive.value(name, base.best)) if name in base.archive.names else None
@@ -497,7 +497,7 @@ def _ratio(value, base) -> float | None:
 
 
 def beside_table(result: OptimisationResult, findings: Findings) -> Table | None:
-    """Return our optima beside the published ones, all recomputed, with printed values below."""
+    """Return the computed and the recomputed published optima, with the printed values below."""
     published = {
         n: [f for f in findings.published if f.published.stage == n]
         for n, s in result.stages.items()
@@ -525,8 +525,8 @@ def beside_table(result: OptimisationResult, findings: Findings) -> Table | None
         "Stage": lambda row: row[0],
         "Design": lambda row: row[1],
         **dimension_cells(lambda row: row[2]),
-        "Line over straight [:.4f]": lambda row: float(result.model.line_slack(row[2][None])[0]),
+        "Line length ratio [:.4f]": lambda row: float(result.model.line_slack(row[2][None])[0]),
         **quantity_cells(names, lambda row, n: row[3](n)),
     }
-    title = "Our optima beside the published ones"
+    title = "Computed and published optima"
     return table_of("beside", title, rows, cells, case_note(names))

@@ -287,9 +287,10 @@ def whirl_table(pairs: Sequence[Whirl]) -> Table | None:
             "Damping forward [%:.1f] | Half their distance [Hz] | Rotor speed [Hz]"
         ),
         rows=rows,
-        note="Damped frequencies in the fixed frame. Without coupling by tower and air the two "
-        "lie one "
-        "rotor speed below and above the blade's frequency.",
+        note=(
+            "Damped frequencies in the fixed frame. Without structural and aerodynamic coupling,"
+            " the two whirling modes are 1P below and above the blade frequency."
+        ),
     )
 
 

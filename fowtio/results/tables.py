@@ -603,7 +603,12 @@ def _moorings(assembly: Assembly) -> list[str]:
         return []
     if mooring.dynamics is None:
         return ["Moorings are quasi-static, with their exact stiffness at the mean offset."]
-    return ["Mooring lines move about the catenaries at the mean offset; their drag is linearised."]
+    return [
+        (
+            "The mooring line dynamics are linearised about the catenaries at the mean offset,"
+            " including the line drag."
+        )
+    ]
 
 
 def _extremes(item: LoadCaseResult) -> str:

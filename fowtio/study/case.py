@@ -210,7 +210,10 @@ class Options:
     )
     wind_spectrum: str = entry("WindSpectrum", _SPECTRUM, "spectrum of the turbulence", "kaimal")
     wind_averaging: str = entry(
-        "WindAveraging", _AVERAGING, "turbulence over the turning rotor, or at one point", "rotor"
+        "WindAveraging",
+        _AVERAGING,
+        "rotationally sampled turbulence, or that of one point",
+        "rotor",
     )
     wind_inputs: str = entry(
         "WindInputs",
@@ -366,7 +369,9 @@ SETTINGS = defaults_of(
         "WindGrid", "wind_grid", _COUNTS["wind_grid"], "points along each side of the wind field"
     ),
     Value("Seed", "seed", _COUNTS["seed"], "random seed of the closed-loop simulations"),
-    Value("Duration", "duration", number("s", above=0), "time that expected extremes refer to"),
+    Value(
+        "Duration", "duration", number("s", above=0), "reference period of the expected extremes"
+    ),
     Value("DELMethod", "del_method", choice(DEL_METHODS), "method of damage-equivalent loads"),
 )
 _EXTRAS = defaults_of(

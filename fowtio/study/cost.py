@@ -40,7 +40,7 @@ class CostFile:
     plate_diameter: float | None = entry(
         "PlateDiameter", _LENGTH, "diameter of the heave plates; DEFAULT: twice the columns'", None
     )
-    depth: float = entry("WaterDepth", _LENGTH, "depth of the water")
+    depth: float = entry("WaterDepth", _LENGTH, "water depth")
     density: float = entry("WaterDensity", number("kg/m3", above=0), "density of water", 1025.0)
     gravity: float = entry("Gravity", number("m/s2", above=0), "gravity", 9.80665)
     turbine_mass: float = entry("TurbineMass", _MASS, "mass of rotor, nacelle and tower")

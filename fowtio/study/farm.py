@@ -44,7 +44,7 @@ class WindEntry:
         "Turbulence", TURBULENCE, "class or intensity, 0 for none; -: that of the load case", None
     )
     wind_heading: float | None = entry(
-        "WindDir", number("deg"), "direction that the wind goes; -: that of the load case", None
+        "WindDir", number("deg"), "wind direction; -: that of the load case", None
     )
     line: int = 0
 

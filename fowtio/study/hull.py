@@ -142,8 +142,8 @@ HULLS = {
 _SHALLOWEST = 0.15  # k h; below 0.14 Capytaine 3.0 has no Green function of finite depth
 _HEADINGS = tuple(map(float, range(0, 181, 10)))
 _BEM = (
-    _named("depth", number("m", above=0, infinite=True), "depth of the water", 200.0),
-    _named("density", number("kg/m3", above=0), "density of the water", 1025.0),
+    _named("depth", number("m", above=0, infinite=True), "water depth", 200.0),
+    _named("density", number("kg/m3", above=0), "water density", 1025.0),
     _named("gravity", number("m/s2", above=0), "acceleration of gravity", 9.80665),
     _named("frequency_low", number("rad/s", above=0), "lowest frequency", 0.05),
     _named("frequency_high", number("rad/s", above=0), "highest frequency", 3.0),

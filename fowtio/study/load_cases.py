@@ -254,7 +254,7 @@ _LOAD_CASE = (
         "WindDir",
         "wind_heading",
         number("deg"),
-        "direction that the wind goes, counter-clockwise from +x; the nacelle turns with it",
+        "propagation direction of the wind, counter-clockwise from +x; the nacelle follows it",
         0.0,
     ),
     Value(
@@ -286,7 +286,9 @@ _LOAD_CASE = (
         "steady current at the surface, by the 1/7 power law below; 0: that of the deck",
         0.0,
     ),
-    Value("CurrentDir", "current_heading", number("deg"), "direction that the current goes", 0.0),
+    Value(
+        "CurrentDir", "current_heading", number("deg"), "propagation direction of the current", 0.0
+    ),
     Value("Hours", "hours", number("h", minimum=0), "hours in a year, for fatigue", 0.0),
     Value(
         "Safety",

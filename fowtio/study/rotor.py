@@ -19,8 +19,8 @@ class RotorEntry:
 
     path: Path = entry("RotorTable", FILE, "rotor performance table, in place of linearisations")
     rated_power: float = entry("RotorPower", _MEGAWATT, "rated power of the rotor")
-    rated_speed: float = entry("RatedSpeed", _RPM, "rated speed of the rotor")
-    minimum_speed: float = entry("MinSpeed", _RPM, "lowest speed of the rotor", 0.0)
+    rated_speed: float = entry("RatedSpeed", _RPM, "rated rotor speed")
+    minimum_speed: float = entry("MinSpeed", _RPM, "minimum rotor speed", 0.0)
     fine_pitch: float | None = entry(
         "FinePitch", number("deg"), "blade pitch below rated; DEFAULT: of the largest power", None
     )

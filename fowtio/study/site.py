@@ -49,7 +49,7 @@ class Site:
     title: str
     report: MetoceanReport | None = None
     model: JointDistribution
-    depth: float = entry("WaterDepth", _LENGTH, "depth of the water")
+    depth: float = entry("WaterDepth", _LENGTH, "water depth")
     wind_height: float = entry("WindHeight", _LENGTH, "height of the wind speeds below", 10.0)
     hub_height: float = entry("HubHeight", _LENGTH, "height of the turbine's hub")
     shear: float = entry("ShearExp", number(minimum=0), "exponent of the wind profile", 0.14)
@@ -87,12 +87,17 @@ _PARAMETERS = (
     Value("C3", "c3", number(), "coefficient", None),
 )
 _DIRECTIONS = (
-    Value("WaveDir", "heading", number("deg"), "direction that waves go, from that of the wind"),
+    Value(
+        "WaveDir",
+        "heading",
+        number("deg"),
+        "propagation direction of the waves, relative to that of the wind",
+    ),
     Value(
         "WindDir",
         "wind_heading",
         number("deg"),
-        "direction that the wind goes, counter-clockwise from +x of the floater",
+        "propagation direction of the wind, counter-clockwise from +x of the floater",
         0.0,
     ),
     Value("Share", "share", number(above=0), "fraction of the time"),

@@ -81,8 +81,8 @@ def float_hull(hull: Hull, turbine: TurbineMass, mooring: MooringSystem) -> Floa
     ballast_mass = mass - hull.steel_mass
     if ballast_mass < 0:
         raise ValueError(
-            f"steel and turbine weigh {-ballast_mass / 1e3:.0f} t more than the water that the "
-            "hull displaces; take a larger draft, larger columns or thinner walls"
+            f"steel and turbine exceed the displacement by {-ballast_mass / 1000.0:.0f} t; use a"
+            " larger draft, larger columns or thinner walls"
         )
     level, ballast = hull.ballast(ballast_mass)
     moments = hull.steel.sum(axis=0) + ballast

@@ -209,8 +209,9 @@ class Hull:
         top = (bottom + height).max()
         if mass > (capacity := filled(top)[3, 3]):
             raise ValueError(
-                f"{mass / 1e3:.0f} t of ballast of {self.ballast_density:g} kg/m3 do not fit into "
-                f"the hull, only {capacity / 1e3:.0f} t; take a denser ballast or a smaller draft"
+                f"{mass / 1000.0:.0f} t of ballast of {self.ballast_density:g} kg/m3 do not fit"
+                f" into the hull, only {capacity / 1000.0:.0f} t; use a denser ballast or a"
+                " smaller draft"
             )
         level = brentq(lambda z: filled(z)[3, 3] - mass, bottom.min(), top)
         return level, filled(level)

@@ -197,7 +197,7 @@ def given_mooring(
             return _summary(kind, mooring, load, float(size), strength)
     size = "of any size" if diameter is None else f"of {1e3 * diameter:g} mm"
     raise ValueError(
-        f"lines {size} do not hold {load / 1e3:.0f} kN with its dynamics; take longer or thicker"
+        f"lines {size} do not hold {load / 1000.0:.0f} kN with its dynamics; use longer or thicker"
         " ones"
     )
 
@@ -282,7 +282,8 @@ def tendon_mooring(
             found = mooring_lines(anchors, porches, length, line=line, depth=depth, **water)
             return _summary("tendon", found, load, float(size), strength)
     raise ValueError(
-        f"no tendon up to {SIZES[-1] * 1e3:.0f} mm holds {maximum / 1e6:.1f} MN; take more tendons"
+        f"no tendon up to {SIZES[-1] * 1000.0:.0f} mm holds {maximum / 1000000.0:.1f} MN; use more"
+        " tendons"
     )
 
 
@@ -324,7 +325,7 @@ def yaw_stiffness_in_wind(mass: ArrayLike, damping: ArrayLike, stiffness: ArrayL
     span = 1 + int(np.ceil(np.log(YAW_MARGIN) / np.log(added[2] / added[1])))
     lasting = np.lib.stride_tricks.sliding_window_view(stable[1:], span).all(axis=1)
     if not lasting.any():
-        raise ValueError("sway, roll and yaw are unstable in wind, however stiff yaw is")
+        raise ValueError("sway, roll and yaw are unstable in wind for any yaw stiffness")
     return YAW_MARGIN * float(added[1 + np.argmax(lasting)])
 
 

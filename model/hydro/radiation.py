@@ -169,10 +169,7 @@ def consistency_text(hydro: HydroCoefficients) -> str:
     verdict = (
         "as usual"
         if misfit[worst] < _USUAL
-        else (
-            f"usual is up to {100 * _USUAL:.0f} %, and an alert says when they do not belong"
-            " together"
-        )
+        else (f"up to {100 * _USUAL:.0f} % is usual, and inconsistent data give an alert")
     )
     return (
         f"added mass and damping differ by up to {100 * misfit[worst]:.0f} % of the variation of"

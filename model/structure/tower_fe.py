@@ -163,7 +163,7 @@ def tower_matrices(
     """
     if elements < 2:
         raise ValueError(
-            f"{elements} elements are too few for a tower; give two or more, 60 is plenty"
+            f"{elements} elements are too few for a tower; give two or more, typically 60"
         )
     height = np.linspace(tower.base_height, tower.top_height, elements + 1)
     size = 6 + 4 * elements

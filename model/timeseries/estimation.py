@@ -126,7 +126,8 @@ def choose_segment(
     limit = min(longest, shortest / FEWEST, np.inf if narrowest is None else 4 / narrowest)
     if limit < 10:
         raise ValueError(
-            f"a record of {shortest:.0f} s is too short for spectra; it needs some thousand seconds"
+            f"a record of {shortest:.0f} s is too short for spectra; several thousand seconds are"
+            " needed"
         )
     power = 10.0 ** np.floor(np.log10(limit))
     return float(max(m for m in (power, 2 * power, 5 * power) if m <= limit * (1 + 1e-9)))

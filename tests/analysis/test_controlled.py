@@ -174,7 +174,7 @@ def test_surge_that_the_controller_drives_is_no_fault_of_the_study(oc4_folder):
     model = assemble_study(fowtio.load(oc4_folder / "oc4_operating.fowt"), speeds=[11.5])
     alerts = [a for a in assembly_alerts(model) if a.code == "damping" and "11.5" in a.message]
     assert {alert.severity for alert in alerts} == {"info"}
-    assert all("the controller drives it" in alert.message for alert in alerts)
+    assert all("the controller destabilises it" in alert.message for alert in alerts)
 
 
 def test_simple_variable_speed_control_runs_on_its_torque_curve(oc4_folder, monkeypatch):

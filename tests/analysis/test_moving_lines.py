@@ -99,7 +99,7 @@ def test_the_study_switches_the_lines(storm):
     assert slow.statistics.std[upwind] < 0.6 * loads.statistics.std[upwind]
     assert slow.response.lines is None
     assert any("Cd 1.6" in note for note in model.model.source.notes)
-    assert any("quasi-statically" in note for note in still.model.source.notes)
+    assert any("lines are quasi-static" in note for note in still.model.source.notes)
     for built, quasi_static in ((model, False), (still, True)):
         assert any("quasi-static" in text for text in tables.assumptions(built)) is quasi_static
 

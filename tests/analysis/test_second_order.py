@@ -98,7 +98,7 @@ def test_what_was_used_is_said(folder):
     assert any("no second-order wave forces for 30°" in t for t in texts)
     assert any("oc4.8, Newman's approximation" in t for t in texts)
     left_out = [str(a) for a in assembly_alerts(solved(folder, "none")[0])]
-    assert any("left out (WaveDrift none)" in t for t in left_out)
+    assert any("omitted (WaveDrift none)" in t for t in left_out)
     samples.set_value(folder / "HydroDyn.dat", "SumQTF", "12")
     missing = {a.code: str(a) for a in assembly_alerts(solved(folder, heading=0.0)[0])}
     assert "oc4.12s" in missing["second_order_file"]

@@ -103,7 +103,7 @@ def test_every_problem_of_a_metocean_record(cli, tmp_path):
         "1 row without a time that can be read",
         "1 row repeating another",
         "1 row contradicting another",
-        "1 row standing before an earlier one",
+        "1 row out of chronological order",
         "1 gap, 3 steps missing; the longest: 2020-01-01 04:00 to 2020-01-01 08:00",
     ):
         assert words in text, (words, text)

@@ -236,7 +236,7 @@ def test_wrong_tables_of_a_hull_file_are_named(tmp_path, table, words):
     [
         ({"depth": 100.0}, "below the keel"),
         ({"turbine": "nrel7mw"}, "no turbine"),
-        ({"platform": "wall = 0.5"}, "more than the water"),
+        ({"platform": "wall = 0.5"}, "exceed the displacement"),
         ({"platform": "ballast_density = 500.0"}, "do not fit"),
     ],
 )

@@ -76,7 +76,7 @@ def test_what_is_no_fmu_is_said(cli, tmp_path):
         (("--order", "-3"), "order"),
         (("--state", "storm", "--inputs", "wind,sea"), "no wind"),
         (("--point", "crane=1,2"), "crane=20,0,15"),
-        (("--interface", "me"), "cs and both"),
+        (("--interface", "me"), "cs or both"),
     ],
 )
 def test_export_says_what_is_wrong(cli, oc4_folder, tmp_path, arguments, words):

@@ -380,7 +380,7 @@ def test_every_design_of_a_small_space_without_publication(grid_result, tmp_path
     assert "published" not in " ".join(assumptions(grid_result))
     print_document(optimisation_document(grid_result, findings))
     shown = capsys.readouterr().out
-    titles = ("Stages", "Optima beside the reference", "Cost by item")
+    titles = ("Stages", "Optima and reference design", "Cost by item")
     assert all(f"\n{title}\n" in shown for title in titles)
     assert "ublished" not in shown
 

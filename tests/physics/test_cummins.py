@@ -110,7 +110,7 @@ def test_consistency_finds_what_is_wrong():
     assert np.isclose(radiation_consistency(lifted).infinite[0, 0], 2.3, atol=2e-3)
     assert radiation_consistency(lifted).misfit[0, 0] > 1
     assert consistency_text(good).endswith("(surge); as usual")
-    assert "(surge); usual is up to 12 %" in consistency_text(lifted)
+    assert "(surge); up to 12 % is usual" in consistency_text(lifted)
 
 
 def test_embedded_hull_agrees_with_itself(oc4):

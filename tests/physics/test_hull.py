@@ -148,10 +148,10 @@ def test_ballast_fills_a_barge_around_its_moonpool():
         ({"radius": 15.0}, "overlap"),
         ({"radius": 17.5, "plate_ratio": 2.0}, "central column"),
         ({"draft": 5.0}, "heave plates' height"),
-        ({"column_wall": 0.9}, "more than the water"),
+        ({"column_wall": 0.9}, "exceed the displacement"),
         (
             {"radius": 30.0, "diameter": 6.0, "plate_ratio": 1.5, "ballast_density": 9000.0},
-            "metacentric height|more than the water",
+            "metacentric height|exceed the displacement",
         ),
         ({"ballast_density": 200.0}, "do not fit"),
     ],

@@ -148,7 +148,7 @@ def record_alerts(
         yield Alert(
             severity=WARNING,
             code="azimuths",
-            message=f"{name}: {what}, so the effect of the passing blades remains.",
+            message=f"{name}: {what}, so the azimuth average retains periodic terms.",
             remedy="Linearise at equal steps over a revolution, and name all files in LinFiles.",
         )
 

@@ -263,12 +263,12 @@ def _turbine_alone(
         hub_motion=hub_motion(structure, linearised.dofs),
     )
     if linearised.wind_force is None and entry.wind_speed > 0:
-        notes.append("no wind input; the wind's force is that of the damping in surge")
+        notes.append("no wind input; the wind force follows from the aerodynamic surge damping")
     if has_ballast(lin_deck):
         turbine = _with_structural_weight(turbine, structure)
         notes.append(
-            "HydroDyn linearises the restoring of filled members wrongly; "
-            "the turbine's stiffness in the platform's motions is that of its weight"
+            "HydroDyn's linearised restoring of filled members is incorrect, so the stiffness of"
+            " the turbine in the platform motions is computed from its weight"
         )
     if by_blades:
         turbine, note = with_blade_inputs(turbine, records, linearised, structure.rotor.blades)
@@ -282,7 +282,10 @@ def with_blade_inputs(
     """Take the wind gradients and the rotational sampling from the blade node inputs."""
     wind = wind_from_blade_inputs(records, whole, blades)
     sampling = sensitivity(wind, whole.rotor_speed)
-    note = f"wind's gradients and sampling from the inputs of {len(wind.radius)} nodes per blade"
+    note = (
+        f"wind gradients and rotational sampling from the inputs of {len(wind.radius)} nodes per"
+        " blade"
+    )
     return replace(turbine, gradient_force=wind.gradient_force, sampling=sampling), note
 
 

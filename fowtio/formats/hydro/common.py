@@ -398,7 +398,7 @@ def checked_sum(path, total, parts, tolerance: float, expected: str) -> np.ndarr
     size = np.nan_to_num(np.abs(parts)).max(axis=(0, 1, 2)).reshape(-1, 3).max(axis=1)
     wrong = np.abs(parts.sum(axis=0) - total) > tolerance * np.repeat(size, 3)
     if wrong.any(axis=(0, 2)).mean() >= 0.5:
-        hint = "One of the three is corrupt or of another run"
+        hint = "One of the three is corrupt or comes from another run"
         raise FormatError(path, None, expected, "other values at most frequencies", hint)
     return np.where(wrong, np.nan, total)
 

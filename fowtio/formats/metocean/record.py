@@ -548,7 +548,7 @@ def metocean_problems(record: Metocean) -> list[str]:
         "without a time that can be read; left out": r.bad_times,
         "repeating another; left out": r.duplicates,
         "contradicting another of the same time; the value is taken as missing": r.conflicting,
-        "standing before an earlier one; put in order": r.unsorted,
+        "out of chronological order; sorted": r.unsorted,
     }
     out += [f"{_count(n, 'row')} {text}" for text, n in rows.items() if n]
     if r.gaps:

@@ -316,7 +316,7 @@ def _day_and_month(path: Path, text, day_first: bool | None):
         else:
             raise FormatError(
                 path,
-                expected="dates that can be read in one way",
+                expected="unambiguous dates",
                 found=text.iloc[0],
                 hint="Say day_first=True or False",
             )

@@ -109,8 +109,8 @@ def _ballast(file: CostFile, hull: Hull, mooring: MooringSystem) -> float:
     buoyancy = file.density * hull.volume
     if carried > buoyancy:
         raise ValueError(
-            f"{carried / 1e3:.0f} t do not float on {buoyancy / 1e3:.0f} t of displaced water; "
-            "deepen the draft or thin the walls"
+            f"the mass of {carried / 1000.0:.0f} t exceeds the displacement of"
+            f" {buoyancy / 1000.0:.0f} t; increase the draft or reduce the wall thickness"
         )
     return buoyancy - carried
 

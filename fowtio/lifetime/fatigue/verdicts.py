@@ -118,7 +118,7 @@ def life_checks(study: LifetimeLoads) -> Iterator[LifeCheck]:
         fraction = damage.by_case[:, k] / max(damage.total[k], 1e-300)
         case = study.loads.cases[int(fraction.argmax())]
         worst = (
-            f"Load case {load_case_label(case)} does {100 * fraction.max():.0f} % of the damage."
+            f"Load case {load_case_label(case)} causes {100 * fraction.max():.0f} % of the damage."
         )
         yield LifeCheck(
             part=part,

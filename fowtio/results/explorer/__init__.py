@@ -1,1 +1,1 @@
-"""One HTML page in which a person changes sea and wind and sees the responses change."""
+"""One HTML page that shows the responses for a selected sea and wind."""

@@ -342,8 +342,10 @@ def _mooring_layout(assembly: Assembly, system: MooringSystem) -> Drawing:
         name="moorings",
         group="moorings",
         title="Moorings at the mean offsets",
-        caption="Lines at the mean offset of each operating point; thin lines lead from the "
-        "fairleads to the reference point.",
+        caption=(
+            "Mooring lines at the mean offset of each operating point. Thin lines connect the"
+            " fairleads with the reference point."
+        ),
         figure=Chart(panels=panels, columns=2),
     )
 
@@ -375,6 +377,9 @@ def _mooring_curve(assembly: Assembly, system: MooringSystem) -> Drawing:
         name="mooring_curve",
         group="moorings",
         title="Moorings: force and tension against offset",
-        caption="Platform moved horizontally without rotation, for the tensions along x.",
+        caption=(
+            "The platform is displaced horizontally without rotation. The tensions are those for"
+            " an offset along x."
+        ),
         figure=Chart(panels=panels, columns=2),
     )
