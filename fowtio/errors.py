@@ -1,4 +1,4 @@
-"""What fowtio says when something is wrong: what, where, what was expected, what to do."""
+"""Exceptions, whose messages give the problem, its location, the expected input and a remedy."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ class FowtioError(Exception):
 
 
 class FormatError(FowtioError):
-    """A file that cannot be read as what it should be.
+    """A file does not have the expected format.
 
     Parameters: path of the file; line number from 1 (None when the whole file is meant);
     what was expected and what was found there; hint, what to do about it.

@@ -37,7 +37,7 @@ _STIFFENING = 2.5  # ratio of stiffnesses; 1.5 at most in studies that agree wit
 
 @check("loads", "unstable", ERROR, "Check the damping.")
 def _unstable(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
-    """Drag ends the growth of a motion; a small one matters little beside that in waves."""
+    """Drag limits an unstable motion; a small limit cycle is negligible beside the wave response."""
     system, modes = item.point.system, item.point.modes
     for name, ratio, text in _unstable_modes(item.point, item.response, item.case.name):
         if is_rotor_mode(name):  # reported for the operating point
@@ -125,7 +125,7 @@ _SHUTDOWN = 1.2
 
 @check("loads", "overspeed", WARNING, "Check gains and floating feedback of the controller.")
 def _overspeed(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
-    """A turbine that shuts down has other loads than one that runs on."""
+    """A shutdown changes the loads, and is not modelled."""
     if item.rotor is None or item.point.controlled is None:
         return
     servodyn = model.source.deck.servodyn if model.source and model.source.deck else None

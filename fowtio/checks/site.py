@@ -1,4 +1,4 @@
-"""Checks of a site against the deck that is to stand there."""
+"""Checks of the consistency between a site and a deck."""
 
 from __future__ import annotations
 

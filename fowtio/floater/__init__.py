@@ -1,1 +1,1 @@
-"""Ready studies of floating turbines: reference hulls, and semisubmersibles of a few numbers."""
+"""Complete studies of floating turbines: reference hulls and parametric hulls."""

@@ -1,4 +1,4 @@
-"""How a new hull is held: the load on its moorings, fairleads, lines or tendons."""
+"""Station keeping of a new hull: design load, fairleads, and lines or tendons."""
 
 from __future__ import annotations
 

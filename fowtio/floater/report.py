@@ -1,4 +1,4 @@
-"""What the command `new` writes and prints."""
+"""The output of the command `new`."""
 
 from __future__ import annotations
 

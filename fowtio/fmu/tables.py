@@ -1,4 +1,4 @@
-"""Numbers of what an FMU has inside: sea, turbulence, drag, rotor and controller."""
+"""Data tables of an FMU: sea, turbulence, drag, rotor and controller."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What describes a file format: how a file is recognised, read and summarised."""
+"""The description of a file format: recognition, reader and summary."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What an optimisation found, in sentences made from its numbers."""
+"""The findings and assumptions of an optimisation, as sentences for its report."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ from fowtio.report.table import number
 from model.design.quantities import LIFE, level_of, split_name
 from model.design.space import DIMENSIONS
 
-SLIGHT = 0.5  # per cent of the objective: a variable that changes it less is said to matter hardly
+SLIGHT = 0.5  # per cent of the objective: smaller changes are reported as slight
 
 
 def sensitivity_statement(result: OptimisationResult, findings: Findings, name: str) -> str:
@@ -203,7 +203,7 @@ def _front_difference(result, name: str, group) -> list[str]:
 
 
 def assumptions(result: OptimisationResult) -> list[str]:
-    """Return what the numbers rest on."""
+    """Return the assumptions of an optimisation."""
     study = result.study
     common = [
         (

@@ -1,4 +1,4 @@
-"""Plain tables with units, and how their numbers are written for people."""
+"""Plain tables with units, and the formatting of their numbers."""
 
 from __future__ import annotations
 
@@ -133,7 +133,7 @@ class Table:
         return row[next(i for i, c in enumerate(self.columns) if c.name == "Unit")]
 
     def numeric(self, k: int) -> bool:
-        """Tell whether column k holds numbers."""
+        """Return whether column k holds numbers."""
         return self.columns[k].unit != "" or all(not isinstance(row[k], str) for row in self.rows)
 
     def column(self, name: str) -> list:
@@ -144,7 +144,7 @@ class Table:
         return [row[names.index(name)] for row in self.rows]
 
     def text(self) -> list[list[str]]:
-        """Return the rows as people read them."""
+        """Return the rows as formatted text."""
         return [[self._cell(row, k) for k in range(len(row))] for row in self.rows]
 
     def __str__(self) -> str:

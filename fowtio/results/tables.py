@@ -80,12 +80,12 @@ _CONTRIBUTIONS = (  # entries of matrices and forces that the table shows, with 
 
 
 def has_wind(item: LoadCaseResult) -> bool:
-    """Tell whether turbulence drives a load case."""
+    """Return whether turbulence drives a load case."""
     return bool(np.any(item.response.excitation.wind_spectrum))
 
 
 def has_rotation(item: LoadCaseResult) -> bool:
-    """Tell whether a turning rotor causes periodic loads."""
+    """Return whether a turning rotor causes periodic loads."""
     return bool(np.any(item.channels.turning))
 
 

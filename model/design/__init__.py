@@ -1,1 +1,1 @@
-"""Design: what it must withstand, what it costs."""
+"""Concept design: hulls, station keeping, strength and cost."""

@@ -12,7 +12,7 @@ from model.conventions import HOURS_PER_YEAR
 
 @dataclass(frozen=True, kw_only=True)
 class Finance:
-    """What energy costs beside hull, moorings and anchors.
+    """Terms of the cost of energy other than hull, moorings and anchors.
 
     Attributes
     ----------

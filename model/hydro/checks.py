@@ -1,4 +1,4 @@
-"""Figures that tell whether hydrodynamic coefficients are those of one passive body."""
+"""Measures of the passivity and consistency of hydrodynamic coefficients."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Radiation in the time domain: what added mass and damping imply about each other.
+"""Retardation functions, and the Kramers-Kronig relation between added mass and damping.
 
 Damping is linear between its frequencies, from zero at zero frequency, and falls as ω⁻⁴ beyond the
 last, as everywhere in the model (`radiation_at`); all integrals over it are exact.
@@ -25,7 +25,7 @@ _SIGNIFICANT = 1e-3  # variation of added mass, over the added mass itself, that
 
 @dataclass(frozen=True, eq=False, kw_only=True)
 class RadiationConsistency:
-    """How well added mass and damping belong together, by pair of motions.
+    """The consistency of added mass and damping, by pair of motions.
 
     Attributes
     ----------

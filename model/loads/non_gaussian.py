@@ -1,4 +1,4 @@
-"""Skewness and kurtosis of responses that are not Gaussian, and what they do to extremes.
+"""Skewness and kurtosis of non-Gaussian responses, and their effect on the extremes.
 
 A response of first and second order, y = Re{vᵀz} + z*Mz with independent complex Gaussian z, has
 the cumulants κₙ = (n - 1)! tr Mⁿ + n!/4 v*Mⁿ⁻²v (the linear part from n = 2 on). The waves of slow

@@ -1,4 +1,4 @@
-"""Turbine of linearisation files: what they hold less what their deck held beside the turbine."""
+"""The turbine of linearisation files, after subtracting hydrodynamics and moorings."""
 
 from __future__ import annotations
 

@@ -278,7 +278,7 @@ class _Scope(dict[str, object]):
 
 
 def _differs(file: _File, item: Item, contents: Callable[[Path], Hashable] = read_bytes) -> bool:
-    """Tell whether the file of a blade has other contents than that of blade 1."""
+    """Return whether the file of a blade has other contents than that of blade 1."""
     names = key(item.name), key(item.name)[:-1] + "1"
     paths = {
         path for other in file.items if key(other.name) in names for path in file.linked(other)

@@ -46,12 +46,12 @@ def unquote(token: str) -> str:
 
 
 def is_comment(line: str) -> bool:
-    """Tell whether a line is a comment."""
+    """Return whether a line is a comment."""
     return line.lstrip().startswith(("!", "#", "%"))
 
 
 def is_rule(line: str) -> bool:
-    """Tell whether a line is a section rule or a comment."""
+    """Return whether a line is a section rule or a comment."""
     text = line.lstrip()
     return is_comment(line) or (
         text.startswith(("---", "===", "***")) and not _OVERFLOW.match(text)
@@ -75,7 +75,7 @@ class InputFile:
     notes: list[Problem] = field(default_factory=list)
 
     def has(self, name: str) -> bool:
-        """Tell whether the file gives a value under this name."""
+        """Return whether the file gives a value under this name."""
         return name.lower() in self.entries
 
     def line(self, name: str) -> int:
@@ -150,7 +150,7 @@ class InputFile:
         return find_file(self.path.parent, self.text(name)) if self.text(name, "") else None
 
     def is_default(self, name: str) -> bool:
-        """Tell whether a name is absent or its value is DEFAULT."""
+        """Return whether a name is absent or its value is DEFAULT."""
         return not self.has(name) or self.text(name).lower() == "default"
 
     def _typed(self, name, default, convert, expected):

@@ -38,7 +38,7 @@ class NativeLibrary:
 
 
 def is_library(path: Path) -> bool:
-    """Tell whether a file is native code for this operating system."""
+    """Return whether a file is native code for this operating system."""
     with path.open("rb") as stream:
         return stream.read(4).startswith(_SIGNATURES)
 

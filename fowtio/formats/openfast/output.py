@@ -38,7 +38,7 @@ def read_output(path: str | Path) -> TimeSeries:
 
 
 def _is_outb(head: bytes) -> bool:
-    """Tell by the first bytes of a file whether it is a binary output file of OpenFAST."""
+    """Return whether the first bytes are those of a binary output file of OpenFAST."""
     return len(head) > 1 and struct.unpack("<h", head[:2])[0] in (
         _WITH_TIME,
         _WITHOUT_TIME,
@@ -267,7 +267,7 @@ def write_out(series: TimeSeries, path: str | Path) -> Path:
 
 
 def _resolution(data: np.ndarray) -> np.ndarray:
-    """Return what one step of a packed integer is worth for each channel.
+    """Return the resolution of the packed integers of each channel.
 
     For a constant one single precision.
     """
@@ -300,7 +300,7 @@ def _packed(data: np.ndarray) -> tuple[np.ndarray, np.ndarray, np.ndarray]:
 
 
 def _even(time: np.ndarray) -> bool:
-    """Tell whether times are first + step x number, to a thousandth of a step."""
+    """Return whether times are first + step x number, to a thousandth of a step."""
     if len(time) < 2:
         return True
     step = (time[-1] - time[0]) / (len(time) - 1)

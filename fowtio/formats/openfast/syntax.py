@@ -65,7 +65,7 @@ def usual_form(line: str) -> str:
 
 
 def ends_channels(line: str) -> bool:
-    """Tell whether a line closes a list of output channels."""
+    """Return whether a line closes a list of output channels."""
     return line.lstrip(' "')[:3].upper() == "END"
 
 

@@ -66,7 +66,7 @@ class WindField:
 
 
 def _is_turbsim(head: bytes) -> bool:
-    """Tell by the first bytes of a file whether it is a TurbSim wind field."""
+    """Return whether the first bytes are those of a TurbSim wind field."""
     if len(head) < _HEADER.size:
         return False
     ident, *counts = struct.unpack_from("<h4i", head)

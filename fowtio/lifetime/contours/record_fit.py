@@ -1,4 +1,4 @@
-"""A joint distribution fitted to a metocean record, and what was doubtful in the record."""
+"""A joint distribution fitted to a metocean record, with the alerts of that record."""
 
 from __future__ import annotations
 

@@ -125,7 +125,7 @@ def _cells(lines: list[str]) -> Iterator[tuple[str, list[str]]]:
 
 
 def _is_input_file(value: str | Path) -> bool:
-    """Tell whether a value is a text file, rather than a library or a wind field."""
+    """Return whether a value is a text file, rather than a library or a wind field."""
     if not isinstance(value, Path) or value.suffix.lower() in (".bts", ".so", ".dll", ".dylib"):
         return False
     try:

@@ -375,7 +375,7 @@ def run_program(tool: Path, file: str, folder: Path, remedy: str = "") -> str | 
 
 
 def _remedy(log: str) -> str:
-    """Return what helps against the usual reasons of a failed run."""
+    """Return the remedy for the usual causes of a failed run."""
     if "ROSCO:SetParameters" in log:
         return (
             "The controller's input file may belong to another version of ROSCO. It is converted "
@@ -402,7 +402,7 @@ def _reason(log: str) -> str:
 
 
 def _note_short_records(assembly: Assembly, cases: Sequence[LoadCase], duration: float) -> None:
-    """Say before the runs that their records are too short for the slowest motion."""
+    """Warn before the runs if their records are too short for the slowest motion."""
     points = [assembly.point_of(case) for case in cases]
     slowest = max(slowest_period(p.modes, p.outputs.names) for p in points)
     if duration < MIN_PERIODS * slowest:

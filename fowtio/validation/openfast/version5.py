@@ -20,7 +20,7 @@ _AIR = ("AirDens", "KinVisc", "SpdSound", "Patm", "Pvap")
 
 
 def is_version_5(deck: Deck) -> bool:
-    """Tell whether the main file of a deck has the format of OpenFAST 5."""
+    """Return whether the main file of a deck has the format of OpenFAST 5."""
     return read_input(deck.path).has("ModCoupling")
 
 
