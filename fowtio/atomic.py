@@ -309,7 +309,7 @@ def _stamp(workspace: Path) -> list[int]:
 
 
 def _is_own(workspace: Path) -> bool:
-    """Return whether a workspace belongs to this user and its journal, if any, was written in it."""
+    """Check if a workspace belongs to this user and its journal, if any, was written in it."""
     try:
         journal = inside(workspace, "journal")
         return workspace.lstat().st_uid == os.geteuid() and (

@@ -37,7 +37,7 @@ _STIFFENING = 2.5  # ratio of stiffnesses; 1.5 at most in studies that agree wit
 
 @check("loads", "unstable", ERROR, "Check the damping.")
 def _unstable(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
-    """Drag limits an unstable motion; a small limit cycle is negligible beside the wave response."""
+    """Drag limits an unstable motion; a small limit cycle is negligible in waves."""
     system, modes = item.point.system, item.point.modes
     for name, ratio, text in _unstable_modes(item.point, item.response, item.case.name):
         if is_rotor_mode(name):  # reported for the operating point

@@ -38,7 +38,7 @@ def combinations_text(
 
 
 def _is_independent(change: Variant, parts: list[Variant]) -> bool:
-    """Return whether a change applies to the deck of the first part and overwrites no other edit."""
+    """Check if a change applies to the deck of the first part and overwrites no other edit."""
     lineage = parts[0].lineage
     if change.base not in lineage:
         return False

@@ -89,7 +89,7 @@ def _difference(name: str, omega: np.ndarray, gap: np.ndarray, share_of: str) ->
 
 
 def _negligible(values, matrices, entry) -> bool:
-    """Return whether an entry is negligible beside the diagonal of its translations or rotations."""
+    """Check if an entry is negligible beside the diagonal of its translations or rotations."""
     diagonal = np.abs(np.diagonal(matrices, axis1=-2, axis2=-1))
     kinds = [slice(0, 3) if k < 3 else slice(3, 6) for k in entry]
     scale = np.sqrt(np.prod([diagonal[..., kind].max() for kind in kinds]))
