@@ -16,8 +16,9 @@ from fowtio.floater.scene import Scene
 from fowtio.floater.scene_panels import joined, normals
 from fowtio.report.chart import BLUE, GREY, INK, SKY
 from fowtio.report.drawing import Drawing
+from fowtio.report.plot import HULL, view_axes
 
-STEEL, WHITE_PAINT, SEABED = "#E6C24A", "#D4D9DE", "#8C6D46"
+WHITE_PAINT, SEABED = "#D4D9DE", "#8C6D46"
 LIGHT = np.array([-0.55, 0.6, 0.58])  # in the axes of the view: right, up, towards the viewer
 _UNDER_WATER, _WATER, _ABOVE_WATER = 1, 2, 3  # order of painting
 
@@ -58,14 +59,6 @@ def _draw_hull(axes: Axes, scene: Scene) -> None:
     centre = np.append(scene.structure.reference_point[:2], rim)
     cut = np.where(stub[..., 2:] < rim - 1e-6, centre, stub)
     _draw_oblique(axes, scene, view_axes(-28.0, 22.0), [stub, cut[:, ::-1]], 0.0)
-
-
-def view_axes(turn: float, elevation: float) -> np.ndarray:
-    """Return as columns the directions right, up and to a viewer, who looks downwind at 0°."""
-    a, b = np.radians([turn, elevation])
-    to_viewer = np.array([-np.cos(a) * np.cos(b), np.sin(a) * np.cos(b), np.sin(b)])
-    right = np.array([-np.sin(a), -np.cos(a), 0.0])
-    return np.stack([right, np.cross(to_viewer, right), to_viewer], axis=1)
 
 
 def _draw_oblique(
@@ -130,7 +123,7 @@ def _draw_bodies(
     normal, seen = normals(panels) @ view, panels @ view
     normal /= np.maximum(np.linalg.norm(normal, axis=1, keepdims=True), 1e-300)
     brightness = 0.68 + 0.32 * normal @ LIGHT
-    colours = np.where(is_hull, to_rgb(STEEL), to_rgb(WHITE_PAINT)) * brightness[:, None].clip(0, 1)
+    colours = np.where(is_hull, to_rgb(HULL), to_rgb(WHITE_PAINT)) * brightness[:, None].clip(0, 1)
     order = np.argsort(seen[..., 2].mean(axis=1))
     order = order[normal[order, 2] > 0]
     wet = panels[order, :, 2].mean(axis=1) < -1e-6

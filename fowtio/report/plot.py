@@ -43,6 +43,7 @@ from fowtio.report.chart import (
 from fowtio.report.drawing import Drawing, Picture
 from fowtio.report.svg import chart_html, chart_svg
 
+HULL = "#E6C24A"
 DPI = 150
 _PIXELS_PER_INCH = 96  # of a page
 _POINTS = 72 / _PIXELS_PER_INCH  # per pixel
@@ -151,6 +152,14 @@ def save_figure(figure: Chart | Figure, path: Path) -> Path:
     with mpl.rc_context(RC), atomic_file(path) as temporary:
         drawn.savefig(temporary, dpi=DPI)
     return path
+
+
+def view_axes(turn: float, elevation: float) -> np.ndarray:
+    """Return as columns the directions right, up and to a viewer, who looks downwind at 0°."""
+    a, b = np.radians([turn, elevation])
+    to_viewer = np.array([-np.cos(a) * np.cos(b), np.sin(a) * np.cos(b), np.sin(b)])
+    right = np.array([-np.sin(a), -np.cos(a), 0.0])
+    return np.stack([right, np.cross(to_viewer, right), to_viewer], axis=1)
 
 
 def save_all(drawings: Callable[[], Iterable[Drawing]], folder: Path) -> dict[str, Picture]:

@@ -89,7 +89,7 @@ def test_the_site_is_compared_with_the_deck(study, case):
     model = build(case)
     near = replace(SITE, depth=1.09 * model.depth, hub_height=90.0)
     assert not site_alerts(model, near)
-    with pytest.raises(CheckError, match="reaches 20 m down; sardinia"):
+    with pytest.raises(CheckError, match="The draft is 20 m; sardinia"):
         fatigue_study(case, replace(SITE, depth=19.0))
 
 

@@ -17,7 +17,6 @@ from fowtio.floater.bem.family import DatabasePlan, solve_plan
 from fowtio.floater.bem.mesh import whole
 from fowtio.floater.bem.shapes import closed_form, hull_meshes
 from fowtio.floater.bem.solution import BemSolution, solve_hull
-from fowtio.floater.scene_drawing import STEEL, view_axes
 from fowtio.formats.hydro.capytaine import write_capytaine
 from fowtio.formats.hydro.read import hydro_options, read_hydro
 from fowtio.formats.hydro.wamit import write_wamit
@@ -26,6 +25,7 @@ from fowtio.progress import log
 from fowtio.report.chart import INK, Chart, Curve, linear_axis, single_panel
 from fowtio.report.document import Bullets, Card, Cover, Document, Figures, Rows, Section, Verbatim
 from fowtio.report.drawing import Drawing
+from fowtio.report.plot import HULL, view_axes
 from fowtio.report.table import ROW, Table, columns, number, table_of
 from fowtio.study.hull import HullFile, read_hull
 from model.hydro.coefficients import HydroCoefficients, excitation_at
@@ -283,8 +283,8 @@ def _mesh_drawing(hull: HullFile) -> Drawing:
     for axes, (title, view, label) in zip(figure.subplots(1, 3), views, strict=True):
         seen = panels @ view
         from_back = seen[np.argsort(seen[..., 2].mean(axis=1)), :, :2]
-        style = {"facecolors": STEEL, "edgecolors": "#6B6130", "linewidths": 0.25}
-        axes.add_collection(PolyCollection(from_back, rasterized=True, **style))
+        faces = PolyCollection(from_back, facecolors=HULL, edgecolors=INK, linewidths=0.2)
+        axes.add_collection(faces).set_rasterized(True)
         axes.autoscale_view()
         axes.set_aspect("equal", adjustable="datalim")
         axes.set(title=title, xlabel="x [m]", ylabel=label)
