@@ -56,12 +56,16 @@ def without_reuse() -> Iterator[None]:
 
 
 def content_key(*inputs: object) -> str | None:
-    """Return the key of a value, or None if it must not be reused.
+    """Return the `input_key` of a value, or None if reuse is switched off."""
+    switched_off = _suspended.get() or os.environ.get(REUSE_VARIABLE) == "0"
+    return None if switched_off else input_key(*inputs)
 
-    That is so if an input holds code of the user, such as a `Force`, whose changes are not seen.
+
+def input_key(*inputs: object) -> str | None:
+    """Return the key of inputs and of fowtio's code.
+
+    It is None if an input holds code of the user, such as a `Force`, whose changes are not seen.
     """
-    if _suspended.get() or os.environ.get(REUSE_VARIABLE) == "0":
-        return None
     try:
         return fingerprint(_code_version(), inputs, packages=_PACKAGES).hex()[:32]
     except TypeError:

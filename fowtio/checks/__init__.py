@@ -85,7 +85,7 @@ def table_alerts(model: Model, cases: Sequence[LoadCase]) -> list[Alert]:
     out = run_checks("input", (model,), ())
     if model.source and model.source.deck:
         out += run_checks("hydrodyn", (model, model.source.deck.hydrodyn), ())
-    return _merged([*out, *run_checks("cases", (cases,), ())])
+    return _merged([*out, *run_checks("cases", (model, cases), ())])
 
 
 def point_alerts(

@@ -63,11 +63,19 @@ def _duplicate_name(model: Model, case: LoadCase) -> Iterator[Finding]:
 
 
 @check("cases", "duplicate_name", WARNING, "Give each load case its own name.")
-def _shared_names(cases: Sequence[LoadCase]) -> Iterator[Finding]:
+def _shared_names(model: Model, cases: Sequence[LoadCase]) -> Iterator[Finding]:
     """Results are stored by name, also in files, whose names may ignore the case of letters."""
     for name, count in Counter(case.name.lower() for case in dict.fromkeys(cases)).items():
         if count > 1:
             yield f"{count} load cases are named {name!r}."
+
+
+@check("cases", "current", WARNING, "For no current, write still under Current.")
+def _current_of_deck(model: Model, cases: Sequence[LoadCase]) -> Iterator[Finding]:
+    """In a column of currents, 0 is easily taken for no current."""
+    without = sum(case.current is None for case in cases)
+    if model.current and not model.current.still and 0 < without < len(cases):
+        yield "Load cases whose Current is 0 or empty have the current of the deck."
 
 
 @check("input", "options", WARNING, "Check the options of the study.")

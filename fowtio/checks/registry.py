@@ -43,7 +43,7 @@ CHECKS: dict[str, list[Check]] = {  # by subject, with the arguments of its chec
     "settings": [],  # settings, operating points
     "lowest_wind": [],  # model, operating point with the lowest wind speed
     "point": [],  # model, operating point
-    "cases": [],  # all load cases
+    "cases": [],  # model, all load cases
     "case": [],  # model, load case
     "case_settings": [],  # model, load case, settings
     "loads": [],  # model, result of a load case

@@ -14,13 +14,13 @@ from typing import Any, NamedTuple
 
 import numpy as np
 
-from fowtio import __version__
 from fowtio.alerts import Alert, has_errors, require_plausible
 from fowtio.analysis.analyse import iter_results
 from fowtio.analysis.assembly import Assembly, assemble_model
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import check_headings
 from fowtio.atomic import inside
+from fowtio.cache import input_key
 from fowtio.checks import loads_alerts, point_alerts
 from fowtio.errors import FowtioError
 from fowtio.lifetime.gains import Gains, gains
@@ -36,7 +36,6 @@ from fowtio.study.load_cases import LoadCase
 from model.dynamics.force import ConstantMatrices
 from model.dynamics.settings import Settings
 from model.loads.statistics import Statistics
-from model.values import fingerprint
 
 # The pieces do not depend on the number of workers, so any number can resume a run.
 MAX_CASES = 256  # of one operating point in a piece; each piece repeats the closed-loop simulation
@@ -55,7 +54,8 @@ class Work:
         The parallel map that `fowtio.parallel.workers` yields.
     folder : Path or None
         Keeps every finished piece, so that an interrupted run continues. The name of a file is a
-        checksum of version, model, settings and load cases, so other input never reuses it.
+        checksum of code, model, settings and load cases, so other input never reuses it. Nothing
+        is kept for a model with code of the user.
     """
 
     run: Callable[..., list] = run_pieces
@@ -103,9 +103,8 @@ def solve_rows(
     pieces = [
         ([[cases[k] for k in group] for group in piece], piece is indices[0]) for piece in indices
     ]
-    if work.folder is not None:
-        common = fingerprint(__version__, replace(model, source=None), settings, *kept)
-        files = [inside(work.folder, f"{fingerprint(common, p).hex()[:32]}.npz") for p in pieces]
+    if work.folder and (common := input_key(replace(model, source=None), settings, *kept)):
+        files = [inside(work.folder, f"{input_key(common, piece)}.npz") for piece in pieces]
     packed = work.run(
         partial(_solve_piece, model, settings, kept),
         pieces,

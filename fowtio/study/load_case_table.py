@@ -72,6 +72,8 @@ _UNITS = {  # size of other units, by the unit of a column
     },
     "h": dict.fromkeys(("hr", "hours", "h/yr", "h/year", "h/a"), 1.0),
 }
+_DECIMAL_COMMA = re.compile(r"^([-+]?\d+),(\d+ ?%?)$")
+_THOUSANDS = re.compile(r"[1-9]\d{0,2}\.\d{3}")
 _ROUNDING = 0.02  # by which rounded probabilities may add up to more than 1
 
 
@@ -253,10 +255,22 @@ class _Columns:
             )
         if _TZ in self.cells and "Hs" in self.cells:
             heights = self._numbers("Hs", self.cells["Hs"])
-            periods = peak_period_of(heights, self._numbers(_TZ, self.cells.pop(_TZ)))
+            periods = self._numbers(_TZ, self.cells.pop(_TZ))
+            periods = peak_period_of(heights, periods, self._peak_factors(periods)).tolist()
             self.cells["Tp"] = [f"{period:.6g}" if period else "" for period in periods]
             self.units["Tp"] = self.units.pop(_TZ)
-            yield _note("Tp follows from Tz for a JONSWAP spectrum with the default peak factor.")
+            yield _note("Tp follows from Tz for the spectrum and the peak factor of each row.")
+
+    def _peak_factors(self, periods: list[float]) -> list[float]:
+        """Return gamma of the rows that have a Tz; 0 stands for the default."""
+        empty = [""] * len(periods)
+        gammas = [number(c) if is_number(c) else 0.0 for c in self.cells.get("Gamma", empty)]
+        for k, spectrum in enumerate(self.cells.get("Spectrum", empty)):
+            if spectrum.lower() in ("pm", "pierson_moskowitz"):
+                gammas[k] = 1.0
+            elif spectrum.lower() == "torsethaugen" and periods[k]:
+                raise self._error("Tp for a Torsethaugen spectrum", _TZ, row=k)
+        return gammas
 
     def _hours(self, cells: list[str], unit: str) -> Alert:
         if unit not in ("", "-", "%"):
@@ -330,11 +344,19 @@ def _text(path: Path) -> list[tuple[int, list[str]]]:
     rows = []
     for line, text in enumerate(lines, start=1):
         cells = [cell.strip() for cell in next(csv.reader([text], delimiter=separator), [])]
-        if separator == ";":
-            cells = [re.sub(r"^([-+]?\d+),(\d+ ?%?)$", r"\1.\2", cell) for cell in cells]
         if any(cells) and not text.startswith("#"):
             rows.append((line, cells))
-    return rows
+    return _decimal_points(path, rows) if separator == ";" else rows
+
+
+def _decimal_points(path: Path, rows: Rows) -> Rows:
+    """Replace decimal commas; beside them, a point may separate thousands."""
+    if any(_DECIMAL_COMMA.match(cell) for _, cells in rows for cell in cells):
+        for line, cells in rows:
+            for cell in filter(_THOUSANDS.fullmatch, cells):
+                expected = "decimal commas throughout, and no separator of thousands"
+                raise FormatError(path, line, expected=expected, found=cell)
+    return [(line, [_DECIMAL_COMMA.sub(r"\1.\2", c) for c in cells]) for line, cells in rows]
 
 
 def _workbook(path: Path) -> list[tuple[int, list[str]]]:

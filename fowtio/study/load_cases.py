@@ -23,6 +23,7 @@ EXTREME = "ETM-"  # before a turbulence class: the extreme turbulence model of I
 TURBULENCE_CLASSES = ("A+", "A", "B", "C")
 FROM_REFERENCE = "reference"  # as a spectrum: that of the recorded wave elevation
 FROM_DECK = "deck"  # as a spectrum: the sea of the deck with all its options
+STILL = "still"  # as a current: none, whatever the deck has
 SAME_SPEED = 0.05  # m/s: closer wind speeds are one operating point
 
 
@@ -176,6 +177,13 @@ _SPECTRUM = Kind(
 )
 _CLASSES = (*TURBULENCE_CLASSES, *(EXTREME + c for c in TURBULENCE_CLASSES))
 TURBULENCE = turbulence_kind(_CLASSES, number("%", minimum=0, maximum=100))
+_SPEED = number("m/s", minimum=0)
+_CURRENT = replace(
+    _SPEED,
+    expected=f"{_SPEED.expected}, or {STILL}",
+    read=lambda text, folder: STILL if str(text).lower() == STILL else _SPEED.read(text, folder),
+    write=lambda value: STILL if value == STILL else _SPEED.write(value),
+)
 _PARKED = ("yaw_error", "blade_pitch", "azimuth")
 _SEA = {  # what a spectrum takes from the table
     "jonswap": ("significant_height", "peak_period", "gamma"),
@@ -282,8 +290,8 @@ _LOAD_CASE = (
     Value(
         "Current",
         "current",
-        number("m/s", minimum=0),
-        "steady current at the surface, by the 1/7 power law below; 0: that of the deck",
+        _CURRENT,
+        "steady current at the surface, by the 1/7 power law below; 0: the deck's; still: none",
         0.0,
     ),
     Value("CurrentDir", "current_heading", number("deg"), "direction that the current goes", 0.0),
@@ -333,7 +341,10 @@ def load_case_row(case: LoadCase) -> dict[str, Any]:
         **(
             {}
             if current is None
-            else {"current": current.sub_surface, "current_heading": current.sub_surface_heading}
+            else {
+                "current": STILL if current.still else current.sub_surface,
+                "current_heading": current.sub_surface_heading,
+            }
         ),
     }
 
@@ -353,6 +364,14 @@ def _row_sea(row: dict[str, Any], band: tuple[float, float]) -> SeaState:
         sea["band"] = band
     sea["spreading_range"] = row.get("spreading_range", 2 * np.pi)
     return SeaState(heading=row["heading"], spreading=row["spreading"], **sea)
+
+
+def _row_current(row: dict[str, Any]) -> Current | None:
+    if not (speed := row.get("current")):
+        return None
+    if speed == STILL:
+        return Current()
+    return Current(sub_surface=speed, sub_surface_heading=row["current_heading"])
 
 
 def _deck_sea(deck: Path | None, row: dict[str, Any]) -> list[SeaState]:
@@ -395,11 +414,7 @@ def parse_load_cases(contents: Contents, deck: Path | None = None) -> tuple[Load
             if parked
             else None,
             yaw_error=more.get("yaw_error", 0.0) if wind_speed > 0 and not parked else 0.0,
-            current=Current(
-                sub_surface=more["current"], sub_surface_heading=more["current_heading"]
-            )
-            if more.get("current")
-            else None,
+            current=_row_current(more),
             **{
                 key: more[key]
                 for key in ("wind_heading", "shear", "hours", "safety", "design_case")

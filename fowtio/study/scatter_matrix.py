@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections import defaultdict
 from collections.abc import Iterator
+from itertools import zip_longest
 from pathlib import Path
 
 from fowtio.alerts import INFO, WARNING, Alert
@@ -39,7 +40,7 @@ def scatter_rows(path: Path, rows: Rows) -> tuple[Rows, list[Alert]]:
     Raises
     ------
     FormatError
-        A corner, a class or an entry cannot be read, or all entries are zero.
+        A corner, a class or an entry cannot be read, an entry has no class, or all are zero.
     """
     axes = _axes(path, rows[0][0], rows[0][1][0])
     found = list(_entries(path, rows, axes))
@@ -47,13 +48,40 @@ def scatter_rows(path: Path, rows: Rows) -> tuple[Rows, list[Alert]]:
     if not total:
         raise FormatError(path, rows[0][0], expected="a scatter matrix with entries above zero")
     headings, table = ["Name", "WindSpeed", *axes, "Hours"], []
+    lines: dict[str, int] = {}
     for line, cells, entry in found:
         labels = ("U", *(axis.split()[0] for axis in axes))
         name = "_".join(label + cell for label, cell in zip(labels, cells, strict=True) if cell)
+        if first := lines.get(name):
+            found_at, hint = f"{name}, as in line {first}", "Add up the entries of equal classes"
+            raise FormatError(path, line, expected="each class once", found=found_at, hint=hint)
+        lines[name] = line
         table.append((line, [name, *cells, repr(HOURS_PER_YEAR * entry / total)]))
     note = f"The entries of the scatter matrix add up to {total:.6g}, which is taken as all time."
     alerts = [Alert(severity=INFO, code="load_table", message=note), *_conditional(found)]
+    alerts += _doubts(rows, found)
     return [(rows[0][0], headings), *table], alerts
+
+
+def _warning(message: str, remedy: str) -> Alert:
+    return Alert(severity=WARNING, code="load_table", message=message, remedy=remedy)
+
+
+def _doubts(rows: Rows, entries: list[tuple[int, list[str], float]]) -> Iterator[Alert]:
+    """Warn of corners, classes and sums that may mean something else than what is read."""
+    for line, (first, *_) in rows:
+        if _AXIS.search(first) and re.search(r"\d", _WIND.sub("", _AXIS.sub("", first))):
+            text = f"A number in the corner {first!r} (line {line}) has no effect."
+            yield _warning(text, "Write a wind speed as U=12. Other conditions need a table.")
+    if any("0" in cells[1:] for _, cells, _ in entries):
+        text = "A class of the scatter matrix is 0, but a single value is the middle of its class."
+        yield _warning(text, "If the values are the lower ends, write ranges such as 0-1.")
+    total = sum(entry for _, _, entry in entries)
+    if total < 98 and any(cell.endswith("%") for _, cells in rows for cell in cells[1:]):
+        text = (
+            f"The entries of the scatter matrix add up to {total:.3g} %, and are scaled to 100 %."
+        )
+        yield _warning(text, "Add the missing sea states and wind speeds.")
 
 
 def _conditional(entries: list[tuple[int, list[str], float]]) -> Iterator[Alert]:
@@ -63,12 +91,8 @@ def _conditional(entries: list[tuple[int, list[str], float]]) -> Iterator[Alert]
         sums[cells[0]] += entry
     for whole in (1, 100) if len(sums) > 1 else ():
         if all(abs(total / whole - 1) < 0.02 for total in sums.values()):
-            yield Alert(
-                severity=WARNING,
-                code="load_table",
-                message=f"Each matrix adds up to {whole}, so all wind speeds are equally frequent.",
-                remedy="Multiply each matrix by the probability of its wind speed.",
-            )
+            text = f"Each matrix adds up to {whole}, so all wind speeds are equally frequent."
+            yield _warning(text, "Multiply each matrix by the probability of its wind speed.")
 
 
 def _axes(path: Path, line: int, corner: str) -> list[str]:
@@ -82,18 +106,20 @@ def _axes(path: Path, line: int, corner: str) -> list[str]:
 
 def _entries(path: Path, rows: Rows, axes: list[str]) -> Iterator[tuple[int, list[str], float]]:
     """Yield the line, the wind speed with both classes, and the entry of every occupied cell."""
-    wind, columns = "", list[str]()
+    wind, columns = "", list[str | None]()
     for line, (first, *cells) in rows:
         if _AXIS.search(first):
             if _axes(path, line, first) != axes:
                 raise FormatError(path, line, expected=" / ".join(axes), found=first)
             wind = _wind_speed(path, line, first)
-            columns = [_middle(path, line, cell) if cell else "" for cell in cells]
+            columns = [_middle(path, line, cell) if cell else None for cell in cells]
         elif row := _middle(path, line, first):
-            for column, cell in zip(columns, cells, strict=False):
-                text = "0" if cell.strip() in ("", "-") else cell.removesuffix("%").strip()
+            for column, cell in zip_longest(columns, cells):
+                text = "0" if cell in (None, "", "-") else cell.removesuffix("%").strip()
                 if not is_number(text) or number(text) < 0:
                     raise FormatError(path, line, expected="an entry of 0 or more", found=cell)
+                if column is None and number(text):
+                    raise FormatError(path, line, expected="a class or Sum above it", found=cell)
                 if column and number(text):
                     yield line, [wind, row, column], number(text)
 

@@ -231,18 +231,21 @@ def default_gamma(significant_height: float, peak_period: float) -> float:
     return 1.0 if steepness >= 5 else float(np.exp(5.75 - 1.15 * steepness))
 
 
-def peak_period_of(significant_height: ArrayLike, zero_crossing_period: ArrayLike) -> NDArray:
-    """Return Tp (...) [s] of JONSWAP seas with the `default_gamma` from Hs [m] and Tz [s].
+def peak_period_of(
+    significant_height: ArrayLike, zero_crossing_period: ArrayLike, gamma: ArrayLike = 0.0
+) -> NDArray:
+    """Return Tp (...) [s] of JONSWAP seas from Hs [m] and Tz [s]; gamma 0 is the `default_gamma`.
 
     References
     ----------
     DNV-RP-C205, section 3.5.5: Tz / Tp as a cubic polynomial of gamma.
     """
     steepness = np.linspace(3.6, 5.0, 57)  # Tp / sqrt(Hs)
-    gamma = [default_gamma(1.0, x) for x in steepness]
-    ratio = np.polyval([0.0003341, -0.006230, 0.05037, 0.6673], gamma)
+    cubic = np.polynomial.Polynomial([0.6673, 0.05037, -0.006230, 0.0003341])
+    ratio = cubic(np.array([default_gamma(1.0, x) for x in steepness]))
     period, height = np.asarray(zero_crossing_period), np.maximum(significant_height, 1e-12)
-    return period / np.interp(period / np.sqrt(height), steepness * ratio, ratio)
+    default, given = np.interp(period / np.sqrt(height), steepness * ratio, ratio), np.array(gamma)
+    return period / np.where(given > 0, cubic(given), default)
 
 
 def equivalent_sea(seas: Sequence[SeaState]) -> SeaState:

@@ -3,6 +3,7 @@
 import json
 from dataclasses import replace
 from pathlib import Path
+from types import SimpleNamespace
 
 import numpy as np
 import openpyxl
@@ -11,7 +12,9 @@ import pytest
 from typer.testing import CliRunner
 
 import fowtio
+from fowtio.checks import table_alerts
 from fowtio.cli import app
+from fowtio.formats.openfast.input import read_input
 from fowtio.lifetime import handover
 from fowtio.lifetime.hindcast import results
 from fowtio.lifetime.hindcast.extremes import Tails, contour_cases
@@ -58,6 +61,25 @@ def test_the_contour_lies_beyond_a_short_record():
     assert {case.wind_heading for case in cases} == {
         hindcast.wind_heading[hindcast.height.argmax()]
     }
+
+
+def test_equal_rows_do_damage_in_proportion_to_their_hours(oc4):
+    rows = {name: np.full((2, 1), value) for name, value in (("height", 2.0), ("period", 9.0))}
+    hindcast = replace(record(2), wind_speed=np.zeros(2), hours=np.array([1.0, 3.0]), **rows)
+    found = fowtio.fatigue_study(oc4, states=hindcast).hindcast
+    assert len(found.damage) == 4
+    for fractions in found.damage.values():
+        assert fractions == pytest.approx([0.25, 0.75], rel=1e-3)
+
+
+@pytest.mark.parametrize(("years", "warnings"), [(1, 1), (60, 0)])
+def test_a_contour_below_a_row_of_a_shorter_record_gives_a_warning(years, warnings):
+    extremes = [
+        SimpleNamespace(channel=name, largest=2.0, contour_fractile=value)
+        for name, value in (("low", 1.9), ("high", 2.1))
+    ]
+    alerts = list(results._low_contour(extremes, SimpleNamespace(years=years), 50.0))
+    assert ["underestimates low:" in alert.message for alert in alerts] == [True] * warnings
 
 
 def invoke(*words):
@@ -135,3 +157,35 @@ def test_options_of_a_hindcast_need_one(oc4):
         fowtio.fatigue_study(oc4, hindcast=fowtio.HindcastSettings(heel_limit=0.1))
     with pytest.raises(fowtio.ModelError, match="above 0"):
         replace(fowtio.HindcastSettings(), heel_limit=0.0)
+
+
+def test_a_row_without_current_keeps_it_in_the_hand_over_and_in_openfast(oc4, tmp_path):
+    """SeaState accepts directions above -180° and up to 180° only."""
+    sea = fowtio.SeaState(significant_height=2.0, peak_period=9.0)
+    still, running = (
+        fowtio.LoadCase(
+            name=name,
+            wind_speed=0.0,
+            turbulence=None,
+            sea=replace(sea, heading=np.radians(heading)),
+            current=fowtio.Current(sub_surface=speed, sub_surface_heading=np.radians(200)),
+        )
+        for name, speed, heading in (("still", 0.0, -180), ("running", 0.3, 350))
+    )
+    empty = {"governs": {}, "errors": {}, "changed": (), "failed": ()}
+    selected = handover.Handover(study=oc4.model.source.study, cases=(still, running), **empty)
+    (study := tmp_path / "handover.fowt").write_text(selected.text(tmp_path), encoding="utf-8")
+    invoke("openfast", study, "--input-only", "--duration", 10, "-o", tmp_path / "runs")
+    for name, expected in (("still", [1, 0, 0, 180]), ("running", [1, 0.3, -160, -10])):
+        written = read_input(tmp_path / "runs" / f"{name}_s1" / "SeaSt.dat")
+        keys = "CurrMod", "CurrSSV0", "CurrSSDir", "WaveDir"
+        assert list(map(written.number, keys)) == pytest.approx(expected)
+
+
+@pytest.mark.parametrize(("cell", "warned"), [("0", True), ("still", False)])
+def test_a_zero_among_currents_is_that_of_the_deck_with_a_warning(oc4, tmp_path, cell, warned):
+    (tmp_path / "cases.csv").write_text(f"U,Hs,Tp,Current\n0,2,9,{cell}\n0,2,9,0.5\n")
+    cases = fowtio.read_load_cases(tmp_path / "cases.csv")
+    model = replace(oc4.model, current=fowtio.Current(sub_surface=1.0))
+    assert ("current" in [alert.code for alert in table_alerts(model, cases)]) == warned
+    assert "current" not in [alert.code for alert in table_alerts(oc4.model, cases)]

@@ -3,10 +3,12 @@
 import numpy as np
 import pandas as pd
 import pytest
+import xarray as xr
 
 from fowtio.errors import FowtioError
 from fowtio.lifetime.sources import read_cases
 from model.aero.parked import Parked
+from model.environment.sea import wave_spectrum
 
 RECORD = """time,ws10 (kn),wind from direction,hs,hs_sea,tp_sea,thq_sea,\
 Swell Hs,Swell Tp,Swell direction,Current speed (cm/s),Current direction
@@ -96,6 +98,7 @@ def test_units_below_the_headings_are_used(tmp_path, suffix):
         ("wind direction 0 to 360", 1),
         ("wd100 (Degree true)", 1),
         ("wind direction (going to)", -1),
+        ("wind direction oceanographic", -1),
     ],
 )
 def test_a_bearing_of_270_degrees_is_a_westerly_wind_unless_it_goes_there(tmp_path, heading, goes):
@@ -139,6 +142,13 @@ def test_gaps_do_not_shorten_a_year_but_a_short_record_is_not_extrapolated(tmp_p
         (",current speed", "10,2,8,8", {}, "is 8.0 m/s"),
         (",hs_sea,tp_sea,hs_swell,tp_swell", "10,2,8,0.6,5,0.8,10", {}, "50 % of the total Hs"),
         (",TI", "10,2,8,0.1", {"turbulence": "C"}, "--turbulence has no effect"),
+        (",wave directional spread", "10,2,8,30", {}, "have no effect: wave directional spread"),
+        (",wdir,thq", "15,2,8,270,80", {}, "against the wind in 100 %"),
+        ("", "20,2,8", {}, "The mean of 'ws100' is 20.0"),
+        ("", lambda k: f"10,{9.99 if k == 5 else 2},8", {}, "2 times, first at 2021-01-01T05:00"),
+        ("", lambda k: f"{10 * (k > 2)},2,8", {}, "exactly 0 in 10 %"),
+        # One of 30 rows, with 16 times the Hs⁴ of the others: 45 / 30
+        ("", lambda k: ",4,8" if k == 5 else "10,2,8", {}, "about 50 % larger"),
     ],
 )
 def test_doubtful_columns_give_a_warning(tmp_path, heading, cells, options, words):
@@ -157,3 +167,79 @@ def test_matrices_of_conditional_probabilities_give_a_warning(tmp_path):
     assert any("equally frequent" in alert.message for alert in cases.alerts)
     with pytest.raises(FowtioError, match="at hub height"):
         read(tmp_path, "Hs/Tp U10=8,6,8\n1,60,40\n")
+
+
+def warnings(found):
+    return " ".join(alert.message for alert in found.alerts if alert.severity == "warning")
+
+
+def test_a_gap_gives_a_warning_only_if_it_lies_in_a_storm(tmp_path):
+    """Two rows of 4 m border a gap of 3 hours: (95 + 5 · 16) / 100 over (95 + 2 · 16) / 97."""
+
+    def record(gap):
+        times = pd.date_range("2021-01-01", periods=100, freq="h").delete(slice(gap, gap + 3))
+        text = hourly("", lambda k: f"10,{4 if k in (49, 50) else 2},8", times)
+        return read(tmp_path, text, turbulence="B")
+
+    assert "about 34 % larger" in warnings(record(50))
+    assert not warnings(record(20))
+
+
+def test_an_empty_swell_is_absent_if_the_wind_sea_has_the_total_height(tmp_path):
+    cells = ["10,5,8,4,8,3,12", "10,5,8,5,8,,", "10,5,8,4,8,,"]
+    text = hourly(",hs_sea,tp_sea,hs_swell,tp_swell", lambda k: cells[k % 3])
+    assert read(tmp_path, text).height.tolist() == [[4, 3], [5, 0]] * 10
+
+
+def test_the_standard_name_of_a_netcdf_variable_gives_the_sense_of_a_direction(tmp_path):
+    """Both go to the east, which is +x."""
+    data = {name: ("time", [8.0, 8.0]) for name in ("ws100", "hs", "tp")}
+    data["dd"] = "time", [270.0] * 2, {"standard_name": "wind_from_direction"}
+    data["thq"] = "time", [90.0] * 2, {"standard_name": "sea_surface_wave_to_direction"}
+    xr.Dataset(data, {"time": pd.date_range("2021", periods=2)}).to_netcdf(tmp_path / "record.nc")
+    case = read_cases(tmp_path / "record.nc", 100.0).case(0)
+    assert (case.wind_heading, case.sea.heading) == pytest.approx((0, 0), abs=1e-12)
+
+
+@pytest.mark.parametrize("parts", ["YYYY,MM,DD,HH", "yyyy,mm,dd,hh", "Year,Month,Day,Hour"])
+def test_the_parts_of_a_time_may_have_capitals(tmp_path, parts):
+    record = read(tmp_path, f"{parts},ws,hs,tp\n2021,3,4,5,10,2,8\n2021,3,4,6,11,2,8\n")
+    assert [case.name for case in record.cases()] == ["2021-03-04T0500", "2021-03-04T0600"]
+
+
+def test_the_sea_of_a_row_has_its_tz_with_any_peak_factor(tmp_path):
+    """The polynomial of DNV-RP-C205 is a fit to within 0.5 %."""
+    rows = "10,4,5.6,1,\n10,1,5.6,3.3,\n10,4,5.6,,pm\n10,4,5.6,,\n"
+    omega = np.geomspace(0.05, 200, 5000)
+    for case in read(tmp_path, f"U,Hs,Tz,Gamma,Spectrum\n{rows}"):
+        m0, m2 = np.trapezoid(wave_spectrum(case.sea, omega) * [omega**0, omega**2], omega)
+        assert 2 * np.pi * np.sqrt(m0 / m2) == pytest.approx(5.6, rel=0.005)
+
+
+@pytest.mark.parametrize(
+    ("text", "words"),
+    [
+        ("Hs/Tp U=10,6,,8\n1,5,10,5\n", "a class or Sum above it"),
+        ("Hs/Tp U=10,6,8\n1,5,10\nHs/Tp U=12,6\n2,3,20\n", "a class or Sum above it"),
+        ("Hs/Tp U=10,6\n1,5\nHs/Tp U=10,6\n1,5\n", "each class once"),
+        ("Hs/Tp U=10;6;8\n0,5;1.200;950\n", "no separator of thousands"),
+        ("U,Hs,Tz,Spectrum\n10,2,6,torsethaugen\n", "Tp for a Torsethaugen spectrum"),
+    ],
+)
+def test_entries_that_would_be_lost_or_misread_are_refused(tmp_path, text, words):
+    with pytest.raises(FowtioError, match=words):
+        read(tmp_path, text)
+
+
+@pytest.mark.parametrize(
+    ("text", "words"),
+    [
+        ("Hs/Tp WaveDir=90,6,8\n1,5,10\n", "A number in the corner"),
+        ("Hs/Tp,6,8\n0,5,10\n1,5,10\n", "A class of the scatter matrix is 0"),
+        ("Hs/Tp,6,8\n1,20%,40%\n", "add up to 60 %"),
+        ("Hm0/Tm02 U=10,6,8\n0-1,40%,60%\n", ""),
+    ],
+)
+def test_a_matrix_that_may_mean_something_else_gives_a_warning(tmp_path, text, words):
+    found = warnings(read(tmp_path, text, wind_speed=10))
+    assert words in found if words else not found

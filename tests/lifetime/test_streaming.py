@@ -6,12 +6,14 @@ import signal
 import subprocess
 import sys
 import time
-from dataclasses import replace
+from dataclasses import dataclass, replace
 
+import numpy as np
 import pytest
 from typer.testing import CliRunner
 
 import fowtio
+from fowtio import cache
 from fowtio.cli import app
 from fowtio.errors import FormatError, ModelError
 from fowtio.lifetime import streaming
@@ -73,20 +75,32 @@ def test_only_missing_pieces_are_solved_again(model, stored, monkeypatch):
     assert messages[0] == "[#############       ] 2 of 3 load cases"
 
 
-def test_other_input_does_not_reuse_a_piece(model, stored):
+def test_other_input_does_not_reuse_a_piece(model, stored, monkeypatch):
     def files(*arguments):
         def run(function, pieces, files, *rest):
             raise LookupError(files)
 
         with pytest.raises(LookupError) as stop:
             solve_rows(*arguments, (), Work(run, stored[0].folder))
-        return set(stop.value.args[0])
+        return set(stop.value.args[0] or ())
 
     same = files(model, CASES, SETTINGS)
     assert same == set(stored[0].folder.iterdir())
     assert not same & files(model.scaled("mooring.length", 1.001), CASES, SETTINGS)
     assert not same & files(model, CASES, replace(SETTINGS, duration=600.0))
     assert len(same & files(model, [*CASES[:2], waves("c", 3.1)], SETTINGS)) == 1
+
+    @dataclass(frozen=True)
+    class Spring(fowtio.Force):  # a change of its code would not be seen
+        name: str = "spring"
+        dofs: tuple = ("surge",)
+
+        def static(self, position):
+            return -position, np.eye(1)
+
+    assert not files(replace(model, forces=(Spring(),)), CASES, SETTINGS)
+    monkeypatch.setattr(cache, "_code_version", lambda: b"corrected")
+    assert not same & files(model, CASES, SETTINGS)
 
 
 def test_a_row_that_fails_leaves_the_others_of_its_batch(model, stored, monkeypatch):

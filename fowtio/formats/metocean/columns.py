@@ -233,12 +233,13 @@ QUANTITIES |= {
 }
 HEADINGS = tuple(name for name in QUANTITIES if name.endswith("heading"))
 _PARTITION = re.compile(r"swell|wind ?(sea|waves?)")
+_NO_BEARING = re.compile(r"\b(spread(ing)?|spr|width|std|sd|sigma|deviation|cartesian)\b")
 _NO_SENSE = re.compile(r"\b(relative|respect|ref\w*|\d+) to\b|\bfrom (true |grid )?(north|n)\b")
 _OF_DIRECTION = re.compile(
     r"\b(true|north|n|from|coming|going|to|towards?|clockwise|cw|nautical)\b|[,.]"
 )
-_TOWARDS = re.compile(r"\b(to|towards?|going to|propagation)\b")
-_FROM = re.compile(r"\b(from|coming)\b|^mwd$|^wdir$|^vmdr$")
+_TOWARDS = re.compile(r"\b(to|towards?|going to|propagation|oceanographic)\b")
+_FROM = re.compile(r"\b(from|coming|meteorological)\b|^mwd$|^wdir$|^vmdr$")
 _UNIT = re.compile(r"[\[(]\s*([^\[\]()]*?)\s*[\])]\s*$")
 
 
@@ -268,6 +269,7 @@ def quantities_of(heading: str) -> list[str]:
     """
     name, _ = split_heading(heading)
     found = [key for key, q in QUANTITIES.items() if any(re.fullmatch(p, name) for p in q.patterns)]
+    found = [key for key in found if not (key in HEADINGS and _NO_BEARING.search(name))]
     if _PARTITION.search(name) and "combined" not in name:
         return [key for key in found if key.startswith(tuple(_PARTITIONS))]
     return [key for key in found if key.startswith(tuple(_PARTITIONS))] or found

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from collections import defaultdict
 from pathlib import Path
 
 import numpy as np
@@ -158,6 +159,9 @@ def _netcdf(path: Path) -> tuple:
         )
     keep = [n for n in data.data_vars if data[n].dims == data[time].dims and n != time]
     units = {str(n): str(data[n].attrs.get("units", "")).lower() for n in keep}
+    for n in keep:  # CF standard names end in from_direction or to_direction
+        sense = re.search(r"_(from|to)_direction$", str(data[n].attrs.get("standard_name", "")))
+        units[str(n)] += f" {sense[1]}" if sense else ""
     table = data[[*keep]].to_dataframe().reset_index().rename(columns=str)
     return table, units
 
@@ -242,15 +246,14 @@ def time_parts(table) -> dict[str, str]:
     dict of str
         Heading by part, empty without them.
     """
-    plain: dict[str, str] = {}
-    for heading in table:
-        plain.setdefault(heading.strip("# "), heading)
-    exact = {"YY": "year", "YYYY": "year", "MM": "month", "DD": "day", "hh": "hour", "mm": "minute"}
-    out = {part: plain[name] for name, part in exact.items() if name in plain}
-    if {"year", "month", "day"} <= set(out):
-        return out
-    lower = {split_heading(h)[0]: h for h in table}
-    out = {part: lower[n] for part, names in TIME_PARTS.items() for n in names[::-1] if n in lower}
+    plain = defaultdict(list)
+    for heading in sorted(table):  # capitals first
+        plain[split_heading(heading.strip("# "))[0]].append(heading)
+    out: dict[str, str] = {}
+    for part, names in TIME_PARTS.items():  # of MM and mm, the first is the month
+        found = (h for name in names for h in plain[name] if h not in out.values())
+        if heading := next(found, None):
+            out[part] = heading
     return out if {"year", "month", "day"} <= set(out) else {}
 
 

@@ -21,7 +21,7 @@ MAX_INACTIVE = 0.5  # of the hours; wind is this often below cut-in only for mea
 
 def total_hours(cases: Iterable[LoadCase]) -> float:
     """Return the hours per year that load cases stand for."""
-    return float(sum(case.hours for case in cases))
+    return round(float(sum(case.hours for case in cases)), 9)  # weights add up with rounding errors
 
 
 def turbulence_summary(cases: Sequence[LoadCase]) -> str:

@@ -56,7 +56,7 @@ class Tails:
         self.probability = hours / hours.sum()
         self.mean, extreme, self.rate, nonlinearity = parameters.T
         self.expected, self.duration = self.mean + extreme, duration
-        self.nonlinearity = np.maximum(nonlinearity, 1e-3)
+        self.nonlinearity = np.where(extreme > 0, np.maximum(nonlinearity, 1e-3), 1.0)
         self.std = equivalent_std(extreme, self.rate, self.nonlinearity, duration)
 
     def exceedance(self, level: float) -> np.ndarray:

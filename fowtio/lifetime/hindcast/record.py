@@ -13,9 +13,10 @@ import scipy
 
 from fowtio.alerts import INFO, WARNING, Alert
 from fowtio.errors import FormatError
-from fowtio.formats.metocean.columns import HEADINGS, measurement_height
+from fowtio.formats.metocean.columns import measurement_height
 from fowtio.formats.metocean.record import Metocean, read_metocean
 from fowtio.lifetime.contours.record_fit import describe_report
+from fowtio.lifetime.hindcast.plausibility import doubtful_values, storms_in_gaps
 from fowtio.lifetime.interpolation.population import Population, population
 from fowtio.study.load_case_table import MIN_COVERAGE, Conditions
 from fowtio.study.load_cases import LoadCase
@@ -30,7 +31,7 @@ from model.metocean.contours import wind_factor
 CALM = 1.0  # m/s; slower wind has 1 % of the dynamic pressure at rated wind speed, and is left out
 MAX_INCOMPLETE = 0.05  # of the time; more can bias the statistics, since buoys fail in storms
 MAX_SEASONAL = 0.25  # deviation of a month's fraction; a further half year gives 0.33
-MAX_CURRENT = 2.0  # m/s, as a mean; only tidal races are faster
+MAX_MISMATCH = 0.1  # between the total Hs and that of wind sea and swell together
 _NEIGHBOURS = 11  # intervals whose median is the time step of a row; up to five may be gaps
 _PARTITIONS = ("wind_sea", "swell")
 _PARTS = ("height", "period")
@@ -153,7 +154,7 @@ def read_hindcast(
     conditions = conditions or Conditions()
     record = read_metocean(path, x_bearing=conditions.x_bearing)
     alerts = [_alert(f"{Path(path).name}: {note}.") for note in record.report.notes]
-    alerts += _columns(record, conditions)
+    alerts += [*_columns(record, conditions), *doubtful_values(record)]
     height, period, given = _seas(record, alerts)
     speed, turbulence = _wind(record, hub_height, conditions, alerts)
     wind_heading, heading = _headings(record, height, given, conditions, alerts)
@@ -183,6 +184,7 @@ def read_hindcast(
     total = (record.time[-1] - record.time[0]) / np.timedelta64(1, "h") + steps[-1]
     total = min(total, HOURS_PER_YEAR) if covered >= MIN_COVERAGE * HOURS_PER_YEAR else covered
     alerts += [*_completeness(record, steps, complete), *_seasons(record, steps * complete)]
+    alerts += storms_in_gaps(record, height, steps, complete)
     return Hindcast(
         path=Path(path),
         conditions=conditions,
@@ -205,23 +207,13 @@ def _signed(angle: np.ndarray) -> np.ndarray:
 
 
 def _columns(record: Metocean, conditions: Conditions) -> Iterator[Alert]:
-    """Say how the columns were read, and which values suggest another unit."""
+    """Say how the columns were read, and which columns and options have no effect."""
     values, columns = record.values, record.report.columns
     read = (f"{name!r} as {q.replace('_', ' ')} [{unit}]" for q, name, unit, _ in columns)
     yield _alert(f"The columns are read as follows: {', '.join(read)}.")
     if unused := record.report.unused:
         text = f"These columns are not recognised and have no effect: {', '.join(unused)}."
         yield _alert(text, "Rename those of wind, waves or current, and remove the rest.", WARNING)
-    for quantity, name, unit, _ in columns:
-        known = values[quantity][np.isfinite(values[quantity])]
-        if quantity in HEADINGS and not unit.startswith("rad") and len(known):
-            spread = np.degrees(np.ptp(_signed(known - known[0])))
-            if 1 < spread < 2 * np.pi + 0.01 and len(np.unique(known)) > 10:
-                text = f"The directions of {name!r} differ by only {spread:.1f}°."
-                yield _alert(text, "If they are radians, write [rad] in the heading.", WARNING)
-        if quantity == "current_speed" and len(known) and known.mean() > MAX_CURRENT:
-            text = f"The mean of {name!r} is {known.mean():.1f} m/s."
-            yield _alert(text, "If the unit is another, write it in the heading.", WARNING)
     for option, given, own in (
         ("--wind-speed", conditions.wind_speed, {"wind_speed"}),
         ("--turbulence", conditions.turbulence, {"turbulence_intensity", "wind_deviation"}),
@@ -236,9 +228,12 @@ def _seas(record: Metocean, alerts: list[Alert]) -> tuple[np.ndarray, np.ndarray
     if all(f"{sea}_{part}" in values for sea in _PARTITIONS for part in _PARTS):
         alerts.append(_alert("Wind sea and swell are two long-crested JONSWAP seas."))
         heights, periods = ([values[f"{sea}_{part}"] for sea in _PARTITIONS] for part in _PARTS)
+        if "significant_height" in values:  # a model gives no Hs for a partition that is absent
+            alone = np.array(heights[::-1]) >= (1 - MAX_MISMATCH) * values["significant_height"]
+            heights = list(np.where(np.isnan(heights) & alone, 0.0, heights))
         headings = [values.get(f"{sea}_heading", values.get("wave_heading")) for sea in _PARTITIONS]
         total = np.nansum(values.get("significant_height", 0.0) * np.isfinite(sum(heights)))
-        if total and abs((ratio := np.nansum(np.hypot(*heights)) / total) - 1) > 0.1:
+        if total and abs((ratio := np.nansum(np.hypot(*heights)) / total) - 1) > MAX_MISMATCH:
             text = f"Wind sea and swell together have {100 * ratio:.0f} % of the total Hs."
             alerts.append(_alert(text, "Remove their columns to use the total sea.", WARNING))
         return np.transpose(heights), np.transpose(periods), headings
@@ -269,7 +264,7 @@ def _wind(
     if "turbulence_intensity" in values:
         return speed, values["turbulence_intensity"]
     if "wind_deviation" in values:  # the standard deviation does not change with height
-        return speed, values["wind_deviation"] / np.maximum(speed, CALM)
+        return speed, np.minimum(values["wind_deviation"] / np.maximum(speed, CALM), 1.0)
     if conditions.turbulence is None:
         text = f"The record has no turbulence; IEC class {Site.turbulence} is assumed."
         alerts.append(_alert(text, "Give the site's with --turbulence.", WARNING))

@@ -125,7 +125,7 @@ def hindcast_loads(
             cases = contour_cases(record, return_period, numerical.duration)
             contour = load_table(model, cases, numerical, work=sampler.work)
         extremes = [_with_contour(extreme, contour) for extreme in extremes]
-        alerts += _contour_alerts(contour)
+        alerts += [*_contour_alerts(contour), *_low_contour(extremes, record, return_period)]
     except (ModelError, ValueError) as error:
         alerts.append(_alert(f"The contour method is left out: {error}."))
     parts = [name for name in sampler.damage(table) if sample.damage[name].any()]
@@ -206,6 +206,19 @@ def _contour_alerts(contour: LoadTable) -> Iterator[Alert]:
     if reasons:
         yield _alert(
             f"The values of the contour method are incomplete or invalid: {reasons[0]}", WARNING
+        )
+
+
+def _low_contour(
+    extremes: list[LongTermExtreme], record: Hindcast, return_period: float
+) -> Iterator[Alert]:
+    """Warn if a row of a record that is shorter than the return period exceeds the contour."""
+    low = [each.channel for each in extremes if each.contour_fractile < each.largest]
+    if low and record.years < return_period:
+        yield _alert(
+            f"The contour method underestimates {', '.join(low)}: a row of the record has a larger"
+            " expected maximum. The contour has only the highest seas, in one direction.",
+            WARNING,
         )
 
 

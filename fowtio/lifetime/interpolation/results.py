@@ -68,7 +68,7 @@ class Sampler:
     Attributes
     ----------
     damage : callable
-        Gives the damage (s, p) of the parts in the load cases of a table, by name.
+        Gives the damage (s, p) of the parts in the hours of the load cases of a table, by name.
     ropes, work
         See `load_table`.
     """
@@ -108,8 +108,9 @@ class Sampler:
         for k, (name, unit) in enumerate(zip(found.names, found.units, strict=True)):
             checked = unit in LOAD_UNITS and size[k] > _NEGLIGIBLE * size[units == unit].max()
             yield name, Measure(table.dels(name, step=10), found.exponent[k], bool(checked))
-        for name, values in self.damage(table).items():
-            yield name, Measure(values ** (1 / _SLOPE), _SLOPE, checked=True)
+        for name, damage in self.damage(table).items():
+            rate = damage / table.probability[:, None]  # a measure does not depend on the hours
+            yield name, Measure(rate ** (1 / _SLOPE), _SLOPE, checked=True)
 
     def weighted(
         self, sample: Sample, others: Sequence[LoadCase] = (), *alerts: Alert

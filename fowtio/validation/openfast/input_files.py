@@ -302,9 +302,13 @@ def _structure(run: Run, point: OperatingPoint, pitch: float) -> dict[str, str]:
 
 
 def _yaw(case: LoadCase) -> str:
-    """Return the nacelle yaw angle in the range that OpenFAST accepts, (-180, 180] deg."""
-    yaw = np.degrees(case.wind_heading - (case.parked or case).yaw_error)
-    return f"{180 - (180 - yaw) % 360:.2f}"
+    """Return the nacelle yaw angle."""
+    return f"{_degrees(case.wind_heading - (case.parked or case).yaw_error):.2f}"
+
+
+def _degrees(angle: float) -> float:
+    """Return an angle to two decimals in the range that OpenFAST accepts, (-180, 180] deg."""
+    return 180 - (180 - round(float(np.degrees(angle)), 2)) % 360
 
 
 def _no_control(pitch: float) -> dict[str, str]:
@@ -337,7 +341,7 @@ def _wind(run: Run, deck: Deck) -> dict[str, str]:
     x, y, _ = deck.elastodyn.structure.reference_point
     return {
         "WindType": "3" if run.intensity else "1",
-        "PropagationDir": f"{0.0 - np.degrees(case.wind_heading):g}",
+        "PropagationDir": f"{_degrees(-case.wind_heading):g}",
         "NWindVel": "1",
         "WindVxiList": f"{x:g}",
         "WindVyiList": f"{y:g}",
@@ -384,7 +388,7 @@ def _sea_state(run: Run, given: DeckSea) -> dict[str, str]:
         what = "several seas at a time" if run.case.more_seas else f"a {sea.kind} spectrum"
         raise ModelError(f"load case {run.case.name!r}: OpenFAST has no waves of {what}")
     values = {"WaveMod": _SPECTRA[sea.kind]}
-    values |= {"WaveDir": f"{np.degrees(sea.heading):g}", "WaveDirMod": "0", "ConstWaveMod": "0"}
+    values |= {"WaveDir": f"{_degrees(sea.heading):g}", "WaveDirMod": "0", "ConstWaveMod": "0"}
     if sea.kind != "still":
         values |= _spectrum(sea, given)
     if sea.spreading is not None:
@@ -394,7 +398,7 @@ def _sea_state(run: Run, given: DeckSea) -> dict[str, str]:
         current = run.case.current
         values |= {"CurrMod": "1", "CurrSSV0": f"{current.sub_surface:g}"}
         values |= {"CurrNSV0": "0", "CurrDIV": "0"}  # it replaces the current of the deck
-        values["CurrSSDir"] = f"{np.degrees(current.sub_surface_heading):g}"
+        values["CurrSSDir"] = f"{_degrees(current.sub_surface_heading):g}"
     return values
 
 

@@ -1,0 +1,97 @@
+"""Values of a record that can be read, but suggest another unit, convention or a fault."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+import numpy as np
+
+from fowtio.alerts import WARNING, Alert, counted
+from fowtio.formats.metocean.columns import HEADINGS
+from fowtio.formats.metocean.record import Metocean
+
+# Only tidal races have a faster mean current; the windiest seas have a mean wind of about 14 m/s.
+MAX_MEANS = {"current_speed": 2.0, "wind_speed": 16.0}
+# From one row to the next within three hours, which only the core of a tropical cyclone exceeds
+MAX_JUMPS = {"wind_speed": (25.0, "m/s"), "significant_height": (5.0, "m")}
+MAX_ZEROS = 0.02  # of the rows; a Rayleigh wind with a mean of 5 m/s is below 0.5 m/s in 0.8 %
+STRONG_WIND = 10.0  # m/s; its wind sea dominates most sea states
+MAX_BIAS = 0.04  # of the mean of Hs⁴, which stands for the damage; 1 % of a DEL
+_MIN_ROWS = 20  # from which a mean direction is taken
+
+
+def _warning(message: str, remedy: str) -> Alert:
+    return Alert(severity=WARNING, code="hindcast", message=message, remedy=remedy)
+
+
+def doubtful_values(record: Metocean) -> Iterator[Alert]:
+    """Warn of other units, fill values within the plausible range, and reversed directions."""
+    for quantity, name, unit, _ in record.report.columns:
+        valid = np.isfinite(record.values[quantity])
+        if not len(known := record.values[quantity][valid]):
+            continue
+        if quantity in HEADINGS and not unit.startswith("rad"):
+            spread = np.ptp(np.angle(np.exp(1j * (known - known[0])), deg=True))
+            if 1 < spread < 2 * np.pi + 0.01 and len(np.unique(known)) > 10:
+                text = f"The directions of {name!r} differ by only {spread:.1f}°."
+                yield _warning(text, "If they are radians, write [rad] in the heading.")
+        if known.mean() > MAX_MEANS.get(quantity, np.inf):
+            text = f"The mean of {name!r} is {known.mean():.1f} m/s."
+            yield _warning(text, "If the unit is another, write it in the heading.")
+        if quantity in MAX_JUMPS:
+            yield from _fill_values(name, record.time[valid], known, *MAX_JUMPS[quantity])
+        if quantity in ("wave_heading", "wind_sea_heading"):
+            yield from _against_wind(record, name, record.values[quantity])
+
+
+def _fill_values(
+    name: str, time: np.ndarray, values: np.ndarray, limit: float, unit: str
+) -> Iterator[Alert]:
+    remedy = "If these are fill values or faults of a sensor, leave their cells empty."
+    jumps = (np.abs(np.diff(values)) > limit) & (np.diff(time) <= np.timedelta64(3, "h"))
+    if jumps.any():
+        first = np.datetime_as_string(time[jumps.argmax() + 1], "m")
+        yield _warning(
+            f"{name!r} changes by more than {limit:g} {unit} from one row to the next "
+            f"{counted(int(jumps.sum()), 'time')}, first at {first}.",
+            remedy,
+        )
+    if (zeros := np.mean(values == 0)) > MAX_ZEROS:
+        yield _warning(f"{name!r} is exactly 0 in {100 * zeros:.0f} % of the rows.", remedy)
+
+
+def _against_wind(record: Metocean, name: str, heading: np.ndarray) -> Iterator[Alert]:
+    if {"wind_speed", "wind_heading"} <= record.values.keys():
+        cosine = np.cos(heading - record["wind_heading"])
+        cosine = cosine[np.isfinite(cosine) & (record["wind_speed"] > STRONG_WIND)]
+        if len(cosine) >= _MIN_ROWS and (against := np.mean(cosine < 0)) > 2 / 3:
+            yield _warning(
+                f"The waves of {name!r} run against the wind in {100 * against:.0f} % of the rows"
+                f" with more than {STRONG_WIND:g} m/s.",
+                "If one of the directions is that of propagation, write 'to' in its heading.",
+            )
+
+
+def storms_in_gaps(
+    record: Metocean, height: np.ndarray, steps: np.ndarray, complete: np.ndarray
+) -> Iterator[Alert]:
+    """Warn if the time without complete rows has higher seas than the rest.
+
+    Its Hs is what the incomplete rows have, or else interpolated over the gap. The n rows have the
+    Hs (n, k) of their seas and time steps (n,) [h].
+    """
+    hours = (record.time - record.time[0]) / np.timedelta64(1, "h")
+    total = np.sqrt(np.nansum(height**2, axis=1))
+    total = np.where(complete, total, np.fmax(total, record.values.get("significant_height", 0.0)))
+    known = complete | (total > 0)
+    damage = np.interp(hours, hours[known], total[known]) ** 4
+    absent = np.maximum(np.diff(hours) - np.maximum(steps[:-1], steps[1:]), 0.0)
+    everywhere = steps @ damage + absent @ (damage[:-1] + damage[1:]) / 2
+    expected = np.average(damage, weights=steps * complete) * (steps.sum() + absent.sum())
+    if everywhere > (1 + MAX_BIAS) * expected:
+        yield _warning(
+            "Gaps or incomplete rows coincide with high seas. With them, the mean of Hs⁴ would be"
+            f" about {100 * (everywhere / expected - 1):.0f} % larger, so damage and extremes are"
+            " underestimated.",
+            "Complete these rows; write 0 for the Hs of a wind sea or swell that is absent.",
+        )
