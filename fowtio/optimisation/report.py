@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from dataclasses import replace
 
 import numpy as np
@@ -14,7 +14,6 @@ from fowtio.lifetime.fatigue.basis import basis_alerts
 from fowtio.optimisation import tables
 from fowtio.optimisation.archive import failed_constraints
 from fowtio.optimisation.evaluate import needed_cases
-from fowtio.optimisation.figures import drawings
 from fowtio.optimisation.run import OptimisationResult, StageResult, relative_values
 from fowtio.optimisation.sensitivity import (
     Findings,
@@ -26,6 +25,7 @@ from fowtio.optimisation.sensitivity import (
 from fowtio.optimisation.statements import assumptions, differences, sensitivity_statement, signed
 from fowtio.optimisation.tables import label, percent, unit
 from fowtio.report.document import Bullets, Card, Cover, Document, Figures, Section
+from fowtio.report.drawing import Drawing
 from fowtio.report.table import Table, number
 from model.design.quantities import LIFE, QUANTITIES, Constraint, level_of, split_name
 
@@ -70,7 +70,7 @@ def optimisation_document(result: OptimisationResult, findings: Findings) -> Doc
         summary=[searches, optima, *load_cases, shown["Cost"][0], *published],
         sections=_sections(result, findings, shown),
         sheets=list(shown.items()),
-        drawings=lambda: drawings(result, findings),
+        drawings=lambda: _drawings(result, findings),
         data=_data(result, findings),
     )
 
@@ -140,12 +140,18 @@ def _stage_tables(result: OptimisationResult, findings: Findings, name: str) -> 
     return [picks, *limits, front, failures]
 
 
+def _drawings(result: OptimisationResult, findings: Findings) -> Iterable[Drawing]:
+    from fowtio.optimisation.figures import drawings  # loads matplotlib
+
+    return drawings(result, findings)
+
+
 def _sections(
     result: OptimisationResult, findings: Findings, shown: dict[str, list[Table]]
 ) -> list[Section]:
     """Return the sections of the report."""
     optima, searches, *checked = shown["Optima"]
-    title = "Optima beside the reference"
+    title = "Optima and reference design"
     out = [Section(title, (optima, *checked, Figures(["hulls", "lines"]), searches))]
     for name, stage in result.stages.items():
         group = shown[f"Stage {name}"]
@@ -161,13 +167,13 @@ def _sections(
     return [
         *out,
         Section(
-            "Around the optima",
+            "Sensitivity of the optima",
             (Bullets("", words), around) if words else (),
             fold=tuple(shown["Sensitivities"]),
         ),
         Section("Cost", (shown["Cost"][0], Figures(["cost"])), fold=(shown["Cost"][1],)),
         Section(
-            "Ours and the published",
+            "Comparison with the publication",
             (Bullets("", differences(result, findings)), *compared) if compared else (),
         ),
         Section("Assumptions", (Bullets("", assumptions(result)),)),
@@ -202,8 +208,8 @@ def _cards(result: OptimisationResult) -> list[Card]:
             label="Designs evaluated",
             value=number(float(total), "", 0),
             note=(
-                f"in {sum(s.seconds for s in result.stages.values()):.0f} s, designs known before"
-                " included"
+                f"in {sum(s.seconds for s in result.stages.values()):.0f} s, including designs"
+                " of earlier runs"
             ),
         )
     )
@@ -240,7 +246,7 @@ def _data(result: OptimisationResult, findings: Findings) -> dict:
 
 
 def _si(name: str, value: float | None) -> float | None:
-    """Return a quantity in SI from the unit that people see."""
+    """Return a quantity in SI from the unit of the reports."""
     return None if value is None else value / QUANTITIES[split_name(name)[0]].factor
 
 

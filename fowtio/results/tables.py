@@ -80,12 +80,12 @@ _CONTRIBUTIONS = (  # entries of matrices and forces that the table shows, with 
 
 
 def has_wind(item: LoadCaseResult) -> bool:
-    """Tell whether turbulence drives a load case."""
+    """Return whether turbulence drives a load case."""
     return bool(np.any(item.response.excitation.wind_spectrum))
 
 
 def has_rotation(item: LoadCaseResult) -> bool:
-    """Tell whether a turning rotor causes periodic loads."""
+    """Return whether a turning rotor causes periodic loads."""
     return bool(np.any(item.channels.turning))
 
 
@@ -603,7 +603,12 @@ def _moorings(assembly: Assembly) -> list[str]:
         return []
     if mooring.dynamics is None:
         return ["Moorings are quasi-static, with their exact stiffness at the mean offset."]
-    return ["Mooring lines move about the catenaries at the mean offset; their drag is linearised."]
+    return [
+        (
+            "The mooring line dynamics are linearised about the catenaries at the mean offset,"
+            " including the line drag."
+        )
+    ]
 
 
 def _extremes(item: LoadCaseResult) -> str:

@@ -1,4 +1,4 @@
-"""Radiation in the time domain: what added mass and damping imply about each other.
+"""Retardation functions, and the Kramers-Kronig relation between added mass and damping.
 
 Damping is linear between its frequencies, from zero at zero frequency, and falls as ω⁻⁴ beyond the
 last, as everywhere in the model (`radiation_at`); all integrals over it are exact.
@@ -25,7 +25,7 @@ _SIGNIFICANT = 1e-3  # variation of added mass, over the added mass itself, that
 
 @dataclass(frozen=True, eq=False, kw_only=True)
 class RadiationConsistency:
-    """How well added mass and damping belong together, by pair of motions.
+    """The consistency of added mass and damping, by pair of motions.
 
     Attributes
     ----------
@@ -169,10 +169,7 @@ def consistency_text(hydro: HydroCoefficients) -> str:
     verdict = (
         "as usual"
         if misfit[worst] < _USUAL
-        else (
-            f"usual is up to {100 * _USUAL:.0f} %, and an alert says when they do not belong"
-            " together"
-        )
+        else (f"up to {100 * _USUAL:.0f} % is usual, and inconsistent data give an alert")
     )
     return (
         f"added mass and damping differ by up to {100 * misfit[worst]:.0f} % of the variation of"

@@ -189,3 +189,12 @@ def test_a_zero_among_currents_is_that_of_the_deck_with_a_warning(oc4, tmp_path,
     model = replace(oc4.model, current=fowtio.Current(sub_surface=1.0))
     assert ("current" in [alert.code for alert in table_alerts(model, cases)]) == warned
     assert "current" not in [alert.code for alert in table_alerts(oc4.model, cases)]
+
+
+@pytest.mark.parametrize(("wind_speed", "count"), [(0.0, 0), (11.0, 1)])
+def test_the_hand_over_says_if_the_deck_cannot_be_run_in_wind(oc4, wind_speed, count):
+    source = oc4.model.source
+    model = replace(oc4.model, source=replace(source, deck=replace(source.deck, blades=None)))
+    cases = [replace(oc4.named_case("operating"), wind_speed=wind_speed)]
+    selected = handover.hand_over(fowtio.fatigue_study(model, states=cases))
+    assert sum("AeroDyn" in text for text in selected.obstacles) == count

@@ -132,6 +132,7 @@ def test_the_command_reports_a_failed_row_with_its_probability(oc4_folder, tmp_p
     assert "Hs 50 m" in reason
     assert data["alerts"][0]["code"] == "failed_load_case"
     assert "Mooring strength, intact: inconclusive" in (out / "loads.html").read_text("utf-8")
+    assert "probability of 2 %. The selection lacks" in (out / "handover.fowt").read_text("utf-8")
     assert not (out / "unfinished").exists()
 
 
