@@ -191,7 +191,7 @@ def test_a_life_below_the_design_life_fails(linear, study):
         tower, *lines = found.checks
         assert tower.passed == (verdict == "pass")
         assert verdict_table(found.checks).column("Verdict")[0].split()[1] == verdict
-        assert "Load case op12 (12.0 m/s, Hs 2.10 m, Tp 9.0 s) does 100 %" in tower.reason
+        assert "Load case op12 (12.0 m/s, Hs 2.10 m, Tp 9.0 s) causes 100 %" in tower.reason
         assert [line.factor for line in lines] == [found.settings.mooring_factor] * 3
         assert tower_table(found).column("Verdict")[found.worst] == verdict
 
