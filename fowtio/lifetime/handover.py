@@ -52,6 +52,8 @@ class Handover:
         Names of the load cases that have another sea or wind speed than in the lifetime.
     failed : tuple of Failure
         Changed load cases that have no result and are left out.
+    obstacles : tuple of str
+        Why OpenFAST cannot run these load cases, or why they do not stand for the lifetime.
     """
 
     study: Study
@@ -60,6 +62,7 @@ class Handover:
     errors: Mapping[str, float]
     changed: tuple[str, ...]
     failed: tuple[Failure, ...]
+    obstacles: tuple[str, ...] = ()
 
     def text(self, folder: Path) -> str:
         """Return the study file for a folder."""
@@ -71,11 +74,12 @@ class Handover:
         ]
         if self.study.path.suffix.lower() == ".fst":
             values = {"deck": relative_path(self.study.path, folder), "states": rows}
-            return form_text(STUDY_FILE, self.study.title, values)
+            return form_text(STUDY_FILE, " ".join([self.study.title, *self.obstacles]), values)
         file = EditedFile(STUDY_FILE, self.study.path, folder)
         for table in REFERENCE_TABLES:  # they name the original load cases
             file.remove_table(table)
-        return file.with_table(LOAD_CASES, rows, ["Hours are the weights of the lifetime damage."])
+        comments = "Hours are the weights of the lifetime damage.", *self.obstacles
+        return file.with_table(LOAD_CASES, rows, comments)
 
 
 def hand_over(lifetime: FatigueStudy, work: Work | None = None) -> Handover | None:
@@ -113,7 +117,16 @@ def hand_over(lifetime: FatigueStudy, work: Work | None = None) -> Handover | No
         errors={name: _del(table, name) / _del(loads, name) - 1 for name in _targets(loads)},
         changed=tuple(changed),
         failed=table.failed if changed else (),
+        obstacles=tuple(_obstacles(loads)),
     )
+
+
+def _obstacles(loads: LoadTable) -> Iterator[str]:
+    deck = loads.model.source and loads.model.source.deck
+    if deck and deck.blades is None and any(case.wind_speed for case in loads.cases):
+        yield "OpenFAST 5 needs the files of AeroDyn 15 for wind, and the deck lacks them."
+    if doubt := loads.doubt():
+        yield f"{doubt} The selection lacks these loads."
 
 
 def _governing(lifetime: FatigueStudy) -> dict[LoadCase, list[str]]:
@@ -238,6 +251,8 @@ def with_handover(document: Document, handover: Handover | None, folder: Path) -
 
 
 def _alerts(handover: Handover) -> Iterator[Alert]:
+    for text in handover.obstacles:
+        yield Alert(severity=WARNING, code="handover", message=f"{FILE}: {text}")
     for case, reason in handover.failed:
         text = f"{FILE} lacks the load case {case.name!r}, which fails when it is changed: {reason}"
         yield Alert(severity=WARNING, code="handover", message=text)
