@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
+from pathlib import Path
 
 import numpy as np
 
@@ -23,6 +24,7 @@ from fowtio.report.document import Block, Bullets, Card, Cover, Document, Figure
 from fowtio.report.drawing import Drawing
 from fowtio.report.quantities import ROTOR_LOADS, channel_label, display_unit
 from fowtio.report.table import Table
+from fowtio.results.inputs import input_files
 from fowtio.results.tables import assumptions, settings_table
 from model.loads.resultants import BASE_MOMENT, COMPONENTS, HEEL, NACELLE_ACCELERATION, OFFSET
 
@@ -60,6 +62,7 @@ def fatigue_document(study: FatigueStudy) -> Document:
             commission=case.commission,
             verdicts=[*verdicts, *limit_states],
             cards=cards,
+            inputs=_input_files(study),
         ),
         alerts=study.alerts,
         summary=[
@@ -76,6 +79,12 @@ def fatigue_document(study: FatigueStudy) -> Document:
         passed=not has_errors(study.alerts),
         omits_errors=False,
     )
+
+
+def _input_files(study: FatigueStudy) -> list[Path]:
+    """Return the files of the model, the site and the hindcast; a table is in the workbook."""
+    own = study.site, study.hindcast and study.hindcast.record
+    return [*input_files(study.loads.model), *(x.path for x in own if x and x.path.is_file())]
 
 
 def _assumptions(study: FatigueStudy) -> list[str]:

@@ -124,8 +124,9 @@ def verdict_table(checks: Sequence[LifeCheck]) -> Table:
         "A part passes when its fatigue life over the design fatigue factor reaches the design"
         " life."
     )
-    if assumed := next((c for c in checks if c.assumption), None):
-        note = f"{note} {assumed.part}: {assumed.assumption[0].lower()}{assumed.assumption[1:]}"
+    for text in dict.fromkeys(c.assumption for c in checks if c.assumption):
+        parts = ", ".join(c.part for c in checks if c.assumption == text)
+        note = f"{note} {parts}: {text[0].lower()}{text[1:]}"
     return table_of("verdicts", "Verdicts", checks, cells, note)
 
 
