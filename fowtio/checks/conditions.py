@@ -235,7 +235,8 @@ def _headings(model: Model, case: LoadCase) -> Iterator[Finding]:
             yield (
                 f"The excitation for {np.degrees(sea.heading):g}° in {case.name!r} is interpolated"
                 f" between headings {gap:.0f}° apart. The estimated error is"
-                f" {100 * error.max():.0f} % in {PLATFORM_DOFS[error.argmax()]!r}; it can be larger."
+                f" {100 * error.max():.0f} % in {PLATFORM_DOFS[error.argmax()]!r};"
+                " it can be larger."
             )
 
 
