@@ -8,6 +8,7 @@ OUT ?= results
 SEEDS ?= 2
 REPEAT ?= 3
 EXTRAS ?= test
+ACCEPTED = $(if $(filter 1,$(ACCEPT)),--accept)
 CONDA ?= $(shell command -v micromamba || command -v mamba || command -v conda)
 OPENFAST_VERSION = 5.0.0
 ROSCO_VERSION = 2.10.6
@@ -61,7 +62,7 @@ openfast: $(VENV)/openfast/.version-$(OPENFAST_VERSION)
 	@echo "OpenFAST $(OPENFAST_VERSION) and ROSCO $(ROSCO_VERSION) are installed. Activate them with: . $(BIN)/activate"
 
 # fowtio run against stored OpenFAST statistics; see docs/validation/validation.md.
-SCORE = OPENBLAS_NUM_THREADS=1 $(BIN)/python -m fowtio.scorecard score $(if $(filter 1,$(ACCEPT)),--accept)
+SCORE = OPENBLAS_NUM_THREADS=1 $(BIN)/python -m fowtio.scorecard score $(ACCEPTED)
 scorecard: $(VENV)/.installed
 	$(if $(PUBLIC),$(SCORE) "$(PUBLIC)" --baseline validation/scorecard/public_decks.csv -o $(OUT)/public_decks)
 	$(SCORE) --baseline validation/scorecard/baseline.csv -o $(OUT)/scorecard
@@ -71,8 +72,7 @@ references: openfast
 
 # Changed inputs in fowtio against stored OpenFAST results; see docs/validation/differential.md.
 differential: $(VENV)/.installed
-	OPENBLAS_NUM_THREADS=1 $(BIN)/python -m fowtio.differential compare -o $(OUT)/differential \
-	    $(if $(filter 1,$(ACCEPT)),--accept)
+	OPENBLAS_NUM_THREADS=1 $(BIN)/python -m fowtio.differential compare -o $(OUT)/differential $(ACCEPTED)
 
 # One lock file for all platforms and supported versions of Python; see CONTRIBUTING.md.
 lock:
@@ -94,9 +94,9 @@ docs: $(VENV)/.tested
 
 # Processor times beside version 0.3.0, RAFT and OpenFAST; long load tables; two processes on two idle cores
 bench: $(VENV)/.tested openfast
-	$(BIN)/python benchmarks/bench_versions.py --repeat $(REPEAT)
-	$(BIN)/python benchmarks/bench_loads.py scale
-	$(BIN)/python benchmarks/bench_loads.py jobs
+	$(BIN)/python benchmarks/bench_versions.py --repeat $(REPEAT) $(ACCEPTED)
+	$(BIN)/python benchmarks/bench_loads.py scale $(ACCEPTED)
+	$(BIN)/python benchmarks/bench_loads.py jobs $(ACCEPTED)
 
 clean:
 	rm -rf $(VENV) $(OUT)

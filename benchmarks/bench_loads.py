@@ -30,6 +30,7 @@ from unittest.mock import patch
 import numpy as np
 from bench_versions import ONE_THREAD, ROOT, VERSION_030, extract
 from hindcast_record import write_record, write_table
+from speed_page import printed_block
 
 import fowtio
 from fowtio.analysis.model import Model
@@ -184,7 +185,7 @@ if __name__ == "__main__":
     parser.add_argument("--seeds", type=int, default=3)
     parser.add_argument("--jobs", type=int, default=1, help="processes that solve every row")
     parser.add_argument("--keep", type=Path, help="folder from which that continues")
+    parser.add_argument("--accept", action="store_true", help="write the table into the manual")
     given = parser.parse_args()
-    sys.stdout.reconfigure(line_buffering=True)
-    with TemporaryDirectory() as temporary:
+    with TemporaryDirectory() as temporary, printed_block(given.job, accept=given.accept):
         globals()[given.job](given, Path(temporary))

@@ -26,6 +26,8 @@ from pathlib import Path
 from statistics import median
 from tempfile import TemporaryDirectory
 
+from speed_page import printed_block
+
 ROOT = Path(__file__).resolve().parents[1]
 VERSION_030 = "fd6c98b"
 PACKAGES = ("fowtio", "model")
@@ -198,15 +200,21 @@ def beside_openfast() -> tuple[float, float]:
 
 
 def main() -> None:
-    """Print the tables."""
+    """Read the options and print the tables."""
     parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
     parser.add_argument("--repeat", type=int, default=3, help="pairs of runs of each job")
     parser.add_argument("--against", default=VERSION_030, help="commit to compare with")
     parser.add_argument("--only", nargs="+", default=[""], help="parts of the names of the jobs")
     parser.add_argument("--environments", type=Path, default=ROOT / "build" / "peers")
+    parser.add_argument("--accept", action="store_true", help="write the tables into the manual")
     options = parser.parse_args()
     os.environ.update(ONE_THREAD)
-    sys.stdout.reconfigure(line_buffering=True)
+    with printed_block("versions", accept=options.accept):
+        print_tables(options)
+
+
+def print_tables(options: argparse.Namespace) -> None:
+    """Print the comparisons that the options select."""
     if jobs := [names for names in JOBS if any(part in names for part in options.only)]:
         beside_version(options.against, jobs, options.repeat)
     print(f"\n{'Processor time [s]':44}{'other':>9}{'fowtio':>9}{'speed-up':>10}")

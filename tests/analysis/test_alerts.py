@@ -37,7 +37,7 @@ def test_a_warning_stands_at_the_top(cli, trial, tmp_path):
     found = cli("run", study, "--no-figures", "-o", tmp_path / "out")
     assert found.code == 0
     assert found.out.index("Alerts") < found.out.index("Natural periods")
-    assert "steeper" in found.out
+    assert "too steep" in found.out
     document = json.loads(cli("run", study, "--no-figures", "--json", "-o", tmp_path / "out").out)
     alert = next(a for a in document["alerts"] if a["severity"] == "warning")
     assert (alert["code"], alert["states"]) == ("sea", ["sea"])

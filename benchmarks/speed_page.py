@@ -1,0 +1,27 @@
+"""The output of a benchmark as a block of docs/validation/speed.md (`make bench ACCEPT=1`)."""
+
+import io
+import sys
+from collections.abc import Iterator
+from contextlib import contextmanager, redirect_stdout
+from pathlib import Path
+
+PAGE = Path(__file__).resolve().parents[1] / "docs" / "validation" / "speed.md"
+END = "<!-- end -->"
+
+
+class _Copy(io.StringIO):
+    def write(self, text: str) -> int:
+        print(text, end="", file=sys.__stdout__, flush=True)
+        return super().write(text)
+
+
+@contextmanager
+def printed_block(name: str, *, accept: bool) -> Iterator[None]:
+    """Print without delay; with `accept`, the text replaces the block of a name in the page."""
+    with redirect_stdout(_Copy()) as printed:
+        yield
+    if accept:
+        before, rest = PAGE.read_text(encoding="utf-8").split(start := f"<!-- bench: {name} -->")
+        block = f"{start}\n\n```text\n{printed.getvalue().strip(chr(10))}\n```\n\n{END}"
+        PAGE.write_text(before + block + rest.partition(END)[2], encoding="utf-8")
